@@ -32,6 +32,8 @@ export {
   DeleteIfResponse,
   DeleteRequest,
   DeleteResponse,
+  ExportRequest,
+  ExportResponse,
   Entry,
   FenceRequest,
   FenceResponse,

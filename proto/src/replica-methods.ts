@@ -1,3 +1,11 @@
+import {
+  PauseRequest,
+  PauseResponse,
+  ReadImageRequest,
+  ReadImageResponse,
+  ResumeRequest,
+  ResumeResponse,
+} from './gen/kv/internal/v1/image.js';
 import { NoticesRequest, NoticesResponse } from './gen/kv/internal/v1/notice.js';
 import {
   CompareRequest,
@@ -52,6 +60,9 @@ export const replicaMethods = {
   notices: method('Notices', NoticesRequest, NoticesResponse),
   usage: method('Usage', UsageRequest, UsageResponse),
   progress: method('Progress', ProgressRequest, ProgressResponse),
+  pause: method('Pause', PauseRequest, PauseResponse),
+  resume: method('Resume', ResumeRequest, ResumeResponse),
+  readImage: method('ReadImage', ReadImageRequest, ReadImageResponse),
 } as const;
 
 function method<RequestType, ResponseType>(

@@ -6,7 +6,9 @@ import type {
   CoordinatorObserver,
   Decisions,
   EvictorPorts,
+  ExportPorts,
   Health,
+  ImagesPorts,
   LocalReplicaPorts,
   Replica,
   ReplicaObserver,
@@ -37,6 +39,10 @@ export interface NodeComposition {
   readonly watchesPorts?: ((ports: NodeWatchesPorts) => NodeWatchesPorts) | undefined;
   /** Called once in a node that evicts, with what its evictor relies on; its result is used instead. */
   readonly evictorPorts?: ((ports: EvictorPorts) => EvictorPorts) | undefined;
+  /** Called once, with what the exports that the node serves rely on; its result is used instead. */
+  readonly exportPorts?: ((ports: ExportPorts) => ExportPorts) | undefined;
+  /** Called once, with what the node's images rely on; its result is used instead. */
+  readonly imagesPorts?: ((ports: ImagesPorts) => ImagesPorts) | undefined;
   /** If false, deletes and expired records are dropped without a proof. The default is true. */
   readonly retainTombstones?: boolean | undefined;
   /** How far ahead of its wall clock a node lets other times be. The default is 500. */

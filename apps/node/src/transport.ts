@@ -9,6 +9,8 @@ import type {
   DescribeResponse,
   ExplainRequest,
   ExplainResponse,
+  ExportRequest,
+  ExportResponse,
   RangeRequest,
   RangeResponse,
   VitalsRequest,
@@ -23,7 +25,7 @@ import type {
   WatchResponse,
 } from '@kv/proto';
 import type { LinkRequest, LinkResponse, replicaMethods } from '@kv/proto/internal';
-import type { WatchScope } from '@kv/replication';
+import type { ImageCall, WatchScope } from '@kv/replication';
 import type { ConnectionLimits, ConnectionTable, ConnectionTableLimits } from '@kv/streams';
 
 import type { Principal } from './security/principal.js';
@@ -92,6 +94,7 @@ export interface KvService {
   readonly touch: Unary<TouchRequest, TouchResponse>;
   readonly range: Unary<RangeRequest, RangeResponse>;
   readonly scan: (request: ScanRequest, context: CallContext) => AsyncIterable<ScanResponse>;
+  readonly export: (request: ExportRequest, context: CallContext) => AsyncIterable<ExportResponse>;
   /** Only callers within the process give a scope. */
   readonly watch: (
     request: WatchRequest,
@@ -152,10 +155,13 @@ export type Call<Request, Response> = (request: Request, options: { timeoutMs: n
  * `sent` is false only if the request certainly never left. A call is given up after its `timeoutMs`.
  */
 export type PeerConnection = {
-  readonly [Name in Exclude<ReplicaCall, 'update' | 'notices' | 'usage' | 'progress'>]: Call<
+  readonly [Name in Exclude<ReplicaCall, 'update' | 'notices' | 'usage' | 'progress' | ImageCall>]: Call<
     ReplicaRequest<Name>,
     ReplicaResponse<Name>
   >;
+} & {
+  /** Without these calls the peer takes no part in the moment of an export. */
+  readonly [Name in ImageCall]?: Call<ReplicaRequest<Name>, ReplicaResponse<Name>>;
 } & {
   /** Without this call each node runs the ballots of its own clients' updates, which is slower on a contended key. */
   readonly update?: Call<ReplicaRequest<'update'>, ReplicaResponse<'update'>>;

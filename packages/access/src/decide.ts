@@ -58,6 +58,10 @@ export function refusalOf(who: Identity, action: Action, key?: Uint8Array): Refu
     const message = `only members make this call: it needs the cluster secret, or a certificate with OU=${memberUnit}`;
     return { code: 'permission-denied', message };
   }
+  if (need === 'read-all') {
+    if (who.grants.covers('read', new Uint8Array(0))) return undefined;
+    return { code: 'permission-denied', message: `user ${who.name} may not read all keys` };
+  }
   if (need === 'read-write') return refusalOf(who, 'put', key) ?? refusalOf(who, 'get', key);
   if (key === undefined ? who.grants.prefixes(need).length > 0 : who.grants.covers(need, key))
     return undefined;

@@ -8,6 +8,7 @@ import {
   createExpiredValues,
   createPacer,
   Dropper,
+  type Pause,
   Purger,
   type RebuildCounters,
   Rebuilder,
@@ -35,6 +36,7 @@ export interface BackgroundParts extends Omit<Background, 'pacer' | 'timeoutMs'>
   readonly peers: Peers;
   readonly peerStates: PeerStates;
   readonly traffic: Traffic;
+  readonly pause: Pause;
   readonly remainderBytesMax?: number | undefined;
   readonly onLeftovers: (keys: readonly Uint8Array[]) => void;
 }

@@ -5,6 +5,8 @@ import {
   LeaseDrain,
   type LocalReplicaPorts,
   OwnersHeadroom,
+  Pause,
+  pausingReplica,
   type Replica,
   replicaOfEpoch,
 } from '@kv/replication';
@@ -25,7 +27,7 @@ export interface Epoch {
   readonly background: ReturnType<typeof createBackgroundWork>;
 }
 
-export type EpochsPorts = Omit<BackgroundParts, keyof CoordinatedView | 'isStandby' | 'traffic'> &
+export type EpochsPorts = Omit<BackgroundParts, keyof CoordinatedView | 'isStandby' | 'traffic' | 'pause'> &
   ChannelPorts &
   Pick<LocalReplicaPorts, 'usage'>;
 
@@ -40,6 +42,7 @@ export class Epochs {
     headroomOf: (member) => this.#ports.peers.heartbeats.get(member)?.headroom,
   });
   readonly leaseDrain: LeaseDrain;
+  readonly pause: Pause;
   readonly #timing: Timing;
   readonly #ports: EpochsPorts;
   readonly #composition: NodeComposition;
@@ -61,7 +64,7 @@ export class Epochs {
     };
     const traffic = this.#traffic;
     this.leaseDrain = new LeaseDrain(views.self, ports);
-    this.#replica = (composition.localReplica ?? createLocalReplica)({
+    const replica = (composition.localReplica ?? createLocalReplica)({
       engine,
       hlc,
       view,
@@ -71,6 +74,8 @@ export class Epochs {
       headroom: this.headroom,
       leaseDrain: this.leaseDrain,
     });
+    this.pause = new Pause(ports);
+    this.#replica = pausingReplica(replica, this.pause);
     this.current = this.#open();
     views.listen({
       onLeaving: () => this.current.background.stop(),
@@ -121,6 +126,7 @@ export class Epochs {
       isStandby: isStandby(view, self),
       remainderBytesMax,
       traffic: this.#traffic,
+      pause: this.pause,
     };
     return {
       placement,

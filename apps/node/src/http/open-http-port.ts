@@ -75,5 +75,7 @@ async function figuresOf(
     frameSockets: listener.frameSockets?.(),
     refusedCalls: security.gate.refusedCalls,
     watches: parts.watches.size,
+    pauses: parts.epochs.pause.totals,
+    images: parts.images,
   };
 }

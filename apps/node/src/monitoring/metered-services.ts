@@ -1,6 +1,6 @@
 import { toKvError } from '@kv/errors';
 
-import type { CallContext, KvService, NodeServices } from '../transport.js';
+import type { CallContext, NodeServices } from '../transport.js';
 import type { CallMeter, CallTotals } from './call-meter.js';
 
 /**
@@ -8,10 +8,16 @@ import type { CallMeter, CallTotals } from './call-meter.js';
  * are left out, because their duration means nothing.
  */
 export function meteredServices({ kv, cluster, replica }: NodeServices, meter: CallMeter): NodeServices {
-  const { session, scan, watch, ...unary } = kv;
+  const { session, scan, export: exportPages, watch, ...unary } = kv;
   const { notices, ...calls } = replica;
   return {
-    kv: { ...metered('kv', unary, meter), session, watch, scan: meteredScan(scan, meter) },
+    kv: {
+      ...metered('kv', unary, meter),
+      session,
+      watch,
+      scan: meteredPages('scan', scan, meter),
+      export: meteredPages('export', exportPages, meter),
+    },
     cluster: metered('cluster', cluster, meter),
     replica: { ...metered('replica', calls, meter), notices },
   };
@@ -39,13 +45,19 @@ function metered<Service extends object>(
   return Object.fromEntries(entries) as Service;
 }
 
+type Paged<Request, Page> = (request: Request, context: CallContext) => AsyncIterable<Page>;
+
 /** Counts each page as a call, without the time that its reader takes. */
-function meteredScan(scan: KvService['scan'], meter: CallMeter): KvService['scan'] {
-  const totals = meter.totalsOf('kv', 'scan');
+function meteredPages<Request, Page>(
+  name: string,
+  pagesOf: Paged<Request, Page>,
+  meter: CallMeter,
+): Paged<Request, Page> {
+  const totals = meter.totalsOf('kv', name);
   return async function* (request, context) {
     const call = { beganAtMs: meter.nowMs(), principal: context.principal };
     try {
-      for await (const page of scan(request, context)) {
+      for await (const page of pagesOf(request, context)) {
         meter.record(totals, call);
         yield page;
         call.beganAtMs = meter.nowMs();

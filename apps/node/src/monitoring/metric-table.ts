@@ -1,7 +1,7 @@
 /** Describes every metric. `npm run gen` copies the names, types, labels and help texts into docs/MONITORING.md. */
 import { physicalMs, type Timestamp } from '@kv/hlc';
 import type { VitalsResponse, StatusResponse } from '@kv/proto';
-import type { AntiEntropyCounters, Coordinator, RebuildCounters } from '@kv/replication';
+import type { AntiEntropyCounters, Coordinator, Images, Pause, RebuildCounters } from '@kv/replication';
 import type { EngineStats } from '@kv/storage';
 
 import type { Member } from '../membership/views/members.js';
@@ -22,6 +22,8 @@ export interface Figures {
   readonly frameSockets: number | undefined;
   readonly refusedCalls: number;
   readonly watches: number;
+  readonly pauses: Pause['totals'];
+  readonly images: Pick<Images, 'size' | 'bytes'>;
   readonly process: ReturnType<ProcessMonitor['figures']>;
 }
 
@@ -37,7 +39,7 @@ export const callDurations = {
   name: 'kv_call_duration_seconds',
   type: 'histogram',
   labelNames: ['service', 'call'],
-  help: 'The duration of each call, each operation of a session, and each page of a scan.',
+  help: 'The duration of each call, each operation of a session, and each page of a scan or an export.',
 } as const;
 
 export const callErrors = {
@@ -188,6 +190,16 @@ export const metricTable: Readonly<Record<string, Plain | Labelled>> = {
   kv_watch_reads_total: [
     'Counts the reads of changed keys. All watches of a key share one read.',
     (f) => f.coordinator.watchReads,
+  ],
+  kv_export_pauses_total: ['Counts the pauses of this node for exports.', (f) => f.pauses.count],
+  kv_export_pause_seconds_total: [
+    'The time for which this node has held back its answers in those pauses.',
+    (f) => f.pauses.durationMs / 1_000,
+  ],
+  kv_export_images: ['The number of images that this node keeps for running exports.', (f) => f.images.size],
+  kv_export_image_bytes: [
+    'The memory of those images. It is not part of `kv_memory_bytes`.',
+    (f) => f.images.bytes,
   ],
   kv_read_repairs_total: [
     'Counts the repairs that reads left to the background.',

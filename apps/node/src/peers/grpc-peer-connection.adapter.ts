@@ -43,8 +43,8 @@ export function connectGrpc(
   const cluster = link();
   // An update waits for calls in the other direction. On a shared link two members could fill it for each other.
   const updates = link();
-  // A stream of notices breaks if its pings wait behind pages.
-  const notices = link();
+  // A stream of notices breaks if its pings wait behind pages, and a pause would last longer.
+  const urgent = link();
 
   function callOn<Name extends ReplicaCall>(
     on: Link,
@@ -80,7 +80,10 @@ export function connectGrpc(
     usage: callOn(cluster, 'usage'),
     progress: callOn(cluster, 'progress'),
     update: callOn(updates, 'update'),
-    notices: callOn(notices, 'notices'),
+    notices: callOn(urgent, 'notices'),
+    pause: callOn(urgent, 'pause'),
+    resume: callOn(urgent, 'resume'),
+    readImage: callOn(cluster, 'readImage'),
     describe: publicCall(ClusterDefinition.methods.describe, { connection, address }),
     status: publicCall(ClusterDefinition.methods.status, { connection, address }),
     vitals: publicCall(ClusterDefinition.methods.vitals, { connection, address }),

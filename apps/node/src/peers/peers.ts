@@ -1,5 +1,10 @@
 import { type Ballot, type Heartbeat, memberNumbered, roleOf, type View, type Vote } from '@kv/membership';
+import type { ReplyHeader, RequestHeader } from '@kv/proto/internal';
 import {
+  type AskForImage,
+  type ImageCall,
+  type ImageReplies,
+  type ImageRequests,
   type Incarnation,
   isFence,
   type NoticesReply,
@@ -21,7 +26,7 @@ import { fromUpdateRequest, toUpdateResult } from '../messages/update-messages.j
 import { fromView, toVotes } from '../messages/view-messages.js';
 import { answerWithinMs } from '../server/call-options.js';
 import type { WorkLimit } from '../server/work-limit.js';
-import type { NodeTransport, PeerConnection } from '../transport.js';
+import type { Call, NodeTransport, PeerConnection } from '../transport.js';
 import { type ChannelPorts, createMemberChannel } from './member-channel.js';
 import { type ExchangeOptions, type ExchangePorts, ProbeExchange } from './probe-exchange.js';
 import { createRemoteReplica } from './remote-replica.js';
@@ -34,6 +39,13 @@ export interface PeersPorts extends ExchangePorts, ChannelPorts {
 export interface VoteReply extends Vote {
   readonly incarnations: readonly Incarnation[];
 }
+
+type ImageConnection = {
+  readonly [Name in ImageCall]?: Call<
+    ImageRequests[Name] & { header: RequestHeader },
+    ImageReplies[Name] & { header: ReplyHeader | undefined }
+  >;
+};
 
 /**
  * The other members of the view. Views spread only by probes: a member that meets a newer epoch probes the member that has
@@ -189,6 +201,15 @@ export class Peers {
     openReplyHeader(response.header, member, this.#options);
     return response.used;
   }
+
+  readonly askForImage: AskForImage = async (member, name, request, timeoutMs) => {
+    const header = requestHeader(this.#options, this.#ports, { deadlineMs: timeoutMs });
+    const connection: ImageConnection = this.connectionTo(member);
+    const response = await connection[name]?.({ ...request, header }, { timeoutMs });
+    if (response === undefined)
+      throw new ReplicaUnreachable('the transport carries no images', { sent: false });
+    return { ...response, ...openReplyHeader(response.header, member, this.#options) };
+  };
 
   async askForVote(member: number, epoch: number, { ballot, value }: Ballot): Promise<VoteReply> {
     const { timeoutMs } = this.#options;

@@ -16,7 +16,7 @@ export interface NodeCallHandler extends CallHandler {
 }
 
 /** These calls change nothing, and last for as long as their caller does not read. So they can be ended at any time, and have to be. */
-const streamedReads: ReadonlySet<Action> = new Set(['watch', 'scan']);
+const streamedReads: ReadonlySet<Action> = new Set(['watch', 'scan', 'export']);
 
 /** @param gate if undefined, everybody may do everything */
 export function guarded(method: NodeMethod, action: Action, gate: Gate | undefined): ServedMethod {

@@ -14,7 +14,7 @@ import { workOf } from './work-limit.js';
 export function createKvService(
   options: { readonly requestTimeoutMs: number },
   ports: SessionServicePorts & { readonly coordinator: Coordinator },
-): Omit<KvService, 'watch'> {
+): Omit<KvService, 'watch' | 'export'> {
   const { coordinator, shedder, workLimit } = ports;
   return {
     session: createSessionService(options, ports),

@@ -1,9 +1,9 @@
-/** The calls that members make to each other beside those to a replica: probes, purge rounds, votes, joins, updates, notices, usage and progress. */
+/** The calls that members make to each other beside those to a replica: probes, purge rounds, votes, joins, updates, notices, usage, progress and images. */
 import { KvError } from '@kv/errors';
 import { memberOf } from '@kv/hlc';
 import { movedAddresses } from '@kv/membership';
 import type { PingRequest, ReplyHeader } from '@kv/proto/internal';
-import type { UpdateResult } from '@kv/replication';
+import type { ImageCall, UpdateResult } from '@kv/replication';
 import { formatLevels } from '@kv/storage';
 
 import type { Judgement } from '../membership/admission/membership-status.js';
@@ -29,7 +29,7 @@ import type { ReplicaRequest, ReplicaService } from '../transport.js';
 
 export type MemberService = Pick<
   ReplicaService,
-  'ping' | 'round' | 'vote' | 'join' | 'update' | 'notices' | 'usage' | 'progress'
+  'ping' | 'round' | 'vote' | 'join' | 'update' | 'notices' | 'usage' | 'progress' | ImageCall
 >;
 
 const refoundedMessage =
@@ -45,14 +45,6 @@ export function createMemberService(
 ): MemberService {
   const { header: options, identity, engine, hlc, membership, views, peers, epochs, changer } = parts;
   const reply = (): ReplyHeader => replyHeader(options, { hlc, clock }, options.purgeFloor());
-  const answer = <Body>(
-    { header }: Pick<PingRequest, 'header'>,
-    bodyOf: () => Body,
-  ): Promise<Body & { header: ReplyHeader }> =>
-    new Promise((resolve) => {
-      checkedHeader(header, options);
-      resolve({ header: reply(), ...bodyOf() });
-    });
 
   return {
     ping: async (request) => {
@@ -105,10 +97,31 @@ export function createMemberService(
       checkedHeader(request.header, options);
       return fromNotices(await parts.notifier.answer(request), reply());
     },
+    ...immediateCalls(parts, reply),
+  };
+}
+
+/** Returns the handlers that wait for nothing. The header of each reply describes the very turn in which its body was made. */
+function immediateCalls(
+  { header: options, usage, coordinator, images }: NodeParts,
+  reply: () => ReplyHeader,
+): Pick<MemberService, 'usage' | 'progress' | ImageCall> {
+  const answer = <Body>(
+    { header }: Pick<PingRequest, 'header'>,
+    bodyOf: () => Body,
+  ): Promise<Body & { header: ReplyHeader }> =>
+    new Promise((resolve) => {
+      checkedHeader(header, options);
+      resolve({ header: reply(), ...bodyOf() });
+    });
+  return {
     // A member without `--evict-prefix` does not track which keys are used.
-    usage: (request) => answer(request, () => ({ used: parts.usage?.answer(request) ?? [] })),
+    usage: (request) => answer(request, () => ({ used: usage?.answer(request) ?? [] })),
     progress: (request) =>
-      answer(request, () => ({ patienceMs: parts.coordinator.transactions.patienceMs(request.timestamp) })),
+      answer(request, () => ({ patienceMs: coordinator.transactions.patienceMs(request.timestamp) })),
+    pause: (request) => answer(request, () => images.pause(request)),
+    resume: (request) => answer(request, () => images.resume(request)),
+    readImage: (request) => answer(request, () => images.readImage(request)),
   };
 }
 

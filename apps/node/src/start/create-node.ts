@@ -35,6 +35,7 @@ import type { NodeTransport } from '../transport.js';
 import { createClocks } from './create-clocks.js';
 import { createNodeCoordinator } from './create-coordinator.js';
 import { createEvictor } from './create-evictor.js';
+import { createExports } from './create-exports.js';
 import { createServices } from './create-services.js';
 import { createWatches } from './create-watches.js';
 import { openStores, type Stores } from './open-stores.js';
@@ -153,10 +154,11 @@ async function openParts(
     return views.close();
   });
 
-  // 7. Watches.
+  // 7. Watches and exports.
   const watching = createWatches({ ...shared, peers, health, coordinator }, composition);
   const parts = { header, peers, health, epochs, coordinator, evictor, changer, heartbeat, viewDecisions };
-  return { ...stores, ...clocks, ...watching, ...parts, peerStates, usage, workLimit };
+  const exporting = createExports({ ...shared, ...parts, decisions }, composition);
+  return { ...stores, ...clocks, ...watching, ...exporting, ...parts, peerStates, usage, workLimit };
 }
 
 async function bringOnline(
@@ -207,6 +209,7 @@ async function bringOnline(
   readiness.start((isServing) => listener.setServing(isServing));
   // Watches end before the listener drains, because their calls would never end by themselves.
   teardown.defer(parts.endWatches);
+  teardown.defer(() => parts.images.close());
   teardown.defer(() => readiness.stop());
   teardown.defer(async () => {
     stopDrainMs -= await epochs.leaseDrain.drain(stopDrainMs);

@@ -10,6 +10,7 @@ import { defaults, type NodeOptions } from '../options.js';
 import type { NodePorts } from '../ports.js';
 import type { Security } from '../security/security.js';
 import { createClusterService } from '../server/cluster-service.js';
+import { createExportService } from '../server/export-service.js';
 import { createKvService } from '../server/kv-service.js';
 import { type LoadShedder, createLoadShedder } from '../server/load-shedder.js';
 import { createMemberService } from '../server/member-service.js';
@@ -72,6 +73,7 @@ export function createServices(options: NodeOptions, ports: NodePorts, sources: 
     kv: {
       ...createKvService({ requestTimeoutMs }, { coordinator, shedder, workLimit, meter, timers, logger }),
       ...createWatchService(parts),
+      ...createExportService(parts),
     },
     cluster,
     replica: {

@@ -1,5 +1,14 @@
 import type { Heartbeat, ViewDecisions } from '@kv/membership';
-import type { Coordinator, Evictor, KeyUsage, Notifier, Watches } from '@kv/replication';
+import type {
+  Coordinator,
+  Evictor,
+  ExportPage,
+  ExportRequest,
+  Images,
+  KeyUsage,
+  Notifier,
+  Watches,
+} from '@kv/replication';
 
 import type { Epochs } from '../epochs/epochs.js';
 import type { ViewChanger } from '../membership/changes/view-changer.js';
@@ -30,6 +39,8 @@ export interface NodeParts extends Stores, Clocks {
   readonly notifier: Notifier;
   readonly watches: Watches;
   readonly endWatches: () => void;
+  readonly images: Images;
+  readonly runExport: (request: ExportRequest, signal: AbortSignal) => AsyncIterable<ExportPage>;
 }
 
 /** What a step of the start builds on: the ports, the stores, the clocks, and the named parts of earlier steps. */

@@ -19,7 +19,7 @@ import { formatLevels, type StorageEngine } from '@kv/storage';
 import type { Logger } from '../../ports.js';
 import type { MemberMemory } from './member-memory.js';
 
-const levels = { views: 1, ...formatLevels, homes: 4 } as const;
+const levels = { views: 1, ...formatLevels, homes: 4, exports: 4 } as const;
 const featureNames: Record<Feature, string> = {
   updates: 'conditional writes, counters, locks and watches',
   transactions: 'transactions',
@@ -126,7 +126,7 @@ export class SharedRules {
   }
 
   /** Returns the members that ran a release without the feature when they were last heard. */
-  olderMembers(feature: Feature): ViewMember[] {
+  olderMembers(feature: keyof typeof levels): ViewMember[] {
     return this.#peers().filter(({ number }) => {
       const statement = this.#statements.get(number);
       return statement !== undefined && !knows(statement, levels[feature]);

@@ -417,6 +417,26 @@ export interface ScanResponse {
   next: Buffer;
 }
 
+export interface ExportRequest {
+  /** Only keys that begin with this prefix are returned; empty = all. */
+  prefix: Buffer;
+  /** The level must be QUORUM, which is the default, or ALL. */
+  consistency: ConsistencyLevel;
+}
+
+/**
+ * The first message of a call is empty, and tells that the node has accepted the export. Until then, another node may do better. If another
+ * export began less than five seconds ago, the call then fails with `overloaded`, and `retry_after_ms` says how long to wait.
+ */
+export interface ExportResponse {
+  /** The list may be empty although more entries follow. */
+  entries: ScanEntry[];
+  /** The moment in Unix milliseconds, by the cluster's clock. Every message but the first has it. */
+  momentMs: number;
+  /** The export is complete. A stream that ends without this was cut short. */
+  isLast: boolean;
+}
+
 export interface TouchRequest {
   key: Buffer;
   /** Milliseconds from now after which the value is gone; 0 = never. */
@@ -3485,6 +3505,140 @@ export const ScanResponse = {
   },
 };
 
+class ExportRequestFields implements ExportRequest {
+  prefix: ExportRequest["prefix"] = noBytes;
+  consistency: ExportRequest["consistency"] = 0;
+}
+
+function createBaseExportRequest(): ExportRequest {
+  return new ExportRequestFields();
+}
+
+export const ExportRequest = {
+  encode(message: ExportRequest, writer: _m0.Writer = _m0.Writer.create()): _m0.Writer {
+    if (message.prefix.length !== 0) {
+      writer.uint32(10).bytes(message.prefix);
+    }
+    if (message.consistency !== 0) {
+      writer.uint32(16).int32(message.consistency);
+    }
+    return writer;
+  },
+
+  decode(input: _m0.Reader | Uint8Array, length?: number): ExportRequest {
+    const reader = input instanceof _m0.Reader ? input : _m0.Reader.create(input);
+    let end = length === undefined ? reader.len : reader.pos + length;
+    const message = createBaseExportRequest();
+    while (reader.pos < end) {
+      const tag = reader.uint32();
+      switch (tag >>> 3) {
+        case 1:
+          if (tag !== 10) {
+            break;
+          }
+
+          message.prefix = reader.bytes() as Buffer;
+          continue;
+        case 2:
+          if (tag !== 16) {
+            break;
+          }
+
+          message.consistency = reader.int32() as any;
+          continue;
+      }
+      if ((tag & 7) === 4 || tag === 0) {
+        break;
+      }
+      reader.skipType(tag & 7);
+    }
+    return message;
+  },
+
+  create(base?: DeepPartial<ExportRequest>): ExportRequest {
+    return ExportRequest.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<ExportRequest>): ExportRequest {
+    const message = createBaseExportRequest();
+    message.prefix = object.prefix ?? noBytes;
+    message.consistency = object.consistency ?? 0;
+    return message;
+  },
+};
+
+class ExportResponseFields implements ExportResponse {
+  entries: ExportResponse["entries"] = [];
+  momentMs: ExportResponse["momentMs"] = 0;
+  isLast: ExportResponse["isLast"] = false;
+}
+
+function createBaseExportResponse(): ExportResponse {
+  return new ExportResponseFields();
+}
+
+export const ExportResponse = {
+  encode(message: ExportResponse, writer: _m0.Writer = _m0.Writer.create()): _m0.Writer {
+    for (const v of message.entries) {
+      ScanEntry.encode(v!, writer.uint32(10).fork()).ldelim();
+    }
+    if (message.momentMs !== 0) {
+      writer.uint32(16).int64(message.momentMs);
+    }
+    if (message.isLast !== false) {
+      writer.uint32(24).bool(message.isLast);
+    }
+    return writer;
+  },
+
+  decode(input: _m0.Reader | Uint8Array, length?: number): ExportResponse {
+    const reader = input instanceof _m0.Reader ? input : _m0.Reader.create(input);
+    let end = length === undefined ? reader.len : reader.pos + length;
+    const message = createBaseExportResponse();
+    while (reader.pos < end) {
+      const tag = reader.uint32();
+      switch (tag >>> 3) {
+        case 1:
+          if (tag !== 10) {
+            break;
+          }
+
+          message.entries.push(ScanEntry.decode(reader, reader.uint32()));
+          continue;
+        case 2:
+          if (tag !== 16) {
+            break;
+          }
+
+          message.momentMs = longToNumber(reader.int64() as Long);
+          continue;
+        case 3:
+          if (tag !== 24) {
+            break;
+          }
+
+          message.isLast = reader.bool();
+          continue;
+      }
+      if ((tag & 7) === 4 || tag === 0) {
+        break;
+      }
+      reader.skipType(tag & 7);
+    }
+    return message;
+  },
+
+  create(base?: DeepPartial<ExportResponse>): ExportResponse {
+    return ExportResponse.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<ExportResponse>): ExportResponse {
+    const message = createBaseExportResponse();
+    message.entries = object.entries?.map((e) => ScanEntry.fromPartial(e)) || [];
+    message.momentMs = object.momentMs ?? 0;
+    message.isLast = object.isLast ?? false;
+    return message;
+  },
+};
+
 class TouchRequestFields implements TouchRequest {
   key: TouchRequest["key"] = noBytes;
   ttlMs: TouchRequest["ttlMs"] = 0;
@@ -4617,6 +4771,18 @@ export const KVDefinition = {
       responseStream: true,
       options: {},
     },
+    /**
+     * A backup: returns the entries as they were at one moment, in the order of Scan. It pauses the whole cluster for one round trip, and
+     * needs the right to read all keys. A failed export cannot be resumed, but a Scan after its last key completes it without the moment.
+     */
+    export: {
+      name: "Export",
+      requestType: ExportRequest,
+      requestStream: false,
+      responseType: ExportResponse,
+      responseStream: true,
+      options: {},
+    },
     /** Sets a new expiry without resending the value, which gets a new version. It never undoes a put or a delete. */
     touch: {
       name: "Touch",
@@ -4702,6 +4868,14 @@ export interface KVServiceImplementation<CallContextExt = {}> {
     request: ScanRequest,
     context: CallContext & CallContextExt,
   ): ServerStreamingMethodResult<DeepPartial<ScanResponse>>;
+  /**
+   * A backup: returns the entries as they were at one moment, in the order of Scan. It pauses the whole cluster for one round trip, and
+   * needs the right to read all keys. A failed export cannot be resumed, but a Scan after its last key completes it without the moment.
+   */
+  export(
+    request: ExportRequest,
+    context: CallContext & CallContextExt,
+  ): ServerStreamingMethodResult<DeepPartial<ExportResponse>>;
   /** Sets a new expiry without resending the value, which gets a new version. It never undoes a put or a delete. */
   touch(request: TouchRequest, context: CallContext & CallContextExt): Promise<DeepPartial<TouchResponse>>;
   /**
@@ -4761,6 +4935,11 @@ export interface KVClient<CallOptionsExt = {}> {
    * and is not offered at LINEARIZABLE.
    */
   scan(request: DeepPartial<ScanRequest>, options?: CallOptions & CallOptionsExt): AsyncIterable<ScanResponse>;
+  /**
+   * A backup: returns the entries as they were at one moment, in the order of Scan. It pauses the whole cluster for one round trip, and
+   * needs the right to read all keys. A failed export cannot be resumed, but a Scan after its last key completes it without the moment.
+   */
+  export(request: DeepPartial<ExportRequest>, options?: CallOptions & CallOptionsExt): AsyncIterable<ExportResponse>;
   /** Sets a new expiry without resending the value, which gets a new version. It never undoes a put or a delete. */
   touch(request: DeepPartial<TouchRequest>, options?: CallOptions & CallOptionsExt): Promise<TouchResponse>;
   /**

@@ -8,6 +8,14 @@
 import type { CallContext, CallOptions } from "nice-grpc-common";
 import _m0 from "protobufjs/minimal.js";
 import { Error } from "../../v1/error.js";
+import {
+  PauseRequest,
+  PauseResponse,
+  ReadImageRequest,
+  ReadImageResponse,
+  ResumeRequest,
+  ResumeResponse,
+} from "./image.js";
 import { NoticesRequest, NoticesResponse } from "./notice.js";
 import {
   CompareRequest,
@@ -100,6 +108,18 @@ export interface LinkRequest {
   progress?:
     | ProgressRequest
     | undefined;
+  /** Makes the receiver keep an image of its records for an export, and hold back its answers. */
+  pause?:
+    | PauseRequest
+    | undefined;
+  /** Ends the pause. The call fails if the pause has ended by itself, because the image does not count then. */
+  resume?:
+    | ResumeRequest
+    | undefined;
+  /** One page of a partition, or one status, as it was when the receiver paused. */
+  readImage?:
+    | ReadImageRequest
+    | undefined;
   /**
    * How long the caller still waits, in milliseconds; 0 = no bound. Work that cannot be done by then is not begun. The field is
    * last and has a fixed size, so that a queued message can get a new deadline without being encoded again.
@@ -126,6 +146,9 @@ export interface LinkResponse {
   notices?: NoticesResponse | undefined;
   usage?: UsageResponse | undefined;
   progress?: ProgressResponse | undefined;
+  pause?: PauseResponse | undefined;
+  resume?: ResumeResponse | undefined;
+  readImage?: ReadImageResponse | undefined;
 }
 
 class LinkRequestFields implements LinkRequest {
@@ -145,6 +168,9 @@ class LinkRequestFields implements LinkRequest {
   notices: LinkRequest["notices"] = undefined;
   usage: LinkRequest["usage"] = undefined;
   progress: LinkRequest["progress"] = undefined;
+  pause: LinkRequest["pause"] = undefined;
+  resume: LinkRequest["resume"] = undefined;
+  readImage: LinkRequest["readImage"] = undefined;
   deadlineMs: LinkRequest["deadlineMs"] = 0;
 }
 
@@ -201,6 +227,15 @@ export const LinkRequest = {
     }
     if (message.progress !== undefined) {
       ProgressRequest.encode(message.progress, writer.uint32(138).fork()).ldelim();
+    }
+    if (message.pause !== undefined) {
+      PauseRequest.encode(message.pause, writer.uint32(146).fork()).ldelim();
+    }
+    if (message.resume !== undefined) {
+      ResumeRequest.encode(message.resume, writer.uint32(154).fork()).ldelim();
+    }
+    if (message.readImage !== undefined) {
+      ReadImageRequest.encode(message.readImage, writer.uint32(162).fork()).ldelim();
     }
     if (message.deadlineMs !== 0) {
       writer.uint32(125).fixed32(message.deadlineMs);
@@ -327,6 +362,27 @@ export const LinkRequest = {
 
           message.progress = ProgressRequest.decode(reader, reader.uint32());
           continue;
+        case 18:
+          if (tag !== 146) {
+            break;
+          }
+
+          message.pause = PauseRequest.decode(reader, reader.uint32());
+          continue;
+        case 19:
+          if (tag !== 154) {
+            break;
+          }
+
+          message.resume = ResumeRequest.decode(reader, reader.uint32());
+          continue;
+        case 20:
+          if (tag !== 162) {
+            break;
+          }
+
+          message.readImage = ReadImageRequest.decode(reader, reader.uint32());
+          continue;
         case 15:
           if (tag !== 125) {
             break;
@@ -394,6 +450,15 @@ export const LinkRequest = {
     message.progress = (object.progress !== undefined && object.progress !== null)
       ? ProgressRequest.fromPartial(object.progress)
       : undefined;
+    message.pause = (object.pause !== undefined && object.pause !== null)
+      ? PauseRequest.fromPartial(object.pause)
+      : undefined;
+    message.resume = (object.resume !== undefined && object.resume !== null)
+      ? ResumeRequest.fromPartial(object.resume)
+      : undefined;
+    message.readImage = (object.readImage !== undefined && object.readImage !== null)
+      ? ReadImageRequest.fromPartial(object.readImage)
+      : undefined;
     message.deadlineMs = object.deadlineMs ?? 0;
     return message;
   },
@@ -417,6 +482,9 @@ class LinkResponseFields implements LinkResponse {
   notices: LinkResponse["notices"] = undefined;
   usage: LinkResponse["usage"] = undefined;
   progress: LinkResponse["progress"] = undefined;
+  pause: LinkResponse["pause"] = undefined;
+  resume: LinkResponse["resume"] = undefined;
+  readImage: LinkResponse["readImage"] = undefined;
 }
 
 function createBaseLinkResponse(): LinkResponse {
@@ -475,6 +543,15 @@ export const LinkResponse = {
     }
     if (message.progress !== undefined) {
       ProgressResponse.encode(message.progress, writer.uint32(138).fork()).ldelim();
+    }
+    if (message.pause !== undefined) {
+      PauseResponse.encode(message.pause, writer.uint32(146).fork()).ldelim();
+    }
+    if (message.resume !== undefined) {
+      ResumeResponse.encode(message.resume, writer.uint32(154).fork()).ldelim();
+    }
+    if (message.readImage !== undefined) {
+      ReadImageResponse.encode(message.readImage, writer.uint32(162).fork()).ldelim();
     }
     return writer;
   },
@@ -605,6 +682,27 @@ export const LinkResponse = {
 
           message.progress = ProgressResponse.decode(reader, reader.uint32());
           continue;
+        case 18:
+          if (tag !== 146) {
+            break;
+          }
+
+          message.pause = PauseResponse.decode(reader, reader.uint32());
+          continue;
+        case 19:
+          if (tag !== 154) {
+            break;
+          }
+
+          message.resume = ResumeResponse.decode(reader, reader.uint32());
+          continue;
+        case 20:
+          if (tag !== 162) {
+            break;
+          }
+
+          message.readImage = ReadImageResponse.decode(reader, reader.uint32());
+          continue;
       }
       if ((tag & 7) === 4 || tag === 0) {
         break;
@@ -665,6 +763,15 @@ export const LinkResponse = {
       : undefined;
     message.progress = (object.progress !== undefined && object.progress !== null)
       ? ProgressResponse.fromPartial(object.progress)
+      : undefined;
+    message.pause = (object.pause !== undefined && object.pause !== null)
+      ? PauseResponse.fromPartial(object.pause)
+      : undefined;
+    message.resume = (object.resume !== undefined && object.resume !== null)
+      ? ResumeResponse.fromPartial(object.resume)
+      : undefined;
+    message.readImage = (object.readImage !== undefined && object.readImage !== null)
+      ? ReadImageResponse.fromPartial(object.readImage)
       : undefined;
     return message;
   },

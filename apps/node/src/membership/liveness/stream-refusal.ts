@@ -1,0 +1,21 @@
+import { KvError } from '@kv/errors';
+import type { ClockFence } from '@kv/hlc';
+import type { Health } from '@kv/replication';
+
+interface StreamRefusalPorts {
+  readonly clockFence: Pick<ClockFence, 'verdict'>;
+  readonly membership: { isAdmitted(): boolean };
+  readonly health: Pick<Health, 'sickness'>;
+}
+
+/**
+ * Returns why another node should serve a watch or an export, or undefined if this one can. Both name a time, so they need a clock that
+ * the peers have confirmed (rules 43 and 63). On a node that is cut off, both would wait for the other members in vain (rule 59).
+ */
+export function streamRefusal({ clockFence, membership, health }: StreamRefusalPorts): KvError | undefined {
+  if (clockFence.verdict() !== 'ok')
+    return new KvError('unavailable', "this node's clock jumped, or disagrees with the other nodes' clocks");
+  if (!membership.isAdmitted()) return new KvError('unavailable', 'this node has not heard its peers yet');
+  if (health.sickness === 'cut-off') return new KvError('unavailable', 'this node is cut off from its peers');
+  return undefined;
+}

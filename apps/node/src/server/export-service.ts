@@ -1,0 +1,25 @@
+/** Serves the call `Export` of the public service. */
+import { streamRefusal } from '../membership/liveness/stream-refusal.js';
+import { authorize, localPrincipal } from '../security/principal.js';
+import type { NodeParts } from '../start/parts.js';
+import type { KvService } from '../transport.js';
+import { toConsistency } from './call-options.js';
+import { fromEntry } from './kv-service.js';
+
+export function createExportService(parts: NodeParts): Pick<KvService, 'export'> {
+  return {
+    export: async function* ({ prefix, consistency }, { principal = localPrincipal, signal }) {
+      authorize(principal.identity(), 'export');
+      const request = { prefix, consistency: toConsistency(consistency) };
+      parts.coordinator.check.scan({ prefix, consistency: 'quorum' });
+      const refusal = streamRefusal(parts);
+      if (refusal !== undefined) throw refusal;
+      yield { entries: [], momentMs: 0, isLast: false };
+      for await (const page of parts.runExport(request, signal)) {
+        // An export may take hours, and the right may be taken away meanwhile.
+        authorize(principal.identity(), 'export');
+        yield { ...page, entries: page.entries.map(fromEntry) };
+      }
+    },
+  };
+}

@@ -1,0 +1,48 @@
+import { memberNumbered } from '@kv/membership';
+import { type Decisions, type ExportPorts, type ImageHandlers, Images, runExport } from '@kv/replication';
+
+import { openReplyHeader, replyHeader } from '../messages/message-header.js';
+import type { NodeComposition } from '../simulator-hooks.js';
+import type { NodeParts, Sources } from './parts.js';
+
+type ExportSources = Sources<'header' | 'peers' | 'epochs' | 'changer'> & {
+  readonly decisions: Decisions;
+};
+
+/** Creates the exports that this node serves, and the images that it keeps for the exports of all nodes. */
+export function createExports(
+  parts: ExportSources,
+  { imagesPorts, exportPorts }: NodeComposition,
+): Pick<NodeParts, 'images' | 'runExport'> {
+  const { identity, header, views, membership, peers, epochs, changer, timers } = parts;
+  const sources = { ...parts, pause: epochs.pause };
+  const images = new Images(imagesPorts?.(sources) ?? sources);
+  const own: ImageHandlers = images;
+  views.listen({ onView: () => images.dropAll() });
+  const ports: ExportPorts = {
+    ...parts,
+    images,
+    ask: async (member, name, request, timeoutMs) => {
+      if (member !== views.self) return peers.askForImage(member, name, request, timeoutMs);
+      // Otherwise an export that needs no other member would block the event loop until it has read all partitions.
+      if (name === 'readImage') await new Promise<void>((resolve) => timers.nextTurn(resolve));
+      const facts = openReplyHeader(replyHeader(header, parts, header.purgeFloor()), member);
+      return { ...own[name](request), ...facts };
+    },
+    view: () => ({
+      placement: epochs.current.placement,
+      partitions: identity.partitions,
+      replicationFactor: views.view.layout.copies,
+      isChanging: views.view.next !== undefined,
+      present: new Map(
+        [...changer.heartbeats()]
+          .filter(([, { isAdmitted }]) => isAdmitted)
+          .map(([member, { suspects }]) => [member, suspects]),
+      ),
+      older: membership.rules.olderMembers('exports').map(({ number }) => number),
+    }),
+    nameOf: (member) => memberNumbered(views.view, member)?.id ?? `member ${member}`,
+  };
+  const composed = exportPorts?.(ports) ?? ports;
+  return { images, runExport: (request, signal) => runExport(request, composed, signal) };
+}
