@@ -24,7 +24,8 @@ export type CliClient = Pick<
   | 'explain'
   | 'changeMembers'
   | 'close'
->;
+> &
+  Partial<Pick<KvClient<'binary', 'binary'>, 'export'>>;
 
 export type CliClientOptions = KvClientOptions<Extract<Encoding, 'binary'>, 'binary'>;
 

@@ -70,6 +70,8 @@ export {
   type PurgingStatus,
 } from './admin/cluster-description.js';
 export { type KeyExplanation, type NodeVitals, type ReplicaExplanation } from './admin/diagnosis.js';
+export type { ExportOptions } from './options.js';
+export type { ExportPage } from './ranges/export.js';
 export { checkedLifetimeMs, type Lifetime } from './arguments/lifetime.js';
 export { isLockEntry } from './locks/lock-value.js';
 export { checkedServerTls, type ServerPems } from './transport/server-tls.adapter.js';

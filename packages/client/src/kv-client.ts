@@ -23,6 +23,7 @@ import type {
   CallerOptions,
   ClearOptions,
   DeleteIfOptions,
+  ExportOptions,
   IncrementOptions,
   KvClientOptions,
   KvClientPorts,
@@ -39,6 +40,7 @@ import type {
   UpdateOptions,
   WriteOptions,
 } from './options.js';
+import type { ExportPage } from './ranges/export.js';
 import { clear } from './ranges/clear.js';
 import type { Attempts } from './retries/attempts.js';
 import type { Commit, CommitResult, Transaction } from './updates/transactions.js';
@@ -416,6 +418,14 @@ export class KvClient<K extends AnyEncoding = 'utf8', V extends AnyEncoding = 'u
   /** Returns what each replica holds of a key, and which version wins. Unlike a read, it repairs nothing. */
   explain(key: Encodable<K>, options: CallerOptions = {}): Promise<KeyExplanation> {
     return this.#parts.admin.explain(key, options);
+  }
+
+  /**
+   * Reads a backup of one moment page by page, as `kv export --consistent` does. Each call pauses the whole cluster briefly, so it is for
+   * backup tools only. An application reads several keys consistently in a `transaction`.
+   */
+  export(options: ExportOptions = {}): AsyncGenerator<ExportPage<Decoded<K>, Decoded<V>>, void, undefined> {
+    return this.#parts.ranges.export(options);
   }
 
   /** Starts or previews a change of members, whose progress `describe` shows. The call is not retried. */

@@ -203,6 +203,8 @@ export interface ScanOptions<K extends AnyEncoding = 'utf8'> extends ReadOptions
   readonly timeoutMs?: number | undefined;
 }
 
+export type ExportOptions = Pick<ScanOptions, 'prefix' | 'consistency' | 'signal' | 'timeoutMs'>;
+
 /** A range of keys, which are compared by their bytes. It is open at an end that has no bound. */
 export interface KeyRange<K extends AnyEncoding = 'utf8'> {
   /** Selects the keys that begin with this prefix. It is text or bytes, whatever the key encoding. */

@@ -69,6 +69,7 @@ export async function serve({ clusterId = 'c', answer, range, scan }: Methods, p
     increment: unimplemented,
     commit: unimplemented,
     watch: unimplemented,
+    export: unimplemented,
     range: range ?? unimplemented,
     scan: scan ?? unimplemented,
     session: (requests, context) => serveSession(requests, context, answer ?? unimplemented),

@@ -4,16 +4,25 @@ import type { Command } from 'commander';
 
 import { bytesOfArgument } from '../bytes.js';
 import type { Act, CommandContext } from '../command.js';
-import { UsageError } from '../errors.js';
+import { messageOf, UsageError } from '../errors.js';
 import { type ExitCode, exitCodes } from '../exit-code.js';
 import { recordFields } from '../record-line.js';
 import { escapedLines } from '../terminal/output.js';
+import { ExportSource } from './export-source.js';
 import { gzipped } from './gzip.js';
 import { createProgress } from './progress.js';
 
 interface ExportOptions {
   readonly prefix?: string;
   readonly gzip?: boolean;
+  readonly consistent?: boolean;
+}
+
+/** What `--json` prints. It has either the moment, or the warning that says why there is none. */
+interface Summary {
+  readonly exported: number;
+  readonly moment?: string;
+  readonly warning?: string;
 }
 
 type Context = CommandContext<ExportOptions>;
@@ -28,11 +37,12 @@ export function addExportCommand(program: Command, act: Act): void {
   program
     .command('export')
     .description(
-      'write all keys and values as NDJSON to FILE or standard output; FILE appears only when it is complete',
+      'write all keys and values of one moment as NDJSON to FILE or standard output; FILE appears only when it is complete',
     )
     .argument('[FILE]')
     .option('--prefix <P>', 'export only the keys that begin with P')
     .option('--gzip', 'compress the output, so that kv import can tell whether the backup is complete')
+    .option('--consistent', 'fail if the export cannot be of one moment, instead of warning')
     .action(act(exportTo));
 }
 
@@ -54,18 +64,28 @@ async function exportToStream(name: 'stdout' | 'stderr', context: Context): Prom
     );
   }
   const target = name === 'stdout' ? out : err;
-  const exported = await exportRecords(context, async (chunks) => {
+  const summary = await exportRecords(context, async (chunks) => {
     for await (const chunk of chunks) await target.write(chunk);
     await target.flushed();
   });
   // After 2>&1 both streams lead into the backup.
   if (!isTerminal && io.isSameFile?.(io.stdout, io.stderr) === true) return exitCodes.ok;
-  await (name === 'stdout' ? err.line(`exported ${exported}`) : out.line(summaryOf(exported, context)));
+  if (name === 'stdout') {
+    await err.line(remarkOf(summary));
+    await err.line(`exported ${summary.exported}`);
+  } else {
+    if (summary.warning !== undefined && !context.global.json) await out.line(remarkOf(summary));
+    await out.line(lineOf(summary, context));
+  }
   return exitCodes.ok;
 }
 
-function summaryOf(exported: number, { global }: Context): string {
-  return global.json ? JSON.stringify({ exported }) : `exported ${exported}`;
+function lineOf(summary: Summary, { global }: Context): string {
+  return global.json ? JSON.stringify(summary) : `exported ${summary.exported}`;
+}
+
+function remarkOf({ moment, warning }: Summary): string {
+  return warning === undefined ? `moment ${moment}` : `warning: ${warning}`;
 }
 
 async function exportToFile(path: string, context: Context): Promise<ExitCode> {
@@ -74,9 +94,10 @@ async function exportToFile(path: string, context: Context): Promise<ExitCode> {
   try {
     // The pipeline waits until the file is synced and closed, so the file gets its name only when a crash cannot lose its
     // bytes.
-    const exported = await exportRecords(context, (chunks) => pipeline(chunks, file.stream));
+    const summary = await exportRecords(context, (chunks) => pipeline(chunks, file.stream));
     await file.commit();
-    await out.line(summaryOf(exported, context));
+    await err.line(remarkOf(summary));
+    await out.line(lineOf(summary, context));
   } catch (error) {
     file.stream.destroy();
     await file.discard();
@@ -88,23 +109,25 @@ async function exportToFile(path: string, context: Context): Promise<ExitCode> {
   return exitCodes.ok;
 }
 
-/** @returns the number of records */
 async function exportRecords(
   { client, io, err, options, signal }: Context,
   write: (chunks: AsyncIterable<Uint8Array>) => Promise<void>,
-): Promise<number> {
+): Promise<Summary> {
   const prefix =
     options.prefix === undefined
       ? undefined
       : bytesOfArgument(options.prefix, { name: '--prefix', base64: false });
-  const entries = client.scan({ prefix, signal });
+  const source = new ExportSource(
+    { prefix, isConsistent: options.consistent === true },
+    { client, io, signal },
+  );
   const progress = createProgress(io, { err });
   let exported = 0;
   async function* chunks(): AsyncGenerator<Uint8Array, void, undefined> {
     let lines = '';
-    for await (const entry of entries) {
-      lines += `${JSON.stringify(recordFields(entry))}\n`;
-      exported += 1;
+    for await (const entries of source.pages()) {
+      for (const entry of entries) lines += `${JSON.stringify(recordFields(entry))}\n`;
+      exported += entries.length;
       if (lines.length < chunkLength) continue;
       progress.update({ text: `${exported} exported` });
       yield Buffer.from(escapedLines(lines));
@@ -117,5 +140,6 @@ async function exportRecords(
   } finally {
     progress.stop();
   }
-  return exported;
+  if (source.moment instanceof Date) return { exported, moment: source.moment.toISOString() };
+  return { exported, warning: `this export is not of one moment: ${messageOf(source.moment)}` };
 }

@@ -5,6 +5,7 @@ import type {
   ClearOptions,
   CallerOptions,
   DeleteIfOptions,
+  ExportOptions,
   KvClientPorts,
   LockOptions,
   MirrorOptions,
@@ -51,6 +52,7 @@ export const putEntryNames = new Set(['key', 'value', 'version', ...Object.keys(
 const range = { prefix: true, gt: true, gte: true, lt: true, lte: true } as const;
 export const clearOptionNames = namesOf<ClearOptions>({ ...read, ...range });
 export const rangeOptionNames = namesOf<RangeOptions>({ ...read, ...range, reverse: true, limit: true });
+export const exportOptionNames = namesOf<ExportOptions>({ ...read, prefix: true });
 export const scanOptionNames = namesOf<ScanOptions>({
   ...read,
   ...{ prefix: true, after: true, ordered: true, reverse: true, limit: true },

@@ -5,14 +5,16 @@ import type { ScanEntry, ScanRequest } from '@kv/proto';
 import { keyBytes, prefixBytes } from '../arguments/bounded-bytes.js';
 import { checkedBoolean, checkedWhole } from '../arguments/checks.js';
 import type { AnyEncoding, Decoded } from '../arguments/encoding.js';
-import { rangeOptionNames, scanOptionNames } from '../arguments/option-names.js';
+import { exportOptionNames, rangeOptionNames, scanOptionNames } from '../arguments/option-names.js';
 import { scanTimeoutMsDefault } from '../limits.js';
 import { Call } from '../operations/call.js';
 import { type KeyValueEntry, keyValueEntryOf, unreadable, valueEntryOf } from '../operations/entry.js';
 import { offered } from '../operations/offered.js';
 import {
+  type CallerOptions,
   checkedScanLimit,
   checkedTimeoutMs,
+  type ExportOptions,
   levelMessageOf,
   type RangeOptions,
   type ResolvedOptions,
@@ -20,13 +22,14 @@ import {
 } from '../options.js';
 import type { Timers } from '../ports.js';
 import { createEntries, limitOf } from './entries.js';
+import { type ExportPage, runExport } from './export.js';
 import { keyBoundsOf } from './key-bounds.js';
 import { type RunCall, runScan } from './scan.js';
 
 /** Runs a call, with retries. */
 type Run = <R>(call: Call<R>) => Promise<R>;
 
-/** Reads many keys of the whole cluster: ranges in key order, and scans. */
+/** Reads many keys of the whole cluster: ranges in key order, scans and exports. */
 export class Ranges<K extends AnyEncoding, V extends AnyEncoding> {
   readonly #options: ResolvedOptions<K, V>;
   readonly #run: Run;
@@ -99,13 +102,28 @@ export class Ranges<K extends AnyEncoding, V extends AnyEncoding> {
     options: ScanOptions<K>,
     request: ScanRequest,
   ): AsyncGenerator<KeyValueEntry<Decoded<K>, Decoded<V>>, void, undefined> {
-    const { signal, timeoutMs = scanTimeoutMsDefault } = options;
-    const bounds = { timeoutMs: checkedTimeoutMs(timeoutMs), signal: checkedSignal(signal) };
-    const runCall: RunCall = (call) => this.#run(new Call('the next page of a scan', call, bounds));
+    const runCall = this.#calls('the next page of a scan', options);
     const { keys, values } = this.#options;
     for await (const entry of runScan(request, runCall)) {
       yield keyValueEntryOf(keys, values, entry);
     }
+  }
+
+  async *export(options: ExportOptions): AsyncGenerator<ExportPage<Decoded<K>, Decoded<V>>, void, undefined> {
+    checkNames(options, exportOptionNames);
+    const { keys, values } = this.#options;
+    const { prefix = '', consistency = this.#options.consistency } = options;
+    const { signal, timeoutMs = this.#options.timeoutMs } = options;
+    const request = { prefix: prefixBytes(prefix), consistency: levelMessageOf(consistency) };
+    const begin = this.#calls('the start of an export', { signal, timeoutMs });
+    const page = this.#calls('the next page of an export', options);
+    for await (const { momentMs, entries } of runExport(request, { begin, page }))
+      yield { momentMs, entries: entries.map((entry) => keyValueEntryOf(keys, values, entry)) };
+  }
+
+  #calls(name: string, { signal, timeoutMs = scanTimeoutMsDefault }: CallerOptions): RunCall {
+    const bounds = { timeoutMs: checkedTimeoutMs(timeoutMs), signal: checkedSignal(signal) };
+    return (call) => this.#run(new Call(name, call, bounds));
   }
 
   #each<Item>(

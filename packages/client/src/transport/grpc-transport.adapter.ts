@@ -18,6 +18,8 @@ import {
   encodeFramed,
   ExplainRequest,
   ExplainResponse,
+  ExportRequest,
+  ExportResponse,
   KVDefinition,
   type OwnCallName,
   RangeRequest,
@@ -76,6 +78,7 @@ const methods = {
   touch: [`/${KVDefinition.fullName}/Touch`, TouchRequest, TouchResponse],
   range: [`/${KVDefinition.fullName}/Range`, RangeRequest, RangeResponse],
   scan: [`/${KVDefinition.fullName}/Scan`, ScanRequest, ScanResponse],
+  export: [`/${KVDefinition.fullName}/Export`, ExportRequest, ExportResponse],
   watch: [`/${KVDefinition.fullName}/Watch`, WatchRequest, WatchResponse],
   describe: [`/${ClusterDefinition.fullName}/Describe`, DescribeRequest, DescribeResponse],
   status: [`/${ClusterDefinition.fullName}/Status`, StatusRequest, StatusResponse],
@@ -125,6 +128,10 @@ class GrpcConnection implements ClientConnection {
 
   scan(request: ScanRequest, options: CallOptions): AsyncIterable<ScanResponse> {
     return this.#call(methods.scan, request, options);
+  }
+
+  export(request: ExportRequest, options: CallOptions): AsyncIterable<ExportResponse> {
+    return this.#call(methods.export, request, options);
   }
 
   async *watch(request: WatchRequest, options: CallOptions): AsyncGenerator<WatchResponse, void, undefined> {

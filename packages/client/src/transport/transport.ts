@@ -6,6 +6,8 @@ import type {
   DescribeResponse,
   ExplainRequest,
   ExplainResponse,
+  ExportRequest,
+  ExportResponse,
   Operation,
   OperationResult,
   RangeRequest,
@@ -71,6 +73,7 @@ export interface ClientConnection {
   explain?(request: ExplainRequest, options: CallOptions): Promise<ExplainResponse>;
   /** The caller aborts the signal when the call is over, however it has ended. */
   watch?(request: WatchRequest, options: CallOptions): AsyncIterable<WatchResponse>;
+  export?(request: ExportRequest, options: CallOptions): AsyncIterable<ExportResponse>;
   scan(request: ScanRequest, options: CallOptions): AsyncIterable<ScanResponse>;
   describe(request: DescribeRequest, options: CallOptions): Promise<DescribeResponse>;
   status(request: StatusRequest, options: CallOptions): Promise<StatusResponse>;

@@ -1,0 +1,67 @@
+import type { KeyValueEntry } from '@kv/client';
+import { isKvError, KvError } from '@kv/errors';
+
+import type { CommandContext } from '../command.js';
+
+type Entry = KeyValueEntry<Uint8Array, Uint8Array>;
+
+export interface ExportTerms {
+  readonly prefix: Uint8Array | undefined;
+  /** Makes the export fail if it cannot be of one moment. */
+  readonly isConsistent: boolean;
+}
+
+/** A consistent export lets this many other exports go first before it gives up. */
+const waitsMax = 12;
+
+/** Reads the entries of one moment. If that fails, a scan continues after the last key, because both have the same order. */
+export class ExportSource {
+  /** After the last page, this is the export's moment, or the reason why it has none. */
+  moment: Date | KvError | undefined;
+  readonly #terms: ExportTerms;
+  readonly #context: Pick<CommandContext<unknown>, 'client' | 'io' | 'signal'>;
+
+  constructor(terms: ExportTerms, context: Pick<CommandContext<unknown>, 'client' | 'io' | 'signal'>) {
+    this.#terms = terms;
+    this.#context = context;
+  }
+
+  async *pages(): AsyncGenerator<readonly Entry[], void, undefined> {
+    const { prefix, isConsistent } = this.#terms;
+    const { client, signal } = this.#context;
+    let after: Uint8Array | undefined;
+    try {
+      for await (const entries of this.#pagesOfMoment()) {
+        after = entries.at(-1)?.key ?? after;
+        yield entries;
+      }
+      return;
+    } catch (error) {
+      // A user who has lost some rights midway would scan in another order, and miss keys.
+      if (!isKvError(error) || (error.code === 'permission-denied' && after !== undefined)) throw error;
+      if (isConsistent)
+        throw new KvError(error.code, `cannot export one moment: ${error.message}`, { cause: error });
+      this.moment = error;
+    }
+    for await (const entry of client.scan({ prefix, after, signal })) yield [entry];
+  }
+
+  async *#pagesOfMoment(): AsyncGenerator<readonly Entry[], void, undefined> {
+    const { prefix, isConsistent } = this.#terms;
+    const { client, io, signal } = this.#context;
+    if (client.export === undefined) throw new KvError('unimplemented', 'the client can only scan');
+    for (let waits = 0; ; waits += 1) {
+      try {
+        for await (const { momentMs, entries } of client.export({ prefix, signal })) {
+          this.moment = new Date(momentMs);
+          yield entries;
+        }
+        return;
+      } catch (error) {
+        const mayWait = isConsistent && this.moment === undefined && waits < waitsMax;
+        if (!mayWait || !isKvError(error) || error.retryAfterMs === undefined) throw error;
+        await io.sleep(error.retryAfterMs, signal);
+      }
+    }
+  }
+}
