@@ -11,7 +11,7 @@ export const operations = {
   scan: { kind: 'listing', right: 'read' },
   range: { kind: 'listing', right: 'read' },
   watch: { kind: 'listing', right: 'read' },
-  export: { kind: 'listing', right: 'read-all' },
+  export: { kind: 'listing', right: 'read' },
   put: { kind: 'write', right: 'write' },
   delete: { kind: 'write', right: 'write' },
   ticket: { kind: 'write', right: 'write' },
@@ -34,9 +34,9 @@ export interface OperationFacts {
   readonly kind: 'read' | 'listing' | 'write' | 'update';
   /**
    * The right that a user needs on the key. A write needs `read-write` if its answer always shows the value, as a conflict or a sum does.
-   * With `by-key`, the operation's handler asks for the right on each of its keys. `read-all` is the right `read` on every key.
+   * With `by-key`, the operation's handler asks for the right on each of its keys.
    */
-  readonly right: 'read' | 'write' | 'read-write' | 'read-all' | 'by-key';
+  readonly right: 'read' | 'write' | 'read-write' | 'by-key';
 }
 
 export type OperationName = keyof typeof operations;

@@ -22,13 +22,22 @@ import { as, clusterSecret, type Headers, rawClient, startSecuredNode } from './
 
 /** The rights that a method needs are repeated here on purpose, and not taken from the code under test. */
 type Need =
-  'nothing' | 'identity' | 'membership' | 'read' | 'write' | 'read and write' | 'admin' | 'admin of all';
+  | 'nothing'
+  | 'identity'
+  | 'membership'
+  | 'read'
+  | 'write'
+  | 'read and write'
+  | 'admin'
+  | 'read of all'
+  | 'admin of all';
 
 const methods: Record<string, Need> = {
   '/kv.v1.KV/Get': 'read',
   '/kv.v1.KV/Scan': 'read',
   '/kv.v1.KV/Range': 'read',
   '/kv.v1.KV/Watch': 'read',
+  '/kv.v1.KV/Export': 'read of all',
   '/kv.v1.KV/Put': 'write',
   '/kv.v1.KV/Delete': 'write',
   '/kv.v1.KV/Ticket': 'write',
@@ -139,6 +148,7 @@ function requestOf(path: string, need: Need, text: string): Uint8Array {
     return ChangeRequest.encode(ChangeRequest.create({ replicationFactor: 1, dryRun: true })).finish();
   if (path.endsWith('Commit')) return CommitRequest.encode(CommitRequest.create(commitOn(key))).finish();
   if (path.endsWith('If')) return DeleteIfRequest.encode(DeleteIfRequest.create({ key, ifVersion })).finish();
+  if (path.endsWith('Export')) return requestOf('Scan', 'read', 'app:');
   // The key, or the prefix, is field 1 of each.
   return GetRequest.encode(GetRequest.create(isOnKeys(need) ? { key } : {})).finish();
 }

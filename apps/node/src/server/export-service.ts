@@ -1,5 +1,6 @@
 /** Serves the call `Export` of the public service. */
 import { streamRefusal } from '../membership/liveness/stream-refusal.js';
+import { noBytes } from '../messages/wire-bytes.js';
 import { authorize, localPrincipal } from '../security/principal.js';
 import type { NodeParts } from '../start/parts.js';
 import type { KvService } from '../transport.js';
@@ -9,7 +10,9 @@ import { fromEntry } from './kv-service.js';
 export function createExportService(parts: NodeParts): Pick<KvService, 'export'> {
   return {
     export: async function* ({ prefix, consistency }, { principal = localPrincipal, signal }) {
-      authorize(principal.identity(), 'export');
+      // Every export pauses all writers, so it needs the right on the empty prefix, whatever its own prefix is (rule 63).
+      const checkRight = (): void => authorize(principal.identity(), 'export', noBytes);
+      checkRight();
       const request = { prefix, consistency: toConsistency(consistency) };
       parts.coordinator.check.scan({ prefix, consistency: 'quorum' });
       const refusal = streamRefusal(parts);
@@ -17,7 +20,7 @@ export function createExportService(parts: NodeParts): Pick<KvService, 'export'>
       yield { entries: [], momentMs: 0, isLast: false };
       for await (const page of parts.runExport(request, signal)) {
         // An export may take hours, and the right may be taken away meanwhile.
-        authorize(principal.identity(), 'export');
+        checkRight();
         yield { ...page, entries: page.entries.map(fromEntry) };
       }
     },
