@@ -9,7 +9,7 @@ import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { KvError } from '@kv/errors';
 
 import { type CliClient, type CliIo, systemIo } from '../src/index.js';
-import { FakeStore, runCli, terminal } from './fake-io.js';
+import { FakeStore, momentText, runCli, terminal } from './fake-io.js';
 
 const text = '{"key":"a","value":"}1"}\n{"key":"b","value":"{2}"}\n';
 const backup = gzipSync(text);
@@ -44,7 +44,7 @@ describe('kv export --gzip', () => {
       const [store, files] = [await storeOf(lines), new Map<string, Buffer>()];
       expect(await runCli(store, ['export', '--gzip', 'f'], { files })).toMatchObject({
         code: 0,
-        stderr: '',
+        stderr: `moment ${momentText}\n`,
       });
       const { stdoutBytes } = await runCli(store, ['export', '--gzip']);
       for (const bytes of [files.get('f')!, stdoutBytes]) {

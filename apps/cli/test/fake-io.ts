@@ -26,6 +26,8 @@ interface Stored {
   readonly expiresAtMs: number | undefined;
 }
 
+export const momentText = '2027-01-15T08:00:00.000Z';
+
 /** A fake of the client that keeps its entries in a Map, with the keys as latin1 strings. */
 export class FakeStore {
   readonly entries = new Map<string, Stored>();
@@ -39,6 +41,8 @@ export class FakeStore {
   statuses: Record<string, NodeStatus | KvError> = {};
   allVitals: Record<string, NodeVitals> = {};
   scanFailure: KvError | undefined;
+  /** The errors with which the next exports fail, each after so many entries. */
+  readonly exportFailures: { readonly after: number; readonly error: KvError }[] = [];
   /** Makes the store refuse ordered scans, as nodes of an earlier release do. */
   knowsNoOrder = false;
   #putsTogether = 0;
@@ -66,6 +70,7 @@ export class FakeStore {
       changeMembers: unimplemented,
       explain: unimplemented,
       scan: (options) => this.#scan(options),
+      export: (options) => this.#export(options),
       keys: ({ prefix, gt, limit } = {}) => this.#keys({ prefix, after: gt, limit }),
       clear: async ({ prefix } = {}) => {
         let count = 0;
@@ -116,6 +121,14 @@ export class FakeStore {
     if (next === undefined) this.entries.delete(key);
     else this.entries.set(key, { ...next, version });
     return { applied: true, version, previous: before?.value };
+  }
+
+  async *#export(options: Parameters<CliClient['scan']>[0]) {
+    const { after: limit, error } = this.exportFailures.shift() ?? {};
+    const momentMs = Date.parse(momentText);
+    for await (const entry of this.#scan({ ...options, limit })) yield { momentMs, entries: [entry] };
+    if (error !== undefined) throw error;
+    yield { momentMs, entries: [] };
   }
 
   async *#keys(options: Parameters<CliClient['scan']>[0]): AsyncGenerator<Uint8Array> {

@@ -4,7 +4,7 @@ import { describe, expect, it } from '@jest/globals';
 import { KvError } from '@kv/errors';
 import fc from 'fast-check';
 
-import { FakeStore, runCli, terminal } from './fake-io.js';
+import { FakeStore, momentText, runCli, terminal } from './fake-io.js';
 
 function lines(...records: (object | string)[]): string {
   return records
@@ -284,7 +284,7 @@ describe('kv export', () => {
       ),
     });
     const { code, stdout, stderr } = await runCli(store, ['export']);
-    expect([code, stderr]).toEqual([0, 'exported 3\n']);
+    expect([code, stderr]).toEqual([0, `moment ${momentText}\nexported 3\n`]);
     expect(
       stdout
         .trimEnd()
@@ -339,7 +339,7 @@ describe('kv export', () => {
     expect(files.get('f')!.toString()).toBe('precious');
     store.scanFailure = undefined;
     expect(await runCli(store, ['export', 'f', '--json'], { files })).toMatchObject({
-      stdout: '{"exported":1}\n',
+      stdout: `{"exported":1,"moment":"${momentText}"}\n`,
     });
     expect(files.get('f')!.toString()).toBe('{"key":"k","value":"v"}\n');
   });

@@ -27,6 +27,7 @@ export interface InMemoryCluster {
   /** As clients are told. */
   status(id: string): Promise<StatusResponse>;
   describe(id: string): Promise<DescribeResponse>;
+  services(id: string): NodeServices;
   disk(id: string): MemoryFileSystem;
   /** What is on its disk now, as a copy of its own. The node must be stopped. */
   copyDisk(id: string): MemoryFileSystem;
@@ -85,6 +86,7 @@ export function createInMemoryCluster(count: number): InMemoryCluster {
     },
     status: (id) => services.get(id)!.cluster.status({}, context),
     describe: (id) => services.get(id)!.cluster.describe({}, context),
+    services: (id) => services.get(id)!,
     disk: (id) => fileSystems.get(id)!,
     copyDisk: (id) => fileSystems.get(id)!.crash(),
     putDisk: (id, disk = createMemoryFileSystem()) => void fileSystems.set(id, disk),

@@ -421,7 +421,7 @@ export class KvClient<K extends AnyEncoding = 'utf8', V extends AnyEncoding = 'u
   }
 
   /**
-   * Reads a backup of one moment page by page, as `kv export --consistent` does. Each call pauses the whole cluster briefly, so it is for
+   * Reads a backup of one moment page by page, or fails. Each call pauses the whole cluster briefly, so it is for
    * backup tools only. An application reads several keys consistently in a `transaction`.
    */
   export(options: ExportOptions = {}): AsyncGenerator<ExportPage<Decoded<K>, Decoded<V>>, void, undefined> {

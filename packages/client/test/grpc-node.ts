@@ -51,9 +51,13 @@ export interface Methods {
   readonly answer?: Answer;
   readonly range?: KVServiceImplementation['range'];
   readonly scan?: KVServiceImplementation['scan'];
+  readonly export?: KVServiceImplementation['export'];
 }
 
-export async function serve({ clusterId = 'c', answer, range, scan }: Methods, port = 0): Promise<Served> {
+export async function serve(
+  { clusterId = 'c', answer, range, scan, export: pages }: Methods,
+  port = 0,
+): Promise<Served> {
   const unimplemented = (): never => {
     throw new ServerError(Status.UNIMPLEMENTED, 'not in this test');
   };
@@ -69,7 +73,7 @@ export async function serve({ clusterId = 'c', answer, range, scan }: Methods, p
     increment: unimplemented,
     commit: unimplemented,
     watch: unimplemented,
-    export: unimplemented,
+    export: pages ?? unimplemented,
     range: range ?? unimplemented,
     scan: scan ?? unimplemented,
     session: (requests, context) => serveSession(requests, context, answer ?? unimplemented),

@@ -135,7 +135,7 @@ export type {
   ImageRequests,
 } from './exports/image-calls.js';
 export { Images, type ImagesPorts } from './exports/images.js';
-export type { ExportRequest } from './exports/moment.js';
+export type { ExportRequest, ExportView } from './exports/moment.js';
 export { Pause, pausingReplica } from './exports/pause.js';
 
 // The decisions themselves, for simulators, checkers and benchmarks.

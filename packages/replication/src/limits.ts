@@ -312,10 +312,7 @@ export const usageBytesMin = 2 ** 16;
 /** With this size, the table of used keys has a bit for each hash. */
 export const usageBytesMax = 2 ** 29;
 
-/**
- * @limit The longest pause of a member for an export.
- * @remarks Members whose round trip takes longer cannot export one moment.
- */
+/** @limit The longest pause of a member for an export. Members whose round trip takes longer cannot export one moment. */
 export const pauseMsMax = 250;
 
 /** Once every partition has a quorum of paused owners, the other members have this long to pause too. */
@@ -330,10 +327,7 @@ export const momentRetriesMax = 3;
 /** The time between two tries for a moment. */
 export const momentRetryMs = 1_000;
 
-/**
- * @limit The least time between the pauses of a member for two exports.
- * @remarks `kv export --consistent` waits for it.
- */
+/** @limit The least time between the pauses of a member for two exports. `kv export --consistent` waits for it. */
 export const exportIntervalMs = 5_000;
 
 /** @limit The exports of one moment for which a member keeps an image at once. */

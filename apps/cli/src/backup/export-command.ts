@@ -71,8 +71,7 @@ async function exportToStream(name: 'stdout' | 'stderr', context: Context): Prom
   // After 2>&1 both streams lead into the backup.
   if (!isTerminal && io.isSameFile?.(io.stdout, io.stderr) === true) return exitCodes.ok;
   if (name === 'stdout') {
-    await err.line(remarkOf(summary));
-    await err.line(`exported ${summary.exported}`);
+    await err.line(`${remarkOf(summary)}\nexported ${summary.exported}`);
   } else {
     if (summary.warning !== undefined && !context.global.json) await out.line(remarkOf(summary));
     await out.line(lineOf(summary, context));

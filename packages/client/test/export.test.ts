@@ -1,0 +1,67 @@
+import { expect, it } from '@jest/globals';
+import type { KVServiceImplementation } from '@kv/proto';
+import { ServerError, Status } from 'nice-grpc';
+
+import { KvClient } from '../src/index.js';
+import { cleanups, now, serve } from './grpc-node.js';
+
+const version = { timestamp: now, node: 1 };
+const page = { momentMs: 7, entries: [{ key: Buffer.from('k'), value: Buffer.from('v'), version }] };
+const unavailable = new ServerError(Status.UNAVAILABLE, 'the node is gone');
+
+async function clientOf(pages?: KVServiceImplementation['export']) {
+  const client = new KvClient([(await serve(pages ? { export: pages } : {})).endpoint]);
+  cleanups.push(() => client.close());
+  return client;
+}
+
+it('repeats an export until a node accepts it', async () => {
+  let calls = 0;
+  const client = await clientOf(async function* () {
+    if ((calls += 1) < 3) await Promise.reject(unavailable);
+    yield* [{}, { ...page, isLast: true }];
+  });
+  const pages = [];
+  for await (const each of client.export()) pages.push(each);
+  expect(pages).toMatchObject([{ momentMs: 7, entries: [{ key: 'k', value: 'v' }] }]);
+});
+
+it.each(['the node is gone', 'the export was cut short'])(
+  'never resumes at another moment after %s',
+  async (message) => {
+    let calls = 0;
+    const client = await clientOf(async function* () {
+      calls += 1;
+      yield* [{}, page];
+      if (message === unavailable.details) await Promise.reject(unavailable);
+    });
+    const pages = client.export();
+    await pages.next();
+    await expect(pages.next()).rejects.toThrow(message);
+    expect(calls).toBe(1);
+  },
+);
+
+it.each(['leaves', 'aborts', 'closes the client'])('ends the call when its reader %s', async (end) => {
+  let ended: Promise<unknown> | undefined;
+  const client = await clientOf(async function* (_, { signal }) {
+    ended = new Promise((resolve) => signal.addEventListener('abort', resolve));
+    yield* [{}, page];
+    await ended;
+  });
+  const reader = new AbortController();
+  const pages = client.export({ signal: reader.signal });
+  await pages.next();
+  if (end === 'leaves') await pages.return();
+  else {
+    const next = pages.next();
+    if (end === 'aborts') reader.abort();
+    else void client.close();
+    await expect(next).rejects.toBeDefined();
+  }
+  await expect(ended).resolves.toBeDefined();
+});
+
+it('names the release that an export needs', async () => {
+  await expect((await clientOf()).export().next()).rejects.toThrow('0.5 or later');
+});
