@@ -204,8 +204,7 @@ async function bringOnline(
   const httpPort = await http?.openHttpPort(options, ports, { ...sources, ...served, listener, teardown });
 
   // 9. Background work and probes. The node serves once it is admitted and reaches its quorums.
-  startWork(parts, readiness);
-  if (parts.evictor !== undefined) teardown.defer(parts.evictor.start());
+  startWork(parts, readiness, teardown);
   readiness.start((isServing) => listener.setServing(isServing));
   // Watches end before the listener drains, because their calls would never end by themselves.
   teardown.defer(parts.endWatches);
@@ -240,7 +239,11 @@ async function bringOnline(
   };
 }
 
-function startWork({ membership, epochs, peers, changer }: NodeParts, readiness: Readiness): void {
+function startWork(
+  { membership, epochs, peers, changer, evictor }: NodeParts,
+  readiness: Readiness,
+  teardown: Teardown,
+): void {
   epochs.start();
   membership.start({
     onAdmitted: () => {
@@ -254,6 +257,7 @@ function startWork({ membership, epochs, peers, changer }: NodeParts, readiness:
     onShown: (member) => readiness.reachedBy(member),
   });
   changer.start();
+  if (evictor !== undefined) teardown.defer(evictor.start());
 }
 
 async function stopWhenDismissed(

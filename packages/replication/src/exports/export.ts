@@ -82,13 +82,16 @@ class ImageReader {
   async *pages(): AsyncGenerator<readonly ScanEntry[], void, undefined> {
     const ahead = this.#ahead;
     const partitions = this.#moment.quorums.length;
-    for (let begun = 0; begun < partitions || ahead.length > 0; this.#throwIfEnded()) {
+    let begun = 0;
+    while (begun < partitions || ahead.length > 0) {
       for (; ahead.length < exportAheadPages && begun < partitions; begun += 1)
         ahead.push(this.#fetch(begun));
       const isRenewed = this.#renewIfDue();
       const { partition, entries, next } = await ahead.shift()!;
       if (next !== undefined) ahead.unshift(this.#fetch(partition, Buffer.from(next)));
       if (entries.length > 0 || isRenewed) yield entries;
+      // An end empties the list of pages, and that must not pass for a complete export.
+      this.#throwIfEnded();
     }
   }
 

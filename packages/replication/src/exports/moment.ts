@@ -139,8 +139,11 @@ class MomentTry {
       };
       void this.#forEach(this.#members, async (member) => {
         const reply = await ask(member, 'pause', request, pauseMsMax);
-        // This pause may have begun after others had ended.
-        if (isOver) return dropImage(this.#ports, member, reply.image);
+        if (isOver) {
+          // This pause may have begun after others had ended.
+          dropImage(this.#ports, member, reply.image);
+          return;
+        }
         this.#paused.set(member, { ...reply, suspects: new Set(reply.suspects) });
         this.#hear(reply);
         if (cancelGrace === undefined && this.#hasQuorums(this.#suspectsOfPaused))

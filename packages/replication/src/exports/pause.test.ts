@@ -5,7 +5,7 @@ import type { Replica } from '../messages/replica.js';
 import { Pause, pausingReplica } from './pause.js';
 
 const turn = () => new Promise((resolve) => setImmediate(resolve));
-const methods = Object.keys(pausingReplica({} as Replica, {} as Pause)) as (keyof Replica)[];
+const methods = Object.keys(pausingReplica({} as Replica, { hold: (answer) => answer })) as (keyof Replica)[];
 
 it.each(methods)('lets %s work during a pause, and answer only after it', async (method) => {
   const pause = new Pause({ clock: createManualClock() });
@@ -22,7 +22,7 @@ it.each(methods)('lets %s work during a pause, and answer only after it', async 
 
 it('holds a range that was being read when the pause began', async () => {
   const pause = new Pause({ clock: createManualClock() });
-  const page = pausingReplica({ readRange: turn } as Replica, pause).readRange({} as never);
+  const page = pausingReplica({ readRange: turn } as unknown as Replica, pause).readRange({} as never);
   pause.begin();
   const held = turn().then(() => 'held');
   expect(await Promise.race([page, held])).toBe('held');
