@@ -1,4 +1,5 @@
 import { afterEach, describe, expect, it } from '@jest/globals';
+import type { Identity } from '@kv/access';
 import { timestampOf } from '@kv/hlc';
 import { ChangeRequest, ConsistencyLevel, ExportRequest, type ExportResponse } from '@kv/proto';
 import {
@@ -11,6 +12,7 @@ import {
 import { encodeIntent, encodeRecord, statusKeyOf, type StorageEngine } from '@kv/storage';
 
 import type { NodeOptions } from '../src/index.js';
+import { localPrincipal } from '../src/security/principal.js';
 import { createInMemoryCluster, type InMemoryCluster, until } from './in-memory-cluster.js';
 import { clock, sleep } from './virtual-time.js';
 
@@ -60,9 +62,11 @@ const pauseCounts = () => members.map(({ pause }) => pause.totals.count);
 /** Reads an export up to its first page, and returns a function that reads the rest. */
 async function begin(
   request: Partial<ExportRequest> = {},
-  { id = 'a', signal = new AbortController().signal } = {},
+  { id = 'a', principal = localPrincipal, signal = new AbortController().signal } = {},
 ) {
-  const call = cluster.services(id).kv.export(ExportRequest.create(request), { signal, metadata: new Map() });
+  const call = cluster
+    .services(id)
+    .kv.export(ExportRequest.create(request), { principal, signal, metadata: new Map() });
   const pages = call[Symbol.asyncIterator]();
   const next = async () => (await pages.next()).value as ExportResponse;
   const read = [await next(), await next()];
@@ -143,6 +147,30 @@ describe('an export', () => {
   it('keeps the images of a slow reader, also where they are not needed for minutes', async () => {
     await start(5, { partitions: 16 });
     expect(await (await begin())(40_000)).toEqual(old);
+  });
+
+  it('at ALL has a write that only one owner holds', async () => {
+    await start(3);
+    const [key, version] = [Buffer.from('lone'), { timestamp: timestampOf(clock.nowMs()), node: 65_537 }];
+    members[2]!.engine.apply(encodeRecord({ key, value: key, version }));
+    expect(await exported({ prefix: key, consistency: ConsistencyLevel.ALL })).toEqual({ lone: 'lone' });
+  });
+
+  it('has the keys that a node with a fast clock takes for expired', async () => {
+    await start(3);
+    await put('brief', 'x', 60_000);
+    cluster.setClock('b', 3_600_000);
+    await expect(exported({}, { id: 'b' })).rejects.toThrow('clock');
+    expect(await exported()).toEqual({ ...old, brief: 'x' });
+  });
+
+  it('ends when its user loses the right', async () => {
+    await start(1);
+    let who: Identity = { kind: 'trusted' };
+    const rest = await begin({}, { principal: { identity: () => who } });
+    who = { kind: 'stranger', reason: 'the user was removed' };
+    await expect(rest()).rejects.toThrow('the user was removed');
+    expect(imageCounts()).toEqual([0]);
   });
 
   it('outlasts a lost connection', async () => {
