@@ -9,18 +9,18 @@ const version = { timestamp: now, node: 1 };
 const page = { momentMs: 7, entries: [{ key: Buffer.from('k'), value: Buffer.from('v'), version }] };
 const unavailable = new ServerError(Status.UNAVAILABLE, 'the node is gone');
 
-async function clientOf(pages?: KVServiceImplementation['export']) {
-  const client = new KvClient([(await serve(pages ? { export: pages } : {})).endpoint]);
+async function clientOf(pages?: KVServiceImplementation['export'], timeoutMs = 5_000) {
+  const client = new KvClient([(await serve(pages ? { export: pages } : {})).endpoint], { timeoutMs });
   cleanups.push(() => client.close());
   return client;
 }
 
-it('repeats an export until a node accepts it', async () => {
+it('repeats an export until a node accepts it, for longer than the timeout of other operations', async () => {
   let calls = 0;
   const client = await clientOf(async function* () {
     if ((calls += 1) < 3) await Promise.reject(unavailable);
     yield* [{}, { ...page, isLast: true }];
-  });
+  }, 1);
   const pages = [];
   for await (const each of client.export()) pages.push(each);
   expect(pages).toMatchObject([{ momentMs: 7, entries: [{ key: 'k', value: 'v' }] }]);

@@ -1,4 +1,6 @@
 /** Serves the call `Export` of the public service. */
+import { KvError } from '@kv/errors';
+
 import { streamRefusal } from '../membership/liveness/stream-refusal.js';
 import { noBytes } from '../messages/wire-bytes.js';
 import { authorize, localPrincipal } from '../security/principal.js';
@@ -9,16 +11,18 @@ import { fromEntry } from './kv-service.js';
 
 export function createExportService(parts: NodeParts): Pick<KvService, 'export'> {
   return {
-    export: async function* ({ prefix, consistency }, { principal = localPrincipal, signal }) {
+    export: async function* ({ prefix, consistency: level }, { principal = localPrincipal, signal }) {
       // Every export pauses all writers, so it needs the right on the empty prefix, whatever its own prefix is (rule 63).
       const checkRight = (): void => authorize(principal.identity(), 'export', noBytes);
       checkRight();
-      const request = { prefix, consistency: toConsistency(consistency) };
-      parts.coordinator.check.scan({ prefix, consistency: 'quorum' });
+      const consistency = toConsistency(level);
+      if (consistency !== 'quorum' && consistency !== 'all')
+        throw new KvError('invalid-argument', `a moment needs the level quorum or all, not ${consistency}`);
+      parts.coordinator.check.scan({ prefix, consistency });
       const refusal = streamRefusal(parts);
       if (refusal !== undefined) throw refusal;
       yield { entries: [], momentMs: 0, isLast: false };
-      for await (const page of parts.runExport(request, signal)) {
+      for await (const page of parts.runExport({ prefix, consistency }, signal)) {
         // An export may take hours, and the right may be taken away meanwhile.
         checkRight();
         yield { ...page, entries: page.entries.map(fromEntry) };

@@ -20,12 +20,12 @@ export interface ExportPage<Key, Value> {
  */
 export async function* runExport(
   request: ExportRequest,
-  calls: { readonly begin: RunCall; readonly page: RunCall },
+  runCall: RunCall,
 ): AsyncGenerator<ExportResponse, void, undefined> {
-  const stream = await calls.begin({ send: (contact, call) => open(request, contact, call) });
+  const stream = await runCall({ send: (contact, call) => open(request, contact, call) });
   try {
     for (let isLast = false; !isLast;) {
-      const page = await calls.page({ send: stream.next, first: stream.contact, isRetried: false });
+      const page = await runCall({ send: stream.next, first: stream.contact, isRetried: false });
       isLast = page.isLast;
       yield page;
     }

@@ -113,11 +113,9 @@ export class Ranges<K extends AnyEncoding, V extends AnyEncoding> {
     checkNames(options, exportOptionNames);
     const { keys, values } = this.#options;
     const { prefix = '', consistency = this.#options.consistency } = options;
-    const { signal, timeoutMs = this.#options.timeoutMs } = options;
     const request = { prefix: prefixBytes(prefix), consistency: levelMessageOf(consistency) };
-    const begin = this.#calls('the start of an export', { signal, timeoutMs });
-    const page = this.#calls('the next page of an export', options);
-    for await (const { momentMs, entries } of runExport(request, { begin, page }))
+    const runCall = this.#calls('the next page of an export', options);
+    for await (const { momentMs, entries } of runExport(request, runCall))
       yield { momentMs, entries: entries.map((entry) => keyValueEntryOf(keys, values, entry)) };
   }
 

@@ -22,7 +22,7 @@ import { type Images, randomId } from './images.js';
 
 export interface ExportRequest {
   readonly prefix: Buffer;
-  readonly consistency: ConsistencyLevel;
+  readonly consistency: 'quorum' | 'all';
 }
 
 export interface Moment {
@@ -62,8 +62,6 @@ export async function takeMoment(
   ports: MomentPorts,
   signal: AbortSignal,
 ): Promise<Moment> {
-  if (consistency !== 'quorum' && consistency !== 'all')
-    throw new KvError('invalid-argument', `a moment needs the level quorum or all, not ${consistency}`);
   const request = { exportId: randomId(ports.random), prefix };
   for (let retries = 0; ; retries += 1) {
     signal.throwIfAborted();
