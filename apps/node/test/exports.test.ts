@@ -289,7 +289,10 @@ describe('the pause', () => {
     await expect(exported({ consistency: ConsistencyLevel.ONE })).rejects.toThrow('quorum or all, not one');
     await expect(exported({ consistency: ConsistencyLevel.ALL })).rejects.toThrow('down or being rebuilt');
     view = { older: [2] };
-    await expect(exported()).rejects.toThrow('a release before 0.5 runs on b');
+    await expect(exported()).rejects.toThrow('being rebuilt, and a release before 0.5 runs on b');
+    // Members of the first release send no heartbeats, so they look as absent as c.
+    view = { older: [2, 3] };
+    await expect(exported()).rejects.toMatchObject({ code: 'unimplemented' });
     expect(pauseCounts()).toEqual([0, 0, 0]);
   });
 

@@ -118,11 +118,14 @@ class MomentTry {
     if (isChanging) throw new KvError('unavailable', 'the members of the cluster are changing');
     const refusal = images.refusalOf(exportId);
     if (refusal !== undefined) throw refusal;
-    if (!this.#hasQuorums((member) => present.get(member)))
-      return new KvError('unavailable', 'too many owners of some partition are down or being rebuilt');
     if (this.#hasQuorums((member) => (older.includes(member) ? undefined : present.get(member))))
       return undefined;
-    throw new KvError('unimplemented', `a release before 0.5 runs on ${older.map(nameOf).join(', ')}`);
+    const tooOld = `a release before 0.5 runs on ${older.map(nameOf).join(', ')}`;
+    // No further try can help if the upgraded members are too few even when all of them are healthy.
+    if (older.length > 0 && !this.#hasQuorums((member) => (older.includes(member) ? undefined : new Set())))
+      throw new KvError('unimplemented', tooOld);
+    const tooFew = 'too many owners of some partition are down or being rebuilt';
+    return new KvError('unavailable', older.length === 0 ? tooFew : `${tooFew}, and ${tooOld}`);
   }
 
   #pause(request: ImageRequests['pause']): Promise<void> {
