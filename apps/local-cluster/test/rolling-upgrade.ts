@@ -7,9 +7,11 @@ import type { KvClient, KvClientOptions } from '@kv/client';
 
 import { createLocalNode, type LocalNode } from '../src/index.js';
 import { eventually } from './eventually.js';
+import { ofOneMoment, sortedKeysIn, withWarning } from './exporting.js';
 import { inFlight, range } from './in-flight.js';
 import type { Released } from './released.js';
-import type { Stage } from './stage.js';
+import { kvEnvironment, runKv } from './run-command.js';
+import { isLight, type Stage } from './stage.js';
 import { scannedKeys } from './use-everything.js';
 import { expectWatchesRefused } from './watching.js';
 
@@ -78,6 +80,7 @@ export function withClients(
 /**
  * Upgrades as OPERATING.md says, without any further pause. Meanwhile clients of both releases write and
  * read: no operation may fail, no write be lost, and no member be rebuilt. Updates, watches and commits are refused while a node lacks them.
+ * An export works at each stage.
  *
  * @returns the node that was upgraded last
  */
@@ -99,6 +102,7 @@ export async function upgradeUnderLoad(
   await inFlight(10, ordered, (key) => todaysClient.put(key, key));
   for (const node of nodes) await untilWhole(stage.client([node.address], credentials), node);
   const incarnations = await incarnationsOf(nodes);
+  await expectExportBeside(nodes, cluster);
 
   const load = { isOver: false, acknowledged: new Map<string, string>() };
   const directoryBefore = await stage.directory();
@@ -115,7 +119,7 @@ export async function upgradeUnderLoad(
       await expectUpdatesAndWatchesToWaitFor(hasUpdates ? [] : older, ofFirstNode);
       await expectCommitsToWaitFor(hasTransactions ? [] : older, ofFirstNode);
       for (const client of clients) expect(await scannedKeys(client, orderedPrefix)).toEqual(ordered);
-      await afterEach?.(after, index + 1);
+      await Promise.all([expectExportBeside(older, cluster), afterEach?.(after, index + 1)]);
     }
     if (!grows) return;
     const otherFlags = flags.filter((flag) => !flag.startsWith('--peers'));
@@ -176,6 +180,21 @@ async function expectCommitsToWaitFor(older: readonly LocalNode[], client: KvCli
       message: expect.stringContaining(`an older release runs on ${older.map(({ id }) => id).join(', ')}`),
     });
   expect(await client.getMany(keys)).toEqual(older.length === 0 ? keys : [undefined, undefined]);
+}
+
+/** An export is of one moment as soon as a quorum runs today's code, although the command may reach an older node first. */
+async function expectExportBeside(
+  older: readonly LocalNode[],
+  { nodes, credentials }: ReleasedCluster,
+): Promise<void> {
+  // Each export takes seconds beside the load, so a light run exports only while the releases are mixed.
+  if (isLight && [0, nodes.length].includes(older.length)) return;
+  const env = kvEnvironment(nodes.map(({ address }) => address).reverse(), credentials);
+  const hasMoment = older.length <= 1;
+  const words = ['export', '--prefix', orderedPrefix, '--timeout-ms', '20000'];
+  const outcome = await runKv(hasMoment ? [...words, '--consistent'] : words, { env });
+  expect(outcome).toMatchObject(hasMoment ? ofOneMoment : withWarning('release'));
+  expect(sortedKeysIn(outcome.stdout)).toEqual(ordered);
 }
 
 /** Runs today's code on the first node for a moment, and then the release again. A commit that it refuses does not prevent that. */

@@ -3,6 +3,8 @@ import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
+import type { KvClientOptions } from '@kv/client';
+
 import { nodeMain } from '../src/node-process.js';
 
 export const root = fileURLToPath(new URL('../../..', import.meta.url));
@@ -63,8 +65,8 @@ export async function runCommand(
 }
 
 /** The kv command. */
-export function startKv(args: readonly string[]): Started {
-  return startCommand(process.execPath, [cliMain, ...args]);
+export function startKv(args: readonly string[], options: StartOptions = {}): Started {
+  return startCommand(process.execPath, [cliMain, ...args], options);
 }
 
 export function runKv(
@@ -72,6 +74,18 @@ export function runKv(
   options: StartOptions & { readonly input?: string } = {},
 ): Promise<Outcome> {
   return runCommand(process.execPath, [cliMain, ...args], options);
+}
+
+/** Returns the variables with which the kv command connects like a client with these credentials. */
+export function kvEnvironment(
+  endpoints: readonly string[],
+  { tls, token }: KvClientOptions,
+): Record<string, string> {
+  const { caFile, certFile, keyFile } = typeof tls === 'object' ? tls : {};
+  const variables = { KV_TOKEN: token, KV_TLS_CA: caFile, KV_TLS_CERT: certFile, KV_TLS_KEY: keyFile };
+  const env: Record<string, string> = { KV_ENDPOINTS: endpoints.join() };
+  for (const [name, value] of Object.entries(variables)) if (typeof value === 'string') env[name] = value;
+  return env;
 }
 
 /** The kv-node command, for starts that are refused. */

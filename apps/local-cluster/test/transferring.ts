@@ -80,6 +80,17 @@ export async function transferDuring(
   return transfers;
 }
 
+/** The records of a backup must have the sum of the accounts, and count the transfers that were acknowledged before it began. */
+export function expectOneMomentOfTransfers(
+  records: readonly { readonly key: string; readonly value: string }[],
+  acknowledgedBefore: number,
+): void {
+  const sumOf = (part: string): number =>
+    records.filter(({ key }) => key.includes(part)).reduce((sum, { value }) => sum + Number(value), 0);
+  expect(sumOf('/account/')).toBe(accountCount * openingBalance);
+  expect(sumOf('/transfers/')).toBeGreaterThanOrEqual(acknowledgedBefore);
+}
+
 function addAll(client: KvClient, amounts: Record<string, number>): Promise<unknown> {
   return client.transaction((tx) =>
     Promise.all(
