@@ -18,6 +18,7 @@ import {
   inTurns,
   median,
   megabytes,
+  metricOfEach,
   rateOf,
   printRatio,
   temporaryDirectory,
@@ -184,12 +185,12 @@ async function readsOfChanges(writer, told) {
   const counts = [];
   for (let round = 0; round < 20; round += 1) {
     const change = String(told.size);
-    const before = await metricOfEach('kv_watch_reads_total');
+    const before = await metricOfEach(cluster, 'kv_watch_reads_total');
     await writer.put('reads/key', change, plain);
     await until(() => told.get(change) >= watchers);
     // The notice of the slowest owner may still cause a read.
     await sleep(200);
-    const after = await metricOfEach('kv_watch_reads_total');
+    const after = await metricOfEach(cluster, 'kv_watch_reads_total');
     // A put whose first attempt was too slow is written again with another version, which makes two changes.
     if (told.get(change) === watchers) counts.push(...after.map((reads, node) => reads - before[node]));
   }
@@ -262,16 +263,7 @@ function untilNoWatches() {
 }
 
 async function watchesServed() {
-  return (await metricOfEach('kv_watches')).reduce((sum, count) => sum + count);
-}
-
-function metricOfEach(name) {
-  return Promise.all(
-    cluster.consoleUrls.map(async (url) => {
-      const text = await (await fetch(`${url}metrics`)).text();
-      return Number(new RegExp(`^${name} (.+)$`, 'm').exec(text)[1]);
-    }),
-  );
+  return (await metricOfEach(cluster, 'kv_watches')).reduce((sum, count) => sum + count);
 }
 
 /** The first run of each side only warms up. */
