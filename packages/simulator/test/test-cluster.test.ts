@@ -18,6 +18,19 @@ describe('a test cluster', () => {
     await cluster.stop();
   });
 
+  it('exports one moment', async () => {
+    const cluster = await testCluster({ nodes: 3 });
+    const client = cluster.client();
+    for (const key of ['a', 'b']) await client.put(key, 'before');
+    const values: string[] = [];
+    for await (const { entries } of client.export()) {
+      values.push(...entries.map(({ value }) => value));
+      await client.put('b', 'after');
+    }
+    expect(values).toEqual(['before', 'before']);
+    await cluster.stop();
+  });
+
   it('evicts keys under its prefixes, and no others', async () => {
     const cluster = await testCluster({ nodes: 1, memoryBytesMax: 2 ** 20, evictPrefixes: ['cache:'] });
     const client = cluster.client();

@@ -12,7 +12,7 @@ import { labels } from '../world/world.js';
 import type { Link } from './link.js';
 import type { Listening, Network } from './network.js';
 import { unreadAnswer } from './open-calls.js';
-import { isRepeatable, isUpdateCall, watchPath } from './rpc.js';
+import { isRepeatable, isUpdateCall, streamPaths } from './rpc.js';
 import { type Answering, Delivery, type OutgoingCall, RunningCall } from './running-call.js';
 
 export type { OutgoingCall };
@@ -202,7 +202,7 @@ export class Connection {
     const { method, request } = call.outgoing;
     world.trace.word(request.length);
     world.trace.line(world.nowMs, this.from, () => `${method} to ${this.to} (${request.length} bytes)`);
-    const comesOnce = hasUpdates(call) || method === watchPath;
+    const comesOnce = hasUpdates(call) || streamPaths.has(method);
     if (comesOnce || !this.#network.isDuplicated(this.#there)) this.#deliver(call, 'returned');
     else if (isRepeatable(method)) this.#sendTwice(call, ['returned', 'returned']);
     else {

@@ -86,8 +86,8 @@ export function isUpdateCall(method: string): boolean {
   return updateCalls.has(method);
 }
 
-/** The answers of two copies of a watch would mix into one stream, which no transport does. */
-export const watchPath = 'kv.Watch';
+/** The answers of two copies of a watch or an export would mix into one stream, which no transport does. */
+export const streamPaths: ReadonlySet<string> = new Set(['kv.Watch', 'kv.Export']);
 
 const updateCalls: ReadonlySet<string> = new Set([
   ...operationNames.filter((name) => operations[name].kind === 'update').map(operationPath),
