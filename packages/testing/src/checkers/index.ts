@@ -59,6 +59,7 @@ export {
 } from './verdict.js';
 export type { SerialOperation, SerialRead, SerialWrite } from './transactions/serial-history.js';
 export { checkSerialOrder, type SerialOptions } from './transactions/serial-order.js';
+export { checkExport, type FinishedExport } from './transactions/exports.js';
 export { erasOf, type Loss } from './eras.js';
 export { type HistoryFigures, measureHistory } from './measure.js';
 export { describeOperation } from './describe-operation.js';
