@@ -4,6 +4,7 @@ import { commitBugs } from './commit-bugs.js';
 import type { DeliberateBug } from './deliberate-bug.js';
 import { durabilityBugs } from './durability-bugs.js';
 import { evictionBugs } from './eviction-bugs.js';
+import { exportBugs } from './export-bugs.js';
 import { memberBugs } from './member-bugs.js';
 import { promiseBugs } from './promise-bugs.js';
 import { purgeBugs } from './purge-bugs.js';
@@ -36,6 +37,7 @@ export const deliberateBugs: readonly DeliberateBug[] = [
   ...transactionBugs,
   ...commitBugs,
   ...evictionBugs,
+  ...exportBugs,
 ];
 
 export function bugNamed(name: string): DeliberateBug | undefined {

@@ -99,8 +99,9 @@ export const faultKinds = {
   'staged-moving-token': { weight: 0, durationMsMax: 0 },
   'staged-lost-decisions': { weight: 0, durationMsMax: 0 },
   'staged-lost-coordinator': { weight: 0, durationMsMax: 0 },
-  // This makes its own commits.
+  // These make their own commits.
   'staged-commit-races': { weight: 0, durationMsMax: 0 },
+  'staged-export-races': { weight: 0, durationMsMax: 0 },
 } as const satisfies Record<string, { readonly weight: number; readonly durationMsMax: number }>;
 
 export type FaultKind = keyof typeof faultKinds;

@@ -1,6 +1,6 @@
 import { KvError } from '@kv/errors';
 import type { NodeComposition } from '@kv/node';
-import { soundDecisions, type Update } from '@kv/replication';
+import { type ExportPorts, soundDecisions, type Update } from '@kv/replication';
 import type { SeededRandom } from '@kv/testing';
 
 import { latin1 } from '../disk/record-scan.js';
@@ -16,13 +16,14 @@ export interface HeldSteps {
 }
 
 interface Hold {
-  readonly kind: Update['kind'];
+  readonly kind: Update['kind'] | 'pause';
+  /** For a pause this is the id of the member that is asked. */
   readonly key: string | undefined;
   /** Resolves with whether the step goes on. */
   wait(): Promise<boolean>;
 }
 
-/** Lets coordinators stand still before the steps of their transactions, as a busy process or a slow message would. */
+/** Lets coordinators stand still before the steps of their transactions and exports, as a busy process or a slow message would. */
 export class StepDelays {
   /** The longest delay of each kind of step. About half of such steps are delayed. */
   readonly delaysMs = new Map<Update['kind'], number>();
@@ -37,7 +38,7 @@ export class StepDelays {
     this.#random = random;
   }
 
-  hold(kind: Update['kind'], key: string | undefined): HeldSteps {
+  hold(kind: Hold['kind'], key: string | undefined): HeldSteps {
     let reach: () => void;
     const waiting: ((goesOn: boolean) => void)[] = [];
     const wait: Hold['wait'] = () => {
@@ -63,11 +64,8 @@ export class StepDelays {
     const { process } = machine;
     const delayed: typeof runStep = (request, submit) =>
       runStep(request, async (step) => {
-        const hold = [...this.#holds].find(
-          ({ kind, key }) => kind === step.update.kind && (key === undefined || key === latin1(step.key)),
-        );
-        if (hold !== undefined && !(await hold.wait()))
-          throw new KvError('unavailable', 'the step was lost', { outcome: 'not-applied' });
+        const hold = this.#holdOf(step.update.kind, latin1(step.key));
+        if (hold !== undefined && !(await hold.wait())) throw lostStep();
         const delayMs = this.delaysMs.get(step.update.kind);
         if (delayMs !== undefined && this.#random.float() < 0.5) {
           const event = { process, label: labels.timer };
@@ -79,6 +77,27 @@ export class StepDelays {
         await submit(step);
         throw new KvError('unavailable', 'the answer was lost', { outcome: 'unknown' });
       });
-    return { ...composition, decisions: { ...composition.decisions, runStep: delayed } };
+    return {
+      ...composition,
+      decisions: { ...composition.decisions, runStep: delayed },
+      exportPorts: (sound) => this.#holdingPauses(composition.exportPorts?.(sound) ?? sound),
+    };
   }
+
+  #holdingPauses(ports: ExportPorts): ExportPorts {
+    const ask: ExportPorts['ask'] = async (member, name, request, timeoutMs) => {
+      const hold = name === 'pause' ? this.#holdOf('pause', ports.nameOf(member)) : undefined;
+      if (hold !== undefined && !(await hold.wait())) throw lostStep();
+      return ports.ask(member, name, request, timeoutMs);
+    };
+    return { ...ports, ask };
+  }
+
+  #holdOf(kind: Hold['kind'], key: string): Hold | undefined {
+    return [...this.#holds].find((hold) => hold.kind === kind && (hold.key ?? key) === key);
+  }
+}
+
+function lostStep(): KvError {
+  return new KvError('unavailable', 'the step was lost', { outcome: 'not-applied' });
 }

@@ -134,11 +134,17 @@ export class ClientTransactions {
     );
   }
 
-  /** Each attempt writes values of its own, so a value of an attempt that failed shows up as never written. */
+  /** Each attempt writes values of its own, and one that failed is recorded as not applied. Only an export that it overlapped may show them. */
   async #transfer({ id, key }: PlannedOperation, limits: Limits, facts: Facts): Promise<void> {
     const other = accounts[(accounts.indexOf(key) + 1 + (id % (accounts.length - 1))) % accounts.length]!;
     let attempts = 0;
-    await this.#ports.client.transaction(async (tx) => {
+    const { client, world, evidence } = this.#ports;
+    const beganMs = world.nowMs;
+    await client.transaction(async (tx) => {
+      if (facts.writes.length > 0) {
+        const name = `attempt ${attempts} of transfer ${id}`;
+        evidence.serial.push({ ...facts, name, beganMs, endedMs: world.nowMs, outcome: 'not-applied' });
+      }
       attempts += 1;
       facts.writes = [];
       facts.reads = await readAll(tx, [key, other]);

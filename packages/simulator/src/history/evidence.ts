@@ -14,6 +14,7 @@ import type { RunCheckerName, RunViolation } from '../runner/run-violation.js';
 import { epochMs } from '../world/simulated-clock.js';
 import type { World } from '../world/world.js';
 import { EvictionMonitor } from './eviction-monitor.js';
+import { ExportMonitor } from './export-monitor.js';
 import { LossMonitor } from './loss-monitor.js';
 import { MarkTimes } from './mark-times.js';
 import { PurgeMonitor } from './purge-monitor.js';
@@ -86,6 +87,7 @@ export class EvidenceCollector {
   readonly losses: LossMonitor;
   readonly purges: PurgeMonitor;
   readonly evictions: EvictionMonitor;
+  readonly exports = new ExportMonitor();
   readonly views: ViewMonitor;
   readonly marks: MarkTimes;
   readonly stamps: StampMonitor = new StampMonitor(this);

@@ -32,6 +32,7 @@ import { SimulatedClock } from '../world/simulated-clock.js';
 import { createSimulatedProcess, type SimulatedProcess } from '../world/simulated-process.js';
 import { createSimulatedTimers, type SimulatedTimers } from '../world/simulated-timers.js';
 import type { World } from '../world/world.js';
+import { type Exporting, takeExport } from './client-export.js';
 import { ClientTransactions } from './client-transactions.js';
 import { ClientUpdates, type Limits } from './client-updates.js';
 import { ClientWatcher, type Watching } from './client-watcher.js';
@@ -134,6 +135,12 @@ export class SimulatedClient {
     const sleep = (delayMs: number): Promise<void> => this.sleep(delayMs);
     const ports = { ...this.#ports, client: this.#client, sleep };
     return new ClientWatcher({ ...watching, client: this.#number, host: this.host }, ports);
+  }
+
+  /** Takes an export and records it. Returns why it has no moment, or undefined if it has one. */
+  export(exporting: Exporting): Promise<Error | undefined> {
+    const sleep = (delayMs: number): Promise<void> => this.sleep(delayMs);
+    return takeExport(exporting, { ...this.#ports, host: this.host, client: this.#client, sleep });
   }
 
   close(): Promise<void> {

@@ -153,7 +153,9 @@ function createMachines(
           onAnswered: evidence.answered,
           composition: (machine): NodeComposition => ({
             ...evidence.evictions.observed(
-              evidence.marks.observed(stepDelays.delaying(compositionOf(bug), machine)),
+              evidence.marks.observed(
+                stepDelays.delaying(evidence.exports.observed(compositionOf(bug), machine), machine),
+              ),
             ),
             remainderBytesMax: cluster.purging === 'without-absent' ? 0 : undefined,
             diskReserveBytesMax: cluster.lacksDiskReserve === true ? 0 : undefined,

@@ -109,7 +109,7 @@ function streamCall({ connection, method, path, onRequest }: SimulatedCall) {
         wake();
       },
     });
-    const window = new ReaderWindow((message) => call.tell(message));
+    const window = new ReaderWindow(path, (message) => call.tell(message));
     const giveUp = (): void => {
       call.cancel();
       end = new KvError('timeout', 'the call was given up');

@@ -5,22 +5,29 @@
 import { asBuffer } from './bytes.js';
 import type { IncomingCall } from './rpc.js';
 
-/** This equals the client's `sessionWindowBytes`. */
-const windowBytes = 4 * 1024 * 1024;
+/**
+ * The usual window equals the client's `sessionWindowBytes`. A real export is far larger than that, and a simulated one is tiny. So its
+ * window is tiny too, or no slow reader would keep an image open.
+ */
+function windowBytesOf(path: string): number {
+  return path === 'kv.Export' ? 64 : 4 * 1024 * 1024;
+}
 
 export class ReaderWindow {
+  readonly #windowBytes: number;
   readonly #tell: (message: Uint8Array) => void;
   #readBytes = 0;
   #toldBytes = 0;
 
-  constructor(tell: (message: Uint8Array) => void) {
+  constructor(path: string, tell: (message: Uint8Array) => void) {
+    this.#windowBytes = windowBytesOf(path);
     this.#tell = tell;
   }
 
   /** Like nghttp2, it reports when half of the window has been read. */
   read(bytes: number): void {
     this.#readBytes += bytes;
-    if (this.#readBytes - this.#toldBytes < windowBytes / 2) return;
+    if (this.#readBytes - this.#toldBytes < this.#windowBytes / 2) return;
     this.#toldBytes = this.#readBytes;
     const message = Buffer.alloc(8);
     message.writeDoubleBE(this.#readBytes);
@@ -29,12 +36,14 @@ export class ReaderWindow {
 }
 
 export class SenderWindow {
+  readonly #windowBytes: number;
   readonly #signal: AbortSignal;
   #sentBytes = 0;
   #readBytes = 0;
   #wake = (): void => undefined;
 
   constructor(call: IncomingCall) {
+    this.#windowBytes = windowBytesOf(call.method);
     this.#signal = call.signal;
     this.#signal.addEventListener('abort', () => this.#wake());
     call.onFurther((message) => {
@@ -44,7 +53,7 @@ export class SenderWindow {
   }
 
   get isClosed(): boolean {
-    return this.#sentBytes - this.#readBytes >= windowBytes && !this.#signal.aborted;
+    return this.#sentBytes - this.#readBytes >= this.#windowBytes && !this.#signal.aborted;
   }
 
   sent(bytes: number): void {

@@ -2,6 +2,7 @@ import { createSeededRandom, type SeededRandom } from '@kv/testing';
 
 import { drawDefaultProfile } from './default-profile.js';
 import { evictPrefixes, mistypedPrefixes } from './draw-cache.js';
+import { drawExports } from './draw-exports.js';
 import { drawFaults } from './draw-faults.js';
 import { drawOperations } from './draw-operations.js';
 import { drawOverload } from './draw-overload.js';
@@ -40,7 +41,8 @@ export function drawPlan(seed: number, options: DrawOptions = {}): Plan {
     count > 0 && hasWatchers(profileName, seed)
       ? drawWatchers(random, { profile: profileName, clients, operations })
       : [];
-  return { seed, profile: profileName, cluster, clients, operations, watchers, faults, safetyMs };
+  const plan = { seed, profile: profileName, cluster, clients, operations, watchers, faults, safetyMs };
+  return profile.hasExports === true ? { ...plan, exports: drawExports(random, plan) } : plan;
 }
 
 function purgingOf(seed: number): ClusterPlan['purging'] {

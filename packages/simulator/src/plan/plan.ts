@@ -13,6 +13,7 @@ export interface Plan {
   readonly clients: readonly ClientPlan[];
   readonly operations: readonly PlannedOperation[];
   readonly watchers: readonly PlannedWatcher[];
+  readonly exports?: readonly PlannedExport[] | undefined;
   readonly faults: readonly PlannedFault[];
   /** The length of the safety phase. At its end all faults stop, and the remaining operations are skipped. */
   readonly safetyMs: number;
@@ -111,6 +112,15 @@ export interface PlannedWatcher {
   /** The watcher leaves after this many marks, and resumes with its copy after `awayMs`. With 0 it stays. */
   readonly marksPerVisit: number;
   readonly awayMs: number;
+}
+
+export interface PlannedExport {
+  readonly client: number;
+  readonly prefix: string;
+  /** The start time, counted from the beginning of the safety phase. */
+  readonly atMs: number;
+  /** The time that the reader spends on each page. */
+  readonly readMs: number;
 }
 
 /** The kinds of updates. A conditional one expects the version that its client saw last. */

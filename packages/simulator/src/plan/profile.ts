@@ -72,6 +72,8 @@ export interface Profile {
   readonly hasUpdates?: boolean;
   /** Clients also commit on a few hot keys, and make transfers between accounts. */
   readonly hasTransactions?: boolean;
+  /** Clients also take exports. This rules out `hasUpdates`, because the checker needs a value of its own for each write. */
+  readonly hasExports?: boolean;
   /** The nodes evict, and most operations go to the keys of a cache. */
   readonly hasCache?: boolean;
   /** The second node names a wider prefix than the others. */

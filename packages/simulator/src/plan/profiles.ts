@@ -1,5 +1,6 @@
 import type { FaultKind } from '../faults/fault-kinds.js';
 import { cacheProfiles } from './cache-profiles.js';
+import { exportProfiles } from './export-profiles.js';
 import type { Profile } from './profile.js';
 import { transactionProfiles } from './transaction-profiles.js';
 import { updateProfiles } from './update-profiles.js';
@@ -272,6 +273,7 @@ export const profiles = {
   },
   overload: { ...overloaded, overload: { nodesDown: 0 } },
   'overload-node-down': { ...overloaded, overload: { nodesDown: 1 } },
+  ...exportProfiles,
 } as const satisfies Record<string, Profile>;
 
 export type ProfileName = keyof typeof profiles;

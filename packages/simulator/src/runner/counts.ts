@@ -22,6 +22,9 @@ export const noCounts = {
   purged: 0,
   /** The number of keys that were evicted. */
   evictions: 0,
+  /** The number of exports of one moment. `exportsWithoutMoment` counts those that a scan has finished. */
+  exportsWithMoment: 0,
+  exportsWithoutMoment: 0,
   /** The number of changes of the members or the replication factor that moved partitions. */
   changes: 0,
   /** The number of recoveries by `kv recover`. */

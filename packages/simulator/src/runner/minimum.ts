@@ -13,6 +13,8 @@ export const minimum = {
   watchMarks: 5_000,
   deletes: 17_000,
   evictions: 200,
+  exportsWithMoment: 100,
+  exportsWithoutMoment: 25,
   changes: 200,
   recoveries: 6,
   rebalances: 2,

@@ -20,6 +20,7 @@ import { EndlessRun, type RunBounds } from '../world/watchdog.js';
 import { World } from '../world/world.js';
 import { judgeLosses } from './available.js';
 import { Bursts } from './bursts.js';
+import { runExports } from './run-exports.js';
 import { runFaults } from './run-faults.js';
 import { runLiveness } from './liveness.js';
 import { runClients } from './run-clients.js';
@@ -46,6 +47,9 @@ export interface RunResult {
   readonly purged: number;
   /** The number of keys that were evicted. */
   readonly evictions: number;
+  /** The number of exports of one moment. `exportsWithoutMoment` counts those that a scan has finished. */
+  readonly exportsWithMoment: number;
+  readonly exportsWithoutMoment: number;
   /** The number of changes of the members or the replication factor that moved partitions. */
   readonly changes: number;
   /** The number of recoveries by `kv recover`. */
@@ -74,9 +78,10 @@ export async function runPlan(plan: Plan, options: RunOptions = {}): Promise<Run
     options,
   );
   const verdicts = erasOf(history, cluster.evidence.losses.losses).map((era) => check(era));
-  const { serial, expiryToleranceMs: toleranceMs } = cluster.evidence;
+  const { serial, exports, expiryToleranceMs: toleranceMs } = cluster.evidence;
   problems.push(
     ...checkSerialOrder(serial, { toleranceMs }).map((message) => violationOf('serial-order', message)),
+    ...exports.judge(serial, history).map((message) => violationOf('exports', message)),
   );
   return {
     seed: plan.seed,
@@ -89,6 +94,8 @@ export async function runPlan(plan: Plan, options: RunOptions = {}): Promise<Run
     ).length,
     purged: cluster.evidence.purges.purged,
     evictions: cluster.evidence.evictions.evictions,
+    exportsWithMoment: exports.finished.filter(({ momentByMs }) => momentByMs !== undefined).length,
+    exportsWithoutMoment: exports.finished.filter(({ momentByMs }) => momentByMs === undefined).length,
     changes: cluster.evidence.views.changes,
     recoveries: cluster.evidence.losses.recoveries,
     rebalances: Number(wasScattered && !isScattered(cluster.evidence.views.newest!)),
@@ -131,6 +138,7 @@ async function perform(plan: Plan, options: RunOptions) {
     const bursts = new Bursts(world);
     const faults = runFaults(plan, { ...cluster, world, faultsByKind, bursts });
     const watchers = runWatchers(plan, { ...cluster, world });
+    const exports = runExports(plan, { ...cluster, world, bursts });
     const failures = await runClients(plan, {
       ...{ clients: cluster.clients, world, bursts },
       endMs: startedMs + plan.safetyMs,
@@ -142,6 +150,7 @@ async function perform(plan: Plan, options: RunOptions) {
     await cluster.operator.finish();
     problems.push(...(await runLiveness(plan, { ...cluster, world })));
     problems.push(...(await watchers.finish()));
+    problems.push(...(await exports.finish()));
     problems.push(...judgeLosses(cluster.machines));
     problems.push(...(await stopCluster(cluster, world)));
   };

@@ -26,6 +26,7 @@ export type RunCheckerName =
  * - `eviction`: a key is evicted only if a majority of its owners names its prefix
  * - `serial-order`: one order of all operations on the keys of transactions explains what clients saw
  * - `accounts`: transfers never change the sum of the accounts
+ * - `exports`: an export shows one moment if it claims so, and otherwise each key that existed throughout
  * - `stamps`: no two updates write different records of a key under one stamp
  * - `overload`: a burst slows the cluster down, and breaks nothing
  * - `way-out`: the advice of `kv doctor` leads back to full service, and loses only what `kv recover` announced
@@ -41,6 +42,7 @@ export type EvidenceCheckerName =
   | 'eviction'
   | 'serial-order'
   | 'accounts'
+  | 'exports'
   | 'stamps'
   | 'overload'
   | 'way-out';

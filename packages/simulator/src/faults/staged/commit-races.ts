@@ -6,15 +6,17 @@ import type { Update } from '@kv/replication';
 import type { SerialRead } from '@kv/testing/checkers';
 
 import type { Probe } from '../../history/probes.js';
-import type { Failure } from '../../history/simulated-client.js';
+import type { Failure, SimulatedClient } from '../../history/simulated-client.js';
 import type { Machine } from '../../machines/machine.js';
 import type { Undo } from '../fault.js';
 import type { HeldSteps } from '../step-delays.js';
 import { missedProbeMs, neverMs, threeOwnersOf } from './ballot-races.js';
 import type { Stage } from './stage.js';
 
-interface Race extends Readonly<Record<'home' | 'rival' | 'third', Machine>> {
+export interface Race extends Readonly<Record<'home' | 'rival' | 'third', Machine>> {
   readonly stage: Stage;
+  /** Each owner has a client that contacts no other node. */
+  readonly clients: ReadonlyMap<Machine, SimulatedClient>;
   /** Each race has two new keys, which have a value on all owners. */
   readonly keys: readonly [string, string];
   /** Runs an operation through that owner, by default on the first key. It is part of the history, and may fail. */
@@ -22,33 +24,44 @@ interface Race extends Readonly<Record<'home' | 'rival' | 'third', Machine>> {
 }
 
 /** The steps that are in flight end within this time, and so do their deferred copies. */
-const stepsMs = 120;
+export const stepsMs = 120;
 
 /** A read that meets the intent of a silent coordinator begins to close its transaction within this time. */
 const closesMs = 1_200;
 
-/** Needs three members and no other clients, because it holds back the steps of every commit. */
-export async function raceCommits(stage: Stage): Promise<Undo | undefined> {
+export function raceCommits(stage: Stage): Promise<Undo | undefined> {
+  return racing(stage, async (run, { home, rival }) => {
+    for (const play of [prepareLate, loseSettle, settleOnStaleCopy]) await run(play);
+    stage.cut([home], [rival]);
+    await stage.sleep(missedProbeMs);
+    for (const play of [checkOnStaleCopy, closeBeforeDecision, replaceIntents, renewIntent]) await run(play);
+    for (const ttlMs of [0, closesMs + 2 * stepsMs]) await run((race) => settleTwice(race, ttlMs));
+    await run(loseAcceptedDecision);
+  });
+}
+
+type RunRace = (play: (race: Race) => Promise<void>) => Promise<void>;
+
+/** Runs a script of races. It needs three members and no other clients, because it holds back the steps of every commit. */
+export async function racing(
+  stage: Stage,
+  script: (run: RunRace, owners: Pick<Race, 'home' | 'rival'>) => Promise<void>,
+): Promise<Undo | undefined> {
   const owners = threeOwnersOf(stage, 'serial');
   if (owners === undefined || stage.members.length > 3 || stage.probes.areOff) return undefined;
   const [home, rival, third] = owners;
   const clients = new Map(owners.map((owner) => [owner, stage.createClient([owner.host])]));
-  const run = async (play: (race: Race) => Promise<void>): Promise<void> => {
+  const run: RunRace = async (play) => {
     const name = `serial-${Math.round(stage.nowMs)}`;
     const keys = [`${name}-a`, `${name}-b`] as const;
     const via: Race['via'] = (owner, probe) =>
       stage.probes.run([{ key: keys[0], ...probe }], [clients.get(owner)!]);
     for (const key of keys) await via(third, { kind: 'put', key, level: 'all' });
-    await play({ stage, home, rival, third, keys, via });
+    await play({ stage, clients, home, rival, third, keys, via });
     await stage.sleep(stepsMs);
     for (const key of keys) await via(third, { kind: 'get', key });
   };
-  for (const play of [prepareLate, loseSettle, settleOnStaleCopy]) await run(play);
-  stage.cut([home], [rival]);
-  await stage.sleep(missedProbeMs);
-  for (const play of [checkOnStaleCopy, closeBeforeDecision, replaceIntents, renewIntent]) await run(play);
-  for (const ttlMs of [0, closesMs + 2 * stepsMs]) await run((race) => settleTwice(race, ttlMs));
-  await run(loseAcceptedDecision);
+  await script(run, { home, rival });
   for (const client of clients.values()) await client.close();
   return stage.end;
 }
@@ -162,12 +175,12 @@ async function loseAcceptedDecision(race: Race): Promise<void> {
   await commit;
 }
 
-function commitBoth({ home, keys, via }: Race, ttlMs = 0): Promise<Failure[]> {
+export function commitBoth({ home, keys, via }: Race, ttlMs = 0): Promise<Failure[]> {
   return via(home, { kind: 'commit', ttlMs, commit: { checks: [], written: keys } });
 }
 
 /** Begins a commit, and resolves when it stands still before this kind of step. */
-async function commitUpTo(
+export async function commitUpTo(
   race: Race,
   kind: Update['kind'],
   begin = () => commitBoth(race),

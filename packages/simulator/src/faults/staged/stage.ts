@@ -181,6 +181,11 @@ export class Stage {
     return this.#surroundings.stepDelays.hold(kind, key);
   }
 
+  /** Delays the requests of exports that this member should pause. The play must let them go on. */
+  holdPauses({ id }: Machine): HeldSteps {
+    return this.#surroundings.stepDelays.hold('pause', id);
+  }
+
   /** Makes such steps of transactions end `unknown` after they have taken effect. */
   loseAnswers(kind: Update['kind']): Undo {
     const { unanswered } = this.#surroundings.stepDelays;

@@ -2,6 +2,7 @@ import { type FaultSurroundings, type Inflict, nothingToUndo, type Undo } from '
 import type { FaultKind } from '../fault-kinds.js';
 import { loseAcceptance, loseAnswer, passOverPut, stopAmidBallot, touchLate } from './ballot-races.js';
 import { raceCommits } from './commit-races.js';
+import { raceExports } from './export-races.js';
 import { fillMemory, joinTooSmall } from './full-memory.js';
 import { loseMajority, missJoin } from './lost-majority.js';
 import { changeFactor, compete, join, leave, loseNewcomers, replace } from './member-faults.js';
@@ -86,6 +87,7 @@ export const stagedFaults: Record<StagedFault, Inflict> = {
   'staged-lost-decisions': staged(loseDecisions),
   'staged-lost-coordinator': staged(loseCoordinator),
   'staged-commit-races': alone(raceCommits),
+  'staged-export-races': alone(raceExports),
   'staged-late-accept': staged(delayAccept),
   'staged-passed-over-put': alone(passOverPut),
   'staged-lost-acceptance': alone(loseAcceptance),
