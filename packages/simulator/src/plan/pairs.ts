@@ -6,6 +6,7 @@ export type Pair = readonly [profile: ProfileName, seed: number];
 /** These runs have each found a fault, so every full run repeats them. */
 export const pastFailures: readonly Pair[] = [
   ['disks', 200022],
+  ['exports', 319],
   ['lost-majority', 2396],
   ['lost-majority', 5052],
   ['lost-majority', 200131],

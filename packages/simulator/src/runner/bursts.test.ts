@@ -59,3 +59,14 @@ describe('a burst', () => {
     expect(kindFor(time.sequence(2))).toBe('get');
   });
 });
+
+it.each([
+  ['serial0', 'quorum'],
+  ['k0', 'one'],
+])('a burst turns a read of %s at ONE into a put at %s', (key, level) => {
+  const bursts = new Bursts({ nowMs: 0 });
+  bursts.call(10, { only: 'put' });
+  const read = { kind: 'get', key, level: 'one' } as PlannedOperation;
+  const shaped = bursts.shaped({ node: undefined, sleep: () => Promise.resolve() }, read);
+  expect(shaped).toMatchObject({ kind: 'put', level });
+});

@@ -1,4 +1,10 @@
-import { hasUpdatesAlone, isUpdate, keyUseOf, type PlannedOperation } from '../plan/plan.js';
+import {
+  hasUpdatesAlone,
+  isOfTransactions,
+  isUpdate,
+  keyUseOf,
+  type PlannedOperation,
+} from '../plan/plan.js';
 
 /** Selects the clients and operations of a burst. */
 export interface BurstCall {
@@ -72,7 +78,10 @@ export class Bursts {
     const { only, givesUp = false } = this.#call;
     const kind = only === undefined ? operation.kind : kindInstead(operation, only);
     const isGivenUp = givesUp && operation.id % givenUpEvery === 0;
-    return { ...operation, kind, abandonMs: isGivenUp ? givenUpAfterMs : operation.abandonMs };
+    // A read at ONE may have become a write, and a write at ONE has no place in the order of transactions.
+    const isOrdered = kind !== 'get' && isOfTransactions(operation.key);
+    const level = isOrdered && operation.level === 'one' ? 'quorum' : operation.level;
+    return { ...operation, kind, level, abandonMs: isGivenUp ? givenUpAfterMs : operation.abandonMs };
   }
 
   #calls({ node }: Sequence): boolean {
