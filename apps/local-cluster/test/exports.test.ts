@@ -40,7 +40,7 @@ beforeAll(async () => {
 
 it('a user who may read only a prefix gets a warning, or with --consistent an error and no file', async () => {
   const options = { env: environmentOf('shop'), cwd: await stage.directory() };
-  const reason = 'user shop has no read right on all keys';
+  const reason = 'user shop may not read all keys';
   expect(await runKv(['export'], options)).toMatchObject({
     ...withWarning(reason),
     stdout: '{"key":"price/tea","value":"3"}\n',

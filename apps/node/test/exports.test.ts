@@ -211,8 +211,8 @@ describe('an export', () => {
     for (const key of keys) await put(key, 'x'.repeat(45_000));
     const rest = await begin();
     for (const key of keys) await put(key, 'y'.repeat(45_000));
-    await expect(rest()).rejects.toThrow('writes needed its memory');
     expect(imageCounts()).toEqual([0, 0, 0]);
+    await expect(rest()).rejects.toThrow('writes needed its memory');
   });
 });
 
@@ -286,7 +286,9 @@ describe('the pause', () => {
     await start(3);
     await cluster.node('c').stop();
     await sleep(3_000);
-    await expect(exported({ consistency: ConsistencyLevel.ONE })).rejects.toThrow('quorum or all, not one');
+    await expect(exported({ consistency: ConsistencyLevel.ONE })).rejects.toThrow(
+      "'quorum' or 'all', not 'one'",
+    );
     await expect(exported({ consistency: ConsistencyLevel.ALL })).rejects.toThrow('down or being rebuilt');
     view = { older: [2] };
     await expect(exported()).rejects.toThrow('being rebuilt, and a release before 0.5 runs on b');

@@ -61,14 +61,8 @@ export function refusalOf(who: Identity, action: Action, key?: Uint8Array): Refu
   if (need === 'read-write') return refusalOf(who, 'put', key) ?? refusalOf(who, 'get', key);
   if (key === undefined ? who.grants.prefixes(need).length > 0 : who.grants.covers(need, key))
     return undefined;
-  return {
-    code: 'permission-denied',
-    message: `user ${who.name} has no ${need} right on ${keysOf(action, key)}`,
-  };
-}
-
-function keysOf(action: Action, key: Uint8Array | undefined): string {
-  if (key === undefined) return 'any key';
-  if (action === 'export') return 'all keys';
-  return listings.includes(action) ? 'these keys' : 'this key';
+  if (action === 'export')
+    return { code: 'permission-denied', message: `user ${who.name} may not read all keys` };
+  const keys = key === undefined ? 'any key' : listings.includes(action) ? 'these keys' : 'this key';
+  return { code: 'permission-denied', message: `user ${who.name} has no ${need} right on ${keys}` };
 }

@@ -17,7 +17,10 @@ export function createExportService(parts: NodeParts): Pick<KvService, 'export'>
       checkRight();
       const consistency = toConsistency(level);
       if (consistency !== 'quorum' && consistency !== 'all')
-        throw new KvError('invalid-argument', `a moment needs the level quorum or all, not ${consistency}`);
+        throw new KvError(
+          'invalid-argument',
+          `consistency: a moment needs the level 'quorum' or 'all', not '${consistency}'`,
+        );
       parts.coordinator.check.scan({ prefix, consistency });
       const refusal = streamRefusal(parts);
       if (refusal !== undefined) throw refusal;

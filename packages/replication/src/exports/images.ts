@@ -40,7 +40,7 @@ export class Images implements ImageHandlers {
   }
 
   get size(): number {
-    return this.#kept.size;
+    return [...this.#kept.values()].filter(({ image }) => image.isOpen).length;
   }
 
   get bytes(): number {
@@ -106,10 +106,13 @@ export class Images implements ImageHandlers {
     if (kept === undefined)
       throw new KvError(
         'unavailable',
-        'the image has ended, because the members changed or the node stopped',
+        'the moment was given up, because the members changed or the node stopped',
       );
     if (!kept.image.isOpen)
-      throw new KvError('memory-full', 'the image has ended, because writes needed its memory');
+      throw new KvError(
+        'memory-full',
+        'the moment was given up, because writes needed its memory; raise the memory limit, or export fewer keys',
+      );
     kept.cancelTimer?.();
     kept.cancelTimer = this.#ports.timers.after(forMs, () => this.#drop(id));
     return kept;
