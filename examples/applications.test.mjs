@@ -18,15 +18,18 @@ import { totalOf, transfer } from './transfer.mjs';
 import { createUserDirectory } from './unique-index.mjs';
 
 let cluster;
+/** A node still counts as sick for a moment after it is healed, so faults get a cluster of their own. */
+let faulty;
 const servers = [];
 
 beforeAll(async () => {
   cluster = await testCluster({ nodes: 3 });
+  faulty = await testCluster({ nodes: 3 });
 });
 
 afterAll(async () => {
   for (const server of servers) server.close();
-  await cluster.stop();
+  await Promise.all([cluster.stop(), faulty.stop()]);
 });
 
 async function serve(application) {
@@ -38,15 +41,14 @@ async function serve(application) {
 
 it('sessions.mjs: a visitor is known to every process, also without one of the nodes', async () => {
   const [first, second] = [
-    await serve(createVisits(cluster.client())),
-    await serve(createVisits(cluster.client())),
+    await serve(createVisits(faulty.client())),
+    await serve(createVisits(faulty.client())),
   ];
   const response = await fetch(first);
   expect(await response.text()).toBe('visit 1');
   const cookie = response.headers.get('set-cookie').split(';')[0];
-  cluster.cutOff('a');
+  faulty.cutOff('a');
   expect(await (await fetch(second, { headers: { cookie } })).text()).toBe('visit 2');
-  cluster.heal('a');
 });
 
 it('cache.mjs: the weather is measured once for all processes', async () => {
