@@ -46,7 +46,7 @@ export async function startGateway(
     ports,
     stores,
     budget,
-    scripts: new Scripts(budget),
+    scripts: new Scripts(budget, ports.scriptClock),
     cursors: new Cursors(ports.randomInteger),
     databases,
     time: new ServerTime(ports.clock),

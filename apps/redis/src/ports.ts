@@ -1,5 +1,7 @@
 import type { KvClient, SecurityOptions } from '@kv/client';
 
+import type { ProcessClock } from './lua/time-limit.js';
+
 /** The part of the client that the gateway uses. */
 export type Client = Pick<
   KvClient<'binary', 'binary'>,
@@ -28,6 +30,8 @@ export interface Clock {
 export interface GatewayPorts {
   readonly connect: (security: SecurityOptions) => Client;
   readonly clock: Clock;
+  /** Measures how long a script has run. If it stands still, an endless script is never aborted. */
+  readonly scriptClock?: ProcessClock;
   /** Resolves after `ms` milliseconds. It limits the wait of INFO and DBSIZE for a count of keys, and that of EXEC for a rival. */
   readonly sleep?: (ms: number) => Promise<void>;
   /** Returns an unpredictable integer from 1 to 2^53 − 1. */

@@ -85,16 +85,23 @@ test('a command that is too large is logged with its remedy, at most once a minu
   const scene = await stage.scene();
   const client = await scene.connect();
   const script = ['EVAL', "for i = 1, 2000 do redis.call('set', i, 1) end", 0];
+  const tooLarge = expect.stringMatching(/^-CROSSSLOT /) as unknown;
 
-  expect((await client.pipeline(script, script, 'DBSIZE')).map(codeOf)).toEqual([
-    '-CROSSSLOT',
-    '-CROSSSLOT',
-    ':0',
-  ]);
+  expect(await client.pipeline(script, script, 'DBSIZE')).toEqual([tooLarge, tooLarge, ':0']);
   expect(scene.warnings).toEqual([expect.stringContaining('--allow-non-atomic')]);
   scene.skippedMs += warningIntervalMs;
   await client.send('MSET', ...Array(4000).keys());
   expect(scene.warnings).toHaveLength(2);
+});
+
+test('a script is timed by the clock that the gateway was given', async () => {
+  const client = await (await stage.scene()).connect();
+  const script = (calls: number) => ['EVAL', `for i = 1, ${calls} do redis.call('ping') end return 1`, 0];
+
+  expect(await client.pipeline(script(4_500), script(5_500))).toEqual([
+    ':1',
+    expect.stringMatching(/^-REFUSED .*it ran for more than/),
+  ]);
 });
 
 test('a reply that would repeat members beyond its limit is refused', async () => {

@@ -3,6 +3,7 @@ import { type ErrorCode, KvClient, KvError, type Outcome } from '@kv/client';
 import { testCluster, type TestCluster } from '@kv/simulator';
 
 import { type Gateway, type GatewayOptions, startGateway } from '../src/index.js';
+import { scriptMsMax } from '../src/lua/limits.js';
 import type { Client } from '../src/ports.js';
 import { RawClient } from './raw-client.js';
 
@@ -64,7 +65,8 @@ export function createStage(clusterOptions: Parameters<typeof testCluster>[0] = 
     const made = { calls: [], warnings: [], skippedMs: 0, intercept } as Omit<Scene, 'gateway' | 'connect'>;
     const sleep = () => (made.isImpatient === true ? Promise.resolve() : new Promise<void>(() => undefined));
     const warn = (message: string) => made.warnings.push(message);
-    const ports = { connect, clock, sleep, warn, report: (error: unknown) => defects.push(error) };
+    const report = (error: unknown) => defects.push(error);
+    const ports = { connect, clock, scriptClock: countingClock(), sleep, warn, report };
     const gateway = await startGateway({ endpoints: cluster.endpoints, port: 0, ...options }, ports);
     acts.push(() => gateway.stop());
     await firstCheck;
@@ -81,6 +83,12 @@ export function createStage(clusterOptions: Parameters<typeof testCluster>[0] = 
   const binary = () => cluster.client({ keyEncoding: 'binary', valueEncoding: 'binary' });
 
   return { scene, binary, kv: () => cluster.client(), atEnd: (act: () => unknown) => acts.push(act) };
+}
+
+/** Returns a clock that advances with each reading. A script may then make about 5,000 calls, however slow the machine is. */
+function countingClock() {
+  let timeMs = 0;
+  return { nowMs: () => (timeMs += scriptMsMax / 5_000), cpuMs: () => timeMs };
 }
 
 /** These options replace the gateway's timeouts, so that no test depends on the speed of the machine. */

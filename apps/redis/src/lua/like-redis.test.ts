@@ -360,7 +360,7 @@ const answers: [script: string, reply: unknown][] = [
   ],
 ];
 
-const loader = new LuaLoader();
+const loader = new LuaLoader({ nowMs: () => 0, cpuMs: () => 0 });
 
 test.each(answers)('answers as Redis does: %j', async (script, expected) => {
   const { reply, isAborted } = (await loader.get()).run(

@@ -5,8 +5,10 @@ import { BusyError } from '../resp/errors.js';
 import { TurnBudget } from '../turn-budget.js';
 import { Scripts } from './scripts.js';
 
+const stoppedClock = { nowMs: () => 0, monotonicMs: () => 0, cpuMs: () => 0 };
+
 test('the cache forgets the script that was used longest ago', async () => {
-  const scripts = new Scripts(new TurnBudget({ nowMs: () => 0, monotonicMs: () => 0 }));
+  const scripts = new Scripts(new TurnBudget(stoppedClock), stoppedClock);
   await scripts.load();
   const add = (index: number): Buffer => Buffer.from(scripts.add(Buffer.from(`return ${index}`)).sha);
   const [used, unused] = [add(0), add(1)];
@@ -19,7 +21,10 @@ test('the cache forgets the script that was used longest ago', async () => {
 
 test('slow scripts cannot hold the event loop for long by coming together, nor by being compiled', async () => {
   let monotonicMs = 0;
-  const scripts = new Scripts(new TurnBudget({ nowMs: () => 0, monotonicMs: () => monotonicMs }));
+  const scripts = new Scripts(
+    new TurnBudget({ ...stoppedClock, monotonicMs: () => monotonicMs }),
+    stoppedClock,
+  );
   await scripts.load();
   const slow = scripts.add(Buffer.from("return redis.call('ping')"));
   const run = () =>
@@ -35,7 +40,7 @@ test('slow scripts cannot hold the event loop for long by coming together, nor b
 });
 
 test('scripts cannot fill the memory with their replies in one turn', async () => {
-  const scripts = new Scripts(new TurnBudget({ nowMs: () => 0, monotonicMs: () => 0 }));
+  const scripts = new Scripts(new TurnBudget(stoppedClock), stoppedClock);
   await scripts.load();
   const large = scripts.add(Buffer.from('return ARGV'));
   const run = () => scripts.run(large, { keys: [], args: [Buffer.alloc(2 ** 20)], seed: 1, call: () => 1 });

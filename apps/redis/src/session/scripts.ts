@@ -4,13 +4,14 @@ import { cachedScriptBytesMax, cachedScriptsMax, scriptBytesMax } from '../limit
 import { LruMap } from '../lru-map.js';
 import { type Lua, LuaLoader } from '../lua/lua.js';
 import type { Script, ScriptRun } from '../lua/script.js';
+import type { ProcessClock } from '../lua/time-limit.js';
 import { CommandError, refusal } from '../resp/errors.js';
 import { sizeOf } from '../resp/reply.js';
 import type { TurnBudget } from '../turn-budget.js';
 
 /** Holds the interpreter, and the scripts that clients have sent to this gateway. `load` must finish before a script is added or run. */
 export class Scripts {
-  readonly #loader = new LuaLoader();
+  readonly #loader: LuaLoader;
   readonly #cache = new LruMap<string, Script>({
     entriesMax: cachedScriptsMax,
     bytesMax: cachedScriptBytesMax,
@@ -18,7 +19,8 @@ export class Scripts {
   readonly #budget: TurnBudget;
   #lua: Lua | undefined;
 
-  constructor(budget: TurnBudget) {
+  constructor(budget: TurnBudget, clock?: ProcessClock) {
+    this.#loader = new LuaLoader(clock);
     this.#budget = budget;
   }
 
