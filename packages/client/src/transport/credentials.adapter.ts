@@ -1,4 +1,5 @@
 import { readFileSync } from 'node:fs';
+import { isDeepStrictEqual } from 'node:util';
 
 import { checkNames, nameOfType, savedText } from '@kv/arguments';
 import { KvError } from '@kv/errors';
@@ -15,16 +16,29 @@ export function credentialsOf({ tls = false, token }: SecurityOptions): Credenti
   const options = tls === true ? {} : checkNames(tls, tlsOptionNames);
   const serverName =
     options.serverName === undefined ? undefined : checkedText(options.serverName, 'tls.serverName');
-  let material = materialOf(options);
-  const current = (): TlsMaterial => {
+  return { headers, serverName, tls: renewedMaterial(options) };
+}
+
+/**
+ * Returns a function that reads the files for each new connection, and builds the material again if they have changed. Building it blocks
+ * the event loop, and a client connects again and again while a node is down.
+ */
+function renewedMaterial(options: TlsOptions): () => TlsMaterial {
+  const read = () => ({ ca: pemOf(options, 'ca'), cert: pemOf(options, 'cert'), key: pemOf(options, 'key') });
+  let usedPems = read();
+  let material = tlsMaterialOf(usedPems, { purpose: 'client' });
+  return () => {
     try {
-      material = materialOf(options);
+      const pems = read();
+      // Without `ca` the process's default authorities apply, and the application may have replaced them.
+      if (pems.ca === undefined || !isDeepStrictEqual(pems, usedPems))
+        material = tlsMaterialOf(pems, { purpose: 'client' });
+      usedPems = pems;
     } catch {
       // A certificate and its key are replaced one after the other, so the last matching pair is used meanwhile.
     }
     return material;
   };
-  return { headers, serverName, tls: current };
 }
 
 /** Trims the token, since one that was read from a file ends with a line break. The error never shows the token. */
@@ -32,11 +46,6 @@ function checkedToken(token: string): string {
   const trimmed = checkedText(token, 'token').trim();
   if (/^[!-~]{1,1024}$/.test(trimmed)) return trimmed;
   throw new KvError('invalid-argument', 'token: expected a single word, as `kv users add` printed it');
-}
-
-function materialOf(options: TlsOptions): TlsMaterial {
-  const parts = { ca: pemOf(options, 'ca'), cert: pemOf(options, 'cert'), key: pemOf(options, 'key') };
-  return tlsMaterialOf(parts, { purpose: 'client' });
 }
 
 function pemOf(options: TlsOptions, part: 'ca' | 'cert' | 'key'): Pem | undefined {
