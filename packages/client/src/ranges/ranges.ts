@@ -131,8 +131,7 @@ export class Ranges<K extends AnyEncoding, V extends AnyEncoding> {
   ): AsyncIterable<Item> {
     checkNames(options, rangeOptionNames);
     const { reverse = false, limit = Infinity, consistency = this.#options.consistency } = options;
-    const { timeoutMs = scanTimeoutMsDefault, signal } = options;
-    const bounds = { timeoutMs: checkedTimeoutMs(timeoutMs), signal: checkedSignal(signal) };
+    const runCall = this.#calls('the next page of a range', options);
     const max = Number.MAX_SAFE_INTEGER;
     const left = limit === Infinity ? limit : checkedWhole(limit, { name: 'limit', min: 0, max });
     if (consistency === 'linearizable') {
@@ -153,13 +152,7 @@ export class Ranges<K extends AnyEncoding, V extends AnyEncoding> {
       limit: left,
       timers: this.#timers,
       ask: (request) =>
-        this.#run(
-          new Call(
-            'the next page of a range',
-            { send: ({ connection }, call) => offered(connection.range?.(request, call), missing) },
-            bounds,
-          ),
-        ),
+        runCall({ send: ({ connection }, call) => offered(connection.range?.(request, call), missing) }),
       item: (entry) => {
         try {
           return decode(entry);
