@@ -66,8 +66,8 @@ export async function takeMoment(
   for (let retries = 0; ; retries += 1) {
     signal.throwIfAborted();
     const result = await new MomentTry(consistency, ports).run(request);
-    if (!isKvError(result)) return result;
-    if (retries === momentRetriesMax) throw result;
+    if (!('error' in result)) return result;
+    if (result.isFinal || retries === momentRetriesMax) throw result.error;
     await new Promise<void>((resolve) => ports.timers.after(momentRetryMs, resolve));
   }
 }
@@ -79,6 +79,14 @@ export function dropImage({ ask }: Pick<MomentPorts, 'ask'>, member: number, ima
 
 type Paused = Omit<ImageReplies['pause'], 'suspects'> &
   ReplyFacts & { readonly suspects: ReadonlySet<number> };
+
+interface Failure {
+  readonly error: KvError;
+  /** Whether another try would fail too. */
+  readonly isFinal: boolean;
+}
+
+const noSuspects: ReadonlySet<number> = new Set();
 
 class MomentTry {
   readonly #ports: MomentPorts;
@@ -100,8 +108,7 @@ class MomentTry {
     this.#incarnations = new Incarnations(ports.decisions);
   }
 
-  /** Returns an error if another try may succeed, and throws one otherwise. */
-  async run(request: ImageRequests['pause']): Promise<Moment | KvError> {
+  async run(request: ImageRequests['pause']): Promise<Moment | Failure> {
     const obstacle = this.#check(request);
     if (obstacle !== undefined) return obstacle;
     await this.#pause(request);
@@ -112,20 +119,22 @@ class MomentTry {
     return moment ?? this.#failure();
   }
 
-  #check({ exportId }: ImageRequests['pause']): KvError | undefined {
+  #check({ exportId }: ImageRequests['pause']): Failure | undefined {
     const { isChanging, present, older } = this.#view;
     const { images, nameOf } = this.#ports;
-    if (isChanging) throw new KvError('unavailable', 'the members of the cluster are changing');
+    if (isChanging)
+      return { error: new KvError('unavailable', 'the members of the cluster are changing'), isFinal: true };
     const refusal = images.refusalOf(exportId);
-    if (refusal !== undefined) throw refusal;
+    if (refusal !== undefined) return { error: refusal, isFinal: true };
     if (this.#hasQuorums((member) => (older.includes(member) ? undefined : present.get(member))))
       return undefined;
     const tooOld = `a release before 0.5 runs on ${older.map(nameOf).join(', ')}`;
     // No further try can help if the upgraded members are too few even when all of them are healthy.
-    if (older.length > 0 && !this.#hasQuorums((member) => (older.includes(member) ? undefined : new Set())))
-      throw new KvError('unimplemented', tooOld);
+    if (older.length > 0 && !this.#hasQuorums((member) => (older.includes(member) ? undefined : noSuspects)))
+      return { error: new KvError('unimplemented', tooOld), isFinal: true };
     const tooFew = 'too many owners of some partition are down or being rebuilt';
-    return new KvError('unavailable', older.length === 0 ? tooFew : `${tooFew}, and ${tooOld}`);
+    const message = older.length === 0 ? tooFew : `${tooFew}, and ${tooOld}`;
+    return { error: new KvError('unavailable', message), isFinal: false };
   }
 
   #pause(request: ImageRequests['pause']): Promise<void> {
@@ -178,18 +187,16 @@ class MomentTry {
     return { atMs, quorums, images };
   }
 
-  #failure(): KvError {
+  #failure(): Failure {
     for (const error of this.#failures.values()) {
       const isBusy = isKvError(error) && error.code === 'overloaded';
-      if (isBusy && (error.retryAfterMs ?? Infinity) > momentRetryMs) throw error;
+      if (isBusy && (error.retryAfterMs ?? Infinity) > momentRetryMs) return { error, isFinal: true };
     }
     const reasons = [...this.#failures].map(
       ([member, { message }]) => `${this.#ports.nameOf(member)}: ${message}`,
     );
-    return new KvError(
-      'unavailable',
-      ['too few owners of some partition paused together', ...reasons].join('; '),
-    );
+    const message = ['too few owners of some partition paused together', ...reasons].join('; ');
+    return { error: new KvError('unavailable', message), isFinal: false };
   }
 
   /** Runs a step for all these members at once, and rejects the image of each member whose step fails. */
