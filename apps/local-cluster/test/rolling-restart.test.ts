@@ -25,6 +25,8 @@ beforeAll(async () => {
 it('no operation fails and no increment is lost or repeated while every node is restarted in turn, without a pause', async () => {
   const client = new KvClient(cluster.endpoints, cluster.credentials);
   stage.atEnd(() => client.close());
+  // The first restart has to meet open connections, as the later ones do.
+  await Promise.all([client, ...counters].map((each) => each.ready({ timeoutMs: 60_000 })));
   const load = { isOver: false, operations: 0 };
   const workers = range(8).map(async (worker) => {
     for (let round = 0; !load.isOver; round += 1) {
