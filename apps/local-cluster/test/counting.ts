@@ -1,7 +1,8 @@
 import { expect } from '@jest/globals';
-import { isKvError, type KvClient } from '@kv/client';
+import type { KvClient } from '@kv/client';
 
 import { range } from './in-flight.js';
+import { isPassing } from './passing-failure.js';
 
 export interface Tally {
   readonly key: string;
@@ -29,7 +30,7 @@ export async function countDuring(
         sums.add(`${tally.key}=${await client.increment(tally.key)}`);
         tally.acknowledged += 1;
       } catch (error) {
-        if (!isKvError(error)) throw error;
+        if (!isPassing(error)) throw error;
         (error.outcome === 'not-applied' ? tally.notApplied : tally.unknown).push(error);
       }
     }

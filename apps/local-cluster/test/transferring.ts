@@ -1,8 +1,9 @@
 import { expect } from '@jest/globals';
-import { isKvError, type KvClient } from '@kv/client';
+import type { KvClient } from '@kv/client';
 
 import { eventually } from './eventually.js';
 import { range } from './in-flight.js';
+import { isPassing } from './passing-failure.js';
 
 export interface Transfers {
   acknowledged: number;
@@ -54,7 +55,7 @@ export async function transferDuring(
         worker.acknowledged += 1;
         transfers.acknowledged += 1;
       } catch (error) {
-        if (!isKvError(error)) throw error;
+        if (!isPassing(error)) throw error;
         if (error.outcome !== 'not-applied') worker.unknown += 1;
         (error.outcome === 'not-applied' ? transfers.notApplied : transfers.unknown).push(error);
       }
@@ -63,7 +64,7 @@ export async function transferDuring(
   const keepSumming = async (): Promise<void> => {
     while (!load.isOver)
       await expectSum().catch((error: unknown) => {
-        if (!isKvError(error)) throw error;
+        if (!isPassing(error)) throw error;
       });
   };
 
