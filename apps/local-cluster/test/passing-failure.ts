@@ -5,5 +5,6 @@ import { isKvError, type KvError } from '@kv/client';
  * that went on would block the event loop, and the failure would never be reported.
  */
 export function isPassing(error: unknown): error is KvError {
+  // A node that is stopping answers `closed` too, and its answer is then the cause.
   return isKvError(error) && !(error.code === 'closed' && error.cause === undefined);
 }
