@@ -1,5 +1,4 @@
 import { execFile, spawn, spawnSync } from 'node:child_process';
-import { existsSync } from 'node:fs';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -36,7 +35,10 @@ async function connectToRedis(): Promise<RawClient> {
   ]);
   stage.atEnd(() => rm(directory, { recursive: true }));
   stage.atEnd(() => server.kill('SIGKILL'));
-  await until(() => existsSync(socket) || server.exitCode !== null);
+  let log = '';
+  server.stdout.on('data', (bytes: Buffer) => (log += bytes.toString()));
+  // The socket's file appears before Redis listens on it.
+  await until(() => /ready to accept connections/i.test(log) || server.exitCode !== null);
   return RawClient.connect(socket);
 }
 
