@@ -25,6 +25,7 @@ export {
 export { checkedSignal, listenToMany } from './signals.js';
 export { beforeWrite, notApplied, untraced } from './not-applied.js';
 export { lateError, type WaitBounds, Waits } from './waits.js';
+export { overtimeMsOf, type StepBounds, TimeBudget } from './time-budget.js';
 export { KeyQueues } from './key-queues.js';
 export { commitKeyBytesMax, commitKeysMax, commitKeysMaxBeforeUpgrade } from './limits.js';
 export {
@@ -38,9 +39,4 @@ export {
 } from './transactions/commit.js';
 export { checkWrittenKeys, commitTooLarge, isCommitTooLarge } from './transactions/too-large.js';
 export type { Transaction, TransactionEntry } from './transactions/transaction.js';
-export {
-  overtimeMsOf,
-  type StepBounds,
-  type TransactionOptions,
-  Transactions,
-} from './transactions/transactions.js';
+export { type TransactionOptions, Transactions } from './transactions/transactions.js';

@@ -333,9 +333,6 @@ export const ringAgeMsMax = 2_000;
 /** The client checks the ring's age once in this many operations. */
 export const ringLookOperations = 256;
 
-/** `update` sends no write in this last share of its time: one that is cut off by the deadline would end `unknown`. */
-export const updateReserveShare = 0.1;
-
 /**
  * @limit How long a lock outlives a holder that has died.
  * @setBy `ttlMs` of `lock`

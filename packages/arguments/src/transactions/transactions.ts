@@ -7,7 +7,8 @@ import { nameOfType } from '../bytes.js';
 import type { VersionFields } from '../conditions.js';
 import { KeyQueues } from '../key-queues.js';
 import { beforeWrite, notApplied } from '../not-applied.js';
-import { lateError, type TimePorts, type WaitBounds, type Waits } from '../waits.js';
+import { type StepBounds, TimeBudget } from '../time-budget.js';
+import type { TimePorts, WaitBounds, Waits } from '../waits.js';
 import { type Commit, type CommitResult, type EncodedCommit, encodeCommit, type KeyName } from './commit.js';
 import { Attempt, type Codecs, type StoredEntry, type Transaction } from './transaction.js';
 
@@ -15,16 +16,6 @@ export interface TransactionOptions {
   /** How long the call may take, with all its attempts. */
   readonly timeoutMs?: number | undefined;
   readonly signal?: AbortSignal | undefined;
-}
-
-/** The limits of one read or commit. */
-export interface StepBounds {
-  readonly timeoutMs: number;
-  readonly signal: AbortSignal | undefined;
-  /** A step is `later` once a read of its call has been answered. A busy store should finish such calls before it begins others. */
-  readonly stage?: 'first' | 'later';
-  /** Under load, a write that was sent in time may take this much longer, so that the deadline does not leave its outcome unknown. */
-  readonly overtimeMs?: number;
 }
 
 export interface TransactionPorts<Key, Value, Decoded, Version>
@@ -45,19 +36,12 @@ export interface TransactionPorts<Key, Value, Decoded, Version>
 
 /** One call of `commit` or `transaction`. */
 interface Call extends WaitBounds {
-  readonly timeoutMs: number;
-  readonly overtimeMs: number;
+  readonly budget: TimeBudget;
   conflicts: number;
   /** How often the check of each key has failed. */
   failures: Map<KeyName, number> | undefined;
-  stage: 'first' | 'later';
   readonly firstReads: Promise<unknown>[];
-  /** The key on which the call has its turn, or waits for it. */
-  turn: KeyName | undefined;
 }
-
-/** No commit is sent in this last share of a call's time, because one that the deadline cuts off would end `unknown`. */
-const reserveShare = 0.1;
 
 /** The longest pause after a commit that was disturbed, as a multiple of the time that this commit took. */
 const pauseFactorMax = 3;
@@ -67,11 +51,6 @@ const pauseFactorMax = 3;
  * would take thirty round trips.
  */
 const firstReadsMax = 32;
-
-/** Returns the overtime of a call that has the default time-out. A time-out that is given with the call allows none. */
-export function overtimeMsOf(timeoutMs: number): number {
-  return Math.min(1_000, Math.floor(timeoutMs / 5));
-}
 
 export class Transactions<Key, Value, Decoded, Version extends VersionFields> {
   readonly #ports: TransactionPorts<Key, Value, Decoded, Version>;
@@ -106,7 +85,7 @@ export class Transactions<Key, Value, Decoded, Version extends VersionFields> {
     while ('failedKey' in attempt) {
       const { failedKey } = attempt;
       call.conflicts += 1;
-      call.turn = failedKey;
+      call.budget.turn = failedKey;
       await this.#queues.enter(failedKey, call);
       let hasFailed = false;
       try {
@@ -166,13 +145,13 @@ export class Transactions<Key, Value, Decoded, Version extends VersionFields> {
 
   async #read(key: Buffer, call: Call): Promise<StoredEntry<Version> | undefined> {
     try {
-      const { firstReads } = call;
-      if (call.stage === 'first' && firstReads.length >= firstReadsMax)
+      const { budget, firstReads } = call;
+      if (budget.stage === 'first' && firstReads.length >= firstReadsMax)
         await firstReads[0]!.catch(() => undefined);
-      const read = this.#ports.read(key, this.#boundsOf(call));
-      if (call.stage === 'first') firstReads.push(read);
+      const read = this.#ports.read(key, budget.nextStep(call.lateness));
+      if (budget.stage === 'first') firstReads.push(read);
       const entry = await read;
-      call.stage = 'later';
+      budget.stage = 'later';
       return entry;
     } catch (error) {
       throw error === call.signal?.reason ? error : notApplied(error);
@@ -185,7 +164,7 @@ export class Transactions<Key, Value, Decoded, Version extends VersionFields> {
     const { clock, random, waits } = this.#ports;
     for (;;) {
       const beganAtMs = clock.monotonicMs();
-      const result = await this.#ports.commit(commit, this.#boundsOf(call));
+      const result = await this.#ports.commit(commit, call.budget.nextStep(call.lateness));
       if (result.applied || result.failedKeys.length > 0) return result;
       call.conflicts += 1;
       // Commits that wait for each other grow old, and are then closed. Without a pause they could do that to each other for ever.
@@ -196,35 +175,19 @@ export class Transactions<Key, Value, Decoded, Version extends VersionFields> {
 
   #callOf(options: TransactionOptions): Call {
     const { clock, timeoutMsDefault } = this.#ports;
-    const { timeoutMs: ownMs, signal } = this.#ports.checkOptions(options);
-    const timeoutMs = ownMs ?? timeoutMsDefault;
-    let fromMs = clock.monotonicMs();
+    const { timeoutMs, signal } = this.#ports.checkOptions(options);
+    const budget = new TimeBudget({ timeoutMs, timeoutMsDefault, signal }, { clock, queues: this.#queues });
     const call: Call = {
-      ...{
-        timeoutMs,
-        signal,
-        conflicts: 0,
-        failures: undefined,
-        stage: 'first',
-        firstReads: [],
-        turn: undefined,
-      },
-      overtimeMs: ownMs === undefined ? overtimeMsOf(timeoutMs) : 0,
-      endsAtMs: () => {
-        if (ownMs === undefined && call.turn !== undefined)
-          fromMs = Math.max(fromMs, this.#queues.advancedAtMs(call.turn));
-        return fromMs + timeoutMs;
-      },
+      budget,
+      signal,
+      endsAtMs: budget.endsAtMs,
+      conflicts: 0,
+      failures: undefined,
+      firstReads: [],
       lateness: () =>
-        `the transaction did not succeed within ${timeoutMs} ms${conflictsOf(call)}${this.#ports.loadRemark?.() ?? ''}`,
+        `the transaction did not succeed within ${budget.timeoutMs} ms${conflictsOf(call)}${this.#ports.loadRemark?.() ?? ''}`,
     };
     return call;
-  }
-
-  #boundsOf({ endsAtMs, lateness, timeoutMs, signal, stage, overtimeMs }: Call): StepBounds {
-    const leftMs = endsAtMs() - this.#ports.clock.monotonicMs();
-    if (leftMs > timeoutMs * reserveShare) return { timeoutMs: Math.ceil(leftMs), signal, stage, overtimeMs };
-    throw lateError(lateness());
   }
 }
 

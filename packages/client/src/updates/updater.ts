@@ -4,10 +4,9 @@ import {
   checkedSignal,
   checkNames,
   KeyQueues,
-  lateError,
   nameOfType,
   notApplied,
-  overtimeMsOf,
+  TimeBudget,
   type WaitBounds,
   type Waits,
 } from '@kv/arguments';
@@ -17,7 +16,6 @@ import { keyBytes, valueBytes } from '../arguments/bounded-bytes.js';
 import type { AnyEncoding, Decoded, Encodable } from '../arguments/encoding.js';
 import { checkedLifetimeMs, type Lifetime, wallClockOf } from '../arguments/lifetime.js';
 import { lifetimeOptionNames } from '../arguments/option-names.js';
-import { updateReserveShare } from '../limits.js';
 import type { Bounds } from '../operations/base-operation.js';
 import { checkedTimeoutMs, type ResolvedOptions, type UpdateOptions } from '../options.js';
 import type { Clock } from '../ports.js';
@@ -45,10 +43,7 @@ interface UpdateCall<V extends AnyEncoding> {
   readonly change: Change<V>;
   /** The new expiry. Without it the key keeps its current one. */
   readonly lifetime: Lifetime | undefined;
-  readonly timeoutMs: number;
-  readonly overtimeMs: number;
-  readonly signal: AbortSignal | undefined;
-  readonly endsAtMs: () => number;
+  readonly budget: TimeBudget;
 }
 
 export class Updater<K extends AnyEncoding, V extends AnyEncoding> {
@@ -91,18 +86,21 @@ export class Updater<K extends AnyEncoding, V extends AnyEncoding> {
     if (typeof change !== 'function') {
       throw new TypeError(`update: a function of the current value is needed, not ${nameOfType(change)}`);
     }
-    const { ttlMs, expiresAtMs, signal, timeoutMs: ownTimeoutMs } = checkNames(options, lifetimeOptionNames);
+    const { ttlMs, expiresAtMs, signal, timeoutMs } = checkNames(options, lifetimeOptionNames);
     const lifetime = ttlMs === undefined && expiresAtMs === undefined ? undefined : { ttlMs, expiresAtMs };
     this.#ttlMsOf(lifetime);
     const name = key.toString('latin1');
     if (name === this.#changing) throw new KvError('invalid-argument', `update: ${nested}`);
-    const timeoutMs = ownTimeoutMs === undefined ? this.#options.timeoutMs : checkedTimeoutMs(ownTimeoutMs);
-    const calledAtMs = this.#ports.clock.monotonicMs();
-    const endsAtMs = (): number =>
-      Math.max(calledAtMs, ownTimeoutMs === undefined ? this.#queues.advancedAtMs(name) : calledAtMs) +
-      timeoutMs;
-    const overtimeMs = ownTimeoutMs === undefined ? overtimeMsOf(timeoutMs) : 0;
-    return { key, name, change, lifetime, timeoutMs, overtimeMs, signal: checkedSignal(signal), endsAtMs };
+    const budget = new TimeBudget(
+      {
+        timeoutMs: timeoutMs === undefined ? undefined : checkedTimeoutMs(timeoutMs),
+        timeoutMsDefault: this.#options.timeoutMs,
+        signal: checkedSignal(signal),
+      },
+      { clock: this.#ports.clock, queues: this.#queues },
+    );
+    budget.turn = name;
+    return { key, name, change, lifetime, budget };
   }
 
   /**
@@ -110,12 +108,13 @@ export class Updater<K extends AnyEncoding, V extends AnyEncoding> {
    * stored.
    */
   async #loop(call: UpdateCall<V>): Promise<Decoded<V> | undefined> {
-    const { key, lifetime, signal } = call;
+    const { key, lifetime, budget } = call;
     const { entries } = this.#ports;
     const { values } = this.#options;
     let current = await entries.read(key, this.#boundsOf(call, 0)).catch((error: unknown) => {
-      throw error === signal?.reason ? error : notApplied(error);
+      throw error === budget.signal?.reason ? error : notApplied(error);
     });
+    budget.stage = 'later';
     for (let conflicts = 0; ; conflicts += 1) {
       const next = await this.#next(call, current);
       if (next === undefined && current === undefined) return undefined;
@@ -155,21 +154,19 @@ export class Updater<K extends AnyEncoding, V extends AnyEncoding> {
   }
 
   /** @throws KvError `timeout` if so little time is left that a write would probably end `unknown` */
-  #boundsOf({ endsAtMs, timeoutMs, overtimeMs, signal }: UpdateCall<V>, conflicts: number): Bounds {
-    const leftMs = endsAtMs() - this.#ports.clock.monotonicMs();
-    if (leftMs > timeoutMs * updateReserveShare) return { timeoutMs: Math.ceil(leftMs), overtimeMs, signal };
-    const cause =
-      conflicts === 0 ? '' : `: the key changed ${conflicts} times between its read and its write`;
-    throw lateError(
-      `update did not succeed within ${timeoutMs} ms${cause}${this.#ports.entries.loadRemark()}`,
-    );
+  #boundsOf({ budget }: UpdateCall<V>, conflicts: number): Bounds {
+    return budget.nextStep(() => {
+      const cause =
+        conflicts === 0 ? '' : `: the key changed ${conflicts} times between its read and its write`;
+      return `update did not succeed within ${budget.timeoutMs} ms${cause}${this.#ports.entries.loadRemark()}`;
+    });
   }
 }
 
 const nested = 'the function of an update must not update the same key, because it would wait for itself';
 
 function waitBoundsOf<V extends AnyEncoding>(
-  { signal, endsAtMs, timeoutMs }: UpdateCall<V>,
+  { budget: { signal, endsAtMs, timeoutMs } }: UpdateCall<V>,
   activity: string,
 ): WaitBounds {
   return { signal, endsAtMs, lateness: () => `update timed out after ${timeoutMs} ms while it ${activity}` };
