@@ -11,7 +11,6 @@ import { parseEndpoints } from './discovery/parse-endpoints.js';
 import { overloadedRetryMs } from './limits.js';
 import { Locks } from './locks/locks.js';
 import { OperationFactory } from './operations/operation-factory.js';
-import { Pace } from './operations/pace.js';
 import { type KvClientOptions, type KvClientPorts, resolveOptions } from './options.js';
 import { Ranges } from './ranges/ranges.js';
 import { Attempts } from './retries/attempts.js';
@@ -61,8 +60,7 @@ export function assemble<K extends AnyEncoding, V extends AnyEncoding>(
   const checks = new NodeChecks({ ...background, endpoints, timestamps });
   const twoOwners = new TwoOwners({ isOn: coordinating && hedging }, { router, checks });
   const busyPoll = new BusyPoll({ pollMs: busyPollMs }, shared);
-  const pace = new Pace({ operations: resolved.operationsMax, bytes: resolved.bytesMax });
-  const parts = { endpoints, checks, router, twoOwners, busyPoll, pace };
+  const parts = { endpoints, checks, router, twoOwners, busyPoll };
   const attempts = new Attempts(resolved, { ...shared, ...parts });
   const ranges = new Ranges(
     resolved,
@@ -82,7 +80,6 @@ export function assemble<K extends AnyEncoding, V extends AnyEncoding>(
     options: resolved,
     backgroundTimers: unrefTimers,
     endpoints,
-    pace,
     attempts,
     ranges,
     operations,

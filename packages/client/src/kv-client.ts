@@ -433,6 +433,16 @@ export class KvClient<K extends AnyEncoding = 'utf8', V extends AnyEncoding = 'u
     return this.#parts.admin.changeMembers(change, options);
   }
 
+  /** Whether many operations wait unsent in this client. Code that starts operations in bulk should then wait for `drained()`. */
+  get needsDrain(): boolean {
+    return this.#attempts.backPressure.needsDrain;
+  }
+
+  /** Resolves once `needsDrain` is false, which it also is after `close()`. Operations may still be in flight then. */
+  drained(): Promise<void> {
+    return this.#attempts.backPressure.drained();
+  }
+
   /**
    * Lets the process exit although the client is open. Operations in flight still keep the process alive, but connections, held
    * locks, watches and mirrors no longer do.
@@ -468,12 +478,8 @@ export class KvClient<K extends AnyEncoding = 'utf8', V extends AnyEncoding = 'u
     return runMany<Item, T>(items, {
       // `options` may be null here. It is checked with the first item.
       signal: (options as CallerOptions | null)?.signal,
-      hasRoomBeside: (own) => this.#parts.pace.hasRoomBeside(own, this.#attempts.load),
-      begin: (item, waiter, place) => {
-        const operation = operationOf(item);
-        this.#attempts.begin(operation, waiter, place);
-        return operation.bytes;
-      },
+      attempts: this.#attempts,
+      operationOf,
     });
   }
 

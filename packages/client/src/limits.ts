@@ -69,57 +69,29 @@ export const queueBatchesMax = 4;
  */
 export const slowBatchMs = 20;
 
-/** The most bytes in flight to one node, unless a single operation is larger. */
-export const queueBytesMax = 4 * 1024 * 1024;
-
-/** The initial sizes of the windows, and their largest size, which is what a node serves at once in a session. */
-export const plainWindowFirst = 256;
-export const updateWindowFirst = 32;
+/** The initial size of a window, in the units of `costOf`, and its largest size, which is what a node serves at once in a session. */
+export const windowFirst = 256;
 export const windowMax = 16_384;
 
-/** The first reads of transactions widen the window of updates by only this share, since they say little about the commits that follow. */
-export const firstReadGain = 1 / 8;
+/** A window is also full with this many bytes of requests and expected answers. */
+export const windowBytesMax = 4 * 1024 * 1024;
 
-/**
- * In a window, a commit and each first read of a transaction count as this many updates. With less, many clients begin far more transactions
- * than they can commit. With more, the window of a single distant client opens too slowly.
- */
-export const transactionWeight = 1.5;
-
-/** In a window, an operation counts once more for each multiple of this size. */
-export const weightBytes = 1_024;
-
-/** Congestion leaves a window this share of its size. For `congestedMs` it then takes about `windowDoublingMs` to double. */
+/** Congestion leaves a window this share of its size. It lasts for `congestedMs`, in which the window doubles about once. */
 export const windowCut = 3 / 4;
-export const windowDoublingMs = 1_500;
 export const congestedMs = 2_000;
 
-/** An operation that has failed `starvingFailures` times waits in no window that holds less than `fewOperations`. */
-export const starvingFailures = 3;
-export const fewOperations = 8;
+/** `needsDrain` is true while unsent operations have this cost. They are enough to keep a window full, and soon sent. */
+export const heldCostMax = windowFirst / 4;
 
 /** The longest pause after a refusal for load, of the operation and of its window. */
 export const refusedPauseMsMax = 500;
 
-/** An answer counts as late after this time. It is half of `timestampWindowMs`, so that the window shrinks before writes fail. */
-export const lateAnswerMs = 200;
-
-/**
- * Under overload no operation is sent in the last `reserveShare` of its time, nor with less than `reserveLatencies` times the recent latency.
- * A latency above `reserveLatencyMsMax` comes from a fault or from distance.
- */
+/** Under load no operation is sent in the last `reserveShare` of its time, nor with less than `reserveLatencies` times the recent latency. */
 export const reserveShare = 1 / 4;
 export const reserveLatencies = 3;
-export const reserveLatencyMsMax = 750;
 
-/** An operation with little time, such as a transaction's commit, keeps only this share of it in reserve, but at least half of the usual reserve. */
-export const reserveShareMax = 0.6;
-
-/** A longer stall of the event loop, as in a suspended machine, prolongs a write by no more than one of this length. */
-export const stallMsMax = 3_000;
-
-/** While a client sheds operations, it takes the latency to be at least this, because its own event loop is busy with their callers. */
-export const sheddingLatencyMsMin = 350;
+/** Stalls of the event loop prolong an operation by no more than this, even if its machine was suspended for hours. */
+export const stallGraceMsMax = 6_000;
 
 /**
  * @limit The operations that one client may have in flight. Further ones fail with `overloaded`.
@@ -143,18 +115,12 @@ export const overloadedRetryMs = 50;
 export const sweepMsMin = 5;
 export const sweepMsMax = 100;
 
-/** The most operations that one `getMany`, `putMany` or `deleteMany` has in flight. Its other keys wait their turn. */
+/** The operations that one `getMany`, `putMany` or `deleteMany` has in flight: the most, and the number while the client needs to drain. */
 export const manyUnderWayMax = 4_096;
+export const manyUnderWayMin = 16;
 
 /** The `…Many` methods pause while the client has this many bytes in flight, which is enough to keep the nodes busy. */
 export const manyBytesMax = 4 * 1024 * 1024;
-
-/** An operation slower than this halves what the `…Many` methods keep in flight. One that takes under half as long doubles it. */
-export const manySlowMs = 300;
-
-/** The initial and the smallest share of `manyUnderWayMax` and `manyBytesMax` that the `…Many` methods use. */
-export const manyShareFirst = 1 / 64;
-export const manyShareMin = 1 / 256;
 
 /**
  * A member gets this many operations before the next one is preferred, and may exceed its fair share by as many. This many
@@ -303,7 +269,10 @@ export const backoffMsMax = 1_000;
  */
 export const timestampWindowMs = 400;
 
-/** A commit gets one such window for this many keys, because a cold or busy node needs longer to prepare more of them. */
+/** An answer is late if it takes this much longer than the fastest one. So the window shrinks before writes miss their bounds. */
+export const lateAnswerMs = timestampWindowMs / 2;
+
+/** A commit gets one `timestampWindowMs` for this many keys, because a cold or busy node needs longer to prepare more of them. */
 export const commitKeysPerWindow = 128;
 
 /** The lower bound of an update follows the fastest clock that a node has told within this time. */

@@ -1,14 +1,16 @@
 /** What a client does when it has more work than its node can take (protocol rule 65). */
 import { describe, expect, it } from '@jest/globals';
 import { KvError } from '@kv/errors';
+import { costOf } from '@kv/proto';
 import type { ManualClock } from '@kv/testing';
 
 import { KvClient } from '../src/index.js';
-import { updateWindowFirst as firstIncrements } from '../src/limits.js';
+import { windowFirst } from '../src/limits.js';
 import { TimestampBounds } from '../src/retries/timestamp-bounds.js';
 import { HotKeys, slotOf } from '../src/routing/hot-keys.js';
 import { createFakeCluster, type Fault } from './fake-cluster.js';
 
+const firstIncrements = Math.ceil(windowFirst / costOf('update', 0));
 const refusal = { fail: new KvError('overloaded', 'busy', { outcome: 'not-applied', retryAfterMs: 100 }) };
 
 async function openClient() {

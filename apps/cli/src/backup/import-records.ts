@@ -51,7 +51,7 @@ export async function importRecords(
   ports: ImportPorts,
 ): Promise<void> {
   const { client, io, signal, onInvalid } = ports;
-  const inFlight = createInFlight({ max: ports.concurrency, nowMs: io.nowMs });
+  const inFlight = createInFlight(ports.concurrency, client);
   const cluster: Cluster = { answers: 0, isAway: false };
   // Closing ends all writes at once. Giving each write the signal would be slow, because a signal searches its list of listeners.
   const endWrites = (): void => void client.close();

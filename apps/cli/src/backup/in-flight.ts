@@ -1,9 +1,6 @@
-/**
- * Limits the writes in flight by number and by bytes, and runs the writes of one key in their order.
- *
- * The limit of the number adapts, like the window of TCP. It grows by one with each quick write, and shrinks by one with each slow
- * write. A fixed high limit would make records wait in a slow cluster's queues until their deadline.
- */
+import type { CliClient } from '../io.js';
+
+/** Limits the writes in flight by number, by bytes and by the client's back pressure, and runs the writes of one key in their order. */
 export interface InFlight {
   /** Resolves once the write has begun. Wait for that before you start another. The write must not reject. */
   start(record: { readonly name: string; readonly bytes: number }, write: () => Promise<void>): Promise<void>;
@@ -11,25 +8,11 @@ export interface InFlight {
   drained(): Promise<void>;
 }
 
-/** The limit begins here, and does not shrink below it. */
-const limitMin = 64;
-
-/** A write that takes longer than this, retries included, is slow. Nodes refuse a write that has waited for 400 ms, and it is sent again. */
-const slowMs = 300;
-
 /** The most bytes of keys and values in flight. A node refuses more than 24 MiB from one connection as `overloaded`. */
 const bytesMax = 8 * 1024 * 1024;
 
-export function createInFlight({
-  max,
-  nowMs,
-}: {
-  readonly max: number;
-  readonly nowMs: () => number;
-}): InFlight {
+export function createInFlight(max: number, client: CliClient): InFlight {
   const names = new Set<string>();
-  const min = Math.min(limitMin, max);
-  let limit = min;
   let bytesInFlight = 0;
   let wake: (() => void) | undefined;
 
@@ -42,12 +25,11 @@ export function createInFlight({
   return {
     async start({ name, bytes }, write) {
       // If two lines have the same key, the later one has to win, so it waits for the earlier one.
-      while (names.size >= limit || bytesInFlight >= bytesMax || names.has(name)) await nextEnd();
+      while (names.size >= max || bytesInFlight >= bytesMax || names.has(name)) await nextEnd();
+      if (client.needsDrain === true) await client.drained?.();
       names.add(name);
       bytesInFlight += bytes;
-      const beganAtMs = nowMs();
       void write().then(() => {
-        limit = nowMs() - beganAtMs > slowMs ? Math.max(min, limit - 1) : Math.min(max, limit + 1);
         names.delete(name);
         bytesInFlight -= bytes;
         wake?.();

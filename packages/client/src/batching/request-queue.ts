@@ -6,15 +6,7 @@
 import type { KvError } from '@kv/errors';
 import type { OperationResult } from '@kv/proto';
 
-import {
-  batchBytesMax,
-  queueBytesMax,
-  queueBatchesMax,
-  operationsPerBatchMax,
-  plainWindowFirst,
-  slowBatchMs,
-  updateWindowFirst,
-} from '../limits.js';
+import { batchBytesMax, queueBatchesMax, operationsPerBatchMax, slowBatchMs } from '../limits.js';
 import type { SystemPorts } from '../ports.js';
 import type { ClientConnection, Exchange, ExchangeSink } from '../transport/transport.js';
 import type { Batch, QueuedRequest } from './request.js';
@@ -23,9 +15,10 @@ import { Window } from './window.js';
 export class RequestQueue {
   /** When the node last answered anything, by the monotonic clock. */
   heardAtMs = -Infinity;
-  /** Operations pass a window before they are added. Updates have their own, so that they hold up no gets and puts. */
+  /** Operations pass a window before they are added. Each kind has its own, so that a burst of one kind holds up no other. */
   readonly plainWindow: Window;
   readonly updateWindow: Window;
+  readonly listingWindow: Window;
   readonly #connection: ClientConnection;
   readonly #ports: SystemPorts;
   /** A withdrawn request leaves a gap in this list. */
@@ -38,14 +31,14 @@ export class RequestQueue {
   /** The batches in flight that count towards `queueBatchesMax`, oldest first. */
   #batches: QueuedBatch[] = [];
   #underWay = 0;
-  #bytes = 0;
   #cancelLook: (() => void) | undefined;
 
   constructor(connection: ClientConnection, ports: SystemPorts) {
     this.#connection = connection;
     this.#ports = ports;
-    this.plainWindow = new Window({ firstSize: plainWindowFirst, judgesLatency: true }, ports);
-    this.updateWindow = new Window({ firstSize: updateWindowFirst, judgesLatency: false }, ports);
+    this.plainWindow = new Window(ports);
+    this.updateWindow = new Window(ports);
+    this.listingWindow = new Window(ports);
   }
 
   /** The number of requests that are waiting or in flight. */
@@ -111,7 +104,7 @@ export class RequestQueue {
     this.#compact();
   };
 
-  /** Takes as many requests as fit into one message and under the limits. Returns none if nothing may be sent now. */
+  /** Takes as many requests as fit into one message. */
   #takeBatch(nowMs: number): QueuedRequest[] {
     const requests: QueuedRequest[] = [];
     let bytes = 0;
@@ -121,11 +114,8 @@ export class RequestQueue {
       const isFirst = requests.length === 0;
       if (requests.length === operationsPerBatchMax) break;
       if (!isFirst && bytes + request.bytes > batchBytesMax) break;
-      // A request that is larger than the limit is sent when nothing else is in flight.
-      if (this.#underWay > 0 && this.#bytes + request.bytes > queueBytesMax) break;
       if (!request.leaves(nowMs)) continue;
       bytes += request.bytes;
-      this.#bytes += request.bytes;
       this.#underWay += 1;
       requests.push(request);
     }
@@ -157,9 +147,8 @@ export class RequestQueue {
   }
 
   /** A batch calls this when one of its requests is no longer in flight. */
-  left(request: QueuedRequest): void {
+  left(): void {
     this.#underWay -= 1;
-    this.#bytes -= request.bytes;
   }
 
   halfAnswered(batch: QueuedBatch): void {
@@ -237,7 +226,7 @@ class QueuedBatch implements ExchangeSink, Batch {
     // Clear the reference, or one long-lived request would keep its whole batch in memory.
     request.batch = undefined;
     this.#remaining -= 1;
-    this.#queue.left(request);
+    this.#queue.left();
     if (this.#holdsBack && this.#remaining * 2 <= this.#requests.length) {
       this.#holdsBack = false;
       this.#queue.halfAnswered(this);

@@ -1,46 +1,46 @@
 /**
- * Limits the operations that this client has in flight at one node, like TCP's congestion window (protocol rule 65). The excess waits here
+ * Limits the cost that this client has in flight at one node, like TCP's congestion window (protocol rule 65). The excess waits here
  * in order. It costs the cluster nothing meanwhile, and its outcome stays certain.
  *
- * A full window doubles with each round trip until the node refuses work. It then shrinks, and grows only slowly for a while. If the node
- * refuses even a single operation, as it does when very many clients share it, the window leaves pauses between operations.
+ * A full window doubles with each round trip until the node refuses work or answers late. It then shrinks, and grows only slowly for a
+ * while. If the node refuses even a single operation, as it does when very many clients share it, the window leaves pauses.
  */
 import {
   congestedMs,
-  fewOperations,
   lateAnswerMs,
   overloadedRetryMs,
   refusedPauseMsMax,
-  starvingFailures,
+  windowBytesMax,
   windowCut,
-  windowDoublingMs,
+  windowFirst,
   windowMax,
 } from '../limits.js';
 import type { SystemPorts } from '../ports.js';
 import { type Placed, WaitingLine } from './waiting-line.js';
 
 export interface Windowed extends Placed {
-  /** How many small operations this one counts as. */
-  readonly weight: number;
-  readonly failures: number;
+  readonly bytes: number;
+  /** The cost and the bytes that the window counts for the attempt. Both are 0 unless it is in flight and has not been overtaken. */
+  countedCost: number;
+  countedBytes: number;
   /** When the attempt was sent, by the monotonic clock. */
   readonly sentAtMs: number;
+  /** The size of the values in its answer. */
+  readonly answerBytes: number;
+  /** Returns the cost of the operation if its request and its answer together have this size. */
+  costWith(bytes: number): number;
   /** Called when an operation that has waited may be sent. It leaves at once if it has too little time left. */
   released(nowMs: number): void;
 }
 
-export interface WindowOptions {
-  readonly firstSize: number;
-  /** Whether a late answer shrinks the window too. That suits operations which all take about equally long. */
-  readonly judgesLatency: boolean;
-}
-
 export class Window {
-  readonly #options: WindowOptions;
   readonly #ports: SystemPorts;
   readonly #line = new WaitingLine<Windowed>();
-  #size: number;
-  #inFlight = 0;
+  #size = windowFirst;
+  #cost = 0;
+  #bytes = 0;
+  /** A request does not show how large its answer will be, so it is expected to be like the last ones. */
+  #answerBytes = 0;
   #shrunkAtMs = -Infinity;
   #heardAtMs = -Infinity;
   #fastestMs = Infinity;
@@ -49,10 +49,8 @@ export class Window {
   #isReleaseDue = false;
   #cancelPause: (() => void) | undefined;
 
-  constructor(options: WindowOptions, ports: SystemPorts) {
-    this.#options = options;
+  constructor(ports: SystemPorts) {
     this.#ports = ports;
-    this.#size = options.firstSize;
   }
 
   /** The number of operations that wait. */
@@ -65,70 +63,95 @@ export class Window {
     return this.#slowestMs * Math.max(0, 1 - (nowMs - this.#heardAtMs) / congestedMs);
   }
 
+  isLate({ sentAtMs }: Windowed, nowMs: number): boolean {
+    return nowMs - sentAtMs > this.#fastestMs + lateAnswerMs;
+  }
+
   /**
    * Returns whether the operation may be sent at once. Call `leave` when its attempt has ended.
    *
    * @param goesAhead Whether it has had its turn in the line already.
    */
   enter(operation: Windowed, goesAhead: boolean, nowMs: number): boolean {
-    // A window of one could keep a much refused operation behind a few slow ones until its deadline, although this client causes no burst.
-    const isStarving =
-      operation.failures >= starvingFailures && this.waiting + this.#inFlight < fewOperations;
-    if (!isStarving && (this.waiting > 0 || this.#inFlight >= this.#size)) {
+    if (this.waiting > 0 || !this.#hasRoom) {
       this.#line.add(operation, goesAhead);
       return false;
     }
     // What the node could do some time ago says nothing about the next burst.
-    if (nowMs - this.#heardAtMs > congestedMs) {
-      this.#size = this.#options.firstSize;
+    if (this.#cost === 0 && nowMs - this.#heardAtMs > congestedMs) {
+      this.#size = windowFirst;
       this.#pauseMs = 0;
     }
-    this.#inFlight += operation.weight;
+    this.#count(operation);
     return true;
   }
 
   leave(operation: Windowed): void {
-    if (operation.place === undefined) this.#inFlight -= operation.weight;
-    else this.#line.remove(operation);
+    if (operation.place !== undefined) this.#line.remove(operation);
+    this.#cost -= operation.countedCost;
+    this.#bytes -= operation.countedBytes;
+    operation.countedCost = operation.countedBytes = 0;
     if (this.waiting === 0) this.#endPause();
     else if (!this.#isReleaseDue && this.#cancelPause === undefined) this.#releaseLater();
   }
 
-  /** Notes a successful attempt, before it leaves. It widens a full window by `share` of the usual amount. */
-  answered(operation: Windowed, share: number, nowMs: number): void {
-    const { firstSize, judgesLatency } = this.#options;
-    const tookMs = this.#measure(operation, nowMs);
-    this.#fastestMs = Math.min(tookMs, this.#fastestMs);
+  /** Notes a successful attempt, before it leaves. */
+  answered(operation: Windowed, nowMs: number): void {
+    this.#measure(operation, nowMs);
+    this.#fastestMs = Math.min(nowMs - operation.sentAtMs, this.#fastestMs);
+    this.#answerBytes += (operation.answerBytes - this.#answerBytes) >> 2;
     this.#pauseMs = this.#pauseMs > overloadedRetryMs ? this.#pauseMs / 2 : 0;
-    // A node may be slow for reasons other than load, so lateness alone never closes the window much below its first size.
-    if (judgesLatency && tookMs > this.#fastestMs + lateAnswerMs && this.#size > firstSize)
-      this.#shrink(operation, nowMs);
-    else if (this.waiting > 0 || this.#size < firstSize) {
-      const gain = nowMs - this.#shrunkAtMs < congestedMs ? Math.min(1, tookMs / windowDoublingMs) : 1;
-      this.#size = Math.min(windowMax, this.#size + operation.weight * gain * share);
-    }
+    this.#grow(operation, nowMs);
+  }
+
+  /** Stops counting an attempt that the node has neither refused nor answered, although it has answered a later call. */
+  overtaken(operation: Windowed, nowMs: number): void {
+    this.#grow(operation, nowMs);
+    this.leave(operation);
+  }
+
+  /** Notes a late attempt, before it leaves. A node may be slow for other reasons than load, so the window keeps its first size. */
+  delayed(operation: Windowed, nowMs: number): void {
+    this.#shrink(operation, Math.min(this.#size, windowFirst), nowMs);
   }
 
   /** Notes an attempt that the node has not run because of its load, before it leaves. */
   refused(operation: Windowed, nowMs: number): void {
     this.#measure(operation, nowMs);
-    if (this.#size <= operation.weight && operation.sentAtMs >= this.#shrunkAtMs)
+    if (this.#size <= operation.countedCost && operation.sentAtMs >= this.#shrunkAtMs)
       this.#pauseMs = Math.min(refusedPauseMsMax, Math.max(overloadedRetryMs, 2 * this.#pauseMs));
-    this.#size = Math.max(1, this.#size - operation.weight / 2);
-    this.#shrink(operation, nowMs);
+    this.#size = Math.max(1, this.#size - operation.countedCost / 2);
+    this.#shrink(operation, 1, nowMs);
   }
 
-  #measure({ sentAtMs }: Windowed, nowMs: number): number {
+  get #hasRoom(): boolean {
+    return this.#cost < this.#size && this.#bytes < windowBytesMax;
+  }
+
+  #count(operation: Windowed): void {
+    operation.countedBytes = operation.bytes + this.#answerBytes;
+    // A single heavy operation leaves room for others.
+    operation.countedCost = Math.min(operation.costWith(operation.countedBytes), windowFirst / 2);
+    this.#cost += operation.countedCost;
+    this.#bytes += operation.countedBytes;
+  }
+
+  #measure({ sentAtMs }: Windowed, nowMs: number): void {
     this.#slowestMs = Math.max(nowMs - sentAtMs, this.slowestMs(nowMs));
     this.#heardAtMs = nowMs;
-    return nowMs - sentAtMs;
+  }
+
+  #grow({ countedCost, sentAtMs }: Windowed, nowMs: number): void {
+    if (this.waiting === 0 && this.#size >= windowFirst) return;
+    const gain = nowMs - this.#shrunkAtMs < congestedMs ? Math.min(1, (nowMs - sentAtMs) / congestedMs) : 1;
+    this.#size = Math.min(windowMax, this.#size + countedCost * gain);
   }
 
   /** Operations that were in flight together meet the same queue, so they cut the window only once. */
-  #shrink({ sentAtMs }: Windowed, nowMs: number): void {
+  #shrink({ sentAtMs }: Windowed, sizeMin: number, nowMs: number): void {
     if (sentAtMs < this.#shrunkAtMs) return;
     this.#shrunkAtMs = nowMs;
-    this.#size = Math.max(1, Math.min(this.#size, 2 * this.#inFlight) * windowCut);
+    this.#size = Math.max(sizeMin, Math.min(this.#size, 2 * this.#cost) * windowCut);
   }
 
   #releaseLater(): void {
@@ -151,9 +174,9 @@ export class Window {
     const nowMs = this.#ports.clock.monotonicMs();
     this.#endPause();
     this.#isReleaseDue = true;
-    while (this.waiting > 0 && this.#inFlight < this.#size) {
+    while (this.waiting > 0 && this.#hasRoom) {
       const operation = this.#line.takeFirst();
-      this.#inFlight += operation.weight;
+      this.#count(operation);
       operation.released(nowMs);
     }
     this.#isReleaseDue = false;

@@ -28,8 +28,10 @@ interface Check {
 export class NodeChecks {
   /** Called when a node is sick and another one is not, so that the operations at the sick one should go elsewhere. */
   onSick: (contact: Contact, reason: string) => void = () => undefined;
-  /** The total time for which this process's event loop has stood still. It does not count as the silence of a node. */
-  stalledMs = 0;
+  /** Called when a node with late operations has answered a check that began at this time, and is not sick. */
+  onWell: (contact: Contact, askedAtMs: number) => void = () => undefined;
+  /** Returns the total time for which this process's event loop has stood still. It does not count as the silence of a node. */
+  stalledMs: (nowMs: number) => number = () => 0;
   readonly #ports: NodeChecksPorts;
   readonly #calls: TimedCalls;
   readonly #running = new Map<Contact['queue'], Check>();
@@ -93,7 +95,7 @@ export class NodeChecks {
   ): Promise<void> {
     const { endpoints, timestamps, clock } = this.#ports;
     const { connection, queue } = contact;
-    const stalledBeforeMs = this.stalledMs;
+    const stalledBeforeMs = this.stalledMs(beganAtMs);
     try {
       const { sick, serving, serverTime } = await this.#calls.run((call) =>
         connection.status({ probe }, call),
@@ -101,13 +103,13 @@ export class NodeChecks {
       queue.heardAtMs = clock.monotonicMs();
       if (serving) timestamps.observe(serverTime, queue.heardAtMs, beganAtMs);
       if (sick === true) this.#leave(contact, 'the node is cut off from its peers, or its disk hangs');
+      else if (probe) this.onWell(contact, beganAtMs);
     } catch {
       if (this.#isClosed || queue.heardAtMs > beganAtMs) return;
-      const waitedMs = clock.monotonicMs() - beganAtMs;
-      const listenedMs = waitedMs - (this.stalledMs - stalledBeforeMs);
-      // A timer that comes very late shows that this process stood still. The answer may be waiting in the socket.
-      const isSilent = listenedMs > contactTimeoutMs * 0.75 && waitedMs < contactTimeoutMs * 1.5;
-      if (isSilent) this.#leave(contact, `the node has not answered for ${contactTimeoutMs} ms`);
+      const nowMs = clock.monotonicMs();
+      const listenedMs = nowMs - beganAtMs - (this.stalledMs(nowMs) - stalledBeforeMs);
+      if (listenedMs > contactTimeoutMs * 0.75)
+        this.#leave(contact, `the node has not answered for ${contactTimeoutMs} ms`);
       endpoints.blame(contact);
     }
   }

@@ -11,19 +11,13 @@
  */
 import { type StepBounds, untraced } from '@kv/arguments';
 import { KvError, type Outcome, toKvError } from '@kv/errors';
-import { kvErrorFromMessage, type OperationResult } from '@kv/proto';
+import { costOf, kvErrorFromMessage, type OperationResult } from '@kv/proto';
 
 import { QueuedRequest } from '../batching/request.js';
 import type { Place } from '../batching/waiting-line.js';
 import type { Window, Windowed } from '../batching/window.js';
 import type { Contact } from '../discovery/member.js';
-import {
-  lateAnswerMs,
-  operationOverheadBytes,
-  transactionWeight,
-  twoOwnersTimeoutMs,
-  weightBytes,
-} from '../limits.js';
+import { operationOverheadBytes, twoOwnersTimeoutMs } from '../limits.js';
 import type { Attempts } from '../retries/attempts.js';
 import { outcomeOf } from '../retries/failure.js';
 import type { Routed } from '../routing/router.js';
@@ -75,6 +69,8 @@ export abstract class Operation<T = unknown, R = unknown>
   /** This and all other times are by the monotonic clock. */
   beganAtMs = 0;
   endsAtMs = 0;
+  /** The total of the event loop's stalls when the operation began. */
+  stalledBeforeMs = 0;
   /** When the current attempt or pause ends. */
   dueAtMs = 0;
   contact: Contact | undefined = undefined;
@@ -89,7 +85,11 @@ export abstract class Operation<T = unknown, R = unknown>
   window: Window | undefined = undefined;
   place: Place | undefined = undefined;
   sentAtMs = 0;
-  /** Whether the current attempt has waited in its window, or long in its queue. */
+  countedCost = 0;
+  countedBytes = 0;
+  answerBytes = 0;
+  heldCost = 0;
+  /** Whether the current attempt has waited in its window. */
   hasWaited = false;
   /** Whether the operation only waits to be rejected. */
   isShed = false;
@@ -149,20 +149,12 @@ export abstract class Operation<T = unknown, R = unknown>
 
   /** An operation that has begun under load stays so, because it has to get through the work that the burst has left behind. */
   get isUnderLoad(): boolean {
-    const { window } = this;
-    return (
-      window !== undefined &&
-      (this.hasWaited || window.waiting > 0 || this.attempts!.overload.wasSeenLately(this.beganAtMs))
-    );
+    return this.window !== undefined && this.attempts!.overload.wasSeenLately(this.beganAtMs);
   }
 
-  get overtimeMs(): number {
-    return this.isWrite ? (this.bounds.overtimeMs ?? 0) : 0;
-  }
-
-  get weight(): number {
-    const isStep = this.bounds.stage === 'first' || this.name === 'commit';
-    return (isStep ? transactionWeight : 1) + Math.floor(this.bytes / weightBytes);
+  /** A first read pays for the write that will follow it. */
+  costWith(bytes: number): number {
+    return costOf(this.isUpdate || this.bounds.stage === 'first' ? 'update' : 'read', bytes);
   }
 
   /**
@@ -209,14 +201,12 @@ export abstract class Operation<T = unknown, R = unknown>
 
   leaves(nowMs: number): boolean {
     // The event loop may have been busy since the operation left its window.
-    this.hasWaited ||= nowMs - this.sentAtMs > lateAnswerMs;
-    if (this.attempts!.shedIfLate(this, nowMs)) return false;
+    if (this.attempts!.dropIfLate(this, nowMs)) return false;
     this.sentAtMs = nowMs;
+    if (this.dueAtMs <= nowMs) this.attempts!.extend(this, nowMs);
     const { isUnderLoad } = this;
-    this.timeoutMs = Math.max(
-      1,
-      Math.ceil((isUnderLoad ? this.endsAtMs + this.overtimeMs : this.dueAtMs) - nowMs),
-    );
+    const graceMs = this.attempts!.overload.graceMs(this, nowMs);
+    this.timeoutMs = Math.ceil((isUnderLoad ? this.endsAtMs : this.dueAtMs) + graceMs - nowMs);
     if (this.isForTwo && !this.#isCoordinated && !isUnderLoad && this.#askTwo(nowMs)) return false;
     let waitMs: number;
     try {
@@ -303,8 +293,9 @@ export abstract class Operation<T = unknown, R = unknown>
     const { queue } = this.contact!;
     const isWaiting = this.place !== undefined || queue.isWaiting(this);
     const isAnswering = nowMs - queue.heardAtMs < this.bounds.timeoutMs / 4;
-    // A retry would blame a node that is only busy, and begin at the end of another queue.
-    if (nowMs < this.endsAtMs && ((isWaiting && isAnswering) || this.isUnderLoad)) {
+    const wasDeaf = this.attempts!.overload.stalledMs(this, nowMs) > (nowMs - this.beganAtMs) / 2;
+    // A retry would blame a node that is only busy, or whose answer this process has not read yet.
+    if (nowMs < this.endsAtMs && ((isWaiting && isAnswering) || this.isUnderLoad || wasDeaf)) {
       this.attempts!.extend(this, nowMs);
       return;
     }

@@ -1,5 +1,7 @@
 import { toKvError } from '@kv/errors';
+import { costOf, type ScanEntry } from '@kv/proto';
 
+import type { Window } from '../batching/window.js';
 import type { Contact } from '../discovery/member.js';
 import type { CallOptions } from '../transport/transport.js';
 import { type AttemptEnd, type Bounds, type Needs, Operation } from './base-operation.js';
@@ -12,6 +14,8 @@ export interface CallRequest<R> {
   readonly first?: Contact | undefined;
   readonly isRetried?: boolean;
   readonly needs?: Needs;
+  /** Returns the entries of the response, if the call fetches a page of a range or a scan. */
+  readonly entriesOf?: (response: R) => readonly ScanEntry[];
 }
 
 /** An operation that is a call of its own, and not part of a batch. It is retried like a read, at any node. */
@@ -21,15 +25,21 @@ export class Call<R> extends Operation<R, R> {
   readonly #send: CallRequest<R>['send'];
   readonly #isRetried: boolean;
   readonly #needs: Needs | undefined;
+  readonly #entriesOf: CallRequest<R>['entriesOf'];
   readonly #call = new UnaryCall(this);
 
-  constructor(name: string, { send, first, isRetried = true, needs }: CallRequest<R>, bounds: Bounds) {
+  constructor(
+    name: string,
+    { send, first, isRetried = true, needs, entriesOf }: CallRequest<R>,
+    bounds: Bounds,
+  ) {
     super(noKey, 0, bounds);
     this.name = name;
     this.#send = send;
     this.first = first;
     this.#isRetried = isRetried;
     this.#needs = needs;
+    this.#entriesOf = entriesOf;
   }
 
   override get isRetried(): boolean {
@@ -40,9 +50,17 @@ export class Call<R> extends Operation<R, R> {
     return this.#needs;
   }
 
-  /** The pages of listings wait in a queue of the node, and an operator's calls must get through under load. */
-  override windowAt(): undefined {
-    return undefined;
+  override get isUnsent(): boolean {
+    return !this.#call.isInFlight;
+  }
+
+  /** Only pages wait, because an operator's calls must get through under load. */
+  override windowAt({ queue }: Contact): Window | undefined {
+    return this.#entriesOf && queue.listingWindow;
+  }
+
+  override costWith(bytes: number): number {
+    return costOf(this.#entriesOf === undefined ? 'read' : 'listing', bytes);
   }
 
   override start(contact: Contact): void {
@@ -66,6 +84,8 @@ export class Call<R> extends Operation<R, R> {
   }
 
   protected decode(response: R): R {
+    for (const { key, value } of this.#entriesOf?.(response) ?? [])
+      this.answerBytes += key.length + value.length;
     return response;
   }
 }

@@ -7,7 +7,13 @@ import {
 } from '@kv/arguments';
 import type { KvError } from '@kv/errors';
 import type { Version } from '@kv/hlc';
-import type { CommitRequest, CommitResponse, CommitWrite, OperationResult } from '@kv/proto';
+import {
+  type CommitRequest,
+  type CommitResponse,
+  type CommitWrite,
+  costOf,
+  type OperationResult,
+} from '@kv/proto';
 
 import { commitBytesMax, commitKeysPerWindow } from '../limits.js';
 import type { TimestampBounds } from '../retries/timestamp-bounds.js';
@@ -61,7 +67,15 @@ export class Commit extends BoundedWrite<CommitResult<string, Version>, CommitRe
   }
 
   protected override get windows(): number {
-    return Math.ceil(Math.max(this.commit.checks.length, this.#writes.length) / commitKeysPerWindow);
+    return Math.ceil(this.#keys / commitKeysPerWindow);
+  }
+
+  override costWith(bytes: number): number {
+    return costOf('update', bytes, this.#keys);
+  }
+
+  get #keys(): number {
+    return Math.max(this.commit.checks.length, this.#writes.length);
   }
 
   protected prepare(nowMs: number): number {

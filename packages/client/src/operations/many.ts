@@ -1,19 +1,18 @@
 import { nameOfType } from '@kv/arguments';
 import { isKvError, type KvError } from '@kv/errors';
 
-import type { Waiter } from './base-operation.js';
-import type { Load } from './pace.js';
+import { manyBytesMax, manyUnderWayMax, manyUnderWayMin } from '../limits.js';
+import type { Attempts } from '../retries/attempts.js';
+import type { Operation, Waiter } from './base-operation.js';
 
 /** Any iterable or async iterable, such as an array, a Map, a Set or a generator. */
 export type Many<Item> = Iterable<Item> | AsyncIterable<Item>;
 
 export interface ManyPorts<Item, T> {
-  /** Begins the operation for an item, and returns its size in bytes. */
-  readonly begin: (item: Item, waiter: Waiter<T>, place: number) => number;
+  readonly attempts: Attempts;
+  readonly operationOf: (item: Item) => Operation<T>;
   /** The caller's signal. Its reason rejects the whole call even if it is a KvError, as that of a lost lock is. */
   readonly signal: AbortSignal | undefined;
-  /** Returns whether a call with this load in flight may begin another operation. */
-  readonly hasRoomBeside: (own: Load) => boolean;
 }
 
 /**
@@ -57,6 +56,7 @@ class ManyOperations<Item, T> implements Waiter<T> {
   /** Set while an item is being read from the iterator, or its operation is being started. */
   #isDrawing = false;
   #isDrawn = false;
+  #draining: Promise<void> | undefined;
   #failure: { readonly reason: unknown } | undefined;
 
   constructor(items: Iterator<Item> | AsyncIterator<Item>, ports: ManyPorts<Item, T>, outcome: Outcome<T>) {
@@ -92,7 +92,26 @@ class ManyOperations<Item, T> implements Waiter<T> {
   #takesMore(): boolean {
     if (this.#isDrawn || this.#failure !== undefined) return false;
     if (this.#underWay === 0) return true;
-    return this.#ports.hasRoomBeside({ operations: this.#underWay, bytes: this.#bytesUnderWay });
+    if (!this.#isWithinBounds()) return false;
+    const { backPressure } = this.#ports.attempts;
+    if (this.#underWay < manyUnderWayMin || !backPressure.needsDrain) return true;
+    this.#draining ??= backPressure.drained().then(() => {
+      this.#draining = undefined;
+      this.proceed();
+    });
+    return false;
+  }
+
+  /** Half of the client's bounds is left to other operations. */
+  #isWithinBounds(): boolean {
+    const { load, options } = this.#ports.attempts;
+    const bytesMax = Math.min(manyBytesMax, options.bytesMax / 2);
+    return (
+      this.#underWay < manyUnderWayMax &&
+      load.operations < options.operationsMax / 2 &&
+      // A call with small values continues even while other calls have large ones in flight.
+      (load.bytes < bytesMax || this.#bytesUnderWay < bytesMax / 16)
+    );
   }
 
   readonly #drawn = (step: IteratorResult<Item>): void => {
@@ -116,9 +135,10 @@ class ManyOperations<Item, T> implements Waiter<T> {
     this.#results.push(undefined as T);
     this.#underWay += 1;
     try {
-      const bytes = this.#ports.begin(step.value, this, place);
-      this.#bytes[place] = bytes;
-      this.#bytesUnderWay += bytes;
+      const operation = this.#ports.operationOf(step.value);
+      this.#ports.attempts.begin(operation, this, place);
+      this.#bytes[place] = operation.bytes;
+      this.#bytesUnderWay += operation.bytes;
     } catch (error) {
       this.#bytes[place] = 0;
       this.reject(error, place);

@@ -98,6 +98,7 @@ export class Read<T> extends Operation<T, GetResponse> implements Divided {
   }
 
   protected decode(response: GetResponse): T {
+    this.answerBytes = response.value.length;
     return this.#context.decode(response);
   }
 }

@@ -77,6 +77,7 @@ export class Update<T, Name extends UpdateName>
   }
 
   protected decode(response: ResponseOf<Name>): T {
+    if ('found' in response) this.answerBytes = response.found?.value.length ?? 0;
     return this.#context.decode(response);
   }
 }

@@ -174,6 +174,7 @@ export class Write<T> extends BoundedWrite<T, WriteResponse> {
   }
 
   protected decode(response: WriteResponse): T {
+    this.answerBytes = response.previousValue.length;
     return this.#context.decode(response);
   }
 

@@ -152,7 +152,10 @@ export class Ranges<K extends AnyEncoding, V extends AnyEncoding> {
       limit: left,
       timers: this.#timers,
       ask: (request) =>
-        runCall({ send: ({ connection }, call) => offered(connection.range?.(request, call), missing) }),
+        runCall({
+          send: ({ connection }, call) => offered(connection.range?.(request, call), missing),
+          entriesOf: (page) => page.entries,
+        }),
       item: (entry) => {
         try {
           return decode(entry);

@@ -53,7 +53,11 @@ export async function* runScan(
 
   try {
     for (;;) {
-      const { entries, next } = await runCall({ send: nextAnswer, first: stream?.contact });
+      const { entries, next } = await runCall({
+        send: nextAnswer,
+        first: stream?.contact,
+        entriesOf: (page) => page.entries,
+      });
       for (const entry of entries) {
         yield entry;
         left -= 1;

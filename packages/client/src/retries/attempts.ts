@@ -5,6 +5,7 @@
 import { listenToMany, untraced } from '@kv/arguments';
 import { KvError } from '@kv/errors';
 
+import { BackPressure } from '../batching/back-pressure.js';
 import type { BusyPoll } from '../batching/busy-poll.js';
 import { channels, type OperationEvent, type RetryEvent } from '../diagnostics.js';
 import type { EndpointPool } from '../discovery/endpoint-pool.js';
@@ -12,15 +13,14 @@ import type { Contact } from '../discovery/member.js';
 import type { NodeChecks } from '../discovery/node-checks.js';
 import { attemptMsMin, backoffMsMax, overloadedRetryMs, refusedPauseMsMax, reserveShare } from '../limits.js';
 import type { AttemptEnd, Operation, Waiter } from '../operations/base-operation.js';
-import type { Pace } from '../operations/pace.js';
 import type { SystemPorts } from '../ports.js';
 import type { Router } from '../routing/router.js';
 import type { TwoOwners } from '../routing/two-owners.js';
 import { backoffMs } from './backoff.js';
 import { attemptsMax, closedError, failedAt } from './failure.js';
-import { checkLateNodes, failAttemptsAt } from './late-operations.js';
+import { checkLateNodes, failAttemptsAt, overtakeAttemptsAt } from './late-operations.js';
 import { Overload } from './overload.js';
-import { Schedule, type Stall } from './schedule.js';
+import { Schedule } from './schedule.js';
 
 export interface AttemptsOptions {
   /** The most operations that may be in flight or waiting. */
@@ -33,29 +33,29 @@ export interface AttemptsPorts extends SystemPorts {
   readonly checks: NodeChecks;
   readonly router: Router;
   readonly busyPoll: BusyPoll;
-  readonly pace: Pace;
   readonly twoOwners: TwoOwners;
 }
 
 export class Attempts {
-  readonly #options: AttemptsOptions;
+  readonly options: AttemptsOptions;
   readonly ports: AttemptsPorts;
   readonly #schedule: Schedule<Operation>;
-  readonly overload = new Overload();
+  readonly overload: Overload;
+  readonly backPressure = new BackPressure();
   #bytes = 0;
   #isClosed = false;
 
   constructor(options: AttemptsOptions, ports: AttemptsPorts) {
-    this.#options = options;
+    this.options = options;
     this.ports = ports;
     const { checks, clock } = ports;
     const onDue = (operation: Operation, nowMs: number): void => this.#due(operation, nowMs);
     const onTick = (nowMs: number): void => checkLateNodes(this.#schedule, checks, nowMs);
-    const onStall = (stall: Stall, nowMs: number): void => {
-      checks.stalledMs += stall.stallMs;
-      this.overload.stalled(stall, nowMs);
-    };
-    this.#schedule = new Schedule({ onDue, onTick, onStall }, ports);
+    this.#schedule = new Schedule({ onDue, onTick }, ports);
+    this.overload = new Overload(this.#schedule);
+    checks.stalledMs = (nowMs) => this.#schedule.stalledMs(nowMs);
+    checks.onWell = (contact, askedAtMs) =>
+      overtakeAttemptsAt(this.#schedule, { contact, askedAtMs }, clock.monotonicMs());
     checks.onSick = (contact, reason) =>
       failAttemptsAt(this.#schedule, { contact, reason }, clock.monotonicMs());
   }
@@ -77,6 +77,7 @@ export class Attempts {
     const nowMs = this.ports.clock.monotonicMs();
     operation.attempts = this;
     operation.beganAtMs = nowMs;
+    operation.stalledBeforeMs = this.#schedule.stalledMs(nowMs);
     operation.endsAtMs = nowMs + operation.bounds.timeoutMs;
     this.#bytes += operation.bytes;
     this.#schedule.add(operation, nowMs);
@@ -92,29 +93,27 @@ export class Attempts {
 
   /** Sends the operation to this node, as a new attempt or as the next round of the current one. */
   send(operation: Operation, contact: Contact, nowMs: number): void {
-    const { bounds, endsAtMs } = operation;
-    const leftMs = endsAtMs - nowMs;
     operation.contact = contact;
     operation.endpoint ??= contact.endpoint;
     operation.state = 'sent';
     operation.sentAtMs = nowMs;
     this.extend(operation, nowMs);
-    if (operation.window === undefined && !this.#enterWindow(operation, contact, nowMs)) return;
-    if (operation.hasWaited && this.shedIfLate(operation, nowMs)) return;
-    // An attempt with too little time could hardly be answered, and would only turn a certain outcome into `unknown`.
-    if (leftMs < Math.min(attemptMsMin, bounds.timeoutMs / 10)) this.postpone(operation, leftMs, nowMs);
-    else operation.start(contact);
+    if (operation.window === undefined && !this.#enterWindow(operation, contact, nowMs)) {
+      this.backPressure.hold(operation);
+      return;
+    }
+    this.backPressure.release(operation);
+    if (!this.dropIfLate(operation, nowMs)) operation.start(contact);
   }
 
-  /**
-   * Gives up an unsent operation if overload has left it too little time. It is rejected at a random moment before its deadline. If a whole
-   * burst failed at once, its callers would keep the event loop from the answers of those that were sent last.
-   */
-  shedIfLate(operation: Operation, nowMs: number): boolean {
-    if (!this.overload.sheds(operation, nowMs)) return false;
-    operation.isShed = true;
-    const spreadMs = (operation.endsAtMs - nowMs) * (1 - reserveShare);
-    this.postpone(operation, spreadMs * this.ports.random.float(), nowMs);
+  /** Gives up an unsent operation that has too little time left. It could hardly be answered, and a write would end `unknown`. */
+  dropIfLate(operation: Operation, nowMs: number): boolean {
+    const leftMs = operation.endsAtMs - nowMs;
+    operation.isShed = this.overload.sheds(operation, nowMs);
+    if (!operation.isShed && leftMs >= Math.min(attemptMsMin, operation.bounds.timeoutMs / 10)) return false;
+    // If a whole burst failed at once, its callers would keep the event loop from the answers of those that were sent last.
+    const share = operation.isShed ? (1 - reserveShare) * this.ports.random.float() : 1;
+    this.postpone(operation, leftMs * share, nowMs);
     return true;
   }
 
@@ -193,7 +192,6 @@ export class Attempts {
     if (error === undefined) this.overload.answered(operation, nowMs);
     this.#endAttempt(operation, error === undefined ? 'answered' : 'given-up');
     const { name, key, endpoint, beganAtMs, onAbort } = operation;
-    this.ports.pace.observe(beganAtMs, nowMs);
     if (onAbort !== undefined) operation.bounds.signal?.removeEventListener('abort', onAbort);
     this.#schedule.remove(operation);
     this.#bytes -= operation.bytes;
@@ -216,7 +214,7 @@ export class Attempts {
   #refusal({ bytes, bounds: { signal }, outcome }: Operation): unknown {
     if (this.#isClosed) return closedError(outcome);
     if (signal?.aborted === true) return signal.reason;
-    const { operationsMax, bytesMax } = this.#options;
+    const { operationsMax, bytesMax } = this.options;
     const { operations } = this.load;
     if (operations < operationsMax && (this.#bytes + bytes <= bytesMax || operations === 0)) return undefined;
     const message = `this client already has ${operations} operations with ${this.#bytes} bytes in flight; send fewer at once, or raise operationsMax or bytesMax`;
@@ -246,6 +244,7 @@ export class Attempts {
     else {
       router.over(operation);
       operation.state = 'seeking';
+      this.backPressure.hold(operation);
       this.#schedule.set(operation, operation.endsAtMs, nowMs);
       void checks.check(contact, { probe: false }).then(() => {
         if (operation.state === 'seeking') this.#route(operation, clock.monotonicMs());
@@ -256,6 +255,7 @@ export class Attempts {
   /** Waits for a search, because no node is known to answer. */
   #seek(operation: Operation, nowMs: number): void {
     operation.state = 'seeking';
+    this.backPressure.hold(operation);
     operation.contact = undefined;
     this.#schedule.set(operation, operation.endsAtMs, nowMs);
     const { endpoints, clock } = this.ports;
@@ -288,8 +288,9 @@ export class Attempts {
   }
 
   #due(operation: Operation, nowMs: number): void {
-    const graceMs = this.overload.graceMs(operation, nowMs);
-    if (graceMs > 0) this.#schedule.set(operation, nowMs + graceMs, nowMs);
+    const isInGrace = nowMs >= operation.endsAtMs && operation.state === 'sent' && !operation.isUnsent;
+    const graceEndsAtMs = isInGrace ? operation.endsAtMs + this.overload.graceMs(operation, nowMs) : nowMs;
+    if (nowMs < graceEndsAtMs) this.#schedule.set(operation, graceEndsAtMs, nowMs);
     else if (operation.state === 'sent') operation.expire(nowMs);
     else if (nowMs < operation.endsAtMs && !operation.isShed) this.#next(operation, nowMs);
     else this.stop(operation, nowMs);
@@ -297,6 +298,7 @@ export class Attempts {
 
   #endAttempt(operation: Operation, end: AttemptEnd): void {
     if (operation.state === 'sent') operation.end(end);
+    this.backPressure.release(operation);
     operation.window?.leave(operation);
     operation.window = undefined;
     operation.hasWaited = false;
@@ -307,7 +309,7 @@ export class Attempts {
   /** Rejects the operation with an error that sums up all its attempts. */
   #conclude(operation: Operation, nowMs: number): void {
     const { name, bounds, failures, outcome } = operation;
-    const failure = this.overload.explain(operation, nowMs);
+    const { failure, remark } = this.overload.explain(operation, nowMs);
     const {
       code,
       message,
@@ -316,7 +318,6 @@ export class Attempts {
       retryAfterMs,
       cause = failure,
     } = failure ?? new KvError('timeout', `${name} took longer than ${bounds.timeoutMs} ms`);
-    const remark = code === 'timeout' || code === 'unavailable' ? this.overload.remark(nowMs) : '';
     const text = `${message}${remark}${failures > 1 ? ` (${failures} attempts)` : ''}`;
     const make = (): KvError => new KvError(code, text, { outcome, required, received, retryAfterMs, cause });
     const error = code === 'overloaded' ? untraced(make) : make();

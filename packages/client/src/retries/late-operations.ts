@@ -7,16 +7,32 @@ import { lateOperationMs, lateUnderLoadMs } from '../limits.js';
 import type { Operation } from '../operations/base-operation.js';
 import type { Schedule } from './schedule.js';
 
-/** Checks each node at which an operation is late. The schedule lists the oldest operation first. */
+/** Checks each node at which an operation is late. */
 export function checkLateNodes(schedule: Schedule<Operation>, checks: NodeChecks, nowMs: number): void {
-  const contacts = new Set<Contact>();
+  const contacts = new Set(lateOperations(schedule, nowMs).map(({ contact }) => contact!));
+  for (const contact of contacts) void checks.check(contact, { probe: true });
+}
+
+/** Takes late operations out of their windows once a check has overtaken them. They wait for another node or for their keys, and are no load. */
+export function overtakeAttemptsAt(
+  schedule: Schedule<Operation>,
+  { contact, askedAtMs }: { readonly contact: Contact; readonly askedAtMs: number },
+  nowMs: number,
+): void {
+  for (const operation of lateOperations(schedule, askedAtMs))
+    if (operation.contact!.queue === contact.queue) operation.window?.overtaken(operation, nowMs);
+}
+
+/** The schedule lists the oldest operation first. */
+function lateOperations(schedule: Schedule<Operation>, atMs: number): Operation[] {
+  const late: Operation[] = [];
   for (
     let each = schedule.first;
-    each !== undefined && each.beganAtMs <= nowMs - lateOperationMs;
+    each !== undefined && each.beganAtMs <= atMs - lateOperationMs;
     each = each.after
   )
-    if (isLate(each, nowMs)) contacts.add(each.contact!);
-  for (const contact of contacts) void checks.check(contact, { probe: true });
+    if (isLate(each, atMs)) late.push(each);
+  return late;
 }
 
 function isLate(operation: Operation, nowMs: number): boolean {

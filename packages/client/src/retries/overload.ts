@@ -1,110 +1,104 @@
-/** Decides which operations an overloaded client gives up unsent, and what their callers are told (protocol rule 65). */
+/**
+ * Tells the causes of slowness apart: load on the cluster, a stall of this process's event loop, and everything else (protocol rule 65).
+ * Only load makes the client give up operations unsent.
+ */
 import { KvError } from '@kv/errors';
 
 import {
   congestedMs,
-  firstReadGain,
-  lateAnswerMs,
-  lateUnderLoadMs,
   overloadedRetryMs,
   reserveLatencies,
-  reserveLatencyMsMax,
   reserveShare,
-  reserveShareMax,
-  sheddingLatencyMsMin,
-  stallMsMax,
-  updateWindowFirst,
+  stallGraceMsMax,
 } from '../limits.js';
 import type { Operation } from '../operations/base-operation.js';
-import type { Stall } from './schedule.js';
+import type { Stalls } from './schedule.js';
 
 export class Overload {
+  readonly #stalls: Stalls;
+  /** When the cluster last gave a sign of load: a refusal, or a late answer while other operations waited for the window. */
   #seenAtMs = -Infinity;
-  #shedAtMs = -Infinity;
-  /** The longest recent stall of this process's event loop, and when the latest one ended. */
-  #stallMs = 0;
-  #stalledAtMs = -Infinity;
+
+  constructor(stalls: Stalls) {
+    this.#stalls = stalls;
+  }
 
   answered(operation: Operation, nowMs: number): void {
-    const isFirstRead = operation.bounds.stage === 'first' && !operation.isWrite;
-    operation.window?.answered(operation, isFirstRead ? firstReadGain : 1, nowMs);
-    if (operation.hasWaited && operation.sentAtMs - operation.beganAtMs > lateAnswerMs)
-      this.#seenAtMs = nowMs;
+    this.#judgeLatency(operation, nowMs);
+    operation.window?.answered(operation, nowMs);
   }
 
   /** Notes a failed attempt, and returns whether it has failed only because its node is busy. */
-  failed(operation: Operation, error: KvError, nowMs: number): boolean {
-    if (operation.place !== undefined || !isOfLoad(operation, error, nowMs)) return false;
-    operation.window?.refused(operation, nowMs);
-    this.#seenAtMs = nowMs;
-    return true;
+  failed(operation: Operation, { code, outcome, required, retryAfterMs }: KvError, nowMs: number): boolean {
+    if (operation.place !== undefined) return false;
+    // A node that has too many connections names no `retryAfterMs`.
+    if (code === 'overloaded' && retryAfterMs !== undefined) {
+      operation.window?.refused(operation, nowMs);
+      this.#seenAtMs = nowMs;
+      return true;
+    }
+    const hasMissedItsBound = code === 'timeout' && outcome === 'not-applied' && required === undefined;
+    if (hasMissedItsBound) this.#judgeLatency(operation, nowMs);
+    return hasMissedItsBound && operation.isUnderLoad;
   }
 
-  /** Returns whether a node has lately refused an operation for load, or there was another sign of it. */
-  wasSeenLately(nowMs: number): boolean {
-    return nowMs - this.#seenAtMs < congestedMs;
+  /** Returns whether the cluster has given a sign of load since shortly before this time. */
+  wasSeenLately(atMs: number): boolean {
+    return atMs - this.#seenAtMs < congestedMs;
   }
 
   /** Returns a remark for the message of a failure that load may have caused, or an empty string. */
-  remark(nowMs: number): string {
-    return this.wasSeenLately(nowMs) ? '; the cluster is overloaded' : '';
+  remark(atMs: number): string {
+    return this.wasSeenLately(atMs) ? '; the cluster is overloaded' : '';
   }
 
-  /** Returns whether the operation has so little time left that it might end `unknown` if it were sent. */
+  /** Returns whether load has left the operation so little time that it might end `unknown` if it were sent. */
   sheds(operation: Operation, nowMs: number): boolean {
-    if (!operation.isUnderLoad) return false;
-    const { bounds, window, endsAtMs } = operation;
-    const isShedding = nowMs - this.#shedAtMs < congestedMs;
-    const latencyMs = Math.max(window!.slowestMs(nowMs), isShedding ? sheddingLatencyMsMin : 0);
-    const usualMs = reserveLatencies * Math.min(latencyMs, reserveLatencyMsMax);
-    // Giving up a commit would waste its transaction's reads, so its overtime counts towards the reserve.
-    const neededMs = usualMs - (bounds.stage === 'later' ? operation.overtimeMs : 0);
-    const reserveMs = Math.max(usualMs / 2, Math.min(neededMs, bounds.timeoutMs * reserveShareMax));
-    if (endsAtMs - nowMs >= Math.max(bounds.timeoutMs * reserveShare, reserveMs)) return false;
-    // Only a long wait renews this state. Otherwise operations with short time-outs could keep it up for ever.
-    if (nowMs - operation.beganAtMs > reserveLatencyMsMax) this.#shedAtMs = nowMs;
-    return true;
+    const { bounds, window, endsAtMs, isUnderLoad, hasWaited } = operation;
+    if (!isUnderLoad && !hasWaited) return false;
+    const leftMs = endsAtMs - nowMs;
+    if (isUnderLoad && leftMs < bounds.timeoutMs * reserveShare) return true;
+    const neededMs = Math.min(reserveLatencies * window!.slowestMs(nowMs), bounds.timeoutMs / 2);
+    return leftMs + this.graceMs(operation, nowMs) < neededMs;
   }
 
-  /** Notes a stall of the event loop. No refusal can be read meanwhile, so a long one with many operations counts as a sign of load itself. */
-  stalled({ stallMs, operations }: Stall, nowMs: number): void {
-    if (stallMs > lateUnderLoadMs && (operations > updateWindowFirst || this.wasSeenLately(nowMs - stallMs)))
-      this.#seenAtMs = nowMs;
-    const isInSeries = nowMs - stallMs - this.#stalledAtMs < congestedMs;
-    this.#stallMs = Math.min(stallMsMax, Math.max(stallMs, isInSeries ? this.#stallMs : 0));
-    this.#stalledAtMs = nowMs;
-  }
-
-  /**
-   * Returns how much longer a write should wait for its answer although its deadline has passed. That is its overtime, and twice a stall
-   * of this process's event loop, which can hold up both the request and the answer.
-   */
+  /** Returns how long an attempt in flight may outlast the deadline: for the stalls of this process, and for its overtime under load. */
   graceMs(operation: Operation, nowMs: number): number {
-    const { state, isWrite, sentAtMs, endsAtMs } = operation;
-    if (nowMs < endsAtMs || state !== 'sent' || !isWrite) return 0;
-    // The load may be over by now, but the node still goes by the time that it was told.
-    const wasGivenOvertime = sentAtMs + operation.timeoutMs > endsAtMs + 1;
-    if (operation.isUnsent || !(operation.isUnderLoad || wasGivenOvertime)) return 0;
-    const stallMs = this.#stalledAtMs < sentAtMs ? 0 : this.#stallMs;
-    return Math.max(0, endsAtMs + operation.overtimeMs + 2 * stallMs - nowMs);
+    const { isWrite, isUnderLoad, bounds } = operation;
+    const overtimeMs = isWrite && isUnderLoad ? (bounds.overtimeMs ?? 0) : 0;
+    return overtimeMs + Math.min(stallGraceMsMax, this.stalledMs(operation, nowMs));
   }
 
-  /** Returns the failure to report. One that counts replicas, or leaves the outcome open, says more than that there is overload. */
-  explain({ failure, outcome, isShed }: Operation, nowMs: number): KvError | undefined {
-    if (outcome === 'unknown' || failure?.required !== undefined) return failure;
-    const isTimedOut = failure === undefined || failure.code === 'timeout';
-    return isShed || (isTimedOut && this.wasSeenLately(nowMs)) ? overloaded : failure;
+  /** Returns how long this process's event loop has stood still since the operation began. */
+  stalledMs({ stalledBeforeMs }: Operation, nowMs: number): number {
+    return this.#stalls.stalledMs(nowMs) - stalledBeforeMs;
   }
-}
 
-function isOfLoad(operation: Operation, error: KvError, nowMs: number): boolean {
-  const { code, outcome, required, retryAfterMs } = error;
-  // A node that has too many connections names no `retryAfterMs`.
-  if (code === 'overloaded') return retryAfterMs !== undefined;
-  if (code !== 'timeout' || outcome !== 'not-applied' || required !== undefined) return false;
-  // The write has waited until its timestamp bound had passed. An update may have waited for its key.
-  const isLate = operation.window !== undefined && nowMs - operation.sentAtMs > lateAnswerMs;
-  return operation.isUnderLoad || (isLate && !operation.isUpdate);
+  /** Returns the failure to report, and a remark that names the causes of a time-out. */
+  explain(operation: Operation, nowMs: number): { failure: KvError | undefined; remark: string } {
+    const { failure, outcome, isShed, beganAtMs, bounds } = operation;
+    const stalledMs = this.stalledMs(operation, nowMs);
+    const ofStall =
+      stalledMs > bounds.timeoutMs * reserveShare
+        ? `; the event loop of this process was blocked for at least ${stalledMs} ms`
+        : '';
+    const ofLoad = this.remark(beganAtMs);
+    const code = failure?.code ?? 'timeout';
+    // A failure that counts replicas, or leaves the outcome open, says more than that there is overload.
+    const saysMore = outcome === 'unknown' || failure?.required !== undefined;
+    const isOfLoad = ofLoad === '' ? isShed && ofStall === '' : isShed || code === 'timeout';
+    if (isOfLoad && !saysMore) return { failure: overloaded, remark: ofStall };
+    return { failure, remark: code === 'timeout' || code === 'unavailable' ? ofLoad + ofStall : '' };
+  }
+
+  /** An update may have waited for its key, and any answer may have waited for this process. Neither says anything about load. */
+  #judgeLatency(operation: Operation, nowMs: number): void {
+    const { window } = operation;
+    if (window === undefined || window.waiting === 0 || !window.isLate(operation, nowMs)) return;
+    if (operation.goesHome || this.#stalls.hasStalledSince(operation.sentAtMs, nowMs)) return;
+    window.delayed(operation, nowMs);
+    this.#seenAtMs = nowMs;
+  }
 }
 
 const overloaded = new KvError(

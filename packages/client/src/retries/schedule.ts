@@ -2,7 +2,7 @@
  * Holds all operations in flight, with one timer for the earliest that is due. When operations have similar time limits, the
  * timer is set only now and then, and not once for each.
  */
-import { idleTimerMsMax, lateOperationMs, sweepMsMax, sweepMsMin } from '../limits.js';
+import { idleTimerMsMax, lateAnswerMs, lateOperationMs, sweepMsMax, sweepMsMin } from '../limits.js';
 import type { TimePorts } from '../ports.js';
 
 export interface Scheduled {
@@ -13,20 +13,23 @@ export interface Scheduled {
   after: this | undefined;
 }
 
-/** The event loop has stood still, and the timer has fired `stallMs` too late. */
-export interface Stall {
-  readonly stallMs: number;
-  readonly operations: number;
+/** What the delays of the schedule's timer tell about this process's event loop. */
+export interface Stalls {
+  /** Returns the total time for which the loop has stood still while operations were in flight. */
+  stalledMs(nowMs: number): number;
+  hasStalledSince(sinceMs: number, nowMs: number): boolean;
 }
+
+/** A stall that is long enough to make an answer late delays the timer by at least this. */
+const stallMsMin = lateAnswerMs - lateOperationMs;
 
 export interface ScheduleListener<Entry> {
   onDue(entry: Entry, nowMs: number): void;
   /** Called every `lateOperationMs` while the schedule has entries. */
   onTick(nowMs: number): void;
-  onStall(stall: Stall, nowMs: number): void;
 }
 
-export class Schedule<Entry extends Scheduled> {
+export class Schedule<Entry extends Scheduled> implements Stalls {
   readonly #listener: ScheduleListener<Entry>;
   readonly #ports: TimePorts;
   #first: Entry | undefined;
@@ -35,6 +38,8 @@ export class Schedule<Entry extends Scheduled> {
   #sweepAtMs = Infinity;
   #sweptAtMs = -Infinity;
   #tickAtMs = Infinity;
+  #stalledMs = 0;
+  #stalledAtMs = -Infinity;
   #isDueSoon = false;
   #cancelSweep: (() => void) | undefined;
 
@@ -49,6 +54,22 @@ export class Schedule<Entry extends Scheduled> {
 
   get size(): number {
     return this.#size;
+  }
+
+  stalledMs(nowMs: number): number {
+    this.#noteStall(nowMs);
+    return this.#stalledMs;
+  }
+
+  hasStalledSince(sinceMs: number, nowMs: number): boolean {
+    this.#noteStall(nowMs);
+    return this.#stalledAtMs > sinceMs;
+  }
+
+  #noteStall(nowMs: number): void {
+    if (nowMs - this.#sweepAtMs < stallMsMin || nowMs <= this.#stalledAtMs) return;
+    this.#stalledMs += Math.round(nowMs) - Math.round(Math.max(this.#sweepAtMs, this.#stalledAtMs));
+    this.#stalledAtMs = nowMs;
   }
 
   add(entry: Entry, nowMs: number): void {
@@ -98,8 +119,7 @@ export class Schedule<Entry extends Scheduled> {
 
   readonly #sweep = (): void => {
     const nowMs = this.#ports.clock.monotonicMs();
-    const stallMs = nowMs - this.#sweepAtMs;
-    if (stallMs > lateOperationMs) this.#listener.onStall({ stallMs, operations: this.#size }, nowMs);
+    this.#noteStall(nowMs);
     this.rest();
     this.#sweptAtMs = nowMs;
     if (this.#size > 0 && nowMs >= this.#tickAtMs) {
