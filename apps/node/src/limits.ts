@@ -24,34 +24,21 @@ export const requestOverheadBytes = 1_024;
  */
 export const loopDelayMsTarget = 25;
 
-/** @limit The work that a node always lets clients have in flight. A get or a put counts 1, an update 5, and a commit of two keys 30. */
+/** @limit The cost that a node always lets clients have in flight. A get or a put costs 1, an update 5, a commit of two keys 30, and each 4 KiB 1 more. */
 export const workLimitMin = 256;
-
-/** The work limit after a quiet second. */
-export const workLimitFirst = 384;
 
 /** The work limit is adjusted at this interval, at which the delay of the event loop is measured. It grows by `workGrowthMax` at most. */
 export const workLimitIntervalMs = 100;
 export const workGrowthMax = 1.5;
 
-/** This share of a delay still counts at the next adjustment. */
-export const delayFading = 0.5;
-
-/** A connection that has sent only one or two operations at a time for `lightAfterMs` gets its turn this many times sooner. */
-export const lightClaimFactor = 8;
+/** A connection is light if it has not waited with more than two operations in flight for this long. */
 export const lightAfterMs = 10_000;
 
 /** One operation counts as this share of the work limit at most, so that it can run at all, and small ones can run beside it. */
 export const workShareMax = 3 / 4;
 
-/** A waiting connection begins this much work in its turn, so that its small operations share their messages. */
-export const workPerTurn = 30;
-
-/** An operation of up to this work, such as an increment, passes the queue if it is the only one of its connection. */
-export const smallWork = 5;
-
-/** If its connection has been light, a commit of up to four keys passes the queue too. */
-export const smallCommitWork = 50;
+/** The cost of a commit of four keys. A waiting connection begins this much in its turn, and a light one may pass the queue with it. */
+export const smallCost = 50;
 
 /**
  * @limit How long a write of `@kv/client` waits at a busy node before it is refused with `overloaded`, and sent again. Other operations
@@ -149,7 +136,7 @@ export const clientRequestsMaxDefault = 32_768;
  */
 export const connectionBytesMax = 256 * mebibyte;
 
-/** @limit The replies that wait to be sent on one `Session` stream. Beyond this, reads of large values fail with `overloaded`. */
+/** @limit The replies that wait to be sent to clients that have fallen behind. Beyond this, their reads of large values fail with `overloaded`. */
 export const answerBytesMax = 128 * mebibyte;
 
 /** The largest health check, which unauthenticated clients may send. It holds only the name of a service. */

@@ -15,6 +15,8 @@ export interface Principal {
 export interface ClientLoad {
   requestsUnderWay: number;
   bytesUnderWay: number;
+  /** The mean size of the last values that it has read, and whose size this node could not tell from a copy of its own. */
+  unforeseenBytes?: number;
 }
 
 /** The principal of a transport within the process. A node with security options does not start on such a transport. */

@@ -1,7 +1,11 @@
 import { KvError } from '@kv/errors';
 
-import { overloadedRetryMs, answerBytesMax } from '../limits.js';
+import { overloadedRetryMs, answerBytesMax, sessionMessageBytesMax } from '../limits.js';
 import type { Timers } from '../ports.js';
+
+interface Reader {
+  readonly unsentBytes: number;
+}
 
 /**
  * Bounds the values that are copied into answers. The load shedder counts requests, but one small message can ask for the largest value
@@ -11,21 +15,34 @@ export class AnswerBudget {
   readonly #timers: Timers;
   /** The bytes that all sessions have taken in this turn of the event loop. Afterwards they count as unsent bytes of their streams. */
   #bytes = 0;
+  readonly #behind = new Set<Reader>();
 
   constructor({ timers }: { readonly timers: Timers }) {
     this.#timers = timers;
   }
 
   /** @returns the error that the client gets instead of the value, or undefined if there is room */
-  take({
-    valueBytes,
-    unsentBytes,
-  }: Readonly<Record<'valueBytes' | 'unsentBytes', number>>): KvError | undefined {
+  take(valueBytes: number, reader: Reader): KvError | undefined {
+    // Only sessions that have fallen behind share the bound, so that they cannot keep values from the others.
+    const unsentBytes = isBehind(reader) ? this.#unsentBytesWith(reader) : 0;
     if (this.#bytes + unsentBytes >= answerBytesMax) return noRoom;
     if (this.#bytes === 0) this.#timers.nextTurn(() => (this.#bytes = 0));
     this.#bytes += valueBytes;
     return undefined;
   }
+
+  #unsentBytesWith(reader: Reader): number {
+    let bytes = 0;
+    for (const each of this.#behind.add(reader)) {
+      if (isBehind(each)) bytes += each.unsentBytes;
+      else this.#behind.delete(each);
+    }
+    return bytes;
+  }
+}
+
+function isBehind({ unsentBytes }: Reader): boolean {
+  return unsentBytes > sessionMessageBytesMax;
 }
 
 /** All refusals share one error. Thousands are refused together, and a stack trace for each would hold up the other clients. */

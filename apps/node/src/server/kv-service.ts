@@ -1,5 +1,5 @@
 /** Creates the public service, which translates between wire messages and calls of the coordinator. */
-import type { ScanEntry as ScanEntryMessage, ScanResponse } from '@kv/proto';
+import { costOf, type ScanEntry as ScanEntryMessage, type ScanResponse } from '@kv/proto';
 import type { Coordinator, ScanEntry } from '@kv/replication';
 
 import { requestOverheadBytes } from '../limits.js';
@@ -9,13 +9,12 @@ import { rangeReadable, scanReadable } from '../security/readable-keys.js';
 import type { KvService } from '../transport.js';
 import { scanOptions, toConsistency } from './call-options.js';
 import { createSessionService, type SessionServicePorts } from './session-service.js';
-import { workOf } from './work-limit.js';
 
 export function createKvService(
   options: { readonly requestTimeoutMs: number },
   ports: SessionServicePorts & { readonly coordinator: Coordinator },
 ): Omit<KvService, 'watch' | 'export'> {
-  const { coordinator, shedder, workLimit } = ports;
+  const { coordinator, shedder, workLimit, engine } = ports;
   return {
     session: createSessionService(options, ports),
     touch: async ({ key, ttlMs, stampAbove: lowerBound, stampNotAfter: upperBound }, context) => {
@@ -34,8 +33,9 @@ export function createKvService(
       reserveBytes(0);
       try {
         const request = { key, ttlMs, lowerBound, upperBound, reserveBytes };
+        const cost = costOf('update', engine.largeRecordBytes(key));
         return await workLimit.within(
-          { work: workOf(true, 0), isBounded: Boolean(upperBound), timeoutMs, client: principal.client },
+          { cost, isBounded: Boolean(upperBound), timeoutMs, client: principal.client },
           (leftMs) => coordinator.touchEntry(request, { timeoutMs: leftMs, signal }),
         );
       } finally {

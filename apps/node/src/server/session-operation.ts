@@ -1,7 +1,7 @@
 import { refusalOf } from '@kv/access';
-import { hasCode, KvError } from '@kv/errors';
+import { KvError } from '@kv/errors';
 import type { Version } from '@kv/hlc';
-import type { OperationFields, OperationResult, SessionOperationName } from '@kv/proto';
+import { costOf, type OperationFields, type OperationResult, type SessionOperationName } from '@kv/proto';
 import type {
   Caller,
   CallOptions,
@@ -12,6 +12,7 @@ import type {
   Submissions,
   Update,
 } from '@kv/replication';
+import type { Engine } from '@kv/storage';
 
 import { requestOverheadBytes } from '../limits.js';
 import { refused } from '../messages/invalid-request.js';
@@ -21,7 +22,7 @@ import { answerWithinMs, toConsistency, toVersion } from './call-options.js';
 import { toCommitRequest } from './commit-messages.js';
 import type { LoadShedder } from './load-shedder.js';
 import type { ResultMessages } from './result-messages.js';
-import { type LimitedOperation, type WorkLimit, workOf } from './work-limit.js';
+import type { Cohort, LimitedOperation, WorkLimit } from './work-limit.js';
 
 /** The operations of one message of a client. */
 export interface ReceivedBatch {
@@ -47,6 +48,7 @@ export interface OperationHost {
   readonly submit: Submissions;
   readonly shedder: LoadShedder;
   readonly workLimit: WorkLimit;
+  readonly engine: Pick<Engine, 'largeRecordBytes'>;
   readonly principal: Principal;
   readonly meter: CallMeter | undefined;
   /** The batch that is being read. */
@@ -117,7 +119,8 @@ export class Submitted
   readonly batch: ReceivedBatch;
   readonly isRead: boolean;
   timeoutMs: number;
-  work = 0;
+  cohort: Cohort | undefined = undefined;
+  countedCost = 0;
   readonly isUrgent: boolean;
   readonly key: Uint8Array;
   readonly value: Uint8Array;
@@ -139,9 +142,8 @@ export class Submitted
   readonly #host: OperationHost;
   /** The bytes that the load shedder counts for this operation. They are 0 before it begins, and after it has ended. */
   #takenBytes = 0;
-  #hasRun = false;
-  /** When an update began to run. */
-  #ranAtMs: number | undefined = undefined;
+  /** The size of this node's copies of the large values that the operation reads or writes again. */
+  #storedBytes = 0;
   /** This is undefined until `submit` returns, and the operation may be answered before that. */
   #running: RunningOperation | undefined;
 
@@ -199,8 +201,24 @@ export class Submitted
     return this.#takenBytes === 0;
   }
 
+  get cost(): number {
+    const { commit } = this;
+    const storedBytes = this.#isUnforeseen ? (this.client?.unforeseenBytes ?? 0) : this.#storedBytes;
+    const keys = commit && Math.max(commit.checks.length, commit.writes.length);
+    return costOf(this.#kind.isUpdate ? 'update' : 'read', this.#takenBytes + storedBytes, keys);
+  }
+
+  get #readsValue(): boolean {
+    return this.isRead ? !this.omitsValue : this.wantPrevious || this.#kind.isUpdate;
+  }
+
+  /** A node that does not own the key has no copy that could tell the size of the answer. */
+  get #isUnforeseen(): boolean {
+    return this.isRead && !this.omitsValue && this.#storedBytes === 0;
+  }
+
   begin(): void {
-    const { shedder, workLimit } = this.#host;
+    const { shedder, workLimit, engine } = this.#host;
     const bytes = requestOverheadBytes + this.key.length + this.value.length;
     shedder.take(bytes, this.principal.client);
     this.#takenBytes = bytes;
@@ -210,14 +228,14 @@ export class Submitted
       this.#giveBack();
       throw error;
     }
-    const keys = this.commit && Math.max(this.commit.checks.length, this.commit.writes.length);
-    this.work = workOf(this.#kind.isUpdate, bytes, keys);
+    if (this.commit !== undefined) {
+      for (const { key } of [...this.commit.checks, ...this.commit.writes])
+        this.#storedBytes += engine.largeRecordBytes(key);
+    } else if (this.#readsValue) this.#storedBytes = engine.largeRecordBytes(this.key);
     workLimit.enter(this);
   }
 
   run(waitedMs: number): void {
-    this.#hasRun = true;
-    if (this.#kind.isUpdate) this.#ranAtMs = this.#host.workLimit.nowMs();
     this.timeoutMs -= Math.floor(waitedMs);
     try {
       this.#running = this.#kind.submit(this, this.#host.submit);
@@ -231,9 +249,8 @@ export class Submitted
   }
 
   abandon(): void {
-    // The wait of an update that its caller has ended says nothing about the load.
-    this.#ranAtMs = undefined;
-    if (!this.#hasRun) this.reject(new KvError('timeout', 'the caller gave up', { outcome: 'not-applied' }));
+    if (this.cohort === undefined)
+      this.reject(new KvError('timeout', 'the caller gave up', { outcome: 'not-applied' }));
     this.#giveBack();
     this.#running?.abandon();
   }
@@ -241,6 +258,9 @@ export class Submitted
   resolve(result: unknown): void {
     this.#giveBack();
     const valueBytes = this.omitsValue ? 0 : (this.#kind.valueBytes?.(result as never) ?? 0);
+    const { client } = this;
+    if (client !== undefined && this.#isUnforeseen)
+      client.unforeseenBytes = ((client.unforeseenBytes ?? 0) + valueBytes) >> 1;
     // The load shedder has counted a small value already.
     const refusal = valueBytes > requestOverheadBytes ? this.#host.refusalOfValue(valueBytes) : undefined;
     if (this.isRead && !this.omitsValue && refusal === undefined)
@@ -250,10 +270,6 @@ export class Submitted
   }
 
   reject(error: unknown): void {
-    const { workLimit } = this.#host;
-    // Updates that wait for each other's keys delay no event loop, but their timestamp bounds pass, long before their deadlines.
-    const waitedMs = this.#ranAtMs === undefined ? 0 : workLimit.nowMs() - this.#ranAtMs;
-    if (hasCode(error, 'timeout') && waitedMs < this.timeoutMs / 2) workLimit.heard(waitedMs);
     this.#giveBack();
     this.#host.fail(this, error);
   }
@@ -271,6 +287,6 @@ export class Submitted
     if (this.#takenBytes === 0) return;
     this.#host.shedder.give(this.#takenBytes, this.principal.client);
     this.#takenBytes = 0;
-    if (this.#hasRun) this.#host.workLimit.leave(this);
+    if (this.cohort !== undefined) this.#host.workLimit.leave(this);
   }
 }

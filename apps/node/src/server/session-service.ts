@@ -39,6 +39,7 @@ export interface SessionServicePorts {
   readonly coordinator: Pick<Coordinator, 'submit'>;
   readonly shedder: LoadShedder;
   readonly workLimit: WorkLimit;
+  readonly engine: OperationHost['engine'];
   readonly meter?: CallMeter | undefined;
   readonly timers: Timers;
   readonly logger: Logger;
@@ -68,6 +69,7 @@ class CoordinatedSession implements Session, OperationHost {
   readonly submit: Submissions;
   readonly shedder: LoadShedder;
   readonly workLimit: WorkLimit;
+  readonly engine: OperationHost['engine'];
   readonly principal: Principal;
   readonly meter: CallMeter | undefined;
   batch: ReceivedBatch = { receivedAtMs: 0, awaited: 0 };
@@ -91,6 +93,7 @@ class CoordinatedSession implements Session, OperationHost {
     this.submit = ports.coordinator.submit;
     this.shedder = ports.shedder;
     this.workLimit = ports.workLimit;
+    this.engine = ports.engine;
     this.principal = ports.principal ?? localPrincipal;
     this.meter = ports.meter;
     this.#ports = ports;
@@ -98,6 +101,10 @@ class CoordinatedSession implements Session, OperationHost {
 
   get underWay(): number {
     return this.#underWay.size;
+  }
+
+  get unsentBytes(): number {
+    return this.#isClosed ? 0 : (this.#ports.unsentBytes?.() ?? 0);
   }
 
   receive(message: Uint8Array): void {
@@ -133,7 +140,7 @@ class CoordinatedSession implements Session, OperationHost {
   }
 
   refusalOfValue(valueBytes: number): KvError | undefined {
-    return this.#ports.answers.take({ valueBytes, unsentBytes: this.#ports.unsentBytes?.() ?? 0 });
+    return this.#ports.answers.take(valueBytes, this);
   }
 
   end(operation: SessionOperation, code?: ErrorCode): ResultMessages | undefined {

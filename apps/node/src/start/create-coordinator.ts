@@ -1,3 +1,4 @@
+import { costOf } from '@kv/proto';
 import { type Coordinator, createCoordinator, createTimestampIssuer, type Decisions } from '@kv/replication';
 
 import { defaults, type NodeOptions } from '../options.js';
@@ -27,6 +28,8 @@ export function createNodeCoordinator(
       forwarder: parts.peers,
       health: parts.health,
       load: parts.workLimit,
+      admitPage: ({ bytes, ...page }, fetch) =>
+        parts.workLimit.within({ ...page, cost: costOf('listing', bytes) }, fetch),
       whyNoRoom: parts.whyNoRoom,
       featureRefusal: (feature) => membership.rules.refusalOf(feature),
       isAtFourthLevel: () => membership.rules.isAtFourthLevel,

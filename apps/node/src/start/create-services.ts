@@ -43,7 +43,7 @@ export interface Served {
 export function createServices(options: NodeOptions, ports: NodePorts, sources: ServiceSources): Served {
   const { clock, timers, logger, loopDelay } = ports;
   const { parts, members, isServing } = sources;
-  const { identity, header, coordinator, workLimit } = parts;
+  const { identity, header, coordinator, workLimit, engine } = parts;
   const changes = new ChangeRequests({
     ...parts,
     decisions: parts.viewDecisions,
@@ -71,7 +71,10 @@ export function createServices(options: NodeOptions, ports: NodePorts, sources: 
   );
   const services = {
     kv: {
-      ...createKvService({ requestTimeoutMs }, { coordinator, shedder, workLimit, meter, timers, logger }),
+      ...createKvService(
+        { requestTimeoutMs },
+        { coordinator, shedder, workLimit, engine, meter, timers, logger },
+      ),
       ...createWatchService(parts),
       ...createExportService(parts),
     },

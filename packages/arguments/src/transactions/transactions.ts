@@ -25,7 +25,7 @@ export interface TransactionPorts<Key, Value, Decoded, Version>
   readonly random?: { float(): number };
   readonly timeoutMsDefault: number;
   /** Returns a remark on the store's load for the message of a time-out, or an empty string. */
-  loadRemark?(): string;
+  loadRemark?(timeoutMs: number): string;
   /** Returns a copy of the options. @throws if they are wrong */
   checkOptions(options: TransactionOptions): TransactionOptions;
   /** Makes a strong read. */
@@ -185,7 +185,7 @@ export class Transactions<Key, Value, Decoded, Version extends VersionFields> {
       failures: undefined,
       firstReads: [],
       lateness: () =>
-        `the transaction did not succeed within ${budget.timeoutMs} ms${conflictsOf(call)}${this.#ports.loadRemark?.() ?? ''}`,
+        `the transaction did not succeed within ${budget.timeoutMs} ms${conflictsOf(call)}${this.#ports.loadRemark?.(budget.timeoutMs) ?? ''}`,
     };
     return call;
   }

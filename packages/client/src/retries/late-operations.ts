@@ -35,15 +35,10 @@ function lateOperations(schedule: Schedule<Operation>, atMs: number): Operation[
   return late;
 }
 
-function isLate(operation: Operation, nowMs: number): boolean {
-  const { place, state, window, contact, sentAtMs } = operation;
+function isLate({ place, state, window, sentAtMs, isUnderLoad }: Operation, nowMs: number): boolean {
   if (place !== undefined || state !== 'sent') return false;
-  const waitedMs = nowMs - sentAtMs;
-  if (!operation.isUnderLoad)
-    return waitedMs >= Math.min(lateUnderLoadMs, 2 * (window?.slowestMs(nowMs) ?? 0));
-  // A node whose disk hangs still answers reads, so it is checked too, but later.
-  const isAnswering = nowMs - contact!.queue.heardAtMs < 2 * lateOperationMs;
-  return waitedMs >= lateUnderLoadMs * (isAnswering ? 2 : 1);
+  const usualMs = isUnderLoad ? Infinity : 2 * (window?.slowestMs(nowMs) ?? 0);
+  return nowMs - sentAtMs >= Math.min(lateUnderLoadMs, usualMs);
 }
 
 /** Gives up the attempts that wait at a sick node, so that the next ones go to other nodes. */

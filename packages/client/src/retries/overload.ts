@@ -95,7 +95,7 @@ export class Overload {
   #judgeLatency(operation: Operation, nowMs: number): void {
     const { window } = operation;
     if (window === undefined || window.waiting === 0 || !window.isLate(operation, nowMs)) return;
-    if (operation.goesHome || this.#stalls.hasStalledSince(operation.sentAtMs, nowMs)) return;
+    if (operation.isUpdate || this.#stalls.hasStalledSince(operation.sentAtMs, nowMs)) return;
     window.delayed(operation, nowMs);
     this.#seenAtMs = nowMs;
   }

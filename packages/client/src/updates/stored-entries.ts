@@ -53,9 +53,9 @@ export class StoredEntries {
   }
 
   /** Explains a time-out between two operations, if those before it may have waited for the cluster. */
-  loadRemark(): string {
+  loadRemark(timeoutMs: number): string {
     const { overload, ports } = this.#attempts;
-    return overload.remark(ports.clock.monotonicMs());
+    return overload.remark(ports.clock.monotonicMs() - timeoutMs);
   }
 
   #run<T>(operation: Operation<T>): Promise<T> {

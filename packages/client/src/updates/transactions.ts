@@ -37,7 +37,7 @@ export function createTransactions<K extends AnyEncoding, V extends AnyEncoding>
   const nowMs = wallClockOf(clock);
   return new Transactions({
     ...{ waits, clock, random, timeoutMsDefault },
-    loadRemark: () => entries.loadRemark(),
+    loadRemark: (timeoutMs) => entries.loadRemark(timeoutMs),
     encodeKey: (key) => keyBytes(keys, key),
     encodeValue: (value) => valueBytes(values, value),
     decodeValue: (bytes) => values.decode(bytes, 'value'),

@@ -158,7 +158,7 @@ export class Updater<K extends AnyEncoding, V extends AnyEncoding> {
     return budget.nextStep(() => {
       const cause =
         conflicts === 0 ? '' : `: the key changed ${conflicts} times between its read and its write`;
-      return `update did not succeed within ${budget.timeoutMs} ms${cause}${this.#ports.entries.loadRemark()}`;
+      return `update did not succeed within ${budget.timeoutMs} ms${cause}${this.#ports.entries.loadRemark(budget.timeoutMs)}`;
     });
   }
 }

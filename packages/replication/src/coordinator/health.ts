@@ -25,6 +25,13 @@ export function wellFirst({ health }: Context, members: readonly number[]): read
   return members.toSorted((a, b) => Number(health.avoided.has(a)) - Number(health.avoided.has(b)));
 }
 
+/** Returns a remark for the message of a time-out if owners of the key are silent or sick, and otherwise an empty string. */
+export function remarkOnSickOwners(context: Context, key: Uint8Array): string {
+  const owners = context.placement.owners(partitionOfKey(context, key));
+  const sick = owners.filter((member) => context.health?.avoided.has(member) === true);
+  return sick.length === 0 ? '' : ` (silent or sick: ${sick.length} of its ${owners.length} owners)`;
+}
+
 interface Need {
   readonly level: ConsistencyLevel;
   readonly key: Uint8Array | undefined;

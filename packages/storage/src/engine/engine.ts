@@ -179,6 +179,8 @@ export interface StorageEngine {
    * memory is pinned.
    */
   peek(key: Uint8Array): RecordView | undefined;
+  /** Returns the size of the key's record if it has 4 KiB or more, and otherwise 0. It never throws, and is free in a store of small records. */
+  largeRecordBytes(key: Uint8Array): number;
   /**
    * Prefetches what `get` will need for the next few keys into the CPU cache, so that their cache misses
    * overlap. It is only a hint.

@@ -12,9 +12,13 @@ import {
 } from './records/record-words.js';
 import type { Segment } from './records/segment.js';
 
+export const largeRecordBytesMin = 4_096;
+
 /** Counts the live records, per segment and in total, and maintains the digests if there are any. */
 export class LiveTally {
   readonly digests: Digests | undefined;
+  /** The number of records with at least `largeRecordBytesMin`. */
+  largeRecords = 0;
   #keys = 0;
   #tombstones = 0;
   #tombstoneBytes = 0;
@@ -60,6 +64,7 @@ export class LiveTally {
     const length = lengthAt(words, record);
     segment.liveBytes += length;
     this.#bytes += length;
+    if (length >= largeRecordBytesMin) this.largeRecords += 1;
     if ((flagsAt(words, record) & withoutValue) !== 0) {
       this.#tombstones += 1;
       this.#tombstoneBytes += length;
@@ -76,6 +81,7 @@ export class LiveTally {
     segment.markDead(offset);
     segment.liveBytes -= length;
     this.#bytes -= length;
+    if (length >= largeRecordBytesMin) this.largeRecords -= 1;
     if ((flagsAt(words, record) & withoutValue) !== 0) {
       this.#tombstones -= 1;
       this.#tombstoneBytes -= length;

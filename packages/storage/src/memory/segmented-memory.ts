@@ -116,6 +116,10 @@ export class SegmentedMemory extends ReadableMemory implements RecordMemory {
     return this.#live.tombstones;
   }
 
+  get largeRecords(): number {
+    return this.#live.largeRecords;
+  }
+
   get unsettled(): number {
     return this.#live.unsettled;
   }

@@ -9,6 +9,8 @@ import type { Timers } from '../../ports.js';
 
 interface Client {
   pages: number;
+  /** The size of its last page, which the next one is expected to have too. */
+  pageBytes: number;
   /** The callbacks that start this client's waiting pages, the oldest first. */
   readonly waiting: Set<() => void>;
 }
@@ -30,13 +32,13 @@ export class PageQueue {
   async run<Page>(
     id: object,
     { timeoutMs, signal }: { readonly timeoutMs: number; readonly signal: AbortSignal | undefined },
-    fetch: () => Promise<Page>,
+    fetch: (client: Pick<Client, 'pageBytes'>) => Promise<Page>,
   ): Promise<Page> {
-    const client = this.#clients.get(id) ?? { pages: 0, waiting: new Set() };
+    const client = this.#clients.get(id) ?? { pages: 0, pageBytes: 0, waiting: new Set() };
     this.#clients.set(id, client);
     const hasPlace = this.#take(client) || (await this.#wait(client, timeoutMs, signal));
     try {
-      if (hasPlace) return await fetch();
+      if (hasPlace) return await fetch(client);
       if (signal?.aborted === true)
         throw new KvError('timeout', 'the caller gave up', { cause: signal.reason });
       throw new KvError('overloaded', 'too many scans and ranges wait on this node');

@@ -27,7 +27,7 @@ export function fetchPage(context: Context, request: PageRequest, options: CallO
   const { signal, client = request, timeoutMs = Infinity } = options;
   const endsAtMs = clock.monotonicMs() + timeoutMs;
   const left = (): CallOptions => ({ timeoutMs: endsAtMs - clock.monotonicMs() });
-  return pages.run(client, { timeoutMs: boundedTimeoutMs(context, options), signal }, async () => {
+  const fetch = async (): Promise<MergedPage> => {
     const page = await promised<UnconfirmedPage>(
       (caller) => new PageScan(context, request, left(), caller).start(),
       signal,
@@ -38,6 +38,16 @@ export function fetchPage(context: Context, request: PageRequest, options: CallO
     // again.
     const confirms = offersUpdates(context) || page.records.some(({ hasIntent }) => hasIntent);
     return confirms ? confirmPage(context, page, request, left) : page;
+  };
+  return pages.run(client, { timeoutMs: boundedTimeoutMs(context, options), signal }, async (reader) => {
+    const expected = {
+      bytes: reader.pageBytes,
+      timeoutMs: boundedTimeoutMs(context, left()),
+      client: options.client,
+    };
+    const page = await (context.admitPage?.(expected, fetch) ?? fetch());
+    reader.pageBytes = page.records.reduce((sum, { value }) => sum + value.length, 0);
+    return page;
   });
 }
 

@@ -3,6 +3,7 @@ import { KvError } from '@kv/errors';
 import { updateError } from '../../errors.js';
 import type { Caller } from '../caller.js';
 import type { Context } from '../context.js';
+import { remarkOnSickOwners } from '../health.js';
 import { Operation } from '../operation.js';
 import type { CallOptions } from '../requests.js';
 import type { UpdateRequest, UpdateResult } from './update.js';
@@ -50,10 +51,9 @@ export class QueuedUpdate extends Operation<never, never, UpdateResult> {
   }
 
   override onDeadline(): void {
-    this.fail(
-      this.obstacle ??
-        new KvError('timeout', 'the deadline passed while the update waited in the queue of its key'),
-    );
+    const remark = remarkOnSickOwners(this.context, this.request.key);
+    const message = `the deadline passed while the update waited in the queue of its key${remark}`;
+    this.fail(this.obstacle ?? new KvError('timeout', message));
   }
 
   override abandon(cause?: unknown): void {

@@ -1,0 +1,65 @@
+import { loopDelayMsTarget, workGrowthMax, workLimitIntervalMs } from '../limits.js';
+
+export interface LoadSample {
+  readonly nowMs: number;
+  readonly loopDelayMs: number;
+  /** The most cost that was in flight since the last sample, or `Infinity` if operations are waiting. */
+  readonly demand: number;
+}
+
+/** After this time without a sample, the limit and the delay are out of date. */
+const quietMs = 10 * workLimitIntervalMs;
+
+/**
+ * Computes the work limit from the delay of the event loops (rule 64). More work would finish no sooner: each of its messages would only
+ * wait longer, until timestamp bounds pass and probes time out. Distance and slow disks delay no loop, so the limit then grows until the
+ * CPU is in use.
+ */
+export class LimitController {
+  limit: number;
+  readonly limitMin: number;
+  #adjustedAtMs = -Infinity;
+  #delayMs = 0;
+  /** The longest delay of another member that was heard of since the last adjustment. */
+  #heardDelayMs: number | undefined = undefined;
+  /** When an update last went to another member, unless an answer has come since. */
+  #forwardedAtMs = -Infinity;
+
+  constructor(limitMin: number) {
+    this.limit = this.limitMin = limitMin;
+  }
+
+  delayMsAt(nowMs: number): number {
+    return nowMs - this.#adjustedAtMs <= quietMs ? this.#delayMs : 0;
+  }
+
+  isDue(nowMs: number): boolean {
+    return nowMs - this.#adjustedAtMs >= workLimitIntervalMs;
+  }
+
+  /** Notes the delay in the event loop of a member that runs updates for this node. */
+  heard(delayMs: number): void {
+    this.#forwardedAtMs = -Infinity;
+    this.#heardDelayMs = Math.max(this.#heardDelayMs ?? 0, delayMs);
+  }
+
+  forwarding(nowMs: number): void {
+    this.#forwardedAtMs = nowMs;
+  }
+
+  adjust({ nowMs, loopDelayMs, demand }: LoadSample): void {
+    const passedMs = nowMs - this.#adjustedAtMs;
+    // A delay fades gradually. Otherwise the limit would grow in each pause between the rounds of one oversized batch.
+    const fadedMs = this.#delayMs / 2 ** (passedMs / workLimitIntervalMs);
+    // Until an answer tells the delay of a key's home, an idle loop here is no reason to send it more.
+    const homeDelayMs = this.#heardDelayMs ?? (nowMs - this.#forwardedAtMs < quietMs ? loopDelayMsTarget : 0);
+    this.#delayMs = Math.max(loopDelayMs, homeDelayMs, fadedMs);
+    // A limit that was not used lately says nothing about what the node can do.
+    const growthMax = this.limit < 2 * demand ? workGrowthMax : 0.9;
+    const factor = Math.max(1 / 2, Math.min(growthMax, loopDelayMsTarget / this.#delayMs));
+    this.limit =
+      passedMs > quietMs ? this.limitMin * workGrowthMax : Math.max(this.limitMin, this.limit * factor);
+    this.#adjustedAtMs = nowMs;
+    this.#heardDelayMs = undefined;
+  }
+}
