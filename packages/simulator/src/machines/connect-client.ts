@@ -4,6 +4,7 @@ import { createSeededRandom } from '@kv/testing';
 import type { DeliberateBug } from '../bugs/deliberate-bug.js';
 import { createClientTransport } from '../network/client-transport.js';
 import { SimulatedClock } from '../world/simulated-clock.js';
+import type { SimulatedCpu } from '../world/simulated-cpu.js';
 import { createSimulatedProcess } from '../world/simulated-process.js';
 import { createSimulatedTimers } from '../world/simulated-timers.js';
 import type { World } from '../world/world.js';
@@ -16,13 +17,13 @@ export interface ConnectPorts extends Pick<SimulatedCluster, 'network' | 'machin
 
 /** Creates a client on a machine of its own. No history records its operations. */
 export function connectClient<K extends AnyEncoding = 'utf8', V extends AnyEncoding = 'utf8'>(
-  { seed, number }: { readonly seed: number; readonly number: number },
+  { seed, number, cpu }: { readonly seed: number; readonly number: number; readonly cpu?: SimulatedCpu },
   { world, network, machines, bug }: ConnectPorts,
   options: KvClientOptions<K, V> = {},
 ): KvClient<K, V> {
   const host = `client${number + 1}`;
-  const process = createSimulatedProcess(host);
-  const clock = new SimulatedClock(world, { skewMs: 0, rate: 1 });
+  const process = createSimulatedProcess(host, cpu);
+  const clock = new SimulatedClock(world, { skewMs: 0, rate: 1 }, cpu);
   const sound = createClientTransport(host, { network, process });
   const endpoints = machines.map((machine) => machine.host);
   return new KvClient<K, V>(endpoints, options, {

@@ -9,6 +9,7 @@
  */
 import type { SimulatedProcess } from '../world/simulated-process.js';
 import { labels } from '../world/world.js';
+import { costsMs } from './cpu-costs.js';
 import type { Link } from './link.js';
 import type { Listening, Network } from './network.js';
 import { unreadAnswer } from './open-calls.js';
@@ -67,6 +68,7 @@ export class Connection {
     this.#network = network;
     this.#there = network.link(from, to);
     this.#back = network.link(to, from);
+    this.#there.senderCpu = owner.cpu;
     network.opened(this);
   }
 
@@ -167,6 +169,7 @@ export class Connection {
   #connected(peer: Listening): void {
     this.#state = 'ready';
     this.#peer = peer;
+    this.#back.senderCpu = peer.process.cpu;
     this.#backoffMs = backoffMsFirst;
     this.#heardAtMs = this.#network.world.nowMs;
     const waiting = [...this.#waiting];
@@ -200,6 +203,7 @@ export class Connection {
     if (this.#running.size === 0) this.#heardAtMs = world.nowMs;
     this.#running.add(call);
     const { method, request } = call.outgoing;
+    this.owner.cpu?.spend(request.length * costsMs.byte);
     world.trace.word(request.length);
     world.trace.line(world.nowMs, this.from, () => `${method} to ${this.to} (${request.length} bytes)`);
     const comesOnce = hasUpdates(call) || streamPaths.has(method);
@@ -262,12 +266,15 @@ export class Connection {
     const answer = (act: () => void): void => {
       if (answering === 'returned') this.#fromPeer(act, () => this.#dropped(call));
     };
+    peer.process.cpu?.spend(call.outgoing.request.length * costsMs.byte);
     peer.handle(
       new Delivery(call, answering, {
         reply: (number, response, isLast) => {
+          peer.process.cpu?.spend(response.length * costsMs.byte);
           this.#network.world.trace.word(response.length);
           answer(() =>
             this.#arrived(call, number, () => {
+              this.owner.cpu?.spend(response.length * costsMs.byte);
               call.outgoing.onReply(response);
               if (isLast) this.#finish(call);
             }),

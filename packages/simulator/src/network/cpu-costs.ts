@@ -1,5 +1,5 @@
 /**
- * The CPU time that messages cost a node. The figures make it about five times slower than a real node, so that a run needs fewer
+ * The CPU time that messages cost nodes and clients. The figures make them about five times slower than real ones, so that a run needs fewer
  * operations. They keep the real proportions: an update comes to about five puts, and a commit of two keys to about thirty.
  */
 import type { OperationResult } from '@kv/proto';
@@ -15,6 +15,11 @@ export const costsMs = {
   read: 0.15,
   record: 0.2,
   ballot: 1.2,
+  page: 4,
+  /** The sender and the receiver each pay this for every byte of a message. */
+  byte: 2e-5,
+  /** A client pays this to begin an operation, for each attempt, and for each result. */
+  clientStep: 0.01,
 } as const;
 
 /** Returns the cost of a request outside a session. Between nodes, the sender and the receiver each pay it. */
@@ -22,6 +27,7 @@ export function requestCostMs(path: string, request: unknown): number {
   let costMs = costsMs.message;
   if (path === 'replica.Write' || path === 'replica.Repair')
     scanRecords((request as WriteRequest).records, () => (costMs += costsMs.record));
+  if (path === 'replica.Scan' || path === 'replica.ReadRange') costMs += costsMs.page;
   if (path === 'replica.Read') {
     const { keys, ballots } = request as ReadRequest;
     // Each key follows its length of two bytes.

@@ -1,7 +1,11 @@
+import type { SimulatedCpu } from '../world/simulated-cpu.js';
+
 /** One direction of the path between two hosts, with its current faults. */
 export interface Link {
   readonly from: string;
   readonly to: string;
+  /** A packet leaves once this CPU has done the work before it. */
+  senderCpu?: SimulatedCpu | undefined;
   /** The ids of the network partitions that cut this link. Nothing passes while there is one. */
   readonly cuts: Set<number>;
   /** Extra latency for every packet. */

@@ -84,7 +84,7 @@ export class Network {
       if (this.#random.float() >= resentShare) return;
       delayMs += retransmitMs + this.#delayMs(link);
     }
-    delayMs += this.listeningOn(link.from)?.process.cpu?.aheadMs ?? 0;
+    delayMs += link.senderCpu?.aheadMs ?? 0;
     this.#world.post(delayMs, packet, arrive);
   }
 

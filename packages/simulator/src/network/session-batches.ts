@@ -4,6 +4,7 @@ import { type Operation, type OperationResult, SessionRequest, SessionResponse }
 import { asBuffer } from './bytes.js';
 import { clientFailure } from './client-failure.js';
 import type { Connection, OwnCall } from './connection.js';
+import { costsMs } from './cpu-costs.js';
 import { isUpdateCall } from './rpc.js';
 import { requestOf, responseOf, sessionPath } from './serve-session.js';
 
@@ -39,6 +40,7 @@ class SimulatedExchange implements Exchange {
       ways.onRequest?.(method, request);
       return request;
     });
+    ways.connection.owner.cpu?.spend(costsMs.message + operations.length * costsMs.clientStep);
     this.#call = ways.connection.call({
       method: sessionPath,
       request: encoded({ operations: [...operations], cancelled: [] }),
@@ -58,6 +60,7 @@ class SimulatedExchange implements Exchange {
   }
 
   #arrived(results: readonly OperationResult[]): void {
+    this.#ways.connection.owner.cpu?.spend(costsMs.message + results.length * costsMs.clientStep);
     for (const result of results) {
       if (this.#settled.has(result.id)) continue;
       this.#settled.add(result.id);

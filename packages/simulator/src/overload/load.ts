@@ -2,6 +2,7 @@ import { isKvError, type KvClient } from '@kv/client';
 
 import type { LoadKind } from '../plan/plan.js';
 import type { World } from '../world/world.js';
+import { calls } from './calls.js';
 
 export interface LoadShape {
   readonly kind: LoadKind;
@@ -22,30 +23,43 @@ export interface LoadFigures {
 }
 
 const mixed = ['put', 'get', 'increment', 'transaction'] as const;
-/** A large commit takes a simulated node as long as the largest one takes a real node. */
-const keysWritten = { get: 0, put: 1, increment: 1, transaction: 2, 'large-commit': 24 } as const;
+const storedKeys = 16;
 /** Without this pause, a caller that is refused at once would keep virtual time from passing. */
 const failurePauseMs = 100;
+
+export interface LoadPorts {
+  readonly world: World;
+  /** Takes the CPU time that beginning an operation costs the client's process. */
+  readonly onBegin: (client: KvClient) => void;
+}
 
 /** Runs operations on keys of their own, and remembers what each key must hold afterwards. */
 export class Load {
   /** Counts the runs of transactions' functions beyond the first. */
   reruns = 0;
   readonly prefix: string;
-  readonly #world: World;
+  readonly #value: string;
+  readonly #ports: LoadPorts;
   readonly #expected = new Map<string, string | undefined>();
   #operations = 0;
 
-  constructor(prefix: string, world: World) {
+  constructor(prefix: string, valueBytes: number, ports: LoadPorts) {
     this.prefix = prefix;
-    this.#world = world;
+    this.#value = '1'.repeat(valueBytes);
+    this.#ports = ports;
+  }
+
+  /** Stores the values that reads and touches use. */
+  async fill(client: KvClient): Promise<void> {
+    for (let number = 0; number < storedKeys; number += 1)
+      await client.put(this.#storedKey(number), this.#value);
   }
 
   async run(
     clients: readonly KvClient[],
     { kind, inFlight, goesOn, pauseMs = 0 }: LoadShape,
   ): Promise<LoadFigures> {
-    const world = this.#world;
+    const { world } = this.#ports;
     const startMs = world.nowMs;
     const failures: LoadFigures['failures'][number][] = [];
     let [begun, latencyMsMax, endMs] = [0, 0, startMs];
@@ -77,54 +91,42 @@ export class Load {
   /** Describes each key whose stored value contradicts the outcome of its operation. */
   async wrongKeys(client: KvClient): Promise<string[]> {
     const stored = new Map<string, string>();
-    for await (const [key, value] of client.entries({ prefix: this.prefix })) stored.set(key, value);
+    for await (const [key, value] of client.entries({ prefix: this.prefix }))
+      stored.set(key, shortened(value));
     return [...this.#expected]
       .filter(([key, value]) => stored.get(key) !== value)
       .map(([key, value]) => `${key} holds ${stored.get(key) ?? 'nothing'} instead of ${value ?? 'nothing'}`);
   }
 
-  async #operate(client: KvClient, kind: keyof typeof keysWritten) {
+  async #operate(client: KvClient, kind: keyof typeof calls) {
     const name = `${this.prefix}${kind}:${(this.#operations += 1)}`;
-    const keys = Array.from({ length: keysWritten[kind] }, (_, index) =>
+    const keys = Array.from({ length: calls[kind].keys }, (_, index) =>
       index === 0 ? name : `${name}.${index}`,
     );
+    let runs = 0;
+    const onRun = (): void => {
+      if ((runs += 1) > 1) this.reruns += 1;
+    };
+    const storedKey = this.#storedKey(this.#operations % storedKeys);
+    this.#ports.onBegin(client);
     try {
-      await this.#send(client, { kind, name, keys });
-      for (const key of keys) this.#expected.set(key, '1');
+      await calls[kind].send({ client, key: name, keys, value: this.#value, storedKey, onRun });
+      for (const key of keys) this.#expected.set(key, shortened(this.#value));
       return undefined;
     } catch (error) {
       if (!isKvError(error)) throw error;
-      const { outcome = kind === 'get' ? 'not-applied' : 'unknown', message } = error;
+      const { outcome = ['get', 'range', 'scan'].includes(kind) ? 'not-applied' : 'unknown', message } =
+        error;
       if (outcome === 'not-applied') for (const key of keys) this.#expected.set(key, undefined);
       return { outcome, message };
     }
   }
 
-  #send(
-    client: KvClient,
-    {
-      kind,
-      name,
-      keys,
-    }: { readonly kind: keyof typeof keysWritten; readonly name: string; readonly keys: readonly string[] },
-  ): Promise<unknown> {
-    switch (kind) {
-      case 'get':
-        return client.get(name);
-      case 'put':
-        return client.put(name, '1');
-      case 'increment':
-        return client.increment(name);
-      case 'large-commit':
-        return client.commit({ writes: keys.map((key) => ({ type: 'put', key, value: '1' })) });
-      case 'transaction': {
-        let runs = 0;
-        return client.transaction(async (tx) => {
-          if ((runs += 1) > 1) this.reruns += 1;
-          await tx.get(name);
-          for (const key of keys) tx.put(key, '1');
-        });
-      }
-    }
+  #storedKey(number: number): string {
+    return `stored:${this.prefix}${number.toString(storedKeys)}`;
   }
+}
+
+function shortened(value: string): string {
+  return value.length > 8 ? `${value.length} bytes` : value;
 }

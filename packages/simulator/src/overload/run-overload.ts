@@ -7,7 +7,9 @@ import { subscribe, unsubscribe } from 'node:diagnostics_channel';
 import type { KvClient, RetryEvent } from '@kv/client';
 
 import { connectClient, type ConnectPorts } from '../machines/connect-client.js';
+import { costsMs } from '../network/cpu-costs.js';
 import type { OverloadPlan } from '../plan/plan.js';
+import { SimulatedCpu } from '../world/simulated-cpu.js';
 import type { OverloadFigures } from './judge-overload.js';
 import { Load } from './load.js';
 
@@ -33,13 +35,17 @@ export async function runOverload(
   await world.sleep(settleMs);
 
   // The burst comes from new clients, as after a restart of an application, which have learnt nothing from the calm phase.
-  const clients = Array.from({ length: 1 + 2 * plan.clients }, (_, number) =>
-    connectClient({ seed, number }, ports),
-  );
+  const cpus = new Map<KvClient, SimulatedCpu>();
+  for (let number = 0; number <= 2 * plan.clients; number += 1) {
+    const cpu = new SimulatedCpu(world);
+    cpus.set(connectClient({ seed, number, cpu }, ports), cpu);
+  }
+  const clients = [...cpus.keys()];
   await Promise.all(clients.map((client) => client.ready()));
   const [bystander, bursting] = [clients[0]!, clients.slice(1, 1 + plan.clients)];
   const observers = { 'the bystander': bystander, 'a bursting client': bursting[0]! };
-  const [load, sideLoad] = [new Load('load:', world), new Load('side:', world)];
+  const loadPorts = { world, onBegin: (client: KvClient) => cpus.get(client)!.spend(costsMs.clientStep) };
+  const [load, sideLoad] = [new Load('load:', plan.valueBytes, loadPorts), new Load('side:', 1, loadPorts)];
   const probe = () =>
     sideLoad.run(Object.values(observers), {
       kind: 'mix',
@@ -52,6 +58,7 @@ export async function runOverload(
   const end = new AbortController();
   const observing = { report: (incident: string) => void incidents.add(incident), signal: end.signal };
   try {
+    await load.fill(bystander);
     // The watches follow only puts, because their reads could conflict with the transactions of a slow network.
     for (const [name, client] of Object.entries(observers))
       await holdLockAndWatch(client, { name, prefix: `${sideLoad.prefix}put:` }, observing);

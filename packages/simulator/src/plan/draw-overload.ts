@@ -1,36 +1,40 @@
 import type { SeededRandom } from '@kv/testing';
 
+import { calls } from '../overload/calls.js';
 import type { LoadKind, Plan } from './plan.js';
+import type { Profile } from './profile.js';
 
-/** These are the numbers of operations in flight that keep three nodes busy, on a local network and with a round trip of 100 ms. */
-const saturating: Readonly<Record<LoadKind, { readonly local: number; readonly wide: number }>> = {
-  put: { local: 128, wide: 600 },
-  get: { local: 128, wide: 600 },
-  increment: { local: 48, wide: 200 },
-  transaction: { local: 16, wide: 100 },
-  'large-commit': { local: 3, wide: 8 },
-  mix: { local: 32, wide: 140 },
-};
+const commonKinds: readonly LoadKind[] = ['put', 'get', 'increment', 'transaction', 'large-commit', 'mix'];
+const mix = { saturating: [32, 140] } as const;
+const mebibyte = 1024 * 1024;
+/** The values of the calm phase have this size together at most, so that those of a burst stay below the client's `bytesMax`. */
+const calmBytesMax = mebibyte;
 
 /** Draws a run that has a burst in place of planned operations and faults. Consecutive seeds take the kinds of load in turn. */
 export function drawOverload(
   random: SeededRandom,
   { seed, profile, cluster }: Pick<Plan, 'seed' | 'profile' | 'cluster'>,
-  nodesDown: number,
+  { nodesDown, hasAnyCall = false }: NonNullable<Profile['overload']>,
 ): Plan {
-  const kinds = Object.keys(saturating) as LoadKind[];
+  const kinds = hasAnyCall ? (Object.keys(calls) as LoadKind[]) : commonKinds;
   const kind = kinds[seed % kinds.length]!;
+  const call = kind === 'mix' ? mix : calls[kind];
   const isWide = random.float() < 0.25;
+  const burst = {
+    clients: random.pick([1, 1, 20, 100]),
+    factor: random.pick([10, 100]),
+    isClosedLoop: random.float() < 0.5,
+  };
+  const valueBytes = hasAnyCall && 'takesAnySize' in call ? random.pick([1, 20_000, 200_000, mebibyte]) : 1;
+  const calmInFlight = Math.min(call.saturating[isWide ? 1 : 0], Math.floor(calmBytesMax / valueBytes));
   return {
     ...{ seed, profile, clients: [], operations: [], watchers: [], faults: [], safetyMs: 0 },
-    cluster: { ...cluster, delayMs: isWide ? 50 : cluster.delayMs },
-    overload: {
-      kind,
-      nodesDown,
-      clients: random.pick([1, 1, 20, 100]),
-      calmInFlight: saturating[kind][isWide ? 'wide' : 'local'],
-      factor: random.pick([10, 100]),
-      isClosedLoop: random.float() < 0.5,
+    // Checkpoints cost no virtual time, but those of large values would take most of a run's real time.
+    cluster: {
+      ...cluster,
+      delayMs: isWide ? 50 : cluster.delayMs,
+      snapshotIntervalMs: valueBytes > 1 ? 0 : cluster.snapshotIntervalMs,
     },
+    overload: { kind, nodesDown, valueBytes, calmInFlight, ...burst },
   };
 }

@@ -30,7 +30,7 @@ export function drawPlan(seed: number, options: DrawOptions = {}): Plan {
   const profile: Profile = profiles[profileName];
   const cluster = { ...drawCluster(random, profile, options), purging: profile.purging ?? purgingOf(seed) };
   if (profile.overload !== undefined)
-    return drawOverload(random, { seed, profile: profileName, cluster }, profile.overload.nodesDown);
+    return drawOverload(random, { seed, profile: profileName, cluster }, profile.overload);
   const clients = drawClients(random, profile, cluster);
   const { safetyMs = safetyMsDefault } = profile;
   const count =

@@ -3,6 +3,7 @@ import type { Durability } from '@kv/storage';
 
 import type { FaultKind } from '../faults/fault-kinds.js';
 import type { PurgingMode } from './profile.js';
+import type { calls } from '../overload/calls.js';
 import type { ProfileName } from './profiles.js';
 
 /** Describes a whole run as plain data. `drawPlan` draws it from a seed, and `shrinkRun` makes it smaller. */
@@ -23,6 +24,7 @@ export interface Plan {
 
 export interface OverloadPlan {
   readonly kind: LoadKind;
+  readonly valueBytes: number;
   readonly nodesDown: number;
   readonly clients: number;
   /** This is the number of operations in flight that saturates the cluster. The burst has `factor` times as many. */
@@ -32,7 +34,7 @@ export interface OverloadPlan {
   readonly isClosedLoop: boolean;
 }
 
-export type LoadKind = 'put' | 'get' | 'increment' | 'transaction' | 'large-commit' | 'mix';
+export type LoadKind = keyof typeof calls | 'mix';
 
 export interface ClusterPlan {
   readonly nodes: number;

@@ -273,6 +273,11 @@ export const profiles = {
   },
   overload: { ...overloaded, overload: { nodesDown: 0 } },
   'overload-node-down': { ...overloaded, overload: { nodesDown: 1 } },
+  'overload-any-call': {
+    ...overloaded,
+    memoryBytesMax: 2 ** 30,
+    overload: { nodesDown: 0, hasAnyCall: true },
+  },
   ...exportProfiles,
 } as const satisfies Record<string, Profile>;
 

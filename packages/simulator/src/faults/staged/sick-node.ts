@@ -17,6 +17,7 @@ const firstOperationMsMax = 500;
 const updateInFlightMsMax = 2_000;
 /** The shortest time to live with which a lock survives. */
 const lockTtlMs = 5_000;
+const stuckOperations = 300;
 const playMs = 6_000;
 /** Most of these faults end before any node or client has noticed them. */
 const shortFaultsMs = [30, 100, 250, 400, 700, 1_200];
@@ -85,10 +86,11 @@ export async function sickenNode(stage: Stage, sickMs = playMs): Promise<Undo> {
     await comeBack(stage, sick);
   });
 
+  const stuck = stage.chance(0.3) ? judge.getStuck(bound) : undefined;
   await stage.sleep(noticedMs);
   await judge.run(fresh, { kind: 'increment', key: judge.newKey('counter') }, firstOperationMsMax);
   await Promise.all([...clients.map((client) => judge.useEverything(client)), ...counting]);
-  await Promise.all([...locks, recovery]);
+  await Promise.all([...locks, recovery, stuck]);
 
   for (const client of clients) await client.close();
   return stage.end;
@@ -139,6 +141,16 @@ class Judge {
         this.#object(probe, `failed, and no replica has stored it: ${failure.message}`);
       if (stage.nowMs > this.faultAtMs) await stage.sleep(200);
     }
+  }
+
+  /** Begins more operations that need the sick node than fit into a window. They may fail, but must not delay the client's others. */
+  async getStuck(client: SimulatedClient): Promise<void> {
+    const probes = Array.from({ length: stuckOperations }, (_, index): Probe => ({
+      kind: 'put',
+      key: `stuck-${index}`,
+      level: 'all',
+    }));
+    await this.#stage.probes.run(probes, [client]);
   }
 
   async useEverything(client: SimulatedClient): Promise<void> {
