@@ -1,11 +1,11 @@
 /** What a client does when it has more work than its node can take (protocol rule 65). */
 import { describe, expect, it } from '@jest/globals';
-import { KvError } from '@kv/errors';
+import { isKvError, KvError } from '@kv/errors';
 import { costOf } from '@kv/proto';
 import type { ManualClock } from '@kv/testing';
 
 import { KvClient } from '../src/index.js';
-import { windowFirst } from '../src/limits.js';
+import { heldCostMax, windowFirst } from '../src/limits.js';
 import { TimestampBounds } from '../src/retries/timestamp-bounds.js';
 import { HotKeys, slotOf } from '../src/routing/hot-keys.js';
 import { createFakeCluster, type Fault } from './fake-cluster.js';
@@ -20,6 +20,12 @@ async function openClient() {
   const sent = (method: string) => cluster.calls.filter((call) => call.method === method).length;
   const meet = (count: number, fault: Fault) =>
     cluster.faults.increment.push(...new Array<Fault>(count).fill(fault));
+  /** Makes the node as slow for checks as for increments, so that no check overtakes them. */
+  const slowDown = (slowMs: number) => {
+    meet(2_000, { slowMs });
+    cluster.faults.status.push(...new Array<Fault>(100).fill({ slowMs }));
+  };
+  const stall = (stallMs: number) => (cluster.ports.clock as ManualClock).advance(stallMs);
   /** Resolves to the errors. */
   const burst = async (count: number) => {
     const ends = await Promise.allSettled(
@@ -27,13 +33,13 @@ async function openClient() {
     );
     return ends.flatMap((end) => (end.status === 'rejected' ? [end.reason as KvError] : []));
   };
-  return { cluster, client, sent, meet, burst };
+  return { cluster, client, sent, meet, slowDown, stall, burst };
 }
 
 describe('a burst', () => {
   it('doubles its window with each round trip, however long that takes', async () => {
-    const { cluster, sent, meet, burst } = await openClient();
-    meet(1_000, { slowMs: 500 });
+    const { cluster, sent, slowDown, burst } = await openClient();
+    slowDown(500);
     const errors = burst(1_000);
     await cluster.timers.advanceAsync(400);
     expect(sent('increment')).toBe(firstIncrements);
@@ -43,8 +49,8 @@ describe('a burst', () => {
   });
 
   it('sends nothing that could not be answered in time, and says why', async () => {
-    const { cluster, sent, meet, burst } = await openClient();
-    meet(2_000, { slowMs: 1_300 });
+    const { cluster, sent, slowDown, burst } = await openClient();
+    slowDown(900);
     const errors = await cluster.settle(burst(2_000));
     expect(errors).toHaveLength(2_000 - sent('increment'));
     expect(new Set(errors.map(({ code, outcome }) => `${code} ${outcome}`))).toEqual(
@@ -65,11 +71,11 @@ describe('a burst', () => {
   it('holds up neither reads nor the extensions of a lock', async () => {
     const { cluster, client, sent, meet, burst } = await openClient();
     const lock = await cluster.settle(client.lock('lock', { ttlMs: 2_000 }));
-    meet(200, { slowMs: 4_000 });
+    meet(5_000, refusal);
     const errors = burst(200);
     void client.get('k');
     await cluster.timers.advanceAsync(3_000);
-    expect([sent('increment'), sent('get'), lock.signal.aborted]).toEqual([firstIncrements, 1, false]);
+    expect([client.needsDrain, sent('get'), lock.signal.aborted]).toEqual([true, 1, false]);
     await cluster.settle(errors);
   });
 
@@ -101,7 +107,7 @@ it.each([
   ['ends unknown otherwise', 0, firstIncrements],
 ])('a write of a burst that is answered just after its deadline %s', async (_, stallMs, unknown) => {
   const { cluster, meet, burst } = await openClient();
-  meet(200, { slowMs: 5_500 });
+  meet(firstIncrements, { slowMs: 5_500 });
   const ended = burst(200);
   await cluster.timers.advanceAsync(100);
   (cluster.ports.clock as ManualClock).advance(stallMs);
@@ -120,14 +126,81 @@ it('a write does not wait for hours because its machine was suspended', async ()
   expect(errors).toHaveLength(200);
 });
 
-it('a burst that stalls the event loop until its deadline is told of the overload', async () => {
-  const { cluster, burst } = await openClient();
-  const ended = burst(200);
-  (cluster.ports.clock as ManualClock).advance(6_000);
-  const errors = await cluster.settle(ended);
-  expect(new Set(errors.map(({ code, outcome }) => `${code} ${outcome}`))).toEqual(
-    new Set(['overloaded not-applied']),
-  );
+describe('a stall of the own event loop', () => {
+  it('sheds nothing while there is time left', async () => {
+    const { cluster, stall, burst } = await openClient();
+    const ended = burst(200);
+    stall(4_500);
+    expect(await cluster.settle(ended)).toEqual([]);
+  });
+
+  it('is named if it has used up the time, and the cluster is not blamed', async () => {
+    const { cluster, stall, burst } = await openClient();
+    const ended = burst(200);
+    stall(6_000);
+    const errors = await cluster.settle(ended);
+    expect(
+      new Set(errors.map(({ code, outcome, message }) => `${code} ${outcome} ${message.split('; ')[1]}`)),
+    ).toEqual(
+      new Set(['timeout not-applied the event loop of this process was blocked for at least 5850 ms']),
+    );
+  });
+
+  it('does not fail a get whose answer has not been read yet', async () => {
+    const { cluster, client, stall } = await openClient();
+    cluster.faults.get.push({ slowMs: 1_300 });
+    const got = client.get('k', { timeoutMs: 1_000 });
+    await cluster.timers.advanceAsync(1);
+    stall(1_200);
+    expect(await cluster.settle(got)).toBeUndefined();
+  });
+});
+
+it('operations that are stuck at a node which answers hold up no others, and are not told of overload', async () => {
+  const { cluster, client, meet, burst } = await openClient();
+  meet(1_000, 'hang');
+  const stuck = burst(1_000);
+  expect(await cluster.settle(client.increment('well', 1, { timeoutMs: 1_000 }))).toBe(1);
+  expect((await cluster.settle(stuck)).filter(({ message }) => message.includes('overloaded'))).toEqual([]);
+});
+
+it('gets count by the size of the last answers', async () => {
+  const { cluster, client, sent } = await openClient();
+  await cluster.settle(client.put('k', 'v'.repeat(1_000_000)));
+  await cluster.settle(client.getMany(['k', 'k', 'k', 'k']));
+  cluster.faults.get.push(...new Array<Fault>(20).fill({ slowMs: 50 }));
+  const got = client.getMany(new Array<string>(20).fill('k'));
+  await cluster.timers.advanceAsync(10);
+  expect(sent('get')).toBe(4 + 2);
+  await cluster.settle(got);
+});
+
+describe('back pressure', () => {
+  it.each(['the line has been sent', 'the client is closed'])('lasts until %s', async (end) => {
+    const { cluster, client, slowDown, burst } = await openClient();
+    slowDown(100);
+    const ended = burst(100);
+    await cluster.timers.advanceAsync(10);
+    expect(client.needsDrain).toBe(true);
+    const drained = client.drained();
+    if (end === 'the client is closed') await client.close();
+    await cluster.settle(drained);
+    expect(client.needsDrain).toBe(false);
+    await cluster.settle(ended);
+  });
+
+  it('keeps putMany from beginning what could only wait', async () => {
+    const { cluster, client } = await openClient();
+    cluster.faults.put.push(...new Array<Fault>(2_000).fill({ slowMs: 100 }));
+    let drawn = 0;
+    function* entries() {
+      while (drawn < 2_000) yield [`k${(drawn += 1)}`, 'v'] as const;
+    }
+    const stored = client.putMany(entries());
+    await cluster.timers.advanceAsync(50);
+    expect(drawn).toBe(windowFirst + heldCostMax);
+    expect((await cluster.settle(stored)).filter(isKvError)).toEqual([]);
+  });
 });
 
 it.each([
@@ -160,6 +233,7 @@ it('a much refused operation is not held up by a slow one in a small window', as
 it('a burst of transactions reads little more than it can commit', async () => {
   const { cluster, client, sent } = await openClient();
   cluster.faults.commit.push(...new Array<Fault>(2_000).fill({ slowMs: 1_000 }));
+  cluster.faults.status.push(...new Array<Fault>(100).fill({ slowMs: 900 }));
   const count = (key: string) => client.transaction(async (tx) => tx.put(key, `${await tx.has(key)}`));
   await cluster.settle(Promise.allSettled(Array.from({ length: 2_000 }, (_, key) => count(`${key}`))));
   expect(sent('commit')).toBeGreaterThan(2 * firstIncrements);

@@ -28,6 +28,7 @@ const session = createSessionService(
     ...ports,
     coordinator: { submit } as unknown as Coordinator,
     shedder: createLoadShedder({ bytesMax: 2 ** 20, retryAfterMs: 30 }),
+    engine: { largeRecordBytes: () => 0 },
     workLimit: new WorkLimit(ports),
     meter: new CallMeter({ slowMs: 0 }, ports),
   },

@@ -49,7 +49,14 @@ it('a scan counts for as long as somebody reads it', async () => {
   const coordinator = { submit: {}, scan, check: { scan: () => undefined } } as unknown as Coordinator;
   const shedder = createLoadShedder({ ...options, bytesMax: requestOverheadBytes });
   const workLimit = new WorkLimit({ clock: systemClock(), timers: systemTimers() });
-  const ports = { coordinator, shedder, workLimit, timers: systemTimers(), logger: createRecordingLogger() };
+  const ports = {
+    coordinator,
+    shedder,
+    workLimit,
+    engine: { largeRecordBytes: () => 0 },
+    timers: systemTimers(),
+    logger: createRecordingLogger(),
+  };
   const kv = createKvService({ requestTimeoutMs: 1_000 }, ports);
   const context = { signal: new AbortController().signal, metadata: new Map<string, string>() };
   const begin = () => kv.scan(ScanRequest.fromPartial({}), context)[Symbol.asyncIterator]();

@@ -12,7 +12,7 @@ import type {
   Submissions,
   Update,
 } from '@kv/replication';
-import type { Engine } from '@kv/storage';
+import type { StorageEngine } from '@kv/storage';
 
 import { requestOverheadBytes } from '../limits.js';
 import { refused } from '../messages/invalid-request.js';
@@ -48,7 +48,7 @@ export interface OperationHost {
   readonly submit: Submissions;
   readonly shedder: LoadShedder;
   readonly workLimit: WorkLimit;
-  readonly engine: Pick<Engine, 'largeRecordBytes'>;
+  readonly engine: Pick<StorageEngine, 'largeRecordBytes'>;
   readonly principal: Principal;
   readonly meter: CallMeter | undefined;
   /** The batch that is being read. */

@@ -25,7 +25,13 @@ import type {
 import { encodeRecord, readRecord } from '@kv/storage';
 import { createManualClock, createManualTimers, createRecordingLogger } from '@kv/testing';
 
-import { heldOperationsMin, requestOverheadBytes, resultsHeldMs, workLimitFirst } from '../limits.js';
+import {
+  heldOperationsMin,
+  requestOverheadBytes,
+  resultsHeldMs,
+  workGrowthMax,
+  workLimitMin,
+} from '../limits.js';
 import { CallMeter } from '../monitoring/call-meter.js';
 import { createLoadShedder } from './load-shedder.js';
 import { createSessionService } from './session-service.js';
@@ -45,7 +51,9 @@ interface Submitted {
   readonly caller: Caller<unknown>;
 }
 
-function openSession({ inFlightBytesMax = 2 ** 20 } = {}) {
+const workLimitFirst = workLimitMin * workGrowthMax;
+
+function openSession({ inFlightBytesMax = 2 ** 20, storedBytes = 0 } = {}) {
   const asked: Asked[] = [];
   const messages: (readonly OperationResult[])[] = [];
   const clock = createManualClock();
@@ -93,11 +101,22 @@ function openSession({ inFlightBytesMax = 2 ** 20 } = {}) {
   const shedder = createLoadShedder({ bytesMax: inFlightBytesMax, retryAfterMs: 30 });
   const workLimit = new WorkLimit({ clock, timers, loopDelay: { currentMs: () => 100 } });
   const meter = new CallMeter({ slowMs: 0 }, { clock: createManualClock(), logger });
-  const ports = { coordinator, shedder, workLimit, timers, logger, meter };
+  const ports = {
+    coordinator,
+    shedder,
+    workLimit,
+    engine: { largeRecordBytes: () => storedBytes },
+    timers,
+    logger,
+    meter,
+  };
   const session = createSessionService(
     { requestTimeoutMs: 1_000 },
     ports,
-  )({ emit: (message) => messages.push(SessionResponse.decode(message).results) });
+  )({
+    principal: { identity: () => ({ kind: 'trusted' }), client: { requestsUnderWay: 0, bytesUnderWay: 0 } },
+    emit: (message) => messages.push(SessionResponse.decode(message).results),
+  });
   const send = (...operations: Operation[]): void => session.receive(encoded({ operations, cancelled: [] }));
   return {
     session,
@@ -135,6 +154,20 @@ describe('a session', () => {
     await turn();
     expect(asked.slice(workLimitFirst)).toMatchObject([{ key: 'k4', options: { timeoutMs: 700 } }]);
     expect(idsOf(messages)[0]).toEqual([3]);
+  });
+
+  it('charges a get for the value that this node has stored', () => {
+    const { send, asked } = openSession({ storedBytes: 500_000 });
+    send(...Array.from({ length: 100 }, (_, index) => get(index)));
+    expect(asked).toHaveLength(3);
+  });
+
+  it('expects values of which it has no copy to be like the last ones', () => {
+    const { send, asked } = openSession();
+    send(get(100));
+    asked.pop()!.found(Buffer.alloc(1_000_000));
+    send(...Array.from({ length: 100 }, (_, index) => get(index)));
+    expect(asked).toHaveLength(3);
   });
 
   it('answers at once when nothing else is under way', async () => {

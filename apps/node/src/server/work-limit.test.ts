@@ -2,14 +2,16 @@ import { describe, expect, it } from '@jest/globals';
 import type { KvError } from '@kv/errors';
 import { createManualClock, createManualTimers } from '@kv/testing';
 
-import { boundedWaitMs, workLimitFirst } from '../limits.js';
+import { boundedWaitMs, workGrowthMax, workLimitMin } from '../limits.js';
 import { type LimitedOperation, WorkLimit } from './work-limit.js';
+
+const workLimitFirst = workLimitMin * workGrowthMax;
 
 function openLimit() {
   const clock = createManualClock();
   const timers = createManualTimers(clock);
   const loop = { delayMs: 100, currentMs: () => loop.delayMs };
-  const limit = new WorkLimit({ clock, timers, loopDelay: loop }, workLimitFirst);
+  const limit = new WorkLimit({ clock, timers, loopDelay: loop });
   const running: LimitedOperation[] = [];
   const refusals: KvError[] = [];
   /** Sends operations on a new connection. */
@@ -17,7 +19,9 @@ function openLimit() {
     const client = { requestsUnderWay: count, bytesUnderWay: 0 };
     for (let sent = 0; sent < count; sent += 1) {
       const operation: LimitedOperation = {
-        ...{ work: workLimitFirst / 8, isBounded: false, timeoutMs: 60_000, isOver: false, client, ...facts },
+        ...{ cost: workLimitFirst / 8, isBounded: false, timeoutMs: 60_000, isOver: false, client, ...facts },
+        cohort: undefined,
+        countedCost: 0,
         run: () => running.push(operation),
         refuse: (error) => refusals.push(error),
       };
@@ -35,20 +39,34 @@ function openLimit() {
 describe('the work limit', () => {
   it('lets waiting connections take turns', async () => {
     const { send, finish, running } = openLimit();
-    const [greedy, modest] = [send(100), send(2)];
+    const [greedy, modest] = [send(100), send(4)];
     expect(running).toHaveLength(8);
     await finish(5);
-    expect(running.slice(3).map(({ client }) => client)).toEqual([greedy, modest, greedy, modest, greedy]);
+    expect(running.slice(3).map(({ client }) => client)).toEqual([greedy, greedy, modest, modest, greedy]);
   });
 
-  it('serves a connection that sends little before those that have sent much', async () => {
+  it('keeps the place of a connection that was refused', async () => {
     const { send, finish, running, timers } = openLimit();
+    send(9);
+    const client = send(3, { isBounded: true });
     for (let connection = 0; connection < 20; connection += 1) send(10);
-    timers.advance(100);
-    const light = send(2);
-    timers.advance(50);
-    await finish(1);
-    expect(running.at(-1)!.client).toBe(light);
+    timers.advance(2 * boundedWaitMs);
+    send(1, { isBounded: true, client });
+    await finish();
+    expect(running[1]!.client).toBe(client);
+  });
+
+  it('stops counting operations that are stuck while the event loop is prompt', async () => {
+    const { send, finish, running, timers, loop } = openLimit();
+    loop.delayMs = 0;
+    send(50);
+    timers.advance(1_000);
+    loop.delayMs = 100;
+    timers.advance(2_000);
+    send(50);
+    expect(running).toHaveLength(58);
+    await finish(50);
+    expect(running).toHaveLength(8);
   });
 
   it('refuses a write before its timestamp bound passes, and others after half of their time', () => {
@@ -65,30 +83,30 @@ describe('the work limit', () => {
   it('lets the only operation of a connection pass if it is small, up to twice the limit', () => {
     const { send, running } = openLimit();
     send(9);
-    send(1, { work: 60 });
-    for (let connection = 0; connection < workLimitFirst; connection += 1) send(1, { work: 4 });
+    send(1, { cost: 60 });
+    for (let connection = 0; connection < workLimitFirst; connection += 1) send(1, { cost: 4 });
     expect(running).toHaveLength(8 + workLimitFirst / 4);
   });
 
   it('lets a small commit pass only if its connection has been light', () => {
     const { send, running } = openLimit();
     const heavy = Object.assign(send(9), { requestsUnderWay: 1 });
-    send(1, { work: 30, client: heavy });
-    const light = send(1, { work: 30 });
+    send(1, { cost: 30, client: heavy });
+    const light = send(1, { cost: 30 });
     expect(running).toHaveLength(9);
     expect(running[8]!.client).toBe(light);
   });
 
   it("lets the extension of a lock pass its connection's burst", () => {
     const { send, running } = openLimit();
-    send(1, { work: 5, isUrgent: true, client: send(100) });
+    send(1, { cost: 5, isUrgent: true, client: send(100) });
     expect(running.at(-1)!.isUrgent).toBe(true);
   });
 
   it('serves its queue however many single operations pass it', async () => {
     const { send, running, finish } = openLimit();
     const client = send(9);
-    for (let connection = 0; connection < workLimitFirst; connection += 1) send(1, { work: 4 });
+    for (let connection = 0; connection < workLimitFirst; connection += 1) send(1, { cost: 4 });
     await finish(1);
     expect(running.at(-1)!.client).toBe(client);
   });
@@ -97,14 +115,14 @@ describe('the work limit', () => {
     const { limit, send, timers, finish } = openLimit();
     send(9);
     expect(limit.delayMs).toBe(100);
-    await finish(2);
+    await finish(4);
     timers.advance(2_000);
     expect(limit.delayMs).toBe(0);
   });
 
   it('runs an operation that is larger than the limit, and small ones beside it', async () => {
     const { send, running, finish } = openLimit();
-    send(1, { work: 10 * workLimitFirst });
+    send(1, { cost: 10 * workLimitFirst });
     send(20);
     expect(running).toHaveLength(3);
     await finish();
@@ -116,7 +134,7 @@ describe('the work limit', () => {
     async (slow) => {
       const { limit, send, timers, loop, running, finish } = openLimit();
       loop.delayMs = 0;
-      send(1_000);
+      send(5_000);
       timers.advance(1_000);
       expect(running.length).toBeGreaterThan(64);
       for (let interval = 0; interval < 7; interval += 1) {
@@ -125,22 +143,9 @@ describe('the work limit', () => {
         timers.advance(100);
       }
       await finish();
-      expect(running).toHaveLength(8);
+      expect(running).toHaveLength(5);
     },
   );
-
-  it('does not grow while it forwards updates and no answer tells the delay of their home', () => {
-    const { limit, send, timers, loop, running } = openLimit();
-    loop.delayMs = 0;
-    send(1_000);
-    for (let interval = 0; interval < 7; interval += 1) {
-      limit.forwarding();
-      timers.advance(100);
-    }
-    expect(running).toHaveLength(8);
-    timers.advance(100);
-    expect(running).toHaveLength(12);
-  });
 
   it('begins low again after a quiet time', async () => {
     const { send, timers, loop, running, finish } = openLimit();

@@ -125,13 +125,14 @@ export abstract class BoundedWrite<T, R> extends Operation<T, R> implements Divi
     let lower = Math.max(this.#lower, timestamps.lower(this.key, nowMs));
     if (writtenKeys !== undefined)
       for (const key of writtenKeys) lower = Math.max(lower, timestamps.lower(key, nowMs));
-    const upper = timestamps.upper(this.endsAtMs - nowMs, nowMs);
+    const leftMs = this.endsAtMs + this.attempts!.overload.graceMs(this, nowMs) - nowMs;
+    const upper = timestamps.upper(leftMs, nowMs);
     const waitMs = roomInMs(lower, upper);
     if (waitMs > 0) return waitMs;
     const known = request.ifVersion?.timestamp ?? 0;
     this.#above = this.isRepeatable ? lower : Math.max(lower, timestamps.present({ upper, known }, nowMs));
     request.stampAbove = this.#above;
-    this.upper = this.windows > 1 ? timestamps.upper(this.endsAtMs - nowMs, nowMs, this.windows) : upper;
+    this.upper = this.windows > 1 ? timestamps.upper(leftMs, nowMs, this.windows) : upper;
     request.stampNotAfter = this.upper;
     this.fillTtl(request);
     return 0;
