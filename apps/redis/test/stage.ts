@@ -15,6 +15,8 @@ export interface Call {
   readonly key: string;
   readonly options: Readonly<Record<string, unknown>>;
   readonly token: string | undefined;
+  /** An interceptor may replace arguments before it proceeds. */
+  readonly words: unknown[];
 }
 
 export interface Scene {
@@ -99,7 +101,7 @@ function intercepted(client: Client, token: string | undefined, intercept: Inter
     method,
     (...words: unknown[]) => {
       const key = method === 'ready' || method === 'transaction' ? '' : String(words[0]);
-      const call = { method, key, token, options: words.at(-1) as Call['options'] };
+      const call = { method, key, token, words, options: words.at(-1) as Call['options'] };
       return intercept(call, () =>
         (client[method] as (...all: unknown[]) => Promise<unknown>)(...words.slice(0, -1), {
           ...call.options,

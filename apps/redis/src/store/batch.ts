@@ -2,11 +2,20 @@ import { type ConditionalResult, isKvError } from '@kv/client';
 
 import { isInt64 } from '../commands/arguments.js';
 import { outcomeOf } from '../commands/joint.js';
+import { nameOf } from '../commands/step.js';
 import { sliceMs } from '../limits.js';
 import type { Client, Clock } from '../ports.js';
 import { bytesOf, type Entry } from '../values/value.js';
 import { type Answers, draftOf, noAnswers } from './draft.js';
 import { isOverdue, type Job, timeoutMsOfAll } from './job.js';
+import { beginsWithWrite, type WriteRights } from './write-rights.js';
+
+interface Draft extends Answers {
+  readonly state: Entry | undefined;
+  /** True if each job has stored a new value. */
+  readonly onlyPuts: boolean;
+  readonly needsWriteRight: boolean;
+}
 
 /**
  * Jobs on one key that take effect atomically. They are applied in sequence to the entry that was read, and the result is stored if the key
@@ -17,12 +26,14 @@ export class Batch {
   readonly #key: Buffer;
   readonly #client: Client;
   readonly #clock: Clock;
+  readonly #rights: WriteRights;
 
-  constructor(jobs: readonly Job[], client: Client, clock: Clock) {
+  constructor(jobs: readonly Job[], client: Client, clock: Clock, rights: WriteRights) {
     this.#jobs = jobs;
     this.#key = jobs[0]!.uses[0]!.key;
     this.#client = client;
     this.#clock = clock;
+    this.#rights = rights;
   }
 
   /**
@@ -40,7 +51,7 @@ export class Batch {
   async #overwrite(): Promise<Answers> {
     const draft = this.#draft(undefined);
     // A SET whose expiry has passed is a delete. So is a transaction that ends with one.
-    if (draft.state === undefined) return this.#compareAndSet();
+    if (draft.state === undefined || !draft.onlyPuts) return this.#compareAndSet();
     await this.#client.put(this.#key, bytesOf(draft.state.value), {
       expiresAtMs: draft.state.expiresAtMs,
       consistency: 'linearizable',
@@ -73,23 +84,31 @@ export class Batch {
     const { seen, step } = this.#jobs[0]!;
     let isGuess = seen !== undefined || step.hint.kind === 'creates';
     let stored = isGuess ? seen : await this.#read();
+    let hasWriteRight = false;
     for (; ; isGuess = false) {
       const draft = this.#draft(stored);
       const writes = draft.state !== stored;
-      if (!writes && !isGuess) return draft;
+      if (!writes && !isGuess) {
+        if (draft.needsWriteRight && !hasWriteRight)
+          await this.#rights.confirm(nameOf(this.#key), this.#timeoutMs());
+        return draft;
+      }
       if (this.#hasOverdueJob()) return noAnswers;
       if (!writes) stored = await this.#read();
       else {
         const result = await this.#replace(stored, draft.state);
         if (result.applied) return draft;
         stored = result.current;
+        hasWriteRight = true;
       }
     }
   }
 
-  #draft(stored: Entry | undefined): Answers & { readonly state: Entry | undefined } {
+  #draft(stored: Entry | undefined): Draft {
     let state = stored;
     let needsCommit = false;
+    let onlyPuts = true;
+    let needsWriteRight = false;
     const draft = draftOf(this.#jobs, this.#clock, sliceMs, (job, nowMs) => {
       // The later jobs will share the commit that an earlier one needs.
       if (needsCommit) return undefined;
@@ -101,12 +120,14 @@ export class Batch {
       job.hasFoundKey = state !== undefined;
       job.isHeld = job.hasFoundKey && outcome.entry === undefined && !job.turn.isFirst;
       if (job.isHeld) return undefined;
+      onlyPuts &&= outcome.entry !== state && outcome.entry !== undefined;
+      needsWriteRight ||= outcome.entry !== state || beginsWithWrite(job.step);
       state = outcome.entry;
       return outcome.reply;
     });
     if (draft.jobs.length < this.#jobs.length)
       for (const job of this.#jobs) if (job.isHeld) job.seen = stored;
-    return { jobs: draft.jobs, replies: draft.replies, state };
+    return { jobs: draft.jobs, replies: draft.replies, state, onlyPuts, needsWriteRight };
   }
 
   #read(): Promise<Entry | undefined> {

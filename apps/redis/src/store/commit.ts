@@ -1,6 +1,13 @@
 import { setImmediate } from 'node:timers/promises';
 
-import { commitBytesMax, commitKeysMax, isKvError, KvError, type Transaction } from '@kv/client';
+import {
+  commitBytesMax,
+  commitKeyBytesMax,
+  commitKeysMax,
+  isKvError,
+  KvError,
+  type Transaction,
+} from '@kv/client';
 
 import { Entries } from '../commands/entries.js';
 import { runStepOn } from '../commands/joint.js';
@@ -8,11 +15,12 @@ import { hints, nameOf, type Use } from '../commands/step.js';
 import { answerWithinMs, commitSliceMs, joinedKeysMax } from '../limits.js';
 import type { Client, Clock } from '../ports.js';
 import { bulk } from '../resp/reply.js';
-import { bytesOf, type Entry } from '../values/value.js';
+import { bytesOf, type Entry, storedBytesOf } from '../values/value.js';
 import { type Answers, draftOf, noAnswers } from './draft.js';
 import { failureReply, partlyApplied, TooManyKeys } from './failures.js';
 import { type Job, timeoutMsOfAll, type Turn } from './job.js';
 import { View } from './view.js';
+import { beginsWithWrite, type WriteRights } from './write-rights.js';
 
 /** Reserves the undeclared keys of a job for its batch. If another batch has one of them, it returns false, and the job queues for them. */
 export type Claim = (job: Job, names: readonly string[]) => boolean;
@@ -23,6 +31,8 @@ type Write = readonly [name: string, entry: Entry | undefined];
 interface Draft extends Answers {
   readonly entries: Entries;
   readonly undeclared: ReadonlyMap<Job, readonly string[]>;
+  /** The keys on which the jobs would need each right if they ran one by one. */
+  readonly needs: Readonly<Record<'read' | 'write', ReadonlySet<string>>>;
 }
 
 /** Jobs on several keys that take effect atomically. They run in sequence on one view, and again if a key changes before the commit. */
@@ -32,13 +42,15 @@ export class Commit {
   readonly #view = new View();
   readonly #client: Client;
   readonly #clock: Clock;
+  readonly #rights: WriteRights;
   readonly #claim: Claim;
 
-  constructor(jobs: readonly Job[], client: Client, clock: Clock, claim: Claim) {
+  constructor(jobs: readonly Job[], client: Client, clock: Clock, rights: WriteRights, claim: Claim) {
     this.#jobs = jobs;
     this.#declared = namesOf(jobs.flatMap(({ uses }) => uses));
     this.#client = client;
     this.#clock = clock;
+    this.#rights = rights;
     this.#claim = claim;
   }
 
@@ -80,10 +92,12 @@ export class Commit {
       if (draft !== undefined && !hasChanged) break;
       draft = await this.#draftWithoutGuesses(commitKeysMax);
       if (!this.#claimKeys(draft)) return noAnswers;
-      unchecked = [...draft.entries.reads].filter((name) => !checked.has(name));
+      unchecked = [...draft.needs.read].filter((name) => !checked.has(name));
     } while (unchecked.length > 0);
-    for (const each of draft.entries.changes)
-      write(tx, each, checked.has(each[0]) ? this.#view.get(each[0]) : undefined);
+    const changes = new Map(draft.entries.changes);
+    const unsent = [...draft.needs.write].filter((name) => !changes.has(name));
+    await Promise.all(unsent.map(async (name) => this.#rights.confirm(name, this.#options().timeoutMs)));
+    for (const each of changes) write(tx, each, checked.has(each[0]) ? this.#view.get(each[0]) : undefined);
     return draft;
   }
 
@@ -116,8 +130,10 @@ export class Commit {
     const names = new Set(this.#declared);
     // All earlier commands of these turns' connections are answered, or are part of this draft.
     const dueTurns = new Set<Turn | undefined>();
+    const needs = { read: new Set<string>(), write: new Set<string>() };
+    let isClosed = false;
     const answers = draftOf(jobs, this.#clock, commitSliceMs, (job, nowMs) => {
-      if (names.size > this.#declared.size && names.size >= joinedKeysMax) return undefined;
+      if (isClosed || (names.size > this.#declared.size && names.size >= joinedKeysMax)) return undefined;
       const own = entries.fork();
       const reply = runStepOn(own, job.step, nowMs);
       const declared = namesOf(job.uses);
@@ -131,10 +147,20 @@ export class Commit {
       for (const name of others) names.add(name);
       if (job.uses.length === 1 && job.step.hint === hints.reads)
         job.hasFoundKey = own.get(nameOf(job.uses[0]!.key)) !== undefined;
+      for (const name of own.reads) needs.read.add(name);
+      for (const [name] of own.changes) needs.write.add(name);
+      if (!job.needsCommit) {
+        // Alone, this job would run in a `Batch`, which reads its key unless it only puts a value.
+        const name = nameOf(job.uses[0]!.key);
+        if (own.writes.get(name) === undefined) needs.read.add(name);
+        if (beginsWithWrite(job.step)) needs.write.add(name);
+      }
+      // A later job could overwrite the values that make this one too large, and so hide its refusal.
+      isClosed = mayBeTooLarge(own);
       entries.merge(own, { keepsWrites: true });
       return reply;
     });
-    return { ...answers, entries, undeclared };
+    return { ...answers, entries, undeclared, needs };
   }
 
   #claimKeys({ undeclared }: Draft): boolean {
@@ -153,6 +179,16 @@ export class Commit {
 
 function namesOf(uses: readonly Use[]): Set<string> {
   return new Set(uses.map(({ key }) => nameOf(key)));
+}
+
+function mayBeTooLarge({ reads, writes }: Entries): boolean {
+  let [keyBytes, valueBytes] = [0, 0];
+  for (const name of reads) keyBytes += name.length;
+  for (const [name, entry] of writes) {
+    keyBytes += name.length;
+    valueBytes += storedBytesOf(entry);
+  }
+  return keyBytes > commitKeyBytesMax || keyBytes + valueBytes > commitBytesMax;
 }
 
 /** @param checked the stored entry, if the commit checks it */

@@ -8,6 +8,7 @@ import type { Answers } from './draft.js';
 import { beyondCommit, isTooLarge } from './failures.js';
 import type { Job } from './job.js';
 import { Queues, type QueuesPorts } from './queues.js';
+import { WriteRights } from './write-rights.js';
 
 export interface ExecutorPorts extends Omit<QueuesPorts, 'carryOut'>, Pick<GatewayPorts, 'warn'> {
   readonly client: Client;
@@ -20,6 +21,7 @@ const commitRefusals: readonly ErrorCode[] = ['unimplemented', 'memory-full', 'd
 export class Executor {
   readonly queues: Queues;
   readonly #ports: ExecutorPorts;
+  readonly #rights: WriteRights;
   /** A job that runs key by key keeps its keys busy, so that no later job overtakes it. Its steps therefore need queues of their own. */
   readonly #innerQueues = new Set<Queues>();
   /** During an upgrade a commit is refused only after several attempts. Until this time, a job that needs none does not wait for that. */
@@ -27,10 +29,12 @@ export class Executor {
 
   constructor(ports: ExecutorPorts) {
     this.#ports = ports;
+    this.#rights = new WriteRights(ports.client);
     this.queues = this.#createQueues();
   }
 
   sweep(monotonicMs: number): void {
+    this.#rights.forget();
     for (const queues of [this.queues, ...this.#innerQueues]) queues.sweep(monotonicMs);
   }
 
@@ -40,7 +44,8 @@ export class Executor {
 
   #carryOut(jobs: readonly Job[], claim: Claim): Promise<Answers> {
     const { client, clock } = this.#ports;
-    if (!jobs.some(({ needsCommit }) => needsCommit)) return new Batch(jobs, client, clock).carryOut();
+    if (!jobs.some(({ needsCommit }) => needsCommit))
+      return new Batch(jobs, client, clock, this.#rights).carryOut();
     if (clock.monotonicMs() >= this.#hasOlderNodeUntilMs) return this.#commit(jobs, claim);
     if (jobs.length > 1) return this.#carryOut(jobs.slice(0, 1), claim);
     return this.#runKeyByKey(jobs[0]!) ?? this.#commit(jobs, claim);
@@ -48,7 +53,7 @@ export class Executor {
 
   async #commit(jobs: readonly Job[], claim: Claim): Promise<Answers> {
     const { client, clock } = this.#ports;
-    const commit = new Commit(jobs, client, clock, claim);
+    const commit = new Commit(jobs, client, clock, this.#rights, claim);
     try {
       return await commit.carryOut();
     } catch (error) {

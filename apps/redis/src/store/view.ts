@@ -2,7 +2,7 @@ import { KvError } from '@kv/client';
 
 import { largeCommandWindow, viewBytesMax } from '../limits.js';
 import { bulk } from '../resp/reply.js';
-import { bytesOf, type Entry, isSameVersion } from '../values/value.js';
+import { type Entry, isSameVersion, storedBytesOf } from '../values/value.js';
 
 /** The stored entries that have been fetched for one commit. */
 export class View {
@@ -28,7 +28,7 @@ export class View {
       const known = this.get(name);
       if (entry === 'unreadable' || (this.has(name) && isSameVersion(entry?.version, known?.version))) return;
       this.#entries.set(name, entry);
-      this.#bytes += sizeOf(entry) - sizeOf(known);
+      this.#bytes += storedBytesOf(entry) - storedBytesOf(known);
       hasChanged = true;
     };
     for (let at = 0; at < names.length; at += largeCommandWindow) {
@@ -39,8 +39,4 @@ export class View {
     }
     return hasChanged;
   }
-}
-
-function sizeOf(entry: Entry | undefined): number {
-  return entry === undefined ? 0 : bytesOf(entry.value).length;
 }

@@ -14,6 +14,10 @@ export abstract class Collection {
   edits = 0;
   #storedBytes = valueOverheadBytes;
 
+  get storedBytes(): number {
+    return this.#storedBytes;
+  }
+
   abstract get size(): number;
   /** Returns the items in their stored order. */
   abstract items(): readonly string[];

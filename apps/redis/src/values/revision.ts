@@ -24,6 +24,10 @@ export class Revision<C extends Collection = Collection> {
     return this.#Type.type;
   }
 
+  get byteLength(): number {
+    return this.collection.storedBytes;
+  }
+
   /** The caller must not change the collection, nor use it after `edit`. @throws CommandError if the stored value is damaged */
   get collection(): C {
     return (this.#collection ??= this.#rebuild());

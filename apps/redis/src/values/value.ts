@@ -8,7 +8,7 @@ import { damaged, decode, encode, hasMarker, storedTypeOf, type TypeName } from 
 import { Revision } from './revision.js';
 
 /** The stored bytes, or a collection that is encoded only when it is written. */
-export type Value = Uint8Array | Pick<Revision, 'type' | 'encode'>;
+export type Value = Uint8Array | Pick<Revision, 'type' | 'byteLength' | 'encode'>;
 
 export interface Entry {
   readonly value: Value;
@@ -24,6 +24,10 @@ export function isSameVersion(one: Version | undefined, other: Version | undefin
 
 export function bytesOf(value: Value): Uint8Array {
   return ArrayBuffer.isView(value) ? value : value.encode();
+}
+
+export function storedBytesOf(entry: Entry | undefined): number {
+  return entry?.value.byteLength ?? 0;
 }
 
 export function typeOf(value: Value): TypeName {
