@@ -96,3 +96,24 @@ test('asking for the right to write leaves the key as it is', async () => {
   expect((await joined(scene, 'k', [['GET k'], ['SETNX k 1']])).map(codeOf)).toEqual(['$4', ':0']);
   expect(await stage.kv().getEntry('k')).toEqual(before);
 });
+
+test('a connection whose commands are refused neither splits the batch of the others nor keeps it waiting', async () => {
+  const scene = await stage.scene();
+  const refused = Array.from({ length: 30 }, (_, index) => `MSET k 0 config${index} 1`);
+  const others = Array.from({ length: 20 }, () => ['INCR k']);
+
+  const replies = await joined(scene, 'k', [['SET config 1', ...refused], ...others]);
+
+  expect(replies.map(codeOf)).toEqual(['-NOPERM', ...others.map((_, index) => `:${index + 1}`)]);
+  const methods = scene.calls.map(({ method }) => method);
+  expect(methods.slice(0, methods.lastIndexOf('increment'))).toEqual(['getEntry', 'put', 'transaction']);
+});
+
+test('the first refusal of a connection does not make the others run one by one', async () => {
+  const scene = await stage.scene();
+
+  await joined(scene, 'k', [['MSET k 0 config 1'], ...Array.from({ length: 31 }, () => ['INCR k'])]);
+
+  expect(await stage.kv().get('k')).toBe('31');
+  expect(scene.calls.length).toBeLessThan(16);
+});

@@ -2,7 +2,7 @@
  * Decides which jobs run together. Each key has a queue, and a job waits in the queues of all its keys. Only one batch at a time works on
  * a key. The waiting jobs that are connected by free keys form the next batch, in the order of their arrival. So the commands of a
  * connection on one key keep their order, and commands on hot keys do not compete. A job waits only for running batches and earlier jobs,
- * so none starves.
+ * unless it stands back, so none starves.
  */
 import { joinedKeysMax } from '../limits.js';
 import type { Job, Sleeper } from './job.js';
@@ -13,6 +13,8 @@ export interface KeyQueue extends Sleeper {
   waiting: Ticket[];
   /** True while a batch works on the key. */
   isBusy: boolean;
+  /** True if the key's latest batch was one of suspects, which are connections that the cluster has lately refused. */
+  servedSuspects: boolean;
 }
 
 /** The place of a job in the queues of its keys. */
@@ -37,19 +39,24 @@ export function byNumber(one: Ticket, other: Ticket): number {
   return one.number - other.number;
 }
 
-/** Returns the groups that can start after these queues have changed. No two of them share a key. */
-export function readyGroups(changed: Iterable<KeyQueue>): Set<Group> {
+/**
+ * Returns the groups that can start after these queues have changed. No two of them share a key.
+ *
+ * @param standsBack picks the jobs that must not start now
+ */
+export function readyGroups(
+  changed: Iterable<KeyQueue>,
+  standsBack: (ticket: Ticket) => boolean,
+): Set<Group> {
   const groups = new Map<KeyQueue, Group>();
   const blocked = new Set<KeyQueue>();
-  // A held job blocks its keys only for the later jobs of its own connection.
+  // A job that stands back blocks its keys only for the later jobs of its own connection.
   const heldByPipeline = new Map<object, Set<KeyQueue>>();
   for (const ticket of ticketsAround(changed)) {
     const { queues, job } = ticket;
     const held = heldByPipeline.get(job.turn.pipeline);
     const isFree = !queues.some((queue) => queue.isBusy || blocked.has(queue));
-    const isHeld = job.isHeld && !job.turn.isFirst;
-    if (isHeld) job.turn.wakeWhenFirst(queues[0]!);
-    if (isFree && (isHeld || queues.some((queue) => held?.has(queue))))
+    if (isFree && (standsBack(ticket) || queues.some((queue) => held?.has(queue))))
       heldByPipeline.set(job.turn.pipeline, addAll(held ?? new Set(), queues));
     else if (!isFree || !join(ticket, groups)) addAll(blocked, queues);
   }

@@ -1,11 +1,12 @@
 import { isKvError, KvError } from '@kv/client';
 
 import { nameOf } from '../commands/step.js';
+import { checkIntervalMs } from '../limits.js';
 import type { GatewayPorts } from '../ports.js';
 import type { Backlog } from './backlog.js';
 import type { Claim } from './commit.js';
 import { type Answers, noAnswers } from './draft.js';
-import { failureReply, isPassing, isTooLarge, overdue } from './failures.js';
+import { failureReply, isPassing, overdue } from './failures.js';
 import { isOverdue, type Job, type JobSink } from './job.js';
 import { byNumber, type Group, type KeyQueue, readyGroups, type Ticket } from './key-queue.js';
 
@@ -22,6 +23,11 @@ export class Queues implements JobSink {
   /** A key has a queue only while a job waits for it or works on it. */
   readonly #byName = new Map<string, KeyQueue>();
   readonly #ports: QueuesPorts;
+  /**
+   * The connections that the cluster has refused a job, with the time of the refusal. Their next jobs would probably spoil a batch too, so
+   * they share batches only with each other, and take turns with all other connections.
+   */
+  readonly #suspects = new Map<object, number>();
   #changed = new Set<KeyQueue>();
   #ticketCount = 0;
 
@@ -42,6 +48,8 @@ export class Queues implements JobSink {
 
   /** Fails the overdue jobs. Without this call they are noticed only when their keys become free. */
   sweep(monotonicMs: number): void {
+    for (const [pipeline, refusedAtMs] of this.#suspects)
+      if (monotonicMs - refusedAtMs > checkIntervalMs) this.#suspects.delete(pipeline);
     this.#failOverdue(
       [...this.#byName.values()].flatMap(({ waiting }) => waiting),
       monotonicMs,
@@ -51,7 +59,13 @@ export class Queues implements JobSink {
   #queueOf(name: string): KeyQueue {
     const found = this.#byName.get(name);
     if (found !== undefined) return found;
-    const queue: KeyQueue = { name, waiting: [], isBusy: false, wake: () => this.#wake(queue) };
+    const queue: KeyQueue = {
+      name,
+      waiting: [],
+      isBusy: false,
+      servedSuspects: false,
+      wake: () => this.#wake(queue),
+    };
     this.#byName.set(name, queue);
     return queue;
   }
@@ -71,13 +85,28 @@ export class Queues implements JobSink {
     this.#changed = new Set();
     const monotonicMs = this.#ports.clock.monotonicMs();
     const isPlain = ({ queues, jobsMax, job }: Ticket): boolean =>
-      queues.length === 1 && jobsMax === Infinity && !job.isHeld && !isOverdue(job.turn, monotonicMs);
+      queues.length === 1 &&
+      jobsMax === Infinity &&
+      !job.isHeld &&
+      !this.#isSuspect(job) &&
+      !isOverdue(job.turn, monotonicMs);
     // Usually the whole queue of a hot key is its next batch, which saves the search for groups.
     for (const queue of changed) {
       if (!queue.isBusy && queue.waiting.length > 0 && queue.waiting.every(isPlain))
         void this.#run({ tickets: queue.waiting.splice(0), queues: [queue], jobsMax: Infinity });
     }
-    for (const group of readyGroups(changed)) {
+    const areSuspectsDue = this.#suspects.size > 0 && ![...changed].some((queue) => queue.servedSuspects);
+    this.#startGroups(changed, areSuspectsDue, monotonicMs);
+    if (this.#suspects.size > 0) this.#startGroups(changed, !areSuspectsDue, monotonicMs);
+  }
+
+  #startGroups(changed: ReadonlySet<KeyQueue>, ofSuspects: boolean, monotonicMs: number): void {
+    const standsBack = ({ job, queues }: Ticket): boolean => {
+      const isHeld = job.isHeld && !job.turn.isFirst;
+      if (isHeld) job.turn.wakeWhenFirst(queues[0]!);
+      return isHeld || this.#isSuspect(job) !== ofSuspects;
+    };
+    for (const group of readyGroups(changed, standsBack)) {
       if (this.#failOverdue(group.tickets, monotonicMs)) {
         for (const queue of group.queues) this.#wake(queue);
         continue;
@@ -85,6 +114,10 @@ export class Queues implements JobSink {
       remove(new Set(group.tickets.sort(byNumber)), group.queues);
       void this.#run(group);
     }
+  }
+
+  #isSuspect({ turn }: Job): boolean {
+    return this.#suspects.has(turn.pipeline);
   }
 
   /** Returns whether any of the waiting tickets was overdue. */
@@ -121,6 +154,7 @@ export class Queues implements JobSink {
     for (const [index, job] of answers.jobs.entries()) job.succeed(answers.replies[index] ?? null);
     for (const queue of queues) {
       queue.isBusy = false;
+      queue.servedSuspects = this.#isSuspect(jobs[0]!);
       this.#wake(queue);
     }
   }
@@ -148,16 +182,18 @@ export class Queues implements JobSink {
     for (const { waiting } of new Set(tickets.flatMap(({ queues }) => queues))) waiting.sort(byNumber);
   }
 
-  /** After a permanent error, such as full memory, the jobs are retried singly. A batch that is too large is halved. */
+  /** After a permanent error, such as a missing right or full memory, a batch is halved until the job that causes it is alone. */
   #fail(tickets: readonly Ticket[], cause: unknown): void {
     if (!isKvError(cause)) this.#ports.report(cause);
     const error = isKvError(cause) ? cause : defect;
     this.#ports.onFailure(error);
-    if (tickets.length > 1 && error.outcome !== 'unknown' && !isPassing(error)) {
-      const jobsMax = isTooLarge(error) ? Math.ceil(tickets.length / 2) : 1;
-      for (const ticket of tickets) ticket.jobsMax = jobsMax;
-      this.#putBack(tickets);
-      return;
+    if (error.outcome !== 'unknown' && !isPassing(error)) {
+      if (tickets.length > 1) {
+        for (const ticket of tickets) ticket.jobsMax = Math.ceil(tickets.length / 2);
+        this.#putBack(tickets);
+        return;
+      }
+      this.#suspects.set(tickets[0]!.job.turn.pipeline, this.#ports.clock.monotonicMs());
     }
     for (const { job } of tickets)
       job.fail(failureReply(error, { mayWrite: job.step.hint.kind !== 'reads' }));
