@@ -51,18 +51,7 @@ export const pipelinedKeysMax = 1_024;
 /** @limit The size of one connection's commands in flight and their waiting replies. The gateway reads on when some are answered. */
 export const pipelinedBytesMax = 16 * mib;
 
-/**
- * The work that one user's pipelines may have in flight together, in small puts. It grows beyond this while
- * a batch takes at most twice as long as the fastest of its kind, plus `backlogMsMax`.
- */
-export const backlogMin = 1_024;
-export const backlogMsMax = 200;
-
-/** A command with more than `fewKeys` keys waits while the backlog is at this multiple of its limit. Otherwise it might be done in part. */
-export const crowdedBacklogShare = 1.5;
-export const fewKeys = 16;
-
-/** Such a command is refused once it has less time left than this. */
+/** A command with many keys that waits for room is refused once it has less time left than this. Otherwise it might be done in part. */
 export const manyKeysMsMin = 2_000;
 
 /** A command with more than `pipelinedKeysMax` keys works on this many at a time, so that none of them waits long at a busy node. */

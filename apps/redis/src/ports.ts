@@ -17,6 +17,8 @@ export type Client = Pick<
   | 'describe'
   | 'status'
   | 'ready'
+  | 'needsDrain'
+  | 'drained'
   | 'close'
 >;
 

@@ -1,43 +1,89 @@
 import { expect, test } from '@jest/globals';
 
-import { answerWithinMs, backlogMin } from '../src/limits.js';
-import { createStage, holdBack, until } from './stage.js';
+import { answerWithinMs, operationMsMin, pipelinedKeysMax } from '../src/limits.js';
+import { codeOf, createStage, holdBack, type Scene, until } from './stage.js';
 
 const stage = createStage();
 const keysOf = (name: string, count: number) =>
   Array.from({ length: count }, (_, index) => `${name}${index}`);
-/** This many writes fill the backlog. */
-const writes = backlogMin / 4;
 
-test('pipelines wait in their sockets while the backlog is full, and a single command passes them', async () => {
+/** Begins back pressure, and returns the function that ends it. */
+function press(scene: Scene): () => void {
+  let resolve!: () => void;
+  scene.drained = new Promise((each) => (resolve = each));
+  return () => {
+    scene.drained = undefined;
+    resolve();
+  };
+}
+
+test('a pipeline waits in its socket until the client has drained, and a single command passes it', async () => {
   const scene = await stage.scene();
-  const [one, two, three] = await Promise.all([scene.connect(), scene.connect(), scene.connect()]);
   const held = holdBack(scene, ({ method }) => method === 'increment');
+  const drain = press(scene);
 
-  const first = one.pipeline(...keysOf('INCR a', writes));
-  await until(() => scene.calls.length === writes);
-  const second = two.pipeline(...keysOf('INCR b', 100));
-  await until(() => scene.calls.length > writes);
+  const replies = (await scene.connect()).pipeline(...keysOf('INCR a', 100));
+  await held.reached;
 
-  expect(await three.send('SET', 'k', 1)).toBe('+OK');
-  expect(scene.calls).toHaveLength(writes + 2);
+  expect(await (await scene.connect()).send('SET', 'k', 1)).toBe('+OK');
+  expect(scene.calls).toHaveLength(2);
+  drain();
+  await until(() => scene.calls.length === 101);
   held.release();
-  expect(new Set([...(await first), ...(await second)])).toEqual(new Set([':1']));
+  expect(new Set(await replies)).toEqual(new Set([':1']));
 });
 
-test('a command with many keys is refused as a whole if it finds no room in time', async () => {
+test('an MGET of any size is served beside MSETs that keep the client busy', async () => {
+  const scene = await stage.scene();
+  const held = holdBack(scene, ({ method }) => method === 'transaction');
+  press(scene);
+  const writes = keysOf('w', 20).map(async (name) =>
+    (await scene.connect()).send('MSET', ...keysOf(`${name}:`, 20)),
+  );
+  await until(() => scene.calls.length === writes.length);
+
+  const replies = await (
+    await scene.connect()
+  ).pipeline(...[17, 1000].map((count) => ['MGET', ...keysOf('k', count)]));
+
+  expect(replies.map(codeOf)).toEqual(['*17', '*1000']);
+  held.release();
+  await Promise.all(writes);
+});
+
+test('a command with many keys is refused as a whole if others of its size leave it no room in time', async () => {
   const scene = await stage.scene();
   const [one, two, three] = await Promise.all([scene.connect(), scene.connect(), scene.connect()]);
-  const held = holdBack(scene, () => true);
+  const held = holdBack(scene, ({ key }) => !key.startsWith('small'));
+  const writes = pipelinedKeysMax / 2;
+  press(scene);
   const earlier = [one.send('DEL', ...keysOf('a', writes)), two.send('DEL', ...keysOf('b', writes))];
   await until(() => scene.calls.length === 2 * writes);
 
   let reply: string | undefined;
-  void three.send('DEL', ...keysOf('c', 100)).then((text) => (reply = text));
+  void three.send('DEL', ...keysOf('c', writes)).then((text) => (reply = text));
   await until(() => (scene.skippedMs += answerWithinMs / 10) > 0 && reply);
 
   expect(reply).toMatch(/^-TRYAGAIN .* the cluster is overloaded/);
   expect(scene.calls).toHaveLength(2 * writes);
+  expect(await three.send('DEL', ...keysOf('small', 100))).toBe(':0');
   held.release();
   await Promise.all(earlier);
+});
+
+test('a DEL waits for others of its size, but not for those that are stuck', async () => {
+  const scene = await stage.scene();
+  const [one, two] = await Promise.all([scene.connect(), scene.connect()]);
+  const held = holdBack(scene, ({ key }) => key.startsWith('stuck'));
+  const stuck = one.send('DEL', ...keysOf('stuck', pipelinedKeysMax));
+  await held.reached;
+
+  const replies = two.pipeline('GET k', ['DEL', ...keysOf('k', pipelinedKeysMax)]);
+  await until(() => scene.calls.length > pipelinedKeysMax);
+  expect(scene.calls).toHaveLength(pipelinedKeysMax + 1);
+  scene.skippedMs += operationMsMin + 1;
+
+  expect(await replies).toEqual(['$-1', ':0']);
+  held.release();
+  await stuck;
 });

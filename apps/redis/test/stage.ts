@@ -29,6 +29,8 @@ export interface Scene {
   skippedMs: number;
   /** The gateway waits for a count of keys or a rival however long it takes. With this set, that wait runs out at once. */
   isImpatient?: boolean;
+  /** The gateway's clients report back pressure while this is set. */
+  drained?: Promise<void> | undefined;
   connect(): Promise<RawClient>;
 }
 
@@ -55,7 +57,7 @@ export function createStage(clusterOptions: Parameters<typeof testCluster>[0] = 
     const connect = ({ token }: { token?: string | undefined }): Client => {
       // The test cluster has no users, so a real client is constructed to reject malformed tokens.
       void new KvClient('127.0.0.1:1', { token }).close();
-      return intercepted(binary(), token, (call, proceed) => {
+      return intercepted(binary(), token, made, (call, proceed) => {
         if (call.method !== 'ready') made.calls.push(call);
         const result = made.intercept(call, proceed);
         firstCheck ??= result.catch(() => undefined);
@@ -96,7 +98,12 @@ function countingClock() {
 /** These options replace the gateway's timeouts, so that no test depends on the speed of the machine. */
 const patient = { timeoutMs: 60_000, signal: undefined };
 
-function intercepted(client: Client, token: string | undefined, intercept: Interceptor): Client {
+function intercepted(
+  client: Client,
+  token: string | undefined,
+  scene: Pick<Scene, 'drained'>,
+  intercept: Interceptor,
+): Client {
   const wrap = (method: Call['method']) => [
     method,
     (...words: unknown[]) => {
@@ -120,6 +127,10 @@ function intercepted(client: Client, token: string | undefined, intercept: Inter
     describe: () => client.describe(patient),
     status: (endpoint) => client.status(endpoint, patient),
     clear: (range) => client.clear({ ...range, ...patient }),
+    get needsDrain() {
+      return scene.drained !== undefined;
+    },
+    drained: async () => scene.drained,
     close: () => client.close(),
   };
 }

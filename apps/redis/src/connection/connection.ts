@@ -1,5 +1,4 @@
 import type { Socket } from 'node:net';
-import { setTimeout as sleep } from 'node:timers/promises';
 
 import { isKvError } from '@kv/client';
 
@@ -7,7 +6,6 @@ import type { Words } from '../commands/arguments.js';
 import { answer, type Plan } from '../commands/step.js';
 import {
   checkTimeoutMs,
-  fewKeys,
   manyKeysMsMin,
   sliceMs,
   unauthenticatedBytesMax,
@@ -19,7 +17,8 @@ import type { ErrorReply, Reply } from '../resp/reply.js';
 import type { Action, Alone } from '../session/command.js';
 import { actionOf } from '../session/dispatch.js';
 import { Session, type Shared } from '../session/session.js';
-import { crowdedOut, failureReply } from '../store/failures.js';
+import { failureReply, overdue } from '../store/failures.js';
+import type { Waiter } from '../store/throttle.js';
 import { isRequestLine, isTlsHandshake } from './foreign-protocols.js';
 import type { MemoryGuard } from './memory-guard.js';
 import { Output } from './output.js';
@@ -48,6 +47,11 @@ export class Connection {
   /** The memory that the command in `#alone` holds while it waits. */
   #aloneBytes = 0;
   #isScheduled = false;
+  /** Under back pressure a connection may still have one command in flight. */
+  readonly #reader: Waiter = {
+    isReady: () => this.#pipeline.isEmpty || !this.#session.store.client.needsDrain,
+    resume: () => this.#advance(),
+  };
 
   constructor(socket: Socket, shared: Shared, memory: MemoryGuard) {
     this.#socket = socket;
@@ -145,6 +149,10 @@ export class Connection {
     while (this.#parser !== undefined && !this.#session.hasQuit) {
       if (typeof this.#alone === 'function' && this.#pipeline.isEmpty) void this.#runAlone(this.#alone);
       if (this.#alone !== undefined || this.#isBackedUp) return false;
+      if (!this.#reader.isReady()) {
+        this.#session.store.throttle.wait(this.#reader);
+        return false;
+      }
       const parser = this.#parser;
       const bytesMax = this.isAuthenticated
         ? Infinity
@@ -164,7 +172,6 @@ export class Connection {
   }
 
   get #isBackedUp(): boolean {
-    if (!this.#pipeline.isEmpty && this.#session.store.backlog.isFull) return true;
     if (this.isAuthenticated) return this.#pipeline.isFull || this.#output.heldBytes > unreadBytesMax;
     // A socket emits `drain` only after it has reached its high-water mark, so the limit must not be lower.
     const bytesMax = this.#socket.writableHighWaterMark;
@@ -211,12 +218,12 @@ export class Connection {
     const action = this.#actionOf(words);
     // EXEC takes over the memory of its transaction.
     const bytes = commandBytes + Math.max(0, queuedBytes - transaction.heldBytes);
-    if (typeof action === 'function' || this.#needsAdmission(action) || this.#needsRoom(action)) {
+    if (typeof action === 'function' || this.#needsAdmission(action) || !store.throttle.hasRoomFor(action)) {
       this.#alone = typeof action === 'function' ? action : () => Promise.resolve(action);
       this.#aloneBytes = bytes;
       return;
     }
-    runPlan(action, this.#slotOf(bytes), store.queues, this.#shared.statistics);
+    runPlan(action, this.#slotOf(bytes), store, this.#shared.statistics);
   }
 
   #slotOf(bytes: number): Slot {
@@ -230,10 +237,6 @@ export class Connection {
   /** Each key in flight holds memory, so the cluster is asked about an unauthenticated client once, instead of refusing every key. */
   #needsAdmission(plan: Plan): boolean {
     return !this.isAuthenticated && keyCountOf(plan) > 1;
-  }
-
-  #needsRoom({ steps }: Plan): boolean {
-    return steps.length > fewKeys && this.#session.store.backlog.isCrowded;
   }
 
   #actionOf(words: Words): Action {
@@ -252,17 +255,20 @@ export class Connection {
     try {
       plan = await action(slot);
       if (this.#needsAdmission(plan)) await this.#session.admit(slot);
-      while (this.#needsRoom(plan)) {
-        await sleep(sliceMs);
-        if (slot.deadlineMs - this.#shared.ports.clock.monotonicMs() < manyKeysMsMin)
-          plan = answer(crowdedOut);
-      }
     } catch (error) {
       plan = answer(this.#replyTo(error));
     }
-    this.#alone = undefined;
-    this.#schedule();
-    runPlan(plan, slot, this.#session.store.queues, this.#shared.statistics);
+    const { store } = this.#session;
+    const { ports, statistics } = this.#shared;
+    const hasRoom = (): boolean => store.throttle.hasRoomFor(plan);
+    const resume = (): void => {
+      this.#alone = undefined;
+      this.#schedule();
+      runPlan(hasRoom() ? plan : answer(overdue), slot, store, statistics);
+    };
+    const isReady = (): boolean => hasRoom() || slot.deadlineMs - ports.clock.monotonicMs() < manyKeysMsMin;
+    if (isReady()) resume();
+    else store.throttle.wait({ isReady, resume });
   }
 
   #replyTo(error: unknown): ErrorReply {

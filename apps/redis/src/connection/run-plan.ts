@@ -4,12 +4,13 @@ import { type ErrorReply, type Reply, sizeOf } from '../resp/reply.js';
 import type { Statistics } from '../session/session.js';
 import { isUnknown, partlyApplied } from '../store/failures.js';
 import type { Job, JobSink, Turn } from '../store/job.js';
+import type { Store } from '../store/store.js';
 import type { Entry } from '../values/value.js';
 import type { Slot } from './pipeline.js';
 import { TransactionOrder } from './transaction-order.js';
 
 /** Runs the steps of a command concurrently, and ends its slot when all of them have finished. */
-export function runPlan(plan: Plan, slot: Slot, sink: JobSink, statistics: Statistics): void {
+export function runPlan(plan: Plan, slot: Slot, store: Store, statistics: Statistics): void {
   const { pipeline } = slot;
   if (plan.steps.length === 0) {
     const reply = plan.combine([]);
@@ -20,7 +21,8 @@ export function runPlan(plan: Plan, slot: Slot, sink: JobSink, statistics: Stati
   // All keys count, so the pipeline stays full and no later command overtakes a step that is not submitted yet.
   const keys = keyCountOf(plan);
   pipeline.hold(slot, Math.min(keys, pipelinedKeysMax) * keyOverheadBytes, keys);
-  new Run(plan, slot, sink, statistics, (reply) => pipeline.end(slot, reply)).submit();
+  const onEnd = (reply: Reply): void => pipeline.end(slot, reply);
+  new Run(plan, slot, store.queues, statistics, onEnd, store.throttle.counterOf(plan)).submit();
 }
 
 export function keyCountOf({ steps }: Plan): number {
@@ -42,6 +44,7 @@ class Run {
     readonly sink: JobSink,
     readonly statistics: Statistics,
     readonly onEnd: (reply: Reply) => void,
+    readonly countSteps?: (change: 1 | -1) => void,
   ) {
     this.#replies = new Array<Reply>(plan.steps.length);
     this.#order = plan.positions && new TransactionOrder(slot, plan.positions);
@@ -58,6 +61,7 @@ class Run {
     const window = this.#isLarge ? largeCommandWindow : Infinity;
     while (this.#submitted < Math.min(steps.length, this.#ended + window)) {
       const index = this.#submitted++;
+      this.countSteps?.(1);
       this.sink.submit(new StepJob(steps[index]!, this, index));
     }
     this.#isSubmitting = false;
@@ -91,6 +95,7 @@ class Run {
   }
 
   #end(index: number): void {
+    this.countSteps?.(-1);
     this.#order?.end(index);
     if (++this.#ended < this.plan.steps.length) this.submit();
     else this.onEnd(this.slot.pipeline.isAbandoned ? null : this.#reply());

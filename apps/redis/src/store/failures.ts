@@ -26,10 +26,6 @@ export const overdue: ErrorReply = {
     'TRYAGAIN the command was not carried out, because it has waited too long for others; the cluster is overloaded or slow',
 };
 
-export const crowdedOut: ErrorReply = {
-  error: 'TRYAGAIN the command was not carried out, because the cluster is overloaded',
-};
-
 /** Thrown when the gateway sees for itself that no commit could take all keys. */
 export class TooManyKeys extends KvError {
   constructor() {

@@ -3,7 +3,6 @@ import { isKvError, KvError } from '@kv/client';
 import { nameOf } from '../commands/step.js';
 import { checkIntervalMs } from '../limits.js';
 import type { GatewayPorts } from '../ports.js';
-import type { Backlog } from './backlog.js';
 import type { Claim } from './commit.js';
 import { type Answers, noAnswers } from './draft.js';
 import { failureReply, isPassing, overdue } from './failures.js';
@@ -13,7 +12,6 @@ import { byNumber, type Group, type KeyQueue, readyGroups, type Ticket } from '.
 export interface QueuesPorts extends Pick<GatewayPorts, 'clock' | 'report'> {
   /** @throws KvError */
   readonly carryOut: (jobs: readonly Job[], claim: Claim) => Promise<Answers>;
-  readonly backlog: Backlog;
   readonly onSuccess: () => void;
   readonly onFailure: (error: KvError) => void;
 }
@@ -135,7 +133,6 @@ export class Queues implements JobSink {
     const { tickets, queues } = group;
     for (const queue of queues) queue.isBusy = true;
     const jobs = tickets.map(({ job }) => job);
-    const leaveBacklog = this.#ports.backlog.add(jobs[0]!, queues.length);
     let answers = noAnswers;
     let hasEnded = false;
     try {
@@ -150,7 +147,6 @@ export class Queues implements JobSink {
       this.#fail(tickets, error);
     }
     hasEnded = true;
-    leaveBacklog();
     for (const [index, job] of answers.jobs.entries()) job.succeed(answers.replies[index] ?? null);
     for (const queue of queues) {
       queue.isBusy = false;

@@ -3,18 +3,18 @@ import { isKvError, type KvError } from '@kv/client';
 import type { Database } from '../database.js';
 import { checkIntervalMs, checkTimeoutMs, outageMs } from '../limits.js';
 import type { Client, Clock, GatewayPorts } from '../ports.js';
-import { Backlog } from './backlog.js';
 import { Executor } from './executor.js';
 import { isPassing } from './failures.js';
 import type { Queues } from './queues.js';
 import { Rivals } from './rivals.js';
+import { Throttle } from './throttle.js';
 import { Usage } from './usage.js';
 
 /** The cluster as one user sees it. All connections with the same token share it. */
 export class Store {
   readonly client: Client;
   readonly queues: Queues;
-  readonly backlog: Backlog;
+  readonly throttle: Throttle;
   readonly rivals: Rivals;
   readonly usage: Usage;
   readonly #executor: Executor;
@@ -32,10 +32,9 @@ export class Store {
     this.usage = new Usage(client, databases, ports);
     this.rivals = new Rivals(ports);
     this.#clock = clock;
-    this.backlog = new Backlog(clock);
+    this.throttle = new Throttle(client, clock);
     this.#executor = new Executor({
       ...ports,
-      backlog: this.backlog,
       client,
       onSuccess: () => (this.#answeredAtMs = clock.monotonicMs()),
       onFailure: (error) => {
@@ -88,6 +87,7 @@ export class Store {
     // Refused credentials are checked only on demand, because every refusal shows in the nodes' metrics.
     if (this.#isCheckDue && !this.#isRefused) void this.check();
     this.#executor.sweep(monotonicMs);
+    this.throttle.sweep(monotonicMs);
   }
 
   get #isRefused(): boolean {
