@@ -51,6 +51,12 @@ export const pipelinedKeysMax = 1_024;
 /** @limit The size of one connection's commands in flight and their waiting replies. The gateway reads on when some are answered. */
 export const pipelinedBytesMax = 16 * mib;
 
+/**
+ * A command that needs a commit must have this many times as long as the slowest commit on its keys has taken, but no more than `manyKeysMsMin`. The margin is
+ * wide because the time of a large commit varies that much on a busy machine.
+ */
+export const commitTimeFactor = 4;
+
 /** A command with many keys that waits for room is refused once it has less time left than this. Otherwise it might be done in part. */
 export const manyKeysMsMin = 2_000;
 

@@ -1,4 +1,5 @@
 import { expect, test } from '@jest/globals';
+import { KvError } from '@kv/client';
 
 import { answerWithinMs, operationMsMin, pipelinedKeysMax } from '../src/limits.js';
 import { codeOf, createStage, holdBack, type Scene, until } from './stage.js';
@@ -86,4 +87,46 @@ test('a DEL waits for others of its size, but not for those that are stuck', asy
   expect(await replies).toEqual(['$-1', ':0']);
   held.release();
   await stuck;
+});
+
+test('behind a slow commit, no commit begins with less time than it may take, but a GET is still served', async () => {
+  const scene = await stage.scene();
+  const held = holdBack(scene, ({ method }) => method === 'transaction');
+  const first = (await scene.connect()).send('MSET', 'k', 1, 'a', 1);
+  await held.reached;
+  const second = (await scene.connect()).pipeline('MSET k 2 b 2', 'GET k', 'GET queued');
+  await until(() => scene.calls.length === 2);
+
+  scene.skippedMs = answerWithinMs - 2 * operationMsMin;
+  const third = (await scene.connect()).pipeline('MSET k 3 c 3', 'GET later');
+  await until(() => scene.calls.length === 3);
+  held.release();
+
+  expect([await first, ...(await second)].map(codeOf)).toEqual(['+OK', '-TRYAGAIN', '$1', '$-1']);
+  expect(await third).toEqual(['+OK', '$-1']);
+  const commits = scene.calls.filter(({ method }) => method === 'transaction');
+  expect(commits.map(({ options }) => options['timeoutMs'])).toEqual([answerWithinMs, answerWithinMs]);
+});
+
+test.each([
+  ['SET a 1', '+OK'],
+  ['LSET a 0 1', '-ERR'],
+])('nothing of a pipeline is refused for the time that its %s has taken', async (slow, reply) => {
+  const scene = await stage.scene();
+  const held = holdBack(scene, ({ key }) => key === 'a');
+  const { intercept } = scene;
+  scene.intercept = (call, proceed) =>
+    call.key === 'shed' && scene.skippedMs === 0
+      ? Promise.reject(new KvError('overloaded', 'the cause', { outcome: 'not-applied' }))
+      : intercept(call, proceed);
+  const replies = (await scene.connect()).pipeline(slow, 'SET a 2', 'INCR shed', 'INCR shed');
+  await held.reached;
+  const other = (await scene.connect()).pipeline('GET a', 'GET queued');
+  await until(() => scene.calls.some(({ key }) => key === 'queued'));
+
+  scene.skippedMs = answerWithinMs - 1;
+  expect((await other).map(codeOf)).toEqual(['-TRYAGAIN', '$-1']);
+  held.release();
+
+  expect((await replies).map(codeOf)).toEqual([reply, '+OK', ':1', ':2']);
 });

@@ -1,6 +1,7 @@
 import { answerWithinMs, pipelinedBytesMax, pipelinedKeysMax, repeatedErrorBytesMax } from '../limits.js';
 import type { Clock } from '../ports.js';
 import { isError, type Reply } from '../resp/reply.js';
+import { isFinal } from '../store/failures.js';
 import type { Sleeper, Turn } from '../store/job.js';
 
 export interface PipelineOwner {
@@ -12,7 +13,7 @@ export interface PipelineOwner {
 /** The commands of a connection that are in flight. They finish in any order, but their replies are sent in the order of the commands. */
 export class Pipeline {
   /**
-   * The latest time at which a command succeeded whose reply has been sent. Deadlines count from it, so a long pipeline does not time out
+   * The latest time at which a command got a final reply that has been sent. Deadlines count from it, so a long pipeline does not time out
    * while it makes progress.
    */
   advancedAtMs = -Infinity;
@@ -67,8 +68,8 @@ export class Pipeline {
 
   end(ended: Slot, reply: Reply): void {
     ended.reply = reply;
-    if (!isError(reply)) ended.succeededAtMs = this.#clock.monotonicMs();
-    else if (ended.errorCopies > 0)
+    if (isFinal(reply)) ended.settledAtMs = this.#clock.monotonicMs();
+    if (isError(reply) && ended.errorCopies > 0)
       ended.reply = Array<Reply>(ended.errorCopies).fill({
         error: reply.error.slice(0, repeatedErrorBytesMax),
       });
@@ -80,7 +81,7 @@ export class Pipeline {
       slot.next = undefined;
       this.#keys -= slot.keys;
       this.#bytes -= slot.bytes;
-      this.advancedAtMs = Math.max(this.advancedAtMs, slot.succeededAtMs);
+      this.advancedAtMs = Math.max(this.advancedAtMs, slot.settledAtMs);
       this.#owner.send(slot.reply);
     }
     this.first?.wake();
@@ -90,7 +91,7 @@ export class Pipeline {
 export class Slot implements Turn {
   next: Slot | undefined = undefined;
   reply: Reply | undefined = undefined;
-  succeededAtMs = -Infinity;
+  settledAtMs = -Infinity;
   keys = 0;
   bytes = 0;
   /**

@@ -2,7 +2,7 @@ import { commitKeysMax, type ErrorCode, isCommitTooLarge, KvError } from '@kv/cl
 
 import type { GatewayPorts } from '../ports.js';
 import { CommandError } from '../resp/errors.js';
-import type { ErrorReply } from '../resp/reply.js';
+import { type ErrorReply, isError, type Reply } from '../resp/reply.js';
 
 const codes: Readonly<Record<ErrorCode, string>> = {
   unavailable: 'TRYAGAIN',
@@ -61,6 +61,11 @@ export function partlyApplied(failure: ErrorReply): ErrorReply {
 
 export function isUnknown({ error }: ErrorReply): boolean {
   return error.startsWith('UNKNOWN ');
+}
+
+/** Returns whether the reply settles its command. An error such as WRONGTYPE or NOPERM does, and so shows that a pipeline advances. */
+export function isFinal(reply: Reply): boolean {
+  return !isError(reply) || !(isUnknown(reply) || reply.error.startsWith('TRYAGAIN '));
 }
 
 export function isPassing(error: KvError): boolean {

@@ -57,7 +57,11 @@ export function timeoutMsUntil(deadlineMs: number, monotonicMs: number): number 
 }
 
 export function timeoutMsOfAll(jobs: readonly Job[], monotonicMs: number): number {
+  return timeoutMsUntil(deadlineOfAll(jobs), monotonicMs);
+}
+
+export function deadlineOfAll(jobs: readonly Job[]): number {
   let deadlineMs = Infinity;
   for (const { turn } of jobs) deadlineMs = Math.min(deadlineMs, turn.deadlineMs);
-  return timeoutMsUntil(deadlineMs, monotonicMs);
+  return deadlineMs;
 }

@@ -5,6 +5,7 @@
  * unless it stands back, so none starves.
  */
 import { joinedKeysMax } from '../limits.js';
+import type { ErrorReply } from '../resp/reply.js';
 import type { Job, Sleeper } from './job.js';
 
 export interface KeyQueue extends Sleeper {
@@ -15,6 +16,8 @@ export interface KeyQueue extends Sleeper {
   isBusy: boolean;
   /** True if the key's latest batch was one of suspects, which are connections that the cluster has lately refused. */
   servedSuspects: boolean;
+  /** The time that a job must have left to take part in a commit on this key. */
+  neededMs: number;
 }
 
 /** The place of a job in the queues of its keys. */
@@ -26,6 +29,10 @@ export interface Ticket {
   queues: readonly KeyQueue[];
   /** The most jobs that its batch may have. It falls when a batch is refused, until the job that causes the refusal is alone. */
   jobsMax: number;
+  /** True if the job has too little time for a commit. It must not join one, because the earliest deadline would cut off all its jobs. */
+  isHurried?: boolean;
+  /** The job's last batch has run out of time without effect. Another attempt needs a later deadline than that batch had. */
+  missed?: { readonly deadlineMs: number; readonly reply: ErrorReply };
 }
 
 /** The jobs of one batch, and the queues of their keys. */
@@ -33,6 +40,7 @@ export interface Group {
   readonly tickets: Ticket[];
   readonly queues: KeyQueue[];
   jobsMax: number;
+  isHurried?: boolean;
 }
 
 export function byNumber(one: Ticket, other: Ticket): number {
@@ -100,6 +108,9 @@ function join(ticket: Ticket, groups: Map<KeyQueue, Group>): boolean {
   }
   if (jobs > jobsMax || keys > Math.max(joinedKeysMax, largest.queues.length, ticket.queues.length))
     return false;
+  const isHurried = ticket.isHurried === true || parts.some((part) => part.isHurried);
+  if (isHurried && keys > 1 && jobs > 1) return false;
+  largest.isHurried = isHurried;
   largest.jobsMax = jobsMax;
   for (const queue of own.queues) groups.set(queue, largest);
   for (const part of parts) {

@@ -1,12 +1,12 @@
 import { isKvError, KvError } from '@kv/client';
 
 import { nameOf } from '../commands/step.js';
-import { checkIntervalMs } from '../limits.js';
+import { checkIntervalMs, commitTimeFactor, manyKeysMsMin, operationMsMin } from '../limits.js';
 import type { GatewayPorts } from '../ports.js';
 import type { Claim } from './commit.js';
 import { type Answers, noAnswers } from './draft.js';
 import { failureReply, isPassing, overdue } from './failures.js';
-import { isOverdue, type Job, type JobSink } from './job.js';
+import { deadlineOfAll, isOverdue, type Job, type JobSink } from './job.js';
 import { byNumber, type Group, type KeyQueue, readyGroups, type Ticket } from './key-queue.js';
 
 export interface QueuesPorts extends Pick<GatewayPorts, 'clock' | 'report'> {
@@ -44,7 +44,7 @@ export class Queues implements JobSink {
     if (!queues.some(({ isBusy }) => isBusy)) this.#wake(queues[0]!);
   }
 
-  /** Fails the overdue jobs. Without this call they are noticed only when their keys become free. */
+  /** Fails the overdue jobs, and starts those that have got more time. Otherwise they would wait for their keys or their turn. */
   sweep(monotonicMs: number): void {
     for (const [pipeline, refusedAtMs] of this.#suspects)
       if (monotonicMs - refusedAtMs > checkIntervalMs) this.#suspects.delete(pipeline);
@@ -52,6 +52,7 @@ export class Queues implements JobSink {
       [...this.#byName.values()].flatMap(({ waiting }) => waiting),
       monotonicMs,
     );
+    for (const queue of this.#byName.values()) if (!queue.isBusy) this.#wake(queue);
   }
 
   #queueOf(name: string): KeyQueue {
@@ -62,6 +63,7 @@ export class Queues implements JobSink {
       waiting: [],
       isBusy: false,
       servedSuspects: false,
+      neededMs: operationMsMin,
       wake: () => this.#wake(queue),
     };
     this.#byName.set(name, queue);
@@ -82,12 +84,12 @@ export class Queues implements JobSink {
     const changed = this.#changed;
     this.#changed = new Set();
     const monotonicMs = this.#ports.clock.monotonicMs();
-    const isPlain = ({ queues, jobsMax, job }: Ticket): boolean =>
-      queues.length === 1 &&
-      jobsMax === Infinity &&
-      !job.isHeld &&
-      !this.#isSuspect(job) &&
-      !isOverdue(job.turn, monotonicMs);
+    const isPlain = (ticket: Ticket): boolean =>
+      ticket.queues.length === 1 &&
+      ticket.jobsMax === Infinity &&
+      !ticket.job.isHeld &&
+      !this.#isSuspect(ticket.job) &&
+      !lacksTime(ticket, monotonicMs);
     // Usually the whole queue of a hot key is its next batch, which saves the search for groups.
     for (const queue of changed) {
       if (!queue.isBusy && queue.waiting.length > 0 && queue.waiting.every(isPlain))
@@ -99,8 +101,10 @@ export class Queues implements JobSink {
   }
 
   #startGroups(changed: ReadonlySet<KeyQueue>, ofSuspects: boolean, monotonicMs: number): void {
-    const standsBack = ({ job, queues }: Ticket): boolean => {
-      const isHeld = job.isHeld && !job.turn.isFirst;
+    const standsBack = (ticket: Ticket): boolean => {
+      const { job, queues } = ticket;
+      ticket.isHurried = isHurried(ticket, monotonicMs);
+      const isHeld = !job.turn.isFirst && (job.isHeld || lacksTime(ticket, monotonicMs));
       if (isHeld) job.turn.wakeWhenFirst(queues[0]!);
       return isHeld || this.#isSuspect(job) !== ofSuspects;
     };
@@ -118,14 +122,21 @@ export class Queues implements JobSink {
     return this.#suspects.has(turn.pipeline);
   }
 
-  /** Returns whether any of the waiting tickets was overdue. */
+  /**
+   * Returns whether any of the waiting tickets was overdue. A job is not refused while an earlier command of its connection may still
+   * succeed, since that gives it more time, and its reply could not be sent sooner anyway.
+   */
   #failOverdue(tickets: readonly Ticket[], monotonicMs: number): boolean {
-    const late = new Set(tickets.filter(({ job }) => isOverdue(job.turn, monotonicMs)));
+    const late = new Set(
+      tickets.filter((ticket) =>
+        ticket.job.turn.isFirst ? lacksTime(ticket, monotonicMs) : ticket.job.turn.deadlineMs < monotonicMs,
+      ),
+    );
     if (late.size === 0) return false;
     const queues = new Set([...late].flatMap((ticket) => ticket.queues));
     remove(late, queues);
     for (const queue of queues) this.#wake(queue);
-    for (const { job } of late) job.fail(overdue);
+    for (const { job, missed } of late) job.fail(missed?.reply ?? overdue);
     return true;
   }
 
@@ -133,6 +144,9 @@ export class Queues implements JobSink {
     const { tickets, queues } = group;
     for (const queue of queues) queue.isBusy = true;
     const jobs = tickets.map(({ job }) => job);
+    const { clock } = this.#ports;
+    const deadlineMs = deadlineOfAll(jobs);
+    const beganAtMs = clock.monotonicMs();
     let answers = noAnswers;
     let hasEnded = false;
     try {
@@ -144,12 +158,15 @@ export class Queues implements JobSink {
         this.#putBack(tickets.filter(({ job }) => !answered.has(job)));
       }
     } catch (error) {
-      this.#fail(tickets, error);
+      this.#fail(tickets, error, deadlineMs);
     }
     hasEnded = true;
+    const commitMs = queues.length > 1 && answers.jobs.length > 0 ? clock.monotonicMs() - beganAtMs : 0;
+    const neededMs = Math.min(manyKeysMsMin, commitTimeFactor * commitMs);
     for (const [index, job] of answers.jobs.entries()) job.succeed(answers.replies[index] ?? null);
     for (const queue of queues) {
       queue.isBusy = false;
+      queue.neededMs = Math.max(queue.neededMs, neededMs);
       queue.servedSuspects = this.#isSuspect(jobs[0]!);
       this.#wake(queue);
     }
@@ -179,10 +196,16 @@ export class Queues implements JobSink {
   }
 
   /** After a permanent error, such as a missing right or full memory, a batch is halved until the job that causes it is alone. */
-  #fail(tickets: readonly Ticket[], cause: unknown): void {
+  #fail(tickets: readonly Ticket[], cause: unknown, deadlineMs: number): void {
     if (!isKvError(cause)) this.#ports.report(cause);
     const error = isKvError(cause) ? cause : defect;
     this.#ports.onFailure(error);
+    if (error.outcome !== 'unknown' && (error.code === 'overloaded' || error.code === 'timeout')) {
+      const missed = { deadlineMs, reply: failureReply(error, { mayWrite: false }) };
+      for (const ticket of tickets) ticket.missed = missed;
+      this.#putBack(tickets);
+      return;
+    }
     if (error.outcome !== 'unknown' && !isPassing(error)) {
       if (tickets.length > 1) {
         for (const ticket of tickets) ticket.jobsMax = Math.ceil(tickets.length / 2);
@@ -194,6 +217,17 @@ export class Queues implements JobSink {
     for (const { job } of tickets)
       job.fail(failureReply(error, { mayWrite: job.step.hint.kind !== 'reads' }));
   }
+}
+
+function lacksTime(ticket: Ticket, monotonicMs: number): boolean {
+  const { job, missed } = ticket;
+  if (missed !== undefined && job.turn.deadlineMs <= missed.deadlineMs) return true;
+  return job.needsCommit ? isHurried(ticket, monotonicMs) : isOverdue(job.turn, monotonicMs);
+}
+
+function isHurried({ job, queues }: Ticket, monotonicMs: number): boolean {
+  const { deadlineMs } = job.turn;
+  return queues.some(({ neededMs }) => deadlineMs - monotonicMs < neededMs);
 }
 
 function isUnused({ isBusy, waiting }: KeyQueue): boolean {
