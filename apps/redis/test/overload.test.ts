@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { KvError } from '@kv/client';
 
-import { answerWithinMs, operationMsMin, pipelinedKeysMax } from '../src/limits.js';
+import { answerWithinMs, joinedKeysMax, operationMsMin, pipelinedKeysMax } from '../src/limits.js';
 import { codeOf, createStage, holdBack, type Scene, until } from './stage.js';
 
 const stage = createStage();
@@ -129,4 +129,17 @@ test.each([
   held.release();
 
   expect((await replies).map(codeOf)).toEqual([reply, '+OK', ':1', ':2']);
+});
+
+test('a pipeline of commits pauses before the client has seen any of them', async () => {
+  const scene = await stage.scene();
+  const held = holdBack(scene, () => true);
+  const msets = keysOf('k', 3).map((name) => ['MSET', ...keysOf(`${name}:`, 2 * joinedKeysMax)]);
+
+  const replies = (await scene.connect()).pipeline(...msets);
+  await until(() => scene.calls.length >= 2);
+
+  expect(scene.calls).toHaveLength(2);
+  held.release();
+  expect(await replies).toEqual(['+OK', '+OK', '+OK']);
 });

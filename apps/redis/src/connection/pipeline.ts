@@ -1,4 +1,10 @@
-import { answerWithinMs, pipelinedBytesMax, pipelinedKeysMax, repeatedErrorBytesMax } from '../limits.js';
+import {
+  answerWithinMs,
+  joinedKeysMax,
+  pipelinedBytesMax,
+  pipelinedKeysMax,
+  repeatedErrorBytesMax,
+} from '../limits.js';
 import type { Clock } from '../ports.js';
 import { isError, type Reply } from '../resp/reply.js';
 import { isFinal } from '../store/failures.js';
@@ -20,6 +26,7 @@ export class Pipeline {
   first: Slot | undefined;
   /** Set when the connection has closed. Its commands continue, but their replies are not kept. */
   isAbandoned = false;
+  committingKeys = 0;
   #last: Slot | undefined;
   #keys = 0;
   #bytes = 0;
@@ -36,6 +43,8 @@ export class Pipeline {
   }
 
   get isFull(): boolean {
+    // A commit reaches the client only after its reads, so its back pressure would come too late.
+    if (this.committingKeys > joinedKeysMax) return true;
     return this.#keys >= pipelinedKeysMax || this.#bytes >= pipelinedBytesMax;
   }
 

@@ -52,7 +52,7 @@ class InnerTurn implements Turn {
     readonly position: number,
   ) {}
 
-  get pipeline(): object {
+  get pipeline(): Turn['pipeline'] {
     return this.outer.pipeline;
   }
 

@@ -147,6 +147,9 @@ export class Queues implements JobSink {
     const { clock } = this.#ports;
     const deadlineMs = deadlineOfAll(jobs);
     const beganAtMs = clock.monotonicMs();
+    const { pipeline } = jobs[0]!.turn;
+    const committingKeys = queues.length > 1 ? queues.length : 0;
+    pipeline.committingKeys += committingKeys;
     let answers = noAnswers;
     let hasEnded = false;
     try {
@@ -161,6 +164,7 @@ export class Queues implements JobSink {
       this.#fail(tickets, error, deadlineMs);
     }
     hasEnded = true;
+    pipeline.committingKeys -= committingKeys;
     const commitMs = queues.length > 1 && answers.jobs.length > 0 ? clock.monotonicMs() - beganAtMs : 0;
     const neededMs = Math.min(manyKeysMsMin, commitTimeFactor * commitMs);
     for (const [index, job] of answers.jobs.entries()) job.succeed(answers.replies[index] ?? null);
