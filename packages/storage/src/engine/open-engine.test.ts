@@ -36,6 +36,17 @@ describe('engine on the real file system', () => {
 
   afterEach(() => rm(parent, { recursive: true }));
 
+  it('tells the size of large records, and never throws for it', async () => {
+    const engine = await openEngine({ directory, memoryBytesMax: 1e9 }, ports());
+    const sizes = () =>
+      ['large', 'small', 'absent', ''].map((key) => engine.largeRecordBytes(text.encode(key)));
+    const large = put('large', 'v'.repeat(5_000), 1.7e12);
+    for (const record of [large, put('small', 'v', 1.7e12)]) engine.apply(record);
+    expect(sizes()).toEqual([large.length, 0, 0, 0]);
+    await engine.close();
+    expect(sizes()).toEqual([0, 0, 0, 0]);
+  });
+
   it('basic operations, log recovery and checkpoints', async () => {
     for (let round = 1; round <= 4; round += 1) {
       const engine = await openEngine({ directory, memoryBytesMax: 1e9 }, ports());
