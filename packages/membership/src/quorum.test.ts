@@ -6,7 +6,7 @@ import { ownerLists } from './layout.js';
 import { canBegin } from './planner.js';
 import { judgeQuorums, replicaSetsOf } from './quorum.js';
 import { planRecovery } from './recovery.js';
-import { withFactor, without, withOwners } from './successors.js';
+import { finalView, withFactor, without, withOwners } from './successors.js';
 import type { View } from './view.js';
 
 type Changes = Record<number, Partial<Heartbeat>>;
@@ -43,7 +43,7 @@ it('new owners without a quorum heal, because the change is given up', () => {
 });
 
 it('a recovery ends by itself unless a further member is lost', () => {
-  const { view } = planRecovery(founded('abcde'), beating([1, 2]));
+  const { view } = planRecovery(founded('abcde'), beating([1, 2]), 1);
   expect([stateOf(view, [1, 2]), stateOf(view, [1])]).toEqual(['healing', 'lost']);
 });
 
@@ -64,7 +64,7 @@ it('in every state of four members a dead one can be removed, or the cluster hea
 
 describe('a recovery', () => {
   const lossesOf = (view: View, members: number[], changes?: Changes) => {
-    const { lostPartitions, doubtfulPartitions } = planRecovery(view, beating(members, changes));
+    const { lostPartitions, doubtfulPartitions } = planRecovery(view, beating(members, changes), members[0]!);
     return [lostPartitions.length, doubtfulPartitions.length];
   };
 
@@ -81,7 +81,7 @@ describe('a recovery', () => {
   it('keeps fewer copies where the survivors lack the memory for all', () => {
     const factorWith = (memoryBytesMax: number) => {
       const limits = Object.fromEntries([1, 2, 3].map((member) => [member, { memoryBytesMax }]));
-      return planRecovery(founded('abcdef'), beating([1, 2, 3], limits)).view.next!.replicationFactor;
+      return planRecovery(founded('abcdef'), beating([1, 2, 3], limits), 1).view.next!.replicationFactor;
     };
     expect([12_800, 9_000, 6_400].map(factorWith)).toEqual([3, 2, 1]);
   });
@@ -108,7 +108,22 @@ describe('a recovery', () => {
   });
 
   it('does not merge from a newcomer in the place of an owner that is left', () => {
-    const { view } = planRecovery(growing('abc', 'd'), beating([1, 2, 4]));
+    const { view } = planRecovery(growing('abc', 'd'), beating([1, 2, 4]), 1);
     expect(ownerLists(view.layout).flat()).not.toContain(4);
+  });
+
+  const epochsOf = (view: View, survivors: number[]) =>
+    survivors.map((author) => planRecovery(view, beating(survivors), author).view.epoch);
+
+  it('outranks a recovery whose author died before it told anybody, even if a change has ended since', () => {
+    const joint = without(founded('abcdef'), ['f']);
+    const untold = Math.max(...epochsOf(joint, [1, 2, 3]));
+    for (const view of [joint, finalView(joint, [])])
+      expect(Math.min(...epochsOf(view, [1, 2]))).toBeGreaterThan(untold + 100);
+  });
+
+  it('shares no epoch with one that another survivor begins at the same time, nor with its final view', () => {
+    const epochs = epochsOf(founded('abcdef'), [1, 3, 6]).flatMap((epoch) => [epoch, epoch + 1]);
+    expect(new Set(epochs).size).toBe(6);
   });
 });

@@ -17,12 +17,15 @@ export interface Recovery {
 }
 
 /**
- * A recovery skips this many epochs, far more than the lost members may have decided without the survivors.
+ * A recovery skips at least this many epochs, far more than the lost members may have decided without the survivors.
  */
 const recoveryEpochs = 1_000;
 
-/** @param heartbeats the heartbeats of the survivors */
-export function planRecovery(view: View, heartbeats: Heartbeats): Recovery {
+/**
+ * @param heartbeats the heartbeats of the survivors
+ * @param author the number of the survivor that makes the plan
+ */
+export function planRecovery(view: View, heartbeats: Heartbeats, author: number): Recovery {
   const { copies } = view.layout;
   const survivors = view.members.filter(({ number }) => heartbeats.has(number));
   const standby = survivors.find(({ number }) => isStandby(view, number))?.number;
@@ -39,12 +42,27 @@ export function planRecovery(view: View, heartbeats: Heartbeats): Recovery {
   const isLost = (partition: number): boolean => holders[partition]!.length === 0;
   const isCertain = (partition: number): boolean =>
     [view.layout, view.next ?? view.layout].every((each) => keepsAllWrites(each, partition, heartbeats));
-  const epoch = view.epoch + recoveryEpochs;
+  const epoch = recoveryEpoch(view, survivors, author);
   return {
     view: { ...view, epoch, members: survivors, layout, next, planned: undefined, isRecovery: true },
     lostPartitions: partitions.filter(isLost),
     doubtfulPartitions: partitions.filter((partition) => !isLost(partition) && !isCertain(partition)),
   };
+}
+
+/**
+ * No vote keeps two recoveries of one view apart, and neither author may know of the other. So their epochs differ as ballots do.
+ * Members that are given up never return, so the recovery with more members gone is the later one, and gets a higher range of epochs.
+ * Authors that count on the same survivors each have their own part of that range.
+ */
+function recoveryEpoch(
+  { epoch, nextNumber }: View,
+  survivors: readonly ViewMember[],
+  author: number,
+): number {
+  const gone = nextNumber - 1 - survivors.length;
+  const place = survivors.findIndex(({ number }) => number === author);
+  return epoch + recoveryEpochs * (1 + gone) + Math.floor((recoveryEpochs * place) / survivors.length);
 }
 
 /**

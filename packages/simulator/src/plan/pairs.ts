@@ -10,6 +10,7 @@ export const pastFailures: readonly Pair[] = [
   ['lost-majority', 2396],
   ['lost-majority', 5052],
   ['lost-majority', 200131],
+  ['lost-majority', 2157152],
   ['overload', 610018],
   ['overload', 610067],
   ['overload', 610091],

@@ -190,7 +190,7 @@ export class ChangeRequests {
       );
     }
     const lost = view.members.filter(({ number }) => !heartbeats.has(number)).map(({ id }) => id);
-    const { view: recovery, ...losses } = planRecovery(view, heartbeats);
+    const { view: recovery, ...losses } = planRecovery(view, heartbeats, views.self);
     const { replicationFactor } = recovery.next!;
     if (!dryRun) {
       if (lost.toSorted().join() !== remove.toSorted().join())
