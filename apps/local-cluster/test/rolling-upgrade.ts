@@ -27,6 +27,8 @@ export interface ReleasedCluster {
   readonly hasUpdates?: boolean;
   /** The release has transactions, so they work throughout the upgrade. */
   readonly hasTransactions?: boolean;
+  /** The release exports one moment, so that works throughout the upgrade. */
+  readonly hasMoments?: boolean;
   readonly releasedClient: KvClient;
   readonly todaysClient: KvClient;
 }
@@ -62,7 +64,7 @@ export async function startReleasedCluster(
 export function withClients(
   stage: Stage,
   released: Released,
-  cluster: Pick<ReleasedCluster, 'nodes' | 'flags' | 'credentials' | 'hasUpdates' | 'hasTransactions'>,
+  cluster: Omit<ReleasedCluster, 'released' | 'releasedClient' | 'todaysClient'>,
   releasedClientOptions: KvClientOptions = {},
 ): ReleasedCluster {
   const { nodes, credentials } = cluster;
@@ -185,12 +187,12 @@ async function expectCommitsToWaitFor(older: readonly LocalNode[], client: KvCli
 /** An export is of one moment as soon as a quorum runs today's code, although the command may reach an older node first. */
 async function expectExportBeside(
   older: readonly LocalNode[],
-  { nodes, credentials }: ReleasedCluster,
+  { nodes, credentials, hasMoments = false }: ReleasedCluster,
 ): Promise<void> {
   // Each export takes seconds beside the load, so a light run exports only while the releases are mixed.
   if (isLight && [0, nodes.length].includes(older.length)) return;
   const env = kvEnvironment(nodes.map(({ address }) => address).reverse(), credentials);
-  const hasMoment = older.length <= 1;
+  const hasMoment = hasMoments || older.length <= 1;
   const words = ['export', '--prefix', orderedPrefix, '--timeout-ms', '20000'];
   const outcome = await runKv(hasMoment ? [...words, '--consistent'] : words, { env });
   expect(outcome).toMatchObject(hasMoment ? ofOneMoment : withWarning('release'));

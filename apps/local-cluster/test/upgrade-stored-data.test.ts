@@ -8,16 +8,15 @@ import { Redis } from 'ioredis';
 
 import { createLocalNode } from '../src/index.js';
 import { range } from './in-flight.js';
-import { fourthRelease, isInHistory, loadReleased } from './released.js';
+import { fifthRelease, fourthRelease, isInHistory, loadReleased } from './released.js';
 import { expectEmbeddedStoreToOpen, expectNodeStoreToOpen, intentsIn } from './released-store.js';
 import { type ReleasedCluster, startReleasedCluster } from './rolling-upgrade.js';
-import { createStage } from './stage.js';
+import { createStage, type Stage } from './stage.js';
 import { startAgain } from './start-again.js';
 
 // The first run builds the release.
 jest.setTimeout(600_000);
 
-const stage = createStage();
 const commitCount = 12;
 const keysOf = (commit: string): string[] => range(32).map((index) => `${commit}/${index}`);
 const putsOf = (commit: string, value: string) =>
@@ -25,62 +24,63 @@ const putsOf = (commit: string, value: string) =>
 /** A string that begins with the marker of collections is stored in their format. */
 const marker = Buffer.from('fc3d97055ab46d33fe250944634f7561', 'hex');
 
-(isInHistory(fourthRelease) ? describe : describe.skip)(
-  'the data of release 25cd7a15 (needs the git history)',
-  () => {
-    let cluster: ReleasedCluster;
-    let crash: Awaited<ReturnType<typeof killDuringCommits>>;
-    let client: KvClient;
+(isInHistory(fourthRelease) ? describe : describe.skip).each([
+  ['0.4', fourthRelease],
+  ['0.5', fifthRelease],
+])('the data of release %s (needs the git history)', (_, release) => {
+  const stage = createStage();
+  let cluster: ReleasedCluster;
+  let crash: Awaited<ReturnType<typeof killDuringCommits>>;
+  let client: KvClient;
 
-    beforeAll(async () => {
-      const released = await loadReleased(fourthRelease);
-      cluster = await startReleasedCluster(stage, released);
-      await inEachDatabase(cluster, (await released.loadRedis()).startGateway, async (redis, name) => {
-        await redis.mset({ string: name, marked: marker });
-        await redis.hset('hash', { name, empty: '' });
-        await redis.expire('hash', 3_600);
-        await redis.sadd('set', name, 'other');
-        await redis.zadd('sorted', 1.5, name, '-inf', 'first');
-        await redis.rpush('list', name, 'twice', 'twice');
-      });
-      crash = await killDuringCommits(cluster);
-      const nodes = cluster.nodes.map((node) => createLocalNode({ ...node, arguments: cluster.flags }));
-      for (const node of nodes) stage.atEnd(() => node.kill());
-      await startAgain(nodes);
-      client = stage.client(endpointsOf(cluster));
+  beforeAll(async () => {
+    const released = await loadReleased(release);
+    cluster = await startReleasedCluster(stage, released);
+    await inEachDatabase(cluster, (await released.loadRedis()).startGateway, async (redis, name) => {
+      await redis.mset({ string: name, marked: marker });
+      await redis.hset('hash', { name, empty: '' });
+      await redis.expire('hash', 3_600);
+      await redis.sadd('set', name, 'other');
+      await redis.zadd('sorted', 1.5, name, '-inf', 'first');
+      await redis.rpush('list', name, 'twice', 'twice');
     });
+    crash = await killDuringCommits(stage, cluster);
+    const nodes = cluster.nodes.map((node) => createLocalNode({ ...node, arguments: cluster.flags }));
+    for (const node of nodes) stage.atEnd(() => node.kill());
+    await startAgain(nodes);
+    client = stage.client(endpointsOf(cluster));
+  });
 
-    it('its unfinished commits are applied whole if they were decided, and dropped whole if not', async () => {
-      const valuesOf = async (commit: string) => [...new Set(await client.getMany(keysOf(commit)))];
-      for (const commit of [...crash.acknowledged, ...crash.committed])
-        expect(await valuesOf(commit)).toEqual(['new']);
-      for (const commit of crash.undecided) expect(await valuesOf(commit)).toEqual(['old']);
-      for (const commit of crash.commits) {
-        expect([['old'], ['new']]).toContainEqual(await valuesOf(commit));
-        expect(await client.commit({ writes: putsOf(commit, 'free') })).toMatchObject({ applied: true });
-      }
-    });
+  it('its unfinished commits are applied whole if they were decided, and dropped whole if not', async () => {
+    const valuesOf = async (commit: string) => [...new Set(await client.getMany(keysOf(commit)))];
+    for (const commit of [...crash.acknowledged, ...crash.committed])
+      expect(await valuesOf(commit)).toEqual(['new']);
+    for (const commit of crash.undecided) expect(await valuesOf(commit)).toEqual(['old']);
+    for (const commit of crash.commits) {
+      expect([['old'], ['new']]).toContainEqual(await valuesOf(commit));
+      expect(await client.commit({ writes: putsOf(commit, 'free') })).toMatchObject({ applied: true });
+    }
+  });
 
-    it('the directories of its nodes open whole, with intents and statuses', async () => {
-      for (const directory of crash.directories) await expectNodeStoreToOpen(cluster.released, directory, 5);
-    });
+  it('the directories of its nodes open whole, with intents and statuses', async () => {
+    for (const directory of crash.directories) await expectNodeStoreToOpen(cluster.released, directory, 5);
+  });
 
-    it('the gateway of today finds the collections of its gateway, each in its database', () =>
-      inEachDatabase(cluster, startGateway, async (redis, name) => {
-        expect(await redis.get('string')).toBe(name);
-        expect(await redis.getBuffer('marked')).toEqual(marker);
-        expect(await redis.hgetall('hash')).toEqual({ name, empty: '' });
-        expect(await redis.ttl('hash')).toBeGreaterThan(0);
-        expect((await redis.smembers('set')).sort()).toEqual([name, 'other']);
-        expect(await redis.zrange('sorted', '0', '-1')).toEqual(['first', name]);
-        expect(await redis.zscore('sorted', name)).toBe('1.5');
-        expect(await redis.lrange('list', 0, -1)).toEqual([name, 'twice', 'twice']);
-      }));
+  it('the gateway of today finds the collections of its gateway, each in its database', () =>
+    inEachDatabase(cluster, startGateway, async (redis, name) => {
+      expect(await redis.get('string')).toBe(name);
+      expect(await redis.getBuffer('marked')).toEqual(marker);
+      expect(await redis.hgetall('hash')).toEqual({ name, empty: '' });
+      expect(await redis.ttl('hash')).toBeGreaterThan(0);
+      expect((await redis.smembers('set')).sort()).toEqual([name, 'other']);
+      expect(await redis.zrange('sorted', '0', '-1')).toEqual(['first', name]);
+      expect(await redis.zscore('sorted', name)).toBe('1.5');
+      expect(await redis.lrange('list', 0, -1)).toEqual([name, 'twice', 'twice']);
+    }));
 
-    it('directories of its embedded store open whole', () =>
-      expectEmbeddedStoreToOpen(stage, cluster.released));
-  },
-);
+  it('directories of its embedded store open whole', () =>
+    expectEmbeddedStoreToOpen(stage, cluster.released));
+});
 
 function endpointsOf({ nodes }: ReleasedCluster): string[] {
   return nodes.map(({ address }) => address);
@@ -111,7 +111,7 @@ async function inEachDatabase(
  * Kills all nodes when a commit is acknowledged, which is before its keys are settled. The kill is repeated until the disks hold the
  * intents of both a committed and an undecided transaction.
  */
-async function killDuringCommits(cluster: ReleasedCluster) {
+async function killDuringCommits(stage: Stage, cluster: ReleasedCluster) {
   const { released, nodes } = cluster;
   for (const attempt of range(20)) {
     const commits = range(commitCount).map((index) => `commit/${attempt}/${index}`);
