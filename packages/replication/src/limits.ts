@@ -177,6 +177,13 @@ export const roundResendMs = 500;
 /** The steps that one commit has in flight. All 1,024 at once could block an event loop until clients take its node for sick. */
 export const commitStepsAtOnce = 256;
 
+/**
+ * @limit The bytes of old values that a node writes again at a time for one commit. A commit on several keys copies each value that it
+ * replaces or deletes. If these are more, and three quarters of its time do not suffice, it is refused as too large.
+ * @remarks Other operations wait behind these bytes in links and logs. Fewer would cost more round trips between regions.
+ */
+export const commitBytesAtOnce = 4 * 1024 * 1024;
+
 /** The longest random pause between two ballots of a batch. The bound begins at a millisecond, and doubles with each failure. */
 export const ballotPauseMsMax = 64;
 

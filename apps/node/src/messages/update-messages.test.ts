@@ -1,9 +1,9 @@
 import { describe, expect, it } from '@jest/globals';
 import { timestampOf } from '@kv/hlc';
-import { RequestHeader, UpdateRequest } from '@kv/proto/internal';
+import { RequestHeader, UpdateRequest, UpdateResponse } from '@kv/proto/internal';
 import type { Update } from '@kv/replication';
 
-import { fromUpdateRequest, toUpdateRequest } from './update-messages.js';
+import { fromUpdateRequest, fromUpdateResult, toUpdateRequest, toUpdateResult } from './update-messages.js';
 
 const key = Buffer.from('key');
 const value = Buffer.from('value');
@@ -25,6 +25,14 @@ describe('an update that a member forwards', () => {
     const message = fromUpdateRequest({ key, update }, RequestHeader.create());
     const arrived = UpdateRequest.decode(UpdateRequest.encode(message).finish());
     expect(toUpdateRequest(arrived).update).toEqual(update);
+  });
+
+  it('is answered with the length of an old value that is left out', () => {
+    const result = { before: { value, version, expiresAtMs: 0 }, after: undefined };
+    const message = fromUpdateResult(result, { key, update: { kind: 'read' }, omitPrevious: true });
+    const sent = UpdateResponse.encode({ ...message, header: undefined }).finish();
+    const { before, beforeBytes } = toUpdateResult(UpdateResponse.decode(sent));
+    expect([before.value?.length, beforeBytes]).toEqual([0, value.length]);
   });
 
   it.each([0, 99])('is refused as not applied if its kind is %d', (kind: number) => {

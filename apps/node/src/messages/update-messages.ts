@@ -61,11 +61,12 @@ export function fromUpdateResult(
   return {
     before: fromKeyState(before, { omitsValue: omitPrevious === true && !isConflict }),
     after: after && fromKeyState(after, { omitsValue: update.kind !== 'increment' }),
+    beforeBytes: before.value?.length,
   };
 }
 
-export function toUpdateResult({ before, after }: UpdateResponse): UpdateResult {
-  return { before: toKeyState(before), after: after && toKeyState(after) };
+export function toUpdateResult({ before, after, beforeBytes }: UpdateResponse): UpdateResult {
+  return { before: toKeyState(before), after: after && toKeyState(after), beforeBytes };
 }
 
 /** Writes the arguments of the update into the message, and returns its kind. `toUpdate` is the reverse. */

@@ -13,12 +13,18 @@
  * a put that has replaced one intent, and then the old entry of a key that was not prepared yet. Step 2 proves that all intents stood at
  * one moment. The transaction takes effect at that moment, and a plain write that replaces an intent later is ordered after it.
  */
-import { isKvError, KvError } from '@kv/errors';
+import { commitTooLarge } from '@kv/arguments';
+import { isKvError, KvError, toKvError } from '@kv/errors';
 import { compareVersions, physicalMs, type Version } from '@kv/hlc';
 import { type TransactionId, transactionIdNear } from '@kv/storage';
 
 import { errorWithOutcome, untimedError } from '../../errors.js';
-import { decisionReserveMsMax, decisionReserveShare } from '../../limits.js';
+import {
+  commitBytesAtOnce,
+  commitStallMs,
+  decisionReserveMsMax,
+  decisionReserveShare,
+} from '../../limits.js';
 import type { Caller } from '../caller.js';
 import {
   type Context,
@@ -33,7 +39,14 @@ import {
 import { Operation } from '../operation.js';
 import type { CallOptions } from '../requests.js';
 import { queueOwnersOf } from '../updates/forwarding.js';
-import { hasIntentOf, holds, type KeyState, stateOf, type Update } from '../updates/update.js';
+import {
+  hasIntentOf,
+  holds,
+  type KeyState,
+  stateOf,
+  type Update,
+  type UpdateResult,
+} from '../updates/update.js';
 import type { CheckedCommit, CommitKey, CommitResult } from './commit-request.js';
 import { decide, finish, paced, runStep, settle } from './status.js';
 
@@ -49,6 +62,8 @@ export class Commit extends Operation<never, never, CommitResult> {
   readonly #written: readonly CommitKey[];
   /** The steps before the decision end this long before the deadline, so that the caller learns `not-applied` in time. */
   readonly #reserveMs: number;
+  /** The length of the old value of each key that a step has reached. */
+  readonly #oldLengths = new Map<Uint8Array, number>();
   #isDeciding = false;
 
   constructor(context: Context, request: CheckedCommit, options: CallOptions, caller: Caller<CommitResult>) {
@@ -85,7 +100,9 @@ export class Commit extends Operation<never, never, CommitResult> {
     const { key, condition, write } = this.#request.keys[0]!;
     this.#isDeciding = write !== undefined;
     const update: Update = write === undefined ? { kind: 'read' } : { kind: 'write', ...write, condition };
-    const { before, after } = await this.#deciding(this.#step(key, update));
+    const result = await this.#deciding(this.#step(key, update));
+    this.#measure(key, result);
+    const { before, after } = result;
     if (holds(condition, before)) this.#answer(after === undefined ? [] : [after.version]);
     else this.#refuse(['check-failed']);
   }
@@ -183,12 +200,26 @@ export class Commit extends Operation<never, never, CommitResult> {
 
   #find(key: Uint8Array, update: Update, judge: (state: KeyState) => Finding): Promise<Finding> {
     return this.#step(key, update).then(
-      ({ before, after }) => {
+      (result) => {
+        this.#measure(key, result);
         this.progressedAtMs = this.context.clock.monotonicMs();
-        return judge(after ?? before);
+        return judge(result.after ?? result.before);
       },
       (error: unknown) => errorWithOutcome(error, 'not-applied'),
     );
+  }
+
+  /** A home of release 0.5 sends an empty value and no length, so this member's copy stands in. */
+  #measure(key: Uint8Array, { before: { value }, beforeBytes }: UpdateResult): void {
+    if (value === undefined || this.#oldLengths.has(key)) return;
+    this.#oldLengths.set(
+      key,
+      beforeBytes ?? (value.length || (ownCopy(this.context, key)?.value.length ?? 0)),
+    );
+  }
+
+  #oldBytesOf(keys: readonly CommitKey[]): number {
+    return keys.reduce((bytes, { key }) => bytes + (this.#oldLengths.get(key) ?? 0), 0);
   }
 
   /** The client's bounds limit every step that makes a version (rule 11). */
@@ -209,7 +240,14 @@ export class Commit extends Operation<never, never, CommitResult> {
   }
 
   #answer(versions: readonly Version[]): void {
-    this.resolve({ applied: true, versions, failedKeys: [], serverTime: serverTime(this.context) });
+    const oldValueBytes = this.#oldBytesOf(this.#request.keys);
+    this.resolve({
+      applied: true,
+      versions,
+      failedKeys: [],
+      oldValueBytes,
+      serverTime: serverTime(this.context),
+    });
   }
 
   #refuse(findings: readonly Finding[]): void {
@@ -217,11 +255,36 @@ export class Commit extends Operation<never, never, CommitResult> {
       .filter((_, index) => findings[index] === 'check-failed')
       .map(({ key }) => key);
     this.context.counters[failedKeys.length > 0 ? 'failedChecks' : 'disturbedCommits'] += 1;
-    this.resolve({ applied: false, versions: [], failedKeys, serverTime: serverTime(this.context) });
+    const oldValueBytes = this.#oldBytesOf(this.#request.keys);
+    this.resolve({
+      applied: false,
+      versions: [],
+      failedKeys,
+      oldValueBytes,
+      serverTime: serverTime(this.context),
+    });
   }
 
   #fail(error: unknown): void {
-    this.reject(errorWithOutcome(error, this.#isDeciding ? 'unknown' : 'not-applied'));
+    if (this.#isDeciding) this.reject(errorWithOutcome(error, 'unknown'));
+    else this.reject(errorWithOutcome(this.#tooMuchToCopy(toKvError(error)) ?? error, 'not-applied'));
+  }
+
+  /**
+   * Returns the refusal of a commit whose time has ended while it was copying large values. Clients would answer a time-out with
+   * ever shorter attempts, which copy the values again, and the last of which may end `unknown`.
+   */
+  #tooMuchToCopy({ code, required }: KvError): KvError | undefined {
+    // A forwarded step that runs out of time looks like an owner that does not answer.
+    const isUnanswered = code === 'timeout' || (code === 'unavailable' && required === undefined);
+    const isTimedOut = isUnanswered && this.timeLeftMs() <= Math.ceil(this.elapsedMs());
+    const hasStalled = this.context.clock.monotonicMs() - this.progressedAtMs > commitStallMs;
+    const bytes = this.#oldBytesOf(this.#written);
+    if (!isTimedOut || hasStalled || bytes <= commitBytesAtOnce) return undefined;
+    return commitTooLarge(
+      Math.floor(this.elapsedMs() + this.timeLeftMs() - this.#reserveMs),
+      `ms to copy the values that it replaces or deletes, which was too short for ${bytes} bytes or more; split it into smaller commits`,
+    );
   }
 }
 

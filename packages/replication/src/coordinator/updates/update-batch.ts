@@ -2,7 +2,7 @@
  * The updates that waited for one key, decided together by single-decree Paxos on that key (rules 26, 27, 29 and 31):
  *
  * 1. read: if they would change nothing, a strong read answers them
- * 2. timestamp: each gets its own, and the last is the ballot
+ * 2. timestamp: each gets its own, and the last is the ballot. A transaction's ballot on a large value then waits (`rewrite-pacer.ts`)
  * 3. promise: a quorum of the owners promises the ballot and shows its records (`ballot.ts`); the newest is the base (`base.ts`)
  * 4. apply: the functions run on the base, in order (`run-updates.ts`)
  * 5. accept: the last state is written, stamped with the ballot. A quorum that stores it releases all results
@@ -37,6 +37,7 @@ import {
 } from './ballot.js';
 import { chooseBase } from './base.js';
 import type { QueuedUpdate } from './queued-update.js';
+import type { RewritePacer } from './rewrite-pacer.js';
 import { type AskedFirst, type Ballot, Round } from './round.js';
 import { assertChanges, runUpdates, runUpdatesUpTo, wouldChange } from './run-updates.js';
 import { type Timestamps, timestampUpdates } from './timestamps.js';
@@ -52,6 +53,7 @@ import {
 } from './update.js';
 
 export interface BatchPorts {
+  readonly pacer: RewritePacer;
   /** Returns the context of the newest view. */
   newest(): Context;
   /** A strong read that shows intents, and fails where it would have to join the queue. */
@@ -103,7 +105,7 @@ export class UpdateBatch {
         const isFirst = failures === 0;
         const writing = isFirst ? this.#writeWithoutPromises(context, own) : undefined;
         if (writing === undefined && this.#readsFirst(own) && (await this.#answerByRead())) return;
-        if (await (writing ?? this.#tryBallot({ isFirst }))) return;
+        if (await (writing ?? this.#tryBallot(own, { isFirst }))) return;
       }
     } catch (error) {
       reportDefect(this.#ports.newest(), error);
@@ -168,11 +170,25 @@ export class UpdateBatch {
   // Timestamp, promise
 
   /** @returns false if another ballot is needed */
-  async #tryBallot({ isFirst }: { readonly isFirst: boolean }): Promise<boolean> {
+  async #tryBallot(
+    own: RecordView | undefined,
+    { isFirst }: { readonly isFirst: boolean },
+  ): Promise<boolean> {
     if (!this.#isAwaited()) return true;
     const issuing = timestampUpdates(this.#ports.newest(), this.#updates, this.#above);
     const timestamps = 'ballot' in issuing ? issuing : await issuing;
     if (timestamps === undefined) return true;
+    // The wait follows the timestamps, because the client's bound for them passes long before its deadline (rule 11).
+    const turn = this.#ports.pacer.turnOf(this.#updates, own?.bytes.length ?? 0);
+    const endTurn = turn && (await turn);
+    try {
+      return !this.#updates.some(isAwaited) || (await this.#runBallot(timestamps, { isFirst }));
+    } finally {
+      endTurn?.();
+    }
+  }
+
+  async #runBallot(timestamps: Timestamps, { isFirst }: { readonly isFirst: boolean }): Promise<boolean> {
     const context = this.#ports.newest();
     const ballot = { key: this.#key, stamp: timestamps.ballot, deadlineAtMs: this.#deadlineAtMs };
     context.decisions.assert(

@@ -9,6 +9,7 @@ import type { CallOptions, GetResult } from '../requests.js';
 import { closeStatus } from '../transactions/status.js';
 import { ForwardedUpdate, queueOwnersOf } from './forwarding.js';
 import { KeyQueue, type QueuePorts } from './key-queue.js';
+import { RewritePacer } from './rewrite-pacer.js';
 import type { UpdateRequest, UpdateResult } from './update.js';
 
 export class Updates {
@@ -29,6 +30,7 @@ export class Updates {
           undefined,
         ),
       send: (round) => current().round(round),
+      pacer: new RewritePacer(),
       isQuiet: () => this.#queues.size <= fewOperations,
       hasBetterOwner: (key) => {
         const { context } = current();

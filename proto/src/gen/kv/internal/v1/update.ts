@@ -87,7 +87,11 @@ export interface UpdateResponse {
     | KeyState
     | undefined;
   /** The recent delay of this member's event loop. The sender takes on less work while it is long. */
-  loopDelayMs?: number | undefined;
+  loopDelayMs?:
+    | number
+    | undefined;
+  /** The length of the value in `before`, even if that value is left out. */
+  beforeBytes?: number | undefined;
 }
 
 export interface ProgressRequest {
@@ -546,6 +550,7 @@ class UpdateResponseFields implements UpdateResponse {
   before: UpdateResponse["before"] = undefined;
   after: UpdateResponse["after"] = undefined;
   loopDelayMs: UpdateResponse["loopDelayMs"] = undefined;
+  beforeBytes: UpdateResponse["beforeBytes"] = undefined;
 }
 
 function createBaseUpdateResponse(): UpdateResponse {
@@ -565,6 +570,9 @@ export const UpdateResponse = {
     }
     if (message.loopDelayMs !== undefined) {
       writer.uint32(32).uint32(message.loopDelayMs);
+    }
+    if (message.beforeBytes !== undefined) {
+      writer.uint32(40).uint32(message.beforeBytes);
     }
     return writer;
   },
@@ -604,6 +612,13 @@ export const UpdateResponse = {
 
           message.loopDelayMs = reader.uint32();
           continue;
+        case 5:
+          if (tag !== 40) {
+            break;
+          }
+
+          message.beforeBytes = reader.uint32();
+          continue;
       }
       if ((tag & 7) === 4 || tag === 0) {
         break;
@@ -628,6 +643,7 @@ export const UpdateResponse = {
       ? KeyState.fromPartial(object.after)
       : undefined;
     message.loopDelayMs = object.loopDelayMs ?? undefined;
+    message.beforeBytes = object.beforeBytes ?? undefined;
     return message;
   },
 };
