@@ -1,12 +1,14 @@
-/** All nodes of a release are killed in the middle of commits, and today's nodes start on their directories. */
+/** All nodes of a release end in the middle of commits, and today's nodes start on their directories. */
 import { cp } from 'node:fs/promises';
 
 import { beforeAll, describe, expect, it, jest } from '@jest/globals';
 import type { KvClient } from '@kv/client';
+import type { NodeComposition } from '@kv/node';
 import { startGateway } from '@kv/redis';
 import { Redis } from 'ioredis';
 
 import { createLocalNode } from '../src/index.js';
+import { eventually } from './eventually.js';
 import { range } from './in-flight.js';
 import { fifthRelease, fourthRelease, isInHistory, loadReleased } from './released.js';
 import { expectEmbeddedStoreToOpen, expectNodeStoreToOpen, intentsIn } from './released-store.js';
@@ -25,9 +27,9 @@ const putsOf = (commit: string, value: string) =>
 const marker = Buffer.from('fc3d97055ab46d33fe250944634f7561', 'hex');
 
 (isInHistory(fourthRelease) ? describe : describe.skip).each([
-  ['0.4', fourthRelease],
-  ['0.5', fifthRelease],
-])('the data of release %s (needs the git history)', (_, release) => {
+  ['0.4', fourthRelease, killDuringCommits],
+  ['0.5', fifthRelease, stopDuringCommits],
+])('the data of release %s (needs the git history)', (_, release, interrupt) => {
   const stage = createStage();
   let cluster: ReleasedCluster;
   let crash: Awaited<ReturnType<typeof killDuringCommits>>;
@@ -44,7 +46,7 @@ const marker = Buffer.from('fc3d97055ab46d33fe250944634f7561', 'hex');
       await redis.zadd('sorted', 1.5, name, '-inf', 'first');
       await redis.rpush('list', name, 'twice', 'twice');
     });
-    crash = await killDuringCommits(stage, cluster);
+    crash = await interrupt(stage, cluster);
     const nodes = cluster.nodes.map((node) => createLocalNode({ ...node, arguments: cluster.flags }));
     for (const node of nodes) stage.atEnd(() => node.kill());
     await startAgain(nodes);
@@ -129,18 +131,70 @@ async function killDuringCommits(stage: Stage, cluster: ReleasedCluster) {
     );
     await Promise.all(nodes.map((node) => node.kill()));
     await writer.close();
-
-    // Only copies are opened here, so that today's nodes have to recover from the crash themselves.
-    const directories = await Promise.all(nodes.map(() => stage.directory()));
-    for (const [index, node] of nodes.entries())
-      await cp(node.dataDirectory, directories[index]!, { recursive: true });
-    const found = await intentsIn(released, directories);
-    const commitsWith = (keys: Set<string>) =>
-      commits.filter((commit) => keysOf(commit).some((key) => keys.has(key)));
-    const [committed, undecided] = [commitsWith(found.committed), commitsWith(found.undecided)];
-    if (committed.length > 0 && undecided.length > 0)
-      return { commits, acknowledged, committed, undecided, directories };
+    const left = await leftoversOf(stage, cluster, commits);
+    if (left.committed.length > 0 && left.undecided.length > 0) return { ...left, acknowledged };
     await startAgain(nodes);
   }
   throw new Error('no kill has left the intents of both a committed and an undecided transaction');
+}
+
+/**
+ * Release 0.5 settles as it acknowledges, so a kill comes too late. Its nodes run in this process instead, and lose all settles and the
+ * second decision.
+ */
+async function stopDuringCommits(stage: Stage, cluster: ReleasedCluster) {
+  const { released, nodes, releasedClient: writer } = cluster;
+  const commits = ['decided', 'undecided'];
+  await writer.putMany(commits.flatMap(keysOf).map((key) => [key, 'old']));
+  await Promise.all(nodes.map((node) => node.kill()));
+  const lost = new Set(['settle']);
+  const unsettled: (() => number)[] = [];
+  const composition: NodeComposition = {
+    decisions: {
+      runStep: (step, submit) =>
+        lost.has(step.update.kind) ? Promise.reject(new Error('lost')) : submit(step),
+    },
+    observer: { opened: ({ engine }) => void unsettled.push(() => engine.stats().unsettled) },
+  };
+  const ignore = (): void => undefined;
+  const logger = { debug: ignore, info: ignore, warn: ignore, error: ignore };
+  const peers = nodes.map(({ id, address }) => ({ id, address }));
+  const running = await Promise.all(
+    nodes.map(async ({ id, port, dataDirectory }) => {
+      const options = { id, port, dataDirectory, peers, purgeDelayMs: 600_000 };
+      const node = await released.node.createNode(
+        options,
+        released.node.systemPorts({ logger }),
+        composition,
+      );
+      stage.atEnd(() => node.stop());
+      await node.serving();
+      return node;
+    }),
+  );
+  await writer.put('connected', '', { consistency: 'all' });
+  await writer.commit({ writes: putsOf('decided', 'new') });
+  lost.add('decide');
+  await expect(writer.commit({ writes: putsOf('undecided', 'new') })).rejects.toMatchObject({
+    outcome: 'unknown',
+  });
+  await eventually('each node has all intents and the status', () =>
+    unsettled.every((count) => count() > commits.flatMap(keysOf).length),
+  );
+  await Promise.all(running.map((node) => node.stop()));
+  const left = await leftoversOf(stage, cluster, commits);
+  expect(left).toMatchObject({ committed: ['decided'], undecided: ['undecided'] });
+  return { ...left, acknowledged: ['decided'] };
+}
+
+async function leftoversOf(stage: Stage, { released, nodes }: ReleasedCluster, commits: readonly string[]) {
+  // Only copies are opened here, so that today's nodes have to recover from the crash themselves.
+  const directories = await Promise.all(nodes.map(() => stage.directory()));
+  for (const [index, node] of nodes.entries())
+    await cp(node.dataDirectory, directories[index]!, { recursive: true });
+  const found = await intentsIn(released, directories);
+  const commitsWith = (keys: Set<string>) =>
+    commits.filter((commit) => keysOf(commit).some((key) => keys.has(key)));
+  const [committed, undecided] = [commitsWith(found.committed), commitsWith(found.undecided)];
+  return { commits, committed, undecided, directories };
 }
