@@ -9,7 +9,6 @@ import { createCommittingCluster, requestOf } from './model/committing-cluster.j
 const large = 'x'.repeat(500_000);
 const keys = Array.from({ length: 27 }, (_, index) => `k${index}`);
 const writesOf = (value: string | undefined) => Object.fromEntries(keys.map((key) => [key, value]));
-const oldValueBytes = keys.length * large.length;
 /** The writes of one turn may still be in flight at an owner when the next turn begins. */
 const bytesAtOnceMax = 2 * (commitBytesAtOnce + large.length);
 
@@ -46,7 +45,7 @@ describe.each([
     // The client's bound passes during the first turn.
     const upperBound = timestampOf(cluster.clock.nowMs() + 10);
     const commit = cluster.send({ ...requestOf({ writes: writesOf(value) }), upperBound });
-    expect(await inTime(cluster, commit)).toMatchObject({ applied: true, oldValueBytes });
+    expect(await inTime(cluster, commit)).toMatchObject({ applied: true });
     await cluster.pass(500);
     expect(cluster.unsettled()).toEqual([0, 0, 0, 0]);
     expect(await cluster.get('k26')).toBe(value);
@@ -55,7 +54,7 @@ describe.each([
 
   it('writes nothing if it only checks them', async () => {
     const { cluster, checks, work } = await filled();
-    expect(await cluster.commit({ checks })).toMatchObject({ applied: true, oldValueBytes });
+    expect(await cluster.commit({ checks })).toMatchObject({ applied: true });
     expect(work.bytesAtOnce).toBe(0);
   });
 

@@ -20,7 +20,7 @@ export class LimitController {
   readonly limitMin: number;
   #adjustedAtMs = -Infinity;
   #delayMs = 0;
-  /** The longest delay of another member that was heard of since the last adjustment. */
+  /** The longest delay that was heard of since the last adjustment. */
   #heardDelayMs: number | undefined = undefined;
   /** When an update last went to another member, unless an answer has come since. */
   #forwardedAtMs = -Infinity;
@@ -37,7 +37,7 @@ export class LimitController {
     return nowMs - this.#adjustedAtMs >= workLimitIntervalMs;
   }
 
-  /** Notes the delay in the event loop of a member that runs updates for this node. */
+  /** Notes the delay in the event loop of a member that runs updates for this node, or in the queue of a contended key. */
   heard(delayMs: number): void {
     this.#forwardedAtMs = -Infinity;
     this.#heardDelayMs = Math.max(this.#heardDelayMs ?? 0, delayMs);

@@ -43,6 +43,8 @@ export interface LimitedOperation extends LimitedCall {
 /** Operations that began at about the same time. They grow old together, so that none needs a clock or a place in a list. */
 export interface Cohort {
   cost: number;
+  /** The cost of its heaviest operation, which may need a millisecond for each unit. */
+  heaviest: number;
 }
 
 export interface WorkLimitPorts {
@@ -79,10 +81,11 @@ export class WorkLimit {
   /** The queues that are not empty, in the order of their turns. */
   readonly #queues = new Set<Queue>();
   /** Only the last two cohorts count against the limit. */
-  #young: Cohort = { cost: 0 };
-  #old: Cohort = { cost: 0 };
+  #young: Cohort = { cost: 0, heaviest: 0 };
+  #old: Cohort = { cost: 0, heaviest: 0 };
   /** The operations in flight that have passed the queue. They have a limit of their own, or they could starve it. */
-  readonly #passed: Cohort = { cost: 0 };
+  readonly #passed: Cohort = { cost: 0, heaviest: 0 };
+  #agedAtMs = -Infinity;
   #peak = 0;
   #isServingDue = false;
   #isSweepDue = false;
@@ -151,6 +154,7 @@ export class WorkLimit {
     const countedCost = Math.min(cost, Math.floor(limit * workShareMax));
     if (this.#inFlight + countedCost > limit) return false;
     join(this.#young, operation, countedCost);
+    if (cost > this.#young.heaviest) this.#young.heaviest = cost;
     if (this.#inFlight > this.#peak) this.#peak = this.#inFlight;
     this.#sweepLater();
     operation.run(waitedMs);
@@ -211,8 +215,10 @@ export class WorkLimit {
   /** Operations that outlast an interval in which the event loops were prompt wait for a node, a disk or their keys. They are no load. */
   #forgetStuck(nowMs: number): void {
     if (this.#controller.delayMsAt(nowMs) > loopDelayMsTarget) return;
+    if (this.#old.cost > 0 && nowMs - this.#agedAtMs < this.#old.heaviest) return;
+    this.#agedAtMs = nowMs;
     this.#old = this.#young;
-    this.#young = { cost: 0 };
+    this.#young = { cost: 0, heaviest: 0 };
   }
 
   get #inFlight(): number {

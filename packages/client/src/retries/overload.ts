@@ -58,6 +58,7 @@ export class Overload {
     if (!isUnderLoad && !hasWaited) return false;
     const leftMs = endsAtMs - nowMs;
     if (isUnderLoad && leftMs < bounds.timeoutMs * reserveShare) return true;
+    if (!operation.isWrite && bounds.stage === undefined) return false;
     const neededMs = Math.min(reserveLatencies * window!.slowestMs(nowMs), bounds.timeoutMs / 2);
     return leftMs + this.graceMs(operation, nowMs) < neededMs;
   }

@@ -61,8 +61,8 @@ export interface CoordinatorPorts {
   readonly timers: Timers;
   /** The default is `soundDecisions`. */
   readonly decisions?: Decisions | undefined;
-  /** Says how long messages wait for an event loop because of load. */
-  readonly load?: { readonly delayMs: number } | undefined;
+  /** Says how long messages wait for an event loop because of load, and hears of waits that load causes elsewhere. */
+  readonly load?: { readonly delayMs: number; heard?(delayMs: number): void } | undefined;
   /** Fetches a page of a scan or a range once the node has time for it. `bytes` is its expected size. By default no page waits. */
   readonly admitPage?: <Page>(
     page: { readonly bytes: number; readonly timeoutMs: number; readonly client: object | undefined },

@@ -185,6 +185,7 @@ function createContext(
     forwarder: ports.forwarder,
     health: ports.health,
     load: ports.load,
+    admitPage: ports.admitPage,
     random: ports.random,
     observer: ports.observer,
     onDefect: ports.onDefect,

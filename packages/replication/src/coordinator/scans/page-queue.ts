@@ -9,13 +9,13 @@ import type { Timers } from '../../ports.js';
 
 interface Client {
   pages: number;
-  /** The size of its last page, which the next one is expected to have too. */
-  pageBytes: number;
   /** The callbacks that start this client's waiting pages, the oldest first. */
   readonly waiting: Set<() => void>;
 }
 
 export class PageQueue {
+  /** The size of the values in the last page, which the next one is expected to have too. */
+  lastBytes = 0;
   readonly #timers: Timers;
   /** The clients that have pages in flight or waiting, in the order of their turns. */
   readonly #clients = new Map<object, Client>();
@@ -32,13 +32,13 @@ export class PageQueue {
   async run<Page>(
     id: object,
     { timeoutMs, signal }: { readonly timeoutMs: number; readonly signal: AbortSignal | undefined },
-    fetch: (client: Pick<Client, 'pageBytes'>) => Promise<Page>,
+    fetch: () => Promise<Page>,
   ): Promise<Page> {
-    const client = this.#clients.get(id) ?? { pages: 0, pageBytes: 0, waiting: new Set() };
+    const client = this.#clients.get(id) ?? { pages: 0, waiting: new Set() };
     this.#clients.set(id, client);
     const hasPlace = this.#take(client) || (await this.#wait(client, timeoutMs, signal));
     try {
-      if (hasPlace) return await fetch(client);
+      if (hasPlace) return await fetch();
       if (signal?.aborted === true)
         throw new KvError('timeout', 'the caller gave up', { cause: signal.reason });
       throw new KvError('overloaded', 'too many scans and ranges wait on this node');

@@ -39,14 +39,14 @@ export function fetchPage(context: Context, request: PageRequest, options: CallO
     const confirms = offersUpdates(context) || page.records.some(({ hasIntent }) => hasIntent);
     return confirms ? confirmPage(context, page, request, left) : page;
   };
-  return pages.run(client, { timeoutMs: boundedTimeoutMs(context, options), signal }, async (reader) => {
+  return pages.run(client, { timeoutMs: boundedTimeoutMs(context, options), signal }, async () => {
     const expected = {
-      bytes: reader.pageBytes,
+      bytes: pages.lastBytes,
       timeoutMs: boundedTimeoutMs(context, left()),
       client: options.client,
     };
     const page = await (context.admitPage?.(expected, fetch) ?? fetch());
-    reader.pageBytes = page.records.reduce((sum, { value }) => sum + value.length, 0);
+    pages.lastBytes = page.records.reduce((sum, { value }) => sum + value.length, 0);
     return page;
   });
 }

@@ -22,8 +22,6 @@ export interface CommitResult {
   readonly versions: readonly Version[];
   /** The keys whose check has failed. A commit that is not applied and names none was disturbed, and may be sent again. */
   readonly failedKeys: readonly Uint8Array[];
-  /** The bytes of the old values that the commit has read or written again. Each key counts once. */
-  readonly oldValueBytes: number;
   readonly serverTime: Timestamp;
 }
 

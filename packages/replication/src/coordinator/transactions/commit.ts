@@ -14,7 +14,7 @@
  * one moment. The transaction takes effect at that moment, and a plain write that replaces an intent later is ordered after it.
  */
 import { commitTooLarge } from '@kv/arguments';
-import { isKvError, KvError, toKvError } from '@kv/errors';
+import { hasCode, isKvError, KvError, toKvError } from '@kv/errors';
 import { compareVersions, physicalMs, type Version } from '@kv/hlc';
 import { type TransactionId, transactionIdNear } from '@kv/storage';
 
@@ -100,9 +100,7 @@ export class Commit extends Operation<never, never, CommitResult> {
     const { key, condition, write } = this.#request.keys[0]!;
     this.#isDeciding = write !== undefined;
     const update: Update = write === undefined ? { kind: 'read' } : { kind: 'write', ...write, condition };
-    const result = await this.#deciding(this.#step(key, update));
-    this.#measure(key, result);
-    const { before, after } = result;
+    const { before, after } = await this.#deciding(this.#step(key, update));
     if (holds(condition, before)) this.#answer(after === undefined ? [] : [after.version]);
     else this.#refuse(['check-failed']);
   }
@@ -205,8 +203,25 @@ export class Commit extends Operation<never, never, CommitResult> {
         this.progressedAtMs = this.context.clock.monotonicMs();
         return judge(result.after ?? result.before);
       },
-      (error: unknown) => errorWithOutcome(error, 'not-applied'),
+      (error: unknown) => {
+        if (hasCode(error, 'timeout') && this.#wasCrowdedOut(key))
+          this.context.load?.heard?.(this.elapsedMs());
+        return errorWithOutcome(error, 'not-applied');
+      },
     );
+  }
+
+  /**
+   * Commits that wait for each other's keys delay no event loop, but their bounds pass long before their deadlines. That is load, unless
+   * the key stands still because it is blocked or lacks its owners (rule 64).
+   */
+  #wasCrowdedOut(key: Uint8Array): boolean {
+    const { context } = this;
+    if (this.timeLeftMs() < this.elapsedMs()) return false;
+    const owners = context.placement.owners(partitionOfKey(context, key));
+    if (!owners.includes(context.placement.self))
+      return !owners.some((owner) => context.health?.avoided.has(owner));
+    return (ownCopy(context, key)?.stamp.timestamp ?? 0) > this.id!.timestamp;
   }
 
   /** A home of release 0.5 sends an empty value and no length, so this member's copy stands in. */
@@ -216,10 +231,6 @@ export class Commit extends Operation<never, never, CommitResult> {
       key,
       beforeBytes ?? (value.length || (ownCopy(this.context, key)?.value.length ?? 0)),
     );
-  }
-
-  #oldBytesOf(keys: readonly CommitKey[]): number {
-    return keys.reduce((bytes, { key }) => bytes + (this.#oldLengths.get(key) ?? 0), 0);
   }
 
   /** The client's bounds limit every step that makes a version (rule 11). */
@@ -240,14 +251,7 @@ export class Commit extends Operation<never, never, CommitResult> {
   }
 
   #answer(versions: readonly Version[]): void {
-    const oldValueBytes = this.#oldBytesOf(this.#request.keys);
-    this.resolve({
-      applied: true,
-      versions,
-      failedKeys: [],
-      oldValueBytes,
-      serverTime: serverTime(this.context),
-    });
+    this.resolve({ applied: true, versions, failedKeys: [], serverTime: serverTime(this.context) });
   }
 
   #refuse(findings: readonly Finding[]): void {
@@ -255,14 +259,7 @@ export class Commit extends Operation<never, never, CommitResult> {
       .filter((_, index) => findings[index] === 'check-failed')
       .map(({ key }) => key);
     this.context.counters[failedKeys.length > 0 ? 'failedChecks' : 'disturbedCommits'] += 1;
-    const oldValueBytes = this.#oldBytesOf(this.#request.keys);
-    this.resolve({
-      applied: false,
-      versions: [],
-      failedKeys,
-      oldValueBytes,
-      serverTime: serverTime(this.context),
-    });
+    this.resolve({ applied: false, versions: [], failedKeys, serverTime: serverTime(this.context) });
   }
 
   #fail(error: unknown): void {
@@ -279,7 +276,7 @@ export class Commit extends Operation<never, never, CommitResult> {
     const isUnanswered = code === 'timeout' || (code === 'unavailable' && required === undefined);
     const isTimedOut = isUnanswered && this.timeLeftMs() <= Math.ceil(this.elapsedMs());
     const hasStalled = this.context.clock.monotonicMs() - this.progressedAtMs > commitStallMs;
-    const bytes = this.#oldBytesOf(this.#written);
+    const bytes = this.#written.reduce((sum, { key }) => sum + (this.#oldLengths.get(key) ?? 0), 0);
     if (!isTimedOut || hasStalled || bytes <= commitBytesAtOnce) return undefined;
     return commitTooLarge(
       Math.floor(this.elapsedMs() + this.timeLeftMs() - this.#reserveMs),
