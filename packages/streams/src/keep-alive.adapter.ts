@@ -6,6 +6,9 @@ import type { Timers } from './ports.js';
 /** The real function is captured here, so that fake timers which a test installs later do not stop connections. */
 const { setImmediate } = globalThis;
 
+/** While this much arrives within each time-out, the pong is only waiting behind large messages. */
+const busyBytes = 64 * 1024;
+
 export interface KeepAliveLimits {
   /** The peer is pinged every `keepAliveMs`, and must answer within `keepAliveTimeoutMs`. */
   readonly keepAliveMs: number;
@@ -36,8 +39,14 @@ export function keepAlive(
   let cancel = (): void => undefined;
   const ask = (): void => {
     if (use !== undefined) use.wasUsed = false;
-    cancel = timers.after(limits.keepAliveTimeoutMs, destroy);
+    awaitPong();
     ping(wait);
+  };
+  const awaitPong = (): void => {
+    const { bytesRead } = socket;
+    cancel = timers.after(limits.keepAliveTimeoutMs, () =>
+      socket.bytesRead - bytesRead >= busyBytes ? awaitPong() : destroy(),
+    );
   };
   const rests = (): boolean => limits.restsWhileUnused === true && use?.wasUsed === false;
   const wait = (): void => {
