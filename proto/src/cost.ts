@@ -5,7 +5,10 @@
 import type { OperationFacts } from './operations.js';
 
 /** This many bytes cost as much as a small put. */
-export const bytesPerCost = 4_096;
+const bytesPerCost = 4_096;
+
+/** A commit on several keys costs this for each of them, and once more for its status. */
+export const commitKeyCost = 10;
 
 /**
  * @param bytes The size of the request, and of the stored values that the call reads or writes again.
@@ -13,5 +16,5 @@ export const bytesPerCost = 4_096;
  */
 export function costOf(kind: OperationFacts['kind'], bytes: number, keys = 1): number {
   const ofKind = kind === 'listing' ? 40 : kind === 'update' ? 5 : 1;
-  return (keys > 1 ? 10 + 10 * keys : ofKind) + Math.floor(bytes / bytesPerCost);
+  return (keys > 1 ? commitKeyCost * (keys + 1) : ofKind) + Math.floor(bytes / bytesPerCost);
 }

@@ -97,7 +97,7 @@ export {
   type ResponseOf,
   type UpdateName,
 } from './operations.js';
-export { bytesPerCost, costOf } from './cost.js';
+export { commitKeyCost, costOf } from './cost.js';
 
 // These convert errors to and from the wire.
 export {

@@ -31,6 +31,9 @@ export const workLimitMin = 256;
 export const workLimitIntervalMs = 100;
 export const workGrowthMax = 1.5;
 
+/** No operation waits for an event loop more often than this, which is twice as often as a commit does. */
+export const loopWaitsMax = 40;
+
 /** A connection is light if it has not waited with more than two operations in flight for this long. */
 export const lightAfterMs = 10_000;
 

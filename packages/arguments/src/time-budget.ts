@@ -7,6 +7,8 @@ export interface StepBounds {
   readonly signal: AbortSignal | undefined;
   /** A step is `later` once a read of its call has been answered. A busy store should finish such calls before it begins others. */
   readonly stage?: 'first' | 'later';
+  /** The time that the call has used before this step. */
+  readonly spentMs?: number;
   /** Under load, a write that was sent in time may take this much longer, so that the deadline does not leave its outcome unknown. */
   readonly overtimeMs?: number;
 }
@@ -56,7 +58,7 @@ export class TimeBudget {
     const leftMs = this.endsAtMs() - this.#ports.clock.monotonicMs();
     if (leftMs <= timeoutMs * reserveShare) throw lateError(lateness());
     const overtimeMs = this.#isDefault ? overtimeMsOf(timeoutMs) : 0;
-    return { timeoutMs: Math.ceil(leftMs), signal, stage, overtimeMs };
+    return { timeoutMs: Math.ceil(leftMs), signal, stage, spentMs: timeoutMs - leftMs, overtimeMs };
   }
 }
 

@@ -86,6 +86,13 @@ export const heldCostMax = windowFirst / 4;
 /** The longest pause after a refusal for load, of the operation and of its window. */
 export const refusedPauseMsMax = 500;
 
+/**
+ * A node has to read a request before it can refuse it. So a window counts the bytes of requests `requestBytesWeight` times, and pauses a
+ * millisecond longer for each `refusedBytesPerMs` of a refused one.
+ */
+export const requestBytesWeight = 4;
+export const refusedBytesPerMs = 100;
+
 /** Under load no operation is sent in the last `reserveShare` of its time, nor with less than `reserveLatencies` times the recent latency. */
 export const reserveShare = 1 / 4;
 export const reserveLatencies = 3;

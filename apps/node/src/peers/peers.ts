@@ -160,7 +160,8 @@ export class Peers {
     // A member that shares no data with this one is otherwise probed too seldom to notice that it is sick.
     this.#ports.peerStates.of(member).isInDoubt = true;
     const { health, workLimit } = this.#ports;
-    workLimit.forwarding();
+    // With several members absent, the key may lack its quorum, and a missing answer says nothing about its home's load.
+    if (health.avoided.size <= 1) workLimit.forwarding();
     const response = await health.unlessSick(member, call).catch((error: unknown) => {
       // A fence means that a client has given up on some node. Its update comes next, and must not wait for the same one.
       if (isFence(update) && error instanceof ReplicaUnreachable) health.suspect(member);

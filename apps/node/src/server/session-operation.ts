@@ -203,17 +203,17 @@ export class Submitted
 
   get cost(): number {
     const { commit } = this;
-    const storedBytes = this.#isUnforeseen ? (this.client?.unforeseenBytes ?? 0) : this.#storedBytes;
+    const storedBytes = this.#isUnforeseen() ? (this.client?.unforeseenBytes ?? 0) : this.#storedBytes;
     const keys = commit && Math.max(commit.checks.length, commit.writes.length);
     return costOf(this.#kind.isUpdate ? 'update' : 'read', this.#takenBytes + storedBytes, keys);
   }
 
-  get #readsValue(): boolean {
+  #readsValue(): boolean {
     return this.isRead ? !this.omitsValue : this.wantPrevious || this.#kind.isUpdate;
   }
 
   /** A node that does not own the key has no copy that could tell the size of the answer. */
-  get #isUnforeseen(): boolean {
+  #isUnforeseen(): boolean {
     return this.isRead && !this.omitsValue && this.#storedBytes === 0;
   }
 
@@ -231,7 +231,7 @@ export class Submitted
     if (this.commit !== undefined) {
       for (const { key } of [...this.commit.checks, ...this.commit.writes])
         this.#storedBytes += engine.largeRecordBytes(key);
-    } else if (this.#readsValue) this.#storedBytes = engine.largeRecordBytes(this.key);
+    } else if (this.#readsValue()) this.#storedBytes = engine.largeRecordBytes(this.key);
     workLimit.enter(this);
   }
 
@@ -259,7 +259,7 @@ export class Submitted
     this.#giveBack();
     const valueBytes = this.omitsValue ? 0 : (this.#kind.valueBytes?.(result as never) ?? 0);
     const { client } = this;
-    if (client !== undefined && this.#isUnforeseen)
+    if (client !== undefined && this.#isUnforeseen())
       client.unforeseenBytes = ((client.unforeseenBytes ?? 0) + valueBytes) >> 1;
     // The load shedder has counted a small value already.
     const refusal = valueBytes > requestOverheadBytes ? this.#host.refusalOfValue(valueBytes) : undefined;

@@ -115,7 +115,7 @@ describe('the work limit', () => {
     const { limit, send, timers, finish } = openLimit();
     send(9);
     expect(limit.delayMs).toBe(100);
-    await finish(4);
+    await finish(7);
     timers.advance(2_000);
     expect(limit.delayMs).toBe(0);
   });

@@ -7,7 +7,7 @@ import { KvError } from '@kv/errors';
 import {
   boundedWaitMs,
   lightAfterMs,
-  loopDelayMsTarget,
+  loopWaitsMax,
   overloadedRetryMs,
   smallCost,
   workLimitIntervalMs,
@@ -97,7 +97,7 @@ export class WorkLimit {
 
   /** The delay that the limit follows, or 0 while the node has little work. */
   get delayMs(): number {
-    return this.#inFlight > this.#controller.limitMin / 2 ? this.#controller.delayMsAt(this.#nowMs()) : 0;
+    return this.#isBusy() ? this.#controller.delayMsAt(this.#nowMs()) : 0;
   }
 
   heard(delayMs: number): void {
@@ -111,7 +111,7 @@ export class WorkLimit {
   /** Runs the operation now or later, or refuses it later. */
   enter(operation: LimitedOperation): void {
     const { cost, client } = operation;
-    if (this.#inFlight + cost > this.#controller.limitMin) this.#adjust();
+    if (this.#inFlight() + cost > this.#controller.limitMin) this.#adjust();
     if (this.#queues.size === 0 && this.#tryToRun(operation, cost, 0)) return;
     const nowMs = this.#nowMs();
     let connection = this.#connections.get(client ?? this);
@@ -152,10 +152,10 @@ export class WorkLimit {
   #tryToRun(operation: LimitedOperation, cost: number, waitedMs: number): boolean {
     const { limit } = this.#controller;
     const countedCost = Math.min(cost, Math.floor(limit * workShareMax));
-    if (this.#inFlight + countedCost > limit) return false;
+    if (this.#inFlight() + countedCost > limit) return false;
     join(this.#young, operation, countedCost);
     if (cost > this.#young.heaviest) this.#young.heaviest = cost;
-    if (this.#inFlight > this.#peak) this.#peak = this.#inFlight;
+    if (this.#inFlight() > this.#peak) this.#peak = this.#inFlight();
     this.#sweepLater();
     operation.run(waitedMs);
     return true;
@@ -187,7 +187,7 @@ export class WorkLimit {
   }
 
   #sweepLater(): void {
-    if (this.#isSweepDue || (this.#queues.size === 0 && this.#inFlight <= this.#controller.limitMin)) return;
+    if (this.#isSweepDue || (this.#queues.size === 0 && !this.#isBusy())) return;
     this.#isSweepDue = true;
     this.#ports.timers.after(workLimitIntervalMs / 4, () => {
       this.#isSweepDue = false;
@@ -209,19 +209,23 @@ export class WorkLimit {
     const demand = this.#queues.size > 0 ? Infinity : this.#peak;
     this.#controller.adjust({ nowMs, loopDelayMs: this.#ports.loopDelay?.currentMs() ?? 0, demand });
     this.#forgetStuck(nowMs);
-    this.#peak = this.#inFlight;
+    this.#peak = this.#inFlight();
   }
 
-  /** Operations that outlast an interval in which the event loops were prompt wait for a node, a disk or their keys. They are no load. */
+  /** Operations that take longer than their cost and the delay of the loops explain wait for a node, a disk or their keys. They are no load. */
   #forgetStuck(nowMs: number): void {
-    if (this.#controller.delayMsAt(nowMs) > loopDelayMsTarget) return;
-    if (this.#old.cost > 0 && nowMs - this.#agedAtMs < this.#old.heaviest) return;
+    const explainedMs = this.#old.heaviest + loopWaitsMax * this.#controller.delayMsAt(nowMs);
+    if (this.#old.cost > 0 && nowMs - this.#agedAtMs < explainedMs) return;
     this.#agedAtMs = nowMs;
     this.#old = this.#young;
     this.#young = { cost: 0, heaviest: 0 };
   }
 
-  get #inFlight(): number {
+  #isBusy(): boolean {
+    return this.#inFlight() > this.#controller.limitMin / 2;
+  }
+
+  #inFlight(): number {
     return this.#young.cost + this.#old.cost;
   }
 

@@ -9,7 +9,10 @@ import {
   congestedMs,
   lateAnswerMs,
   overloadedRetryMs,
+  refusedBytesPerMs,
   refusedPauseMsMax,
+  requestBytesWeight,
+  timestampWindowMs,
   windowBytesMax,
   windowCut,
   windowFirst,
@@ -43,9 +46,11 @@ export class Window {
   #answerBytes = 0;
   #shrunkAtMs = -Infinity;
   #heardAtMs = -Infinity;
-  #fastestMs = Infinity;
+  /** It begins at the longest round trip that the store supports, because the first answers may all be late. */
+  #fastestMs = timestampWindowMs;
   #slowestMs = 0;
   #pauseMs = 0;
+  #opensAtMs = -Infinity;
   #isReleaseDue = false;
   #cancelPause: (() => void) | undefined;
 
@@ -73,8 +78,9 @@ export class Window {
    * @param goesAhead Whether it has had its turn in the line already.
    */
   enter(operation: Windowed, goesAhead: boolean, nowMs: number): boolean {
-    if (this.waiting > 0 || !this.#hasRoom) {
+    if (this.waiting > 0 || !this.#hasRoom() || nowMs < this.#opensAtMs) {
       this.#line.add(operation, goesAhead);
+      if (this.#hasRoom()) this.#releaseSoon();
       return false;
     }
     // What the node could do some time ago says nothing about the next burst.
@@ -92,7 +98,7 @@ export class Window {
     this.#bytes -= operation.countedBytes;
     operation.countedCost = operation.countedBytes = 0;
     if (this.waiting === 0) this.#endPause();
-    else if (!this.#isReleaseDue && this.#cancelPause === undefined) this.#releaseLater();
+    else this.#releaseSoon();
   }
 
   /** Notes a successful attempt, before it leaves. */
@@ -100,7 +106,7 @@ export class Window {
     this.#measure(operation, nowMs);
     this.#fastestMs = Math.min(nowMs - operation.sentAtMs, this.#fastestMs);
     this.#answerBytes += (operation.answerBytes - this.#answerBytes) >> 2;
-    this.#pauseMs = this.#pauseMs > overloadedRetryMs ? this.#pauseMs / 2 : 0;
+    this.#pauseMs = this.#pauseMs >> 1;
     this.#grow(operation, nowMs);
   }
 
@@ -118,20 +124,24 @@ export class Window {
   /** Notes an attempt that the node has not run because of its load, before it leaves. */
   refused(operation: Windowed, nowMs: number): void {
     this.#measure(operation, nowMs);
-    if (this.#size <= operation.countedCost && operation.sentAtMs >= this.#shrunkAtMs)
+    if (this.#size <= operation.countedCost && operation.sentAtMs >= this.#shrunkAtMs) {
       this.#pauseMs = Math.min(refusedPauseMsMax, Math.max(overloadedRetryMs, 2 * this.#pauseMs));
+      const pauseMs = Math.min(congestedMs, this.#pauseMs + operation.bytes / refusedBytesPerMs);
+      this.#opensAtMs = nowMs + pauseMs * (0.5 + this.#ports.random.float() / 2);
+    }
     this.#size = Math.max(1, this.#size - operation.countedCost / 2);
     this.#shrink(operation, 1, nowMs);
   }
 
-  get #hasRoom(): boolean {
+  #hasRoom(): boolean {
     return this.#cost < this.#size && this.#bytes < windowBytesMax;
   }
 
   #count(operation: Windowed): void {
     operation.countedBytes = operation.bytes + this.#answerBytes;
+    const weightedBytes = requestBytesWeight * operation.bytes + this.#answerBytes;
     // A single heavy operation leaves room for others.
-    operation.countedCost = Math.min(operation.costWith(operation.countedBytes), windowFirst / 2);
+    operation.countedCost = Math.min(operation.costWith(weightedBytes), windowFirst / 2);
     this.#cost += operation.countedCost;
     this.#bytes += operation.countedBytes;
   }
@@ -154,12 +164,8 @@ export class Window {
     this.#size = Math.max(sizeMin, Math.min(this.#size, 2 * this.#cost) * windowCut);
   }
 
-  #releaseLater(): void {
-    const { timers, random } = this.#ports;
-    if (this.#pauseMs > 0) {
-      this.#cancelPause = timers.after(this.#pauseMs * (0.5 + random.float() / 2), this.#release);
-      return;
-    }
+  #releaseSoon(): void {
+    if (this.#isReleaseDue || this.#cancelPause !== undefined) return;
     // The answers of one message arrive together, and the operations that take their places should share a message again.
     this.#isReleaseDue = true;
     void Promise.resolve().then(this.#release);
@@ -174,7 +180,9 @@ export class Window {
     const nowMs = this.#ports.clock.monotonicMs();
     this.#endPause();
     this.#isReleaseDue = true;
-    while (this.waiting > 0 && this.#hasRoom) {
+    const pauseMs = this.#opensAtMs - nowMs;
+    if (pauseMs > 0 && this.waiting > 0) this.#cancelPause = this.#ports.timers.after(pauseMs, this.#release);
+    while (pauseMs <= 0 && this.waiting > 0 && this.#hasRoom()) {
       const operation = this.#line.takeFirst();
       this.#count(operation);
       operation.released(nowMs);

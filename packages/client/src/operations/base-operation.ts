@@ -11,7 +11,7 @@
  */
 import { type StepBounds, untraced } from '@kv/arguments';
 import { KvError, type Outcome, toKvError } from '@kv/errors';
-import { costOf, kvErrorFromMessage, type OperationResult } from '@kv/proto';
+import { commitKeyCost, costOf, kvErrorFromMessage, type OperationResult } from '@kv/proto';
 
 import { QueuedRequest } from '../batching/request.js';
 import type { Place } from '../batching/waiting-line.js';
@@ -147,14 +147,20 @@ export abstract class Operation<T = unknown, R = unknown>
     return undefined;
   }
 
-  /** An operation that has begun under load stays so, because it has to get through the work that the burst has left behind. */
-  get isUnderLoad(): boolean {
-    return this.window !== undefined && this.attempts!.overload.wasSeenLately(this.beganAtMs);
+  /** When the application made its call, of which this operation may be a later step. */
+  get calledAtMs(): number {
+    return this.beganAtMs - (this.bounds.spentMs ?? 0);
   }
 
-  /** A first read pays for the write that will follow it. */
+  /** An operation that has begun under load stays so, because it has to get through the work that the burst has left behind. */
+  get isUnderLoad(): boolean {
+    return this.window !== undefined && this.attempts!.overload.wasSeenLately(this.calledAtMs);
+  }
+
+  /** A first read also pays for its key in the commit that will follow. */
   costWith(bytes: number): number {
-    return costOf(this.isUpdate || this.bounds.stage === 'first' ? 'update' : 'read', bytes);
+    if (this.isUpdate) return costOf('update', bytes);
+    return costOf('read', bytes) + (this.bounds.stage === 'first' ? commitKeyCost : 0);
   }
 
   /**

@@ -11,7 +11,7 @@ import { channels, type OperationEvent, type RetryEvent } from '../diagnostics.j
 import type { EndpointPool } from '../discovery/endpoint-pool.js';
 import type { Contact } from '../discovery/member.js';
 import type { NodeChecks } from '../discovery/node-checks.js';
-import { attemptMsMin, backoffMsMax, overloadedRetryMs, refusedPauseMsMax, reserveShare } from '../limits.js';
+import { attemptMsMin, backoffMsMax, overloadedRetryMs, refusedPauseMsMax } from '../limits.js';
 import type { AttemptEnd, Operation, Waiter } from '../operations/base-operation.js';
 import type { SystemPorts } from '../ports.js';
 import type { Router } from '../routing/router.js';
@@ -111,9 +111,7 @@ export class Attempts {
     const leftMs = operation.endsAtMs - nowMs;
     operation.isShed = this.overload.sheds(operation, nowMs);
     if (!operation.isShed && leftMs >= Math.min(attemptMsMin, operation.bounds.timeoutMs / 10)) return false;
-    // If a whole burst failed at once, its callers would keep the event loop from the answers of those that were sent last.
-    const share = operation.isShed ? (1 - reserveShare) * this.ports.random.float() : 1;
-    this.postpone(operation, leftMs * share, nowMs);
+    this.postpone(operation, operation.isShed ? 0 : leftMs, nowMs);
     return true;
   }
 

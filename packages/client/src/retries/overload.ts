@@ -77,13 +77,13 @@ export class Overload {
 
   /** Returns the failure to report, and a remark that names the causes of a time-out. */
   explain(operation: Operation, nowMs: number): { failure: KvError | undefined; remark: string } {
-    const { failure, outcome, isShed, beganAtMs, bounds } = operation;
+    const { failure, outcome, isShed, calledAtMs, bounds } = operation;
     const stalledMs = this.stalledMs(operation, nowMs);
     const ofStall =
       stalledMs > bounds.timeoutMs * reserveShare
         ? `; the event loop of this process was blocked for at least ${stalledMs} ms`
         : '';
-    const ofLoad = this.remark(beganAtMs);
+    const ofLoad = this.remark(calledAtMs);
     const code = failure?.code ?? 'timeout';
     // A failure that counts replicas, or leaves the outcome open, says more than that there is overload.
     const saysMore = outcome === 'unknown' || failure?.required !== undefined;

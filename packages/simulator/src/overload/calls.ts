@@ -83,6 +83,12 @@ export const calls = {
     takesAnySize: true,
     send: ({ client, storedKey }) => firstOf(client.scan({ prefix: storedKey, limit: 1 })),
   },
+  'contended-commit': {
+    keys: 0,
+    saturating: [4, 1],
+    send: ({ client, storedKey, value }) =>
+      client.commit({ writes: [storedKey, 'contended'].map((key) => ({ type: 'put', key, value })) }),
+  },
 } as const satisfies Record<string, LoadCall>;
 
 async function firstOf(entries: AsyncIterable<unknown>): Promise<unknown> {
