@@ -83,6 +83,12 @@ export const calls = {
     takesAnySize: true,
     send: ({ client, storedKey }) => firstOf(client.scan({ prefix: storedKey, limit: 1 })),
   },
+  'conditional-put': {
+    keys: 1,
+    saturating: [48, 200],
+    takesAnySize: true,
+    send: ({ client, key, value }) => client.put(key, value, { ifAbsent: true }),
+  },
   'contended-commit': {
     keys: 0,
     saturating: [4, 1],

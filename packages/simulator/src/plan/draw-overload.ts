@@ -5,6 +5,8 @@ import type { LoadKind, Plan } from './plan.js';
 import type { Profile } from './profile.js';
 
 const commonKinds: readonly LoadKind[] = ['put', 'get', 'increment', 'transaction', 'large-commit', 'mix'];
+/** Commits on the same keys abort each other at the start of a burst, so no rate is promised for a short one. A test runs a long one. */
+const allKinds = (Object.keys(calls) as LoadKind[]).filter((kind) => kind !== 'contended-commit');
 const mix = { saturating: [32, 140] } as const;
 const mebibyte = 1024 * 1024;
 /** The values of the calm phase have this size together at most, so that those of a burst stay below the client's `bytesMax`. */
@@ -16,7 +18,7 @@ export function drawOverload(
   { seed, profile, cluster }: Pick<Plan, 'seed' | 'profile' | 'cluster'>,
   { nodesDown, hasAnyCall = false }: NonNullable<Profile['overload']>,
 ): Plan {
-  const kinds = hasAnyCall ? (Object.keys(calls) as LoadKind[]) : commonKinds;
+  const kinds = hasAnyCall ? allKinds : commonKinds;
   const kind = kinds[seed % kinds.length]!;
   const call = kind === 'mix' ? mix : calls[kind];
   const isWide = random.float() < 0.25;
