@@ -21,7 +21,7 @@ export interface ImportCounts {
 
 export interface ImportPorts {
   /** The client is closed when the signal aborts. */
-  readonly client: Pick<CliClient, 'getEntry' | 'put' | 'delete' | 'close'>;
+  readonly client: Pick<CliClient, 'getEntry' | 'put' | 'delete' | 'close' | 'needsDrain' | 'drained'>;
   readonly io: Pick<CliIo, 'nowMs' | 'sleep'>;
   readonly signal: AbortSignal;
   readonly concurrency: number;

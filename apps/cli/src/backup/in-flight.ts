@@ -11,7 +11,7 @@ export interface InFlight {
 /** The most bytes of keys and values in flight. A node refuses more than 24 MiB from one connection as `overloaded`. */
 const bytesMax = 8 * 1024 * 1024;
 
-export function createInFlight(max: number, client: CliClient): InFlight {
+export function createInFlight(max: number, client: Pick<CliClient, 'needsDrain' | 'drained'>): InFlight {
   const names = new Set<string>();
   let bytesInFlight = 0;
   let wake: (() => void) | undefined;

@@ -64,10 +64,12 @@ export interface CoordinatorPorts {
   /** Says how long messages wait for an event loop because of load, and hears of waits that load causes elsewhere. */
   readonly load?: { readonly delayMs: number; heard?(delayMs: number): void } | undefined;
   /** Fetches a page of a scan or a range once the node has time for it. `bytes` is its expected size. By default no page waits. */
-  readonly admitPage?: <Page>(
-    page: { readonly bytes: number; readonly timeoutMs: number; readonly client: object | undefined },
-    fetch: () => Promise<Page>,
-  ) => Promise<Page>;
+  readonly admitPage?:
+    | (<Page>(
+        page: { readonly bytes: number; readonly timeoutMs: number; readonly client: object | undefined },
+        fetch: () => Promise<Page>,
+      ) => Promise<Page>)
+    | undefined;
   /** Is told of a broken invariant or another unexpected exception, even if no client waits for the operation that it fails. */
   readonly onDefect?: ((error: unknown) => void) | undefined;
   readonly observer?: CoordinatorObserver | undefined;

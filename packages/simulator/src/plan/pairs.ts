@@ -15,6 +15,7 @@ export const pastFailures: readonly Pair[] = [
   ['overload', 610067],
   ['overload', 610091],
   ['overload', 630230],
+  ['overload-any-call', 31],
   ['overload-any-call', 39],
   ['overload-node-down', 300242],
   ['overload-node-down', 600041],

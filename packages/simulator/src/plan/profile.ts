@@ -79,5 +79,5 @@ export interface Profile {
   /** The second node names a wider prefix than the others. */
   readonly hasMistypedPrefix?: boolean;
   /** Clients offer far more than the nodes can do, and no fault strikes meanwhile. */
-  readonly overload?: { readonly nodesDown: number; readonly hasAnyCall?: true };
+  readonly overload?: { readonly nodesDown: number; readonly hasAnyCall?: boolean };
 }
