@@ -35,7 +35,8 @@ const writerOf = (store: AnyStore, prefix: string) => createStorage({ driver: kv
 
 describe.each([
   ['an embedded store', () => open(':memory:')],
-  ['a cluster', () => Promise.resolve(cluster.client())],
+  // A put to two owners is written again if one of them is slow, and a watch then rightly tells it twice.
+  ['a cluster', () => Promise.resolve(cluster.client({ coordinating: false }))],
   ['an embedded store of bytes', () => open(':memory:', { keyEncoding: 'binary', valueEncoding: 'binary' })],
 ])('a watch of unstorage over %s', (name, opened) => {
   it('tells what another writer changes, but not what was there, and long keys whole', async () => {
