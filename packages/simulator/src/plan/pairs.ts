@@ -3,7 +3,7 @@ import type { ProfileName } from './profiles.js';
 /** A profile and a seed name one run. */
 export type Pair = readonly [profile: ProfileName, seed: number];
 
-/** These runs have each found a fault, so every full run repeats them. */
+/** These runs have each found a fault, or fail without some rule of overload control, so every full run repeats them. */
 export const pastFailures: readonly Pair[] = [
   ['disks', 200022],
   ['exports', 319],
@@ -11,10 +11,12 @@ export const pastFailures: readonly Pair[] = [
   ['lost-majority', 5052],
   ['lost-majority', 200131],
   ['lost-majority', 2157152],
+  ['overload', 747],
   ['overload', 610018],
   ['overload', 610067],
   ['overload', 610091],
   ['overload', 630230],
+  ['overload-any-call', 17],
   ['overload-any-call', 31],
   ['overload-any-call', 39],
   ['overload-node-down', 300242],
