@@ -14,7 +14,6 @@ import { KeyChanges, type KeyListener } from '../memory/key-changes.js';
 import { KeyOrders } from '../memory/key-order/key-orders.js';
 import { KeyRange } from '../memory/key-order/key-range.js';
 import { KeyView } from '../memory/key-order/key-view.js';
-import { largeRecordBytesMin } from '../memory/live-tally.js';
 import { wordOf } from '../memory/records/segment.js';
 import type { SegmentedMemory } from '../memory/segmented-memory.js';
 import type { Found, FrozenState } from '../memory/frozen-state.js';
@@ -257,16 +256,7 @@ export class LocalEngine implements StorageEngine {
     return location === 0 ? undefined : this.memory.segmentAt(location).recordAt(wordOf(location) << 2);
   }
 
-  largeRecordBytes(key: Uint8Array): number {
-    if (this.memory.largeRecords === 0) return 0;
-    try {
-      const bytes = this.peek(key)?.bytes.length ?? 0;
-      return bytes < largeRecordBytesMin ? 0 : bytes;
-    } catch {
-      // The key is invalid or cannot be read, which the operation that asks will find out by itself.
-      return 0;
-    }
-  }
+  readonly largeRecordBytes = (key: Uint8Array): number => this.memory.largeRecordBytes(key);
 
   /** The location of a key's record, 0 if there is none. @throws like `get` */
   find(key: Uint8Array, keyHash?: number): number {

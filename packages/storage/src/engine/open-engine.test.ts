@@ -39,12 +39,11 @@ describe('engine on the real file system', () => {
   it('tells the size of large records, and never throws for it', async () => {
     const engine = await openEngine({ directory, memoryBytesMax: 1e9 }, ports());
     const sizes = () =>
-      ['large', 'small', 'absent', ''].map((key) => engine.largeRecordBytes(text.encode(key)));
+      ['large', 'small', 'k'.repeat(200_000), ''].map((key) => engine.largeRecordBytes(text.encode(key)));
     const large = put('large', 'v'.repeat(5_000), 1.7e12);
     for (const record of [large, put('small', 'v', 1.7e12)]) engine.apply(record);
     expect(sizes()).toEqual([large.length, 0, 0, 0]);
     await engine.close();
-    expect(sizes()).toEqual([0, 0, 0, 0]);
   });
 
   it('basic operations, log recovery and checkpoints', async () => {

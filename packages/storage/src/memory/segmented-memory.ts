@@ -6,7 +6,7 @@ import { expiryFlag, flagsOffset, promiseFlag, recordBytes, tombstoneFlag } from
 import { readRecords, type RecordView } from '../record/record.js';
 import { Digests } from './digests.js';
 import { HashOrderCursor, oneAfterTheOther } from './index/hash-order-cursor.js';
-import { LiveTally } from './live-tally.js';
+import { largeRecordBytesMin, LiveTally } from './live-tally.js';
 import { PromiseMemory } from './promise-memory.js';
 import { ReadableMemory } from './readable-memory.js';
 import type { AppendedBatch, LiveCursor, RecordMemory } from './record-memory.js';
@@ -116,8 +116,11 @@ export class SegmentedMemory extends ReadableMemory implements RecordMemory {
     return this.#live.tombstones;
   }
 
-  get largeRecords(): number {
-    return this.#live.largeRecords;
+  largeRecordBytes(key: Uint8Array): number {
+    if (this.#live.largeRecords === 0) return 0;
+    const location = this.find(key);
+    const bytes = location === 0 ? 0 : lengthAt(this.segmentAt(location).words, wordOf(location));
+    return bytes < largeRecordBytesMin ? 0 : bytes;
   }
 
   get unsettled(): number {
