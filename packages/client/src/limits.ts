@@ -126,6 +126,9 @@ export const sweepMsMax = 100;
 export const manyUnderWayMax = 4_096;
 export const manyUnderWayMin = 16;
 
+/** A new client does not know how large its answers are. So such a call begins with this many, and as many more for each operation that has ended. */
+export const manyUnderWayFirst = 64;
+
 /** The `…Many` methods pause while the client has this many bytes in flight, which is enough to keep the nodes busy. */
 export const manyBytesMax = 4 * 1024 * 1024;
 

@@ -5,7 +5,7 @@ import { costOf } from '@kv/proto';
 import type { ManualClock } from '@kv/testing';
 
 import { KvClient } from '../src/index.js';
-import { heldCostMax, windowFirst } from '../src/limits.js';
+import { heldCostMax, manyUnderWayFirst, windowFirst } from '../src/limits.js';
 import { TimestampBounds } from '../src/retries/timestamp-bounds.js';
 import { HotKeys, slotOf } from '../src/routing/hot-keys.js';
 import { createFakeCluster, type Fault } from './fake-cluster.js';
@@ -189,8 +189,12 @@ describe('back pressure', () => {
     await cluster.settle(ended);
   });
 
-  it('keeps putMany from beginning what could only wait', async () => {
-    const { cluster, client } = await openClient();
+  it.each([
+    ['new', 0, 2 * manyUnderWayFirst],
+    ['used', 400, windowFirst + heldCostMax],
+  ])('keeps putMany of a %s client from beginning what could only wait', async (_, earlier, most) => {
+    const { cluster, client, burst } = await openClient();
+    await cluster.settle(burst(earlier));
     cluster.faults.put.push(...new Array<Fault>(2_000).fill({ slowMs: 100 }));
     let drawn = 0;
     function* entries() {
@@ -198,7 +202,7 @@ describe('back pressure', () => {
     }
     const stored = client.putMany(entries());
     await cluster.timers.advanceAsync(50);
-    expect(drawn).toBe(windowFirst + heldCostMax);
+    expect(drawn).toBe(most);
     expect((await cluster.settle(stored)).filter(isKvError)).toEqual([]);
   });
 });

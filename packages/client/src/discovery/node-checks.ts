@@ -28,8 +28,8 @@ interface Check {
 export class NodeChecks {
   /** Called when a node is sick and another one is not, so that the operations at the sick one should go elsewhere. */
   onSick: (contact: Contact, reason: string) => void = () => undefined;
-  /** Called when a node with late operations has answered a check that began at this time, and is not sick. */
-  onWell: (contact: Contact, askedAtMs: number) => void = () => undefined;
+  /** Called when a node with late operations has answered a check that began at this time. */
+  onAnswer: (contact: Contact, askedAtMs: number) => void = () => undefined;
   /** Returns the total time for which this process's event loop has stood still. It does not count as the silence of a node. */
   stalledMs: (nowMs: number) => number = () => 0;
   readonly #ports: NodeChecksPorts;
@@ -103,7 +103,7 @@ export class NodeChecks {
       queue.heardAtMs = clock.monotonicMs();
       if (serving) timestamps.observe(serverTime, queue.heardAtMs, beganAtMs);
       if (sick === true) this.#leave(contact, 'the node is cut off from its peers, or its disk hangs');
-      else if (probe) this.onWell(contact, beganAtMs);
+      if (probe) this.onAnswer(contact, beganAtMs);
     } catch {
       if (this.#isClosed || queue.heardAtMs > beganAtMs) return;
       const nowMs = clock.monotonicMs();

@@ -1,7 +1,7 @@
 import { nameOfType } from '@kv/arguments';
 import { isKvError, type KvError } from '@kv/errors';
 
-import { manyBytesMax, manyUnderWayMax, manyUnderWayMin } from '../limits.js';
+import { manyBytesMax, manyUnderWayFirst, manyUnderWayMax, manyUnderWayMin } from '../limits.js';
 import type { Attempts } from '../retries/attempts.js';
 import type { Operation, Waiter } from './base-operation.js';
 
@@ -104,10 +104,10 @@ class ManyOperations<Item, T> implements Waiter<T> {
 
   /** Half of the client's bounds is left to other operations. */
   #isWithinBounds(): boolean {
-    const { load, options } = this.#ports.attempts;
+    const { load, options, ended } = this.#ports.attempts;
     const bytesMax = Math.min(manyBytesMax, options.bytesMax / 2);
     return (
-      this.#underWay < manyUnderWayMax &&
+      this.#underWay < Math.min(manyUnderWayMax, manyUnderWayFirst * (1 + ended)) &&
       load.operations < options.operationsMax / 2 &&
       // A call with small values continues even while other calls have large ones in flight.
       (load.bytes < bytesMax || this.#bytesUnderWay < bytesMax / 16)

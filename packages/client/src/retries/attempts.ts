@@ -42,6 +42,8 @@ export class Attempts {
   readonly #schedule: Schedule<Operation>;
   readonly overload: Overload;
   readonly backPressure = new BackPressure();
+  /** The number of operations that have ended so far. */
+  ended = 0;
   #bytes = 0;
   #isClosed = false;
 
@@ -54,7 +56,7 @@ export class Attempts {
     this.#schedule = new Schedule({ onDue, onTick }, ports);
     this.overload = new Overload(this.#schedule);
     checks.stalledMs = (nowMs) => this.#schedule.stalledMs(nowMs);
-    checks.onWell = (contact, askedAtMs) =>
+    checks.onAnswer = (contact, askedAtMs) =>
       overtakeAttemptsAt(this.#schedule, { contact, askedAtMs }, clock.monotonicMs());
     checks.onSick = (contact, reason) =>
       failAttemptsAt(this.#schedule, { contact, reason }, clock.monotonicMs());
@@ -192,6 +194,7 @@ export class Attempts {
     const { name, key, endpoint, beganAtMs, onAbort } = operation;
     if (onAbort !== undefined) operation.bounds.signal?.removeEventListener('abort', onAbort);
     this.#schedule.remove(operation);
+    this.ended += 1;
     this.#bytes -= operation.bytes;
     if (this.#schedule.size === 0) this.ports.busyPoll.rest();
     if (!channels.operation.hasSubscribers || key.length === 0) return;
