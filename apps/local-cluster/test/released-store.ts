@@ -41,6 +41,7 @@ export async function expectNodeStoreToOpen(
   released: Released,
   dataDirectory: string,
   formatVersion: number,
+  { mayLackPromises = false } = {},
 ): Promise<string[]> {
   const directory = join(dataDirectory, 'store');
   const before = await released.storage.openEngine({ directory, retainTombstones: true }, ports);
@@ -62,7 +63,7 @@ export async function expectNodeStoreToOpen(
     new RegExp(`^kv-storage ${formatVersion} `),
   );
   expect(stored.records.filter(({ isRenewed }) => isRenewed).length).toBeGreaterThanOrEqual(2);
-  expect(stored.promises.length).toBeGreaterThan(2);
+  expect(stored.promises.length).toBeGreaterThanOrEqual(mayLackPromises ? 2 : 3);
 
   const after = await storage.openEngine({ directory, retainTombstones: true }, ports);
   const found = contentOf(after);

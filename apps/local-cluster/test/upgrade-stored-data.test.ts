@@ -65,7 +65,10 @@ const marker = Buffer.from('fc3d97055ab46d33fe250944634f7561', 'hex');
   });
 
   it('the directories of its nodes open whole, with intents and statuses', async () => {
-    for (const directory of crash.directories) await expectNodeStoreToOpen(cluster.released, directory, 5);
+    // Release 0.5 asks only a quorum for promises, so one node may never have given any.
+    const mayLackPromises = release === fifthRelease;
+    for (const directory of crash.directories)
+      await expectNodeStoreToOpen(cluster.released, directory, 5, { mayLackPromises });
   });
 
   it('the gateway of today finds the collections of its gateway, each in its database', () =>

@@ -2,11 +2,11 @@ import { once } from 'node:events';
 import { type ClientHttp2Stream, connect, type IncomingHttpHeaders } from 'node:http2';
 
 import { afterEach, expect, it } from '@jest/globals';
-import { encodeFramed, GetRequest, SessionRequest, SessionResponse, TouchRequest } from '@kv/proto';
+import { encodeFramed, GetRequest, SessionRequest, SessionResponse } from '@kv/proto';
 import { createMemoryFileSystem } from '@kv/testing';
 
 import type { Node, NodeOptions } from '../src/index.js';
-import { clientBytesMax, operationsPerTurnMax } from '../src/limits.js';
+import { operationsPerTurnMax } from '../src/limits.js';
 import { startGrpcNode } from './grpc-node.js';
 import { as, clusterSecret, type Headers, rawClient, startSecuredNode, writeUsers } from './secured-node.js';
 
@@ -79,23 +79,6 @@ it.each([
   expect(turnsOfOther).toBeGreaterThan(0);
   // The results of one turn of the event loop leave together.
   expect(largest).toBeLessThanOrEqual(2 * operationsPerTurnMax);
-});
-
-it('charges a touch for the value that it stores again', async () => {
-  const { node } = await setUp();
-  await node.coordinator.put({ key, value: Buffer.alloc(2 ** 20), consistency: 'one', wantPrevious: false });
-  const client = clientOf(node);
-  const request = TouchRequest.encode({ key, ttlMs: 0 }).finish();
-  const touch = () => client.first('/kv.v1.KV/Touch', request, as('admin'));
-  await touch();
-  const results = await Promise.allSettled(Array.from({ length: (2 * clientBytesMax) / 2 ** 20 }, touch));
-  const refusal = {
-    code: 'overloaded',
-    outcome: 'not-applied',
-    message: expect.stringContaining('of this client'),
-  };
-  expect(results).toContainEqual({ status: 'rejected', reason: expect.objectContaining(refusal) });
-  await touch();
 });
 
 it.each(['with', 'without'])(

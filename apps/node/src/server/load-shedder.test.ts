@@ -2,9 +2,10 @@ import { describe, expect, it } from '@jest/globals';
 import { ScanRequest } from '@kv/proto';
 import type { Coordinator } from '@kv/replication';
 import { systemClock, systemTimers } from '@kv/storage';
-import { createRecordingLogger } from '@kv/testing';
+import { createManualClock, createManualTimers, createRecordingLogger } from '@kv/testing';
 
 import { inFlightBytesMax, clientBytesMax, requestOverheadBytes } from '../limits.js';
+import { localPrincipal } from '../security/principal.js';
 import { systemLoopDelay } from '../system/loop-delay.adapter.js';
 import { createKvService } from './kv-service.js';
 import { createLoadShedder } from './load-shedder.js';
@@ -65,6 +66,37 @@ it('a scan counts for as long as somebody reads it', async () => {
   await expect(begin().next()).rejects.toMatchObject(overloaded);
   await first.return?.();
   await begin().next();
+});
+
+it('a touch pays for the value that it stores again, in time and in memory', () => {
+  const valueBytes = 2 ** 20;
+  const touchEntry = ({ reserveBytes }: { reserveBytes: (bytes: number) => void }) =>
+    new Promise(() => reserveBytes(valueBytes));
+  const clock = createManualClock();
+  const timers = createManualTimers(clock);
+  const kv = createKvService(
+    { requestTimeoutMs: 1_000 },
+    {
+      coordinator: { submit: {}, touchEntry } as unknown as Coordinator,
+      shedder: createLoadShedder({ ...options, bytesMax: Infinity }),
+      workLimit: new WorkLimit({ clock, timers }),
+      engine: { largeRecordBytes: () => valueBytes },
+      timers,
+      logger: createRecordingLogger(),
+    },
+  );
+  const client = { requestsUnderWay: 0, bytesUnderWay: 0 };
+  const context = {
+    signal: new AbortController().signal,
+    metadata: new Map<string, string>(),
+    principal: { ...localPrincipal, client },
+  };
+  for (let count = 0; count < 48; count += 1) void kv.touch({ key: Buffer.from('k'), ttlMs: 0 }, context);
+  // One touch has begun and holds its value. The others wait for the work limit.
+  expect(client).toEqual({
+    requestsUnderWay: 48,
+    bytesUnderWay: 48 * (requestOverheadBytes + 1) + valueBytes,
+  });
 });
 
 describe('the delay of the event loop', () => {
