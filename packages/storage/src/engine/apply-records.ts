@@ -70,6 +70,7 @@ export class RecordApplier {
     const { segment, start, end, records, flags } = memory.stage(input);
     if ((flags & (promiseFlag | level.refusedFlags)) !== 0)
       return this.apply(readRecords(input.slice()), options);
+    if (options.hashes !== undefined) memory.index.expectIn(options.hashes, records);
     const results = new ResultColumns(records, options);
     const { gate } = options;
     let fetched = start;

@@ -47,6 +47,8 @@ export interface ApplyOptions {
    * for none. Where a stamp matches, `replacedExpected` is true and the replaced record is left out.
    */
   readonly expected?: Uint8Array | undefined;
+  /** Says that the records are a page of `copyHashes` with these hashes, so that the index makes room for the pages that follow. */
+  readonly hashes?: HashRange | undefined;
 }
 
 /**
@@ -114,6 +116,17 @@ export interface RangePageBounds {
   readonly isAlone?: boolean | undefined;
   /** Replaces large values with empty ones. Such records must not be stored. Default false. */
   readonly omitValues?: boolean | undefined;
+  /** The read gives up after this time, or when the signal aborts, if the keys are not sorted yet. By default it waits. */
+  readonly waitMsMax?: number | undefined;
+  readonly signal?: AbortSignal | undefined;
+}
+
+/** The order of all keys, which ranges need. It is built on demand, and freed after as many unread changes as it has keys. */
+export interface KeyOrderControl {
+  /** When a range last needed the order, in Unix milliseconds, or 0 if none has since opening. */
+  readonly neededAtMs: number;
+  /** Builds the order in the background, and keeps it even if it is not used. `false` ends that. */
+  keep(isKept: boolean): void;
 }
 
 /** The first records of a range, or the last ones if it is gone through in reverse. */
@@ -126,6 +139,9 @@ export interface RangePage {
   /** Once this position is durable, the whole page is. */
   readonly position: LogPosition;
 }
+
+/** Records in hash order. A page that is full may end among records with the same hash, and `rest` then begins with that hash. */
+export type CopiedHashPage = RangePage & Pick<HashPage, 'rest'>;
 
 /** The first records of a range of hashes, in hash order. */
 export interface HashPage {
@@ -200,14 +216,17 @@ export interface StorageEngine {
    * Records of all partitions in the order of their keys' bytes, those of suspect ones included: every key that is present
    * from the first page to the last comes once.
    *
-   * @returns undefined if `isFew` is set, the range has many keys, and the keys are not sorted yet
+   * @returns undefined if the keys are not sorted yet, and the read has given up, or `isFew` is set and the range has many keys
    */
   readRange(range: ScanOptions, bounds: RangePageBounds): Promise<RangePage | undefined>;
+  readonly keyOrder: KeyOrderControl;
   /**
    * Reads records in hash order, for comparing replicas without sorting keys. It exceeds `recordsMax` only if
    * the last records share a hash.
    */
   readHashes(range: HashRange, recordsMax: number): HashPage;
+  /** Works like `readHashes`, and copies the records end to end, as another engine's `apply` takes them. */
+  copyHashes(range: HashRange, bounds: Pick<RangePageBounds, 'recordsMax' | 'bytesMax'>): CopiedHashPage;
   /**
    * Calls the listener for each selected key whose record is replaced or removed, or loses its value. The
    * call comes at once, before the change is durable. Promises do not count as changes.

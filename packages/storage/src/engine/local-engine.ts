@@ -33,6 +33,7 @@ import { CapacityCheck } from './capacity-check.js';
 import type {
   ApplyOptions,
   ApplyResults,
+  CopiedHashPage,
   EngineStats,
   HashPage,
   Headroom,
@@ -45,8 +46,10 @@ import type {
 import type { LogPosition, StoredRecord } from '../log/log-position.js';
 import { Losses } from './losses.js';
 import { Maintenance } from './maintenance.js';
+import { copyHashPage } from './page-builder.js';
 import { RangePages } from './range-pages.js';
 import { scanKeys } from './scan-keys.js';
+import { throwIfRefused, throwUnlessPartition } from './served-partitions.js';
 
 export type LocalEngineOptions = Pick<
   ResolvedEngineOptions,
@@ -75,10 +78,10 @@ export class LocalEngine implements StorageEngine {
   readonly memory: SegmentedMemory;
   readonly purging: LocalPurging;
   readonly promises: EnginePromises;
+  readonly keyOrder: RangePages;
   readonly #files: LocalEngineFiles;
   readonly #log: WriteAheadLog;
   readonly #orders: KeyOrders;
-  readonly #rangePages: RangePages;
   readonly #frozenStates: FrozenStates;
   readonly #changes: KeyChanges;
   readonly #capacity: CapacityCheck;
@@ -98,7 +101,7 @@ export class LocalEngine implements StorageEngine {
     this.#files = files;
     this.#log = log;
     this.#orders = new KeyOrders(memory);
-    this.#rangePages = new RangePages({ memory, orders: this.#orders, timers: ports.timers });
+    this.keyOrder = new RangePages({ memory, orders: this.#orders, ...ports });
     this.#frozenStates = new FrozenStates(memory);
     this.#changes = new KeyChanges(memory);
     this.purging = new LocalPurging({
@@ -302,7 +305,7 @@ export class LocalEngine implements StorageEngine {
 
   async readRange(range: ScanOptions, bounds: RangePageBounds): Promise<RangePage | undefined> {
     this.throwIfClosed();
-    const page = await this.#rangePages.read(new KeyRange(range), bounds);
+    const page = await this.keyOrder.read(new KeyRange(range), bounds);
     this.throwIfClosed();
     return page;
   }
@@ -311,6 +314,11 @@ export class LocalEngine implements StorageEngine {
     this.throwIfClosed();
     const { locations, rest } = locationsIn(this.memory, range, recordsMax);
     return { records: locations.map((location) => this.memory.viewAt(location)), rest };
+  }
+
+  copyHashes(range: HashRange, bounds: RangePageBounds): CopiedHashPage {
+    this.throwIfClosed();
+    return copyHashPage(this.memory, range, bounds);
   }
 
   listen(selector: KeySelector, listener: KeyListener): () => void {
@@ -447,12 +455,12 @@ export class LocalEngine implements StorageEngine {
   /** Throws if any partition is refused, because a range may have keys in all of them. */
   throwUnlessAllServed(): void {
     this.throwIfClosed();
-    for (const partition of this.#refused) this.#throwIfRefused(partition);
+    for (const partition of this.#refused) throwIfRefused(partition, this.#refused);
   }
 
   async #close(): Promise<void> {
     this.#maintenance.stop();
-    this.#rangePages.stop();
+    this.keyOrder.stop();
     await Promise.all([this.#reserveKeeper?.stop(), this.#files.checkpoints.stop()]);
     let synced = false;
     try {
@@ -468,32 +476,19 @@ export class LocalEngine implements StorageEngine {
   #throwUnlessServed(): void {
     this.throwIfClosed();
     if (this.#refused.size === 0) return;
-    this.#throwIfRefused(partitionOfHash(this.memory.key.hash >>> 0, this.partitions));
+    throwIfRefused(partitionOfHash(this.memory.key.hash >>> 0, this.partitions), this.#refused);
   }
 
   #checked(partitions: Iterable<number>): number[] {
     this.throwIfClosed();
     const checked = [...partitions];
-    for (const partition of checked) this.#throwUnlessPartition(partition);
+    for (const partition of checked) throwUnlessPartition(partition, this.partitions);
     return checked;
   }
 
   #check(partition: number): void {
     this.throwIfClosed();
-    this.#throwUnlessPartition(partition);
-    this.#throwIfRefused(partition);
-  }
-
-  #throwUnlessPartition(partition: number): void {
-    if (Number.isInteger(partition) && partition >= 0 && partition < this.partitions) return;
-    throw new KvError(
-      'invalid-argument',
-      `partition ${partition} is not in the range 0 to ${this.partitions - 1}`,
-    );
-  }
-
-  #throwIfRefused(partition: number): void {
-    if (!this.#refused.has(partition)) return;
-    throw new KvError('corrupt', `partition ${partition} may have lost records: it is not served`);
+    throwUnlessPartition(partition, this.partitions);
+    throwIfRefused(partition, this.#refused);
   }
 }

@@ -1,30 +1,46 @@
-import type { RangePage, RangePageBounds } from './engine.js';
-import type { LogPosition } from '../log/log-position.js';
+import { KvError } from '@kv/errors';
+
 import { fetchedAhead } from '../memory/index/fetch-ahead.js';
-import { KeyList } from '../memory/records/key-list.js';
 import type { KeyOrders } from '../memory/key-order/key-orders.js';
 import type { KeyRange } from '../memory/key-order/key-range.js';
-import { KeySearch } from '../memory/key-order/key-search.js';
-import { hasIntentAt, lengthAt } from '../memory/records/record-words.js';
-import { wordOf } from '../memory/records/segment.js';
+import { KeySearch, searchKeys } from '../memory/key-order/key-search.js';
+import type { Slices } from '../memory/key-order/walk-keys.js';
+import { KeyList } from '../memory/records/key-list.js';
 import type { SegmentedMemory } from '../memory/segmented-memory.js';
-import type { Timers } from '../ports.js';
-import { encodeRecord } from '../record/encode-record.js';
+import type { Clock, Timers } from '../ports.js';
+import type { KeyOrderControl, RangePage, RangePageBounds } from './engine.js';
+import { PageBuilder } from './page-builder.js';
 
 export interface RangePagesParts {
   readonly memory: SegmentedMemory;
   readonly orders: KeyOrders;
+  readonly clock: Clock;
   readonly timers: Timers;
 }
 
+interface WaitingRead {
+  readonly search: KeySearch;
+  readonly bounds: RangePageBounds;
+  readonly endsAtMs: number;
+  readonly resolve: (page: RangePage | undefined) => void;
+  readonly reject: (error: unknown) => void;
+}
+
+/** One walk serves this many searches at most, because its first slice may have to fill them all. */
+const searchesPerWalkMax = 64;
+
 /**
- * Reads pages of records in key order. The keys are sorted on the first request, which takes a second per
- * million keys. A request for a few keys does not wait for that.
+ * Reads pages of records in key order. The keys are sorted after the first request. A request for a few keys does not wait for that: it
+ * is served by a search. However many requests wait, a turn of the event loop has one slice of their searches and one of the sort.
  */
-export class RangePages {
+export class RangePages implements KeyOrderControl {
+  neededAtMs = 0;
   readonly #parts: RangePagesParts;
   readonly #keys = new KeyList();
-  #preparing: Promise<void> | undefined;
+  readonly #waiting = new Set<WaitingRead>();
+  #walk: { readonly reads: readonly WaitingRead[]; readonly slices: Slices } | undefined;
+  #isSorting = false;
+  #isTurnDue = false;
   #isStopped = false;
 
   constructor(parts: RangePagesParts) {
@@ -32,42 +48,101 @@ export class RangePages {
   }
 
   async read(range: KeyRange, bounds: RangePageBounds): Promise<RangePage | undefined> {
-    const { memory, orders } = this.#parts;
-    if (!orders.isWholeReady) {
-      const search = new KeySearch(memory, range);
-      await this.#inTurns(() => search.search());
-      if (search.isInVain && bounds.isFew === true) return undefined;
-      const found = search.isInVain ? undefined : this.#pageOf(search.found(), bounds);
-      if (found?.more === false && bounds.isAlone === true) return found;
-      const prepared = this.#prepare();
-      // The sort may have no waiter. A caller that does wait still gets the error.
-      prepared.catch(() => undefined);
-      if (found !== undefined) return found;
-      await prepared;
-    }
-    return this.#pageOf(range.in(orders.whole().keys(), undefined), bounds);
+    const { orders, clock } = this.#parts;
+    if (orders.isWholeReady) return this.#sortedPage(range, bounds);
+    const endsAtMs = clock.monotonicMs() + (bounds.waitMsMax ?? Infinity);
+    return new Promise((resolve, reject) => {
+      this.#waiting.add({ search: new KeySearch(range), bounds, endsAtMs, resolve, reject });
+      this.#work();
+    });
+  }
+
+  keep(isKept: boolean): void {
+    this.#parts.orders.keepsWhole = isKept;
+    this.#isSorting ||= isKept;
+    this.#work();
   }
 
   /** Abandons any sort or search in progress. */
   stop(): void {
     this.#isStopped = true;
+    this.#fail(new KvError('closed', 'the store was closed'));
   }
 
-  #prepare(): Promise<void> {
-    this.#preparing ??= this.#inTurns(() => this.#parts.orders.whole().prepare()).finally(() => {
-      this.#preparing = undefined;
-    });
-    return this.#preparing;
-  }
-
-  /** Runs one slice per turn of the event loop, until it returns true. */
-  async #inTurns(slice: () => boolean): Promise<void> {
-    const { timers } = this.#parts;
-    while (!this.#isStopped && !slice()) {
-      await new Promise<void>((resolve) => {
-        timers.nextTurn(resolve);
-      });
+  #work(): void {
+    const { orders, timers } = this.#parts;
+    if (this.#isTurnDue || this.#isStopped || (this.#waiting.size === 0 && !this.#isSorting)) return;
+    try {
+      this.#search();
+      if (this.#isSorting) this.#isSorting = !orders.whole().prepare();
+      for (const read of this.#waiting) this.#endIfDue(read);
+    } catch (error) {
+      this.#fail(error);
     }
+    if (this.#walk?.reads.some((read) => this.#isSearching(read)) !== true) this.#walk = undefined;
+    this.#isTurnDue = true;
+    timers.nextTurn(() => {
+      this.#isTurnDue = false;
+      this.#work();
+    });
+  }
+
+  /** Does one slice of the current walk. Reads that come meanwhile share the next one. */
+  #search(): void {
+    if (this.#walk === undefined) {
+      const reads = [...this.#waiting].filter((read) => this.#isSearching(read)).slice(0, searchesPerWalkMax);
+      if (reads.length === 0) return;
+      this.#walk = {
+        reads,
+        slices: searchKeys(
+          this.#parts.memory,
+          reads.map(({ search }) => search),
+        ),
+      };
+    }
+    if (this.#walk.slices.next().done !== true) return;
+    for (const read of this.#walk.reads.filter((each) => this.#isSearching(each))) {
+      const { search, bounds } = read;
+      const page = this.#pageOf(search.range.in(search.found, undefined), bounds);
+      if (page.more || bounds.isAlone !== true) this.#needOrder();
+      this.#end(read, page);
+    }
+  }
+
+  #isSearching(read: WaitingRead): boolean {
+    return this.#waiting.has(read) && !read.search.isInVain;
+  }
+
+  #endIfDue(read: WaitingRead): void {
+    const { orders, clock } = this.#parts;
+    const { search, bounds, endsAtMs } = read;
+    const isLate = clock.monotonicMs() >= endsAtMs;
+    // The sort goes on after a read has run out of time, or no retry would ever get further.
+    if (bounds.isFew !== true && (search.isInVain || isLate)) this.#needOrder();
+    if (orders.isWholeReady) this.#end(read, this.#sortedPage(search.range, bounds));
+    else if (isLate || bounds.signal?.aborted === true || (search.isInVain && bounds.isFew === true))
+      this.#end(read, undefined);
+  }
+
+  #needOrder(): void {
+    this.neededAtMs = this.#parts.clock.nowMs();
+    this.#isSorting = !this.#parts.orders.isWholeReady;
+  }
+
+  #end(read: WaitingRead, page: RangePage | undefined): void {
+    this.#waiting.delete(read);
+    read.resolve(page);
+  }
+
+  #fail(error: unknown): void {
+    this.#isSorting = false;
+    for (const { reject } of this.#waiting) reject(error);
+    this.#waiting.clear();
+  }
+
+  #sortedPage(range: KeyRange, bounds: RangePageBounds): RangePage {
+    this.#needOrder();
+    return this.#pageOf(range.in(this.#parts.orders.whole().keys(), undefined), bounds);
   }
 
   /** Looks keys up in groups, so that their cache misses overlap. */
@@ -95,104 +170,3 @@ export class RangePages {
     return page.build({ more: false });
   }
 }
-
-/** Collects the locations of records, and copies them once their total size is known. */
-class PageBuilder {
-  readonly #memory: SegmentedMemory;
-  readonly #bytesMax: number;
-  readonly #omitValues: boolean;
-  readonly #locations: number[] = [];
-  /** Holds, by location, the copies without a value that replace records with large values. */
-  readonly #emptied = new Map<number, Uint8Array>();
-  #bytes = 0;
-  #position = 0;
-  /** The prefetched words end up here, or the compiler would remove the loads. */
-  #touched = 0;
-
-  constructor(memory: SegmentedMemory, { bytesMax, omitValues = false }: RangePageBounds) {
-    this.#memory = memory;
-    this.#omitValues = omitValues;
-    this.#bytesMax = bytesMax;
-  }
-
-  get count(): number {
-    return this.#locations.length;
-  }
-
-  /** @returns false if the record does not fit; the first one always fits */
-  add(location: number): boolean {
-    if (location === 0) return true;
-    const isEmptied = this.#omitValues && this.#isWorthEmptying(location);
-    const length = isEmptied ? this.#empty(location) : this.#memory.lengthAt(location);
-    if (this.#bytes + length > this.#bytesMax && this.count > 0) return false;
-    this.#bytes += length;
-    this.#locations.push(location);
-    const position = this.#memory.positionAt(location);
-    if (position > this.#position) this.#position = position;
-    return true;
-  }
-
-  build({ more }: { readonly more: boolean }): RangePage {
-    const words = new Int32Array(this.#bytes >>> 2);
-    let at = 0;
-    for (let start = 0; start < this.count; start += fetchedAhead) {
-      const end = Math.min(start + fetchedAhead, this.count);
-      this.#touch(start, end);
-      for (let index = start; index < end; index += 1) at = this.#copy(this.#locations[index]!, words, at);
-    }
-    const records = new Uint8Array(words.buffer);
-    return { records, count: this.count, more, position: this.#position as LogPosition };
-  }
-
-  /** An intent stays whole, because only its value tells whether the key exists. */
-  #isWorthEmptying(location: number): boolean {
-    const memory = this.#memory;
-    return (
-      memory.valueBytesAt(location) > keptValueBytesMax &&
-      !hasIntentAt(memory.wordsAt(location), wordOf(location))
-    );
-  }
-
-  /** @returns the length of the record without its value */
-  #empty(location: number): number {
-    const { key, version, stamp, expiresAtMs } = this.#memory.viewAt(location);
-    const record = encodeRecord({ key, value: noBytes, version, stamp, expiresAtMs });
-    this.#emptied.set(location, record);
-    return record.length;
-  }
-
-  /** Prefetches the middle and the end of each record before the first one is copied. */
-  #touch(start: number, end: number): void {
-    let sum = 0;
-    for (let index = start; index < end; index += 1) {
-      const words = this.#memory.wordsAt(this.#locations[index]!);
-      const record = wordOf(this.#locations[index]!);
-      const last = record + (lengthAt(words, record) >>> 2) - 1;
-      sum ^= words[last]! ^ words[(record + last) >>> 1]!;
-    }
-    this.#touched ^= sum;
-  }
-
-  /** @returns the word offset for the next record */
-  #copy(location: number, into: Int32Array, at: number): number {
-    const emptied = this.#omitValues ? this.#emptied.get(location) : undefined;
-    if (emptied !== undefined) {
-      new Uint8Array(into.buffer).set(emptied, 4 * at);
-      return at + (emptied.length >>> 2);
-    }
-    const from = this.#memory.wordsAt(location);
-    const record = wordOf(location);
-    // Records are whole words. For a short one, a loop is faster than a call to `set`.
-    const length = lengthAt(from, record) >>> 2;
-    if (length > wordsCopiedInLoop) into.set(from.subarray(record, record + length), at);
-    else for (let word = 0; word < length; word += 1) into[at + word] = from[record + word]!;
-    return at + length;
-  }
-}
-
-const wordsCopiedInLoop = 128;
-
-/** Copying and sending a value of this many bytes costs about as much as encoding its record anew. */
-const keptValueBytesMax = 512;
-
-const noBytes = new Uint8Array(0);

@@ -139,6 +139,7 @@ export class Cleaner {
     if (!index.move(words[record + keyHashWord]!, location, locationOf(to, at))) return;
     this.#memory.space.receive(to, length);
     to.noteExpiry(at);
+    victim.markDead(offset);
     victim.liveBytes -= length;
     to.liveBytes += length;
   }

@@ -54,6 +54,18 @@ export class HashIndex {
     this.#directory = new Array<HashTable>(2 ** bits).fill(HashTable.without(bits));
   }
 
+  /** Works like `expect`, for the tables of a range of hashes that gets this many entries. The rest of each table is taken to be as dense. */
+  expectIn({ first, last }: HashRange, entries: number): void {
+    if (entries < sampleEntriesMin) return;
+    for (let hash = first; hash <= last;) {
+      const table = this.tableOf(hash | 0);
+      const slots = (entries * 2 ** (32 - table.depth)) / (last - first + 1) / crowdedLoad;
+      if (table.capacity < slots && !table.isLargest) this.#put(hash | 0, table, [table.doubled()]);
+      else if (table.capacity < slots && this.#maySplit(table)) this.#split(hash | 0, table);
+      else hash = table.hashBehind(hash);
+    }
+  }
+
   tableOf(hash: number): HashTable {
     // JavaScript treats a shift by 32 as a shift by 0.
     return this.#directory[this.#bits === 0 ? 0 : hash >>> (32 - this.#bits)]!;
@@ -143,6 +155,12 @@ export class HashIndex {
 
 /** Tables that are sized in advance aim at this load, because some will get more than their share. */
 const expectedLoad = 0.65;
+
+/** Above this load, entries lie far from their first slots. */
+const crowdedLoad = 0.85;
+
+/** Fewer entries say too little about the density of their neighbours. */
+const sampleEntriesMin = 64;
 
 /** A directory of 2^24 tables stands for 10^11 keys. */
 const bitsMax = 24;

@@ -126,6 +126,11 @@ export class HashTable {
     }
   }
 
+  doubled(): HashTable {
+    const bits = Math.max(capacityBitsMin, 33 - this.#shift);
+    return this.#copy({ bits, depth: this.depth }, 0, this.words.length);
+  }
+
   /** Is true if a smaller table would do. */
   get isSparse(): boolean {
     const isSmallest = this.#entries > 0 && this.capacity === 1 << capacityBitsMin;

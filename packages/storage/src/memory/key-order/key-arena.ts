@@ -17,16 +17,22 @@ export class KeyArena {
   }
 
   /** @returns a reference, which is never 0 */
-  add(key: Uint8Array): number {
-    const units = unitsOf(key.length);
-    const ref = this.#free.get(units)?.pop() ?? this.#allocate(units);
+  add(bytes: Uint8Array, start = 0, length = bytes.length): number {
+    const units = unitsOf(length);
+    const ref = (this.#free.size === 0 ? undefined : this.#free.get(units)?.pop()) ?? this.#allocate(units);
     const chunk = this.#chunks[ref >>> unitBits]!;
     let at = (ref & unitMask) << 2;
-    chunk[at] = key.length;
-    chunk[at + 1] = key.length >>> 8;
+    chunk[at] = length;
+    chunk[at + 1] = length >>> 8;
     at += 2;
-    for (let index = 0; index < key.length; index += 1) chunk[at + index] = key[index]!;
+    if (length > copiedInLoopBytesMax) chunk.set(bytes.subarray(start, start + length), at);
+    else for (let index = 0; index < length; index += 1) chunk[at + index] = bytes[start + index]!;
     return ref;
+  }
+
+  /** Returns the reference of the copy. */
+  copyTo(other: KeyArena, ref: number): number {
+    return other.add(this.#chunks[ref >>> unitBits]!, ((ref & unitMask) << 2) + 2, this.lengthOf(ref));
   }
 
   remove(ref: number): void {
@@ -49,11 +55,15 @@ export class KeyArena {
     return chunk[at]! | (chunk[at + 1]! << 8);
   }
 
-  /** Returns the byte at `index` plus 1, or 0 past the end, so that a prefix sorts before longer keys. */
-  byteAt(ref: number, index: number): number {
+  /** Returns `digitBytes` bytes as one number. Each counts one more than its value, so that a prefix sorts before longer keys. */
+  digitAt(ref: number, start: number): number {
     const chunk = this.#chunks[ref >>> unitBits]!;
     const at = (ref & unitMask) << 2;
-    return index < (chunk[at]! | (chunk[at + 1]! << 8)) ? chunk[at + 2 + index]! + 1 : 0;
+    const length = chunk[at]! | (chunk[at + 1]! << 8);
+    let digit = 0;
+    for (let index = start; index < start + digitBytes; index += 1)
+      digit = 257 * digit + (index < length ? chunk[at + 2 + index]! + 1 : 0);
+    return digit;
   }
 
   /** Returns a negative number if the key comes before `other`. */
@@ -69,20 +79,16 @@ export class KeyArena {
     return length - other.length;
   }
 
-  /** Works like `compare`, for two keys in the arena. */
-  compareRefs(ref: number, other: number): number {
+  /** Returns the length of two keys' common prefix, which is known to be at least `min`. `max` must not exceed the first key's length. */
+  sharedBytes(ref: number, other: number, min: number, max: number): number {
     const chunk = this.#chunks[ref >>> unitBits]!;
-    const start = (ref & unitMask) << 2;
-    const length = chunk[start]! | (chunk[start + 1]! << 8);
+    const start = ((ref & unitMask) << 2) + 2;
     const otherChunk = this.#chunks[other >>> unitBits]!;
-    const otherStart = (other & unitMask) << 2;
-    const otherLength = otherChunk[otherStart]! | (otherChunk[otherStart + 1]! << 8);
-    const end = 2 + (length < otherLength ? length : otherLength);
-    for (let index = 2; index < end; index += 1) {
-      const difference = chunk[start + index]! - otherChunk[otherStart + index]!;
-      if (difference !== 0) return difference;
-    }
-    return length - otherLength;
+    const otherStart = ((other & unitMask) << 2) + 2;
+    const end = Math.min(max, this.lengthOf(other));
+    let shared = min;
+    while (shared < end && chunk[start + shared] === otherChunk[otherStart + shared]) shared += 1;
+    return shared;
   }
 
   #allocate(units: number): number {
@@ -101,6 +107,11 @@ export class KeyArena {
     this.#used = isFirst ? 1 : 0;
   }
 }
+
+/** This many digits of base 257 fit into a double. */
+export const digitBytes = 6;
+
+const copiedInLoopBytesMax = 64;
 
 const unitBits = 16;
 const unitMask = (1 << unitBits) - 1;

@@ -1,42 +1,35 @@
-import { KeyArena } from './key-arena.js';
-import { OrderedKeys } from './ordered-keys.js';
-import { keyAt } from '../records/record-words.js';
-import { wordOf } from '../records/segment.js';
+import type { HashRange } from '../index/hash-range.js';
 import type { KeyObserver } from '../key-observers.js';
 import type { ReadableMemory } from '../readable-memory.js';
+import { keyAt } from '../records/record-words.js';
+import { wordOf } from '../records/segment.js';
+import { KeyArena } from './key-arena.js';
+import { OrderedKeys } from './ordered-keys.js';
 import { sortKeys } from './sort-keys.js';
+import { type KeyVisitor, type Slices, walkAllKeys, walkHashes } from './walk-keys.js';
 
 /**
- * Keeps the keys of a range of hashes in byte order. The order is built in slices on the first request, and
- * maintained from then on. A store that never scans pays nothing, and one that stops scanning stops paying
- * after as many changes as it has keys.
+ * Keeps keys in byte order. The order is built in slices on the first request, and maintained from then on. A store that never scans pays
+ * nothing.
  *
- * To build it, keys are copied and sorted in runs of some thousands, the runs are merged, and the keys that
- * were added or removed meanwhile are replayed.
+ * To build it, the keys are copied and sorted, and those that were added or removed meanwhile are replayed.
  */
 export class KeyOrder implements KeyObserver {
   readonly #memory: ReadableMemory;
-  /** Both ends are inclusive. */
-  readonly #hashes: { readonly first: number; readonly last: number };
-  /**
-   * Holds the keys of the runs. Merging copies them once more, so that keys that are read in order are
-   * adjacent in memory.
-   */
+  readonly #hashes: HashRange | undefined;
+  /** Holds the unsorted keys. The sort copies them once more, so that keys that are read in order are adjacent in memory. */
   #arena = new KeyArena();
-  readonly #keys = new OrderedKeys();
-  #state: 'collecting' | 'merging' | 'catching up' | 'ready' = 'collecting';
-  #nextHash: number;
-  readonly #runs: Run[] = [];
-  /** The keys that were added or removed while the order is being built, oldest first. */
-  #missed: Missed[] = [];
-  /** The length of `#missed` after the last slice. */
-  #missedBefore = 0;
+  #keys = new OrderedKeys();
+  #building: Slices | undefined;
+  /** The keys that were added or removed while the order is being built, oldest first. A removed key's reference is negated. */
+  #missed: number[] = [];
   #changesUnused = 0;
 
-  constructor(memory: ReadableMemory, hashes: { readonly first: number; readonly last: number }) {
+  /** @param hashes the range whose keys are kept; without it, those of all records are */
+  constructor(memory: ReadableMemory, hashes?: HashRange) {
     this.#memory = memory;
     this.#hashes = hashes;
-    this.#nextHash = hashes.first;
+    this.#building = this.#build();
   }
 
   get bytes(): number {
@@ -44,7 +37,7 @@ export class KeyOrder implements KeyObserver {
   }
 
   get isReady(): boolean {
-    return this.#state === 'ready';
+    return this.#building === undefined;
   }
 
   /** Is true if so many keys have changed since the last use that the order is not worth maintaining. */
@@ -54,21 +47,9 @@ export class KeyOrder implements KeyObserver {
 
   /** Does one slice of the work, and returns whether the order is ready. */
   prepare(): boolean {
-    switch (this.#state) {
-      case 'collecting':
-        this.#collect();
-        break;
-      case 'merging':
-        this.#merge();
-        break;
-      case 'catching up':
-        this.#catchUp();
-        break;
-      case 'ready':
-        return true;
-    }
-    this.#missedBefore = this.#missed.length;
-    return false;
+    // A build that has thrown, for lack of memory, has ended too. It must not pass for complete.
+    if (this.#building?.next().done === true && !this.isReady) this.#building = this.#build();
+    return this.isReady;
   }
 
   /** Returns the ordered keys, and first finishes building them synchronously if necessary. */
@@ -82,8 +63,8 @@ export class KeyOrder implements KeyObserver {
     if (previous !== 0 && next !== 0) return;
     const location = next === 0 ? previous : next;
     const key = keyAt(this.#memory.wordsAt(location), wordOf(location));
-    if (this.#state !== 'ready') {
-      this.#missed.push({ key: key.slice(), came: next !== 0 });
+    if (!this.isReady) {
+      this.#missed.push(next === 0 ? -this.#arena.add(key) : this.#arena.add(key));
       return;
     }
     this.#changesUnused += 1;
@@ -91,106 +72,44 @@ export class KeyOrder implements KeyObserver {
     else this.#keys.insert(key);
   }
 
-  #collect(): void {
-    const { index } = this.#memory;
-    const refs: number[] = [];
-    let hash = this.#nextHash;
-    for (const { words } of index.tablesFrom(hash)) {
-      for (let word = 0; word < words.length; word += 2) {
-        if (words[word + 1] === 0 || words[word]! >>> 0 < this.#nextHash) continue;
-        // Never end a run between two keys with the same hash.
-        if (words[word]! >>> 0 !== hash && refs.length >= runKeys) {
-          this.#nextHash = words[word]! >>> 0;
-          if (this.#nextHash > this.#hashes.last) this.#collected(refs);
-          else this.#addRun(refs);
-          return;
-        }
-        hash = words[word]! >>> 0;
-        if (hash > this.#hashes.last) {
-          this.#collected(refs);
-          return;
-        }
-        const location = words[word + 1]!;
-        refs.push(this.#arena.add(keyAt(this.#memory.wordsAt(location), wordOf(location))));
+  *#build(): Slices {
+    const [memory, arena, hashes] = [this.#memory, this.#arena, this.#hashes];
+    const keys = (this.#keys = new OrderedKeys());
+    // There is room for keys that come meanwhile, because growing a list of millions would be a pause.
+    let refs = new Uint32Array(16 + (hashes === undefined ? Math.floor(1.25 * memory.index.entries) : 0));
+    let count = 0;
+    const collect: KeyVisitor = (bytes, start, length) => {
+      if (count === refs.length) {
+        const grown = new Uint32Array(2 * count);
+        grown.set(refs);
+        refs = grown;
+      }
+      refs[count++] = arena.add(bytes, start, length);
+    };
+    yield* hashes === undefined ? walkAllKeys(memory, collect) : walkHashes(memory, hashes, collect);
+    yield* sortKeys(arena, refs.subarray(0, count), (ref) => keys.push(arena.copyTo(keys.arena, ref)));
+    yield* this.#catchUp();
+    this.#arena = new KeyArena();
+    this.#missed = [];
+    this.#building = undefined;
+  }
+
+  /** Each slice leaves fewer changes than the one before, however many have come since. */
+  *#catchUp(): Slices {
+    const missed = this.#missed;
+    for (let at = 0, left = missed.length; left > 0;) {
+      yield;
+      left = Math.max(0, left - caughtUpAtOnce);
+      for (; at < missed.length - left; at += 1) {
+        const ref = missed[at]!;
+        if (ref > 0) this.#keys.insert(this.#arena.get(ref));
+        else this.#keys.delete(this.#arena.get(-ref));
       }
     }
-    this.#collected(refs);
-  }
-
-  #addRun(refs: readonly number[]): void {
-    if (refs.length === 0) return;
-    const run = Uint32Array.from(refs);
-    sortKeys(this.#arena, run);
-    this.#runs.push({ refs: run, at: 0 });
-  }
-
-  #collected(refs: readonly number[]): void {
-    this.#addRun(refs);
-    for (let at = (this.#runs.length >>> 1) - 1; at >= 0; at -= 1) this.#sift(at);
-    this.#state = 'merging';
-  }
-
-  /** The runs are a heap by their next key: the least is at the top. */
-  #merge(): void {
-    for (let count = 0; count < mergedAtOnce; count += 1) {
-      const run = this.#runs[0];
-      if (run === undefined) {
-        this.#state = 'catching up';
-        this.#arena = new KeyArena();
-        return;
-      }
-      this.#keys.push(this.#keys.arena.add(this.#arena.get(run.refs[run.at]!)));
-      run.at += 1;
-      if (run.at === run.refs.length) {
-        const last = this.#runs.pop()!;
-        if (last === run) continue;
-        this.#runs[0] = last;
-      }
-      this.#sift(0);
-    }
-  }
-
-  #sift(at: number): void {
-    const runs = this.#runs;
-    for (;;) {
-      const left = 2 * at + 1;
-      if (left >= runs.length) return;
-      const least = left + 1 < runs.length && this.#isBelow(runs[left + 1]!, runs[left]!) ? left + 1 : left;
-      if (!this.#isBelow(runs[least]!, runs[at]!)) return;
-      [runs[at], runs[least]] = [runs[least]!, runs[at]!];
-      at = least;
-    }
-  }
-
-  #isBelow(a: Run, b: Run): boolean {
-    return this.#arena.compareRefs(a.refs[a.at]!, b.refs[b.at]!) < 0;
-  }
-
-  /** A slice takes more than has come since the last one, or it would never catch up with a writer of large batches. */
-  #catchUp(): void {
-    const count = this.#missed.length - this.#missedBefore + caughtUpAtOnce;
-    for (const { key, came } of this.#missed.splice(0, count)) {
-      if (came) this.#keys.insert(key);
-      else this.#keys.delete(key);
-    }
-    if (this.#missed.length === 0) this.#state = 'ready';
   }
 }
 
-interface Run {
-  readonly refs: Uint32Array;
-  /** The index of the next key to merge. */
-  at: number;
-}
-
-interface Missed {
-  readonly key: Uint8Array;
-  readonly came: boolean;
-}
-
-/** These sizes keep each slice at a few milliseconds. */
-const runKeys = 4096;
-const mergedAtOnce = 4096;
+/** This keeps a slice at a few milliseconds. */
 const caughtUpAtOnce = 1024;
 
 /** Up to this many changes, maintaining an unused order costs too little to matter. */

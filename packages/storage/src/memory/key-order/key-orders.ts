@@ -1,4 +1,4 @@
-import { allHashes, hashesOfPartition } from '../index/hash-range.js';
+import { hashesOfPartition } from '../index/hash-range.js';
 import { KeyOrder } from './key-order.js';
 import type { KeyObserver } from '../key-observers.js';
 import type { ReadableMemory } from '../readable-memory.js';
@@ -7,6 +7,8 @@ import { wordOf } from '../records/segment.js';
 
 /** Holds the key orders that were requested, for the whole store or for single partitions. */
 export class KeyOrders implements KeyObserver {
+  /** Keeps the order of the whole store even if nobody uses it. */
+  keepsWhole = false;
   readonly #memory: ReadableMemory;
   #whole: KeyOrder | undefined;
   readonly #partitions = new Map<number, KeyOrder>();
@@ -33,7 +35,7 @@ export class KeyOrders implements KeyObserver {
 
   whole(): KeyOrder {
     this.#observe();
-    return (this.#whole ??= new KeyOrder(this.#memory, allHashes));
+    return (this.#whole ??= new KeyOrder(this.#memory));
   }
 
   ofPartition(partition: number): KeyOrder {
@@ -55,7 +57,7 @@ export class KeyOrders implements KeyObserver {
     if (previous !== 0 && next !== 0) return;
     if (this.#whole !== undefined) {
       this.#whole.changed(previous, next);
-      if (this.#whole.forsaken) this.#whole = undefined;
+      if (this.#whole.forsaken && !this.keepsWhole) this.#whole = undefined;
     }
     if (this.#partitions.size > 0) this.#changedInPartition(previous, next);
     this.#stopObservingIfUnused();

@@ -26,6 +26,15 @@ export class KeyRange {
     );
   }
 
+  /** Returns the first key in the range and the first one above it, as far as the range has bounds. */
+  edges(): Uint8Array[] {
+    const edgeOf = (bound: Bound | undefined, isLower: boolean): Uint8Array[] => {
+      if (bound === undefined) return [];
+      return [bound.open === isLower ? Uint8Array.from([...bound.key, 0]) : Uint8Array.from(bound.key)];
+    };
+    return [...edgeOf(this.#lower, true), ...edgeOf(this.#upper, false)];
+  }
+
   /** Returns whether the key of `length` bytes at `start` is in the range. */
   holds(bytes: Uint8Array, start: number, length: number): boolean {
     const [lower, upper] = [this.#lower, this.#upper];
@@ -58,7 +67,7 @@ export class KeyRange {
   }
 }
 
-function compareAt(bytes: Uint8Array, start: number, length: number, key: Uint8Array): number {
+export function compareAt(bytes: Uint8Array, start: number, length: number, key: Uint8Array): number {
   const shared = length < key.length ? length : key.length;
   for (let index = 0; index < shared; index += 1) {
     const difference = bytes[start + index]! - key[index]!;

@@ -1,73 +1,46 @@
 import { compareBytes } from '../../record/compare-bytes.js';
-import type { KeyRange } from './key-range.js';
-import { flagsAt, headerWords, keyAt, keyBytesAt } from '../records/record-words.js';
-import { wordOf } from '../records/segment.js';
-import type { SegmentedMemory } from '../segmented-memory.js';
+import type { ReadableMemory } from '../readable-memory.js';
+import { compareAt, type KeyRange } from './key-range.js';
+import { OrderedKeys } from './ordered-keys.js';
+import { type Slices, walkAllKeys } from './walk-keys.js';
 
-/**
- * Finds the few keys of a range by scanning all keys in slices. That is a tenth of the work of sorting them,
- * and serves requests until they are sorted. Every key that exists throughout the search is found.
- */
+/** A search for the few keys of a range. It takes a tenth of the work of sorting all keys, and serves requests until they are sorted. */
 export class KeySearch {
-  readonly #memory: SegmentedMemory;
-  readonly #range: KeyRange;
-  readonly #found: Uint8Array[] = [];
-  #nextHash = 0;
-  #isDone = false;
+  readonly range: KeyRange;
+  readonly found = new OrderedKeys();
 
-  constructor(memory: SegmentedMemory, range: KeyRange) {
-    this.#memory = memory;
-    this.#range = range;
+  constructor(range: KeyRange) {
+    this.range = range;
   }
 
   /** Is true if the range has too many keys, so that only some were found. */
   get isInVain(): boolean {
-    return this.#found.length > foundMax;
-  }
-
-  /** Does one slice of the search, and returns whether it has finished. */
-  search(): boolean {
-    if (!this.#isDone) this.#isDone = this.#look();
-    return this.#isDone || this.isInVain;
-  }
-
-  /** Returns the keys that were found, in the order of the range. */
-  found(): readonly Uint8Array[] {
-    const sign = this.#range.reverse ? -1 : 1;
-    return this.#found.sort((a, b) => sign * compareBytes(a, b));
-  }
-
-  #look(): boolean {
-    let looked = 0;
-    let hash = this.#nextHash;
-    for (const { words } of this.#memory.index.tablesFrom(hash)) {
-      for (let word = 0; word < words.length; word += 2) {
-        const location = words[word + 1]!;
-        if (location === 0 || words[word]! >>> 0 < this.#nextHash) continue;
-        // Never end a slice between two keys with the same hash.
-        if (looked >= lookedAtOnce && words[word]! >>> 0 !== hash) {
-          this.#nextHash = words[word]! >>> 0;
-          return false;
-        }
-        hash = words[word]! >>> 0;
-        looked += 1;
-        this.#lookAt(location);
-      }
-    }
-    return true;
-  }
-
-  #lookAt(location: number): void {
-    const { bytes, words } = this.#memory.segmentAt(location);
-    const record = wordOf(location);
-    const start = (record + headerWords(flagsAt(words, record))) << 2;
-    if (!this.#range.holds(bytes, start, keyBytesAt(words, record))) return;
-    this.#found.push(keyAt(words, record).slice());
+    return this.found.size > foundMax;
   }
 }
 
-/** This many keys are sorted within a millisecond. */
-const foundMax = 1_024;
+/** Runs the searches in one walk. The edges of their ranges cut all keys into spans, and a binary search finds the span of each key. */
+export function searchKeys(memory: ReadableMemory, searches: readonly KeySearch[]): Slices {
+  const edges = [new Uint8Array(0), ...searches.flatMap(({ range }) => range.edges())]
+    .sort(compareBytes)
+    .filter((edge, index, sorted) => index === 0 || compareBytes(edge, sorted[index - 1]!) !== 0);
+  const searchesOfSpans = edges.map((edge) =>
+    searches.filter(({ range }) => range.holds(edge, 0, edge.length)),
+  );
+  return walkAllKeys(memory, (bytes, start, length) => {
+    let span = 0;
+    for (let high = edges.length - 1; span < high;) {
+      const middle = (span + high + 1) >>> 1;
+      if (compareAt(bytes, start, length, edges[middle]!) >= 0) span = middle;
+      else high = middle - 1;
+    }
+    const concerned = searchesOfSpans[span]!;
+    for (let index = concerned.length - 1; index >= 0; index -= 1) {
+      if (concerned[index]!.isInVain) concerned.splice(index, 1);
+      else concerned[index]!.found.insert(bytes.subarray(start, start + length));
+    }
+  });
+}
 
-/** This keeps a slice at about a millisecond. */
-const lookedAtOnce = 8_192;
+/** This many keys are put in order within a millisecond. */
+const foundMax = 1_024;
