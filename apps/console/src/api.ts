@@ -58,6 +58,8 @@ export interface StatusView {
   readonly purging?: Purging | undefined;
   /** A node without `--evict-prefix` does not report this. */
   readonly eviction?: Eviction | undefined;
+  /** A node reports this during a rebuild or a transfer. */
+  readonly merging?: { readonly leftMs?: number | undefined } | undefined;
 }
 
 export interface Eviction {

@@ -105,11 +105,16 @@ function stateOf({ status, activity, role, partitionsLeft = 0 }: NodeView): {
 } {
   if (status === undefined) return { tone: 'bad', text: 'down' };
   if (!status.serving) return { tone: 'bad', text: 'not serving' };
+  const leftMs = status.merging?.leftMs;
+  const time = leftMs === undefined ? '' : `, about ${formatDuration(leftMs)} left`;
   if (partitionsLeft > 0)
-    return { tone: 'warn', text: `${role ?? 'merging'}, ${formatCount(partitionsLeft)} partitions to go` };
+    return {
+      tone: 'warn',
+      text: `${role ?? 'merging'}, ${formatCount(partitionsLeft)} partitions to go${time}`,
+    };
   if (role !== undefined) return { tone: 'warn', text: role };
   const { length } = status.damagedPartitions;
-  if (length > 0) return { tone: 'warn', text: `rebuilding ${formatCount(length)}` };
+  if (length > 0) return { tone: 'warn', text: `rebuilding ${formatCount(length)}${time}` };
   const refused = activity?.recentlyRefused ?? [];
   return refused.length > 0
     ? { tone: 'warn', text: `overloaded: ${refused.join(', ')}` }

@@ -288,8 +288,11 @@ export const probeRotationMs = 45_000;
 /** How long the remembered lengths of the other members' logs may wait to be written to disk. */
 export const memberMemoryIntervalMs = 5_000;
 
-/** The rate of rebuilding and anti-entropy. A gigabyte takes some seconds, and clients keep most of the network. */
-export const backgroundBytesPerSecondMax = 64 * mebibyte;
+/** The highest rate of rebuilding and anti-entropy. On a slower network, the few pages in flight leave room for clients. */
+export const backgroundBytesPerSecondMax = 256 * mebibyte;
+
+/** @limit A node keeps its keys sorted for this long after the last listing, and sorts them again after a restart. */
+export const keyOrderKeptMs = 7 * 24 * 3_600_000;
 
 /** The pages that rebuilding and anti-entropy may have in flight. */
 export const backgroundPagesMax = 2;

@@ -10,6 +10,8 @@ export interface Heartbeat extends Standing {
   readonly isRebuilding: boolean;
   /** The number of partitions that the member has yet to merge in this joint view. */
   readonly partitionsLeft: number;
+  /** Clients keep the member busy (rule 64), so transfers rest. Default false. */
+  readonly isUnderLoad?: boolean | undefined;
   /** This counter grows while the member merges or drops partitions. */
   readonly progress: number;
   /** The total size of the member's records. */

@@ -92,7 +92,7 @@ export { LeaseDrain } from './replica/lease-drain.js';
 export { createLocalReplica } from './replica/local-replica.js';
 export { OwnersHeadroom } from './replica/owners-headroom.js';
 export { replicaOfEpoch } from './replica/of-epoch.js';
-export type { LocalReplicaPorts, ReplicaObserver, Traffic } from './replica/local-ports.js';
+export type { LocalReplicaPorts, ReplicaObserver } from './replica/local-ports.js';
 export { createTimestampIssuer } from './coordinator/writes/timestamp-issuer.js';
 
 // Admission, rebuilding, repair and purging, for a node that has lost data and for replicas that differ.

@@ -73,7 +73,7 @@ export const partitionsComparedAtOnce = 128;
  */
 export const partitionsExchangedAtOnce = 16;
 
-/** While clients use a replica, work that is not urgent rests this many times as long as it has worked. */
+/** While a node is under load, work that is not urgent rests this many times as long as it has worked. */
 export const yieldFactor = 4;
 
 /** Resting never slows that work below this rate, because the time of a small piece is nearly all waiting. */
@@ -145,6 +145,19 @@ export const purgeRestMsPerRecord = 0.04;
  * range, it is read whole.
  */
 export const comparedRecordsMax = 2_048;
+
+/** If more than this share of the compared records may differ, the partition is read by pages, which costs a tenth for each record. */
+export const differingShareMax = 0.75;
+
+/** The bounds of a page that a merge or a repair copies. Storing it takes about two milliseconds. */
+export const copiedPageRecordsMax = 2_048;
+export const copiedPageBytesMax = 512 * 1024;
+
+/** While many partitions are being rebuilt, the finished ones are gathered for this long before their marks are cleared. */
+export const rebuildGatherMs = 200;
+
+/** A rebuild logs its progress at this interval. */
+export const rebuildLogIntervalMs = 5_000;
 
 /** The pacer counts each compared record as this many bytes, although hardly anything of it is sent. */
 export const comparedBytesEach = 64;

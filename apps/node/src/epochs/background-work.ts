@@ -12,7 +12,6 @@ import {
   Purger,
   type RebuildCounters,
   Rebuilder,
-  type Traffic,
   Transfer,
 } from '@kv/replication';
 
@@ -28,6 +27,7 @@ import type { PeerStates } from '../membership/liveness/peer-state.js';
 import type { ViewKeeper } from '../membership/views/view-keeper.js';
 import type { Timing } from '../options.js';
 import type { Peers } from '../peers/peers.js';
+import type { WorkLimit } from '../server/work-limit.js';
 
 export interface BackgroundParts extends Omit<Background, 'pacer' | 'timeoutMs'> {
   readonly clockFence: ClockFence;
@@ -35,7 +35,7 @@ export interface BackgroundParts extends Omit<Background, 'pacer' | 'timeoutMs'>
   readonly views: ViewKeeper;
   readonly peers: Peers;
   readonly peerStates: PeerStates;
-  readonly traffic: Traffic;
+  readonly workLimit: Pick<WorkLimit, 'delayMs'>;
   readonly pause: Pause;
   readonly remainderBytesMax?: number | undefined;
   readonly onLeftovers: (keys: readonly Uint8Array[]) => void;
@@ -53,7 +53,7 @@ export function createBackgroundWork(timing: Timing, counters: BackgroundCounter
   const { engine, membership, views, peers } = parts;
   const background = { ...parts, pacer: createPacer(pace, parts), timeoutMs: backgroundTimeoutMs };
   // Repairs are urgent. A change of members yields to clients, because the old owners keep all copies meanwhile.
-  const yielding = { ...pace, yieldsTo: parts.traffic };
+  const yielding = { ...pace, isUnderLoad: () => isUnderLoad(parts) };
   const digestBatcher = createDigestBatcher(background);
   const merging = { pauseMs: timing.rebuildPauseMs, counters: counters.rebuild };
   const rebuilder = new Rebuilder(
@@ -94,6 +94,7 @@ export function createBackgroundWork(timing: Timing, counters: BackgroundCounter
   };
   return {
     purger,
+    rebuilder,
     transfer,
     dropper,
     onAdmitted: () => {
@@ -115,4 +116,11 @@ export function createBackgroundWork(timing: Timing, counters: BackgroundCounter
       for (const work of [purger, expiredValues, antiEntropy, transfer, dropper, rebuilder]) work.stop();
     },
   };
+}
+
+function isUnderLoad({ workLimit, peers }: BackgroundParts): boolean {
+  return (
+    workLimit.delayMs > 0 ||
+    [...peers.heartbeats.values()].some((heartbeat) => heartbeat.isUnderLoad === true)
+  );
 }

@@ -27,7 +27,7 @@ export interface Epoch {
   readonly background: ReturnType<typeof createBackgroundWork>;
 }
 
-export type EpochsPorts = Omit<BackgroundParts, keyof CoordinatedView | 'isStandby' | 'traffic' | 'pause'> &
+export type EpochsPorts = Omit<BackgroundParts, keyof CoordinatedView | 'isStandby' | 'pause'> &
   ChannelPorts &
   Pick<LocalReplicaPorts, 'usage'>;
 
@@ -47,7 +47,6 @@ export class Epochs {
   readonly #ports: EpochsPorts;
   readonly #composition: NodeComposition;
   readonly #replica: Replica;
-  readonly #traffic = { batches: 0 };
   /** Caches the last result of `replicaOf`, because nearly every request has the same epoch as the one before. */
   #asked: { readonly epoch: number; readonly replica: Replica } | undefined;
 
@@ -62,14 +61,12 @@ export class Epochs {
       incarnations: () => membership.incarnations(),
       isAdmitted: () => membership.isAdmitted(),
     };
-    const traffic = this.#traffic;
     this.leaseDrain = new LeaseDrain(views.self, ports);
     const replica = (composition.localReplica ?? createLocalReplica)({
       engine,
       hlc,
       view,
       observer,
-      traffic,
       usage: ports.usage,
       headroom: this.headroom,
       leaseDrain: this.leaseDrain,
@@ -125,7 +122,6 @@ export class Epochs {
       ...coordinated,
       isStandby: isStandby(view, self),
       remainderBytesMax,
-      traffic: this.#traffic,
       pause: this.pause,
     };
     return {

@@ -20,7 +20,7 @@ import {
   type Report,
   type ScanReply,
 } from '@kv/replication';
-import { readRecordHead, readRecords, recordHeadBytes } from '@kv/storage';
+import { readRecordHead, recordHeadBytes } from '@kv/storage';
 
 import { fromKeys, toKeys } from './key-column.js';
 import { checkedTimestamp } from './message-header.js';
@@ -30,7 +30,7 @@ import { asBuffer, noBytes } from './wire-bytes.js';
 export function fromScanReply(reply: ScanReply, header: ReplyHeader): ScanPartitionResponse {
   switch (reply.kind) {
     case 'page': {
-      const records = Buffer.concat(reply.records.map(({ bytes }) => bytes));
+      const records = asBuffer(reply.bytes ?? Buffer.concat(reply.records.map(({ bytes }) => bytes)));
       return {
         header,
         records,
@@ -38,6 +38,7 @@ export function fromScanReply(reply: ScanReply, header: ReplyHeader): ScanPartit
         purgeFloor: reply.purgedBelow ?? zeroTimestamp,
         refusal: '',
         suspect: reply.suspect ?? false,
+        lastHash: reply.lastHash,
         openPromises: fromOpenPromises(reply),
       };
     }
@@ -55,18 +56,10 @@ export function fromScanReply(reply: ScanReply, header: ReplyHeader): ScanPartit
 
 export function toScanReply(response: ScanPartitionResponse, facts: ReplyFacts): ScanReply {
   if (response.refusal !== '') return { ...facts, ...refusal(response.refusal) };
-  const { more, suspect } = response;
+  const { records, more, suspect, lastHash } = response;
   const purgedBelow = checkedTimestamp(response.purgeFloor);
-  const records = readRecords(response.records);
-  return {
-    ...facts,
-    kind: 'page',
-    records,
-    more,
-    suspect,
-    purgedBelow,
-    openPromises: toOpenPromises(response),
-  };
+  const openPromises = toOpenPromises(response);
+  return new PageOfBytes(records, { more, suspect, purgedBelow, openPromises, lastHash }, facts);
 }
 
 export function fromRangeReply(reply: ScanReply, header: ReplyHeader): ReadRangeResponse {
@@ -83,12 +76,20 @@ export function fromRangeReply(reply: ScanReply, header: ReplyHeader): ReadRange
       };
     }
     case 'refused':
-      return { header, records: noBytes, more: false, suspectPartitions: [], refusal: reply.code };
+      return {
+        header,
+        records: noBytes,
+        more: false,
+        suspectPartitions: [],
+        refusal: reply.code,
+        isSorting: reply.isSorting,
+      };
   }
 }
 
 export function toRangeReply(response: ReadRangeResponse, facts: ReplyFacts): ScanReply {
-  if (response.refusal !== '') return { ...facts, ...refusal(response.refusal) };
+  if (response.refusal !== '')
+    return { ...facts, ...refusal(response.refusal), isSorting: response.isSorting };
   const { records, more, suspectPartitions: suspects } = response;
   return new PageOfBytes(records, { more, suspects, openPromises: toOpenPromises(response) }, facts);
 }

@@ -84,7 +84,7 @@ export function createRemoteReplica(options: RemoteReplicaOptions, ports: Remote
     scanPartition: async (operation) => {
       const { partition, prefix, after, limit, bytesMax, rebuild = false, ofPromises } = operation;
       const page = { partition, prefix: asBuffer(prefix), after: asBuffer(after), limit, bytesMax, rebuild };
-      const request = { header: header(operation), ...page, ofPromises };
+      const request = { header: header(operation), ...page, ofPromises, firstHash: operation.firstHash };
       const response = await connection.scanPartition(request, giveUpAfter(operation)).catch(failed);
       return toScanReply(response, facts(response));
     },
@@ -96,8 +96,8 @@ export function createRemoteReplica(options: RemoteReplicaOptions, ports: Remote
       return toRangeReply(response, facts(response));
     },
     compare: async (operation) => {
-      const { first, last, sums } = operation;
-      const request = { header: header(operation), first, last, sums: fromWords(sums) };
+      const { first, last, sums, keysMax } = operation;
+      const request = { header: header(operation), first, last, sums: fromWords(sums), keysMax };
       const response = await connection.compare(request, giveUpAfter(operation)).catch(failed);
       return toCompareReply(response, facts(response));
     },

@@ -110,6 +110,8 @@ function statusOf(
   const { engine, hlc, clockFence, views, epochs, changer, heartbeat, health, evictor, isServing } = ports;
   const { isAdmitted, isIntact, hasLostDisk, areVotesWhole, suspects, memoryBytes } = heartbeat();
   const { placement, background } = epochs.current;
+  const rebuild = background.rebuilder.progress();
+  const merging = rebuild ?? background.transfer.progress();
   return {
     ...{ id: identity.id, clusterId: identity.clusterId, version, durability, uptimeMs },
     // Clients would otherwise prefer a removed node to members that have lost their majority, although only those can recover.
@@ -130,6 +132,8 @@ function statusOf(
         .blockers()
         .map(({ member, ...blocker }) => ({ id: memberNumbered(views.view, member)!.id, ...blocker })),
     },
+    merging: merging && { kind: rebuild === undefined ? 'transfer' : 'rebuild', ...merging },
+    locks: { partitions: engine.lockPartitions() },
     eviction: evictor && {
       prefixes: [...evictor.report().prefixes],
       evictedKeys: evictor.evictedKeys,

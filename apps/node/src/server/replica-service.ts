@@ -100,10 +100,10 @@ export function createReplicaService(
       const answer = await ofOneIncarnation(replica.digest({ partitions, deadlineMs, signal }));
       return fromDigestReply(answer, reply());
     },
-    compare: async ({ header, first, last, sums }) => {
+    compare: async ({ header, first, last, sums, keysMax }) => {
       const { replica, deadlineMs } = await open(header);
       return fromCompareReply(
-        await replica.compare({ first, last, sums: toWords(sums), deadlineMs }),
+        await replica.compare({ first, last, sums: toWords(sums), keysMax, deadlineMs }),
         reply(),
       );
     },

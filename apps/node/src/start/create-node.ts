@@ -13,6 +13,7 @@ import { formatEndpoint, parseEndpoint } from '@kv/streams';
 import { checkEvictPrefixes } from '../configuration/evict-prefixes.js';
 import { Epochs } from '../epochs/epochs.js';
 import { StartFailure } from '../errors.js';
+import { keepKeyOrder } from '../files/listing-mark.js';
 import { drainMs, settlingMs } from '../limits.js';
 import { FillMonitor } from '../membership/changes/fill-monitor.js';
 import { ViewChanger } from '../membership/changes/view-changer.js';
@@ -141,7 +142,8 @@ async function openParts(
 
   // 6. Changes of members.
   const fillMonitor = new FillMonitor(timing.changeNoProgressMs, { ...shared, peers });
-  const heartbeat = (): Heartbeat => ownHeartbeat(options, { ...stores, epochs, fillMonitor, evictor });
+  const heartbeat = (): Heartbeat =>
+    ownHeartbeat(options, { ...stores, epochs, fillMonitor, evictor, workLimit });
   const changer: ViewChanger = new ViewChanger(timing, {
     ...shared,
     peers,
@@ -206,6 +208,7 @@ async function bringOnline(
   // 9. Background work and probes. The node serves once it is admitted and reaches its quorums.
   startWork(parts, readiness, teardown);
   readiness.start((isServing) => listener.setServing(isServing));
+  teardown.defer(keepKeyOrder(options.dataDirectory, { ...ports, ...parts, serving: readiness.reached() }));
   // Watches end before the listener drains, because their calls would never end by themselves.
   teardown.defer(parts.endWatches);
   teardown.defer(() => parts.images.close());

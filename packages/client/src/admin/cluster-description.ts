@@ -78,6 +78,10 @@ export interface NodeStatus {
   readonly purging?: PurgingStatus | undefined;
   /** The state of eviction. It is undefined for a node without `--evict-prefix`. */
   readonly eviction?: EvictionStatus | undefined;
+  /** The progress of a rebuild or a transfer, while one runs. See `kv/v1/cluster.proto`. */
+  readonly merging?: StatusResponse['merging'];
+  /** The partitions in which the node may hold a lock. Nodes before release 0.6 do not report them. */
+  readonly locks?: StatusResponse['locks'];
   /** Whether the node's copies count in quorums. See `kv/v1/cluster.proto`. Nodes before release 0.3 do not report it. */
   readonly standing?: StatusResponse['standing'];
   /** What prevents a change of members. See `kv/v1/cluster.proto`. Nodes before release 0.3 do not report it. */

@@ -19,9 +19,10 @@ import {
   imageReadRetryMs,
   imageReadTimeoutMs,
   imageRenewalMs,
+  scanPageRecordsMax,
 } from '../limits.js';
 import { PageOfBytes } from '../messages/page-of-bytes.js';
-import type { Clock } from '../ports.js';
+import type { Clock, TurnTimers } from '../ports.js';
 import { mergePages } from '../quorum/merge-pages.js';
 import type { ImageRequests } from './image-calls.js';
 import { dropImage, type ExportRequest, type Moment, type MomentPorts, takeMoment } from './moment.js';
@@ -34,6 +35,7 @@ export interface ExportPage {
 
 export interface ExportPorts extends MomentPorts {
   readonly clock: Clock;
+  readonly timers: TurnTimers;
 }
 
 /** Yields the entries of one moment in the order of a scan. So a scan can continue an export that fails. */
@@ -90,6 +92,9 @@ class ImageReader {
       const { partition, entries, next } = await ahead.shift()!;
       if (next !== undefined) ahead.unshift(this.#fetch(partition, Buffer.from(next)));
       if (entries.length > 0 || isRenewed) yield entries;
+      // Several long pages in one turn of the event loop would hold up other clients.
+      if (entries.length > scanPageRecordsMax)
+        await new Promise<void>((resolve) => this.#ports.timers.nextTurn(resolve));
       // An end empties the list of pages, and that must not pass for a complete export.
       this.#throwIfEnded();
     }

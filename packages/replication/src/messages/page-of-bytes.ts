@@ -1,7 +1,9 @@
 import type { Timestamp } from '@kv/hlc';
 import { readRecords, type RecordView } from '@kv/storage';
 
-import type { Incarnation, OpenPromises, ReplyFacts } from './replies.js';
+import type { Incarnation, OpenPromises, ReplyFacts, ScanReply } from './replies.js';
+
+type PageFields = Omit<ScanReply & { kind: 'page' }, keyof ReplyFacts | 'kind' | 'records' | 'bytes'>;
 
 /**
  * A page that keeps its records encoded until they are needed. Usually its bytes equal those of another owner's page,
@@ -11,7 +13,10 @@ export class PageOfBytes implements ReplyFacts {
   readonly kind = 'page';
   readonly bytes: Uint8Array;
   readonly more: boolean;
-  readonly suspects: readonly number[];
+  readonly suspects: readonly number[] | undefined;
+  readonly suspect: boolean | undefined;
+  readonly purgedBelow: Timestamp | undefined;
+  readonly lastHash: number | undefined;
   readonly openPromises: OpenPromises | undefined;
   readonly hlcTime: Timestamp;
   readonly purgeFloor: Timestamp;
@@ -19,19 +24,14 @@ export class PageOfBytes implements ReplyFacts {
   readonly incarnations: readonly Incarnation[];
   #records: readonly RecordView[] | undefined;
 
-  constructor(
-    bytes: Uint8Array,
-    {
-      more,
-      suspects,
-      openPromises,
-    }: Pick<PageOfBytes, 'more' | 'suspects'> & Partial<Pick<PageOfBytes, 'openPromises'>>,
-    facts: ReplyFacts,
-  ) {
+  constructor(bytes: Uint8Array, fields: PageFields, facts: ReplyFacts) {
     this.bytes = bytes;
-    this.more = more;
-    this.suspects = suspects;
-    this.openPromises = openPromises;
+    this.more = fields.more;
+    this.suspects = fields.suspects;
+    this.suspect = fields.suspect;
+    this.purgedBelow = fields.purgedBelow;
+    this.openPromises = fields.openPromises;
+    this.lastHash = fields.lastHash;
     this.hlcTime = facts.hlcTime;
     this.purgeFloor = facts.purgeFloor;
     this.epoch = facts.epoch;

@@ -37,7 +37,7 @@ export interface Replica {
    * unless it has to wait for the log, and may throw instead of rejecting.
    */
   readBatch(batch: ReadBatch): ReadAnswers | Promise<ReadAnswers>;
-  /** One page of a partition, ordered by key. */
+  /** One page of a partition, ordered by key or by hash. */
   scanPartition(operation: ScanOperation): Promise<ScanReply>;
   /** One page of all partitions that the replica owns, ordered by key. */
   readRange(operation: RangeOperation): Promise<ScanReply>;
@@ -101,6 +101,8 @@ export interface ScanOperation extends Bounds {
   readonly rebuild?: boolean | undefined;
   /** The page holds the partition's promises in place of its records (rule 32). Default false. */
   readonly ofPromises?: boolean | undefined;
+  /** Asks for the records from this hash on, in hash order, which needs no sort. The reply says whether the replica has followed that. */
+  readonly firstHash?: number | undefined;
 }
 
 export interface RangeOperation extends Bounds, KeyBounds {
@@ -131,6 +133,8 @@ export interface DigestOperation extends Bounds {
 export interface CompareOperation extends Bounds, HashRange {
   /** The sums of the asking replica, one for each leaf (`leaves.ts`). */
   readonly sums: Uint32Array;
+  /** The replica refuses rather than name more keys than this. Members of older releases ignore it. */
+  readonly keysMax?: number | undefined;
 }
 
 /**

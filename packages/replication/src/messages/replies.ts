@@ -100,8 +100,10 @@ export type ScanReply = ReplyFacts &
         /** In a page of one partition, this is the floor below which the replica has purged it. */
         readonly purgedBelow?: Timestamp | undefined;
         readonly openPromises?: OpenPromises | undefined;
+        /** A page in hash order has all records from `firstHash` through this hash, and perhaps some of the next. */
+        readonly lastHash?: number | undefined;
       }
-    | Refusal
+    | (Refusal & { readonly isSorting?: boolean | undefined })
   );
 
 /** The digest of one partition. It has two words for each bucket, as `StorageEngine.digest` returns them. */

@@ -29,7 +29,14 @@ function setUp(count: number, { failingClears = 0 } = {}) {
     },
   };
   const background = {
-    ...{ engine, timers, decisions: soundDecisions, replicationFactor: 1, logger: createRecordingLogger() },
+    ...{
+      engine,
+      clock,
+      timers,
+      decisions: soundDecisions,
+      replicationFactor: 1,
+      logger: createRecordingLogger(),
+    },
     placement: { self: 1, owners: (partition: number) => [partition === count - 1 ? 1 : 2] },
   } as unknown as Background;
   const counters = { partitionsRebuilt: 0, recordsMerged: 0, bytesMerged: 0, pauses: 0 };

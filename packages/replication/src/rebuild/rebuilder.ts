@@ -1,7 +1,8 @@
-import { rebuildsMax } from '../limits.js';
+import { rebuildGatherMs, rebuildLogIntervalMs, rebuildsMax } from '../limits.js';
 import { type Background, holdersOf, isForeign, otherHolders } from '../repair/background.js';
 import type { DigestBatcher } from '../repair/digest-batcher.js';
 import { PartitionRebuild } from './partition-rebuild.js';
+import { type MergeProgress, ProgressMeter } from './progress.js';
 
 /** Running totals since the start. */
 export interface RebuildCounters {
@@ -43,12 +44,19 @@ export class Rebuilder {
   #life = 0;
   #cancelPause: (() => void) | undefined;
   readonly #counters: RebuildCounters;
+  #meter: ProgressMeter | undefined;
+  #loggedAtMs = -Infinity;
 
   constructor(options: RebuilderOptions, background: Background, digestBatcher: DigestBatcher) {
     this.#options = options;
     this.#counters = options.counters;
     this.#background = background;
     this.#digestBatcher = digestBatcher;
+  }
+
+  progress(): MergeProgress | undefined {
+    const suspects = [...this.#background.engine.suspectPartitions];
+    return this.#meter?.progress(suspects.filter((each) => !isForeign(this.#background, each)).length);
   }
 
   /** Looks for suspect partitions. It is called at the start, and whenever partitions were marked suspect. */
@@ -67,6 +75,7 @@ export class Rebuilder {
    */
   restart(): void {
     this.#life += 1;
+    this.#meter = undefined;
     this.#rebuilds.clear();
     this.#running.clear();
     this.#paused.clear();
@@ -81,6 +90,7 @@ export class Rebuilder {
 
   async #run(partition: number): Promise<void> {
     const life = this.#life;
+    this.#meter ??= new ProgressMeter(this.#background.clock);
     this.#running.add(partition);
     const isWhole = await this.#rebuild(partition).catch(() => false);
     if (life !== this.#life || this.#stopped) return;
@@ -125,7 +135,7 @@ export class Rebuilder {
     this.#clearing = true;
     // Waiting here lets the partitions that finish in the same turn share the write.
     await Promise.resolve();
-    const { engine, logger } = this.#background;
+    const { engine, logger, timers } = this.#background;
     const life = this.#life;
     while (this.#rebuilt.length > 0 && !this.#stopped) {
       const done = [...this.#rebuilt];
@@ -139,11 +149,24 @@ export class Rebuilder {
       }
       if (life !== this.#life) continue;
       this.#rebuilt = this.#rebuilt.filter((partition) => !done.includes(partition));
-      this.#counters.partitionsRebuilt += done.length;
-      logger.info({ rebuilt: done.length, left: engine.suspectPartitions.size }, 'partitions rebuilt');
+      this.#count(done.length);
       this.wake();
+      if (this.#running.size > rebuildsMax / 4)
+        await new Promise<void>((resolve) => timers.after(rebuildGatherMs, resolve));
     }
     this.#clearing = false;
+  }
+
+  #count(partitions: number): void {
+    const { clock, logger } = this.#background;
+    this.#counters.partitionsRebuilt += partitions;
+    const meter = (this.#meter ??= new ProgressMeter(clock));
+    meter.partitionsDone += partitions;
+    const { partitionsLeft: left = 0, leftMs } = this.progress() ?? {};
+    if (left === 0) this.#meter = undefined;
+    else if (clock.monotonicMs() - this.#loggedAtMs < rebuildLogIntervalMs) return;
+    this.#loggedAtMs = clock.monotonicMs();
+    logger.info({ rebuilt: meter.partitionsDone, left, leftMs }, 'partitions rebuilt');
   }
 
   #pause(): void {

@@ -5,7 +5,7 @@
  * Where it has purged less, its records below this copy's floor are passed over (rule 18).
  */
 import { physicalMs, plusMs, type Timestamp } from '@kv/hlc';
-import type { RecordView } from '@kv/storage';
+import type { HashRange, RecordView } from '@kv/storage';
 
 import { expiryAheadMs } from '../limits.js';
 import type { ReplicaChannel } from '../messages/channel.js';
@@ -13,10 +13,9 @@ import type { PartitionDigest, ReplyFacts } from '../messages/replies.js';
 import { evidenceOf } from '../quorum/evidence.js';
 import { incarnationOf } from '../quorum/incarnations.js';
 import { type Background, sameWords } from '../repair/background.js';
-import { comparePages } from '../repair/compare-pages.js';
 import { differencesWith, fetchRecords } from '../repair/differences.js';
 import type { DigestBatcher } from '../repair/digest-batcher.js';
-import { bytesOf, fetchPage, nextAfter, type Page, takeIn } from '../repair/pages.js';
+import { bytesIn, fetchPages, missingFrom, type Received, takeIn } from '../repair/pages.js';
 
 export interface Source {
   readonly partition: number;
@@ -77,31 +76,23 @@ export class SourceMerge {
       // The source may have an older record of a key that is discarded.
       const keys = [...difference.fetch, ...this.#discard(difference.send)];
       for await (const fetched of fetchRecords(this.#background, replica, keys)) {
-        if (fetched === undefined || !this.#takeIn(fetched.records, fetched.reply)) return false;
+        if (fetched === undefined || !this.#takeIn(fetched, fetched.reply)) return false;
       }
     }
     return true;
   }
 
   async #byPages(): Promise<boolean> {
-    const { partition, member } = this.#source;
-    let after: Uint8Array | undefined;
-    do {
-      const page = await fetchPage(
-        this.#background,
-        { partition, member, after, rebuild: true },
-        this.#options.isWanted,
-      );
-      if (
-        page === undefined ||
-        !this.#counts(page) ||
-        (page.suspect === true && !this.#source.digest.suspect)
-      )
-        return false;
-      if (this.replaces) this.#discard(this.#missingFrom(page, after));
-      if (!this.#takeIn(page.records, page)) return false;
-      after = nextAfter(page);
-    } while (after !== undefined);
+    const { partition, member, digest } = this.#source;
+    const source = { partition, member, rebuild: true };
+    for await (const fetched of fetchPages(this.#background, source, this.#options.isWanted)) {
+      if (fetched === undefined) return false;
+      const { page, hashes, own } = fetched;
+      if (!this.#counts(page) || (page.suspect === true && !digest.suspect)) return false;
+      const old = this.replaces ? own().filter(({ stamp }) => stamp.timestamp < digest.purgedBelow) : [];
+      this.#discard(missingFrom(page, old));
+      if (!this.#takeIn(page, page, hashes)) return false;
+    }
     return true;
   }
 
@@ -109,15 +100,12 @@ export class SourceMerge {
   async #takePromises(): Promise<boolean> {
     const { engine } = this.#background;
     const { partition, member } = this.#source;
-    let after: Uint8Array | undefined;
-    do {
-      const place = { partition, member, after, rebuild: true, ofPromises: true };
-      const page = await fetchPage(this.#background, place, this.#options.isWanted);
-      if (page === undefined || !this.#counts(page)) return false;
-      for (const { key, stamp, keyHash } of page.records)
+    const source = { partition, member, rebuild: true, ofPromises: true };
+    for await (const fetched of fetchPages(this.#background, source, this.#options.isWanted)) {
+      if (fetched === undefined || !this.#counts(fetched.page)) return false;
+      for (const { key, stamp, keyHash } of fetched.page.records)
         if (engine.promises.keep(key, stamp, keyHash) !== undefined) return false;
-      after = nextAfter(page);
-    } while (after !== undefined);
+    }
     return true;
   }
 
@@ -137,14 +125,6 @@ export class SourceMerge {
     return this.#options.isWanted() && incarnationOf(member, reply) === incarnationOf(member, facts);
   }
 
-  #missingFrom(page: Page, after: Uint8Array | undefined): readonly RecordView[] {
-    const own = this.#background.engine.scanPartition(this.#source.partition, {
-      after,
-      through: nextAfter(page),
-    });
-    return comparePages(page, { records: Array.from(own, ({ record }) => record), more: false }).send;
-  }
-
   /**
    * Discards the records that the source lacks and that lie below its floor, unless they were overwritten since. Returns their keys.
    */
@@ -159,13 +139,17 @@ export class SourceMerge {
     return keys;
   }
 
-  #takeIn(records: readonly RecordView[], reply: ReplyFacts): boolean {
-    const counting = records.filter(({ stamp }) => stamp.timestamp >= this.#countsFrom);
-    if (!this.#counts(reply) || !takeIn(this.#background, counting, evidenceOf(this.#source.member, reply)))
-      return false;
+  #takeIn(received: Received, reply: ReplyFacts, hashes?: HashRange): boolean {
+    if (!this.#counts(reply)) return false;
+    const counting =
+      this.#countsFrom === 0
+        ? received
+        : { records: received.records.filter(({ stamp }) => stamp.timestamp >= this.#countsFrom) };
+    const taken = takeIn(this.#background, counting, evidenceOf(this.#source.member, reply), hashes);
+    if (taken === undefined) return false;
     this.#adoptTime(reply.hlcTime);
-    this.#options.counters.recordsMerged += records.length;
-    this.#options.counters.bytesMerged += bytesOf(records);
+    this.#options.counters.recordsMerged += taken.offered;
+    this.#options.counters.bytesMerged += bytesIn(received);
     return true;
   }
 

@@ -1,5 +1,6 @@
 import { type Background, groupsOf, partitionsWhere } from '../repair/background.js';
 import { PartitionRebuild } from './partition-rebuild.js';
+import { type MergeProgress, ProgressMeter } from './progress.js';
 import type { MergeOptions } from './source-merge.js';
 
 export interface TransferOptions extends Omit<MergeOptions, 'isWanted'> {
@@ -22,6 +23,7 @@ export class Transfer {
    * that it is outdated.
    */
   #left: Set<number> | undefined;
+  #meter: ProgressMeter | undefined;
   #cancelTimer: () => void = () => undefined;
 
   constructor(options: TransferOptions, background: Background) {
@@ -42,6 +44,12 @@ export class Transfer {
     return this.#left?.size ?? this.#partitions.length;
   }
 
+  progress(): MergeProgress | undefined {
+    if (this.#meter === undefined || this.#left === undefined) return undefined;
+    this.#meter.partitionsDone = this.#partitions.length - this.partitionsLeft;
+    return this.#meter.progress(this.partitionsLeft);
+  }
+
   /**
    * Starts from the beginning. It is called whenever this member is admitted, because after a loss nothing is left of what it had
    * merged.
@@ -49,6 +57,7 @@ export class Transfer {
   start(): void {
     this.stop();
     this.#left = new Set(this.#partitions);
+    this.#meter = new ProgressMeter(this.#background.clock);
     void this.#pass(this.#left);
   }
 

@@ -1,7 +1,13 @@
 /** The records in which another member's copy of a partition differs, found by leaves and fetched at the background's pace. */
 import { hashesOfPartition, type RecordView } from '@kv/storage';
 
-import { comparedBytesEach, comparedRecordsMax, recordsPerLeaf, recordsReturnedMax } from '../limits.js';
+import {
+  comparedBytesEach,
+  comparedRecordsMax,
+  differingShareMax,
+  recordsPerLeaf,
+  recordsReturnedMax,
+} from '../limits.js';
 import type { ReplicaChannel } from '../messages/channel.js';
 import type { ReadAnswer, ReplyFacts } from '../messages/replies.js';
 import type { Evidence } from '../quorum/evidence.js';
@@ -21,7 +27,7 @@ export interface Difference {
 
 /**
  * Yields the differences for one range of hashes after the other. It ends with undefined if the other replica has to be read whole,
- * because it has far more records or may not know leaves (rule 36).
+ * because most records differ, or because it may not know leaves (rule 36).
  */
 export async function* differencesWith(
   background: Background,
@@ -38,6 +44,7 @@ export async function* differencesWith(
       first: range.first,
       last: rest.first - 1,
       sums,
+      keysMax: Math.max(recordsReturnedMax, Math.floor(records.length * differingShareMax)),
       deadlineMs: timeoutMs,
     });
     range = rest;
@@ -47,7 +54,7 @@ export async function* differencesWith(
     return { bytes: compared * comparedBytesEach, result };
   };
   while (range.first <= range.last) {
-    const difference = membership.areRulesShared() ? await pacer.run(compareNext) : undefined;
+    const difference = membership.areRulesShared() ? await pacer.run(compareNext, partition) : undefined;
     yield difference;
     if (difference === undefined) return;
   }

@@ -1,12 +1,11 @@
-import type { RecordView } from '@kv/storage';
+import type { HashRange, RecordView } from '@kv/storage';
 
 import { scanPageBytesMax, scanPageRecordsMax } from '../limits.js';
 import type { ReplicaChannel } from '../messages/channel.js';
 import { type Evidence, evidenceOf } from '../quorum/evidence.js';
 import { type Background, ownEvidence } from './background.js';
-import { comparePages, type CopyPage } from './compare-pages.js';
 import { differencesWith, fetchRecords } from './differences.js';
-import { bytesOf, fetchPage, type PagePlace, takeIn } from './pages.js';
+import { bytesOf, fetchPages, missingFrom, type Received, takeIn } from './pages.js';
 
 export interface ExchangeOptions {
   readonly partition: number;
@@ -43,32 +42,30 @@ export class Exchange {
 
   async #byPages(): Promise<boolean> {
     const { partition, member } = this.#options;
-    let after: Uint8Array | undefined;
-    do {
-      const place = { partition, member, after };
-      const theirs = await fetchPage(this.#background, place, () => this.#options.isWanted());
-      if (theirs === undefined) return false;
-      const { keep, send, next } = comparePages(theirs, ownPage(this.#background, place));
-      const isKept = this.#keep(keep, evidenceOf(member, theirs));
+    for await (const fetched of fetchPages(this.#background, { partition, member }, () =>
+      this.#options.isWanted(),
+    )) {
+      if (fetched === undefined) return false;
+      const { page, hashes, own } = fetched;
+      const send = missingFrom(page, own());
+      const isKept = this.#keep(page, evidenceOf(member, page), hashes);
       if (!(await this.#send(send, ownEvidence(this.#background))) || !isKept) return false;
-      after = next;
-    } while (after !== undefined);
+    }
     return true;
   }
 
   async #fetch(keys: readonly Uint8Array[]): Promise<boolean> {
     const { member, replica } = this.#options;
     for await (const fetched of fetchRecords(this.#background, replica, keys)) {
-      if (fetched === undefined || !this.#keep(fetched.records, evidenceOf(member, fetched.reply)))
-        return false;
+      if (fetched === undefined || !this.#keep(fetched, evidenceOf(member, fetched.reply))) return false;
     }
     return true;
   }
 
-  #keep(records: readonly RecordView[], evidence: Evidence): boolean {
-    if (!this.#options.isWanted() || !takeIn(this.#background, records, evidence)) return false;
-    this.#options.counters.kept += records.length;
-    return true;
+  #keep(received: Received, evidence: Evidence, hashes?: HashRange): boolean {
+    const taken = this.#options.isWanted() ? takeIn(this.#background, received, evidence, hashes) : undefined;
+    this.#options.counters.kept += taken?.stored ?? 0;
+    return taken !== undefined;
   }
 
   async #send(records: readonly RecordView[], evidence: Evidence): Promise<boolean> {
@@ -77,7 +74,7 @@ export class Exchange {
     // Rule 7: a record must be durable here before another member sees it.
     if (records.length > 0) await engine.durable(engine.appended);
     for (let first = 0; first < records.length;) {
-      const page = firstPage(records.slice(first)).records;
+      const page = firstPage(records.slice(first, first + scanPageRecordsMax));
       const replies = await pacer.run(async () => ({
         bytes: bytesOf(page),
         result: await Promise.all(
@@ -94,23 +91,7 @@ export class Exchange {
   }
 }
 
-function ownPage({ engine }: Background, { partition, after }: PagePlace): CopyPage {
-  return firstPage(recordsOf(engine.scanPartition(partition, { after })));
-}
-
-function* recordsOf(stored: Iterable<{ readonly record: RecordView }>): Iterable<RecordView> {
-  for (const { record } of stored) yield record;
-}
-
-function firstPage(all: Iterable<RecordView>): CopyPage {
-  const records: RecordView[] = [];
+function firstPage(records: readonly RecordView[]): readonly RecordView[] {
   let bytes = 0;
-  for (const record of all) {
-    bytes += record.bytes.length;
-    if (records.length === scanPageRecordsMax || (records.length > 0 && bytes > scanPageBytesMax)) {
-      return { records, more: true };
-    }
-    records.push(record);
-  }
-  return { records, more: false };
+  return records.filter((record, index) => (bytes += record.bytes.length) <= scanPageBytesMax || index === 0);
 }

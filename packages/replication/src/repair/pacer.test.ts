@@ -7,22 +7,20 @@ import { createPacer } from './pacer.js';
 const mebibyte = 1024 * 1024;
 
 it.each([
-  ['only for its bytes without clients', { workMs: 2, bytes: mebibyte, batches: 0 }, 1],
-  ['for as long as its bytes are worth', { workMs: 2, bytes: 30 * mebibyte, batches: 1 }, 30],
-  ['longer than it worked beside clients', { workMs: 2, bytes: mebibyte, batches: 1 }, 2 * yieldFactor],
-  ['little after a small piece', { workMs: 20, bytes: yieldBytesPerSecondMin / 500, batches: 1 }, 2],
-  ['briefly after a member that hung', { workMs: 5_000, bytes: mebibyte, batches: 1 }, yieldMsMax],
-])('background work rests %s', async (_how, { workMs, bytes, batches }, restMs) => {
+  ['only to keep its rate without load', { workMs: 2, bytes: 3 * mebibyte, isLoaded: false }, 1],
+  ['for as long as its bytes are worth', { workMs: 2, bytes: 30 * mebibyte, isLoaded: true }, 30],
+  ['longer than it worked under load', { workMs: 2, bytes: mebibyte, isLoaded: true }, 2 * yieldFactor],
+  ['little after a small piece', { workMs: 20, bytes: yieldBytesPerSecondMin / 500, isLoaded: true }, 2],
+  ['briefly after a member that hung', { workMs: 5_000, bytes: mebibyte, isLoaded: true }, yieldMsMax],
+])('background work rests %s', async (_how, { workMs, bytes, isLoaded }, restMs) => {
   const clock = createManualClock();
   const timers = createManualTimers(clock);
-  const yieldsTo = { batches: 7 };
   const pacer = createPacer(
-    { bytesPerSecondMax: 1_000 * mebibyte, atOnceMax: 1, yieldsTo },
+    { bytesPerSecondMax: 1_000 * mebibyte, atOnceMax: 1, isUnderLoad: () => isLoaded },
     { clock, timers },
   );
   const endedAtMs = await pacer.run(() => {
     clock.advance(workMs);
-    yieldsTo.batches += batches;
     return Promise.resolve({ bytes, result: clock.monotonicMs() });
   });
   const next = pacer.run(() => Promise.resolve({ bytes: 0, result: clock.monotonicMs() }));

@@ -1,48 +1,90 @@
 /** Pages of a partition, on their way from one copy to another. */
-import type { RecordView } from '@kv/storage';
+import { hashesOfPartition, type HashRange, type RecordView } from '@kv/storage';
 
-import { scanPageBytesMax, scanPageRecordsMax } from '../limits.js';
+import { copiedPageBytesMax, copiedPageRecordsMax } from '../limits.js';
+import type { ScanOperation } from '../messages/replica.js';
 import type { ScanReply } from '../messages/replies.js';
 import { type Evidence, isCurrent } from '../quorum/evidence.js';
 import { anyTime, type Background, knowledgeOf } from './background.js';
+import { reconcile } from './leaves.js';
 
 export type Page = ScanReply & { readonly kind: 'page' };
 
-export interface PagePlace {
-  readonly partition: number;
+export interface PageSource extends Pick<ScanOperation, 'partition' | 'rebuild' | 'ofPromises'> {
   readonly member: number;
-  /** The page begins after this key, or at the start if it is undefined. */
-  readonly after: Uint8Array | undefined;
-  /** Makes the member answer even if it may have lost records. Default false. */
-  readonly rebuild?: boolean;
-  /** Asks for the partition's promises in place of its records (rule 32). */
-  readonly ofPromises?: boolean;
 }
 
-/** Fetches a page at the background's pace. Returns undefined if the other member gave none, or if the page is no longer wanted. */
-export async function fetchPage(
+export interface FetchedPage {
+  readonly page: Page;
+  /** The hashes that the page covers, if it is in hash order. */
+  readonly hashes: HashRange | undefined;
+  /** Reads the local records in the part of the partition that the page covers. */
+  readonly own: () => readonly RecordView[];
+}
+
+/**
+ * Yields another member's copy of a partition at the background's pace. It asks for hash order. A member that answers in key order begins
+ * at the partition's first key, and is read in that order to the end. The last item is undefined if the member gave no page, or if the
+ * pages are no longer wanted.
+ */
+export async function* fetchPages(
   background: Background,
-  place: PagePlace,
+  source: PageSource,
   isWanted: () => boolean,
-): Promise<Page | undefined> {
-  const page = await background.pacer.run(async () => {
-    const result = isWanted() ? await askForPage(background, place) : undefined;
-    return { bytes: bytesOf(result?.records ?? []), result };
-  });
-  return isWanted() ? page : undefined;
+): AsyncGenerator<FetchedPage | undefined, void> {
+  const { engine, pacer } = background;
+  const { partition, ofPromises = false } = source;
+  let start: PageStart | undefined = ofPromises
+    ? {}
+    : { firstHash: hashesOfPartition(partition, engine.partitions).first };
+  while (start !== undefined) {
+    const { firstHash, after }: PageStart = start;
+    const page: Page | undefined = await pacer.run(async () => {
+      const result = isWanted() ? await askForPage(background, source, { firstHash, after }) : undefined;
+      return { bytes: result === undefined ? 0 : bytesIn(result), result };
+    }, partition);
+    if (page === undefined || !isWanted()) return yield undefined;
+    if (firstHash !== undefined && page.lastHash !== undefined) {
+      const hashes: HashRange = { first: firstHash, last: page.lastHash };
+      yield { page, hashes, own: () => engine.readHashes(hashes, Infinity).records };
+      start = page.more ? { firstHash: hashes.last + 1 } : undefined;
+    } else {
+      const through = nextAfter(page);
+      const own = () =>
+        Array.from(engine.scanPartition(partition, { after, through }), ({ record }) => record);
+      yield { page, hashes: undefined, own };
+      start = through && { after: through };
+    }
+  }
+}
+
+interface PageStart {
+  readonly firstHash?: number | undefined;
+  readonly after?: Uint8Array | undefined;
 }
 
 async function askForPage(
   background: Background,
-  { partition, member, after, rebuild, ofPromises }: PagePlace,
+  { member, ...source }: PageSource,
+  { firstHash, after = noBytes }: PageStart,
 ): Promise<Page | undefined> {
-  const reply = await background.replica(member)?.scanPartition({
-    ...{ partition, rebuild, ofPromises, prefix: noBytes, after: after ?? noBytes, at: anyTime },
-    limit: scanPageRecordsMax,
-    bytesMax: scanPageBytesMax,
-    deadlineMs: background.timeoutMs,
-  });
+  const { engine, timeoutMs: deadlineMs } = background;
+  const bounds = { limit: copiedPageRecordsMax, bytesMax: copiedPageBytesMax, deadlineMs };
+  // Pages must not come faster than the disk takes them, because clients' writes wait behind them in the log.
+  const [, reply] = await Promise.all([
+    engine.durable(engine.appended),
+    background
+      .replica(member)
+      ?.scanPartition({ ...source, ...bounds, firstHash, after, prefix: noBytes, at: anyTime }),
+  ]);
   return reply?.kind === 'page' ? reply : undefined;
+}
+
+/** Returns those of the local records that are newer than the page's, or missing there. */
+export function missingFrom(page: Page, own: readonly RecordView[]): readonly RecordView[] {
+  if (own.length === 0) return own;
+  const held = page.records.map((record) => ({ key: record.key, head: record }));
+  return reconcile({ leaves: [0], held }, own, 1).send;
 }
 
 /**
@@ -53,22 +95,38 @@ export function nextAfter({ more, records }: Pick<Page, 'more' | 'records'>): Ui
   return more ? records.at(-1)?.key : undefined;
 }
 
+/** Records that another member has sent. If they have `bytes`, they are stored without being decoded. */
+export type Received = Pick<Page, 'records' | 'bytes'>;
+
 /**
- * Stores the records that are newer than the local ones. Returns `false` if one was refused for lack of room, or if the evidence is
- * outdated (rule 9).
+ * Stores the records that are newer than the local ones, and counts them. Returns undefined if one was refused for lack of room, or if the
+ * evidence is outdated (rule 9).
  */
-export function takeIn(background: Background, records: readonly RecordView[], evidence: Evidence): boolean {
+export function takeIn(
+  background: Background,
+  received: Received,
+  evidence: Evidence,
+  hashes?: HashRange,
+): { readonly offered: number; readonly stored: number } | undefined {
   const { engine, observer } = background;
-  if (records.length === 0) return true;
-  if (!isCurrent(evidence, knowledgeOf(background))) return false;
-  const results = engine.apply(records, { isRepair: true, tellsPrevious: false });
+  const records = received.bytes ?? received.records;
+  if (records.length === 0) return { offered: 0, stored: 0 };
+  if (!isCurrent(evidence, knowledgeOf(background))) return undefined;
+  const results = engine.apply(records, { isRepair: true, tellsPrevious: false, hashes });
   let isAllTaken = true;
-  for (const [index, record] of records.entries()) {
+  let stored = 0;
+  for (let index = 0; index < results.length; index += 1) {
     const kind = results.kindAt(index);
-    if (kind === 'stored') observer?.applied?.({ record, repair: true });
     if (kind === 'refused') isAllTaken = false;
+    if (kind !== 'stored') continue;
+    stored += 1;
+    observer?.applied?.({ record: received.records[index]!, repair: true });
   }
-  return isAllTaken;
+  return isAllTaken ? { offered: results.length, stored } : undefined;
+}
+
+export function bytesIn(received: Received): number {
+  return received.bytes?.length ?? bytesOf(received.records);
 }
 
 export function bytesOf(records: readonly RecordView[]): number {

@@ -16,12 +16,6 @@ export interface LocalReplicaPorts {
   readonly usage?: KeyUsage | undefined;
   readonly leaseDrain?: LeaseDrain | undefined;
   readonly observer?: ReplicaObserver | undefined;
-  readonly traffic?: Traffic | undefined;
-}
-
-/** Counts the batches that a replica has served for clients. */
-export interface Traffic {
-  batches: number;
 }
 
 /** Lets a test's history record what a replica does out of the clients' sight. */

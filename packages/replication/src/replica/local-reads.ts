@@ -1,8 +1,16 @@
 import { type ErrorCode, isKvError, KvError } from '@kv/errors';
 import { physicalMs, plusMs, type Timestamp, timestampOf, zeroTimestamp } from '@kv/hlc';
-import { hashKey, type RecordView, statusesBegin, type StoredRecord, viewRecords } from '@kv/storage';
+import {
+  hashesOfPartition,
+  hashKey,
+  type RecordView,
+  statusesBegin,
+  type LogPosition,
+  type StoredRecord,
+  viewRecords,
+} from '@kv/storage';
 
-import { comparedRecordsMax, expiryAheadMs } from '../limits.js';
+import { comparedRecordsMax, expiryAheadMs, recordsPerLeaf } from '../limits.js';
 import { type ReadAnswers, sameAnswer } from '../messages/answers.js';
 import { PageOfBytes } from '../messages/page-of-bytes.js';
 import type {
@@ -15,6 +23,7 @@ import type {
 import type { CompareReply, DigestReply, PartitionDigest, ScanReply } from '../messages/replies.js';
 import { anyTime } from '../repair/background.js';
 import { differencesFrom } from '../repair/leaves.js';
+import type { Page } from '../repair/pages.js';
 import { type LocalGuard, startable } from './local-guard.js';
 import type { LocalReplicaPorts } from './local-ports.js';
 import { LocalPromises } from './local-promises.js';
@@ -61,14 +70,12 @@ export class LocalReads {
     try {
       const { purgeFloor } = guard;
       const purgedBelow = this.#ports.engine.purging.purgedBelow(partition);
-      const { page, more } = this.#collect(operation);
-      const records = page.map(({ record }) => record);
-      const openPromises = openPromisesOfPartition(this.#ports.engine, operation, { records, more });
-      for (const { position } of page) await guard.shown(position);
-      await this.#keepMerged(operation.at, () => records);
+      const { bytes, position, ...page } = this.#pageByHash(operation) ?? this.#pageByKey(operation);
+      if (bytes.length > 0) await guard.shown(position);
+      await this.#keepMerged(operation.at, () => viewRecords(bytes));
       const suspect = guard.abstains(partition);
       if (rebuild !== true && suspect) return guard.refuse('unavailable');
-      return { kind: 'page', records, more, suspect, purgedBelow, openPromises, ...guard.facts(purgeFloor) };
+      return new PageOfBytes(bytes, { ...page, suspect, purgedBelow }, guard.facts(purgeFloor));
     } catch (error) {
       return guard.refuse(codeOf(error));
     }
@@ -76,7 +83,7 @@ export class LocalReads {
 
   async readRange(operation: RangeOperation): Promise<ScanReply> {
     startable(operation);
-    const { from, before, reverse, limit, bytesMax, isFew, omitValues, at } = operation;
+    const { from, before, reverse, limit, bytesMax, isFew, omitValues, at, deadlineMs, signal } = operation;
     const { engine, view } = this.#ports;
     const guard = this.#guard;
     const refusal = guard.merge(at) ?? (view.isAdmitted?.() === false ? 'unavailable' : undefined);
@@ -85,10 +92,12 @@ export class LocalReads {
       const { purgeFloor } = guard;
       const suspects = new Set(engine.suspectPartitions);
       const range = { from: boundOf(from), before: boundOf(before), through: statusesBegin, reverse };
-      const bounds = { recordsMax: limit, bytesMax, isFew, omitValues };
+      // The coordinator must hear before its deadline that the keys are being sorted.
+      const waitMsMax = deadlineMs / 2 || undefined;
+      const bounds = { recordsMax: limit, bytesMax, isFew, omitValues, waitMsMax, signal };
       const promisesOf = openPromisesOfRange(engine, operation);
       const found = await engine.readRange(range, bounds);
-      if (found === undefined) return guard.refuse('unavailable');
+      if (found === undefined) return { ...guard.refuse('unavailable'), isSorting: !isFew };
       const { records: bytes, more, position } = found;
       const openPromises = promisesOf(found);
       await guard.shown(position);
@@ -121,9 +130,12 @@ export class LocalReads {
     const guard = this.#guard;
     if (guard.abstains(guard.partitionOf(operation.first))) return guard.refuse('unavailable');
     try {
-      const { records, rest } = this.#ports.engine.readHashes(operation, 2 * comparedRecordsMax);
-      if (rest.first <= rest.last) return guard.refuse('overloaded');
-      return { kind: 'differences', ...differencesFrom(operation.sums, records), ...guard.facts() };
+      const { sums, keysMax = Infinity } = operation;
+      const recordsMax = Math.min(2 * comparedRecordsMax, sums.length * recordsPerLeaf + keysMax);
+      const { records, rest } = this.#ports.engine.readHashes(operation, recordsMax);
+      const differences = rest.first <= rest.last ? undefined : differencesFrom(sums, records);
+      if (differences === undefined || differences.held.length > keysMax) return guard.refuse('overloaded');
+      return { kind: 'differences', ...differences, ...guard.facts() };
     } catch (error) {
       return guard.refuse(codeOf(error));
     }
@@ -243,6 +255,33 @@ export class LocalReads {
     }
   }
 
+  /** Returns undefined also if the records of one hash overfill a page. Only pages in key order can get past those. */
+  #pageByHash({ partition, firstHash, limit, bytesMax }: ScanOperation): ReadPage | undefined {
+    if (firstHash === undefined) return undefined;
+    const { engine } = this.#ports;
+    const { first, last } = hashesOfPartition(partition, engine.partitions);
+    if (firstHash < first || firstHash > last)
+      throw new KvError('invalid-argument', 'the hash is of another partition');
+    const { records, position, more, rest } = engine.copyHashes(
+      { first: firstHash, last },
+      { recordsMax: limit, bytesMax },
+    );
+    return rest.first === firstHash
+      ? undefined
+      : { bytes: records, position, more, lastHash: rest.first - 1 };
+  }
+
+  #pageByKey(operation: ScanOperation): ReadPage {
+    const { page, more } = this.#collect(operation);
+    const records = page.map(({ record }) => record);
+    return {
+      bytes: Buffer.concat(records.map(({ bytes }) => bytes)),
+      position: page.reduce((last, { position }) => Math.max(last, position), 0) as LogPosition,
+      more,
+      openPromises: openPromisesOfPartition(this.#ports.engine, operation, { records, more }),
+    };
+  }
+
   #collect(operation: ScanOperation): { page: StoredRecord[]; more: boolean } {
     const { partition, prefix, after, limit, bytesMax } = operation;
     const page: StoredRecord[] = [];
@@ -259,6 +298,12 @@ export class LocalReads {
     }
     return { page, more: false };
   }
+}
+
+interface ReadPage extends Pick<Page, 'more' | 'openPromises' | 'lastHash'> {
+  readonly bytes: Uint8Array;
+  /** Once this position is durable, the whole page is. */
+  readonly position: LogPosition;
 }
 
 function hashesOf(keys: readonly Uint8Array[]): Uint32Array {

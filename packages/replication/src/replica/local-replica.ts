@@ -1,5 +1,4 @@
 import type { Replica } from '../messages/replica.js';
-import { anyTime } from '../repair/background.js';
 import { LocalGuard } from './local-guard.js';
 import type { LocalReplicaPorts } from './local-ports.js';
 import { LocalReads } from './local-reads.js';
@@ -13,20 +12,13 @@ import { LocalWrites } from './local-writes.js';
  * acknowledged.
  */
 export function createLocalReplica(ports: LocalReplicaPorts): Replica {
-  const { traffic = { batches: 0 } } = ports;
   const guard = new LocalGuard(ports);
   const writes = new LocalWrites(ports, guard);
   const reads = new LocalReads(ports, guard);
   return {
-    writeBatch: (batch) => {
-      traffic.batches += 1;
-      return writes.write(batch);
-    },
+    writeBatch: (batch) => writes.write(batch),
     repairBatch: (batch) => writes.repair(batch),
-    readBatch: (batch) => {
-      if (batch.at !== anyTime) traffic.batches += 1;
-      return reads.read(batch);
-    },
+    readBatch: (batch) => reads.read(batch),
     scanPartition: (operation) => reads.scanPartition(operation),
     readRange: (operation) => reads.readRange(operation),
     digest: (operation) => reads.digest(operation),

@@ -220,6 +220,8 @@ export interface StorageEngine {
    */
   readRange(range: ScanOptions, bounds: RangePageBounds): Promise<RangePage | undefined>;
   readonly keyOrder: KeyOrderControl;
+  /** Returns the partitions with a record that may be a client's lock: an expiring value of a lock's length, or an intent. */
+  lockPartitions(): number[];
   /**
    * Reads records in hash order, for comparing replicas without sorting keys. It exceeds `recordsMax` only if
    * the last records share a hash.

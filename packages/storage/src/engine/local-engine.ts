@@ -321,6 +321,10 @@ export class LocalEngine implements StorageEngine {
     return copyHashPage(this.memory, range, bounds);
   }
 
+  lockPartitions(): number[] {
+    return this.memory.lockPartitions();
+  }
+
   listen(selector: KeySelector, listener: KeyListener): () => void {
     return this.#changes.listen(selector, listener);
   }

@@ -65,6 +65,8 @@ export class MemoryImage implements Image, KeyObserver {
     const view = new KeyView(this.#state, orderOf, this.#rangeAfter(after), partition);
     try {
       while (!view.done) yield* view.next(recordsAtOnce);
+      // An export reads each partition once, and its order would go on taking memory and slowing writes.
+      this.#parts.orders.release(partition);
     } finally {
       view.close();
     }

@@ -1,5 +1,6 @@
 import { createsKey } from '../record/intent.js';
 import { remainderFlag, tombstoneFlag } from '../record/record-layout.js';
+import { partitionOfHash } from '../record/record.js';
 import type { Digests } from './digests.js';
 import {
   expiryAt,
@@ -7,18 +8,25 @@ import {
   hasIntentAt,
   isCommittedStatusAt,
   isRemainderAt,
+  keyHashWord,
   lengthAt,
   valueAt,
+  valueLengthWord,
 } from './records/record-words.js';
 import type { Segment } from './records/segment.js';
 
 export const largeRecordBytesMin = 4_096;
+
+/** The length of the value of a lock of `@kv/client`. */
+const lockValueBytes = 39;
 
 /** Counts the live records, per segment and in total, and maintains the digests if there are any. */
 export class LiveTally {
   readonly digests: Digests | undefined;
   /** The number of records with at least `largeRecordBytesMin`. */
   largeRecords = 0;
+  /** The number of records in each partition that may be locks. */
+  readonly locks: Uint32Array;
   #keys = 0;
   #tombstones = 0;
   #tombstoneBytes = 0;
@@ -26,7 +34,8 @@ export class LiveTally {
   #passedMs = 0;
   #unsettled = 0;
 
-  constructor(digests: Digests | undefined) {
+  constructor(partitions: number, digests: Digests | undefined) {
+    this.locks = new Uint32Array(partitions);
     this.digests = digests;
   }
 
@@ -94,6 +103,8 @@ export class LiveTally {
     const isStatus = this.digests !== undefined && isCommittedStatusAt(words, record);
     const hasIntent = hasIntentAt(words, record);
     if (isStatus || hasIntent) this.#unsettled += sign;
+    if (hasIntent || (words[record + valueLengthWord] === lockValueBytes && expiryAt(words, record) !== 0))
+      this.locks[partitionOfHash(words[record + keyHashWord]! >>> 0, this.locks.length)]! += sign;
     // An intent counts as its old entry, because its transaction may never commit.
     if (!isStatus && !(hasIntent && createsKey(valueAt(words, record)))) this.#keys += sign;
   }

@@ -98,7 +98,7 @@ export class SegmentedMemory extends ReadableMemory implements RecordMemory {
     super(partitions, { space: new SegmentSpace({ logged }), digests });
     assertLittleEndian();
     this.retainTombstones = retainTombstones;
-    this.#live = new LiveTally(digests);
+    this.#live = new LiveTally(partitions, digests);
     this.promises = new PromiseMemory(this);
   }
 
@@ -121,6 +121,11 @@ export class SegmentedMemory extends ReadableMemory implements RecordMemory {
     const location = this.find(key);
     const bytes = location === 0 ? 0 : lengthAt(this.segmentAt(location).words, wordOf(location));
     return bytes < largeRecordBytesMin ? 0 : bytes;
+  }
+
+  lockPartitions(): number[] {
+    const { locks } = this.#live;
+    return [...locks.keys()].filter((partition) => locks[partition] !== 0);
   }
 
   get unsettled(): number {

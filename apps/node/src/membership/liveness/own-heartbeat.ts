@@ -15,12 +15,13 @@ export interface HeartbeatSources {
   readonly epochs: Epochs;
   readonly fillMonitor: FillMonitor;
   readonly evictor: Evictor | undefined;
+  readonly workLimit: { readonly delayMs: number };
 }
 
 /** Returns this member's current heartbeat. */
 export function ownHeartbeat(
   { zone = '', weight = 0 }: NodeOptions,
-  { engine, views, membership, epochs, fillMonitor, evictor }: HeartbeatSources,
+  { engine, views, membership, epochs, fillMonitor, evictor, workLimit }: HeartbeatSources,
 ): Heartbeat {
   const { placement, background } = epochs.current;
   const { partitionsLeft } = background.transfer;
@@ -36,6 +37,7 @@ export function ownHeartbeat(
     // A directory that was never admitted holds nothing that was acknowledged.
     hasLostDisk: (views.state.hasLostDisk && isRebuilding) || !membership.wasAdmitted(),
     hasFilledUp: fillMonitor.hasFilledUp(),
+    isUnderLoad: workLimit.delayMs > 0 || undefined,
     headroom: engine.headroom(),
     eviction: evictor?.report(),
     progress: epochs.counters.rebuild.bytesMerged + partitionsDone,

@@ -1,9 +1,11 @@
+import { KvError, toKvError } from '@kv/errors';
+
 import { rangePageRecordsFirst, rangePageRecordsMax, scanPageBytesMax } from '../../limits.js';
-import type { KeyBounds } from '../../messages/replica.js';
+import type { KeyBounds, RangeOperation } from '../../messages/replica.js';
 import type { CheckedRange } from '../check-request.js';
 import type { Context } from '../context.js';
 import type { CallOptions } from '../requests.js';
-import type { MergedPage } from './page-request.js';
+import type { MergedPage, PageRequest } from './page-request.js';
 import { fetchPage } from './page.js';
 
 /**
@@ -25,21 +27,14 @@ export async function readRange(
   range: CheckedRange,
   options: CallOptions,
 ): Promise<RangeSlice> {
-  const { clock, ownership } = context;
+  const { clock } = context;
   const endsAtMs = clock.monotonicMs() + (options.timeoutMs ?? Infinity);
   const { level, reverse: isReverse, isFew = false, omitValues = false } = range;
   let { from, before }: Pick<KeyBounds, 'from' | 'before'> = range;
   let limit = Math.min(Math.max(range.limit, rangePageRecordsFirst), rangePageRecordsMax);
   for (;;) {
     const bounds = { from, before, reverse: isReverse, limit, bytesMax: scanPageBytesMax, isFew, omitValues };
-    const { records, next } = await fetchPage(
-      context,
-      {
-        ...{ what: 'a range of keys', owners: ownership.members, ownership, isReverse, level, omitValues },
-        ask: (replica, call) => replica.readRange({ ...bounds, ...call }),
-      },
-      { ...options, timeoutMs: endsAtMs - clock.monotonicMs() },
-    );
+    const { records, next } = await sortedPage(context, { level, ...bounds }, options, endsAtMs);
     const last = records.length > range.limit ? records[range.limit - 1]!.key : next;
     if (last !== undefined) {
       if (isReverse) before = last;
@@ -52,6 +47,48 @@ export async function readRange(
     limit = Math.min(4 * limit, rangePageRecordsMax);
   }
 }
+
+/**
+ * Fetches a page, and asks again for as long as owners answer that they are sorting their keys. A caller that has named no deadline, such
+ * as a watch, is told so at once, because silence would look like a fault to it.
+ */
+async function sortedPage(
+  context: Context,
+  { level, ...bounds }: Omit<RangeOperation, 'at' | 'deadlineMs'> & Pick<CheckedRange, 'level'>,
+  options: CallOptions,
+  endsAtMs: number,
+): Promise<MergedPage> {
+  const { clock, ownership } = context;
+  const { reverse: isReverse, omitValues = false } = bounds;
+  const request = {
+    what: 'a range of keys',
+    owners: ownership.members,
+    ownership,
+    isReverse,
+    level,
+    omitValues,
+  };
+  const leftMs = (): number => endsAtMs - clock.monotonicMs();
+  for (;;) {
+    let sorting = 0;
+    const ask: PageRequest['ask'] = async (replica, call) => {
+      const reply = await replica.readRange({ ...bounds, ...call, signal: options.signal });
+      if (reply.kind === 'refused' && reply.isSorting === true) sorting += 1;
+      return reply;
+    };
+    try {
+      return await fetchPage(context, { ...request, ask }, { ...options, timeoutMs: leftMs() });
+    } catch (cause) {
+      if (sorting === 0 || options.signal?.aborted === true) throw cause;
+      if (endsAtMs < Infinity && leftMs() > context.options.softTimeoutMs) continue;
+      const { required, received } = toKvError(cause);
+      throw new KvError('timeout', stillSorting, { required, received, cause });
+    }
+  }
+}
+
+const stillSorting =
+  'the keys are being sorted for the first listing, which takes about a second for each million keys; try again, or allow more time';
 
 /** Returns the smallest key that is greater than this one. */
 function keyBehind(key: Uint8Array): Uint8Array {

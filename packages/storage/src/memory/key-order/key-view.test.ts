@@ -48,26 +48,32 @@ function read(view: KeyView, count: number): [string, string][] {
 }
 
 describe('sorting keys', () => {
-  it('sorts as comparing bytes does', () => {
-    fc.assert(
-      fc.property(fc.array(fc.oneof(bytes, fc.uint8Array({ maxLength: 40 })), { maxLength: 300 }), (keys) => {
-        const arena = new KeyArena();
-        const refs = Uint32Array.from(keys, (key) => arena.add(key));
-        sortKeys(arena, refs);
-        expect(Array.from(refs, (ref) => latin1(arena.get(ref)))).toEqual(keys.map(latin1).sort());
-      }),
+  function expectSorted(keys: readonly Uint8Array[]): number {
+    const arena = new KeyArena();
+    const refs = Uint32Array.from(keys, (key) => arena.add(key));
+    const sorted: string[] = [];
+    const slices = [...sortKeys(arena, refs, (ref) => sorted.push(latin1(arena.get(ref))))];
+    expect(sorted).toEqual([...new Set(keys.map(latin1))].sort());
+    return slices.length;
+  }
+
+  it('sorts as comparing bytes does, and gives each key once', () => {
+    const key = fc.oneof(
+      bytes,
+      fc.uint8Array({ maxLength: 40 }),
+      fc.uint8Array({ maxLength: 14, max: 1, size: 'max' }),
     );
+    fc.assert(fc.property(fc.array(key, { maxLength: 300, size: 'max' }), (keys) => void expectSorted(keys)));
   });
 
   it('needs no deeper a stack for long keys that have much in common', () => {
-    const arena = new KeyArena();
-    const refs = Uint32Array.from({ length: 300 }, (_, index) =>
-      arena.add(new Uint8Array(60_000 - index).fill(1)),
-    );
-    sortKeys(arena, refs);
-    expect(Array.from(refs, (ref) => arena.lengthOf(ref))).toEqual(
-      Array.from({ length: 300 }, (_, index) => 60_000 - 299 + index),
-    );
+    expectSorted(Array.from({ length: 300 }, (_, index) => new Uint8Array(60_000 - index).fill(1)));
+  });
+
+  it('takes no more passes for a long common prefix', () => {
+    const slicesWith = (prefix: string) =>
+      expectSorted(Array.from({ length: 10_000 }, (_, index) => Buffer.from(prefix + index)));
+    expect(slicesWith('p'.repeat(300))).toBe(slicesWith('p'));
   });
 });
 

@@ -116,7 +116,30 @@ export interface StatusResponse {
     | Purging
     | undefined;
   /** Absent if the node was started without --evict-prefix. */
-  eviction: Eviction | undefined;
+  eviction:
+    | Eviction
+    | undefined;
+  /** Absent unless the node is rebuilding partitions, or receiving them in a change of members. */
+  merging:
+    | MergeProgress
+    | undefined;
+  /** Nodes of older releases leave this out. */
+  locks: LockPartitions | undefined;
+}
+
+/** The partitions in which a node may hold a lock of @kv/client. It holds none in the others. */
+export interface LockPartitions {
+  partitions: number[];
+}
+
+/** How far a node has got with a rebuild or a transfer. */
+export interface MergeProgress {
+  /** Either "rebuild" or "transfer". */
+  kind: string;
+  partitionsDone: number;
+  partitionsLeft: number;
+  /** The time left at the speed so far. Absent until some partitions are done. */
+  leftMs?: number | undefined;
 }
 
 /** How the node makes room in a cache. */
@@ -744,6 +767,8 @@ class StatusResponseFields implements StatusResponse {
   sick: StatusResponse["sick"] = undefined;
   purging: StatusResponse["purging"] = undefined;
   eviction: StatusResponse["eviction"] = undefined;
+  merging: StatusResponse["merging"] = undefined;
+  locks: StatusResponse["locks"] = undefined;
 }
 
 function createBaseStatusResponse(): StatusResponse {
@@ -813,6 +838,12 @@ export const StatusResponse = {
     }
     if (message.eviction !== undefined) {
       Eviction.encode(message.eviction, writer.uint32(330).fork()).ldelim();
+    }
+    if (message.merging !== undefined) {
+      MergeProgress.encode(message.merging, writer.uint32(338).fork()).ldelim();
+    }
+    if (message.locks !== undefined) {
+      LockPartitions.encode(message.locks, writer.uint32(346).fork()).ldelim();
     }
     return writer;
   },
@@ -974,6 +1005,20 @@ export const StatusResponse = {
 
           message.eviction = Eviction.decode(reader, reader.uint32());
           continue;
+        case 42:
+          if (tag !== 338) {
+            break;
+          }
+
+          message.merging = MergeProgress.decode(reader, reader.uint32());
+          continue;
+        case 43:
+          if (tag !== 346) {
+            break;
+          }
+
+          message.locks = LockPartitions.decode(reader, reader.uint32());
+          continue;
       }
       if ((tag & 7) === 4 || tag === 0) {
         break;
@@ -1016,6 +1061,158 @@ export const StatusResponse = {
     message.eviction = (object.eviction !== undefined && object.eviction !== null)
       ? Eviction.fromPartial(object.eviction)
       : undefined;
+    message.merging = (object.merging !== undefined && object.merging !== null)
+      ? MergeProgress.fromPartial(object.merging)
+      : undefined;
+    message.locks = (object.locks !== undefined && object.locks !== null)
+      ? LockPartitions.fromPartial(object.locks)
+      : undefined;
+    return message;
+  },
+};
+
+class LockPartitionsFields implements LockPartitions {
+  partitions: LockPartitions["partitions"] = [];
+}
+
+function createBaseLockPartitions(): LockPartitions {
+  return new LockPartitionsFields();
+}
+
+export const LockPartitions = {
+  encode(message: LockPartitions, writer: _m0.Writer = _m0.Writer.create()): _m0.Writer {
+    writer.uint32(10).fork();
+    for (const v of message.partitions) {
+      writer.uint32(v);
+    }
+    writer.ldelim();
+    return writer;
+  },
+
+  decode(input: _m0.Reader | Uint8Array, length?: number): LockPartitions {
+    const reader = input instanceof _m0.Reader ? input : _m0.Reader.create(input);
+    let end = length === undefined ? reader.len : reader.pos + length;
+    const message = createBaseLockPartitions();
+    while (reader.pos < end) {
+      const tag = reader.uint32();
+      switch (tag >>> 3) {
+        case 1:
+          if (tag === 8) {
+            message.partitions.push(reader.uint32());
+
+            continue;
+          }
+
+          if (tag === 10) {
+            const end2 = reader.uint32() + reader.pos;
+            while (reader.pos < end2) {
+              message.partitions.push(reader.uint32());
+            }
+
+            continue;
+          }
+
+          break;
+      }
+      if ((tag & 7) === 4 || tag === 0) {
+        break;
+      }
+      reader.skipType(tag & 7);
+    }
+    return message;
+  },
+
+  create(base?: DeepPartial<LockPartitions>): LockPartitions {
+    return LockPartitions.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<LockPartitions>): LockPartitions {
+    const message = createBaseLockPartitions();
+    message.partitions = object.partitions?.map((e) => e) || [];
+    return message;
+  },
+};
+
+class MergeProgressFields implements MergeProgress {
+  kind: MergeProgress["kind"] = "";
+  partitionsDone: MergeProgress["partitionsDone"] = 0;
+  partitionsLeft: MergeProgress["partitionsLeft"] = 0;
+  leftMs: MergeProgress["leftMs"] = undefined;
+}
+
+function createBaseMergeProgress(): MergeProgress {
+  return new MergeProgressFields();
+}
+
+export const MergeProgress = {
+  encode(message: MergeProgress, writer: _m0.Writer = _m0.Writer.create()): _m0.Writer {
+    if (message.kind !== "") {
+      writer.uint32(10).string(message.kind);
+    }
+    if (message.partitionsDone !== 0) {
+      writer.uint32(16).uint32(message.partitionsDone);
+    }
+    if (message.partitionsLeft !== 0) {
+      writer.uint32(24).uint32(message.partitionsLeft);
+    }
+    if (message.leftMs !== undefined) {
+      writer.uint32(32).uint64(message.leftMs);
+    }
+    return writer;
+  },
+
+  decode(input: _m0.Reader | Uint8Array, length?: number): MergeProgress {
+    const reader = input instanceof _m0.Reader ? input : _m0.Reader.create(input);
+    let end = length === undefined ? reader.len : reader.pos + length;
+    const message = createBaseMergeProgress();
+    while (reader.pos < end) {
+      const tag = reader.uint32();
+      switch (tag >>> 3) {
+        case 1:
+          if (tag !== 10) {
+            break;
+          }
+
+          message.kind = reader.string();
+          continue;
+        case 2:
+          if (tag !== 16) {
+            break;
+          }
+
+          message.partitionsDone = reader.uint32();
+          continue;
+        case 3:
+          if (tag !== 24) {
+            break;
+          }
+
+          message.partitionsLeft = reader.uint32();
+          continue;
+        case 4:
+          if (tag !== 32) {
+            break;
+          }
+
+          message.leftMs = longToNumber(reader.uint64() as Long);
+          continue;
+      }
+      if ((tag & 7) === 4 || tag === 0) {
+        break;
+      }
+      reader.skipType(tag & 7);
+    }
+    return message;
+  },
+
+  create(base?: DeepPartial<MergeProgress>): MergeProgress {
+    return MergeProgress.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<MergeProgress>): MergeProgress {
+    const message = createBaseMergeProgress();
+    message.kind = object.kind ?? "";
+    message.partitionsDone = object.partitionsDone ?? 0;
+    message.partitionsLeft = object.partitionsLeft ?? 0;
+    message.leftMs = object.leftMs ?? undefined;
     return message;
   },
 };

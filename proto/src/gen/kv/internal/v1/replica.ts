@@ -179,7 +179,11 @@ export interface ScanPartitionRequest {
   /** The page is for merging into another copy, so a suspect replica answers too. */
   rebuild: boolean;
   /** The page holds the partition's promises in place of its records. */
-  ofPromises?: boolean | undefined;
+  ofPromises?:
+    | boolean
+    | undefined;
+  /** Asks for the records from this hash on, in hash order. The receiver may ignore it, as members of older releases do. */
+  firstHash?: number | undefined;
 }
 
 export interface ScanPartitionResponse {
@@ -192,7 +196,11 @@ export interface ScanPartitionResponse {
   refusal: string;
   /** The sender may have lost records of this partition; told where `rebuild` was asked. */
   suspect: boolean;
-  openPromises?: OpenPromises | undefined;
+  openPromises?:
+    | OpenPromises
+    | undefined;
+  /** Present if the page is in hash order. It then has all records from first_hash through this hash, and perhaps some of the next. */
+  lastHash?: number | undefined;
 }
 
 /** The keys of a page, absent ones included, whose promise is above their record. They are in the order of the page. */
@@ -232,7 +240,11 @@ export interface ReadRangeResponse {
   /** The sender may have lost records of these partitions, so its records of them do not count in a quorum. */
   suspectPartitions: number[];
   refusal: string;
-  openPromises?: OpenPromises | undefined;
+  openPromises?:
+    | OpenPromises
+    | undefined;
+  /** The sender has refused because it is still sorting its keys. */
+  isSorting?: boolean | undefined;
 }
 
 /** One data directory of a member: what its peers remember of it, so that a wiped disk or a restored one is noticed. */
@@ -355,6 +367,8 @@ export interface CompareRequest {
    * the number of leaves.
    */
   sums: Buffer;
+  /** The receiver refuses rather than name more keys than this. The sender then asks for pages. */
+  keysMax?: number | undefined;
 }
 
 export interface CompareResponse {
@@ -1410,6 +1424,7 @@ class ScanPartitionRequestFields implements ScanPartitionRequest {
   bytesMax: ScanPartitionRequest["bytesMax"] = 0;
   rebuild: ScanPartitionRequest["rebuild"] = false;
   ofPromises: ScanPartitionRequest["ofPromises"] = undefined;
+  firstHash: ScanPartitionRequest["firstHash"] = undefined;
 }
 
 function createBaseScanPartitionRequest(): ScanPartitionRequest {
@@ -1441,6 +1456,9 @@ export const ScanPartitionRequest = {
     }
     if (message.ofPromises !== undefined) {
       writer.uint32(64).bool(message.ofPromises);
+    }
+    if (message.firstHash !== undefined) {
+      writer.uint32(77).fixed32(message.firstHash);
     }
     return writer;
   },
@@ -1508,6 +1526,13 @@ export const ScanPartitionRequest = {
 
           message.ofPromises = reader.bool();
           continue;
+        case 9:
+          if (tag !== 77) {
+            break;
+          }
+
+          message.firstHash = reader.fixed32();
+          continue;
       }
       if ((tag & 7) === 4 || tag === 0) {
         break;
@@ -1532,6 +1557,7 @@ export const ScanPartitionRequest = {
     message.bytesMax = object.bytesMax ?? 0;
     message.rebuild = object.rebuild ?? false;
     message.ofPromises = object.ofPromises ?? undefined;
+    message.firstHash = object.firstHash ?? undefined;
     return message;
   },
 };
@@ -1544,6 +1570,7 @@ class ScanPartitionResponseFields implements ScanPartitionResponse {
   refusal: ScanPartitionResponse["refusal"] = "";
   suspect: ScanPartitionResponse["suspect"] = false;
   openPromises: ScanPartitionResponse["openPromises"] = undefined;
+  lastHash: ScanPartitionResponse["lastHash"] = undefined;
 }
 
 function createBaseScanPartitionResponse(): ScanPartitionResponse {
@@ -1572,6 +1599,9 @@ export const ScanPartitionResponse = {
     }
     if (message.openPromises !== undefined) {
       OpenPromises.encode(message.openPromises, writer.uint32(58).fork()).ldelim();
+    }
+    if (message.lastHash !== undefined) {
+      writer.uint32(69).fixed32(message.lastHash);
     }
     return writer;
   },
@@ -1632,6 +1662,13 @@ export const ScanPartitionResponse = {
 
           message.openPromises = OpenPromises.decode(reader, reader.uint32());
           continue;
+        case 8:
+          if (tag !== 69) {
+            break;
+          }
+
+          message.lastHash = reader.fixed32();
+          continue;
       }
       if ((tag & 7) === 4 || tag === 0) {
         break;
@@ -1657,6 +1694,7 @@ export const ScanPartitionResponse = {
     message.openPromises = (object.openPromises !== undefined && object.openPromises !== null)
       ? OpenPromises.fromPartial(object.openPromises)
       : undefined;
+    message.lastHash = object.lastHash ?? undefined;
     return message;
   },
 };
@@ -1864,6 +1902,7 @@ class ReadRangeResponseFields implements ReadRangeResponse {
   suspectPartitions: ReadRangeResponse["suspectPartitions"] = [];
   refusal: ReadRangeResponse["refusal"] = "";
   openPromises: ReadRangeResponse["openPromises"] = undefined;
+  isSorting: ReadRangeResponse["isSorting"] = undefined;
 }
 
 function createBaseReadRangeResponse(): ReadRangeResponse {
@@ -1891,6 +1930,9 @@ export const ReadRangeResponse = {
     }
     if (message.openPromises !== undefined) {
       OpenPromises.encode(message.openPromises, writer.uint32(50).fork()).ldelim();
+    }
+    if (message.isSorting !== undefined) {
+      writer.uint32(56).bool(message.isSorting);
     }
     return writer;
   },
@@ -1954,6 +1996,13 @@ export const ReadRangeResponse = {
 
           message.openPromises = OpenPromises.decode(reader, reader.uint32());
           continue;
+        case 7:
+          if (tag !== 56) {
+            break;
+          }
+
+          message.isSorting = reader.bool();
+          continue;
       }
       if ((tag & 7) === 4 || tag === 0) {
         break;
@@ -1978,6 +2027,7 @@ export const ReadRangeResponse = {
     message.openPromises = (object.openPromises !== undefined && object.openPromises !== null)
       ? OpenPromises.fromPartial(object.openPromises)
       : undefined;
+    message.isSorting = object.isSorting ?? undefined;
     return message;
   },
 };
@@ -2713,6 +2763,7 @@ class CompareRequestFields implements CompareRequest {
   first: CompareRequest["first"] = 0;
   last: CompareRequest["last"] = 0;
   sums: CompareRequest["sums"] = noBytes;
+  keysMax: CompareRequest["keysMax"] = undefined;
 }
 
 function createBaseCompareRequest(): CompareRequest {
@@ -2732,6 +2783,9 @@ export const CompareRequest = {
     }
     if (message.sums.length !== 0) {
       writer.uint32(34).bytes(message.sums);
+    }
+    if (message.keysMax !== undefined) {
+      writer.uint32(40).uint32(message.keysMax);
     }
     return writer;
   },
@@ -2771,6 +2825,13 @@ export const CompareRequest = {
 
           message.sums = reader.bytes() as Buffer;
           continue;
+        case 5:
+          if (tag !== 40) {
+            break;
+          }
+
+          message.keysMax = reader.uint32();
+          continue;
       }
       if ((tag & 7) === 4 || tag === 0) {
         break;
@@ -2791,6 +2852,7 @@ export const CompareRequest = {
     message.first = object.first ?? 0;
     message.last = object.last ?? 0;
     message.sums = object.sums ?? noBytes;
+    message.keysMax = object.keysMax ?? undefined;
     return message;
   },
 };

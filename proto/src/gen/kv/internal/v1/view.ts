@@ -73,7 +73,11 @@ export interface Heartbeat {
     | Headroom
     | undefined;
   /** Members without --evict-prefix, and older releases, leave this out. None of their keys is evicted while they answer. */
-  eviction: EvictionReport | undefined;
+  eviction:
+    | EvictionReport
+    | undefined;
+  /** Clients keep the member busy, so transfers rest. */
+  isUnderLoad?: boolean | undefined;
 }
 
 /** What a member lets be evicted, and how much it needs that. */
@@ -652,6 +656,7 @@ class HeartbeatFields implements Heartbeat {
   hasFilledUp: Heartbeat["hasFilledUp"] = false;
   headroom: Heartbeat["headroom"] = undefined;
   eviction: Heartbeat["eviction"] = undefined;
+  isUnderLoad: Heartbeat["isUnderLoad"] = undefined;
 }
 
 function createBaseHeartbeat(): Heartbeat {
@@ -710,6 +715,9 @@ export const Heartbeat = {
     }
     if (message.eviction !== undefined) {
       EvictionReport.encode(message.eviction, writer.uint32(170).fork()).ldelim();
+    }
+    if (message.isUnderLoad !== undefined) {
+      writer.uint32(176).bool(message.isUnderLoad);
     }
     return writer;
   },
@@ -840,6 +848,13 @@ export const Heartbeat = {
 
           message.eviction = EvictionReport.decode(reader, reader.uint32());
           continue;
+        case 22:
+          if (tag !== 176) {
+            break;
+          }
+
+          message.isUnderLoad = reader.bool();
+          continue;
       }
       if ((tag & 7) === 4 || tag === 0) {
         break;
@@ -875,6 +890,7 @@ export const Heartbeat = {
     message.eviction = (object.eviction !== undefined && object.eviction !== null)
       ? EvictionReport.fromPartial(object.eviction)
       : undefined;
+    message.isUnderLoad = object.isUnderLoad ?? undefined;
     return message;
   },
 };
