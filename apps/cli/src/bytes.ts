@@ -3,7 +3,6 @@ import { isUtf8 } from 'node:buffer';
 import { UsageError } from './errors.js';
 
 const encoder = new TextEncoder();
-const decoder = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
 
 /** The pattern has no repeated group, because a long text would then overflow the stack of the regular expression. */
 const base64Form = /^[A-Za-z0-9+/]*(={0,2})$/;
@@ -19,13 +18,20 @@ export function bytesOfBase64(text: string): Uint8Array | undefined {
   return hasLength ? Buffer.from(text, 'base64') : undefined;
 }
 
+/** Returns a Buffer over the same memory. */
+function bufferOf(bytes: Uint8Array): Buffer {
+  return Buffer.isBuffer(bytes) ? bytes : Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength);
+}
+
 export function base64Of(bytes: Uint8Array): string {
-  return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength).toString('base64');
+  return bufferOf(bytes).toString('base64');
 }
 
 /** Decodes UTF-8, or returns undefined if the bytes are not valid. */
 export function textOf(bytes: Uint8Array): string | undefined {
-  return isUtf8(bytes) ? decoder.decode(bytes) : undefined;
+  const text = bufferOf(bytes).toString();
+  // Invalid bytes decode to the replacement character, so other texts need no check.
+  return !text.includes('\ufffd') || isUtf8(bytes) ? text : undefined;
 }
 
 /** Converts an argument of the command line to bytes, from UTF-8 or from base64. */

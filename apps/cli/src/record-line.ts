@@ -16,11 +16,15 @@ export type StoredRecord = RecordLine & { readonly value: Uint8Array };
 
 /** Returns the JSON fields of a record. Bytes that are not UTF-8 go into `keyBase64` and `valueBase64`. */
 export function recordFields({ key, value, expiresAtMs }: StoredRecord): Record<string, unknown> {
-  return {
-    ...bytesField('key', key),
-    ...bytesField('value', value),
-    ...(expiresAtMs === undefined ? {} : { expiresAtMs }),
-  };
+  const fields: Record<string, unknown> = {};
+  const [keyText, valueText] = [textOf(key), textOf(value)];
+  // Fixed names keep an export fast: spreads and computed names take several times as long.
+  if (keyText === undefined) fields['keyBase64'] = base64Of(key);
+  else fields['key'] = keyText;
+  if (valueText === undefined) fields['valueBase64'] = base64Of(value);
+  else fields['value'] = valueText;
+  if (expiresAtMs !== undefined) fields['expiresAtMs'] = expiresAtMs;
+  return fields;
 }
 
 export function bytesField(name: string, bytes: Uint8Array): Record<string, string> {
@@ -29,11 +33,15 @@ export function bytesField(name: string, bytes: Uint8Array): Record<string, stri
 }
 
 /** Parses a line, and ignores unknown fields. For an invalid line it throws a KvError that names the problem. */
-export function parseRecordLine(line: Uint8Array, nowMs: number): RecordLine {
+export function parseRecordLine(line: Uint8Array, now: () => number): RecordLine {
   const text = textOf(line);
   if (text === undefined) throw invalid('is not UTF-8');
   const fields = parseObject(text);
   const key = parseBytes('key', fields);
+  // Most lines have only a key and a value, and need no look at the clock.
+  if (fields['value'] !== undefined && Object.keys(fields).length === 2)
+    return { key, value: parseBytes('value', fields), expiresAtMs: undefined };
+  const nowMs = now();
   const expiresAtMs = parseExpiry(fields, nowMs);
   // In the output of `dump --history`, an earlier line has stored the value before this one. So an expired record must
   // delete the key.
@@ -55,8 +63,8 @@ function parseObject(text: string): Record<string, unknown> {
 }
 
 export function parseBytes(name: 'key' | 'value', fields: Record<string, unknown>): Uint8Array {
-  const text = fields[name];
-  const base64 = fields[`${name}Base64`];
+  const text = name === 'key' ? fields['key'] : fields['value'];
+  const base64 = name === 'key' ? fields['keyBase64'] : fields['valueBase64'];
   if (text !== undefined && base64 !== undefined) throw invalid(`has both ${name} and ${name}Base64`);
   if (typeof text === 'string') {
     if (loneSurrogate.test(text)) throw invalid(`: ${name} holds half of a surrogate pair`);

@@ -11,6 +11,16 @@ import { descriptorOf, isSameFile } from './descriptors.js';
 import { linkedFrom, lockFiles, statIfThere } from './file-locks.js';
 import type { CliIo, NewFile } from './io.js';
 
+/** Each read or write of a file is a trip to another thread, so they are larger than by default. */
+const fileBufferBytes = 256 * 1024;
+
+/** Works like `binary`, but returns Buffers from Node's pool. Memory of its own for each key and value would be a third of an export's time. */
+const pooled = {
+  name: 'binary',
+  encode: (bytes: unknown) => bytes,
+  decode: (bytes: Uint8Array) => bytes,
+} as unknown as 'binary';
+
 export function systemIo(signal: AbortSignal): CliIo {
   return {
     env: process.env,
@@ -20,14 +30,18 @@ export function systemIo(signal: AbortSignal): CliIo {
     signal,
     nowMs: () => Date.now(),
     sleep: (delayMs, until) => delay(delayMs, undefined, { signal: until }),
-    connect: (endpoints, options) => new KvClient(endpoints, options),
+    connect: (endpoints, options) =>
+      new KvClient(endpoints, { ...options, keyEncoding: pooled, valueEncoding: pooled }),
     inspect: (directory) =>
       inspectDirectory(directory, { fileSystem: nodeFileSystem(), timers: systemTimers() }),
     async openFile(path) {
       // The file is opened here, so that a missing file is reported before anything else happens.
       const handle = await open(path);
       const stats = await handle.stat();
-      return { stream: createReadStream(path, { fd: handle }), bytes: stats.isFile() ? stats.size : 0 };
+      return {
+        stream: createReadStream(path, { fd: handle, highWaterMark: fileBufferBytes }),
+        bytes: stats.isFile() ? stats.size : 0,
+      };
     },
     isSameFile,
     createFile,
@@ -57,7 +71,7 @@ async function createFile(path: string, { isSecret } = { isSecret: false }): Pro
     await handle.chmod(known.mode);
   }
   return {
-    stream: createWriteStream(partial, { fd: handle, flush: true }),
+    stream: createWriteStream(partial, { fd: handle, flush: true, highWaterMark: fileBufferBytes }),
     async commit() {
       await rename(partial, target);
       await nodeFileSystem().syncDirectory(dirname(target));

@@ -230,6 +230,14 @@ describe('kv scan', () => {
 });
 
 describe('kv status', () => {
+  it('shows the progress of a rebuild', async () => {
+    const store = new FakeStore();
+    const merging = { kind: 'rebuild', partitionsDone: 24, partitionsLeft: 1_000, leftMs: 3_600_000 };
+    store.statuses = { 'a:1': { ...serving, merging } };
+    const { stdout } = await runCli(store, ['status', '--endpoints', 'a:1']);
+    expect(stdout).toContain('node1: rebuild at 24 of 1024 partitions, about 1h 0m left');
+  });
+
   it('prints a line for each endpoint', async () => {
     const store = new FakeStore();
     const damaged = { id: 'node2', damagedPartitions: [4, 5], leadMs: 3_600_000 };

@@ -34,7 +34,7 @@ export function checkRecords(
       nowMs: io.nowMs,
       signal,
       onRecord(record) {
-        if ((record.expiresAtMs ?? Infinity) <= io.nowMs()) counts.expired += 1;
+        if (record.expiresAtMs !== undefined && record.expiresAtMs <= io.nowMs()) counts.expired += 1;
         else counts[isLockEntry(record) ? 'locks' : 'valid'] += 1;
       },
       async onInvalid(error, { number, isCut }) {

@@ -125,12 +125,14 @@ async function exportRecords(
   async function* chunks(): AsyncGenerator<Uint8Array, void, undefined> {
     let lines = '';
     for await (const entries of source.pages()) {
-      for (const entry of entries) lines += `${JSON.stringify(recordFields(entry))}\n`;
-      exported += entries.length;
-      if (lines.length < chunkLength) continue;
-      progress.update({ text: `${exported} exported` });
-      yield Buffer.from(escapedLines(lines));
-      lines = '';
+      for (const entry of entries) {
+        lines += `${JSON.stringify(recordFields(entry))}\n`;
+        exported += 1;
+        if (lines.length < chunkLength) continue;
+        progress.update({ text: `${exported} exported` });
+        yield Buffer.from(escapedLines(lines));
+        lines = '';
+      }
     }
     if (lines !== '') yield Buffer.from(escapedLines(lines));
   }

@@ -11,6 +11,7 @@ import { messageOf, sentenceOf, UnreadableInputError } from '../errors.js';
 import { type ExitCode, exitCodes } from '../exit-code.js';
 import { checkRecords, type CheckCounts } from './check-records.js';
 import { importRecords, type ImportCounts } from './import-records.js';
+import { LockSurvey } from './lock-survey.js';
 import { withPass } from './pass.js';
 import { type Source, withSource } from './source.js';
 
@@ -121,6 +122,8 @@ function store(source: Source, counts: ImportCounts, context: CommandContext<Imp
   return withPass(context, pass, (text, report) =>
     importRecords(text, counts, {
       ...{ ...options, timeoutMs: global.timeoutMs, consistency: global.consistency, client, io, signal },
+      // A line from a pipe may follow a lock at once, so its key is always read.
+      locks: source.again && new LockSurvey(context),
       async onInvalid(error, { number }) {
         if (reported-- > 0) return;
         counts.invalid += 1;

@@ -7,6 +7,7 @@ import type { CliClient, CliIo } from '../io.js';
 import type { RecordLine } from '../record-line.js';
 import { createInFlight } from './in-flight.js';
 import type { Line } from './lines.js';
+import type { LockSurvey } from './lock-survey.js';
 import { parseRecords } from './parse-records.js';
 
 export interface ImportCounts {
@@ -30,6 +31,8 @@ export interface ImportPorts {
   /** The timeout of one call to the cluster. */
   readonly timeoutMs: number;
   readonly consistency: ConsistencyLevel;
+  /** Without a survey, each key is read before it is written. */
+  readonly locks: LockSurvey | undefined;
   readonly onHeld: (line: Pick<Line, 'number'>) => Promise<void>;
   readonly onInvalid: (error: unknown, line: Line) => Promise<void>;
   readonly onFailed: (error: unknown, line: Pick<Line, 'number'>) => Promise<void>;
@@ -64,9 +67,7 @@ export async function importRecords(
       onRecord(record, { number }) {
         refuseAbsence(cluster, number, ports);
         const bytes = record.key.length + (record.value?.length ?? 0);
-        return inFlight.start({ name: nameOf(record.key), bytes }, () =>
-          importRecord(number, record, counts, cluster, ports),
-        );
+        return inFlight.start(record.key, bytes, () => importRecord(number, record, counts, cluster, ports));
       },
     });
   } finally {
@@ -124,14 +125,22 @@ async function importRecord(
  * same.
  */
 async function stored(record: RecordLine, ports: ImportPorts): Promise<Outcome> {
-  const { io, signal, deadlineMs, timeoutMs } = ports;
+  const { client, io, signal, deadlineMs, locks } = ports;
+  const { key, value, expiresAtMs } = record;
   if (isLockEntry(record)) return 'skipped';
   const endsAtMs = io.nowMs() + deadlineMs;
   for (let pauseMs = pauseMsFirst; ; pauseMs = Math.min(pauseMsMax, pauseMs * 2)) {
     const nowMs = io.nowMs();
-    if ((record.expiresAtMs ?? Infinity) <= nowMs) return 'skipped';
+    if ((expiresAtMs ?? Infinity) <= nowMs) return 'skipped';
     try {
-      return await writeUnlessHeld(record, Math.max(1, Math.min(timeoutMs, endsAtMs - nowMs)), ports);
+      const timeoutMs = Math.max(1, Math.min(ports.timeoutMs, endsAtMs - nowMs));
+      const isRead = value === undefined || locks?.mayBeLock(key, nowMs) !== false;
+      const outcome = isRead ? await outcomeWithoutWrite(record, timeoutMs, ports) : undefined;
+      if (outcome !== undefined) return outcome;
+      // The options are literals, because the client reads an object that was made by a spread far more slowly.
+      if (value === undefined) await client.delete(key, { previous: false, timeoutMs });
+      else await client.put(key, value, { previous: false, timeoutMs, expiresAtMs });
+      return 'imported';
     } catch (error) {
       const waitMs = isKvError(error) ? Math.max(pauseMs, error.retryAfterMs ?? 0) : pauseMs;
       if (signal.aborted || !mayRetry(error) || io.nowMs() + waitMs >= endsAtMs) throw error;
@@ -140,12 +149,12 @@ async function stored(record: RecordLine, ports: ImportPorts): Promise<Outcome> 
   }
 }
 
-/** Looks at the key first, because a write would take a lock from its holder. */
-async function writeUnlessHeld(
+/** Reads the key, because a write would take a lock from its holder. Returns undefined if the record is to be written. */
+async function outcomeWithoutWrite(
   { key, value, expiresAtMs }: RecordLine,
   timeoutMs: number,
   { client, io, consistency }: ImportPorts,
-): Promise<Outcome> {
+): Promise<Outcome | undefined> {
   try {
     const present = await client.getEntry(key, { timeoutMs });
     if (present !== undefined && isLockEntry(present)) return 'held';
@@ -155,11 +164,7 @@ async function writeUnlessHeld(
     // An import needs only the right to write, so it goes on without the check if it may not read.
     if (!hasCode(error, 'permission-denied')) throw error;
   }
-  if (expiresAtMs !== undefined && expiresAtMs <= io.nowMs()) return 'skipped';
-  // The options are literals, because the client reads an object that was made by a spread far more slowly.
-  if (value === undefined) await client.delete(key, { previous: false, timeoutMs });
-  else await client.put(key, value, { previous: false, timeoutMs, expiresAtMs });
-  return 'imported';
+  return expiresAtMs !== undefined && expiresAtMs <= io.nowMs() ? 'skipped' : undefined;
 }
 
 function mayRetry(error: unknown): boolean {
@@ -182,8 +187,4 @@ function mayRetry(error: unknown): boolean {
     case 'internal':
       return true;
   }
-}
-
-function nameOf(key: Uint8Array): string {
-  return Buffer.from(key.buffer, key.byteOffset, key.byteLength).toString('latin1');
 }

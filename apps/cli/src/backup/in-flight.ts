@@ -1,9 +1,11 @@
+import { hashKey } from '@kv/storage';
+
 import type { CliClient } from '../io.js';
 
 /** Limits the writes in flight by number, by bytes and by the client's back pressure, and runs the writes of one key in their order. */
 export interface InFlight {
-  /** Resolves once the write has begun. Wait for that before you start another. The write must not reject. */
-  start(record: { readonly name: string; readonly bytes: number }, write: () => Promise<void>): Promise<void>;
+  /** Returns a promise if the write cannot begin at once. Wait for that before you start another. The write must not reject. */
+  start(key: Uint8Array, bytes: number, write: () => Promise<void>): Promise<void> | undefined;
   /** Resolves once all writes have ended. */
   drained(): Promise<void>;
 }
@@ -12,7 +14,7 @@ export interface InFlight {
 const bytesMax = 8 * 1024 * 1024;
 
 export function createInFlight(max: number, client: Pick<CliClient, 'needsDrain' | 'drained'>): InFlight {
-  const names = new Set<string>();
+  const hashes = new Set<number>();
   let bytesInFlight = 0;
   let wake: (() => void) | undefined;
 
@@ -22,22 +24,36 @@ export function createInFlight(max: number, client: Pick<CliClient, 'needsDrain'
     });
   }
 
+  /** If two lines have the same key, the later one has to win, so it waits for the earlier one. */
+  const isBlocked = (hash: number): boolean =>
+    hashes.size >= max || bytesInFlight >= bytesMax || hashes.has(hash);
+
+  async function room(hash: number): Promise<void> {
+    while (isBlocked(hash)) await nextEnd();
+    if (client.needsDrain === true) await client.drained?.();
+  }
+
+  function begin(hash: number, bytes: number, write: () => Promise<void>): void {
+    hashes.add(hash);
+    bytesInFlight += bytes;
+    void write().then(() => {
+      hashes.delete(hash);
+      bytesInFlight -= bytes;
+      wake?.();
+      wake = undefined;
+    });
+  }
+
   return {
-    async start({ name, bytes }, write) {
-      // If two lines have the same key, the later one has to win, so it waits for the earlier one.
-      while (names.size >= max || bytesInFlight >= bytesMax || names.has(name)) await nextEnd();
-      if (client.needsDrain === true) await client.drained?.();
-      names.add(name);
-      bytesInFlight += bytes;
-      void write().then(() => {
-        names.delete(name);
-        bytesInFlight -= bytes;
-        wake?.();
-        wake = undefined;
-      });
+    start(key, bytes, write) {
+      const hash = hashKey(key) | 0;
+      if (isBlocked(hash) || client.needsDrain === true)
+        return room(hash).then(() => begin(hash, bytes, write));
+      begin(hash, bytes, write);
+      return undefined;
     },
     async drained() {
-      while (names.size > 0) await nextEnd();
+      while (hashes.size > 0) await nextEnd();
     },
   };
 }

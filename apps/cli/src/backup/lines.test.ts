@@ -11,8 +11,9 @@ async function linesOf(
     for (const chunk of chunks) yield await Promise.resolve(chunk);
   }
   const found: [number, string | undefined][] = [];
-  for await (const { number, bytes } of readLines(input(), { lineBytesMax })) {
-    found.push([number, bytes === undefined ? undefined : Buffer.from(bytes).toString()]);
+  for await (const lines of readLines(input(), { lineBytesMax })) {
+    for (const { number, bytes } of lines)
+      found.push([number, bytes === undefined ? undefined : Buffer.from(bytes).toString()]);
   }
   return found;
 }

@@ -11,11 +11,11 @@ export interface Line {
 const lineFeed = 0x0a;
 const carriageReturn = 0x0d;
 
-/** Splits bytes at line ends, holding no more than one line. Blank lines are counted and left out. */
+/** Splits bytes at line ends, and yields the lines that end in each chunk. Blank lines are counted and left out. */
 export async function* readLines(
   chunks: AsyncIterable<Uint8Array>,
   { lineBytesMax }: { readonly lineBytesMax: number },
-): AsyncGenerator<Line, void, undefined> {
+): AsyncGenerator<Line[], void, undefined> {
   let number = 1;
   let parts: Uint8Array[] = [];
   let length = 0;
@@ -38,17 +38,19 @@ export async function* readLines(
   }
 
   for await (const chunk of chunks) {
+    const lines: Line[] = [];
     let from = 0;
     for (let end = chunk.indexOf(lineFeed); end !== -1; end = chunk.indexOf(lineFeed, from)) {
       take(chunk.subarray(from, end));
       from = end + 1;
       const line = finish();
-      if (line !== undefined) yield line;
+      if (line !== undefined) lines.push(line);
     }
     if (from < chunk.length) take(chunk.subarray(from));
+    yield lines;
   }
   const last = finish();
-  if (last !== undefined) yield { ...last, isCut: true };
+  if (last !== undefined) yield [{ ...last, isCut: true }];
 }
 
 function withoutReturn(line: Uint8Array): Uint8Array {

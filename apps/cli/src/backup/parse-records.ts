@@ -34,26 +34,29 @@ export async function parseRecords(
 ): Promise<void> {
   let hasRecords = false;
   let invalid = 0;
-  for await (const line of readRecords(await refuseArchives(text), { bytesMax: lineBytesMax })) {
-    signal.throwIfAborted();
-    let record: RecordLine;
-    try {
-      record = recordOf(line, nowMs());
-    } catch (error) {
-      await onInvalid(error, line);
-      invalid += 1;
-      if (hasRecords || invalid < foreignLinesMax) continue;
-      throw new UnreadableInputError(
-        `none of the first ${invalid} lines is a record; each has to be a JSON object like {"key":"k","value":"v"}`,
-      );
+  for await (const lines of readRecords(await refuseArchives(text), { bytesMax: lineBytesMax })) {
+    for (const line of lines) {
+      signal.throwIfAborted();
+      let record: RecordLine;
+      try {
+        record = recordOf(line, nowMs);
+      } catch (error) {
+        await onInvalid(error, line);
+        invalid += 1;
+        if (hasRecords || invalid < foreignLinesMax) continue;
+        throw new UnreadableInputError(
+          `none of the first ${invalid} lines is a record; each has to be a JSON object like {"key":"k","value":"v"}`,
+        );
+      }
+      hasRecords = true;
+      const taking = onRecord(record, line);
+      if (taking !== undefined) await taking;
     }
-    hasRecords = true;
-    await onRecord(record, line);
   }
 }
 
 /** Parses a line. It also applies the client's limits, because a dry run has no client. */
-function recordOf({ bytes }: Line, nowMs: number): RecordLine {
+function recordOf({ bytes }: Line, nowMs: () => number): RecordLine {
   if (bytes === undefined) throw new KvError('invalid-argument', `longer than ${lineBytesMax} bytes`);
   const record = parseRecordLine(bytes, nowMs);
   if (record.key.length === 0) throw new KvError('invalid-argument', 'the key is empty');

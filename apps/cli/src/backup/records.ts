@@ -13,28 +13,33 @@ const beginning = /^[\s\xef\xbb\xbf]*(?:(\[|\{[ \t\r]*\n)|\{[ \t\r]*\S|[^\s{[\xe
 const headBytesMax = 64 * 1024;
 
 /**
- * Yields the records of an import. They may stand one on each line or in an array, and the text may be UTF-16 or have byte
+ * Yields the records of an import in groups. They may stand one on each line or in an array, and the text may be UTF-16 or have byte
  * order marks.
  */
 export async function* readRecords(
   input: AsyncIterable<Uint8Array>,
   { bytesMax }: { readonly bytesMax: number },
-): AsyncGenerator<Line, void, undefined> {
+): AsyncGenerator<Iterable<Line>, void, undefined> {
   const beginningOf = (head: Buffer) => beginning.exec(head.toString('latin1', 0, headBytesMax));
   const { head, chunks } = await peek(
     utf8Of(input),
     (head) => head.length >= headBytesMax || beginningOf(head) !== null,
   );
   if (beginningOf(head)?.[1] === undefined) {
-    for await (const line of readLines(chunks, { lineBytesMax: bytesMax })) {
-      if (isOneObject(line)) yield line;
-      else yield* objectsOf(line, bytesMax);
-    }
+    for await (const lines of readLines(chunks, { lineBytesMax: bytesMax }))
+      yield objectsOfEach(lines, bytesMax);
     return;
   }
   const objects = new JsonObjects({ bytesMax });
-  for await (const chunk of chunks) yield* objects.push(chunk);
+  for await (const chunk of chunks) yield objects.push(chunk);
   objects.end();
+}
+
+function* objectsOfEach(lines: readonly Line[], bytesMax: number): Generator<Line, void, undefined> {
+  for (const line of lines) {
+    if (isOneObject(line)) yield line;
+    else yield* objectsOf(line, bytesMax);
+  }
 }
 
 /** A quick test that recognises most lines with a single object, without parsing them byte by byte. */

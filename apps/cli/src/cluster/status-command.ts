@@ -84,6 +84,7 @@ async function print({ answers, cluster, failure }: Survey, { out, err, global }
     return;
   }
   await out.line(formatTable(header, answers.map(rowOf)));
+  for (const line of answers.flatMap(mergingLinesOf)) await out.line(line);
   for (const line of answers.flatMap(purgingLinesOf)) await out.line(line);
   for (const line of answers.flatMap(evictionLinesOf)) await out.line(line);
   const change = cluster && changeLineOf(cluster);
@@ -140,6 +141,13 @@ function stateOf({ serving, damagedPartitions, leadMs = 0 }: NodeStatus): string
   const damage = damagedPartitions.length === 0 ? [] : [`${damagedPartitions.length} partitions damaged`];
   const lead = leadMs === 0 ? [] : [`time leads by ${formatDuration(leadMs)}`];
   return [state, ...damage, ...lead].join(', ');
+}
+
+function mergingLinesOf(answer: Answer): string[] {
+  if (!('status' in answer) || answer.status.merging === undefined) return [];
+  const { kind, partitionsDone: done, partitionsLeft: left, leftMs } = answer.status.merging;
+  const time = leftMs === undefined ? '' : `, about ${formatDuration(leftMs)} left`;
+  return [shown(`${answer.status.id}: ${kind} at ${done} of ${done + left} partitions${time}`)];
 }
 
 function purgingLinesOf(answer: Answer): string[] {

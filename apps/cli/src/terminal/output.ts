@@ -64,5 +64,5 @@ export function createOutput(stream: Writable & { readonly isTTY?: boolean }): O
 
 /** Escapes control characters, except for the line feeds and tabs that lay the output out. */
 export function escapedLines(text: string): string {
-  return text.replaceAll(/[^\n\t]+/g, escapeControls);
+  return text.replaceAll(/[^\n\t -~]+/g, escapeControls);
 }
