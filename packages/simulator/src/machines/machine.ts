@@ -23,6 +23,7 @@ import { createSimulatedProcess, type SimulatedProcess } from '../world/simulate
 import { createSimulatedTimers } from '../world/simulated-timers.js';
 import { labels, type World } from '../world/world.js';
 import { textOfAnswer } from './text-of-answer.js';
+import { type PageMode, withSmallPages } from './small-pages.js';
 import { atThirdLevel } from './third-level.js';
 import { createTraceLogger } from './trace-logger.js';
 
@@ -81,6 +82,7 @@ export class Machine {
   isGone = false;
   /** Whether the node stands in for one of release 0.4. A change takes effect at its next start. */
   hasOlderRelease = false;
+  pageMode: PageMode | undefined;
   /** A stray machine is a spare that runs as a cluster of its own. No checker observes that cluster. */
   #isStray = false;
   #hasLostDisk = false;
@@ -454,7 +456,7 @@ export class Machine {
       loopDelay: process.cpu && simulatedLoopDelay({ clock: this.clock, timers }),
       bootId: `${this.id}-${this.#boots}`,
       logger: createTraceLogger(world, process.name),
-      transport: this.hasOlderRelease ? atThirdLevel(transport) : transport,
+      transport: this.hasOlderRelease ? atThirdLevel(transport) : withSmallPages(transport, this.pageMode),
       onFatal: (error: Error) => {
         this.#note(`has to stop: ${error.message}`);
         world.after(0, { label: labels.world }, () => this.#endAndRestart(process));

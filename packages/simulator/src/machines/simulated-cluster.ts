@@ -174,7 +174,10 @@ function createMachines(
         },
       ),
   );
-  for (const machine of machines) machine.hasOlderRelease = cluster.hasOlderRelease === true;
+  for (const [index, machine] of machines.entries()) {
+    machine.hasOlderRelease = cluster.hasOlderRelease === true;
+    machine.pageMode = cluster.pageModes?.[index % cluster.pageModes.length];
+  }
   return machines;
 }
 

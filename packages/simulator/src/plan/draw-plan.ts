@@ -73,6 +73,7 @@ function drawCluster(
     nodes,
     founders,
     isScattered: profile.isScattered,
+    pageModes: profile.pageModes,
     hasOlderRelease: profile.hasOlderRelease,
     memoryBytesMax: profile.memoryBytesMax,
     evictPrefixes: profile.hasCache === true ? prefixesOfNodes(nodes, profile) : undefined,

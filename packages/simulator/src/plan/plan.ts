@@ -44,6 +44,8 @@ export interface ClusterPlan {
   readonly isScattered?: boolean | undefined;
   /** Whether all machines, the spares too, run release 0.4 until a fault upgrades them. */
   readonly hasOlderRelease?: boolean | undefined;
+  /** The machines take these modes of `withSmallPages` in turn. */
+  readonly pageModes?: readonly ('small' | 'older')[] | undefined;
   /** The memory limit of each node. The default is never reached. */
   readonly memoryBytesMax?: number | undefined;
   /** The `--evict-prefix` of each node. By default no key is evicted. */

@@ -46,6 +46,7 @@ export interface Profile {
   readonly spares?: number;
   readonly isScattered?: boolean;
   readonly hasOlderRelease?: boolean;
+  readonly pageModes?: readonly ('small' | 'older')[];
   readonly losesMajorities?: boolean;
   /** The memory limit of each node. The default is never reached. */
   readonly memoryBytesMax?: number;

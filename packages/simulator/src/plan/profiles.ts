@@ -24,6 +24,14 @@ const sick = {
 
 const overloaded = { faults: {}, nodes: [3], isLocal: true, waitsLong: true, purging: 'never' } as const;
 
+const paged = {
+  faults: { disk: 2 },
+  partitions: 4,
+  deleteShare: 0.3,
+  coldShare: 0.4,
+  stagesLong: true,
+} as const;
+
 export const profiles = {
   mixed: { faults: {} },
   network: { faults: { network: 6 } },
@@ -166,6 +174,22 @@ export const profiles = {
     founders: 3,
     coldShare: 0.25,
     scanShare: 0.02,
+    staged: changes,
+  },
+  /** Rebuilds and repairs take many pages, also for a replica that the others have purged without. */
+  pages: {
+    ...paged,
+    pageModes: ['small'],
+    purging: 'without-absent',
+    staged: ['staged-long-absence', 'staged-rebuild'],
+  },
+  /** Transfers take many pages, and every third node knows only those of an older release. */
+  'pages-members': {
+    ...paged,
+    pageModes: ['small', 'small', 'older'],
+    partitions: 8,
+    nodes: [5],
+    founders: 3,
     staged: changes,
   },
   /** The cluster grows from one node, and at times has fewer than three copies. */
