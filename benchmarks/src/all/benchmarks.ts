@@ -42,6 +42,14 @@ function compiledIn(folder: string): Benchmark[] {
       quickArguments: ['scrape'],
       needs: ['linux'],
     },
+    {
+      name: 'size',
+      description: 'Listings, restarts, rebuilds, backups and joins with many keys.',
+      file: join(folder, 'dist/size/main.js'),
+      arguments: [],
+      quickArguments: ['--keys', '5000'],
+      needs: ['linux'],
+    },
   ];
 }
 
