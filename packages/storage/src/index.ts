@@ -129,6 +129,7 @@ export type {
 
 // The real ports.
 export { nodeFileSystem } from './system/node-file-system.adapter.js';
+export { retryingFileSystem, type RetryPorts } from './system/retrying-file-system.js';
 export { systemBootId } from './system/boot-id.adapter.js';
 export { memoryBytesMaxDefault } from './system/machine-memory.adapter.js';
 export { systemClock, systemTimers, type SystemTimersOptions } from './system/system-ports.adapter.js';

@@ -74,6 +74,18 @@ export const diskFullRetryMsMin = 100;
 /** The longest delay between retries on a full disk. */
 export const diskFullRetryMsMax = 5_000;
 
+/**
+ * @limit How long a file operation waits for a free descriptor, or on Windows for another program to close the file. Then the
+ * writes that wait for it fail with `unavailable`.
+ */
+export const blockedFileMsMax = 5_000;
+
+/** The pause between the retries of a blocked file operation doubles up to this length. */
+export const blockedFilePauseMsMax = 100;
+
+/** A program that is asked about the system, such as `ps`, counts as failed after this time. */
+export const systemQueryMsMax = 5_000;
+
 /** A long log triggers a checkpoint once it exceeds both this size and `checkpointLogRatio`. */
 export const checkpointLogBytesMin = 256 * mebibyte;
 

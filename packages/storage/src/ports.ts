@@ -26,7 +26,8 @@ export interface Logger {
 
 /**
  * The few file operations that a log needs. Paths are joined with `/`. Every method rejects with an `Error`
- * that has the operating system's `code` (`ENOENT`, `EEXIST`, `ENOSPC`, `EACCES`, `EIO` …).
+ * that has the operating system's `code` (`ENOENT`, `EEXIST`, `ENOSPC`, `EACCES`, `EIO` …). An operation that a
+ * transient error has blocked rejects with the KvError `unavailable` instead: see `retryingFileSystem`.
  *
  * What a crash of the machine may lose: bytes written since the file's last `sync`, and names created, renamed or
  * removed since the directory's last `syncDirectory`.

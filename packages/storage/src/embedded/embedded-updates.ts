@@ -1,5 +1,5 @@
 import { addToCounter, checkedBy, parseCounter, sumAsNumber, type VersionFields } from '@kv/arguments';
-import { toKvError } from '@kv/errors';
+import { KvError, toKvError } from '@kv/errors';
 import type { Version } from '@kv/hlc';
 
 import type { LocalEngine } from '../engine/local-engine.js';
@@ -108,7 +108,8 @@ export class EmbeddedUpdates<ValueEncoding extends AnyEncoding> {
     // A delete leaves no record, so an absent key waits for all that was written.
     const position = location === 0 ? this.#engine.appended : this.#engine.memory.positionAt(location);
     await this.#engine.durable(position).catch((error: unknown) => {
-      const { code } = toKvError(error);
+      const { code, message } = toKvError(error);
+      if (code === 'unavailable') throw new KvError(code, message, { outcome: 'not-applied', cause: error });
       throw refusalOf(code === 'disk-full' || code === 'closed' ? code : 'internal');
     });
   }

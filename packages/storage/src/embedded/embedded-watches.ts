@@ -94,10 +94,11 @@ export class EmbeddedWatches<KeyEncoding extends AnyEncoding, ValueEncoding exte
         }
       } catch (error) {
         signal.throwIfAborted();
-        // A reader can catch up, and a disk can have room again. All other errors last as long
-        // as the store is open.
-        if (!hasCode(error, 'overloaded') && !hasCode(error, 'disk-full')) throw error;
-        pauseMs = hasCode(error, 'disk-full') ? watchMarkIntervalMs : 0;
+        // A reader can catch up, a disk can have room again, and a blocked file can become free. All other
+        // errors last as long as the store is open.
+        const waitsForDisk = hasCode(error, 'disk-full') || hasCode(error, 'unavailable');
+        if (!hasCode(error, 'overloaded') && !waitsForDisk) throw error;
+        pauseMs = waitsForDisk ? watchMarkIntervalMs : 0;
         if (!isStale) yield [{ type: 'stale', error: toKvError(error) }];
         isStale = true;
       }

@@ -14,7 +14,7 @@ import { systemClock, systemTimers } from '../system/system-ports.adapter.js';
  *
  * @param ports replacements for the real file system, clock and other ports
  * @throws TypeError, or KvError: `invalid-argument` (a wrong option, missing permissions), `unavailable` (the
- * directory is open in another process, which the message names), `corrupt` (the directory belongs to another
+ * directory is open in this or another process, as the message says), `corrupt` (the directory belongs to another
  * program or a newer version), `disk-full`
  * @example
  * const store = await open('data', { valueEncoding: 'json' });
@@ -34,7 +34,7 @@ export async function open<
   const clock = ports.clock ?? systemClock();
   // A store that somebody forgot to close must not keep the process from ending.
   const timers = ports.timers ?? systemTimers({ keepAlive: false });
-  const fileSystem = ports.fileSystem ?? nodeFileSystem();
+  const fileSystem = ports.fileSystem ?? nodeFileSystem(ports);
   const engine = await openLocalEngine(
     { ...resolved.engine, directory, partitions: storePartitions, retainTombstones: false },
     { bootId: systemBootId(), ...ports, clock, timers, fileSystem },

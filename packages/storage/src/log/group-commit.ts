@@ -7,7 +7,7 @@ import type { AppendedBatch } from '../memory/record-memory.js';
 import type { Durability } from '../options.js';
 import type { Logger, Timers } from '../ports.js';
 import type { DiskReserve } from '../reserve/disk-reserve.js';
-import { isDiskFull } from '../system/file-errors.js';
+import { isBlocked, isDiskFull } from '../system/file-errors.js';
 import { closed, diskFull, diskFullAtClose, quietRejection } from './log-errors.js';
 import type { LogFiles } from './log-files.js';
 import { Intake } from './intake.js';
@@ -45,6 +45,9 @@ export interface GroupCommitPorts {
  * until there is room, and appending is refused meanwhile. After any error a file is never written again, as nobody knows what
  * of it is on the disk. A failed sync ends everything (the system may have dropped the pages and report success next time):
  * see "Can Applications Recover from fsync Failures?", USENIX ATC 2020.
+ *
+ * If a new file is blocked, as by a lack of descriptors, the waiters are rejected, but the log stays open and keeps their
+ * batches. It tries again after a pause, or as soon as somebody waits.
  */
 export class GroupCommitLog implements WriteAheadLog {
   readonly #options: GroupCommitOptions;
@@ -112,6 +115,8 @@ export class GroupCommitLog implements WriteAheadLog {
 
   durable(position: LogPosition): Promise<void> {
     if (position <= this.#progress.written) return Promise.resolve();
+    // The last flush may have ended at a blocked file.
+    if (!this.#files.open) this.kick();
     const refusal = this.#status.refusal();
     return refusal === undefined ? this.#progress.waiters.join(position) : quietRejection(refusal);
   }
@@ -136,7 +141,10 @@ export class GroupCommitLog implements WriteAheadLog {
   async sync(): Promise<void> {
     const { appended } = this.#source;
     await this.#turns.run(async () => {
-      while (this.#status.isOpen() && this.#progress.written < appended) await this.#flushBatch();
+      while (this.#status.isOpen() && this.#progress.written < appended) {
+        const blocked = await this.#flushBatch();
+        if (blocked !== undefined) throw blocked;
+      }
       this.#status.throwUnlessOpen();
       await this.#syncFile();
     });
@@ -174,13 +182,14 @@ export class GroupCommitLog implements WriteAheadLog {
     this.#interval.cancel();
     return this.#turns.run(async () => {
       const failedBefore = this.#status.failure() !== undefined;
-      while (this.#status.isOpen() && this.#hasWork()) await this.#flushBatch();
+      let blocked: KvError | undefined;
+      while (this.#status.isOpen() && this.#hasWork() && !blocked) blocked = await this.#flushBatch();
       // Try once more: the disk may have room by now, and there is no later chance.
       await this.#resume();
       try {
         if (!failedBefore) {
           // Do not sync again after a failure, because its success could not be trusted.
-          const failure = this.#status.failure();
+          const failure = this.#status.failure() ?? blocked;
           if (failure !== undefined) throw failure;
           await this.#syncFile();
           if (this.#hasWork() || this.needsCheckpoint) throw diskFullAtClose();
@@ -242,7 +251,13 @@ export class GroupCommitLog implements WriteAheadLog {
 
   /** Writes one batch per turn, so that other tasks get the file in between, however many writes arrive. */
   async #flush(): Promise<void> {
-    while (this.#status.isOpen() && this.#hasWork()) await this.#turns.run(() => this.#flushBatch());
+    while (this.#status.isOpen() && this.#hasWork()) {
+      const blocked = await this.#turns.run(() => this.#flushBatch());
+      if (blocked !== undefined && this.#progress.waiters.empty) {
+        this.#retry.start(() => this.kick());
+        break;
+      }
+    }
     this.#flushing = false;
   }
 
@@ -250,9 +265,13 @@ export class GroupCommitLog implements WriteAheadLog {
     return !this.#intake.empty || this.#progress.ceiling.wanted;
   }
 
-  /** This never throws. A failure changes the state and rejects the waiters. */
-  async #flushBatch(): Promise<void> {
-    if (!this.#status.isOpen() || !this.#hasWork()) return;
+  /**
+   * This never throws. A failure changes the state and rejects the waiters.
+   *
+   * @returns the error if a new file is blocked, which leaves the state as it is
+   */
+  async #flushBatch(): Promise<KvError | undefined> {
+    if (!this.#status.isOpen() || !this.#hasWork()) return undefined;
     if (this.#intake.pending.length === 0) this.#intake.take();
     // A new file begins with all pending batches, so that nothing in doubt is left only in the
     // file before it.
@@ -263,21 +282,27 @@ export class GroupCommitLog implements WriteAheadLog {
     try {
       await this.#files.write(batches, ceiling);
     } catch (error) {
+      if (isBlocked(error) && !this.#files.open) {
+        await this.#files.end();
+        this.#progress.rejectAll(() => error);
+        return error;
+      }
       if (this.#mayDrawOnReserve(error)) await this.#drawOnReserve(error);
       else this.#writeFailed(error);
-      return;
+      return undefined;
     }
     try {
       if (this.#options.durability === 'always') await this.#syncFile();
       else this.#syncLater();
     } catch {
-      return; // The waiters have been rejected already.
+      return undefined; // The waiters have been rejected already.
     }
-    if (!this.#status.isOpen()) return; // A checkpoint's sync has failed meanwhile.
+    if (!this.#status.isOpen()) return undefined; // A checkpoint's sync has failed meanwhile.
     this.#retry.reset();
     this.#reach(batches, ceiling);
-    if (this.#files.currentBytes < logFileBytesMax) return;
-    await this.#endFile().catch(() => undefined); // A failure has rejected the waiters already.
+    // A failure has rejected the waiters already.
+    if (this.#files.currentBytes >= logFileBytesMax) await this.#endFile().catch(() => undefined);
+    return undefined;
   }
 
   #reach(batches: readonly AppendedBatch[], ceiling: Timestamp): void {
@@ -328,7 +353,7 @@ export class GroupCommitLog implements WriteAheadLog {
 
   #writeFailed(error: unknown): void {
     if (!this.#status.isOpen() && !this.#status.isFull()) return;
-    if (!isDiskFull(error)) {
+    if (!isDiskFull(error) && !(this.#status.isFull() && isBlocked(error))) {
       this.fail(error, 'a write to the log failed');
       return;
     }

@@ -1,7 +1,7 @@
 import { diskFullRetryMsMax, diskFullRetryMsMin } from '../limits.js';
 import type { Timers } from '../ports.js';
 
-/** Schedules the retries on a full disk, with exponential backoff. */
+/** Schedules the retries on a full disk or a blocked file, with exponential backoff. */
 export class RetryTimer {
   readonly #timers: Pick<Timers, 'after'>;
   #delayMs = diskFullRetryMsMin;

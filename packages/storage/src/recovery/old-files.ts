@@ -1,6 +1,6 @@
 import type { FilePlace } from '../log/log-writer.js';
 import type { Logger } from '../ports.js';
-import { fileErrorCode } from '../system/file-errors.js';
+import { fileErrorCode, isBlocked } from '../system/file-errors.js';
 import { dataFileOf, joinPath } from './file-names.js';
 import { inChain, type Manifest } from './manifest.js';
 
@@ -60,9 +60,9 @@ export async function setStraysAside(
   }
 }
 
-/** A directory in the place of a file is somebody else's: it is left alone. */
+/** A directory in the place of a file is somebody else's: it is left alone. So is a file that another program holds. */
 function unlessInTheWay(error: unknown): void {
-  if (!directoryCodes.has(fileErrorCode(error) ?? '')) throw error;
+  if (!isBlocked(error) && !directoryCodes.has(fileErrorCode(error) ?? '')) throw error;
 }
 
 const directoryCodes: ReadonlySet<string> = new Set(['EISDIR', 'ENOTDIR', 'ENOTEMPTY', 'EEXIST', 'EBUSY']);

@@ -1,4 +1,4 @@
-import { KvError } from '@kv/errors';
+import { hasCode, KvError } from '@kv/errors';
 
 /**
  * The operating system's code of a file error, if it has one. It avoids `instanceof`, which
@@ -19,6 +19,16 @@ export function isSystemError(error: unknown): boolean {
 export function isDiskFull(error: unknown): boolean {
   const code = fileErrorCode(error);
   return code === 'ENOSPC' || code === 'EDQUOT';
+}
+
+export function isOutOfDescriptors(error: unknown): boolean {
+  const code = fileErrorCode(error);
+  return code === 'EMFILE' || code === 'ENFILE';
+}
+
+/** Returns whether `retryingFileSystem` has given up on an operation, which may still succeed later. */
+export function isBlocked(error: unknown): error is KvError {
+  return hasCode(error, 'unavailable');
 }
 
 export function isMissing(error: unknown): boolean {

@@ -7,19 +7,21 @@ import { slowDiskMs, writtenAtOnceBytesMax, writtenAtOnceMsMax } from '../limits
 import { lockDirectory } from './directory-lock.adapter.js';
 import { fileErrorCode } from './file-errors.js';
 import { GradualRemoval } from './gradual-removal.adapter.js';
-import type { FileSystem, ReadableFile, WritableFile } from '../ports.js';
+import type { FileSystem, Logger, ReadableFile, WritableFile } from '../ports.js';
 import { bytesOfParts } from './parts.js';
+import { retryingFileSystem } from './retrying-file-system.js';
+import { systemTimers } from './system-ports.adapter.js';
 
-/** The real file system. */
-export function nodeFileSystem(): FileSystem {
+/** Returns the real file system. It retries operations that a transient error blocks, and logs that. */
+export function nodeFileSystem({ logger }: { readonly logger?: Logger | undefined } = {}): FileSystem {
   const removal = new GradualRemoval();
-  return {
+  const direct: FileSystem = {
     async makeDirectory(directory) {
       const first = await mkdir(directory, { recursive: true });
       if (first === undefined) return;
       // Each new name is durable only once the directory that holds it is synced.
       for (let made = resolve(directory); made.length >= resolve(first).length; made = dirname(made)) {
-        await syncDirectory(dirname(made));
+        await retrying.syncDirectory(dirname(made));
       }
     },
     list: (directory) => readdir(directory),
@@ -30,6 +32,8 @@ export function nodeFileSystem(): FileSystem {
     syncDirectory,
     lock: lockDirectory,
   };
+  const retrying = retryingFileSystem(direct, { timers: systemTimers(), platform: process.platform, logger });
+  return retrying;
 }
 
 function readable(handle: FileHandle): ReadableFile {
