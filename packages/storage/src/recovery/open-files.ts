@@ -78,6 +78,7 @@ export async function openFiles(
       const floors = floorsAfter(found, manifest.current);
       if (crash !== undefined) found.damage.addAll(crash);
       tell(logger, directory, found);
+      warnWithoutBootId(options, ports);
       const loss = lossOf(manifest, found, floors);
       const onFatal = (error: Error): void => {
         // A failure during opening is reported by the opening itself.
@@ -236,7 +237,7 @@ async function writeAgain(log: WriteAheadLog, memory: RecordMemory): Promise<voi
   } catch (error) {
     if (isKvError(error) && error.code === 'disk-full') return;
     // Throw the system's own error, which says more than that the log has failed.
-    throw isKvError(error) && isSystemError(error.cause) ? error.cause : error;
+    throw isKvError(error) && error.code === 'internal' && isSystemError(error.cause) ? error.cause : error;
   }
 }
 
@@ -251,7 +252,21 @@ function crashOfTheMachine(
 ): string | undefined {
   if (damage !== 'rebuild' || running === null || running.durability === 'always') return undefined;
   if (bootId !== undefined && running.boot === bootId) return undefined;
+  if (bootId === undefined || running.boot === '') {
+    return `the last run ended abruptly while durability was '${running.durability}', and without a boot id from the system that counts as a crash of the machine`;
+  }
   return `the machine stopped while durability was '${running.durability}'`;
+}
+
+function warnWithoutBootId(
+  { damage, durability }: ResolvedEngineOptions,
+  { bootId, logger }: EnginePorts,
+): void {
+  if (damage !== 'rebuild' || durability === 'always' || bootId !== undefined) return;
+  logger?.warn(
+    { durability },
+    "the system tells no boot id, so a killed process counts as a crashed machine and is rebuilt: durability 'always' avoids that",
+  );
 }
 
 function tell(logger: Logger | undefined, directory: string, { records, cutBytes, damage }: Replayed): void {
