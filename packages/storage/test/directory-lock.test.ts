@@ -57,8 +57,7 @@ describe('directory lock', () => {
     expect(await readdir(directory)).toEqual([]);
   });
 
-  // Elsewhere the process is the owner, whichever of its threads took the lock.
-  (process.platform === 'linux' ? it : it.skip).each([
+  it.each([
     ['was terminated', 'worker.terminate'],
     ['failed', 'throw new Error("failed")'],
     ['ended', ''],
@@ -75,7 +74,7 @@ describe('directory lock', () => {
     const exit = new Promise((resolve) => worker.once('exit', resolve));
     worker.on('error', () => undefined);
     await new Promise((resolve) => worker.once('message', resolve));
-    await expect(lockDirectory(directory)).rejects.toThrow(`process ${process.pid}`);
+    await expect(lockDirectory(directory)).rejects.toThrow('already open in this process');
     if (end === 'worker.terminate') await worker.terminate();
     else worker.postMessage('end');
     await exit;
@@ -94,19 +93,23 @@ describe('directory lock', () => {
     expect(await readdir(directory)).toEqual([]);
   });
 
-  it('a live foreign process with the recorded process id does not block', async () => {
-    // The lock of a process that died, whose id was then given to this one's parent.
-    const owner = { pid: process.ppid, startedAt: 'another boot 12345', token: '0123456789abcdef' };
-    await writeFile(join(directory, 'LOCK'), JSON.stringify(owner));
-    const lock = await lockDirectory(directory);
-    const written = JSON.parse(await readFile(join(directory, 'LOCK'), 'utf8')) as { pid: number };
-    expect(written.pid).toBe(process.pid);
-    await lock.release();
-    // The lock of the very same process does block.
-    const parent = await identityOf(process.ppid);
-    await writeFile(join(directory, 'LOCK'), JSON.stringify({ ...owner, ...parent }));
-    await expect(lockDirectory(directory)).rejects.toThrow(`process ${process.ppid}`);
-  });
+  // Windows tells no start times, so only the kernel lock frees a directory there.
+  (process.platform === 'win32' ? it.skip : it)(
+    'a live foreign process with the recorded process id does not block',
+    async () => {
+      // The lock of a process that died, whose id was then given to this one's parent.
+      const owner = { pid: process.ppid, startedAt: 'another boot 12345', token: '0123456789abcdef' };
+      await writeFile(join(directory, 'LOCK'), JSON.stringify(owner));
+      const lock = await lockDirectory(directory);
+      const written = JSON.parse(await readFile(join(directory, 'LOCK'), 'utf8')) as { pid: number };
+      expect(written.pid).toBe(process.pid);
+      await lock.release();
+      // The lock of the very same process does block.
+      const parent = await identityOf(process.ppid);
+      await writeFile(join(directory, 'LOCK'), JSON.stringify({ ...owner, ...parent }));
+      await expect(lockDirectory(directory)).rejects.toThrow(`process ${process.ppid}`);
+    },
+  );
 
   it('is had by one of many that try at the same time, also when its last owner died', async () => {
     for (let round = 0; round < 5; round += 1) {
@@ -139,6 +142,6 @@ describe('directory lock', () => {
       JSON.stringify({ pid: process.ppid, startedAt: 'x', token: 'another' }),
     );
     await lock.release();
-    expect(await readdir(directory)).toEqual(['LOCK']);
+    expect(await readFile(join(directory, 'LOCK'), 'utf8')).toContain('another');
   });
 });

@@ -1,7 +1,7 @@
 import type { RecoverySegment } from '../memory/record-memory.js';
 import { fileErrorCode } from '../system/file-errors.js';
 import { flagsOffset, promiseFlag, tombstoneFlag } from '../record/record-layout.js';
-import { dataFileOf, joinPath, manifestName } from '../recovery/file-names.js';
+import { dataFileOf, joinPath, kernelLockPrefix, manifestName } from '../recovery/file-names.js';
 import { FileWalk } from '../recovery/file-walk.js';
 import { logEndOf } from '../recovery/find-log-end.js';
 import { type LogEnd, unknownEnd } from '../recovery/log-end.js';
@@ -18,6 +18,8 @@ export async function inspectFiles(
 ): Promise<FileInspection[]> {
   const files: FileInspection[] = [];
   for (const name of names) {
+    // This file is empty, and Windows lets nobody open it while it is held.
+    if (name.startsWith(kernelLockPrefix)) continue;
     const role = roleOf(name, manifest);
     const file = role === 'log' ? dataFileOf(name) : undefined;
     const logEnd =

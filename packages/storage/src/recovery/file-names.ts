@@ -2,6 +2,7 @@
 
 export const manifestName = 'MANIFEST';
 export const temporarySuffix = '.tmp';
+export const kernelLockPrefix = 'LOCK.held-';
 
 const digits = 10;
 

@@ -1,14 +1,32 @@
 import { randomBytes, randomInt } from 'node:crypto';
 import { open, readdir, readFile, rename, unlink } from 'node:fs/promises';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { performance } from 'node:perf_hooks';
 
 import { KvError } from '@kv/errors';
 
-import { fileErrorCode } from './file-errors.js';
+import { isMissing, isOutOfDescriptors } from './file-errors.js';
+import {
+  isKernelLockHeld,
+  type OpenLocked,
+  systemOpenLocked,
+  takeKernelLock,
+} from './kernel-lock.adapter.js';
 import type { DirectoryLock } from '../ports.js';
-import { identityOf, isAlive, type OwnerIdentity, ownIdentity } from './process-identity.adapter.js';
+import {
+  type Liveness,
+  livenessOf,
+  type OwnerIdentity,
+  ownIdentity,
+  type ProcessPorts,
+  systemProcesses,
+} from './process-identity.adapter.js';
+import { kernelLockPrefix } from '../recovery/file-names.js';
 import { pause } from './system-ports.adapter.js';
+
+export interface LockPorts extends ProcessPorts {
+  readonly openLocked: OpenLocked | undefined;
+}
 
 /**
  * One process per directory, without flock(2), which Node does not have.
@@ -22,62 +40,159 @@ import { pause } from './system-ports.adapter.js';
  * announce themselves at the same time, at least one sees the other, so never more than one is
  * past this point; only there may an announcement become `LOCK`, in place of a dead owner's.
  *
+ * On macOS and Windows the owner also holds a kernel lock on `LOCK.held-<random>`, which shows whether it
+ * lives. That is a file of its own, because older releases must be able to read `LOCK`. An owner that
+ * is not known to be dead keeps the directory.
+ *
  * It does not hold between machines, or containers with process ids of their own, that share a directory.
  */
-export async function lockDirectory(directory: string): Promise<DirectoryLock> {
-  const owner: Owner = { ...(await ownIdentity()), token: randomBytes(8).toString('hex') };
-  for (let attempt = 0; attempt < attemptsMax; attempt += 1) {
-    const beganMs = performance.now();
-    if (await tryLock(directory, owner)) return { release: () => release(directory, owner) };
-    // On a busy machine tries take longer than a fixed pause, and contenders would meet each other again and again.
-    await pause(randomInt(1, 40 + Math.ceil((performance.now() - beganMs) * pausePerTryMax)));
+export async function lockDirectory(
+  directory: string,
+  ports: LockPorts = { ...systemProcesses(), openLocked: systemOpenLocked() },
+): Promise<DirectoryLock> {
+  const identity = await ownIdentity(ports);
+  const token = randomBytes(8).toString('hex');
+  let unlock: (() => void) | undefined;
+  try {
+    unlock = ports.openLocked && takeKernelLock(kernelLockPath(directory, token), ports.openLocked);
+    const owner: Owner = { ...identity, token, hasKernelLock: unlock !== undefined };
+    await contend({ directory, owner, ports });
+  } catch (error) {
+    unlock?.();
+    await withdraw(announcementPath(directory, token), token);
+    throw error;
   }
-  throw locked(directory, 'other processes that are opening it');
+  let isReleased = false;
+  return {
+    async release() {
+      // A second release must not close a descriptor whose number has been reused.
+      if (isReleased) return;
+      isReleased = true;
+      const isRemoved = await removeOwnLock(directory, token);
+      unlock?.();
+      // If `LOCK` stays, the free kernel lock shows the next process that its owner has left.
+      if (isRemoved) await remove(kernelLockPath(directory, token));
+    },
+  };
 }
 
 interface Owner extends OwnerIdentity {
   /** Tells two locks of one process apart. */
   readonly token: string;
+  readonly hasKernelLock: boolean;
+}
+
+interface Contender {
+  readonly directory: string;
+  readonly owner: Owner;
+  readonly ports: LockPorts;
 }
 
 const lockName = 'LOCK';
 const attemptsMax = 200;
 const pausePerTryMax = 10;
 
-/** @returns false if others are trying, too */
-async function tryLock(directory: string, owner: Owner): Promise<boolean> {
-  const announcement = join(directory, `${lockName}.${owner.pid}.${owner.token}`);
-  try {
-    // Write it inside the `try`: an announcement that a full disk left empty would block this
-    // process's next attempt.
-    await writeDurably(announcement, JSON.stringify(owner));
-    if (await othersAnnounced(directory, owner)) return false;
-    const path = join(directory, lockName);
-    const present = await readOwner(path);
-    if (present !== undefined) {
-      if (await isAlive(present)) throw locked(directory, `process ${present.pid}`);
+async function contend(contender: Contender): Promise<void> {
+  for (let attempt = 1; ; attempt += 1) {
+    const beganMs = performance.now();
+    const rival = await tryLock(contender);
+    if (rival === undefined) return;
+    if (attempt === attemptsMax) {
+      throw new KvError(
+        'unavailable',
+        `${contender.directory} is in use by other processes that are opening it: remove ${rival} if none is`,
+      );
     }
-    // The announcement's content is already on the disk, so a LOCK is never half written.
-    await rename(announcement, path);
-    return true;
-  } finally {
-    await unlink(announcement).catch(() => undefined);
+    // On a busy machine tries take longer than a fixed pause, and contenders would meet each other again and again.
+    await pause(randomInt(1, 40 + Math.ceil((performance.now() - beganMs) * pausePerTryMax)));
   }
 }
 
-async function othersAnnounced(directory: string, owner: Owner): Promise<boolean> {
-  for (const name of await readdir(directory)) {
-    const match = /^LOCK\.(\d+)\.([0-9a-f]{16})$/.exec(name);
-    if (match === null || match[2] === owner.token) continue;
-    const path = join(directory, name);
-    const other = await readOwner(path).catch(() => null);
-    if (other === undefined) continue;
-    // An unreadable announcement is being written, or was when its process died. Its name tells whose it is.
-    const alive = other === null ? (await identityOf(Number(match[1]))) !== undefined : await isAlive(other);
-    if (alive) return true;
-    await unlink(path).catch(() => undefined);
+/** @returns the path of a rival's announcement, or undefined once the lock is taken */
+async function tryLock(contender: Contender): Promise<string | undefined> {
+  const { directory, owner } = contender;
+  const announcement = announcementPath(directory, owner.token);
+  try {
+    // Write it inside the `try`: an announcement that a full disk left empty would block this
+    // process's next attempt.
+    await writeDurably(announcement, formatOwner(contender));
+    const rival = await findRival(contender);
+    if (rival !== undefined) return rival;
+    const path = join(directory, lockName);
+    const present = await readOwner(path);
+    if (present !== undefined) await refuseUnlessDead(present, contender);
+    // The announcement's content is already on the disk, so a LOCK is never half written.
+    await rename(announcement, path);
+    if (present !== undefined) await remove(kernelLockPath(directory, present.token));
+    return undefined;
+  } finally {
+    await remove(announcement);
   }
-  return false;
+}
+
+/**
+ * Outside of Windows, older releases take an empty start time for that of a dead process. So it is left
+ * out, which makes them refuse the directory.
+ */
+function formatOwner({ owner, ports }: Contender): string {
+  const isLeftOut = owner.startedAt === '' && ports.platform !== 'win32';
+  return JSON.stringify(isLeftOut ? { ...owner, startedAt: undefined } : owner);
+}
+
+async function findRival(contender: Contender): Promise<string | undefined> {
+  const { directory, owner } = contender;
+  for (const name of await readdir(directory)) {
+    const [, pid, token] = /^LOCK\.(\d+)\.([0-9a-f]{16})$/.exec(name) ?? [];
+    if (token === undefined || token === owner.token) continue;
+    const path = join(directory, name);
+    // An unreadable announcement is being written, or was when its process died. Its name tells whose it is.
+    const named: Owner = { pid: Number(pid), startedAt: '', token, hasKernelLock: false };
+    const other = await readOwner(path).catch(() => named);
+    if (other === undefined) continue;
+    if ((await livenessOfOwner(other, contender)) !== 'dead') return path;
+    await withdraw(path, token);
+  }
+  return undefined;
+}
+
+async function refuseUnlessDead(present: Owner, contender: Contender): Promise<void> {
+  const { directory, owner } = contender;
+  switch (await livenessOfOwner(present, contender)) {
+    case 'dead':
+      return;
+    case 'alive':
+      throw new KvError(
+        'unavailable',
+        present.pid === owner.pid
+          ? `${directory} is already open in this process: use that store, or close it first`
+          : `${directory} is in use by process ${present.pid}`,
+      );
+    case 'unknown': {
+      const holder = present.pid === owner.pid ? 'this process' : `process ${present.pid}`;
+      throw new KvError(
+        'unavailable',
+        `${directory} may be in use by ${holder}, which the system cannot confirm: remove ${join(directory, lockName)} if no process has the directory open`,
+      );
+    }
+  }
+}
+
+async function livenessOfOwner(other: Owner, { directory, owner, ports }: Contender): Promise<Liveness> {
+  // A free kernel lock proves nothing unless such locks work for both processes.
+  if (other.hasKernelLock && owner.hasKernelLock && ports.openLocked !== undefined) {
+    const isHeld = isKernelLockHeld(kernelLockPath(directory, other.token), ports.openLocked);
+    if (isHeld !== undefined) return isHeld ? 'alive' : 'dead';
+  }
+  return livenessOf(other, ports);
+}
+
+function announcementPath(directory: string, token: string): string {
+  return join(directory, `${lockName}.${process.pid}.${token}`);
+}
+
+/** The token may come from a file, so it is escaped and cannot name a path outside the directory. */
+function kernelLockPath(directory: string, token: string): string {
+  return join(directory, kernelLockPrefix + encodeURIComponent(token));
 }
 
 /** @returns undefined if there is no such file */
@@ -86,7 +201,7 @@ async function readOwner(path: string): Promise<Owner | undefined> {
   try {
     text = await readFile(path, 'utf8');
   } catch (error) {
-    if (fileErrorCode(error) === 'ENOENT') return undefined;
+    if (isMissing(error)) return undefined;
     throw error;
   }
   const owner = parseOwner(text);
@@ -108,31 +223,38 @@ function isRestOfOurs(text: string): boolean {
 function parseOwner(text: string): Owner | undefined {
   try {
     const owner = JSON.parse(text) as Partial<Owner> | null;
-    const { pid, startedAt, token, thread } = owner ?? {};
+    const { pid, startedAt = '', token, thread, hasKernelLock } = owner ?? {};
     if (!Number.isSafeInteger(pid) || typeof startedAt !== 'string' || typeof token !== 'string')
       return undefined;
-    return { pid: pid!, startedAt, token, thread };
+    return { pid: pid!, startedAt, token, thread, hasKernelLock: hasKernelLock === true };
   } catch {
     return undefined;
   }
 }
 
-async function release(directory: string, owner: Owner): Promise<void> {
+async function removeOwnLock(directory: string, token: string): Promise<boolean> {
   const path = join(directory, lockName);
-  const present = await readOwner(path).catch(() => undefined);
-  if (present?.token === owner.token) await unlink(path).catch(() => undefined);
+  // Without a descriptor the file cannot be checked. Leaving it would lock the directory until this process ends.
+  const isOwn = await readOwner(path).then((present) => present?.token === token, isOutOfDescriptors);
+  return isOwn && remove(path);
+}
+
+/** Removes an announcement. If it has to stay, so does the free kernel lock that shows that its owner has left. */
+async function withdraw(path: string, token: string): Promise<void> {
+  if (await remove(path)) await remove(kernelLockPath(dirname(path), token));
+}
+
+/** @returns whether the file is gone */
+function remove(path: string): Promise<boolean> {
+  return unlink(path).then(() => true, isMissing);
 }
 
 async function writeDurably(path: string, text: string): Promise<void> {
-  const file = await open(path, 'wx', 0o600);
+  const file = await open(path, 'w', 0o600);
   try {
     await file.writeFile(text);
     await file.sync();
   } finally {
     await file.close();
   }
-}
-
-function locked(directory: string, by: string): KvError {
-  return new KvError('unavailable', `${directory} is in use by ${by}`);
 }

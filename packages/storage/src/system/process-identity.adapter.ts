@@ -3,6 +3,10 @@ import { readlinkSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { promisify } from 'node:util';
 
+import { systemQueryMsMax } from '../limits.js';
+import { linuxBootIdPath } from './boot-id.adapter.js';
+import { fileErrorCode, isMissing, isOutOfDescriptors } from './file-errors.js';
+
 /** Identifies a process uniquely: its id may be reused after its death, but not with the same start time. */
 export interface ProcessIdentity {
   readonly pid: number;
@@ -20,48 +24,85 @@ export interface ThreadIdentity {
 }
 
 export interface OwnerIdentity extends ProcessIdentity {
-  /** The thread is known only on Linux. Elsewhere the whole process is the owner. */
+  /** The thread is known only on Linux. */
   readonly thread?: ThreadIdentity | undefined;
 }
 
-const run = promisify(execFile);
+/** An owner is `dead` only if the system has shown that. A query that fails leaves it `unknown`. */
+export type Liveness = 'alive' | 'dead' | 'unknown';
 
-/** Returns the identity of the calling process and thread. */
-export async function ownIdentity(): Promise<OwnerIdentity> {
-  // This must be synchronous, or a thread of the pool would report its own id.
-  const thread = threadIdOfCaller();
-  const [self, startedAt] = await Promise.all([
-    identityOf(process.pid),
-    thread === undefined ? undefined : linuxStart(threadStat(process.pid, thread)),
-  ]);
+export interface ProcessPorts {
+  readonly platform: string;
+  readonly readProc: (path: string) => Promise<string>;
+  /** Returns the start time that `ps` prints. */
+  readonly ps: (pid: number) => Promise<string>;
+}
+
+export function systemProcesses(): ProcessPorts {
   return {
-    pid: process.pid,
-    startedAt: self?.startedAt ?? '',
-    ...(thread !== undefined && startedAt !== undefined && { thread: { id: thread, startedAt } }),
+    platform: process.platform,
+    readProc: (path) => readFile(path, 'latin1'),
+    async ps(pid) {
+      const options = { env: { LC_ALL: 'C', TZ: 'UTC' }, timeout: systemQueryMsMax };
+      return (await promisify(execFile)('ps', ['-o', 'lstart=', '-p', String(pid)], options)).stdout.trim();
+    },
   };
 }
 
-export async function isAlive({ pid, startedAt, thread }: OwnerIdentity): Promise<boolean> {
-  if ((await identityOf(pid))?.startedAt !== startedAt) return false;
-  return thread === undefined || (await linuxStart(threadStat(pid, thread.id))) === thread.startedAt;
+/** Returns the identity of the calling process and thread. */
+export async function ownIdentity(ports: ProcessPorts): Promise<OwnerIdentity> {
+  // This must be synchronous, or a thread of the pool would report its own id.
+  const thread = ports.platform === 'linux' ? threadIdOfCaller() : undefined;
+  const self = { pid: process.pid, startedAt: (await identityOf(process.pid, ports))?.startedAt ?? '' };
+  if (thread === undefined) return self;
+  const startedAt = await linuxStart(threadStat(process.pid, thread), ports).catch(asUnknown);
+  return startedAt ? { ...self, thread: { id: thread, startedAt } } : self;
 }
 
-/** @returns undefined if no such process is alive; a zombie counts as dead */
-export async function identityOf(pid: number): Promise<ProcessIdentity | undefined> {
-  switch (process.platform) {
-    case 'linux': {
-      const startedAt = await linuxStart(`/proc/${pid}/stat`);
-      return startedAt === undefined ? undefined : { pid, startedAt };
-    }
-    case 'win32':
-      return exists(pid) ? { pid, startedAt: '' } : undefined;
-    default:
-      return portableIdentity(pid);
-  }
+export async function livenessOf(
+  { pid, startedAt, thread }: OwnerIdentity,
+  ports: ProcessPorts,
+): Promise<Liveness> {
+  const found = (await identityOf(pid, ports))?.startedAt;
+  if (ports.platform !== 'linux') return compare(startedAt, found);
+  // The boot id is compared by itself, because a sandbox may hide it from one of the two processes.
+  if (compare(startedAt.split(' ')[0], await linuxBoot(ports)) === 'dead') return 'dead';
+  const liveness = compare(ticksOf(startedAt), ticksOf(found));
+  if (liveness !== 'alive' || thread === undefined) return liveness;
+  const foundThread = await linuxStart(threadStat(pid, thread.id), ports).catch((error: unknown) =>
+    isMissing(error) || fileErrorCode(error) === 'ESRCH' ? undefined : asUnknown(error),
+  );
+  return compare(ticksOf(thread.startedAt), ticksOf(foundThread));
+}
+
+/** @returns undefined if it is certain that no such process is alive; on Linux a zombie counts as dead */
+export async function identityOf(
+  pid: number,
+  ports = systemProcesses(),
+): Promise<ProcessIdentity | undefined> {
+  const startedAt = await startOf(pid, ports).catch(asUnknown);
+  return startedAt === undefined || (startedAt === '' && !mayExist(pid)) ? undefined : { pid, startedAt };
+}
+
+async function startOf(pid: number, ports: ProcessPorts): Promise<string | undefined> {
+  if (ports.platform === 'win32') return '';
+  return ports.platform === 'linux' ? linuxStart(`/proc/${pid}/stat`, ports) : ports.ps(pid);
+}
+
+/** @param found is undefined if the owner is gone, and empty if the system does not tell */
+function compare(recorded: string | undefined, found: string | undefined): Liveness {
+  if (found === undefined) return 'dead';
+  if (!recorded || !found) return 'unknown';
+  return recorded === found ? 'alive' : 'dead';
+}
+
+/** Turns a failed query into the empty answer. A lack of descriptors is thrown, so that the caller retries. */
+function asUnknown(error: unknown): '' {
+  if (isOutOfDescriptors(error)) throw error;
+  return '';
 }
 
 function threadIdOfCaller(): number | undefined {
-  if (process.platform !== 'linux') return undefined;
   try {
     const [pid, , thread] = readlinkSync('/proc/thread-self').split('/').map(Number);
     return pid === process.pid ? thread : undefined;
@@ -74,39 +115,28 @@ function threadStat(pid: number, thread: number): string {
   return `/proc/${pid}/task/${thread}/stat`;
 }
 
-async function linuxStart(statPath: string): Promise<string | undefined> {
-  try {
-    const [stat, bootId] = await Promise.all([
-      readFile(statPath, 'latin1'),
-      readFile('/proc/sys/kernel/random/boot_id', 'latin1').catch(() => ''),
-    ]);
-    // The command, in parentheses, may itself hold spaces and parentheses: fields count from behind the last one.
-    const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
-    const [state] = fields;
-    if (state === 'Z' || state === 'X') return undefined;
-    return `${bootId.trim()} ${fields[19] ?? ''}`;
-  } catch {
-    return undefined;
-  }
+async function linuxStart(statPath: string, ports: ProcessPorts): Promise<string | undefined> {
+  const stat = await ports.readProc(statPath);
+  // The command, in parentheses, may itself hold spaces and parentheses: fields count from behind the last one.
+  const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
+  const [state] = fields;
+  if (state === 'Z' || state === 'X') return undefined;
+  return `${await linuxBoot(ports)} ${fields[19] ?? ''}`;
 }
 
-async function portableIdentity(pid: number): Promise<ProcessIdentity | undefined> {
-  if (!exists(pid)) return undefined;
-  try {
-    const { stdout } = await run('ps', ['-o', 'lstart=', '-p', String(pid)], {
-      env: { LC_ALL: 'C', TZ: 'UTC' },
-    });
-    return { pid, startedAt: stdout.trim() };
-  } catch {
-    return undefined;
-  }
+async function linuxBoot({ readProc }: ProcessPorts): Promise<string> {
+  return (await readProc(linuxBootIdPath).catch(asUnknown)).trim();
 }
 
-function exists(pid: number): boolean {
+function ticksOf(startedAt: string | undefined): string | undefined {
+  return startedAt?.split(' ').at(-1);
+}
+
+function mayExist(pid: number): boolean {
   try {
     process.kill(pid, 0);
     return true;
   } catch (error) {
-    return (error as { code?: unknown }).code === 'EPERM';
+    return fileErrorCode(error) !== 'ESRCH';
   }
 }
