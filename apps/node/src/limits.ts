@@ -114,6 +114,15 @@ export const operationOverheadBytes = 128;
  */
 export const connectionsMaxDefault = 10_000;
 
+/** @limit A node keeps a quarter of its limit of open files for its own files and the other members, and at least this many. */
+export const reservedFilesMin = 128;
+
+/** @limit The most open files that a node keeps from its clients. */
+export const reservedFilesMax = 1_024;
+
+/** A low limit of open files never cuts a port's connections below this, so that members and operators can still connect. */
+export const cutConnectionsMin = 8;
+
 /**
  * @limit A connection that has not finished its handshake within this time is closed.
  * @setBy `--handshake-timeout-ms`

@@ -16,6 +16,8 @@ export interface NodePorts extends BasePorts {
   readonly loopDelay?: LoopDelay | undefined;
   /** Identifies the machine's current boot. See `EnginePorts.bootId` of @kv/storage. */
   readonly bootId?: string | undefined;
+  /** The process's limit of open files and sockets. The limits on clients' connections are cut to fit it. */
+  readonly openFilesMax?: number | undefined;
   /** Called at most once, when the disk failed in a way after which nothing may be acknowledged any more. */
   readonly onFatal?: ((error: Error) => void) | undefined;
 }

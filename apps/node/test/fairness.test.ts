@@ -81,6 +81,17 @@ it.each([
   expect(largest).toBeLessThanOrEqual(2 * operationsPerTurnMax);
 });
 
+it('refuses the clients that do not fit its limit of open files, and still lets a member in', async () => {
+  const { node } = await startGrpcNode({}, { openFilesMax: 160 });
+  ends.push(() => node.stop({ drainMs: 0 }));
+  for (let clients = 0; clients < 10; clients += 1) await openStream(node, sessionPath, as('app'));
+  await expect(clientOf(node).first('/kv.v1.Cluster/Status', nothing, as('app'))).rejects.toMatchObject({
+    code: 'overloaded',
+    message: expect.stringContaining('limit of open files'),
+  });
+  await expect(clientOf(node).first(linkPath, nothing, {})).resolves.toBeDefined();
+});
+
 it.each(['with', 'without'])(
   'lets a member in %s users while clients have all connections, and tells a client why not',
   async (users) => {

@@ -3,7 +3,14 @@ import { ClusterDefinition, errorTrailerKey, KVDefinition, kvErrorFromFailure } 
 import type { KvError } from '@kv/errors';
 import { type CallOptions, type Channel, ClientError, createChannel, createClient } from 'nice-grpc';
 
-import { createNode, type Node, type NodeOptions, type PeerConnection, systemPorts } from '../src/index.js';
+import {
+  createNode,
+  type Node,
+  type NodeOptions,
+  type NodePorts,
+  type PeerConnection,
+  systemPorts,
+} from '../src/index.js';
 
 export interface GrpcNode {
   readonly node: Node;
@@ -11,9 +18,17 @@ export interface GrpcNode {
 }
 
 /** A cluster of one on a free port of 127.0.0.1, with files in memory. */
-export async function startGrpcNode(options: Partial<NodeOptions> = {}): Promise<GrpcNode> {
+export async function startGrpcNode(
+  options: Partial<NodeOptions> = {},
+  given: Partial<NodePorts> = {},
+): Promise<GrpcNode> {
   const logger = createRecordingLogger();
-  const ports = { ...systemPorts({ logger }), fileSystem: createMemoryFileSystem() };
+  const ports = {
+    ...systemPorts({ logger }),
+    fileSystem: createMemoryFileSystem(),
+    openFilesMax: undefined,
+    ...given,
+  };
   const node = await createNode({ dataDirectory: 'data', partitions: 16, port: 0, ...options }, ports);
   await node.serving();
   return { node, logger };

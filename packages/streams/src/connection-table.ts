@@ -52,6 +52,11 @@ interface Row {
  */
 const newcomersMax = 256;
 
+/** Returns the largest `connectionsMax` at which the clients, their frame sockets and the newcomers fit into this many sockets. */
+export function connectionsWithin(socketsMax: number): number {
+  return Math.floor(Math.max(socketsMax / 3, (socketsMax - newcomersMax) / 2));
+}
+
 export class ConnectionTable {
   /** How many connections were dropped so far, by reason. */
   readonly dropped: Record<DropReason, number> = { connections: 0, handshake: 0, idle: 0, memory: 0 };

@@ -3,7 +3,7 @@ export { call, type CallOptions } from './call.adapter.js';
 export { CallStream, type CallStreamPorts, type StreamCall } from './call-stream.adapter.js';
 export { unitsOf } from './certificate-chain.adapter.js';
 export { Connection, type ConnectionLimits } from './connection.adapter.js';
-export type { ConnectionTable, ConnectionTableLimits } from './connection-table.js';
+export { type ConnectionTable, type ConnectionTableLimits, connectionsWithin } from './connection-table.js';
 export * from './deprecated.js';
 export { type Credentials, isDistrusted } from './dial.adapter.js';
 export {

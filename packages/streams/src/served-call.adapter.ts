@@ -24,7 +24,8 @@ const answerHeaders = {
 /** The approximate memory of an open stream, without its headers and messages. */
 const streamBytes = 16 * 1024;
 
-const noPlace = 'this node has as many connections of clients as --max-connections allows';
+const noPlace =
+  'this node has as many connections of clients as --max-connections and its limit of open files allow';
 
 const refusedHandler: CallHandler = { onMessage: () => undefined, onEnd: () => undefined };
 

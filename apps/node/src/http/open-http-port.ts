@@ -1,12 +1,12 @@
 import { formatEndpoint, parseEndpoint } from '@kv/streams';
 
 import { StartFailure } from '../errors.js';
-import { httpConnectionsMax } from '../limits.js';
 import type { Figures } from '../monitoring/metric-table.js';
 import { formatMetrics } from '../monitoring/metrics.js';
 import { Survey } from '../monitoring/survey.js';
 import { connectionLimitsOf, defaults, type NodeOptions } from '../options.js';
 import type { NodePorts } from '../ports.js';
+import { connectionBudgetOf } from '../server/connection-budget.js';
 import type { Served, ServiceSources } from '../start/create-services.js';
 import type { Teardown } from '../start/teardown.js';
 import type { CallContext, Listener } from '../transport.js';
@@ -48,7 +48,10 @@ export async function openHttpPort(
     {
       // Members do not call here, and a browser that is asked for a certificate shows a dialog.
       tls: security.tls && { ...security.tls, asksForCertificate: options.tlsClientAuth === true },
-      limits: { ...connectionLimitsOf(options), connectionsMax: httpConnectionsMax },
+      limits: {
+        ...connectionLimitsOf(options),
+        connectionsMax: connectionBudgetOf(options, ports.openFilesMax).http,
+      },
       answer: createRouter(routes, { gate: security.gate, ownNames, logger }),
     },
   );

@@ -30,6 +30,7 @@ import { Peers } from '../peers/peers.js';
 import type { NodePorts } from '../ports.js';
 import { warnIfOpen } from '../security/check-options.js';
 import { openSecurity, type Security } from '../security/security.js';
+import { connectionBudgetOf } from '../server/connection-budget.js';
 import { WorkLimit } from '../server/work-limit.js';
 import type { NodeComposition } from '../simulator-hooks.js';
 import type { NodeTransport } from '../transport.js';
@@ -276,7 +277,7 @@ async function stopWhenDismissed(
 
 function guardedTransport(
   options: NodeOptions,
-  { transport, logger }: NodePorts,
+  { transport, logger, openFilesMax }: NodePorts,
   security: Security,
 ): NodeTransport {
   if (transport.guarded === undefined) {
@@ -285,9 +286,17 @@ function guardedTransport(
     return transport;
   }
   warnIfOpen(options, logger);
+  const limits = connectionLimitsOf(options);
+  const connectionsMax = connectionBudgetOf(options, openFilesMax).grpc;
+  if (connectionsMax < limits.connectionsMax) {
+    logger.warn(
+      { openFilesMax, connectionsMax },
+      '--max-connections is cut to fit the limit of open files: raise that limit (ulimit -n) to serve more clients',
+    );
+  }
   return transport.guarded({
     security,
-    limits: { ...connectionLimitsOf(options), tcpFrames: options.tcpFrames },
+    limits: { ...limits, connectionsMax, tcpFrames: options.tcpFrames },
   });
 }
 

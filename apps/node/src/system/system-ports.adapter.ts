@@ -4,6 +4,7 @@ import { systemHttp } from '../http/http-server.adapter.js';
 import type { Logger, NodePorts } from '../ports.js';
 import { grpcTransport } from './grpc-transport.adapter.js';
 import { systemLoopDelay } from './loop-delay.adapter.js';
+import { systemOpenFilesMax } from './open-files.adapter.js';
 import { systemRandom } from './random.adapter.js';
 
 /** Returns the real ports: files, clocks, and the network over gRPC. The caller provides the logger. */
@@ -11,13 +12,14 @@ export function systemPorts({ logger }: { readonly logger: Logger }): NodePorts 
   const clock = systemClock();
   const timers = systemTimers();
   return {
-    fileSystem: nodeFileSystem(),
+    fileSystem: nodeFileSystem({ logger }),
     clock,
     timers,
     random: systemRandom(),
     loopDelay: systemLoopDelay(),
     logger,
     bootId: systemBootId(),
+    openFilesMax: systemOpenFilesMax(),
     http: systemHttp({ timers, logger }),
     transport: grpcTransport({ clock, timers, logger }),
   };
