@@ -38,6 +38,7 @@ export const longTests = [
 
   // These run many seeds of the simulator, or long ones.
   'packages/simulator/src/runner/liveness.test.ts',
+  'packages/simulator/test/blocked-files.test.ts',
   'packages/simulator/test/bug-paths.test.ts',
   'packages/simulator/test/contended-commits.test.ts',
   'packages/simulator/test/determinism.test.ts',

@@ -1,3 +1,5 @@
+import type { FileOperationKind } from '@kv/testing';
+
 import type { Machine } from '../machines/machine.js';
 import type { PlannedFault } from '../plan/plan.js';
 import { type FaultSurroundings, type Inflict, targetOf } from './fault.js';
@@ -8,6 +10,8 @@ type DiskFault =
   | 'disk-full'
   | 'disk-sync-error'
   | 'disk-write-error'
+  | 'disk-no-descriptors'
+  | 'disk-files-held'
   | 'disk-rot'
   | 'disk-wiped'
   | 'disk-restored';
@@ -31,8 +35,10 @@ export const diskFaults: Record<DiskFault, Inflict> = {
     disk.limit(Math.floor(fault.amount * 2_000));
     return () => disk.limit(Infinity);
   },
-  'disk-sync-error': (fault, surroundings) => fail(fault, surroundings, 'sync'),
-  'disk-write-error': (fault, surroundings) => fail(fault, surroundings, 'write'),
+  'disk-sync-error': failing('EIO', ['sync']),
+  'disk-write-error': failing('EIO', ['write']),
+  'disk-no-descriptors': failing('EMFILE', ['list', 'openForRead', 'create', 'syncDirectory', 'lock']),
+  'disk-files-held': failing('EPERM', ['rename', 'remove']),
   /** The node finds the damage when it next reads the file, which is at the start that follows. */
   'disk-rot': (fault, surroundings) =>
     lose(fault, surroundings, (machine) => {
@@ -50,10 +56,14 @@ export const diskFaults: Record<DiskFault, Inflict> = {
   },
 };
 
-function fail(fault: PlannedFault, surroundings: FaultSurroundings, kind: 'sync' | 'write') {
-  const { failing } = targetOf(fault, surroundings).disk.trouble;
-  failing.set(kind, 'EIO');
-  return () => void failing.delete(kind);
+function failing(code: string, kinds: readonly FileOperationKind[]): Inflict {
+  return (fault, surroundings) => {
+    const { trouble } = targetOf(fault, surroundings).disk;
+    for (const kind of kinds) trouble.failing.set(kind, code);
+    return () => {
+      for (const kind of kinds) trouble.failing.delete(kind);
+    };
+  };
 }
 
 async function lose(

@@ -37,6 +37,9 @@ export const faultKinds = {
   'disk-rot': { weight: 4, durationMsMax: 1_500 },
   'disk-wiped': { weight: 3, durationMsMax: 1_500 },
   'disk-restored': { weight: 2, durationMsMax: 1_500 },
+  // These are never drawn, so that every seed keeps its plan. A test puts them into plans.
+  'disk-no-descriptors': { weight: 0, durationMsMax: 0 },
+  'disk-files-held': { weight: 0, durationMsMax: 0 },
   // Staged faults combine several of the above, in an order that tests one rule.
   'staged-full-majority': { weight: 1, durationMsMax: 800 },
   'staged-missed-writes': { weight: 1, durationMsMax: 500 },

@@ -10,7 +10,7 @@ import {
   type NodeOptions,
 } from '@kv/node';
 import type { Health } from '@kv/replication';
-import type { StorageEngine } from '@kv/storage';
+import { retryingFileSystem, type StorageEngine } from '@kv/storage';
 import type { MemoryFileSystem, SeededRandom } from '@kv/testing';
 
 import { SimulatedDisk } from '../disk/simulated-disk.js';
@@ -449,7 +449,8 @@ export class Machine {
     };
     const transport = createNodeTransport(this.host, { network, process, timers, onAnswered: answered });
     return {
-      fileSystem: this.disk.fileSystemFor(process),
+      // Windows has the transient errors of all other systems, and some of its own.
+      fileSystem: retryingFileSystem(this.disk.fileSystemFor(process), { timers, platform: 'win32' }),
       clock: this.clock,
       timers,
       random,
