@@ -82,8 +82,9 @@ it.each([
 });
 
 it('refuses the clients that do not fit its limit of open files, and still lets a member in', async () => {
-  const { node } = await startGrpcNode({}, { openFilesMax: 160 });
+  const { node, logger } = await startGrpcNode({}, { openFilesMax: 160 });
   ends.push(() => node.stop({ drainMs: 0 }));
+  expect(logger.messages('warn')).toContainEqual(expect.stringContaining('ulimit'));
   for (let clients = 0; clients < 10; clients += 1) await openStream(node, sessionPath, as('app'));
   await expect(clientOf(node).first('/kv.v1.Cluster/Status', nothing, as('app'))).rejects.toMatchObject({
     code: 'overloaded',

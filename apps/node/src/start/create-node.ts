@@ -30,7 +30,7 @@ import { Peers } from '../peers/peers.js';
 import type { NodePorts } from '../ports.js';
 import { warnIfOpen } from '../security/check-options.js';
 import { openSecurity, type Security } from '../security/security.js';
-import { connectionBudgetOf } from '../server/connection-budget.js';
+import { connectionBudgetOf, logIfConnectionsAreCut } from '../server/connection-budget.js';
 import { WorkLimit } from '../server/work-limit.js';
 import type { NodeComposition } from '../simulator-hooks.js';
 import type { NodeTransport } from '../transport.js';
@@ -70,6 +70,7 @@ export async function createNode(
       const { view, self } = parts.views;
       return view.members.length > 1 ? (options.advertise ?? memberNumbered(view, self)?.address) : undefined;
     });
+    logIfConnectionsAreCut(options, ports);
     return await bringOnline(options, guarded, { parts, security, teardown });
   } catch (error) {
     await teardown.run().catch((cause: unknown) => {
@@ -286,17 +287,10 @@ function guardedTransport(
     return transport;
   }
   warnIfOpen(options, logger);
-  const limits = connectionLimitsOf(options);
   const connectionsMax = connectionBudgetOf(options, openFilesMax).grpc;
-  if (connectionsMax < limits.connectionsMax) {
-    logger.warn(
-      { openFilesMax, connectionsMax },
-      '--max-connections is cut to fit the limit of open files: raise that limit (ulimit -n) to serve more clients',
-    );
-  }
   return transport.guarded({
     security,
-    limits: { ...limits, connectionsMax, tcpFrames: options.tcpFrames },
+    limits: { ...connectionLimitsOf(options), connectionsMax, tcpFrames: options.tcpFrames },
   });
 }
 
