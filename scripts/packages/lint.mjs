@@ -1,10 +1,11 @@
 /** Runs publint and "are the types wrong?" over each tarball that would be published. */
-import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+
+import spawn from 'cross-spawn';
 
 import { packPublicPackages } from './pack.mjs';
 
@@ -21,7 +22,7 @@ async function check(command, args) {
 
 const folder = await mkdtemp(join(tmpdir(), 'kv-packages-'));
 try {
-  for (const { name, tarball, manifest } of await packPublicPackages(folder)) {
+  for (const { name, tarball, manifest } of packPublicPackages(folder)) {
     const profile = manifest.main === undefined ? 'esm-only' : 'node16';
     const checks = await Promise.all([
       check('publint', ['run', tarball, '--strict']),

@@ -1,4 +1,3 @@
-import { spawnSync } from 'node:child_process';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -18,12 +17,13 @@ export async function publish(names, registry) {
   const packages = withDependencies(names).filter(({ manifest }) => names.includes(manifest.name));
   const folder = await mkdtemp(join(tmpdir(), 'kv-publish-'));
   try {
-    const packed = await packPublicPackages(folder, packages);
+    const packed = packPublicPackages(folder, packages);
+    const { default: spawn } = await import('cross-spawn');
     for (const [index, { tarball }] of packed.entries()) {
       // A registry for the scope in an .npmrc would win over `--registry` alone.
       const registries = [`--registry=${registry}`, `--@kv:registry=${registry}`];
       const words = ['publish', tarball, '--loglevel=warn', ...registries];
-      const { status } = spawnSync('npm', words, { cwd: root, stdio: 'inherit' });
+      const { status } = spawn.sync('npm', words, { cwd: root, stdio: 'inherit' });
       if (status !== 0) return packed.slice(index).map(({ name }) => name);
     }
     return [];

@@ -1,4 +1,4 @@
-import { join } from 'node:path';
+import { join } from 'node:path/posix';
 
 import { assembledFolder } from './assemble.mjs';
 import { librariesOf, publicPackages } from './public-packages.mjs';

@@ -1,10 +1,10 @@
-import { execFileSync } from 'node:child_process';
 import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
 import { assembledFolder } from './assemble.mjs';
 import { librariesOf, tarballName, withDependencies } from './public-packages.mjs';
+import { runTool } from './run-tool.mjs';
 
 /**
  * Makes a tarball of each named package that installs alone. It holds the packages of the workspace that it needs, and does not
@@ -19,7 +19,7 @@ export function packStandalone(names, { assembled, destination }) {
   try {
     const manifests = names.map((name) => stage(name, { assembled, target: join(staging, name) }));
     const folders = names.map((name) => join(staging, name));
-    execFileSync('npm', ['pack', '--loglevel=error', '--pack-destination', destination, ...folders], {
+    runTool('npm', ['pack', '--loglevel=error', '--pack-destination', destination, ...folders], {
       cwd: staging,
       stdio: ['ignore', 'ignore', 2],
     });

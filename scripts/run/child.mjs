@@ -47,6 +47,7 @@ function childEnvironment() {
   const environment = Object.fromEntries(kept);
   return {
     ...environment,
-    PATH: [join(root, 'node_modules', '.bin'), environment.PATH].join(delimiter),
+    // Windows spells it `Path`. Only `process.env` ignores the case, and of two spellings `spawn` passes on `PATH`.
+    PATH: [join(root, 'node_modules', '.bin'), process.env.PATH].join(delimiter),
   };
 }

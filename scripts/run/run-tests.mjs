@@ -1,12 +1,12 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { availableParallelism, tmpdir } from 'node:os';
-import { join, relative, resolve } from 'node:path';
+import { join } from 'node:path';
 
 import { largeYoungHeap, runChild } from './child.mjs';
 import { setUpIfStale } from './set-up.mjs';
 import { testFilesOf } from './test-files.mjs';
 import { readResult, summarize } from './test-results.mjs';
-import { root } from './workspace.mjs';
+import { pathFromRoot } from './workspace.mjs';
 
 /** Many quick tests wait for timers and sockets, so one more worker fills the cores. A long test starts processes of its own. */
 const workersOf = { quick: availableParallelism() + 1, long: availableParallelism() };
@@ -20,7 +20,7 @@ const workersMax = 4;
  */
 export async function runTests(suite, paths) {
   const all = testFilesOf(suite);
-  const below = (path) => all.filter((file) => `${file}/`.startsWith(`${relative(root, resolve(path))}/`));
+  const below = (path) => all.filter((file) => `${file}/`.startsWith(`${pathFromRoot(path)}/`));
   const unknown = paths.find((path) => below(path).length === 0);
   if (unknown !== undefined) {
     process.stderr.write(

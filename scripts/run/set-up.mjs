@@ -36,7 +36,9 @@ export async function install() {
   process.stderr.write('installing dependencies ...\n');
   const pnpm = rootManifest.packageManager;
   const args = ['-y', pnpm, 'install', '--frozen-lockfile', '--reporter=append-only'];
-  await setUpStep('npx', args, 'installing the dependencies failed');
+  // On Windows npx is the batch file npx.cmd, which only a shell can run.
+  const [command, ...first] = process.platform === 'win32' ? ['cmd.exe', '/d', '/c', 'npx'] : ['npx'];
+  await setUpStep(command, [...first, ...args], 'installing the dependencies failed');
   writeFileSync(stampFile, stamp);
 }
 

@@ -1,14 +1,12 @@
-import { relative } from 'node:path';
-
 import { longTests, quickExceptions } from './long-tests.mjs';
-import { filesBelow, root, workspacePackages } from './workspace.mjs';
+import { filesBelow, pathFromRoot, workspacePackages } from './workspace.mjs';
 
 /** Every test file of the workspace, as a path from the root. */
 export function testFiles() {
   return workspacePackages()
     .flatMap(({ folder }) => filesBelow(folder))
     .filter((file) => /\.test\.[cm]?[jt]sx?$/.test(file))
-    .map((file) => relative(root, file));
+    .map(pathFromRoot);
 }
 
 /** The test files of the suite 'quick' or 'long'. Each file is in exactly one of them. */

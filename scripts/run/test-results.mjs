@@ -1,7 +1,6 @@
 import { readFileSync } from 'node:fs';
-import { relative } from 'node:path';
 
-import { root } from './workspace.mjs';
+import { pathFromRoot } from './workspace.mjs';
 
 const slowestShown = 15;
 
@@ -28,7 +27,7 @@ export function readResult(file) {
  */
 export function summarize(files, report) {
   const testResults = report?.testResults ?? [];
-  const results = new Map(testResults.map((result) => [relative(root, result.name), result]));
+  const results = new Map(testResults.map((result) => [pathFromRoot(result.name), result]));
   const tests = testResults.flatMap(({ assertionResults }) => assertionResults);
   const failures = files
     .map((file) => ({ file, count: failuresOf(results.get(file)) }))

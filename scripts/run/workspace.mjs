@@ -1,9 +1,12 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { join, relative, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
 export const root = fileURLToPath(new URL('../..', import.meta.url)).replace(/[\\/]$/, '');
 export const rootManifest = readManifest(root);
+
+/** Returns the path from the root, with forward slashes on every system. */
+export const pathFromRoot = (path) => relative(root, path).replaceAll(sep, '/');
 
 /** Every package of the workspace: its folder (absolute) and its package.json. */
 export function workspacePackages() {
