@@ -68,6 +68,8 @@ export class Descendants {
 
 /** Whether Ctrl-C on a terminal reaches this process, and so its children too. */
 export function isInForeground(): boolean {
+  // On Windows SIGINT can only come from the console.
+  if (process.platform === 'win32') return true;
   return statusOf(process.pid)?.isInForeground ?? isatty(0);
 }
 

@@ -9,8 +9,9 @@ import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { runCommand } from './run-command.js';
 
 const itOnLinux = process.platform === 'linux' ? it : it.skip;
+const onUnix = process.platform === 'win32' ? describe.skip : describe;
 
-describe('the command of kv lock', () => {
+onUnix('the command of kv lock (needs a Unix shell, and /proc to find descendants)', () => {
   let directory: string;
   let stop: AbortController;
   beforeEach(async () => {

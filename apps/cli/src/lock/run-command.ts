@@ -1,12 +1,15 @@
-import { type ChildProcess, spawn } from 'node:child_process';
+import type { ChildProcess } from 'node:child_process';
 import { constants } from 'node:os';
 import { setTimeout as delay } from 'node:timers/promises';
+
+import spawn from 'cross-spawn';
 
 import { CannotRunError } from '../errors.js';
 import type { CommandOptions } from '../io.js';
 import { JobMark } from './job-mark.js';
 import { ignoringHangups, mayBeUnderNohup } from './nohup.js';
 import { Descendants, isInForeground } from './process-tree.js';
+import { isWindows, killTree, requireRunnable } from './windows.js';
 
 /** The time between SIGTERM and SIGKILL after the lock is lost. Somebody else can get the lock a second after its holder gave it up. */
 const killGraceMs = 750;
@@ -69,7 +72,8 @@ class Job {
     this.#signalledAtMs.set(signal, performance.now());
     // The terminal has sent these to the command already, and many programs take a second one as an order to skip their clean-up.
     if ((signal === 'SIGINT' || signal === 'SIGQUIT') && isInForeground()) return;
-    if (signal === 'SIGTERM') this.#signalAll(signal);
+    // Windows cannot send a signal to another process. It can only kill it.
+    if (signal === 'SIGTERM' || isWindows) this.#signalAll('SIGTERM');
     else this.#runningCommand?.kill(signal);
   }
 
@@ -85,6 +89,7 @@ class Job {
   #runCommand(words: readonly string[], env: CommandOptions['env']): Promise<Exit> {
     const [file = '', ...rest] = mayBeUnderNohup ? ignoringHangups(words, env['PATH']) : words;
     return new Promise<Exit>((resolve, reject) => {
+      if (isWindows) requireRunnable(file, rest, env);
       const command = spawn(file, rest, this.#mark.spawnOptions(env));
       if (command.pid !== undefined) this.#runningCommand = command;
       command.on('exit', (code, signal) => resolve({ code, signal }));
@@ -113,6 +118,7 @@ class Job {
 
   #signalAll(signal: NodeJS.Signals): void {
     const command = this.#runningCommand;
+    if (isWindows && command !== undefined) killTree(command.pid!);
     const pids = this.#descendants.signalAll(signal, command?.pid);
     // There may be no /proc, or it may hide the processes of other users.
     if (command !== undefined && !pids.includes(command.pid!)) command.kill(signal);
