@@ -11,6 +11,7 @@ import { UsageError } from './errors.js';
 const lockRetryMs = 20;
 /** An edit takes milliseconds. A lock that stands this long was left by a command that was killed. */
 const lockHeldMsMax = 10_000;
+const setgidBit = 0o2000;
 
 /**
  * Takes `FILE.lock` beside each file, where its symbolic links lead. A lock is never taken over: two commands that both found it
@@ -67,17 +68,27 @@ async function replaceableTarget(path: string): Promise<string> {
       `${path} has ${known.nlink} hard links, and the others would keep the old content; use symbolic links or copies`,
     );
   }
-  if (known !== undefined && !mayGiveTo(known)) {
+  const target = await linkedFrom(path);
+  if (known !== undefined && !mayGiveTo(known, await inheritedGroup(dirname(target)))) {
     throw new UsageError(
       `${path} would lose its owner (user ${known.uid}, group ${known.gid}); run this as that user, or as root`,
     );
   }
-  return linkedFrom(path);
+  return target;
 }
 
-function mayGiveTo({ uid, gid }: { readonly uid: number; readonly gid: number }): boolean {
+function mayGiveTo(
+  { uid, gid }: { readonly uid: number; readonly gid: number },
+  inheritedGid: number | undefined,
+): boolean {
   const self = process.geteuid?.() ?? 0;
-  return self === 0 || (self === uid && process.getgroups!().includes(gid));
+  return self === 0 || (self === uid && (gid === inheritedGid || process.getgroups!().includes(gid)));
+}
+
+/** New files get the group of their directory: always on macOS and BSD, and on Linux if the directory has the setgid bit. */
+async function inheritedGroup(directory: string): Promise<number | undefined> {
+  const { mode, gid } = await stat(directory);
+  return process.platform !== 'linux' || (mode & setgidBit) !== 0 ? gid : undefined;
 }
 
 async function takeLock(lock: string, signal: AbortSignal): Promise<string> {

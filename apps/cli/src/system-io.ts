@@ -1,6 +1,6 @@
 import { randomBytes, webcrypto } from 'node:crypto';
 import { createReadStream, createWriteStream } from 'node:fs';
-import { mkdir, open, rename, rm } from 'node:fs/promises';
+import { mkdir, open, rm } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 
@@ -73,7 +73,7 @@ async function createFile(path: string, { isSecret } = { isSecret: false }): Pro
   return {
     stream: createWriteStream(partial, { fd: handle, flush: true, highWaterMark: fileBufferBytes }),
     async commit() {
-      await rename(partial, target);
+      await nodeFileSystem().rename(partial, target);
       await nodeFileSystem().syncDirectory(dirname(target));
     },
     discard: () => rm(partial, { force: true }),

@@ -252,13 +252,17 @@ describe('kv import of a plain file', () => {
       return { reports, keys: [...store.entries.keys()].sort() };
     }
 
-    it('stores what was checked if another file takes the name', async () => {
-      const { keys } = await importChanged(async (path) => {
-        await writeFile(`${path}.new`, '{"key":"unchecked","value":""}');
-        await rename(`${path}.new`, path);
-      });
-      expect([keys, await readdir(directory)]).toEqual([['a', 'b'], ['in']]);
-    });
+    const itOnUnix = process.platform === 'win32' ? it.skip : it;
+    itOnUnix(
+      'stores what was checked if another file takes the name (needs a rename over an open file)',
+      async () => {
+        const { keys } = await importChanged(async (path) => {
+          await writeFile(`${path}.new`, '{"key":"unchecked","value":""}');
+          await rename(`${path}.new`, path);
+        });
+        expect([keys, await readdir(directory)]).toEqual([['a', 'b'], ['in']]);
+      },
+    );
 
     it('says so if the file shrinks', async () => {
       const { reports } = await importChanged((path) => truncate(path, text.indexOf('\n')));

@@ -18,14 +18,18 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Writable } from 'node:stream';
 
-import { afterAll, describe, expect, it } from '@jest/globals';
+import { afterAll, afterEach, describe, expect, it, jest } from '@jest/globals';
 import { parseUsers, userOfToken } from '@kv/access';
 
 import { systemIo } from '../src/index.js';
 import { FakeStore, runCli } from './fake-io.js';
 
+const isUnix = process.platform !== 'win32';
+const itOnUnix = isUnix ? it : it.skip;
+
 const directory = mkdtempSync(join(tmpdir(), 'kv-security-'));
 afterAll(() => rmSync(directory, { recursive: true }));
+afterEach(() => void jest.restoreAllMocks());
 const { openFile, createFile } = systemIo(new AbortController().signal);
 const kv = (...argv: string[]) => runCli(new FakeStore(), argv, { io: { openFile, createFile } });
 
@@ -38,7 +42,7 @@ it('kv certs create keeps keys private, overwrites nothing, and renews under the
   });
   const [authority, first] = [read('ca.crt'), read('node.crt')];
   for (const name of ['ca.key', 'node.key', 'client.key', 'cluster.secret'])
-    expect(statSync(join(certs, name)).mode & 0o077).toBe(0);
+    if (isUnix) expect(statSync(join(certs, name)).mode & 0o077).toBe(0);
   expect(await kv('certs', 'create', certs)).toMatchObject({
     code: 2,
     stderr: expect.stringContaining('--renew'),
@@ -88,29 +92,35 @@ const newDirectory = (): string => mkdtempSync(join(directory, 'case-'));
 const namesIn = (path: string) => [...parseUsers({ name: path, text: readFileSync(path, 'utf8') }).keys()];
 
 describe('kv users', () => {
-  it('loses no change when commands run at once, under any name of the file', async () => {
-    const home = newDirectory();
-    const [path, link] = [join(home, 'users.yaml'), join(home, 'link')];
-    symlinkSync(path, link);
-    await kv('users', 'add', link, 'gone');
-    const names = ['a', 'b', 'c', 'd', 'e', 'f'];
-    const results = await Promise.all([
-      kv('users', 'remove', path, 'gone'),
-      ...names.map((name, index) => kv('users', 'add', index % 2 === 0 ? path : link, name)),
-    ]);
-    expect(results.filter(({ code }) => code !== 0)).toEqual([]);
-    expect(namesIn(path).sort()).toEqual(names);
-    expect(readdirSync(home).sort()).toEqual(['link', 'users.yaml']);
-  });
+  itOnUnix(
+    'loses no change when commands run at once, under any name of the file (needs symbolic links)',
+    async () => {
+      const home = newDirectory();
+      const [path, link] = [join(home, 'users.yaml'), join(home, 'link')];
+      symlinkSync(path, link);
+      await kv('users', 'add', link, 'gone');
+      const names = ['a', 'b', 'c', 'd', 'e', 'f'];
+      const results = await Promise.all([
+        kv('users', 'remove', path, 'gone'),
+        ...names.map((name, index) => kv('users', 'add', index % 2 === 0 ? path : link, name)),
+      ]);
+      expect(results.filter(({ code }) => code !== 0)).toEqual([]);
+      expect(namesIn(path).sort()).toEqual(names);
+      expect(readdirSync(home).sort()).toEqual(['link', 'users.yaml']);
+    },
+  );
 
-  it('follows a relative link in a directory that is a link itself', async () => {
-    const home = newDirectory();
-    mkdirSync(join(home, 'deep/real'), { recursive: true });
-    symlinkSync('deep/real', join(home, 'short'));
-    symlinkSync('../users.yaml', join(home, 'deep/real/link'));
-    await kv('users', 'add', join(home, 'short/link'), 'a');
-    expect(namesIn(join(home, 'deep/users.yaml'))).toEqual(['a']);
-  });
+  itOnUnix(
+    'follows a relative link in a directory that is a link itself (needs symbolic links)',
+    async () => {
+      const home = newDirectory();
+      mkdirSync(join(home, 'deep/real'), { recursive: true });
+      symlinkSync('deep/real', join(home, 'short'));
+      symlinkSync('../users.yaml', join(home, 'deep/real/link'));
+      await kv('users', 'add', join(home, 'short/link'), 'a');
+      expect(namesIn(join(home, 'deep/users.yaml'))).toEqual(['a']);
+    },
+  );
 
   it('refuses a file with another hard link, where a removed user would stay', async () => {
     const path = join(newDirectory(), 'users.yaml');
@@ -131,6 +141,25 @@ describe('kv users', () => {
     await kv('users', 'add', path, 'b');
     expect(statSync(path)).toMatchObject({ mode, uid, gid });
   });
+
+  itOnUnix(
+    'changes a file of a foreign group only if new files inherit that group (needs Unix groups)',
+    async () => {
+      const home = newDirectory();
+      const path = join(home, 'users.yaml');
+      await kv('users', 'add', path, 'a');
+      if (process.getuid?.() === 0) chownSync(path, 1234, statSync(home).gid);
+      const user = process as Required<typeof process>;
+      jest.spyOn(user, 'geteuid').mockReturnValue(statSync(path).uid);
+      jest.spyOn(user, 'getgroups').mockReturnValue([]);
+      if (process.platform === 'linux') {
+        expect((await kv('users', 'add', path, 'b')).stderr).toContain('would lose its owner');
+        chmodSync(home, 0o2700);
+      }
+      await kv('users', 'add', path, 'b');
+      expect(namesIn(path)).toEqual(['a', 'b']);
+    },
+  );
 
   it('fails if the token cannot be printed', async () => {
     const closed = Object.assign(new Error('write EPIPE'), { code: 'EPIPE' });
@@ -177,14 +206,16 @@ describe('kv certs create', () => {
       'is no authority',
       (at) => ['crt', 'key'].forEach((kind) => copyFileSync(at(`node.${kind}`), at(`ca.${kind}`))),
     ],
-    [
-      'one would overwrite the other',
-      (at) => {
-        rmSync(at('node.key'));
-        symlinkSync('node.crt', at('node.key'));
-      },
-    ],
-  ])('renews nothing, and says: %s', async (problem, spoil) => {
+  ])('renews nothing, and says: %s', expectNoRenewal);
+
+  itOnUnix('renews nothing if one file is a link to another (needs symbolic links)', () =>
+    expectNoRenewal('one would overwrite the other', (at) => {
+      rmSync(at('node.key'));
+      symlinkSync('node.crt', at('node.key'));
+    }),
+  );
+
+  async function expectNoRenewal(problem: string, spoil: (at: At) => void): Promise<void> {
     const at = await created();
     spoil(at);
     const before = contentOf(at());
@@ -193,7 +224,7 @@ describe('kv certs create', () => {
       stderr: expect.stringContaining(problem),
     });
     expect(contentOf(at())).toEqual(before);
-  });
+  }
 
   it('renews nothing if one file cannot be written', async () => {
     const at = await created();
