@@ -55,11 +55,20 @@ async function areFree(first: number, count: number): Promise<boolean> {
 export async function requireFreePorts(first: number, count: number, flag = '--base-port'): Promise<void> {
   for (const port of portsFrom(first, count)) {
     const reason = await reasonNotToListen(port);
-    if (reason === undefined) continue;
-    const why =
-      reason === 'EADDRINUSE' ? 'is in use by another process' : `cannot be listened on (${reason})`;
-    throw new KvError('unavailable', `port ${port} ${why}: stop what uses it, or choose others with ${flag}`);
+    if (reason !== undefined) throw new KvError('unavailable', `port ${port} ${adviceFor({ reason, flag })}`);
   }
+}
+
+export function adviceFor(
+  { reason, flag }: Record<'reason' | 'flag', string>,
+  platform = process.platform,
+): string {
+  const choose = `choose others with ${flag}`;
+  if (reason === 'EADDRINUSE') return `is in use by another process: stop what uses it, or ${choose}`;
+  if (reason === 'EACCES' && platform === 'win32') {
+    return `is reserved by Windows: ${choose} that "netsh interface ipv4 show excludedportrange protocol=tcp" does not list`;
+  }
+  return `cannot be listened on (${reason}): ${choose}`;
 }
 
 export function portsFrom(first: number, count: number): readonly number[] {

@@ -62,6 +62,9 @@ export async function listenOnEveryAddress<S extends Server>(
 
 function reasonOf({ code, message }: NodeJS.ErrnoException, flags: Record<'host' | 'port', string>): string {
   if (code === 'EADDRINUSE') return `the port is in use by another process, choose another ${flags.port}`;
+  if (code === 'EACCES' && process.platform === 'win32') {
+    return `Windows has reserved the port, choose a ${flags.port} that "netsh interface ipv4 show excludedportrange protocol=tcp" does not list`;
+  }
   if (code === 'EACCES') return `this user may not use the port, choose a ${flags.port} above 1023`;
   if (code === 'EADDRNOTAVAIL') return `the ${flags.host} is no address of this machine`;
   return `${message}; check ${flags.host} and ${flags.port}`;

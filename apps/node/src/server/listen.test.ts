@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { type AddressInfo, createServer } from 'node:net';
 
-import { describe, expect, it } from '@jest/globals';
+import { describe, expect, it, jest } from '@jest/globals';
 import { createRecordingLogger } from '@kv/testing';
 
 import { listenOnEveryAddress, reachableHost } from './listen.adapter.js';
@@ -34,6 +34,19 @@ describe('a host name with several addresses', () => {
     expect(servers).toHaveLength(1);
     for (const server of servers) server.close();
   });
+});
+
+it('a forbidden port gets the advice that fits the system', async () => {
+  const server = createServer();
+  jest.spyOn(server, 'listen').mockImplementation(() => {
+    throw Object.assign(new Error('permission denied'), { code: 'EACCES' });
+  });
+  const listening = listenOnEveryAddress(
+    () => server,
+    { host: '127.0.0.1', port: 0 },
+    { logger: createRecordingLogger() },
+  );
+  await expect(listening).rejects.toThrow(process.platform === 'win32' ? 'excludedportrange' : 'above 1023');
 });
 
 describe('a node that listens everywhere', () => {
