@@ -18,3 +18,10 @@ export const healthTimeoutMs = 2_000;
 /** The most of a node's log that an error about its exit quotes. */
 export const logTailLines = 12;
 export const logTailBytes = 16_384;
+
+/** How often kv-cluster adds up the memory of its nodes, and the share of the machine's memory at which it warns. */
+export const memoryCheckIntervalMs = 5_000;
+export const memoryShareHigh = 0.75;
+
+/** A node's process needs about this much memory besides its data. */
+export const nodeOverheadBytes = 100 * 2 ** 20;

@@ -87,7 +87,9 @@ export function createLocalNode(options: LocalNodeOptions): LocalNode {
   const end = async (signal: NodeJS.Signals, boundMs?: number): Promise<void> => {
     if (running === undefined) return;
     const { child, exit } = running;
-    child.kill(signal);
+    // On Windows every signal kills at once. A node also stops cleanly when its IPC channel closes.
+    if (signal !== 'SIGTERM' || process.platform !== 'win32') child.kill(signal);
+    else if (child.connected) child.disconnect();
     const killer = boundMs === undefined ? undefined : setTimeout(() => child.kill('SIGKILL'), boundMs);
     await exit;
     clearTimeout(killer);
@@ -132,6 +134,7 @@ function spawnNode(options: LocalNodeOptions, logPath: string): Running {
     const words = [...(options.execArguments ?? []), nodeMain, ...flags, ...options.arguments];
     const child = spawn(process.execPath, words, {
       detached: true,
+      windowsHide: true,
       env: nodeEnvironment(),
       stdio: ['ignore', log, log, 'ipc'],
     });

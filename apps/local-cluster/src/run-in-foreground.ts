@@ -4,6 +4,7 @@ import { isKvError } from '@kv/errors';
 
 import { type Invocation, parseArguments } from './arguments.js';
 import { type LocalCluster, startLocalCluster } from './cluster.js';
+import { watchMemory } from './memory-warning.js';
 import { describeExit } from './node-exit.js';
 
 /** Runs a cluster in the foreground until Ctrl-C. */
@@ -41,12 +42,15 @@ async function run(invocation: Invocation): Promise<void> {
       if (how !== undefined && !stopping.aborted) process.stderr.write(`${describeExit(id, how)}\n`);
     }),
   );
+  const ended = new AbortController();
+  const watching = watchMemory(endpoints, ended.signal);
   await Promise.race([allEnded, aborted(stopping)]);
+  ended.abort();
   if (!stopping.aborted) {
     process.stderr.write('no node is left running\n');
     process.exitCode = 1;
   }
-  await cluster.stop();
+  await Promise.all([cluster.stop(), watching]);
 }
 
 /**

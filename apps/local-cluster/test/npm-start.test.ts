@@ -94,6 +94,40 @@ describe('npm start', () => {
     expect(await again.outcome).toMatchObject({ exitCode: 0 });
   });
 
+  it.each([
+    ['SIGINT', 0],
+    ['SIGTERM', 0],
+    ['SIGKILL', null],
+  ] as const)('%s to npm alone ends the nodes', async (signal, exitCode) => {
+    const { flags, port } = await place(1);
+    const npm = startCommand('npm', ['start', '-s', '--', '--nodes', '1', ...flags], { env });
+    await ready(npm);
+    npm.child.kill(signal);
+    expect(await npm.outcome).toMatchObject({ exitCode });
+    await freeAgain(port, 1);
+  });
+
+  it('passes KV_DURABILITY and KV_MEMORY_LIMIT to the nodes, and warns on a machine with little memory', async () => {
+    const { flags, port } = await place(1);
+    const smallMachine = '--import=data:text/javascript,process.constrainedMemory=()=>2**27';
+    const started = startCommand(
+      process.execPath,
+      [smallMachine, script, 'start', '--nodes', '1', ...flags],
+      {
+        env: { ...env, KV_DURABILITY: 'interval', KV_MEMORY_LIMIT: '100000000' },
+      },
+    );
+    await ready(started);
+    const endpoint = `127.0.0.1:${port}`;
+    expect(await stage.client([endpoint]).status(endpoint)).toMatchObject({
+      durability: 'interval',
+      memoryBytesMax: 100_000_000,
+    });
+    await eventually('it has warned', () => started.output().stderr.includes("this machine's 128 MiB"));
+    started.child.kill('SIGTERM');
+    expect(await started.outcome).toMatchObject({ exitCode: 0 });
+  });
+
   it('killed with SIGKILL, it takes its nodes along', async () => {
     const { flags, port } = await place(5);
     const started = start('--nodes', '5', ...flags);
