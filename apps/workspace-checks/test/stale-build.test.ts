@@ -28,6 +28,7 @@ beforeEach(async () => {
   write('pnpm-workspace.yaml', 'packages:\n  - apps/*\n');
   write('apps/cli/package.json', JSON.stringify({ type: 'module', scripts: { build: 'copy' } }));
   write('node_modules/.bin/npx', '#!/bin/sh');
+  write('node_modules/.bin/npx.cmd', '@exit /b 0');
   write(compiler, "require('node:fs').cpSync('apps/cli/src', 'apps/cli/dist', { recursive: true });");
   edit('first');
   expect(await kv()).toBe('first\n');

@@ -8,6 +8,7 @@ import { afterEach, beforeEach, expect, it } from '@jest/globals';
 import { temporaryFolder } from './installation.js';
 import { workspace } from './project-files.js';
 
+const itOnUnix = process.platform === 'win32' ? it.skip : it;
 const env = { PATH: process.env['PATH'] };
 const commit = (file: string) =>
   `echo more >> ${file} && git add . && git -c user.name=test -c user.email=test@localhost commit -m more`;
@@ -34,17 +35,17 @@ function decisionAfter(command: string, base: string) {
   return { isLeftOut: status === 0, reason: stdout };
 }
 
-it.each([
+itOnUnix.each([
   ['the upstream branch', commitOther, ''],
   ['the given base', `${commitInput} && ${commitOther}`, 'HEAD~1'],
-])('a check is left out if only other files have changed since %s', (_, command, base) => {
+])('a check is left out if only other files have changed since %s (needs bash)', (_, command, base) => {
   expect(decisionAfter(command, base)).toEqual({
     isLeftOut: true,
     reason: expect.stringContaining('no input has changed'),
   });
 });
 
-it.each([
+itOnUnix.each([
   ['an earlier commit changed an input', `${commitInput} && ${commitOther}`, '', 'inputs/file'],
   ['a change is not committed', 'echo more >> inputs/file', 'HEAD', 'inputs/file'],
   ['an input is untracked', 'touch inputs/new', 'HEAD', 'inputs/new'],
@@ -55,6 +56,6 @@ it.each([
   ['the base is "none"', commitOther, 'none', 'no base'],
   ['the clone is shallow', 'git fetch --depth=1', 'HEAD', 'history'],
   ['a source archive lies in another repository', 'rm -rf .git', 'HEAD', 'history'],
-])('a check runs if %s', (_, command, base, reason) => {
+])('a check runs if %s (needs bash)', (_, command, base, reason) => {
   expect(decisionAfter(command, base)).toEqual({ isLeftOut: false, reason: expect.stringContaining(reason) });
 });

@@ -8,7 +8,7 @@ import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
 // Whole processes, each of which opens a store thousands of times.
 jest.setTimeout(300_000);
 
-const packageFolder = new URL('..', import.meta.url).pathname;
+const packageFolder = join(import.meta.dirname, '..');
 
 /** A copy of what was built, to be broken. */
 let copy: string;
@@ -16,7 +16,7 @@ let copy: string;
 beforeAll(async () => {
   copy = await mkdtemp(join(tmpdir(), 'kv-broken-'));
   await cp(join(packageFolder, 'package.json'), join(copy, 'package.json'));
-  await symlink(join(packageFolder, 'node_modules'), join(copy, 'node_modules'));
+  await symlink(join(packageFolder, 'node_modules'), join(copy, 'node_modules'), 'junction');
   await cp(join(packageFolder, 'dist'), join(copy, 'dist'), { recursive: true });
 });
 

@@ -1,3 +1,5 @@
+import { resolve } from 'node:path';
+
 import { describe, expect, it } from '@jest/globals';
 
 import { readCommandLine } from './command-line.js';
@@ -19,7 +21,7 @@ describe('a configuration file', () => {
       '--id',
       '007',
       '--users',
-      '/etc/kv/users.yaml',
+      resolve('/etc/kv/users.yaml'),
       '--transition',
       '--peers',
       '007@h:1,b@h:2',

@@ -51,7 +51,7 @@ describe('the real file system', () => {
     const path = join(parent, 'synced');
     const file = await nodeFileSystem().create(path, { syncsWrites: true });
     expect(file.syncsWrites).toBe(process.platform === 'linux');
-    expect(file.writevAtOnce([Buffer.from('x')], 0)).toBeUndefined();
+    if (file.syncsWrites) expect(file.writevAtOnce([Buffer.from('x')], 0)).toBeUndefined();
     expect(await file.writev([Buffer.from('some'), Buffer.from('thing')], 0)).toBe(9);
     await file.close();
     expect(await readFile(path, 'utf8')).toBe('something');
@@ -107,12 +107,12 @@ describe('the real file system', () => {
     await rm(join(foreign, 'LOCK'));
     await writeFile(join(foreign, 'MANIFEST'), 'something else');
     await expect(open(foreign)).rejects.toMatchObject({ code: 'corrupt' });
-    await expect(open(foreign)).rejects.toThrow(join(foreign, 'MANIFEST'));
+    await expect(open(foreign)).rejects.toThrow(`${foreign}/MANIFEST`);
   });
 
-  // The superuser may do everything.
-  (process.getuid?.() === 0 ? it.skip : it)(
-    'wrong permissions: a typed error that names the path',
+  // The superuser may do everything, and Windows ignores the mode of a directory.
+  ((process.getuid?.() ?? 0) === 0 ? it.skip : it)(
+    'wrong permissions: a typed error that names the path (needs an ordinary Unix user)',
     async () => {
       const directory = join(parent, 'locked');
       await (await open(directory)).close();
