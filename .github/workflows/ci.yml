@@ -51,3 +51,30 @@ jobs:
         env:
           # Scheduled and manual runs have no base commit, so they leave nothing out.
           KV_CI_BASE: ${{ github.event.pull_request.base.sha || github.event.before || 'none' }}
+
+  other-systems:
+    runs-on: ${{ matrix.system }}
+    timeout-minutes: 60
+    strategy:
+      fail-fast: false
+      matrix:
+        system: [macos-latest, windows-latest]
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          fetch-depth: 0
+      - uses: actions/setup-node@v4
+        with:
+          node-version: 22
+      - run: npm test
+      - name: npm start and npm run kv
+        if: ${{ !cancelled() }}
+        run: npm run test:long apps/local-cluster/test/first-steps.test.ts
+      - name: Install from the git URL
+        if: ${{ !cancelled() }}
+        shell: bash
+        working-directory: ${{ runner.temp }}
+        run: |
+          mkdir application && cd application && npm init -y
+          npm install "git+$(node -p 'url.pathToFileURL(process.env.GITHUB_WORKSPACE).href')#$GITHUB_SHA"
+          node_modules/.bin/kv --version
