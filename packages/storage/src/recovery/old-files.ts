@@ -65,4 +65,12 @@ function unlessInTheWay(error: unknown): void {
   if (!isBlocked(error) && !directoryCodes.has(fileErrorCode(error) ?? '')) throw error;
 }
 
-const directoryCodes: ReadonlySet<string> = new Set(['EISDIR', 'ENOTDIR', 'ENOTEMPTY', 'EEXIST', 'EBUSY']);
+/** macOS answers EPERM to the removal of a directory. */
+const directoryCodes: ReadonlySet<string> = new Set([
+  'EISDIR',
+  'ENOTDIR',
+  'ENOTEMPTY',
+  'EEXIST',
+  'EBUSY',
+  'EPERM',
+]);
