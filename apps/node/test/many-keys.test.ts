@@ -137,19 +137,16 @@ describe('a first listing', () => {
 
   it('waits beyond the time-out of a request while the nodes sort', async () => {
     await startSortingFor(20_000);
-    expect((await list(60_000)).entries).toHaveLength(10);
+    expect((await list()).entries).toHaveLength(10);
   });
 
-  it.each([30, 8_000, undefined])(
-    'with a time-out of %s ms says that the keys are being sorted',
-    async (timeoutMs) => {
-      await startSortingFor(20_000);
-      await expect(list(timeoutMs)).rejects.toMatchObject({
-        code: 'timeout',
-        message: expect.stringContaining('the keys are being sorted'),
-      });
-    },
-  );
+  it.each([30, 8_000])('with a time-out of %s ms says that the keys are being sorted', async (timeoutMs) => {
+    await startSortingFor(20_000);
+    await expect(list(timeoutMs)).rejects.toMatchObject({
+      code: 'timeout',
+      message: expect.stringContaining('the keys are being sorted'),
+    });
+  });
 });
 
 describe('a node that starts', () => {

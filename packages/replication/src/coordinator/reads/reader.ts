@@ -34,7 +34,8 @@ export function createReader(
   return {
     get,
     range: async (bounds, options) => {
-      const range = { ...bounds, limit: Infinity, level: 'quorum' } as const;
+      // A client takes a long silence of its watch for a fault. So it is told that the keys are being sorted, and calls again.
+      const range = { ...bounds, limit: Infinity, level: 'quorum', waitsForSort: false } as const;
       const { records, rest } = await readRange(batcher.context, range, options);
       return { entries: records.map(entryOf), rest };
     },

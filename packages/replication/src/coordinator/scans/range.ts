@@ -29,12 +29,17 @@ export async function readRange(
 ): Promise<RangeSlice> {
   const { clock } = context;
   const endsAtMs = clock.monotonicMs() + (options.timeoutMs ?? Infinity);
-  const { level, reverse: isReverse, isFew = false, omitValues = false } = range;
+  const { level, reverse: isReverse, isFew = false, omitValues = false, waitsForSort } = range;
   let { from, before }: Pick<KeyBounds, 'from' | 'before'> = range;
   let limit = Math.min(Math.max(range.limit, rangePageRecordsFirst), rangePageRecordsMax);
   for (;;) {
     const bounds = { from, before, reverse: isReverse, limit, bytesMax: scanPageBytesMax, isFew, omitValues };
-    const { records, next } = await sortedPage(context, { level, ...bounds }, options, endsAtMs);
+    const { records, next } = await sortedPage(
+      context,
+      { level, waitsForSort, ...bounds },
+      options,
+      endsAtMs,
+    );
     const last = records.length > range.limit ? records[range.limit - 1]!.key : next;
     if (last !== undefined) {
       if (isReverse) before = last;
@@ -48,13 +53,14 @@ export async function readRange(
   }
 }
 
-/**
- * Fetches a page, and asks again for as long as owners answer that they are sorting their keys. A caller that has named no deadline, such
- * as a watch, is told so at once, because silence would look like a fault to it.
- */
+/** Fetches a page, and asks again for as long as owners answer that they are sorting their keys. */
 async function sortedPage(
   context: Context,
-  { level, ...bounds }: Omit<RangeOperation, 'at' | 'deadlineMs'> & Pick<CheckedRange, 'level'>,
+  {
+    level,
+    waitsForSort,
+    ...bounds
+  }: Omit<RangeOperation, 'at' | 'deadlineMs'> & Pick<CheckedRange, 'level' | 'waitsForSort'>,
   options: CallOptions,
   endsAtMs: number,
 ): Promise<MergedPage> {
@@ -80,7 +86,7 @@ async function sortedPage(
       return await fetchPage(context, { ...request, ask }, { ...options, timeoutMs: leftMs() });
     } catch (cause) {
       if (sorting === 0 || options.signal?.aborted === true) throw cause;
-      if (endsAtMs < Infinity && leftMs() > context.options.softTimeoutMs) continue;
+      if (waitsForSort !== false && leftMs() > context.options.softTimeoutMs) continue;
       const { required, received } = toKvError(cause);
       throw new KvError('timeout', stillSorting, { required, received, cause });
     }
