@@ -43,8 +43,9 @@ describe('the real file system', () => {
   });
 
   // The kernel's own file system keeps no names, and says so.
-  (process.platform === 'linux' ? it : it.skip)('goes without the sync of a directory that has none', () =>
-    expect(nodeFileSystem().syncDirectory('/proc')).resolves.toBeUndefined(),
+  (process.platform === 'linux' ? it : it.skip)(
+    'goes without the sync of a directory that has none (needs /proc)',
+    () => expect(nodeFileSystem().syncDirectory('/proc')).resolves.toBeUndefined(),
   );
 
   it('writes what a file of synced writes is given, byte for byte', async () => {
