@@ -9,7 +9,10 @@ export default {
   testMatch: ['**/*.test.ts'],
   modulePathIgnorePatterns: ['<rootDir>/dist/'],
   extensionsToTreatAsEsm: ['.ts'],
-  moduleNameMapper: { '^(\\.{1,2}/.*)\\.js$': '$1' },
+  moduleNameMapper: {
+    '^(\\.{1,2}/.*)\\.js$': '$1',
+    '^fast-check$': fileURLToPath(new URL('scripts/run/seeded-fast-check.mjs', import.meta.url)),
+  },
   // Otherwise jest copies every built file into its cache, once for each package.
   transformIgnorePatterns: ['/node_modules/', '/dist/.*\\.js$'],
   transform: {
