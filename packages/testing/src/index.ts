@@ -1,6 +1,7 @@
 // Time.
 export { createManualClock, type ManualClock, type ManualClockOptions } from './manual-clock.js';
 export { createManualTimers, type AdvanceableClock, type ManualTimers } from './manual-timers.js';
+export { createTickingTime, ticking, type TickingTime } from './ticking-time.adapter.js';
 
 // Randomness.
 export { createSeededRandom, type SeededRandom } from './seeded-random.js';

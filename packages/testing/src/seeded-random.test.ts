@@ -24,13 +24,15 @@ describe('seeded random', () => {
   it('uint32, float, below and bytes stay in their ranges and spread evenly', () => {
     const random = createSeededRandom(7);
     const counts = new Array<number>(10).fill(0);
+    const outOfRange: number[] = [];
     for (let round = 0; round < 20_000; round += 1) {
       const word = random.uint32();
-      expect(Number.isInteger(word) && word >= 0 && word <= 0xffffffff).toBe(true);
+      if (!(Number.isInteger(word) && word >= 0 && word <= 0xffffffff)) outOfRange.push(word);
       const fraction = random.float();
-      expect(fraction >= 0 && fraction < 1).toBe(true);
+      if (!(fraction >= 0 && fraction < 1)) outOfRange.push(fraction);
       counts[random.below(10)]! += 1;
     }
+    expect(outOfRange).toEqual([]);
     expect(Math.min(...counts)).toBeGreaterThan(1_800);
     expect(Math.max(...counts)).toBeLessThan(2_200);
     expect(random.bytes(5)).toHaveLength(5);
