@@ -4,7 +4,7 @@ import { testCluster } from '../src/index.js';
 
 describe('a test cluster', () => {
   it('goes on without one of its nodes, and takes it back', async () => {
-    const cluster = await testCluster({ nodes: 3 });
+    const cluster = await testCluster({ nodes: 3, time: 'ticking' });
     const client = cluster.client();
     await client.put('k', 'before');
     cluster.nodes[0]!.kill();
@@ -19,7 +19,7 @@ describe('a test cluster', () => {
   });
 
   it('exports one moment', async () => {
-    const cluster = await testCluster({ nodes: 3 });
+    const cluster = await testCluster({ nodes: 3, time: 'ticking' });
     const client = cluster.client();
     for (const key of ['a', 'b']) await client.put(key, 'before');
     const values: string[] = [];
@@ -32,7 +32,12 @@ describe('a test cluster', () => {
   });
 
   it('evicts keys under its prefixes, and no others', async () => {
-    const cluster = await testCluster({ nodes: 1, memoryBytesMax: 2 ** 20, evictPrefixes: ['cache:'] });
+    const cluster = await testCluster({
+      nodes: 1,
+      memoryBytesMax: 2 ** 20,
+      evictPrefixes: ['cache:'],
+      time: 'ticking',
+    });
     const client = cluster.client();
     await client.put('cache:small', 'v');
     for await (const { type } of client.watch({ prefix: 'cache:' })) {
@@ -44,7 +49,7 @@ describe('a test cluster', () => {
   });
 
   it('offers conditions, counters, touches and locks', async () => {
-    const cluster = await testCluster({ nodes: 3 });
+    const cluster = await testCluster({ nodes: 3, time: 'ticking' });
     const [first, second] = [cluster.client(), cluster.client()];
     const claims = await Promise.all(
       [first, second].map((client) => client.put('name', 'mine', { ifAbsent: true })),
@@ -63,7 +68,7 @@ describe('a test cluster', () => {
   });
 
   it('keeps a watch and a mirror current across the restart of each node', async () => {
-    const cluster = await testCluster({ nodes: 3 });
+    const cluster = await testCluster({ nodes: 3, time: 'ticking' });
     const [reader, writer] = [cluster.client(), cluster.client()];
     await writer.put('flags/old', 'on');
     const mirror = await reader.mirror({ prefix: 'flags/' });
@@ -97,7 +102,7 @@ describe('a test cluster', () => {
   }, 120_000);
 
   it('fails as a cluster without a quorum does', async () => {
-    const cluster = await testCluster({ nodes: 3 });
+    const cluster = await testCluster({ nodes: 3, time: 'ticking' });
     const client = cluster.client({ timeoutMs: 500 });
     await cluster.nodes[0]!.stop();
     await cluster.nodes[1]!.stop();
@@ -105,9 +110,25 @@ describe('a test cluster', () => {
     await cluster.stop();
   });
 
+  it('on ticking time lets nothing time out or expire while the process is held up', async () => {
+    const cluster = await testCluster({ latencyMs: 2, time: 'ticking' });
+    const client = cluster.client({ timeoutMs: 900 });
+    const put = client.put('k', 'v', { expiresAtMs: cluster.clock.nowMs() + 900 });
+    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 1_000);
+    await put;
+    expect(await client.get('k')).toBe('v');
+    await new Promise<void>((resolve) => cluster.timers.after(1_000, resolve));
+    expect(await client.get('k')).toBeUndefined();
+    await cluster.stop();
+  });
+
+  it('refuses an unknown kind of time', async () => {
+    await expect(testCluster({ time: 'fake' as never })).rejects.toThrow("expected 'real' or 'ticking'");
+  });
+
   it('has 1 to 9 nodes', async () => {
-    await expect(testCluster({ nodes: 10 })).rejects.toThrow(RangeError);
-    const cluster = await testCluster({ nodes: 1 });
+    await expect(testCluster({ nodes: 10, time: 'ticking' })).rejects.toThrow(RangeError);
+    const cluster = await testCluster({ nodes: 1, time: 'ticking' });
     await cluster.client().put('k', 'v');
     await cluster.stop();
   });

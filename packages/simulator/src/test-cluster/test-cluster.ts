@@ -1,12 +1,12 @@
 import { type AnyEncoding, KvClient, type KvClientOptions } from '@kv/client';
 import { type Clock, type Logger, type NodeOptions, systemRandom, type Timers } from '@kv/node';
 import { systemClock, systemTimers } from '@kv/storage';
-import { createSeededRandom } from '@kv/testing';
+import { createSeededRandom, createTickingTime } from '@kv/testing';
 
 import { createClientTransport } from '../network/client-transport.js';
 import { Network } from '../network/network.js';
 import { createSimulatedProcess } from '../world/simulated-process.js';
-import { realTime } from './real-time.adapter.js';
+import { eventLoopTime } from './event-loop-time.adapter.js';
 import { InProcessNode, type TestNode } from './test-node.js';
 
 export interface TestClusterOptions {
@@ -25,17 +25,26 @@ export interface TestClusterOptions {
   readonly memoryBytesMax?: number;
   /** From 70 % of the memory limit on, unused keys with these prefixes are evicted. By default no key is. */
   readonly evictPrefixes?: readonly string[];
+  /**
+   * The default is `'real'`. With `'ticking'`, the cluster's time stands still while the event loop is held up, so a slow
+   * machine or a breakpoint causes no time-out. That time falls behind `Date.now()`: compute dates from `cluster.clock`.
+   */
+  readonly time?: 'real' | 'ticking';
   /** Receives the logs of the nodes. By default they are discarded. */
   readonly logger?: Logger;
 }
 
 /**
- * A real cluster in this process. It runs the production code in real time, and keeps its files in memory.
+ * A real cluster in this process. It runs the production code, and keeps its files in memory.
  */
 export interface TestCluster {
   readonly nodes: readonly TestNode[];
   /** The addresses of the nodes. Only clients that were created with `client()` can reach them. */
   readonly endpoints: readonly string[];
+  /** The clock of the nodes and their clients. Entries expire by its `nowMs()`. */
+  readonly clock: Clock;
+  /** Timers that run on `clock`. */
+  readonly timers: Timers;
   /**
    * Creates a real `KvClient` for this cluster. Stopping the cluster closes it.
    *
@@ -78,23 +87,33 @@ export async function testCluster(options: TestClusterOptions = {}): Promise<Tes
 
 const nodesMax = 9;
 
+const times = {
+  real: () => ({ clock: systemClock(), timers: systemTimers() }),
+  ticking: createTickingTime,
+};
+
 class InProcessCluster implements TestCluster {
   readonly nodes: readonly InProcessNode[];
   readonly endpoints: readonly string[];
+  readonly clock: Clock;
+  readonly timers: Timers;
   readonly #network: Network;
-  readonly #clock: Clock = systemClock();
-  readonly #timers: Timers = systemTimers();
   readonly #clients: { close(): Promise<void> }[] = [];
   readonly #hosts: string[] = [];
   readonly #cutOff = new Set<string>();
 
   constructor(options: TestClusterOptions) {
-    const { nodes = 3, latencyMs = 0 } = options;
+    const { nodes = 3, latencyMs = 0, time = 'real' } = options;
     if (!Number.isInteger(nodes) || nodes < 1 || nodes > nodesMax) {
       throw new RangeError(`nodes: expected a whole number from 1 to ${nodesMax}, got ${nodes}`);
     }
+    if (!Object.hasOwn(times, time)) throw new RangeError(`time: expected 'real' or 'ticking', got ${time}`);
+    const { clock, timers } = times[time]();
+    this.clock = clock;
+    this.timers = timers;
+    const world = eventLoopTime(clock, timers);
     const random = createSeededRandom(1);
-    this.#network = new Network({ delayMs: latencyMs, delayVariesMs: 0 }, { world: realTime(), random });
+    this.#network = new Network({ delayMs: latencyMs, delayVariesMs: 0 }, { world, random });
     const ids = Array.from({ length: nodes }, (_, index) => String.fromCharCode(97 + index));
     const peers = ids.map((id) => ({ id, address: `${id}:1` }));
     this.nodes = ids.map((id) => this.#createNode(options, { id, peers }));
@@ -116,8 +135,8 @@ class InProcessCluster implements TestCluster {
     for (const cut of this.#cutOff) this.#cut(cut, host);
     const ports = {
       transport: createClientTransport(host, { network: this.#network, process }),
-      clock: this.#clock,
-      timers: this.#timers,
+      clock: this.clock,
+      timers: this.timers,
       random: systemRandom(),
     };
     const client = new KvClient<K, V>(this.endpoints, options, ports);
@@ -174,8 +193,8 @@ class InProcessCluster implements TestCluster {
       },
       {
         network: this.#network,
-        clock: this.#clock,
-        timers: this.#timers,
+        clock: this.clock,
+        timers: this.timers,
         random: systemRandom(),
         logger,
       },

@@ -1,12 +1,13 @@
+import type { Clock, Timers } from '@kv/node';
+
 import type { NetworkTime } from '../network/network-time.js';
 import { Trace } from '../world/trace.js';
 
 // The real functions are saved, because a test may replace the globals while packets are in flight.
-const { setTimeout, setImmediate, clearTimeout, clearImmediate, performance } = globalThis;
-const nowMs = performance.now.bind(performance);
+const { setImmediate, clearImmediate } = globalThis;
 
-/** Runs the simulated network on real time: the event loop delivers its packets. */
-export function realTime(): NetworkTime {
+/** Runs the simulated network on a test cluster's time: the event loop delivers its packets. */
+export function eventLoopTime(clock: Clock, timers: Timers): NetworkTime {
   const after: NetworkTime['after'] = (delayMs, { process }, callback) => {
     const act = (): void => {
       if (process?.isAlive !== false) callback();
@@ -15,12 +16,11 @@ export function realTime(): NetworkTime {
       const immediate = setImmediate(act);
       return () => clearImmediate(immediate);
     }
-    const timer = setTimeout(act, delayMs);
-    return () => clearTimeout(timer);
+    return timers.after(delayMs, act);
   };
   return {
     get nowMs() {
-      return nowMs();
+      return clock.monotonicMs();
     },
     trace: new Trace({ readable: false }),
     after,
