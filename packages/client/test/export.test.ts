@@ -3,14 +3,18 @@ import type { KVServiceImplementation } from '@kv/proto';
 import { ServerError, Status } from 'nice-grpc';
 
 import { KvClient } from '../src/index.js';
-import { cleanups, now, serve } from './grpc-node.js';
+import { cleanups, now, serve, tickingPorts } from './grpc-node.js';
 
 const version = { timestamp: now, node: 1 };
 const page = { momentMs: 7, entries: [{ key: Buffer.from('k'), value: Buffer.from('v'), version }] };
 const unavailable = new ServerError(Status.UNAVAILABLE, 'the node is gone');
 
 async function clientOf(pages?: KVServiceImplementation['export'], timeoutMs = 5_000) {
-  const client = new KvClient([(await serve(pages ? { export: pages } : {})).endpoint], { timeoutMs });
+  const client = new KvClient(
+    [(await serve(pages ? { export: pages } : {})).endpoint],
+    { timeoutMs },
+    tickingPorts,
+  );
   cleanups.push(() => client.close());
   return client;
 }

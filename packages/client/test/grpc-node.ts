@@ -16,7 +16,10 @@ import {
   type SessionResponse,
   StatusResponse,
 } from '@kv/proto';
+import { ticking } from '@kv/testing';
 import { type CallContext, createServer, type Server, ServerError, Status } from 'nice-grpc';
+
+import { grpcTransport } from '../src/index.js';
 
 export const askedOfEveryNode = {
   ...ClusterDefinition,
@@ -128,3 +131,8 @@ export function failWith(error: KvError, context: CallContext): never {
   context.trailer.set(errorTrailerKey, kvErrorToTrailer(error));
   throw new ServerError(Status.UNKNOWN, error.message);
 }
+
+const { clock, timers } = ticking;
+
+/** The ports of a client with real sockets and ticking time. */
+export const tickingPorts = { clock, timers, transport: grpcTransport({}, { timers }) };

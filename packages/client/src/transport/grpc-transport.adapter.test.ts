@@ -15,6 +15,7 @@ import {
   PutResponse,
   TouchRequest,
 } from '@kv/proto';
+import { ticking } from '@kv/testing';
 import { createServer, type Server, ServerError, Status } from 'nice-grpc';
 
 import {
@@ -25,13 +26,13 @@ import {
   now,
   serve,
   status,
+  tickingPorts,
 } from '../../test/grpc-node.js';
-import { grpcTransport } from './grpc-transport.adapter.js';
 import { KvClient } from '../index.js';
 import type { ClientConnection, Exchange } from './transport.js';
 
 function connect(endpoint: string) {
-  const connection = grpcTransport().connect(endpoint);
+  const connection = tickingPorts.transport.connect(endpoint);
   cleanups.push(() => connection.close());
   return connection;
 }
@@ -94,7 +95,7 @@ describe('the gRPC transport', () => {
       answer: async ({ get: asked }, { context }) => {
         sessions.add(context);
         const text = asked!.key.toString();
-        await new Promise((resolve) => setTimeout(resolve, text.includes('1') ? 20 : 0));
+        await ticking.sleep(text.includes('1') ? 20 : 0);
         if (text.includes('2')) throw new KvError('disk-full', text, { outcome: 'not-applied' });
         return found(text);
       },
@@ -155,7 +156,7 @@ describe('the gRPC transport', () => {
     for (let tries = 0; tries < 100; tries += 1) {
       const results = await exchanged(connection, [get()]).done.catch(() => undefined);
       if (results?.get(0)!.get!.value.toString() === 'again') return;
-      await new Promise((resolve) => setTimeout(resolve, 20));
+      await ticking.sleep(20);
     }
     throw new Error('it never connected again');
   });
@@ -352,7 +353,7 @@ describe('the gRPC transport', () => {
         yield { entries };
       },
     });
-    const client = new KvClient([endpoint], { valueEncoding: 'binary' });
+    const client = new KvClient([endpoint], { valueEncoding: 'binary' }, tickingPorts);
     cleanups.push(() => client.close());
     const value = new Uint8Array(1024 * 1024).fill(7);
     const { previous } = await client.put('k', value);
@@ -374,7 +375,7 @@ describe('a client over gRPC', () => {
     const never = () => 0;
     Object.assign(globalThis, { setTimeout: never, setImmediate: never, setInterval: never });
     try {
-      const client = new KvClient([endpoint]);
+      const client = new KvClient([endpoint], { timeoutMs: 60_000 });
       cleanups.push(() => client.close());
       await client.ready();
       expect(await client.get('k')).toBe('v');
@@ -405,7 +406,7 @@ describe('a client over gRPC', () => {
       const after = setTimeout;
       globalThis.setTimeout = (callback, ms) => after(callback, ms > 1_000 ? 2 ** 31 - 1 : ms);
       const { KvClient } = await import(${JSON.stringify(new URL('../../dist/index.js', import.meta.url).href)});
-      const client = new KvClient([${JSON.stringify(endpoint)}]).unref();
+      const client = new KvClient([${JSON.stringify(endpoint)}], { timeoutMs: 60_000 }).unref();
       console.log(await client.get('k'));
     `;
     const child = spawn(process.execPath, ['--input-type=module', '-e', script], { timeout: 30_000 });
@@ -418,7 +419,11 @@ describe('a client over gRPC', () => {
   it('does not reconnect unawares to another cluster that took over an address', async () => {
     const own = (name: string): Methods => ({ answer: () => found(name) });
     const nodes = [await serve(own('0')), await serve(own('1'))];
-    const client = new KvClient(nodes.map(({ endpoint }) => endpoint));
+    const client = new KvClient(
+      nodes.map(({ endpoint }) => endpoint),
+      {},
+      tickingPorts,
+    );
     cleanups.push(() => client.close());
     const used = Number(await client.get('k'));
     const { server, endpoint } = nodes[used]!;
@@ -433,7 +438,7 @@ describe('a client over gRPC', () => {
     const answering = (name: string): Methods => ({ answer: () => found(name) });
     const first = await serve(answering('first'));
     const second = await serve(answering('second'));
-    const client = new KvClient([first.endpoint, second.endpoint]);
+    const client = new KvClient([first.endpoint, second.endpoint], {}, tickingPorts);
     cleanups.push(() => client.close());
     await client.ready();
     const before = await client.get('k');

@@ -48,6 +48,7 @@ import {
   sessionWindowBytes,
 } from '../limits.js';
 import type { KvClientOptions, SecurityOptions } from '../options.js';
+import type { Timers } from '../ports.js';
 import { credentialsOf } from './credentials.adapter.js';
 import { GrpcSession } from './grpc-session.adapter.js';
 import { systemTimers } from './system.adapter.js';
@@ -67,10 +68,11 @@ const connectionLimits: ConnectionLimits = {
  */
 export function grpcTransport(
   options: SecurityOptions & Pick<KvClientOptions, 'tcpFrames'> = {},
+  { timers = systemTimers({ keepAlive: false }) }: { readonly timers?: Timers } = {},
 ): ClientTransport {
   const credentials = credentialsOf(options);
   const limits = { ...connectionLimits, tcpFrames: options.tcpFrames };
-  return { connect: (endpoint) => new GrpcConnection(endpoint, limits, credentials) };
+  return { connect: (endpoint) => new GrpcConnection(endpoint, limits, credentials, timers) };
 }
 
 /** Each method's path, request codec and response codec. */
@@ -106,8 +108,7 @@ class GrpcConnection implements ClientConnection {
   /** The HTTP/2 session of the latest call. */
   #latest: ClientHttp2Session | undefined;
 
-  constructor(endpoint: string, limits: ConnectionLimits, credentials: Credentials) {
-    const timers = systemTimers({ keepAlive: false });
+  constructor(endpoint: string, limits: ConnectionLimits, credentials: Credentials, timers: Timers) {
     this.#connect = () => new Connection(hostAndPort(endpoint), limits, { timers, credentials });
     this.#connection = this.#connect();
     this.#watches.set(this.#connection, 0);
