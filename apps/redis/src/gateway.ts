@@ -4,13 +4,13 @@ import { MemoryGuard } from './connection/memory-guard.js';
 import { Database } from './database.js';
 import { answerWithinMs, lingerMs, sweepIntervalMs, warningIntervalMs } from './limits.js';
 import { type GatewayOptions, resolveOptions } from './options.js';
-import type { GatewayPorts } from './ports.js';
+import type { GatewayPorts, ResolvedPorts } from './ports.js';
 import { Cursors } from './session/cursors.js';
 import { Scripts } from './session/scripts.js';
 import { ServerTime } from './session/server-time.js';
 import type { Shared } from './session/session.js';
 import { Stores } from './store/stores.js';
-import { systemPorts } from './system-ports.js';
+import { systemPorts } from './system-ports.adapter.js';
 import { TurnBudget } from './turn-budget.js';
 
 export interface Gateway {
@@ -35,7 +35,9 @@ export async function startGateway(
   given: Partial<GatewayPorts> = {},
 ): Promise<Gateway> {
   const resolved = resolveOptions(options);
-  const ports = withRareWarnings({ ...systemPorts(options.endpoints), ...given });
+  const system = systemPorts(options.endpoints);
+  const { timers = system.timers, sleep = system.sleep } = given;
+  const ports = withRareWarnings({ ...system, ...given, timers, sleep });
   const databases = Database.all(options.keyPrefix);
   const stores = new Stores({ tls: options.tls, token: options.token }, databases, ports);
   const connections = new Set<Connection>();
@@ -56,7 +58,7 @@ export async function startGateway(
     startedAtMs: ports.clock.monotonicMs(),
     figures: () => ({ port: listener.port, connections: connections.size, connectionsEver }),
   };
-  const listener: Listener = await listen(resolved, options.listenTls, (socket) => {
+  const listener: Listener = await listen(resolved, options.listenTls, timers, (socket) => {
     connectionsEver += 1;
     const connection = new Connection(socket, shared, memory);
     connections.add(connection);
@@ -65,10 +67,12 @@ export async function startGateway(
     await stores.close();
     throw error;
   });
-  const sweeper = setInterval(() => {
+  const sweep = (): void => {
+    cancelSweep = timers.after(sweepIntervalMs, sweep);
     stores.sweep(ports.clock.monotonicMs());
     memory.check();
-  }, sweepIntervalMs);
+  };
+  let cancelSweep = timers.after(sweepIntervalMs, sweep);
 
   return {
     host: resolved.host,
@@ -77,17 +81,17 @@ export async function startGateway(
       listener.close();
       for (const connection of connections) connection.drain();
       const cutOff = (): void => listener.sockets.forEach((socket) => socket.destroy());
-      const patience = setTimeout(cutOff, answerWithinMs + lingerMs);
+      const cancelCutOff = timers.after(answerWithinMs + lingerMs, cutOff);
       await Promise.all([...connections].map(({ ended }) => ended));
-      clearTimeout(patience);
+      cancelCutOff();
       cutOff();
-      clearInterval(sweeper);
+      cancelSweep();
       await stores.close();
     },
   };
 }
 
-function withRareWarnings(ports: GatewayPorts): GatewayPorts {
+function withRareWarnings(ports: ResolvedPorts): ResolvedPorts {
   let warnedAtMs = -Infinity;
   const warn = (message: string): void => {
     if (ports.clock.monotonicMs() - warnedAtMs < warningIntervalMs) return;

@@ -28,10 +28,16 @@ export interface Clock {
   monotonicMs(): number;
 }
 
+export interface Timers {
+  /** Calls back once, after the delay. Returns a function that cancels the call. */
+  after(delayMs: number, callback: () => void): () => void;
+}
+
 /** The gateway's dependencies on the outside world, which a test can replace. Each defaults to the real implementation. */
 export interface GatewayPorts {
   readonly connect: (security: SecurityOptions) => Client;
   readonly clock: Clock;
+  readonly timers?: Timers;
   /** Measures how long a script has run. If it stands still, an endless script is never aborted. */
   readonly scriptClock?: ProcessClock;
   /** Resolves after `ms` milliseconds. It limits the wait of INFO and DBSIZE for a count of keys, and that of EXEC for a rival. */
@@ -43,3 +49,6 @@ export interface GatewayPorts {
   /** Logs a refusal that the operator can remedy. It is called at most once a minute. */
   readonly warn?: (message: string) => void;
 }
+
+/** The ports with their defaults filled in. */
+export type ResolvedPorts = GatewayPorts & Required<Pick<GatewayPorts, 'timers' | 'sleep'>>;

@@ -116,7 +116,7 @@ test('TIME never gives the same answer twice, also in a script', async () => {
 
   expect(new Set(replies).size).toBe(4);
   for (const reply of replies)
-    expect(Math.abs(Number(reply.split(' ')[2]) - Date.now() / 1000)).toBeLessThan(600);
+    expect(Math.abs(Number(reply.split(' ')[2]) - stage.nowMs() / 1000)).toBeLessThan(600);
 });
 
 test.each([

@@ -7,7 +7,7 @@ const stage = createStage();
 
 test('a date reaches the client as a date, which no wait can move', async () => {
   const scene = await stage.scene();
-  const date = Date.now() + 600_000;
+  const date = stage.nowMs() + 600_000;
 
   await (
     await scene.connect()
@@ -22,8 +22,9 @@ test.each([
   ['SET k 1 EXAT 253402300799', expiryMsMax],
   [`PEXPIRE k ${Number.MAX_SAFE_INTEGER}`, expiryMsMax],
   ['GETEX k PXAT 9223372036854775807', expiryMsMax],
-  [`PEXPIREAT k ${Date.now() + expiryMsMax - 1e9}`, expiryMsMax - 1e9],
-])('a very late expiry %# is taken, and cut to the limit', async (command, ttlMs) => {
+  ['PEXPIREAT k DATE', expiryMsMax - 1e9],
+])('a very late expiry %# is taken, and cut to the limit', async (words, ttlMs) => {
+  const command = words.replace('DATE', String(stage.nowMs() + ttlMs));
   const replies = await (await (await stage.scene()).connect()).pipeline('SET k 1', command, 'PTTL k');
 
   expect(Number(replies[2]!.slice(1)) / ttlMs).toBeCloseTo(1, 6);

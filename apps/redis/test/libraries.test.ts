@@ -43,7 +43,7 @@ test.each([2, 3] as const)('ioredis shares keys and values with @kv/client, in R
     [null, 1],
   ]);
   expect(await kv.increment('n')).toBe(6);
-  expect((await kv.getEntry('n'))?.expiresAtMs).toBeGreaterThan(Date.now());
+  expect((await kv.getEntry('n'))?.expiresAtMs).toBeGreaterThan(stage.nowMs());
   expect((await redis.scanStream({ match: 'from:*' }).toArray()).flat()).toEqual(['from:kv']);
   expect(await redis.quit()).toBe('OK');
 });

@@ -13,7 +13,7 @@ import { encode, RawClient, type Word } from './raw-client.js';
 import { overlappingCommand, serialOrder, stateScript } from './serial-order.js';
 import { createStage, until } from './stage.js';
 
-const stage = createStage();
+const stage = createStage({ time: 'real' });
 function versionOf(program: string): string {
   const { error, stdout } = spawnSync(program, ['--version'], { encoding: 'utf8' });
   return error === undefined ? stdout : '';

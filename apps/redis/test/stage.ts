@@ -1,6 +1,7 @@
 import { afterAll, afterEach, beforeAll, expect } from '@jest/globals';
 import { type ErrorCode, KvClient, KvError, type Outcome } from '@kv/client';
 import { testCluster, type TestCluster } from '@kv/simulator';
+import { ticking } from '@kv/testing';
 
 import { type Gateway, type GatewayOptions, startGateway } from '../src/index.js';
 import { scriptMsMax } from '../src/lua/limits.js';
@@ -40,11 +41,11 @@ export function createStage(clusterOptions: Parameters<typeof testCluster>[0] = 
   const acts: (() => unknown)[] = [];
   const defects: unknown[] = [];
   beforeAll(async () => {
-    cluster = await testCluster({ nodes: 3, ...clusterOptions });
+    cluster = await testCluster({ nodes: 3, time: 'ticking', ...clusterOptions });
   });
   afterEach(async () => {
     for (const act of acts.splice(0).reverse()) await act();
-    await cluster.client({ timeoutMs: patient.timeoutMs }).clear();
+    await cluster.client().clear();
     expect(defects.splice(0)).toEqual([]);
   });
   afterAll(() => cluster.stop());
@@ -65,12 +66,20 @@ export function createStage(clusterOptions: Parameters<typeof testCluster>[0] = 
       });
     };
     // The clock stands still, so that no command is overdue on a slow machine.
-    const clock = { nowMs: () => Date.now(), monotonicMs: () => made.skippedMs };
+    const clock = { nowMs: () => cluster.clock.nowMs(), monotonicMs: () => made.skippedMs };
     const made = { calls: [], warnings: [], skippedMs: 0, intercept } as Omit<Scene, 'gateway' | 'connect'>;
     const sleep = () => (made.isImpatient === true ? Promise.resolve() : new Promise<void>(() => undefined));
     const warn = (message: string) => made.warnings.push(message);
     const report = (error: unknown) => defects.push(error);
-    const ports = { connect, clock, scriptClock: countingClock(), sleep, warn, report };
+    const ports = {
+      connect,
+      clock,
+      timers: cluster.timers,
+      scriptClock: countingClock(),
+      sleep,
+      warn,
+      report,
+    };
     const gateway = await startGateway({ endpoints: cluster.endpoints, port: 0, ...options }, ports);
     acts.push(() => gateway.stop());
     await firstCheck;
@@ -86,7 +95,13 @@ export function createStage(clusterOptions: Parameters<typeof testCluster>[0] = 
 
   const binary = () => cluster.client({ keyEncoding: 'binary', valueEncoding: 'binary' });
 
-  return { scene, binary, kv: () => cluster.client(), atEnd: (act: () => unknown) => acts.push(act) };
+  return {
+    scene,
+    binary,
+    kv: () => cluster.client(),
+    nowMs: () => cluster.clock.nowMs(),
+    atEnd: (act: () => unknown) => acts.push(act),
+  };
 }
 
 /** Returns a clock that advances with each reading. A script may then make about 5,000 calls, however slow the machine is. */
@@ -94,9 +109,6 @@ function countingClock() {
   let timeMs = 0;
   return { nowMs: () => (timeMs += scriptMsMax / 5_000), cpuMs: () => timeMs };
 }
-
-/** These options replace the gateway's timeouts, so that no test depends on the speed of the machine. */
-const patient = { timeoutMs: 60_000, signal: undefined };
 
 function intercepted(
   client: Client,
@@ -109,24 +121,19 @@ function intercepted(
     (...words: unknown[]) => {
       const key = method === 'ready' || method === 'transaction' ? '' : String(words[0]);
       const call = { method, key, token, words, options: words.at(-1) as Call['options'] };
-      return intercept(call, () =>
-        (client[method] as (...all: unknown[]) => Promise<unknown>)(...words.slice(0, -1), {
-          ...call.options,
-          ...patient,
-        }),
-      );
+      return intercept(call, () => (client[method] as (...all: unknown[]) => Promise<unknown>)(...words));
     },
   ];
   return {
     ...(Object.fromEntries(
       (['getEntry', 'put', 'delete', 'increment', 'transaction', 'ready'] as const).map(wrap),
     ) as Client),
-    keys: (range) => client.keys({ ...range, ...patient }),
-    entries: (range) => client.entries({ ...range, ...patient }),
-    scan: (range) => client.scan({ ...range, ...patient }),
-    describe: () => client.describe(patient),
-    status: (endpoint) => client.status(endpoint, patient),
-    clear: (range) => client.clear({ ...range, ...patient }),
+    keys: (range) => client.keys(range),
+    entries: (range) => client.entries(range),
+    scan: (range) => client.scan(range),
+    describe: (options) => client.describe(options),
+    status: (endpoint, options) => client.status(endpoint, options),
+    clear: (range) => client.clear(range),
     get needsDrain() {
       return scene.drained !== undefined;
     },
@@ -152,7 +159,7 @@ export function holdBack(scene: Scene, isHeld: (call: Call) => boolean) {
 }
 
 export async function until(isTrue: () => unknown): Promise<void> {
-  while (!(await isTrue())) await new Promise((resolve) => setTimeout(resolve, 5));
+  while (!(await isTrue())) await ticking.sleep(5);
 }
 
 export function refusing(

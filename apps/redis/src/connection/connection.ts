@@ -58,7 +58,7 @@ export class Connection {
     this.#shared = shared;
     this.#memory = memory;
     this.#session = new Session(shared, socket.remoteAddress ?? '');
-    this.#output = new Output(socket);
+    this.#output = new Output(socket, shared.ports.timers);
     this.#pipeline = new Pipeline(shared.ports.clock, {
       send: (reply) => this.#send(reply),
       onGrowth: (bytes) => memory.noteGrowth(bytes),

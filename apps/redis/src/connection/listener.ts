@@ -6,6 +6,7 @@ import { checkedServerTls, KvError } from '@kv/client';
 
 import { handshakeMs, lingerMs } from '../limits.js';
 import type { ListenTls, ResolvedOptions } from '../options.js';
+import type { Timers } from '../ports.js';
 
 export interface Listener {
   readonly port: number;
@@ -36,12 +37,13 @@ const refusedMax = 64;
 export async function listen(
   { host, port, connectionsMax }: ResolvedOptions,
   tls: ListenTls | undefined,
+  timers: Timers,
   onConnection: (socket: Socket) => void,
 ): Promise<Listener> {
   const sockets = new Set<Socket>();
   const server = serverOf(tls, (socket) => {
     if (sockets.size <= connectionsMax && server.listening) onConnection(socket);
-    else refuse(socket);
+    else refuse(socket, timers);
   });
   server.maxConnections = connectionsMax + refusedMax;
   server.prependListener('connection', (socket) => {
@@ -72,8 +74,9 @@ function serverOf(tls: ListenTls | undefined, onSocket: (socket: Socket) => void
   return createTlsServer(options, onSocket).on('tlsClientError', (_, socket) => socket.destroy());
 }
 
-function refuse(socket: Socket): void {
+function refuse(socket: Socket, timers: Timers): void {
   socket.on('error', () => undefined).resume();
   socket.end('-ERR max number of clients reached\r\n');
-  setTimeout(() => socket.destroy(), lingerMs).unref();
+  const cancel = timers.after(lingerMs, () => socket.destroy());
+  socket.once('close', cancel);
 }

@@ -1,6 +1,7 @@
 import { Writable } from 'node:stream';
 
 import { expect, test } from '@jest/globals';
+import { ticking } from '@kv/testing';
 
 import { socketBytesMax } from '../limits.js';
 import { Output } from './output.js';
@@ -14,7 +15,7 @@ test('a socket gets a large reply piece by piece, and closes after the last', as
       setImmediate(done);
     },
   });
-  const output = new Output(socket);
+  const output = new Output(socket, ticking.timers);
   const advance = (): void => {
     output.flush();
     output.end();

@@ -1,22 +1,27 @@
 import type { Writable } from 'node:stream';
 
 import { lingerMs, socketBytesMax } from '../limits.js';
+import type { Timers } from '../ports.js';
 import type { Reply } from '../resp/reply.js';
 import { type Protocol, Writer } from '../resp/writer.js';
 
 /** The replies that a client has not read. The socket gets them piece by piece, because a TLS socket copies all that it is given. */
 export class Output {
   readonly #socket: Writable;
+  readonly #timers: Timers;
   readonly #writer = new Writer();
   /** The chunks that were taken from the writer, in reverse order, so that `pop` returns the next one. */
   #chunks: Uint8Array[] = [];
   #chunksBytes = 0;
-  #linger: NodeJS.Timeout | undefined;
+  #cancelLinger: (() => void) | undefined;
 
-  constructor(socket: Writable) {
+  constructor(socket: Writable, timers: Timers) {
     this.#socket = socket;
-    socket.on('drain', () => this.#linger?.refresh());
-    socket.on('close', () => clearTimeout(this.#linger));
+    this.#timers = timers;
+    socket.on('drain', () => {
+      if (this.#cancelLinger !== undefined) this.#restartLinger();
+    });
+    socket.on('close', () => this.#cancelLinger?.());
   }
 
   get heldBytes(): number {
@@ -45,8 +50,13 @@ export class Output {
 
   /** Closes the socket after the last reply, or cuts it off when the client stops reading. Call it again when the socket has drained. */
   end(): void {
-    this.#linger ??= setTimeout(() => this.#socket.destroy(), lingerMs);
+    if (this.#cancelLinger === undefined) this.#restartLinger();
     if (!this.#hasMore) this.#socket.end();
+  }
+
+  #restartLinger(): void {
+    this.#cancelLinger?.();
+    this.#cancelLinger = this.#timers.after(lingerMs, () => this.#socket.destroy());
   }
 
   get #hasMore(): boolean {

@@ -3,7 +3,8 @@ import { abortReason } from './abort.js';
 import { type Binaries, compileBinaries } from './binaries.js';
 import { Interpreter } from './interpreter.js';
 import type { Script, ScriptRun } from './script.js';
-import { type ProcessClock, processClock, TimeLimit } from './time-limit.js';
+import { processClock } from './process-clock.adapter.js';
+import { type ProcessClock, TimeLimit } from './time-limit.js';
 
 /** A Lua sandbox. It stays usable whatever a script does, and keeps no state between runs. */
 export interface Lua {

@@ -8,14 +8,6 @@ export interface ProcessClock {
   cpuMs(): number;
 }
 
-export const processClock: ProcessClock = {
-  nowMs: () => performance.now(),
-  cpuMs() {
-    const { user, system } = process.cpuUsage();
-    return (user + system) / 1000;
-  },
-};
-
 /** CPU time is measured only after a script has run this long, because reading it is a system call and most scripts finish sooner. */
 const unmeasuredMs = 2;
 

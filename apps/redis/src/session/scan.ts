@@ -49,13 +49,17 @@ async function bounded(
   list: (bounds: CallerOptions) => Promise<Plan>,
 ): Promise<Plan> {
   const timeoutMs = session.timeoutMsOf(turn);
-  const signal = AbortSignal.timeout(timeoutMs + searchMs);
+  const deadline = new AbortController();
+  const { signal } = deadline;
+  const cancel = session.shared.ports.timers.after(timeoutMs + searchMs, () => deadline.abort());
   try {
     return await list({ timeoutMs, signal });
   } catch (error) {
     throw error === signal.reason
       ? new CommandError(`TRYAGAIN the cluster has not listed the keys in time${advice}`)
       : error;
+  } finally {
+    cancel();
   }
 }
 

@@ -1,6 +1,6 @@
 import type { Scope } from '../commands/command.js';
 import type { Database } from '../database.js';
-import type { GatewayPorts } from '../ports.js';
+import type { ResolvedPorts } from '../ports.js';
 import { CommandError } from '../resp/errors.js';
 import type { Protocol } from '../resp/writer.js';
 import { timeoutMsUntil, type Turn } from '../store/job.js';
@@ -14,7 +14,7 @@ import { Transaction } from './transaction.js';
 
 /** What the connections of a gateway have in common. */
 export interface Shared {
-  readonly ports: GatewayPorts;
+  readonly ports: ResolvedPorts;
   readonly stores: Stores;
   readonly budget: TurnBudget;
   readonly scripts: Scripts;

@@ -1,7 +1,5 @@
-import { setTimeout as sleep } from 'node:timers/promises';
-
 import { rivalWaitMs } from '../limits.js';
-import type { GatewayPorts } from '../ports.js';
+import type { ResolvedPorts } from '../ports.js';
 
 interface Rival {
   readonly losses: number;
@@ -17,8 +15,8 @@ export class Rivals {
   readonly #byName = new Map<string, Set<Rival>>();
   readonly #sleep: (ms: number) => Promise<void>;
 
-  constructor(ports: Pick<GatewayPorts, 'sleep'>) {
-    this.#sleep = ports.sleep ?? sleep;
+  constructor(ports: Pick<ResolvedPorts, 'sleep'>) {
+    this.#sleep = ports.sleep;
   }
 
   /** Notes a WATCH of a connection that has lost its last rounds. Returns the function to call when the watch ends. */

@@ -2,7 +2,7 @@ import { isKvError, type KvError } from '@kv/client';
 
 import type { Database } from '../database.js';
 import { checkIntervalMs, checkTimeoutMs, outageMs } from '../limits.js';
-import type { Client, Clock, GatewayPorts } from '../ports.js';
+import type { Client, Clock, ResolvedPorts } from '../ports.js';
 import { Executor } from './executor.js';
 import { isPassing } from './failures.js';
 import type { Queues } from './queues.js';
@@ -26,7 +26,7 @@ export class Store {
   #answeredAtMs = -Infinity;
   #check: Promise<void> | undefined;
 
-  constructor(client: Client, databases: readonly Database[], ports: GatewayPorts) {
+  constructor(client: Client, databases: readonly Database[], ports: ResolvedPorts) {
     const { clock } = ports;
     this.client = client;
     this.usage = new Usage(client, databases, ports);

@@ -2,7 +2,7 @@ import { isKvError, type SecurityOptions } from '@kv/client';
 
 import type { Database } from '../database.js';
 import { idleTokenMs, tokensMax } from '../limits.js';
-import type { GatewayPorts } from '../ports.js';
+import type { ResolvedPorts } from '../ports.js';
 import { CommandError } from '../resp/errors.js';
 import { timeoutMsUntil } from './job.js';
 import { type Login, LoginQueue } from './login-queue.js';
@@ -31,10 +31,10 @@ export class Stores {
   readonly #logins: LoginQueue;
   readonly #security: SecurityOptions;
   readonly #databases: readonly Database[];
-  readonly #ports: GatewayPorts;
+  readonly #ports: ResolvedPorts;
 
   /** @throws KvError `invalid-argument` */
-  constructor(security: SecurityOptions, databases: readonly Database[], ports: GatewayPorts) {
+  constructor(security: SecurityOptions, databases: readonly Database[], ports: ResolvedPorts) {
     this.#databases = databases;
     this.#security = security;
     this.#ports = ports;

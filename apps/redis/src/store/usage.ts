@@ -1,6 +1,4 @@
 /** Counts keys and memory for DBSIZE and INFO. The cluster keeps no counts by prefix, so counting lists the keys, and its result is cached. */
-import { setTimeout as sleep } from 'node:timers/promises';
-
 import { isKvError, type NodeStatus } from '@kv/client';
 
 import type { Database } from '../database.js';
@@ -11,7 +9,7 @@ import {
   quickCountBytes,
   quickCountKeys,
 } from '../limits.js';
-import type { Client, GatewayPorts } from '../ports.js';
+import type { Client, ResolvedPorts } from '../ports.js';
 import { listKeys } from './listing.js';
 
 export type Keyspace = ReadonlyMap<Database, { readonly keys: number; readonly expires: number }>;
@@ -27,14 +25,14 @@ export interface Memory {
 /** The figures as one user sees them. */
 export class Usage {
   readonly #client: Client;
-  readonly #ports: GatewayPorts;
+  readonly #ports: ResolvedPorts;
   readonly #sizes = new Map<Database, Cached<number>>();
   readonly #memory: Cached<Memory | undefined>;
   /** Its value is `undefined` if there are too many keys for a quick count. */
   readonly #smallKeyspace: Cached<Keyspace | undefined>;
   readonly #largeKeyspace: Cached<Keyspace | undefined>;
 
-  constructor(client: Client, databases: readonly Database[], ports: GatewayPorts) {
+  constructor(client: Client, databases: readonly Database[], ports: ResolvedPorts) {
     this.#client = client;
     this.#ports = ports;
     this.#memory = new Cached(() => memoryOf(client), 0, ports);
@@ -87,7 +85,7 @@ export class Usage {
   }
 
   async #within(ms: number, work: Promise<unknown>): Promise<void> {
-    await Promise.race([work, this.#ports.sleep?.(ms) ?? sleep(ms, undefined, { ref: false })]);
+    await Promise.race([work, this.#ports.sleep(ms)]);
   }
 }
 
@@ -101,7 +99,7 @@ class Cached<Value> {
   constructor(
     readonly measure: () => Promise<Value>,
     readonly pauseFactor: number,
-    readonly ports: GatewayPorts,
+    readonly ports: ResolvedPorts,
   ) {}
 
   async refresh(): Promise<void> {

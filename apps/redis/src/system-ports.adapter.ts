@@ -1,15 +1,23 @@
 import { randomBytes } from 'node:crypto';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { inspect } from 'node:util';
 
 import { KvClient } from '@kv/client';
 
-import type { GatewayPorts } from './ports.js';
+import type { ResolvedPorts } from './ports.js';
 
-export function systemPorts(endpoints: string | readonly string[]): GatewayPorts {
+export function systemPorts(endpoints: string | readonly string[]): ResolvedPorts {
   return {
     connect: (security) =>
       new KvClient(endpoints, { ...security, keyEncoding: 'binary', valueEncoding: 'binary' }),
     clock: { nowMs: () => Date.now(), monotonicMs: () => performance.now() },
+    timers: {
+      after(delayMs, callback) {
+        const timer = setTimeout(callback, delayMs);
+        return () => clearTimeout(timer);
+      },
+    },
+    sleep: (ms) => sleep(ms, undefined, { ref: false }),
     randomInteger: () => Number(randomBytes(8).readBigUInt64BE() >> 11n) || 1,
     report: (error) => process.stderr.write(`kv-redis: ${inspect(error)}\n`),
     warn: (message) => process.stderr.write(`kv-redis: ${message}\n`),
