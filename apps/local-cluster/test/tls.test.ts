@@ -185,7 +185,7 @@ describe('a busy client', () => {
       const { address } = await start(own);
       const script = `
       import dns from 'node:dns';
-      import { KvClient } from '${new URL('../../../packages/client/dist/index.js', import.meta.url).href}';
+      import { KvClient } from ${JSON.stringify(new URL('../../../packages/client/dist/index.js', import.meta.url).href)};
       const addresses = [{ address: '::1', family: 6 }, { address: '127.0.0.1', family: 4 }];
       dns.lookup = (host, options, done) => setImmediate(done, null, addresses);
       const options = ${JSON.stringify({ ...options, routing: false, timeoutMs: 20_000 })};
@@ -207,20 +207,25 @@ describe('a busy client', () => {
 });
 
 describe('files that change', () => {
-  it('give new connections the new certificate when a link is swapped, and leave the old connections alone', async () => {
-    const link = join(await stage.directory(), 'current');
-    symlinkSync(ours.directory, link);
-    const node = await start({ tlsCertFile: join(link, 'node.crt'), tlsKeyFile: join(link, 'node.key') });
-    const connected = node.client({ tls });
-    const following = node.client({ tls: { caFile: join(link, 'ca.crt') } });
-    await connected.put('a', '1');
-    symlinkSync(theirs.directory, `${link}.new`);
-    renameSync(`${link}.new`, link);
-    expect(await following.get('a')).toBe('1');
-    // It could not connect again: it trusts the old authority only.
-    expect(await connected.get('a')).toBe('1');
-    await expectRefusal(node, { tls }, /certificate/);
-  });
+  const itWithLinks = process.platform === 'win32' ? it.skip : it;
+
+  itWithLinks(
+    'give new connections the new certificate when a link is swapped, and leave the old connections alone (needs symbolic links, a privilege on Windows)',
+    async () => {
+      const link = join(await stage.directory(), 'current');
+      symlinkSync(ours.directory, link);
+      const node = await start({ tlsCertFile: join(link, 'node.crt'), tlsKeyFile: join(link, 'node.key') });
+      const connected = node.client({ tls });
+      const following = node.client({ tls: { caFile: join(link, 'ca.crt') } });
+      await connected.put('a', '1');
+      symlinkSync(theirs.directory, `${link}.new`);
+      renameSync(`${link}.new`, link);
+      expect(await following.get('a')).toBe('1');
+      // It could not connect again: it trusts the old authority only.
+      expect(await connected.get('a')).toBe('1');
+      await expectRefusal(node, { tls }, /certificate/);
+    },
+  );
 
   it('let a new cluster secret in beside the old one, and then shut the old one out', async () => {
     const clusterSecretFile = join(await stage.directory(), 'secret');
