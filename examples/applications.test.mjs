@@ -1,6 +1,5 @@
 /** The applications beside this file, tested as yours can be: on a real cluster, inside of the test. */
 import { once } from 'node:events';
-import { setTimeout } from 'node:timers/promises';
 
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { testCluster } from '@kv/simulator';
@@ -23,8 +22,8 @@ let faulty;
 const servers = [];
 
 beforeAll(async () => {
-  cluster = await testCluster({ nodes: 3 });
-  faulty = await testCluster({ nodes: 3 });
+  cluster = await testCluster({ nodes: 3, time: 'ticking' });
+  faulty = await testCluster({ nodes: 3, time: 'ticking' });
 });
 
 afterAll(async () => {
@@ -103,7 +102,7 @@ it('leader-election.mjs: processes lead one after the other, with rising tokens'
   const terms = [];
   const lead = async ({ token }) => {
     terms.push(token);
-    await setTimeout(20);
+    await new Promise((resolve) => cluster.timers.after(20, resolve));
     terms.push(token);
   };
   await Promise.all([1, 2, 3].map(() => whileLeader(cluster.client(), 'scheduler', lead)));

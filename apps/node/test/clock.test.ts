@@ -1,20 +1,17 @@
 import { expect, it } from '@jest/globals';
-import { createMemoryFileSystem, createRecordingLogger } from '@kv/testing';
 
-import { createNode, systemPorts } from '../src/index.js';
+import { createNode } from '../src/index.js';
 import { channelTo, clientsOf } from './grpc-node.js';
+import { tickingPorts } from './ticking-ports.js';
 
 it('does not say that it serves while its clock is wrong', async () => {
-  const ports = systemPorts({ logger: createRecordingLogger() });
+  const ports = tickingPorts();
   let aheadMs = 0;
   const clock = {
     nowMs: () => ports.clock.nowMs() + aheadMs,
     monotonicMs: () => ports.clock.monotonicMs(),
   };
-  const node = await createNode(
-    { dataDirectory: 'data', partitions: 16, port: 0 },
-    { ...ports, clock, fileSystem: createMemoryFileSystem() },
-  );
+  const node = await createNode({ dataDirectory: 'data', partitions: 16, port: 0 }, { ...ports, clock });
   await node.serving();
   const channel = channelTo(node);
   const { cluster } = clientsOf(channel);

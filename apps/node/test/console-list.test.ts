@@ -1,11 +1,10 @@
 import { once } from 'node:events';
 import { type IncomingMessage, request } from 'node:http';
 import { createInterface } from 'node:readline';
-import { setTimeout as sleep } from 'node:timers/promises';
 
 import { afterAll, afterEach, expect, it } from '@jest/globals';
 import type { ListLine } from '@kv/console';
-import { createMemoryFileSystem } from '@kv/testing';
+import { createMemoryFileSystem, ticking } from '@kv/testing';
 
 import type { Node } from '../src/index.js';
 import { consoleLiveListsMax, consolePageKeysMax } from '../src/limits.js';
@@ -20,7 +19,7 @@ const open: IncomingMessage[] = [];
 afterEach(async () => {
   for (const response of open.splice(0)) response.destroy();
   const metrics = () => fetch(`http://127.0.0.1:${node.httpPort!}/metrics`, { headers: as('all') });
-  while (!(await (await metrics()).text()).includes('\nkv_watches 0\n')) await sleep(10);
+  while (!(await (await metrics()).text()).includes('\nkv_watches 0\n')) await ticking.sleep(10);
 });
 
 async function list(body: object, headers: Headers = as('all'), { httpPort: port }: Node = node) {
@@ -90,7 +89,7 @@ it('sends a hot page twice for each mark at most, and ends with its last state',
   const writing = new AbortController();
   const writer = (async () => {
     for (let count = 0; !writing.signal.aborted; count += 1)
-      await Promise.all([put('hot', `${count}`), sleep(1)]);
+      await Promise.all([put('hot', `${count}`), ticking.sleep(1)]);
     await put('hot', 'last');
   })();
   const lines = await until('live').finally(() => writing.abort());

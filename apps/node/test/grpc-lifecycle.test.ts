@@ -2,14 +2,15 @@ import { describe, expect, it } from '@jest/globals';
 import { createFaultyFileSystem, createMemoryFileSystem, createRecordingLogger } from '@kv/testing';
 import { Status } from 'nice-grpc';
 
-import { createNode, systemPorts } from '../src/index.js';
+import { createNode } from '../src/index.js';
 import { channelTo, clientsOf, failureOf, startGrpcNode } from './grpc-node.js';
+import { tickingPorts } from './ticking-ports.js';
 
 describe('a node that listens', () => {
   it('refuses a port in use in one sentence that names it, and lets go of its data', async () => {
     const { node } = await startGrpcNode();
     const logger = createRecordingLogger();
-    const ports = { ...systemPorts({ logger }), fileSystem: createMemoryFileSystem() };
+    const ports = tickingPorts(logger);
     const options = { dataDirectory: 'data', partitions: 16 };
     await expect(createNode({ ...options, port: node.port }, ports)).rejects.toMatchObject({
       reason: 'address',
@@ -36,7 +37,7 @@ describe('a node that listens', () => {
 
   it('finishes what runs before it stops, and keeps all that it acknowledged', async () => {
     const fileSystem = createMemoryFileSystem();
-    const ports = { ...systemPorts({ logger: createRecordingLogger() }), fileSystem };
+    const ports = { ...tickingPorts(), fileSystem };
     const options = { dataDirectory: 'data', partitions: 16, port: 0 };
     const node = await createNode(options, ports);
     const channel = channelTo(node);
@@ -69,7 +70,7 @@ describe('a node that listens', () => {
       return () => undefined;
     };
     const fileSystem = createFaultyFileSystem(createMemoryFileSystem(), [], { timers: { after } });
-    const ports = { ...systemPorts({ logger: createRecordingLogger() }), fileSystem };
+    const ports = { ...tickingPorts(), fileSystem };
     // The request time-out is longer than this test may take, so only the stop can end the put.
     const node = await createNode(
       { dataDirectory: 'data', partitions: 16, port: 0, requestTimeoutMs: 600_000 },

@@ -1,4 +1,4 @@
-import { createMemoryFileSystem, createRecordingLogger, type RecordingLogger } from '@kv/testing';
+import { createRecordingLogger, type RecordingLogger } from '@kv/testing';
 import { ClusterDefinition, errorTrailerKey, KVDefinition, kvErrorFromFailure } from '@kv/proto';
 import type { KvError } from '@kv/errors';
 import { type CallOptions, type Channel, ClientError, createChannel, createClient } from 'nice-grpc';
@@ -9,8 +9,8 @@ import {
   type NodeOptions,
   type NodePorts,
   type PeerConnection,
-  systemPorts,
 } from '../src/index.js';
+import { tickingPorts } from './ticking-ports.js';
 
 export interface GrpcNode {
   readonly node: Node;
@@ -23,12 +23,7 @@ export async function startGrpcNode(
   given: Partial<NodePorts> = {},
 ): Promise<GrpcNode> {
   const logger = createRecordingLogger();
-  const ports = {
-    ...systemPorts({ logger }),
-    fileSystem: createMemoryFileSystem(),
-    openFilesMax: undefined,
-    ...given,
-  };
+  const ports = { ...tickingPorts(logger), openFilesMax: undefined, ...given };
   const node = await createNode({ dataDirectory: 'data', partitions: 16, port: 0, ...options }, ports);
   await node.serving();
   return { node, logger };
@@ -45,7 +40,7 @@ export function channelTo({ address }: { readonly address: string }): Channel {
 
 /** Connects to the node as another member would. */
 export function peerOf({ address }: { readonly address: string }): PeerConnection {
-  return systemPorts({ logger: createRecordingLogger() }).transport.connect(address);
+  return tickingPorts().transport.connect(address);
 }
 
 export interface Failure {

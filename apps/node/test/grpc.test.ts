@@ -3,6 +3,7 @@ import { connect as connectTcp } from 'node:net';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { PingRequest } from '@kv/proto/internal';
 import { ConsistencyLevel, KVDefinition, PreviousState } from '@kv/proto';
+import { ticking } from '@kv/testing';
 import { type Channel, createChannel, createClient, Metadata, Status } from 'nice-grpc';
 import { HealthDefinition } from 'nice-grpc-server-health';
 
@@ -190,7 +191,7 @@ describe('a node answers gRPC', () => {
       const aborts = Array.from({ length: 500 }, () => new AbortController());
       const put = { key: bytes('k'), value: bytes('v') };
       const calls = aborts.map(({ signal }) => kv.put(put, { signal }));
-      await new Promise((resolve) => setTimeout(resolve, 20));
+      await ticking.sleep(20);
       for (const abort of aborts) abort.abort();
       await Promise.allSettled(calls);
     }

@@ -1,10 +1,10 @@
 import { createToken, type Right, withUser } from '@kv/access';
 import { framed } from '@kv/proto';
-import { systemTimers } from '@kv/storage';
 import { call, Connection } from '@kv/streams';
-import { createMemoryFileSystem, createRecordingLogger, type MemoryFileSystem } from '@kv/testing';
+import { createMemoryFileSystem, type MemoryFileSystem, ticking } from '@kv/testing';
 
-import { createNode, type Node, type NodeOptions, systemPorts } from '../src/index.js';
+import { createNode, type Node, type NodeOptions } from '../src/index.js';
+import { tickingPorts } from './ticking-ports.js';
 
 export const clusterSecret = 's'.repeat(32);
 
@@ -48,7 +48,7 @@ export async function startSecuredNode(
       clusterSecretFile: '/etc/secret',
       ...options,
     },
-    { ...systemPorts({ logger: createRecordingLogger() }), fileSystem },
+    { ...tickingPorts(), fileSystem },
   );
   await node.serving();
   return node;
@@ -64,7 +64,7 @@ export function rawClient({ port }: Node) {
     keepAliveMs: longMs,
     keepAliveTimeoutMs: longMs,
   };
-  const connection = new Connection({ host: '127.0.0.1', port }, limits, { timers: systemTimers() });
+  const connection = new Connection({ host: '127.0.0.1', port }, limits, { timers: ticking.timers });
   async function* answers(path: string, request: Uint8Array, headers: Headers = {}): AsyncGenerator<Buffer> {
     const session = await connection.connected({ timeoutMs: longMs });
     const { signal } = new AbortController();

@@ -1,17 +1,17 @@
 /** `kv commit`, and what the other commands show of a transaction, against a cluster in this process. */
 import { PassThrough, Readable } from 'node:stream';
-import { setTimeout as sleep } from 'node:timers/promises';
 
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { run, systemIo } from '@kv/cli';
 import type { KvClient } from '@kv/client';
 import { testCluster, type TestCluster } from '@kv/simulator';
+import { ticking } from '@kv/testing';
 
 let cluster: TestCluster;
 let client: KvClient;
 beforeAll(async () => {
   // With one copy of each key, cutting one node off stops a commit halfway.
-  cluster = await testCluster({ nodes: 2, replicationFactor: 1 });
+  cluster = await testCluster({ nodes: 2, replicationFactor: 1, time: 'ticking' });
   client = cluster.client({ timeoutMs: 20_000 });
 });
 afterAll(() => cluster.stop());
@@ -138,7 +138,7 @@ describe('after a coordinator has died between its prepares', () => {
     await writer.getMany(writes.map(({ key }) => key));
     cluster.cutOff('b');
     const commit = writer.commit({ writes }).catch(() => undefined);
-    await sleep(waitMs);
+    await ticking.sleep(waitMs);
     coordinator.kill();
     await Promise.all([writer.close(), commit]);
     await coordinator.start();

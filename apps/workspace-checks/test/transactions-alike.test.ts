@@ -22,7 +22,7 @@ type Store = Pick<KvClient<'utf8', 'json'>, 'transaction' | 'commit' | 'watch' |
 
 let cluster: TestCluster;
 beforeAll(async () => {
-  cluster = await testCluster({ nodes: 3 });
+  cluster = await testCluster({ nodes: 3, time: 'ticking' });
 });
 afterAll(() => cluster.stop());
 
@@ -236,12 +236,14 @@ describe.each<[string, () => Store | Promise<Store>]>([
   });
 
   it('lets timers fire while a transaction or an update keeps conflicting with its own function', async () => {
+    // eslint-disable-next-line no-restricted-syntax -- The test waits for this timer, however late it fires.
     const signal = AbortSignal.timeout(20);
     const nesting = async (tx: Transaction<'utf8', 'json'>) => {
       tx.put('outer', await tx.has('inner'));
       await store.transaction((inner) => inner.put('inner', 1));
     };
     await expect(store.transaction(nesting, { signal })).rejects.toMatchObject({ name: 'TimeoutError' });
+    // eslint-disable-next-line no-restricted-syntax -- The test waits for this timer, however late it fires.
     const calm = AbortSignal.timeout(20);
     const updated = store.update('restless', async () => {
       if (!calm.aborted) await store.put('restless', 1);
@@ -320,7 +322,7 @@ describe.each<[string, () => Store | Promise<Store>]>([
 });
 
 it('a client refuses too many keys or bytes before it sends anything', async () => {
-  const stopped = await testCluster({ nodes: 1 });
+  const stopped = await testCluster({ nodes: 1, time: 'ticking' });
   stopped.nodes[0]!.kill();
   const client = stopped.client({ valueEncoding: 'json' });
   const many = keysOf('key', commitKeysMax + 1).map((key) => put(key));

@@ -10,7 +10,7 @@ import { testCluster, type TestCluster } from '@kv/simulator';
 let cluster: TestCluster;
 let client: KvClient;
 beforeAll(async () => {
-  cluster = await testCluster({ nodes: 3 });
+  cluster = await testCluster({ nodes: 3, time: 'ticking' });
   client = cluster.client();
 });
 afterAll(() => cluster.stop());

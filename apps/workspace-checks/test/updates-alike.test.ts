@@ -15,7 +15,7 @@ type Store = Pick<KvStore<'utf8', 'json'>, 'increment' | 'update'> & {
 
 let cluster: TestCluster;
 beforeAll(async () => {
-  cluster = await testCluster({ nodes: 3 });
+  cluster = await testCluster({ nodes: 3, time: 'ticking' });
 });
 afterAll(() => cluster.stop());
 

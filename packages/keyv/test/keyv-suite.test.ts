@@ -17,9 +17,14 @@ const runner = {
   afterEach,
 };
 
-const embedded = await open(':memory:');
-const cluster = await testCluster({ nodes: 3 });
+const cluster = await testCluster({ nodes: 3, time: 'ticking' });
 const client = cluster.client();
+const { clock, timers } = cluster;
+const embedded = await open(':memory:', {}, { clock });
+
+// The suite races short lifetimes against the global clock and timers, so these follow the cluster's time.
+Object.assign(Date, { now: () => clock.nowMs() });
+Object.assign(globalThis, { setTimeout: (callback: () => void, ms: number) => timers.after(ms, callback) });
 
 afterAll(async () => {
   await embedded.close();

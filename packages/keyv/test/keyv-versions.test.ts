@@ -45,7 +45,7 @@ const setUps: SetUp[] = [
   { name: 'Keyv 6', create: (store, name) => keyv6(new KvKeyv(store), name), earlier: (name) => `${name}::` },
 ];
 
-const cluster = await testCluster({ nodes: 3 });
+const cluster = await testCluster({ nodes: 3, time: 'ticking' });
 afterAll(() => cluster.stop());
 
 async function entriesOf(cache: Cache): Promise<unknown[][]> {

@@ -19,7 +19,7 @@ declare module 'express-session' {
 }
 
 const embedded = await open(':memory:');
-const cluster = await testCluster({ nodes: 3 });
+const cluster = await testCluster({ nodes: 3, time: 'ticking' });
 const servers: Server[] = [];
 
 afterEach(() => {

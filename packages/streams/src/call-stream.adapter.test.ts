@@ -3,6 +3,7 @@ import { createServer, type ServerHttp2Stream } from 'node:http2';
 import type { AddressInfo } from 'node:net';
 
 import { afterEach, describe, expect, it } from '@jest/globals';
+import { ticking } from '@kv/testing';
 
 import { CallStream, type StreamCall } from './call-stream.adapter.js';
 import { Connection } from './connection.adapter.js';
@@ -42,17 +43,17 @@ async function open(onStream = (stream: ServerHttp2Stream) => void stream.pipe(s
   server.listen(0, '127.0.0.1');
   await once(server, 'listening');
   undo.push(() => server.close());
-  const waiting = new Set<NodeJS.Timeout>();
+  const waiting = new Set<() => void>();
   const timers = {
     after(delayMs: number, callback: () => void) {
-      const timer = setTimeout(() => {
-        waiting.delete(timer);
+      const cancel = ticking.timers.after(delayMs, () => {
+        waiting.delete(cancel);
         callback();
-      }, delayMs);
-      waiting.add(timer);
+      });
+      waiting.add(cancel);
       return () => {
-        clearTimeout(timer);
-        waiting.delete(timer);
+        cancel();
+        waiting.delete(cancel);
       };
     },
   };
@@ -74,7 +75,7 @@ async function open(onStream = (stream: ServerHttp2Stream) => void stream.pipe(s
   return { call, calls, connection, streams, waiting };
 }
 
-const clock = { monotonicMs: () => performance.now() };
+const { clock } = ticking;
 
 interface Call extends StreamCall {
   readonly text: string;
@@ -108,7 +109,7 @@ describe('calls over one stream', () => {
   it('say whether they had left when they are given up', async () => {
     const { call, calls, streams } = await open(() => undefined);
     const large = call('x'.repeat(500_000));
-    while (streams.length === 0) await new Promise((resolve) => setTimeout(resolve, 1));
+    while (streams.length === 0) await ticking.sleep(1);
     streams[0]!.pause();
     const behind = call('behind it', 30);
     expect(await behind).toBe('not-applied');
@@ -123,7 +124,7 @@ describe('calls over one stream', () => {
     connection.close();
     calls.close();
     expect(await call('b')).toBe('not-applied');
-    await new Promise((resolve) => setTimeout(resolve, 20));
+    await ticking.sleep(20);
     expect(waiting.size).toBe(0);
   });
 });

@@ -1,9 +1,10 @@
 import dns from 'node:dns';
 import { once } from 'node:events';
 import { constants, createServer, type ServerHttp2Session, type ServerHttp2Stream } from 'node:http2';
-import { type AddressInfo, createServer as createTcpServer, type Server, type Socket } from 'node:net';
+import { type AddressInfo, createServer as createTcpServer, isIP, type Server, type Socket } from 'node:net';
 
 import { afterEach, describe, expect, it } from '@jest/globals';
+import { ticking } from '@kv/testing';
 
 import { Connection, type ConnectionLimits } from './connection.adapter.js';
 
@@ -12,12 +13,7 @@ afterEach(() => {
   for (const act of undo.splice(0).reverse()) act();
 });
 
-const timers = {
-  after: (delayMs: number, callback: () => void) => {
-    const timer = setTimeout(callback, delayMs);
-    return () => clearTimeout(timer);
-  },
-};
+const { timers, sleep: pause } = ticking;
 
 const limits: ConnectionLimits = {
   windowBytes: 1_000_000,
@@ -26,8 +22,9 @@ const limits: ConnectionLimits = {
   keepAliveMs: 5_000,
   keepAliveTimeoutMs: 5_000,
 };
+/** macOS has only one IPv4 loopback address, and a container on Linux may have no IPv6. */
+const secondLoopback = process.platform === 'linux' ? '127.0.0.2' : '::1';
 const patient = { timeoutMs: 5_000 };
-const pause = (ms: number) => new Promise((resolve) => setTimeout(resolve, ms));
 
 async function listening(server: Server, port = 0, host = '127.0.0.1'): Promise<number> {
   server.listen(port, host);
@@ -197,15 +194,15 @@ describe('a connection', () => {
 
   it('finds a peer that comes back under another address of its name, though the old one keeps silent', async () => {
     const { port } = await mute(settings);
-    const elsewhere = await serve(port, '127.0.0.2');
+    const elsewhere = await serve(port, secondLoopback);
     const { lookup } = dns;
     undo.push(() => (dns.lookup = lookup));
     let address = '127.0.0.1';
     dns.lookup = ((_name, _options, done) =>
-      done(null, [{ address, family: 4 }] as never, 4)) as typeof lookup;
+      done(null, [{ address, family: isIP(address) }] as never, isIP(address))) as typeof lookup;
     const connection = connectionTo(port, { softTimeoutMs: 30 }, 'peer.test');
     const silent = await connection.connected(patient);
-    address = '127.0.0.2';
+    address = secondLoopback;
     connection.probe();
     while (connection.open !== undefined) await pause(2);
     expect(await connection.connected(patient)).not.toBe(silent);
@@ -236,7 +233,7 @@ describe('a connection', () => {
     const others: ServerHttp2Stream[] = [];
     server.on('stream', (other: ServerHttp2Stream) => {
       other.respond({ ':status': 200, 'content-type': 'application/grpc' });
-      other.once('data', () => setTimeout(() => other.pause(), 30));
+      other.once('data', () => timers.after(30, () => other.pause()));
       others.push(other);
       if (others.length === 2) others[0]!.close();
     });

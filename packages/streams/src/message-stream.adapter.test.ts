@@ -12,6 +12,7 @@ import type { AddressInfo } from 'node:net';
 import { afterEach, describe, expect, it } from '@jest/globals';
 import { KvError } from '@kv/errors';
 import { type CallFailure, errorTrailerKey, kvErrorFromFailure, kvErrorToTrailer } from '@kv/proto';
+import { ticking } from '@kv/testing';
 
 import { MessageStream } from './message-stream.adapter.js';
 
@@ -56,9 +57,9 @@ async function open(otherEnd: OtherEnd, onMessage: (message: string) => void = (
     },
   );
   const end = async (): Promise<CallFailure> => {
-    while (ends.length === 0) await new Promise((resolve) => setTimeout(resolve, 1));
+    while (ends.length === 0) await ticking.sleep(1);
     // Wait for any further events.
-    await new Promise((resolve) => setTimeout(resolve, 20));
+    await ticking.sleep(20);
     expect(ends).toHaveLength(1);
     expect(stream.isOpen).toBe(false);
     return ends[0]!;
@@ -219,7 +220,7 @@ describe('a stream of messages', () => {
       answer = () => other.end(frame('late'));
     });
     await once(session, 'goaway');
-    await new Promise((resolve) => setTimeout(resolve, 5));
+    await ticking.sleep(5);
     expect(stream.isOpen).toBe(false);
     answer();
     expect(await end()).toMatchObject({ status: 0 });
@@ -233,11 +234,11 @@ describe('a stream of messages', () => {
       resume = () => other.resume();
     });
     for (let count = 0; count < 20; count += 1) stream.send(Buffer.alloc(50_000));
-    await new Promise((resolve) => setTimeout(resolve, 30));
+    await ticking.sleep(30);
     expect(stream.unsentBytes).toBeGreaterThan(0);
     expect(drains()).toBe(0);
     resume();
-    while (drains() === 0) await new Promise((resolve) => setTimeout(resolve, 1));
+    while (drains() === 0) await ticking.sleep(1);
     expect(stream.unsentBytes).toBe(0);
   });
 });

@@ -1,12 +1,11 @@
 /** The two ends of a stream on real sockets, with a relay between them. Their time passes only when a test advances it. */
 import { once } from 'node:events';
 import type { AddressInfo } from 'node:net';
-import { setTimeout as sleep } from 'node:timers/promises';
 
 import { afterEach } from '@jest/globals';
 import { KvError } from '@kv/errors';
 import { framed, kvErrorToTrailer } from '@kv/proto';
-import { createManualClock, createManualTimers } from '@kv/testing';
+import { createManualClock, createManualTimers, ticking } from '@kv/testing';
 
 import { CallStream, type StreamCall } from '../src/call-stream.adapter.js';
 import { Connection } from '../src/connection.adapter.js';
@@ -38,7 +37,7 @@ export async function until(holds: () => boolean, meanwhile?: () => unknown): Pr
   for (let round = 0; !holds(); round += 1) {
     if (round === 10_000) throw new Error(`this never came true: ${String(holds)}`);
     await meanwhile?.();
-    await sleep(2);
+    await ticking.sleep(2);
   }
 }
 
@@ -62,7 +61,7 @@ export async function startServer({ tls = false, limits = {} } = {}) {
       onMessage(message: Buffer) {
         if (isDraining) return;
         received.push(message);
-        const due = message.includes('slow') ? sleep(10) : undefined;
+        const due = message.includes('slow') ? ticking.sleep(10) : undefined;
         if (!message.includes('keep')) answered = answered.then(() => due).then(() => call.send(message));
       },
       onEnd: () => void answered.then(() => call.end()),

@@ -1,10 +1,10 @@
 import { once } from 'node:events';
 import { connect as connectHttp2 } from 'node:http2';
 import { connect, type Socket } from 'node:net';
-import { setTimeout as sleep } from 'node:timers/promises';
 
 import { describe, expect, it } from '@jest/globals';
 import { KvError } from '@kv/errors';
+import { ticking } from '@kv/testing';
 
 import { changeOverMessages, framesHeader, helloPrefix } from '../src/frame-socket.js';
 import { longMs, materialOf, path, requestBytesMax, startEnds, startServer, undo, until } from './ends.js';
@@ -52,7 +52,7 @@ describe.each([
     connections[1]?.answers.from.pause();
     calls[0]!.send(received.at(-2)!);
     const closed = server.close(longMs);
-    await sleep(30);
+    await ticking.sleep(30);
     connections[1]?.answers.from.resume();
     expect((await Promise.all(results)).map((text) => text.trimEnd())).toEqual([
       'keep',
@@ -119,7 +119,7 @@ describe.each([
     calls[0]!.pause();
     const results = Array.from({ length: 20 }, () => call('x'.repeat(500_000)));
     await until(() => server.table.heldBytes > requestBytesMax);
-    await sleep(50);
+    await ticking.sleep(50);
     expect(server.table.heldBytes).toBeLessThan(4 * requestBytesMax);
     calls[0]!.resume();
     expect(new Set((await Promise.all(results)).map(({ length }) => length))).toEqual(new Set([500_000]));
@@ -212,7 +212,7 @@ describe.each([
     for (let round = 0; round < 40; round += 1) {
       await until(() => from.read(16_384) !== null);
       checks.push(connection.check());
-      await sleep(2);
+      await ticking.sleep(2);
       timers.advance(125);
     }
     from.resume();
@@ -227,9 +227,9 @@ describe.each([
     const check = connection.check();
     await once(grpc, 'data');
     grpc.pause();
-    for (let round = 0; round < 10; round += 1) await sleep(2).then(() => timers.advance(1_000));
+    for (let round = 0; round < 10; round += 1) await ticking.sleep(2).then(() => timers.advance(1_000));
     grpc.resume();
-    await sleep(10);
+    await ticking.sleep(10);
     frames.resume();
     expect(await check).toBe(true);
   });
@@ -290,7 +290,7 @@ it('does not report "not applied" if answers were lost with the frame socket bef
   connections[1]!.answers.begin('silence');
   calls[0]!.send(received.at(-1)!);
   void server.close(longMs);
-  await sleep(30);
+  await ticking.sleep(30);
   connections[1]!.requests.from.end();
   expect(await result).toBe('unavailable, unknown');
 });

@@ -4,9 +4,9 @@
  */
 import { once } from 'node:events';
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
-import { setImmediate as nextTurn, setTimeout as sleep } from 'node:timers/promises';
+import { setImmediate as nextTurn } from 'node:timers/promises';
 
-import { createSeededRandom, type SeededRandom } from '@kv/testing';
+import { createSeededRandom, type SeededRandom, ticking } from '@kv/testing';
 
 export const faults = ['delay', 'split', 'silence', 'reset', 'half-close'] as const;
 export type Fault = (typeof faults)[number];
@@ -91,7 +91,7 @@ class Direction {
 
   #inOrder(act: () => Promise<void> | void): void {
     if (this.#fault === 'silence' || this.#fault === 'half-close') return;
-    const due = this.#fault === 'delay' ? sleep(10 + this.#random.below(20)) : undefined;
+    const due = this.#fault === 'delay' ? ticking.sleep(10 + this.#random.below(20)) : undefined;
     this.#queue = this.#queue.then(() => due).then(act);
   }
 

@@ -1,10 +1,10 @@
 /** An error that nobody listens to, or an exception in a listener, would end the process of these tests. */
 import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { connect as connectTls } from 'node:tls';
 
 import { describe, expect, it } from '@jest/globals';
+import { ticking } from '@kv/testing';
 
 import { materialOf, path, startEnds, until } from './ends.js';
 
@@ -46,7 +46,7 @@ describe.each([
       const socket: Socket = tls ? connectTls(secure).on('error', () => undefined) : tcp;
       await once(socket, tls ? 'secureConnect' : 'connect');
       socket.write(Buffer.concat(parts));
-      await sleep(20);
+      await ticking.sleep(20);
       if (socket.writable) tcp.resetAndDestroy();
       await until(
         () => server.table.size === 0,

@@ -7,7 +7,7 @@ import { createStorage } from 'unstorage';
 import { kvDriver } from '../src/index.js';
 
 const embedded = await open(':memory:');
-const cluster = await testCluster({ nodes: 3 });
+const cluster = await testCluster({ nodes: 3, time: 'ticking' });
 
 afterAll(async () => {
   await embedded.close();

@@ -6,7 +6,7 @@ import { createStorage } from 'unstorage';
 
 import { kvDriver } from '../src/index.js';
 
-const cluster = await testCluster({ nodes: 3 });
+const cluster = await testCluster({ nodes: 3, time: 'ticking' });
 afterAll(() => cluster.stop());
 
 /**

@@ -3,15 +3,14 @@ import { runInThisContext } from 'node:vm';
 import { afterEach, beforeEach, describe, expect, it, jest } from '@jest/globals';
 import { PingRequest, PingResponse } from '@kv/proto/internal';
 import { KvError } from '@kv/errors';
-import { systemClock, systemTimers } from '@kv/storage';
-import { createRecordingLogger } from '@kv/testing';
+import { createRecordingLogger, ticking } from '@kv/testing';
 
 import { grpcTransport } from '../system/grpc-transport.adapter.js';
 import type { Listener, NodeServices, PeerConnection, ReplicaService } from '../transport.js';
 
 const transport = grpcTransport({
-  clock: systemClock(),
-  timers: systemTimers(),
+  clock: ticking.clock,
+  timers: ticking.timers,
   logger: createRecordingLogger(),
 });
 const unused = () => Promise.reject(new Error('not called in this test'));
@@ -74,7 +73,7 @@ describe('a connection to a peer', () => {
     while (!answered) {
       answered = await connection.ping(ping, patient).then(
         () => true,
-        () => new Promise((resolve) => setTimeout(() => resolve(false), 20)),
+        () => ticking.sleep(20).then(() => false),
       );
     }
     expect(answered).toBe(true);
@@ -99,7 +98,7 @@ describe('a connection to a peer', () => {
     };
     await expect(connection.write(request, patient)).rejects.toMatchObject({ sent: true });
     listener = await listen(listener.port);
-    await new Promise((resolve) => setTimeout(resolve, 200));
+    await ticking.sleep(200);
     expect(arrived).toBe(1);
   });
 
@@ -134,7 +133,7 @@ describe('a connection to a peer', () => {
     };
     await connection.ping(ping, patient);
     const calls = Promise.allSettled(Array.from({ length: 50 }, () => connection.write(request, patient)));
-    while (arrived < 50) await new Promise((resolve) => setTimeout(resolve, 5));
+    while (arrived < 50) await ticking.sleep(5);
     connection.close();
     expect((await calls).map(({ status }) => status)).toEqual(Array.from({ length: 50 }, () => 'rejected'));
     runtime.off('warning', note);

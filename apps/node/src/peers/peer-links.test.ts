@@ -4,8 +4,8 @@ import { type AddressInfo, createServer as createTcpServer, type Socket } from '
 import { afterEach, describe, expect, it } from '@jest/globals';
 import { encodeFramed } from '@kv/proto';
 import { Directory, LinkRequest, LinkResponse, PingRequest } from '@kv/proto/internal';
-import { systemClock, systemTimers } from '@kv/storage';
 import { FrameReader } from '@kv/streams';
+import { ticking } from '@kv/testing';
 
 import { linkBytesMax, requestBytesMax } from '../limits.js';
 import type { PeerConnection } from '../transport.js';
@@ -55,7 +55,7 @@ function answer({ call, ping, write, repair }: LinkRequest, stream: ServerHttp2S
 }
 
 function connect(address: string): PeerConnection {
-  const connection = connectGrpc(address, { clock: systemClock(), timers: systemTimers() });
+  const connection = connectGrpc(address, { clock: ticking.clock, timers: ticking.timers });
   undo.push(() => connection.close());
   return connection;
 }
@@ -75,7 +75,7 @@ const repair = (bytes = 10) => ({
   records: Buffer.alloc(bytes),
 });
 const until = async (isTrue: () => boolean) => {
-  while (!isTrue()) await new Promise((resolve) => setTimeout(resolve, 2));
+  while (!isTrue()) await ticking.sleep(2);
 };
 
 describe('the links to a peer', () => {
@@ -217,7 +217,7 @@ describe('the links to a peer', () => {
     while (!answered) {
       answered = await peer.write(write(), patient).then(
         () => true,
-        () => new Promise((resolve) => setTimeout(() => resolve(false), 20)),
+        () => ticking.sleep(20).then(() => false),
       );
     }
   });
@@ -233,7 +233,7 @@ describe('the links to a peer', () => {
     const running = peer.write(write(), patient);
     await until(() => asked !== undefined);
     end.streams[0]!.session!.goaway();
-    await new Promise((resolve) => setTimeout(resolve, 20));
+    await ticking.sleep(20);
     end.onRequest = answer;
     await peer.write(write(), patient);
     expect(end.streams).toHaveLength(2);

@@ -14,15 +14,8 @@ import {
   writeAnswersOf,
   type WriteReply,
 } from '@kv/replication';
-import {
-  encodeRecord,
-  headOf,
-  readRecord,
-  readRecords,
-  type RecordView,
-  systemClock,
-  systemTimers,
-} from '@kv/storage';
+import { encodeRecord, headOf, readRecord, readRecords, type RecordView } from '@kv/storage';
+import { ticking } from '@kv/testing';
 
 import { Flusher } from './flusher.js';
 import { createMemberChannel } from './member-channel.js';
@@ -30,7 +23,7 @@ import { createReplicaService } from '../server/replica-service.js';
 import type { PeerConnection, ReplicaService } from '../transport.js';
 import { createRemoteReplica } from './remote-replica.js';
 
-const clock = systemClock();
+const clock = ticking.clock;
 const clusterId = Buffer.alloc(16, 7);
 const asker = versionNode({ member: 1, incarnation: 1 });
 const asked = versionNode({ member: 2, incarnation: 1 });
@@ -84,7 +77,7 @@ function remote(
     scanPartition: (request) => service.scanPartition(request, context),
     digest: (request) => service.digest(request, context),
   } satisfies Partial<PeerConnection> as unknown as PeerConnection;
-  const ports = { connection, hlc, clock, timers: systemTimers() };
+  const ports = { connection, hlc, clock, timers: ticking.timers };
   const options = {
     clusterId,
     self: () => asker,

@@ -1,8 +1,7 @@
 import { afterEach, describe, expect, it, jest } from '@jest/globals';
 import { KvError } from '@kv/errors';
 import { ClusterDefinition } from '@kv/proto';
-import { systemClock, systemTimers } from '@kv/storage';
-import { createRecordingLogger } from '@kv/testing';
+import { createRecordingLogger, ticking } from '@kv/testing';
 import { createChannel, createClient } from 'nice-grpc';
 
 import { grpcTransport } from '../system/grpc-transport.adapter.js';
@@ -30,7 +29,7 @@ async function abortCalls(failure: () => Error) {
       arrived += 1;
       if (arrived === abortedCalls) for (const abort of aborts) abort.abort();
     });
-  const transport = grpcTransport({ clock: systemClock(), timers: systemTimers(), logger });
+  const transport = grpcTransport({ clock: ticking.clock, timers: ticking.timers, logger });
   const services = { kv: {}, cluster: { status }, replica: {} } as unknown as NodeServices;
   const listener = await transport.listen({ host: '127.0.0.1', port: 0 }, services);
   const channel = createChannel(`127.0.0.1:${listener.port}`);
@@ -38,8 +37,8 @@ async function abortCalls(failure: () => Error) {
   const calls = aborts.map(({ signal }) => cluster.status({}, { signal }));
   const outcomes = await Promise.allSettled(calls);
   expect(outcomes.map(({ status }) => status)).toEqual(outcomes.map(() => 'rejected'));
-  while (failed < abortedCalls) await new Promise((resolve) => setTimeout(resolve, 5));
-  await new Promise((resolve) => setTimeout(resolve, 20)); // The servers of these calls end in later turns.
+  while (failed < abortedCalls) await ticking.sleep(5);
+  await ticking.sleep(20); // The servers of these calls end in later turns.
   channel.close();
   await listener.close({ drainMs: 0 });
   return { warnings, logger };

@@ -3,8 +3,7 @@ import { afterAll, expect, it } from '@jest/globals';
 import { KvError } from '@kv/errors';
 import { errorTrailerKey, kvErrorFromFailure } from '@kv/proto';
 import type { Caller, CallOptions, Coordinator } from '@kv/replication';
-import { systemClock, systemTimers } from '@kv/storage';
-import { createRecordingLogger } from '@kv/testing';
+import { createRecordingLogger, ticking } from '@kv/testing';
 
 import { CallMeter } from '../monitoring/call-meter.js';
 import { grpcTransport } from '../system/grpc-transport.adapter.js';
@@ -20,7 +19,7 @@ function timeOut(_: unknown, { timeoutMs }: CallOptions, caller: Caller<never>) 
   return { abandon: () => undefined };
 }
 
-const ports = { clock: systemClock(), timers: systemTimers(), logger: createRecordingLogger() };
+const ports = { clock: ticking.clock, timers: ticking.timers, logger: createRecordingLogger() };
 const submit = { put: timeOut, get: timeOut };
 const session = createSessionService(
   { requestTimeoutMs: 5_000 },

@@ -1,8 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import { ScanRequest } from '@kv/proto';
 import type { Coordinator } from '@kv/replication';
-import { systemClock, systemTimers } from '@kv/storage';
-import { createManualClock, createManualTimers, createRecordingLogger } from '@kv/testing';
+import { createManualClock, createManualTimers, createRecordingLogger, ticking } from '@kv/testing';
 
 import { inFlightBytesMax, clientBytesMax, requestOverheadBytes } from '../limits.js';
 import { localPrincipal } from '../security/principal.js';
@@ -49,13 +48,13 @@ it('a scan counts for as long as somebody reads it', async () => {
   };
   const coordinator = { submit: {}, scan, check: { scan: () => undefined } } as unknown as Coordinator;
   const shedder = createLoadShedder({ ...options, bytesMax: requestOverheadBytes });
-  const workLimit = new WorkLimit({ clock: systemClock(), timers: systemTimers() });
+  const workLimit = new WorkLimit({ clock: ticking.clock, timers: ticking.timers });
   const ports = {
     coordinator,
     shedder,
     workLimit,
     engine: { largeRecordBytes: () => 0 },
-    timers: systemTimers(),
+    timers: ticking.timers,
     logger: createRecordingLogger(),
   };
   const kv = createKvService({ requestTimeoutMs: 1_000 }, ports);
@@ -105,9 +104,8 @@ describe('the delay of the event loop', () => {
     delay.currentMs();
     let seenMs = 0;
     while (seenMs < 20) {
-      const untilMs = performance.now() + 60;
-      while (performance.now() < untilMs);
-      await new Promise((resolve) => setTimeout(resolve, 1));
+      Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 60);
+      await ticking.sleep(1);
       seenMs = delay.currentMs();
     }
     expect(seenMs).toBeGreaterThanOrEqual(20);
