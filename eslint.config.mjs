@@ -2,7 +2,8 @@ import js from '@eslint/js';
 import globals from 'globals';
 import tseslint from 'typescript-eslint';
 
-import { importDirection, portsOnly } from './scripts/lint/rules.mjs';
+import { importDirection, portsOnly, realTimeInTests, timeFromPorts } from './scripts/lint/rules.mjs';
+import { longTests } from './scripts/run/long-tests.mjs';
 
 const nodeSources = 'apps/node/src/**/*.ts';
 const sources = ['packages/*/src/**/*.ts', 'proto/src/**/*.ts', nodeSources];
@@ -10,22 +11,35 @@ const sources = ['packages/*/src/**/*.ts', 'proto/src/**/*.ts', nodeSources];
 const edges = ['**/*.adapter.ts', '**/*.test.ts', 'apps/node/src/process/run-command.ts'];
 const tests = ['**/*.test.ts', '**/test/**/*.ts'];
 
+/** Besides the long tests, these may use the real time. */
+const testsOnRealTime = [
+  '**/*.slow.ts',
+  // These test the real clock and timers, or the ban on them.
+  'benchmarks/**',
+  'packages/client/src/transport/system.adapter.test.ts',
+  'packages/simulator/test/real-world.test.ts',
+  // These wait for the storage engine or for a process, and set no deadline.
+  'packages/storage/**',
+  'packages/replication/src/purge/purger.test.ts',
+  'apps/cli/**',
+  // OpenSSL and Redis judge the dates that these fixtures make.
+  'packages/streams/test/make-certificate.ts',
+  'apps/redis/test/random-commands.ts',
+];
+
+/** This covers the worst case of `no-floating-promises`, which is an assertion that the test does not wait for. */
+const unawaitedAssertion = {
+  selector:
+    'ExpressionStatement > CallExpression > MemberExpression.callee Identifier.property[name=/^(rejects|resolves)$/]',
+  message: 'Await this assertion, or the test may end before it fails.',
+};
+
 /** With `KV_LINT_QUICK=1`, tests are linted without the slow rules that need types. */
 const testsWithoutTypes = {
   files: tests,
   extends: [tseslint.configs.disableTypeChecked],
   linterOptions: { reportUnusedDisableDirectives: 'off' },
-  rules: {
-    // This covers the worst case of `no-floating-promises`, which is an assertion that the test does not wait for.
-    'no-restricted-syntax': [
-      'error',
-      {
-        selector:
-          'ExpressionStatement > CallExpression > MemberExpression.callee Identifier.property[name=/^(rejects|resolves)$/]',
-        message: 'Await this assertion, or the test may end before it fails.',
-      },
-    ],
-  },
+  rules: { 'no-restricted-syntax': ['error', unawaitedAssertion] },
 };
 
 /** These functions of banned modules are deterministic, and do no I/O. */
@@ -83,7 +97,13 @@ export default tseslint.config(
   },
   { files: tests, rules: { 'max-lines-per-function': 'off' } },
   process.env.KV_LINT_QUICK === '1' ? testsWithoutTypes : {},
+  {
+    files: [...tests, '**/*.test.mjs'],
+    ignores: [...longTests.map((path) => path.replace(/\/$/, '/**')), ...testsOnRealTime],
+    rules: { 'no-restricted-syntax': ['error', unawaitedAssertion, ...realTimeInTests] },
+  },
   { files: sources, ignores: edges, rules: portsOnly },
+  { files: ['apps/redis/src/**/*.ts'], ignores: edges, rules: timeFromPorts },
   ...importDirection,
   {
     // In an app, `importDirection` replaces the ban on modules. The simulator runs this app, so a second rule restores the ban.

@@ -59,6 +59,41 @@ export const portsOnly = {
   ...restrictedImports(modules),
 };
 
+const isAboutTime = ({ name, message }) =>
+  [clock, timers].includes(message) && !['setImmediate', 'queueMicrotask'].includes(name);
+
+const realTimerImport =
+  'ImportDeclaration[source.value=/^(node:)?timers/] > :matches(ImportDefaultSpecifier, ImportNamespaceSpecifier, [imported.name=/^set(Timeout|Interval)$/])';
+
+/** The gateway owns its sockets, but its tests must be able to replace the time. */
+export const timeFromPorts = {
+  'no-restricted-globals': ['error', { checkGlobalObject: true, globals: globals.filter(isAboutTime) }],
+  'no-restricted-properties': ['error', ...properties.filter(isAboutTime)],
+  'no-restricted-syntax': [
+    'error',
+    ...syntax.filter(isAboutTime),
+    { selector: realTimerImport, message: timers },
+  ],
+};
+
+/** These are the entries of `no-restricted-syntax` for quick tests. */
+export const realTimeInTests = [
+  ...[
+    realTimerImport,
+    'CallExpression[callee.name=/^(set(Timeout|Interval)|system(Clock|Timers|Ports))$/]',
+    "MemberExpression[object.name='globalThis'][property.name=/^set(Timeout|Interval)$/]",
+    "MemberExpression[object.name='AbortSignal'][property.name='timeout']",
+    "MemberExpression[object.name=/^(Date|performance)$/][property.name='now']",
+  ].map((selector) => ({
+    selector,
+    message: 'On real time a test fails by chance. Use `ticking` or the manual timers of @kv/testing.',
+  })),
+  {
+    selector: "CallExpression[callee.name='testCluster']:not(:has(Property[key.name='time']))",
+    message: "On real time a test fails by chance. Pass `time: 'ticking'`.",
+  },
+];
+
 /** Arrows point down only. A package that is not listed may not be imported. */
 const mayImport = {
   'packages/errors': [],

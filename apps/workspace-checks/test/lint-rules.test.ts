@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import { Linter } from 'eslint';
 
-import { importDirection, portsOnly } from '../../../scripts/lint/rules.mjs';
+import { importDirection, portsOnly, realTimeInTests } from '../../../scripts/lint/rules.mjs';
 
 const linter = new Linter();
 
@@ -45,6 +45,23 @@ describe('the ban on what is nondeterministic', () => {
 
   it('leaves alone what is determined', () => {
     expect(complaints('new Date(0); Math.max(1, 2); clock.now();')).toEqual([]);
+  });
+});
+
+describe('the ban on real time in quick tests', () => {
+  it.each([
+    ['setTimeout(f, 1)', 1],
+    ["import { setTimeout as sleep } from 'node:timers/promises';", 1],
+    ['AbortSignal.timeout(1)', 1],
+    ['Date.now()', 1],
+    ['systemTimers()', 1],
+    ['testCluster({ nodes: 3 })', 1],
+    ["testCluster({ time: 'ticking' })", 0],
+    ["import { setImmediate } from 'node:timers/promises';", 0],
+  ])('%s gets %i complaints', (code, count) => {
+    expect(
+      linter.verify(code, [{ rules: { 'no-restricted-syntax': ['error', ...realTimeInTests] } }]),
+    ).toHaveLength(count);
   });
 });
 
