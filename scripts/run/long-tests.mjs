@@ -1,6 +1,6 @@
 /**
  * The test files of `npm run test:long`, each given by the start of its path. `npm test` runs all the others, so a new file is
- * quick until it is listed here. A file belongs here if it takes more than about five seconds, and a quick test shows its feature.
+ * quick until it is listed here. A file belongs here if it takes more than about three seconds, and a quick test shows its feature.
  */
 export const longTests = [
   // These start real nodes: upgrades, deploy files, the browser, and faults.
@@ -33,8 +33,36 @@ export const longTests = [
   'packages/storage/test/large-checkpoint.test.ts',
   'packages/storage/test/log-corruption.test.ts',
 
+  // These go through many cases of one feature.
+  'apps/node/test/access-matrix.test.ts',
+  'apps/node/test/eviction.test.ts',
+  'apps/node/test/exports.test.ts',
+  'apps/node/test/groups.test.ts',
+  'apps/node/test/grpc-resets.test.ts',
+  'apps/node/test/grpc.test.ts',
+  'apps/node/test/moves.test.ts',
+  'apps/redis/test/contention.test.ts',
+  'apps/redis/test/databases.test.ts',
+  'apps/redis/test/joining.test.ts',
+  'apps/redis/test/order.test.ts',
+  'apps/redis/test/refusals.test.ts',
+  'apps/redis/test/several-keys.test.ts',
+  'apps/redis/test/undeclared-keys.test.ts',
+  'apps/redis/test/users.test.ts',
+  'packages/replication/test/large-values.test.ts',
+  'packages/storage/test/expired-records.test.ts',
+  'packages/storage/test/files.test.ts',
+  'packages/storage/test/log-cut.test.ts',
+  'packages/storage/test/log-end.test.ts',
+  'packages/storage/test/model.test.ts',
+  'packages/storage/test/paced-checkpoint.test.ts',
+  'packages/streams/test/frame-socket.test.ts',
+
   // This tries each fault of a connection at each step of a stream.
   'packages/streams/test/faults.test.ts',
+
+  // This needs the real time.
+  'packages/simulator/test/expiry-date.test.ts',
 
   // These run many seeds of the simulator, or long ones.
   'packages/simulator/src/runner/liveness.test.ts',
@@ -48,12 +76,10 @@ export const longTests = [
   'packages/simulator/test/large-clusters.test.ts',
   'packages/simulator/test/same-modules.test.ts',
   'packages/simulator/test/scenarios.test.ts',
+  'packages/simulator/test/sick-nodes.test.ts',
+  'packages/simulator/test/stuck-operations.test.ts',
   'packages/simulator/test/watchdog.test.ts',
 ];
 
-/** These stay in `npm test` although their folder is long: two clusters of real processes, in one of which a node is killed, and TLS. */
-export const quickExceptions = [
-  'apps/local-cluster/test/basic-operations.test.ts',
-  'apps/local-cluster/test/read-repair.test.ts',
-  'apps/local-cluster/test/tls.test.ts',
-];
+/** This stays in `npm test` although its folder is long: three real processes, one of which is killed. */
+export const quickExceptions = ['apps/local-cluster/test/basic-operations.test.ts'];
