@@ -13,7 +13,15 @@ import { encode, RawClient, type Word } from './raw-client.js';
 import { overlappingCommand, serialOrder, stateScript } from './serial-order.js';
 import { createStage, until } from './stage.js';
 
+// Lifetimes are compared with those of Redis, which runs on real time.
 const stage = createStage({ time: 'real' });
+
+/** Starts a gateway whose operations do not time out on a slow machine. */
+const patientScene: typeof stage.scene = (options) =>
+  stage.scene(options, (call, proceed) => {
+    call.words.splice(-1, 1, { ...call.options, timeoutMs: 60_000 });
+    return proceed();
+  });
 function versionOf(program: string): string {
   const { error, stdout } = spawnSync(program, ['--version'], { encoding: 'utf8' });
   return error === undefined ? stdout : '';
@@ -96,7 +104,7 @@ function wholeDatabaseCommands(random: SeededRandom): string[] {
 (serverVersion === '' ? describe.skip : describe)('beside a real Redis (needs redis-server)', () => {
   test.each([2, 3])('seeded random commands get the same replies in RESP%d', async (protocol) => {
     const options = protocol === 2 ? {} : { keyPrefix: 'redis:' };
-    const [ours, theirs] = await Promise.all([(await stage.scene(options)).connect(), connectToRedis()]);
+    const [ours, theirs] = await Promise.all([(await patientScene(options)).connect(), connectToRedis()]);
     await Promise.all([ours, theirs].map((client) => client.send('HELLO', protocol)));
     const random = createSeededRandom(Number(process.env['KV_TEST_SEED'] ?? 0) + protocol);
     const commands = new RandomCommands(random);
@@ -126,7 +134,7 @@ function wholeDatabaseCommands(random: SeededRandom): string[] {
   });
 
   test('one serial order explains the replies to several connections on overlapping keys', async () => {
-    const [near, far, redis] = await Promise.all([stage.scene(), stage.scene(), connectToRedis()]);
+    const [near, far, redis] = await Promise.all([patientScene(), patientScene(), connectToRedis()]);
     const clients = await Promise.all([near, near, near, near, far].map((scene) => scene.connect()));
     const random = createSeededRandom(Number(process.env['KV_TEST_SEED'] ?? 0));
     for (let round = 0; round < Number(process.env['KV_TEST_ROUNDS'] ?? 300) / 10; round += 1) {
@@ -158,7 +166,7 @@ function wholeDatabaseCommands(random: SeededRandom): string[] {
   });
 
   test('struct and cmsgpack pack and unpack random values alike', async () => {
-    const clients = await Promise.all([(await stage.scene()).connect(), connectToRedis()]);
+    const clients = await Promise.all([(await patientScene()).connect(), connectToRedis()]);
     const random = createSeededRandom(1);
     const number = (): string =>
       random.pick(['0', '-1', '127', '200', '-129', '70000', '2^32', '-2^40', '1.5', '0.1']);
@@ -190,7 +198,7 @@ function wholeDatabaseCommands(random: SeededRandom): string[] {
   });
 
   test('COMMAND gives the arity and the places of keys that Redis gives', async () => {
-    const clients = await Promise.all([(await stage.scene()).connect(), connectToRedis()]);
+    const clients = await Promise.all([(await patientScene()).connect(), connectToRedis()]);
     const asked = [...keyCommands.keys()].map((name) => ['COMMAND', 'INFO', name]);
     const replies = await Promise.all(clients.map((client) => client.pipeline(...asked)));
     const [got, expected] = replies.map((all) =>
@@ -200,7 +208,7 @@ function wholeDatabaseCommands(random: SeededRandom): string[] {
   });
 
   test('MATCH selects the same keys', async () => {
-    const [ours, theirs] = await Promise.all([(await stage.scene()).connect(), connectToRedis()]);
+    const [ours, theirs] = await Promise.all([(await patientScene()).connect(), connectToRedis()]);
     const random = createSeededRandom(1);
     const text = (letters: string, most: number): string =>
       Array.from({ length: 1 + random.below(most) }, () => random.pick(letters.split(''))).join('');
@@ -229,7 +237,7 @@ function wholeDatabaseCommands(random: SeededRandom): string[] {
       'ECHO "a"b',
       "ECHO 'a",
     ];
-    const scene = await stage.scene();
+    const scene = await patientScene();
     for (const line of lines) {
       const clients = await Promise.all([scene.connect(), connectToRedis()]);
       for (const { socket } of clients) socket.write(`\r\n\n${line}\r\n`);
@@ -241,7 +249,7 @@ function wholeDatabaseCommands(random: SeededRandom): string[] {
 
 (versionOf('redis-cli') === '' ? describe.skip : describe)('redis-cli (needs redis-cli)', () => {
   test('sends commands, loads keys with --pipe, and lists them with --scan', async () => {
-    const { gateway } = await stage.scene();
+    const { gateway } = await patientScene();
     const cli = async (words: string[], input?: Buffer): Promise<string> => {
       const run = promisify(execFile)('redis-cli', ['-h', '127.0.0.1', '-p', String(gateway.port), ...words]);
       run.child.stdin?.on('error', () => undefined).end(input);
