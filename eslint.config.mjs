@@ -18,7 +18,7 @@ const testsOnRealTime = [
   'benchmarks/**',
   'packages/client/src/transport/system.adapter.test.ts',
   'packages/simulator/test/real-world.test.ts',
-  // These wait for the storage engine or for a process, and set no deadline.
+  // These wait for the storage engine or for a process, and reach no cluster with its fixed time bounds.
   'packages/storage/**',
   'packages/replication/src/purge/purger.test.ts',
   'apps/cli/**',

@@ -221,7 +221,9 @@ describe.each<[string, () => Store | Promise<Store>]>([
     ['has', { ifAbsent: true }],
   ])('tx.%s refuses %p', async (method, options) => {
     await store.put('kept', 1);
-    const run = store.transaction((tx): unknown => Reflect.apply(tx[method], tx, ['kept', options]));
+    const run = store.transaction((tx): unknown =>
+      Reflect.apply(tx[method].bind(tx), undefined, ['kept', options]),
+    );
     await expect(run).rejects.toMatchObject(refusal(Object.keys(options)[0]!));
     expect(await store.get('kept')).toBe(1);
   });
