@@ -291,6 +291,9 @@ export const removalPauseMs = 40;
 /** Purging examines this many records in one turn of the event loop, which takes less than a millisecond. */
 export const purgeSliceRecords = 2_048;
 
+/** Up to this share of the partitions is purged through the index. For more, one walk through all memory is faster. */
+export const purgeByIndexShareMax = 1 / 8;
+
 /** Purging prefetches this many records at a time. More would not stay in the CPU caches. */
 export const purgeStepRecords = 256;
 

@@ -1,12 +1,15 @@
 import { afterEach, describe, expect, it } from '@jest/globals';
+import { type Timestamp, zeroTimestamp } from '@kv/hlc';
 import { createMemoryFileSystem } from '@kv/testing';
 
 import type { LocalEngine } from '../src/engine/local-engine.js';
 import { Cleaner } from '../src/memory/cleaner.js';
+import { ExpirySweep } from '../src/memory/expiry-sweep.js';
 import { allHashes } from '../src/memory/index/hash-range.js';
 import { KeyOrders } from '../src/memory/key-order/key-orders.js';
 import { Segment } from '../src/memory/records/segment.js';
 import { SegmentedMemory } from '../src/memory/segmented-memory.js';
+import { takeRoundDigests } from '../src/purge/round-digest.js';
 import { tombstoneFlag } from '../src/record/record-layout.js';
 import { bytesOf, openOn, textOf } from './engine-harness.js';
 
@@ -114,6 +117,29 @@ describe('the order of all keys', () => {
     const expected = [...present].sort((a, b) => a - b).map(keyOf);
     expect(Array.from(order.keys().from(undefined, { after: false }), textOf).join()).toBe(expected.join());
   });
+});
+
+it('the digests of a purge round are of its beginning, although records are moved and lose their values', async () => {
+  const memory = new SegmentedMemory({ partitions: 1, retainTombstones: true, logged: false });
+  const [cleaner, sweep] = [new Cleaner(memory), new ExpirySweep(memory)];
+  let writes = 0;
+  const write = (count: number) => {
+    for (const end = writes + count; writes < end; writes += 1)
+      memory.put(keyOf((Math.imul(writes, 0x9e3779b1) >>> 8) % 15_000), value, writes + 1, writes % 20, 0);
+  };
+  write(20_000);
+  const floors = { floor: 18_000 as Timestamp, purgedBelow: [zeroTimestamp] };
+  const calm = await takeRoundDigests(memory, floors, () => Promise.resolve());
+  let nowMs = 0;
+  const busy = await takeRoundDigests(memory, floors, () => {
+    const limits = { durableUpTo: memory.appended, nowMs: (nowMs += 1), eager: true, bytesMax: 100_000 };
+    write(300);
+    sweep.sweep(limits);
+    cleaner.clean(limits);
+    return Promise.resolve();
+  });
+  expect(memory.tombstones).toBeGreaterThan(100);
+  expect(busy).toEqual(calm);
 });
 
 it('pages in hash order copy an engine, whose index has its final size after the first', async () => {

@@ -142,6 +142,7 @@ export class Cleaner {
     victim.markDead(offset);
     victim.liveBytes -= length;
     to.liveBytes += length;
+    if (index === this.#memory.index) this.#memory.observers.tellMoved(location, locationOf(to, at));
   }
 }
 

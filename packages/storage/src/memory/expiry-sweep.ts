@@ -1,5 +1,5 @@
 import type { CleaningLimits } from './cleaner.js';
-import { expiryAt, isRemainderAt, keyHashWord } from './records/record-words.js';
+import { expiryAt, isRemainderAt } from './records/record-words.js';
 import { locationOf, type Segment } from './records/segment.js';
 import type { SegmentedMemory } from './segmented-memory.js';
 
@@ -69,7 +69,6 @@ export class ExpirySweep {
     const expiresAtMs = expiryAt(words, offset >>> 2);
     if (expiresAtMs === 0 || isRemainderAt(words, offset >>> 2)) return;
     const location = locationOf(segment, offset);
-    if (this.#memory.entryOf(words[(offset >>> 2) + keyHashWord]!, location) === undefined) return;
     if (expiresAtMs > nowMs) segment.noteExpiry(offset);
     else if (!this.#memory.retainTombstones) this.#memory.forget(location);
     // A record that the log has not written yet is left for the next sweep.

@@ -7,6 +7,8 @@ export interface KeyObserver {
   changed(previous: number, next: number): void;
   /** Is called when an expired record has lost its value but is otherwise the same. */
   valueDropped?(location: number): void;
+  /** Is called when a record has got another location, by cleaning or by losing its value. */
+  moved?(from: number, to: number): void;
 }
 
 /** The list of observers. It is nearly always empty, and then costs nearly nothing. */
@@ -24,6 +26,11 @@ export class KeyObservers {
   tell(previous: number, next: number): void {
     const observers = this.#observers;
     for (let index = 0; index < observers.length; index += 1) observers[index]!.changed(previous, next);
+  }
+
+  tellMoved(from: number, to: number): void {
+    const observers = this.#observers;
+    for (let index = 0; index < observers.length; index += 1) observers[index]!.moved?.(from, to);
   }
 
   tellValueDropped(location: number): void {

@@ -74,7 +74,7 @@ interface Offered {
  *
  * **Invariants**
  *
- * 1. The index points at exactly one record of each key it knows, the newest taken in, and at nothing else.
+ * 1. The index points at exactly one record of each key it knows, the newest taken in, and at nothing else. All others are marked dead.
  * 2. Below `usedBytes`, a segment is records and marked gaps, without a byte between.
  * 3. `liveBytes` of a segment are those of its records that the index points at, and of its promises that theirs does.
  * 4. A record that was written is never changed. Memory is reused only of segments that are not held, whose records nobody
@@ -371,6 +371,7 @@ export class SegmentedMemory extends ReadableMemory implements RecordMemory {
     this.space.receive(to, length);
     this.#live.remove(segment, record << 2);
     this.#live.add(to, offset);
+    this.observers.tellMoved(location, locationOf(to, offset));
     this.observers.tellValueDropped(locationOf(to, offset));
   }
 

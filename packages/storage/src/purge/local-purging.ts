@@ -1,14 +1,16 @@
 import { type Timestamp, zeroTimestamp } from '@kv/hlc';
 
-import { purgeSliceRecords, purgeStepRecords } from '../limits.js';
+import { purgeByIndexShareMax, purgeSliceRecords, purgeStepRecords } from '../limits.js';
 import { OneAtATime } from '../log/one-at-a-time.js';
 import type { WriteAheadLog } from '../log/write-ahead-log.js';
 import { hashesOfPartition } from '../memory/index/hash-range.js';
 import { locationsIn } from '../memory/index/locations-in.js';
 import type { ReadableMemory } from '../memory/readable-memory.js';
-import { timestampAt } from '../memory/records/record-words.js';
+import { keyHashWord, timestampAt } from '../memory/records/record-words.js';
 import { wordOf } from '../memory/records/segment.js';
+import { SegmentWalk } from '../memory/records/segment-walk.js';
 import type { SegmentedMemory } from '../memory/segmented-memory.js';
+import { partitionOfHash } from '../record/record.js';
 import type { PurgeFloors } from '../recovery/manifest.js';
 import type { Checkpoints } from '../checkpoint/checkpoints.js';
 import { isPurgedAt } from './is-purged.js';
@@ -143,15 +145,28 @@ export class LocalPurging implements Purging {
   }
 
   async #free(isChosen: (partition: number) => boolean): Promise<void> {
-    const { memory } = this.#parts;
-    const { promises } = memory;
-    for (const [partition, below] of this.#flushed.entries()) {
-      if (!isChosen(partition)) continue;
-      // Promises go first: one whose record went before it would count as open meanwhile.
+    const { memory, betweenSlices } = this.#parts;
+    const { promises, partitions } = memory;
+    const chosen = [...this.#flushed.keys()].filter(isChosen);
+    const floors = this.#flushed.map((below, partition) => (isChosen(partition) ? below : zeroTimestamp));
+    // Promises go first: one whose record went before it would count as open meanwhile.
+    for (const partition of chosen) {
       await this.#walk(promises, partition, (location) => {
-        if (timestampAt(promises.wordsAt(location), wordOf(location)) < below) promises.forget(location);
+        if (timestampAt(promises.wordsAt(location), wordOf(location)) < floors[partition]!)
+          promises.forget(location);
       });
-      await this.#walk(memory, partition, (location) => this.#freeIfPurged(location, below));
+    }
+    const free = (location: number): void => this.#freeIfPurged(location, floors);
+    if (chosen.length <= partitions * purgeByIndexShareMax) {
+      for (const partition of chosen) await this.#walk(memory, partition, free);
+      return;
+    }
+    const entriesEach = memory.entries / partitions;
+    const walk = new SegmentWalk(memory.space, free);
+    while (walk.step(purgeSliceRecords)) await betweenSlices();
+    for (const partition of chosen) {
+      memory.shrink(partition);
+      if (this.#endsSlice(entriesEach)) await betweenSlices();
     }
   }
 
@@ -162,12 +177,16 @@ export class LocalPurging implements Purging {
       const { locations, rest } = locationsIn(kept, range, purgeStepRecords);
       for (const location of locations) visit(location);
       range = rest;
-      this.#visited += locations.length;
-      if (this.#visited < purgeSliceRecords) continue;
-      this.#visited = 0;
-      await betweenSlices();
+      if (this.#endsSlice(locations.length)) await betweenSlices();
     }
     kept.shrink(partition);
+  }
+
+  #endsSlice(records: number): boolean {
+    this.#visited += records;
+    if (this.#visited < purgeSliceRecords) return false;
+    this.#visited = 0;
+    return true;
   }
 
   #discard(kept: Kept, location: number): void {
@@ -175,9 +194,14 @@ export class LocalPurging implements Purging {
     this.#discards += 1;
   }
 
-  #freeIfPurged(location: number, below: Timestamp): void {
+  #freeIfPurged(location: number, floors: readonly Timestamp[]): void {
     const { memory } = this.#parts;
-    if (!isPurgedAt(memory.wordsAt(location), wordOf(location), below)) return;
+    const words = memory.wordsAt(location);
+    const record = wordOf(location);
+    if (
+      !isPurgedAt(words, record, floors[partitionOfHash(words[record + keyHashWord]! >>> 0, floors.length)]!)
+    )
+      return;
     memory.forget(location);
     this.purgedRecords += 1;
   }

@@ -1,9 +1,7 @@
 import type { Timestamp } from '@kv/hlc';
 
-import { purgeSliceRecords, purgeStepRecords } from '../limits.js';
+import { purgeSliceRecords } from '../limits.js';
 import { secondHashAt } from '../memory/digests.js';
-import { allHashes } from '../memory/index/hash-range.js';
-import { locationsIn } from '../memory/index/locations-in.js';
 import type { KeyObserver } from '../memory/key-observers.js';
 import {
   hasIntentAt,
@@ -14,6 +12,7 @@ import {
   wholeChecksumAt,
 } from '../memory/records/record-words.js';
 import { wordOf } from '../memory/records/segment.js';
+import { SegmentWalk } from '../memory/records/segment-walk.js';
 import type { SegmentedMemory } from '../memory/segmented-memory.js';
 import { partitionOfHash } from '../record/record.js';
 import { isPurgedAt } from './is-purged.js';
@@ -49,36 +48,35 @@ class DigestWalk implements KeyObserver {
   readonly leftovers: Uint8Array[] = [];
   readonly #memory: SegmentedMemory;
   readonly #floors: Floors;
-  #ahead = allHashes;
+  readonly #walk: SegmentWalk;
 
   constructor(memory: SegmentedMemory, floors: Floors) {
     const { partitions } = memory;
     this.digests = { below: new Uint32Array(2 * partitions), newerKeys: new Uint32Array(partitions) };
     this.#memory = memory;
     this.#floors = floors;
+    this.#walk = new SegmentWalk(memory.space, (location) => this.#add(location, 1));
   }
 
   /** @returns whether there is more to do */
   step(): boolean {
-    for (let visited = 0; visited < purgeSliceRecords; visited += purgeStepRecords) {
-      const { locations, rest } = locationsIn(this.#memory, this.#ahead, purgeStepRecords);
-      for (const location of locations) this.#addIfAhead(location, 1);
-      this.#ahead = rest;
-      if (rest.first > rest.last) return false;
-    }
-    return true;
+    return this.#walk.step(purgeSliceRecords);
   }
 
+  /** A new location is always ahead of the walk, because records are only added at the ends of segments. */
   changed(previous: number, next: number): void {
-    if (previous !== 0) this.#addIfAhead(previous, 1);
-    if (next !== 0) this.#addIfAhead(next, -1);
+    if (previous !== 0 && this.#walk.isAhead(previous)) this.#add(previous, 1);
+    if (next !== 0) this.#add(next, -1);
   }
 
-  #addIfAhead(location: number, sign: 1 | -1): void {
+  moved(from: number, to: number): void {
+    this.changed(from, to);
+  }
+
+  #add(location: number, sign: 1 | -1): void {
     const words = this.#memory.wordsAt(location);
     const record = wordOf(location);
     const keyHash = words[record + keyHashWord]! >>> 0;
-    if (keyHash < this.#ahead.first) return;
     const partition = partitionOfHash(keyHash, this.#memory.partitions);
     const { below, newerKeys } = this.digests;
     if (timestampAt(words, record) >= this.#floors.floor) newerKeys[partition]! += sign * spread(keyHash);

@@ -78,6 +78,21 @@ describe('sorting keys', () => {
 });
 
 describe('ordered keys', () => {
+  it.each([
+    [0, 1_000],
+    [500, 1_500],
+    [1_000, 2_000],
+    [0, 2_000],
+  ])('take back the keys %d to %d after their blocks have gone', (from, to) => {
+    const list = new OrderedKeys();
+    const all = Array.from({ length: 2_000 }, (_, index) => index);
+    for (const number of all) list.push(list.arena.add(keyOf(number)));
+    for (const number of all.slice(from, to)) list.delete(keyOf(number));
+    expect(list.size).toBe(all.length - (to - from));
+    for (const number of all) list.insert(keyOf((number * 7_919) % all.length));
+    expect(Array.from(list.from(undefined, { after: false }), numberOf)).toEqual(all);
+  });
+
   it('hold what a sorted set holds', () => {
     const steps = fc.array(fc.tuple(fc.boolean(), fc.nat(1500)), { maxLength: 3000, size: 'max' });
     fc.assert(

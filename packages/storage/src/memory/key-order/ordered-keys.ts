@@ -7,6 +7,12 @@ import { KeyArena } from './key-arena.js';
 export class OrderedKeys {
   readonly arena: KeyArena;
   #blocks: Block[] = [];
+  /**
+   * The separator `n` is above all keys of block `n`, and not above any of the next. Separators have an arena of their own, which stays in
+   * the CPU's cache. The blocks' first keys would cost several cache misses at each step of a search.
+   */
+  readonly #separators: number[] = [];
+  readonly #separatorArena = new KeyArena();
   #size = 0;
 
   constructor(arena = new KeyArena()) {
@@ -21,13 +27,16 @@ export class OrderedKeys {
     // Where there are many blocks, nearly all have grown to the full size.
     const refs =
       this.#blocks.length === 1 ? this.#blocks[0]!.refs.length : this.#blocks.length * blockKeysMax;
-    return this.arena.bytes + refs * 4 + this.#blocks.length * blockObjectBytes;
+    return this.arena.bytes + this.#separatorArena.bytes + refs * 4 + this.#blocks.length * blockObjectBytes;
   }
 
   /** Appends a key that is already in the arena and sorts after all others. */
   push(ref: number): void {
     let block = this.#blocks.at(-1);
-    if (block === undefined || block.count >= blockKeysFilled) this.#blocks.push((block = emptyBlock()));
+    if (block === undefined || block.count >= blockKeysFilled) {
+      if (block !== undefined) this.#separators.push(this.arena.copyTo(this.#separatorArena, ref));
+      this.#blocks.push((block = emptyBlock()));
+    }
     makeRoom(block);
     block.refs[block.count] = ref;
     block.count += 1;
@@ -59,7 +68,10 @@ export class OrderedKeys {
     block.refs.copyWithin(place.index, place.index + 1, block.count);
     block.count -= 1;
     this.#size -= 1;
-    if (block.count === 0) this.#blocks.splice(place.block, 1);
+    if (block.count > 0) return;
+    this.#blocks.splice(place.block, 1);
+    for (const separator of this.#separators.splice(Math.max(0, place.block - 1), 1))
+      this.#separatorArena.remove(separator);
   }
 
   /**
@@ -106,10 +118,9 @@ export class OrderedKeys {
   #lowerBound(key: Uint8Array): Place {
     let low = 0;
     let high = this.#blocks.length - 1;
-    // The last block that begins at or below it, or the first.
     while (low < high) {
       const middle = (low + high + 1) >>> 1;
-      if (this.arena.compare(this.#blocks[middle]!.refs[0]!, key) <= 0) low = middle;
+      if (this.#separatorArena.compare(this.#separators[middle - 1]!, key) <= 0) low = middle;
       else high = middle - 1;
     }
     const block = this.#blocks[low];
@@ -131,6 +142,7 @@ export class OrderedKeys {
     second.refs.set(block.refs.subarray(half, block.count));
     block.count = half;
     this.#blocks.splice(at + 1, 0, second);
+    this.#separators.splice(at, 0, this.arena.copyTo(this.#separatorArena, second.refs[0]!));
   }
 }
 

@@ -4,7 +4,7 @@ import type { Slices } from './walk-keys.js';
 /**
  * Passes each distinct key to `emit`, in the order of their bytes. It reorders `refs`.
  *
- * This is three-way radix quicksort ("Fast Algorithms for Sorting and Searching Strings", Bentley and Sedgewick, 1997). A digit is six
+ * This is radix quicksort ("Fast Algorithms for Sorting and Searching Strings", Bentley and Sedgewick, 1997). A digit is six
  * bytes, and is cached beside the key's reference. So a key costs a cache miss for each digit that tells it from others, and none for a
  * comparison.
  */
@@ -20,7 +20,7 @@ interface Part {
   readonly high: number;
   /** The number of leading bytes that all its keys are known to share. */
   depth: number;
-  pass: 'skip' | 'load' | 'split';
+  pass: 'skip' | 'load' | 'split' | 'split equal';
   at: number;
 }
 
@@ -33,9 +33,8 @@ class KeySort {
   readonly #parts: Part[] = [];
   #sharedBytes = 0;
   #pivot = 0;
-  /** During a split, the digits before `#less` are below the pivot, and those from `#greater` on are above it. */
+  /** During a split, the digits before this index are below the pivot. */
   #less = 0;
-  #greater = 0;
   #pivotShare = 0;
 
   constructor(arena: KeyArena, refs: Uint32Array, emit: (ref: number) => void) {
@@ -52,11 +51,12 @@ class KeySort {
     for (let work = 0; work < workPerSlice && parts.length > 0;) {
       const part = parts[parts.length - 1]!;
       const count = Math.min(part.high - part.at, keysPerStep);
+      work += part.pass === 'skip' || part.pass === 'load' ? count * workPerMiss : count;
       if (part.high - part.low === 1) this.#emit(this.#refs[parts.pop()!.low]!);
       else if (part.pass === 'skip') this.#skip(part, count);
       else if (part.pass === 'load') this.#load(part, count);
+      else if (part.high - part.low <= insertedMax) this.#insert(part);
       else this.#split(part, count);
-      work += part.pass === 'split' ? count + workPerMiss : count * workPerMiss;
     }
     return parts.length > 0;
   }
@@ -82,53 +82,75 @@ class KeySort {
     part.at = part.low;
   }
 
+  /** Moves the digits below a pivot to the front. If there are none, a second pass moves those that equal it. */
   #split(part: Part, count: number): void {
-    const { low, high, depth } = part;
+    const { low, high, depth, pass } = part;
+    const refs = this.#refs;
     const digits = this.#digits;
     if (part.at === low) {
       // The pivot's place is scattered, because keys are often written in order, or in several ordered runs.
       this.#pivotShare = (this.#pivotShare + 0.618_033_988_749) % 1;
-      this.#pivot = digits[low + Math.floor(this.#pivotShare * (high - low))]!;
+      this.#pivot =
+        pass === 'split' ? digits[low + Math.floor(this.#pivotShare * (high - low))]! : this.#pivot + 1;
       this.#less = low;
-      this.#greater = high;
     }
     const pivot = this.#pivot;
     let less = this.#less;
-    let greater = this.#greater;
-    for (let index = part.at - (high - greater), left = count; left > 0; left -= 1) {
-      if (digits[index]! < pivot) this.#swap(index++, less++);
-      else if (digits[index]! > pivot) this.#swap(index, --greater);
-      else index += 1;
+    // Every key is swapped, because a branch that the CPU cannot predict costs more than that.
+    for (let index = part.at, end = index + count; index < end; index += 1) {
+      const digit = digits[index]!;
+      const ref = refs[index]!;
+      digits[index] = digits[less]!;
+      refs[index] = refs[less]!;
+      digits[less] = digit;
+      refs[less] = ref;
+      less += Number(digit < pivot);
     }
     this.#less = less;
-    this.#greater = greater;
     part.at += count;
     if (part.at < high) return;
-    // Keys that end within the same digit are the same key.
-    const isOneKey = greater - less === 1 || this.#arena.lengthOf(this.#refs[less]!) < depth + digitBytes;
     this.#parts.pop();
-    this.#push(greater, high, depth, 'split');
-    this.#push(less, isOneKey ? less + 1 : greater, depth + digitBytes, 'skip');
-    this.#push(low, less, depth, 'split');
+    this.#push(less, high, depth, less === low ? 'split equal' : 'split');
+    if (pass === 'split') this.#push(low, less, depth, 'split');
+    else this.#pushEqual(low, less, depth);
+  }
+
+  /** Orders the digits of a short part by insertion sort. */
+  #insert({ low, high, depth }: Part): void {
+    const refs = this.#refs;
+    const digits = this.#digits;
+    for (let index = low + 1; index < high; index += 1) {
+      const digit = digits[index]!;
+      const ref = refs[index]!;
+      let at = index;
+      for (; at > low && digits[at - 1]! > digit; at -= 1) {
+        digits[at] = digits[at - 1]!;
+        refs[at] = refs[at - 1]!;
+      }
+      digits[at] = digit;
+      refs[at] = ref;
+    }
+    this.#parts.pop();
+    for (let start = high - 1, end = high; start >= low; start -= 1) {
+      if (start > low && digits[start - 1] === digits[start]) continue;
+      this.#pushEqual(start, end, depth);
+      end = start;
+    }
+  }
+
+  /** Keys with the same digit are sorted by their next one. If they end within this one, they are the same key. */
+  #pushEqual(low: number, high: number, depth: number): void {
+    const isOneKey = this.#arena.lengthOf(this.#refs[low]!) < depth + digitBytes;
+    this.#push(low, isOneKey ? low + 1 : high, depth + digitBytes, 'skip');
   }
 
   #push(low: number, high: number, depth: number, pass: Part['pass']): void {
     if (low < high) this.#parts.push({ low, high, depth, pass, at: low });
   }
-
-  #swap(a: number, b: number): void {
-    const refs = this.#refs;
-    const digits = this.#digits;
-    const ref = refs[a]!;
-    const digit = digits[a]!;
-    refs[a] = refs[b]!;
-    digits[a] = digits[b]!;
-    refs[b] = ref;
-    digits[b] = digit;
-  }
 }
 
-/** Work is counted in comparisons of digits. A slice takes a millisecond or two. */
+/** Work is counted in comparisons of digits. A slice takes about a millisecond. */
 const workPerSlice = 131_072;
-const workPerMiss = 8;
+const workPerMiss = 16;
 const keysPerStep = 2_048;
+const insertedMax = 16;

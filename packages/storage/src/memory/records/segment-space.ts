@@ -13,6 +13,8 @@ import { SpareMemory } from './spare-memory.js';
 export class SegmentSpace {
   /** The segments, indexed by slot. */
   readonly segments: (Segment | undefined)[] = [undefined];
+  /** The number of records that were appended or moved since opening. */
+  recordsAdded = 0;
   readonly #freeSlots: number[] = [];
   readonly ranges: AppendedRanges | undefined;
   #appending: Segment | undefined;
@@ -66,12 +68,13 @@ export class SegmentSpace {
     return this.#openFor(bytes);
   }
 
-  /** Commits the next `bytes` of the segment from `roomFor` as records. */
+  /** Commits the next `bytes` of the segment from `roomFor` as a record. */
   append(segment: Segment, bytes: number): void {
     if (segment.usedBytes === 0 && segment === this.#long) {
       segment.breakPosition = this.#appended;
       this.ranges?.begin(segment);
     }
+    this.recordsAdded += 1;
     segment.usedBytes += bytes;
     this.#usedBytes += bytes;
     this.#appended += bytes >>> 3;
@@ -88,6 +91,7 @@ export class SegmentSpace {
   }
 
   receive(segment: Segment, bytes: number): void {
+    this.recordsAdded += 1;
     segment.usedBytes += bytes;
     this.#usedBytes += bytes;
     if (segment !== this.#receiving) this.#seal(segment);
