@@ -149,6 +149,19 @@ describe('a first listing', () => {
   });
 });
 
+it('a listing gets through more deleted keys than one time-out allows, by empty pages', async () => {
+  const localReplica: NodeComposition['localReplica'] = (ports) => {
+    const replica = createLocalReplica(ports);
+    return { ...replica, readRange: (page) => sleep(400).then(() => replica.readRange(page)) };
+  };
+  await startWith(0, { ids: ['a'], composition: { localReplica } });
+  const { coordinator } = cluster.node('a');
+  for (let number = 100; number < 600; number += 1)
+    await coordinator.delete({ key: Buffer.from(`${number}`), consistency: 'quorum', wantPrevious: false });
+  const { entries, rest } = await list(1_000);
+  expect([entries, Buffer.from(rest!.from).toString()]).toEqual([[], '179\0']);
+});
+
 describe('a node that starts', () => {
   it.each([
     [

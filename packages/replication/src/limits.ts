@@ -38,6 +38,9 @@ export const readAheadBytesMax = 64 * 1024 * 1024;
 /** The most records that a range asks of one replica for one page. They take the replica about a millisecond. */
 export const rangePageRecordsMax = 2_048;
 
+/** After this time among deleted and expired keys, a range returns an empty page. Otherwise millions of them would outlast every retry. */
+export const rangeSkipMsMax = 500;
+
 /** A range asks for at least this many records, even if its limit is lower, because some may be deleted. */
 export const rangePageRecordsFirst = 16;
 
@@ -137,7 +140,7 @@ export const purgeFloorAgeMsMin = 500;
 /** How many times in each purge interval a member checks whether a round is due. */
 export const purgeLooksPerInterval = 4;
 
-/** A round looks at each record twice. With this rest between rounds, 40 s for a million, that takes about 2 % of a core. */
+/** A round looks at each record twice. With this rest between rounds, 40 s for a million, that takes less than 1 % of a core. */
 export const purgeRestMsPerRecord = 0.04;
 
 /**

@@ -8,9 +8,10 @@ import { KvError } from '@kv/errors';
 import { RangeRequest, WatchRequest } from '@kv/proto';
 import { boundsOfPrefix, keyBytesMax } from '@kv/replication';
 
-import { consoleLiveListsMax } from '../limits.js';
+import { consoleLiveListsMax, httpRequestMs } from '../limits.js';
 import { asBuffer } from '../messages/wire-bytes.js';
 import type { Logger } from '../ports.js';
+import { timeoutMetadataKey } from '../server/call-options.js';
 import { toldError } from '../server/told-error.js';
 import type { CallContext, KvService } from '../transport.js';
 import { fieldsOf } from './fields.js';
@@ -99,7 +100,11 @@ function listingOf(body: Buffer, context: CallContext): Listing {
 
 function pageOf(kv: Kv, { prefix, from, context }: Listing): ListedPage {
   const before = asBuffer(boundsOfPrefix(prefix).before);
-  return new ListedPage(from, (part) => kv.range(RangeRequest.create({ ...part, before }), context));
+  // A range that waits for the sort must say so before the request's connection is closed.
+  const metadata = new Map([[timeoutMetadataKey, String(httpRequestMs - 1_000)]]);
+  return new ListedPage(from, (part) =>
+    kv.range(RangeRequest.create({ ...part, before }), { ...context, metadata }),
+  );
 }
 
 async function* asText(lines: AsyncIterable<ListLine>): AsyncGenerator<string> {

@@ -6,7 +6,7 @@ import { isTimestamp, type Version } from '@kv/hlc';
 import type { CallContext } from '../transport.js';
 
 /** The header in which `@kv/client` tells, with every call, how many milliseconds the caller waits. */
-const timeoutMetadataKey = 'kv-timeout-ms';
+export const timeoutMetadataKey = 'kv-timeout-ms';
 
 /**
  * A request is answered this long before its caller gives up. So the caller learns how many replicas acknowledged, and

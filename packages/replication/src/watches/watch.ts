@@ -119,7 +119,8 @@ export class Watch {
       this.throwIfEnded();
       const { entries, rest } = await group.range(bounds, options);
       this.throwIfEnded();
-      if (entries.length > 0) yield { entries, gone: [], syncedAtMs: 0 };
+      // An empty page tells the client that the listing goes on.
+      if (entries.length > 0 || rest !== undefined) yield { entries, gone: [], syncedAtMs: 0 };
       bounds = rest;
     }
   }

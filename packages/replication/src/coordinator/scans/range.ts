@@ -1,6 +1,11 @@
 import { KvError, toKvError } from '@kv/errors';
 
-import { rangePageRecordsFirst, rangePageRecordsMax, scanPageBytesMax } from '../../limits.js';
+import {
+  rangePageRecordsFirst,
+  rangePageRecordsMax,
+  rangeSkipMsMax,
+  scanPageBytesMax,
+} from '../../limits.js';
 import type { KeyBounds, RangeOperation } from '../../messages/replica.js';
 import type { CheckedRange } from '../check-request.js';
 import type { Context } from '../context.js';
@@ -9,8 +14,7 @@ import type { MergedPage, PageRequest } from './page-request.js';
 import { fetchPage } from './page.js';
 
 /**
- * The next live records of a range, and the bounds of what follows them. There is at least one record, unless the range has
- * none left.
+ * The next live records of a range, and the bounds of what follows them. There may be no record although more follow.
  */
 export interface RangeSlice {
   readonly records: MergedPage['records'];
@@ -28,7 +32,8 @@ export async function readRange(
   options: CallOptions,
 ): Promise<RangeSlice> {
   const { clock } = context;
-  const endsAtMs = clock.monotonicMs() + (options.timeoutMs ?? Infinity);
+  const beganAtMs = clock.monotonicMs();
+  const endsAtMs = beganAtMs + (options.timeoutMs ?? Infinity);
   const { level, reverse: isReverse, isFew = false, omitValues = false, waitsForSort } = range;
   let { from, before }: Pick<KeyBounds, 'from' | 'before'> = range;
   let limit = Math.min(Math.max(range.limit, rangePageRecordsFirst), rangePageRecordsMax);
@@ -45,7 +50,7 @@ export async function readRange(
       if (isReverse) before = last;
       else from = keyBehind(last);
     }
-    if (records.length > 0 || last === undefined) {
+    if (records.length > 0 || last === undefined || clock.monotonicMs() - beganAtMs > rangeSkipMsMax) {
       const rest = last === undefined ? undefined : { from, before, reverse: isReverse };
       return { records: records.slice(0, range.limit), rest };
     }
