@@ -33,15 +33,14 @@ export function bytesField(name: string, bytes: Uint8Array): Record<string, stri
 }
 
 /** Parses a line, and ignores unknown fields. For an invalid line it throws a KvError that names the problem. */
-export function parseRecordLine(line: Uint8Array, now: () => number): RecordLine {
+export function parseRecordLine(line: Uint8Array, nowMs: number): RecordLine {
   const text = textOf(line);
   if (text === undefined) throw invalid('is not UTF-8');
   const fields = parseObject(text);
   const key = parseBytes('key', fields);
-  // Most lines have only a key and a value, and need no look at the clock.
+  // Most lines have only a key and a value.
   if (fields['value'] !== undefined && Object.keys(fields).length === 2)
     return { key, value: parseBytes('value', fields), expiresAtMs: undefined };
-  const nowMs = now();
   const expiresAtMs = parseExpiry(fields, nowMs);
   // In the output of `dump --history`, an earlier line has stored the value before this one. So an expired record must
   // delete the key.

@@ -67,7 +67,7 @@ function list(timeoutMs?: number) {
 describe('data moves in bulk', () => {
   const callsOf = (name: 'get' | 'scanPartition' | 'copyHashes') => {
     const spies = ['a', 'b'].map((id) => jest.spyOn(engines.get(id)!, name));
-    return () => spies.flatMap(({ mock }) => mock.results).length;
+    return () => spies.reduce((sum, { mock }) => sum + mock.calls.length, 0);
   };
 
   it('to an empty disk, once, without sorting or reading single keys', async () => {

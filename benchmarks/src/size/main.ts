@@ -48,7 +48,7 @@ const loadMs = await timeOf(() =>
     (started) => started < keys,
   ),
 );
-const { memoryBytes, logBytes } = await client.status();
+const { memoryBytes, logBytes } = await client.status(cluster.endpoints[0]!);
 const { residentBytes } = usageOf([cluster.nodes[0]!.pid!]);
 print(
   `load: ${seconds(loadMs)}; a node counts ${megabytes(memoryBytes)}, with ${megabytes(residentBytes)} resident and ${megabytes(logBytes)} of log`,

@@ -38,9 +38,10 @@ export async function* fetchPages(
     ? {}
     : { firstHash: hashesOfPartition(partition, engine.partitions).first };
   while (start !== undefined) {
-    const { firstHash, after }: PageStart = start;
+    const asked: PageStart = start;
+    const { firstHash, after } = asked;
     const page: Page | undefined = await pacer.run(async () => {
-      const result = isWanted() ? await askForPage(background, source, { firstHash, after }) : undefined;
+      const result = isWanted() ? await askForPage(background, source, asked) : undefined;
       return { bytes: result === undefined ? 0 : bytesIn(result), result };
     }, partition);
     if (page === undefined || !isWanted()) return yield undefined;
