@@ -73,16 +73,17 @@ describe('listings before the keys are sorted', () => {
       await engine.readRange({ prefix: bytesOf('x') }, { ...bounds, signal: AbortSignal.abort() }),
     ).toBeUndefined();
     await turns(10);
-    expect(visits.count).toBeLessThan(keys / 2);
+    expect(visits.count).toBeLessThan(keys);
   });
 
-  it('leave only the sort running when their time is over', async () => {
+  it('leave only the sort running when their time is over, however often they retry', async () => {
     const engine = await engineWith(keys);
     const visits = countVisits(engine);
-    expect(await engine.readRange({ prefix: bytesOf('x') }, { ...bounds, waitMsMax: 0 })).toBeUndefined();
+    for (let tries = 0; tries < 5; tries += 1)
+      expect(await engine.readRange({ prefix: bytesOf('x') }, { ...bounds, waitMsMax: 0 })).toBeUndefined();
     await turns(100);
     expect(await isSorted(engine)).toBe(true);
-    expect(visits.count).toBeLessThan(1.5 * keys);
+    expect(visits.count).toBeLessThan(2 * keys);
   });
 });
 

@@ -40,6 +40,8 @@ export class RangePages implements KeyOrderControl {
   readonly #waiting = new Set<WaitingRead>();
   #walk: { readonly reads: readonly WaitingRead[]; readonly slices: Slices } | undefined;
   #isSorting = false;
+  /** Is set once a search has run out of time. Its retries would fare no better, and would only delay the sort. */
+  #isSearchTooSlow = false;
   #isTurnDue = false;
   #isStopped = false;
 
@@ -91,7 +93,7 @@ export class RangePages implements KeyOrderControl {
   #search(): void {
     if (this.#walk === undefined) {
       const reads = [...this.#waiting].filter((read) => this.#isSearching(read)).slice(0, searchesPerWalkMax);
-      if (reads.length === 0) return;
+      if (reads.length === 0 || (this.#isSearchTooSlow && this.#isSorting)) return;
       this.#walk = {
         reads,
         slices: searchKeys(
@@ -117,6 +119,7 @@ export class RangePages implements KeyOrderControl {
     const { orders, clock } = this.#parts;
     const { search, bounds, endsAtMs } = read;
     const isLate = clock.monotonicMs() >= endsAtMs;
+    if (isLate && !search.isInVain) this.#isSearchTooSlow = true;
     // The sort goes on after a read has run out of time, or no retry would ever get further.
     if (bounds.isFew !== true && (search.isInVain || isLate)) this.#needOrder();
     if (orders.isWholeReady) this.#end(read, this.#sortedPage(search.range, bounds));

@@ -86,7 +86,9 @@ export class KeyOrder implements KeyObserver {
       }
       refs[count++] = arena.add(bytes, start, length);
     };
-    yield* hashes === undefined ? walkAllKeys(memory, collect) : walkHashes(memory, hashes, collect);
+    yield* hashes === undefined
+      ? walkAllKeys(memory, collectedAtOnce, collect)
+      : walkHashes(memory, hashes, collect);
     yield* sortKeys(arena, refs.subarray(0, count), (ref) => keys.push(arena.copyTo(keys.arena, ref)));
     yield* this.#catchUp();
     this.#arena = new KeyArena();
@@ -109,7 +111,8 @@ export class KeyOrder implements KeyObserver {
   }
 }
 
-/** This keeps a slice at a few milliseconds. */
+/** These keep a slice at a few milliseconds at most. */
+const collectedAtOnce = 4096;
 const caughtUpAtOnce = 1024;
 
 /** Up to this many changes, maintaining an unused order costs too little to matter. */

@@ -27,9 +27,14 @@ export function searchKeys(memory: ReadableMemory, searches: readonly KeySearch[
   const searchesOfSpans = edges.map((edge) =>
     searches.filter(({ range }) => range.holds(edge, 0, edge.length)),
   );
-  return walkAllKeys(memory, (bytes, start, length) => {
-    let span = 0;
-    for (let high = edges.length - 1; span < high;) {
+  let span = 0;
+  return walkAllKeys(memory, searchedAtOnce, (bytes, start, length) => {
+    // Most keys lie in the span of the key before them.
+    let high = span;
+    if (span > 0 && compareAt(bytes, start, length, edges[span]!) < 0) span = 0;
+    else if (span + 1 < edges.length && compareAt(bytes, start, length, edges[span + 1]!) >= 0)
+      high = edges.length - 1;
+    while (span < high) {
       const middle = (span + high + 1) >>> 1;
       if (compareAt(bytes, start, length, edges[middle]!) >= 0) span = middle;
       else high = middle - 1;
@@ -44,3 +49,6 @@ export function searchKeys(memory: ReadableMemory, searches: readonly KeySearch[
 
 /** This many keys are put in order within a millisecond. */
 const foundMax = 1_024;
+
+/** A slice takes about two milliseconds. That is twice a slice of the sort, because somebody waits for a search. */
+const searchedAtOnce = 32_768;

@@ -13,7 +13,7 @@ export type KeyVisitor = (bytes: Uint8Array, start: number, length: number) => v
 export type Slices = Generator<undefined, void>;
 
 /** Visits each key that exists when the walk ends, at least once. */
-export function* walkAllKeys(memory: ReadableMemory, visit: KeyVisitor): Slices {
+export function* walkAllKeys(memory: ReadableMemory, recordsPerSlice: number, visit: KeyVisitor): Slices {
   const walk = new SegmentWalk(memory.space, (location) => visitKeyAt(memory, location, visit));
   while (walk.step(recordsPerSlice)) yield;
 }
@@ -33,8 +33,6 @@ function visitKeyAt(memory: ReadableMemory, location: number, visit: KeyVisitor)
   const record = wordOf(location);
   visit(bytes, (record + headerWords(flagsAt(words, record))) << 2, keyBytesAt(words, record));
 }
-
-const recordsPerSlice = 16_384;
 
 /** These records are prefetched together. More would not stay in the CPU caches. */
 const hashesPerSlice = 256;
