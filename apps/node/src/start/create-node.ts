@@ -144,8 +144,7 @@ async function openParts(
 
   // 6. Changes of members.
   const fillMonitor = new FillMonitor(timing.changeNoProgressMs, { ...shared, peers });
-  const heartbeat = (): Heartbeat =>
-    ownHeartbeat(options, { ...stores, epochs, fillMonitor, evictor, workLimit });
+  const heartbeat = (): Heartbeat => ownHeartbeat(options, { ...shared, epochs, fillMonitor, evictor });
   const changer: ViewChanger = new ViewChanger(timing, {
     ...shared,
     peers,
@@ -222,6 +221,7 @@ async function bringOnline(
     stopDrainMs = told.drainMs ?? drainMs;
     return teardown.run();
   };
+  const { rebuild, antiEntropy } = epochs.counters;
   const dismissed = stopWhenDismissed(changer, stop, ports);
   return {
     id: identity.id,
@@ -233,10 +233,7 @@ async function bringOnline(
     members,
     isServing: () => readiness.isServing(),
     suspectPartitions: () => parts.engine.suspectPartitions,
-    background: () => ({
-      rebuild: { ...epochs.counters.rebuild },
-      antiEntropy: { ...epochs.counters.antiEntropy },
-    }),
+    background: () => ({ rebuild: { ...rebuild }, antiEntropy: { ...antiEntropy } }),
     change: (request) => served.changes.change(request),
     dismissed: () => dismissed,
     serving: () => readiness.reached(),

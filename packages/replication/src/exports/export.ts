@@ -85,9 +85,13 @@ class ImageReader {
     const ahead = this.#ahead;
     const partitions = this.#moment.quorums.length;
     let begun = 0;
-    while (begun < partitions || ahead.length > 0) {
-      for (; ahead.length < exportAheadPages && begun < partitions; begun += 1)
-        ahead.push(this.#fetch(begun));
+    // The pages ahead grow one by one, because each may make its owners sort a partition.
+    for (
+      let aheadMax = 1;
+      begun < partitions || ahead.length > 0;
+      aheadMax = Math.min(aheadMax + 1, exportAheadPages)
+    ) {
+      for (; ahead.length < aheadMax && begun < partitions; begun += 1) ahead.push(this.#fetch(begun));
       const isRenewed = this.#renewIfDue();
       const { partition, entries, next } = await ahead.shift()!;
       if (next !== undefined) ahead.unshift(this.#fetch(partition, Buffer.from(next)));

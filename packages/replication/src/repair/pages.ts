@@ -44,7 +44,10 @@ export async function* fetchPages(
       const result = isWanted() ? await askForPage(background, source, asked) : undefined;
       return { bytes: result === undefined ? 0 : bytesIn(result), result };
     }, partition);
-    if (page === undefined || !isWanted()) return yield undefined;
+    if (page === undefined || !isWanted()) {
+      yield undefined;
+      return;
+    }
     if (firstHash !== undefined && page.lastHash !== undefined) {
       const hashes: HashRange = { first: firstHash, last: page.lastHash };
       yield { page, hashes, own: () => engine.readHashes(hashes, Infinity).records };
