@@ -68,7 +68,8 @@ export const ndjsonFile: Target = {
 async function split(chunks: readonly Buffer[]): Promise<{ records: unknown[]; problem?: string }> {
   const records: unknown[] = [];
   try {
-    for await (const each of readImport(Readable.from(chunks), { bytesMax: 80 })) records.push(each);
+    for await (const group of readImport(Readable.from(chunks), { bytesMax: 80 }))
+      for (const each of group) records.push(each);
     return { records };
   } catch (error) {
     if (error instanceof UnreadableInputError) return { records, problem: error.message };
