@@ -44,6 +44,8 @@ export class Window {
   #bytes = 0;
   /** A request does not show how large its answer will be, so it is expected to be like the last ones. */
   #answerBytes = 0;
+  /** The cost by which recent answers exceed refusals, up to one window. */
+  #answeredCost = 0;
   #shrunkAtMs = -Infinity;
   #heardAtMs = -Infinity;
   /** It begins at the longest round trip that the store supports, because the first answers may all be late. */
@@ -106,6 +108,7 @@ export class Window {
     this.#measure(operation, nowMs);
     this.#fastestMs = Math.min(nowMs - operation.sentAtMs, this.#fastestMs);
     this.#answerBytes += (operation.answerBytes - this.#answerBytes) >> 2;
+    this.#answeredCost = Math.min(this.#size, this.#answeredCost + operation.countedCost);
     this.#pauseMs = this.#pauseMs >> 1;
     this.#grow(operation, nowMs);
   }
@@ -129,7 +132,9 @@ export class Window {
       const pauseMs = Math.min(congestedMs, this.#pauseMs + operation.bytes / refusedBytesPerMs);
       this.#opensAtMs = nowMs + pauseMs * (0.5 + this.#ports.random.float() / 2);
     }
-    this.#size = Math.max(1, this.#size - operation.countedCost / 2);
+    // A window whose operations are mostly answered is only a little too large, and the usual cut is enough.
+    this.#answeredCost = Math.max(0, this.#answeredCost - operation.countedCost);
+    if (this.#answeredCost === 0) this.#size = Math.max(1, this.#size - operation.countedCost / 2);
     this.#shrink(operation, 1, nowMs);
   }
 
