@@ -172,7 +172,7 @@ const mutants: readonly Mutant[] = [
   {
     name: 'a machine crash at interval that leaves no suspects',
     file: 'recovery/open-files.js',
-    code: "if (damage !== 'rebuild' || ",
+    code: "if (damage !== 'rebuild' || running === null || ",
     instead: 'if (true || ',
     words: 'sectors --job 3',
     finding: /not all is suspect/,
