@@ -10,6 +10,7 @@ import { inspectDirectory, nodeFileSystem, systemTimers } from '@kv/storage';
 import { descriptorOf, isSameFile } from './descriptors.js';
 import { linkedFrom, lockFiles, statIfThere } from './file-locks.js';
 import type { CliIo, NewFile } from './io.js';
+import { syncingStream } from './syncing-stream.js';
 
 /** Each read or write of a file is a trip to another thread, so they are larger than by default. */
 const fileBufferBytes = 256 * 1024;
@@ -71,7 +72,7 @@ async function createFile(path: string, { isSecret } = { isSecret: false }): Pro
     await handle.chmod(known.mode);
   }
   return {
-    stream: createWriteStream(partial, { fd: handle, flush: true, highWaterMark: fileBufferBytes }),
+    stream: syncingStream(handle, fileBufferBytes),
     async commit() {
       await nodeFileSystem().rename(partial, target);
       await nodeFileSystem().syncDirectory(dirname(target));
