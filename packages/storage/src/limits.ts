@@ -291,6 +291,9 @@ export const removalPauseMs = 40;
 /** Purging examines this many records in one turn of the event loop, which takes less than a millisecond. */
 export const purgeSliceRecords = 2_048;
 
+/** A freed record counts as this many more, because it has to be found in the index and in the order of keys. */
+export const purgedRecordWeight = 4;
+
 /** Up to this share of the partitions is purged through the index. For more, one walk through all memory is faster. */
 export const purgeByIndexShareMax = 1 / 8;
 

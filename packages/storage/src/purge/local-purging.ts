@@ -1,6 +1,6 @@
 import { type Timestamp, zeroTimestamp } from '@kv/hlc';
 
-import { purgeByIndexShareMax, purgeSliceRecords, purgeStepRecords } from '../limits.js';
+import { purgeByIndexShareMax, purgedRecordWeight, purgeSliceRecords, purgeStepRecords } from '../limits.js';
 import { OneAtATime } from '../log/one-at-a-time.js';
 import type { WriteAheadLog } from '../log/write-ahead-log.js';
 import { hashesOfPartition } from '../memory/index/hash-range.js';
@@ -163,7 +163,7 @@ export class LocalPurging implements Purging {
     }
     const entriesEach = memory.entries / partitions;
     const walk = new SegmentWalk(memory.space, free);
-    while (walk.step(purgeSliceRecords)) await betweenSlices();
+    while (walk.step(purgeStepRecords)) if (this.#endsSlice(purgeStepRecords)) await betweenSlices();
     for (const partition of chosen) {
       memory.shrink(partition);
       if (this.#endsSlice(entriesEach)) await betweenSlices();
@@ -204,5 +204,6 @@ export class LocalPurging implements Purging {
       return;
     memory.forget(location);
     this.purgedRecords += 1;
+    this.#visited += purgedRecordWeight;
   }
 }
