@@ -76,14 +76,15 @@ describe('listings before the keys are sorted', () => {
     expect(visits.count).toBeLessThan(keys);
   });
 
-  it('leave only the sort running when their time is over, however often they retry', async () => {
+  it('start the sort when their time is over, and a retry goes on where they were', async () => {
     const engine = await engineWith(keys);
     const visits = countVisits(engine);
-    for (let tries = 0; tries < 5; tries += 1)
-      expect(await engine.readRange({ prefix: bytesOf('x') }, { ...bounds, waitMsMax: 0 })).toBeUndefined();
+    const read = () => engine.readRange({ prefix: keyOf(7) }, { ...bounds, waitMsMax: 0 });
+    expect(await read()).toBeUndefined();
+    expect(await read()).toMatchObject({ count: 1 });
     await turns(100);
     expect(await isSorted(engine)).toBe(true);
-    expect(visits.count).toBeLessThan(2 * keys);
+    expect(visits.count).toBe(2 * keys);
   });
 });
 

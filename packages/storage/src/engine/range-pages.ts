@@ -19,6 +19,7 @@ export interface RangePagesParts {
 }
 
 interface WaitingRead {
+  readonly range: KeyRange;
   readonly search: KeySearch;
   readonly bounds: RangePageBounds;
   readonly endsAtMs: number;
@@ -38,10 +39,8 @@ export class RangePages implements KeyOrderControl {
   readonly #parts: RangePagesParts;
   readonly #keys = new KeyList();
   readonly #waiting = new Set<WaitingRead>();
-  #walk: { readonly reads: readonly WaitingRead[]; readonly slices: Slices } | undefined;
+  #walk: { readonly searches: readonly KeySearch[]; readonly slices: Slices } | undefined;
   #isSorting = false;
-  /** Is set once a search has run out of time. Its retries would fare no better, and would only delay the sort. */
-  #isSearchTooSlow = false;
   #isTurnDue = false;
   #isStopped = false;
 
@@ -53,8 +52,11 @@ export class RangePages implements KeyOrderControl {
     const { orders, clock } = this.#parts;
     if (orders.isWholeReady) return this.#sortedPage(range, bounds);
     const endsAtMs = clock.monotonicMs() + (bounds.waitMsMax ?? Infinity);
+    // A retry joins the search that it has begun, so a walk may take longer than any one request.
+    const own = new KeySearch(range);
+    const search = this.#walk?.searches.find(({ name }) => name === own.name) ?? own;
     return new Promise((resolve, reject) => {
-      this.#waiting.add({ search: new KeySearch(range), bounds, endsAtMs, resolve, reject });
+      this.#waiting.add({ range, search, bounds, endsAtMs, resolve, reject });
       this.#work();
     });
   }
@@ -81,7 +83,7 @@ export class RangePages implements KeyOrderControl {
     } catch (error) {
       this.#fail(error);
     }
-    if (this.#walk?.reads.some((read) => this.#isSearching(read)) !== true) this.#walk = undefined;
+    if (!this.#isWalkWanted()) this.#walk = undefined;
     this.#isTurnDue = true;
     timers.nextTurn(() => {
       this.#isTurnDue = false;
@@ -92,37 +94,41 @@ export class RangePages implements KeyOrderControl {
   /** Does one slice of the current walk. Reads that come meanwhile share the next one. */
   #search(): void {
     if (this.#walk === undefined) {
-      const reads = [...this.#waiting].filter((read) => this.#isSearching(read)).slice(0, searchesPerWalkMax);
-      if (reads.length === 0 || (this.#isSearchTooSlow && this.#isSorting)) return;
-      this.#walk = {
-        reads,
-        slices: searchKeys(
-          this.#parts.memory,
-          reads.map(({ search }) => search),
-        ),
-      };
+      const searches = this.#searching()
+        .slice(0, searchesPerWalkMax)
+        .map(({ search }) => search);
+      if (searches.length === 0) return;
+      this.#walk = { searches, slices: searchKeys(this.#parts.memory, searches) };
     }
-    if (this.#walk.slices.next().done !== true) return;
-    for (const read of this.#walk.reads.filter((each) => this.#isSearching(each))) {
-      const { search, bounds } = read;
-      const page = this.#pageOf(search.range.in(search.found, undefined), bounds);
+    const { searches, slices } = this.#walk;
+    if (slices.next().done !== true) return;
+    this.#walk = undefined;
+    for (const read of this.#searching().filter(({ search }) => searches.includes(search))) {
+      const { range, search, bounds } = read;
+      const page = this.#pageOf(range.in(search.found, undefined), bounds);
       if (page.more || bounds.isAlone !== true) this.#needOrder();
       this.#end(read, page);
     }
   }
 
-  #isSearching(read: WaitingRead): boolean {
-    return this.#waiting.has(read) && !read.search.isInVain;
+  #searching(): WaitingRead[] {
+    return [...this.#waiting].filter(({ search }) => !search.isInVain);
+  }
+
+  /** During the sort a walk goes on without a read, because reads that have run out of time come back. */
+  #isWalkWanted(): boolean {
+    const searches = this.#walk?.searches.filter(({ isInVain }) => !isInVain) ?? [];
+    if (this.#isSorting) return searches.length > 0;
+    return this.#searching().some(({ search }) => searches.includes(search));
   }
 
   #endIfDue(read: WaitingRead): void {
     const { orders, clock } = this.#parts;
-    const { search, bounds, endsAtMs } = read;
+    const { range, search, bounds, endsAtMs } = read;
     const isLate = clock.monotonicMs() >= endsAtMs;
-    if (isLate && !search.isInVain) this.#isSearchTooSlow = true;
     // The sort goes on after a read has run out of time, or no retry would ever get further.
     if (bounds.isFew !== true && (search.isInVain || isLate)) this.#needOrder();
-    if (orders.isWholeReady) this.#end(read, this.#sortedPage(search.range, bounds));
+    if (orders.isWholeReady) this.#end(read, this.#sortedPage(range, bounds));
     else if (isLate || bounds.signal?.aborted === true || (search.isInVain && bounds.isFew === true))
       this.#end(read, undefined);
   }

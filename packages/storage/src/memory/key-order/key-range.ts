@@ -35,6 +35,11 @@ export class KeyRange {
     return [...edgeOf(this.#lower, true), ...edgeOf(this.#upper, false)];
   }
 
+  /** Returns a text that only ranges of the same keys share. */
+  toString(): string {
+    return [this.#lower === undefined, ...this.edges()].join(' ');
+  }
+
   /** Returns whether the key of `length` bytes at `start` is in the range. */
   holds(bytes: Uint8Array, start: number, length: number): boolean {
     const [lower, upper] = [this.#lower, this.#upper];

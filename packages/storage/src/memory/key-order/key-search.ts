@@ -7,10 +7,12 @@ import { type Slices, walkAllKeys } from './walk-keys.js';
 /** A search for the few keys of a range. It takes a tenth of the work of sorting all keys, and serves requests until they are sorted. */
 export class KeySearch {
   readonly range: KeyRange;
+  readonly name: string;
   readonly found = new OrderedKeys();
 
   constructor(range: KeyRange) {
     this.range = range;
+    this.name = range.toString();
   }
 
   /** Is true if the range has too many keys, so that only some were found. */
