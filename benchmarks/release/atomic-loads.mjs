@@ -19,6 +19,7 @@ export const atomicWorkloads = {
     versions.set(key, version ?? current?.version);
     if (!applied) throw new Error(`the condition on ${key} was refused`);
   },
+  'hot-counter': ({ client }) => client.increment('counter'),
   transfer: ({ client }) => transfer(client, keys),
   'hot-transfer': ({ client }) => transfer(client, 10),
   mset: ({ redisUrl }) =>

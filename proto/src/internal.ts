@@ -40,6 +40,8 @@ export {
 } from './gen/kv/internal/v1/replica.js';
 export {
   KeyState,
+  TraceRequest,
+  TraceResponse,
   TransactionId,
   UpdateKind,
   UpdateRequest,

@@ -36,6 +36,8 @@ import {
 import {
   ProgressRequest,
   ProgressResponse,
+  TraceRequest,
+  TraceResponse,
   UpdateRequest,
   UpdateResponse,
 } from './gen/kv/internal/v1/update.js';
@@ -60,6 +62,7 @@ export const replicaMethods = {
   notices: method('Notices', NoticesRequest, NoticesResponse),
   usage: method('Usage', UsageRequest, UsageResponse),
   progress: method('Progress', ProgressRequest, ProgressResponse),
+  trace: method('Trace', TraceRequest, TraceResponse),
   pause: method('Pause', PauseRequest, PauseResponse),
   resume: method('Resume', ResumeRequest, ResumeResponse),
   readImage: method('ReadImage', ReadImageRequest, ReadImageResponse),

@@ -222,7 +222,7 @@ function plain({ id, timeoutMs, request, ...asked }: OperationFields): Operation
     leads: asked.leads,
     twin: asked.twin,
     reserve: asked.reserve,
-    operationId: Uint8Array.from(asked.operationId),
+    operationId: Uint8Array.from(asked.operationId ?? []),
     stampAbove: asked.stampAbove,
     stampNotAfter: asked.stampNotAfter,
     ticket: asked.ticket,

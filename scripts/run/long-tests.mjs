@@ -68,6 +68,7 @@ export const longTests = [
   'packages/simulator/src/runner/liveness.test.ts',
   'packages/simulator/test/blocked-files.test.ts',
   'packages/simulator/test/bug-paths.test.ts',
+  'packages/simulator/test/certain-outcomes.test.ts',
   'packages/simulator/test/contended-commits.test.ts',
   'packages/simulator/test/determinism.test.ts',
   'packages/simulator/test/failing-seed.test.ts',

@@ -5,7 +5,11 @@ export { readRecords as readImport } from '../../cli/dist/backup/records.js';
 export { fromKeys, toKeys } from '../../node/dist/messages/key-column.js';
 export { fromNotices, toNotices } from '../../node/dist/messages/notice-messages.js';
 export { fromReadAnswers, toReadAnswers } from '../../node/dist/messages/read-results.js';
-export { fromUpdateRequest, toUpdateRequest } from '../../node/dist/messages/update-messages.js';
+export {
+  fromUpdateRequest,
+  toTracedVersion,
+  toUpdateRequest,
+} from '../../node/dist/messages/update-messages.js';
 export { fromWriteAnswers, toWriteAnswers } from '../../node/dist/messages/write-results.js';
 export { localPrincipal } from '../../node/dist/security/principal.js';
 export { toCommitRequest } from '../../node/dist/server/commit-messages.js';
@@ -20,3 +24,8 @@ export { collectionOf, stringOf } from '../../redis/dist/values/value.js';
 export { checkUpdate } from '../../../packages/replication/dist/coordinator/check-request.js';
 export { checkCommit } from '../../../packages/replication/dist/coordinator/transactions/commit-request.js';
 export { keysIn, listOf } from '../../../packages/replication/dist/coordinator/transactions/status.js';
+export {
+  decodeReceipts,
+  encodeReceipts,
+} from '../../../packages/replication/dist/coordinator/updates/receipt.js';
+export { ReceiptRing } from '../../../packages/replication/dist/coordinator/updates/receipt-ring.js';

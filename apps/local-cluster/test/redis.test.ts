@@ -1,40 +1,21 @@
 import { readFileSync } from 'node:fs';
 import { readFile, writeFile } from 'node:fs/promises';
-import { createRequire } from 'node:module';
 import { join } from 'node:path';
 
 import { describe, expect, it } from '@jest/globals';
 import { Redis, type RedisOptions } from 'ioredis';
 
 import { eventually } from './eventually.js';
+import { portOf, redisMain, startGatewayProcess } from './gateway-process.js';
 import { range } from './in-flight.js';
 import { untilServing } from './rolling-upgrade.js';
-import { root, runCommand, runKv, type Started, startCommand } from './run-command.js';
+import { root, runCommand, runKv, startCommand } from './run-command.js';
 import { createStage } from './stage.js';
 import { trialSecurity } from './trial-security.js';
 
 const stage = createStage();
-const redisMain = join(createRequire(import.meta.url).resolve('@kv/redis/package.json'), '../dist/main.js');
-
-async function portOf(started: Started, pattern: RegExp): Promise<number> {
-  stage.atEnd(() => started.child.kill('SIGKILL'));
-  const found = () => pattern.exec(Object.values(started.output()).join(''))?.[1];
-  await eventually('the gateway listens', () => found() !== undefined || started.child.exitCode !== null);
-  if (found() === undefined) throw new Error(`it has ended: ${started.output().stderr}`);
-  return Number(found());
-}
-
-async function startGateway(endpoints: readonly string[], ...flags: string[]) {
-  const started = startCommand(process.execPath, [
-    redisMain,
-    '--endpoints',
-    endpoints.join(),
-    '--port',
-    '0',
-    ...flags,
-  ]);
-  return { ...started, port: await portOf(started, /ready: port (\d+)/) };
-}
+const startGateway = (endpoints: readonly string[], ...flags: string[]) =>
+  startGatewayProcess(stage, endpoints, flags);
 
 function connect(port: number, options: Pick<RedisOptions, 'tls' | 'password'> = {}): Redis {
   const redis = new Redis({
@@ -334,7 +315,7 @@ it('runs beside a local cluster with --redis-port', async () => {
     'redis:',
   ];
   const started = startCommand(process.execPath, [join(root, 'apps/local-cluster/dist/main.js'), ...flags]);
-  const redis = connect(await portOf(started, /redis:\/\/127\.0\.0\.1:(\d+)/));
+  const redis = connect(await portOf(stage, started, /redis:\/\/127\.0\.0\.1:(\d+)/));
 
   expect(await settled(() => redis.mset(range(200).flatMap((index) => [index, 1])))).toBe('OK');
   await expect(redis.get('k'.repeat(1024))).rejects.toThrow('0 to 1016 bytes');

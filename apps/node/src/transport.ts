@@ -155,10 +155,9 @@ export type Call<Request, Response> = (request: Request, options: { timeoutMs: n
  * `sent` is false only if the request certainly never left. A call is given up after its `timeoutMs`.
  */
 export type PeerConnection = {
-  readonly [Name in Exclude<ReplicaCall, 'update' | 'notices' | 'usage' | 'progress' | ImageCall>]: Call<
-    ReplicaRequest<Name>,
-    ReplicaResponse<Name>
-  >;
+  readonly [
+    Name in Exclude<ReplicaCall, 'update' | 'notices' | 'usage' | 'progress' | 'trace' | ImageCall>
+  ]: Call<ReplicaRequest<Name>, ReplicaResponse<Name>>;
 } & {
   /** Without these calls the peer takes no part in the moment of an export. */
   readonly [Name in ImageCall]?: Call<ReplicaRequest<Name>, ReplicaResponse<Name>>;
@@ -171,6 +170,8 @@ export type PeerConnection = {
   readonly usage?: Call<ReplicaRequest<'usage'>, ReplicaResponse<'usage'>>;
   /** Without this call, a slow commit of the peer is aborted by the operations that wait for it. */
   readonly progress?: Call<ReplicaRequest<'progress'>, ReplicaResponse<'progress'>>;
+  /** Without this call, an outcome stays unknown if only the peer has its receipt. */
+  readonly trace?: Call<ReplicaRequest<'trace'>, ReplicaResponse<'trace'>>;
   readonly describe: Call<DescribeRequest, DescribeResponse>;
   /** The HTTP port uses `status` and `vitals`. A founder also uses `status`, to find a peer that serves another cluster. */
   readonly status?: Call<StatusRequest, StatusResponse>;

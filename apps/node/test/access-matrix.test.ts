@@ -255,3 +255,15 @@ it.each(['put', 'delete', 'replicaWrite', 'set'] as const)(
     });
   },
 );
+
+it('a fence tells the sum of an increment only to those who may read it', async () => {
+  const [key, operationId] = [Buffer.from('app:fenced'), Buffer.alloc(16, 1)];
+  const update = { kind: 'increment', by: 7n, ttlMs: 0 } as const;
+  const { version } = (await node.coordinator.update({ key, update, receiptId: operationId })).after!;
+  const fence = { key, operationId, stampAbove: version.timestamp - 1, stampNotAfter: version.timestamp };
+  const request = SessionRequest.encode(SessionRequest.create({ operations: [{ id: 1, fence }] })).finish();
+  const answerTo = async (user: string) =>
+    SessionResponse.decode((await client.first('/kv.v1.KV/Session', request, as(user)))!).results[0]!.fence;
+  expect(await answerTo('admin')).toMatchObject({ version, sum: '7', previous: PreviousState.NONE });
+  expect(await answerTo('writer')).toMatchObject({ version, sum: undefined, previous: undefined });
+});

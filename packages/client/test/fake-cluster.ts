@@ -117,6 +117,8 @@ export interface FakeCluster {
   rangeEntriesMax: number;
   /** Whether tickets report the key as contended. */
   isContended: boolean;
+  /** The next fences get these answers. Without them a node answers as one that has no receipts. */
+  readonly fenceAnswers: object[];
   /** Wall time, Unix milliseconds. */
   nowMs(): number;
   /** Server time, a timestamp. */
@@ -311,7 +313,9 @@ export function createFakeCluster(seed = 1): FakeCluster {
       delete: (request: DeleteRequest) => write(endpoint, request),
       ...updates,
       fence: ({ key, stampAbove }: FenceRequest) => ({
-        notApplied: (newest.get(key.toString('latin1')) ?? 0) <= stampAbove,
+        notApplied:
+          cluster.fenceAnswers.length === 0 && (newest.get(key.toString('latin1')) ?? 0) <= stampAbove,
+        ...cluster.fenceAnswers.shift(),
         serverTime: serverTime(endpoint),
       }),
       set: ({ tombstone, value, ...rest }: SetRequest) =>
@@ -405,6 +409,7 @@ export function createFakeCluster(seed = 1): FakeCluster {
     scanAnswers: () => [{}],
     rangeEntriesMax: 3,
     isContended: false,
+    fenceAnswers: [],
     describeResponse: unroutable,
     describedBy: new Map(),
     described: [],

@@ -112,8 +112,8 @@ describe('an update whose outcome is unknown (rule 58)', () => {
     cluster.faults.fence.push(requestLost);
     expect(await settle(client.increment('n'))).toBe(2);
     const [, lost, again] = sent('increment');
-    const { key, stampAbove, stampNotAfter } = lost!;
-    expect(sent('fence')).toEqual([1, 2].map(() => ({ key, stampAbove, stampNotAfter })));
+    const { key, stampAbove, stampNotAfter, operationId } = lost!;
+    expect(sent('fence')).toEqual([1, 2].map(() => ({ key, stampAbove, stampNotAfter, operationId })));
     expect(again!['stampAbove']).toBe(stampNotAfter);
   });
 
@@ -138,7 +138,7 @@ describe('an update whose outcome is unknown (rule 58)', () => {
   };
 
   it.each([
-    ['it took effect', answerLost, []],
+    ['it took effect, and no node has its receipt', answerLost, []],
     ['the nodes know no fence', requestLost, [olderNode]],
     ['no fence gets through', requestLost, Array.from({ length: 50 }, () => refused)],
   ])('stays unknown, with its own error, if %s', async (_, fault, fenceFaults) => {

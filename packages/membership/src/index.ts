@@ -59,7 +59,7 @@ export {
   transitShortagesOf,
   withinRoom,
 } from './capacity.js';
-export { planRecovery } from './recovery.js';
+export { mayHaveRecovered, planRecovery } from './recovery.js';
 export { forecast, type Forecast } from './forecast.js';
 
 // Consensus on the next view.

@@ -50,6 +50,11 @@ export function planRecovery(view: View, heartbeats: Heartbeats, author: number)
   };
 }
 
+/** Returns whether a recovery may lie between two epochs, or be the later one. Its own view need not reach every member. */
+export function mayHaveRecovered(fromEpoch: number, { epoch, isRecovery }: View): boolean {
+  return isRecovery || epoch - fromEpoch >= recoveryEpochs;
+}
+
 /**
  * No vote keeps two recoveries of one view apart, and neither author may know of the other. So their epochs differ as ballots do.
  * Members that are given up never return, so the recovery with more members gone is the later one, and gets a higher range of epochs.

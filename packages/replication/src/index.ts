@@ -38,6 +38,8 @@ export {
   type UpdateRequest,
   type UpdateResult,
 } from './coordinator/updates/update.js';
+export type { FenceResult } from './coordinator/updates/fences.js';
+export type { TraceReply, TraceRequest } from './coordinator/updates/receipt-ring.js';
 export type { Notices, NoticesReply, NoticesRequest } from './watches/notices.js';
 export { Notifier } from './watches/notifier.js';
 export type { WatchScope } from './watches/watch.js';

@@ -140,7 +140,7 @@ export const purgeFloorAgeMsMin = 500;
 /** How many times in each purge interval a member checks whether a round is due. */
 export const purgeLooksPerInterval = 4;
 
-/** A round looks at each record twice. With this rest between rounds, 40 s for a million, that takes less than 1 % of a core. */
+/** A round looks at each record twice. With this rest between rounds, 40 s for a million, that takes about 1 % of a core. */
 export const purgeRestMsPerRecord = 0.04;
 
 /**
@@ -373,3 +373,9 @@ export const imageReadRetriesMax = 2;
 
 /** The time before a read of an image is repeated, in which a lost connection can come back. */
 export const imageReadRetryMs = 500;
+
+/** A member keeps this many receipts, which take 77 bytes each with their index. A prime spreads timestamps evenly over that index. */
+export const receiptsMax = 262_139;
+
+/** The fences of a key that end within this time share one trace. */
+export const traceGatherMs = 1;

@@ -1,5 +1,6 @@
 /** The ports that a coordinator needs. They are structural types, so fakes need not import this package. */
 
+import type { TraceReply, TraceRequest } from './coordinator/updates/receipt-ring.js';
 import type { UpdateRequest, UpdateResult } from './coordinator/updates/update.js';
 
 /** Says which members own which partitions in one view of the cluster. */
@@ -51,6 +52,8 @@ export interface Forwarder {
   forward(member: number, request: UpdateRequest, timeoutMs: number): Promise<UpdateResult>;
   /** Returns the member's `transactions.patienceMs` for one of its commits. It rejects like `forward`. */
   askForPatience?(member: number, timestamp: number, timeoutMs: number): Promise<number>;
+  /** Lets the member follow its receipts. It settles like `forward`. */
+  askForTrace?(member: number, request: TraceRequest, timeoutMs: number): Promise<TraceReply>;
 }
 
 export interface Clock {

@@ -419,6 +419,9 @@ class OperationReader implements OperationFields {
         case 80:
           this.urgent = wire.bool();
           break;
+        case 98:
+          this.operationId = wire.bytes();
+          break;
         default:
           wire.skip(tag);
       }
@@ -448,6 +451,9 @@ class OperationReader implements OperationFields {
         case 66:
           this.ifVersion = this.#readVersion(this.ifVersion);
           break;
+        case 98:
+          this.operationId = wire.bytes();
+          break;
         default:
           wire.skip(tag);
       }
@@ -476,6 +482,9 @@ class OperationReader implements OperationFields {
           break;
         case 82:
           this.by = wire.bytes();
+          break;
+        case 98:
+          this.operationId = wire.bytes();
           break;
         default:
           wire.skip(tag);
@@ -537,6 +546,9 @@ class OperationReader implements OperationFields {
           break;
         case 49:
           this.stampNotAfter = wire.fixed64();
+          break;
+        case 98:
+          this.operationId = wire.bytes();
           break;
         default:
           wire.skip(tag);

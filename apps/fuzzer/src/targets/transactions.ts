@@ -30,7 +30,7 @@ import { type Target, unlessRefused } from '../target.js';
 import { isCorrupt, reseal, someIntent, someTransaction, someVersion } from './records.js';
 import { readAlike, times } from './wire.js';
 
-const isRefusal = (error: unknown): boolean =>
+export const isRefusal = (error: unknown): boolean =>
   isKvError(error) && error.code === 'invalid-argument' && error.outcome === 'not-applied';
 
 /** A commit that a node accepts must keep every check and write of the message, because a lost one would break its atomicity. */
@@ -50,6 +50,7 @@ export const commitRequest: Target = {
           { value: someBytes(random), ttlMs: random.pick(edges) },
         ]),
       })),
+      operationId: Buffer.from(random.bytes(16)),
       stampAbove: random.pick(times),
     });
     const bytes = mutate(CommitRequest.encode(request).finish(), random);
@@ -92,7 +93,7 @@ export const transactionStep: Target = {
       { kind: 'settle', id, isCommitted: random.below(2) === 0 },
     ]);
     const header = RequestHeader.create();
-    const sent = fromUpdateRequest({ key: someBytes(random), update }, header);
+    const sent = fromUpdateRequest({ key: someBytes(random), update, receiptId: random.bytes(16) }, header);
     const message = readAlike(UpdateRequest, mutate(UpdateRequest.encode(sent).finish(), random));
     const step = message && unlessRefused(() => checkUpdate(toUpdateRequest(message), 'member'), isRefusal);
     if (step !== undefined) deepEqual(toUpdateRequest(fromUpdateRequest(step, header)).update, step.update);

@@ -32,6 +32,8 @@ function item(random: SeededRandom) {
     ttlMs: random.pick(edges),
     omitPrevious: random.below(2) === 0,
     urgent: random.below(2) === 0 ? true : undefined,
+    operationId: someBytes(random),
+    sum: String(random.pick(edges)),
     stampAbove: time,
     serverTime: time,
     version,
@@ -48,7 +50,11 @@ function item(random: SeededRandom) {
   };
 }
 
-const optionalDefaults: Readonly<Record<string, unknown>> = { ttlMs: 0, urgent: false };
+const optionalDefaults: Readonly<Record<string, unknown>> = {
+  ttlMs: 0,
+  urgent: false,
+  operationId: Buffer.alloc(0),
+};
 
 /** The decoder of ts-proto must read the same fields from every message that the session reader accepts. */
 export const sessionRequest: Target = {

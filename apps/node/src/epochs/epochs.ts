@@ -1,4 +1,4 @@
-import { isStandby } from '@kv/membership';
+import { isStandby, mayHaveRecovered } from '@kv/membership';
 import {
   type CoordinatedView,
   createLocalReplica,
@@ -33,6 +33,9 @@ export type EpochsPorts = Omit<BackgroundParts, keyof CoordinatedView | 'isStand
 
 export class Epochs {
   current: Epoch;
+  /** When this process has last learnt of a recovery, by the monotonic clock. A view does not tell its age, so a restart learns of it anew. */
+  recoveredAtMs = -Infinity;
+  #epoch = 0;
   readonly counters: BackgroundCounters = {
     rebuild: { partitionsRebuilt: 0, recordsMerged: 0, bytesMerged: 0, pauses: 0 },
     antiEntropy: { passes: 0, compared: 0, differed: 0, kept: 0, sent: 0, abandoned: 0 },
@@ -106,6 +109,8 @@ export class Epochs {
   #open(): Epoch {
     const { view, self } = this.#ports.views;
     const { remainderBytesMax } = this.#composition;
+    if (mayHaveRecovered(this.#epoch, view)) this.recoveredAtMs = this.#ports.clock.monotonicMs();
+    this.#epoch = view.epoch;
     const placement = placementOf(view, self);
     const channels = this.#ports.peers.channels(view.epoch);
     channels.set(

@@ -1,7 +1,7 @@
 /** Converts updates to and from the wire: the requests of clients, and the messages in which members forward them. */
 import { parseCounter } from '@kv/arguments';
-import { isTimestamp } from '@kv/hlc';
-import type { OperationFields } from '@kv/proto';
+import { isTimestamp, type Version } from '@kv/hlc';
+import type { OperationFields, Version as VersionMessage } from '@kv/proto';
 import {
   type KeyState as KeyStateMessage,
   type RequestHeader,
@@ -32,6 +32,7 @@ export function fromUpdateRequest(request: UpdateRequest, header: RequestHeader)
     ifVersion: undefined,
     by: '',
     operationId: noBytes,
+    receiptId: request.receiptId && asBuffer(request.receiptId),
     stampAbove: lowerBound,
     stampNotAfter: upperBound,
     omitPrevious,
@@ -47,8 +48,9 @@ export function fromUpdateRequest(request: UpdateRequest, header: RequestHeader)
 /** @throws KvError `invalid-argument`, not applied */
 export function toUpdateRequest(message: UpdateMessage): UpdateRequest {
   const { key, stampAbove: lowerBound, stampNotAfter: upperBound } = message;
-  const { omitPrevious, waitsForAll, isRepeatable } = message;
-  return { key, update: toUpdate(message), lowerBound, upperBound, omitPrevious, waitsForAll, isRepeatable };
+  const { receiptId, omitPrevious, waitsForAll, isRepeatable } = message;
+  const update = toUpdate(message);
+  return { key, update, receiptId, lowerBound, upperBound, omitPrevious, waitsForAll, isRepeatable };
 }
 
 /** Leaves out the values that the sender of the request does not need. */
@@ -67,6 +69,13 @@ export function fromUpdateResult(
 
 export function toUpdateResult({ before, after, beforeBytes }: UpdateResponse): UpdateResult {
   return { before: toKeyState(before), after: after && toKeyState(after), beforeBytes };
+}
+
+/** @throws KvError `invalid-argument` */
+export function toTracedVersion(message: VersionMessage | undefined): Version {
+  const version = toVersion(message);
+  if (version === undefined) throw refused('the trace names no version');
+  return version;
 }
 
 /** Writes the arguments of the update into the message, and returns its kind. `toUpdate` is the reverse. */

@@ -174,6 +174,15 @@ export const metricTable: Readonly<Record<string, Plain | Labelled>> = {
     ({ coordinator: c }) => ({ check: c.failedChecks, disturbed: c.disturbedCommits }),
     'reason',
   ],
+  kv_fences_total: [
+    'Counts how often a client asked what became of an update whose answer was lost, by what it was told.',
+    ({ coordinator: c }) => ({
+      applied: c.appliedFences,
+      'not-applied': c.notAppliedFences,
+      unknown: c.unknownFences,
+    }),
+    'answer',
+  ],
   kv_intent_waits_total: [
     'Counts how often a read or an update had to wait for a transaction on its key.',
     (f) => f.coordinator.intentWaits,

@@ -119,8 +119,15 @@ function sendWrites(replica: Replica, batch: readonly WriteRequest[], deadlineMs
     records: recordsOf(batch),
     wantPrevious: bitsOf(batch, countOfWrites, wantsPrevious),
     expected: expectedOf(batch),
+    receipts: receiptsOf(batch),
     deadlineMs,
   });
+}
+
+function receiptsOf(batch: readonly WriteRequest[]): Uint8Array | undefined {
+  if (batch.length === 1) return batch[0]!.receipts;
+  const parts = batch.map(({ receipts }) => receipts).filter((receipts) => receipts !== undefined);
+  return parts.length === 0 ? undefined : joined(parts);
 }
 
 function sendRepairs(replica: Replica, batch: readonly QueuedRepair[], deadlineMs: number) {
@@ -174,10 +181,10 @@ function repair(
   });
 }
 
-function writeSize({ records, count, wantPrevious, expected }: WriteRequest) {
+function writeSize({ records, count, wantPrevious, expected, receipts }: WriteRequest) {
   // A replica does not return a previous record that is the expected one, and nearly all are.
   const returned = wantPrevious && expected === undefined ? count : 0;
-  return { count, bytes: records.length + (expected?.length ?? 0), returned };
+  return { count, bytes: records.length + (expected?.length ?? 0) + (receipts?.length ?? 0), returned };
 }
 
 function readSize({ keys, wantValues }: ReadRequest, isLocal: boolean) {

@@ -1,3 +1,4 @@
+import { KvError } from '@kv/errors';
 import { type Ballot, type Heartbeat, memberNumbered, roleOf, type View, type Vote } from '@kv/membership';
 import type { ReplyHeader, RequestHeader } from '@kv/proto/internal';
 import {
@@ -13,6 +14,8 @@ import {
   ReplicaUnreachable,
   type Report,
   type ReportRequest,
+  type TraceReply,
+  type TraceRequest,
   type UpdateRequest,
   type UpdateResult,
   type UsageQuestion,
@@ -22,7 +25,7 @@ import type { ProbedPeer } from '../membership/liveness/probe.js';
 import { openReplyHeader, requestHeader } from '../messages/message-header.js';
 import { fromNoticesRequest, toNotices } from '../messages/notice-messages.js';
 import { toReport } from '../messages/reply-messages.js';
-import { fromUpdateRequest, toUpdateResult } from '../messages/update-messages.js';
+import { fromUpdateRequest, toTracedVersion, toUpdateResult } from '../messages/update-messages.js';
 import { fromView, toVotes } from '../messages/view-messages.js';
 import { answerWithinMs } from '../server/call-options.js';
 import type { WorkLimit } from '../server/work-limit.js';
@@ -167,9 +170,23 @@ export class Peers {
       if (isFence(update) && error instanceof ReplicaUnreachable) health.suspect(member);
       throw error;
     });
-    openReplyHeader(response.header, member, this.#options);
+    const { epoch } = openReplyHeader(response.header, member, this.#options);
+    // The newer view may be that of a recovery, which the answer to a fence has to take into account (rule 67).
+    if (isFence(update) && epoch > this.#options.epoch()) {
+      void this.catchUp(member, epoch);
+      throw new KvError('wrong-epoch', 'the owner of the key has a newer view');
+    }
     workLimit.heard(response.loopDelayMs ?? 0);
     return toUpdateResult(response);
+  }
+
+  async askForTrace(member: number, request: TraceRequest, timeoutMs: number): Promise<TraceReply> {
+    const header = requestHeader(this.#options, this.#ports, { deadlineMs: timeoutMs });
+    const call = this.connectionTo(member).trace?.({ header, ...request }, { timeoutMs });
+    if (call === undefined) throw new ReplicaUnreachable('the transport carries no traces', { sent: false });
+    const response = await this.#ports.health.unlessSick(member, call);
+    openReplyHeader(response.header, member, this.#options);
+    return { reached: toTracedVersion(response.reached), receipts: response.receipts };
   }
 
   async askForPatience(member: number, timestamp: number, timeoutMs: number): Promise<number> {

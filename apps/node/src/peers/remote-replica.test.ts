@@ -61,6 +61,7 @@ function remote(
       {
         hlc,
         clock,
+        coordinator: { receipts: { keep: () => undefined } },
         epochs: { replicaOf: () => replica as Replica },
         peers: { catchUp: () => Promise.resolve() },
         membership,

@@ -59,6 +59,7 @@ export function createRemoteReplica(options: RemoteReplicaOptions, ports: Remote
         records: asBuffer(records),
         wantPrevious: asBuffer(wantPrevious),
         expected: asBuffer(expected),
+        receipts: operation.receipts && asBuffer(operation.receipts),
       };
       const response = await connection.write(request, giveUpAfter(operation)).catch(failed);
       return toWriteAnswers(response.results, facts(response));

@@ -18,7 +18,7 @@ import { decoded } from './single-call.js';
 /** @throws KvError `invalid-argument` or `permission-denied`, not applied */
 export function toCommitRequest(bytes: Uint8Array, principal: Principal): CommitRequest {
   const type = { decode: (message: Buffer) => decodeDirectly(CommitMessage, message) };
-  const { checks, writes, stampAbove, stampNotAfter } = decoded(type, asBuffer(bytes));
+  const { checks, writes, stampAbove, stampNotAfter, operationId } = decoded(type, asBuffer(bytes));
   if (Math.max(checks.length, writes.length) > commitKeysMax) throw commitTooLarge(commitKeysMax, 'keys');
   const who = principal.identity();
   // A check needs the right to read, because its failure says something about the key (rule 57).
@@ -27,6 +27,7 @@ export function toCommitRequest(bytes: Uint8Array, principal: Principal): Commit
   return {
     checks: checks.map(toCheck),
     writes: writes.map(toWrite),
+    operationId,
     lowerBound: stampAbove,
     upperBound: stampNotAfter,
   };

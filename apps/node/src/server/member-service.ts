@@ -1,4 +1,4 @@
-/** The calls that members make to each other beside those to a replica: probes, purge rounds, votes, joins, updates, notices, usage, progress and images. */
+/** The calls that members make to each other beside those to a replica: probes, purge rounds, votes, joins, updates, notices, usage, progress, traces and images. */
 import { KvError } from '@kv/errors';
 import { memberOf } from '@kv/hlc';
 import { movedAddresses } from '@kv/membership';
@@ -21,7 +21,7 @@ import {
 } from '../messages/message-header.js';
 import { fromNotices } from '../messages/notice-messages.js';
 import { fromReport } from '../messages/reply-messages.js';
-import { fromUpdateResult, toUpdateRequest } from '../messages/update-messages.js';
+import { fromUpdateResult, toTracedVersion, toUpdateRequest } from '../messages/update-messages.js';
 import { fromHeartbeat, fromView, fromVotes, toView } from '../messages/view-messages.js';
 import type { NodePorts } from '../ports.js';
 import type { NodeParts } from '../start/parts.js';
@@ -29,7 +29,7 @@ import type { ReplicaRequest, ReplicaService } from '../transport.js';
 
 export type MemberService = Pick<
   ReplicaService,
-  'ping' | 'round' | 'vote' | 'join' | 'update' | 'notices' | 'usage' | 'progress' | ImageCall
+  'ping' | 'round' | 'vote' | 'join' | 'update' | 'notices' | 'usage' | 'progress' | 'trace' | ImageCall
 >;
 
 const refoundedMessage =
@@ -105,7 +105,7 @@ export function createMemberService(
 function immediateCalls(
   { header: options, usage, coordinator, images }: NodeParts,
   reply: () => ReplyHeader,
-): Pick<MemberService, 'usage' | 'progress' | ImageCall> {
+): Pick<MemberService, 'usage' | 'progress' | 'trace' | ImageCall> {
   const answer = <Body>(
     { header }: Pick<PingRequest, 'header'>,
     bodyOf: () => Body,
@@ -119,6 +119,8 @@ function immediateCalls(
     usage: (request) => answer(request, () => ({ used: usage?.answer(request) ?? [] })),
     progress: (request) =>
       answer(request, () => ({ patienceMs: coordinator.transactions.patienceMs(request.timestamp) })),
+    trace: (request) =>
+      answer(request, () => coordinator.receipts.follow({ ...request, from: toTracedVersion(request.from) })),
     pause: (request) => answer(request, () => images.pause(request)),
     resume: (request) => answer(request, () => images.resume(request)),
     readImage: (request) => answer(request, () => images.readImage(request)),

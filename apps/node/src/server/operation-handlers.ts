@@ -5,6 +5,7 @@ import {
   type OperationFields,
   type OperationResult,
   operations,
+  PreviousState,
   type PutIfResponse,
   type ResponseOf,
   type SessionOperationName,
@@ -12,6 +13,7 @@ import {
 } from '@kv/proto';
 import type {
   CommitResult,
+  FenceResult,
   GetResult,
   ReplicaReadResult,
   ReplicaWriteResult,
@@ -113,18 +115,10 @@ const handlers: { readonly [Name in SessionOperationName]: OperationHandler<Resu
     result: (result: CommitResult, { id }) => ({ id, commit: fromCommitResult(result) }),
   },
   fence: {
-    submit: (operation, submit) => {
-      const { key, lowerBound, upperBound } = operation;
-      if (lowerBound === 0 || upperBound === 0) throw refused('a fence needs both bounds of its update');
-      const request = { key, update: { kind: 'read', isFence: true }, lowerBound: upperBound } as const;
-      return submit.update(request, operation, operation);
-    },
-    result: ({ before }: UpdateResult, operation) => ({
+    submit: (operation, submit) => submit.fence(operation, operation, operation),
+    result: (result: FenceResult, operation) => ({
       id: operation.id,
-      fence: {
-        notApplied: before.version.timestamp <= operation.lowerBound,
-        serverTime: operation.serverTime(),
-      },
+      fence: fenceResponse(result, operation),
     }),
   },
   replicaRead: {
@@ -171,8 +165,8 @@ function updateHandler<Result extends OperationResult>(handler: {
 }
 
 function submitUpdate(operation: Submitted, submit: Submissions): RunningOperation {
-  const { key, update, lowerBound, upperBound, wantPrevious } = operation;
-  const request = { key, update: update!, lowerBound, upperBound, omitPrevious: !wantPrevious };
+  const { key, update, lowerBound, upperBound, wantPrevious, operationId: receiptId } = operation;
+  const request = { key, update: update!, receiptId, lowerBound, upperBound, omitPrevious: !wantPrevious };
   return submit.update(request, operation, operation);
 }
 
@@ -186,6 +180,17 @@ function conditionalResponse(result: UpdateResult, operation: Submitted): PutIfR
     wantPrevious: operation.wantPrevious,
     serverTime: operation.serverTime(),
   });
+}
+
+function fenceResponse(result: FenceResult, operation: Submitted): ResponseOf<'fence'> {
+  const response = { notApplied: result.outcome === 'not-applied', serverTime: operation.serverTime() };
+  if (result.outcome === 'not-applied') return response;
+  if (result.outcome === 'unknown') return { ...response, reason: result.reason };
+  const { version, hadValue, sum } = result.receipt;
+  // A fence needs only the right to write, so it tells nothing about values to a user who may not read them.
+  if (!operation.wantPrevious) return { ...response, version };
+  const previous = hadValue ? PreviousState.UNKNOWN : PreviousState.NONE;
+  return { ...response, version, previous, sum: sum && Buffer.from(sum).toString() };
 }
 
 /** Returns undefined for a tombstone. */

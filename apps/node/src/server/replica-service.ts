@@ -5,7 +5,14 @@
 import { KvError, toKvError } from '@kv/errors';
 import { incarnationOf, memberOf } from '@kv/hlc';
 import type { RequestHeader } from '@kv/proto/internal';
-import { type Bits, countBits, type Replica, type WriteAnswers, recordsReturnedMax } from '@kv/replication';
+import {
+  type Bits,
+  type Coordinator,
+  countBits,
+  type Replica,
+  type WriteAnswers,
+  recordsReturnedMax,
+} from '@kv/replication';
 import { countRecords, formatLevels, type StorageEngine } from '@kv/storage';
 
 import { digestsPerMessageMax, operationsPerMessageMax, scanPageBytesMax } from '../limits.js';
@@ -36,6 +43,7 @@ import type { MemberService } from './member-service.js';
 
 export interface ReplicaServicePorts extends HeaderPorts {
   readonly epochs: { replicaOf(epoch: number): Replica };
+  readonly coordinator: { readonly receipts: Pick<Coordinator['receipts'], 'keep'> };
   readonly peers: Pick<Peers, 'catchUp'>;
   readonly membership: Pick<MembershipStatus, 'note'>;
   readonly engine: Pick<StorageEngine, 'formatLevel' | 'raiseFormat'>;
@@ -47,8 +55,9 @@ export function createReplicaService(
 ): Omit<ReplicaService, keyof MemberService> {
   const { open, noteIncarnation, ofOneIncarnation, reply } = stepsOf(options, ports);
   return {
-    write: async ({ header, records, wantPrevious, expected: column }) => {
+    write: async ({ header, records, wantPrevious, expected: column, receipts }) => {
       const { replica, deadlineMs } = await open(header);
+      if (receipts !== undefined) ports.coordinator.receipts.keep(receipts);
       const count = countRecords(records);
       const expected = column.length === 0 ? undefined : column;
       // With expected versions the count is not checked: expected records are not returned, and others only as far as they fit.

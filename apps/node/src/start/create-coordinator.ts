@@ -30,6 +30,7 @@ export function createNodeCoordinator(
       load: parts.workLimit,
       admitPage: ({ bytes, ...page }, fetch) =>
         parts.workLimit.within({ ...page, cost: costOf('listing', bytes) }, fetch),
+      recoveredAtMs: () => parts.epochs.recoveredAtMs,
       whyNoRoom: parts.whyNoRoom,
       featureRefusal: (feature) => membership.rules.refusalOf(feature),
       isAtFourthLevel: () => membership.rules.isAtFourthLevel,

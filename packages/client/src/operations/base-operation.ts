@@ -138,9 +138,9 @@ export abstract class Operation<T = unknown, R = unknown>
     return true;
   }
 
-  /** Whether its next attempt has to find out what became of the last one (protocol rule 58). */
-  get needsFence(): boolean {
-    return false;
+  /** Says why the outcome of its last attempt is not known, while fences have to find it out (protocol rule 58). */
+  get doubt(): string | undefined {
+    return undefined;
   }
 
   get needs(): Needs | undefined {

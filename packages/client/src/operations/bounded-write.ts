@@ -1,15 +1,15 @@
 import type { Outcome } from '@kv/errors';
-import type { FenceRequest } from '@kv/proto';
+import type { FenceResponse, OperationResult } from '@kv/proto';
 
 import { checkedLifetimeMs, expiredTtlMs, wallClockOf } from '../arguments/lifetime.js';
-import { type Divided, Part } from '../batching/part.js';
 import type { Contact } from '../discovery/member.js';
-import { attemptsMax } from '../retries/failure.js';
+import { Fences, type Verdict } from '../retries/fences.js';
 import { roomInMs, type TimestampBounds } from '../retries/timestamp-bounds.js';
 import { type AttemptEnd, Operation } from './base-operation.js';
 
 /** The part of a request that says which timestamps its version may have. */
 interface BoundedRequest {
+  operationId?: Buffer | undefined;
   stampAbove?: number | undefined;
   stampNotAfter?: number | undefined;
   readonly ifVersion?: { readonly timestamp: number } | undefined;
@@ -20,9 +20,9 @@ interface BoundedRequest {
  * up cannot overwrite what this client writes later.
  *
  * An update must not simply be repeated after an unknown outcome. Its next attempt is a fence (rule 58), which closes the range between those
- * bounds and tells whether the key was written in it. If it was not, the update is sent again. If it was, the outcome stays unknown.
+ * bounds. The answer is the lost result, or says that the update may be sent again.
  */
-export abstract class BoundedWrite<T, R> extends Operation<T, R> implements Divided {
+export abstract class BoundedWrite<T, R> extends Operation<T, R> {
   /** Some attempt may have taken effect, as a version up to the lower bound of the next one. */
   protected mayHaveEffect = false;
   /** The highest timestamp that the attempt in flight may get. */
@@ -30,12 +30,15 @@ export abstract class BoundedWrite<T, R> extends Operation<T, R> implements Divi
   #lower = 0;
   /** The lower bound of the attempt in flight. */
   #above = 0;
-  /** Set from the unknown outcome of an update until a fence has answered. */
-  #fence: FenceRequest | undefined = undefined;
-  #fencePart: Part | undefined = undefined;
+  #operationId: Buffer | undefined = undefined;
+  /** Set while the outcome of an update is unknown. */
+  #fences: Fences | undefined = undefined;
   #expiresAtMs: number | undefined = undefined;
 
   protected abstract get timestamps(): TimestampBounds;
+
+  /** Makes the lost answer of an update from those of its fences. */
+  protected tracedResult?(fences: readonly FenceResponse[]): Omit<OperationResult, 'id'>;
 
   /** The keys that the bounds protect, if they are not just `key`. */
   protected get writtenKeys(): readonly Buffer[] | undefined {
@@ -55,40 +58,47 @@ export abstract class BoundedWrite<T, R> extends Operation<T, R> implements Divi
     return this.mayHaveEffect ? 'unknown' : 'not-applied';
   }
 
-  override get needsFence(): boolean {
-    return this.#fence !== undefined;
+  override get doubt(): string | undefined {
+    return this.#fences?.doubt;
   }
 
   override start(contact: Contact): void {
-    if (this.#fence === undefined) {
+    if (this.#fences === undefined) {
       super.start(contact);
       return;
     }
-    this.timeoutMs = Math.max(1, Math.ceil(this.dueAtMs - this.attempts!.ports.clock.monotonicMs()));
-    this.#fencePart = new Part(this, { fence: this.#fence }, contact);
-    contact.queue.add(this.#fencePart);
+    const nowMs = this.attempts!.ports.clock.monotonicMs();
+    // The upper bound of a large commit may lie further ahead than the nodes allow a ballot.
+    const waitMs = this.windows > 1 ? roomInMs(this.upper, this.timestamps.upper(Infinity, nowMs)) : 0;
+    const timeoutMs = Math.max(1, Math.ceil(this.dueAtMs - nowMs));
+    if (waitMs > 0) this.attempts!.postpone(this, waitMs, nowMs);
+    else this.#fences.send(contact, timeoutMs, (verdict, atMs) => this.#fenced(verdict, atMs));
   }
 
-  /** The fence has been answered, or has failed. */
-  partOver({ result, error }: Part, nowMs: number): void {
+  #fenced(verdict: Verdict, nowMs: number): void {
     const attempts = this.attempts!;
-    this.#fencePart = undefined;
-    if (error !== undefined && attemptsMax(error) === Infinity) attempts.failed(this, error, nowMs);
-    // Nodes before release 0.4 refuse a fence, and the outcome stays unknown then too.
-    else if (result?.fence?.notApplied !== true) attempts.stop(this, nowMs);
-    else {
-      this.timestamps.observe(result.fence.serverTime, nowMs, this.sentAtMs);
-      this.#fence = undefined;
-      this.mayHaveEffect = false;
-      this.failure = undefined;
-      attempts.send(this, this.contact!, nowMs);
+    switch (verdict.kind) {
+      case 'applied':
+        this.answered({ id: 0, ...this.tracedResult!(verdict.responses) }, nowMs);
+        return;
+      case 'not-applied':
+        this.timestamps.observe(verdict.serverTime, nowMs, this.sentAtMs);
+        this.#fences = undefined;
+        this.mayHaveEffect = false;
+        this.failure = undefined;
+        attempts.send(this, this.contact!, nowMs);
+        return;
+      case 'unknown':
+        attempts.stop(this, nowMs);
+        return;
+      case 'failed':
+        attempts.failed(this, verdict.error, nowMs);
     }
   }
 
   override end(end: AttemptEnd): void {
     super.end(end);
-    this.#fencePart?.withdraw();
-    this.#fencePart = undefined;
+    this.#fences?.withdraw();
   }
 
   /** Makes the value expire at this date, in Unix milliseconds by this machine's clock, however long the write waits. */
@@ -134,17 +144,19 @@ export abstract class BoundedWrite<T, R> extends Operation<T, R> implements Divi
     request.stampAbove = this.#above;
     this.upper = this.windows > 1 ? timestamps.upper(leftMs, nowMs, this.windows) : upper;
     request.stampNotAfter = this.upper;
+    if (!this.isRepeatable) this.#operationId = request.operationId ??= this.attempts!.nextUpdateId();
     this.fillTtl(request);
     return 0;
   }
 
   protected override abandon(): void {
-    if (this.#fence !== undefined) return;
-    if (!this.isRepeatable)
-      this.#fence = { key: this.key, stampAbove: this.#above, stampNotAfter: this.upper };
+    if (this.#fences !== undefined) return;
+    const keys = this.writtenKeys ?? [this.key];
+    const attempt = { stampAbove: this.#above, stampNotAfter: this.upper, operationId: this.#operationId };
+    if (!this.isRepeatable) this.#fences = new Fences(keys, attempt);
     this.mayHaveEffect = true;
     this.#lower = Math.max(this.#lower, this.upper);
     const nowMs = this.attempts!.ports.clock.monotonicMs();
-    for (const key of this.writtenKeys ?? [this.key]) this.timestamps.abandon(key, this.upper, nowMs);
+    for (const key of keys) this.timestamps.abandon(key, this.upper, nowMs);
   }
 }

@@ -12,6 +12,7 @@ import {
   type CommitResponse,
   type CommitWrite,
   costOf,
+  type FenceResponse,
   type OperationResult,
 } from '@kv/proto';
 
@@ -22,17 +23,13 @@ import { BoundedWrite } from './bounded-write.js';
 import { answered, noAnswer, versionOf } from './entry.js';
 import { orNeedsUpgrade } from './update.js';
 
-/**
- * Checks and writes on several keys. It is not sent again after an unknown outcome (protocol rule 57), unless it writes nothing. A commit
- * on one key is an ordinary update, so a fence can find out what became of it.
- */
+/** Checks and writes on several keys. After an unknown outcome each written key is fenced (protocol rule 68). */
 export class Commit extends BoundedWrite<CommitResult<string, Version>, CommitResponse> {
   readonly name = 'commit';
   readonly kind = 'write';
   readonly commit: CommitRequest;
   protected readonly timestamps: TimestampBounds;
   readonly #writes: readonly EncodedWrite[];
-  readonly #isOnOneKey: boolean;
 
   /** The commit goes to the home of its first written key. @throws KvError `invalid-argument` if it is too large */
   constructor(commit: EncodedCommit, bounds: Bounds, timestamps: TimestampBounds) {
@@ -41,7 +38,6 @@ export class Commit extends BoundedWrite<CommitResult<string, Version>, CommitRe
     super((writes[0] ?? checks[0])!.key, checkedBytes([...writes, ...checks]), bounds);
     this.timestamps = timestamps;
     this.#writes = writes;
-    this.#isOnOneKey = [...writes, ...checks].every(({ key }) => key.equals(this.key));
     this.commit = {
       checks: checks.map(({ key, ifVersion }) => ({ key, ifAbsent: ifVersion === undefined, ifVersion })),
       writes: writes.map(messageOf),
@@ -56,10 +52,6 @@ export class Commit extends BoundedWrite<CommitResult<string, Version>, CommitRe
 
   override get isRepeatable(): boolean {
     return this.#writes.length === 0;
-  }
-
-  override get isRetried(): boolean {
-    return this.#isOnOneKey || !this.mayHaveEffect;
   }
 
   protected override get writtenKeys(): readonly Buffer[] {
@@ -93,6 +85,11 @@ export class Commit extends BoundedWrite<CommitResult<string, Version>, CommitRe
     if (applied)
       this.#writes.forEach(({ key }, index) => this.timestamps.acknowledge(key, versions[index]!.timestamp));
     return response;
+  }
+
+  protected override tracedResult(fences: readonly FenceResponse[]): Pick<OperationResult, 'commit'> {
+    const versions = fences.map(({ version }) => version!);
+    return { commit: { applied: true, versions, failedKeys: [], serverTime: 0 } };
   }
 
   override lost(error: KvError, nowMs: number): void {

@@ -58,6 +58,7 @@ import {
   type WriteResult,
 } from './entry.js';
 import { DeleteMessage, GetMessage, PutMessage } from './messages.js';
+import { createOperationIds } from './operation-ids.js';
 import { decodePrevious, decodeReplaced, unknown } from './previous.js';
 import { Read, type ReadContext } from './read.js';
 import { Touch } from './touch.js';
@@ -236,7 +237,12 @@ export class OperationFactory<K extends AnyEncoding, V extends AnyEncoding> {
       this.#boundsOf(options),
       {
         timestamps: this.#timestamps,
-        decode: (response) => this.#decodeConditional(response, omitPrevious),
+        // A write on a version has replaced a value, but a fence does not tell which.
+        decode: (response) =>
+          this.#decodeConditional(
+            response,
+            omitPrevious || (ifVersion !== undefined && response.found === undefined),
+          ),
       },
     );
   }
@@ -306,23 +312,4 @@ function omitsPrevious({ previous = true }: WriteOptions): boolean {
 
 function isPair<K, V>(entry: PutEntry<K, V>): entry is readonly [K, V] {
   return Array.isArray(entry) && entry.length === 2;
-}
-
-/**
- * Returns a generator of operation ids. An id has 16 bytes, which all attempts share: 8 random bytes of the client, then a
- * counter.
- */
-function createOperationIds(random: Random): () => Buffer<ArrayBuffer> {
-  const first = random.uint32();
-  const second = random.uint32();
-  let sequence = 0;
-  return () => {
-    sequence += 1;
-    const bytes = Buffer.allocUnsafe(16);
-    bytes.writeUInt32BE(first, 0);
-    bytes.writeUInt32BE(second, 4);
-    bytes.writeUInt32BE(Math.floor(sequence / 2 ** 32), 8);
-    bytes.writeUInt32BE(sequence % 2 ** 32, 12);
-    return bytes;
-  };
 }

@@ -1,5 +1,6 @@
 import { KvError } from '@kv/errors';
 import type {
+  FenceResponse,
   OperationResult,
   RequestOf,
   ResponseOf,
@@ -70,6 +71,11 @@ export class Update<T, Name extends UpdateName>
     this.timestamps.observe(serverTime, nowMs, this.sentAtMs);
     if (version !== undefined) this.timestamps.acknowledge(this.key, version.timestamp);
     return response;
+  }
+
+  protected override tracedResult([fence]: readonly FenceResponse[]): Pick<OperationResult, UpdateName> {
+    const { version, sum = '', serverTime } = fence!;
+    return { [this.name]: { applied: true, version, sum, serverTime } };
   }
 
   override lost(error: KvError, nowMs: number): void {

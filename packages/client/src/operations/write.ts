@@ -3,7 +3,9 @@ import {
   ConsistencyLevel,
   type DeleteRequest,
   type DeleteResponse,
+  type FenceResponse,
   type OperationResult,
+  PreviousState,
   type PutRequest,
   type PutResponse,
   type SetRequest,
@@ -159,6 +161,12 @@ export class Write<T> extends BoundedWrite<T, WriteResponse> {
     const response = answered(this.name === 'put' ? result.put : result.delete);
     timestamps.reserve(response.reserved, nowMs);
     return response;
+  }
+
+  protected override tracedResult([fence]: readonly FenceResponse[]): Pick<OperationResult, 'set'> {
+    const { version, serverTime, previous: told = PreviousState.UNSPECIFIED } = fence!;
+    const previous = this.#request.omitPrevious ? PreviousState.UNSPECIFIED : told;
+    return { set: { version, serverTime, previous, previousValue: Buffer.alloc(0), reserved: undefined } };
   }
 
   protected override complete(response: WriteResponse, nowMs: number): void {

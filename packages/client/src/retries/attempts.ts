@@ -13,6 +13,7 @@ import type { Contact } from '../discovery/member.js';
 import type { NodeChecks } from '../discovery/node-checks.js';
 import { attemptMsMin, backoffMsMax, overloadedRetryMs, refusedPauseMsMax } from '../limits.js';
 import type { AttemptEnd, Operation, Waiter } from '../operations/base-operation.js';
+import { createOperationIds } from '../operations/operation-ids.js';
 import type { SystemPorts } from '../ports.js';
 import type { Router } from '../routing/router.js';
 import type { TwoOwners } from '../routing/two-owners.js';
@@ -46,6 +47,7 @@ export class Attempts {
   ended = 0;
   #bytes = 0;
   #isClosed = false;
+  #updateIds: (() => Buffer) | undefined = undefined;
 
   constructor(options: AttemptsOptions, ports: AttemptsPorts) {
     this.options = options;
@@ -65,6 +67,10 @@ export class Attempts {
   /** The number of operations in flight, and their bytes. */
   get load(): { readonly operations: number; readonly bytes: number } {
     return { operations: this.#schedule.size, bytes: this.#bytes };
+  }
+
+  nextUpdateId(): Buffer {
+    return (this.#updateIds ??= createOperationIds(this.ports.random))();
   }
 
   /** Starts an operation. The waiter gets the result together with `place`, and is never called from within this method. */
@@ -143,7 +149,8 @@ export class Attempts {
 
   /** Handles a failed attempt: ends the operation, or tries again after a pause. */
   failed(operation: Operation, error: KvError, nowMs: number): void {
-    const { contact, kind, needsFence: wasFence, hasWaited } = operation;
+    const { contact, kind, hasWaited } = operation;
+    const wasFence = operation.doubt !== undefined;
     const { endpoints, router, checks } = this.ports;
     const isBusy = this.overload.failed(operation, error, nowMs);
     this.#endAttempt(operation, error);
@@ -174,8 +181,8 @@ export class Attempts {
       const event: RetryEvent = { kind, endpoint: contact?.endpoint, error: failure };
       channels.retry.publish(event);
     }
-    // Updates that failed together are fenced together. Otherwise the first one to be repeated would leave the others of its key in doubt.
-    const isUrgent = operation.needsFence && !wasFence;
+    // Updates that failed together are fenced together. So they share a ballot and a trace.
+    const isUrgent = operation.doubt !== undefined && !wasFence;
     // A full window holds its operations back already, so their pauses need not grow.
     const pacedMs = isBusy && hasWaited ? (failure.retryAfterMs ?? overloadedRetryMs) : undefined;
     this.#pause(operation, isUrgent ? 0 : (pacedMs ?? this.#pauseMs(operation, failure)), nowMs);
@@ -319,7 +326,8 @@ export class Attempts {
       retryAfterMs,
       cause = failure,
     } = failure ?? new KvError('timeout', `${name} took longer than ${bounds.timeoutMs} ms`);
-    const text = `${message}${remark}${failures > 1 ? ` (${failures} attempts)` : ''}`;
+    const doubt = operation.doubt === undefined ? '' : `; the outcome is unknown: ${operation.doubt}`;
+    const text = `${message}${remark}${doubt}${failures > 1 ? ` (${failures} attempts)` : ''}`;
     const make = (): KvError => new KvError(code, text, { outcome, required, received, retryAfterMs, cause });
     const error = code === 'overloaded' ? untraced(make) : make();
     this.settle(operation, error, nowMs);

@@ -15,6 +15,8 @@ import type {
   ScanRequest,
   TouchRequest,
 } from './requests.js';
+import type { FenceRequest } from './updates/fences.js';
+import { unlessZeros } from './updates/receipt.js';
 import type { Change, UpdateRequest } from './updates/update.js';
 
 /** A write that has passed its checks. If a check throws, nothing has been sent to any replica. */
@@ -76,7 +78,16 @@ export function checkUpdate(request: UpdateRequest, from: 'client' | 'member'): 
   if (update.kind === 'write' || update.kind === 'prepare') checkChange(update);
   else if ('ttlMs' in update) checkTtl(update.ttlMs);
   if (update.kind === 'write') checkedOperationId(update.operationId);
-  return { key, update, lowerBound, upperBound, omitPrevious, waitsForAll, isRepeatable };
+  const receiptId = checkedOperationId(request.receiptId);
+  return { key, update, receiptId, lowerBound, upperBound, omitPrevious, waitsForAll, isRepeatable };
+}
+
+/** @throws as `checkPut` */
+export function checkFence({ key, lowerBound, upperBound, operationId }: FenceRequest): FenceRequest {
+  if (lowerBound === 0 || upperBound === 0) throw refused('a fence needs both bounds of its update');
+  checkKey(key, 'not-applied');
+  checkedTimestamp(upperBound, 'upper bound');
+  return { key, lowerBound, upperBound, operationId: unlessZeros(checkedOperationId(operationId)) };
 }
 
 /** @throws as `checkPut` */
@@ -207,7 +218,7 @@ function checkTtl(ttlMs: number): void {
   throw refused(`the time to live must be from 0 to ${ttlMsMax} whole milliseconds, it is ${ttlMs}`);
 }
 
-function checkedOperationId(operationId: Uint8Array | undefined): Uint8Array | undefined {
+export function checkedOperationId(operationId: Uint8Array | undefined): Uint8Array | undefined {
   if (operationId === undefined || operationId.length === 0) return undefined;
   if (operationId.length === operationIdBytes) return operationId;
   throw refused(`an operation id has ${operationIdBytes} bytes, this one has ${operationId.length}`);

@@ -16,6 +16,7 @@ import type { CoordinatorObserver } from './observer.js';
 import type { CallOptions, GetRequest, GetResult } from './requests.js';
 import type { PageQueue } from './scans/page-queue.js';
 import type { SoftTimeouts } from './soft-timeouts.js';
+import type { ReceiptRing } from './updates/receipt-ring.js';
 import type { UpdateRequest, UpdateResult } from './updates/update.js';
 import type { DeferredReplication } from './writes/deferred-replication.js';
 import type { RecordArena } from './writes/record-arena.js';
@@ -47,6 +48,8 @@ export interface CoordinatorPorts {
    * commits. Without this port none of them is used.
    */
   readonly isAtFourthLevel?: (() => boolean) | undefined;
+  /** Returns when this member has last learnt of a recovery (rule 47), by the monotonic clock. By default there was none. */
+  readonly recoveredAtMs?: (() => number) | undefined;
   /** Returns why eviction has made no room, for the message of `memory-full`. It returns undefined if this member evicts nothing. */
   readonly whyNoRoom?: (() => string | undefined) | undefined;
   /** Without a forwarder, this member queues all its updates itself. */
@@ -79,6 +82,7 @@ export interface CoordinatorPorts {
 export interface Lasting {
   readonly counters: Counters;
   readonly pages: PageQueue;
+  readonly receipts: ReceiptRing;
   /** The bytes that all scans together have read ahead. */
   readonly readAhead: { bytes: number };
   readonly updates: Record<'submit' | 'queue', Submit<UpdateRequest, UpdateResult>> & {

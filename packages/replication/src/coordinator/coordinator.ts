@@ -27,6 +27,7 @@ import { PageQueue } from './scans/page-queue.js';
 import { SoftTimeouts } from './soft-timeouts.js';
 import { createSubmissions, type Promises, promisesOf, type Submissions } from './submissions.js';
 import { Transactions } from './transactions/transactions.js';
+import { ReceiptRing } from './updates/receipt-ring.js';
 import { createTouch, type Touch } from './updates/touch.js';
 import { Updates } from './updates/updates.js';
 import { DeferredReplication } from './writes/deferred-replication.js';
@@ -42,6 +43,7 @@ export interface Coordinator extends Promises {
    * have many operations in flight.
    */
   readonly submit: Submissions;
+  readonly receipts: ReceiptRing;
   readonly transactions: Pick<Transactions, 'sweep' | 'drain' | 'patienceMs'>;
   /** The checks that operations begin with, for callers that narrow a request or answer it themselves. They throw as the operations do. */
   readonly check: {
@@ -87,7 +89,7 @@ export function createCoordinator(options: CoordinatorOptions, ports: Coordinato
   const submit = createSubmissions(() => current.batcher, transactions);
   const promises = promisesOf(submit);
   const lasting: Lasting = {
-    ...{ counters, pages: new PageQueue(ports), readAhead: { bytes: 0 } },
+    ...{ counters, pages: new PageQueue(ports), readAhead: { bytes: 0 }, receipts: new ReceiptRing() },
     updates: new Updates(
       () => current.batcher,
       (id) => transactions.askForPatience(id),
@@ -100,6 +102,7 @@ export function createCoordinator(options: CoordinatorOptions, ports: Coordinato
   return {
     submit,
     transactions,
+    receipts: lasting.receipts,
     check: { key: checkKey, scan: checkScan, range: checkRange },
     ...promises,
     touch: async (request, call) => (await touchEntry(request, call)).found,
@@ -157,7 +160,7 @@ function contextAmong(context: Context, members: readonly number[], get: Lasting
 function createContext(
   coordinatorOptions: CoordinatorOptions,
   ports: CoordinatorPorts,
-  { counters, pages, readAhead, updates, get }: Lasting,
+  { counters, pages, readAhead, receipts, updates, get }: Lasting,
 ): Context {
   const options = readyOptions(coordinatorOptions);
   const { placement, replica, clock, timers } = ports;
@@ -171,6 +174,7 @@ function createContext(
     counters,
     pages,
     readAhead,
+    receipts,
     updates,
     get,
     ownerOrder,
@@ -181,6 +185,7 @@ function createContext(
     purgeFloor: ports.purgeFloor,
     featureRefusal: ports.featureRefusal,
     isAtFourthLevel: ports.isAtFourthLevel,
+    recoveredAtMs: ports.recoveredAtMs,
     whyNoRoom: ports.whyNoRoom,
     forwarder: ports.forwarder,
     health: ports.health,

@@ -42,6 +42,10 @@ const zeros = {
   /** Reads and updates that had to wait for an intent, and the transactions that were closed for them (rule 54). */
   intentWaits: 0,
   closedTransactions: 0,
+  /** Fences by their answer (rule 67). */
+  appliedFences: 0,
+  notAppliedFences: 0,
+  unknownFences: 0,
   /** Reads of single keys for watches, each of which may serve many (rule 45). */
   watchReads: 0,
 };

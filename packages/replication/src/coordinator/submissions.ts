@@ -5,6 +5,7 @@ import type { Batcher } from './batching/batcher.js';
 import { type Caller, promised, type RunningOperation, started, type Submit } from './caller.js';
 import {
   type CheckedWrite,
+  checkFence,
   checkKey,
   checkLevel,
   checkPut,
@@ -38,6 +39,7 @@ import {
   type CommitResult,
 } from './transactions/commit-request.js';
 import type { Transactions } from './transactions/transactions.js';
+import { type FenceRequest, type FenceResult, Fences } from './updates/fences.js';
 import { queueWrite } from './updates/plain-operations.js';
 import type { UpdateRequest, UpdateResult } from './updates/update.js';
 import { Reservation } from './writes/reservation.js';
@@ -56,6 +58,8 @@ export interface Submissions {
   readonly set: Submit<SetRequest, WriteResult>;
   /** Runs checks and writes on several keys as one transaction. It may be repeated only after the outcome `not-applied`. */
   readonly commit: Submit<CommitRequest, CommitResult>;
+  /** Makes the fate of an update's attempt final, and tells it if the receipts allow. */
+  readonly fence: Submit<FenceRequest, FenceResult>;
   /** Adds an update that another member has forwarded to this member's queue, whether or not it owns the key. */
   readonly forwarded: Submit<UpdateRequest, UpdateResult>;
   /** Reads the local replica alone. Rejects as `get` at ONE would if there were no other owner. */
@@ -70,6 +74,7 @@ export interface Submissions {
 
 /** @param current returns the batcher of the newest view */
 export function createSubmissions(current: () => Batcher, transactions: Transactions): Submissions {
+  const fences = new Fences(() => current().context);
   const write = (checked: CheckedWrite, options: CallOptions, caller: Caller<WriteResult>) => {
     const batcher = current();
     checkCanWrite(batcher.context, checked.consistency, checked.key);
@@ -111,6 +116,11 @@ export function createSubmissions(current: () => Batcher, transactions: Transact
       checkAllMembersTake(checked, context);
       for (const { key } of checked.keys) checkCanWrite(context, 'quorum', key);
       return transactions.commit(checked, options, caller);
+    }),
+    fence: checked((request, options, caller) => {
+      const checked = checkFence(request);
+      updating(checked.key);
+      return fences.submit(checked, options, caller);
     }),
     forwarded: checked((request, options, caller) => {
       const { context } = current();

@@ -35,6 +35,8 @@ export interface WriteRequest extends Bounds {
   /** The encoded records, end to end. */
   readonly records: Uint8Array;
   readonly count: number;
+  /** The encoded receipts of the updates that have made the records (rule 66). */
+  readonly receipts?: Uint8Array | undefined;
   /** Report the records that these replaced, or the newer ones that they met. */
   readonly wantPrevious: boolean;
   /** The stamp that each record is expected to replace. The replica leaves out the previous records that match. */

@@ -53,6 +53,8 @@ export interface Replica {
 export interface WriteBatch extends Bounds {
   /** The encoded records, end to end. */
   readonly records: Uint8Array;
+  /** The encoded receipts of the updates that have made the records (rule 66). */
+  readonly receipts?: Uint8Array | undefined;
   readonly wantPrevious: Bits;
   /** The stamp that each record is expected to replace. A previous record that matches need not be sent. */
   readonly expected?: VersionColumn | undefined;

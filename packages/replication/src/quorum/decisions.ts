@@ -6,6 +6,7 @@ import type { Timestamp, Version } from '@kv/hlc';
 import { headOf, type RecordView } from '@kv/storage';
 
 import { settlesAlone, withoutPromises } from '../coordinator/updates/next-stamp.js';
+import { receiptsOf } from '../coordinator/updates/receipt.js';
 import {
   applyUpdate,
   type UpdateRequest,
@@ -117,6 +118,8 @@ export interface Decisions {
   readonly withoutPromises: typeof withoutPromises;
   /** Rule 61: whether the other updates of a queue wait for the next batch. */
   readonly settlesAlone: typeof settlesAlone;
+  /** Rule 66: the receipts of a ballot's changes. */
+  readonly receiptsOf: typeof receiptsOf;
   /** Rules 50 to 53: each step of a transaction is submitted as it is, once. */
   readonly runStep: (
     step: UpdateRequest,
@@ -197,5 +200,6 @@ export const soundDecisions: Decisions = {
   waitsForIntent,
   withoutPromises,
   settlesAlone,
+  receiptsOf,
   runStep: (step, submit) => submit(step),
 };

@@ -10,6 +10,7 @@ import { promiseBugs } from './promise-bugs.js';
 import { purgeBugs } from './purge-bugs.js';
 import { readBugs } from './read-bugs.js';
 import { rebuildBugs } from './rebuild-bugs.js';
+import { receiptBugs } from './receipt-bugs.js';
 import { retryBugs } from './retry-bugs.js';
 import { transactionBugs } from './transaction-bugs.js';
 import { updateBugs } from './update-bugs.js';
@@ -36,6 +37,7 @@ export const deliberateBugs: readonly DeliberateBug[] = [
   ...watchBugs,
   ...transactionBugs,
   ...commitBugs,
+  ...receiptBugs,
   ...evictionBugs,
   ...exportBugs,
 ];

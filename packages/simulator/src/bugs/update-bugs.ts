@@ -1,5 +1,5 @@
 import type { DeliberateBug } from './deliberate-bug.js';
-import { changed, changingConnections, deciding } from './seams.js';
+import { deciding } from './seams.js';
 
 /** Bugs in the coordination of updates. */
 export const updateBugs: readonly DeliberateBug[] = [
@@ -52,26 +52,5 @@ export const updateBugs: readonly DeliberateBug[] = [
     checker: 'counters',
     profile: 'updates-races',
     composition: deciding({ forwardsAgain: () => true }),
-  },
-  {
-    name: 'fence-always-clears',
-    breaks: 'a client repeats an update after its fence, though the key was written between its bounds',
-    rule: '58',
-    checker: 'counters',
-    profile: 'updates-races',
-    composition: () => ({}),
-    clientTransport: changingConnections((sound) => ({
-      exchange: (operations, sink) =>
-        sound.exchange(
-          operations,
-          changed(sink, {
-            onResult: (index, result) =>
-              sink.onResult(index, {
-                ...result,
-                fence: result.fence && { ...result.fence, notApplied: true },
-              }),
-          }),
-        ),
-    })),
   },
 ];

@@ -66,6 +66,7 @@ export const faultKinds = {
   'staged-stopped-process': { weight: 0, durationMsMax: 0 },
   'staged-given-up-writes': { weight: 0, durationMsMax: 0 },
   'staged-sick-node': { weight: 0, durationMsMax: 0 },
+  'staged-sick-amid-updates': { weight: 0, durationMsMax: 0 },
   'staged-short-fault': { weight: 0, durationMsMax: 0 },
   // These hit the clocks of a majority, in runs where no disk loses data.
   'staged-clocks-together': { weight: 0, durationMsMax: 0 },

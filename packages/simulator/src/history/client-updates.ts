@@ -46,6 +46,8 @@ export class ClientUpdates {
   /** The versions in responses, by key and mark. `touch` and `increment` do not return them. */
   readonly #told = new Map<string, Version | undefined>();
 
+  /** The key and the mark of each update, by its operation id. A fence names only that id. */
+  readonly #names = new Map<string, string>();
   #fences = 0;
 
   constructor(number: number, ports: ClientUpdatesPorts) {
@@ -57,13 +59,17 @@ export class ClientUpdates {
     if (version !== undefined) this.#seen.set(key, version);
   }
 
+  onRequest(method: string, request: unknown): void {
+    const name = nameOnWire(method, request);
+    if (name !== undefined) this.#names.set(idOf(request), name);
+  }
+
   onResponse(method: string, response: unknown, request: unknown): void {
-    if (method === 'kv.Fence') this.#fences += 1;
-    const mark = markOnWire(method, request);
-    if (mark === undefined) return;
-    const key = latin1((request as { key: Buffer }).key);
+    const isFence = method === 'kv.Fence';
+    if (isFence) this.#fences += 1;
+    const name = isFence ? this.#names.get(idOf(request)) : nameOnWire(method, request);
     const { version } = response as { version?: Version };
-    this.#told.set(`${key} ${mark}`, version);
+    if (name !== undefined && version !== undefined) this.#told.set(name, version);
   }
 
   update(operation: PlannedOperation, limits: Limits): Begun {
@@ -159,6 +165,15 @@ export class ClientUpdates {
 interface Marked {
   readonly request: UpdateRequest;
   readonly mark: Mark;
+}
+
+function nameOnWire(method: string, request: unknown): string | undefined {
+  const mark = markOnWire(method, request);
+  return mark && `${latin1((request as { key: Buffer }).key)} ${mark}`;
+}
+
+function idOf(request: unknown): string {
+  return (request as { operationId?: Buffer }).operationId?.toString('hex') ?? '';
 }
 
 function conditionOf({ expected, ttlMs }: Extract<UpdateRequest, { kind: 'put' }>): PutIfOptions {

@@ -254,6 +254,7 @@ export class SimulatedClient {
   }
 
   #onRequest(method: string, request: unknown): void {
+    this.#updates.onRequest(method, request);
     if (!writes.has(method)) return;
     const { operationId, key } = request as PutRequest | DeleteRequest | ReplicaWriteRequest;
     if (isOfTransactions(key.toString())) return;

@@ -24,6 +24,7 @@ import { createSimulatedTimers } from '../world/simulated-timers.js';
 import { labels, type World } from '../world/world.js';
 import { textOfAnswer } from './text-of-answer.js';
 import { type PageMode, withSmallPages } from './small-pages.js';
+import { withoutReceipts } from './no-receipts.js';
 import { atThirdLevel } from './third-level.js';
 import { createTraceLogger } from './trace-logger.js';
 
@@ -254,6 +255,10 @@ export class Machine {
     });
   }
 
+  get knowsReceipts(): boolean {
+    return !this.hasOlderRelease && this.pageMode !== 'older';
+  }
+
   /** A spare machine is started with an empty disk, and asks the others to let it in. */
   join(flags: Partial<MachineFlags> = {}): void {
     this.#nodeOptions = { ...this.#nodeOptions, ...this.#joiningFlags(), ...flags };
@@ -420,6 +425,9 @@ export class Machine {
     const composition = this.#ports.composition(this);
     return {
       ...composition,
+      decisions: this.knowsReceipts
+        ? composition.decisions
+        : { ...composition.decisions, receiptsOf: () => [] },
       observer: {
         ...composition.observer,
         adopted: (view) => {
@@ -447,7 +455,8 @@ export class Machine {
       world.trace.line(world.nowMs, process.name, () => textOfAnswer(facts));
       onAnswered(facts);
     };
-    const transport = createNodeTransport(this.host, { network, process, timers, onAnswered: answered });
+    const current = createNodeTransport(this.host, { network, process, timers, onAnswered: answered });
+    const transport = this.knowsReceipts ? current : withoutReceipts(current);
     return {
       // Windows has the transient errors of all other systems, and some of its own.
       fileSystem: retryingFileSystem(this.disk.fileSystemFor(process), { timers, platform: 'win32' }),

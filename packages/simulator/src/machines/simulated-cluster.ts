@@ -13,6 +13,7 @@ import type { ClientPlan, Plan } from '../plan/plan.js';
 import { SimulatedCpu } from '../world/simulated-cpu.js';
 import type { World } from '../world/world.js';
 import { firstPort, Machine, type MachineFlags, secondPort } from './machine.js';
+import { withoutUpdateIds } from './no-receipts.js';
 import { writeReleasedDirectory } from './released-directory.js';
 
 /** The default memory limit of a simulated node. It fills no disk, and no run reaches it by accident. */
@@ -72,6 +73,7 @@ export function createSimulatedCluster(
   ): SimulatedClient => {
     const number = clientCount;
     clientCount += 1;
+    const isOlder = number % 5 === 1 && machines.some(({ knowsReceipts }) => !knowsReceipts);
     return new SimulatedClient(
       { number, plan: clientPlan, endpoints },
       {
@@ -80,7 +82,7 @@ export function createSimulatedCluster(
         recorder,
         evidence,
         random: randomOf(200 + number),
-        changeTransport: bug?.clientTransport,
+        changeTransport: bug?.clientTransport ?? (isOlder ? withoutUpdateIds : undefined),
       },
     );
   };

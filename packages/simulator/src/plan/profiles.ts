@@ -22,6 +22,8 @@ const sick = {
   stagesLong: true,
 } as const;
 
+const outcomes = { ...sick, nodes: [3, 3, 5], operations: 0, staged: ['staged-sick-amid-updates'] } as const;
+
 const overloaded = { faults: {}, nodes: [3], isLocal: true, waitsLong: true, purging: 'never' } as const;
 
 const paged = {
@@ -245,6 +247,8 @@ export const profiles = {
   },
   'sick-node': { ...sick, staged: ['staged-sick-node'] },
   'short-faults': { ...sick, staged: ['staged-short-fault'] },
+  outcomes,
+  'outcomes-releases': { ...outcomes, pageModes: ['small', 'older', 'small'] },
   'lost-majority': {
     faults: {},
     nodes: [6, 6, 7, 8],

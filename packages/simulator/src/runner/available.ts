@@ -26,13 +26,6 @@ export function judgeFailure(
   // A conditional delete is sent as a put where its client knows no version.
   if (hasLimit && (kind === 'put' || isUpdate(kind)) && code === 'memory-full') return [];
   if (isUpdate(kind) && kind !== 'touch' && outcome === 'unknown' && !hasUpdatesAlone(key)) return [];
-  // A commit on several keys has no fence, so it may end `unknown` at a coordinator that is sick.
-  if (
-    kind === 'transfer' &&
-    outcome === 'unknown' &&
-    plan.faults.some((fault) => fault.kind === 'staged-sick-node')
-  )
-    return [];
   // Another client may hold the lock until the timeout.
   if (kind === 'lock' && code === 'timeout' && message.includes('could not be acquired')) return [];
   const checker = hasLimit ? 'full' : 'available';

@@ -2,7 +2,14 @@ import { checkWrittenKeys, commitKeysMax, commitKeysMaxBeforeUpgrade, commitTooL
 import type { Timestamp, Version } from '@kv/hlc';
 import { nameOf } from '@kv/watch';
 
-import { checkChange, checkedBounds, checkKey, checkVersion, refused } from '../check-request.js';
+import {
+  checkChange,
+  checkedBounds,
+  checkedOperationId,
+  checkKey,
+  checkVersion,
+  refused,
+} from '../check-request.js';
 import type { Context, TimestampRange } from '../context.js';
 import type { Change, Condition } from '../updates/update.js';
 
@@ -12,6 +19,8 @@ export interface CommitRequest {
   /** The bounds limit the timestamps of the new versions (rule 11). 0 or undefined means no bound. */
   readonly lowerBound?: number | undefined;
   readonly upperBound?: number | undefined;
+  /** The id for the receipts of the writes (rule 68). */
+  readonly operationId?: Uint8Array | undefined;
 }
 
 type CommitWrite = Pick<Change, 'value' | 'ttlMs'>;
@@ -31,7 +40,7 @@ export interface CommitKey {
   readonly write: CommitWrite | undefined;
 }
 
-export interface CheckedCommit extends TimestampRange {
+export interface CheckedCommit extends TimestampRange, Pick<CommitRequest, 'operationId'> {
   /** The written keys come first, in the order of the request. */
   readonly keys: readonly CommitKey[];
 }
@@ -58,7 +67,8 @@ export function checkCommit(request: CommitRequest): CheckedCommit {
   }
   if (keys.size === 0) throw refused('a commit needs a check or a write');
   checkWrittenKeys(request.writes);
-  return { keys: [...keys.values()], ...checkedBounds(request) };
+  const operationId = checkedOperationId(request.operationId);
+  return { keys: [...keys.values()], operationId, ...checkedBounds(request) };
 }
 
 /** Members of release 0.4 refuse a large commit, so all others do too. Otherwise its success would depend on the node that gets it. */

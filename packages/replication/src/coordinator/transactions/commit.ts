@@ -236,8 +236,9 @@ export class Commit extends Operation<never, never, CommitResult> {
   /** The client's bounds limit every step that makes a version (rule 11). */
   #step(key: Uint8Array, update: Update): ReturnType<typeof runStep> {
     const { lowerBound, upperBound } = 'value' in update ? this.#request : unbound;
+    const receiptId = 'value' in update ? this.#request.operationId : undefined;
     const timeoutMs = Math.max(1, this.timeLeftMs() - this.#reserveMs);
-    return runStep(this.context, { key, update, lowerBound, upperBound }, { timeoutMs });
+    return runStep(this.context, { key, update, receiptId, lowerBound, upperBound }, { timeoutMs });
   }
 
   /** Returns the versions that a step has found, or undefined if the commit has ended. */

@@ -12,7 +12,9 @@ import {
   type WriteAnswer,
 } from '../../messages/replies.js';
 import { type Context, latestTime, partitionOfKey } from '../context.js';
+import { encodeReceipts, type Receipt, receiptBytes } from './receipt.js';
 import type { Ballot, Question } from './round.js';
+import type { Try } from './tries.js';
 import type { KeyState } from './update.js';
 
 /** Asks the owners to promise ballots, and to show the heads of their records. The local replica shows whole records, which costs nothing. */
@@ -46,25 +48,31 @@ function askingForPromises({ wantValues }: { readonly wantValues: boolean }): Qu
 /** A ballot with the record that it writes. */
 export interface Proposal extends Ballot {
   readonly record: RecordFields;
+  readonly receipts: readonly Receipt[];
   /** Is false for a write without promises (rule 61). */
   readonly hasLeases: boolean;
 }
 
 export function proposalOf(
+  { decisions }: Context,
   ballot: Ballot,
-  state: KeyState,
+  { state, changes }: Try,
   { hasLeases }: Pick<Proposal, 'hasLeases'>,
 ): Proposal {
   const { key, stamp, deadlineAtMs } = ballot;
-  return { key, stamp, deadlineAtMs, record: recordOf(state, ballot), hasLeases };
+  const receipts = decisions.receiptsOf(changes);
+  return { key, stamp, deadlineAtMs, record: recordOf(state, ballot), receipts, hasLeases };
 }
 
 /** Asks the owners to store the records of ballots. */
 export const accepting: Question<WriteAnswer, Proposal> = {
   message(context, proposals) {
+    const receipts = encodeReceipts(proposals);
+    if (receipts !== undefined) context.receipts.keep(receipts);
     const request = {
       records: context.records.encodeAll(proposals.map(({ record }) => record)),
       count: proposals.length,
+      receipts,
       wantPrevious: false,
       expected: undefined,
       deadlineAtMs: latestDeadline(proposals),
@@ -75,7 +83,7 @@ export const accepting: Question<WriteAnswer, Proposal> = {
       defer: (members) => context.deferred.soon.add(request.records, request.count, members),
     };
   },
-  bytesOf: ({ record }) => recordBytesOf(record),
+  bytesOf: ({ record, receipts }) => recordBytesOf(record) + receipts.length * receiptBytes,
   agrees: tellsVersion,
   objects: ({ kind }) => kind === 'promised' || kind === 'below-floor',
   // An owner that is only slow still holds the lease, and its answer saves the batch from a race with another coordinator.

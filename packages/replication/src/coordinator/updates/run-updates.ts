@@ -17,7 +17,7 @@ export interface Run<Caller> {
   /** An update that fails has changed nothing. One that `waits` has met the intent of `state` (rule 54). */
   readonly results: ReadonlyMap<Caller, UpdateResult | KvError | 'waits'>;
   /** The steps that changed the state, in order. */
-  readonly changes: readonly (Step<Caller> & { readonly after: KeyState })[];
+  readonly changes: readonly (Step<Caller> & { readonly before: KeyState; readonly after: KeyState })[];
 }
 
 type Functions = Pick<Decisions, 'applyUpdate' | 'waitsForIntent'>;
@@ -40,7 +40,7 @@ export function runUpdates<Caller extends { readonly request: UpdateRequest }>(
       const after = applyUpdate(update, state, version);
       results.set(caller, { before: state, after });
       if (after === undefined) continue;
-      changes.push({ caller, version, after });
+      changes.push({ caller, version, before: state, after });
       state = after;
     } catch (error) {
       results.set(caller, toKvError(error));
@@ -81,17 +81,15 @@ export function runUpdatesUpTo<Caller extends { readonly request: UpdateRequest 
 /** Checks the changes of a run before any owner can store them. */
 export function assertChanges(
   { changes }: Run<{ readonly request: UpdateRequest }>,
-  { base, ballot }: { readonly base: KeyState; readonly ballot: Version },
+  ballot: Version,
   { assert }: Decisions,
 ): void {
-  let before = base;
-  for (const { caller, after } of changes) {
+  for (const { caller, before, after } of changes) {
     const { version } = after.intent?.after ?? after;
     const rise = compareVersions(version, before.version);
     const isSettle = traitsOf(caller.request).atIntent === 'ends';
     assert(isSettle ? rise >= 0 : rise > 0, 'the versions of a key rise');
     assert(compareVersions(version, ballot) <= 0, 'no version is above its ballot');
     assert(isSettle === (before.intent !== undefined), 'only a settle changes a key that has an intent');
-    before = after;
   }
 }

@@ -124,7 +124,7 @@ export class UpdateBatch {
     const ballot = { key: this.#key, stamp, deadlineAtMs: this.#deadlineAtMs };
     // An update that has just timed out changes nothing, and the next stamp must never hold anything but the change.
     if (run === undefined || run.changes.length === 0) return undefined;
-    return this.#accept(proposalOf(ballot, run.state, { hasLeases: false }), run, 'quorum');
+    return this.#accept(proposalOf(context, ballot, run, { hasLeases: false }), run, 'quorum');
   }
 
   // Read
@@ -205,7 +205,7 @@ export class UpdateBatch {
     const promisers = context === this.#ports.newest() ? round.asked : 'all';
     if (
       run !== undefined &&
-      (await this.#accept(proposalOf(ballot, run.state, { hasLeases: true }), run, promisers))
+      (await this.#accept(proposalOf(context, ballot, run, { hasLeases: true }), run, promisers))
     )
       return true;
     if (run === undefined && (!round.isComplete || round.agreements.length > 0)) withdraw(context, ballot);
@@ -263,7 +263,7 @@ export class UpdateBatch {
       this.#updates.every(isAwaited) ? steps : steps.filter(({ caller }) => caller.isAwaited())
     ).map(({ caller, version }) => ({ caller, version: decisions.updateVersion({ version, ballot }) }));
     const run = runUpdatesUpTo(ballot, base, awaited, decisions);
-    assertChanges(run, { base, ballot }, decisions);
+    assertChanges(run, ballot, decisions);
     if (run.changes.length === 0) return run;
     if (decisions.remembersTry(ballot)) this.#tries.add(run);
     observer?.trying?.({

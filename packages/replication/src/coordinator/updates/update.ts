@@ -81,6 +81,8 @@ export interface UpdateRequest {
   /** A key has 1 byte to 1 KiB. */
   readonly key: Uint8Array;
   readonly update: Update;
+  /** The operation id for the receipt of the change (rule 66). It is not stored in the record. */
+  readonly receiptId?: Uint8Array | undefined;
   /** The bounds limit the timestamp of the update's version (rule 11). 0 or undefined means no bound. */
   readonly lowerBound?: number | undefined;
   readonly upperBound?: number | undefined;

@@ -3,7 +3,7 @@
  * and 59): updates in flight end soon, and so do later operations, and no lock is lost.
  */
 import type { Probe } from '../../history/probes.js';
-import type { Failure, SimulatedClient } from '../../history/simulated-client.js';
+import type { SimulatedClient } from '../../history/simulated-client.js';
 import type { Machine } from '../../machines/machine.js';
 import type { KeyUse } from '../../plan/plan.js';
 import type { Undo } from '../fault.js';
@@ -31,7 +31,7 @@ interface Scene {
   readonly everybody: readonly { readonly host: string }[];
 }
 
-const sicknesses = {
+export const sicknesses = {
   killed: ({ sick }) => sick.kill(),
   'without power': ({ sick }) => sick.powerLoss({ keptShare: 0 }),
   frozen: ({ sick, sickMs }) => sick.pause(sickMs),
@@ -59,7 +59,7 @@ export async function sickenNode(stage: Stage, sickMs = playMs): Promise<Undo> {
   ];
   const bound = stage.createClient([stage.pick(peers)!.host]);
   const clients = [busy, idle, fresh, bound];
-  const judge = new Judge(stage, peers, `${sick.id} was ${sickness} for ${sickMs} ms`);
+  const judge = new Judge(stage, `${sick.id} was ${sickness} for ${sickMs} ms`);
 
   for (const client of [busy, idle, bound])
     await judge.run(client, { kind: 'put', key: judge.newKey('plain') });
@@ -99,7 +99,6 @@ export async function sickenNode(stage: Stage, sickMs = playMs): Promise<Undo> {
 class Judge {
   faultAtMs = Infinity;
   readonly #stage: Stage;
-  readonly #healthy: readonly Machine[];
   readonly #fault: string;
   readonly #keys: Record<KeyUse, string[]> = {
     plain: [],
@@ -111,9 +110,8 @@ class Judge {
     account: [],
   };
 
-  constructor(stage: Stage, healthy: readonly Machine[], fault: string) {
+  constructor(stage: Stage, fault: string) {
     this.#stage = stage;
-    this.#healthy = healthy;
     this.#fault = fault;
   }
 
@@ -125,7 +123,13 @@ class Judge {
 
   /** Runs an operation that has to succeed. */
   async run(client: SimulatedClient, probe: Probe, msMax = Infinity): Promise<void> {
-    const failure = await this.#timed(client, probe, msMax);
+    const stage = this.#stage;
+    const beganAtMs = stage.nowMs;
+    const [failure] = await stage.probes.run([probe], [client]);
+    const tookMs = Math.round(stage.nowMs - beganAtMs);
+    const afterMs = Math.round(beganAtMs - this.faultAtMs);
+    if (tookMs > msMax)
+      this.#object(probe, `began after ${afterMs} ms and took ${tookMs} ms, instead of at most ${msMax}`);
     if (failure !== undefined) this.#object(probe, `failed: ${failure.message}`);
   }
 
@@ -134,11 +138,7 @@ class Judge {
     const stage = this.#stage;
     const probe = { kind: 'increment', key: this.newKey('counter') } as const;
     while (stage.nowMs < this.faultAtMs + noticedMs) {
-      const before = this.#newestVersion(probe.key);
-      const failure = await this.#timed(client, probe, updateInFlightMsMax);
-      const mayBeUnknown = failure?.outcome === 'unknown' && this.#newestVersion(probe.key) > before;
-      if (failure !== undefined && !mayBeUnknown)
-        this.#object(probe, `failed, and no replica has stored it: ${failure.message}`);
+      await this.run(client, probe, updateInFlightMsMax);
       if (stage.nowMs > this.faultAtMs) await stage.sleep(200);
     }
   }
@@ -161,24 +161,6 @@ class Judge {
       await this.run(client, { ...probe, key }, operationMsMax);
       await stage.sleep(stage.pick([0, 0, 100])!);
     }
-  }
-
-  async #timed(client: SimulatedClient, probe: Probe, msMax: number): Promise<Failure | undefined> {
-    const stage = this.#stage;
-    const beganAtMs = stage.nowMs;
-    const [failure] = await stage.probes.run([probe], [client]);
-    const tookMs = Math.round(stage.nowMs - beganAtMs);
-    const afterMs = Math.round(beganAtMs - this.faultAtMs);
-    if (tookMs > msMax)
-      this.#object(probe, `began after ${afterMs} ms and took ${tookMs} ms, instead of at most ${msMax}`);
-    return failure;
-  }
-
-  #newestVersion(key: string): number {
-    const versions = this.#healthy.map(
-      ({ engine }) => engine?.peek(Buffer.from(key))?.version.timestamp ?? 0,
-    );
-    return Math.max(...versions);
   }
 
   #object({ kind, key }: Probe, what: string): void {

@@ -15,6 +15,7 @@ import {
 } from './majority-clocks.js';
 import { delayRequests, delayWriteBack, stayAway } from './purge-faults.js';
 import { rebalance } from './rebalance.js';
+import { sickenAmidUpdates } from './lost-answers.js';
 import { sickenNode, sickenNodeBriefly } from './sick-node.js';
 import { Stage } from './stage.js';
 import { loseCoordinator, loseDecisions, moveToken, slowSteps } from './transaction-faults.js';
@@ -97,6 +98,7 @@ export const stagedFaults: Record<StagedFault, Inflict> = {
   'staged-other-release': alone(changeRelease),
   'staged-stop-amid-ballot': alone(stopAmidBallot),
   'staged-sick-node': alone(sickenNode),
+  'staged-sick-amid-updates': alone(sickenAmidUpdates),
   'staged-short-fault': alone(sickenNodeBriefly),
   'staged-watch-race': alone(raceWithWatch),
   'staged-clocks-together': staged(putRightTogether),

@@ -167,7 +167,11 @@ export interface PutIfRequest {
   /** The new value expires exactly when the replaced one would have. Goes with if_version, and without ttl_ms. */
   keepTtl: boolean;
   /** The write extends a lock. An overloaded node lets a limited number of such small writes pass its queue. */
-  urgent?: boolean | undefined;
+  urgent?:
+    | boolean
+    | undefined;
+  /** 16 bytes that no other operation has, not all zero. With them a fence can tell the result if the answer is lost. */
+  operationId?: Buffer | undefined;
 }
 
 export interface PutIfResponse {
@@ -189,6 +193,7 @@ export interface DeleteIfRequest {
   stampAbove: number;
   stampNotAfter: number;
   ifVersion: Version | undefined;
+  operationId?: Buffer | undefined;
 }
 
 /** As PutIfResponse. */
@@ -212,6 +217,8 @@ export interface IncrementRequest {
   stampNotAfter: number;
   /** Decimal text like a counter's, perhaps negative. Empty = 1. */
   by: string;
+  /** As in PutIfRequest. */
+  operationId?: Buffer | undefined;
 }
 
 export interface IncrementResponse {
@@ -251,6 +258,8 @@ export interface CommitRequest {
   /** As in PutRequest. The bounds hold for every write. */
   stampAbove: number;
   stampNotAfter: number;
+  /** As in PutIfRequest. */
+  operationId?: Buffer | undefined;
 }
 
 export interface CommitCheck {
@@ -290,12 +299,28 @@ export interface FenceRequest {
   /** The two bounds that the update carried. Neither may be 0. */
   stampAbove: number;
   stampNotAfter: number;
+  /** The id that the update carried. */
+  operationId?: Buffer | undefined;
 }
 
 export interface FenceResponse {
-  /** The update has not taken effect, and may be sent again. False: the key was written since, by that update or by another write. */
+  /** The update has not taken effect, and may be sent again. */
   notApplied: boolean;
   serverTime: number;
+  /** The update has taken effect, with this version. */
+  version?:
+    | Version
+    | undefined;
+  /** The sum, if that update was an increment. Only a user who may read the key is told this field and the next. */
+  sum?:
+    | string
+    | undefined;
+  /** NONE if the key had no value before that update, and UNKNOWN if it had one. */
+  previous?:
+    | PreviousState
+    | undefined;
+  /** Says why the outcome stays unknown, if there is neither not_applied nor a version. */
+  reason?: string | undefined;
 }
 
 /**
@@ -1517,6 +1542,7 @@ class PutIfRequestFields implements PutIfRequest {
   ifVersion: PutIfRequest["ifVersion"] = undefined;
   keepTtl: PutIfRequest["keepTtl"] = false;
   urgent: PutIfRequest["urgent"] = undefined;
+  operationId: PutIfRequest["operationId"] = undefined;
 }
 
 function createBasePutIfRequest(): PutIfRequest {
@@ -1554,6 +1580,9 @@ export const PutIfRequest = {
     }
     if (message.urgent !== undefined) {
       writer.uint32(80).bool(message.urgent);
+    }
+    if (message.operationId !== undefined) {
+      writer.uint32(98).bytes(message.operationId);
     }
     return writer;
   },
@@ -1635,6 +1664,13 @@ export const PutIfRequest = {
 
           message.urgent = reader.bool();
           continue;
+        case 12:
+          if (tag !== 98) {
+            break;
+          }
+
+          message.operationId = reader.bytes() as Buffer;
+          continue;
       }
       if ((tag & 7) === 4 || tag === 0) {
         break;
@@ -1661,6 +1697,7 @@ export const PutIfRequest = {
       : undefined;
     message.keepTtl = object.keepTtl ?? false;
     message.urgent = object.urgent ?? undefined;
+    message.operationId = object.operationId ?? undefined;
     return message;
   },
 };
@@ -1758,6 +1795,7 @@ class DeleteIfRequestFields implements DeleteIfRequest {
   stampAbove: DeleteIfRequest["stampAbove"] = 0;
   stampNotAfter: DeleteIfRequest["stampNotAfter"] = 0;
   ifVersion: DeleteIfRequest["ifVersion"] = undefined;
+  operationId: DeleteIfRequest["operationId"] = undefined;
 }
 
 function createBaseDeleteIfRequest(): DeleteIfRequest {
@@ -1780,6 +1818,9 @@ export const DeleteIfRequest = {
     }
     if (message.ifVersion !== undefined) {
       Version.encode(message.ifVersion, writer.uint32(66).fork()).ldelim();
+    }
+    if (message.operationId !== undefined) {
+      writer.uint32(98).bytes(message.operationId);
     }
     return writer;
   },
@@ -1826,6 +1867,13 @@ export const DeleteIfRequest = {
 
           message.ifVersion = Version.decode(reader, reader.uint32());
           continue;
+        case 12:
+          if (tag !== 98) {
+            break;
+          }
+
+          message.operationId = reader.bytes() as Buffer;
+          continue;
       }
       if ((tag & 7) === 4 || tag === 0) {
         break;
@@ -1847,6 +1895,7 @@ export const DeleteIfRequest = {
     message.ifVersion = (object.ifVersion !== undefined && object.ifVersion !== null)
       ? Version.fromPartial(object.ifVersion)
       : undefined;
+    message.operationId = object.operationId ?? undefined;
     return message;
   },
 };
@@ -1944,6 +1993,7 @@ class IncrementRequestFields implements IncrementRequest {
   stampAbove: IncrementRequest["stampAbove"] = 0;
   stampNotAfter: IncrementRequest["stampNotAfter"] = 0;
   by: IncrementRequest["by"] = "";
+  operationId: IncrementRequest["operationId"] = undefined;
 }
 
 function createBaseIncrementRequest(): IncrementRequest {
@@ -1966,6 +2016,9 @@ export const IncrementRequest = {
     }
     if (message.by !== "") {
       writer.uint32(82).string(message.by);
+    }
+    if (message.operationId !== undefined) {
+      writer.uint32(98).bytes(message.operationId);
     }
     return writer;
   },
@@ -2012,6 +2065,13 @@ export const IncrementRequest = {
 
           message.by = reader.string();
           continue;
+        case 12:
+          if (tag !== 98) {
+            break;
+          }
+
+          message.operationId = reader.bytes() as Buffer;
+          continue;
       }
       if ((tag & 7) === 4 || tag === 0) {
         break;
@@ -2031,6 +2091,7 @@ export const IncrementRequest = {
     message.stampAbove = object.stampAbove ?? 0;
     message.stampNotAfter = object.stampNotAfter ?? 0;
     message.by = object.by ?? "";
+    message.operationId = object.operationId ?? undefined;
     return message;
   },
 };
@@ -2260,6 +2321,7 @@ class CommitRequestFields implements CommitRequest {
   writes: CommitRequest["writes"] = [];
   stampAbove: CommitRequest["stampAbove"] = 0;
   stampNotAfter: CommitRequest["stampNotAfter"] = 0;
+  operationId: CommitRequest["operationId"] = undefined;
 }
 
 function createBaseCommitRequest(): CommitRequest {
@@ -2279,6 +2341,9 @@ export const CommitRequest = {
     }
     if (message.stampNotAfter !== 0) {
       writer.uint32(49).fixed64(message.stampNotAfter);
+    }
+    if (message.operationId !== undefined) {
+      writer.uint32(98).bytes(message.operationId);
     }
     return writer;
   },
@@ -2318,6 +2383,13 @@ export const CommitRequest = {
 
           message.stampNotAfter = longToNumber(reader.fixed64() as Long);
           continue;
+        case 12:
+          if (tag !== 98) {
+            break;
+          }
+
+          message.operationId = reader.bytes() as Buffer;
+          continue;
       }
       if ((tag & 7) === 4 || tag === 0) {
         break;
@@ -2336,6 +2408,7 @@ export const CommitRequest = {
     message.writes = object.writes?.map((e) => CommitWrite.fromPartial(e)) || [];
     message.stampAbove = object.stampAbove ?? 0;
     message.stampNotAfter = object.stampNotAfter ?? 0;
+    message.operationId = object.operationId ?? undefined;
     return message;
   },
 };
@@ -2601,6 +2674,7 @@ class FenceRequestFields implements FenceRequest {
   key: FenceRequest["key"] = noBytes;
   stampAbove: FenceRequest["stampAbove"] = 0;
   stampNotAfter: FenceRequest["stampNotAfter"] = 0;
+  operationId: FenceRequest["operationId"] = undefined;
 }
 
 function createBaseFenceRequest(): FenceRequest {
@@ -2617,6 +2691,9 @@ export const FenceRequest = {
     }
     if (message.stampNotAfter !== 0) {
       writer.uint32(49).fixed64(message.stampNotAfter);
+    }
+    if (message.operationId !== undefined) {
+      writer.uint32(98).bytes(message.operationId);
     }
     return writer;
   },
@@ -2649,6 +2726,13 @@ export const FenceRequest = {
 
           message.stampNotAfter = longToNumber(reader.fixed64() as Long);
           continue;
+        case 12:
+          if (tag !== 98) {
+            break;
+          }
+
+          message.operationId = reader.bytes() as Buffer;
+          continue;
       }
       if ((tag & 7) === 4 || tag === 0) {
         break;
@@ -2666,6 +2750,7 @@ export const FenceRequest = {
     message.key = object.key ?? noBytes;
     message.stampAbove = object.stampAbove ?? 0;
     message.stampNotAfter = object.stampNotAfter ?? 0;
+    message.operationId = object.operationId ?? undefined;
     return message;
   },
 };
@@ -2673,6 +2758,10 @@ export const FenceRequest = {
 class FenceResponseFields implements FenceResponse {
   notApplied: FenceResponse["notApplied"] = false;
   serverTime: FenceResponse["serverTime"] = 0;
+  version: FenceResponse["version"] = undefined;
+  sum: FenceResponse["sum"] = undefined;
+  previous: FenceResponse["previous"] = undefined;
+  reason: FenceResponse["reason"] = undefined;
 }
 
 function createBaseFenceResponse(): FenceResponse {
@@ -2686,6 +2775,18 @@ export const FenceResponse = {
     }
     if (message.serverTime !== 0) {
       writer.uint32(17).fixed64(message.serverTime);
+    }
+    if (message.version !== undefined) {
+      Version.encode(message.version, writer.uint32(26).fork()).ldelim();
+    }
+    if (message.sum !== undefined) {
+      writer.uint32(34).string(message.sum);
+    }
+    if (message.previous !== undefined) {
+      writer.uint32(40).int32(message.previous);
+    }
+    if (message.reason !== undefined) {
+      writer.uint32(50).string(message.reason);
     }
     return writer;
   },
@@ -2711,6 +2812,34 @@ export const FenceResponse = {
 
           message.serverTime = longToNumber(reader.fixed64() as Long);
           continue;
+        case 3:
+          if (tag !== 26) {
+            break;
+          }
+
+          message.version = Version.decode(reader, reader.uint32());
+          continue;
+        case 4:
+          if (tag !== 34) {
+            break;
+          }
+
+          message.sum = reader.string();
+          continue;
+        case 5:
+          if (tag !== 40) {
+            break;
+          }
+
+          message.previous = reader.int32() as any;
+          continue;
+        case 6:
+          if (tag !== 50) {
+            break;
+          }
+
+          message.reason = reader.string();
+          continue;
       }
       if ((tag & 7) === 4 || tag === 0) {
         break;
@@ -2727,6 +2856,12 @@ export const FenceResponse = {
     const message = createBaseFenceResponse();
     message.notApplied = object.notApplied ?? false;
     message.serverTime = object.serverTime ?? 0;
+    message.version = (object.version !== undefined && object.version !== null)
+      ? Version.fromPartial(object.version)
+      : undefined;
+    message.sum = object.sum ?? undefined;
+    message.previous = object.previous ?? undefined;
+    message.reason = object.reason ?? undefined;
     return message;
   },
 };

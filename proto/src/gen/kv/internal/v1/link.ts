@@ -43,7 +43,14 @@ import {
   WriteRequest,
   WriteResponse,
 } from "./replica.js";
-import { ProgressRequest, ProgressResponse, UpdateRequest, UpdateResponse } from "./update.js";
+import {
+  ProgressRequest,
+  ProgressResponse,
+  TraceRequest,
+  TraceResponse,
+  UpdateRequest,
+  UpdateResponse,
+} from "./update.js";
 
 export interface LinkRequest {
   /** The caller chooses the number. It must be unique among the unanswered calls of the stream. */
@@ -120,6 +127,10 @@ export interface LinkRequest {
   readImage?:
     | ReadImageRequest
     | undefined;
+  /** Follows the receiver's receipts back from a version of a key. */
+  trace?:
+    | TraceRequest
+    | undefined;
   /**
    * How long the caller still waits, in milliseconds; 0 = no bound. Work that cannot be done by then is not begun. The field is
    * last and has a fixed size, so that a queued message can get a new deadline without being encoded again.
@@ -149,6 +160,7 @@ export interface LinkResponse {
   pause?: PauseResponse | undefined;
   resume?: ResumeResponse | undefined;
   readImage?: ReadImageResponse | undefined;
+  trace?: TraceResponse | undefined;
 }
 
 class LinkRequestFields implements LinkRequest {
@@ -171,6 +183,7 @@ class LinkRequestFields implements LinkRequest {
   pause: LinkRequest["pause"] = undefined;
   resume: LinkRequest["resume"] = undefined;
   readImage: LinkRequest["readImage"] = undefined;
+  trace: LinkRequest["trace"] = undefined;
   deadlineMs: LinkRequest["deadlineMs"] = 0;
 }
 
@@ -236,6 +249,9 @@ export const LinkRequest = {
     }
     if (message.readImage !== undefined) {
       ReadImageRequest.encode(message.readImage, writer.uint32(162).fork()).ldelim();
+    }
+    if (message.trace !== undefined) {
+      TraceRequest.encode(message.trace, writer.uint32(170).fork()).ldelim();
     }
     if (message.deadlineMs !== 0) {
       writer.uint32(125).fixed32(message.deadlineMs);
@@ -383,6 +399,13 @@ export const LinkRequest = {
 
           message.readImage = ReadImageRequest.decode(reader, reader.uint32());
           continue;
+        case 21:
+          if (tag !== 170) {
+            break;
+          }
+
+          message.trace = TraceRequest.decode(reader, reader.uint32());
+          continue;
         case 15:
           if (tag !== 125) {
             break;
@@ -459,6 +482,9 @@ export const LinkRequest = {
     message.readImage = (object.readImage !== undefined && object.readImage !== null)
       ? ReadImageRequest.fromPartial(object.readImage)
       : undefined;
+    message.trace = (object.trace !== undefined && object.trace !== null)
+      ? TraceRequest.fromPartial(object.trace)
+      : undefined;
     message.deadlineMs = object.deadlineMs ?? 0;
     return message;
   },
@@ -485,6 +511,7 @@ class LinkResponseFields implements LinkResponse {
   pause: LinkResponse["pause"] = undefined;
   resume: LinkResponse["resume"] = undefined;
   readImage: LinkResponse["readImage"] = undefined;
+  trace: LinkResponse["trace"] = undefined;
 }
 
 function createBaseLinkResponse(): LinkResponse {
@@ -552,6 +579,9 @@ export const LinkResponse = {
     }
     if (message.readImage !== undefined) {
       ReadImageResponse.encode(message.readImage, writer.uint32(162).fork()).ldelim();
+    }
+    if (message.trace !== undefined) {
+      TraceResponse.encode(message.trace, writer.uint32(170).fork()).ldelim();
     }
     return writer;
   },
@@ -703,6 +733,13 @@ export const LinkResponse = {
 
           message.readImage = ReadImageResponse.decode(reader, reader.uint32());
           continue;
+        case 21:
+          if (tag !== 170) {
+            break;
+          }
+
+          message.trace = TraceResponse.decode(reader, reader.uint32());
+          continue;
       }
       if ((tag & 7) === 4 || tag === 0) {
         break;
@@ -772,6 +809,9 @@ export const LinkResponse = {
       : undefined;
     message.readImage = (object.readImage !== undefined && object.readImage !== null)
       ? ReadImageResponse.fromPartial(object.readImage)
+      : undefined;
+    message.trace = (object.trace !== undefined && object.trace !== null)
+      ? TraceResponse.fromPartial(object.trace)
       : undefined;
     return message;
   },

@@ -112,6 +112,8 @@ export interface WriteRequest {
    * Where a wanted previous record is that one, it is not sent. Empty, or all bits of one set: nothing is expected.
    */
   expected: Buffer;
+  /** The receipts of the updates that have made the records, end to end (protocol rule 66). */
+  receipts?: Buffer | undefined;
 }
 
 export interface WriteResponse {
@@ -894,6 +896,7 @@ class WriteRequestFields implements WriteRequest {
   records: WriteRequest["records"] = noBytes;
   wantPrevious: WriteRequest["wantPrevious"] = noBytes;
   expected: WriteRequest["expected"] = noBytes;
+  receipts: WriteRequest["receipts"] = undefined;
 }
 
 function createBaseWriteRequest(): WriteRequest {
@@ -913,6 +916,9 @@ export const WriteRequest = {
     }
     if (message.expected.length !== 0) {
       writer.uint32(34).bytes(message.expected);
+    }
+    if (message.receipts !== undefined) {
+      writer.uint32(42).bytes(message.receipts);
     }
     return writer;
   },
@@ -952,6 +958,13 @@ export const WriteRequest = {
 
           message.expected = reader.bytes() as Buffer;
           continue;
+        case 5:
+          if (tag !== 42) {
+            break;
+          }
+
+          message.receipts = reader.bytes() as Buffer;
+          continue;
       }
       if ((tag & 7) === 4 || tag === 0) {
         break;
@@ -972,6 +985,7 @@ export const WriteRequest = {
     message.records = object.records ?? noBytes;
     message.wantPrevious = object.wantPrevious ?? noBytes;
     message.expected = object.expected ?? noBytes;
+    message.receipts = object.receipts ?? undefined;
     return message;
   },
 };

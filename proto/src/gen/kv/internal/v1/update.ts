@@ -57,6 +57,8 @@ export interface UpdateRequest {
     | undefined;
   /** A settle applies the intent, and does not drop it. */
   isCommitted: boolean;
+  /** The operation id for the receipt. Unlike operation_id, it is not stored in the record. */
+  receiptId?: Buffer | undefined;
 }
 
 export interface TransactionId {
@@ -110,6 +112,30 @@ export interface ProgressResponse {
   patienceMs: number;
 }
 
+export interface TraceRequest {
+  header: RequestHeader | undefined;
+  keyHash: number;
+  from:
+    | Version
+    | undefined;
+  /** The trace ends at a version whose timestamp is not above this one. */
+  lowerBound: number;
+  /** The hashes of the operation ids whose receipts are wanted. */
+  idHashes: number[];
+}
+
+export interface TraceResponse {
+  header:
+    | ReplyHeader
+    | undefined;
+  /** The first version whose receipt was not followed. */
+  reached:
+    | Version
+    | undefined;
+  /** The wanted receipts on the way there. */
+  receipts: Buffer;
+}
+
 class UpdateRequestFields implements UpdateRequest {
   header: UpdateRequest["header"] = undefined;
   kind: UpdateRequest["kind"] = 0;
@@ -128,6 +154,7 @@ class UpdateRequestFields implements UpdateRequest {
   isRepeatable: UpdateRequest["isRepeatable"] = false;
   transaction: UpdateRequest["transaction"] = undefined;
   isCommitted: UpdateRequest["isCommitted"] = false;
+  receiptId: UpdateRequest["receiptId"] = undefined;
 }
 
 function createBaseUpdateRequest(): UpdateRequest {
@@ -186,6 +213,9 @@ export const UpdateRequest = {
     }
     if (message.isCommitted !== false) {
       writer.uint32(136).bool(message.isCommitted);
+    }
+    if (message.receiptId !== undefined) {
+      writer.uint32(146).bytes(message.receiptId);
     }
     return writer;
   },
@@ -316,6 +346,13 @@ export const UpdateRequest = {
 
           message.isCommitted = reader.bool();
           continue;
+        case 18:
+          if (tag !== 146) {
+            break;
+          }
+
+          message.receiptId = reader.bytes() as Buffer;
+          continue;
       }
       if ((tag & 7) === 4 || tag === 0) {
         break;
@@ -353,6 +390,7 @@ export const UpdateRequest = {
       ? TransactionId.fromPartial(object.transaction)
       : undefined;
     message.isCommitted = object.isCommitted ?? false;
+    message.receiptId = object.receiptId ?? undefined;
     return message;
   },
 };
@@ -770,6 +808,194 @@ export const ProgressResponse = {
       ? ReplyHeader.fromPartial(object.header)
       : undefined;
     message.patienceMs = object.patienceMs ?? 0;
+    return message;
+  },
+};
+
+class TraceRequestFields implements TraceRequest {
+  header: TraceRequest["header"] = undefined;
+  keyHash: TraceRequest["keyHash"] = 0;
+  from: TraceRequest["from"] = undefined;
+  lowerBound: TraceRequest["lowerBound"] = 0;
+  idHashes: TraceRequest["idHashes"] = [];
+}
+
+function createBaseTraceRequest(): TraceRequest {
+  return new TraceRequestFields();
+}
+
+export const TraceRequest = {
+  encode(message: TraceRequest, writer: _m0.Writer = _m0.Writer.create()): _m0.Writer {
+    if (message.header !== undefined) {
+      RequestHeader.encode(message.header, writer.uint32(10).fork()).ldelim();
+    }
+    if (message.keyHash !== 0) {
+      writer.uint32(21).fixed32(message.keyHash);
+    }
+    if (message.from !== undefined) {
+      Version.encode(message.from, writer.uint32(26).fork()).ldelim();
+    }
+    if (message.lowerBound !== 0) {
+      writer.uint32(33).fixed64(message.lowerBound);
+    }
+    writer.uint32(42).fork();
+    for (const v of message.idHashes) {
+      writer.sfixed32(v);
+    }
+    writer.ldelim();
+    return writer;
+  },
+
+  decode(input: _m0.Reader | Uint8Array, length?: number): TraceRequest {
+    const reader = input instanceof _m0.Reader ? input : _m0.Reader.create(input);
+    let end = length === undefined ? reader.len : reader.pos + length;
+    const message = createBaseTraceRequest();
+    while (reader.pos < end) {
+      const tag = reader.uint32();
+      switch (tag >>> 3) {
+        case 1:
+          if (tag !== 10) {
+            break;
+          }
+
+          message.header = RequestHeader.decode(reader, reader.uint32());
+          continue;
+        case 2:
+          if (tag !== 21) {
+            break;
+          }
+
+          message.keyHash = reader.fixed32();
+          continue;
+        case 3:
+          if (tag !== 26) {
+            break;
+          }
+
+          message.from = Version.decode(reader, reader.uint32());
+          continue;
+        case 4:
+          if (tag !== 33) {
+            break;
+          }
+
+          message.lowerBound = longToNumber(reader.fixed64() as Long);
+          continue;
+        case 5:
+          if (tag === 45) {
+            message.idHashes.push(reader.sfixed32());
+
+            continue;
+          }
+
+          if (tag === 42) {
+            const end2 = reader.uint32() + reader.pos;
+            while (reader.pos < end2) {
+              message.idHashes.push(reader.sfixed32());
+            }
+
+            continue;
+          }
+
+          break;
+      }
+      if ((tag & 7) === 4 || tag === 0) {
+        break;
+      }
+      reader.skipType(tag & 7);
+    }
+    return message;
+  },
+
+  create(base?: DeepPartial<TraceRequest>): TraceRequest {
+    return TraceRequest.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<TraceRequest>): TraceRequest {
+    const message = createBaseTraceRequest();
+    message.header = (object.header !== undefined && object.header !== null)
+      ? RequestHeader.fromPartial(object.header)
+      : undefined;
+    message.keyHash = object.keyHash ?? 0;
+    message.from = (object.from !== undefined && object.from !== null) ? Version.fromPartial(object.from) : undefined;
+    message.lowerBound = object.lowerBound ?? 0;
+    message.idHashes = object.idHashes?.map((e) => e) || [];
+    return message;
+  },
+};
+
+class TraceResponseFields implements TraceResponse {
+  header: TraceResponse["header"] = undefined;
+  reached: TraceResponse["reached"] = undefined;
+  receipts: TraceResponse["receipts"] = noBytes;
+}
+
+function createBaseTraceResponse(): TraceResponse {
+  return new TraceResponseFields();
+}
+
+export const TraceResponse = {
+  encode(message: TraceResponse, writer: _m0.Writer = _m0.Writer.create()): _m0.Writer {
+    if (message.header !== undefined) {
+      ReplyHeader.encode(message.header, writer.uint32(10).fork()).ldelim();
+    }
+    if (message.reached !== undefined) {
+      Version.encode(message.reached, writer.uint32(18).fork()).ldelim();
+    }
+    if (message.receipts.length !== 0) {
+      writer.uint32(26).bytes(message.receipts);
+    }
+    return writer;
+  },
+
+  decode(input: _m0.Reader | Uint8Array, length?: number): TraceResponse {
+    const reader = input instanceof _m0.Reader ? input : _m0.Reader.create(input);
+    let end = length === undefined ? reader.len : reader.pos + length;
+    const message = createBaseTraceResponse();
+    while (reader.pos < end) {
+      const tag = reader.uint32();
+      switch (tag >>> 3) {
+        case 1:
+          if (tag !== 10) {
+            break;
+          }
+
+          message.header = ReplyHeader.decode(reader, reader.uint32());
+          continue;
+        case 2:
+          if (tag !== 18) {
+            break;
+          }
+
+          message.reached = Version.decode(reader, reader.uint32());
+          continue;
+        case 3:
+          if (tag !== 26) {
+            break;
+          }
+
+          message.receipts = reader.bytes() as Buffer;
+          continue;
+      }
+      if ((tag & 7) === 4 || tag === 0) {
+        break;
+      }
+      reader.skipType(tag & 7);
+    }
+    return message;
+  },
+
+  create(base?: DeepPartial<TraceResponse>): TraceResponse {
+    return TraceResponse.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<TraceResponse>): TraceResponse {
+    const message = createBaseTraceResponse();
+    message.header = (object.header !== undefined && object.header !== null)
+      ? ReplyHeader.fromPartial(object.header)
+      : undefined;
+    message.reached = (object.reached !== undefined && object.reached !== null)
+      ? Version.fromPartial(object.reached)
+      : undefined;
+    message.receipts = object.receipts ?? noBytes;
     return message;
   },
 };

@@ -1,0 +1,173 @@
+/**
+ * Finds out what became of an attempt whose answer was lost (rules 58 and 67):
+ *
+ * 1. fence: a ballot above the attempt's upper bound makes its fate final, and shows the key's version
+ * 2. trace: receipts lead from that version back to the attempt's own, or past its lower bound
+ *
+ * The simple version looks the attempt's id up among the receipts. It breaks because a receipt may belong to a try that lost. Only the chain
+ * of parents says which versions have taken effect.
+ */
+import { compareVersions, maxDriftMsDefault, physicalMs, type Timestamp, type Version } from '@kv/hlc';
+import { hashKey } from '@kv/storage';
+import { nameOf } from '@kv/watch';
+
+import { batchOperationsMax, traceGatherMs } from '../../limits.js';
+import type { Caller, RunningOperation } from '../caller.js';
+import { boundedTimeoutMs, type Context, partitionOfKey, reportDefect, serverTime } from '../context.js';
+import type { CallOptions } from '../requests.js';
+import { decodeReceipts, idHashAt, type Receipt, viewOf } from './receipt.js';
+import type { TraceReply, TraceRequest } from './receipt-ring.js';
+
+/** Names an attempt by its key, the bounds of its timestamp and its id. */
+export interface FenceRequest {
+  readonly key: Uint8Array;
+  readonly lowerBound: number;
+  readonly upperBound: number;
+  readonly operationId?: Uint8Array | undefined;
+}
+
+export type FenceResult =
+  | { readonly outcome: 'applied'; readonly receipt: Receipt }
+  | { readonly outcome: 'not-applied' }
+  | { readonly outcome: 'unknown'; readonly reason: string };
+
+interface Trace {
+  readonly attempt: FenceRequest;
+  readonly caller: Caller<FenceResult>;
+  readonly deadlineAtMs: number;
+  /** The attempt has made no version above this one. */
+  reached: Version;
+}
+
+export class Fences {
+  readonly #newest: () => Context;
+  /** The traces of each key that will begin together, so that a thousand fences of a hot counter pass its receipts only once. */
+  readonly #gathering = new Map<string, Trace[]>();
+
+  constructor(newest: () => Context) {
+    this.#newest = newest;
+  }
+
+  submit(attempt: FenceRequest, options: CallOptions, caller: Caller<FenceResult>): RunningOperation {
+    const context = this.#newest();
+    const { key, lowerBound, upperBound, operationId } = attempt;
+    const deadlineAtMs = context.clock.monotonicMs() + boundedTimeoutMs(context, options);
+    const update = { kind: 'read', isFence: true } as const;
+    return context.updates.submit({ key, update, lowerBound: upperBound, omitPrevious: true }, options, {
+      resolve: ({ before: { version } }) => {
+        const trace = { attempt, caller, deadlineAtMs, reached: version };
+        if (operationId === undefined || version.timestamp <= lowerBound) this.#end(trace, undefined);
+        else this.#gather(trace);
+      },
+      reject: (error) => caller.reject(error),
+    });
+  }
+
+  #gather(trace: Trace): void {
+    const { key } = trace.attempt;
+    const name = nameOf(key);
+    const traces = this.#gathering.get(name) ?? [];
+    if (traces.push(trace) > 1) return;
+    this.#gathering.set(name, traces);
+    this.#newest().timers.after(traceGatherMs, () => {
+      this.#gathering.delete(name);
+      while (traces.length > 0) void this.#run(key, new Set(traces.splice(0, batchOperationsMax)));
+    });
+  }
+
+  /** Begins at the newest version that a fence has found. The other traces join as the way passes theirs. */
+  async #run(key: Uint8Array, open: Set<Trace>): Promise<void> {
+    try {
+      while (open.size > 0) {
+        const traces = [...open];
+        const request = requestOf(key, traces);
+        const reply = await this.#follow(key, request, Math.max(...traces.map((each) => each.deadlineAtMs)));
+        const receipts = reply === undefined ? [] : [...decodeReceipts(reply.receipts)];
+        const reached = reply?.reached ?? request.from;
+        for (const trace of traces.filter((each) => compareVersions(each.reached, reached) >= 0)) {
+          const receipt = receipts.find((each) => isOfAttempt(each, trace.attempt));
+          trace.reached = reached;
+          if (receipt === undefined && reply !== undefined && reached.timestamp > trace.attempt.lowerBound)
+            continue;
+          open.delete(trace);
+          this.#end(trace, receipt);
+        }
+      }
+    } catch (error) {
+      reportDefect(this.#newest(), error);
+      for (const { caller } of open) caller.reject(error);
+    }
+  }
+
+  /** Returns the reply of the first member that gets further, or undefined if none does. Each owner may hold another part of the chain. */
+  async #follow(
+    key: Uint8Array,
+    request: TraceRequest,
+    deadlineAtMs: number,
+  ): Promise<TraceReply | undefined> {
+    const context = this.#newest();
+    const { receipts, placement, forwarder, clock } = context;
+    const isFurther = ({ reached }: TraceReply): boolean => reached.timestamp < request.from.timestamp;
+    const own = receipts.follow(request);
+    if (isFurther(own)) return own;
+    const timeoutMs = Math.ceil(deadlineAtMs - clock.monotonicMs());
+    if (timeoutMs <= 0) return undefined;
+    const peers = placement.owners(partitionOfKey(context, key)).filter((each) => each !== placement.self);
+    const replies = peers.map(async (member) => {
+      const reply = await forwarder?.askForTrace?.(member, request, timeoutMs);
+      if (reply !== undefined && isFurther(reply)) return reply;
+      throw new Error('the owner lacks the receipt');
+    });
+    return Promise.any(replies).catch(() => undefined);
+  }
+
+  #end(trace: Trace, receipt: Receipt | undefined): void {
+    const context = this.#newest();
+    const result: FenceResult =
+      receipt === undefined ? withoutReceipt(context, trace) : { outcome: 'applied', receipt };
+    context.counters[counterOf[result.outcome]] += 1;
+    trace.caller.resolve(result);
+  }
+}
+
+function requestOf(key: Uint8Array, traces: readonly Trace[]): TraceRequest {
+  return {
+    keyHash: hashKey(key),
+    from: traces.map(({ reached }) => reached).reduce((a, b) => (compareVersions(a, b) < 0 ? b : a)),
+    lowerBound: Math.min(...traces.map(({ attempt }) => attempt.lowerBound)),
+    idHashes: traces.map(({ attempt }) => idHashAt(viewOf(attempt.operationId!), 0)),
+  };
+}
+
+/** The ids of one client differ in their last bytes, so those are compared first. */
+function isOfAttempt({ version: { timestamp }, operationId }: Receipt, attempt: FenceRequest): boolean {
+  if (timestamp <= attempt.lowerBound || timestamp > attempt.upperBound) return false;
+  for (let at = operationId.length - 1; at >= 0; at -= 1)
+    if (operationId[at] !== attempt.operationId![at]) return false;
+  return true;
+}
+
+function withoutReceipt(context: Context, { attempt, reached }: Trace): FenceResult {
+  const unknown = (reason: string): FenceResult => ({ outcome: 'unknown', reason });
+  if (mayPrecedeRecovery(context, attempt))
+    return unknown('a recovery of the cluster may have lost the write');
+  if (reached.timestamp <= attempt.lowerBound) return { outcome: 'not-applied' };
+  if (attempt.operationId === undefined)
+    return unknown('the key has changed, and the fence names no operation id');
+  if (reached.node === 0) return unknown('a delete of the key may have been purged since');
+  return unknown(
+    'a plain write, an eviction or an older release has changed the key since, or the nodes have lost a receipt',
+  );
+}
+
+/** The attempt may have got its timestamp from a clock that is ahead, and this member's clock may be behind. */
+function mayPrecedeRecovery(context: Context, { lowerBound }: FenceRequest): boolean {
+  const ageMs = physicalMs(serverTime(context)) - physicalMs(lowerBound as Timestamp) + 2 * maxDriftMsDefault;
+  return context.clock.monotonicMs() - ageMs < (context.recoveredAtMs?.() ?? -Infinity);
+}
+
+const counterOf = {
+  applied: 'appliedFences',
+  'not-applied': 'notAppliedFences',
+  unknown: 'unknownFences',
+} as const;

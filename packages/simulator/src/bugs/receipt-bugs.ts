@@ -1,0 +1,155 @@
+import { zeroTimestamp } from '@kv/hlc';
+import type { FenceResponse } from '@kv/proto';
+import { type Decisions, soundDecisions, type Update } from '@kv/replication';
+
+import type { DeliberateBug } from './deliberate-bug.js';
+import { changed, changingConnections, deciding } from './seams.js';
+
+const { receiptsOf, waitsForIntent } = soundDecisions;
+const needlessDoubt = { checker: 'available', profile: 'outcomes' } as const;
+const wrongCount = { checker: 'counters', profile: 'outcomes' } as const;
+
+/** Bugs in finding out what became of an attempt whose answer was lost. */
+export const receiptBugs: readonly DeliberateBug[] = [
+  {
+    name: 'one-receipt-for-a-batch',
+    breaks: 'only the last change of a batch has a receipt, so a trace cannot pass the others',
+    rule: '66',
+    ...needlessDoubt,
+    composition: deciding({ receiptsOf: (changes) => receiptsOf(changes).slice(-1) }),
+  },
+  {
+    name: 'parent-is-the-base',
+    breaks:
+      'all receipts of a batch name its base as their parent, so a trace skips an update, which counts twice',
+    rule: '66',
+    ...wrongCount,
+    composition: changingReceipts((receipt, _, [first]) => ({ ...receipt, parent: first!.parent })),
+  },
+  {
+    name: 'absence-has-no-parent',
+    breaks:
+      'the receipt of an update that found no value names no parent, so a delete or an expiry hides an attempt',
+    rule: '66',
+    checker: 'compare-and-set',
+    profile: 'outcomes',
+    composition: changingReceipts((receipt) =>
+      receipt.hadValue ? receipt : { ...receipt, parent: { timestamp: zeroTimestamp, node: 0 } },
+    ),
+  },
+  {
+    name: 'touch-without-receipt',
+    breaks: 'a touch has no receipt, so a trace cannot pass it',
+    rule: '66',
+    ...needlessDoubt,
+    composition: withoutReceiptsOf('touch'),
+  },
+  {
+    name: 'receipts-stay-at-home',
+    breaks: 'receipts do not travel with their records, so they die with their coordinator',
+    rule: '66',
+    ...needlessDoubt,
+    composition: () => ({
+      coordinated: (view) => ({
+        ...view,
+        replica: (member) => {
+          const sound = view.replica(member);
+          return (
+            sound &&
+            changed(sound, {
+              write: (request, receiver) => sound.write({ ...request, receipts: undefined }, receiver),
+            })
+          );
+        },
+      }),
+    }),
+  },
+  {
+    name: 'receipt-without-id',
+    breaks:
+      'an update whose id an older node has dropped gets a receipt, passes for a stranger, and counts twice',
+    rule: '66',
+    checker: 'counters',
+    profile: 'outcomes-releases',
+    composition: deciding({
+      receiptsOf: (changes) =>
+        receiptsOf(
+          changes.map(({ caller: { request }, ...change }) => ({
+            ...change,
+            caller: { request: { ...request, receiptId: request.receiptId ?? new Uint8Array(16).fill(1) } },
+          })),
+        ),
+    }),
+  },
+  {
+    name: 'fence-always-clears',
+    breaks: 'a client repeats an update after its fence, though the key was written between its bounds',
+    rule: '58',
+    ...wrongCount,
+    ...changingFences(({ serverTime }) => ({ serverTime, notApplied: true })),
+  },
+  {
+    name: 'gap-means-not-applied',
+    breaks: 'a client repeats an update whose trace has ended at a version without a receipt',
+    rule: '67',
+    checker: 'counters',
+    profile: 'outcomes-releases',
+    ...changingFences((fence) => ({ ...fence, notApplied: fence.version === undefined })),
+  },
+  {
+    name: 'read-answers-fence',
+    breaks: 'a fence takes no ballot, so the attempt can take effect after it was said not to',
+    rule: '67',
+    ...wrongCount,
+    composition: deciding({ readsFirst: ({ hasTried }) => !hasTried }),
+  },
+  {
+    name: 'prepare-without-receipt',
+    breaks: 'the writes of a commit have no receipts, so its outcome stays unknown',
+    rule: '68',
+    ...needlessDoubt,
+    composition: withoutReceiptsOf('prepare'),
+  },
+  {
+    name: 'fence-passes-intent',
+    breaks: 'a fence finds the old entry of a transaction that has committed, so that transaction runs twice',
+    rule: '68',
+    checker: 'serial-order',
+    profile: 'outcomes',
+    composition: deciding({
+      waitsForIntent: (update, state) => !('isFence' in update) && waitsForIntent(update, state),
+    }),
+  },
+];
+
+type Receipt = ReturnType<Decisions['receiptsOf']>[number];
+
+function changingReceipts(
+  change: (receipt: Receipt, index: number, all: Receipt[]) => Receipt,
+): DeliberateBug['composition'] {
+  return deciding({ receiptsOf: (changes) => receiptsOf(changes).map(change) });
+}
+
+function withoutReceiptsOf(kind: Update['kind']): DeliberateBug['composition'] {
+  return deciding({
+    receiptsOf: (changes) => receiptsOf(changes.filter(({ caller }) => caller.request.update.kind !== kind)),
+  });
+}
+
+function changingFences(
+  change: (fence: FenceResponse) => FenceResponse,
+): Pick<DeliberateBug, 'composition' | 'clientTransport'> {
+  return {
+    composition: () => ({}),
+    clientTransport: changingConnections((sound) => ({
+      exchange: (operations, sink) =>
+        sound.exchange(
+          operations,
+          changed(sink, {
+            onResult: (index, result) =>
+              sink.onResult(index, { ...result, fence: result.fence && change(result.fence) }),
+          }),
+        ),
+    })),
+  };
+}
