@@ -1,3 +1,4 @@
+import { readdirSync, readFileSync } from 'node:fs';
 import { isDeepStrictEqual } from 'node:util';
 
 import { describe, expect, it } from '@jest/globals';
@@ -193,4 +194,17 @@ describe('messages written and read directly', () => {
     expect(taken.length).toBeGreaterThan(100);
     for (const { made, expected } of taken) expect(made.equals(expected)).toBe(true);
   });
+});
+
+it('has every method that the generated encoders call', () => {
+  const folder = new URL('gen/kv/', import.meta.url);
+  const files = readdirSync(folder, { recursive: true, encoding: 'utf8' }).filter((name) =>
+    name.endsWith('.ts'),
+  );
+  const code = files.map((name) => readFileSync(new URL(name, folder), 'utf8')).join();
+  const called = new Set(code.match(/(?<=writer\.(uint32\(\d+\)\.)?)\w+(?=\()/g));
+  expect(called).toContain('fixed64');
+  const encode = (_: unknown, writer: object) =>
+    expect([...called].filter((name) => !(name in writer))).toEqual([]);
+  encodeDirectly({ encode } as never, {});
 });

@@ -22,15 +22,20 @@ describe('a transaction', () => {
     expect(sent('commit')).toMatchObject([{ checks: [{ ifVersion: version }, { ifAbsent: true }] }]);
   });
 
-  it.each([
-    ['answer', answerLost, '1'],
-    ['request', requestLost, undefined],
-  ])('is neither sent nor run again after its %s was lost', async (_, fault, count) => {
+  it('is neither sent nor run again if no fence can tell its outcome', async () => {
     const { cluster, client, sent, settle } = twoClients();
-    cluster.faults.commit.push(fault);
+    cluster.faults.commit.push(answerLost);
     await expect(settle(countBoth(client))).rejects.toMatchObject({ outcome: 'unknown' });
     expect(sent('commit')).toHaveLength(1);
-    expect(await settle(client.get('a'))).toBe(count);
+    expect(await settle(client.get('a'))).toBe('1');
+  });
+
+  it('is sent again after its request was lost, without running its function again', async () => {
+    const { cluster, client, sent, settle } = twoClients();
+    cluster.faults.commit.push(requestLost);
+    await settle(countBoth(client));
+    expect([sent('commit').length, sent('get').length]).toEqual([2, 2]);
+    expect(await settle(client.get('a'))).toBe('1');
   });
 
   it('is sent again after a refusal, without running its function again', async () => {

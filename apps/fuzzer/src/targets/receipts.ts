@@ -1,5 +1,6 @@
 import { ok } from 'node:assert/strict';
 
+import { encodeDirectly } from '@kv/proto';
 import { TraceRequest, TraceResponse } from '@kv/proto/internal';
 import { hashKey } from '@kv/storage';
 
@@ -25,7 +26,7 @@ export const trace: Target = {
     ring.keep(bytes);
     unlessRefused(() => ring.keep(mutate(bytes, random)), isRefusal);
     const asked = TraceRequest.create({ keyHash: hashKey(key), from: someVersion(), idHashes: [0] });
-    const intact = Buffer.from(TraceRequest.encode(asked).finish());
+    const intact = Buffer.from(encodeDirectly(TraceRequest, asked));
     const request = readAlike(TraceRequest, random.pick([intact, mutate(intact, random)]));
     const from = request && unlessRefused(() => toTracedVersion(request.from), isRefusal);
     if (request === undefined || from === undefined) return false;

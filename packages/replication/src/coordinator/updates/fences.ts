@@ -7,6 +7,7 @@
  * The simple version looks the attempt's id up among the receipts. It breaks because a receipt may belong to a try that lost. Only the chain
  * of parents says which versions have taken effect.
  */
+import { hasCode, KvError } from '@kv/errors';
 import { compareVersions, maxDriftMsDefault, physicalMs, type Timestamp, type Version } from '@kv/hlc';
 import { hashKey } from '@kv/storage';
 import { nameOf } from '@kv/watch';
@@ -99,7 +100,11 @@ export class Fences {
     }
   }
 
-  /** Returns the reply of the first member that gets further, or undefined if none does. Each owner may hold another part of the chain. */
+  /**
+   * Returns the reply of the first member that gets further, or undefined if none does. Each owner may hold another part of the chain.
+   *
+   * @throws KvError `unavailable` unless most owners have answered. The client then repeats its fence.
+   */
   async #follow(
     key: Uint8Array,
     request: TraceRequest,
@@ -110,15 +115,24 @@ export class Fences {
     const isFurther = ({ reached }: TraceReply): boolean => reached.timestamp < request.from.timestamp;
     const own = receipts.follow(request);
     if (isFurther(own)) return own;
-    const timeoutMs = Math.ceil(deadlineAtMs - clock.monotonicMs());
-    if (timeoutMs <= 0) return undefined;
-    const peers = placement.owners(partitionOfKey(context, key)).filter((each) => each !== placement.self);
-    const replies = peers.map(async (member) => {
-      const reply = await forwarder?.askForTrace?.(member, request, timeoutMs);
+    const timeoutMs = Math.max(1, Math.ceil(deadlineAtMs - clock.monotonicMs()));
+    const owners = placement.owners(partitionOfKey(context, key));
+    let silent = 0;
+    const failed = (error: unknown): undefined => {
+      // An owner of an older release refuses the question, and has no receipts.
+      if (!hasCode(error, 'unimplemented')) silent += 1;
+    };
+    const replies = owners.map(async (member) => {
+      const reply =
+        member === placement.self
+          ? own
+          : await forwarder?.askForTrace?.(member, request, timeoutMs).catch(failed);
       if (reply !== undefined && isFurther(reply)) return reply;
       throw new Error('the owner lacks the receipt');
     });
-    return Promise.any(replies).catch(() => undefined);
+    const further = await Promise.any(replies).catch(() => undefined);
+    if (further !== undefined || 2 * silent < owners.length) return further;
+    throw new KvError('unavailable', 'too few owners of the key have answered a trace');
   }
 
   #end(trace: Trace, receipt: Receipt | undefined): void {

@@ -87,7 +87,7 @@ export function versionAt(view: DataView, at: number): Version {
 }
 
 export function idHashAt(view: DataView, at: number): number {
-  return view.getInt32(at) ^ view.getInt32(at + 4) ^ view.getInt32(at + 8) ^ view.getInt32(at + 12);
+  return (view.getInt32(at) ^ view.getInt32(at + 4) ^ view.getInt32(at + 8) ^ view.getInt32(at + 12)) >>> 0;
 }
 
 export function viewOf({ buffer, byteOffset, byteLength }: Uint8Array): DataView {

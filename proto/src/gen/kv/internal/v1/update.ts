@@ -840,7 +840,7 @@ export const TraceRequest = {
     }
     writer.uint32(42).fork();
     for (const v of message.idHashes) {
-      writer.sfixed32(v);
+      writer.fixed32(v);
     }
     writer.ldelim();
     return writer;
@@ -883,7 +883,7 @@ export const TraceRequest = {
           continue;
         case 5:
           if (tag === 45) {
-            message.idHashes.push(reader.sfixed32());
+            message.idHashes.push(reader.fixed32());
 
             continue;
           }
@@ -891,7 +891,7 @@ export const TraceRequest = {
           if (tag === 42) {
             const end2 = reader.uint32() + reader.pos;
             while (reader.pos < end2) {
-              message.idHashes.push(reader.sfixed32());
+              message.idHashes.push(reader.fixed32());
             }
 
             continue;
