@@ -7,7 +7,7 @@ import { changed, changingConnections, deciding } from './seams.js';
 
 const { receiptsOf, waitsForIntent } = soundDecisions;
 const needlessDoubt = { checker: 'available', profile: 'outcomes' } as const;
-const wrongCount = { checker: 'counters', profile: 'outcomes' } as const;
+const appliedTwice = { checker: 'compare-and-set', profile: 'outcomes' } as const;
 
 /** Bugs in finding out what became of an attempt whose answer was lost. */
 export const receiptBugs: readonly DeliberateBug[] = [
@@ -23,7 +23,7 @@ export const receiptBugs: readonly DeliberateBug[] = [
     breaks:
       'all receipts of a batch name its base as their parent, so a trace skips an update, which counts twice',
     rule: '66',
-    ...wrongCount,
+    ...appliedTwice,
     composition: changingReceipts((receipt, _, [first]) => ({ ...receipt, parent: first!.parent })),
   },
   {
@@ -31,8 +31,7 @@ export const receiptBugs: readonly DeliberateBug[] = [
     breaks:
       'the receipt of an update that found no value names no parent, so a delete or an expiry hides an attempt',
     rule: '66',
-    checker: 'compare-and-set',
-    profile: 'outcomes',
+    ...appliedTwice,
     composition: changingReceipts((receipt) =>
       receipt.hadValue ? receipt : { ...receipt, parent: { timestamp: zeroTimestamp, node: 0 } },
     ),
@@ -65,43 +64,19 @@ export const receiptBugs: readonly DeliberateBug[] = [
     }),
   },
   {
-    name: 'receipt-without-id',
-    breaks:
-      'an update whose id an older node has dropped gets a receipt, passes for a stranger, and counts twice',
-    rule: '66',
-    checker: 'counters',
-    profile: 'outcomes-releases',
-    composition: deciding({
-      receiptsOf: (changes) =>
-        receiptsOf(
-          changes.map(({ caller: { request }, ...change }) => ({
-            ...change,
-            caller: { request: { ...request, receiptId: request.receiptId ?? new Uint8Array(16).fill(1) } },
-          })),
-        ),
-    }),
-  },
-  {
     name: 'fence-always-clears',
     breaks: 'a client repeats an update after its fence, though the key was written between its bounds',
     rule: '58',
-    ...wrongCount,
+    ...appliedTwice,
     ...changingFences(({ serverTime }) => ({ serverTime, notApplied: true })),
   },
   {
     name: 'gap-means-not-applied',
     breaks: 'a client repeats an update whose trace has ended at a version without a receipt',
     rule: '67',
-    checker: 'counters',
+    checker: 'compare-and-set',
     profile: 'outcomes-releases',
     ...changingFences((fence) => ({ ...fence, notApplied: fence.version === undefined })),
-  },
-  {
-    name: 'read-answers-fence',
-    breaks: 'a fence takes no ballot, so the attempt can take effect after it was said not to',
-    rule: '67',
-    ...wrongCount,
-    composition: deciding({ readsFirst: ({ hasTried }) => !hasTried }),
   },
   {
     name: 'prepare-without-receipt',
