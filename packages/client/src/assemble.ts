@@ -7,7 +7,7 @@ import { portNames } from './arguments/option-names.js';
 import { BusyPoll } from './batching/busy-poll.js';
 import { EndpointPool } from './discovery/endpoint-pool.js';
 import { NodeChecks } from './discovery/node-checks.js';
-import { parseEndpoints } from './discovery/parse-endpoints.js';
+import { resolveEndpoints } from './discovery/parse-endpoints.js';
 import { overloadedRetryMs } from './limits.js';
 import { Locks } from './locks/locks.js';
 import { OperationFactory } from './operations/operation-factory.js';
@@ -37,16 +37,16 @@ export function assemble<K extends AnyEncoding, V extends AnyEncoding>(
 ) {
   checkNames(ports, portNames);
   const { clock = systemClock(), timers = systemTimers(), random = systemRandom() } = ports;
-  const parsed = parseEndpoints(addresses);
   const resolved = resolveOptions(options);
-  if (ports.transport !== undefined && (Boolean(options.tls) || options.token !== undefined)) {
+  const { endpoints: parsed, tls, token } = resolveEndpoints(addresses, options);
+  if (ports.transport !== undefined && (Boolean(tls) || token !== undefined)) {
     // Ignoring these options would send in plain text what the caller wanted encrypted.
     throw new KvError(
       'invalid-argument',
       'tls, token: these options do not apply to a custom transport; pass them to the transport instead',
     );
   }
-  const { transport = grpcTransport(options) } = ports;
+  const { transport = grpcTransport({ tls, token, tcpFrames: resolved.tcpFrames }) } = ports;
   const { routing, hedging, coordinating, busyPollMs } = resolved;
   const shared = { clock, timers, random };
   const timestamps = new TimestampBounds();

@@ -61,7 +61,8 @@ export {
 } from './diagnostics.js';
 
 // Tools such as the CLI use these.
-export { parseEndpoints } from './discovery/parse-endpoints.js';
+export { parseEndpoints, type ResolvedEndpoints, resolveEndpoints } from './discovery/parse-endpoints.js';
+export { withoutSecrets } from '@kv/streams';
 export {
   type ClusterDescription,
   type ClusterMember,

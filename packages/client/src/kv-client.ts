@@ -67,7 +67,7 @@ export class KvClient<K extends AnyEncoding = 'utf8', V extends AnyEncoding = 'u
 
   /**
    * @param addresses The `host:port` of one or more nodes, as an array or separated by commas. Any node serves every key, and
-   * listing several lets the client fail over.
+   * listing several lets the client fail over. A URL like `kv://:TOKEN@a:1,b:2` also gives the token, and `kvs://` turns TLS on.
    */
   constructor(
     addresses: string | readonly string[],

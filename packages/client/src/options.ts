@@ -27,7 +27,7 @@ export type ConsistencyLevel = 'one' | 'quorum' | 'all' | 'linearizable';
 export interface SecurityOptions {
   /**
    * Encrypts connections and verifies the nodes' certificates. `true` uses the certificate authorities that Node.js trusts.
-   * Default: plain text.
+   * Default: plain text, unless the endpoints are a `kvs://` URL.
    */
   readonly tls?: boolean | TlsOptions | undefined;
   /** The user's token, as `kv users add` printed it. Without `tls` it is sent in plain text. */

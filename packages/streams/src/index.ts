@@ -17,7 +17,7 @@ export {
   portMax,
 } from './endpoint.js';
 export { FrameReader, UnreadableFrame } from './frame-reader.js';
-export { looksLikeSecret } from './looks-like-secret.js';
+export { looksLikeSecret, withoutSecrets } from './looks-like-secret.js';
 export type { Pem } from './pem-certificates.adapter.js';
 export type { Timers } from './ports.js';
 export type { CallHandler, RemoteEnd, ServedCall, ServedMethod } from './served-method.js';

@@ -5,3 +5,14 @@
 export function looksLikeSecret(path: string): boolean {
   return /\n|-----|[\w+=-]{40}|[A-Za-z\d+/=\s]{60}/.test(path);
 }
+
+/** Hides the credentials of URLs, and the tokens of `kv users add`, in a message that may quote a misplaced argument. */
+export function withoutSecrets(message: string): string {
+  return (
+    message
+      // Messages that explain the form of a URL have a placeholder there.
+      .replaceAll(/:\/\/(?!:(?:TOKEN|PASSWORD)@)(?:\S{0,4096}(?=@)|:[^\s'":]+)/g, '://***')
+      // Unlike a long host name, a token's random part has letters of both cases.
+      .replaceAll(/\.[\w-]{43,}/g, (part) => (/[a-z]/.test(part) && /[A-Z]/.test(part) ? '.***' : part))
+  );
+}
