@@ -5,6 +5,7 @@
 import { readFileSync } from 'node:fs';
 
 import { escapeControls } from '@kv/errors';
+import { withoutSecrets } from '@kv/streams';
 import { type Logger, pino, stdTimeFunctions } from 'pino';
 
 import { type NodeConfiguration, readCommandLine } from '../configuration/command-line.js';
@@ -43,7 +44,7 @@ export function runCommand(process: NodeJS.Process): void {
       return;
     case 'refused':
     case 'failed':
-      tell(process, line.problem);
+      tell(process, withoutSecrets(line.problem));
       process.exitCode = line.kind === 'refused' ? exitCodes.usage : exitCodes.failed;
       return;
     case 'run':
