@@ -1,4 +1,10 @@
-import { type ConsistencyLevel, consistencyLevels, parseEndpoints, timeoutMsDefault } from '@kv/client';
+import {
+  type ConsistencyLevel,
+  consistencyLevels,
+  parseEndpoints,
+  timeoutMsDefault,
+  withoutSecrets,
+} from '@kv/client';
 import { type Command, InvalidArgumentError, Option } from 'commander';
 
 import type { ExitCode } from './exit-code.js';
@@ -56,11 +62,11 @@ interface ParsedGlobals {
 export function addGlobalOptions(program: Command): void {
   // Commander quotes the arguments that it refuses, and a script may have taken them from a file.
   const output = { ...program.configureOutput() };
-  program.configureOutput({ writeErr: (text) => output.writeErr?.(escapedLines(text)) });
+  program.configureOutput({ writeErr: (text) => output.writeErr?.(escapedLines(withoutSecrets(text))) });
   program
     .option(
       '--endpoints <list>',
-      `the nodes to contact, as host:port,... (env KV_ENDPOINTS; default ${endpointsDefault})`,
+      `the nodes to contact, as host:port,... or a kv:// or kvs:// URL (env KV_ENDPOINTS; default ${endpointsDefault})`,
     )
     .addOption(
       new Option('--consistency <level>', 'how many replicas must answer')
@@ -77,9 +83,13 @@ export function addGlobalOptions(program: Command): void {
 }
 
 export function globalOptionsOf(command: Command, env: CliIo['env']): GlobalOptions {
-  const { endpoints, consistency, timeoutMs, json = false } = command.optsWithGlobals<ParsedGlobals>();
-  const list = endpoints ?? (env['KV_ENDPOINTS'] || endpointsDefault);
-  return { endpoints: parseEndpoints(list), consistency, timeoutMs, json };
+  const { consistency, timeoutMs, json = false } = command.optsWithGlobals<ParsedGlobals>();
+  return { endpoints: parseEndpoints(givenEndpointsOf(command, env)), consistency, timeoutMs, json };
+}
+
+/** Returns the endpoints as the user gave them, which may be a URL with a token. */
+export function givenEndpointsOf(command: Command, env: CliIo['env']): string {
+  return command.optsWithGlobals<ParsedGlobals>().endpoints ?? (env['KV_ENDPOINTS'] || endpointsDefault);
 }
 
 /** Makes a parser for commander, which adds the option's name to the error. */

@@ -1,3 +1,4 @@
+import { withoutSecrets } from '@kv/client';
 import { escapeControls, isKvError, type KvError } from '@kv/errors';
 import { isNativeError } from 'node:util/types';
 
@@ -43,14 +44,14 @@ export function exitCodeOf(error: unknown): ExitCode {
 export function sentenceOf(error: unknown): string {
   if (!isKvError(error)) return messageOf(error);
   const facts = factsOf(error);
-  return `${error.code}: ${error.message}${facts.length > 0 ? ` (${facts.join(', ')})` : ''}`;
+  return `${error.code}: ${withoutSecrets(error.message)}${facts.length > 0 ? ` (${facts.join(', ')})` : ''}`;
 }
 
 /** Formats an error as the object that `--json` prints. */
 export function errorObjectOf(error: unknown): object {
   if (!isKvError(error)) return { error: { message: messageOf(error) } };
   const { code, message, outcome, required, received, retryAfterMs } = error;
-  return { error: { code, message, outcome, required, received, retryAfterMs } };
+  return { error: { code, message: withoutSecrets(message), outcome, required, received, retryAfterMs } };
 }
 
 function factsOf({ outcome, required, received }: KvError): string[] {
@@ -64,5 +65,5 @@ function factsOf({ outcome, required, received }: KvError): string[] {
 /** Returns the error's message without its code, for places where the code would add nothing. */
 export function messageOf(error: unknown): string {
   // A line feed in the name of a file would begin a line that looks like another message.
-  return escapeControls(isNativeError(error) ? error.message : String(error));
+  return escapeControls(withoutSecrets(isNativeError(error) ? error.message : String(error)));
 }

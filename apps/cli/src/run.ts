@@ -1,6 +1,7 @@
+import { resolveEndpoints } from '@kv/client';
 import { Command, CommanderError } from 'commander';
 
-import { type Act, type ActOffline, addGlobalOptions, globalOptionsOf } from './command.js';
+import { type Act, type ActOffline, addGlobalOptions, givenEndpointsOf, globalOptionsOf } from './command.js';
 import { addCommitCommand } from './keys/commit-command.js';
 import { addDeleteCommand } from './keys/delete-command.js';
 import { addDoctorCommand } from './doctor/doctor-command.js';
@@ -73,12 +74,16 @@ export async function run(argv: readonly string[], io: CliIo): Promise<ExitCode>
   const act: Act = (handler) =>
     async function (this: Command, ...given) {
       const global = globalOptionsOf(this, io.env);
-      const client = io.connect(global.endpoints, {
+      const { endpoints, ...security } = resolveEndpoints(
+        givenEndpointsOf(this, io.env),
+        await securityOptionsOf(this, io),
+      );
+      const client = io.connect(endpoints, {
         keyEncoding: 'binary',
         valueEncoding: 'binary',
         consistency: global.consistency,
         timeoutMs: global.timeoutMs,
-        ...(await securityOptionsOf(this, io)),
+        ...security,
       });
       try {
         const context = { io, argv, client, global, options: this.opts<never>(), out, err, signal };

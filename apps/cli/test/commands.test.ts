@@ -296,6 +296,27 @@ describe('endpoints and levels', () => {
     expect(store.closed).toBe(3);
   });
 
+  it('may be a URL with a token and TLS', async () => {
+    const store = new FakeStore();
+    await runCli(store, ['get', 'k'], { env: { KV_ENDPOINTS: 'kvs://:secret@a:1,b:2' } });
+    expect(store.connected).toMatchObject([
+      { endpoints: ['a:1', 'b:2'], options: { tls: true, token: 'secret' } },
+    ]);
+  });
+
+  it.each([
+    'get k --endpoints URL',
+    'get k --endpoints URL:x',
+    'URL',
+    'get k --timeout-ms URL',
+    'import URL --json',
+  ])('keep their token out of the error of kv %s', async (line) => {
+    const words = line.replace('URL', 'kv://:hunter2@a:1').split(' ');
+    const { code, stdout, stderr } = await runCli(new FakeStore(), words, { env: { KV_TOKEN: 'hunter3' } });
+    expect(code).toBeGreaterThan(1);
+    expect(stdout + stderr).not.toContain('hunter');
+  });
+
   it('are passed on', async () => {
     const store = new FakeStore();
     await runCli(store, ['--consistency', 'one', 'get', 'k', '--timeout-ms', '70']);
