@@ -10,6 +10,8 @@ export interface RecordLine {
   readonly value: Uint8Array | undefined;
   /** The expiry in Unix milliseconds, or undefined if the value never expires. */
   readonly expiresAtMs: number | undefined;
+  /** The names of the line's fields that an import does not know. */
+  readonly ignoredFields?: readonly string[];
 }
 
 export type StoredRecord = RecordLine & { readonly value: Uint8Array };
@@ -32,7 +34,13 @@ export function bytesField(name: string, bytes: Uint8Array): Record<string, stri
   return text === undefined ? { [`${name}Base64`]: base64Of(bytes) } : { [name]: text };
 }
 
-/** Parses a line, and ignores unknown fields. For an invalid line it throws a KvError that names the problem. */
+const knownFields = new Set([
+  ...['key', 'keyBase64', 'value', 'valueBase64', 'expiresAtMs', 'ttlMs', 'tombstone'],
+  // `kv scan --json` and `kv storage dump` add these, which an import does not need.
+  ...['version', 'stamp', 'operationId', 'file', 'batch'],
+]);
+
+/** Parses a line. For an invalid line it throws a KvError that names the problem. */
 export function parseRecordLine(line: Uint8Array, nowMs: number): RecordLine {
   const text = textOf(line);
   if (text === undefined) throw invalid('is not UTF-8');
@@ -45,8 +53,10 @@ export function parseRecordLine(line: Uint8Array, nowMs: number): RecordLine {
   // In the output of `dump --history`, an earlier line has stored the value before this one. So an expired record must
   // delete the key.
   const hasReplaced = 'batch' in fields && expiresAtMs !== undefined && expiresAtMs <= nowMs;
-  if (fields['tombstone'] === true || hasReplaced) return { key, value: undefined, expiresAtMs: undefined };
-  return { key, value: parseBytes('value', fields), expiresAtMs };
+  const ignoredFields = Object.keys(fields).filter((name) => !knownFields.has(name));
+  if (fields['tombstone'] === true || hasReplaced)
+    return { key, value: undefined, expiresAtMs: undefined, ignoredFields };
+  return { key, value: parseBytes('value', fields), expiresAtMs, ignoredFields };
 }
 
 function parseObject(text: string): Record<string, unknown> {

@@ -15,6 +15,32 @@ function lines(...records: (object | string)[]): string {
 const unavailable = (): KvError => new KvError('unavailable', 'down', { outcome: 'unknown' });
 
 describe('kv import', () => {
+  it.each([
+    'REDIS0010\0\n',
+    'VALKEY080',
+    '*2\r\n$6\r\nSELECT\r\n',
+    '#TS:1700000000\r\n',
+    'file appendonly.aof.1.base.rdb seq 1 type b\n',
+  ])('points to kv-redis import for a file that begins with %j', async (stdin) => {
+    expect(await runCli(new FakeStore(), ['import'], { stdin })).toMatchObject({
+      code: 3,
+      stderr: expect.stringMatching(/^kv: the input is .*(RDB|AOF).*kv-redis import.*\n$/),
+    });
+  });
+
+  it.each([[[]], [['file']], [['--dry-run']]])(
+    'warns once about a field that it ignores, with %j',
+    async (words) => {
+      const stdin = lines(...['a', 'b'].map((key) => ({ key, value: 'AA==', base64: true, version: {} })));
+      const files = new Map([['file', Buffer.from(stdin)]]);
+      const { code, stderr } = await runCli(new FakeStore(), ['import', ...words], { stdin, files });
+      expect([code, stderr.match(/.*warning.*/g)]).toEqual([
+        0,
+        [expect.stringMatching(/^line 1: .*"base64" is ignored.*valueBase64/)],
+      ]);
+    },
+  );
+
   it('stores text and bytes, and counts', async () => {
     const store = new FakeStore();
     const stdin = lines({ key: 'é', value: '\u0000' }, { keyBase64: '/w==', valueBase64: '/v8=' }, '');

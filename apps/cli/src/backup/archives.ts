@@ -26,18 +26,35 @@ const signatures = {
   'compressed with gzip twice': /^1f8b/,
 };
 
+/** The first line of each file of Redis and Valkey. An append-only file may also begin with a snapshot. */
+const redisSignatures = {
+  'a snapshot (RDB)': /^(REDIS\d{4}|VALKEY\d{3})/,
+  'an append-only file (AOF)': /^(\*|#TS:)\d+\r\n/,
+  'the manifest of an append-only file (AOF)': /^file .+ seq \d+ type [bhi]\b/,
+};
+
+export const redisAdvice =
+  'copy a running Redis with `kv-redis import redis://HOST:PORT`. See "Moving in from Redis" in the README of @kv/redis';
+
 const headBytes = 1024;
 
 /**
  * Passes the text on unchanged.
  *
  * @param text the input, after its gzip was unpacked
- * @throws UnreadableInputError if it is an archive, or is still compressed
+ * @throws UnreadableInputError if it is an archive or a file of Redis, or is still compressed
  */
 export async function refuseArchives(text: Chunks): Promise<Chunks> {
   // The writer of a pipe may wait until its first record is stored.
   const isEnough = (head: Buffer): boolean => head.length >= headBytes || head.includes('\n');
   const { head, chunks } = await peek(text, isEnough);
+  const start = head.toString('latin1', 0, headBytes);
+  for (const [kind, signature] of Object.entries(redisSignatures)) {
+    if (!signature.test(start)) continue;
+    throw new UnreadableInputError(
+      `the input is ${kind} of Redis, which only Redis can load; ${redisAdvice}`,
+    );
+  }
   const format = formatOf(head.subarray(0, headBytes));
   if (format === undefined) return chunks;
   throw new UnreadableInputError(

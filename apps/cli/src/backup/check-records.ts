@@ -33,6 +33,7 @@ export function checkRecords(
     parseRecords(text, {
       nowMs: io.nowMs,
       signal,
+      warn: report,
       onRecord(record) {
         if (record.expiresAtMs !== undefined && record.expiresAtMs <= io.nowMs()) counts.expired += 1;
         else counts[isLockEntry(record) ? 'locks' : 'valid'] += 1;

@@ -7,11 +7,13 @@ import {
   type OfflineContext,
   wholeNumber,
 } from '../command.js';
-import { messageOf, sentenceOf, UnreadableInputError } from '../errors.js';
+import { messageOf, sentenceOf, UnreadableInputError, UsageError } from '../errors.js';
 import { type ExitCode, exitCodes } from '../exit-code.js';
+import { redisAdvice } from './archives.js';
 import { checkRecords, type CheckCounts } from './check-records.js';
-import { importRecords, type ImportCounts } from './import-records.js';
+import { importRecords, type ImportCounts, type StoreRecord } from './import-records.js';
 import { LockSurvey } from './lock-survey.js';
+import { parseRecords } from './parse-records.js';
 import { withPass } from './pass.js';
 import { type Source, withSource } from './source.js';
 
@@ -19,6 +21,11 @@ interface ImportOptions {
   readonly concurrency: number;
   readonly deadlineMs: number;
   readonly dryRun?: boolean;
+}
+
+interface Counts extends ImportCounts {
+  /** Lines that are not a record, or whose key or value is outside the limits. */
+  invalid: number;
 }
 
 const help = `
@@ -50,6 +57,8 @@ export function addImportCommand(program: Command, act: Act, actOffline: ActOffl
     )
     .addHelpText('after', help)
     .action(function (this: Command, ...given: unknown[]) {
+      if (/^rediss?:\/\//i.test(this.args[0] ?? ''))
+        throw new UsageError(`this command reads files; ${redisAdvice}`);
       const action = this.opts<ImportOptions>().dryRun === true ? actOffline(runDry) : act(runImport);
       return action.apply(this, given);
     });
@@ -81,7 +90,7 @@ const emptyInput = 'the input is empty, which a complete backup of kv export --g
 function runImport(context: CommandContext<ImportOptions>, path?: string): Promise<ExitCode> {
   const { global, out, err } = context;
   return withSource(context, { path, spoolsGzip: true }, async (source) => {
-    const counts: ImportCounts = { imported: 0, failed: 0, invalid: 0, skipped: 0 };
+    const counts: Counts = { imported: 0, failed: 0, invalid: 0, skipped: 0 };
     try {
       if (source.again !== undefined) await checkFirst(source, counts, context);
       await store(source, counts, context);
@@ -99,7 +108,7 @@ function runImport(context: CommandContext<ImportOptions>, path?: string): Promi
 }
 
 /** Checks the whole input before the first write, and throws if nothing may be written. */
-async function checkFirst(source: Source, counts: ImportCounts, context: OfflineContext): Promise<void> {
+async function checkFirst(source: Source, counts: Counts, context: OfflineContext): Promise<void> {
   const checked: CheckCounts = { valid: 0, expired: 0, locks: 0, invalid: 0 };
   try {
     await checkRecords(source, checked, context);
@@ -114,27 +123,35 @@ async function checkFirst(source: Source, counts: ImportCounts, context: Offline
   }
 }
 
-function store(source: Source, counts: ImportCounts, context: CommandContext<ImportOptions>): Promise<void> {
+function store(source: Source, counts: Counts, context: CommandContext<ImportOptions>): Promise<void> {
   const { client, io, options, global, signal } = context;
   const pass = { ...source, chunks: source.again ?? source.chunks, describe: () => textOf(counts) };
   // The check has reported and counted its invalid lines. Any further ones come from a file that has changed since.
   let reported = counts.invalid;
-  return withPass(context, pass, (text, report) =>
-    importRecords(text, counts, {
+  return withPass(context, pass, (text, report) => {
+    const read = (storeRecord: StoreRecord<number>) =>
+      parseRecords(text, {
+        ...{ nowMs: io.nowMs, signal },
+        onRecord: (record, { number }) => storeRecord(record, number),
+        async onInvalid(error, { number }) {
+          if (reported-- > 0) return;
+          counts.invalid += 1;
+          await report(`line ${number}: invalid: ${messageOf(error)}`);
+        },
+        // An input that is read twice has had its warnings in the check.
+        warn: source.again === undefined ? report : undefined,
+      });
+    return importRecords(read, counts, {
       ...{ ...options, timeoutMs: global.timeoutMs, consistency: global.consistency, client, io, signal },
       // A line from a pipe may follow a lock at once, so its key is always read.
       locks: source.again && new LockSurvey(context),
-      async onInvalid(error, { number }) {
-        if (reported-- > 0) return;
-        counts.invalid += 1;
-        await report(`line ${number}: invalid: ${messageOf(error)}`);
-      },
-      onHeld: ({ number }) => report(`line ${number}: skipped: its key is a lock that somebody holds`),
-      onFailed: (error, { number }) => report(`line ${number}: failed: ${sentenceOf(error)}`),
-    }),
-  );
+      nameOf: (number) => `line ${number}`,
+      onHeld: (number) => report(`line ${number}: skipped: its key is a lock that somebody holds`),
+      onFailed: (error, number) => report(`line ${number}: failed: ${sentenceOf(error)}`),
+    });
+  });
 }
 
-function textOf({ imported, failed, invalid, skipped }: ImportCounts): string {
+function textOf({ imported, failed, invalid, skipped }: Counts): string {
   return `imported ${imported}, failed ${failed}, invalid ${invalid}, skipped ${skipped}`;
 }

@@ -6,21 +6,27 @@ import { hasCode, isKvError, KvError } from '@kv/errors';
 import type { CliClient, CliIo } from '../io.js';
 import type { RecordLine } from '../record-line.js';
 import { createInFlight } from './in-flight.js';
-import type { Line } from './lines.js';
 import type { LockSurvey } from './lock-survey.js';
-import { parseRecords } from './parse-records.js';
 
 export interface ImportCounts {
   imported: number;
   /** Records that the cluster refused, or did not store before their deadline. */
   failed: number;
-  /** Lines that are not a record, or whose key or value is outside the limits. */
-  invalid: number;
   /** Records that have expired, are locks, or would replace a lock. */
   skipped: number;
 }
 
-export interface ImportPorts {
+/** Stores a record. If it returns a promise, the next record must wait for that. */
+export type StoreRecord<Place> = (record: RecordLine, place: Place) => Promise<void> | undefined;
+
+/** A `Place` says where a record comes from, such as the number of its line. */
+export interface ImportPorts<Place> extends WritePorts {
+  readonly nameOf: (place: Place) => string;
+  readonly onHeld: (place: Place) => Promise<void>;
+  readonly onFailed: (error: unknown, place: Place) => Promise<void>;
+}
+
+interface WritePorts {
   /** The client is closed when the signal aborts. */
   readonly client: Pick<CliClient, 'getEntry' | 'put' | 'delete' | 'close' | 'needsDrain' | 'drained'>;
   readonly io: Pick<CliIo, 'nowMs' | 'sleep'>;
@@ -33,9 +39,6 @@ export interface ImportPorts {
   readonly consistency: ConsistencyLevel;
   /** Without a survey, each key is read before it is written. */
   readonly locks: LockSurvey | undefined;
-  readonly onHeld: (line: Pick<Line, 'number'>) => Promise<void>;
-  readonly onInvalid: (error: unknown, line: Line) => Promise<void>;
-  readonly onFailed: (error: unknown, line: Pick<Line, 'number'>) => Promise<void>;
 }
 
 /** `held` means that the record was skipped, because its key is a lock that somebody holds. */
@@ -45,15 +48,15 @@ const pauseMsFirst = 50;
 const pauseMsMax = 2_000;
 
 /**
- * Stores every record of the text, even if others fail. Rejects if the text cannot be read, if the cluster is unreachable, or with the
- * signal's reason. It updates `counts` as it goes, except for the invalid lines, which `onInvalid` counts.
+ * Stores every record that `read` hands over, even if others fail. Rejects if `read` does, if the cluster is unreachable, or with the
+ * signal's reason. It updates `counts` as it goes.
  */
-export async function importRecords(
-  text: AsyncIterable<Uint8Array>,
+export async function importRecords<Place>(
+  read: (store: StoreRecord<Place>) => Promise<void>,
   counts: ImportCounts,
-  ports: ImportPorts,
+  ports: ImportPorts<Place>,
 ): Promise<void> {
-  const { client, io, signal, onInvalid } = ports;
+  const { client, signal } = ports;
   const inFlight = createInFlight(ports.concurrency, client);
   const cluster: Cluster = { answers: 0, isAway: false };
   // Closing ends all writes at once. Giving each write the signal would be slow, because a signal searches its list of listeners.
@@ -62,13 +65,10 @@ export async function importRecords(
   // Each record that pauses before a retry listens to the signal too, so the limit on listeners is lifted.
   setMaxListeners(0, signal);
   try {
-    await parseRecords(text, {
-      ...{ nowMs: io.nowMs, signal, onInvalid },
-      onRecord(record, { number }) {
-        refuseAbsence(cluster, number, ports);
-        const bytes = record.key.length + (record.value?.length ?? 0);
-        return inFlight.start(record.key, bytes, () => importRecord(number, record, counts, cluster, ports));
-      },
+    await read((record, place) => {
+      refuseAbsence(cluster, place, ports);
+      const bytes = record.key.length + (record.value?.length ?? 0);
+      return inFlight.start(record.key, bytes, () => importRecord(place, record, counts, cluster, ports));
     });
   } finally {
     await inFlight.drained();
@@ -89,20 +89,24 @@ interface Cluster {
  * Stops the import if the cluster is unreachable. Otherwise every further record would be retried until its own deadline, which could
  * take days.
  */
-function refuseAbsence({ isAway }: Cluster, number: number, { deadlineMs }: ImportPorts): void {
+function refuseAbsence<Place>(
+  { isAway }: Cluster,
+  place: Place,
+  { deadlineMs, nameOf }: ImportPorts<Place>,
+): void {
   if (!isAway) return;
   throw new KvError(
     'unavailable',
-    `the cluster stored no record for ${deadlineMs} ms: stopped before line ${number}`,
+    `the cluster stored no record for ${deadlineMs} ms: stopped before ${nameOf(place)}`,
   );
 }
 
-async function importRecord(
-  number: number,
+async function importRecord<Place>(
+  place: Place,
   record: RecordLine,
   counts: ImportCounts,
   cluster: Cluster,
-  ports: ImportPorts,
+  ports: ImportPorts<Place>,
 ): Promise<void> {
   const answersBefore = cluster.answers;
   try {
@@ -110,13 +114,13 @@ async function importRecord(
     counts[outcome === 'imported' ? 'imported' : 'skipped'] += 1;
     cluster.answers += 1;
     cluster.isAway = false;
-    if (outcome === 'held') await ports.onHeld({ number }).catch(() => undefined);
+    if (outcome === 'held') await ports.onHeld(place).catch(() => undefined);
   } catch (error) {
     if (ports.signal.aborted) return; // The interruption is reported once, not for each record.
     if (!mayRetry(error)) cluster.answers += 1;
     cluster.isAway = cluster.answers === answersBefore;
     counts.failed += 1;
-    await ports.onFailed(error, { number }).catch(() => undefined);
+    await ports.onFailed(error, place).catch(() => undefined);
   }
 }
 
@@ -124,7 +128,7 @@ async function importRecord(
  * Retries the write until it succeeds, fails for good, or its deadline passes. Repeating it is safe, because key and value stay the
  * same.
  */
-async function stored(record: RecordLine, ports: ImportPorts): Promise<Outcome> {
+async function stored(record: RecordLine, ports: WritePorts): Promise<Outcome> {
   const { client, io, signal, deadlineMs, locks } = ports;
   const { key, value, expiresAtMs } = record;
   if (isLockEntry(record)) return 'skipped';
@@ -153,7 +157,7 @@ async function stored(record: RecordLine, ports: ImportPorts): Promise<Outcome> 
 async function outcomeWithoutWrite(
   { key, value, expiresAtMs }: RecordLine,
   timeoutMs: number,
-  { client, io, consistency }: ImportPorts,
+  { client, io, consistency }: WritePorts,
 ): Promise<Outcome | undefined> {
   try {
     const present = await client.getEntry(key, { timeoutMs });

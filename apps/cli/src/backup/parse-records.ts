@@ -13,6 +13,8 @@ export interface ParsePorts {
   /** The next record is read once a returned promise has resolved. */
   readonly onRecord: (record: RecordLine, line: Line) => Promise<void> | void;
   readonly onInvalid: (error: unknown, line: Line) => Promise<void> | void;
+  /** Gets one warning for each name of a field that is ignored. */
+  readonly warn: ((warning: string) => Promise<void>) | undefined;
 }
 
 /** This fits a value of 1 MiB whose every byte is escaped with six characters, and its key. */
@@ -23,6 +25,9 @@ const lineBytesMax = 8 * 1024 * 1024;
  */
 const foreignLinesMax = 20;
 
+/** Every line might have a field of another name. */
+const warningsMax = 10;
+
 /**
  * Goes through the records of a text. The check and the import both use it, so they cannot judge a line differently.
  *
@@ -30,10 +35,11 @@ const foreignLinesMax = 20;
  */
 export async function parseRecords(
   text: AsyncIterable<Uint8Array>,
-  { nowMs, signal, onRecord, onInvalid }: ParsePorts,
+  { nowMs, signal, onRecord, onInvalid, warn }: ParsePorts,
 ): Promise<void> {
   let hasRecords = false;
   let invalid = 0;
+  const warned = new Set<string>();
   for await (const lines of readRecords(await refuseArchives(text), { bytesMax: lineBytesMax })) {
     for (const line of lines) {
       signal.throwIfAborted();
@@ -49,10 +55,20 @@ export async function parseRecords(
         );
       }
       hasRecords = true;
+      for (const name of record.ignoredFields ?? []) {
+        if (warned.has(name) || warned.size === warningsMax) continue;
+        warned.add(name);
+        await warn?.(`line ${line.number}: warning: ${ignoredFieldWarning(name)}`);
+      }
       const taking = onRecord(record, line);
       if (taking !== undefined) await taking;
     }
   }
+}
+
+function ignoredFieldWarning(name: string): string {
+  const advice = /base64|encoding/i.test(name) ? '; bytes in base64 belong in keyBase64 and valueBase64' : '';
+  return `the field ${JSON.stringify(name.slice(0, 100))} is ignored, here and in later lines${advice}`;
 }
 
 /** Parses a line. It also applies the client's limits, because a dry run has no client. */

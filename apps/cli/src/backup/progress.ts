@@ -13,7 +13,7 @@ export interface Progress {
 
 /** @param bytes the total to process. If it is unknown, only the text is shown, without a bar. */
 export function createProgress(
-  { stderr }: CliIo,
+  { stderr }: Pick<CliIo, 'stderr'>,
   { err, bytes }: { readonly err: Output; readonly bytes?: number | undefined },
 ): Progress {
   if (stderr.isTTY !== true) {
