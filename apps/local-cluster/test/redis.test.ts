@@ -239,10 +239,8 @@ it('speaks TLS on both sides, and lets the cluster decide the rights', async () 
     startGateway([node.address], ...identity('--tls', 'client'), ...identity('--listen-tls', 'node')),
     startGateway([node.address], ...identity('--tls', 'client'), '--token-file', path('token')),
     startGateway(
-      [node.address],
+      [`kvs://:${shop.stdout.trim()}@${node.address}`],
       ...identity('--tls', 'client'),
-      '--token-file',
-      path('token'),
       '--key-prefix',
       'redis:',
     ),
@@ -298,7 +296,25 @@ it('speaks TLS on both sides, and lets the cluster decide the rights', async () 
   expect(
     await codesOf('GET shop:1', 'SELECT 1', 'SADD shop:1 a', 'SADD other a', 'KEYS *', 'FLUSHALL', 'DBSIZE'),
   ).toEqual(['NOPERM', 'OK', 1, 'NOPERM', ['shop:1'], 'OK', 0]);
+  expect(await codesOf(`AUTH ${token.trim()}`, 'SADD other a')).toEqual(['OK', 1]);
 });
+
+it.each([3_600_000, -3_600_000])(
+  'renames a key with its time to live when its clock is off by %d ms',
+  async (aheadMs) => {
+    const { endpoints } = await stage.cluster({ nodes: 1 });
+    const clock = `data:text/javascript,const { now } = Date; Date.now = () => now() + ${aheadMs};`;
+    const words = ['--import', clock, redisMain, '--endpoints', endpoints.join(), '--port', '0'];
+    const redis = connect(await portOf(startCommand(process.execPath, words), /ready: port (\d+)/));
+
+    await settled(() => redis.set('old', 'ada', 'EX', 1800));
+    await settled(() => redis.rename('old', 'new'));
+
+    const entry = await stage.client(endpoints).getEntry('new');
+    expect((entry!.expiresAtMs! - Date.now()) / 1000).toBeCloseTo(1800, -3);
+    expect(await settled(() => redis.ttl('new'))).toBeCloseTo(1800, -3);
+  },
+);
 
 it('runs beside a local cluster with --redis-port', async () => {
   const flags = [
@@ -326,6 +342,9 @@ it('runs beside a local cluster with --redis-port', async () => {
 describe('kv-redis refuses to start', () => {
   it.each([
     [['--host', '0.0.0.0'], { KV_TOKEN: 'secret' }, /unauthenticated clients.*--share-credentials/],
+    [['--host', '0.0.0.0'], { KV_ENDPOINTS: 'kv://:secret@127.0.0.1:1' }, /--share-credentials/],
+    [['--endpoints', 'kv://:secret@127.0.0.1:1'], { KV_TOKEN: 'secret2' }, /token differs/],
+    [['--endpoint=kv://:secret@127.0.0.1:1'], {}, /unknown option '--endpoint'/],
     [['--token-file', 'secret'], {}, /--token-file cannot be read \(ENOENT\)/],
     [
       ['--listen-tls-cert', 'package.json', '--listen-tls-key', 'package.json'],

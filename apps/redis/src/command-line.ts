@@ -1,51 +1,39 @@
-import { readFileSync } from 'node:fs';
-
 import { KvError } from '@kv/client';
-import { Command, InvalidArgumentError, Option } from 'commander';
+import { Command } from 'commander';
 
 import { connectionsMaxDefault } from './limits.js';
 import type { GatewayOptions, ListenTls } from './options.js';
+import {
+  type ClusterFlags,
+  clusterOptionsOf,
+  readText,
+  wholeNumber,
+  withClusterFlags,
+} from './shared-flags.js';
 import { version } from './version.js';
 
-type Texts =
-  | 'tlsCa'
-  | 'tlsCert'
-  | 'tlsKey'
-  | 'tlsServerName'
-  | 'tokenFile'
-  | 'keyPrefix'
-  | `listenTls${'Cert' | 'Key' | 'Ca'}`;
+type Texts = 'keyPrefix' | `listenTls${'Cert' | 'Key' | 'Ca'}`;
 
-type Flags = Partial<Record<Texts, string> & Record<'tls' | 'allowNonAtomic' | 'shareCredentials', true>> & {
-  endpoints: string;
-  host: string;
-  port: number;
-  maxConnections: number;
-};
+type Flags = ClusterFlags &
+  Partial<Record<Texts, string> & Record<'allowNonAtomic' | 'shareCredentials', true>> & {
+    host: string;
+    port: number;
+    maxConnections: number;
+  };
 
 /**
- * Parses the command line. The flags for the connection to the cluster, and their environment variables, are the same as in `kv`. No flag
- * takes the token itself, because every user of a machine can list command lines.
+ * Parses the gateway's command line.
  *
  * @throws CommanderError after printing help or a usage error; KvError `invalid-argument` for an unreadable file or incomplete TLS flags
  */
 export function optionsOf(words: readonly string[], env: NodeJS.ProcessEnv): GatewayOptions {
-  const flags = programOf().parse(words, { from: 'user' }).opts<Flags>();
-  // An empty variable counts as one that is not set.
-  const given = (text: string | undefined): string | undefined => text || undefined;
-  const tls = {
-    caFile: given(flags.tlsCa),
-    certFile: given(flags.tlsCert),
-    keyFile: given(flags.tlsKey),
-    serverName: given(flags.tlsServerName),
-  };
-  const tokenFile = given(flags.tokenFile);
+  const flags = withClusterFlags(programOf(), 'for clients that send no AUTH')
+    .parse(words, { from: 'user' })
+    .opts<Flags>();
   return {
-    endpoints: given(flags.endpoints) ?? localEndpoints,
+    ...clusterOptionsOf(flags, env),
     host: flags.host,
     port: flags.port,
-    tls: (flags.tls ?? Object.values(tls).some((value) => value !== undefined)) ? tls : undefined,
-    token: tokenFile === undefined ? given(env['KV_TOKEN']) : readText(tokenFile, '--token-file'),
     listenTls: listenTlsOf(flags),
     keyPrefix: flags.keyPrefix,
     allowNonAtomic: flags.allowNonAtomic,
@@ -54,11 +42,7 @@ export function optionsOf(words: readonly string[], env: NodeJS.ProcessEnv): Gat
   };
 }
 
-const localEndpoints = '127.0.0.1:50051,127.0.0.1:50052,127.0.0.1:50053';
-
 function programOf(): Command {
-  const option = (flags: string, text: string, variable: string): Option =>
-    new Option(flags, text).env(variable);
   return new Command('kv-redis')
     .description(
       'Lets Redis clients use a kv cluster. The gateway stores nothing, so you can run any number of them.',
@@ -88,28 +72,10 @@ function programOf(): Command {
       '--share-credentials',
       "let any client use the gateway's token or certificate, also beyond loopback",
     )
-    .optionsGroup('Towards the cluster:')
-    .addOption(
-      option('--endpoints <list>', 'host:port of some nodes, with commas', 'KV_ENDPOINTS').default(
-        localEndpoints,
-        'those of kv-cluster',
-      ),
-    )
-    .option('--tls', 'use TLS; each --tls-* option implies it')
-    .addOption(option('--tls-ca <file>', 'authorities that sign for the nodes', 'KV_TLS_CA'))
-    .addOption(option('--tls-cert <file>', "the gateway's client certificate", 'KV_TLS_CERT'))
-    .addOption(option('--tls-key <file>', 'its private key', 'KV_TLS_KEY'))
-    .addOption(
-      option('--tls-server-name <name>', "the name in the nodes' certificates", 'KV_TLS_SERVER_NAME'),
-    )
-    .addOption(
-      option(
-        '--token-file <file>',
-        'the token for clients that send no AUTH; KV_TOKEN takes the token itself',
-        'KV_TOKEN_FILE',
-      ),
-    )
-    .exitOverride();
+    .addHelpText(
+      'after',
+      '\nTo copy the keys of a running Redis into the cluster, see kv-redis import --help.',
+    );
 }
 
 function listenTlsOf({ listenTlsCert, listenTlsKey, listenTlsCa }: Flags): ListenTls | undefined {
@@ -125,24 +91,4 @@ function listenTlsOf({ listenTlsCert, listenTlsKey, listenTlsCa }: Flags): Liste
     key: readText(listenTlsKey, '--listen-tls-key'),
     ca: listenTlsCa === undefined ? undefined : readText(listenTlsCa, '--listen-tls-ca'),
   };
-}
-
-/**
- * Reads a file in UTF-8, or in UTF-16 as Windows writes it. Errors do not show the path, because somebody may have passed the secret itself
- * by mistake.
- */
-function readText(path: string, flag: string): string {
-  try {
-    const bytes = readFileSync(path);
-    const encoding = { fffe: 'utf-16le', feff: 'utf-16be' }[bytes.toString('hex', 0, 2)] ?? 'utf-8';
-    return new TextDecoder(encoding).decode(bytes);
-  } catch (cause) {
-    const { code = 'unknown' } = cause as NodeJS.ErrnoException;
-    throw new KvError('invalid-argument', `the file of ${flag} cannot be read (${code})`);
-  }
-}
-
-function wholeNumber(text: string): number {
-  if (!/^\d{1,9}$/.test(text)) throw new InvalidArgumentError('It must be a whole number.');
-  return Number(text);
 }

@@ -1,3 +1,5 @@
+import { resolveEndpoints } from '@kv/client';
+
 import { Connection } from './connection/connection.js';
 import { listen, type Listener } from './connection/listener.js';
 import { MemoryGuard } from './connection/memory-guard.js';
@@ -9,6 +11,7 @@ import { Cursors } from './session/cursors.js';
 import { Scripts } from './session/scripts.js';
 import { ServerTime } from './session/server-time.js';
 import type { Shared } from './session/session.js';
+import { ClockOffset } from './store/clock-offset.js';
 import { Stores } from './store/stores.js';
 import { systemPorts } from './system-ports.adapter.js';
 import { TurnBudget } from './turn-budget.js';
@@ -34,12 +37,13 @@ export async function startGateway(
   options: GatewayOptions,
   given: Partial<GatewayPorts> = {},
 ): Promise<Gateway> {
-  const resolved = resolveOptions(options);
-  const system = systemPorts(options.endpoints);
+  const { endpoints, ...security } = resolveEndpoints(options.endpoints, options);
+  const resolved = resolveOptions(options, security);
+  const system = systemPorts(endpoints);
   const { timers = system.timers, sleep = system.sleep } = given;
   const ports = withRareWarnings({ ...system, ...given, timers, sleep });
   const databases = Database.all(options.keyPrefix);
-  const stores = new Stores({ tls: options.tls, token: options.token }, databases, ports);
+  const stores = new Stores(security, databases, { ...ports, offset: new ClockOffset(endpoints, ports) });
   const connections = new Set<Connection>();
   const memory = new MemoryGuard(connections);
   const budget = new TurnBudget(ports.clock);

@@ -217,3 +217,12 @@ export const nameBytesMax = kib;
 
 /** The longest time to live that the store accepts: 278 years. A later expiry is shortened to it. */
 export const expiryMsMax = 2 ** 43;
+
+/** @limit A gateway whose clock differs from the cluster's by more than this corrects the expiries that it reads. */
+export const clockToleranceMs = 100;
+
+/** Two nodes confirm each other's time if their clocks are this close, which is the drift that a cluster allows. */
+export const clocksAgreeMs = 500;
+
+/** The gateway waits this long for a node to tell its time. */
+export const clockProbeMs = 1_000;

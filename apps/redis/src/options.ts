@@ -6,7 +6,7 @@ import { connectionsMaxDefault, keyPrefixBytesMax } from './limits.js';
 
 /** `tls` and `token` apply to the gateway's connections to the cluster. A client that sends AUTH uses its password as the token instead. */
 export interface GatewayOptions extends SecurityOptions {
-  /** The `host:port` addresses of some of the cluster's nodes, in the form that `KvClient` takes. */
+  /** The `host:port` addresses of some of the cluster's nodes, or a URL, in the form that `KvClient` takes. */
   readonly endpoints: string | readonly string[];
   /** The address to listen on. The default is 127.0.0.1. */
   readonly host?: string | undefined;
@@ -36,15 +36,14 @@ export interface ResolvedOptions {
 }
 
 /** @throws KvError `invalid-argument` */
-export function resolveOptions(options: GatewayOptions): ResolvedOptions {
+export function resolveOptions(options: GatewayOptions, security: SecurityOptions): ResolvedOptions {
   const { host = '127.0.0.1', port = 6379, connectionsMax = connectionsMaxDefault } = options;
   if (host === '') throw new KvError('invalid-argument', '--host is empty; 0.0.0.0 means all interfaces');
   checkRange('--port', port, 0, 65_535);
   checkRange('--max-connections', connectionsMax, 1, 1_000_000);
-  if (options.keyPrefix !== undefined)
-    checkRange('the length of --key-prefix', Buffer.byteLength(options.keyPrefix), 1, keyPrefixBytesMax);
-  const tls = typeof options.tls === 'object' ? options.tls : {};
-  const hasCredentials = (options.token ?? tls.cert ?? tls.certFile) !== undefined;
+  checkKeyPrefix(options.keyPrefix);
+  const tls = typeof security.tls === 'object' ? security.tls : {};
+  const hasCredentials = (security.token ?? tls.cert ?? tls.certFile) !== undefined;
   const knowsItsClients = isLoopback(host) || options.listenTls?.ca !== undefined;
   if (hasCredentials && !knowsItsClients && options.shareCredentials !== true) {
     throw new KvError(
@@ -56,6 +55,12 @@ export function resolveOptions(options: GatewayOptions): ResolvedOptions {
   return { host, port, connectionsMax };
 }
 
+/** @throws KvError `invalid-argument` */
+export function checkKeyPrefix(keyPrefix: string | undefined): void {
+  if (keyPrefix !== undefined)
+    checkRange('the length of --key-prefix', Buffer.byteLength(keyPrefix), 1, keyPrefixBytesMax);
+}
+
 function isLoopback(host: string): boolean {
   const loopback = new BlockList();
   loopback.addSubnet('127.0.0.0', 8, 'ipv4');
@@ -63,7 +68,7 @@ function isLoopback(host: string): boolean {
   return host === 'localhost' || loopback.check(host, isIP(host) === 6 ? 'ipv6' : 'ipv4');
 }
 
-function checkRange(name: string, value: number, least: number, most: number): void {
+export function checkRange(name: string, value: number, least: number, most: number): void {
   if (Number.isInteger(value) && value >= least && value <= most) return;
   throw new KvError(
     'invalid-argument',

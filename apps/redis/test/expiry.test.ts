@@ -29,3 +29,22 @@ test.each([
 
   expect(Number(replies[2]!.slice(1)) / ttlMs).toBeCloseTo(1, 6);
 });
+
+test.each([3_600_000, -3_600_000])(
+  "a time to live stays when the gateway's clock jumps by %d ms",
+  async (aheadMs) => {
+    const scene = await stage.scene();
+    const redis = await scene.connect();
+    await redis.pipeline('SET k 1 EX 600', 'TTL k');
+    scene.aheadMs = aheadMs;
+
+    const script = "return redis.call('ttl', 'k')";
+    for (const words of [
+      ['TTL', 'k'],
+      ['EVAL', script, 0],
+      ['EVAL', script, 2, 'k', 'other'],
+    ])
+      expect(Number((await redis.send(...words)).slice(1))).toBeCloseTo(600, -2);
+    expect(await redis.pipeline('EXPIRE k 300 GT', 'EXPIRE k 900 LT')).toEqual([':0', ':0']);
+  },
+);

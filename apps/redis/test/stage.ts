@@ -28,6 +28,8 @@ export interface Scene {
   intercept: Interceptor;
   /** The time on the gateway's monotonic clock, which advances only when a test changes this field. */
   skippedMs: number;
+  /** How far the gateway's wall clock is ahead of the cluster's. */
+  aheadMs?: number;
   /** The gateway waits for a count of keys or a rival however long it takes. With this set, that wait runs out at once. */
   isImpatient?: boolean;
   /** The gateway's clients report back pressure while this is set. */
@@ -66,7 +68,10 @@ export function createStage(clusterOptions: Parameters<typeof testCluster>[0] = 
       });
     };
     // The clock stands still, so that no command is overdue on a slow machine.
-    const clock = { nowMs: () => cluster.clock.nowMs(), monotonicMs: () => made.skippedMs };
+    const clock = {
+      nowMs: () => cluster.clock.nowMs() + (made.aheadMs ?? 0),
+      monotonicMs: () => made.skippedMs,
+    };
     const made = { calls: [], warnings: [], skippedMs: 0, intercept } as Omit<Scene, 'gateway' | 'connect'>;
     const sleep = () => (made.isImpatient === true ? Promise.resolve() : new Promise<void>(() => undefined));
     const warn = (message: string) => made.warnings.push(message);

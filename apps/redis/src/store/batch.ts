@@ -6,9 +6,16 @@ import { nameOf } from '../commands/step.js';
 import { sliceMs } from '../limits.js';
 import type { Client, Clock } from '../ports.js';
 import { bytesOf, type Entry } from '../values/value.js';
+import type { ClockOffset } from './clock-offset.js';
 import { type Answers, draftOf, noAnswers } from './draft.js';
 import { isOverdue, type Job, timeoutMsOfAll } from './job.js';
 import { beginsWithWrite, type WriteRights } from './write-rights.js';
+
+export interface BatchPorts {
+  readonly client: Client;
+  readonly clock: Clock;
+  readonly offset: ClockOffset;
+}
 
 interface Draft extends Answers {
   readonly state: Entry | undefined;
@@ -26,13 +33,15 @@ export class Batch {
   readonly #key: Buffer;
   readonly #client: Client;
   readonly #clock: Clock;
+  readonly #offset: ClockOffset;
   readonly #rights: WriteRights;
 
-  constructor(jobs: readonly Job[], client: Client, clock: Clock, rights: WriteRights) {
+  constructor(jobs: readonly Job[], { client, clock, offset }: BatchPorts, rights: WriteRights) {
     this.#jobs = jobs;
     this.#key = jobs[0]!.uses[0]!.key;
     this.#client = client;
     this.#clock = clock;
+    this.#offset = offset;
     this.#rights = rights;
   }
 
@@ -98,7 +107,7 @@ export class Batch {
       else {
         const result = await this.#replace(stored, draft.state);
         if (result.applied) return draft;
-        stored = result.current;
+        stored = await this.#localized(result.current);
         hasWriteRight = true;
       }
     }
@@ -131,7 +140,13 @@ export class Batch {
   }
 
   #read(): Promise<Entry | undefined> {
-    return this.#client.getEntry(this.#key, { timeoutMs: this.#timeoutMs() });
+    return this.#client
+      .getEntry(this.#key, { timeoutMs: this.#timeoutMs() })
+      .then((entry) => this.#localized(entry));
+  }
+
+  #localized(entry: Entry | undefined) {
+    return this.#offset.localized(entry, this.#client, () => this.#timeoutMs());
   }
 
   #replace(stored: Entry | undefined, entry: Entry | undefined): Promise<ConditionalResult<Uint8Array>> {

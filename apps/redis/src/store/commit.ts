@@ -16,6 +16,8 @@ import { answerWithinMs, commitSliceMs, joinedKeysMax } from '../limits.js';
 import type { Client, Clock } from '../ports.js';
 import { bulk } from '../resp/reply.js';
 import { bytesOf, type Entry, storedBytesOf } from '../values/value.js';
+import type { BatchPorts } from './batch.js';
+import type { ClockOffset } from './clock-offset.js';
 import { type Answers, draftOf, noAnswers } from './draft.js';
 import { failureReply, partlyApplied, TooManyKeys } from './failures.js';
 import { type Job, timeoutMsOfAll, type Turn } from './job.js';
@@ -42,14 +44,21 @@ export class Commit {
   readonly #view = new View();
   readonly #client: Client;
   readonly #clock: Clock;
+  readonly #offset: ClockOffset;
   readonly #rights: WriteRights;
   readonly #claim: Claim;
 
-  constructor(jobs: readonly Job[], client: Client, clock: Clock, rights: WriteRights, claim: Claim) {
+  constructor(
+    jobs: readonly Job[],
+    { client, clock, offset }: BatchPorts,
+    rights: WriteRights,
+    claim: Claim,
+  ) {
     this.#jobs = jobs;
     this.#declared = namesOf(jobs.flatMap(({ uses }) => uses));
     this.#client = client;
     this.#clock = clock;
+    this.#offset = offset;
     this.#rights = rights;
     this.#claim = claim;
   }
@@ -87,7 +96,9 @@ export class Commit {
     let unchecked = [...namesOf(uses)];
     let draft: Draft | undefined;
     do {
-      const hasChanged = await this.#view.fetch(unchecked, (key) => tx.getEntry(key));
+      const hasChanged = await this.#view.fetch(unchecked, async (key) =>
+        this.#localized(await tx.getEntry(key)),
+      );
       for (const name of unchecked) checked.add(name);
       if (draft !== undefined && !hasChanged) break;
       draft = await this.#draftWithoutGuesses(commitKeysMax);
@@ -112,10 +123,13 @@ export class Commit {
       const missing = [...reads].filter((name) => !this.#view.has(name));
       if (reads.size - missing.length > keysMax) throw new TooManyKeys();
       await this.#view.fetch(missing, (key, name) =>
-        this.#client.getEntry(key, this.#options()).catch((error: unknown) => {
-          if (name === missing[0] || !isKvError(error) || error.code !== 'permission-denied') throw error;
-          return 'unreadable' as const;
-        }),
+        this.#client.getEntry(key, this.#options()).then(
+          (entry) => this.#localized(entry),
+          (error: unknown) => {
+            if (name === missing[0] || !isKvError(error) || error.code !== 'permission-denied') throw error;
+            return 'unreadable' as const;
+          },
+        ),
       );
     }
     if (draft.entries.usedNames.length > keysMax) throw new TooManyKeys();
@@ -161,6 +175,10 @@ export class Commit {
       return reply;
     });
     return { ...answers, entries, undeclared, needs };
+  }
+
+  #localized(entry: Entry | undefined) {
+    return this.#offset.localized(entry, this.#client, () => this.#options().timeoutMs);
   }
 
   #claimKeys({ undeclared }: Draft): boolean {

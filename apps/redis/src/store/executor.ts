@@ -1,8 +1,8 @@
 import { type ErrorCode, isKvError } from '@kv/client';
 
 import { checkIntervalMs } from '../limits.js';
-import type { Client, GatewayPorts } from '../ports.js';
-import { Batch } from './batch.js';
+import type { GatewayPorts } from '../ports.js';
+import { Batch, type BatchPorts } from './batch.js';
 import { type Claim, Commit } from './commit.js';
 import type { Answers } from './draft.js';
 import { beyondCommit, isTooLarge } from './failures.js';
@@ -10,9 +10,7 @@ import type { Job } from './job.js';
 import { Queues, type QueuesPorts } from './queues.js';
 import { WriteRights } from './write-rights.js';
 
-export interface ExecutorPorts extends Omit<QueuesPorts, 'carryOut'>, Pick<GatewayPorts, 'warn'> {
-  readonly client: Client;
-}
+export type ExecutorPorts = BatchPorts & Omit<QueuesPorts, 'carryOut'> & Pick<GatewayPorts, 'warn'>;
 
 /** Single operations may succeed although a commit has failed with one of these, because a node is older or the cluster is full. */
 const commitRefusals: readonly ErrorCode[] = ['unimplemented', 'memory-full', 'disk-full'];
@@ -43,17 +41,17 @@ export class Executor {
   }
 
   #carryOut(jobs: readonly Job[], claim: Claim): Promise<Answers> {
-    const { client, clock } = this.#ports;
+    const { clock } = this.#ports;
     if (!jobs.some(({ needsCommit }) => needsCommit))
-      return new Batch(jobs, client, clock, this.#rights).carryOut();
+      return new Batch(jobs, this.#ports, this.#rights).carryOut();
     if (clock.monotonicMs() >= this.#hasOlderNodeUntilMs) return this.#commit(jobs, claim);
     if (jobs.length > 1) return this.#carryOut(jobs.slice(0, 1), claim);
     return this.#runKeyByKey(jobs[0]!) ?? this.#commit(jobs, claim);
   }
 
   async #commit(jobs: readonly Job[], claim: Claim): Promise<Answers> {
-    const { client, clock } = this.#ports;
-    const commit = new Commit(jobs, client, clock, this.#rights, claim);
+    const { clock } = this.#ports;
+    const commit = new Commit(jobs, this.#ports, this.#rights, claim);
     try {
       return await commit.carryOut();
     } catch (error) {

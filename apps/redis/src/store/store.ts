@@ -3,12 +3,15 @@ import { isKvError, type KvError } from '@kv/client';
 import type { Database } from '../database.js';
 import { checkIntervalMs, checkTimeoutMs, outageMs } from '../limits.js';
 import type { Client, Clock, ResolvedPorts } from '../ports.js';
+import type { ClockOffset } from './clock-offset.js';
 import { Executor } from './executor.js';
 import { isPassing } from './failures.js';
 import type { Queues } from './queues.js';
 import { Rivals } from './rivals.js';
 import { Throttle } from './throttle.js';
 import { Usage } from './usage.js';
+
+export type StorePorts = ResolvedPorts & { readonly offset: ClockOffset };
 
 /** The cluster as one user sees it. All connections with the same token share it. */
 export class Store {
@@ -19,6 +22,7 @@ export class Store {
   readonly usage: Usage;
   readonly #executor: Executor;
   readonly #clock: Clock;
+  readonly #offset: ClockOffset;
   #isAccepted = false;
   /** Why the last check failed. */
   #failure: KvError | undefined;
@@ -26,12 +30,13 @@ export class Store {
   #answeredAtMs = -Infinity;
   #check: Promise<void> | undefined;
 
-  constructor(client: Client, databases: readonly Database[], ports: ResolvedPorts) {
+  constructor(client: Client, databases: readonly Database[], ports: StorePorts) {
     const { clock } = ports;
     this.client = client;
     this.usage = new Usage(client, databases, ports);
     this.rivals = new Rivals(ports);
     this.#clock = clock;
+    this.#offset = ports.offset;
     this.throttle = new Throttle(client, clock);
     this.#executor = new Executor({
       ...ports,
@@ -86,6 +91,7 @@ export class Store {
   sweep(monotonicMs: number): void {
     // Refused credentials are checked only on demand, because every refusal shows in the nodes' metrics.
     if (this.#isCheckDue && !this.#isRefused) void this.check();
+    if (this.#isAccepted) this.#offset.refresh(this.client, monotonicMs);
     this.#executor.sweep(monotonicMs);
     this.throttle.sweep(monotonicMs);
   }

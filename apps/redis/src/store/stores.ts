@@ -2,11 +2,10 @@ import { isKvError, type SecurityOptions } from '@kv/client';
 
 import type { Database } from '../database.js';
 import { idleTokenMs, tokensMax } from '../limits.js';
-import type { ResolvedPorts } from '../ports.js';
 import { CommandError } from '../resp/errors.js';
 import { timeoutMsUntil } from './job.js';
 import { type Login, LoginQueue } from './login-queue.js';
-import { Store } from './store.js';
+import { Store, type StorePorts } from './store.js';
 
 /** Keeps a store open while a connection uses it. */
 export interface Lease {
@@ -31,10 +30,10 @@ export class Stores {
   readonly #logins: LoginQueue;
   readonly #security: SecurityOptions;
   readonly #databases: readonly Database[];
-  readonly #ports: ResolvedPorts;
+  readonly #ports: StorePorts;
 
   /** @throws KvError `invalid-argument` */
-  constructor(security: SecurityOptions, databases: readonly Database[], ports: ResolvedPorts) {
+  constructor(security: SecurityOptions, databases: readonly Database[], ports: StorePorts) {
     this.#databases = databases;
     this.#security = security;
     this.#ports = ports;

@@ -1,0 +1,89 @@
+/** What the command lines of the gateway and of `kv-redis import` have in common. */
+import { readFileSync } from 'node:fs';
+
+import { KvError, type SecurityOptions, withoutSecrets } from '@kv/client';
+import { type Command, InvalidArgumentError, Option } from 'commander';
+
+export type ClusterFlags = Partial<
+  Record<'tlsCa' | 'tlsCert' | 'tlsKey' | 'tlsServerName' | 'tokenFile', string>
+> & { tls?: true; endpoints: string };
+
+const localEndpoints = '127.0.0.1:50051,127.0.0.1:50052,127.0.0.1:50053';
+
+/**
+ * Adds the flags for the connection to the cluster. They and their environment variables are the same as in `kv`. No flag is meant for the
+ * token itself, because every user of a machine can list command lines.
+ */
+export function withClusterFlags(command: Command, tokenUse: string): Command {
+  const option = (flags: string, text: string, variable: string): Option =>
+    new Option(flags, text).env(variable);
+  return command
+    .optionsGroup('Towards the cluster:')
+    .addOption(
+      option(
+        '--endpoints <list>',
+        'host:port of some nodes, with commas, or a kv:// or kvs:// URL',
+        'KV_ENDPOINTS',
+      ).default(localEndpoints, 'those of kv-cluster'),
+    )
+    .option('--tls', 'use TLS; each --tls-* option implies it')
+    .addOption(option('--tls-ca <file>', 'authorities that sign for the nodes', 'KV_TLS_CA'))
+    .addOption(option('--tls-cert <file>', 'the client certificate to show to the nodes', 'KV_TLS_CERT'))
+    .addOption(option('--tls-key <file>', 'its private key', 'KV_TLS_KEY'))
+    .addOption(
+      option('--tls-server-name <name>', "the name in the nodes' certificates", 'KV_TLS_SERVER_NAME'),
+    )
+    .addOption(
+      option(
+        '--token-file <file>',
+        `the token ${tokenUse}; KV_TOKEN takes the token itself`,
+        'KV_TOKEN_FILE',
+      ),
+    )
+    .configureOutput({
+      // The value of an unknown option, as in `--password=…`, may be a secret.
+      outputError: (text, write) =>
+        write(withoutSecrets(text.replace(/(unknown option '--[^=']*)=.*'/s, "$1'"))),
+    })
+    .exitOverride();
+}
+
+export function clusterOptionsOf(
+  flags: ClusterFlags,
+  env: NodeJS.ProcessEnv,
+): SecurityOptions & { readonly endpoints: string } {
+  // An empty variable counts as one that is not set.
+  const given = (text: string | undefined): string | undefined => text || undefined;
+  const tls = {
+    caFile: given(flags.tlsCa),
+    certFile: given(flags.tlsCert),
+    keyFile: given(flags.tlsKey),
+    serverName: given(flags.tlsServerName),
+  };
+  const tokenFile = given(flags.tokenFile);
+  return {
+    endpoints: given(flags.endpoints) ?? localEndpoints,
+    tls: (flags.tls ?? Object.values(tls).some((value) => value !== undefined)) ? tls : undefined,
+    token: tokenFile === undefined ? given(env['KV_TOKEN']) : readText(tokenFile, '--token-file'),
+  };
+}
+
+/**
+ * Reads a file in UTF-8, or in UTF-16 as Windows writes it. Errors do not show the path, because somebody may have passed the secret itself
+ * by mistake.
+ */
+export function readText(path: string, flag: string): string {
+  try {
+    const bytes = readFileSync(path);
+    const encoding = { fffe: 'utf-16le', feff: 'utf-16be' }[bytes.toString('hex', 0, 2)] ?? 'utf-8';
+    return new TextDecoder(encoding).decode(bytes);
+  } catch (cause) {
+    const { code = 'unknown' } = cause as NodeJS.ErrnoException;
+    throw new KvError('invalid-argument', `the file of ${flag} cannot be read (${code})`);
+  }
+}
+
+export function wholeNumber(text: string): number {
+  if (!/^\d{1,9}$/.test(text)) throw new InvalidArgumentError('It must be a whole number.');
+  return Number(text);
+}
