@@ -63,6 +63,9 @@ importers:
       cross-spawn:
         specifier: 7.0.6
         version: 7.0.6
+      ioredis:
+        specifier: 6.0.0
+        version: 6.0.0(supports-color@8.1.1)
       long:
         specifier: 5.3.2
         version: 5.3.2
@@ -395,12 +398,18 @@ importers:
 
   apps/redis:
     dependencies:
+      '@kv/cli':
+        specifier: workspace:*
+        version: link:../cli
       '@kv/client':
         specifier: workspace:*
         version: link:../../packages/client
       commander:
         specifier: 'catalog:'
         version: 14.0.3
+      ioredis:
+        specifier: 6.0.0
+        version: 6.0.0(supports-color@8.1.1)
       wasmoon-lua5.1:
         specifier: 1.18.10
         version: 1.18.10
@@ -435,9 +444,6 @@ importers:
       fast-check:
         specifier: 'catalog:'
         version: 4.10.2
-      ioredis:
-        specifier: 6.0.0
-        version: 6.0.0(supports-color@8.1.1)
       rate-limiter-flexible:
         specifier: 11.7.1
         version: 11.7.1
@@ -588,7 +594,7 @@ importers:
         version: 5.6.0
       unstorage:
         specifier: 1.17.6
-        version: 1.17.6
+        version: 1.17.6(ioredis@6.0.0(supports-color@8.1.1))
     devDependencies:
       '@jest/globals':
         specifier: 'catalog:'
@@ -947,7 +953,7 @@ importers:
         version: link:../testing
       unstorage:
         specifier: 1.17.6
-        version: 1.17.6
+        version: 1.17.6(ioredis@6.0.0(supports-color@8.1.1))
 
   packages/watch:
     dependencies:
@@ -8874,7 +8880,7 @@ snapshots:
       '@unrs/resolver-binding-win32-ia32-msvc': 1.13.0
       '@unrs/resolver-binding-win32-x64-msvc': 1.13.0
 
-  unstorage@1.17.6:
+  unstorage@1.17.6(ioredis@6.0.0(supports-color@8.1.1)):
     dependencies:
       anymatch: 3.1.3
       chokidar: 5.0.0
@@ -8884,6 +8890,8 @@ snapshots:
       node-fetch-native: 1.6.7
       ofetch: 1.5.1
       ufo: 1.6.4
+    optionalDependencies:
+      ioredis: 6.0.0(supports-color@8.1.1)
 
   update-browserslist-db@1.4.0(browserslist@4.29.6):
     dependencies:

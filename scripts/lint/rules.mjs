@@ -141,7 +141,7 @@ const mayImport = {
     'testing',
   ],
   'apps/cli': ['access', 'arguments', 'errors', 'client', 'membership', 'storage'],
-  'apps/redis': ['client'],
+  'apps/redis': ['client', 'cli/import'],
   'apps/local-cluster': ['errors', 'client', 'node', 'redis'],
 };
 

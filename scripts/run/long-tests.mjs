@@ -13,6 +13,7 @@ export const longTests = [
   'apps/workspace-checks/test/installed-packages.test.ts',
 
   // These compare with other programs, or run their test suites.
+  'apps/redis/test/import.test.ts',
   'apps/redis/test/like-redis.test.ts',
   'packages/level/test/abstract-level-suite.test.ts',
 

@@ -37,7 +37,11 @@ export async function startGateway(
   options: GatewayOptions,
   given: Partial<GatewayPorts> = {},
 ): Promise<Gateway> {
-  const { endpoints, ...security } = resolveEndpoints(options.endpoints, options);
+  // A caller that brings its own clients need not name any endpoint.
+  const { endpoints, ...security } =
+    given.connect !== undefined && options.endpoints.length === 0
+      ? { endpoints: [], tls: options.tls, token: options.token }
+      : resolveEndpoints(options.endpoints, options);
   const resolved = resolveOptions(options, security);
   const system = systemPorts(endpoints);
   const { timers = system.timers, sleep = system.sleep } = given;

@@ -34,7 +34,7 @@ const redisSignatures = {
 };
 
 export const redisAdvice =
-  'copy a running Redis with `kv-redis import redis://HOST:PORT`. See "Moving in from Redis" in the README of @kv/redis';
+  'copy a running Redis with `kv-redis import redis://HOST:PORT` (see "Moving in from Redis" in the README of @kv/redis)';
 
 const headBytes = 1024;
 

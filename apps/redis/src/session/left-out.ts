@@ -17,8 +17,9 @@ const families: readonly (readonly [names: RegExp, cause: string])[] = [
     /^(?:[gs]etbit|bit(?:count|field|field_ro|op|pos)|pf(?:add|count|merge)|geo\w+)$/,
     'has no bitmaps, HyperLogLogs or geospatial indexes',
   ],
+  [/^(?:migrate|restore)$/, 'does not offer it; `kv-redis import` copies a running Redis into the cluster'],
   [
-    /^(?:copy|dump|fcall|lcs|move|randomkey|restore|sort|substr|swapdb|(?:eval|evalsha|fcall|sort)_ro)$/,
+    /^(?:copy|dump|fcall|lcs|move|randomkey|sort|substr|swapdb|(?:eval|evalsha|fcall|sort)_ro)$/,
     'does not offer it',
   ],
 ];

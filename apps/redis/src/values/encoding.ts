@@ -41,6 +41,10 @@ export function encode(type: TypeName, items: readonly string[]): Buffer {
   return bytes;
 }
 
+export function encodeString(string: Buffer): Buffer {
+  return hasMarker(string) ? encode('string', [string.toString('latin1')]) : string;
+}
+
 /** @throws CommandError */
 export function storedTypeOf(bytes: Uint8Array): TypeName {
   if (!hasMarker(bytes)) return 'string';

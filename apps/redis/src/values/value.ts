@@ -4,7 +4,7 @@ import { compareVersions, valueBytesMax, type Version } from '@kv/client';
 import { CommandError, refusal } from '../resp/errors.js';
 import { bulk } from '../resp/reply.js';
 import type { Collection, CollectionType } from './collections.js';
-import { damaged, decode, encode, hasMarker, storedTypeOf, type TypeName } from './encoding.js';
+import { damaged, decode, encodeString, hasMarker, storedTypeOf, type TypeName } from './encoding.js';
 import { Revision } from './revision.js';
 
 /** The stored bytes, or a collection that is encoded only when it is written. */
@@ -47,7 +47,7 @@ export function stringOf(entry: Entry | undefined): Uint8Array | null {
 
 /** Returns the stored form of a string. */
 export function storedString(string: Buffer): Buffer {
-  const bytes = hasMarker(string) ? encode('string', [string.toString('latin1')]) : string;
+  const bytes = encodeString(string);
   checkValueBytes(bytes.length);
   return bytes;
 }

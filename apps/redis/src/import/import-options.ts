@@ -1,0 +1,105 @@
+import { isIP } from 'node:net';
+
+import { KvError, resolveEndpoints } from '@kv/client';
+import { Command } from 'commander';
+import type { RedisOptions } from 'ioredis';
+
+import { checkKeyPrefix, checkRange } from '../options.js';
+import {
+  type ClusterFlags,
+  clusterOptionsOf,
+  readText,
+  wholeNumber,
+  withClusterFlags,
+} from '../shared-flags.js';
+
+export type ImportOptions = ReturnType<typeof importOptionsOf>;
+export type SourceAddress = Pick<RedisOptions, 'host' | 'port' | 'username' | 'password' | 'tls'>;
+
+type Flags = ClusterFlags &
+  Partial<Record<'match' | 'keyPrefix' | `sourceTls${'Ca' | 'Cert' | 'Key'}`, string>> & {
+    dryRun?: true;
+    deadlineMs: number;
+  };
+
+const urlForm = 'redis://HOST:PORT or redis://:PASSWORD@HOST:PORT/DATABASE, or rediss://… for TLS';
+
+const help = `
+The password may also be in REDISCLI_AUTH. Pause all writers first, because
+changes during the copy can be missed. Repeating an import is harmless.
+
+Exit codes: 0 complete, 1 stopped early, 2 wrong usage, 3 keys were left out.`;
+
+/** @throws CommanderError after printing help or a usage error; KvError `invalid-argument` */
+export function importOptionsOf(words: readonly string[], env: NodeJS.ProcessEnv) {
+  const command = withClusterFlags(programOf(), 'of a user who may read and write the keys').parse(words, {
+    from: 'user',
+  });
+  const flags = command.opts<Flags>();
+  const { match, keyPrefix, deadlineMs, dryRun } = flags;
+  checkKeyPrefix(keyPrefix);
+  checkRange('--deadline-ms', deadlineMs, 1, 86_400_000);
+  const { isTls, database, password, ...address } = parseUrl(command.args[0]!);
+  const source: SourceAddress = {
+    ...address,
+    password: password || (env['REDISCLI_AUTH'] ?? ''),
+    ...tlsOf(flags, isTls, address.host),
+  };
+  const given = dryRun ? undefined : clusterOptionsOf(flags, env);
+  // A dry run has no cluster.
+  const cluster = given && resolveEndpoints(given.endpoints, given);
+  return { source, database, match, keyPrefix, deadlineMs, cluster };
+}
+
+function programOf(): Command {
+  return new Command('kv-redis import')
+    .description('Copies the keys of a running Redis or Valkey into the cluster. It only reads the source.')
+    .argument('<URL>', `${urlForm}; without a database, all are copied`)
+    .option('--dry-run', 'only report whether the data fits; needs no cluster')
+    .option('--match <pattern>', 'copy only the keys that match this pattern of SCAN')
+    .option('--key-prefix <text>', 'the --key-prefix of the gateways that will serve the keys')
+    .option('--deadline-ms <ms>', 'how long a read or a write is retried', wholeNumber, 60_000)
+    .option('--source-tls-ca <file>', 'authorities that sign for the source')
+    .option('--source-tls-cert <file>', 'the client certificate to show to the source')
+    .option('--source-tls-key <file>', 'its private key')
+    .addHelpText('after', help);
+}
+
+function parseUrl(text: string) {
+  try {
+    const { protocol, hostname, port, username, password, pathname, search, hash } = new URL(text);
+    if (
+      /^(redis|valkey)s?:$/.test(protocol) &&
+      hostname !== '' &&
+      /^\/?\d{0,9}$/.test(pathname + search + hash)
+    ) {
+      return {
+        host: hostname.replace(/^\[(.*)\]$/, '$1'),
+        port: Number(port || 6379),
+        username: decodeURIComponent(username),
+        password: decodeURIComponent(password),
+        database: pathname.length > 1 ? Number(pathname.slice(1)) : undefined,
+        isTls: ['rediss:', 'valkeys:'].includes(protocol),
+      };
+    }
+  } catch {
+    // The parser's own error would show the password.
+  }
+  throw new KvError(
+    'invalid-argument',
+    `the source must be ${urlForm}. Percent-encode the password, or put it into REDISCLI_AUTH`,
+  );
+}
+
+function tlsOf(flags: Flags, isTls: boolean, host: string): Pick<SourceAddress, 'tls'> {
+  const [ca, cert, key] = (['Ca', 'Cert', 'Key'] as const).map((part) => {
+    const path = flags[`sourceTls${part}`];
+    return path === undefined ? undefined : readText(path, `--source-tls-${part.toLowerCase()}`);
+  });
+  if ((cert === undefined) !== (key === undefined))
+    throw new KvError('invalid-argument', '--source-tls-cert and --source-tls-key need each other');
+  // Hosted services route by the server name, which Node does not send by itself.
+  if (isTls) return { tls: { ca, cert, key, servername: isIP(host) === 0 ? host : undefined } };
+  if ((ca ?? cert) === undefined) return {};
+  throw new KvError('invalid-argument', 'the --source-tls-* options need a rediss:// URL');
+}

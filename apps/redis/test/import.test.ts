@@ -1,0 +1,283 @@
+import { spawn, spawnSync } from 'node:child_process';
+import { once } from 'node:events';
+import { mkdtemp, rm } from 'node:fs/promises';
+import { type AddressInfo, createServer } from 'node:net';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { PassThrough } from 'node:stream';
+import { text } from 'node:stream/consumers';
+
+import { describe, expect, test } from '@jest/globals';
+import { run, systemIo } from '@kv/cli';
+import { valueBytesMax } from '@kv/client';
+
+import { type ImportIo, runImport } from '../src/import/run-import.js';
+import { encode } from '../src/values/encoding.js';
+import { RawClient, type Word } from './raw-client.js';
+import { createStage, until } from './stage.js';
+
+const stage = createStage();
+const system = () => systemIo(new AbortController().signal);
+const numbers = (length: number): number[] => Array.from({ length }, (_, index) => index);
+const manyStrings = (count: number): Word[] => [
+  'MSET',
+  ...numbers(count).flatMap((n) => [`k${n}`, 'v'.repeat(100)]),
+];
+
+async function freePort(): Promise<number> {
+  const server = createServer().listen(0, '127.0.0.1');
+  await once(server, 'listening');
+  const { port } = server.address() as AddressInfo;
+  await once(server.close(), 'close');
+  return port;
+}
+
+async function temporaryDirectory(): Promise<string> {
+  const directory = await mkdtemp(join(tmpdir(), 'kv-redis-'));
+  stage.atEnd(() => rm(directory, { recursive: true }));
+  return directory;
+}
+
+async function startRedis(flags: string[] = [], givenPort?: number) {
+  const port = givenPort ?? (await freePort());
+  const words = ['--port', String(port), '--bind', '127.0.0.1', '--save', '', ...flags];
+  const server = spawn('redis-server', words, { cwd: await temporaryDirectory() });
+  const exit = once(server, 'exit');
+  const stop = () => (server.kill('SIGKILL'), exit);
+  stage.atEnd(stop);
+  let log = '';
+  server.stdout.on('data', (bytes: Buffer) => (log += bytes.toString()));
+  await until(() => /ready to accept connections/i.test(log) || server.exitCode !== null);
+  return { port, stop, url: `redis://127.0.0.1:${port}`, redis: await RawClient.connect(port) };
+}
+
+async function importFrom(words: string[], given: Partial<ImportIo> = {}) {
+  const [stdout, stderr] = [new PassThrough(), new PassThrough()];
+  const [out, err] = [text(stdout), text(stderr)];
+  const io = { ...system(), env: {}, stdout, stderr, nowMs: stage.nowMs, connect: stage.binary, ...given };
+  const code = await runImport(words, io);
+  for (const stream of [stdout, stderr]) stream.end();
+  return { code, stdout: await out, stderr: await err };
+}
+
+/** Holds the first writes until the fault has happened, so that it falls into the middle of a long scan. */
+function withFault(fault: () => Promise<unknown>): Partial<ImportIo> {
+  const client = stage.binary();
+  const put = client.put.bind(client);
+  let happened: Promise<unknown> | undefined;
+  const heldPut = (...words: Parameters<typeof put>) => (happened ??= fault()).then(() => put(...words));
+  return { connect: () => Object.assign(client, { put: heldPut }) };
+}
+
+const hasRedis = spawnSync('redis-server', ['--version']).error === undefined;
+
+(hasRedis ? describe : describe.skip)('kv-redis import (needs redis-server)', () => {
+  test.each([
+    [undefined, '+info'],
+    ['redis:', '-memory'],
+  ])(
+    'makes a gateway with the prefix %s answer as Redis does, for a reader with %s',
+    async (keyPrefix, rule) => {
+      const { redis, port } = await startRedis();
+      const bytes = Buffer.from(numbers(256).reverse());
+      const members = [bytes, '', ...numbers(700)];
+      const cases: [write: Word[], read: Word[]][] = [
+        [
+          ['SET', 'long', Buffer.alloc(20_000, bytes)],
+          ['GET', 'long'],
+        ],
+        [
+          ['SET', bytes, bytes],
+          ['GET', bytes],
+        ],
+        [
+          ['SET', 'empty', ''],
+          ['GET', 'empty'],
+        ],
+        [
+          ['SET', 'marked', encode('set', ['a'])],
+          ['GET', 'marked'],
+        ],
+        [
+          ['HSET', 'h', ...members.flatMap((each, at) => [each, at]), 1, bytes],
+          ['HMGET', 'h', ...members],
+        ],
+        [
+          ['SADD', 's', ...members],
+          ['SMISMEMBER', 's', 'other', ...members],
+        ],
+        [
+          ['RPUSH', 'l', ...members, 1],
+          ['LRANGE', 'l', 0, -1],
+        ],
+        [
+          ['ZADD', 'z', 'inf', 'a', '-inf', 'b', ...members.flatMap((each, at) => [(at % 9) / -4 + 1, each])],
+          ['ZRANGE', 'z', 0, -1, 'WITHSCORES'],
+        ],
+        [
+          ['ZADD', 'tenth', '0.1', 'a', '5e-324', 'b'],
+          ['ZRANGEBYSCORE', 'tenth', '5e-324', '0.1'],
+        ],
+      ];
+      const keys = cases.map(([write]) => write[1]!);
+      for (const index of numbers(16)) {
+        await redis.pipeline(`SELECT ${index}`, ...cases.map(([write]) => write), `SET index ${index}`);
+        await redis.send('EXPIRE', keys[index % keys.length]!, 100_000);
+      }
+      await redis.pipeline(`ACL SETUSER reader on >p@ss ~* +@read +@connection ${rule}`);
+      const words = [
+        `redis://reader:p%40ss@127.0.0.1:${port}`,
+        ...(keyPrefix ? ['--key-prefix', keyPrefix] : []),
+      ];
+
+      const done = { code: 0, stdout: 'imported 160, left out 0, expired 0\n', stderr: '' };
+      expect([await importFrom(words), await importFrom(words)]).toEqual([done, done]);
+
+      const gateway = await (await stage.scene({ keyPrefix })).connect();
+      const answersOf = async (client: RawClient, index: number) => [
+        await client.pipeline(
+          `SELECT ${index}`,
+          'DBSIZE',
+          'GET index',
+          'HLEN h',
+          'SCARD s',
+          ...cases.map(([, read]) => read),
+        ),
+        (await client.pipeline(...keys.map((key) => ['TTL', key]))).map((ttl) =>
+          Math.round(Number(ttl.slice(1)) / 1000),
+        ),
+      ];
+      for (const index of numbers(16))
+        expect(await answersOf(gateway, index)).toEqual(await answersOf(redis, index));
+    },
+  );
+
+  test('names the keys that it leaves out, and replaces all but a held lock', async () => {
+    const { redis, url } = await startRedis(['--databases', '20']);
+    const half = 'x'.repeat(valueBytesMax / 2);
+    await redis.pipeline(
+      ...['XADD stream * a b', 'MSET held new old new', `SET ${'k'.repeat(1025)} v`],
+      ...[`SET largest ${half}${half}`, `SET string ${half}${half}x`, `RPUSH list ${half} ${half}`],
+      ['SADD', 'fits', ...numbers(80_000)],
+      ['SADD', 'set', ...numbers(120_000)],
+      ...['SELECT 17', 'SET far v'],
+    );
+    const client = stage.kv();
+    await client.put('old', 'old');
+    const lock = await client.lock('held', { ttlMs: 600_000 });
+    const namesIn = (stderr: string) => stderr.match(/(?<=key ")\w{1,6}/g)!.sort();
+
+    const dry = await importFrom([url, '--dry-run'], { connect: undefined as never });
+    const real = await importFrom([url]);
+
+    expect([dry.code, namesIn(dry.stderr)]).toEqual([
+      3,
+      ['far', 'kkkkkk', 'list', 'set', 'stream', 'string'],
+    ]);
+    expect(dry.stdout).toMatch(/^string +3 +1048596 +3$/m);
+    expect(real).toMatchObject({ code: 3, stdout: 'imported 3, left out 7, expired 0\n' });
+    expect(namesIn(real.stderr)).toEqual([...namesIn(dry.stderr), 'held'].sort());
+    expect(await client.getMany(['old', 'held', 'set'])).toEqual([
+      'new',
+      expect.stringContaining('lock:'),
+      undefined,
+    ]);
+    await lock.release();
+  });
+
+  test('leaves out a hash whose fields expire, where Redis has those', async () => {
+    const { redis, url } = await startRedis();
+    const [, reply] = await redis.pipeline('HSET h a 1 b 2', 'HEXPIRE h 100000 FIELDS 1 b');
+    expect((await importFrom([url])).code).toBe(reply!.startsWith('-ERR unknown') ? 0 : 3);
+  });
+
+  test('predicts the memory of a node', async () => {
+    const { redis, url } = await startRedis();
+    await redis.send(...manyStrings(20_000));
+    const usedMib = async () => (await stage.kv().status('a:1')).memoryBytes / 2 ** 20;
+    const before = await usedMib();
+    const { stdout } = await importFrom([url, '--dry-run']);
+    await importFrom([url]);
+    expect(Math.abs(Number(/([\d.]+) MiB/.exec(stdout)![1]) / ((await usedMib()) - before) - 1)).toBeLessThan(
+      0.15,
+    );
+  });
+
+  test('takes TLS, a password from the environment, a pattern and a database', async () => {
+    const [directory, port] = [await temporaryDirectory(), await freePort()];
+    await run(['certs', 'create', directory], {
+      ...system(),
+      stdout: new PassThrough(),
+      stderr: new PassThrough(),
+    });
+    const flagsOf = (files: Record<string, string>) =>
+      Object.entries(files).flatMap(([flag, name]) => [`--${flag}`, join(directory, name)]);
+    const { redis } = await startRedis([
+      ...['--tls-port', String(port), '--requirepass', 'secret'],
+      ...flagsOf({ 'tls-cert-file': 'node.crt', 'tls-key-file': 'node.key', 'tls-ca-cert-file': 'ca.crt' }),
+    ]);
+    await redis.pipeline('AUTH secret', 'SET a0 v', 'SELECT 2', 'MSET a2 v b2 v');
+    const url = `rediss://127.0.0.1:${port}/2`;
+    const words = [
+      url,
+      '--match',
+      'a*',
+      ...flagsOf({
+        'source-tls-ca': 'ca.crt',
+        'source-tls-cert': 'client.crt',
+        'source-tls-key': 'client.key',
+      }),
+    ];
+
+    await expect(importFrom([url])).rejects.toThrow('--source-tls-ca');
+    await expect(importFrom(words)).rejects.toThrow(/NOAUTH.*REDISCLI_AUTH/);
+    await expect(importFrom(words, { env: { REDISCLI_AUTH: 'wrong' } })).rejects.toThrow('WRONGPASS');
+    expect((await importFrom(words, { env: { REDISCLI_AUTH: 'secret' } })).stdout).toMatch(/^imported 1,/);
+  });
+
+  test('goes on after a lost connection, but not after a restart or an outage', async () => {
+    let server = await startRedis();
+    const fill = () => server.redis.pipeline('SELECT 3', manyStrings(4000));
+    const restart = async () => {
+      await server.stop();
+      server = await startRedis([], server.port);
+      await fill();
+    };
+    await fill();
+
+    const { stdout } = await importFrom(
+      [server.url],
+      withFault(() => server.redis.pipeline('CLIENT KILL TYPE normal')),
+    );
+    expect(stdout).toBe('imported 4000, left out 0, expired 0\n');
+    await expect(importFrom([server.url], withFault(restart))).rejects.toThrow('has restarted');
+    let sleptMs = 0;
+    const hasty = {
+      nowMs: () => stage.nowMs() + sleptMs,
+      sleep: () => Promise.resolve(void (sleptMs += 30_000)),
+    };
+    await expect(importFrom([server.url], { ...withFault(server.stop), ...hasty })).rejects.toThrow(
+      'has failed for 60000 ms',
+    );
+  });
+
+  test.each(['+info', '-info'])('refuses a Redis Cluster, for a user with %s', async (rule) => {
+    const { redis, url } = await startRedis([
+      '--cluster-enabled',
+      'yes',
+      '--cluster-port',
+      String(await freePort()),
+    ]);
+    await redis.pipeline(`ACL SETUSER default ${rule}`);
+    await expect(importFrom([url])).rejects.toThrow('Redis Cluster');
+  });
+});
+
+test.each([
+  'dump.rdb',
+  'redis://:secret#@127.0.0.1',
+  'redis://:secret%@127.0.0.1',
+  'redis://127.0.0.1?password=secret',
+])('the source %s is refused without being shown', async (url) => {
+  await expect(importFrom([url])).rejects.toThrow(/^the source must be(?!.*secret)/);
+});
