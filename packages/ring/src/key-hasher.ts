@@ -1,3 +1,5 @@
+import { isUint8Array } from 'node:util/types';
+
 import xxhash from 'xxhash-wasm';
 
 export interface KeyHasher {
@@ -11,8 +13,7 @@ export async function loadKeyHasher(): Promise<KeyHasher> {
   return {
     hash(key) {
       // A string would be hashed as no bytes at all, and every such key land in one partition.
-      if (!((key as unknown) instanceof Uint8Array))
-        throw new TypeError('a key to hash is a Uint8Array; encode strings first');
+      if (!isUint8Array(key)) throw new TypeError('a key to hash is a Uint8Array; encode strings first');
       return api.h32Raw(key, 0) >>> 0;
     },
   };

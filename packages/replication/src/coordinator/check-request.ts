@@ -1,3 +1,5 @@
+import { isUint8Array } from 'node:util/types';
+
 import { KvError } from '@kv/errors';
 import { isTimestamp, type Timestamp, type Version } from '@kv/hlc';
 import { isStatusKey } from '@kv/storage';
@@ -268,7 +270,7 @@ function checkValue(value: Uint8Array): void {
 }
 
 function checkBytes(bytes: unknown, name: string): void {
-  if (!(bytes instanceof Uint8Array)) throw new TypeError(`the ${name} must be a Uint8Array`);
+  if (!isUint8Array(bytes)) throw new TypeError(`the ${name} must be a Uint8Array`);
 }
 
 export function refused(message: string, outcome: 'not-applied' | undefined = 'not-applied'): KvError {

@@ -50,10 +50,9 @@ export class RecordApplier {
   }
 
   apply(input: Uint8Array | readonly RecordView[], options: ApplyOptions = noOptions): ApplyResults {
-    if (input instanceof Uint8Array && input.length <= stagedBytesMax)
-      return this.#applyBytes(input, options);
+    if (ArrayBuffer.isView(input) && input.length <= stagedBytesMax) return this.#applyBytes(input, options);
     const { gate } = options;
-    const records = input instanceof Uint8Array ? readRecords(input) : input;
+    const records = ArrayBuffer.isView(input) ? readRecords(input) : input;
     const groups = gate === undefined ? groupsOf(records) : records.map((record) => [record]);
     for (const group of groups) refuseTooLong(bytesOf(group));
     const results = new ResultColumns(records.length, options);
