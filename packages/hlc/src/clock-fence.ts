@@ -38,6 +38,8 @@ export interface ClockFence extends WallClock {
    * members were set back.
    */
   leadMs(): number;
+  /** Returns how far the wall clock has jumped ahead of the trusted time. It is 0 unless the verdict is `jumped`. */
+  jumpedAheadMs(): number;
   /** Returns whether this clock's reading may be shared with other members. */
   isTold(): boolean;
   /**
@@ -149,6 +151,11 @@ class OffsetClockFence implements ClockFence {
 
   leadMs(): number {
     return this.#lead.ms;
+  }
+
+  jumpedAheadMs(): number {
+    const trustedMs = this.nowMs() - this.#lead.ms;
+    return this.#jump === undefined ? 0 : max(0, this.#clock.nowMs() - trustedMs);
   }
 
   isTold(): boolean {

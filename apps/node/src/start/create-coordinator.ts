@@ -25,6 +25,7 @@ export function createNodeCoordinator(
         parts.logger.error({ err: error }, 'an operation failed for an internal reason');
         observer?.defect?.(error);
       },
+      jumpedAheadMs: () => clockFence.jumpedAheadMs(),
       forwarder: parts.peers,
       health: parts.health,
       load: parts.workLimit,

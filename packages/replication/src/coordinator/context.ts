@@ -60,6 +60,8 @@ export interface CoordinatorPorts {
   readonly random?: Random | undefined;
   readonly timestamps: TimestampIssuer;
   readonly hlc: HybridLogicalClock;
+  /** Returns how far the wall clock has jumped ahead of the time that `hlc` still goes by (rule 17). The default is 0. */
+  readonly jumpedAheadMs?: (() => number) | undefined;
   readonly clock: Clock;
   readonly timers: Timers;
   /** The default is `soundDecisions`. */

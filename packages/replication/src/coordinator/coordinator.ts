@@ -181,6 +181,7 @@ function createContext(
     clock,
     timers,
     hlc: ports.hlc,
+    jumpedAheadMs: ports.jumpedAheadMs,
     timestamps: ports.timestamps,
     purgeFloor: ports.purgeFloor,
     featureRefusal: ports.featureRefusal,

@@ -213,6 +213,8 @@ function previousOf(
   const previous = previousRecord({ version, operationId, quorum: [{ last: answer }], decisions });
   const isTold = previous.kind !== 'unknown' && answer.kind === 'stored';
   const isGone = previous.kind === 'value' && isExpired(previous.record, physicalMs(latestTime(context)));
+  if (previous.kind === 'value' && !isGone && isOutlived(context, [previous.record], 0))
+    return { previous: { kind: 'unknown' }, previousVersion: undefined };
   return {
     previous: isGone ? { kind: 'none' } : previousValue(previous),
     previousVersion: isTold ? answer.previous?.stamp : undefined,

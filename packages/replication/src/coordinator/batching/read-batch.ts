@@ -8,6 +8,7 @@ import { isAbove } from '../../quorum/newest-record.js';
 import { type Context, holdersFor, latestTime, readTime, serverTime } from '../context.js';
 import type { Comparisons } from '../reads/comparisons.js';
 import type { Read } from '../reads/read.js';
+import { wallClockMs } from '../reads/stale-time.js';
 import { Batch, type BatchVerdict, type Heard } from './batch.js';
 import type { ReplicaSet } from './replica-set.js';
 
@@ -22,8 +23,9 @@ export class ReadBatch extends Batch<Read, ReadAnswer, ReadAnswers> {
   /** The owner that sends whole records: the local replica, or else the first owner that is asked. */
   #valueFrom: number | undefined;
   #whole: Heard<ReadAnswers> | undefined = undefined;
-  /** Caches the server time while the answers of one owner are processed. */
+  /** These cache the server time and the wall clock while the answers of one owner are processed. */
   #time: Timestamp | undefined = undefined;
+  #wallClockMs: number | undefined = undefined;
 
   constructor(
     context: Context,
@@ -57,6 +59,7 @@ export class ReadBatch extends Batch<Read, ReadAnswer, ReadAnswers> {
 
   protected verdict(replies: number, outstanding: number): BatchVerdict {
     this.#time = undefined;
+    this.#wallClockMs = undefined;
     const { required } = this;
     this.#whole = this.heard.find(({ member }) => member === this.#valueFrom);
     const writeQuorum = holdersFor(this.context, required);
@@ -90,8 +93,8 @@ export class ReadBatch extends Batch<Read, ReadAnswer, ReadAnswers> {
     if (record.hasIntent) return read.isOfQueue;
     if (record.tombstone) return false;
     if (record.expiresAtMs === 0) return true;
-    let latest = (this.#time ??= serverTime(this.context));
-    if (this.#request!.at > latest) latest = this.#request!.at;
+    if (isExpired(record, (this.#wallClockMs ??= wallClockMs(this.context)))) return false;
+    let latest = this.#request!.at;
     for (const { answers } of this.heard) if (answers.hlcTime > latest) latest = answers.hlcTime;
     return !isExpired(record, physicalMs(latest));
   }

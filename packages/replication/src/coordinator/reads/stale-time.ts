@@ -1,6 +1,7 @@
 /**
- * A member whose clock is not vouched for uses the times that others told it (rule 38). If no member's clock is vouched for, that time
- * stands still, and records would not expire. A read of such a record fails instead.
+ * A member that doubts its clock goes by an earlier time: the time before a jump (rule 17), or the times that others told it (rule 38).
+ * If all members do so, as after a sleep of their machine, records would not expire. But the clock may also be wrong, so a read of a record
+ * that has expired only by that clock fails.
  */
 import { KvError } from '@kv/errors';
 import { physicalMs } from '@kv/hlc';
@@ -14,10 +15,18 @@ import { type Context, serverTime } from '../context.js';
  * `elapsedMs` ago.
  */
 export function isOutlived(context: Context, records: readonly RecordHead[], elapsedMs: number): boolean {
-  const beganAtMs = physicalMs(serverTime(context)) - elapsedMs;
+  const beganAtMs = wallClockMs(context) - elapsedMs;
   return records.some((record) => isExpired(record, beganAtMs - staleTimeMsMax));
 }
 
+/** Returns this member's time in Unix milliseconds, including a jump forward that it does not trust yet. */
+export function wallClockMs(context: Context): number {
+  return physicalMs(serverTime(context)) + (context.jumpedAheadMs?.() ?? 0);
+}
+
 export function staleTimeError(): KvError {
-  return new KvError('clock-drift', "the nodes' clocks disagree on whether a record has expired");
+  return new KvError(
+    'clock-drift',
+    "the nodes' clocks disagree on whether a record has expired, or a clock has just jumped",
+  );
 }
