@@ -226,6 +226,15 @@ export const connectAttemptMs = 5_000;
 export const keepAliveMs = 10_000;
 export const keepAliveTimeoutMs = 5_000;
 
+/**
+ * @limit A process that has not run for this long replaces its connections, because a NAT may have forgotten them.
+ * @remarks A shorter stall keeps them, since a process that is merely busy would gain nothing by connecting again.
+ */
+export const frozenMsMin = 5_000;
+
+/** An open connection reads the clocks this often, to tell an idle process from a frozen one. */
+export const freezeCheckMs = 1_000;
+
 /** An endpoint has to answer one call within this time before it is used, because a machine that has vanished sends no error. */
 export const contactTimeoutMs = 1_000;
 

@@ -135,4 +135,4 @@ export function failWith(error: KvError, context: CallContext): never {
 const { clock, timers } = ticking;
 
 /** The ports of a client with real sockets and ticking time. */
-export const tickingPorts = { clock, timers, transport: grpcTransport({}, { timers }) };
+export const tickingPorts = { clock, timers, transport: grpcTransport({}, { clock, timers }) };

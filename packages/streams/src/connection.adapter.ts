@@ -182,6 +182,11 @@ export class Connection {
     if (this.#resets >= resetsMax) this.#renew();
   }
 
+  /** Gives later calls a new connection. Streams of the old one go on until they end. */
+  renew(): void {
+    if (this.#state === 'open') this.#renew();
+  }
+
   /** Stops the connection from keeping the process alive. */
   unref(): void {
     if (!this.#keepsProcessAlive) return;

@@ -44,6 +44,7 @@ export class EndpointPool {
   readonly #search: Search;
   #cluster: Cluster | undefined;
   #current: number;
+  #checkThawAtMs = -Infinity;
   #checkUnusedAtMs = -Infinity;
   #keepsProcessAlive = true;
   #isClosed = false;
@@ -150,6 +151,13 @@ export class EndpointPool {
     if (this.#ports.clock.monotonicMs() < member.retryAtMs) return undefined;
     void this.#checkOnce(member).then(() => this.#noteChecked(member));
     return undefined;
+  }
+
+  /** Called when an operation begins. It asks the connections at most once in a millisecond, because they read the clocks. */
+  renewIfThawed(nowMs: number): void {
+    if (nowMs < this.#checkThawAtMs) return;
+    this.#checkThawAtMs = nowMs + 1;
+    for (const { base } of this.#members.values()) base.connection.renewIfThawed?.();
   }
 
   /** Called when an operation begins. It checks unused endpoints now and then, since one may come up in another cluster. */

@@ -5,8 +5,8 @@
 import { isKvError } from '@kv/errors';
 import { physicalMs, type Timestamp, type Version } from '@kv/hlc';
 
-import { wallClockOf } from '../arguments/lifetime.js';
 import { leaseMarginMs } from '../limits.js';
+import { elapsedMs, longAgo, type Moment, momentOf } from '../moment.js';
 import type { Bounds } from '../operations/base-operation.js';
 import type { Clock, Random } from '../ports.js';
 import type { StoredEntries } from '../updates/stored-entries.js';
@@ -28,14 +28,6 @@ export interface ClaimTerms {
   readonly ttlMs: number;
   readonly minHoldMs: number;
 }
-
-/** One moment by both clocks. The monotonic clock stands still while the machine is suspended, and the wall clock may be set back. */
-interface Moment {
-  readonly monotonicMs: number;
-  readonly wallMs: number;
-}
-
-const longAgo: Moment = { monotonicMs: -Infinity, wallMs: -Infinity };
 
 export class Claim {
   readonly key: Buffer;
@@ -66,8 +58,7 @@ export class Claim {
   }
 
   get leaseLeftMs(): number {
-    const [now, began] = [this.#now(), this.#leaseBegan];
-    return this.leaseMs - Math.max(now.monotonicMs - began.monotonicMs, now.wallMs - began.wallMs);
+    return this.leaseMs - elapsedMs(this.#leaseBegan, this.#ports.clock);
   }
 
   /** What is left of `minHoldMs`. It is 0 for a lock that its caller never got. */
@@ -90,7 +81,7 @@ export class Claim {
   /** Acquires the lock, or extends it if this claim has it. */
   async put(bounds: Bounds): Promise<Holder> {
     const { entries } = this.#ports;
-    const sentAt = this.#now();
+    const sentAt = momentOf(this.#ports.clock);
     // The expiry covers the least holding time from the start, so that time also holds if this process dies.
     const holdMs = this.#grantedAtMs === undefined ? this.#terms.minHoldMs : this.holdLeftMs;
     const ttlMs = Math.max(this.#terms.ttlMs, holdMs);
@@ -139,11 +130,6 @@ export class Claim {
     this.version = version;
     this.#leaseBegan = leaseBegan;
     return { is: 'own' };
-  }
-
-  #now(): Moment {
-    const { clock } = this.#ports;
-    return { monotonicMs: clock.monotonicMs(), wallMs: wallClockOf(clock)() };
   }
 }
 

@@ -90,6 +90,7 @@ export class Attempts {
     this.#bytes += operation.bytes;
     this.#schedule.add(operation, nowMs);
     this.ports.busyPoll.expect(nowMs);
+    this.ports.endpoints.renewIfThawed(nowMs);
     this.ports.endpoints.checkUnused(nowMs);
     const { signal } = operation.bounds;
     if (signal !== undefined) {

@@ -48,10 +48,11 @@ import {
   sessionWindowBytes,
 } from '../limits.js';
 import type { KvClientOptions, SecurityOptions } from '../options.js';
-import type { Timers } from '../ports.js';
+import type { TimePorts } from '../ports.js';
 import { credentialsOf } from './credentials.adapter.js';
+import { FreezeDetector } from './freeze-detector.js';
 import { GrpcSession } from './grpc-session.adapter.js';
-import { systemTimers } from './system.adapter.js';
+import { systemClock, systemTimers } from './system.adapter.js';
 import type { CallOptions, ClientConnection, ClientTransport } from './transport.js';
 
 const connectionLimits: ConnectionLimits = {
@@ -68,11 +69,11 @@ const connectionLimits: ConnectionLimits = {
  */
 export function grpcTransport(
   options: SecurityOptions & Pick<KvClientOptions, 'tcpFrames'> = {},
-  { timers = systemTimers({ keepAlive: false }) }: { readonly timers?: Timers } = {},
+  { clock = systemClock(), timers = systemTimers({ keepAlive: false }) }: Partial<TimePorts> = {},
 ): ClientTransport {
   const credentials = credentialsOf(options);
   const limits = { ...connectionLimits, tcpFrames: options.tcpFrames };
-  return { connect: (endpoint) => new GrpcConnection(endpoint, limits, credentials, timers) };
+  return { connect: (endpoint) => new GrpcConnection(endpoint, limits, credentials, { clock, timers }) };
 }
 
 /** Each method's path, request codec and response codec. */
@@ -103,16 +104,19 @@ class GrpcConnection implements ClientConnection {
    * How many watches each connection carries. All connections but the first carry only watches, and close with their last one.
    */
   readonly #watches = new Map<Connection, number>();
+  readonly #freezes: FreezeDetector;
   #keepsProcessAlive = true;
   #onDisconnect: (() => void) | undefined;
   /** The HTTP/2 session of the latest call. */
   #latest: ClientHttp2Session | undefined;
 
-  constructor(endpoint: string, limits: ConnectionLimits, credentials: Credentials, timers: Timers) {
+  constructor(endpoint: string, limits: ConnectionLimits, credentials: Credentials, ports: TimePorts) {
+    const { timers } = ports;
     this.#connect = () => new Connection(hostAndPort(endpoint), limits, { timers, credentials });
     this.#connection = this.#connect();
     this.#watches.set(this.#connection, 0);
     this.#session = new GrpcSession(this.#connection);
+    this.#freezes = new FreezeDetector(() => this.#renew(), ports);
   }
 
   exchange(...batch: Parameters<ClientConnection['exchange']>): ReturnType<ClientConnection['exchange']> {
@@ -176,6 +180,10 @@ class GrpcConnection implements ClientConnection {
     this.#onDisconnect = listener;
   }
 
+  renewIfThawed(): void {
+    this.#freezes.check();
+  }
+
   unref(): void {
     this.#keepsProcessAlive = false;
     for (const connection of this.#watches.keys()) connection.unref();
@@ -184,6 +192,14 @@ class GrpcConnection implements ClientConnection {
   close(): void {
     for (const connection of this.#watches.keys()) connection.close();
     this.#session.close();
+    this.#freezes.stop();
+  }
+
+  /** A frozen process sends no pings, so a NAT may have forgotten its connections. An update that is sent on one would end `unknown`. */
+  #renew(): void {
+    this.#latest = undefined;
+    for (const connection of this.#watches.keys()) connection.renew();
+    this.#onDisconnect?.();
   }
 
   #countWatches(connection: Connection, by: number): void {
@@ -201,8 +217,11 @@ class GrpcConnection implements ClientConnection {
     if (session === this.#latest) return;
     if (this.#latest !== undefined) this.#onDisconnect?.();
     this.#latest = session;
+    this.#freezes.start();
     const lost = (): void => {
-      if (this.#latest === session) this.#onDisconnect?.();
+      if (this.#latest !== session) return;
+      this.#freezes.stop();
+      this.#onDisconnect?.();
     };
     session.once('goaway', lost).once('close', lost);
   }

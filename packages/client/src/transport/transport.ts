@@ -82,6 +82,8 @@ export interface ClientConnection {
    * cluster answers at the address now.
    */
   onDisconnect?(listener: () => void): void;
+  /** Called before operations begin. If the process was frozen, it gives up the connection and reports that to `onDisconnect`. */
+  renewIfThawed?(): void;
   /** From now on it does not keep the process alive. */
   unref?(): void;
   /** Frees the connection once the calls under way have ended; whoever closes it gives those up. */

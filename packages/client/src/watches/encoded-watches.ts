@@ -56,7 +56,7 @@ export class EncodedWatches<K extends AnyEncoding, V extends AnyEncoding> {
     const selector = checkedSelector(options, this.#encoders);
     checkedWhole(bytesMax, { name: 'bytesMax', min: 1, max: Number.MAX_SAFE_INTEGER });
     // A listing is taken whole, or the keys of interrupted listings would pile up in the mirror.
-    const watched = { selector, known: [], listingBytesMax: bytesMax };
+    const watched = { selector, known: [], listingBytesMax: bytesMax, needsFreshMarks: true };
     const areKeysText = this.#areKeysText;
     // A text key is its own name in the map, so that a lookup encodes nothing.
     const nameOfStored = areKeysText ? (key: Uint8Array) => asBuffer(key).toString() : nameOf;

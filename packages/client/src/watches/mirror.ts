@@ -2,9 +2,10 @@ import { listenToMany } from '@kv/arguments';
 import { hasCode, KvError, toKvError } from '@kv/errors';
 import { decodedEvent, type EventDecoders, type StoredEvent, type WatchEvent } from '@kv/watch';
 
-import { mirrorEntryOverheadBytes } from '../limits.js';
+import { markSilenceMsMax, mirrorEntryOverheadBytes } from '../limits.js';
+import { elapsedMs, longAgo, momentOf } from '../moment.js';
 import type { ValueEntry } from '../operations/entry.js';
-import type { TimePorts } from '../ports.js';
+import type { Clock, TimePorts } from '../ports.js';
 
 /**
  * A read-only copy of some keys in this process, which a watch keeps current. It answers at once, also in an outage. Values are shared
@@ -21,7 +22,7 @@ export interface Mirror<Key, K, V> extends Iterable<[key: K, value: V]>, Disposa
   keys(): IterableIterator<K>;
   values(): IterableIterator<V>;
   entries(): IterableIterator<[key: K, value: V]>;
-  /** Whether changes may be missing, because the mirror cannot follow the cluster at the moment. It recovers by itself. */
+  /** Whether changes may be missing, because the mirror cannot follow the cluster at the moment, or its process was frozen. It recovers by itself. */
   readonly isStale: boolean;
   /** While the mirror is stale, this is the time up to which it has every acknowledged write, in Unix milliseconds. */
   readonly staleSinceMs: number | undefined;
@@ -58,7 +59,7 @@ interface Held<K, V> extends ValueEntry<V> {
 export function openMirror<Key, K, V>(
   follow: Follow,
   options: CheckedMirror<Key, K, V>,
-  ports: Pick<TimePorts, 'timers'>,
+  ports: TimePorts,
 ): Promise<Mirror<Key, K, V>> {
   return new Promise((resolve, reject) => {
     const { signal, timeoutMs } = options;
@@ -69,7 +70,7 @@ export function openMirror<Key, K, V>(
       mirror.end(new KvError('timeout', message, { cause: gap }));
     });
     const onAbort = (): void => mirror.end(signal!.reason);
-    const mirror = new WatchedMirror(options, (reason) => {
+    const mirror = new WatchedMirror(options, ports.clock, (reason) => {
       cancel();
       signal?.removeEventListener('abort', onAbort);
       // eslint-disable-next-line @typescript-eslint/prefer-promise-reject-errors -- A signal's reason may be anything.
@@ -89,6 +90,7 @@ export function openMirror<Key, K, V>(
 
 class WatchedMirror<Key, K, V> implements Mirror<Key, K, V> {
   readonly #options: CheckedMirror<Key, K, V>;
+  readonly #clock: Clock;
   readonly #onEnd: (reason: unknown) => void;
   readonly #held = new Map<string, Held<K, V>>();
   readonly #listeners = new Set<{ readonly listener: (event: WatchEvent<K, V>) => void }>();
@@ -99,9 +101,11 @@ class WatchedMirror<Key, K, V> implements Mirror<Key, K, V> {
   #wasTooLargeAtMark = false;
   #isStale = true;
   #syncedAtMs = 0;
+  #lastMarkAt = longAgo;
 
-  constructor(options: CheckedMirror<Key, K, V>, onEnd: (reason: unknown) => void) {
+  constructor(options: CheckedMirror<Key, K, V>, clock: Clock, onEnd: (reason: unknown) => void) {
     this.#options = options;
+    this.#clock = clock;
     this.#onEnd = onEnd;
   }
 
@@ -139,11 +143,12 @@ class WatchedMirror<Key, K, V> implements Mirror<Key, K, V> {
   }
 
   get isStale(): boolean {
-    return this.#isStale;
+    // After a thaw the application may ask before the watch has noticed its gap.
+    return this.#isStale || elapsedMs(this.#lastMarkAt, this.#clock) > markSilenceMsMax;
   }
 
   get staleSinceMs(): number | undefined {
-    return this.#isStale ? this.#syncedAtMs : undefined;
+    return this.isStale ? this.#syncedAtMs : undefined;
   }
 
   onChange(listener: (event: WatchEvent<K, V>) => void): () => void {
@@ -205,9 +210,12 @@ class WatchedMirror<Key, K, V> implements Mirror<Key, K, V> {
       this.#wasTooLargeAtMark = true;
       return;
     } else {
-      const wasStale = this.#isStale;
+      const wasStale = this.isStale;
       this.#isStale = stored.type === 'stale';
-      if (stored.type === 'synced') this.#syncedAtMs = stored.atMs;
+      if (stored.type === 'synced') {
+        this.#syncedAtMs = stored.atMs;
+        this.#lastMarkAt = momentOf(this.#clock);
+      }
       if (!wasStale && !this.#isStale) return;
     }
     this.#tell(event);

@@ -1,5 +1,8 @@
+import { KvError } from '@kv/errors';
 import { Backlog, backlogBytesMax, type StoredEvent, type WatchedCopy } from '@kv/watch';
 
+import { listingSilenceMsMax, markSilenceMsMax } from '../limits.js';
+import { elapsedMs, type Moment, momentOf } from '../moment.js';
 import type { TimePorts } from '../ports.js';
 import type { WatchCall } from './watch-call.js';
 
@@ -10,6 +13,8 @@ export interface ReadAheadOptions {
   readonly copy: WatchedCopy;
   /** The reader gets nothing of a listing until it is complete, or larger than this. */
   readonly listingBytesMax: number;
+  /** Ends the call after a freeze of this process. A mark may have waited in the socket all that time, and the reader would take it for new. */
+  readonly needsFreshMarks: boolean;
 }
 
 /**
@@ -22,14 +27,24 @@ export class ReadAhead {
   readonly #listingBytesMax: number;
   readonly #ports: TimePorts;
   readonly #backlog: Backlog;
+  readonly #needsFreshMarks: boolean;
+  /** When the last mark or page of the listing arrived. */
+  #heardAt: Moment;
+  #silenceMsMax = listingSilenceMsMax;
   #isHeldBack = true;
   #wakeReader = (): void => undefined;
   #wakeReceiver: (() => void) | undefined;
 
-  constructor(call: WatchCall, { copy, listingBytesMax }: ReadAheadOptions, ports: TimePorts) {
+  constructor(
+    call: WatchCall,
+    { copy, listingBytesMax, needsFreshMarks }: ReadAheadOptions,
+    ports: TimePorts,
+  ) {
     this.#call = call;
     this.#listingBytesMax = listingBytesMax;
     this.#ports = ports;
+    this.#needsFreshMarks = needsFreshMarks;
+    this.#heardAt = call.beganAt;
     this.#backlog = new Backlog(copy);
   }
 
@@ -53,6 +68,7 @@ export class ReadAhead {
       // Wait a turn, so that pages which arrive together are merged first. There are many after a reader has blocked the event
       // loop.
       await new Promise<void>((resolve) => this.#ports.timers.nextTurn(resolve));
+      this.#checkFreshness();
       yield this.#slice();
     }
   }
@@ -61,11 +77,20 @@ export class ReadAhead {
     for (;;) {
       const page = await this.#call.next();
       this.#call.ended.throwIfAborted();
+      this.#checkFreshness();
+      if (page.syncedAtMs !== 0) this.#silenceMsMax = markSilenceMsMax;
+      if (page.syncedAtMs !== 0 || this.#call.marksReceived === 0)
+        this.#heardAt = momentOf(this.#ports.clock);
       this.#backlog.add(page);
       if (page.syncedAtMs !== 0 || this.#backlog.bytes > this.#listingBytesMax) this.#isHeldBack = false;
       this.#wakeReader();
       if (this.#isFull) await new Promise<void>((resolve) => (this.#wakeReceiver = resolve));
     }
+  }
+
+  #checkFreshness(): void {
+    if (this.#needsFreshMarks && elapsedMs(this.#heardAt, this.#ports.clock) > this.#silenceMsMax)
+      throw new KvError('timeout', 'this process was frozen or blocked, so the watch may be behind');
   }
 
   *#slice(): Generator<StoredEvent, void> {

@@ -19,7 +19,7 @@ export interface ResumingWatchesPorts extends SystemPorts {
   readonly endpoints: Pick<EndpointPool, 'blame'>;
 }
 
-type Followed = Pick<CheckedWatch, 'selector' | 'known'> & Partial<Pick<ReadAheadOptions, 'listingBytesMax'>>;
+type Followed = Pick<CheckedWatch, 'selector' | 'known'> & Partial<Omit<ReadAheadOptions, 'copy'>>;
 
 export class ResumingWatches {
   readonly #ports: ResumingWatchesPorts;
@@ -33,7 +33,7 @@ export class ResumingWatches {
 
   /** Yields a watch's events in groups. Throws the signal's reason, or a KvError that reconnecting would not mend. */
   async *follow(
-    { selector, known, listingBytesMax = 0 }: Followed,
+    { selector, known, listingBytesMax = 0, needsFreshMarks = false }: Followed,
     signal: AbortSignal,
   ): AsyncGenerator<Iterable<StoredEvent>, never> {
     if (this.#isClosed) throw closedError();
@@ -47,7 +47,7 @@ export class ResumingWatches {
     this.#open.add(end);
     try {
       const loop = new WatchLoop(requestOf(selector), end.signal, this.#ports);
-      return yield* loop.run({ copy: new WatchedCopy(known), listingBytesMax });
+      return yield* loop.run({ copy: new WatchedCopy(known), listingBytesMax, needsFreshMarks });
     } finally {
       signal.removeEventListener('abort', onAbort);
       this.#open.delete(end);

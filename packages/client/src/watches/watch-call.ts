@@ -4,12 +4,14 @@ import type { WatchPage } from '@kv/watch';
 
 import type { Contact } from '../discovery/member.js';
 import { listingSilenceMsMax, markSilenceMsMax } from '../limits.js';
+import { type Moment, momentOf } from '../moment.js';
 import { versionOf } from '../operations/entry.js';
 import type { TimePorts } from '../ports.js';
 
 /** One call of a watch at one node. It fails when the node sends no page or mark for too long (rule 44). */
 export class WatchCall {
   readonly contact: Contact;
+  readonly beganAt: Moment;
   marksReceived = 0;
   readonly #ports: TimePorts;
   readonly #end = new AbortController();
@@ -24,6 +26,7 @@ export class WatchCall {
 
   constructor(contact: Contact, request: WatchRequest, ports: TimePorts) {
     this.contact = contact;
+    this.beganAt = momentOf(ports.clock);
     this.#ports = ports;
     this.#answers = contact.connection.watch?.(request, { signal: this.#end.signal })[Symbol.asyncIterator]();
   }
