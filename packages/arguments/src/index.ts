@@ -22,7 +22,7 @@ export {
   refuseConditions,
   type VersionFields,
 } from './conditions.js';
-export { checkedSignal, listenToMany } from './signals.js';
+export { allowManyListeners, checkedSignal, listenToMany } from './signals.js';
 export { beforeWrite, notApplied, untraced } from './not-applied.js';
 export { lateError, type WaitBounds, Waits } from './waits.js';
 export { overtimeMsOf, type StepBounds, TimeBudget } from './time-budget.js';

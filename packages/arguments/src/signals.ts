@@ -9,11 +9,17 @@ export function checkedSignal(signal: AbortSignal | undefined): AbortSignal | un
   throw new TypeError(`signal: an AbortSignal is needed, not ${nameOfType(signal)}`);
 }
 
-/**
- * Adds an abort listener and lifts the limit on listeners. One signal often serves a thousand operations, and
- * Node would warn of a leak from the eleventh on.
- */
+/** Adds an abort listener to a signal that may have many. */
 export function listenToMany(signal: AbortSignal, listener: () => void): void {
-  if (signal instanceof EventTarget) setMaxListeners(Infinity, signal);
+  allowManyListeners(signal);
   signal.addEventListener('abort', listener, { once: true });
+}
+
+/** One signal often serves a thousand operations, and Node would warn of a leak from the eleventh listener on. */
+export function allowManyListeners(signal: AbortSignal): void {
+  try {
+    if (signal instanceof AbortSignal) setMaxListeners(Infinity, signal);
+  } catch {
+    // Under jsdom the global AbortSignal may not be Node's. Node refuses such a signal, which has no limit anyway.
+  }
 }

@@ -1,5 +1,4 @@
-import { setMaxListeners } from 'node:events';
-
+import { allowManyListeners } from '@kv/arguments';
 import { KvError } from '@kv/errors';
 import { decodeDirectly, encodeDirectly, kvErrorToMessage } from '@kv/proto';
 import { LinkRequest, LinkResponse, ReplicaDefinition, replicaMethods } from '@kv/proto/internal';
@@ -37,7 +36,7 @@ export class LinkSession implements Session {
   constructor(ports: LinkSessionPorts) {
     this.#ports = ports;
     // Every call in flight may add a listener. `linkCallsMax` bounds them, and the default limit would print a warning.
-    setMaxListeners(0, this.#gone.signal);
+    allowManyListeners(this.#gone.signal);
     this.#context = { signal: this.#gone.signal, metadata: { get: () => undefined } };
   }
 
