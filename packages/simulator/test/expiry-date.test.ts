@@ -1,8 +1,27 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 
-import { expect, it } from '@jest/globals';
+import { expect, it, jest } from '@jest/globals';
 
 import { testCluster } from '../src/index.js';
+
+it('a test cluster works while the date is faked, and its clients count an expiry from that date', async () => {
+  jest.useFakeTimers({ now: Date.UTC(2001, 0), doNotFake: ['nextTick'] });
+  const cluster = await testCluster();
+  try {
+    const client = cluster.client({ timeoutMs: 60_000 });
+    for (const year of [2001, 2040, 1999]) {
+      jest.setSystemTime(Date.UTC(year, 0));
+      await client.put('k', 'v', { expiresAtMs: Date.now() + 3_600_000 });
+      jest.setSystemTime(Date.UTC(year + 1, 0));
+      expect(await client.get('k')).toBe('v');
+      await cluster.advanceTime(3_601_000);
+      expect(await client.get('k')).toBeUndefined();
+    }
+  } finally {
+    jest.useRealTimers();
+    await cluster.stop();
+  }
+});
 
 it('a write that is delayed on its way still expires at its date', async () => {
   const cluster = await testCluster({ latencyMs: 10 });

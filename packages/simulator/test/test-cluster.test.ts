@@ -1,4 +1,6 @@
-import { describe, expect, it } from '@jest/globals';
+import { runInNewContext } from 'node:vm';
+
+import { describe, expect, it, jest } from '@jest/globals';
 
 import { testCluster } from '../src/index.js';
 
@@ -120,6 +122,52 @@ describe('a test cluster', () => {
     await new Promise<void>((resolve) => cluster.timers.after(1_000, resolve));
     expect(await client.get('k')).toBeUndefined();
     await cluster.stop();
+  });
+
+  it.each([1, 3])(
+    'of %i nodes expires keys and locks when its time is moved on, and goes on working',
+    async (nodes) => {
+      const cluster = await testCluster({ nodes, time: 'ticking' });
+      const client = cluster.client();
+      await client.put('hour', 'v', { ttlMs: 3_600_000 });
+      await client.put('day', 'v', { ttlMs: 86_400_000 });
+      const lock = await client.lock('lock');
+      const mirror = await client.mirror({ key: 'hour' });
+      const gone = new Promise((resolve) => mirror.onChange(({ type }) => type === 'gone' && resolve(type)));
+      const fired: number[] = [];
+      for (const ms of [2_000_000, 1_000_000]) cluster.timers.after(ms, () => fired.push(ms));
+
+      await cluster.advanceTime(3_601_000);
+      expect([fired, lock.signal.aborted]).toEqual([[1_000_000, 2_000_000], true]);
+      expect(await client.getMany(['hour', 'day', 'lock'])).toEqual([undefined, 'v', undefined]);
+      expect(await client.increment('count')).toBe(1);
+      await gone;
+      for (const ms of [-1, NaN, 1e15])
+        await expect(cluster.advanceTime(ms)).rejects.toThrow('advanceTime: expected');
+      await cluster.stop();
+    },
+  );
+
+  it('works with the globals of a DOM', async () => {
+    class DomTarget {
+      addEventListener = jest.fn();
+      removeEventListener = jest.fn();
+    }
+    const real = { Uint8Array, EventTarget, AbortSignal };
+    Object.assign(globalThis, {
+      Uint8Array: runInNewContext('Uint8Array') as unknown,
+      EventTarget: DomTarget,
+      AbortSignal: DomTarget,
+    });
+    try {
+      const cluster = await testCluster({ time: 'ticking' });
+      const client = cluster.client();
+      await client.put('k', 'v', { signal: new DomTarget() as unknown as AbortSignal });
+      expect((await client.mirror({ key: 'k' })).get('k')).toBe('v');
+      await cluster.stop();
+    } finally {
+      Object.assign(globalThis, real);
+    }
   });
 
   it('refuses an unknown kind of time', async () => {

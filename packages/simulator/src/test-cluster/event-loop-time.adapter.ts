@@ -1,10 +1,12 @@
+import nodeTimers from 'node:timers';
+
 import type { Clock, Timers } from '@kv/node';
 
 import type { NetworkTime } from '../network/network-time.js';
 import { Trace } from '../world/trace.js';
 
 // The real functions are saved, because a test may replace the globals while packets are in flight.
-const { setImmediate, clearImmediate } = globalThis;
+const { setImmediate, clearImmediate } = nodeTimers;
 
 /** Runs the simulated network on a test cluster's time: the event loop delivers its packets. */
 export function eventLoopTime(clock: Clock, timers: Timers): NetworkTime {

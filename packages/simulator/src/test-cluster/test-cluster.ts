@@ -7,6 +7,7 @@ import { createClientTransport } from '../network/client-transport.js';
 import { Network } from '../network/network.js';
 import { createSimulatedProcess } from '../world/simulated-process.js';
 import { eventLoopTime } from './event-loop-time.adapter.js';
+import { type MovableTime, movableTime } from './movable-time.adapter.js';
 import { InProcessNode, type TestNode } from './test-node.js';
 
 export interface TestClusterOptions {
@@ -41,10 +42,19 @@ export interface TestCluster {
   readonly nodes: readonly TestNode[];
   /** The addresses of the nodes. Only clients that were created with `client()` can reach them. */
   readonly endpoints: readonly string[];
-  /** The clock of the nodes and their clients. Entries expire by its `nowMs()`. */
+  /** The clock of the nodes. Entries expire by its `nowMs()`, which a faked `Date` does not change. */
   readonly clock: Clock;
   /** Timers that run on `clock`. */
   readonly timers: Timers;
+  /**
+   * Moves the time of the nodes and their clients forward at once, as if all had been frozen for that long.
+   *
+   * @example
+   * await client.put('session', 'ada', { ttlMs: 60_000 });
+   * await cluster.advanceTime(61_000);
+   * await client.get('session'); // undefined
+   */
+  advanceTime(ms: number): Promise<void>;
   /**
    * Creates a real `KvClient` for this cluster. Stopping the cluster closes it.
    *
@@ -87,6 +97,9 @@ export async function testCluster(options: TestClusterOptions = {}): Promise<Tes
 
 const nodesMax = 9;
 
+/** The timestamps of a cluster end in the year 2089. */
+const dateMsMax = Date.UTC(2089, 0);
+
 const times = {
   real: () => ({ clock: systemClock(), timers: systemTimers() }),
   ticking: createTickingTime,
@@ -97,6 +110,8 @@ class InProcessCluster implements TestCluster {
   readonly endpoints: readonly string[];
   readonly clock: Clock;
   readonly timers: Timers;
+  readonly #time: MovableTime;
+  readonly #clientClock: Clock;
   readonly #network: Network;
   readonly #clients: { close(): Promise<void> }[] = [];
   readonly #hosts: string[] = [];
@@ -108,7 +123,11 @@ class InProcessCluster implements TestCluster {
       throw new RangeError(`nodes: expected a whole number from 1 to ${nodesMax}, got ${nodes}`);
     }
     if (!Object.hasOwn(times, time)) throw new RangeError(`time: expected 'real' or 'ticking', got ${time}`);
-    const { clock, timers } = times[time]();
+    this.#time = movableTime(times[time]());
+    const { clock, timers } = this.#time;
+    // The code under test computes its dates from `Date.now()`, faked or not, so its clients have to read them by the same clock.
+    this.#clientClock =
+      time === 'real' ? { ...systemClock(), monotonicMs: () => clock.monotonicMs() } : clock;
     this.clock = clock;
     this.timers = timers;
     const world = eventLoopTime(clock, timers);
@@ -135,13 +154,21 @@ class InProcessCluster implements TestCluster {
     for (const cut of this.#cutOff) this.#cut(cut, host);
     const ports = {
       transport: createClientTransport(host, { network: this.#network, process }),
-      clock: this.clock,
+      clock: this.#clientClock,
       timers: this.timers,
       random: systemRandom(),
     };
     const client = new KvClient<K, V>(this.endpoints, options, ports);
     this.#clients.push(client);
     return client;
+  }
+
+  async advanceTime(ms: number): Promise<void> {
+    if (!Number.isFinite(ms) || ms < 0 || this.clock.nowMs() + ms > dateMsMax)
+      throw new RangeError(
+        `advanceTime: expected 0 or more milliseconds that end before the year 2089, got ${ms}`,
+      );
+    await this.#time.advance(ms);
   }
 
   cutOff(id: string): void {
