@@ -3,6 +3,8 @@ import { once } from 'node:events';
 
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { testCluster } from '@kv/simulator';
+import { SpanStatusCode } from '@opentelemetry/api';
+import { InMemorySpanExporter, NodeTracerProvider, SimpleSpanProcessor } from '@opentelemetry/sdk-trace-node';
 
 import { createWeather } from './cache.mjs';
 import { createUsers } from './cache-aside.mjs';
@@ -13,6 +15,7 @@ import { createNotes } from './notes.mjs';
 import { createRateLimiter } from './rate-limiter.mjs';
 import { addressesOf, register } from './service-discovery.mjs';
 import { createVisits } from './sessions.mjs';
+import { traceOperations } from './tracing.mjs';
 import { totalOf, transfer } from './transfer.mjs';
 import { createUserDirectory } from './unique-index.mjs';
 
@@ -177,4 +180,33 @@ it('unique-index.mjs: one of several users gets an address, which is free again 
   await users.remove(id);
   expect(await users.findByEmail('lovelace@example.com')).toBeUndefined();
   expect(await users.findByEmail(email)).toEqual({ id: 'next', email });
+});
+
+it('tracing.mjs: each operation is a child of its own request, although they share a client', async () => {
+  const exporter = new InMemorySpanExporter();
+  const provider = new NodeTracerProvider({ spanProcessors: [new SimpleSpanProcessor(exporter)] });
+  provider.register();
+  const tracer = provider.getTracer('test');
+  const client = cluster.client();
+  await client.put('traced:text', 'no number');
+
+  const stop = traceOperations(tracer);
+  const handle = (name, work) => tracer.startActiveSpan(name, (span) => work().finally(() => span.end()));
+  await Promise.allSettled([
+    handle('read', () => client.get('traced:text')),
+    handle('write', () => client.put('traced:other', 'v')),
+    handle('count', () => client.increment('traced:text')),
+  ]);
+  stop();
+
+  const spans = exporter.getFinishedSpans();
+  const childrenOf = (request) => {
+    const { spanId } = spans.find(({ name }) => name === request).spanContext();
+    const children = spans.filter(({ parentSpanContext }) => parentSpanContext?.spanId === spanId);
+    return children.map(({ name, status }) => [name, status.code]);
+  };
+  expect(childrenOf('read')).toEqual([['kv get', SpanStatusCode.UNSET]]);
+  expect(childrenOf('write')).toEqual([['kv put', SpanStatusCode.UNSET]]);
+  expect(childrenOf('count')).toEqual([['kv increment', SpanStatusCode.ERROR]]);
+  await provider.shutdown();
 });

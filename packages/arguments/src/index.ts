@@ -23,6 +23,7 @@ export {
   type VersionFields,
 } from './conditions.js';
 export { allowManyListeners, checkedSignal, listenToMany } from './signals.js';
+export { type FailedCall, nameCall, traceToCaller, withCall } from './failed-call.js';
 export { beforeWrite, notApplied, untraced } from './not-applied.js';
 export { lateError, type WaitBounds, Waits } from './waits.js';
 export { overtimeMsOf, type StepBounds, TimeBudget } from './time-budget.js';

@@ -2,7 +2,8 @@
  * The events that the client publishes through Node's `diagnostics_channel`. Without subscribers an event is not created, and
  * costs only the check of a flag.
  */
-import { channel } from 'node:diagnostics_channel';
+import { AsyncResource } from 'node:async_hooks';
+import { type Channel, channel } from 'node:diagnostics_channel';
 
 import type { KvError } from '@kv/errors';
 
@@ -47,3 +48,20 @@ export const channels = {
   hedge: channel('kv:client:hedge'),
   connection: channel('kv:client:connection'),
 };
+
+/** The asynchronous context of a call, which holds the stores of every `AsyncLocalStorage`. */
+export type CallContext = AsyncResource;
+
+const contextAtImport = new AsyncResource('KvClient');
+
+/** Returns the current context, if anybody subscribes to the events of calls. */
+export function callContext(): CallContext | undefined {
+  const { operation, retry, hedge } = channels;
+  const isWanted = operation.hasSubscribers || retry.hasSubscribers || hedge.hasSubscribers;
+  return isWanted ? new AsyncResource('KvCall') : undefined;
+}
+
+/** Publishes an event in the context of its call. Sockets and timers are shared, so the current context may be that of any other call. */
+export function publishEvent(to: Channel, event: object, context = contextAtImport): void {
+  context.runInAsyncScope(() => to.publish(event));
+}

@@ -1,4 +1,4 @@
-import { checkNames, refuseConditions } from '@kv/arguments';
+import { refuseConditions } from '@kv/arguments';
 import type { KvError } from '@kv/errors';
 import type { Watch, WatchOptions } from '@kv/watch';
 
@@ -6,16 +6,17 @@ import type { ClusterDescription, NodeStatus } from './admin/cluster-description
 import type { KeyExplanation, NodeVitals } from './admin/diagnosis.js';
 import type { ChangePlan, MemberChange } from './admin/member-change.js';
 import type { AnyEncoding, Decoded, Encodable } from './arguments/encoding.js';
-import { clearOptionNames } from './arguments/option-names.js';
 import { assemble, type ClientParts } from './assemble.js';
 import type { Lock } from './locks/held-lock.js';
 import type { Operation } from './operations/base-operation.js';
-import type {
-  ConditionalResult,
-  KeyValueEntry,
-  PutEntry,
-  ValueEntry,
-  WriteResult,
+import { Caller, named } from './operations/caller.js';
+import {
+  type ConditionalResult,
+  keyOfEntry,
+  type KeyValueEntry,
+  type PutEntry,
+  type ValueEntry,
+  type WriteResult,
 } from './operations/entry.js';
 import { type Many, runMany } from './operations/many.js';
 import { defaultOptions, type OperationFactory } from './operations/operation-factory.js';
@@ -33,7 +34,6 @@ import type {
   PutOptions,
   RangeOptions,
   ReadOptions,
-  ResolvedOptions,
   ScanOptions,
   TouchOptions,
   Unconditional,
@@ -61,7 +61,6 @@ import type { Mirror } from './watches/mirror.js';
  */
 export class KvClient<K extends AnyEncoding = 'utf8', V extends AnyEncoding = 'utf8'> {
   readonly #parts: ClientParts<K, V>;
-  readonly #options: ResolvedOptions<K, V>;
   readonly #operations: OperationFactory<K, V>;
   readonly #attempts: Attempts;
 
@@ -75,14 +74,13 @@ export class KvClient<K extends AnyEncoding = 'utf8', V extends AnyEncoding = 'u
     ports: KvClientPorts = {},
   ) {
     this.#parts = assemble(addresses, options, ports);
-    this.#options = this.#parts.options;
     this.#operations = this.#parts.operations;
     this.#attempts = this.#parts.attempts;
   }
 
   /** Waits until a node is ready for requests. Rejects with `timeout` if none is ready in time. */
   ready(options: CallerOptions = {}): Promise<void> {
-    return this.#parts.admin.ready(options);
+    return named(this.#parts.admin.ready(options), { operation: 'ready', options });
   }
 
   /**
@@ -92,18 +90,12 @@ export class KvClient<K extends AnyEncoding = 'utf8', V extends AnyEncoding = 'u
    * const theme = (await client.get('config:theme')) ?? 'light';
    */
   get(key: Encodable<K>, options: ReadOptions = defaultOptions): Promise<Decoded<V> | undefined> {
-    // An error that the executor throws rejects the promise. Each method has its own executor, because a shared helper would cost
-    // one more closure per call.
-    return new Promise((resolve, reject) => {
-      this.#attempts.begin(this.#operations.get(key, options), { resolve, reject });
-    });
+    return this.#run('get', key, options, () => this.#operations.get(key, options));
   }
 
   /** Returns whether the key exists, without fetching its value. */
   has(key: Encodable<K>, options: ReadOptions = defaultOptions): Promise<boolean> {
-    return new Promise((resolve, reject) => {
-      this.#attempts.begin(this.#operations.has(key, options), { resolve, reject });
-    });
+    return this.#run('has', key, options, () => this.#operations.has(key, options));
   }
 
   /** Returns the value with its version and expiry, or `undefined` if the key does not exist. */
@@ -111,9 +103,7 @@ export class KvClient<K extends AnyEncoding = 'utf8', V extends AnyEncoding = 'u
     key: Encodable<K>,
     options: ReadOptions = defaultOptions,
   ): Promise<ValueEntry<Decoded<V>> | undefined> {
-    return new Promise((resolve, reject) => {
-      this.#attempts.begin(this.#operations.getEntry(key, options), { resolve, reject });
-    });
+    return this.#run('getEntry', key, options, () => this.#operations.getEntry(key, options));
   }
 
   /**
@@ -140,9 +130,7 @@ export class KvClient<K extends AnyEncoding = 'utf8', V extends AnyEncoding = 'u
     value: Encodable<V>,
     options: PutOptions = defaultOptions,
   ): Promise<ConditionalResult<Decoded<V>>> {
-    return new Promise((resolve, reject) => {
-      this.#attempts.begin(this.#operations.put(key, value, options), { resolve, reject });
-    });
+    return this.#run('put', key, options, () => this.#operations.put(key, value, options));
   }
 
   /**
@@ -152,11 +140,8 @@ export class KvClient<K extends AnyEncoding = 'utf8', V extends AnyEncoding = 'u
    * @example
    * const exists = await client.touch('session:42', { ttlMs: 60_000 });
    */
-  async touch(key: Encodable<K>, options: TouchOptions = {}): Promise<boolean> {
-    const touch = this.#operations.touch(key, options);
-    if (touch !== undefined) return this.#begin(touch);
-    const { signal, timeoutMs } = options;
-    return (await this.delete(key, { signal, timeoutMs })).previous !== undefined;
+  touch(key: Encodable<K>, options: TouchOptions = {}): Promise<boolean> {
+    return named(this.#touch(key, options), { operation: 'touch', key, options });
   }
 
   /** Deletes the key only if it has a given version. A failed condition is not an error, so check `applied`. */
@@ -169,9 +154,7 @@ export class KvClient<K extends AnyEncoding = 'utf8', V extends AnyEncoding = 'u
    */
   delete(key: Encodable<K>, options?: WriteOptions & Unconditional): Promise<WriteResult<Decoded<V>>>;
   delete(key: Encodable<K>, options: WriteOptions = defaultOptions): Promise<ConditionalResult<Decoded<V>>> {
-    return new Promise((resolve, reject) => {
-      this.#attempts.begin(this.#operations.delete(key, options), { resolve, reject });
-    });
+    return this.#run('delete', key, options, () => this.#operations.delete(key, options));
   }
 
   /** Adds to a signed 64-bit counter atomically, and returns the sum. An absent key counts as 0. */
@@ -185,12 +168,12 @@ export class KvClient<K extends AnyEncoding = 'utf8', V extends AnyEncoding = 'u
    */
   increment(key: Encodable<K>, by?: number, options?: IncrementOptions): Promise<number>;
   increment(key: Encodable<K>, by: number | bigint, options?: IncrementOptions): Promise<number | bigint>;
-  async increment(
+  increment(
     key: Encodable<K>,
     by: number | bigint = 1,
     options: IncrementOptions = {},
   ): Promise<number | bigint> {
-    return this.#begin(this.#operations.increment(key, by, options));
+    return this.#run('increment', key, options, () => this.#operations.increment(key, by, options));
   }
 
   /**
@@ -207,7 +190,7 @@ export class KvClient<K extends AnyEncoding = 'utf8', V extends AnyEncoding = 'u
   ): Promise<Decoded<V>>;
   update(key: Encodable<K>, change: Change<V>, options?: UpdateOptions): Promise<Decoded<V> | undefined>;
   update(key: Encodable<K>, change: Change<V>, options: UpdateOptions = {}): Promise<Decoded<V> | undefined> {
-    return this.#parts.updater.update(key, change, options);
+    return named(this.#parts.updater.update(key, change, options), { operation: 'update', key, options });
   }
 
   /**
@@ -226,7 +209,7 @@ export class KvClient<K extends AnyEncoding = 'utf8', V extends AnyEncoding = 'u
     act: (tx: Transaction<K, V>) => Result | PromiseLike<Result>,
     options: CallerOptions = {},
   ): Promise<Result> {
-    return this.#parts.transactions.run(act, options);
+    return named(this.#parts.transactions.run(act, options), { operation: 'transaction', options });
   }
 
   /**
@@ -242,7 +225,7 @@ export class KvClient<K extends AnyEncoding = 'utf8', V extends AnyEncoding = 'u
    * });
    */
   commit(commit: Commit<K, V>, options: CallerOptions = {}): Promise<CommitResult<K>> {
-    return this.#parts.transactions.commit(commit, options);
+    return named(this.#parts.transactions.commit(commit, options), { operation: 'commit', options });
   }
 
   /**
@@ -253,12 +236,12 @@ export class KvClient<K extends AnyEncoding = 'utf8', V extends AnyEncoding = 'u
    * await client.put('report', 'done', { signal: lock.signal });
    */
   lock(name: Encodable<K>, options: LockOptions = {}): Promise<Lock> {
-    return this.#parts.locks.lock(name, options);
+    return named(this.#parts.locks.lock(name, options), { operation: 'lock', key: name, options });
   }
 
   /** Acquires the lock like `lock`, but returns `undefined` instead of waiting if the lock is held. */
   tryLock(name: Encodable<K>, options: LockOptions = {}): Promise<Lock | undefined> {
-    return this.#parts.locks.tryLock(name, options);
+    return named(this.#parts.locks.tryLock(name, options), { operation: 'tryLock', key: name, options });
   }
 
   /**
@@ -272,7 +255,8 @@ export class KvClient<K extends AnyEncoding = 'utf8', V extends AnyEncoding = 'u
     keys: Many<Encodable<K>>,
     options: ReadOptions = defaultOptions,
   ): Promise<(Decoded<V> | KvError | undefined)[]> {
-    return this.#runMany(keys, options, (key) => this.#operations.get(key, options));
+    const operationOf = (key: Encodable<K>) => this.#operations.get(key, options);
+    return runMany(keys, { operation: 'getMany', options, attempts: this.#attempts, operationOf });
   }
 
   /**
@@ -288,11 +272,13 @@ export class KvClient<K extends AnyEncoding = 'utf8', V extends AnyEncoding = 'u
     options: PutOptions = defaultOptions,
   ): Promise<(WriteResult<Decoded<V>> | KvError)[]> {
     refuseConditions(options, 'putMany');
-    return this.#runMany(
-      entries,
+    return runMany(entries, {
+      operation: 'putMany',
       options,
-      (entry) => this.#operations.putEntry(entry, options) as PlainWrite<V>,
-    );
+      attempts: this.#attempts,
+      operationOf: (entry) => this.#operations.putEntry(entry, options) as PlainWrite<V>,
+      keyOf: keyOfEntry,
+    });
   }
 
   /** Deletes many keys. Returns one result per key, in their order: the result of `delete`, or a `KvError`. */
@@ -301,7 +287,8 @@ export class KvClient<K extends AnyEncoding = 'utf8', V extends AnyEncoding = 'u
     options: WriteOptions = defaultOptions,
   ): Promise<(WriteResult<Decoded<V>> | KvError)[]> {
     refuseConditions(options, 'deleteMany');
-    return this.#runMany(keys, options, (key) => this.#operations.delete(key, options) as PlainWrite<V>);
+    const operationOf = (key: Encodable<K>) => this.#operations.delete(key, options) as PlainWrite<V>;
+    return runMany(keys, { operation: 'deleteMany', options, attempts: this.#attempts, operationOf });
   }
 
   /**
@@ -311,27 +298,8 @@ export class KvClient<K extends AnyEncoding = 'utf8', V extends AnyEncoding = 'u
    * @example
    * const deleted = await client.clear({ prefix: 'session:' });
    */
-  async clear(options: ClearOptions<K> = {}): Promise<number> {
-    refuseConditions(options, 'clear');
-    // The bounds are read by name. A spread would drop those that are getters of a class, and every key would be deleted.
-    const { prefix, gt, gte, lt, lte, signal, timeoutMs } = checkNames(options, clearOptionNames);
-    const { consistency = this.#options.consistency } = options;
-    // The keys are listed by a range read, which cannot be linearizable.
-    const level = consistency === 'linearizable' ? 'quorum' : consistency;
-    const keys = this.#parts.ranges.storedKeys({
-      prefix,
-      gt,
-      gte,
-      lt,
-      lte,
-      signal,
-      timeoutMs,
-      consistency: level,
-    });
-    const deletion = { consistency, signal, timeoutMs, previous: false };
-    return clear(keys, (some) =>
-      this.#runMany(some, deletion, (key) => this.#operations.deleteStored(key, deletion)),
-    );
+  clear(options: ClearOptions<K> = {}): Promise<number> {
+    return named(clear(options, this.#parts), { operation: 'clear', options });
   }
 
   /**
@@ -391,7 +359,7 @@ export class KvClient<K extends AnyEncoding = 'utf8', V extends AnyEncoding = 'u
    * const isEnabled = flags.get('flag:search') === 'on';
    */
   mirror(options: MirrorOptions<K>): Promise<Mirror<Encodable<K>, Decoded<K>, Decoded<V>>> {
-    return this.#parts.encodedWatches.mirror(options);
+    return named(this.#parts.encodedWatches.mirror(options), { operation: 'mirror', options });
   }
 
   /**
@@ -399,7 +367,7 @@ export class KvClient<K extends AnyEncoding = 'utf8', V extends AnyEncoding = 'u
    * largest.
    */
   describe(options: CallerOptions = {}): Promise<ClusterDescription> {
-    return this.#parts.admin.describe(options);
+    return named(this.#parts.admin.describe(options), { operation: 'describe', options });
   }
 
   /**
@@ -407,17 +375,17 @@ export class KvClient<K extends AnyEncoding = 'utf8', V extends AnyEncoding = 'u
    * retried.
    */
   status(endpoint: string, options: CallerOptions = {}): Promise<NodeStatus> {
-    return this.#parts.admin.status(endpoint, options);
+    return named(this.#parts.admin.status(endpoint, options), { operation: 'status', options });
   }
 
   /** Returns the metrics and security settings of the node at this endpoint. It asks no other node, and is not retried. */
   vitals(endpoint: string, options: CallerOptions = {}): Promise<NodeVitals> {
-    return this.#parts.admin.vitals(endpoint, options);
+    return named(this.#parts.admin.vitals(endpoint, options), { operation: 'vitals', options });
   }
 
   /** Returns what each replica holds of a key, and which version wins. Unlike a read, it repairs nothing. */
   explain(key: Encodable<K>, options: CallerOptions = {}): Promise<KeyExplanation> {
-    return this.#parts.admin.explain(key, options);
+    return named(this.#parts.admin.explain(key, options), { operation: 'explain', key, options });
   }
 
   /**
@@ -430,7 +398,7 @@ export class KvClient<K extends AnyEncoding = 'utf8', V extends AnyEncoding = 'u
 
   /** Starts or previews a change of members, whose progress `describe` shows. The call is not retried. */
   changeMembers(change: MemberChange, options: CallerOptions = {}): Promise<ChangePlan> {
-    return this.#parts.admin.changeMembers(change, options);
+    return named(this.#parts.admin.changeMembers(change, options), { operation: 'changeMembers', options });
   }
 
   /** Whether many operations wait unsent in this client. Code that starts operations in bulk should then wait for `drained()`. */
@@ -470,17 +438,23 @@ export class KvClient<K extends AnyEncoding = 'utf8', V extends AnyEncoding = 'u
     return this.close();
   }
 
-  #runMany<Item, T>(
-    items: Many<Item>,
-    options: CallerOptions,
-    operationOf: (item: Item) => Operation<T>,
-  ): Promise<(T | KvError)[]> {
-    return runMany<Item, T>(items, {
-      // `options` may be null here. It is checked with the first item.
-      signal: (options as CallerOptions | null)?.signal,
-      attempts: this.#attempts,
-      operationOf,
+  #run<T>(name: string, key: Encodable<K>, options: CallerOptions, create: () => Operation<T>): Promise<T> {
+    return new Promise((resolve) => {
+      const caller = new Caller(resolve, name, key, options);
+      try {
+        this.#attempts.begin(create(), caller);
+      } catch (error) {
+        caller.reject(error);
+      }
     });
+  }
+
+  async #touch(key: Encodable<K>, options: TouchOptions): Promise<boolean> {
+    const touch = this.#operations.touch(key, options);
+    if (touch !== undefined) return this.#begin(touch);
+    const { signal, timeoutMs } = options;
+    const deletion = this.#operations.delete(key, { signal, timeoutMs }) as PlainWrite<V>;
+    return (await this.#begin(deletion)).previous !== undefined;
   }
 
   #begin<R>(operation: Operation<R>): Promise<R> {

@@ -26,6 +26,10 @@ export class KvError extends Error {
   readonly required: number | undefined;
   readonly received: number | undefined;
   readonly retryAfterMs: number | undefined;
+  /** The method of the client that failed, such as `get`. */
+  declare readonly operation?: string;
+  /** The key of the failed call, as its caller gave it. Let your logger redact this field if keys are secret. */
+  declare readonly key?: unknown;
 
   /**
    * @param message a sentence for a person: what is wrong, and what to do about it. It may quote keys, files and other

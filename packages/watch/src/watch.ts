@@ -1,4 +1,4 @@
-import { listenToMany } from '@kv/arguments';
+import { listenToMany, withCall } from '@kv/arguments';
 import { toKvError } from '@kv/errors';
 
 import type { StoredEvent, WatchEvent } from './events.js';
@@ -42,7 +42,7 @@ export function watchOf<K, V>(
         }
       }
     } catch (error) {
-      if (!hasLeft) throw error;
+      if (!hasLeft) throw withCall(error, { operation: 'watch', options: { signal } });
     } finally {
       signal?.removeEventListener('abort', onAbort);
     }

@@ -2,6 +2,7 @@
 import type { KvError } from '@kv/errors';
 
 import type { VersionFields } from '../conditions.js';
+import { withCall } from '../failed-call.js';
 import { refused } from '../not-applied.js';
 import { checkNames } from '../option-names.js';
 import {
@@ -56,6 +57,7 @@ export interface Codecs<Key, Value, Decoded> extends Encoders<Key, Value> {
 export class Attempt<Key, Value, Decoded, Version extends VersionFields> {
   readonly #codecs: Codecs<Key, Value, Decoded>;
   readonly #readStored: (key: Buffer) => Promise<StoredEntry<Version> | undefined>;
+  readonly #signal: AbortSignal | undefined;
   readonly #keys = new CommitKeys();
   readonly #reads = new Map<KeyName, Promise<StoredEntry<Version> | undefined>>();
   readonly #checks = new Map<KeyName, EncodedCheck>();
@@ -67,8 +69,9 @@ export class Attempt<Key, Value, Decoded, Version extends VersionFields> {
 
   /** The methods need no `this`, so that the function may take them apart. */
   readonly transaction: Transaction<Key, Value, Decoded, Version> = {
-    get: this.#reader((entry) => entry && this.#codecs.decodeValue(entry.value)),
+    get: this.#reader('tx.get', (entry) => entry && this.#codecs.decodeValue(entry.value)),
     getEntry: this.#reader(
+      'tx.getEntry',
       (entry) =>
         entry && {
           value: this.#codecs.decodeValue(entry.value),
@@ -76,7 +79,7 @@ export class Attempt<Key, Value, Decoded, Version extends VersionFields> {
           expiresAtMs: entry.expiresAtMs === 0 ? undefined : entry.expiresAtMs,
         },
     ),
-    has: this.#reader((entry) => entry !== undefined),
+    has: this.#reader('tx.has', (entry) => entry !== undefined),
     put: (key, value, options = {}) => {
       this.#checkCall(options, { takesExpiry: true });
       const { ttlMs, expiresAtMs, keepTtl } = checkNames(options, lifetimeNames);
@@ -91,7 +94,9 @@ export class Attempt<Key, Value, Decoded, Version extends VersionFields> {
   constructor(
     codecs: Codecs<Key, Value, Decoded>,
     read: (key: Buffer) => Promise<StoredEntry<Version> | undefined>,
+    signal: AbortSignal | undefined,
   ) {
+    this.#signal = signal;
     this.#codecs = codecs;
     this.#readStored = read;
   }
@@ -112,12 +117,17 @@ export class Attempt<Key, Value, Decoded, Version extends VersionFields> {
     if (this.#lateUse !== undefined) throw this.#lateUse;
   }
 
-  #reader<Result>(resultOf: (entry: StoredEntry<Version | undefined> | undefined) => Result) {
+  #reader<Result>(
+    operation: string,
+    resultOf: (entry: StoredEntry<Version | undefined> | undefined) => Result,
+  ) {
     return async (key: Key, options?: unknown): Promise<Result> => {
       this.#checkCall(options);
       this.#readsInFlight += 1;
       try {
         return resultOf(await this.#find(key));
+      } catch (error) {
+        throw withCall(error, { operation, key, options: { signal: this.#signal } });
       } finally {
         this.#readsInFlight -= 1;
       }

@@ -111,7 +111,7 @@ export class Transactions<Key, Value, Decoded, Version extends VersionFields> {
   ): Promise<{ readonly result: Result } | { readonly failedKey: KeyName }> {
     const { waits } = this.#ports;
     waits.checkNewCall(call.signal);
-    const attempt = new Attempt(this.#ports, (key) => this.#read(key, call));
+    const attempt = new Attempt(this.#ports, (key) => this.#read(key, call), call.signal);
     const run = async (): Promise<{ readonly result: Result } | { readonly error: unknown }> => {
       try {
         const result = await act(attempt.transaction);

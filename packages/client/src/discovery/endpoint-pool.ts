@@ -7,7 +7,7 @@ import { KvError } from '@kv/errors';
 import type { DescribeResponse } from '@kv/proto';
 
 import { RequestQueue } from '../batching/request-queue.js';
-import { channels, type ConnectionEvent } from '../diagnostics.js';
+import { channels, type ConnectionEvent, publishEvent } from '../diagnostics.js';
 import { contactTimeoutMs, memberRetryMsFirst, memberRetryMsMax } from '../limits.js';
 import type { SystemPorts } from '../ports.js';
 import { closedError, failedAt } from '../retries/failure.js';
@@ -345,5 +345,5 @@ function refusalIn(failures: readonly KvError[]): KvError | undefined {
 function publish({ base: { endpoint } }: Member, state: 'up' | 'down', error?: unknown): void {
   if (!channels.connection.hasSubscribers) return;
   const event: ConnectionEvent = { endpoint, state, error };
-  channels.connection.publish(event);
+  publishEvent(channels.connection, event);
 }

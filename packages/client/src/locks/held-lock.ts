@@ -1,3 +1,4 @@
+import { withCall } from '@kv/arguments';
 import { isKvError, KvError, toKvError } from '@kv/errors';
 
 import {
@@ -32,6 +33,7 @@ export interface HeldLockPorts {
 
 export class HeldLock implements Lock {
   readonly token: number;
+  readonly #name: unknown;
   readonly #claim: Claim;
   readonly #timeoutMs: number;
   readonly #ports: HeldLockPorts;
@@ -44,9 +46,14 @@ export class HeldLock implements Lock {
   #cancelExtension = (): void => undefined;
   #cancelLeaseCheck = (): void => undefined;
 
-  /** @param timeoutMs The time limit of each request. */
-  constructor(claim: Claim, timeoutMs: number, ports: HeldLockPorts) {
+  /** `name` is the key as the caller gave it, and `timeoutMs` is the time limit of each request. */
+  constructor(
+    claim: Claim,
+    { name, timeoutMs }: { readonly name: unknown; readonly timeoutMs: number },
+    ports: HeldLockPorts,
+  ) {
     this.token = claim.version!.timestamp;
+    this.#name = name;
     this.#claim = claim;
     this.#timeoutMs = timeoutMs;
     this.#ports = ports;
@@ -159,6 +166,8 @@ export class HeldLock implements Lock {
     this.#stop('released');
     try {
       await this.#remove();
+    } catch (error) {
+      throw withCall(error, { operation: 'release', key: this.#name, options: undefined });
     } finally {
       this.#ports.onEnd(this);
     }

@@ -61,7 +61,7 @@ export class Locks<K extends AnyEncoding> {
     await this.#queues.enter(name, bounds);
     try {
       await this.#acquire(claim, bounds);
-      return this.#hold(claim, () => this.#queues.leave(name));
+      return this.#hold(key, claim, () => this.#queues.leave(name));
     } catch (error) {
       this.#queues.leave(name);
       this.#cleanUp(claim);
@@ -74,7 +74,7 @@ export class Locks<K extends AnyEncoding> {
     this.#ports.waits.checkNewCall(bounds.signal);
     let lock: Lock | undefined;
     try {
-      if ((await this.#ask(claim, bounds)).is === 'own') lock = this.#hold(claim);
+      if ((await this.#ask(claim, bounds)).is === 'own') lock = this.#hold(key, claim);
       return lock;
     } finally {
       if (lock === undefined) this.#cleanUp(claim);
@@ -149,9 +149,10 @@ export class Locks<K extends AnyEncoding> {
     return backoffMs(round, { maxMs: lockPollMsMax, random: this.#ports.random });
   }
 
-  #hold(claim: Claim, onEnd?: () => void): Lock {
+  #hold(name: Encodable<K>, claim: Claim, onEnd?: () => void): Lock {
     if (this.#ports.waits.isClosed) throw closedError('unknown');
-    const lock = new HeldLock(claim, this.#options.timeoutMs, {
+    const terms = { name, timeoutMs: this.#options.timeoutMs };
+    const lock = new HeldLock(claim, terms, {
       timers: this.#ports.timers,
       onEnd: (ended) => {
         this.#open.delete(ended);

@@ -16,6 +16,7 @@ import { commitKeyCost, costOf, kvErrorFromMessage, type OperationResult } from 
 import { QueuedRequest } from '../batching/request.js';
 import type { Place } from '../batching/waiting-line.js';
 import type { Window, Windowed } from '../batching/window.js';
+import type { CallContext } from '../diagnostics.js';
 import type { Contact } from '../discovery/member.js';
 import { operationOverheadBytes, twoOwnersTimeoutMs } from '../limits.js';
 import type { Attempts } from '../retries/attempts.js';
@@ -27,6 +28,8 @@ import { Pair, type PairOwner, type Question } from '../routing/two-owners.js';
 export interface Waiter<T> {
   readonly resolve: (value: T, place: number) => void;
   readonly reject: (reason: unknown, place: number) => void;
+  /** A waiter has this method if it begins operations from callbacks, outside the context of its call. */
+  contextOfCall?(): CallContext | undefined;
 }
 
 /** The time limit and the abort signal of a whole operation. */
@@ -56,8 +59,7 @@ export abstract class Operation<T = unknown, R = unknown>
   readonly bounds: Bounds;
   onAbort: (() => void) | undefined = undefined;
   /** The result type is `never`, so that operations with different results fit into one list. */
-  #resolve: Waiter<never>['resolve'] = noWaiter;
-  #reject: Waiter<never>['reject'] = noWaiter;
+  #waiter: Waiter<never> | undefined = undefined;
   #place = 0;
 
   /** The router keeps the key's slot in the table of hot keys here. */
@@ -65,6 +67,7 @@ export abstract class Operation<T = unknown, R = unknown>
 
   // `Attempts` manages the following fields.
   attempts: Attempts | undefined = undefined;
+  callContext: CallContext | undefined = undefined;
   state: OperationState = 'pausing';
   /** This and all other times are by the monotonic clock. */
   beganAtMs = 0;
@@ -184,14 +187,13 @@ export abstract class Operation<T = unknown, R = unknown>
   protected abstract decode(response: R): T;
 
   /** Sets who receives the result. Call it before the operation begins. */
-  awaitedBy({ resolve, reject }: Waiter<T>, place: number): void {
-    this.#resolve = resolve;
-    this.#reject = reject;
+  awaitedBy(waiter: Waiter<T>, place: number): void {
+    this.#waiter = waiter;
     this.#place = place;
   }
 
   reject(reason: unknown): void {
-    this.#reject(reason, this.#place);
+    this.#waiter!.reject(reason, this.#place);
   }
 
   released(nowMs: number): void {
@@ -283,7 +285,7 @@ export abstract class Operation<T = unknown, R = unknown>
       return;
     }
     this.attempts!.settle(this, undefined, nowMs);
-    this.#resolve(value as never, this.#place);
+    this.#waiter!.resolve(value as never, this.#place);
   }
 
   lost(error: KvError, nowMs: number): void {
@@ -357,7 +359,3 @@ export abstract class Operation<T = unknown, R = unknown>
 
 /** How an attempt ended: answered, failed with this error, or given up. */
 export type AttemptEnd = 'answered' | 'given-up' | KvError;
-
-function noWaiter(): void {
-  // This placeholder is replaced before the operation begins.
-}

@@ -28,6 +28,11 @@ export type PutEntry<K, V> =
   | readonly [key: K, value: V]
   | (Lifetime & { readonly key: K; readonly value: V; readonly version?: Version });
 
+/** Returns the key of an entry for `putMany` that has not been checked yet. */
+export function keyOfEntry(entry: unknown): unknown {
+  return Array.isArray(entry) ? entry[0] : (entry as { key?: unknown } | null | undefined)?.key;
+}
+
 export interface WriteResult<V> {
   /** The write took effect. Only a conditional write can be refused. */
   readonly applied: true;

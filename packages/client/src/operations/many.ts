@@ -1,18 +1,20 @@
-import { nameOfType } from '@kv/arguments';
+import { type FailedCall, nameCall, nameOfType, traceToCaller } from '@kv/arguments';
 import { isKvError, type KvError } from '@kv/errors';
 
+import { type CallContext, callContext } from '../diagnostics.js';
 import { manyBytesMax, manyUnderWayFirst, manyUnderWayMax, manyUnderWayMin } from '../limits.js';
 import type { Attempts } from '../retries/attempts.js';
 import type { Operation, Waiter } from './base-operation.js';
+import { whenAwaited } from './caller.js';
 
 /** Any iterable or async iterable, such as an array, a Map, a Set or a generator. */
 export type Many<Item> = Iterable<Item> | AsyncIterable<Item>;
 
-export interface ManyPorts<Item, T> {
+export interface ManyPorts<Item, T> extends Omit<FailedCall, 'key'> {
   readonly attempts: Attempts;
   readonly operationOf: (item: Item) => Operation<T>;
-  /** The caller's signal. Its reason rejects the whole call even if it is a KvError, as that of a lost lock is. */
-  readonly signal: AbortSignal | undefined;
+  /** Returns the key that an item's error names. By default that is the item itself. */
+  readonly keyOf?: (item: Item) => unknown;
 }
 
 /**
@@ -40,7 +42,7 @@ function iteratorOf<Item>(items: Many<Item>): Iterator<Item> | AsyncIterator<Ite
 }
 
 interface Outcome<T> {
-  readonly resolve: (results: (T | KvError)[]) => void;
+  readonly resolve: (results: (T | KvError)[] | Promise<(T | KvError)[]>) => void;
   readonly reject: (reason: unknown) => void;
 }
 
@@ -48,7 +50,10 @@ class ManyOperations<Item, T> implements Waiter<T> {
   readonly #items: Iterator<Item> | AsyncIterator<Item>;
   readonly #ports: ManyPorts<Item, T>;
   readonly #outcome: Outcome<T>;
-  readonly #results: (T | KvError)[] = [];
+  readonly #context = callContext();
+  /** The place of an operation in flight holds its key, which an error will need. */
+  readonly #results: unknown[] = [];
+  readonly #errors: KvError[] = [];
   /** The size of each operation, by its place. */
   readonly #bytes: number[] = [];
   #bytesUnderWay = 0;
@@ -69,7 +74,19 @@ class ManyOperations<Item, T> implements Waiter<T> {
     if (!this.#isDrawing) this.#draw();
     if (this.#underWay > 0) return;
     if (this.#failure !== undefined) this.#outcome.reject(this.#failure.reason);
-    else if (this.#isDrawn) this.#outcome.resolve(this.#results);
+    else if (this.#isDrawn) this.#finish(this.#results as (T | KvError)[]);
+  }
+
+  contextOfCall(): CallContext | undefined {
+    return this.#context;
+  }
+
+  #finish(results: (T | KvError)[]): void {
+    const traced = () => {
+      traceToCaller(this.#errors);
+      return results;
+    };
+    this.#outcome.resolve(this.#errors.length === 0 ? results : whenAwaited(traced));
   }
 
   #draw(): void {
@@ -132,9 +149,10 @@ class ManyOperations<Item, T> implements Waiter<T> {
       return;
     }
     const place = this.#results.length;
-    this.#results.push(undefined as T);
+    this.#results.push(step.value);
     this.#underWay += 1;
     try {
+      if (this.#ports.keyOf !== undefined) this.#results[place] = this.#ports.keyOf(step.value);
       const operation = this.#ports.operationOf(step.value);
       this.#ports.attempts.begin(operation, this, place);
       this.#bytes[place] = operation.bytes;
@@ -150,7 +168,10 @@ class ManyOperations<Item, T> implements Waiter<T> {
   };
 
   readonly reject = (reason: unknown, place: number): void => {
-    if (!isKvError(reason) || reason === this.#ports.signal?.reason) this.#fail(reason);
+    const { operation, options } = this.#ports;
+    // A signal's reason rejects the whole call even if it is a KvError, as that of a lost lock is.
+    if (!isKvError(reason) || reason === options?.signal?.reason) this.#fail(reason);
+    else if (nameCall(reason, { operation, key: this.#results[place], options })) this.#errors.push(reason);
     this.#settle(reason as KvError, place);
   };
 

@@ -1,7 +1,7 @@
 import { ConsistencyLevel, type GetRequest, type GetResponse, type OperationResult } from '@kv/proto';
 
 import { type Divided, Part } from '../batching/part.js';
-import { channels, type HedgeEvent } from '../diagnostics.js';
+import { channels, type HedgeEvent, publishEvent } from '../diagnostics.js';
 import type { Hedges } from '../retries/hedges.js';
 import type { TimestampBounds } from '../retries/timestamp-bounds.js';
 import { compareReads, type Question } from '../routing/two-owners.js';
@@ -68,7 +68,7 @@ export class Read<T> extends Operation<T, GetResponse> implements Divided {
     if (other === undefined || !this.#context.ports.hedges.take()) return;
     if (channels.hedge.hasSubscribers) {
       const event: HedgeEvent = { key, from: contact!.endpoint, to: other.endpoint };
-      channels.hedge.publish(event);
+      publishEvent(channels.hedge, event, this.callContext);
     }
     this.#hedge = new Part(this, { get: this.get! }, other);
     other.queue.add(this.#hedge);

@@ -1,6 +1,29 @@
+import { checkNames, refuseConditions } from '@kv/arguments';
 import { isKvError, KvError } from '@kv/errors';
 
+import type { AnyEncoding } from '../arguments/encoding.js';
+import { clearOptionNames } from '../arguments/option-names.js';
+import type { ClientParts } from '../assemble.js';
 import { clearedAtOnce } from '../limits.js';
+import { runMany } from '../operations/many.js';
+import type { ClearOptions } from '../options.js';
+
+/** Deletes the keys of a range, and returns their number. */
+export async function clear<K extends AnyEncoding, V extends AnyEncoding>(
+  options: ClearOptions<K>,
+  { options: defaults, ranges, operations, attempts }: ClientParts<K, V>,
+): Promise<number> {
+  refuseConditions(options, 'clear');
+  // The bounds are read by name. A spread would drop those that are getters of a class, and every key would be deleted.
+  const { prefix, gt, gte, lt, lte, signal, timeoutMs } = checkNames(options, clearOptionNames);
+  const { consistency = defaults.consistency } = options;
+  // The keys are listed by a range read, which cannot be linearizable.
+  const level = consistency === 'linearizable' ? 'quorum' : consistency;
+  const keys = ranges.storedKeys({ prefix, gt, gte, lt, lte, signal, timeoutMs, consistency: level });
+  const deletion = { consistency, signal, timeoutMs, previous: false };
+  const operationOf = (key: Buffer) => operations.deleteStored(key, deletion);
+  return deleteAll(keys, (some) => runMany(some, { operation: 'clear', options, attempts, operationOf }));
+}
 
 /**
  * Deletes the keys in batches as they arrive, so that memory does not grow with their number.
@@ -8,7 +31,7 @@ import { clearedAtOnce } from '../limits.js';
  * @returns how many keys were deleted
  * @throws KvError of the first failed delete, with the number of deleted keys in its message
  */
-export async function clear(
+async function deleteAll(
   keys: AsyncIterable<Buffer>,
   deleteMany: (keys: readonly Buffer[]) => Promise<readonly unknown[]>,
 ): Promise<number> {

@@ -1,5 +1,7 @@
+import { type FailedCall, withCall } from '@kv/arguments';
 import type { RangeRequest, RangeResponse, ScanEntry } from '@kv/proto';
 
+import { named } from '../operations/caller.js';
 import type { Timers } from '../ports.js';
 
 export interface EntriesOf<Item> {
@@ -11,6 +13,7 @@ export interface EntriesOf<Item> {
   readonly ask: (request: RangeRequest) => Promise<RangeResponse>;
   /** Turns an entry into what the caller gets. @throws KvError */
   readonly item: (entry: ScanEntry) => Item;
+  readonly call: FailedCall;
   readonly timers: Timers;
 }
 
@@ -45,7 +48,13 @@ class EntryIterator<Item> implements AsyncIterableIterator<Item, undefined> {
 
   next(): Promise<IteratorResult<Item, undefined>> {
     if (this.#waiting === undefined && this.#at < this.#entries.length) {
-      return new Promise((resolve) => resolve(this.#take()));
+      return new Promise((resolve) => {
+        try {
+          resolve(this.#take());
+        } catch (error) {
+          throw withCall(error, this.#of.call);
+        }
+      });
     }
     const result = this.#nextAfter(this.#waiting);
     // This must run before the caller resumes. Otherwise its next call would queue too, and so would all later ones.
@@ -54,7 +63,7 @@ class EntryIterator<Item> implements AsyncIterableIterator<Item, undefined> {
     };
     const waiting = result.then(over, over);
     this.#waiting = waiting;
-    return result;
+    return named(result, this.#of.call);
   }
 
   return(): Promise<{ done: true; value: undefined }> {

@@ -1,4 +1,4 @@
-import { checkedSignal, checkNames } from '@kv/arguments';
+import { checkedSignal, checkNames, withCall } from '@kv/arguments';
 import { KvError } from '@kv/errors';
 import type { ScanEntry, ScanRequest } from '@kv/proto';
 
@@ -43,7 +43,10 @@ export class Ranges<K extends AnyEncoding, V extends AnyEncoding> {
 
   entries(options: RangeOptions<K>): AsyncIterable<[key: Decoded<K>, value: Decoded<V>]> {
     const { keys, values } = this.#options;
-    return this.#each(options, ({ key, value }) => [keys.decode(key, 'key'), values.decode(value, 'value')]);
+    return this.#each('entries', options, ({ key, value }) => [
+      keys.decode(key, 'key'),
+      values.decode(value, 'value'),
+    ]);
   }
 
   /** Yields the entries with their versions and expiries. */
@@ -51,7 +54,7 @@ export class Ranges<K extends AnyEncoding, V extends AnyEncoding> {
     options: RangeOptions<K>,
   ): AsyncGenerator<KeyValueEntry<Decoded<K>, Decoded<V>>, void, undefined> {
     const { keys, values } = this.#options;
-    yield* this.#each(options, (entry) => ({
+    yield* this.#each('scan', options, (entry) => ({
       key: keys.decode(entry.key, 'key'),
       ...valueEntryOf(values, entry),
     }));
@@ -59,18 +62,18 @@ export class Ranges<K extends AnyEncoding, V extends AnyEncoding> {
 
   keys(options: RangeOptions<K>): AsyncIterable<Decoded<K>> {
     const { keys } = this.#options;
-    return this.#each(options, ({ key }) => keys.decode(key, 'key'), { omitValues: true });
+    return this.#each('keys', options, ({ key }) => keys.decode(key, 'key'), { omitValues: true });
   }
 
   /** Yields the keys without decoding them. */
   storedKeys(options: RangeOptions<K>): AsyncIterable<Buffer> {
     // Copy each key, or it would keep the whole page in memory.
-    return this.#each(options, ({ key }) => Buffer.from(key), { omitValues: true });
+    return this.#each('clear', options, ({ key }) => Buffer.from(key), { omitValues: true });
   }
 
   values(options: RangeOptions<K>): AsyncIterable<Decoded<V>> {
     const { values } = this.#options;
-    return this.#each(options, ({ value }) => values.decode(value, 'value'));
+    return this.#each('values', options, ({ value }) => values.decode(value, 'value'));
   }
 
   scan(options: ScanOptions<K>): AsyncGenerator<KeyValueEntry<Decoded<K>, Decoded<V>>, void, undefined> {
@@ -104,8 +107,10 @@ export class Ranges<K extends AnyEncoding, V extends AnyEncoding> {
   ): AsyncGenerator<KeyValueEntry<Decoded<K>, Decoded<V>>, void, undefined> {
     const runCall = this.#calls('the next page of a scan', options);
     const { keys, values } = this.#options;
-    for await (const entry of runScan(request, runCall)) {
-      yield keyValueEntryOf(keys, values, entry);
+    try {
+      for await (const entry of runScan(request, runCall)) yield keyValueEntryOf(keys, values, entry);
+    } catch (error) {
+      throw withCall(error, { operation: 'scan', options });
     }
   }
 
@@ -115,8 +120,12 @@ export class Ranges<K extends AnyEncoding, V extends AnyEncoding> {
     const { prefix = '', consistency = this.#options.consistency } = options;
     const request = { prefix: prefixBytes(prefix), consistency: levelMessageOf(consistency) };
     const runCall = this.#calls('the next page of an export', options);
-    for await (const { momentMs, entries } of runExport(request, runCall))
-      yield { momentMs, entries: entries.map((entry) => keyValueEntryOf(keys, values, entry)) };
+    try {
+      for await (const { momentMs, entries } of runExport(request, runCall))
+        yield { momentMs, entries: entries.map((entry) => keyValueEntryOf(keys, values, entry)) };
+    } catch (error) {
+      throw withCall(error, { operation: 'export', options });
+    }
   }
 
   #calls(name: string, { signal, timeoutMs = scanTimeoutMsDefault }: CallerOptions): RunCall {
@@ -125,6 +134,7 @@ export class Ranges<K extends AnyEncoding, V extends AnyEncoding> {
   }
 
   #each<Item>(
+    operation: string,
     options: RangeOptions<K>,
     decode: (entry: ScanEntry) => Item,
     { omitValues = false } = {},
@@ -150,6 +160,7 @@ export class Ranges<K extends AnyEncoding, V extends AnyEncoding> {
     return createEntries({
       request: keys && { ...keys, ...terms },
       limit: left,
+      call: { operation, options },
       timers: this.#timers,
       ask: (request) =>
         runCall({

@@ -7,7 +7,7 @@ import { KvError } from '@kv/errors';
 
 import { BackPressure } from '../batching/back-pressure.js';
 import type { BusyPoll } from '../batching/busy-poll.js';
-import { channels, type OperationEvent, type RetryEvent } from '../diagnostics.js';
+import { callContext, channels, type OperationEvent, publishEvent, type RetryEvent } from '../diagnostics.js';
 import type { EndpointPool } from '../discovery/endpoint-pool.js';
 import type { Contact } from '../discovery/member.js';
 import type { NodeChecks } from '../discovery/node-checks.js';
@@ -84,6 +84,7 @@ export class Attempts {
     }
     const nowMs = this.ports.clock.monotonicMs();
     operation.attempts = this;
+    operation.callContext = waiter.contextOfCall === undefined ? callContext() : waiter.contextOfCall();
     operation.beganAtMs = nowMs;
     operation.stalledBeforeMs = this.#schedule.stalledMs(nowMs);
     operation.endsAtMs = nowMs + operation.bounds.timeoutMs;
@@ -180,7 +181,7 @@ export class Attempts {
     }
     if (channels.retry.hasSubscribers) {
       const event: RetryEvent = { kind, endpoint: contact?.endpoint, error: failure };
-      channels.retry.publish(event);
+      publishEvent(channels.retry, event, operation.callContext);
     }
     // Updates that failed together are fenced together. So they share a ballot and a trace.
     const isUrgent = operation.doubt !== undefined && !wasFence;
@@ -207,7 +208,7 @@ export class Attempts {
     if (this.#schedule.size === 0) this.ports.busyPoll.rest();
     if (!channels.operation.hasSubscribers || key.length === 0) return;
     const event: OperationEvent = { ...{ name, key, endpoint, error }, durationMs: nowMs - beganAtMs };
-    channels.operation.publish(event);
+    publishEvent(channels.operation, event, operation.callContext);
   }
 
   close(): void {
@@ -329,8 +330,9 @@ export class Attempts {
     } = failure ?? new KvError('timeout', `${name} took longer than ${bounds.timeoutMs} ms`);
     const doubt = operation.doubt === undefined ? '' : `; the outcome is unknown: ${operation.doubt}`;
     const text = `${message}${remark}${doubt}${failures > 1 ? ` (${failures} attempts)` : ''}`;
-    const make = (): KvError => new KvError(code, text, { outcome, required, received, retryAfterMs, cause });
-    const error = code === 'overloaded' ? untraced(make) : make();
+    const error = untraced(
+      () => new KvError(code, text, { outcome, required, received, retryAfterMs, cause }),
+    );
     this.settle(operation, error, nowMs);
     operation.reject(error);
   }

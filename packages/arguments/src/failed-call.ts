@@ -1,0 +1,47 @@
+/** Adds to an error which call has failed, and who made it. All of this runs only after a failure. */
+import { isKvError, type KvError } from '@kv/errors';
+
+export interface FailedCall {
+  /** The name of the method. */
+  readonly operation: string;
+  readonly key?: unknown;
+  /** The caller's options, which may be unchecked. */
+  readonly options: { readonly signal?: AbortSignal | undefined } | null | undefined;
+}
+
+/** Returns the error with its call's name and key, and with the callers in its stack. */
+export function withCall(error: unknown, call: FailedCall): unknown {
+  if (nameCall(error, call)) traceToCaller([error]);
+  return error;
+}
+
+/**
+ * Gives a KvError the fields `operation` and `key`, unless an inner call has done so. Returns false for any other error, and for the
+ * reason of a signal, which must stay as it is because many calls share it.
+ */
+export function nameCall(error: unknown, { operation, key, options }: FailedCall): error is KvError {
+  if (!isKvError(error) || error === options?.signal?.reason || !Object.isExtensible(error)) return false;
+  if (error.operation === undefined)
+    Object.assign(error, key === undefined ? { operation } : { operation, key });
+  return true;
+}
+
+/**
+ * Appends the functions that await the running code to the stack of each error. V8 finds them by following promises, so call it from a
+ * promise's handler or an async function. `overloaded` gets no trace, because a burst of them would slow down the calls that can succeed.
+ */
+export function traceToCaller(errors: readonly KvError[]): void {
+  let frames: string[] | undefined;
+  for (const error of errors) {
+    if (error.code === 'overloaded') continue;
+    frames ??= currentFrames();
+    const stack = String(error.stack);
+    error.stack = [stack, ...frames.filter((frame) => !stack.includes(frame))].join('\n');
+  }
+}
+
+function currentFrames(): string[] {
+  const trace: { stack?: string } = {};
+  Error.captureStackTrace(trace, traceToCaller);
+  return String(trace.stack).split('\n').slice(1);
+}

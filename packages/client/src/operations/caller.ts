@@ -1,0 +1,37 @@
+/** Hands the result of a call to the application, or an error that names the call and leads to its caller. */
+import { type FailedCall, withCall } from '@kv/arguments';
+
+import type { Waiter } from './base-operation.js';
+
+/** Names the failure of a call that takes several steps. */
+export function named<T>(result: Promise<T>, call: FailedCall): Promise<T> {
+  return result.catch((error: unknown) => {
+    throw withCall(error, call);
+  });
+}
+
+/** Does the same as `named` for a single operation, whose success must not pay for a second promise. */
+export class Caller<T> implements Waiter<T>, FailedCall {
+  constructor(
+    readonly resolve: (value: T | Promise<T>) => void,
+    readonly operation: string,
+    readonly key: unknown,
+    readonly options: FailedCall['options'],
+  ) {}
+
+  reject(reason: unknown): void {
+    this.resolve(
+      whenAwaited(() => {
+        throw withCall(reason, this);
+      }),
+    );
+  }
+}
+
+/**
+ * Runs `settle` where a stack trace shows the callers that await a promise. Resolve that promise with the returned one at once. It takes a
+ * microtask to link the two, so `settle` runs in the one after.
+ */
+export function whenAwaited<T>(settle: () => T): Promise<T> {
+  return Promise.resolve().then().then(settle);
+}
