@@ -28,8 +28,6 @@ import { Pair, type PairOwner, type Question } from '../routing/two-owners.js';
 export interface Waiter<T> {
   readonly resolve: (value: T, place: number) => void;
   readonly reject: (reason: unknown, place: number) => void;
-  /** A waiter has this method if it begins operations from callbacks, outside the context of its call. */
-  contextOfCall?(): CallContext | undefined;
 }
 
 /** The time limit and the abort signal of a whole operation. */

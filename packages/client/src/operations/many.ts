@@ -1,7 +1,7 @@
 import { type FailedCall, nameCall, nameOfType, traceToCaller } from '@kv/arguments';
 import { isKvError, type KvError } from '@kv/errors';
 
-import { type CallContext, callContext } from '../diagnostics.js';
+import { callContext } from '../diagnostics.js';
 import { manyBytesMax, manyUnderWayFirst, manyUnderWayMax, manyUnderWayMin } from '../limits.js';
 import type { Attempts } from '../retries/attempts.js';
 import type { Operation, Waiter } from './base-operation.js';
@@ -50,6 +50,7 @@ class ManyOperations<Item, T> implements Waiter<T> {
   readonly #items: Iterator<Item> | AsyncIterator<Item>;
   readonly #ports: ManyPorts<Item, T>;
   readonly #outcome: Outcome<T>;
+  /** Later items begin when answers arrive, which may be in the context of any other call. */
   readonly #context = callContext();
   /** The place of an operation in flight holds its key, which an error will need. */
   readonly #results: unknown[] = [];
@@ -71,14 +72,13 @@ class ManyOperations<Item, T> implements Waiter<T> {
   }
 
   proceed(): void {
-    if (!this.#isDrawing) this.#draw();
+    if (!this.#isDrawing) {
+      if (this.#context === undefined) this.#draw();
+      else this.#context.runInAsyncScope(this.#draw, this);
+    }
     if (this.#underWay > 0) return;
     if (this.#failure !== undefined) this.#outcome.reject(this.#failure.reason);
     else if (this.#isDrawn) this.#finish(this.#results as (T | KvError)[]);
-  }
-
-  contextOfCall(): CallContext | undefined {
-    return this.#context;
   }
 
   #finish(results: (T | KvError)[]): void {

@@ -84,7 +84,7 @@ export class Attempts {
     }
     const nowMs = this.ports.clock.monotonicMs();
     operation.attempts = this;
-    operation.callContext = waiter.contextOfCall === undefined ? callContext() : waiter.contextOfCall();
+    operation.callContext = callContext();
     operation.beganAtMs = nowMs;
     operation.stalledBeforeMs = this.#schedule.stalledMs(nowMs);
     operation.endsAtMs = nowMs + operation.bounds.timeoutMs;

@@ -131,7 +131,7 @@ export class Updater<K extends AnyEncoding, V extends AnyEncoding> {
     }
   }
 
-  /** Calls the function. What it throws reaches the caller unchanged. */
+  /** Calls the function. What it throws is passed on to the caller. */
   #next(call: UpdateCall<V>, current: StoredEntry | undefined): ReturnType<Change<V>> {
     const { name, change } = call;
     const value = current && beforeWrite(() => this.#options.values.decode(current.value, 'value'));

@@ -90,7 +90,7 @@ export class ReadAhead {
 
   #checkFreshness(): void {
     if (this.#needsFreshMarks && elapsedMs(this.#heardAt, this.#ports.clock) > this.#silenceMsMax)
-      throw new KvError('timeout', 'this process was frozen or blocked, so the watch may be behind');
+      throw new KvError('timeout', 'the watch was not confirmed in time; this process may have been frozen');
   }
 
   *#slice(): Generator<StoredEvent, void> {
