@@ -439,14 +439,13 @@ export class KvClient<K extends AnyEncoding = 'utf8', V extends AnyEncoding = 'u
   }
 
   #run<T>(name: string, key: Encodable<K>, options: CallerOptions, create: () => Operation<T>): Promise<T> {
-    return new Promise((resolve) => {
-      const caller = new Caller(resolve, name, key, options);
-      try {
-        this.#attempts.begin(create(), caller);
-      } catch (error) {
-        caller.reject(error);
-      }
-    });
+    const caller = new Caller<T>(name, key, options);
+    try {
+      this.#attempts.begin(create(), caller);
+    } catch (error) {
+      caller.reject(error);
+    }
+    return caller.result;
   }
 
   async #touch(key: Encodable<K>, options: TouchOptions): Promise<boolean> {

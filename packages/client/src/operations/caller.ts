@@ -10,14 +10,25 @@ export function named<T>(result: Promise<T>, call: FailedCall): Promise<T> {
   });
 }
 
+let lastResolve: unknown;
+
+/** All promises share this executor, which saves a closure for each call. */
+function keepResolve(resolve: unknown): void {
+  lastResolve = resolve;
+}
+
 /** Does the same as `named` for a single operation, whose success must not pay for a second promise. */
 export class Caller<T> implements Waiter<T>, FailedCall {
+  readonly result = new Promise<T>(keepResolve);
+  readonly resolve = lastResolve as (value: T | Promise<T>) => void;
+
   constructor(
-    readonly resolve: (value: T | Promise<T>) => void,
     readonly operation: string,
     readonly key: unknown,
     readonly options: FailedCall['options'],
-  ) {}
+  ) {
+    lastResolve = undefined;
+  }
 
   reject(reason: unknown): void {
     this.resolve(
