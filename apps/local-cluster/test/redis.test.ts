@@ -305,7 +305,7 @@ it.each([3_600_000, -3_600_000])(
     const { endpoints } = await stage.cluster({ nodes: 1 });
     const clock = `data:text/javascript,const { now } = Date; Date.now = () => now() + ${aheadMs};`;
     const words = ['--import', clock, redisMain, '--endpoints', endpoints.join(), '--port', '0'];
-    const redis = connect(await portOf(startCommand(process.execPath, words), /ready: port (\d+)/));
+    const redis = connect(await portOf(stage, startCommand(process.execPath, words), /ready: port (\d+)/));
 
     await settled(() => redis.set('old', 'ada', 'EX', 1800));
     await settled(() => redis.rename('old', 'new'));
