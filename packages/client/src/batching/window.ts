@@ -30,6 +30,8 @@ export interface Windowed extends Placed {
   readonly sentAtMs: number;
   /** The size of the values in its answer. */
   readonly answerBytes: number;
+  /** The share of its cost that its answer shows room for. The default is 1. */
+  readonly gain?: number;
   /** Returns the cost of the operation if its request and its answer together have this size. */
   costWith(bytes: number): number;
   /** Called when an operation that has waited may be sent. It leaves at once if it has too little time left. */
@@ -108,7 +110,7 @@ export class Window {
     this.#measure(operation, nowMs);
     this.#fastestMs = Math.min(nowMs - operation.sentAtMs, this.#fastestMs);
     this.#answerBytes += (operation.answerBytes - this.#answerBytes) >> 2;
-    this.#answeredCost = Math.min(this.#size, this.#answeredCost + operation.countedCost);
+    this.#answeredCost = Math.min(this.#size, this.#answeredCost + provenCost(operation));
     this.#pauseMs = this.#pauseMs >> 1;
     this.#grow(operation, nowMs);
   }
@@ -156,10 +158,11 @@ export class Window {
     this.#heardAtMs = nowMs;
   }
 
-  #grow({ countedCost, sentAtMs }: Windowed, nowMs: number): void {
+  #grow(operation: Windowed, nowMs: number): void {
+    const { sentAtMs } = operation;
     if (this.waiting === 0 && this.#size >= windowFirst) return;
     const gain = nowMs - this.#shrunkAtMs < congestedMs ? Math.min(1, (nowMs - sentAtMs) / congestedMs) : 1;
-    this.#size = Math.min(windowMax, this.#size + countedCost * gain);
+    this.#size = Math.min(windowMax, this.#size + provenCost(operation) * gain);
   }
 
   /** Operations that were in flight together meet the same queue, so they cut the window only once. */
@@ -194,4 +197,8 @@ export class Window {
     }
     this.#isReleaseDue = false;
   };
+}
+
+function provenCost({ countedCost, gain = 1 }: Windowed): number {
+  return countedCost * gain;
 }

@@ -18,7 +18,7 @@ import type { Place } from '../batching/waiting-line.js';
 import type { Window, Windowed } from '../batching/window.js';
 import type { CallContext } from '../diagnostics.js';
 import type { Contact } from '../discovery/member.js';
-import { operationOverheadBytes, twoOwnersTimeoutMs } from '../limits.js';
+import { firstReadGain, operationOverheadBytes, twoOwnersTimeoutMs } from '../limits.js';
 import type { Attempts } from '../retries/attempts.js';
 import { outcomeOf } from '../retries/failure.js';
 import type { Routed } from '../routing/router.js';
@@ -156,6 +156,10 @@ export abstract class Operation<T = unknown, R = unknown>
   /** An operation that has begun under load stays so, because it has to get through the work that the burst has left behind. */
   get isUnderLoad(): boolean {
     return this.window !== undefined && this.attempts!.overload.wasSeenLately(this.calledAtMs);
+  }
+
+  get gain(): number {
+    return this.bounds.stage === 'first' ? firstReadGain : 1;
   }
 
   /** A first read also pays for its key in the commit that will follow. */

@@ -166,8 +166,8 @@ export class Attempts {
     if (contact !== undefined && failuresMax > 1 && !isBusy) endpoints.blame(contact);
     // The bound may also have passed because this client's estimate of the node's time is behind.
     if (isBusy && code === 'timeout') void checks.check(contact!, { probe: false });
-    // The router avoids the node of the last attempt, but another one would only forward an update to it.
-    if (isBusy && operation.isUpdate) operation.contact = undefined;
+    // The router avoids the node of the last attempt, but another one would only forward an update to it, or let more transactions begin.
+    if (isBusy && operation.goesHome) operation.contact = undefined;
     if (code === 'unavailable' || code === 'wrong-epoch') router.doubt();
     const isInOutage = operation.needs !== 'patience' && endpoints.outage.covers(operation.beganAtMs);
     if (
