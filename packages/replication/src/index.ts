@@ -4,6 +4,7 @@ export type { Caller, RunningOperation } from './coordinator/caller.js';
 export type { Submissions } from './coordinator/submissions.js';
 export type { CoordinatorObserver, SendingEvent, TryingEvent } from './coordinator/observer.js';
 export type { Feature } from './coordinator/context.js';
+export { ruleLevels } from './rule-levels.js';
 export type { CommitRequest, CommitResult } from './coordinator/transactions/commit-request.js';
 export type { CoordinatorOptions } from './options.js';
 export type { Forwarder, Health, JointOwners, Placement } from './ports.js';

@@ -61,17 +61,14 @@ describe('rule 50: a doubtful check', () => {
 
 describe('rule 61: the next stamp', () => {
   it.each([
-    [2, true],
-    [5, false],
-  ])(
-    'leaves %i ballots for a commit of two keys if the fourth level is %s',
-    async (ballots, isAtFourthLevel) => {
-      const cluster = await createCommittingCluster({ isAtFourthLevel });
-      await cluster.commit(both);
-      await cluster.pass(30);
-      expect([ballotsOf(cluster), cluster.unsettled()]).toEqual([ballots, [0, 0, 0]]);
-    },
-  );
+    [2, 4],
+    [5, 3],
+  ])('leaves %i ballots for a commit of two keys at level %i', async (ballots, sharedLevel) => {
+    const cluster = await createCommittingCluster({ sharedLevel });
+    await cluster.commit(both);
+    await cluster.pass(30);
+    expect([ballotsOf(cluster), cluster.unsettled()]).toEqual([ballots, [0, 0, 0]]);
+  });
 
   it('serves a settle also if a read waits for it', async () => {
     const cluster = await createCommittingCluster();

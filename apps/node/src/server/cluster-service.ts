@@ -8,7 +8,7 @@ import {
 } from '@kv/proto';
 import type { ClockFence, HybridLogicalClock } from '@kv/hlc';
 import { type Heartbeat, isChanging, memberNumbered } from '@kv/membership';
-import type { Evictor, Health } from '@kv/replication';
+import { type Evictor, type Health, ruleLevels } from '@kv/replication';
 import { type Durability, formatLevels, type StorageEngine } from '@kv/storage';
 
 import type { Epochs } from '../epochs/epochs.js';
@@ -144,9 +144,9 @@ function statusOf(
 }
 
 /** Clients of every release send an update to the first owner that is listed, so the order is that of forwarding (rule 26). */
-function ownersIn(placement: FixedPlacement, { isAtFourthLevel }: SharedRules): PartitionOwners[] {
+function ownersIn(placement: FixedPlacement, { level }: SharedRules): PartitionOwners[] {
   return placement.lists.map((old, partition) => {
-    const owners = isAtFourthLevel ? placement.homeOrder(partition).slice(0, old.length) : old;
+    const owners = level >= ruleLevels.homes ? placement.homeOrder(partition).slice(0, old.length) : old;
     const next = placement.joint?.(partition)?.next ?? owners;
     return {
       members: [...owners],

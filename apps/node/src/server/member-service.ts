@@ -65,7 +65,7 @@ export function createMemberService(
         openingId: membership.directory().openingId,
         ...{ rivalAddress, silent: peers.failing(), ...report },
         ...fromFormatLevel(engine.formatLevel),
-        isAtFourthLevel: membership.rules.isAtFourthLevel,
+        isAtFourthLevel: membership.rules.level >= 4,
       };
     },
     round: async ({ header, floor, incarnations }) => {

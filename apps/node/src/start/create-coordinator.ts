@@ -34,7 +34,7 @@ export function createNodeCoordinator(
       recoveredAtMs: () => parts.epochs.recoveredAtMs,
       whyNoRoom: parts.whyNoRoom,
       featureRefusal: (feature) => membership.rules.refusalOf(feature),
-      isAtFourthLevel: () => membership.rules.isAtFourthLevel,
+      sharedLevel: () => membership.rules.level,
       peek: (key) => engine.peek(key),
       peekPromise: (key) => engine.promises.get(key)?.ballot,
       purgeFloor: () => engine.purging.floor,

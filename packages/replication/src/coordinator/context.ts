@@ -9,6 +9,7 @@ import { type ConsistencyLevel, quorumOf, replicasRequired } from '../quorum/con
 import type { Decisions } from '../quorum/decisions.js';
 import type { Ownership } from '../quorum/ownership.js';
 import type { ReadRepair } from '../repair/read-repair.js';
+import { ruleLevels } from '../rule-levels.js';
 import type { OwnerOrder } from './batching/owner-order.js';
 import type { Submit } from './caller.js';
 import type { Counters } from './counters.js';
@@ -43,11 +44,8 @@ export interface CoordinatorPorts {
    * offered.
    */
   readonly featureRefusal?: ((feature: Feature) => KvError | undefined) | undefined;
-  /**
-   * Returns whether every member's last statement names the fourth level of rule 36, which allows homes, the next stamp and large
-   * commits. Without this port none of them is used.
-   */
-  readonly isAtFourthLevel?: (() => boolean) | undefined;
+  /** Returns the lowest level of rules among the members' last statements (rule 36). It can fall. The default is 0. */
+  readonly sharedLevel?: (() => number) | undefined;
   /** Returns when this member has last learnt of a recovery (rule 47), by the monotonic clock. By default there was none. */
   readonly recoveredAtMs?: (() => number) | undefined;
   /** Returns why eviction has made no room, for the message of `memory-full`. It returns undefined if this member evicts nothing. */
@@ -139,6 +137,11 @@ export function ownCopy({ peek }: Context, key: Uint8Array): RecordView | undefi
 /** Returns whether updates are offered, which they are once every member knows promises (rule 33). */
 export function offersUpdates({ featureRefusal }: Context): boolean {
   return featureRefusal !== undefined && featureRefusal('updates') === undefined;
+}
+
+/** Returns whether every member knows the feature now. Safety must not depend on it, since a member can be rolled back. */
+export function allMembersKnow({ sharedLevel }: Context, feature: keyof typeof ruleLevels): boolean {
+  return (sharedLevel?.() ?? 0) >= ruleLevels[feature];
 }
 
 export function requiredFor({ options }: Pick<Context, 'options'>, level: ConsistencyLevel): number {

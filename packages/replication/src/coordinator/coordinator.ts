@@ -185,7 +185,7 @@ function createContext(
     timestamps: ports.timestamps,
     purgeFloor: ports.purgeFloor,
     featureRefusal: ports.featureRefusal,
-    isAtFourthLevel: ports.isAtFourthLevel,
+    sharedLevel: ports.sharedLevel,
     recoveredAtMs: ports.recoveredAtMs,
     whyNoRoom: ports.whyNoRoom,
     forwarder: ports.forwarder,

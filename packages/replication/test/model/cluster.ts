@@ -69,8 +69,8 @@ export interface ClusterOptions extends Partial<CoordinatorOptions> {
   readonly memoryBytesMax?: number;
   readonly damage?: 'rebuild';
   readonly decisions?: Decisions;
-  /** The default is true. */
-  readonly isAtFourthLevel?: boolean;
+  /** The default is 4. */
+  readonly sharedLevel?: number;
   readonly health?: Health;
 }
 
@@ -124,7 +124,7 @@ export async function createCluster(options: ClusterOptions = {}): Promise<Clust
         ...(options.updates && { featureRefusal: () => undefined, peek: (key) => engine.peek(key), random }),
         peekPromise: (key) => engine.promises.get(key)?.ballot,
         purgeFloor: () => engine.purging.floor,
-        isAtFourthLevel: () => options.isAtFourthLevel ?? true,
+        sharedLevel: () => options.sharedLevel ?? 4,
         health: options.health,
         decisions: options.decisions,
         forwarder: options.updates === 'forwarded' ? forwarderTo(members, timers) : undefined,

@@ -139,14 +139,14 @@ describe('rule 36: the fourth level', () => {
   it('waits for every member, falls when one is rolled back, and shuts nobody out', async () => {
     const { rules, engine } = await setUp();
     await rules.hear(2, current);
-    expect(rules.isAtFourthLevel).toBe(false);
+    expect(rules.level).toBe(0);
     await rules.hear(3, current);
-    expect(rules.isAtFourthLevel).toBe(true);
+    expect(rules.level).toBe(4);
     expect(engine.formatLevel).toBe(3);
     expect(rules.olderMemberRefusal(3, withoutHomes)).toBeUndefined();
     expect(rules.olderNodeRefusal('d', withoutHomes)).toBeUndefined();
     await rules.hear(3, withoutHomes);
-    expect(rules.isAtFourthLevel).toBe(false);
+    expect(rules.level).toBe(3);
     expect(rules.refusalOf('transactions')).toBeUndefined();
   });
 
@@ -155,12 +155,12 @@ describe('rule 36: the fourth level', () => {
     for (const member of [2, 3]) await rules.hear(member, current);
     state.view = viewOf(['a', 'b', 'c', 'd'], 2);
     await rules.agree();
-    expect(rules.isAtFourthLevel).toBe(true);
+    expect(rules.level).toBe(4);
     await rules.hear(4, withoutHomes);
-    expect(rules.isAtFourthLevel).toBe(false);
+    expect(rules.level).toBe(3);
     state.view = viewOf(['a', 'b', 'c'], 3);
     await rules.agree();
-    expect(rules.isAtFourthLevel).toBe(true);
+    expect(rules.level).toBe(4);
   });
 
   it.each([
@@ -173,12 +173,12 @@ describe('rule 36: the fourth level', () => {
     await timers.advanceAsync(memberMemoryIntervalMs);
     const again = await setUp(fileSystem.crash());
     await again.rules.hear(2, { ...current, isAtFourthLevel: !isOn });
-    expect(again.rules.isAtFourthLevel).toBe(isOn);
+    expect(again.rules.level).toBe(isOn ? 4 : 3);
   });
 
   it('is reached on a new disk beside a silent member, by the word of a peer', async () => {
     const { rules } = await setUp();
     await rules.hear(2, { ...current, isAtFourthLevel: true });
-    expect(rules.isAtFourthLevel).toBe(true);
+    expect(rules.level).toBe(4);
   });
 });

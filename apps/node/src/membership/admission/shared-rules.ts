@@ -13,20 +13,19 @@
  */
 import { type ErrorCode, KvError } from '@kv/errors';
 import { memberNumbered, type View, type ViewMember } from '@kv/membership';
-import type { Feature } from '@kv/replication';
+import { type Feature, ruleLevels } from '@kv/replication';
 import { formatLevels, type StorageEngine } from '@kv/storage';
 
 import type { Logger } from '../../ports.js';
 import type { MemberMemory } from './member-memory.js';
 
-const levels = { views: 1, ...formatLevels, homes: 4, exports: 4 } as const;
 const featureNames: Record<Feature, string> = {
   updates: 'conditional writes, counters, locks and watches',
   transactions: 'transactions',
 };
 
 /** The level of this release. */
-export const rulesKnown = Math.max(...Object.values(levels));
+export const rulesKnown = Math.max(...Object.values(ruleLevels));
 
 /** What a peer says of itself, in a probe or in the answer to one. */
 export interface RulesStatement {
@@ -35,7 +34,7 @@ export interface RulesStatement {
   readonly rules?: number | undefined;
   /** The level of the peer's data directory. It proves that every member has said that it knows this level. */
   readonly formatLevel?: number;
-  /** Whether the peer uses the fourth level. Only answers tell it. */
+  /** Whether the peer uses the fourth level. Only the answer to a probe has this field. */
   readonly isAtFourthLevel?: boolean | undefined;
 }
 
@@ -59,30 +58,30 @@ export class SharedRules {
   readonly #statements = new Map<number, RulesStatement>();
   /** The members whose refusal has been logged. */
   readonly #refused = new Set<number>();
-  #isAtFourthLevel = false;
+  #level = 0;
 
   constructor(options: SharedRulesOptions, ports: SharedRulesPorts) {
     this.#options = options;
     this.#ports = ports;
   }
 
-  /** Whether every member's last statement names the fourth level. Every update asks, so `agree` computes the answer in advance. */
-  get isAtFourthLevel(): boolean {
-    return this.#isAtFourthLevel;
+  /** The lowest level among the members' last statements. Every update asks, so `agree` computes it in advance. */
+  get level(): number {
+    return this.#level;
   }
 
   areViewsAllowed(): boolean {
     const { engine, memory } = this.#ports;
-    return Math.max(engine.formatLevel, memory.rules) >= levels.views || this.#options.view().epoch > 1;
+    return Math.max(engine.formatLevel, memory.rules) >= ruleLevels.views || this.#options.view().epoch > 1;
   }
 
   knowsViews(member: number): boolean {
-    return this.areViewsAllowed() || (this.#statements.get(member)?.rules ?? 0) >= levels.views;
+    return this.areViewsAllowed() || (this.#statements.get(member)?.rules ?? 0) >= ruleLevels.views;
   }
 
   /** Records a peer's statement, and resolves once any level that it completes is durable. It never rejects. */
   hear(member: number, statement: RulesStatement): Promise<void> {
-    const rules = statement.rules ?? Math.min(this.#statements.get(member)?.rules ?? 0, levels.views);
+    const rules = statement.rules ?? Math.min(this.#statements.get(member)?.rules ?? 0, ruleLevels.views);
     this.#statements.set(member, { ...statement, rules });
     this.#refused.delete(member);
     this.#ports.memory.noteStatedRules(member, rules);
@@ -93,18 +92,18 @@ export class SharedRules {
   /** Makes the level durable that the peers' statements prove. Never rejects: the next probe or update tries again. */
   async agree(): Promise<void> {
     const { engine, memory } = this.#ports;
-    this.#judgeFourthLevel();
+    this.#updateLevel();
     const due = Object.values(formatLevels).filter(
       (level) => level > engine.formatLevel && this.#isProven(level),
     );
     if (due.length > 0) await engine.raiseFormat(Math.max(...due)).catch(() => undefined);
     if (!this.areViewsAllowed() && this.#peers().every(({ number }) => this.knowsViews(number)))
-      await memory.agreeOn(levels.views).catch(() => undefined);
+      await memory.agreeOn(ruleLevels.views).catch(() => undefined);
   }
 
   /** Returns why the feature is refused, or undefined if it is allowed. */
   refusalOf(feature: Feature): KvError | undefined {
-    const level = levels[feature];
+    const level = ruleLevels[feature];
     if (this.#ports.engine.formatLevel >= level) return undefined;
     const refusal = (code: ErrorCode, reason: string): KvError =>
       new KvError(code, `${featureNames[feature]} ${reason}`, { outcome: 'not-applied' });
@@ -126,10 +125,10 @@ export class SharedRules {
   }
 
   /** Returns the members that ran a release without the feature when they were last heard. */
-  olderMembers(feature: keyof typeof levels): ViewMember[] {
+  olderMembers(feature: keyof typeof ruleLevels): ViewMember[] {
     return this.#peers().filter(({ number }) => {
       const statement = this.#statements.get(number);
-      return statement !== undefined && !knows(statement, levels[feature]);
+      return statement !== undefined && !knows(statement, ruleLevels[feature]);
     });
   }
 
@@ -151,14 +150,16 @@ export class SharedRules {
       : olderReleaseError('unimplemented', id);
   }
 
-  #judgeFourthLevel(): void {
+  #updateLevel(): void {
     const { memory, logger } = this.#ports;
-    if (this.#isAtFourthLevel) this.#presumeFourthLevel();
-    const older = this.#peers().filter(({ number }) => (memory.statedRules(number) ?? 0) < levels.homes);
-    const isReached = older.length === 0;
-    if (isReached === this.#isAtFourthLevel) return;
-    this.#isAtFourthLevel = isReached;
-    if (isReached) logger.info({}, 'homes and large commits are on: every member knows them');
+    const hadHomes = this.#level >= ruleLevels.homes;
+    if (hadHomes) this.#presumeFourthLevel();
+    const levelOf = ({ number }: ViewMember): number => memory.statedRules(number) ?? 0;
+    this.#level = Math.min(rulesKnown, ...this.#peers().map(levelOf));
+    const older = this.#peers().filter((peer) => levelOf(peer) < ruleLevels.homes);
+    const hasHomes = older.length === 0;
+    if (hasHomes === hadHomes) return;
+    if (hasHomes) logger.info({}, 'homes and large commits are on: every member knows them');
     else logger.warn({}, `homes and large commits are off: an older release runs on ${idsOf(older)}`);
   }
 
@@ -169,7 +170,7 @@ export class SharedRules {
   #presumeFourthLevel(): void {
     const { memory } = this.#ports;
     for (const { number } of this.#peers())
-      if (memory.statedRules(number) === undefined) memory.noteStatedRules(number, levels.homes);
+      if (memory.statedRules(number) === undefined) memory.noteStatedRules(number, ruleLevels.homes);
   }
 
   #isProven(level: number): boolean {

@@ -10,7 +10,7 @@ import {
   checkVersion,
   refused,
 } from '../check-request.js';
-import type { Context, TimestampRange } from '../context.js';
+import { allMembersKnow, type Context, type TimestampRange } from '../context.js';
 import type { Change, Condition } from '../updates/update.js';
 
 export interface CommitRequest {
@@ -72,8 +72,8 @@ export function checkCommit(request: CommitRequest): CheckedCommit {
 }
 
 /** Members of release 0.4 refuse a large commit, so all others do too. Otherwise its success would depend on the node that gets it. */
-export function checkAllMembersTake({ keys }: CheckedCommit, { isAtFourthLevel }: Context): void {
-  if (keys.length <= commitKeysMaxBeforeUpgrade || isAtFourthLevel?.() === true) return;
+export function checkAllMembersTake({ keys }: CheckedCommit, context: Context): void {
+  if (keys.length <= commitKeysMaxBeforeUpgrade || allMembersKnow(context, 'largeCommits')) return;
   throw commitTooLarge(
     commitKeysMaxBeforeUpgrade,
     `keys until every member is known to run release 0.5 or later; upgrade all nodes to commit up to ${commitKeysMax}`,

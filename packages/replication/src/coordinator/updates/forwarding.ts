@@ -5,7 +5,7 @@ import { updateError } from '../../errors.js';
 import { forwardedReadMs } from '../../limits.js';
 import { mayHaveBeenSent } from '../../messages/replica.js';
 import type { Caller, RunningOperation } from '../caller.js';
-import { type Context, partitionOfKey } from '../context.js';
+import { allMembersKnow, type Context, partitionOfKey } from '../context.js';
 import { Operation } from '../operation.js';
 import type { CallOptions } from '../requests.js';
 import { traitsOf, type UpdateRequest, type UpdateResult } from './update.js';
@@ -14,7 +14,7 @@ import { traitsOf, type UpdateRequest, type UpdateResult } from './update.js';
 export function queueOwnersOf(context: Context, key: Uint8Array): readonly number[] {
   const { placement, forwarder, health } = context;
   const partition = partitionOfKey(context, key);
-  const homeOrder = context.isAtFourthLevel?.() === true ? placement.homeOrder?.(partition) : undefined;
+  const homeOrder = allMembersKnow(context, 'homes') ? placement.homeOrder?.(partition) : undefined;
   const order = homeOrder ?? placement.owners(partition);
   if (order[0] === placement.self && health?.avoided.has(placement.self) !== true) return order;
   const owners = order

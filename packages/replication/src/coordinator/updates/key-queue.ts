@@ -9,7 +9,7 @@ import type { TransactionId } from '@kv/storage';
 
 import { ballotPauseMsMax, batchOperationsMax, intentPatienceMs } from '../../limits.js';
 import type { Caller, RunningOperation } from '../caller.js';
-import { serverTime } from '../context.js';
+import { allMembersKnow, serverTime } from '../context.js';
 import type { CallOptions } from '../requests.js';
 import { QueuedUpdate } from './queued-update.js';
 import { traitsOf, type UpdateRequest, type UpdateResult } from './update.js';
@@ -74,8 +74,8 @@ export class KeyQueue {
   #takeBatch(): QueuedUpdate[] {
     if (this.#settles.length > 0) {
       this.#wake();
-      const { decisions, isAtFourthLevel } = this.#ports.newest();
-      if (isAtFourthLevel?.() === true && decisions.settlesAlone(this.#settles))
+      const context = this.#ports.newest();
+      if (allMembersKnow(context, 'nextStamp') && context.decisions.settlesAlone(this.#settles))
         return this.#settles.splice(0);
       this.#ready = [...this.#settles, ...this.#ready];
       this.#settles = [];

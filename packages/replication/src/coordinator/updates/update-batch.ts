@@ -22,7 +22,7 @@ import type { RecordView, TransactionId } from '@kv/storage';
 import { quorumError } from '../../errors.js';
 import { ballotLeaseMs, ballotPauseMsMax, roundResendMs } from '../../limits.js';
 import { type ReadAnswer, type ShownKey, tellsVersion, type WriteAnswer } from '../../messages/replies.js';
-import { type Context, ownCopy, reportDefect, serverTime } from '../context.js';
+import { allMembersKnow, type Context, ownCopy, reportDefect, serverTime } from '../context.js';
 import { checkCanRead } from '../health.js';
 import type { GetResult } from '../requests.js';
 import {
@@ -116,7 +116,7 @@ export class UpdateBatch {
   /** Returns undefined unless rule 61 applies. The promise says whether the update is answered. */
   #writeWithoutPromises(context: Context, own: RecordView | undefined): Promise<boolean> | undefined {
     const start = context.decisions.withoutPromises(this.#updates, own);
-    if (start === undefined || context.isAtFourthLevel?.() !== true) return undefined;
+    if (start === undefined || !allMembersKnow(context, 'nextStamp')) return undefined;
     const { stamp, base } = start;
     if (isOvertaken(context, this.#key, stamp)) return undefined;
     const steps = this.#updates.map((caller) => ({ caller, version: stamp }));
