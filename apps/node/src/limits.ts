@@ -204,9 +204,8 @@ export const refusalLinesPerSecondMax = 2;
 export const concurrentStreamsMax = 512;
 
 /**
- * @limit A node counts the open and the cancelled calls of a connection, and the finished ones unless the client is `@kv/client`. The
- * count of ended calls falls by 33 a second. At this limit the client is told to reconnect, because the HTTP/2 library ends a
- * connection at 1,000.
+ * @limit A connection with this many open or recently cancelled calls is told to reconnect, because the HTTP/2 library ends it at 1,000.
+ * Finished calls count too, unless the client is `@kv/client`. The node forgets 33 ended calls a second.
  */
 export const resetsPerConnectionMax = 900;
 

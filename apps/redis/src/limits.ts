@@ -2,8 +2,8 @@ const kib = 1024;
 const mib = 1024 * kib;
 
 /**
- * @limit The time that a command has. Then it is answered with `TRYAGAIN` or `UNKNOWN`. A command with more than `pipelinedKeysMax`
- * keys has it anew whenever a key succeeds, and so have FLUSHDB and FLUSHALL.
+ * @limit The time-out of a command, after which it gets `TRYAGAIN` or `UNKNOWN`. For FLUSHDB, FLUSHALL and commands with more than
+ * `pipelinedKeysMax` keys, it restarts whenever a key succeeds.
  * @remarks A command must be answered within 3 s, because go-redis and redis-py resend it after 5 s. The other 200 ms are for sending
  * the reply.
  */
@@ -27,7 +27,7 @@ export const sweepIntervalMs = 100;
  */
 export const wordsMax = 131_072;
 
-/** @limit What each word counts beside its length, in a transaction and before AUTH. */
+/** @limit The bytes that are added to the size of each word, in a transaction and before AUTH. */
 export const wordOverheadBytes = 128;
 
 /** The memory that is counted for each key while its operation is in flight. */

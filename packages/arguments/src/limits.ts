@@ -4,7 +4,7 @@
  */
 export const commitKeysMax = 1_024;
 
-/** @limit The keys of one commit or transaction while a member of the cluster runs release 0.4. */
+/** The keys of one commit or transaction while a member of the cluster runs release 0.4. */
 export const commitKeysMaxBeforeUpgrade = 128;
 
 /**

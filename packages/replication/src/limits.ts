@@ -194,8 +194,8 @@ export const roundResendMs = 500;
 export const commitStepsAtOnce = 256;
 
 /**
- * @limit The bytes of old values that a node writes again at a time for one commit. A commit on several keys copies each value that it
- * replaces or deletes. If these are more, and three quarters of its time do not suffice, it is refused as too large.
+ * @limit A commit on several keys copies the values that it replaces or deletes, this many bytes at a time. If there are more, and three
+ * quarters of its time do not suffice to copy them, it is refused as too large.
  * @remarks Other operations wait behind these bytes in links and logs. Fewer would cost more round trips between regions.
  */
 export const commitBytesAtOnce = 4 * 1024 * 1024;
@@ -235,8 +235,8 @@ export const decisionReserveShare = 0.25;
 export const decisionReserveMsMax = 1_000;
 
 /**
- * @limit The age of a commit at which operations that wait for its keys ask its node about it. Unless it is making progress, they abort
- * it if it is undecided, and otherwise apply its write themselves.
+ * @limit Operations that wait for the keys of a commit ask its node about it once it is this old. If it is making no progress, they
+ * finish it themselves, or abort it if it is undecided.
  * @remarks Rule 54 says how they close the transaction.
  */
 export const intentPatienceMs = 500;
@@ -353,7 +353,7 @@ export const momentRetryMs = 1_000;
 /** @limit The least time between the pauses of a member for two exports. `kv export --consistent` waits for it. */
 export const exportIntervalMs = 5_000;
 
-/** @limit The exports of one moment for which a member keeps an image at once. */
+/** @limit The consistent exports that a member takes part in at a time. */
 export const imagesMax = 2;
 
 /** @limit An export that is not read for this long loses its moment. */
@@ -374,7 +374,10 @@ export const imageReadRetriesMax = 2;
 /** The time before a read of an image is repeated, in which a lost connection can come back. */
 export const imageReadRetryMs = 500;
 
-/** A member keeps this many receipts, which take 77 bytes each with their index. A prime spreads timestamps evenly over that index. */
+/**
+ * @limit The latest updates whose results a node remembers, for clients whose answer was lost.
+ * @remarks A receipt takes 77 bytes with its index. A prime spreads timestamps evenly over that index.
+ */
 export const receiptsMax = 262_139;
 
 /** The fences of a key that end within this time share one trace. */
