@@ -154,13 +154,13 @@ export const hotKeyWrites = 3;
 export const hotKeySlots = 16_384;
 
 /**
- * If more than this share of a sample of operations is hot, all operations go to their replica set's hub. Conflicts between
+ * If more than this share of a sample of operations is hot, all operations go to their replica set's home. Conflicts between
  * coordinators then cost more than batching saves.
  */
 export const hotShareMax = 1 / 16;
 export const hotSampleOperations = 1_024;
 
-/** Operations go to the hub until the share is below this. Each change of the coordinator splits a batch, so it should be rare. */
+/** Operations go to the home until the share is below this. Each change of the coordinator splits a batch, so it should be rare. */
 export const hotShareMin = 1 / 64;
 
 /**

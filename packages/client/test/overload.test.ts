@@ -269,7 +269,7 @@ it('a burst on different keys does not count as hot', () => {
   const hotKeys = new HotKeys();
   const verdicts = new Set<boolean>();
   for (let key = 0; key < 65_000; key += 1) {
-    verdicts.add(hotKeys.goesToHub(slotOf(key), true));
+    verdicts.add(hotKeys.goesHome(slotOf(key), true));
     hotKeys.beginWrite(slotOf(key));
   }
   expect([...verdicts]).toEqual([false]);

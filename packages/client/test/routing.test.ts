@@ -175,10 +175,14 @@ describe('routing', () => {
     expect(first).toEqual(new Set(members));
   });
 
-  it("sends everything to the replica set's hub while keys are hot, whichever client it is", async () => {
-    const hubs = new Set<string>();
+  it.each([
+    ['the home', [], 3],
+    ['the next owner if the home is leaving', [3], 4],
+  ])('sends the operations of all clients on hot keys to %s', async (_, leaving, expected) => {
+    const partitions = owners.map(() => ({ members: [3, 4, 1, 2], leaving, joining: [] }));
+    const homes = new Set<string>();
     for (const seed of [1, 2, 3]) {
-      const { cluster, client } = await routed({ describe: everythingEverywhere, seed });
+      const { cluster, client } = await routed({ describe: { ...everythingEverywhere, partitions }, seed });
       const nodesOfBurst = async (keyOf: (index: number) => string): Promise<string[]> => {
         const from = cluster.calls.length;
         const puts = Array.from({ length: hotSampleOperations }, (_, index) => client.put(keyOf(index), 'v'));
@@ -187,11 +191,11 @@ describe('routing', () => {
       };
       const hotKeyOf = (index: number): string => `key${index % 4 === 0 ? 0 : index}`;
       await nodesOfBurst(hotKeyOf);
-      for (const node of await nodesOfBurst(hotKeyOf)) hubs.add(node);
+      for (const node of await nodesOfBurst(hotKeyOf)) homes.add(node);
       await nodesOfBurst(String);
       expect((await nodesOfBurst(String)).length).toBeGreaterThan(1);
     }
-    expect(hubs.size).toBe(1);
+    expect([...homes]).toEqual([members[expected - 1]]);
   });
 
   it('gives a slow node no more than its part', async () => {

@@ -9,17 +9,17 @@ const other = slotOf(1);
 function withWritesInFlight(writes: number) {
   const keys = new HotKeys();
   for (let count = 0; count < writes; count += 1) keys.beginWrite(written);
-  /** Issues one sample, in which one of `every` operations is of the written key. Returns whether operations go to the hub after it. */
+  /** Issues one sample, in which one of `every` operations is of the written key. Returns whether operations go to the home after it. */
   const sample = (every: number, { isWrite = false } = {}): boolean => {
     const slots = Array.from({ length: hotSampleOperations }, (_, index) =>
       index % every === 0 ? written : other,
     );
-    return slots.map((slot) => keys.goesToHub(slot, isWrite)).at(-1)!;
+    return slots.map((slot) => keys.goesHome(slot, isWrite)).at(-1)!;
   };
   return { keys, sample };
 }
 
-describe('operations go to the hub', () => {
+describe('operations go to the home', () => {
   it('once many reads meet a write of their key, and no longer once it has ended', () => {
     const { keys, sample } = withWritesInFlight(1);
     expect(sample(100)).toBe(false);

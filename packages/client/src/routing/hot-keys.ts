@@ -1,10 +1,10 @@
 /**
- * Decides whether operations go to their replica set's hub, which is one owner that all clients agree on. Two coordinators that
+ * Decides whether operations go to their replica set's home, which is one owner that all clients agree on. Two coordinators that
  * write one key concurrently get `newer` from the replicas and need another timestamp, and concurrent reads find replicas that
  * differ. A single coordinator sends everything in order.
  *
  * A read is hot if a write of its key is in flight, and a write is hot if several are. If many operations are hot, all operations
- * go to the hub. Otherwise none does, because splitting a batch costs more than a few conflicts.
+ * go to the home. Otherwise none does, because splitting a batch costs more than a few conflicts.
  *
  * Keys are told apart by a few bits of their hashes. A collision only makes an operation seem hot.
  */
@@ -15,10 +15,10 @@ export class HotKeys {
   #writes = 0;
   #operationsInSample = 0;
   #hotOperationsInSample = 0;
-  #goToHub = false;
+  #areManyHot = false;
 
-  /** Returns whether an operation goes to the hub. Call it once per operation, since it counts them. */
-  goesToHub(slot: number, isWrite: boolean): boolean {
+  /** Returns whether an operation goes to the home. Call it once per operation, since it counts them. */
+  goesHome(slot: number, isWrite: boolean): boolean {
     this.#operationsInSample += 1;
     // A burst fills all slots, and must not send all its operations to one node for that.
     const byChance = Math.floor((4 * this.#writes) / hotKeySlots);
@@ -26,11 +26,11 @@ export class HotKeys {
       this.#hotOperationsInSample += 1;
     if (this.#operationsInSample === hotSampleOperations) {
       const share = this.#hotOperationsInSample / hotSampleOperations;
-      this.#goToHub = share > (this.#goToHub ? hotShareMin : hotShareMax);
+      this.#areManyHot = share > (this.#areManyHot ? hotShareMin : hotShareMax);
       this.#operationsInSample = 0;
       this.#hotOperationsInSample = 0;
     }
-    return this.#goToHub;
+    return this.#areManyHot;
   }
 
   /** Returns whether the operation's slot has writes in flight other than the operation itself. */

@@ -1,6 +1,6 @@
 /**
  * Chooses the node for each operation. That is the owner which its replica set prefers in this turn, or the next one if that does
- * not answer. While keys are hot, it is the replica set's hub. Routing only saves hops and messages and spreads the work, since any node serves any
+ * not answer. While keys are hot, it is the replica set's home. Routing only saves hops and messages and spreads the work, since any node serves any
  * key. If the ring is unknown or no owner answers, the operation goes to the current endpoint.
  */
 import { xxh32 } from '@kv/ring/xxh32';
@@ -82,9 +82,13 @@ export class Router {
     let contact: Contact | undefined;
     if (operation.goesHome === true)
       contact = this.#ownerFrom(0, ring.preferenceListOf(hash), Infinity, failed);
-    else if (this.#hotKeys.goesToHub(slot, operation.isWrite))
-      contact = this.#ownerFrom(hubOf(owners), owners, Infinity, failed);
-    else contact = this.#ownerFrom(preferred.next(owners, this.#underWay), owners, Infinity, failed);
+    else {
+      // Unlike the preference list, `owners` lacks a home that is leaving, so plain operations pass over it.
+      const place = this.#hotKeys.goesHome(slot, operation.isWrite)
+        ? (ring.preferenceListOf(hash)[0] ?? 0)
+        : preferred.next(owners, this.#underWay);
+      contact = this.#ownerFrom(place, owners, Infinity, failed);
+    }
     if (contact === undefined) return known;
     // The answers of other replica sets arrive in this turn too, and each brings a part of this batch.
     if (ring.replicaSets > 1 && this.#underWay >= groupOperations) contact.queue.gather();
@@ -213,11 +217,4 @@ export class Router {
     const preferred = new PreferredNode({ members: members.length, rank, loadOf }, timers);
     this.#routes = { ring, members, preferred };
   }
-}
-
-/** Returns a replica set's hub. It is the same owner for all clients, and the hubs of all sets spread over the members. */
-function hubOf(owners: readonly number[]): number {
-  let sum = 0;
-  for (const place of owners) sum += place;
-  return owners[sum % owners.length] ?? 0;
 }
