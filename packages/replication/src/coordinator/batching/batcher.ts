@@ -36,7 +36,7 @@ export class Batcher {
    */
   successor: Batcher | undefined = undefined;
   readonly #comparisons: Comparisons;
-  /** The replica sets, keyed by their members. A cluster has few: one for three members, ten for five. */
+  /** The replica sets, keyed by their members. A cluster in groups has few: one for three members, and at most five for five. */
   readonly #replicaSets = new Map<string, ReplicaSetWithBatches>();
   /**
    * The replica sets, keyed by the list of owners. Partitions share these lists, so all operations look up the same few, which stay in

@@ -39,9 +39,11 @@ export class Transactions {
   /** Returns how long others should still wait for this member's commit whose id has this timestamp (rule 54). */
   patienceMs(timestamp: number): number {
     const { clock, health } = this.#newest();
-    const commit = [...this.#inFlight].find(({ id }) => id?.timestamp === timestamp);
-    if (commit === undefined || commit.isOver || health?.sickness !== undefined) return 0;
-    return Math.max(0, Math.floor(commit.progressedAtMs + commitStallMs - clock.monotonicMs()));
+    if (health?.sickness !== undefined) return 0;
+    for (const { id, isOver, progressedAtMs } of this.#inFlight)
+      if (id?.timestamp === timestamp && !isOver)
+        return Math.max(0, Math.floor(progressedAtMs + commitStallMs - clock.monotonicMs()));
+    return 0;
   }
 
   /** Asks the transaction's coordinator for its `patienceMs`. One that does not answer gets none. */

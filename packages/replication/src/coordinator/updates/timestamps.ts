@@ -21,32 +21,19 @@ export interface Timestamps {
  * @returns undefined if no update waits any more
  * @throws KvError if updates wait to learn what became of their tries, and no ballot can be issued to find out
  */
-export function timestampUpdates(
+export async function timestampUpdates(
   context: Context,
   updates: readonly QueuedUpdate[],
   above: Timestamp,
-): Timestamps | Promise<Timestamps | undefined> {
-  // Nearly every batch has one update, which gets its timestamp without waiting.
-  const caller = updates[0]!;
-  if (updates.length > 1 || caller.obstacle !== undefined) return timestampEach(context, updates, above);
-  const issued = issue(context, caller.request as TimestampRange, above);
-  if (!('kind' in issued) || issued.kind === 'refused') return timestampEach(context, updates, above, issued);
-  const version = versionOf(context, issued.timestamp);
-  return { steps: [{ caller, version }], first: version.timestamp, ballot: version };
-}
-
-/** @param begun is given if the batch has one update, whose timestamp has been asked for already */
-async function timestampEach(
-  context: Context,
-  updates: readonly QueuedUpdate[],
-  above: Timestamp,
-  begun?: ReturnType<typeof issue>,
 ): Promise<Timestamps | undefined> {
   const steps: Step<QueuedUpdate>[] = [];
   for (const caller of updates) {
     if (caller.obstacle !== undefined) continue;
-    const issuing =
-      begun ?? issue(context, caller.request as TimestampRange, steps.at(-1)?.version.timestamp ?? above);
+    const issuing = issue(
+      context,
+      caller.request as TimestampRange,
+      steps.at(-1)?.version.timestamp ?? above,
+    );
     const issued = 'kind' in issuing ? issuing : await issuing;
     countRefusal(context.counters, issued);
     if (issued.kind === 'issued') steps.push({ caller, version: versionOf(context, issued.timestamp) });

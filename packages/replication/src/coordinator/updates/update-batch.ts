@@ -175,8 +175,7 @@ export class UpdateBatch {
     { isFirst }: { readonly isFirst: boolean },
   ): Promise<boolean> {
     if (!this.#isAwaited()) return true;
-    const issuing = timestampUpdates(this.#ports.newest(), this.#updates, this.#above);
-    const timestamps = 'ballot' in issuing ? issuing : await issuing;
+    const timestamps = await timestampUpdates(this.#ports.newest(), this.#updates, this.#above);
     if (timestamps === undefined) return true;
     // The wait follows the timestamps, because the client's bound for them passes long before its deadline (rule 11).
     const turn = this.#ports.pacer.turnOf(this.#updates, own?.bytes.length ?? 0);
