@@ -21,7 +21,7 @@ import type { ClockOffset } from './clock-offset.js';
 import { type Answers, draftOf, noAnswers } from './draft.js';
 import { failureReply, partlyApplied, TooManyKeys } from './failures.js';
 import { type Job, timeoutMsOfAll, type Turn } from './job.js';
-import { View } from './view.js';
+import { FetchedEntries } from './fetched-entries.js';
 import { beginsWithWrite, type WriteRights } from './write-rights.js';
 
 /** Reserves the undeclared keys of a job for its batch. If another batch has one of them, it returns false, and the job queues for them. */
@@ -37,11 +37,11 @@ interface Draft extends Answers {
   readonly needs: Readonly<Record<'read' | 'write', ReadonlySet<string>>>;
 }
 
-/** Jobs on several keys that take effect atomically. They run in sequence on one view, and again if a key changes before the commit. */
+/** Jobs on several keys that take effect atomically. They run in sequence on the same entries, and again if a key changes before the commit. */
 export class Commit {
   readonly #jobs: readonly Job[];
   readonly #declared: ReadonlySet<string>;
-  readonly #view = new View();
+  readonly #fetched = new FetchedEntries();
   readonly #client: Client;
   readonly #clock: Clock;
   readonly #offset: ClockOffset;
@@ -96,7 +96,7 @@ export class Commit {
     let unchecked = [...namesOf(uses)];
     let draft: Draft | undefined;
     do {
-      const hasChanged = await this.#view.fetch(unchecked, async (key) =>
+      const hasChanged = await this.#fetched.fetch(unchecked, async (key) =>
         this.#localized(await tx.getEntry(key)),
       );
       for (const name of unchecked) checked.add(name);
@@ -108,21 +108,22 @@ export class Commit {
     const changes = new Map(draft.entries.changes);
     const unsent = [...draft.needs.write].filter((name) => !changes.has(name));
     await Promise.all(unsent.map(async (name) => this.#rights.confirm(name, this.#options().timeoutMs)));
-    for (const each of changes) write(tx, each, checked.has(each[0]) ? this.#view.get(each[0]) : undefined);
+    for (const each of changes)
+      write(tx, each, checked.has(each[0]) ? this.#fetched.get(each[0]) : undefined);
     return draft;
   }
 
   /**
-   * Runs the jobs until the view has every key that they read. After a wrong guess a script may name keys that it does not need. So these
+   * Runs the jobs until every key that they read is fetched. After a wrong guess a script may name keys that it does not need. So these
    * reads stay outside the transaction, and only the first missing key must be readable.
    */
   async #draftWithoutGuesses(keysMax: number): Promise<Draft> {
     let draft = this.#draft(this.#jobs);
     for (; draft.entries.hasGuessed; draft = this.#draft(draft.jobs)) {
       const { reads } = draft.entries;
-      const missing = [...reads].filter((name) => !this.#view.has(name));
+      const missing = [...reads].filter((name) => !this.#fetched.has(name));
       if (reads.size - missing.length > keysMax) throw new TooManyKeys();
-      await this.#view.fetch(missing, (key, name) =>
+      await this.#fetched.fetch(missing, (key, name) =>
         this.#client.getEntry(key, this.#options()).then(
           (entry) => this.#localized(entry),
           (error: unknown) => {
@@ -139,7 +140,7 @@ export class Commit {
   }
 
   #draft(jobs: readonly Job[]): Draft {
-    const entries = new Entries(this.#view);
+    const entries = new Entries(this.#fetched);
     const undeclared = new Map<Job, string[]>();
     const names = new Set(this.#declared);
     // All earlier commands of these turns' connections are answered, or are part of this draft.

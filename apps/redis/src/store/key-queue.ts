@@ -10,8 +10,8 @@ import type { Job, Sleeper } from './job.js';
 
 export interface KeyQueue extends Sleeper {
   readonly name: string;
-  /** The tickets are in the order of their numbers. */
-  waiting: Ticket[];
+  /** The jobs are in the order of their numbers. */
+  waiting: QueuedJob[];
   /** True while a batch works on the key. */
   isBusy: boolean;
   /** True if the key's latest batch was one of suspects, which are connections that the cluster has lately refused. */
@@ -20,8 +20,8 @@ export interface KeyQueue extends Sleeper {
   neededMs: number;
 }
 
-/** The place of a job in the queues of its keys. */
-export interface Ticket {
+/** A job with its place in the queues of its keys. */
+export interface QueuedJob {
   readonly job: Job;
   readonly number: number;
   /** The job queues for its undeclared keys too, once it has found one of them busy. */
@@ -37,13 +37,13 @@ export interface Ticket {
 
 /** The jobs of one batch, and the queues of their keys. */
 export interface Group {
-  readonly tickets: Ticket[];
+  readonly queuedJobs: QueuedJob[];
   readonly queues: KeyQueue[];
   jobsMax: number;
   isHurried?: boolean;
 }
 
-export function byNumber(one: Ticket, other: Ticket): number {
+export function byNumber(one: QueuedJob, other: QueuedJob): number {
   return one.number - other.number;
 }
 
@@ -54,47 +54,47 @@ export function byNumber(one: Ticket, other: Ticket): number {
  */
 export function readyGroups(
   changed: Iterable<KeyQueue>,
-  standsBack: (ticket: Ticket) => boolean,
+  standsBack: (queued: QueuedJob) => boolean,
 ): Set<Group> {
   const groups = new Map<KeyQueue, Group>();
   const blocked = new Set<KeyQueue>();
   // A job that stands back blocks its keys only for the later jobs of its own connection.
   const heldByPipeline = new Map<object, Set<KeyQueue>>();
-  for (const ticket of ticketsAround(changed)) {
-    const { queues, job } = ticket;
+  for (const queued of jobsAround(changed)) {
+    const { queues, job } = queued;
     const held = heldByPipeline.get(job.turn.pipeline);
     const isFree = !queues.some((queue) => queue.isBusy || blocked.has(queue));
-    if (isFree && (standsBack(ticket) || queues.some((queue) => held?.has(queue))))
+    if (isFree && (standsBack(queued) || queues.some((queue) => held?.has(queue))))
       heldByPipeline.set(job.turn.pipeline, addAll(held ?? new Set(), queues));
-    else if (!isFree || !join(ticket, groups)) addAll(blocked, queues);
+    else if (!isFree || !join(queued, groups)) addAll(blocked, queues);
   }
   return new Set(groups.values());
 }
 
-/** Returns the tickets that are connected with these queues, in their order. In each queue it stops at the first that has a busy key. */
-function ticketsAround(changed: Iterable<KeyQueue>): Ticket[] {
+/** Returns the jobs that are connected with these queues, in their order. In each queue it stops at the first that has a busy key. */
+function jobsAround(changed: Iterable<KeyQueue>): QueuedJob[] {
   const reached = new Set(changed);
-  const isStuck = new Map<Ticket, boolean>();
+  const isStuck = new Map<QueuedJob, boolean>();
   for (const { waiting } of reached) {
-    for (const ticket of waiting) {
-      if (!isStuck.has(ticket)) {
+    for (const queued of waiting) {
+      if (!isStuck.has(queued)) {
         isStuck.set(
-          ticket,
-          ticket.queues.some(({ isBusy }) => isBusy),
+          queued,
+          queued.queues.some(({ isBusy }) => isBusy),
         );
-        if (isStuck.get(ticket) === false) addAll(reached, ticket.queues);
+        if (isStuck.get(queued) === false) addAll(reached, queued.queues);
       }
-      if (isStuck.get(ticket) === true) break;
+      if (isStuck.get(queued) === true) break;
     }
   }
   return [...isStuck.keys()].sort(byNumber);
 }
 
-/** Unites a ticket with the groups that have its keys, unless the result would be too large. Returns whether it did. */
-function join(ticket: Ticket, groups: Map<KeyQueue, Group>): boolean {
-  const own: Group = { tickets: [ticket], queues: [], jobsMax: ticket.jobsMax };
+/** Unites a job with the groups that have its keys, unless the result would be too large. Returns whether it did. */
+function join(queued: QueuedJob, groups: Map<KeyQueue, Group>): boolean {
+  const own: Group = { queuedJobs: [queued], queues: [], jobsMax: queued.jobsMax };
   const parts = [own];
-  for (const queue of ticket.queues) {
+  for (const queue of queued.queues) {
     const group = groups.get(queue);
     if (group === undefined) own.queues.push(queue);
     else if (!parts.includes(group)) parts.push(group);
@@ -103,19 +103,19 @@ function join(ticket: Ticket, groups: Map<KeyQueue, Group>): boolean {
   for (const part of parts) {
     if (part.queues.length > largest.queues.length) largest = part;
     keys += part.queues.length;
-    jobs += part.tickets.length;
+    jobs += part.queuedJobs.length;
     jobsMax = Math.min(jobsMax, part.jobsMax);
   }
-  if (jobs > jobsMax || keys > Math.max(joinedKeysMax, largest.queues.length, ticket.queues.length))
+  if (jobs > jobsMax || keys > Math.max(joinedKeysMax, largest.queues.length, queued.queues.length))
     return false;
-  const isHurried = ticket.isHurried === true || parts.some((part) => part.isHurried);
+  const isHurried = queued.isHurried === true || parts.some((part) => part.isHurried);
   if (isHurried && keys > 1 && jobs > 1) return false;
   largest.isHurried = isHurried;
   largest.jobsMax = jobsMax;
   for (const queue of own.queues) groups.set(queue, largest);
   for (const part of parts) {
     if (part === largest) continue;
-    for (const each of part.tickets) largest.tickets.push(each);
+    for (const each of part.queuedJobs) largest.queuedJobs.push(each);
     for (const queue of part.queues) {
       largest.queues.push(queue);
       groups.set(queue, largest);

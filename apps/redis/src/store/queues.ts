@@ -7,7 +7,7 @@ import type { Claim } from './commit.js';
 import { type Answers, noAnswers } from './draft.js';
 import { failureReply, isPassing, overdue } from './failures.js';
 import { deadlineOfAll, isOverdue, type Job, type JobSink } from './job.js';
-import { byNumber, type Group, type KeyQueue, readyGroups, type Ticket } from './key-queue.js';
+import { byNumber, type Group, type KeyQueue, readyGroups, type QueuedJob } from './key-queue.js';
 
 export interface QueuesPorts extends Pick<GatewayPorts, 'clock' | 'report'> {
   /** @throws KvError */
@@ -27,7 +27,7 @@ export class Queues implements JobSink {
    */
   readonly #suspects = new Map<object, number>();
   #changed = new Set<KeyQueue>();
-  #ticketCount = 0;
+  #jobCount = 0;
 
   constructor(ports: QueuesPorts) {
     this.#ports = ports;
@@ -35,12 +35,12 @@ export class Queues implements JobSink {
 
   submit(job: Job): void {
     const queues = job.uses.map(({ key }) => this.#queueOf(nameOf(key)));
-    const ticket = { job, queues, number: this.#ticketCount++, jobsMax: Infinity };
+    const queued = { job, queues, number: this.#jobCount++, jobsMax: Infinity };
     if (queues.every(isUnused) && !isOverdue(job.turn, this.#ports.clock.monotonicMs())) {
-      void this.#run({ tickets: [ticket], queues, jobsMax: Infinity });
+      void this.#run({ queuedJobs: [queued], queues, jobsMax: Infinity });
       return;
     }
-    for (const queue of queues) queue.waiting.push(ticket);
+    for (const queue of queues) queue.waiting.push(queued);
     if (!queues.some(({ isBusy }) => isBusy)) this.#wake(queues[0]!);
   }
 
@@ -84,16 +84,16 @@ export class Queues implements JobSink {
     const changed = this.#changed;
     this.#changed = new Set();
     const monotonicMs = this.#ports.clock.monotonicMs();
-    const isPlain = (ticket: Ticket): boolean =>
-      ticket.queues.length === 1 &&
-      ticket.jobsMax === Infinity &&
-      !ticket.job.isHeld &&
-      !this.#isSuspect(ticket.job) &&
-      !lacksTime(ticket, monotonicMs);
-    // Usually the whole queue of a hot key is its next batch, which saves the search for groups.
+    const isPlain = (queued: QueuedJob): boolean =>
+      queued.queues.length === 1 &&
+      queued.jobsMax === Infinity &&
+      !queued.job.isHeld &&
+      !this.#isSuspect(queued.job) &&
+      !lacksTime(queued, monotonicMs);
+    // Usually the whole queue of a hot key is its next batch, and the search for groups would cost up to 15 % of the rate.
     for (const queue of changed) {
       if (!queue.isBusy && queue.waiting.length > 0 && queue.waiting.every(isPlain))
-        void this.#run({ tickets: queue.waiting.splice(0), queues: [queue], jobsMax: Infinity });
+        void this.#run({ queuedJobs: queue.waiting.splice(0), queues: [queue], jobsMax: Infinity });
     }
     const areSuspectsDue = this.#suspects.size > 0 && ![...changed].some((queue) => queue.servedSuspects);
     this.#startGroups(changed, areSuspectsDue, monotonicMs);
@@ -101,19 +101,19 @@ export class Queues implements JobSink {
   }
 
   #startGroups(changed: ReadonlySet<KeyQueue>, ofSuspects: boolean, monotonicMs: number): void {
-    const standsBack = (ticket: Ticket): boolean => {
-      const { job, queues } = ticket;
-      ticket.isHurried = isHurried(ticket, monotonicMs);
-      const isHeld = !job.turn.isFirst && (job.isHeld || lacksTime(ticket, monotonicMs));
+    const standsBack = (queued: QueuedJob): boolean => {
+      const { job, queues } = queued;
+      queued.isHurried = isHurried(queued, monotonicMs);
+      const isHeld = !job.turn.isFirst && (job.isHeld || lacksTime(queued, monotonicMs));
       if (isHeld) job.turn.wakeWhenFirst(queues[0]!);
       return isHeld || this.#isSuspect(job) !== ofSuspects;
     };
     for (const group of readyGroups(changed, standsBack)) {
-      if (this.#failOverdue(group.tickets, monotonicMs)) {
+      if (this.#failOverdue(group.queuedJobs, monotonicMs)) {
         for (const queue of group.queues) this.#wake(queue);
         continue;
       }
-      remove(new Set(group.tickets.sort(byNumber)), group.queues);
+      remove(new Set(group.queuedJobs.sort(byNumber)), group.queues);
       void this.#run(group);
     }
   }
@@ -123,17 +123,17 @@ export class Queues implements JobSink {
   }
 
   /**
-   * Returns whether any of the waiting tickets was overdue. A job is not refused while an earlier command of its connection may still
+   * Returns whether any of the waiting jobs was overdue. A job is not refused while an earlier command of its connection may still
    * succeed, since that gives it more time, and its reply could not be sent sooner anyway.
    */
-  #failOverdue(tickets: readonly Ticket[], monotonicMs: number): boolean {
+  #failOverdue(queuedJobs: readonly QueuedJob[], monotonicMs: number): boolean {
     const late = new Set(
-      tickets.filter((ticket) =>
-        ticket.job.turn.isFirst ? lacksTime(ticket, monotonicMs) : ticket.job.turn.deadlineMs < monotonicMs,
+      queuedJobs.filter((queued) =>
+        queued.job.turn.isFirst ? lacksTime(queued, monotonicMs) : queued.job.turn.deadlineMs < monotonicMs,
       ),
     );
     if (late.size === 0) return false;
-    const queues = new Set([...late].flatMap((ticket) => ticket.queues));
+    const queues = new Set([...late].flatMap((queued) => queued.queues));
     remove(late, queues);
     for (const queue of queues) this.#wake(queue);
     for (const { job, missed } of late) job.fail(missed?.reply ?? overdue);
@@ -141,9 +141,9 @@ export class Queues implements JobSink {
   }
 
   async #run(group: Group): Promise<void> {
-    const { tickets, queues } = group;
+    const { queuedJobs, queues } = group;
     for (const queue of queues) queue.isBusy = true;
-    const jobs = tickets.map(({ job }) => job);
+    const jobs = queuedJobs.map(({ job }) => job);
     const { clock } = this.#ports;
     const deadlineMs = deadlineOfAll(jobs);
     const beganAtMs = clock.monotonicMs();
@@ -158,10 +158,10 @@ export class Queues implements JobSink {
       if (answers.jobs.length > 0) this.#ports.onSuccess();
       if (answers.jobs.length < jobs.length) {
         const answered = new Set(answers.jobs);
-        this.#putBack(tickets.filter(({ job }) => !answered.has(job)));
+        this.#putBack(queuedJobs.filter(({ job }) => !answered.has(job)));
       }
     } catch (error) {
-      this.#fail(tickets, error, deadlineMs);
+      this.#fail(queuedJobs, error, deadlineMs);
     }
     hasEnded = true;
     pipeline.committingKeys -= committingKeys;
@@ -180,7 +180,7 @@ export class Queues implements JobSink {
     const own = new Set(group.queues.map(({ name }) => name));
     const others = names.filter((name) => !own.has(name));
     if (others.some((name) => this.#byName.get(name)?.isBusy)) {
-      group.tickets.find((each) => each.job === job)!.undeclared = names;
+      group.queuedJobs.find((each) => each.job === job)!.undeclared = names;
       return false;
     }
     for (const queue of others.map((name) => this.#queueOf(name))) {
@@ -190,46 +190,46 @@ export class Queues implements JobSink {
     return true;
   }
 
-  #putBack(tickets: readonly Ticket[]): void {
-    for (const ticket of tickets) {
-      const names = ticket.job.uses.map(({ key }) => nameOf(key)).concat(ticket.undeclared ?? []);
-      ticket.queues = names.map((name) => this.#queueOf(name));
-      for (const { waiting } of ticket.queues) waiting.push(ticket);
+  #putBack(queuedJobs: readonly QueuedJob[]): void {
+    for (const queued of queuedJobs) {
+      const names = queued.job.uses.map(({ key }) => nameOf(key)).concat(queued.undeclared ?? []);
+      queued.queues = names.map((name) => this.#queueOf(name));
+      for (const { waiting } of queued.queues) waiting.push(queued);
     }
-    for (const { waiting } of new Set(tickets.flatMap(({ queues }) => queues))) waiting.sort(byNumber);
+    for (const { waiting } of new Set(queuedJobs.flatMap(({ queues }) => queues))) waiting.sort(byNumber);
   }
 
   /** After a permanent error, such as a missing right or full memory, a batch is halved until the job that causes it is alone. */
-  #fail(tickets: readonly Ticket[], cause: unknown, deadlineMs: number): void {
+  #fail(queuedJobs: readonly QueuedJob[], cause: unknown, deadlineMs: number): void {
     if (!isKvError(cause)) this.#ports.report(cause);
     const error = isKvError(cause) ? cause : defect;
     this.#ports.onFailure(error);
     if (error.outcome !== 'unknown' && (error.code === 'overloaded' || error.code === 'timeout')) {
       const missed = { deadlineMs, reply: failureReply(error, { mayWrite: false }) };
-      for (const ticket of tickets) ticket.missed = missed;
-      this.#putBack(tickets);
+      for (const queued of queuedJobs) queued.missed = missed;
+      this.#putBack(queuedJobs);
       return;
     }
     if (error.outcome !== 'unknown' && !isPassing(error)) {
-      if (tickets.length > 1) {
-        for (const ticket of tickets) ticket.jobsMax = Math.ceil(tickets.length / 2);
-        this.#putBack(tickets);
+      if (queuedJobs.length > 1) {
+        for (const queued of queuedJobs) queued.jobsMax = Math.ceil(queuedJobs.length / 2);
+        this.#putBack(queuedJobs);
         return;
       }
-      this.#suspects.set(tickets[0]!.job.turn.pipeline, this.#ports.clock.monotonicMs());
+      this.#suspects.set(queuedJobs[0]!.job.turn.pipeline, this.#ports.clock.monotonicMs());
     }
-    for (const { job } of tickets)
+    for (const { job } of queuedJobs)
       job.fail(failureReply(error, { mayWrite: job.step.hint.kind !== 'reads' }));
   }
 }
 
-function lacksTime(ticket: Ticket, monotonicMs: number): boolean {
-  const { job, missed } = ticket;
+function lacksTime(queued: QueuedJob, monotonicMs: number): boolean {
+  const { job, missed } = queued;
   if (missed !== undefined && job.turn.deadlineMs <= missed.deadlineMs) return true;
-  return job.needsCommit ? isHurried(ticket, monotonicMs) : isOverdue(job.turn, monotonicMs);
+  return job.needsCommit ? isHurried(queued, monotonicMs) : isOverdue(job.turn, monotonicMs);
 }
 
-function isHurried({ job, queues }: Ticket, monotonicMs: number): boolean {
+function isHurried({ job, queues }: QueuedJob, monotonicMs: number): boolean {
   const { deadlineMs } = job.turn;
   return queues.some(({ neededMs }) => deadlineMs - monotonicMs < neededMs);
 }
@@ -238,8 +238,8 @@ function isUnused({ isBusy, waiting }: KeyQueue): boolean {
   return !isBusy && waiting.length === 0;
 }
 
-function remove(tickets: ReadonlySet<Ticket>, queues: Iterable<KeyQueue>): void {
-  for (const queue of queues) queue.waiting = queue.waiting.filter((ticket) => !tickets.has(ticket));
+function remove(queuedJobs: ReadonlySet<QueuedJob>, queues: Iterable<KeyQueue>): void {
+  for (const queue of queues) queue.waiting = queue.waiting.filter((queued) => !queuedJobs.has(queued));
 }
 
 const defect = new KvError('internal', 'the gateway has failed; see its log', { outcome: 'unknown' });

@@ -5,7 +5,7 @@ import { bulk } from '../resp/reply.js';
 import { type Entry, isSameVersion, storedBytesOf } from '../values/value.js';
 
 /** The stored entries that have been fetched for one commit. */
-export class View {
+export class FetchedEntries {
   readonly #entries = new Map<string, Entry | undefined>();
   #bytes = 0;
 
@@ -17,7 +17,7 @@ export class View {
     return this.#entries.get(name);
   }
 
-  /** Fetches entries, and returns whether any of them is new to the view. A key is skipped if `read` gives `unreadable`. @throws KvError */
+  /** Fetches entries, and returns whether any of them is new or has changed. A key is skipped if `read` gives `unreadable`. @throws KvError */
   async fetch(
     names: readonly string[],
     read: (key: Buffer, name: string) => Promise<Entry | undefined | 'unreadable'>,
