@@ -11,10 +11,6 @@ export class Trace {
     this.#lines = readable ? [] : undefined;
   }
 
-  get isReadable(): boolean {
-    return this.#lines !== undefined;
-  }
-
   /** Mixes a 32-bit word into the hash. */
   word(word: number): void {
     this.#low = Math.imul(this.#low ^ word, 0x01000193);
