@@ -25,3 +25,7 @@ it('counts a failed operation once, as a write and as an error', () => {
   expect(after({ replicaWrite: [2, 2], put: [1, 1] })).toMatchObject({ writes: 1, errors: 1 });
   expect(after({ ticket: [1, 1] })).toMatchObject({ writes: 1, errors: 1 });
 });
+
+it('counts a commit as a write, but not the question about its outcome', () => {
+  expect(after({ commit: [3], fence: [2, 1] })).toMatchObject({ writes: 3, errors: 0 });
+});

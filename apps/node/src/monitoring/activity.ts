@@ -17,6 +17,8 @@ const shares: Readonly<Record<string, Share>> = {
   replicaWrite: oneOfTwo,
   // The operation is counted with the write that follows the ticket. No write follows a ticket that failed.
   ticket: { succeeded: 0, failed: 1 },
+  // A fence only asks what became of a write.
+  fence: { succeeded: 0, failed: 0 },
 };
 
 const needs: Readonly<Record<string, string>> = actions;
@@ -32,7 +34,7 @@ export function activityOf(vitals: VitalsResponse): Activity {
   return {
     clock,
     reads: needing('read'),
-    writes: needing('write', 'read-write'),
+    writes: needing('write', 'read-write', 'by-key'),
     errors: total(({ errors }, { failed }) => errors * failed),
     getHits,
     getMisses,
