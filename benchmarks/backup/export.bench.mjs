@@ -1,8 +1,8 @@
 /**
- * What an export of one moment costs: its time beside that of another checkout's export, its pause, and the memory of its images.
- * Both commands run in turns against three nodes of this checkout, whose values have 100 bytes. A time is that of the whole process.
+ * What an export of one moment costs: its time, its pause, and the memory of its images.
+ * There are three nodes, and the values have 100 bytes. A time is that of the whole process.
  *
- *     node benchmarks/backup/export.bench.mjs OTHER_CHECKOUT [--keys 1000000] [--turns 3] [--per-second 5000]
+ *     node benchmarks/backup/export.bench.mjs [--keys 1000000] [--turns 3] [--per-second 5000]
  *
  * @quick --keys 20000 --turns 1 --per-second 500
  */
@@ -22,13 +22,11 @@ import {
   megabytes,
   messageOf,
   metricOfEach,
-  printRatio,
   steadyLoad,
   temporaryDirectory,
 } from '../dist/harness/index.js';
 
-const { values: options, positionals } = parseArgs({
-  allowPositionals: true,
+const { values: options } = parseArgs({
   options: {
     keys: { type: 'string', default: '1000000' },
     turns: { type: 'string', default: '3' },
@@ -36,16 +34,11 @@ const { values: options, positionals } = parseArgs({
   },
 });
 const [keys, turns, perSecond] = [options.keys, options.turns, options['per-second']].map(Number);
-if (
-  positionals.length !== 1 ||
-  ![keys / 1_000, turns, perSecond].every((n) => Number.isInteger(n) && n > 0)
-) {
-  console.error(
-    'usage: export.bench.mjs OTHER_CHECKOUT [--keys MULTIPLE_OF_1000] [--turns N] [--per-second N]',
-  );
+if (![keys / 1_000, turns, perSecond].every((n) => Number.isInteger(n) && n > 0)) {
+  console.error('usage: export.bench.mjs [--keys MULTIPLE_OF_1000] [--turns N] [--per-second N]');
   process.exit(2);
 }
-const [here, other] = [resolve(import.meta.dirname, '../..'), resolve(positionals[0])];
+const cli = resolve(import.meta.dirname, '../../apps/cli/dist/main.js');
 const file = join(temporaryDirectory(), 'backup.ndjson');
 const keyOf = (number) => `key:${number % 1_000}:${number}`;
 const value = 'v'.repeat(100);
@@ -73,19 +66,17 @@ async function compareTimes() {
   const [ofTenth] = await inTurns([() => secondsOfMoment({ ...all, count: tenth })], turns);
   const ofNone = median((await inTurns([() => secondsOfMoment(none)], turns))[0]);
   await fill(client, keys - tenth, (number) => [keyOf(tenth + number), value]);
-  const ofAll = await compareWithOther(all);
-  await compareWithOther(narrow);
+  const ofAll = await measureTimes(all);
+  await measureTimes(narrow);
   const ratioWithout = (seconds) => ((median(ofAll) - seconds) / (median(ofTenth) - seconds) / 10).toFixed(2);
   console.log(`time for each key, ${keys} keys ÷ ${tenth}: ${ratioWithout(0)}`);
   console.log(`  without the ${format(ofNone)} that an export of no keys takes: ${ratioWithout(ofNone)}`);
 }
 
-/** Returns the times of this checkout. */
-async function compareWithOther(selection) {
-  const sides = [() => secondsOfMoment(selection), () => secondsOfExport(other, selection)];
-  const times = await inTurns(sides, turns);
-  printRatio(`time for ${selection.count} of ${keys} keys ÷ the other's`, times, format);
-  return times[0];
+async function measureTimes(selection) {
+  const [times] = await inTurns([() => secondsOfMoment(selection)], turns);
+  console.log(`time for ${selection.count} of ${keys} keys: ${format(median(times))}`);
+  return times;
 }
 
 /** Half of the load are gets, and half are puts that overwrite one key after the other. */
@@ -131,22 +122,23 @@ async function measureImages(putsSoFar) {
   console.log(`  images after the export: ${await imageBytes()} bytes`);
 }
 
-function secondsOfMoment({ count, flags }) {
-  return secondsOfExport(here, { count, flags: [...flags, '--consistent'] });
-}
-
 /** Times one `kv export`, without the wait after the last moment. It throws unless the command has exported `count` keys. */
-async function secondsOfExport(root, { count, flags }) {
+async function secondsOfMoment({ count, flags }) {
   await sleep(Math.max(0, lastMomentMs + exportIntervalMs - Date.now()));
-  const words = ['export', file, ...flags, '--json', '--endpoints', cluster.endpoints.join(',')];
+  const words = [
+    'export',
+    file,
+    ...flags,
+    '--consistent',
+    '--json',
+    '--endpoints',
+    cluster.endpoints.join(','),
+  ];
   const startMs = performance.now();
-  const { stdout } = await promisify(execFile)(process.execPath, [
-    join(root, 'apps/cli/dist/main.js'),
-    ...words,
-  ]);
+  const { stdout } = await promisify(execFile)(process.execPath, [cli, ...words]);
   const { exported, moment } = JSON.parse(stdout);
   if (exported !== count) throw new Error(`kv ${words.join(' ')} printed ${stdout}`);
-  if (moment !== undefined) lastMomentMs = Date.parse(moment);
+  lastMomentMs = Date.parse(moment);
   return (performance.now() - startMs) / 1_000;
 }
 
