@@ -80,7 +80,7 @@ export function withClients(
 }
 
 /**
- * Upgrades as OPERATING.md says, without any further pause. Meanwhile clients of both releases write and
+ * Upgrades as UPGRADING.md says, without any further pause. Meanwhile clients of both releases write and
  * read: no operation may fail, no write be lost, and no member be rebuilt. Updates, watches and commits are refused while a node lacks them.
  * An export works at each stage.
  *
