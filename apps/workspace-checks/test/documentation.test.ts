@@ -19,7 +19,11 @@ const anchorsOf = (document: string): string[] =>
 
 /** Returns the cells of each row in the first table of rates. */
 const ratesIn = (text: string): string[][] =>
-  /^\| operations a second.*\n.*\n((?:\|.*\n)+)/m.exec(text)![1]!.trim().split('\n').map((row) => row.split(/ *\| */).slice(1, -1));
+  /^\| operations a second.*\n.*\n((?:\|.*\n)+)/m
+    .exec(text)![1]!
+    .trim()
+    .split('\n')
+    .map((row) => row.split(/ *\| */).slice(1, -1));
 
 describe('documentation', () => {
   it.each(documents)('%s: every link inside the project leads somewhere', (document) => {
@@ -49,7 +53,9 @@ describe('documentation', () => {
   it('gives the same headline figures in the README, at the top of BENCHMARKS, and in its sections', () => {
     const page = read('docs/BENCHMARKS.md');
     const headlines = ratesIn(page);
-    expect(headlines.map((row) => row.slice(0, -1))).toEqual(expect.arrayContaining(ratesIn(read('README.md'))));
+    expect(headlines.map((row) => row.slice(0, -1))).toEqual(
+      expect.arrayContaining(ratesIn(read('README.md'))),
+    );
     for (const row of headlines) {
       const [, heading = ''] = /^\[(.+)\]/.exec(row.at(-1)!)!;
       const section = page.split('\n## ').find((text) => text.startsWith(heading));

@@ -1,6 +1,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { copyFile, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { stripVTControlCharacters } from 'node:util';
 
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { findFreePorts } from '@kv/local-cluster';
@@ -68,9 +69,9 @@ afterAll(async () => {
   for (const cleanUp of cleanUps.reverse()) await cleanUp();
 });
 
-async function runExample(file: string, source: string): Promise<void> {
+async function runExample(file: string, source: string) {
   await writeFile(join(installation.folder, file), source);
-  await installation.run(process.execPath, [file], { KV_ENDPOINTS: cluster.endpoints, JOBS: '1' });
+  return installation.run(process.execPath, [file], { KV_ENDPOINTS: cluster.endpoints, JOBS: '1' });
 }
 
 describe('npm install kv-0.6.0.tgz in an empty folder', () => {
@@ -200,12 +201,12 @@ describe(`an install from ${isFromGit ? 'git+file:///path/to/clone' : 'the tarba
     for (const example of javascriptBlocks(readme).slice(1)) await runExample('client.mjs', example);
   });
 
-  it('runs the examples of the project’s README', async () => {
+  it('runs the examples of the project’s README, which print what their comments say', async () => {
     const examples = javascriptBlocks(await readFile(join(workspace, 'README.md'), 'utf8'));
     expect(examples.length).toBeGreaterThanOrEqual(2);
     for (const example of examples) {
-      expect(example).toMatch(/assert/);
-      await runExample('readme.mjs', example);
+      const [, printed] = /^console\.log.* \/\/ (.+)$/m.exec(example)!;
+      expect(stripVTControlCharacters(await runExample('readme.mjs', example))).toBe(`${printed}\n`);
     }
   });
 
