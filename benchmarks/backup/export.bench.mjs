@@ -63,20 +63,20 @@ try {
 async function compareTimes() {
   const tenth = keys / 10;
   await fill(client, tenth, (number) => [keyOf(number), value]);
-  const [ofTenth] = await inTurns([() => secondsOfMoment({ ...all, count: tenth })], turns);
-  const ofNone = median((await inTurns([() => secondsOfMoment(none)], turns))[0]);
+  const ofTenth = await medianSeconds({ ...all, count: tenth });
+  const ofNone = await medianSeconds(none);
   await fill(client, keys - tenth, (number) => [keyOf(tenth + number), value]);
-  const ofAll = await measureTimes(all);
-  await measureTimes(narrow);
-  const ratioWithout = (seconds) => ((median(ofAll) - seconds) / (median(ofTenth) - seconds) / 10).toFixed(2);
+  const ofAll = await medianSeconds(all);
+  console.log(`time for ${all.count} of ${keys} keys: ${format(ofAll)}`);
+  console.log(`time for ${narrow.count} of ${keys} keys: ${format(await medianSeconds(narrow))}`);
+  const ratioWithout = (seconds) => ((ofAll - seconds) / (ofTenth - seconds) / 10).toFixed(2);
   console.log(`time for each key, ${keys} keys ÷ ${tenth}: ${ratioWithout(0)}`);
   console.log(`  without the ${format(ofNone)} that an export of no keys takes: ${ratioWithout(ofNone)}`);
 }
 
-async function measureTimes(selection) {
+async function medianSeconds(selection) {
   const [times] = await inTurns([() => secondsOfMoment(selection)], turns);
-  console.log(`time for ${selection.count} of ${keys} keys: ${format(median(times))}`);
-  return times;
+  return median(times);
 }
 
 /** Half of the load are gets, and half are puts that overwrite one key after the other. */

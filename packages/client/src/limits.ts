@@ -78,10 +78,10 @@ export const windowBytesMax = 4 * 1024 * 1024;
 
 /** Congestion leaves a window this share of its size. It lasts for `congestedMs`, in which the window doubles about once. */
 export const windowCut = 3 / 4;
+export const congestedMs = 2_000;
 
 /** A node answers the first reads of transactions long after it has no room for their commits, so they widen a window by only this share. */
 export const firstReadGain = 1 / 8;
-export const congestedMs = 2_000;
 
 /** `needsDrain` is true while unsent operations have this cost. They are enough to keep a window full, and soon sent. */
 export const heldCostMax = windowFirst / 4;

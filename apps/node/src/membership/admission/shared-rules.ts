@@ -156,9 +156,9 @@ export class SharedRules {
     if (hadHomes) this.#presumeFourthLevel();
     const levelOf = ({ number }: ViewMember): number => memory.statedRules(number) ?? 0;
     this.#level = Math.min(rulesKnown, ...this.#peers().map(levelOf));
-    const older = this.#peers().filter((peer) => levelOf(peer) < ruleLevels.homes);
-    const hasHomes = older.length === 0;
+    const hasHomes = this.#level >= ruleLevels.homes;
     if (hasHomes === hadHomes) return;
+    const older = this.#peers().filter((peer) => levelOf(peer) < ruleLevels.homes);
     if (hasHomes) logger.info({}, 'homes and large commits are on: every member knows them');
     else logger.warn({}, `homes and large commits are off: an older release runs on ${idsOf(older)}`);
   }
