@@ -112,6 +112,124 @@ tests:
             exp_annotations:
               summary: 25% of the requests fail. Run kv doctor.
 
+  - name: a node refuses requests for load
+    interval: 1m
+    input_series:
+      - { series: 'kv_call_duration_seconds_count{job="kv", instance="a", service="kv"}', values: 0+100x20 }
+      - {
+          series: 'kv_call_errors_total{job="kv", instance="a", service="kv", call="put", code="overloaded"}',
+          values: 0+50x20,
+        }
+    alert_rule_test:
+      - { alertname: KvRequestsFailing, eval_time: 10m, exp_alerts: [] }
+      - { alertname: KvOverloaded, eval_time: 5m, exp_alerts: [] }
+      - alertname: KvOverloaded
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: { job: kv, severity: warning }
+            exp_annotations:
+              summary: 50% of the requests are refused for load, and have to be retried. Run kv doctor.
+
+  - name: clients get over failed calls to replicas, an old epoch, a stopping node and overtaken updates
+    interval: 1m
+    input_series:
+      - { series: 'kv_call_duration_seconds_count{job="kv", instance="a", service="kv"}', values: 0+100x20 }
+      - {
+          series: 'kv_call_errors_total{job="kv", instance="a", service="kv", call="replicaRead", code="corrupt"}',
+          values: 0+10x20,
+        }
+      - {
+          series: 'kv_call_errors_total{job="kv", instance="a", service="kv", call="replicaWrite", code="timeout"}',
+          values: 0+10x20,
+        }
+      - {
+          series: 'kv_call_errors_total{job="kv", instance="a", service="kv", call="ticket", code="unavailable"}',
+          values: 0+10x20,
+        }
+      - {
+          series: 'kv_call_errors_total{job="kv", instance="a", service="kv", call="put", code="wrong-epoch"}',
+          values: 0+10x20,
+        }
+      - {
+          series: 'kv_call_errors_total{job="kv", instance="a", service="kv", call="put", code="closed"}',
+          values: 0+10x20,
+        }
+      - {
+          series: 'kv_call_errors_total{job="kv", instance="a", service="kv", call="increment", code="unavailable"}',
+          values: 0+10x20,
+        }
+      - { series: 'kv_fences_total{job="kv", instance="a", answer="not-applied"}', values: 0+10x20 }
+    alert_rule_test:
+      - { alertname: KvRequestsFailing, eval_time: 10m, exp_alerts: [] }
+
+  - name: one node of three refuses because it is sick, and later a second one does
+    interval: 1m
+    input_series:
+      - { series: 'kv_call_duration_seconds_count{job="kv", instance="a", service="kv"}', values: 0+100x20 }
+      - { series: 'kv_call_duration_seconds_count{job="kv", instance="b", service="kv"}', values: 0+100x20 }
+      - {
+          series: 'kv_call_errors_total{job="kv", instance="a", service="kv", call="put", code="unavailable"}',
+          values: 0+50x20,
+        }
+      - {
+          series: 'kv_call_errors_total{job="kv", instance="b", service="kv", call="put", code="unavailable"}',
+          values: 0x10 50+50x9,
+        }
+      - { series: 'kv_sick{job="kv", instance="a"}', values: 1x20 }
+      - { series: 'kv_sick{job="kv", instance="b"}', values: 0x10 1x9 }
+      - { series: 'kv_sick{job="kv", instance="c"}', values: 0x20 }
+    alert_rule_test:
+      - { alertname: KvRequestsFailing, eval_time: 10m, exp_alerts: [] }
+      - alertname: KvRequestsFailing
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: { job: kv, severity: critical }
+            exp_annotations:
+              summary: 50% of the requests fail. Run kv doctor.
+
+  - name: one node of three refuses because it does not serve, and later the others lack a quorum
+    interval: 1m
+    input_series:
+      - { series: 'kv_call_duration_seconds_count{job="kv", instance="a", service="kv"}', values: 0+100x20 }
+      - { series: 'kv_call_duration_seconds_count{job="kv", instance="b", service="kv"}', values: 0+100x20 }
+      - {
+          series: 'kv_call_errors_total{job="kv", instance="a", service="kv", call="put", code="unavailable"}',
+          values: 0+50x20,
+        }
+      - {
+          series: 'kv_call_errors_total{job="kv", instance="b", service="kv", call="put", code="unavailable"}',
+          values: 0x10 50+50x9,
+        }
+      - { series: 'kv_serving{job="kv", instance="a"}', values: 0x20 }
+      - { series: 'kv_serving{job="kv", instance="b"}', values: 1x20 }
+      - { series: 'kv_serving{job="kv", instance="c"}', values: 1x20 }
+    alert_rule_test:
+      - { alertname: KvRequestsFailing, eval_time: 10m, exp_alerts: [] }
+      - alertname: KvRequestsFailing
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: { job: kv, severity: critical }
+            exp_annotations:
+              summary: 25% of the requests fail. Run kv doctor.
+
+  - name: the last node that runs is cut off, and refuses
+    interval: 1m
+    input_series:
+      - { series: 'kv_call_duration_seconds_count{job="kv", instance="a", service="kv"}', values: 0+100x20 }
+      - {
+          series: 'kv_call_errors_total{job="kv", instance="a", service="kv", call="get", code="unavailable"}',
+          values: 0+50x20,
+        }
+      - { series: 'kv_sick{job="kv", instance="a"}', values: 1x20 }
+      - { series: 'kv_serving{job="kv", instance="a"}', values: 1x20 }
+    alert_rule_test:
+      - alertname: KvRequestsFailing
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: { job: kv, severity: critical }
+            exp_annotations:
+              summary: 50% of the requests fail. Run kv doctor.
+
   - name: a tenth of the requests to one node are slow
     interval: 1m
     input_series:

@@ -52,15 +52,35 @@ groups:
         annotations:
           summary: '{{ $labels.instance }} does not reach a majority of the members. Run kv doctor.'
 
-      # The other codes are mistakes of a caller, or have alerts of their own.
+      # A node cannot see whether a retry succeeds, so this leaves out the failures that clients get over:
+      # - The other codes are retried, are mistakes of a caller, or have alerts of their own.
+      # - A client whose direct call to a replica fails asks a coordinator instead.
+      # - Clients turn away from a node that is sick or does not serve, which helps while most nodes are well.
+      # - An update that a rival write has overtaken goes on once a fence has settled its outcome.
       - alert: KvRequestsFailing
         expr: |
-          sum by (job) (rate(kv_call_errors_total{service="kv", code=~"unavailable|timeout|overloaded|corrupt|internal"}[2m]))
-            / sum by (job) (rate(kv_call_duration_seconds_count{service="kv"}[2m])) > 0.05
+          sum by (job) (
+            rate(kv_call_errors_total{service="kv", code=~"unavailable|timeout|corrupt|internal", call!~"replicaRead|replicaWrite|ticket"}[2m])
+              unless on (job, instance) (
+                (max_over_time(kv_sick[2m]) == 1 or min_over_time(kv_serving[2m]) == 0)
+                  unless on (job) avg by (job) (kv_sick == 1 or 1 - kv_serving or kv_sick) >= 0.5
+              )
+            or -rate(kv_fences_total{answer!="unknown"}[2m])
+          ) / sum by (job) (rate(kv_call_duration_seconds_count{service="kv"}[2m])) > 0.05
         for: 3m
         labels: { severity: critical }
         annotations:
           summary: '{{ $value | humanizePercentage }} of the requests fail. Run kv doctor.'
+
+      # Clients retry these refusals, and fail only if the overload outlasts their time limits.
+      - alert: KvOverloaded
+        expr: |
+          sum by (job) (rate(kv_call_errors_total{service="kv", code="overloaded"}[2m]))
+            / sum by (job) (rate(kv_call_duration_seconds_count{service="kv"}[2m])) > 0.05
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: '{{ $value | humanizePercentage }} of the requests are refused for load, and have to be retried. Run kv doctor.'
 
       - alert: KvRequestsSlow
         expr: histogram_quantile(0.99, sum by (job, instance, le) (rate(kv_call_duration_seconds_bucket{service="kv"}[5m]))) > 0.5
