@@ -17,6 +17,12 @@ export const operationIdBytes = 16;
  */
 export const readRoundsMax = 5;
 
+/**
+ * @limit The records that may wait for a node's slow disk. Beyond this its replica refuses writes as `overloaded`, and repair brings them later.
+ * @remarks It is what three coordinators may have in flight to one member, so a disk that keeps up does not reach it.
+ */
+export const unsyncedBytesMax = 96 * 1024 * 1024;
+
 /** The most records that a scan asks of one replica for one page. */
 export const scanPageRecordsMax = 512;
 

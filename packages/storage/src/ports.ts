@@ -106,4 +106,6 @@ export interface EnginePorts {
    * process should stop and be started again. Reads go on until then.
    */
   readonly onFatal?: ((error: Error) => void) | undefined;
+  /** Called when a sync of the log begins, so that the caller can time it. The promise settles when the sync ends. */
+  readonly onSync?: ((sync: Promise<void>) => void) | undefined;
 }

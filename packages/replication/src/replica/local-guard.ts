@@ -2,7 +2,7 @@ import { type ErrorCode, hasCode } from '@kv/errors';
 import { plusMs, type Timestamp, zeroTimestamp } from '@kv/hlc';
 import { type LogPosition, partitionOfHash } from '@kv/storage';
 
-import { rememberedEveryMs } from '../limits.js';
+import { rememberedEveryMs, unsyncedBytesMax } from '../limits.js';
 import { ReplicaUnreachable } from '../messages/replica.js';
 import type { Refusal, ReplyFacts } from '../messages/replies.js';
 import type { LocalReplicaPorts } from './local-ports.js';
@@ -33,6 +33,11 @@ export class LocalGuard {
 
   refusalOf(partition: number): ErrorCode | undefined {
     return this.#ports.view.owns(partition) ? undefined : 'wrong-epoch';
+  }
+
+  /** Returns `overloaded` while the disk is so far behind that this replica appends nothing more. Repair brings it the records later. */
+  get backlogRefusal(): ErrorCode | undefined {
+    return this.#ports.engine.unsyncedBytes >= unsyncedBytesMax ? 'overloaded' : undefined;
   }
 
   /** Merges another process's time into the clock (rules 1, 16). Returns `clock-drift` if that time is too far ahead. */

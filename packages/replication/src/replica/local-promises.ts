@@ -47,7 +47,9 @@ export class LocalPromises {
     const promise = engine.promises.get(held.key, held.keyHash);
     if (ballot !== undefined && this.#grants(held, promise?.ballot, ballot)) {
       const refusal =
-        this.#guard.acceptTime(ballot.timestamp) ?? engine.promises.keep(held.key, ballot, held.keyHash);
+        this.#guard.backlogRefusal ??
+        this.#guard.acceptTime(ballot.timestamp) ??
+        engine.promises.keep(held.key, ballot, held.keyHash);
       if (refusal !== undefined) {
         results.refuse(index, refusal);
         return;

@@ -1,10 +1,10 @@
 import { describe, expect, it } from '@jest/globals';
 import { createHybridLogicalClock, timestampOf, zeroTimestamp } from '@kv/hlc';
-import { type LogPosition, openEngine, partitionOfHash, type RecordView } from '@kv/storage';
+import { formatLevels, type LogPosition, openEngine, partitionOfHash, type RecordView } from '@kv/storage';
 import { createManualClock, createManualTimers } from '@kv/testing';
 
 import { at, epochMs, recordAt } from '../../test/model/core-harness.js';
-import { keyBytesMax, valueBytesMax } from '../limits.js';
+import { keyBytesMax, unsyncedBytesMax, valueBytesMax } from '../limits.js';
 import type { WriteAnswers } from '../messages/answers.js';
 import type { ReadBatch, RepairBatch, Replica } from '../messages/replica.js';
 import type { WriteAnswer } from '../messages/replies.js';
@@ -19,6 +19,7 @@ interface Overrides {
   readonly owns?: boolean;
   readonly suspect?: boolean;
   readonly admitted?: boolean;
+  readonly unsyncedBytes?: () => number;
 }
 
 /** A real engine whose syncs happen when the test says so. */
@@ -42,6 +43,7 @@ async function setUp(overrides: Overrides = {}) {
             ? Promise.resolve()
             : new Promise<void>((resolve, reject) => waiting.push({ position, resolve, reject }));
       }
+      if (name === 'unsyncedBytes') return overrides.unsyncedBytes?.() ?? 0;
       if (name === 'suspectPartitions') return suspect;
       if (name === 'persistCeiling') return (ceiling: number) => Promise.resolve(void ceilings.push(ceiling));
       const value = Reflect.get(target, name, target) as unknown;
@@ -105,6 +107,21 @@ async function isSettled(promise: Promise<unknown>): Promise<boolean> {
   for (let turn = 0; turn < 10; turn += 1) await Promise.resolve();
   return settled;
 }
+
+it('refuses writes, repairs and ballots while its disk is too far behind, and appends nothing', async () => {
+  let unsyncedBytes = unsyncedBytesMax;
+  const { replica, engine } = await setUp({ unsyncedBytes: () => unsyncedBytes });
+  await engine.raiseFormat(formatLevels.updates);
+  const { bytes: record, version } = recordAt(10);
+  const ballot = { keys: [key], wantValue: Uint8Array.of(1), at: at(0), ballots: [version], ...bounds };
+  const refusal = { kind: 'refused', code: 'overloaded' };
+  expect(await replica.write({ record, wantPrevious: false })).toMatchObject(refusal);
+  expect(await replica.repair({ record })).toMatchObject(refusal);
+  expect((await replica.readBatch(ballot)).answerAt(0)).toMatchObject(refusal);
+  expect(engine.appended).toBe(0);
+  unsyncedBytes -= 1;
+  expect(await replica.write({ record, wantPrevious: false })).toMatchObject({ kind: 'stored' });
+});
 
 describe('rule 7: a replica shows durable state only', () => {
   it('rule 7: stored, already and newer wait for the sync of what they tell', async () => {

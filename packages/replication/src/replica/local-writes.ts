@@ -59,7 +59,9 @@ export class LocalWrites {
   async #take(batch: WriteBatch | RepairBatch, arrival: Arrival): Promise<WriteAnswers> {
     startable(batch);
     const { records } = batch;
-    const { gate, isRepair, wantPrevious, expected } = arrival;
+    const { isRepair, wantPrevious, expected } = arrival;
+    const refusal = this.#guard.backlogRefusal;
+    const gate = refusal === undefined ? arrival.gate : () => refusal;
     const tellsPrevious = expected !== undefined || hasBits(wantPrevious);
     const options = { gate, isRepair, tellsPrevious, expected };
     const results = isRepair

@@ -3,6 +3,15 @@ import { createMemoryFileSystem, type MemoryFileSystem } from '@kv/testing';
 
 import { openOn, read, store } from '../../test/engine-harness.js';
 
+it('counts the bytes that are not durable yet', async () => {
+  const { engine } = await openOn(createMemoryFileSystem());
+  const position = store(engine, { key: 'k', value: 'v'.repeat(10_000), order: 1 });
+  expect(engine.unsyncedBytes).toBe(engine.liveBytes);
+  await engine.durable(position);
+  expect(engine.unsyncedBytes).toBe(0);
+  await engine.close();
+});
+
 describe('a long end of the log that was never synced', () => {
   it('survives processes killed one after the other, whatever the second was about to do', async () => {
     const fileSystem = createMemoryFileSystem();

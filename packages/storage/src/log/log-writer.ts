@@ -2,7 +2,7 @@ import type { Timestamp } from '@kv/hlc';
 
 import { writtenAtOnceBytesMax } from '../limits.js';
 import type { AppendedBatch } from '../memory/record-memory.js';
-import type { FileSystem, WritableFile } from '../ports.js';
+import type { EnginePorts, FileSystem, WritableFile } from '../ports.js';
 import { logName } from '../recovery/file-names.js';
 import { bytesOfParts } from '../system/parts.js';
 import { encodeBatchHeader, encodeFileHeader } from './frame.js';
@@ -15,6 +15,7 @@ export interface FilePlace {
   readonly partitions: number;
   /** If this is true, each batch of a log is synced as it is written. */
   readonly syncsBatches?: boolean | undefined;
+  readonly onSync?: EnginePorts['onSync'];
 }
 
 export interface NewLogFile {
@@ -33,14 +34,20 @@ export interface NewLogFile {
 export class LogWriter {
   readonly sequence: number;
   readonly #file: WritableFile;
+  readonly #onSync: FilePlace['onSync'];
   #bytes = 0;
   #nextBatch: number;
   #syncedThrough: number;
   #dirty = false;
   #syncs = 0;
 
-  private constructor(file: WritableFile, { sequence, firstBatch, continuesAfter, copied }: NewLogFile) {
+  private constructor(
+    file: WritableFile,
+    { sequence, firstBatch, continuesAfter, copied }: NewLogFile,
+    onSync: FilePlace['onSync'],
+  ) {
     this.#file = file;
+    this.#onSync = onSync;
     this.sequence = sequence;
     this.#nextBatch = firstBatch + (copied?.batches ?? 0);
     this.#syncedThrough = continuesAfter;
@@ -48,7 +55,7 @@ export class LogWriter {
 
   /** Creates the file with these batches in it; it is durable, name and all, when this resolves. */
   static async create(
-    { fileSystem, directory, partitions, syncsBatches }: FilePlace,
+    { fileSystem, directory, partitions, syncsBatches, onSync }: FilePlace,
     file: NewLogFile,
   ): Promise<LogWriter> {
     const { sequence, firstBatch, continuesAfter, copied, batches, ceiling } = file;
@@ -56,7 +63,7 @@ export class LogWriter {
       fileSystem,
       { directory, name: logName(sequence), syncsWrites: syncsBatches },
       async (created) => {
-        const log = new LogWriter(created, file);
+        const log = new LogWriter(created, file, onSync);
         const extent = log.nextBatch + batches.length - 1;
         const header = {
           kind: 'log',
@@ -120,7 +127,7 @@ export class LogWriter {
 
   async sync(): Promise<void> {
     const through = this.#nextBatch - 1;
-    if (this.#file.syncsWrites !== true) await this.#file.sync();
+    if (this.#file.syncsWrites !== true) await this.#reported(this.#file.sync());
     this.#synced(through);
   }
 
@@ -148,7 +155,13 @@ export class LogWriter {
 
   async #write(parts: readonly Uint8Array[]): Promise<void> {
     this.#dirty = true;
-    await writePartsFully(this.#file, parts, this.#bytes);
+    const written = writePartsFully(this.#file, parts, this.#bytes);
+    await (this.#file.syncsWrites === true ? this.#reported(written) : written);
     this.#bytes += bytesOfParts(parts);
+  }
+
+  #reported(sync: Promise<void>): Promise<void> {
+    this.#onSync?.(sync);
+    return sync;
   }
 }

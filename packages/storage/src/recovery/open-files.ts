@@ -145,9 +145,9 @@ function assemble(
     readonly into: EngineMemory;
   },
 ): Pick<EngineFiles, 'log' | 'checkpoints' | 'suspects' | 'recovery'> & { readonly logFiles: LogFiles } {
-  const { fileSystem, clock, timers, logger } = ports;
+  const { fileSystem, clock, timers, logger, onSync } = ports;
   const { directory, partitions, durability } = options;
-  const place = { fileSystem, directory, partitions, syncsBatches: durability === 'always' };
+  const place = { fileSystem, directory, partitions, syncsBatches: durability === 'always', onSync };
   const run = { durability, boot: ports.bootId ?? '' };
   const { lastBatch, syncedThrough: continuesAfter, logBytes: olderBytes, newestLog } = found;
   const logFiles = new LogFiles({
