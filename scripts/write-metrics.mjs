@@ -6,10 +6,11 @@ import ts from 'typescript';
 
 import { root } from './run/workspace.mjs';
 
-const { callDurations, callErrors, metricTable, metricTypeOf } = await loadMetricTable();
+const { callDurations, callErrors, syncDurations, metricTable, metricTypeOf } = await loadMetricTable();
 const metrics = [
   callDurations,
   callErrors,
+  syncDurations,
   ...Object.entries(metricTable).map(([name, [help, , ...labelNames]]) => ({
     name,
     type: metricTypeOf(name),

@@ -281,11 +281,23 @@ export const probeFailuresMax = 2;
 /** While clients report late operations, a node probes the members that share data with it at most this often. */
 export const urgentProbeIntervalMs = 100;
 
-/** A node tests its disk at most this often. It is a little less than the interval of its peers' probes, which trigger the test. */
+/** A node tests its disk this often while nothing is suspicious. */
 export const diskProbeIntervalMs = 900;
 
-/** A disk hangs if one write and its sync take longer than this. An update in flight then still ends within two seconds. */
-export const diskHangsMs = 750;
+/** @limit A sync is slow if it takes this long. A node is sick while its syncs are slow and those of a quorum of its peers are not. */
+export const slowSyncMs = 100;
+
+/** A node is sick once its syncs have been slow for this long, be it one sync or several. An update in flight then still ends within two seconds. */
+export const slowDiskToleratedMs = 750;
+
+/** A peer whose disk is slow too can still stand in for a node whose syncs take this many times as long. */
+export const slowerDiskFactor = 10;
+
+/** @limit A node that is sick because of its disk stays so until its syncs have been fast for this long. So homes do not move back and forth. */
+export const slowDiskRecoveryMs = 10_000;
+
+/** A node with a slow disk refuses the writes of a connection for this long. A client that sends more afterwards has no other node. */
+export const turnedAwayMs = 250;
 
 /** The number of voters that every member probes in every interval. A cluster has no more once its members have changed. */
 export const probedVotersMax = 5;

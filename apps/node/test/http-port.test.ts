@@ -35,6 +35,7 @@ describe('the HTTP port', () => {
         'kv_call_duration_seconds_count{service="kv",call="put"} 2',
         'kv_call_errors_total{service="kv",call="put",code="invalid-argument"} 1',
         'kv_overload_refusals_total{call="put"} 0',
+        '# TYPE kv_disk_sync_duration_seconds histogram',
         'kv_keys 1',
         'kv_sick 0',
         'kv_purged_records_total 0',

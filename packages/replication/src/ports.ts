@@ -32,10 +32,12 @@ export interface JointOwners {
 /** What probes have shown of this member and its peers. The fields are read for every operation, so they must be cheap. */
 export interface Health {
   /**
-   * A member is `cut-off` if it reaches no quorum of any partition that it owns. It is `disk-hangs` if its disk does not answer while
-   * those of its peers do.
+   * A member is `cut-off` if it reaches no quorum of any partition that it owns. It is `slow-disk` if its disk hangs or is slow, while
+   * its peers make a quorum with faster ones.
    */
-  readonly sickness: 'cut-off' | 'disk-hangs' | undefined;
+  readonly sickness: 'cut-off' | 'slow-disk' | undefined;
+  /** Returns whether a member with a slow disk should refuse this client's write. A client that has no other node waits for the disk. */
+  turnsAway(client: object): boolean;
   /** Returns whether the peer did not answer its last probe. */
   isSilent(member: number): boolean;
   /** The members that are silent or sick. They are asked last, and keep no queue of updates. */

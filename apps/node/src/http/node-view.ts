@@ -17,6 +17,10 @@ export function nodeView(surveyed: SurveyedMember): NodeView {
     partitionsLeft,
     status: status && statusView(status, surveyed),
     activity: vitals && activityOf(vitals),
+    disk:
+      vitals?.syncMs === undefined
+        ? undefined
+        : { syncMs: vitals.syncMs, isSlow: vitals.isDiskSlow === true },
   };
 }
 

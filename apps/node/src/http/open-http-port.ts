@@ -69,6 +69,7 @@ async function figuresOf(
     status: await cluster.status({}, context),
     vitals: await cluster.vitals({}, context),
     engine: parts.engine.stats(),
+    syncs: parts.syncs,
     coordinator: parts.coordinator.counters(),
     antiEntropy: parts.epochs.counters.antiEntropy,
     rebuild: parts.epochs.counters.rebuild,

@@ -14,13 +14,24 @@ export const latencyBoundsMs: readonly number[] = [
   0.1, 0.25, 0.5, 1, 2.5, 5, 10, 25, 50, 100, 250, 500, 1_000, 2_500, 5_000,
 ];
 
-/** The totals of one kind of call since the node started. */
-export interface CallTotals {
-  readonly service: 'kv' | 'cluster' | 'replica';
-  readonly name: string;
-  /** The number of calls in each bucket of `latencyBoundsMs`. One more bucket counts the calls that took longer. */
+/** A histogram of durations. */
+export interface Durations {
+  /** The count in each bucket of `latencyBoundsMs`. One more bucket counts the durations that were longer. */
   readonly latencies: Float64Array;
   sumMs: number;
+}
+
+export function countDuration(durations: Durations, durationMs: number): void {
+  let bucket = 0;
+  while (bucket < latencyBoundsMs.length && durationMs > latencyBoundsMs[bucket]!) bucket += 1;
+  durations.latencies[bucket]! += 1;
+  durations.sumMs += durationMs;
+}
+
+/** The totals of one kind of call since the node started. */
+export interface CallTotals extends Durations {
+  readonly service: 'kv' | 'cluster' | 'replica';
+  readonly name: string;
   readonly errors: Map<ErrorCode, number>;
   /** The number of calls that were refused for load. */
   refusals: number;
@@ -74,10 +85,7 @@ export class CallMeter {
   /** Counts a call that has just ended. `code` is its error, if it failed. */
   record(totals: CallTotals, call: MeteredCall, code?: ErrorCode): void {
     const durationMs = this.nowMs() - call.beganAtMs;
-    let bucket = 0;
-    while (bucket < latencyBoundsMs.length && durationMs > latencyBoundsMs[bucket]!) bucket += 1;
-    totals.latencies[bucket]! += 1;
-    totals.sumMs += durationMs;
+    countDuration(totals, durationMs);
     if (code !== undefined) totals.errors.set(code, (totals.errors.get(code) ?? 0) + 1);
     if (code === 'overloaded') this.countRefusal(totals);
     if (durationMs >= this.#slowMs) this.#logSlow(totals, call, { durationMs: Math.round(durationMs), code });

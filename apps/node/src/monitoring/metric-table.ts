@@ -6,6 +6,7 @@ import type { EngineStats } from '@kv/storage';
 
 import type { Member } from '../membership/views/members.js';
 import type { Listener } from '../transport.js';
+import type { Durations } from './call-meter.js';
 import type { ProcessMonitor } from './process-monitor.adapter.js';
 
 /** The sources of the metrics, which are read once for each scrape. */
@@ -13,6 +14,7 @@ export interface Figures {
   readonly status: StatusResponse;
   readonly vitals: VitalsResponse;
   readonly engine: EngineStats;
+  readonly syncs: Durations;
   readonly coordinator: ReturnType<Coordinator['counters']>;
   readonly antiEntropy: AntiEntropyCounters;
   readonly rebuild: RebuildCounters;
@@ -49,6 +51,13 @@ export const callErrors = {
   help: 'Counts the calls that failed.',
 } as const;
 
+export const syncDurations = {
+  name: 'kv_disk_sync_duration_seconds',
+  type: 'histogram',
+  labelNames: [],
+  help: 'The duration of each sync of the log, and of the byte that the node syncs about once a second to test its disk.',
+} as const;
+
 /** All other metrics, by name. */
 export const metricTable: Readonly<Record<string, Plain | Labelled>> = {
   kv_build_info: [
@@ -58,7 +67,7 @@ export const metricTable: Readonly<Record<string, Plain | Labelled>> = {
   ],
   kv_serving: ['1 while the node takes reads and writes, otherwise 0.', (f) => f.status.serving],
   kv_sick: [
-    '1 while the node is cut off from its peers or its disk hangs, otherwise 0.',
+    '1 while the node is cut off from its peers or its disk is far slower than theirs, otherwise 0.',
     (f) => f.status.sick,
   ],
   kv_uptime_seconds: ['The time since the node began to listen.', (f) => f.status.uptimeMs / 1_000],
@@ -125,6 +134,10 @@ export const metricTable: Readonly<Record<string, Plain | Labelled>> = {
   kv_disk_full: [
     '1 while the node refuses puts because its disk is full, otherwise 0.',
     (f) => Number(f.engine.diskFull),
+  ],
+  kv_disk_slow: [
+    '1 while the syncs of the disk take 100 ms or more, or one of them hangs, otherwise 0.',
+    (f) => f.vitals.isDiskSlow,
   ],
   kv_repair_refused_records_total: [
     'Counts the repairs that were refused because the reserve of memory or disk was used up.',

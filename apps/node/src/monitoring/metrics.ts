@@ -2,8 +2,15 @@
 import { type Metric, Registry } from 'prom-client';
 
 import type { Timers } from '../ports.js';
-import { type CallTotals, latencyBoundsMs } from './call-meter.js';
-import { callDurations, callErrors, type Figures, metricTable, metricTypeOf } from './metric-table.js';
+import { type CallTotals, type Durations, latencyBoundsMs } from './call-meter.js';
+import {
+  callDurations,
+  callErrors,
+  type Figures,
+  metricTable,
+  metricTypeOf,
+  syncDurations,
+} from './metric-table.js';
 
 export const metricsContentType = Registry.PROMETHEUS_CONTENT_TYPE;
 
@@ -31,7 +38,7 @@ export async function formatMetrics(
   const durations = await step(() => durationsOf(calls));
   const texts = [
     await step(() => textOf([durations])),
-    await step(() => textOf([errorsOf(calls), ...familiesOf(figures)])),
+    await step(() => textOf([errorsOf(calls), syncsOf(figures), ...familiesOf(figures)])),
   ];
   return step(() => texts.join('\n'));
 }
@@ -44,21 +51,27 @@ function textOf(families: readonly Family[]): Promise<string> {
 }
 
 function durationsOf(calls: readonly CallTotals[]): Family {
-  const { name } = callDurations;
-  const values = calls.flatMap(({ service, name: call, latencies, sumMs }) => {
-    let count = 0;
-    const buckets = Array.from(latencies, (inBucket, index) => {
-      count += inBucket;
-      return { metricName: `${name}_bucket`, labels: { service, call, le: bounds[index] }, value: count };
-    });
-    const labels = { service, call };
-    return [
-      ...buckets,
-      { metricName: `${name}_sum`, labels, value: sumMs / 1_000 },
-      { metricName: `${name}_count`, labels, value: count },
-    ];
-  });
+  const values = calls.flatMap((totals) =>
+    histogramOf(callDurations.name, totals, { service: totals.service, call: totals.name }),
+  );
   return { ...callDurations, values };
+}
+
+function syncsOf({ syncs }: Figures): Family {
+  return { ...syncDurations, values: histogramOf(syncDurations.name, syncs, {}) };
+}
+
+function histogramOf(name: string, { latencies, sumMs }: Durations, labels: object): Family['values'] {
+  let count = 0;
+  const buckets = Array.from(latencies, (inBucket, index) => {
+    count += inBucket;
+    return { metricName: `${name}_bucket`, labels: { ...labels, le: bounds[index] }, value: count };
+  });
+  return [
+    ...buckets,
+    { metricName: `${name}_sum`, labels, value: sumMs / 1_000 },
+    { metricName: `${name}_count`, labels, value: count },
+  ];
 }
 
 const bounds = [...latencyBoundsMs.map((boundMs) => boundMs / 1_000), '+Inf'];

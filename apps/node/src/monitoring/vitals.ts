@@ -22,6 +22,9 @@ export function vitalsOf({ parts, members, security, meter, loopDelay }: VitalsS
   return {
     clock: parts.clockFence.verdict(),
     eventLoopDelayMs: loopDelay?.currentMs() ?? 0,
+    syncMs: parts.health.disk?.syncMs,
+    isDiskSlow: parts.health.disk?.isSlow,
+    sickness: parts.health.sickness,
     membersDown: members().flatMap(({ id, state }) => (state === 'down' ? [id] : [])),
     operations: ofClients.map((totals) => ({
       name: totals.name,

@@ -15,6 +15,7 @@ import { memberNumberOf, type NodeIdentity } from '../membership/identity/node-f
 import { dataDirectoryFailure, openDataDirectory } from '../membership/identity/open-data-directory.js';
 import { writeViewFile } from '../membership/views/view-file.js';
 import { ViewKeeper } from '../membership/views/view-keeper.js';
+import { SyncMeter } from '../monitoring/sync-meter.js';
 import { defaults, memoryDirectory, type NodeOptions } from '../options.js';
 import type { NodePorts } from '../ports.js';
 import type { NodeComposition } from '../simulator-hooks.js';
@@ -24,6 +25,7 @@ import type { Teardown } from './teardown.js';
 export interface Stores {
   readonly identity: NodeIdentity;
   readonly engine: StorageEngine;
+  readonly syncs: SyncMeter;
   readonly views: ViewKeeper;
   readonly membership: MembershipStatus;
 }
@@ -46,12 +48,17 @@ export async function openStores(
   });
   teardown.defer(() => directory.release());
   const { identity } = directory;
-  const opened = await openStorage(options, ports, {
-    directory: directory.engineDirectory,
-    partitions: identity.partitions,
-    retainTombstones: composition.retainTombstones ?? true,
-    reserves,
-  });
+  const syncs = new SyncMeter(ports.clock);
+  const opened = await openStorage(
+    options,
+    { ...ports, syncs },
+    {
+      directory: directory.engineDirectory,
+      partitions: identity.partitions,
+      retainTombstones: composition.retainTombstones ?? true,
+      reserves,
+    },
+  );
   teardown.defer(() => opened.close());
   const engine = composition.engine?.(opened) ?? opened;
   const memory = await openMemberMemory(place, { ...ports, fileSystem });
@@ -74,7 +81,7 @@ export async function openStores(
     { engine, memory, logger },
   );
   await views.markDoubtful({ wasAdmitted: membership.wasAdmitted() });
-  return { identity, engine, views, membership };
+  return { identity, engine, syncs, views, membership };
 }
 
 function reservesOf(
@@ -88,7 +95,7 @@ function reservesOf(
 
 async function openStorage(
   options: NodeOptions,
-  { fileSystem, clock, timers, bootId, logger, onFatal }: NodePorts,
+  { fileSystem, clock, timers, bootId, logger, onFatal, syncs }: NodePorts & Pick<Stores, 'syncs'>,
   place: Pick<EngineOptions, 'directory' | 'partitions' | 'retainTombstones' | 'reserves'>,
 ): Promise<StorageEngine> {
   try {
@@ -101,7 +108,7 @@ async function openStorage(
         memoryBytesMax: options.memoryBytesMax,
         damage: 'rebuild',
       },
-      { fileSystem, clock, timers, bootId, logger, onFatal },
+      { fileSystem, clock, timers, bootId, logger, onFatal, onSync: (sync) => syncs.time(sync) },
     );
   } catch (error) {
     throw dataDirectoryFailure(options.dataDirectory, error);

@@ -54,6 +54,8 @@ export interface NodeStatus {
   readonly version: string;
   readonly uptimeMs: number;
   readonly serving: boolean;
+  /** Whether the node is cut off from its peers, or its disk is far slower than theirs. Nodes before release 0.4 do not report it. */
+  readonly sick?: boolean | undefined;
   /** When the node syncs its log: `always`, `interval` or `os`. */
   readonly durability: string;
   /** The number of keys, not counting tombstones. */

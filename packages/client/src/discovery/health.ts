@@ -12,7 +12,7 @@ import type { CallOptions, ClientConnection } from '../transport/transport.js';
 
 export interface Health {
   readonly isServing: boolean;
-  /** The node is cut off from its peers, or its disk hangs. */
+  /** The node is cut off from its peers, or its disk is slow or hangs. */
   readonly isSick: boolean;
   /** Is false for a node that was removed, and only waits until the members know that. */
   readonly isMember: boolean;

@@ -102,7 +102,8 @@ export class NodeChecks {
       );
       queue.heardAtMs = clock.monotonicMs();
       if (serving) timestamps.observe(serverTime, queue.heardAtMs, beganAtMs);
-      if (sick === true) this.#leave(contact, 'the node is cut off from its peers, or its disk hangs');
+      if (sick === true)
+        this.#leave(contact, 'the node is cut off from its peers, or its disk is slow or hangs');
       if (probe) this.onAnswer(contact, beganAtMs);
     } catch {
       if (this.#isClosed || queue.heardAtMs > beganAtMs) return;

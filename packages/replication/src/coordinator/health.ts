@@ -9,12 +9,21 @@ export function checkCanRead(context: Context, level: ConsistencyLevel, key?: Ui
   if (context.health?.sickness === 'cut-off') checkOwners(context, { level, key, isWrite: false });
 }
 
-/** @throws KvError `unavailable`, not applied, if this node is cut off from the owners or its disk hangs */
-export function checkCanWrite(context: Context, level: ConsistencyLevel, key: Uint8Array): void {
-  const sickness = context.health?.sickness;
-  if (sickness === 'cut-off') checkOwners(context, { level, key, isWrite: true });
-  else if (sickness === 'disk-hangs')
-    throw new KvError('unavailable', "this node's disk does not answer; nothing was written", {
+/**
+ * @param client is left out if the caller always has another way, as a member that forwards an update has
+ * @throws KvError `unavailable`, not applied, if this node is cut off from the owners or its disk is slow
+ */
+export function checkCanWrite(
+  context: Context,
+  level: ConsistencyLevel,
+  key: Uint8Array,
+  client?: object,
+): void {
+  const { health } = context;
+  if (health?.sickness === undefined) return;
+  if (health.sickness === 'cut-off') checkOwners(context, { level, key, isWrite: true });
+  else if (client === undefined || health.turnsAway(client))
+    throw new KvError('unavailable', "this node's disk is slow or does not answer; nothing was written", {
       outcome: 'not-applied',
     });
 }

@@ -77,13 +77,13 @@ export function createSubmissions(current: () => Batcher, transactions: Transact
   const fences = new Fences(() => current().context);
   const write = (checked: CheckedWrite, options: CallOptions, caller: Caller<WriteResult>) => {
     const batcher = current();
-    checkCanWrite(batcher.context, checked.consistency, checked.key);
+    checkCanWrite(batcher.context, checked.consistency, checked.key, options.client);
     return started(new Write(batcher, checked, options, caller));
   };
   /** @throws KvError unless this node can take an update of the key now */
-  const updating = (key: Uint8Array): Context => {
+  const updating = (key: Uint8Array, { client }: CallOptions): Context => {
     const context = offering(current().context, 'updates');
-    checkCanWrite(context, 'quorum', key);
+    checkCanWrite(context, 'quorum', key, client);
     return context;
   };
   return {
@@ -98,28 +98,28 @@ export function createSubmissions(current: () => Batcher, transactions: Transact
     delete: checked((request, options, caller) => write(checkWrite(request), options, caller)),
     reserve: checked((request, options, caller) => {
       const checked = checkReservation(request);
-      checkCanWrite(current().context, 'quorum', checked.key);
+      checkCanWrite(current().context, 'quorum', checked.key, options.client);
       return started(new Reservation(current(), checked, options, caller));
     }),
     update: checked((request, options, caller) => {
       const checked = checkUpdate(request, 'client');
-      return updating(checked.key).updates.submit(checked, options, caller);
+      return updating(checked.key, options).updates.submit(checked, options, caller);
     }),
     set: checked(({ value, ...rest }, options, caller) => {
       const request = { ...rest, consistency: 'quorum' } as const;
       const checked = value === undefined ? checkWrite(request) : checkPut({ ...request, value });
-      return queueWrite(updating(checked.key), { write: checked, sent: [] }, options, caller);
+      return queueWrite(updating(checked.key, options), { write: checked, sent: [] }, options, caller);
     }),
     commit: checked((request, options, caller) => {
       const checked = checkCommit(request);
       const context = offering(current().context, 'transactions');
       checkAllMembersTake(checked, context);
-      for (const { key } of checked.keys) checkCanWrite(context, 'quorum', key);
+      for (const { key } of checked.keys) checkCanWrite(context, 'quorum', key, options.client);
       return transactions.commit(checked, options, caller);
     }),
     fence: checked((request, options, caller) => {
       const checked = checkFence(request);
-      updating(checked.key);
+      updating(checked.key, options);
       return fences.submit(checked, options, caller);
     }),
     forwarded: checked((request, options, caller) => {

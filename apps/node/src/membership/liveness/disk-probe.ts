@@ -1,90 +1,121 @@
 /**
- * Finds out whether the data directory's disk hangs. A busy node learns that from its log. An idle node would learn it only from the write
- * of a client, which would then wait, so it writes one byte to a file of its own about once a second.
+ * Measures how long the data directory's disk takes to sync. An idle node would learn that only from the write of a client, which would then
+ * wait. So about once a second a test syncs one byte in a file of its own. It also waits for the log's sync, if one is in flight.
  */
-import type { FileSystem, StorageEngine, WritableFile } from '@kv/storage';
+import type { FileSystem, WritableFile } from '@kv/storage';
 
-import { diskHangsMs, diskProbeIntervalMs } from '../../limits.js';
+import { diskProbeIntervalMs, slowDiskToleratedMs, slowSyncMs } from '../../limits.js';
+import type { SyncMeter } from '../../monitoring/sync-meter.js';
 import type { Clock, Timers } from '../../ports.js';
 
 export interface DiskProbePorts {
-  readonly engine: Pick<StorageEngine, 'appended' | 'durable' | 'isDurable'>;
+  readonly syncs: Pick<SyncMeter, 'latest' | 'time'>;
   readonly fileSystem: Pick<FileSystem, 'create'>;
   readonly clock: Clock;
   readonly timers: Timers;
-  /** Called when `hangs` has changed. */
+  /** Called when a test ends, and now and then while it waits. */
   readonly onChange: () => void;
 }
 
 export const diskProbeFileName = 'disk-probe';
 
 /**
- * `diskHangsMs` passes in this many timers, one after the other, so a long turn of the event loop counts as only one step. A write and
- * its sync take several turns. With a single timer, a node that is short of CPU time would blame its disk.
+ * A test counts its time in timers that run one after the other, so a long turn of the event loop counts as only one step. A write and its
+ * sync take up to three turns. By the clock alone, a node that is short of CPU time would blame its disk.
  */
-const waitSteps = 10;
+const stepMsAfter = (waitedMs: number): number => (waitedMs < 150 ? 15 : 75);
 
 export class DiskProbe {
-  hangs = false;
   readonly #directory: string;
   readonly #ports: DiskProbePorts;
   #file: WritableFile | undefined;
-  #writtenAtMs = -Infinity;
-  #running: { readonly beganAtMs: number; readonly done: Promise<void> } | undefined;
+  #running: Promise<void> | undefined;
+  /** The time that the running test has taken so far. */
+  #waitedMs = 0;
+  #lastTestMs = 0;
+  /** The total time of the finished tests since the last fast one. */
+  #slowTestsMs = 0;
+  #cancelPause: () => void;
   #isClosed = false;
 
   constructor(directory: string, ports: DiskProbePorts) {
     this.#directory = directory;
     this.#ports = ports;
+    this.#cancelPause = ports.timers.after(diskProbeIntervalMs, () => this.probe());
   }
 
-  /** The disk is half way to counting as hung. */
+  /** The time that the latest test took, or that the running one has taken if that is longer. */
+  get syncMs(): number {
+    return Math.max(this.#lastTestMs, this.#waitedMs);
+  }
+
+  /** The time that tests have waited for the disk since the last fast one. */
+  get slowForMs(): number {
+    return this.syncMs < slowSyncMs ? 0 : this.#slowTestsMs + this.#waitedMs;
+  }
+
+  /** Is true after half the tolerated time, so that peers whose disks became slow together hear it before their own verdicts. */
   get isSlow(): boolean {
-    const { beganAtMs = Infinity } = this.#running ?? {};
-    return this.#ports.clock.monotonicMs() - beganAtMs >= diskHangsMs / 2;
+    return this.slowForMs >= slowDiskToleratedMs / 2;
   }
 
-  /** Begins a probe, unless one is in flight or there is nothing to learn. */
+  get hangs(): boolean {
+    return this.#waitedMs >= slowDiskToleratedMs;
+  }
+
+  /** Begins a test now, unless one is in flight. */
   probe(): void {
     if (this.#running !== undefined || this.#isClosed) return;
-    const { engine, clock } = this.#ports;
-    const beganAtMs = clock.monotonicMs();
-    if (beganAtMs - this.#writtenAtMs >= diskProbeIntervalMs) {
-      this.#writtenAtMs = beganAtMs;
-      this.#running = { beganAtMs, done: this.#await(this.#write()) };
-    } else if (!engine.isDurable(engine.appended))
-      this.#running = { beganAtMs, done: this.#await(engine.durable(engine.appended)) };
+    this.#cancelPause();
+    this.#running = this.#test();
   }
 
   async close(): Promise<void> {
     this.#isClosed = true;
-    await this.#running?.done;
+    this.#cancelPause();
+    await this.#running;
     await this.#file?.close().catch(() => undefined);
   }
 
-  async #await(work: Promise<void>): Promise<void> {
-    let cancelTimer = (): void => undefined;
-    const wait = (steps: number): void => {
-      if (steps === 0) this.#conclude(true);
-      else cancelTimer = this.#ports.timers.after(diskHangsMs / waitSteps, () => wait(steps - 1));
-    };
-    wait(waitSteps);
-    // A disk that fails or is full has answered. The engine reports that itself.
-    await work.catch(() => undefined);
-    cancelTimer();
+  async #test(): Promise<void> {
+    const { syncs, timers, onChange } = this.#ports;
+    const logSync = syncs.latest;
+    syncs.time(this.#write());
+    await this.#count(Promise.all([logSync, syncs.latest]));
+    this.#lastTestMs = this.#waitedMs;
+    this.#slowTestsMs = this.#waitedMs < slowSyncMs ? 0 : this.#slowTestsMs + this.#waitedMs;
+    this.#waitedMs = 0;
     this.#running = undefined;
-    if (this.hangs) this.#conclude(false);
+    if (this.#isClosed) return;
+    // One slow sync means little, so further tests follow at once until it is clear whether the disk is slow.
+    const pauseMs = this.slowForMs > 0 && !this.isSlow ? 0 : diskProbeIntervalMs;
+    this.#cancelPause = timers.after(pauseMs, () => this.probe());
+    onChange();
+  }
+
+  /** Adds the time to `#waitedMs` until the work is done. */
+  async #count(work: Promise<unknown>): Promise<void> {
+    const { clock, timers, onChange } = this.#ports;
+    let stepBeganAtMs = 0;
+    let cancelStep = (): void => undefined;
+    const step = (): void => {
+      stepBeganAtMs = clock.monotonicMs();
+      cancelStep = timers.after(stepMsAfter(this.#waitedMs), () => {
+        this.#waitedMs += stepMsAfter(this.#waitedMs);
+        step();
+        onChange();
+      });
+    };
+    step();
+    await work;
+    cancelStep();
+    this.#waitedMs += Math.min(clock.monotonicMs() - stepBeganAtMs, stepMsAfter(this.#waitedMs));
   }
 
   async #write(): Promise<void> {
     this.#file ??= await this.#ports.fileSystem.create(`${this.#directory}/${diskProbeFileName}`);
     await this.#file.write(newline, 0);
     await this.#file.sync();
-  }
-
-  #conclude(hangs: boolean): void {
-    this.hangs = hangs;
-    this.#ports.onChange();
   }
 }
 

@@ -5,11 +5,12 @@
 import { majorityOf, ownerLists, type View } from '@kv/membership';
 import { type Health, ReplicaUnreachable } from '@kv/replication';
 
-import { urgentProbeIntervalMs } from '../../limits.js';
+import { turnedAwayMs, urgentProbeIntervalMs } from '../../limits.js';
 import type { Clock, Logger } from '../../ports.js';
 import type { ViewKeeper } from '../views/view-keeper.js';
 import { DiskProbe, type DiskProbePorts } from './disk-probe.js';
-import type { PeerStates } from './peer-state.js';
+import { DiskVerdict } from './disk-verdict.js';
+import type { PeerState, PeerStates } from './peer-state.js';
 
 export interface HealthMonitorPorts extends Omit<DiskProbePorts, 'onChange'> {
   readonly views: Pick<ViewKeeper, 'self' | 'view' | 'listen'>;
@@ -24,14 +25,19 @@ export interface HealthMonitorPorts extends Omit<DiskProbePorts, 'onChange'> {
 export interface HealthReport {
   readonly isSick?: boolean | undefined;
   readonly isDiskSlow?: boolean | undefined;
+  /** Releases before 0.7 do not report this. */
+  readonly syncMs?: number | undefined;
 }
 
 export class HealthMonitor implements Health {
   sickness: Health['sickness'] = undefined;
   /** This verdict is a set beside the peers' records, because it may hold this member, and every read asks whether it is empty. */
   readonly avoided = new Set<number>();
+  readonly disk: DiskProbe | undefined;
   readonly #ports: HealthMonitorPorts;
-  readonly #disk: DiskProbe | undefined;
+  readonly #diskVerdict = new DiskVerdict();
+  /** When each client was first refused during the present sickness. */
+  #turnedAwayAtMs = new WeakMap<object, number>();
   /** The replica sets to which this member belongs. */
   #ownSets: readonly (readonly number[])[] = [];
   /** For each member, the functions that give up the calls which wait for it. */
@@ -43,7 +49,7 @@ export class HealthMonitor implements Health {
   constructor(directory: string | undefined, ports: HealthMonitorPorts) {
     this.#ports = ports;
     if (directory !== undefined)
-      this.#disk = new DiskProbe(directory, { ...ports, onChange: () => this.#judge() });
+      this.disk = new DiskProbe(directory, { ...ports, onChange: () => this.#judge() });
     this.#follow(ports.views.view);
     ports.views.listen({ onView: (view) => this.#follow(view) });
   }
@@ -52,18 +58,36 @@ export class HealthMonitor implements Health {
     return this.#ports.peerStates.of(member).isSilent;
   }
 
-  /** Answers the probe of a peer. These probes also set the pace of the disk's probe. */
-  report(): HealthReport {
-    this.#disk?.probe();
-    return { isSick: this.sickness !== undefined, isDiskSlow: this.#disk?.isSlow };
+  /** Is true while this member needs fresh figures of its peers' disks, to decide whether it is sick. */
+  get comparesDisks(): boolean {
+    return this.#diskVerdict.isComparing;
   }
 
-  answered(member: number, { isSick, isDiskSlow }: HealthReport): void {
+  turnsAway(client: object): boolean {
+    const nowMs = this.#ports.clock.monotonicMs();
+    const firstAtMs = this.#turnedAwayAtMs.get(client) ?? nowMs;
+    this.#turnedAwayAtMs.set(client, firstAtMs);
+    return nowMs - firstAtMs < turnedAwayMs || this.disk?.hangs === true;
+  }
+
+  /** Answers the probe of a peer. */
+  report({ testsDisk }: { readonly testsDisk?: boolean | undefined }): HealthReport {
+    const { disk } = this;
+    if (testsDisk === true) disk?.probe();
+    return {
+      isSick: this.sickness !== undefined,
+      isDiskSlow: disk?.isSlow,
+      syncMs: Math.round(disk?.syncMs ?? 0),
+    };
+  }
+
+  answered(member: number, { isSick, isDiskSlow, syncMs }: HealthReport): void {
     const state = this.#ports.peerStates.of(member);
     state.answeredAtMs = this.#ports.clock.monotonicMs();
     state.isSilent = false;
     state.isDiskSlow = isDiskSlow === true;
-    if (isSick === true) this.#avoid(member, 'it says that it is cut off or that its disk hangs');
+    state.syncMs = syncMs ?? (state.isDiskSlow ? Infinity : 0);
+    if (isSick === true) this.#avoid(member, 'it says that it is cut off or that its disk is slow');
     else this.avoided.delete(member);
     this.#judge();
   }
@@ -97,7 +121,7 @@ export class HealthMonitor implements Health {
     const peers = new Set([...this.#ownSets.flat(), ...this.#calls.keys()]);
     peers.delete(views.self);
     for (const member of peers) this.#probePeer(member);
-    if (peers.size > 0) this.#disk?.probe();
+    this.disk?.probe();
   }
 
   /** Settles as the call does, but rejects with `ReplicaUnreachable` as soon as a probe times out, or shows that the member is sick. */
@@ -117,7 +141,7 @@ export class HealthMonitor implements Health {
 
   async close(): Promise<void> {
     this.#probedAtMs = Infinity;
-    await this.#disk?.close();
+    await this.disk?.close();
   }
 
   #avoid(member: number, reason: string): void {
@@ -141,29 +165,40 @@ export class HealthMonitor implements Health {
   #judge(): void {
     const { views, logger } = this.#ports;
     const sickness = this.#diagnose();
+    if (this.comparesDisks) {
+      this.disk?.probe();
+      this.probeNow();
+    }
     if (sickness === this.sickness) return;
     this.sickness = sickness;
-    if (sickness === 'disk-hangs') {
+    const facts = { syncMs: Math.round(this.disk?.syncMs ?? 0) };
+    if (sickness === 'slow-disk') {
       this.avoided.add(views.self);
-      logger.warn({}, 'the disk does not answer: writes are refused until it does');
-    } else if (this.avoided.delete(views.self) && this.#disk?.hangs === false)
-      logger.info({}, 'the disk answers again');
+      this.#turnedAwayAtMs = new WeakMap();
+      logger.warn(facts, 'the disk does not answer in time: writes are left to the other nodes');
+    } else if (this.avoided.delete(views.self)) {
+      if (this.disk?.isSlow === false) logger.info(facts, 'the disk answers again');
+      else logger.warn(facts, 'the other nodes cannot stand in: writes wait for the slow disk');
+    }
   }
 
   #diagnose(): Health['sickness'] {
-    const { views, peerStates } = this.#ports;
+    const { views, peerStates, clock } = this.#ports;
     const sets = this.#ownSets;
     const hasQuorum = (owners: readonly number[], counts: (member: number) => boolean): boolean =>
       owners.filter(counts).length >= majorityOf(owners);
-    // A node that is starting has not met its peers yet. That is no sickness, and it does not serve anyway.
     const hasMet = (member: number): boolean =>
       member === views.self || peerStates.of(member).answeredAtMs > -Infinity;
-    if (!sets.some((owners) => hasQuorum(owners, hasMet))) return undefined;
-    if (!sets.some((owners) => hasQuorum(owners, (member) => !this.isSilent(member)))) return 'cut-off';
-    if (this.#disk?.hangs !== true) return undefined;
-    // If the others cannot do without this member, as when shared storage stalls, waiting for the disk is the best that a caller can do.
-    const standsIn = (member: number): boolean =>
-      member !== views.self && !this.isSilent(member) && !peerStates.of(member).isDiskSlow;
-    return sets.every((owners) => hasQuorum(owners, standsIn)) ? 'disk-hangs' : undefined;
+    // A node that is starting has not met its peers yet. That is no sickness, and it does not serve anyway.
+    const hasStarted = sets.some((owners) => hasQuorum(owners, hasMet));
+    const arePeersQuorum = (counts: (peer: PeerState) => boolean): boolean => {
+      const standsIn = (member: number): boolean =>
+        member !== views.self && hasMet(member) && !this.isSilent(member) && counts(peerStates.of(member));
+      return hasStarted && sets.every((owners) => hasQuorum(owners, standsIn));
+    };
+    if (this.disk !== undefined) this.#diskVerdict.judge(this.disk, arePeersQuorum, clock.monotonicMs());
+    if (this.#diskVerdict.isSick) return 'slow-disk';
+    const isReached = sets.some((owners) => hasQuorum(owners, (member) => !this.isSilent(member)));
+    return hasStarted && !isReached ? 'cut-off' : undefined;
   }
 }

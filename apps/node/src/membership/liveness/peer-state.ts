@@ -22,6 +22,8 @@ export class PeerState {
   hasBeenUp = false;
   hasCalled = false;
   isDiskSlow = false;
+  /** How long the peer's latest test of its disk took. */
+  syncMs = 0;
   /** Since its last probe the peer was restarted, was missed by another member, or was forwarded an update. */
   isInDoubt = false;
   /** The length of this member's log that the peer accepted last. */

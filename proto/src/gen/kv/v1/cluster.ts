@@ -110,7 +110,7 @@ export interface StatusResponse {
     | undefined;
   /** Puts are refused because the disk is full. */
   diskFull: boolean;
-  /** The node is cut off from its peers, or its disk hangs. It refuses what it cannot do, so send operations to another node. */
+  /** The node is cut off from its peers, or its disk hangs or is far slower than theirs. It refuses what it cannot do, so send operations to another node. */
   sick?: boolean | undefined;
   purging:
     | Purging

@@ -44,7 +44,19 @@ export interface VitalsResponse {
     | number
     | undefined;
   /** The gets that found no value. */
-  getMisses?: number | undefined;
+  getMisses?:
+    | number
+    | undefined;
+  /** How long the node's latest test of its disk took, or has taken so far. Absent if the node has no data directory. */
+  syncMs?:
+    | number
+    | undefined;
+  /** The latest tests of the disk were all slow, or one of them hangs. */
+  isDiskSlow?:
+    | boolean
+    | undefined;
+  /** Why StatusResponse.sick is set: "cut-off" or "slow-disk". */
+  sickness?: string | undefined;
 }
 
 export interface OperationTotals {
@@ -150,6 +162,9 @@ class VitalsResponseFields implements VitalsResponse {
   updatesRefusal: VitalsResponse["updatesRefusal"] = undefined;
   getHits: VitalsResponse["getHits"] = undefined;
   getMisses: VitalsResponse["getMisses"] = undefined;
+  syncMs: VitalsResponse["syncMs"] = undefined;
+  isDiskSlow: VitalsResponse["isDiskSlow"] = undefined;
+  sickness: VitalsResponse["sickness"] = undefined;
 }
 
 function createBaseVitalsResponse(): VitalsResponse {
@@ -195,6 +210,15 @@ export const VitalsResponse = {
     }
     if (message.getMisses !== undefined) {
       writer.uint32(96).uint64(message.getMisses);
+    }
+    if (message.syncMs !== undefined) {
+      writer.uint32(105).double(message.syncMs);
+    }
+    if (message.isDiskSlow !== undefined) {
+      writer.uint32(112).bool(message.isDiskSlow);
+    }
+    if (message.sickness !== undefined) {
+      writer.uint32(122).string(message.sickness);
     }
     return writer;
   },
@@ -300,6 +324,27 @@ export const VitalsResponse = {
 
           message.getMisses = longToNumber(reader.uint64() as Long);
           continue;
+        case 13:
+          if (tag !== 105) {
+            break;
+          }
+
+          message.syncMs = reader.double();
+          continue;
+        case 14:
+          if (tag !== 112) {
+            break;
+          }
+
+          message.isDiskSlow = reader.bool();
+          continue;
+        case 15:
+          if (tag !== 122) {
+            break;
+          }
+
+          message.sickness = reader.string();
+          continue;
       }
       if ((tag & 7) === 4 || tag === 0) {
         break;
@@ -328,6 +373,9 @@ export const VitalsResponse = {
     message.updatesRefusal = object.updatesRefusal ?? undefined;
     message.getHits = object.getHits ?? undefined;
     message.getMisses = object.getMisses ?? undefined;
+    message.syncMs = object.syncMs ?? undefined;
+    message.isDiskSlow = object.isDiskSlow ?? undefined;
+    message.sickness = object.sickness ?? undefined;
     return message;
   },
 };

@@ -280,7 +280,11 @@ export interface PingRequest {
   /** How often the sender's address has changed. */
   moves: number;
   /** As in PingResponse. */
-  areUpdatesAllowed?: boolean | undefined;
+  areUpdatesAllowed?:
+    | boolean
+    | undefined;
+  /** The sender's disk is slow. The receiver tests its own at once, and a later answer tells the result. */
+  testsDisk?: boolean | undefined;
 }
 
 export interface PingResponse {
@@ -319,7 +323,7 @@ export interface PingResponse {
   isSick?:
     | boolean
     | undefined;
-  /** The receiver has been waiting for its disk for a while, so it could not stand in for a member whose disk hangs. */
+  /** The receiver has been waiting for its disk for a while, in one sync or in several slow ones. */
   isDiskSlow?:
     | boolean
     | undefined;
@@ -328,7 +332,11 @@ export interface PingResponse {
     | boolean
     | undefined;
   /** Every member's last statement names the fourth level. The sender believes this of the members that it has never heard. */
-  isAtFourthLevel?: boolean | undefined;
+  isAtFourthLevel?:
+    | boolean
+    | undefined;
+  /** As in kv.v1.VitalsResponse, but rounded. */
+  syncMs?: number | undefined;
 }
 
 export interface DigestRequest {
@@ -2163,6 +2171,7 @@ class PingRequestFields implements PingRequest {
   wasAdmitted: PingRequest["wasAdmitted"] = false;
   moves: PingRequest["moves"] = 0;
   areUpdatesAllowed: PingRequest["areUpdatesAllowed"] = undefined;
+  testsDisk: PingRequest["testsDisk"] = undefined;
 }
 
 function createBasePingRequest(): PingRequest {
@@ -2191,6 +2200,9 @@ export const PingRequest = {
     }
     if (message.areUpdatesAllowed !== undefined) {
       writer.uint32(56).bool(message.areUpdatesAllowed);
+    }
+    if (message.testsDisk !== undefined) {
+      writer.uint32(64).bool(message.testsDisk);
     }
     return writer;
   },
@@ -2251,6 +2263,13 @@ export const PingRequest = {
 
           message.areUpdatesAllowed = reader.bool();
           continue;
+        case 8:
+          if (tag !== 64) {
+            break;
+          }
+
+          message.testsDisk = reader.bool();
+          continue;
       }
       if ((tag & 7) === 4 || tag === 0) {
         break;
@@ -2276,6 +2295,7 @@ export const PingRequest = {
     message.wasAdmitted = object.wasAdmitted ?? false;
     message.moves = object.moves ?? 0;
     message.areUpdatesAllowed = object.areUpdatesAllowed ?? undefined;
+    message.testsDisk = object.testsDisk ?? undefined;
     return message;
   },
 };
@@ -2298,6 +2318,7 @@ class PingResponseFields implements PingResponse {
   isDiskSlow: PingResponse["isDiskSlow"] = undefined;
   areTransactionsAllowed: PingResponse["areTransactionsAllowed"] = undefined;
   isAtFourthLevel: PingResponse["isAtFourthLevel"] = undefined;
+  syncMs: PingResponse["syncMs"] = undefined;
 }
 
 function createBasePingResponse(): PingResponse {
@@ -2358,6 +2379,9 @@ export const PingResponse = {
     }
     if (message.isAtFourthLevel !== undefined) {
       writer.uint32(136).bool(message.isAtFourthLevel);
+    }
+    if (message.syncMs !== undefined) {
+      writer.uint32(144).uint32(message.syncMs);
     }
     return writer;
   },
@@ -2498,6 +2522,13 @@ export const PingResponse = {
 
           message.isAtFourthLevel = reader.bool();
           continue;
+        case 18:
+          if (tag !== 144) {
+            break;
+          }
+
+          message.syncMs = reader.uint32();
+          continue;
       }
       if ((tag & 7) === 4 || tag === 0) {
         break;
@@ -2533,6 +2564,7 @@ export const PingResponse = {
     message.isDiskSlow = object.isDiskSlow ?? undefined;
     message.areTransactionsAllowed = object.areTransactionsAllowed ?? undefined;
     message.isAtFourthLevel = object.isAtFourthLevel ?? undefined;
+    message.syncMs = object.syncMs ?? undefined;
     return message;
   },
 };
