@@ -230,6 +230,26 @@ tests:
             exp_annotations:
               summary: 50% of the requests fail. Run kv doctor.
 
+  - name: one disk hangs, one is slow on average, and one was slow for a minute
+    interval: 1m
+    input_series:
+      - { series: 'kv_disk_slow{job="kv", instance="a"}', values: 1x20 }
+      - { series: 'kv_disk_sync_duration_seconds_sum{job="kv", instance="b"}', values: 0+30x20 }
+      - { series: 'kv_disk_sync_duration_seconds_count{job="kv", instance="b"}', values: 0+200x20 }
+      - { series: 'kv_disk_slow{job="kv", instance="c"}', values: 0x7 1 0x11 }
+      - { series: 'kv_disk_sync_duration_seconds_sum{job="kv", instance="c"}', values: 0+2x20 }
+      - { series: 'kv_disk_sync_duration_seconds_count{job="kv", instance="c"}', values: 0+200x20 }
+    alert_rule_test:
+      - alertname: KvDiskSlow
+        eval_time: 10m
+        exp_alerts:
+          - exp_labels: { job: kv, instance: a, severity: warning }
+            exp_annotations:
+              summary: The disk of a is slow or hangs. Check whether its volume is throttled, and run kv doctor.
+          - exp_labels: { job: kv, instance: b, severity: warning }
+            exp_annotations:
+              summary: The disk of b is slow or hangs. Check whether its volume is throttled, and run kv doctor.
+
   - name: a tenth of the requests to one node are slow
     interval: 1m
     input_series:

@@ -128,6 +128,16 @@ groups:
         annotations:
           summary: '{{ $labels.instance }} refuses puts, because its disk is full. Enlarge the disk.'
 
+      # The histogram alone would miss a disk that hangs, because a sync counts only when it ends.
+      - alert: KvDiskSlow
+        expr: |
+          avg_over_time(kv_disk_slow[2m]) > 0.5
+            or rate(kv_disk_sync_duration_seconds_sum[2m]) / rate(kv_disk_sync_duration_seconds_count[2m]) > 0.1
+        for: 3m
+        labels: { severity: warning }
+        annotations:
+          summary: 'The disk of {{ $labels.instance }} is slow or hangs. Check whether its volume is throttled, and run kv doctor.'
+
       - alert: KvRepairsRefused
         expr: increase(kv_repair_refused_records_total[10m]) > 0
         labels: { severity: critical }

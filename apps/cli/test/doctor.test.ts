@@ -57,6 +57,20 @@ describe('kv doctor', () => {
   it.each<[Symptom, number, string]>([
     [{}, 0, 'nothing is wrong'],
     [{ serving: false }, 3, 'node2 does not serve'],
+    [{ sick: true, sickness: 'cut-off' }, 3, 'node2 is sick, because it is cut off from its peers\n'],
+    [{ sick: true }, 3, 'node2 is sick, because it is cut off from its peers or its disk hangs'],
+    [
+      { sick: true, sickness: 'slow-disk', isDiskSlow: true, syncMs: 150.4 },
+      3,
+      'node2 is sick, because its disk is slow: a sync takes 150 ms',
+    ],
+    [
+      { sick: true, sickness: 'slow-disk', syncMs: 1 },
+      3,
+      'node2 is sick, because its disk was slow a moment ago',
+    ],
+    [{ isDiskSlow: true, syncMs: 500 }, 3, 'the disk of node2 is slow: a sync takes 500 ms'],
+    [{ isDiskSlow: false, syncMs: 120 }, 0, 'nothing is wrong'],
     [{ clock: 'jumped' }, 3, 'clock of node2 has jumped'],
     [{ serverTimeMs: nowMs - 300 }, 0, 'at least 300 ms apart'],
     [{ memoryBytes: 90 }, 0, 'warning: node2 uses 90 B'],

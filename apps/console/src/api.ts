@@ -37,10 +37,13 @@ export interface NodeView {
   readonly status?: StatusView | undefined;
   /** The activity is undefined if the node does not answer or is of an earlier release. */
   readonly activity?: Activity | undefined;
+  /** The disk is undefined if the node does not answer, has no data directory, or is of an earlier release. */
+  readonly disk?: { readonly syncMs: number; readonly isSlow: boolean } | undefined;
 }
 
 export interface StatusView {
   readonly serving: boolean;
+  readonly sick?: boolean | undefined;
   readonly version: string;
   readonly uptimeMs: number;
   readonly keys: number;

@@ -28,6 +28,7 @@ export function NodeTable({ overview, ring }: Cluster) {
               <th class="number">Keys</th>
               <th class="number">Tombstones</th>
               <th>Memory</th>
+              <th class="number">Disk sync</th>
               <th>Clock</th>
               <th>Up for</th>
               <th>Version</th>
@@ -42,11 +43,7 @@ export function NodeTable({ overview, ring }: Cluster) {
                 </th>
                 <td class={stateOf(node).tone}>{stateOf(node).text}</td>
                 <td class="number">{formatCount(owned.get(node.number) ?? 0)}</td>
-                {node.status === undefined ? (
-                  <td colSpan={6} />
-                ) : (
-                  <Figures status={node.status} clock={node.activity?.clock ?? 'ok'} />
-                )}
+                {node.status === undefined ? <td colSpan={7} /> : <Figures {...node} status={node.status} />}
               </tr>
             ))}
           </tbody>
@@ -69,7 +66,8 @@ export function fillOf({ status, number }: NodeView): string {
   return status === undefined ? 'var(--bad)' : colorOf(number);
 }
 
-function Figures({ status, clock }: { readonly status: StatusView; readonly clock: string }) {
+function Figures({ status, activity, disk }: NodeView & { readonly status: StatusView }) {
+  const clock = activity?.clock ?? 'ok';
   const { memoryBytes, memoryBytesMax, clockOffsetMs, leadMs } = status;
   const offset =
     Math.abs(clockOffsetMs) < 5
@@ -89,6 +87,9 @@ function Figures({ status, clock }: { readonly status: StatusView; readonly cloc
           optimum={0}
         />
       </td>
+      <td class={disk?.isSlow === true ? 'number bad' : 'number'}>
+        {disk && (disk.syncMs < 10 ? `${disk.syncMs.toFixed(1)} ms` : formatDuration(disk.syncMs))}
+      </td>
       <td class={clock === 'ok' ? '' : 'bad'}>
         {clock === 'ok' ? offset : clock}
         {leadMs > 0 && <small class="muted">time leads by {formatDuration(leadMs)}</small>}
@@ -99,12 +100,15 @@ function Figures({ status, clock }: { readonly status: StatusView; readonly cloc
   );
 }
 
-function stateOf({ status, activity, role, partitionsLeft = 0 }: NodeView): {
+function stateOf({ status, activity, disk, role, partitionsLeft = 0 }: NodeView): {
   readonly tone: string;
   readonly text: string;
 } {
   if (status === undefined) return { tone: 'bad', text: 'down' };
   if (!status.serving) return { tone: 'bad', text: 'not serving' };
+  const slowDisk = disk?.isSlow === true;
+  if (status.sick === true) return { tone: 'bad', text: slowDisk ? 'sick: slow disk' : 'sick' };
+  if (slowDisk) return { tone: 'bad', text: 'slow disk' };
   const leftMs = status.merging?.leftMs;
   const time = leftMs === undefined ? '' : `, about ${formatDuration(leftMs)} left`;
   if (partitionsLeft > 0)

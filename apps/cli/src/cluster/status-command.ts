@@ -136,8 +136,8 @@ function rowOf(answer: Answer): (string | number)[] {
   ];
 }
 
-function stateOf({ serving, damagedPartitions, leadMs = 0 }: NodeStatus): string {
-  const state = serving ? 'serving' : 'not serving';
+function stateOf({ serving, sick, damagedPartitions, leadMs = 0 }: NodeStatus): string {
+  const state = serving ? `serving${sick === true ? ', but sick' : ''}` : 'not serving';
   const damage = damagedPartitions.length === 0 ? [] : [`${damagedPartitions.length} partitions damaged`];
   const lead = leadMs === 0 ? [] : [`time leads by ${formatDuration(leadMs)}`];
   return [state, ...damage, ...lead].join(', ');

@@ -23,6 +23,7 @@ export function* nodeFindings({ status, vitals }: Examined): Generator<Finding> 
       'It waits for a majority of the members, in a new cluster for all, or for its clock. See its log.',
     );
   }
+  yield* sicknessFindings(status, vitals);
   yield* memoryFindings(status);
   if (status.diskFull === true) {
     yield problem(
@@ -64,6 +65,33 @@ export function* nodeFindings({ status, vitals }: Examined): Generator<Finding> 
     );
   }
   yield* securityFindings(status, vitals);
+}
+
+function* sicknessFindings({ id, sick }: NodeStatus, vitals: NodeVitals | undefined): Generator<Finding> {
+  const { sickness, isDiskSlow = false, syncMs = 0 } = vitals ?? {};
+  const slowness = `a sync takes ${Math.round(syncMs)} ms or more`;
+  const diskAdvice = 'Check whether the volume is throttled, failing, or busy with other work.';
+  if (sickness === 'slow-disk') {
+    yield problem(
+      isDiskSlow
+        ? `${id} is sick, because its disk is slow: ${slowness}`
+        : `${id} is sick, because its disk was slow a moment ago`,
+      `The other nodes stand in for it until the disk has been fast for ten seconds. ${diskAdvice}`,
+    );
+    return;
+  }
+  if (sick === true) {
+    // Nodes before release 0.7 do not tell the reason.
+    yield problem(
+      `${id} is sick, because it is cut off from its peers${sickness === undefined ? ' or its disk hangs' : ''}`,
+      'It refuses what it cannot do, and clients turn to other nodes. See its log.',
+    );
+  }
+  if (isDiskSlow)
+    yield problem(
+      `the disk of ${id} is slow: ${slowness}`,
+      `Writes wait for it, and may time out. ${diskAdvice}`,
+    );
 }
 
 /** A cache that has keys left to evict is meant to be full, so it is reported only at the limit itself. */
