@@ -79,6 +79,7 @@ export const longTests = [
   'packages/simulator/test/same-modules.test.ts',
   'packages/simulator/test/scenarios.test.ts',
   'packages/simulator/test/sick-nodes.test.ts',
+  'packages/simulator/test/slow-disks.test.ts',
   'packages/simulator/test/sleep.test.ts',
   'packages/simulator/test/stuck-operations.test.ts',
   'packages/simulator/test/watchdog.test.ts',

@@ -9,7 +9,7 @@ const freeBytesMin = 2 * 1024 ** 3;
 
 /**
  * Creates a stage whose directories are in memory, if the machine has room there. It is for tests in which no update may fail. Other
- * tests can stall the disk, and a node whose disk hangs is rightly taken for sick (rule 59).
+ * tests can stall the disk, and a node whose disk is slow is rightly taken for sick (rule 59).
  */
 export function createMemoryStage(): Stage {
   const stage = createStage();

@@ -8,6 +8,8 @@ const faults: Record<string, (surroundings: Surroundings, index: number) => unkn
   frozen: ({ nodes }, index) => nodes[index]!.pause(14_000),
   'cut off': ({ partition }, index) => partition([ids[index]!], ids.toSpliced(index, 1)),
   'waiting for its disk': ({ nodes }, index) => nodes[index]!.hangDisk(14_000),
+  'slow to sync by 150 ms': ({ nodes }, index) => nodes[index]!.slowDisk(150),
+  'slow to sync by 500 ms': ({ nodes }, index) => nodes[index]!.slowDisk(500),
 };
 
 const keys = Array.from({ length: 12 }, (_, index) => `key${index}`);

@@ -18,6 +18,8 @@ import type { FoundRecord } from './record-scan.js';
 export interface DiskTrouble {
   /** Every operation takes this many times as long. */
   slowFactor: number;
+  /** Every sync takes this much longer, as on a throttled volume. */
+  syncDelayMs: number;
   /** Operations of these kinds fail with this code. */
   readonly failing: Map<FileOperationKind, string>;
   /** Nothing completes before this virtual time. */
@@ -56,6 +58,7 @@ interface PendingWrite {
 export class SimulatedDisk {
   readonly trouble: DiskTrouble = {
     slowFactor: 1,
+    syncDelayMs: 0,
     failing: new Map(),
     stalledUntilMs: 0,
     stalledSyncsUntilMs: 0,
@@ -222,9 +225,10 @@ export class SimulatedDisk {
     act: () => Promise<Result>,
   ): Promise<Result> {
     const { world, random } = this.#ports;
-    const { slowFactor, failing } = this.trouble;
+    const { slowFactor, syncDelayMs, failing } = this.trouble;
     const [leastMs, variesMs] = durations[kind] ?? otherDuration;
-    const takesMs = (leastMs + random.float() * variesMs) * slowFactor;
+    const takesMs =
+      (leastMs + random.float() * variesMs) * slowFactor + (kind.startsWith('sync') ? syncDelayMs : 0);
     const delayMs = Math.max(takesMs, this.#stalledUntilMs(kind) - world.nowMs);
     return new Promise((resolve, reject) => {
       world.post(delayMs, { process, label: labels.disk }, () => {

@@ -35,7 +35,8 @@ export interface SimulateOptions<Result> {
 export interface Surroundings {
   readonly nodes: readonly SimulatedNode[];
   /**
-   * Creates a real `KvClient` on a simulated machine of its own. It is closed when the scenario ends.
+   * Creates a real `KvClient` on a simulated machine of its own. It is closed when the scenario ends. Its endpoints are
+   * the nodes with these `ids`, or all nodes.
    *
    * @example
    * const kv = client({ valueEncoding: 'json' });
@@ -43,6 +44,7 @@ export interface Surroundings {
    */
   readonly client: <K extends AnyEncoding = 'utf8', V extends AnyEncoding = 'utf8'>(
     options?: KvClientOptions<K, V>,
+    ids?: readonly string[],
   ) => KvClient<K, V>;
   /**
    * Resolves after this many milliseconds of virtual time. Use it instead of `setTimeout`.
@@ -160,8 +162,10 @@ function surroundingsOf(
     nodes: createSimulatedNodes(machines),
     client: <K extends AnyEncoding = 'utf8', V extends AnyEncoding = 'utf8'>(
       options: KvClientOptions<K, V> = {},
+      ids?: readonly string[],
     ) => {
-      const client = connectClient({ seed: plan.seed, number: clients.length }, cluster, options);
+      const listed = { ...cluster, machines: machines.filter(({ id }) => ids?.includes(id) !== false) };
+      const client = connectClient({ seed: plan.seed, number: clients.length }, listed, options);
       clients.push(client);
       return client;
     },

@@ -22,6 +22,8 @@ export interface SimulatedNode {
   pause(ms: number): void;
   /** Stalls all new disk operations for this many milliseconds. The process keeps running. */
   hangDisk(ms: number): void;
+  /** Makes every sync of the disk take this many milliseconds longer, until it is called with 0. */
+  slowDisk(syncMs: number): void;
   /** Sets the wall clock forward by this many milliseconds, or back if the number is negative. */
   jumpClock(ms: number): void;
 }
@@ -48,6 +50,9 @@ export function createSimulatedNodes(machines: readonly Machine[]): SimulatedNod
     },
     pause: (ms) => machine.pause(ms),
     hangDisk: (ms) => machine.disk.hang(ms),
+    slowDisk: (syncMs) => {
+      machine.disk.trouble.syncDelayMs = syncMs;
+    },
     jumpClock: (ms) => machine.clock.jump(ms),
   }));
 }

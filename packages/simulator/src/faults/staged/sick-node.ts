@@ -42,6 +42,11 @@ export const sicknesses = {
   'deaf to its peers': ({ stage, sick, peers }) => stage.cutOneWay(peers, [sick]),
   'deaf to everybody': ({ stage, sick, everybody }) => stage.cutOneWay(everybody, [sick]),
   'waiting for its disk': ({ sick, sickMs }) => sick.disk.hang(sickMs),
+  'slow to sync': ({ stage, sick }) => stage.slowSyncs(sick, stage.pick([150, 150, 250, 500, 700, 1_500])!),
+  'slow to sync beside disks of 10 ms': ({ stage, sick, peers }) => {
+    stage.slowSyncs(sick, stage.pick([150, 500])!);
+    for (const peer of peers) stage.slowSyncs(peer, 9);
+  },
 } satisfies Record<string, (scene: Scene) => unknown>;
 
 export function sickenNodeBriefly(stage: Stage): Promise<Undo> {

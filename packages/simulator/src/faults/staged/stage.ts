@@ -200,6 +200,13 @@ export class Stage {
     });
   }
 
+  slowSyncs({ disk: { trouble } }: Machine, byMs: number): Undo {
+    trouble.syncDelayMs += byMs;
+    return this.#lasts(() => {
+      trouble.syncDelayMs -= byMs;
+    });
+  }
+
   /** Fills the machine's disk. The node then refuses writes and repairs, but serves reads. */
   fill(machine: Machine): Undo {
     machine.disk.limit(0);
