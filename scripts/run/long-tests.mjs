@@ -28,6 +28,7 @@ export const longTests = [
   'packages/ring/src/claim-groups.test.ts',
   'packages/ring/test/changes.test.ts',
   'packages/storage/src/memory/segmented-memory.test.ts',
+  'packages/storage/test/container-lock.test.ts',
   'packages/storage/test/crash-evidence.test.ts',
   'packages/storage/test/crash.test.ts',
   'packages/storage/test/directory-lock.test.ts',

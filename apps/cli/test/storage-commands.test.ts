@@ -49,7 +49,8 @@ async function filled({ crashed = false } = {}): Promise<void> {
   await store.put('a', 'two');
   await store.put('short', 'lived', { ttlMs: 1 });
   const copy = join(folder, 'copy');
-  if (crashed) await cp(directory, copy, { recursive: true });
+  // `cp` throws on the lock's socket.
+  if (crashed) await cp(directory, copy, { recursive: true, filter: (path) => !path.includes('LOCK.held-') });
   await store.close();
   if (crashed) directory = copy;
   await new Promise((resolve) => setTimeout(resolve, 5));

@@ -18,7 +18,7 @@ export async function inspectFiles(
 ): Promise<FileInspection[]> {
   const files: FileInspection[] = [];
   for (const name of names) {
-    // This file is empty, and Windows lets nobody open it while it is held.
+    // A kernel lock has no content. On Linux it is a socket, and Windows lets nobody open it while it is held.
     if (name.startsWith(kernelLockPrefix)) continue;
     const role = roleOf(name, manifest);
     const file = role === 'log' ? dataFileOf(name) : undefined;

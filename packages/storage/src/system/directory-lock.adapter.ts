@@ -1,24 +1,27 @@
 import { randomBytes, randomInt } from 'node:crypto';
-import { open, readdir, readFile, rename, unlink } from 'node:fs/promises';
+import { type FileHandle, open, readdir, rename, unlink } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { performance } from 'node:perf_hooks';
 
 import { KvError } from '@kv/errors';
 
-import { isMissing, isOutOfDescriptors } from './file-errors.js';
+import { isDiskFull, isMissing, isOutOfDescriptors, isSystemError } from './file-errors.js';
 import {
   isKernelLockHeld,
   type OpenLocked,
   systemOpenLocked,
   takeKernelLock,
 } from './kernel-lock.adapter.js';
-import type { DirectoryLock } from '../ports.js';
+import { type LockSockets, systemLockSockets } from './lock-socket.adapter.js';
+import type { DirectoryLock, Logger } from '../ports.js';
 import {
   type Liveness,
+  linuxBoot,
   livenessOf,
   type OwnerIdentity,
   ownIdentity,
   type ProcessPorts,
+  sharesProcessIds,
   systemProcesses,
 } from './process-identity.adapter.js';
 import { kernelLockPrefix } from '../recovery/file-names.js';
@@ -26,6 +29,13 @@ import { pause } from './system-ports.adapter.js';
 
 export interface LockPorts extends ProcessPorts {
   readonly openLocked: OpenLocked | undefined;
+  readonly sockets?: LockSockets | undefined;
+  /** Without a logger, a warning goes to `process.emitWarning`. */
+  readonly logger?: Logger | undefined;
+}
+
+export function systemLockPorts(): LockPorts {
+  return { ...systemProcesses(), openLocked: systemOpenLocked(), sockets: systemLockSockets() };
 }
 
 /**
@@ -40,23 +50,25 @@ export interface LockPorts extends ProcessPorts {
  * announce themselves at the same time, at least one sees the other, so never more than one is
  * past this point; only there may an announcement become `LOCK`, in place of a dead owner's.
  *
- * On macOS and Windows the owner also holds a kernel lock on `LOCK.held-<random>`, which shows whether it
- * lives. That is a file of its own, because older releases must be able to read `LOCK`. An owner that
- * is not known to be dead keeps the directory.
+ * A process id means nothing in another container. So before it announces itself, a process also takes a
+ * kernel lock named `LOCK.held-<random>`, which shows whether it lives: a listening socket on Linux, and a
+ * locked file on macOS and Windows. No name is used twice, so nobody has to replace a dead owner's kernel
+ * lock. An owner that is not known to be dead keeps the directory.
  *
- * It does not hold between machines, or containers with process ids of their own, that share a directory.
+ * The lock does not hold between machines that share a directory.
  */
-export async function lockDirectory(
-  directory: string,
-  ports: LockPorts = { ...systemProcesses(), openLocked: systemOpenLocked() },
-): Promise<DirectoryLock> {
+export async function lockDirectory(directory: string, ports = systemLockPorts()): Promise<DirectoryLock> {
   const identity = await ownIdentity(ports);
   const token = randomBytes(8).toString('hex');
+  const heldPath = kernelLockPath(directory, token);
   let unlock: (() => void) | undefined;
   try {
-    unlock = ports.openLocked && takeKernelLock(kernelLockPath(directory, token), ports.openLocked);
+    unlock = ports.openLocked && takeKernelLock(heldPath, ports.openLocked);
     const owner: Owner = { ...identity, token, hasKernelLock: unlock !== undefined };
-    await contend({ directory, owner, ports });
+    const socket = ports.sockets && (await listenIfPossible(heldPath, ports.sockets));
+    unlock ??= socket?.close;
+    await contend({ directory, owner: { ...owner, hasSocket: socket?.close !== undefined }, ports });
+    if (socket?.failure !== undefined) warnOfNoSocket(directory, socket.failure, ports);
   } catch (error) {
     unlock?.();
     await withdraw(announcementPath(directory, token), token);
@@ -68,10 +80,10 @@ export async function lockDirectory(
       // A second release must not close a descriptor whose number has been reused.
       if (isReleased) return;
       isReleased = true;
-      const isRemoved = await removeOwnLock(directory, token);
+      const isFree = await removeOwnLock(directory, token, ports);
       unlock?.();
       // If `LOCK` stays, the free kernel lock shows the next process that its owner has left.
-      if (isRemoved) await remove(kernelLockPath(directory, token));
+      if (isFree) await remove(heldPath);
     },
   };
 }
@@ -79,7 +91,10 @@ export async function lockDirectory(
 interface Owner extends OwnerIdentity {
   /** Tells two locks of one process apart. */
   readonly token: string;
+  /** The owner holds the locked file of macOS and Windows. */
   readonly hasKernelLock: boolean;
+  /** The owner made a socket beside this very file, and since the last boot. This is false for a copy of the file. */
+  readonly hasSocket?: boolean;
 }
 
 interface Contender {
@@ -89,8 +104,33 @@ interface Contender {
 }
 
 const lockName = 'LOCK';
+const announcementName = /^LOCK\.(\d+)\.([0-9a-f]{16})$/;
 const attemptsMax = 200;
 const pausePerTryMax = 10;
+const listenAttemptsMax = 3;
+
+async function listenIfPossible(
+  path: string,
+  sockets: LockSockets,
+): Promise<{ readonly close?: () => void; readonly failure?: Error }> {
+  for (let attempt = 1; ; attempt += 1) {
+    try {
+      return { close: await sockets.listen(path) };
+    } catch (error) {
+      // These shortages pass, so they are no reason to do without the socket for as long as the store is open.
+      if (isOutOfDescriptors(error) || isDiskFull(error)) throw error;
+      // An owner that is closing may have taken the unfinished socket for a dead one, and removed it.
+      if (!isMissing(error) || attempt === listenAttemptsMax) return { failure: error as Error };
+    }
+  }
+}
+
+function warnOfNoSocket(directory: string, failure: Error, { logger }: LockPorts): void {
+  const message = `the lock of ${directory} cannot keep other containers out, because no socket can be made there: never let two containers use this directory at once, or move it to a local file system`;
+  if (logger === undefined)
+    process.emitWarning(message, { code: 'KV_LOCK_WITHOUT_SOCKET', detail: failure.message });
+  else logger.warn({ err: failure }, message);
+}
 
 async function contend(contender: Contender): Promise<void> {
   for (let attempt = 1; ; attempt += 1) {
@@ -110,16 +150,16 @@ async function contend(contender: Contender): Promise<void> {
 
 /** @returns the path of a rival's announcement, or undefined once the lock is taken */
 async function tryLock(contender: Contender): Promise<string | undefined> {
-  const { directory, owner } = contender;
+  const { directory, owner, ports } = contender;
   const announcement = announcementPath(directory, owner.token);
   try {
     // Write it inside the `try`: an announcement that a full disk left empty would block this
     // process's next attempt.
-    await writeDurably(announcement, formatOwner(contender));
+    await announce(announcement, contender);
     const rival = await findRival(contender);
     if (rival !== undefined) return rival;
     const path = join(directory, lockName);
-    const present = await readOwner(path);
+    const present = await readOwner(path, ports);
     if (present !== undefined) await refuseUnlessDead(present, contender);
     // The announcement's content is already on the disk, so a LOCK is never half written.
     await rename(announcement, path);
@@ -130,24 +170,35 @@ async function tryLock(contender: Contender): Promise<string | undefined> {
   }
 }
 
-/**
- * Outside of Windows, older releases take an empty start time for that of a dead process. So it is left
- * out, which makes them refuse the directory.
- */
-function formatOwner({ owner, ports }: Contender): string {
-  const isLeftOut = owner.startedAt === '' && ports.platform !== 'win32';
-  return JSON.stringify(isLeftOut ? { ...owner, startedAt: undefined } : owner);
+async function announce(path: string, { owner: { hasSocket, ...owner }, ports }: Contender): Promise<void> {
+  // Outside of Windows, older releases take an empty start time for that of a dead process. So it is left
+  // out, which makes them refuse the directory.
+  const startedAt = owner.startedAt === '' && ports.platform !== 'win32' ? undefined : owner.startedAt;
+  const file = await open(path, 'w', 0o600);
+  try {
+    const socketBeside = hasSocket === true ? await fileIdOf(file, ports) : undefined;
+    await file.writeFile(JSON.stringify({ ...owner, startedAt, socketBeside }));
+    await file.sync();
+  } finally {
+    await file.close();
+  }
+}
+
+/** Returns an id that survives a rename, but neither a copy nor a reboot. Inode numbers alone are reused. */
+async function fileIdOf(file: FileHandle, ports: LockPorts): Promise<string> {
+  const { ino, birthtimeNs } = await file.stat({ bigint: true });
+  return `${await linuxBoot(ports)} ${ino} ${birthtimeNs}`;
 }
 
 async function findRival(contender: Contender): Promise<string | undefined> {
-  const { directory, owner } = contender;
+  const { directory, owner, ports } = contender;
   for (const name of await readdir(directory)) {
-    const [, pid, token] = /^LOCK\.(\d+)\.([0-9a-f]{16})$/.exec(name) ?? [];
+    const [, pid, token] = announcementName.exec(name) ?? [];
     if (token === undefined || token === owner.token) continue;
     const path = join(directory, name);
     // An unreadable announcement is being written, or was when its process died. Its name tells whose it is.
     const named: Owner = { pid: Number(pid), startedAt: '', token, hasKernelLock: false };
-    const other = await readOwner(path).catch(() => named);
+    const other = await readOwner(path, ports).catch(() => named);
     if (other === undefined) continue;
     if ((await livenessOfOwner(other, contender)) !== 'dead') return path;
     await withdraw(path, token);
@@ -157,23 +208,27 @@ async function findRival(contender: Contender): Promise<string | undefined> {
 
 async function refuseUnlessDead(present: Owner, contender: Contender): Promise<void> {
   const { directory, owner } = contender;
+  // The main processes of two containers both have the id 1.
+  const isForeign = sharesProcessIds(present, owner) === false;
+  const isThisProcess = !isForeign && present.pid === owner.pid && present.startedAt === owner.startedAt;
+  const holder = isThisProcess
+    ? 'this process'
+    : `process ${present.pid}${isForeign ? ' of another container or pid namespace' : ''}`;
   switch (await livenessOfOwner(present, contender)) {
     case 'dead':
       return;
     case 'alive':
       throw new KvError(
         'unavailable',
-        present.pid === owner.pid
+        isThisProcess
           ? `${directory} is already open in this process: use that store, or close it first`
-          : `${directory} is in use by process ${present.pid}`,
+          : `${directory} is in use by ${holder}`,
       );
-    case 'unknown': {
-      const holder = present.pid === owner.pid ? 'this process' : `process ${present.pid}`;
+    case 'unknown':
       throw new KvError(
         'unavailable',
         `${directory} may be in use by ${holder}, which the system cannot confirm: remove ${join(directory, lockName)} if no process has the directory open`,
       );
-    }
   }
 }
 
@@ -183,7 +238,19 @@ async function livenessOfOwner(other: Owner, { directory, owner, ports }: Conten
     const isHeld = isKernelLockHeld(kernelLockPath(directory, other.token), ports.openLocked);
     if (isHeld !== undefined) return isHeld ? 'alive' : 'dead';
   }
-  return livenessOf(other, ports);
+  const isVisible = sharesProcessIds(other, owner) === true;
+  switch ((await ports.sockets?.probe(kernelLockPath(directory, other.token))) ?? 'missing') {
+    case 'listening':
+      return 'alive';
+    case 'unknown':
+      return 'unknown';
+    case 'refusing':
+      // A live owner's socket refuses too, if only one of the two processes sees it through an overlay.
+      return other.hasSocket && isVisible && (await livenessOf(other, ports)) === 'alive' ? 'alive' : 'dead';
+    case 'missing':
+      // If somebody has removed the socket, nothing shows whether an owner in another container lives.
+      return other.hasSocket && !isVisible ? 'unknown' : livenessOf(other, ports);
+  }
 }
 
 function announcementPath(directory: string, token: string): string {
@@ -196,15 +263,20 @@ function kernelLockPath(directory: string, token: string): string {
 }
 
 /** @returns undefined if there is no such file */
-async function readOwner(path: string): Promise<Owner | undefined> {
+async function readOwner(path: string, ports: LockPorts): Promise<Owner | undefined> {
+  let file: FileHandle | undefined;
   let text: string;
+  let owner: Owner | undefined;
   try {
-    text = await readFile(path, 'utf8');
+    file = await open(path, 'r');
+    text = await file.readFile('utf8');
+    owner = parseOwner(text, ports.sockets && (await fileIdOf(file, ports)));
   } catch (error) {
     if (isMissing(error)) return undefined;
     throw error;
+  } finally {
+    await file?.close();
   }
-  const owner = parseOwner(text);
   if (owner !== undefined) return owner;
   throw new KvError(
     'corrupt',
@@ -220,23 +292,55 @@ function isRestOfOurs(text: string): boolean {
   return text.startsWith(begin) || begin.startsWith(text.replaceAll('\0', ''));
 }
 
-function parseOwner(text: string): Owner | undefined {
+function parseOwner(text: string, fileId: string | undefined): Owner | undefined {
   try {
-    const owner = JSON.parse(text) as Partial<Owner> | null;
-    const { pid, startedAt = '', token, thread, hasKernelLock } = owner ?? {};
+    const owner = JSON.parse(text) as Partial<Owner & { socketBeside: string }> | null;
+    const { pid, startedAt = '', token, thread, pidNamespace, hasKernelLock, socketBeside } = owner ?? {};
     if (!Number.isSafeInteger(pid) || typeof startedAt !== 'string' || typeof token !== 'string')
       return undefined;
-    return { pid: pid!, startedAt, token, thread, hasKernelLock: hasKernelLock === true };
+    const hasSocket = fileId !== undefined && socketBeside === fileId;
+    return {
+      pid: pid!,
+      startedAt,
+      token,
+      thread,
+      pidNamespace,
+      hasKernelLock: hasKernelLock === true,
+      hasSocket,
+    };
   } catch {
     return undefined;
   }
 }
 
-async function removeOwnLock(directory: string, token: string): Promise<boolean> {
+/** @returns false if `LOCK` stays and may still name this owner */
+async function removeOwnLock(directory: string, token: string, ports: LockPorts): Promise<boolean> {
   const path = join(directory, lockName);
-  // Without a descriptor the file cannot be checked. Leaving it would lock the directory until this process ends.
-  const isOwn = await readOwner(path).then((present) => present?.token === token, isOutOfDescriptors);
-  return isOwn && remove(path);
+  try {
+    if ((await readOwner(path, ports))?.token !== token) return true;
+  } catch (error) {
+    // Without a descriptor the file cannot be checked. Leaving it would lock the directory until this process ends.
+    if (!isOutOfDescriptors(error)) return !isSystemError(error);
+  }
+  if (ports.sockets !== undefined) await removeDeadSockets(directory, ports.sockets).catch(() => undefined);
+  return remove(path);
+}
+
+/**
+ * Removes the sockets of processes that were killed while they opened the directory, or whose `LOCK` an older
+ * release has replaced. `fs.cp` would throw on them.
+ */
+async function removeDeadSockets(directory: string, sockets: LockSockets): Promise<void> {
+  for (const name of await readdir(directory)) {
+    const path = join(directory, name);
+    if (!name.startsWith(kernelLockPrefix) || (await sockets.probe(path)) !== 'refusing') continue;
+    // The announcement goes first, because only the socket shows that its process is dead.
+    const token = name.slice(kernelLockPrefix.length);
+    const announcement = (await readdir(directory)).find(
+      (other) => announcementName.exec(other)?.[2] === token,
+    );
+    await (announcement === undefined ? remove(path) : withdraw(join(directory, announcement), token));
+  }
 }
 
 /** Removes an announcement. If it has to stay, so does the free kernel lock that shows that its owner has left. */
@@ -247,14 +351,4 @@ async function withdraw(path: string, token: string): Promise<void> {
 /** @returns whether the file is gone */
 function remove(path: string): Promise<boolean> {
   return unlink(path).then(() => true, isMissing);
-}
-
-async function writeDurably(path: string, text: string): Promise<void> {
-  const file = await open(path, 'w', 0o600);
-  try {
-    await file.writeFile(text);
-    await file.sync();
-  } finally {
-    await file.close();
-  }
 }

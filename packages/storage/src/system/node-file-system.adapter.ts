@@ -4,7 +4,7 @@ import { dirname, resolve } from 'node:path';
 import { performance } from 'node:perf_hooks';
 
 import { slowDiskMs, writtenAtOnceBytesMax, writtenAtOnceMsMax } from '../limits.js';
-import { lockDirectory } from './directory-lock.adapter.js';
+import { lockDirectory, systemLockPorts } from './directory-lock.adapter.js';
 import { fileErrorCode } from './file-errors.js';
 import { GradualRemoval } from './gradual-removal.adapter.js';
 import type { FileSystem, Logger, ReadableFile, WritableFile } from '../ports.js';
@@ -12,7 +12,10 @@ import { bytesOfParts } from './parts.js';
 import { retryingFileSystem } from './retrying-file-system.js';
 import { systemTimers } from './system-ports.adapter.js';
 
-/** Returns the real file system. It retries operations that a transient error blocks, and logs that. */
+/**
+ * Returns the real file system. It retries operations that a transient error blocks, and logs that. It also
+ * warns of a lock that cannot keep other containers out.
+ */
 export function nodeFileSystem({ logger }: { readonly logger?: Logger | undefined } = {}): FileSystem {
   const removal = new GradualRemoval();
   const direct: FileSystem = {
@@ -30,7 +33,7 @@ export function nodeFileSystem({ logger }: { readonly logger?: Logger | undefine
     rename: (from, to) => rename(from, to),
     remove: (path) => removal.remove(path),
     syncDirectory,
-    lock: lockDirectory,
+    lock: (directory) => lockDirectory(directory, { ...systemLockPorts(), logger }),
   };
   const retrying = retryingFileSystem(direct, { timers: systemTimers(), platform: process.platform, logger });
   return retrying;

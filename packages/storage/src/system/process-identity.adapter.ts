@@ -1,6 +1,6 @@
 import { execFile } from 'node:child_process';
 import { readlinkSync } from 'node:fs';
-import { readFile } from 'node:fs/promises';
+import { readFile, readlink } from 'node:fs/promises';
 import { promisify } from 'node:util';
 
 import { systemQueryMsMax } from '../limits.js';
@@ -26,6 +26,8 @@ export interface ThreadIdentity {
 export interface OwnerIdentity extends ProcessIdentity {
   /** The thread is known only on Linux. */
   readonly thread?: ThreadIdentity | undefined;
+  /** The namespace in which `pid` has its meaning. It is known only on Linux. */
+  readonly pidNamespace?: string | undefined;
 }
 
 /** An owner is `dead` only if the system has shown that. A query that fails leaves it `unknown`. */
@@ -53,10 +55,21 @@ export function systemProcesses(): ProcessPorts {
 export async function ownIdentity(ports: ProcessPorts): Promise<OwnerIdentity> {
   // This must be synchronous, or a thread of the pool would report its own id.
   const thread = ports.platform === 'linux' ? threadIdOfCaller() : undefined;
-  const self = { pid: process.pid, startedAt: (await identityOf(process.pid, ports))?.startedAt ?? '' };
+  const self = {
+    pid: process.pid,
+    startedAt: (await identityOf(process.pid, ports))?.startedAt ?? '',
+    pidNamespace:
+      ports.platform === 'linux' ? await readlink('/proc/self/ns/pid').catch(() => undefined) : undefined,
+  };
   if (thread === undefined) return self;
   const startedAt = await linuxStart(threadStat(process.pid, thread), ports).catch(asUnknown);
   return startedAt ? { ...self, thread: { id: thread, startedAt } } : self;
+}
+
+/** @returns undefined if the namespace of either process is unknown */
+export function sharesProcessIds(one: OwnerIdentity, other: OwnerIdentity): boolean | undefined {
+  if (one.pidNamespace === undefined || other.pidNamespace === undefined) return undefined;
+  return one.pidNamespace === other.pidNamespace;
 }
 
 export async function livenessOf(
@@ -124,7 +137,8 @@ async function linuxStart(statPath: string, ports: ProcessPorts): Promise<string
   return `${await linuxBoot(ports)} ${fields[19] ?? ''}`;
 }
 
-async function linuxBoot({ readProc }: ProcessPorts): Promise<string> {
+/** Returns the boot id, which is empty if it is hidden. */
+export async function linuxBoot({ readProc }: ProcessPorts): Promise<string> {
   return (await readProc(linuxBootIdPath).catch(asUnknown)).trim();
 }
 
