@@ -1,0 +1,50 @@
+/** A release and today's code meet at the lock of one directory. */
+import { spawnSync } from 'node:child_process';
+import { readdir } from 'node:fs/promises';
+
+import { describe, expect, it, jest } from '@jest/globals';
+import { open } from '@kv/storage';
+
+import * as releases from './released.js';
+import { createStage } from './stage.js';
+
+// The first run builds the release.
+jest.setTimeout(600_000);
+
+(releases.isInHistory(releases.firstRelease) ? describe : describe.skip).each([
+  ['0.1', releases.firstRelease],
+  ['0.2', releases.secondRelease],
+  ['0.3', releases.thirdRelease],
+  ['0.4', releases.fourthRelease],
+  ['0.5', releases.fifthRelease],
+  ['0.6', '59817f99cdee1c690ebac145c1749fbc3a5cd2be'],
+])('the lock and release %s (needs the git history)', (_, commit) => {
+  const stage = createStage();
+
+  it('keep each other out of an open directory', async () => {
+    const { storage } = await releases.loadReleased(commit);
+    const directory = await stage.directory();
+    const older = await storage.open(directory);
+    await expect(open(directory)).rejects.toMatchObject({ code: 'unavailable' });
+    await older.close();
+    const newer = await open(directory);
+    await expect(storage.open(directory)).rejects.toMatchObject({ code: 'unavailable' });
+    await newer.close();
+  });
+
+  it("the release opens a killed process's directory, and today's code then clears what is left", async () => {
+    const { storage } = await releases.loadReleased(commit);
+    const directory = await stage.directory();
+    const program = `const store = await (await import('@kv/storage')).open(process.argv[1]);
+      await store.put('key', 'value');
+      process.kill(process.pid, 'SIGKILL');`;
+    spawnSync(process.execPath, ['--input-type=module', '-e', program, directory], {
+      cwd: import.meta.dirname,
+    });
+    const older = await storage.open(directory);
+    expect(older.get('key')).toBe('value');
+    await older.close();
+    await (await open(directory)).close();
+    expect((await readdir(directory)).filter((name) => name.startsWith('LOCK'))).toEqual([]);
+  });
+});
