@@ -207,7 +207,7 @@ async function findRival(contender: Contender): Promise<string | undefined> {
 }
 
 async function refuseUnlessDead(present: Owner, contender: Contender): Promise<void> {
-  const { directory, owner } = contender;
+  const { directory, owner, ports } = contender;
   // The main processes of two containers both have the id 1.
   const isForeign = sharesProcessIds(present, owner) === false;
   const isThisProcess = !isForeign && present.pid === owner.pid && present.startedAt === owner.startedAt;
@@ -225,6 +225,8 @@ async function refuseUnlessDead(present: Owner, contender: Contender): Promise<v
           : `${directory} is in use by ${holder}`,
       );
     case 'unknown':
+      // An owner that has closed since `LOCK` was read has taken its socket with it.
+      if ((await readOwner(join(directory, lockName), ports)) === undefined) return;
       throw new KvError(
         'unavailable',
         `${directory} may be in use by ${holder}, which the system cannot confirm: remove ${join(directory, lockName)} if no process has the directory open`,

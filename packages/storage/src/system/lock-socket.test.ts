@@ -88,6 +88,14 @@ import { systemTimers } from './system-ports.adapter.js';
     await lock.release();
   });
 
+  it('lets a process in if the owner closes between the reading of LOCK and the connection', async () => {
+    const first = await lockDirectory(directory);
+    await moveOwnerToContainer();
+    const second = await lockWith({ probe: (path) => first.release().then(() => sockets.probe(path)) });
+    await second.release();
+    expect(await readdir(directory)).toEqual([]);
+  });
+
   it('keeps the directory for a visible, live owner whose socket seems to refuse', async () => {
     const lock = await lockDirectory(directory);
     const probe = () => Promise.resolve('refusing' as const);
