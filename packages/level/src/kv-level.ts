@@ -71,7 +71,7 @@ export class KvLevel<Key = string, Value = string> extends AbstractLevel<Buffer,
     checkRanges(this);
     this.location = location;
     this.#isDirectory = isDirectory;
-    this.#ports = { ...ports, fileSystem: ports.fileSystem ?? nodeFileSystem() };
+    this.#ports = { ...ports, fileSystem: ports.fileSystem ?? nodeFileSystem(ports) };
     void this.#openSoon();
   }
 
