@@ -290,8 +290,8 @@ export const slowSyncMs = 100;
 /** A node is sick once its syncs have been slow for this long, be it one sync or several. An update in flight then still ends within two seconds. */
 export const slowDiskToleratedMs = 750;
 
-/** A peer whose disk is slow too can still stand in for a node whose syncs take this many times as long. */
-export const slowerDiskFactor = 10;
+/** After this long a node stops the extra tests that compare its slow disk with peers that are nearly as slow. They would add to the load. */
+export const diskComparisonMsMax = 3_000;
 
 /** @limit A node that is sick because of its disk stays so until its syncs have been fast for this long. So homes do not move back and forth. */
 export const slowDiskRecoveryMs = 10_000;

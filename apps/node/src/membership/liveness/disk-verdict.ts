@@ -2,7 +2,7 @@
  * Decides whether this member is sick because of its disk (rule 59). A disk that hangs is only a very slow one. What counts is the comparison
  * with the peers: if they cannot do better, as when shared storage is throttled, waiting for the disk is the best that a caller can do.
  */
-import { slowDiskRecoveryMs, slowDiskToleratedMs, slowerDiskFactor, slowSyncMs } from '../../limits.js';
+import { diskComparisonMsMax, slowDiskRecoveryMs, slowDiskToleratedMs, slowSyncMs } from '../../limits.js';
 import type { DiskProbe } from './disk-probe.js';
 import type { PeerState } from './peer-state.js';
 
@@ -10,10 +10,11 @@ type PeerDisk = Pick<PeerState, 'syncMs' | 'isDiskSlow'>;
 
 export class DiskVerdict {
   isSick = false;
-  /** The disk is slower than those of the peers, but has not been for long enough. */
+  /** Is true while the verdict needs fresh figures of this disk and of the peers' disks. */
   isComparing = false;
-  /** The part of the disk's `slowForMs` that had passed when the peers last could not stand in. */
-  #excusedMs = 0;
+  /** The part of the disk's `slowForMs` during which the peers were faster. */
+  #behindMs = 0;
+  #slowForMs = 0;
   #slowAtMs = 0;
 
   /** @param arePeersQuorum returns whether the peers that answer and pass the test make a quorum of each of this member's replica sets */
@@ -22,18 +23,22 @@ export class DiskVerdict {
     arePeersQuorum: (counts: (peer: PeerDisk) => boolean) => boolean,
     nowMs: number,
   ): void {
-    // The gap to `slowSyncMs` keeps disks that are all about that slow from seeming different.
-    const isFaster = (peer: PeerDisk): boolean =>
-      peer.syncMs < Math.max(slowSyncMs / 2, syncMs / slowerDiskFactor);
-    const isBehind = slowForMs > 0 && arePeersQuorum(isFaster);
-    if (slowForMs > 0) this.#slowAtMs = nowMs;
-    if (!isBehind) this.#excusedMs = slowForMs;
-    // Neither a few fast syncs here nor one slow sync of a peer ends a sickness.
-    const staysSick =
-      this.isSick &&
-      nowMs - this.#slowAtMs < slowDiskRecoveryMs &&
-      arePeersQuorum((peer) => isFaster(peer) || !peer.isDiskSlow);
-    this.isSick = staysSick || slowForMs - this.#excusedMs >= slowDiskToleratedMs;
-    this.isComparing = isBehind && !this.isSick;
+    const isSlow = slowForMs > 0;
+    const isBehind = isSlow && arePeersQuorum((peer) => isFaster(peer, syncMs));
+    // One slow sync of a peer only interrupts the comparison, and ends no sickness.
+    const canPeersStandIn = arePeersQuorum((peer) => isFaster(peer, syncMs) || !peer.isDiskSlow);
+    if (!isSlow || !canPeersStandIn) this.#behindMs = 0;
+    else if (isBehind) this.#behindMs += slowForMs - this.#slowForMs;
+    this.#slowForMs = slowForMs;
+    if (isSlow) this.#slowAtMs = nowMs;
+    const staysSick = this.isSick && canPeersStandIn && nowMs - this.#slowAtMs < slowDiskRecoveryMs;
+    this.isSick = staysSick || this.#behindMs >= slowDiskToleratedMs;
+    const isUndecided = isSlow && canPeersStandIn && slowForMs < diskComparisonMsMax;
+    this.isComparing = !this.isSick && (isBehind || isUndecided);
   }
+}
+
+/** A fast disk must be three times as fast, and a slow one ten times. So disks that are all about equally slow never seem different. */
+function isFaster(peer: PeerDisk, ownSyncMs: number): boolean {
+  return peer.syncMs * (peer.syncMs < slowSyncMs ? 3 : 10) < ownSyncMs;
 }
