@@ -74,7 +74,7 @@ async function runExample(file: string, source: string) {
   return installation.run(process.execPath, [file], { KV_ENDPOINTS: cluster.endpoints, JOBS: '1' });
 }
 
-describe('npm install kv-0.6.0.tgz in an empty folder', () => {
+describe('npm install kv-0.7.0.tgz in an empty folder', () => {
   let application: Installation;
 
   beforeAll(async () => {
