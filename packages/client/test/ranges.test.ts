@@ -120,6 +120,15 @@ describe('keys in order', () => {
     await expect(client.clear({ limit: 1 } as object)).rejects.toThrow(/limit/);
   });
 
+  it('are not said to be untouched when clear fails after it has deleted some', async () => {
+    const text = 'the memory is full; nothing was written';
+    cluster.faults.delete.push({ fail: new KvError('memory-full', text, { outcome: 'not-applied' }) });
+    await expect(cluster.settle(client.clear({ prefix: 'a' }))).rejects.toMatchObject({
+      outcome: 'unknown',
+      message: expect.stringMatching(/^3 keys were deleted, then: (?!.*nothing was written)/),
+    });
+  });
+
   it('name the key of a value that does not fit the encoding', async () => {
     cluster.stored.set('b', Buffer.from([0xff]));
     await expect(cluster.settle(all(client.values()))).rejects.toMatchObject({

@@ -317,3 +317,16 @@ describe('the operation id', () => {
     expect(puts(other)[0]!.operationId.subarray(0, 8)).not.toEqual(first!.subarray(0, 8));
   });
 });
+
+it.each([
+  "this node's disk does not answer; nothing was written",
+  'the deadline passed before anything was sent; nothing was written',
+])('a put that ends unknown does not repeat that its last attempt says: %s', async (text) => {
+  const cluster = createFakeCluster();
+  plan(cluster, [lost], { fail: new KvError('unavailable', text, { outcome: 'not-applied' }) });
+  const client = new KvClient(endpoints, {}, cluster.ports);
+  const error = (await cluster.settle(client.put('k', 'v').catch((reason: unknown) => reason))) as KvError;
+  expect(error.outcome).toBe('unknown');
+  expect(error.message).toContain('whether it takes effect is unknown');
+  expect(error.message).not.toMatch(/nothing was written|before anything was sent/);
+});

@@ -5,6 +5,31 @@ import { describe, expect, it } from '@jest/globals';
 import { errorCodes, hasCode, isErrorCode, isKvError, KvError, toKvError } from './index.js';
 
 describe('KvError', () => {
+  it.each([
+    ['full; nothing was written', 'not-applied', 'full; nothing was written'],
+    [
+      'full; nothing was written (2 attempts)',
+      'unknown',
+      'full; whether it takes effect is unknown (2 attempts)',
+    ],
+    ['full; nothing was written', undefined, 'full'],
+    ['late; whether it takes effect is unknown', 'not-applied', 'late; nothing was written'],
+    ['late; whether it takes effect is unknown', undefined, 'late'],
+    [
+      'late before anything was sent; nothing was written',
+      'unknown',
+      'late; whether it takes effect is unknown',
+    ],
+    [
+      'late; whether it takes effect is unknown; nothing was written',
+      'not-applied',
+      'late; nothing was written',
+    ],
+    ['late', 'unknown', 'late'],
+  ] as const)('words "%s" to agree with the outcome %s', (text, outcome, message) => {
+    expect(new KvError('timeout', text, { outcome }).message).toBe(message);
+  });
+
   it('carries its code, its facts and its cause', () => {
     const cause = new Error('below');
     const error = new KvError('unavailable', 'two replicas are down', {

@@ -33,10 +33,13 @@ export class KvError extends Error {
 
   /**
    * @param message a sentence for a person: what is wrong, and what to do about it. It may quote keys, files and other
-   *   nodes, so its control characters are escaped.
+   *   nodes, so its control characters are escaped. Words that state another outcome than that of `facts` are corrected.
    */
   constructor(code: ErrorCode, message: string, facts: KvErrorFacts = {}) {
-    super(escapeControls(message), facts.cause === undefined ? undefined : { cause: facts.cause });
+    super(
+      escapeControls(agreeingWith(facts.outcome, message)),
+      facts.cause === undefined ? undefined : { cause: facts.cause },
+    );
     this.name = 'KvError';
     this.code = code;
     this.outcome = facts.outcome;
@@ -44,4 +47,21 @@ export class KvError extends Error {
     this.received = facts.received;
     this.retryAfterMs = facts.retryAfterMs;
   }
+}
+
+/** The words with which nodes of every release state an outcome in a message. */
+const outcomeClauses = /(?:; nothing was written|; whether it takes effect is unknown)+/g;
+
+const clauseOf: Readonly<Record<Outcome, string>> = {
+  'not-applied': '; nothing was written',
+  unknown: '; whether it takes effect is unknown',
+};
+
+/**
+ * A message is often taken over from the error of one attempt or step, while the outcome is that of the whole operation. Without this
+ * correction, a put could end `unknown` and say that nothing was written.
+ */
+function agreeingWith(outcome: Outcome | undefined, message: string): string {
+  const text = outcome === 'unknown' ? message.replace(' before anything was sent', '') : message;
+  return text.replace(outcomeClauses, outcome === undefined ? '' : clauseOf[outcome]);
 }

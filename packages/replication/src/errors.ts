@@ -85,7 +85,7 @@ export function thrownError(thrown: unknown, outcome: Outcome, what?: (message: 
 
 /** Gives a write's error the outcome `unknown`, because an earlier try may have been stored. */
 export function uncertainError(thrown: unknown): KvError {
-  return thrownError(thrown, 'unknown', (message) => message.replace(fates['not-applied'], fates.unknown));
+  return thrownError(thrown, 'unknown');
 }
 
 /** Gives an update's error this outcome. The error of a read has none. */
@@ -96,8 +96,6 @@ export function updateError(thrown: unknown, { update }: UpdateRequest, outcome:
 /** Gives an error this outcome, in place of any that it had. */
 export function errorWithOutcome(thrown: unknown, outcome: Outcome | undefined): KvError {
   const { code, message, required, received, retryAfterMs, cause } = toKvError(thrown);
-  const reason = message.replace(`; ${fates['not-applied']}`, '').replace(`; ${fates.unknown}`, '');
-  const facts = { required, received, retryAfterMs, cause };
-  if (outcome === undefined) return new KvError(code, reason, facts);
-  return new KvError(code, `${reason}; ${fates[outcome]}`, { ...facts, outcome });
+  const text = outcome === undefined ? message : `${message}; ${fates[outcome]}`;
+  return new KvError(code, text, { outcome, required, received, retryAfterMs, cause });
 }

@@ -46,7 +46,8 @@ export function beyondCommit(cause: KvError, { warn }: Pick<GatewayPorts, 'warn'
 
 /** Converts a KvError to an error reply. Every code except UNKNOWN promises that the command has changed nothing. */
 export function failureReply(error: KvError, { mayWrite }: { readonly mayWrite: boolean }): ErrorReply {
-  const message = Buffer.from(error.message).toString('latin1');
+  // An error without an outcome states none. The reply's first word tells that of the command, which may differ from the operation's.
+  const message = Buffer.from(new KvError(error.code, error.message).message).toString('latin1');
   if (mayWrite && error.outcome === 'unknown') {
     return { error: `UNKNOWN the command may or may not take effect: ${message}` };
   }
@@ -56,7 +57,8 @@ export function failureReply(error: KvError, { mayWrite }: { readonly mayWrite: 
 /** Returns the reply for a command on several keys that failed on one key and may have written another. */
 export function partlyApplied(failure: ErrorReply): ErrorReply {
   if (isUnknown(failure)) return failure;
-  return { error: `UNKNOWN the command may have been carried out in part: ${failure.error}` };
+  const reason = failure.error.replace('the command was not carried out', 'a part was not carried out');
+  return { error: `UNKNOWN the command may have been carried out in part: ${reason}` };
 }
 
 export function isUnknown({ error }: ErrorReply): boolean {
