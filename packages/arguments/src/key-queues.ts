@@ -16,16 +16,19 @@ export class KeyQueues {
     this.#ports = ports;
   }
 
+  /** Takes the turn if the key is idle, and returns whether it did. The caller can then go on without yielding. */
+  tryEnter(name: string, signal: AbortSignal | undefined): boolean {
+    this.#ports.waits.checkNewCall(signal);
+    if (this.#queues.has(name)) return false;
+    this.#queues.set(name, { waiting: new Set(), advancedAtMs: -Infinity });
+    return true;
+  }
+
   /** Resolves when it is the caller's turn, which the caller has to end with `leave`. */
   async enter(name: string, bounds: WaitBounds): Promise<void> {
-    const { waits } = this.#ports;
-    waits.checkNewCall(bounds.signal);
-    const queue = this.#queues.get(name);
-    if (queue === undefined) {
-      this.#queues.set(name, { waiting: new Set(), advancedAtMs: -Infinity });
-      return;
-    }
-    await waits.until<undefined>((done) => {
+    if (this.tryEnter(name, bounds.signal)) return;
+    const queue = this.#queues.get(name)!;
+    await this.#ports.waits.until<undefined>((done) => {
       const wake = (): void => done(undefined);
       queue.waiting.add(wake);
       return () => queue.waiting.delete(wake);

@@ -8,6 +8,8 @@ export interface WaitsOptions {
   readonly closedError: () => KvError;
   /** Returns the error for a new call while this many are waiting, if there is one. */
   readonly refusalAt?: (waits: number) => KvError | undefined;
+  /** Called with 1 when a wait begins, and with -1 when it ends. */
+  readonly onChange?: (change: 1 | -1) => void;
 }
 
 export interface TimePorts {
@@ -52,7 +54,7 @@ export class Waits {
       this.#refuse(signal);
       let cancelTimer: (() => void) | undefined;
       const end = (): void => {
-        this.#open.delete(fail);
+        if (this.#open.delete(fail)) this.#options.onChange?.(-1);
         signal?.removeEventListener('abort', onAbort);
         cancelTimer?.();
       };
@@ -73,6 +75,7 @@ export class Waits {
         resolve(value);
       }, fail);
       this.#open.add(fail);
+      this.#options.onChange?.(1);
       if (signal !== undefined) listenToMany(signal, onAbort);
       checkDeadline();
     });

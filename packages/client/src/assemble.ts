@@ -69,7 +69,7 @@ export function assemble<K extends AnyEncoding, V extends AnyEncoding>(
   );
   const hedges = new Hedges({ isOn: hedging });
   const operations = new OperationFactory(resolved, { ...shared, router, timestamps, hedges });
-  const waits = new Waits(waitsOptionsOf(resolved), shared);
+  const waits = new Waits(waitsOptionsOf(attempts), shared);
   const entries = new StoredEntries(attempts, { timestamps, hedges });
   const loopPorts = { ...shared, entries, waits };
   const updater = new Updater(resolved, loopPorts);
@@ -94,11 +94,11 @@ export function assemble<K extends AnyEncoding, V extends AnyEncoding>(
 }
 
 function waitsOptionsOf({
-  operationsMax,
-}: {
-  readonly operationsMax: number;
-}): ConstructorParameters<typeof Waits>[0] {
+  options: { operationsMax },
+  backPressure,
+}: Attempts): ConstructorParameters<typeof Waits>[0] {
   return {
+    onChange: (change) => backPressure.countWait(change),
     closedError: () => closedError('not-applied'),
     refusalAt: (waits) => {
       if (waits < operationsMax) return undefined;

@@ -401,7 +401,7 @@ export class KvClient<K extends AnyEncoding = 'utf8', V extends AnyEncoding = 'u
     return named(this.#parts.admin.changeMembers(change, options), { operation: 'changeMembers', options });
   }
 
-  /** Whether many operations wait unsent in this client. Code that starts operations in bulk should then wait for `drained()`. */
+  /** Whether many calls wait unsent in this client. Code that starts operations in bulk should then wait for `drained()`. */
   get needsDrain(): boolean {
     return this.#attempts.backPressure.needsDrain;
   }

@@ -58,7 +58,8 @@ export class Locks<K extends AnyEncoding> {
   async lock(key: Encodable<K>, options: LockOptions): Promise<Lock> {
     const { claim, bounds } = beforeWrite(() => this.#callOf(key, options));
     const name = claim.key.toString('latin1');
-    await this.#queues.enter(name, bounds);
+    // For an idle name the request begins before this call returns, so that `needsDrain` sees it.
+    if (!this.#queues.tryEnter(name, bounds.signal)) await this.#queues.enter(name, bounds);
     try {
       await this.#acquire(claim, bounds);
       return this.#hold(key, claim, () => this.#queues.leave(name));

@@ -95,6 +95,7 @@ class ManyOperations<Item, T> implements Waiter<T> {
       while (this.#takesMore()) {
         const step = this.#items.next();
         if ('then' in step) {
+          this.#ports.attempts.backPressure.countWait(1);
           step.then(this.#drawn, this.#drawingFailed);
           return;
         }
@@ -133,12 +134,14 @@ class ManyOperations<Item, T> implements Waiter<T> {
 
   readonly #drawn = (step: IteratorResult<Item>): void => {
     this.#begin(step);
+    this.#ports.attempts.backPressure.countWait(-1);
     this.#isDrawing = false;
     this.proceed();
   };
 
   readonly #drawingFailed = (reason: unknown): void => {
     this.#fail(reason);
+    this.#ports.attempts.backPressure.countWait(-1);
     this.#isDrawing = false;
     this.proceed();
   };

@@ -72,7 +72,8 @@ class EntryIterator<Item> implements AsyncIterableIterator<Item, undefined> {
   }
 
   async #nextAfter(waiting: Promise<unknown> | undefined): Promise<IteratorResult<Item, undefined>> {
-    await waiting;
+    // The first request begins before `next` returns, so that `needsDrain` sees it.
+    if (waiting !== undefined) await waiting;
     while (this.#at === this.#entries.length && this.#request !== undefined) await this.#receive();
     return this.#take();
   }

@@ -42,7 +42,7 @@ export class Attempts {
   readonly ports: AttemptsPorts;
   readonly #schedule: Schedule<Operation>;
   readonly overload: Overload;
-  readonly backPressure = new BackPressure();
+  readonly backPressure: BackPressure;
   /** The number of operations that have ended so far. */
   ended = 0;
   #bytes = 0;
@@ -52,6 +52,7 @@ export class Attempts {
   constructor(options: AttemptsOptions, ports: AttemptsPorts) {
     this.options = options;
     this.ports = ports;
+    this.backPressure = new BackPressure(options, ports);
     const { checks, clock } = ports;
     const onDue = (operation: Operation, nowMs: number): void => this.#due(operation, nowMs);
     const onTick = (nowMs: number): void => checkLateNodes(this.#schedule, checks, nowMs);
@@ -218,6 +219,7 @@ export class Attempts {
       this.#giveUp(last, () => closedError(last.outcome));
     }
     this.#schedule.rest();
+    this.backPressure.excuseWaits();
     this.ports.checks.close();
   }
 

@@ -66,10 +66,11 @@ export class Updater<K extends AnyEncoding, V extends AnyEncoding> {
   ): Promise<Decoded<V> | undefined> {
     const call = beforeWrite(() => this.#callOf(key, change, options));
     const { name } = call;
-    await this.#queues.enter(
-      name,
-      waitBoundsOf(call, `waited for an earlier update of the key; note that ${nested}`),
-    );
+    // On an idle key the read begins before this call returns, so that `needsDrain` sees it.
+    if (!this.#queues.tryEnter(name, call.budget.signal)) {
+      const bounds = waitBoundsOf(call, `waited for an earlier update of the key; note that ${nested}`);
+      await this.#queues.enter(name, bounds);
+    }
     let hasFailed = false;
     try {
       return await this.#loop(call);
