@@ -3,14 +3,14 @@ import { cp } from 'node:fs/promises';
 
 import { beforeAll, describe, expect, it, jest } from '@jest/globals';
 import type { KvClient } from '@kv/client';
-import type { NodeComposition } from '@kv/node';
+import * as today from '@kv/node';
 import { startGateway } from '@kv/redis';
 import { Redis } from 'ioredis';
 
-import { createLocalNode } from '../src/index.js';
+import { createLocalNode, findFreePorts } from '../src/index.js';
 import { eventually } from './eventually.js';
 import { range } from './in-flight.js';
-import { fifthRelease, fourthRelease, isInHistory, loadReleased } from './released.js';
+import { fifthRelease, fourthRelease, isInHistory, loadReleased, sixthRelease } from './released.js';
 import { expectEmbeddedStoreToOpen, expectNodeStoreToOpen, intentsIn } from './released-store.js';
 import { type ReleasedCluster, startReleasedCluster } from './rolling-upgrade.js';
 import { createStage, type Stage } from './stage.js';
@@ -19,6 +19,8 @@ import { startAgain } from './start-again.js';
 // The first run builds the release.
 jest.setTimeout(600_000);
 
+const ignore = (): void => undefined;
+const logger = { debug: ignore, info: ignore, warn: ignore, error: ignore };
 const commitCount = 12;
 const keysOf = (commit: string): string[] => range(32).map((index) => `${commit}/${index}`);
 const putsOf = (commit: string, value: string) =>
@@ -29,6 +31,7 @@ const marker = Buffer.from('fc3d97055ab46d33fe250944634f7561', 'hex');
 (isInHistory(fourthRelease) ? describe : describe.skip).each([
   ['0.4', fourthRelease, killDuringCommits],
   ['0.5', fifthRelease, stopDuringCommits],
+  ['0.6', sixthRelease, stopDuringCommits],
 ])('the data of release %s (needs the git history)', (_, release, interrupt) => {
   const stage = createStage();
   let cluster: ReleasedCluster;
@@ -65,8 +68,8 @@ const marker = Buffer.from('fc3d97055ab46d33fe250944634f7561', 'hex');
   });
 
   it('the directories of its nodes open whole, with intents and statuses', async () => {
-    // Release 0.5 asks only a quorum for promises, so one node may never have given any.
-    const mayLackPromises = release === fifthRelease;
+    // From release 0.5 on only a quorum is asked for promises, so one node may never have given any.
+    const mayLackPromises = release !== fourthRelease;
     for (const directory of crash.directories)
       await expectNodeStoreToOpen(cluster.released, directory, 5, { mayLackPromises });
   });
@@ -85,6 +88,35 @@ const marker = Buffer.from('fc3d97055ab46d33fe250944634f7561', 'hex');
 
   it('directories of its embedded store open whole', () =>
     expectEmbeddedStoreToOpen(stage, cluster.released));
+});
+
+(isInHistory(sixthRelease) ? describe : describe.skip)('listed.json (needs the git history)', () => {
+  const stage = createStage();
+
+  it.each(['an upgrade from', 'a rollback to'])(
+    'makes a node sort its keys after %s release 0.6',
+    async (way) => {
+      const { node: released } = await loadReleased(sixthRelease);
+      const [from, to] = way === 'an upgrade from' ? [released, today] : [today, released];
+      const options = { port: await findFreePorts(1), dataDirectory: await stage.directory() };
+      const before = await from.createNode(options, from.systemPorts({ logger }));
+      stage.atEnd(() => before.stop());
+      await before.serving();
+      const client = stage.client([before.address]);
+      await client.put('listed', '');
+      for await (const key of client.keys()) expect(key).toBe('listed');
+      await before.stop();
+
+      const keeps: boolean[] = [];
+      const opened = ({ engine }: today.OpenedEvent): void => {
+        jest.spyOn(engine.keyOrder, 'keep').mockImplementation((isKept) => void keeps.push(isKept));
+      };
+      const after = await to.createNode(options, to.systemPorts({ logger }), { observer: { opened } });
+      stage.atEnd(() => after.stop());
+      await eventually('the node has read the file', () => keeps.length > 0);
+      expect(keeps[0]).toBe(true);
+    },
+  );
 });
 
 function endpointsOf({ nodes }: ReleasedCluster): string[] {
@@ -142,7 +174,7 @@ async function killDuringCommits(stage: Stage, cluster: ReleasedCluster) {
 }
 
 /**
- * Release 0.5 settles as it acknowledges, so a kill comes too late. Its nodes run in this process instead, and lose all settles and the
+ * From release 0.5 on a node settles as it acknowledges, so a kill comes too late. The nodes run in this process instead, and lose all settles and the
  * second decision.
  */
 async function stopDuringCommits(stage: Stage, cluster: ReleasedCluster) {
@@ -152,15 +184,13 @@ async function stopDuringCommits(stage: Stage, cluster: ReleasedCluster) {
   await Promise.all(nodes.map((node) => node.kill()));
   const lost = new Set(['settle']);
   const unsettled: (() => number)[] = [];
-  const composition: NodeComposition = {
+  const composition: today.NodeComposition = {
     decisions: {
       runStep: (step, submit) =>
         lost.has(step.update.kind) ? Promise.reject(new Error('lost')) : submit(step),
     },
     observer: { opened: ({ engine }) => void unsettled.push(() => engine.stats().unsettled) },
   };
-  const ignore = (): void => undefined;
-  const logger = { debug: ignore, info: ignore, warn: ignore, error: ignore };
   const peers = nodes.map(({ id, address }) => ({ id, address }));
   const running = await Promise.all(
     nodes.map(async ({ id, port, dataDirectory }) => {

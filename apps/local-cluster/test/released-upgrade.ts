@@ -1,0 +1,77 @@
+import { beforeAll, describe, expect, it, jest } from '@jest/globals';
+
+import { createMemoryStage } from './memory-stage.js';
+import { isInHistory, loadReleased } from './released.js';
+import {
+  type ReleasedCluster,
+  untilServing,
+  type UpgradedNode,
+  upgradeUnderLoad,
+  withClients,
+} from './rolling-upgrade.js';
+import { startSecuredCluster } from './secured-cluster.js';
+import { transferDuring } from './transferring.js';
+import { useEverything } from './use-everything.js';
+import { entriesUnder } from './watching.js';
+
+// The first run builds the release.
+jest.setTimeout(600_000);
+
+const features = { hasUpdates: true, hasTransactions: true, hasMoments: true };
+
+/** Declares the tests of a release that has today's features and formats. Each release has a file, so that CI can choose among them. */
+export function describeUpgradeFrom(commit: string): void {
+  (isInHistory(commit) ? describe : describe.skip)(
+    `beside release ${commit.slice(0, 8)}, with TLS and users (needs the git history)`,
+    () => {
+      const stage = createMemoryStage();
+      let cluster: ReleasedCluster;
+      let upgraded: UpgradedNode;
+
+      beforeAll(async () => {
+        const released = await loadReleased(commit);
+        const secured = await startSecuredCluster(stage, { createNode: released.cluster.createLocalNode });
+        cluster = withClients(stage, released, { ...secured, ...features });
+      });
+
+      it('clients of today use its nodes', () => useEverything(cluster.todaysClient, 'client of today'));
+
+      it('its cluster is upgraded under transactions of both releases, and none fails or ends unknown', async () => {
+        const clients = [cluster.releasedClient, cluster.todaysClient];
+        const { unknown, notApplied } = await transferDuring(clients, 'bank', async (transfers) => {
+          await transfers.progress();
+          upgraded = await upgradeUnderLoad(stage, cluster, {
+            grows: false,
+            afterEach: () => transfers.progress(),
+          });
+        });
+        expect([...unknown, ...notApplied]).toEqual([]);
+      });
+
+      it('its clients use the nodes of today', () =>
+        useEverything(cluster.releasedClient, 'released client'));
+
+      it('a node is rolled back under transactions, even after all have been upgraded', async () => {
+        const { nodes, credentials, releasedClient, todaysClient } = cluster;
+        const accounts = await entriesUnder(todaysClient, 'bank/');
+        const older = nodes.at(-1)!;
+        const { unknown, notApplied } = await transferDuring(
+          [releasedClient, todaysClient],
+          'rollback',
+          async (transfers) => {
+            await transfers.progress();
+            await upgraded.node.stop();
+            older.start();
+            await untilServing(todaysClient, older);
+            await transfers.progress();
+          },
+        );
+        expect([...unknown, ...notApplied]).toEqual([]);
+        const client = stage.client([older.address], credentials);
+        expect(await client.getMany(Object.keys(accounts), { consistency: 'all' })).toEqual(
+          Object.values(accounts),
+        );
+      });
+    },
+  );
+}
