@@ -83,13 +83,10 @@ export const congestedMs = 2_000;
 /** A node answers the first reads of transactions long after it has no room for their commits, so they widen a window by only this share. */
 export const firstReadGain = 1 / 8;
 
-/** `needsDrain` is true while unsent operations have this cost. They are enough to keep a window full, and soon sent. */
+/** `needsDrain` is true while unsent operations have this cost, or this many calls wait. They are enough to keep a window full, and soon sent. */
 export const heldCostMax = windowFirst / 4;
 
-/** `needsDrain` is also true once this many more calls wait for a key, a lock or the application's own code. */
-export const newWaitsMax = 64;
-
-/** Those calls keep `needsDrain` true for at most this long, times the share of `operationsMax` that the waiting calls have reached. */
+/** Calls that wait for a key, a lock or the application's own code keep `needsDrain` true for at most this long, times the share of `operationsMax` that the waiting calls have reached. */
 export const waitPressureMsMax = 1_000;
 
 /** The longest pause after a refusal for load, of the operation and of its window. */

@@ -1,4 +1,4 @@
-import { heldCostMax, newWaitsMax, waitPressureMsMax } from '../limits.js';
+import { heldCostMax, waitPressureMsMax } from '../limits.js';
 import type { TimePorts } from '../ports.js';
 import type { Windowed } from './window.js';
 
@@ -30,7 +30,7 @@ export class BackPressure {
   }
 
   get needsDrain(): boolean {
-    return this.#cost >= heldCostMax || this.#newWaits >= newWaitsMax;
+    return Math.max(this.#cost, this.#newWaits) >= heldCostMax;
   }
 
   drained(): Promise<void> {
@@ -61,7 +61,7 @@ export class BackPressure {
 
   #setNewWaits(count: number): void {
     this.#newWaits = count;
-    if (count >= newWaitsMax) {
+    if (count >= heldCostMax) {
       const afterMs = Math.ceil(waitPressureMsMax * Math.min(1, this.#waits / this.#operationsMax));
       this.#cancelExcuse ??= this.#ports.timers.after(afterMs, this.excuseWaits);
       return;
