@@ -17,7 +17,7 @@ jest.setTimeout(600_000);
   ['0.3', releases.thirdRelease],
   ['0.4', releases.fourthRelease],
   ['0.5', releases.fifthRelease],
-  ['0.6', '59817f99cdee1c690ebac145c1749fbc3a5cd2be'],
+  ['0.6', releases.sixthRelease],
 ])('the lock and release %s (needs the git history)', (_, commit) => {
   const stage = createStage();
 
