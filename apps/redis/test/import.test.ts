@@ -233,6 +233,37 @@ const hasRedis = spawnSync('redis-server', ['--version']).error === undefined;
     await expect(importFrom(words)).rejects.toThrow(/NOAUTH.*REDISCLI_AUTH/);
     await expect(importFrom(words, { env: { REDISCLI_AUTH: 'wrong' } })).rejects.toThrow('WRONGPASS');
     expect((await importFrom(words, { env: { REDISCLI_AUTH: 'secret' } })).stdout).toMatch(/^imported 1,/);
+
+    const named = (name: string) =>
+      importFrom([...words, '--source-tls-server-name', name], { env: { REDISCLI_AUTH: 'secret' } });
+    expect((await named('localhost')).code).toBe(0);
+    for (const name of ['other.example', '192.0.2.1'])
+      await expect(named(name)).rejects.toThrow(/does not match.*--source-tls-server-name/);
+  });
+
+  test('takes a single word before the @ as a password, or else as a user', async () => {
+    const { redis, port } = await startRedis(['--requirepass', 'p@ss:/%']);
+    await redis.pipeline(
+      'AUTH p@ss:/%',
+      'ACL SETUSER ann on >hers ~* +@all',
+      'ACL SETUSER bob on nopass ~* +@all',
+    );
+    const logIn = (userInfo: string, env = {}) =>
+      importFrom([`redis://${userInfo}@127.0.0.1:${port}`, '--dry-run'], { env });
+
+    expect((await logIn('p%40ss%3A%2F%25')).code).toBe(0);
+    expect(await redis.send('ACL', 'LOG')).toBe('*0');
+    expect((await logIn('p%40ss%3A%2F%25', { REDISCLI_AUTH: 'other' })).code).toBe(0);
+    expect((await logIn('ann', { REDISCLI_AUTH: 'hers' })).code).toBe(0);
+    expect((await logIn('bob')).code).toBe(0);
+    await expect(logIn('secret')).rejects.toThrow(/^(?!.*secret).*WRONGPASS/);
+  });
+
+  test('does not show a password that the source quotes in its error', async () => {
+    const { port } = await startRedis(['--rename-command', 'AUTH', '']);
+    await expect(importFrom([`redis://:secret@127.0.0.1:${port}`])).rejects.toThrow(
+      /^(?!.*secret).*unknown command/,
+    );
   });
 
   test('goes on after a lost connection, but not after a restart or an outage', async () => {

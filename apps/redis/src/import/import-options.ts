@@ -1,4 +1,5 @@
 import { isIP } from 'node:net';
+import { checkServerIdentity } from 'node:tls';
 
 import { KvError, resolveEndpoints } from '@kv/client';
 import { Command } from 'commander';
@@ -14,10 +15,16 @@ import {
 } from '../shared-flags.js';
 
 export type ImportOptions = ReturnType<typeof importOptionsOf>;
-export type SourceAddress = Pick<RedisOptions, 'host' | 'port' | 'username' | 'password' | 'tls'>;
+
+export interface SourceAddress extends Pick<RedisOptions, 'host' | 'port' | 'tls'> {
+  /** The arguments of AUTH, which are tried in this order. */
+  readonly logins: readonly Login[];
+}
+
+type Login = readonly [password: string] | readonly [user: string, password: string];
 
 type Flags = ClusterFlags &
-  Partial<Record<'match' | 'keyPrefix' | `sourceTls${'Ca' | 'Cert' | 'Key'}`, string>> & {
+  Partial<Record<'match' | 'keyPrefix' | `sourceTls${'Ca' | 'Cert' | 'Key' | 'ServerName'}`, string>> & {
     dryRun?: true;
     deadlineMs: number;
   };
@@ -39,10 +46,10 @@ export function importOptionsOf(words: readonly string[], env: NodeJS.ProcessEnv
   const { match, keyPrefix, deadlineMs, dryRun } = flags;
   checkKeyPrefix(keyPrefix);
   checkRange('--deadline-ms', deadlineMs, 1, 86_400_000);
-  const { isTls, database, password, ...address } = parseUrl(command.args[0]!);
+  const { isTls, database, userInfo, ...address } = parseUrl(command.args[0]!);
   const source: SourceAddress = {
     ...address,
-    password: password || (env['REDISCLI_AUTH'] ?? ''),
+    logins: loginsOf(userInfo, env['REDISCLI_AUTH'] ?? ''),
     ...tlsOf(flags, isTls, address.host),
   };
   const given = dryRun ? undefined : clusterOptionsOf(flags, env);
@@ -62,6 +69,7 @@ function programOf(): Command {
     .option('--source-tls-ca <file>', 'authorities that sign for the source')
     .option('--source-tls-cert <file>', 'the client certificate to show to the source')
     .option('--source-tls-key <file>', 'its private key')
+    .option('--source-tls-server-name <name>', "the name in the source's certificate, if the URL has another")
     .addHelpText('after', help);
 }
 
@@ -76,8 +84,11 @@ function parseUrl(text: string) {
       return {
         host: hostname.replace(/^\[(.*)\]$/, '$1'),
         port: Number(port || 6379),
-        username: decodeURIComponent(username),
-        password: decodeURIComponent(password),
+        userInfo: {
+          user: decodeURIComponent(username),
+          // The parser does not tell an empty password from a missing colon.
+          password: /\/\/[^:]*@[^@]*$/.test(text) ? undefined : decodeURIComponent(password),
+        },
         database: pathname.length > 1 ? Number(pathname.slice(1)) : undefined,
         isTls: ['rediss:', 'valkeys:'].includes(protocol),
       };
@@ -91,6 +102,17 @@ function parseUrl(text: string) {
   );
 }
 
+/** `redis-cli` takes the WORD of `redis://WORD@host` for a password. It can also be a user whose password is in the variable, or who has none. */
+function loginsOf(
+  { user, password }: { user: string; password: string | undefined },
+  variable: string,
+): Login[] {
+  const secret = password || variable;
+  if (user === '') return secret === '' ? [] : [[secret]];
+  if (password !== undefined) return [[user, secret]];
+  return secret === '' ? [[user], [user, '']] : [[user, secret], [user]];
+}
+
 function tlsOf(flags: Flags, isTls: boolean, host: string): Pick<SourceAddress, 'tls'> {
   const [ca, cert, key] = (['Ca', 'Cert', 'Key'] as const).map((part) => {
     const path = flags[`sourceTls${part}`];
@@ -98,8 +120,17 @@ function tlsOf(flags: Flags, isTls: boolean, host: string): Pick<SourceAddress, 
   });
   if ((cert === undefined) !== (key === undefined))
     throw new KvError('invalid-argument', '--source-tls-cert and --source-tls-key need each other');
-  // Hosted services route by the server name, which Node does not send by itself.
-  if (isTls) return { tls: { ca, cert, key, servername: isIP(host) === 0 ? host : undefined } };
-  if ((ca ?? cert) === undefined) return {};
-  throw new KvError('invalid-argument', 'the --source-tls-* options need a rediss:// URL');
+  if (!isTls) {
+    if ((ca ?? cert ?? flags.sourceTlsServerName) === undefined) return {};
+    throw new KvError('invalid-argument', 'the --source-tls-* options need a rediss:// URL');
+  }
+  const name = flags.sourceTlsServerName || host;
+  return {
+    tls: {
+      ...{ ca, cert, key },
+      // Hosted services route by the server name, which Node does not send by itself. TLS allows no address there.
+      servername: isIP(name) === 0 ? name : undefined,
+      checkServerIdentity: (_, certificate) => checkServerIdentity(name, certificate),
+    },
+  };
 }

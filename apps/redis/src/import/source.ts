@@ -92,8 +92,9 @@ export class Source {
     this.close();
     this.#failure = undefined;
     const timeoutMs = Math.min(silenceMsMax, this.#ports.deadlineMs);
+    const { logins, ...address } = this.#address;
     this.#redis = new Redis({
-      ...this.#address,
+      ...address,
       protocol: 2,
       lazyConnect: true,
       enableReadyCheck: false,
@@ -104,8 +105,23 @@ export class Source {
       disconnectTimeout: 0,
     }).on('error', (error: NodeJS.ErrnoException) => (this.#failure ??= error.message || error.code));
     await this.#redis.connect();
+    await this.#logIn(logins);
     const [info] = await this.#pipeline([['info']]);
     return info instanceof Refusal ? undefined : String(info);
+  }
+
+  async #logIn(logins: SourceAddress['logins']): Promise<void> {
+    let refusal: Refusal | undefined;
+    for (const login of logins) {
+      const [reply] = await this.#pipeline([['auth', ...login]]);
+      if (!(reply instanceof Refusal)) return;
+      refusal ??= reply;
+    }
+    // As in redis-cli, a password for a server that needs none is no error.
+    if (refusal === undefined || /no password is set|without any password|wrong number/.test(refusal.message))
+      return;
+    // The error for an unknown command quotes its arguments, and with them the password.
+    throw new Error(refusal.message.replace(/,? with args beginning with.*/s, ''));
   }
 
   /** A cursor of SCAN is valid only in the process that issued it. In another one it would skip keys without an error. */
@@ -138,6 +154,7 @@ export class Source {
   #adviceOn(cause: string): string {
     if (/^(NOAUTH|WRONGPASS)/.test(cause)) return ' (give the password in the URL, or in REDISCLI_AUTH)';
     if (/PEM|DECODER|key values/.test(cause)) return ' (check --source-tls-cert and --source-tls-key)';
+    if (/altnames|cert's CN/.test(cause)) return ' (--source-tls-server-name gives the name to expect)';
     if (/self.signed|unable to (verify|get)/.test(cause)) return ' (--source-tls-ca names its authority)';
     return /closed|ECONNRESET|EPIPE|time|ETIMEDOUT/.test(cause)
       ? ' (a server with TLS needs rediss://, and any other redis://)'
