@@ -226,3 +226,12 @@ export const clocksAgreeMs = 500;
 
 /** The gateway waits this long for a node to tell its time. */
 export const clockProbeMs = 1_000;
+
+/**
+ * @limit The memory that the source of `kv-redis import` must have free below its `maxmemory`. With less the import stops.
+ * @remarks The source counts the connection and its pending replies as used memory, and would evict keys to make room for them.
+ */
+export const importFreeBytesMin = 384 * kib;
+
+/** @limit The commands and replies of one pipeline of `kv-redis import`. A source with little free memory gets smaller pipelines. */
+export const importPipelineBytesMax = 8 * mib;

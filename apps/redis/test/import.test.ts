@@ -13,6 +13,17 @@ import { valueBytesMax } from '@kv/client';
 
 import { type ImportIo, runImport } from '../src/import/run-import.js';
 import { encode } from '../src/values/encoding.js';
+import {
+  documentedRights,
+  figureOf,
+  leaveFree,
+  mib,
+  repeat,
+  type Server,
+  strings,
+  urlWith,
+  urlWithFaultAt,
+} from './import-source.js';
 import { RawClient, type Word } from './raw-client.js';
 import { createStage, until } from './stage.js';
 
@@ -69,12 +80,36 @@ function withFault(fault: () => Promise<unknown>): Partial<ImportIo> {
   return { connect: () => Object.assign(client, { put: heldPut }) };
 }
 
+/** Keeps another client writing during a dry run, because Redis evicts keys and refuses writes only when a command arrives. */
+async function dryRunBesideWriter(server: Server, rules: string) {
+  const running = importFrom([await urlWith(server, rules), '--dry-run']);
+  let [isDone, refusedWrites] = [false, 0];
+  void running.catch(() => undefined).then(() => (isDone = true));
+  while (!isDone)
+    if ((await server.redis.send('SET', 'other', 'v', 'XX')).startsWith('-')) refusedWrites += 1;
+  const { stdout, stderr } = await running;
+  const [copied, leftOut] = /^total +(\d+) +\d+ +(\d+)/m.exec(stdout)!.slice(1).map(Number);
+  return { copied, leftOut, stderr, harm: refusedWrites + (await figureOf(server, 'evicted_keys')) };
+}
+
+async function startReplica() {
+  const primary = await startRedis(['--repl-diskless-sync-delay', '0']);
+  await primary.redis.send(...manyStrings(4000));
+  const replica = await startRedis(['--replicaof', '127.0.0.1', String(primary.port)]);
+  const linkIs = async (state: string) => {
+    while (!(await replica.redis.send('INFO')).includes(`master_link_status:${state}`))
+      await system().sleep(20, new AbortController().signal);
+  };
+  await linkIs('up');
+  return { replica, cutOff: () => primary.stop().then(() => linkIs('down')) };
+}
+
 const hasRedis = spawnSync('redis-server', ['--version']).error === undefined;
 
 (hasRedis ? describe : describe.skip)('kv-redis import (needs redis-server)', () => {
   test.each([
     [undefined, '+info'],
-    ['redis:', '-memory'],
+    ['redis:', '+info -memory'],
   ])(
     'makes a gateway with the prefix %s answer as Redis does, for a reader with %s',
     async (keyPrefix, rule) => {
@@ -124,7 +159,7 @@ const hasRedis = spawnSync('redis-server', ['--version']).error === undefined;
         await redis.pipeline(`SELECT ${index}`, ...cases.map(([write]) => write), `SET index ${index}`);
         await redis.send('EXPIRE', keys[index % keys.length]!, 100_000);
       }
-      await redis.pipeline(`ACL SETUSER reader on >p@ss ~* +@read +@connection ${rule}`);
+      await redis.pipeline(`ACL SETUSER reader on >p@ss ~* +@read +@connection +select ${rule}`);
       const words = [
         `redis://reader:p%40ss@127.0.0.1:${port}`,
         ...(keyPrefix ? ['--key-prefix', keyPrefix] : []),
@@ -291,6 +326,145 @@ const hasRedis = spawnSync('redis-server', ['--version']).error === undefined;
       'has failed for 60000 ms',
     );
   });
+
+  test.each([
+    ['allkeys-lru', documentedRights],
+    ['noeviction', documentedRights],
+    ['allkeys-random', '-info -memory -config'],
+  ])('does no harm to a nearly full source with %s, for a user with %s', async (policy, rules) => {
+    const server = await startRedis();
+    await server.redis.pipeline(strings(500, 10), strings(1000, 8000), strings(50, 100_000));
+    await leaveFree(server, mib, policy);
+    expect(await dryRunBesideWriter(server, rules)).toMatchObject({ copied: 1550, leftOut: 0, harm: 0 });
+  });
+
+  test.each([documentedRights, '+@all', '-memory', '-info'])(
+    'does no harm with collections that MEMORY USAGE underrates, for a user with %s',
+    async (rules) => {
+      const server = await startRedis(['--list-compress-depth', '1', '--set-max-intset-entries', '9000']);
+      const fewHuge = `local item = i .. string.rep('a', i > 80 and 400000 or 1)`;
+      await server.redis.pipeline(
+        repeat(100, `${fewHuge} redis.call('hset', 'hash', i, item) redis.call('rpush', 'list', item)`),
+        repeat(1000, `redis.call('rpush', 'compressed:' .. i % 50, string.rep('a', 10000))`),
+        repeat(100_000, `redis.call('sadd', 'packed:' .. i % 200, i % 30000)`),
+      );
+      await leaveFree(server, 3 * mib);
+      const { copied, leftOut, harm } = await dryRunBesideWriter(server, rules);
+      expect({ keys: copied! + leftOut!, harm }).toEqual({ keys: 252, harm: 0 });
+      expect(copied).toBeGreaterThanOrEqual(rules === '+@all' ? 200 : 250);
+    },
+  );
+
+  test('leaves out a value for which the source has no room, and says how much it needs', async () => {
+    const server = await startRedis();
+    await server.redis.pipeline(strings(1, 10), strings(1, 1_000_000));
+    await leaveFree(server, mib);
+    const { stderr, ...counts } = await dryRunBesideWriter(server, documentedRights);
+    expect(counts).toEqual({ copied: 1, leftOut: 1, harm: 0 });
+
+    const lackingMib = Number(/"1000000:1": left out: .*maxmemory by ([\d.]+) MiB/.exec(stderr)![1]);
+    await server.redis.send(
+      'CONFIG',
+      'SET',
+      'maxmemory',
+      (await figureOf(server, 'maxmemory')) + Math.ceil(lackingMib * mib),
+    );
+    expect(await dryRunBesideWriter(server, documentedRights)).toMatchObject({ copied: 2, harm: 0 });
+  });
+
+  test('refuses a source that is too full, but not its replica, which evicts nothing', async () => {
+    const { replica } = await startReplica();
+    await leaveFree(replica, 300_000);
+    expect((await importFrom([replica.url, '--dry-run'])).code).toBe(0);
+    await replica.redis.pipeline('REPLICAOF NO ONE');
+    await leaveFree(replica, 300_000);
+    await expect(importFrom([replica.url, '--dry-run'])).rejects.toThrow('Raise its maxmemory');
+  });
+
+  test('stops when the source fills up, and reports the evictions of the run', async () => {
+    const server = await startRedis();
+    await server.redis.pipeline(strings(4000, 1000));
+    const stderr = new PassThrough();
+    const fill = () => leaveFree(server, -mib);
+    await expect(importFrom([server.url], { ...withFault(fill), stderr })).rejects.toThrow(
+      'Raise its maxmemory',
+    );
+    expect(String(stderr.read())).toMatch(/The source evicted \d+ of its keys/);
+  });
+
+  test('reports the evictions of a run that goes on, and not those before it', async () => {
+    const server = await startRedis();
+    await server.redis.pipeline(strings(4000, 1000));
+    const evict = () =>
+      leaveFree(server, -mib / 2).then(() => server.redis.pipeline('PING', 'CONFIG SET maxmemory 0'));
+    await evict();
+    const before = await figureOf(server, 'evicted_keys');
+    const { stderr } = await importFrom([await urlWithFaultAt(server, 'pttl', evict), '--dry-run']);
+    expect(stderr).toContain(`evicted ${(await figureOf(server, 'evicted_keys')) - before} of`);
+  });
+
+  test.each(['client-output-buffer-limit', 'maxmemory-clients'])(
+    'keeps within %s, and leaves out a key whose reply exceeds it',
+    async (setting) => {
+      const { redis, url } = await startRedis();
+      await redis.pipeline(
+        strings(600, 15_000),
+        strings(10, 900_000),
+        repeat(1, `redis.call('sadd', 'huge', string.rep('a', 3e7))`),
+      );
+      const reply = await redis.send(
+        'CONFIG',
+        'SET',
+        setting,
+        setting === 'maxmemory-clients' ? '2mb' : 'normal 2mb 0 0',
+      );
+      const { code, stdout, stderr } = await importFrom([url, '--dry-run']);
+      expect([code, stdout]).toEqual([3, expect.stringMatching(/^total +610 +\d+ +1$/m)]);
+      // Redis 6.2 has no maxmemory-clients.
+      if (reply === '+OK') expect(stderr).toMatch(new RegExp(`"huge": left out: .*${setting}`));
+    },
+  );
+
+  test.each([documentedRights, '-info'])(
+    'copies a replica only as long as it has its primary, for a user with %s',
+    async (rules) => {
+      const { replica, cutOff } = await startReplica();
+      const url = await urlWith(replica, rules);
+      expect((await importFrom([url, '--dry-run'])).code).toBe(0);
+      await expect(importFrom([url], withFault(cutOff))).rejects.toThrow('link to its primary is down');
+      await expect(importFrom([url, '--dry-run'])).rejects.toThrow('link to its primary is down');
+      await expect(importFrom([await urlWith(replica, '-info -role')])).rejects.toThrow('cannot be checked');
+    },
+  );
+
+  test('notices that a replica has lost its primary during the last read', async () => {
+    const { replica, cutOff } = await startReplica();
+    await expect(importFrom([(await urlWithFaultAt(replica, 'scan', cutOff)) + '/1'])).rejects.toThrow(
+      'link to its primary',
+    );
+  });
+
+  test.each(['getrange', 'type', 'hlen', 'memory', 'hgetall', 'hpttl', 'pttl'])(
+    'counts keys of every type as expired if they vanish before %s',
+    async (command) => {
+      const server = await startRedis();
+      await server.redis.pipeline(
+        'SET s v',
+        strings(1, 20_000),
+        'HSET h a 1',
+        'SADD e a',
+        'ZADD z 1 a',
+        'RPUSH l a b c',
+        'XADD x * a b',
+      );
+      const url = await urlWithFaultAt(server, command, () => server.redis.send('FLUSHALL'));
+      expect(await importFrom([url])).toEqual({
+        code: 0,
+        stdout: 'imported 0, left out 0, expired 7\n',
+        stderr: '',
+      });
+    },
+  );
 
   test.each(['+info', '-info'])('refuses a Redis Cluster, for a user with %s', async (rule) => {
     const { redis, url } = await startRedis([

@@ -18,9 +18,10 @@ import { databaseCount } from '../limits.js';
 import { CommandError } from '../resp/errors.js';
 import { Census } from './census.js';
 import { type ImportOptions, importOptionsOf } from './import-options.js';
-import { KeyReader, type SourceKey } from './key-reader.js';
+import { KeyReader } from './key-reader.js';
 import { openDatabases, scanDatabase } from './scan-source.js';
 import { Source } from './source.js';
+import type { SourceKey } from './source-key.js';
 
 export type ImportIo = Pick<CliIo, 'env' | 'stdout' | 'stderr' | 'signal' | 'nowMs' | 'sleep' | 'connect'>;
 
@@ -67,6 +68,10 @@ class Import {
     const { cluster, database } = this.#options;
     try {
       const databases = await openDatabases(this.#source, database);
+      if (this.#source.room.freeBytes === undefined)
+        await this.#report(
+          'The source does not show its memory in INFO, so it is read slowly. If it is nearly full, it may still evict keys.',
+        );
       if (database !== undefined)
         await this.#report(`Only database ${database} is read, because the URL names it.`);
       await (cluster === undefined
@@ -78,6 +83,11 @@ class Import {
       throw error;
     } finally {
       this.#source.close();
+      const { evictedKeys } = this.#source;
+      if (evictedKeys > 0)
+        await this.#report(
+          `The source evicted ${evictedKeys} of its keys during the run. A copy may lack them.`,
+        );
       this.#progress.stop();
     }
     const { imported } = this.#written;
@@ -117,6 +127,7 @@ class Import {
         await this.#showProgress(index);
       }
     }
+    await this.#source.check();
   }
 
   async #storeGroup(

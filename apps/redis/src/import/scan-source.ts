@@ -1,14 +1,18 @@
-import { databaseCount } from '../limits.js';
-import { Refusal, type Source } from './source.js';
+import { keyBytesMax } from '@kv/client';
 
-const scanCount = 500;
+import { databaseCount } from '../limits.js';
+import { Refusal } from './connection.js';
+import type { Source } from './source.js';
+
+const scanCountMax = 500;
 
 /** Without INFO the databases are tried until SELECT fails, but a proxy may accept any number. */
 const triedDatabasesMax = 1024;
 
 /** Opens the source, and returns the numbers of its databases that may have keys. @throws KvError */
 export async function openDatabases(source: Source, only: number | undefined): Promise<number[]> {
-  const info = await source.open();
+  await source.open();
+  const { info } = source;
   await refuseCluster(source, info);
   if (only !== undefined) return [only];
   const listed = [...(info ?? '').matchAll(/^db(\d+):/gm)].map(([, index]) => Number(index));
@@ -36,7 +40,8 @@ export async function* scanDatabase(
   if (refusal !== undefined) throw source.error(`refuses database ${database}: ${refusal.message}`);
   let cursor = '0';
   do {
-    const [reply] = await source.send([['scan', cursor, 'match', match, 'count', scanCount]]);
+    const count = Math.min(scanCountMax, Math.ceil(source.room.pipelineBytes / keyBytesMax));
+    const reply = await source.send(['scan', cursor, 'match', match, 'count', count]);
     if (reply instanceof Refusal) throw source.error(`refuses SCAN: ${reply.message}`);
     const [next, names] = reply as [Buffer, Buffer[]];
     cursor = next.toString();
@@ -46,7 +51,7 @@ export async function* scanDatabase(
 
 async function refuseCluster(source: Source, info: string | undefined): Promise<void> {
   // HELLO gives the mode to every user, whatever the rights.
-  const facts = info ?? String(await source.send([['hello', 2]]));
+  const facts = info ?? String(await source.send(['hello', 2]));
   if (/mode[:,]cluster|^cluster_enabled:1/m.test(facts))
     throw source.error(
       'is a node of a Redis Cluster, and has only a part of the keys. Only a standalone server can be copied',

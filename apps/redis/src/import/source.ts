@@ -1,16 +1,18 @@
-import { isAscii } from 'node:buffer';
-
 import { type CliIo, messageOf } from '@kv/cli/import';
 import { isKvError, KvError } from '@kv/client';
-import { Redis } from 'ioredis';
 
+import { adviceOn, Connection, ConnectionClosed, Refusal, type SourceCommand } from './connection.js';
 import type { SourceAddress } from './import-options.js';
+import { Room, smallPipelineBytes } from './room.js';
+import { type SourceStatus, StatusReader } from './source-status.js';
 
-export type SourceCommand = readonly [name: string, ...words: (string | number | Buffer)[]];
-
-/** An error reply that a retry would not change, such as NOPERM. */
-export class Refusal {
-  constructor(readonly message: string) {}
+/** Describes one command for each item of a list. */
+export interface Requests<Item> {
+  readonly commandOf: (item: Item) => SourceCommand;
+  /** Returns an upper bound for the size of the reply. It is not needed for a reply of a few bytes. */
+  readonly replyBytesOf?: (item: Item) => number;
+  /** Gets the reply or a `Refusal`, as soon as the pipeline of the item is answered. */
+  readonly take: (item: Item, reply: unknown) => void;
 }
 
 interface SourcePorts extends Pick<CliIo, 'nowMs' | 'sleep' | 'signal'> {
@@ -22,64 +24,125 @@ interface SourcePorts extends Pick<CliIo, 'nowMs' | 'sleep' | 'signal'> {
 const silenceMsMax = 10_000;
 const retryPauseMs = 250;
 
-/** The connection to the Redis that is copied. It connects again after a failure, and repeats the commands. */
+/** A command is given up if the source closes this many connections in a row although the command is sent alone. */
+const closesMax = 3;
+
+/** Redis makes an object of each word of a command. This also covers a short reply. */
+const wordOverheadBytes = 48;
+
+const replyLimits = 'client-output-buffer-limit or maxmemory-clients';
+
+/**
+ * The Redis that is copied. Commands go to it in pipelines that fit its room, and are repeated after a failure. Between pipelines its status
+ * is checked, because it may fill up or lose its primary at any time. Calls must not overlap, and throw a `KvError` if the import has to stop.
+ */
 export class Source {
+  readonly room = new Room();
+  /** The number of keys that the source has evicted between the first check and the last. */
+  evictedKeys = 0;
   readonly #address: SourceAddress;
   readonly #ports: SourcePorts;
-  #redis: Redis | undefined;
-  /** The cause of a closed connection, which the errors of its commands do not give. */
-  #failure: unknown;
+  readonly #statusReader = new StatusReader();
+  #connection: Connection | undefined;
   #isReconnecting = false;
   #database = 0;
-  #info: string | undefined;
+  #status: SourceStatus | undefined;
+  #ignoresMaxmemory = false;
+  #bytesSinceCheck = 0;
 
   constructor(address: SourceAddress, ports: SourcePorts) {
     this.#address = address;
     this.#ports = ports;
   }
 
-  /** Connects, and returns the text of INFO unless the server refuses it. A failure is not retried, since the URL may be wrong. */
-  async open(): Promise<string | undefined> {
+  /** Connects and checks the source. A failure to connect is not retried, since the URL may be wrong. */
+  async open(): Promise<void> {
     this.#ports.signal.addEventListener('abort', this.close);
     try {
-      return (this.#info = await this.#connect());
+      await this.#connect();
+      this.#status = await this.#statusReader.read(this.#connection!);
     } catch (error) {
       this.#ports.signal.throwIfAborted();
-      const cause = messageOf(this.#failure ?? error);
+      const cause = messageOf(error);
       if (cause.startsWith('Unknown RESP')) throw this.error('does not speak the protocol of Redis');
-      throw this.error(`cannot be read: ${cause}${this.#adviceOn(cause)}`);
+      throw this.error(`cannot be read: ${cause}${adviceOn(cause)}`);
     }
+    if (this.#status.link === 'up')
+      this.#ignoresMaxmemory = (await this.setting('replica-ignore-maxmemory')) === 'yes';
+    await this.check();
+  }
+
+  /** The text of the latest INFO, unless the source refuses that command. */
+  get info(): string | undefined {
+    return this.#status?.info;
+  }
+
+  /** Stops the import if the source is no longer fit to be read. */
+  check(): Promise<void> {
+    return this.#retry(() => this.#check());
+  }
+
+  /** Returns the value of a setting, unless the source refuses CONFIG GET. */
+  async setting(name: string): Promise<string | undefined> {
+    const reply = await this.send(['config', 'get', name]);
+    return reply instanceof Refusal ? undefined : (reply as Buffer[])[1]?.toString();
   }
 
   async select(database: number): Promise<Refusal | undefined> {
     if (database === this.#database) return undefined;
-    const [reply] = await this.send([['select', database]]);
+    const reply = await this.send(['select', database]);
     if (reply instanceof Refusal) return reply;
     this.#database = database;
     return undefined;
   }
 
-  /** Sends the commands as one pipeline, and returns a reply or a `Refusal` for each. Calls must not overlap. @throws KvError */
-  async send(commands: readonly SourceCommand[]): Promise<unknown[]> {
-    const { nowMs, sleep, signal, deadlineMs, report } = this.#ports;
-    for (let failedAtMs: number | undefined; ;) {
+  /** Returns the reply or a `Refusal`. */
+  async send(command: SourceCommand): Promise<unknown> {
+    let result: unknown;
+    await this.sendEach([command], { commandOf: () => command, take: (_, reply) => (result = reply) });
+    return result;
+  }
+
+  async sendEach<Item>(
+    items: readonly Item[],
+    { commandOf, replyBytesOf, take }: Requests<Item>,
+  ): Promise<void> {
+    const commands = items.map(commandOf);
+    const sizes = items.map((item, index) => bytesOf(commands[index]!) + (replyBytesOf?.(item) ?? 0));
+    let [start, commandsMax, closes] = [0, items.length, 0];
+
+    const sendNext = async (): Promise<unknown[]> => {
+      const plan = () => pipelineOf(sizes.slice(start, start + commandsMax), this.room.pipelineBytes);
+      if (this.#bytesSinceCheck + plan().bytes > smallPipelineBytes) await this.#check();
+      const { count, bytes } = plan();
+      // Only a single command can exceed the room.
+      const problem = replyBytesOf && this.room.problemWith(bytes);
+      if (problem !== undefined) return [new Refusal(problem)];
+      if (closes === closesMax)
+        return [
+          new Refusal(`the source closes the connection instead of answering. Raise its ${replyLimits}`),
+        ];
+      this.#bytesSinceCheck += bytes;
       try {
-        signal.throwIfAborted();
-        if (this.#redis!.status !== 'ready' || this.#isReconnecting) await this.#reconnect();
-        return await this.#pipeline(commands);
+        return await this.#connection!.send(commands.slice(start, start + count));
       } catch (error) {
-        signal.throwIfAborted();
-        if (isKvError(error)) throw error;
-        const cause = messageOf(this.#failure ?? error);
-        if (failedAtMs === undefined) await report(`the source has failed, and is tried again: ${cause}`);
-        failedAtMs ??= nowMs();
-        if (nowMs() - failedAtMs >= deadlineMs) throw this.error(`has failed for ${deadlineMs} ms: ${cause}`);
-        await sleep(retryPauseMs, signal).catch(() => undefined);
+        if (!(error instanceof ConnectionClosed)) throw error;
+        // The replies may have exceeded a limit of the source, and would do so again.
+        if (count === 1) closes += 1;
+        else this.room.shrinkBelow(bytes);
+        commandsMax = Math.ceil(count / 2);
+        return [];
       }
+    };
+
+    while (start < items.length) {
+      const replies = await this.#retry(sendNext);
+      if (replies.length > 0) closes = 0;
+      for (const reply of replies) take(items[start++]!, reply);
     }
   }
 
-  readonly close = (): void => this.#redis?.disconnect();
+  readonly close = (): void => this.#connection?.close();
 
   error(problem: string): KvError {
     return new KvError(
@@ -88,88 +151,83 @@ export class Source {
     );
   }
 
-  async #connect(): Promise<string | undefined> {
+  async #retry<Result>(attempt: () => Promise<Result>): Promise<Result> {
+    const { nowMs, sleep, signal, deadlineMs, report } = this.#ports;
+    for (let failedAtMs: number | undefined; ;) {
+      try {
+        signal.throwIfAborted();
+        if (!this.#connection!.isOpen || this.#isReconnecting) await this.#reconnect();
+        return await attempt();
+      } catch (error) {
+        signal.throwIfAborted();
+        if (isKvError(error)) throw error;
+        const cause = messageOf(error);
+        if (failedAtMs === undefined) await report(`the source has failed, and is tried again: ${cause}`);
+        failedAtMs ??= nowMs();
+        if (nowMs() - failedAtMs >= deadlineMs) throw this.error(`has failed for ${deadlineMs} ms: ${cause}`);
+        // A replica answers MASTERDOWN or LOADING after it has lost its link, which the next check finds.
+        this.#bytesSinceCheck = Infinity;
+        await sleep(retryPauseMs, signal).catch(() => undefined);
+      }
+    }
+  }
+
+  #connect(): Promise<void> {
     this.close();
-    this.#failure = undefined;
-    const timeoutMs = Math.min(silenceMsMax, this.#ports.deadlineMs);
-    const { logins, ...address } = this.#address;
-    this.#redis = new Redis({
-      ...address,
-      protocol: 2,
-      lazyConnect: true,
-      enableReadyCheck: false,
-      disableClientInfo: true,
-      retryStrategy: () => null,
-      connectTimeout: timeoutMs,
-      socketTimeout: timeoutMs,
-      disconnectTimeout: 0,
-    }).on('error', (error: NodeJS.ErrnoException) => (this.#failure ??= error.message || error.code));
-    await this.#redis.connect();
-    await this.#logIn(logins);
-    const [info] = await this.#pipeline([['info']]);
-    return info instanceof Refusal ? undefined : String(info);
+    this.#connection = new Connection(this.#address, Math.min(silenceMsMax, this.#ports.deadlineMs));
+    return this.#connection.open();
   }
 
-  async #logIn(logins: SourceAddress['logins']): Promise<void> {
-    let refusal: Refusal | undefined;
-    for (const login of logins) {
-      const [reply] = await this.#pipeline([['auth', ...login]]);
-      if (!(reply instanceof Refusal)) return;
-      refusal ??= reply;
-    }
-    // As in redis-cli, a password for a server that needs none is no error.
-    if (refusal === undefined || /no password is set|without any password|wrong number/.test(refusal.message))
-      return;
-    // The error for an unknown command quotes its arguments, and with them the password.
-    throw new Error(refusal.message.replace(/,? with args beginning with.*/s, ''));
-  }
-
-  /** A cursor of SCAN is valid only in the process that issued it. In another one it would skip keys without an error. */
   async #reconnect(): Promise<void> {
+    if (this.#status!.identity === undefined)
+      throw this.error(
+        `lost its connection, and without INFO a restart cannot be ruled out. The scan might miss keys, so run the import again. If this recurs, allow INFO or raise the source's ${replyLimits}`,
+      );
     this.#isReconnecting = true;
-    const [before, now] = [this.#info, await this.#connect()].map(
-      (info) => /^run_id:\w+/m.exec(info ?? '')?.[0],
-    );
-    if (before === undefined || before !== now) {
-      const event =
-        before === undefined
-          ? 'lost its connection, and without INFO a restart cannot be ruled out'
-          : 'has restarted or failed over';
-      throw this.error(`${event}. The scan might miss keys, so run the import again`);
+    await this.#connect();
+    await this.#check();
+    if (this.#database !== 0) {
+      const [reply] = await this.#connection!.send([['select', this.#database]]);
+      if (reply instanceof Refusal) throw new Error(reply.message);
     }
-    if (this.#database !== 0) await this.#redis!.select(this.#database);
     this.#isReconnecting = false;
   }
 
-  #pipeline(commands: readonly SourceCommand[]): Promise<unknown[]> {
-    const redis = this.#redis!;
-    redis.stream.cork();
-    const replies = commands.map(([name, ...words]) =>
-      redis.callBuffer(name, words.map(asTextIfAscii)).catch(refusalOf),
-    );
-    redis.stream.uncork();
-    return Promise.all(replies);
-  }
-
-  #adviceOn(cause: string): string {
-    if (/^(NOAUTH|WRONGPASS)/.test(cause)) return ' (give the password in the URL, or in REDISCLI_AUTH)';
-    if (/PEM|DECODER|key values/.test(cause)) return ' (check --source-tls-cert and --source-tls-key)';
-    if (/altnames|cert's CN/.test(cause)) return ' (--source-tls-server-name gives the name to expect)';
-    if (/self.signed|unable to (verify|get)/.test(cause)) return ' (--source-tls-ca names its authority)';
-    return /closed|ECONNRESET|EPIPE|time|ETIMEDOUT/.test(cause)
-      ? ' (a server with TLS needs rediss://, and any other redis://)'
-      : '';
+  async #check(): Promise<void> {
+    const [before, now] = [this.#status!, await this.#statusReader.read(this.#connection!)];
+    this.#status = now;
+    // CONFIG RESETSTAT and a restart set the count back.
+    this.evictedKeys += Math.max(0, (now.evictedKeys ?? 0) - (before.evictedKeys ?? Infinity));
+    this.room.freeBytes = this.#ignoresMaxmemory ? Infinity : now.freeBytes;
+    const problem = problemOf(before, now) ?? this.room.problem;
+    if (problem !== undefined) throw this.error(problem);
+    // Until the source has loaded its data, INFO shows only a part of its databases.
+    if (now.isLoading) throw new Error('it is loading its data');
+    this.#bytesSinceCheck = 0;
   }
 }
 
-/** ioredis writes a command faster if none of its words is a Buffer. */
-function asTextIfAscii(word: SourceCommand[number]): SourceCommand[number] {
-  return typeof word === 'object' && isAscii(word) ? word.toString('latin1') : word;
+/** Says why the source would give old data, or only a part of its data. */
+function problemOf(before: SourceStatus, now: SourceStatus): string | undefined {
+  if (now.link === 'down')
+    return 'is a replica whose link to its primary is down or still syncing, so its keys may be old or missing. Copy the primary, or wait until INFO shows master_link_status:up. If the primary is gone for good, run REPLICAOF NO ONE on the replica';
+  if (now.link === 'unknown')
+    return 'is a replica, and refuses INFO and ROLE, so its link to its primary cannot be checked. Allow INFO, or copy the primary';
+  // A cursor of SCAN is valid only for the data that it was issued for. With other data it would skip keys without an error.
+  if (now.identity !== before.identity || now.link !== before.link)
+    return 'has restarted or failed over. The scan might miss keys, so run the import again';
+  return undefined;
 }
 
-function refusalOf(error: unknown): Refusal {
-  const { name, message } = error as Error;
-  if (name !== 'ReplyError' || /^(LOADING|BUSY|TRYAGAIN|MASTERDOWN|NOAUTH|DENIED) |^ERR max /.test(message))
-    throw error;
-  return new Refusal(messageOf(error));
+/** Takes as many of the first commands as fit the limit, but at least one. */
+function pipelineOf(sizes: readonly number[], bytesMax: number): { count: number; bytes: number } {
+  let [count, bytes] = [1, sizes[0]!];
+  while (count < sizes.length && bytes + sizes[count]! <= bytesMax) bytes += sizes[count++]!;
+  return { count, bytes };
+}
+
+function bytesOf(command: SourceCommand): number {
+  let bytes = 0;
+  for (const word of command) bytes += wordOverheadBytes + (typeof word === 'number' ? 0 : word.length);
+  return bytes;
 }
