@@ -336,6 +336,7 @@ const hasRedis = spawnSync('redis-server', ['--version']).error === undefined;
     await server.redis.pipeline(strings(500, 10), strings(1000, 8000), strings(50, 100_000));
     await leaveFree(server, mib, policy);
     expect(await dryRunBesideWriter(server, rules)).toMatchObject({ copied: 1550, leftOut: 0, harm: 0 });
+    expect(await figureOf(server, 'used_memory_peak')).toBeLessThan(await figureOf(server, 'maxmemory'));
   });
 
   test.each([documentedRights, '+@all', '-memory', '-info'])(
