@@ -136,14 +136,15 @@ export class Rebuilder {
     // Waiting here lets the partitions that finish in the same turn share the write.
     await Promise.resolve();
     const { engine, logger, timers } = this.#background;
-    const life = this.#life;
     while (this.#rebuilt.length > 0 && !this.#stopped) {
+      const life = this.#life;
       const done = [...this.#rebuilt];
       try {
         await engine.clearSuspect(done);
       } catch (error) {
         logger.warn({ err: error }, 'rebuilt partitions stay suspect: their marks could not be taken away');
-        if (life === this.#life) this.#rebuilt = [];
+        // Partitions that were merged since a restart go too, because `wake` skips them and no later write would clear them.
+        this.#rebuilt = [];
         this.#pause();
         break;
       }
