@@ -2,6 +2,7 @@ import { afterEach, describe, expect, it } from '@jest/globals';
 
 import type { NodeComposition } from '../src/index.js';
 import { createInMemoryCluster, type InMemoryCluster, until } from './in-memory-cluster.js';
+import { sleep } from './virtual-time.js';
 
 const quick = {
   purgeIntervalMs: 200,
@@ -82,4 +83,39 @@ describe('deleted and expired records', () => {
       await holdOnly(1, ['a', 'b', 'c']);
     },
   );
+
+  it('rule 35: stay gone if the owner that was left out had merged them in an unfinished rebuild', async () => {
+    await start(['a', 'b', 'c'], { remainderBytesMax: 0 });
+    await Promise.all([put('kept'), put('deleted')]);
+    await cluster.node('c').stop();
+    cluster.putDisk('c');
+    // The first clearing of marks, for the empty partitions, ends while the incarnation after the absence is being stored.
+    let endClearing = (): void => undefined;
+    const clearingEnds = new Promise<void>((resolve) => (endClearing = resolve));
+    const back = await cluster.start('c', quick, {
+      engine: (engine) => {
+        const [clear, begin] = [engine.clearSuspect.bind(engine), engine.beginIncarnation.bind(engine)];
+        engine.clearSuspect = (partitions) => clear(partitions).then(() => clearingEnds);
+        engine.beginIncarnation = async (incarnation) => {
+          await begin(incarnation);
+          if (incarnation === 3) return;
+          endClearing();
+          await sleep(100);
+        };
+        return engine;
+      },
+    });
+    await holdOnly(2, ['c']);
+    await sleep(500);
+    cluster.network.cutOff('c:1');
+    await remove('deleted');
+    await holdOnly(1, ['a', 'b']);
+    cluster.network.heal('c:1');
+    await clearingEnds;
+    await sleep(5_000);
+    expect(await back.coordinator.get({ key: Buffer.from('deleted'), consistency: 'all' })).toMatchObject({
+      found: false,
+    });
+    await holdOnly(1, ['a', 'b', 'c']);
+  });
 });

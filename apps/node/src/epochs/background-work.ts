@@ -56,11 +56,7 @@ export function createBackgroundWork(timing: Timing, counters: BackgroundCounter
   const yielding = { ...pace, isUnderLoad: () => isUnderLoad(parts) };
   const digestBatcher = createDigestBatcher(background);
   const merging = { pauseMs: timing.rebuildPauseMs, counters: counters.rebuild };
-  const rebuilder = new Rebuilder(
-    { ...merging, hasLostDisk: () => views.state.hasLostDisk, isIntact: () => views.isIntact },
-    background,
-    digestBatcher,
-  );
+  const rebuilder = new Rebuilder({ ...merging, ...standingOf(parts) }, background, digestBatcher);
   const dropper = new Dropper({ ...merging, pacer: createPacer(yielding, parts) }, background);
   const transfer = new Transfer(
     { ...merging, digestBatcher },
@@ -115,6 +111,14 @@ export function createBackgroundWork(timing: Timing, counters: BackgroundCounter
       isRunning = false;
       for (const work of [purger, expiredValues, antiEntropy, transfer, dropper, rebuilder]) work.stop();
     },
+  };
+}
+
+function standingOf({ views, membership }: BackgroundParts) {
+  return {
+    hasLostDisk: () => views.state.hasLostDisk,
+    isIntact: () => views.isIntact,
+    isBeginning: () => membership.isBeginning(),
   };
 }
 

@@ -25,6 +25,11 @@ export interface RebuilderOptions {
   hasLostDisk(): boolean;
   /** This member has lost no data: its partitions are only suspect because it missed their transfer (rule 20). */
   isIntact(): boolean;
+  /**
+   * Returns whether a new incarnation is being stored. Its marks are set already, but `restart` comes only once it is durable.
+   * Default false.
+   */
+  isBeginning?(): boolean;
 }
 
 /** Rebuilds suspect partitions from their other owners until none is left (rule 14). */
@@ -135,14 +140,11 @@ export class Rebuilder {
     this.#clearing = true;
     // Waiting here lets the partitions that finish in the same turn share the write.
     await Promise.resolve();
-    const { engine, logger, timers } = this.#background;
+    const { timers } = this.#background;
     while (this.#rebuilt.length > 0 && !this.#stopped) {
       const life = this.#life;
       const done = [...this.#rebuilt];
-      try {
-        await engine.clearSuspect(done);
-      } catch (error) {
-        logger.warn({ err: error }, 'rebuilt partitions stay suspect: their marks could not be taken away');
+      if (!(await this.#clearMarks(done))) {
         // Partitions that were merged since a restart go too, because `wake` skips them and no later write would clear them.
         this.#rebuilt = [];
         this.#pause();
@@ -156,6 +158,20 @@ export class Rebuilder {
         await new Promise<void>((resolve) => timers.after(rebuildGatherMs, resolve));
     }
     this.#clearing = false;
+  }
+
+  /** Returns `false` if the marks stay. */
+  async #clearMarks(partitions: readonly number[]): Promise<boolean> {
+    const { engine, logger } = this.#background;
+    // A merge from before a loss must not clear the marks of that loss, or the copy would count with outdated records.
+    if (this.#options.isBeginning?.() === true) return false;
+    try {
+      await engine.clearSuspect(partitions);
+      return true;
+    } catch (error) {
+      logger.warn({ err: error }, 'rebuilt partitions stay suspect: their marks could not be taken away');
+      return false;
+    }
   }
 
   #count(partitions: number): void {

@@ -123,6 +123,11 @@ export class MembershipStatus {
     return this.#admitted === this.#ports.engine.incarnation;
   }
 
+  /** Returns whether a new incarnation is being stored. `onLoss` follows once it is durable. */
+  isBeginning(): boolean {
+    return this.#beginning;
+  }
+
   /** Returns whether the first level of rule 36 is reached. */
   areRulesShared(): boolean {
     return this.rules.areViewsAllowed();
