@@ -60,6 +60,9 @@ export const faultKinds = {
   'staged-two-operators': { weight: 0, durationMsMax: 0 },
   'staged-lost-newcomers': { weight: 0, durationMsMax: 0 },
   'staged-rebalance': { weight: 0, durationMsMax: 0 },
+  // These take a node's data while it copies partitions.
+  'staged-loss-in-rebuild': { weight: 0, durationMsMax: 1_000 },
+  'staged-loss-in-transfer': { weight: 0, durationMsMax: 500 },
   // These hit one node at a time, in runs without other faults. No operation may fail.
   'staged-rolling-restart': { weight: 0, durationMsMax: 0 },
   'staged-slow-link': { weight: 0, durationMsMax: 0 },

@@ -34,6 +34,16 @@ const paged = {
   stagesLong: true,
 } as const;
 
+/** These runs are short, because copying partitions again and again is costly. */
+const losing = {
+  faults: {},
+  safetyMs: 32_000,
+  operations: 500,
+  purging: 'without-absent',
+  deleteShare: 0.3,
+  coldShare: 0.4,
+} as const;
+
 export const profiles = {
   mixed: { faults: {} },
   network: { faults: { network: 6 } },
@@ -307,6 +317,21 @@ export const profiles = {
     overload: { nodesDown: 0, hasAnyCall: true },
   },
   ...exportProfiles,
+  /** There are more partitions than a node rebuilds at a time, so a rebuild has several waves. */
+  'loss-in-rebuild': {
+    ...losing,
+    nodes: [3, 3, 4, 5],
+    partitions: 1_024,
+    staged: ['staged-loss-in-rebuild'],
+  },
+  'loss-in-transfer': {
+    ...losing,
+    nodes: [5, 6],
+    founders: 3,
+    partitions: 8,
+    pageModes: ['small'],
+    staged: ['staged-loss-in-transfer', 'staged-loss-in-transfer', 'staged-loss-in-rebuild'],
+  },
 } as const satisfies Record<string, Profile>;
 
 export type ProfileName = keyof typeof profiles;

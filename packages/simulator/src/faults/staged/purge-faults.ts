@@ -44,7 +44,7 @@ export async function delayWriteBack(stage: Stage): Promise<Undo> {
 }
 
 /** Nothing is written after the deletes, so that they grow old enough to be purged. */
-async function deleteAndRest(stage: Stage, restMs: number): Promise<void> {
+export async function deleteAndRest(stage: Stage, restMs: number): Promise<void> {
   stage.burst(20, { only: 'delete' });
   await stage.sleep(20);
   await rest(stage, restMs);

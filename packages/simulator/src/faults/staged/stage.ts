@@ -9,6 +9,7 @@ import type { Operator } from '../../operator/operator.js';
 import type { PlannedFault } from '../../plan/plan.js';
 import type { BurstCall } from '../../runner/bursts.js';
 import type { RunCheckerName } from '../../runner/run-violation.js';
+import { diskFaults } from '../disk-faults.js';
 import type { FaultSurroundings, Undo } from '../fault.js';
 import type { HeldSteps } from '../step-delays.js';
 
@@ -235,6 +236,13 @@ export class Stage {
       machine.disk.wipe();
     } else await machine.powerLoss({ keptShare: 0 });
     machine.start();
+  }
+
+  /** Inflicts a plain fault on the machine's disk, if that is possible now, and ends it at once. */
+  async strike(kind: keyof typeof diskFaults, machine: Machine): Promise<void> {
+    const fault = { ...this.#fault, target: this.machines.indexOf(machine) };
+    const undo = await diskFaults[kind](fault, this.#surroundings);
+    await undo?.();
   }
 
   /**

@@ -15,6 +15,7 @@ import {
 } from './majority-clocks.js';
 import { delayRequests, delayWriteBack, stayAway } from './purge-faults.js';
 import { rebalance } from './rebalance.js';
+import { loseInRebuild, loseInTransfer } from './repeated-losses.js';
 import { sickenAmidUpdates } from './lost-answers.js';
 import { sickenNode, sickenNodeBriefly } from './sick-node.js';
 import { Stage } from './stage.js';
@@ -69,6 +70,8 @@ export const stagedFaults: Record<StagedFault, Inflict> = {
   'staged-two-operators': staged(compete),
   'staged-lost-newcomers': staged(loseNewcomers),
   'staged-rebalance': alone(rebalance),
+  'staged-loss-in-rebuild': alone(loseInRebuild),
+  'staged-loss-in-transfer': alone(loseInTransfer),
   'staged-machines-gone': alone((stage) => loseMajority(stage, ['gone'])),
   'staged-disks-lost': alone((stage) => loseMajority(stage, ['emptied'])),
   'staged-gone-and-lost': alone((stage) => loseMajority(stage, ['gone', 'emptied'])),
