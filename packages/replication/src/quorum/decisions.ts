@@ -74,6 +74,11 @@ export interface Decisions {
 
   /** Rule 14: whether a replica that merged from so many of the other owners counts again. */
   readonly isRebuilt: (merged: RebuildTally) => boolean;
+  /**
+   * Rule 14: the life of the rebuilder, which is its count of restarts, that a write to clear suspect marks belongs to. The
+   * default is `now`.
+   */
+  readonly lifeOfClearing?: (lives: { readonly atFirstWrite: number; readonly now: number }) => number;
   /** Rule 15: whether a reply of this incarnation counts beside the newest that is known of its member. */
   readonly countsIncarnation: (replied: number, newestKnown: number) => boolean;
   /** Rule 16: whether a read is repeated at a replica's time if the record has expired by that time, but not by the reader's. */

@@ -119,6 +119,7 @@ export const bugSeeds: Readonly<Record<string, Pair>> = {
   'room-never-advised': ['full', 17],
   'rounds-mixed': ['late-for-purge', 173],
   'scan-from-one-replica': ['lost-disks', 12],
+  'second-loss-stalls-rebuild': ['loss-in-rebuild', 1],
   'second-round-after-the-end': ['impatient', 35],
   'settle-counts-promised': ['transactions-rivals', 1],
   'settle-takes-any-intent': ['transactions-races', 1],

@@ -72,6 +72,15 @@ export const rebuildBugs: readonly DeliberateBug[] = [
     composition: storing(withoutMarks),
   },
   {
+    name: 'second-loss-stalls-rebuild',
+    breaks:
+      'after a further loss, a rebuild takes every clearing of marks for outdated, and begins no more partitions',
+    rule: '14',
+    checker: 'convergent',
+    profile: 'loss-in-rebuild',
+    composition: deciding({ lifeOfClearing: ({ atFirstWrite }) => atFirstWrite }),
+  },
+  {
     name: 'old-incarnation-counted',
     breaks: 'what a replica acknowledged before it lost its disk counts after it was rebuilt',
     rule: '15',
