@@ -138,9 +138,43 @@ describe('rule 15: a member whose disk was lost', () => {
     await cluster.node('c').stop();
     for (const key of keys) expect(await get(cluster.node('a'), key)).toBe(key);
   });
+
+  it('rule 15: a single node that found damage on a full disk serves once the disk has room', async () => {
+    cluster = await startInMemoryCluster(1, fast);
+    for (const key of keys) await put(cluster.node('a'), key, key);
+    await cluster.node('a').stop();
+    const disk = cluster.copyDisk('a');
+    const log = disk.paths().find((path) => path.includes('log-'))!;
+    disk.flip(log, 8 * Buffer.from(disk.contents(log)).indexOf('key 7'));
+    disk.capacityBytes = 0;
+    cluster.putDisk('a', disk);
+    const node = await cluster.start('a', fast);
+    await sleep(1_000);
+    disk.capacityBytes = Infinity;
+    await sleep(5_000);
+    // The storage records its loss with the next write, and the new incarnation may fail that write.
+    await put(node, 'k', 'first').catch(() => undefined);
+    await sleep(1_000);
+    await put(node, 'k', 'v');
+    expect(await get(node, 'k')).toBe('v');
+  });
 });
 
 describe('rule 15: the first start of a member', () => {
+  it('rule 15: a single node that could not store its admission serves once the disk has room', async () => {
+    cluster = createInMemoryCluster(1);
+    const disk = cluster.disk('a');
+    const rename = disk.rename.bind(disk);
+    const full = Object.assign(new Error('no space left'), { code: 'ENOSPC' });
+    disk.rename = (from, to) => (to.endsWith('members.json') ? Promise.reject(full) : rename(from, to));
+    const node = await cluster.start('a', fast);
+    await sleep(1_000);
+    expect(node.isServing()).toBe(false);
+    disk.rename = rename;
+    await sleep(1_000);
+    expect(node.isServing()).toBe(true);
+  });
+
   it('rule 15: does not count beside another new one while the third is away', async () => {
     cluster = createInMemoryCluster(3);
     const nodes = await Promise.all(['a', 'b'].map((id) => cluster.start(id, fast)));

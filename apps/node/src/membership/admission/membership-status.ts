@@ -67,6 +67,8 @@ export class MembershipStatus {
   #begun = 1;
   /** The incarnation that was admitted. It is undefined while this member does not count. */
   #admitted: number | undefined;
+  /** An admission that needs no peer, and that could not be stored. */
+  #unstored: readonly AdmissionEffect[] = [];
   #known: {
     readonly of: readonly Incarnation[];
     readonly own: number;
@@ -103,6 +105,12 @@ export class MembershipStatus {
   reconsider(): void {
     void this.#execute(this.#core.step({ kind: 'start' }));
     void this.agreeOnRules();
+  }
+
+  /** Notices a loss and repeats a failed admission without a peer's help. Otherwise only probes would, and a single node has none. */
+  reconsiderAlone(): void {
+    if (this.#options.view().members.length === 1) this.#lookAtStorage();
+    if (this.#unstored.length > 0) void this.#execute(this.#unstored);
   }
 
   /** Returns the node number that this process puts into the versions that it issues. */
@@ -220,6 +228,7 @@ export class MembershipStatus {
 
   async #execute(effects: readonly AdmissionEffect[]): Promise<void> {
     const { engine, logger } = this.#ports;
+    if (effects.length > 0) this.#unstored = [];
     try {
       for (const effect of effects) {
         if (effect.kind === 'begin-incarnation') await this.#begin(effect.incarnation);
@@ -228,10 +237,10 @@ export class MembershipStatus {
     } catch (error) {
       logger.warn(
         { err: error },
-        'this node could not store the verdict on its data directory, and will ask its peers again',
+        'this node could not store the verdict on its data directory, and will try again',
       );
       this.#judged = engine.incarnation;
-      this.#core.step({ kind: 'begun', incarnation: engine.incarnation });
+      this.#unstored = this.#core.step({ kind: 'begun', incarnation: engine.incarnation });
     }
   }
 

@@ -180,6 +180,7 @@ export class ViewChanger {
   async #look(): Promise<void> {
     const { views, membership, clock } = this.#ports;
     if (!views.isMember) return this.#leaveIfKnown();
+    membership.reconsiderAlone();
     if (!membership.isAdmitted()) return this.#giveWayIfPremature();
     if (this.#unstoredView !== undefined) await this.#learner.learnView(this.#unstoredView);
     await this.#noteRebuilt();
