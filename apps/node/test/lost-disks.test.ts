@@ -139,6 +139,30 @@ describe('rule 15: a member whose disk was lost', () => {
     for (const key of keys) expect(await get(cluster.node('a'), key)).toBe(key);
   });
 
+  it('rule 14: damage that was found on a full disk is not rebuilt from one owner', async () => {
+    cluster = await startInMemoryCluster(3, fast);
+    // c misses these writes, so that they are on a and b only.
+    cluster.network.cutOff('c:1');
+    for (const key of keys) await put(cluster.node('a'), key, key);
+    await cluster.node('a').stop();
+    await cluster.node('b').stop();
+    cluster.network.heal('c:1');
+    const disk = cluster.copyDisk('a');
+    const log = disk.paths().find((path) => path.includes('log-'))!;
+    disk.flip(log, 8 * Buffer.from(disk.contents(log)).indexOf('key 7'));
+    disk.capacityBytes = 0;
+    cluster.putDisk('a', disk);
+    await cluster.start('a', fast);
+    await sleep(1_000);
+    disk.capacityBytes = Infinity;
+    await sleep(2_000);
+    await expect(get(cluster.node('c'), 'key 7')).rejects.toMatchObject({ code: 'unavailable' });
+    const sound = await cluster.start('b', fast);
+    await sleep(2_000);
+    await sound.stop();
+    expect(await get(cluster.node('c'), 'key 7')).toBe('key 7');
+  });
+
   it('rule 15: a single node that found damage on a full disk serves once the disk has room', async () => {
     cluster = await startInMemoryCluster(1, fast);
     for (const key of keys) await put(cluster.node('a'), key, key);
@@ -152,9 +176,6 @@ describe('rule 15: a member whose disk was lost', () => {
     await sleep(1_000);
     disk.capacityBytes = Infinity;
     await sleep(5_000);
-    // The storage records its loss with the next write, and the new incarnation may fail that write.
-    await put(node, 'k', 'first').catch(() => undefined);
-    await sleep(1_000);
     await put(node, 'k', 'v');
     expect(await get(node, 'k')).toBe('v');
   });

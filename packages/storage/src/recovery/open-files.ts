@@ -33,6 +33,8 @@ export interface EngineFiles {
   readonly recovery: RecoveryReport;
   /** Is true while the next opening would still read damaged files. A checkpoint replaces them. */
   readonly damaged: boolean;
+  /** Records the loss that the opening found, if a full disk has prevented that so far. */
+  noteLoss?(): Promise<void>;
   readonly manifest: ManifestFile;
   /** See `StorageEngine.backup`. `beforeSlice` throws to give up. */
   backup(directory: string, beforeSlice: () => void): Promise<void>;
@@ -144,7 +146,9 @@ function assemble(
     readonly loss: Loss;
     readonly into: EngineMemory;
   },
-): Pick<EngineFiles, 'log' | 'checkpoints' | 'suspects' | 'recovery'> & { readonly logFiles: LogFiles } {
+): Pick<EngineFiles, 'log' | 'checkpoints' | 'suspects' | 'noteLoss' | 'recovery'> & {
+  readonly logFiles: LogFiles;
+} {
   const { fileSystem, clock, timers, logger, onSync } = ports;
   const { directory, partitions, durability } = options;
   const place = { fileSystem, directory, partitions, syncsBatches: durability === 'always', onSync };
@@ -175,6 +179,7 @@ function assemble(
     logFiles,
     checkpoints,
     suspects: createSuspectMarks(options, manifest, damage.partitions),
+    noteLoss: () => loss.note(),
     recovery: { records, cutBytes, damage: damage.reasons },
   };
 }
@@ -209,18 +214,19 @@ function lossOf(
   { damage, damagedFiles }: Replayed,
   { purgedBelow }: PurgeFloors,
 ): Loss {
-  const { suspect, incarnation, quarantine } = manifest.current;
+  const { suspect, quarantine } = manifest.current;
   const union = new Set([...suspect, ...damage.partitions]);
   let noted = union.size === suspect.length && purgedBelow === manifest.current.purgedBelow;
   return {
     async note() {
       if (noted) return;
-      await manifest.update({
-        suspect: [...union].sort((a, b) => a - b),
-        incarnation: nextIncarnation(incarnation),
+      // After a full disk this comes late, and must not undo an incarnation or marks that were stored meanwhile.
+      await manifest.update((current) => ({
+        suspect: [...new Set([...current.suspect, ...union])].sort((a, b) => a - b),
+        incarnation: nextIncarnation(current.incarnation),
         purgedBelow,
         quarantine: [...new Set([...quarantine, ...damagedFiles])],
-      });
+      }));
       noted = true;
     },
   };
