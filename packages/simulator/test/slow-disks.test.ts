@@ -117,6 +117,21 @@ it('a disk that is slow now and then makes its node sick once, and well again af
   });
 });
 
+it('clients that only read do not wait for the slow disk, even for keys that were just written', async () => {
+  await run(async (surroundings) => {
+    const { client, nodes } = surroundings;
+    const writer = client();
+    const { members, home } = await membersOf(writer);
+    const readers = [client(), client(), client({ routing: false }, [members[home]!.id])];
+    const reads = (key: string) => readers.map((reader) => () => reader.get(key));
+    nodes[home]!.slowDisk(500);
+    await slowestMs(surroundings, 2_500, reads('quiet'));
+    const writing = slowestMs(surroundings, 3_000, [() => writer.put('plain', 'v')]);
+    expect(await slowestMs(surroundings, 3_000, reads('plain'))).toBeLessThan(25);
+    await writing;
+  });
+});
+
 it('operations wait for a slow disk once the quorum needs it', async () => {
   await run(async (surroundings) => {
     const { client, nodes, sleep } = surroundings;

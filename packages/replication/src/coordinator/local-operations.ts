@@ -37,7 +37,7 @@ import type {
 import type { Waiting } from './soft-timeouts.js';
 import { previousValue, recordOf } from './writes/write.js';
 
-/** Fails at the soft timeout, when the local replica is presumed to hang. The client can then turn to another owner. */
+/** Fails at the soft timeout, or at once if it would wait for a disk that is known to be slow. The client can then turn to another owner. */
 class LocalOperation<Result> implements RunningOperation, Waiting {
   readonly #outcomeOf: (answer: WriteAnswer) => Failure['outcome'];
   #caller: Caller<Result> | undefined;
@@ -60,7 +60,9 @@ class LocalOperation<Result> implements RunningOperation, Waiting {
     const channel = context.replica(context.placement.self);
     if (channel === undefined) this.fail('no-quorum', notSent);
     else request(channel, nowMs + boundedTimeoutMs(context, options));
-    if (!this.isOver) context.softTimeouts.add(this, nowMs);
+    if (this.isOver) return this;
+    if (context.health?.sickness === 'slow-disk') this.onSoftTimeout();
+    else context.softTimeouts.add(this, nowMs);
     return this;
   }
 

@@ -24,6 +24,7 @@ export const pastFailures: readonly Pair[] = [
   ['overload-node-down', 600041],
   ['overload-node-down', 630243],
   ['short-faults', 100566],
+  ['sick-node', 5002],
   ['transactions-crashes', 1803],
   ['transactions-crashes', 400196],
   ['transactions-sick', 134],

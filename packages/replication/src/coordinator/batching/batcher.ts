@@ -16,6 +16,8 @@ interface ReplicaSetWithBatches extends ReplicaSet {
   readonly replacements: Open<WriteBatch>;
   readonly reads: Open<ReadBatch>;
   readonly rounds: Open<RoundBatch>;
+  /** The same set with batches of its own, for the time in which this member's disk is slow. */
+  withoutSelf: ReplicaSetWithBatches | undefined;
 }
 
 /** Open batches, indexed by the number of replies that they require. */
@@ -110,17 +112,28 @@ export class Batcher {
         joint === undefined
           ? members.join()
           : `${joint.old.toSorted().join()}>${joint.next.toSorted().join()}`;
-      replicaSet = this.#replicaSets.get(name) ?? {
-        members,
-        joint,
-        hasSelf: (joint?.old ?? members).includes(this.context.placement.self),
-        ...{ writes: [], replacements: [], reads: [], rounds: [] },
-      };
+      const hasSelf = (joint?.old ?? members).includes(this.context.placement.self);
+      replicaSet = this.#replicaSets.get(name) ?? withBatches({ members, joint, hasSelf });
       this.#replicaSets.set(name, replicaSet);
       this.#byOwners.set(owners, replicaSet);
     }
-    return replicaSet;
+    if (this.context.health?.sickness !== 'slow-disk') return replicaSet;
+    // The local replica would wait for its disk, so it is asked last, like any other sick owner.
+    return (replicaSet.withoutSelf ??= withBatches({ ...replicaSet, hasSelf: false }));
   }
+}
+
+function withBatches({ members, joint, hasSelf }: ReplicaSet): ReplicaSetWithBatches {
+  return {
+    members,
+    joint,
+    hasSelf,
+    writes: [],
+    replacements: [],
+    reads: [],
+    rounds: [],
+    withoutSelf: undefined,
+  };
 }
 
 /** @param takesMany is false if the answers bring records over the network, because a message holds only a limited number of them */
