@@ -98,7 +98,7 @@ export class ProbeExchange {
       ...this.#own,
       calledId: memberNumbered(views.view, member)?.id ?? '',
       wasAdmitted: membership.wasAdmitted(),
-      testsDisk: health.comparesDisks || undefined,
+      ...health.notice(),
       areUpdatesAllowed: fromFormatLevel(this.#ports.engine.formatLevel).areUpdatesAllowed,
     };
     const response = await connection.ping(request, { timeoutMs }).catch((error: unknown) => {

@@ -50,8 +50,8 @@ export function createMemberService(
     ping: async (request) => {
       const dismissal = dismissalBy(parts, request);
       if (dismissal !== undefined) await changer.dismiss(dismissal);
-      const { epoch } = checkedHeader(request.header, options);
-      const report = parts.health.report(request);
+      const { epoch, from } = checkedHeader(request.header, options);
+      const report = parts.health.report(memberOf(from), request);
       // A disk that takes no writes is no reason to call this member dead. The answer then just has no verdict on the directory.
       const { rivalAddress = '', judgement } = (await hear(parts, request).catch(() => undefined)) ?? {};
       const newest = changer.unstoredView() ?? views.view;

@@ -29,6 +29,12 @@ export interface HealthReport {
   readonly syncMs?: number | undefined;
 }
 
+/** What a member with a slow disk says in its own probes. `PingRequest` explains the fields. */
+export interface DiskNotice {
+  readonly testsDisk?: boolean | undefined;
+  readonly isSick?: boolean | undefined;
+}
+
 export class HealthMonitor implements Health {
   sickness: Health['sickness'] = undefined;
   /** This verdict is a set beside the peers' records, because it may hold this member, and every read asks whether it is empty. */
@@ -58,9 +64,10 @@ export class HealthMonitor implements Health {
     return this.#ports.peerStates.of(member).isSilent;
   }
 
-  /** Is true while this member needs fresh figures of its peers' disks, to decide whether it is sick. */
-  get comparesDisks(): boolean {
-    return this.#diskVerdict.isComparing;
+  /** Returns what this member's probes say of its disk. */
+  notice(): DiskNotice {
+    const { isComparing, isSick } = this.#diskVerdict;
+    return { testsDisk: isComparing || undefined, isSick: isSick || undefined };
   }
 
   turnsAway(client: object): boolean {
@@ -71,9 +78,10 @@ export class HealthMonitor implements Health {
   }
 
   /** Answers the probe of a peer. */
-  report({ testsDisk }: { readonly testsDisk?: boolean | undefined }): HealthReport {
+  report(caller: number, { testsDisk, isSick }: DiskNotice): HealthReport {
     const { disk } = this;
     if (testsDisk === true) disk?.probe();
+    if (isSick === true && !this.avoided.has(caller)) this.suspect(caller);
     return {
       isSick: this.sickness !== undefined,
       isDiskSlow: disk?.isSlow,
@@ -165,7 +173,7 @@ export class HealthMonitor implements Health {
   #judge(): void {
     const { views, logger } = this.#ports;
     const sickness = this.#diagnose();
-    if (this.comparesDisks) {
+    if (this.#diskVerdict.isComparing) {
       this.disk?.probe();
       this.probeNow();
     }
@@ -175,6 +183,8 @@ export class HealthMonitor implements Health {
     if (sickness === 'slow-disk') {
       this.avoided.add(views.self);
       this.#turnedAwayAtMs = new WeakMap();
+      // The peers would otherwise hear of it only with their next probes, up to a second later.
+      for (const { number } of views.view.members) if (number !== views.self) this.#probePeer(number);
       logger.warn(facts, 'the disk does not answer in time: writes are left to the other nodes');
     } else if (this.avoided.delete(views.self)) {
       if (this.disk?.isSlow === false) logger.info(facts, 'the disk answers again');

@@ -284,7 +284,11 @@ export interface PingRequest {
     | boolean
     | undefined;
   /** The sender's disk is slow. The receiver tests its own at once, and a later answer tells the result. */
-  testsDisk?: boolean | undefined;
+  testsDisk?:
+    | boolean
+    | undefined;
+  /** The sender is sick because of its disk. A receiver that does not know that yet probes it at once. */
+  isSick?: boolean | undefined;
 }
 
 export interface PingResponse {
@@ -2172,6 +2176,7 @@ class PingRequestFields implements PingRequest {
   moves: PingRequest["moves"] = 0;
   areUpdatesAllowed: PingRequest["areUpdatesAllowed"] = undefined;
   testsDisk: PingRequest["testsDisk"] = undefined;
+  isSick: PingRequest["isSick"] = undefined;
 }
 
 function createBasePingRequest(): PingRequest {
@@ -2203,6 +2208,9 @@ export const PingRequest = {
     }
     if (message.testsDisk !== undefined) {
       writer.uint32(64).bool(message.testsDisk);
+    }
+    if (message.isSick !== undefined) {
+      writer.uint32(72).bool(message.isSick);
     }
     return writer;
   },
@@ -2270,6 +2278,13 @@ export const PingRequest = {
 
           message.testsDisk = reader.bool();
           continue;
+        case 9:
+          if (tag !== 72) {
+            break;
+          }
+
+          message.isSick = reader.bool();
+          continue;
       }
       if ((tag & 7) === 4 || tag === 0) {
         break;
@@ -2296,6 +2311,7 @@ export const PingRequest = {
     message.moves = object.moves ?? 0;
     message.areUpdatesAllowed = object.areUpdatesAllowed ?? undefined;
     message.testsDisk = object.testsDisk ?? undefined;
+    message.isSick = object.isSick ?? undefined;
     return message;
   },
 };
