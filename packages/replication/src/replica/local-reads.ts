@@ -98,17 +98,17 @@ export class LocalReads {
       const promisesOf = openPromisesOfRange(engine, operation);
       const found = await engine.readRange(range, bounds);
       if (found === undefined) return { ...guard.refuse('unavailable'), isSorting: !isFew };
+      // The page took several turns. If the floor has moved, a missing record may have been purged in a round that the page
+      // does not name.
+      if (guard.purgeFloor !== purgeFloor) return guard.refuse('unavailable');
       const { records: bytes, more, position } = found;
       const openPromises = promisesOf(found);
       await guard.shown(position);
       await this.#keepMerged(at, () => viewRecords(bytes));
       // A partition counts only if it was not suspect at any time during the read.
       for (const partition of engine.suspectPartitions) suspects.add(partition);
-      // The page took several turns. If the floor has moved, a missing record may have been purged in a round that the page
-      // does not name.
-      if (view.isAdmitted?.() === false || guard.purgeFloor !== purgeFloor)
-        return guard.refuse('unavailable');
-      return new PageOfBytes(bytes, { more, suspects: [...suspects], openPromises }, guard.facts());
+      if (view.isAdmitted?.() === false) return guard.refuse('unavailable');
+      return new PageOfBytes(bytes, { more, suspects: [...suspects], openPromises }, guard.facts(purgeFloor));
     } catch (error) {
       return guard.refuse(codeOf(error));
     }

@@ -162,6 +162,26 @@ describe('rule 7: a replica shows durable state only', () => {
     });
   });
 
+  it('rule 7: a page of a range names the purge floor at which it was read, if a round begins while it waits', async () => {
+    const { replica, engine, holdSyncs, sync } = await setUp();
+    holdSyncs();
+    engine.apply(recordAt(10).bytes);
+    const everything = { from: new Uint8Array(0), before: new Uint8Array(0), reverse: false };
+    const page = replica.readRange({
+      ...everything,
+      limit: 10,
+      bytesMax: 1e6,
+      isFew: true,
+      at: at(0),
+      ...bounds,
+    });
+    expect(await isSettled(page)).toBe(false);
+    await engine.purging.enter(at(5));
+    expect(engine.purging.durableFloor).toBe(at(5));
+    sync();
+    expect(await page).toMatchObject({ kind: 'page', purgeFloor: zeroTimestamp });
+  });
+
   it('rule 12: an append whose sync failed is no refusal: nothing is known of it', async () => {
     const { replica, holdSyncs, failSyncs, sync } = await setUp();
     holdSyncs();
