@@ -14,7 +14,7 @@ const recordOf = ({ a }: CommittingCluster, key: string) => a.engine.get(bytes(k
 describe('the ballots of one turn', () => {
   const increment = (cluster: CommittingCluster, key: string) =>
     cluster.a.coordinator.update({ key: bytes(key), update: { kind: 'increment', by: 1n, ttlMs: 0 } });
-  const keys = [...'abcdefgh'];
+  const keys = 'abcdefgh'.split('');
 
   it('share one request for promises and one write', async () => {
     const cluster = await createCommittingCluster();
@@ -134,6 +134,7 @@ it('rule 59: a member that is cut off begins no ballot for the steps of a commit
     avoided: new Set<number>(),
     isSilent: (member: number) => member !== 2,
     probeNow: () => undefined,
+    turnsAway: () => true,
   };
   const cluster = await createCommittingCluster({ health, updates: 'competing' });
   const { resume } = await cluster.stopBefore('prepare', both);

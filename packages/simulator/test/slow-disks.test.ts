@@ -1,10 +1,9 @@
 import { expect, it } from '@jest/globals';
+import type { KvClient } from '@kv/client';
 
 import { simulate, type Surroundings } from '../src/index.js';
 
-type Client = ReturnType<Surroundings['client']>;
-
-const transfer = (kv: Client) =>
+const transfer = (kv: KvClient) =>
   kv.transaction(async (tx) => {
     const [a, b] = await Promise.all([tx.get('a'), tx.get('b')]);
     tx.put('a', String(Number(a ?? 0) - 1));
@@ -12,7 +11,7 @@ const transfer = (kv: Client) =>
   });
 
 /** Returns the members, and the place of a home among them. */
-async function membersOf(kv: Client) {
+async function membersOf(kv: KvClient) {
   const { members, partitions } = await kv.describe();
   return { members, home: partitions[0]![0]! - 1 };
 }
@@ -33,7 +32,7 @@ async function slowestMs({ nowMs, sleep }: Surroundings, forMs: number, calls: (
   return slowest;
 }
 
-const everyKind = (kv: Client) => [
+const everyKind = (kv: KvClient) => [
   () => kv.increment('n'),
   () => kv.put('plain', 'v'),
   () => kv.get('plain'),
@@ -45,10 +44,12 @@ async function sickOverTime({ client, nowMs, sleep }: Surroundings, forMs: numbe
   const kv = client();
   const { members } = await membersOf(kv);
   const changes = [''];
-  for (const endsAtMs = nowMs() + forMs; nowMs() < endsAtMs; await sleep(100)) {
+  const endsAtMs = nowMs() + forMs;
+  while (nowMs() < endsAtMs) {
     const statuses = await Promise.all(members.map(({ address }) => kv.status(address)));
     const ids = statuses.flatMap(({ id, sick }) => (sick === true ? [id] : [])).join();
     if (ids !== changes.at(-1)) changes.push(ids);
+    await sleep(100);
   }
   return changes.slice(1);
 }

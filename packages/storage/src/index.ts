@@ -53,7 +53,7 @@ export type {
   ScanOptions,
   StorageEngine,
 } from './engine/engine.js';
-export type { LogPosition, StoredRecord } from './log/log-position.js';
+export { type LogPosition, positionBefore, type StoredRecord } from './log/log-position.js';
 export { type DamageMode, type Durability, type EngineOptions, type Reserves } from './options.js';
 export { digestBuckets } from './memory/digests.js';
 export { hashesOfPartition, type HashRange } from './memory/index/hash-range.js';

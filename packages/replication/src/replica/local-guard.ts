@@ -1,6 +1,6 @@
 import { type ErrorCode, hasCode } from '@kv/errors';
 import { plusMs, type Timestamp, zeroTimestamp } from '@kv/hlc';
-import { type LogPosition, partitionOfHash } from '@kv/storage';
+import { type LogPosition, partitionOfHash, positionBefore } from '@kv/storage';
 
 import { rememberedEveryMs, unsyncedBytesMax } from '../limits.js';
 import { ReplicaUnreachable } from '../messages/replica.js';
@@ -37,7 +37,8 @@ export class LocalGuard {
 
   /** Returns `overloaded` while the disk is so far behind that this replica appends nothing more. Repair brings it the records later. */
   get backlogRefusal(): ErrorCode | undefined {
-    return this.#ports.engine.unsyncedBytes >= unsyncedBytesMax ? 'overloaded' : undefined;
+    const { engine } = this.#ports;
+    return engine.isDurable(positionBefore(engine.appended, unsyncedBytesMax)) ? undefined : 'overloaded';
   }
 
   /** Merges another process's time into the clock (rules 1, 16). Returns `clock-drift` if that time is too far ahead. */

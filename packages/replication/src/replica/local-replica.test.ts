@@ -19,7 +19,6 @@ interface Overrides {
   readonly owns?: boolean;
   readonly suspect?: boolean;
   readonly admitted?: boolean;
-  readonly unsyncedBytes?: () => number;
 }
 
 /** A real engine whose syncs happen when the test says so. */
@@ -43,7 +42,6 @@ async function setUp(overrides: Overrides = {}) {
             ? Promise.resolve()
             : new Promise<void>((resolve, reject) => waiting.push({ position, resolve, reject }));
       }
-      if (name === 'unsyncedBytes') return overrides.unsyncedBytes?.() ?? 0;
       if (name === 'suspectPartitions') return suspect;
       if (name === 'persistCeiling') return (ceiling: number) => Promise.resolve(void ceilings.push(ceiling));
       const value = Reflect.get(target, name, target) as unknown;
@@ -109,17 +107,21 @@ async function isSettled(promise: Promise<unknown>): Promise<boolean> {
 }
 
 it('refuses writes, repairs and ballots while its disk is too far behind, and appends nothing', async () => {
-  let unsyncedBytes = unsyncedBytesMax;
-  const { replica, engine } = await setUp({ unsyncedBytes: () => unsyncedBytes });
+  const { replica, engine, holdSyncs, sync } = await setUp();
   await engine.raiseFormat(formatLevels.updates);
+  holdSyncs();
+  const value = 'v'.repeat(valueBytesMax);
+  for (let tick = 1; tick <= unsyncedBytesMax / valueBytesMax; tick += 1)
+    engine.apply(recordAt(tick, { key: 'large', value }).bytes);
+  const { appended } = engine;
   const { bytes: record, version } = recordAt(10);
   const ballot = { keys: [key], wantValue: Uint8Array.of(1), at: at(0), ballots: [version], ...bounds };
   const refusal = { kind: 'refused', code: 'overloaded' };
   expect(await replica.write({ record, wantPrevious: false })).toMatchObject(refusal);
   expect(await replica.repair({ record })).toMatchObject(refusal);
   expect((await replica.readBatch(ballot)).answerAt(0)).toMatchObject(refusal);
-  expect(engine.appended).toBe(0);
-  unsyncedBytes -= 1;
+  expect(engine.appended).toBe(appended);
+  sync();
   expect(await replica.write({ record, wantPrevious: false })).toMatchObject({ kind: 'stored' });
 });
 

@@ -303,8 +303,6 @@ export interface StorageEngine {
    * digest (rule 7).
    */
   readonly appended: LogPosition;
-  /** The size of the appended records that are not durable yet. */
-  readonly unsyncedBytes: number;
   /**
    * Sums over the hashes of the partition's newest records, in `digestBuckets` buckets of two words each. Equal sets of
    * newest records (tombstones and expired ones included: the clock plays no part) have equal digests.

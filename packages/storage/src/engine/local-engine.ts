@@ -207,11 +207,6 @@ export class LocalEngine implements StorageEngine {
     return this.#log.isDurable(position);
   }
 
-  get unsyncedBytes(): number {
-    // Positions count in units of 8 bytes.
-    return (this.memory.appended - this.#log.written) * 8;
-  }
-
   get appended(): LogPosition {
     return this.memory.appended;
   }

@@ -2,13 +2,13 @@ import { describe, expect, it } from '@jest/globals';
 import { createMemoryFileSystem, type MemoryFileSystem } from '@kv/testing';
 
 import { openOn, read, store } from '../../test/engine-harness.js';
+import { positionBefore } from '../log/log-position.js';
 
-it('counts the bytes that are not durable yet', async () => {
+it('tells from positions how many bytes are not durable yet', async () => {
   const { engine } = await openOn(createMemoryFileSystem());
   const position = store(engine, { key: 'k', value: 'v'.repeat(10_000), order: 1 });
-  expect(engine.unsyncedBytes).toBe(engine.liveBytes);
-  await engine.durable(position);
-  expect(engine.unsyncedBytes).toBe(0);
+  expect(engine.isDurable(positionBefore(position, engine.liveBytes))).toBe(true);
+  expect(engine.isDurable(positionBefore(position, engine.liveBytes - 8))).toBe(false);
   await engine.close();
 });
 
