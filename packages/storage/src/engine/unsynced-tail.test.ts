@@ -6,9 +6,9 @@ import { positionBefore } from '../log/log-position.js';
 
 it('tells from positions how many bytes are not durable yet', async () => {
   const { engine } = await openOn(createMemoryFileSystem());
-  const position = store(engine, { key: 'k', value: 'v'.repeat(10_000), order: 1 });
-  expect(engine.isDurable(positionBefore(position, engine.liveBytes))).toBe(true);
-  expect(engine.isDurable(positionBefore(position, engine.liveBytes - 8))).toBe(false);
+  store(engine, { key: 'k', value: 'v'.repeat(10_000), order: 1 });
+  expect(engine.isDurable(positionBefore(engine.appended, engine.liveBytes))).toBe(true);
+  expect(engine.isDurable(positionBefore(engine.appended, engine.liveBytes - 8))).toBe(false);
   await engine.close();
 });
 
