@@ -53,7 +53,11 @@ it.each([0.3, 0.99])(
         },
       });
     const calm = await run();
-    expect((await run(share * calm.result)).result).toBeGreaterThan(calm.result);
+    // The answer's way back takes a few milliseconds, in which the node's death would no longer matter.
+    let tookMs = calm.result;
+    for (let earlierMs = 0; earlierMs <= 4 && tookMs === calm.result; earlierMs += 1)
+      tookMs = (await run(share * calm.result - earlierMs)).result;
+    expect(tookMs).toBeGreaterThan(calm.result);
   },
   120_000,
 );

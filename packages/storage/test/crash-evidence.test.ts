@@ -64,7 +64,7 @@ const mutants: readonly Mutant[] = [
   {
     name: 'a log that is not synced',
     file: 'log/log-writer.js',
-    code: 'await this.#file.sync();',
+    code: 'await this.#reported(this.#file.sync());',
     instead: '',
     words: 'sectors --job 0',
     finding: /is lost/,
