@@ -7,6 +7,7 @@ export type Pair = readonly [profile: ProfileName, seed: number];
 export const pastFailures: readonly Pair[] = [
   ['disks', 200022],
   ['exports', 319],
+  ['loss-in-rebuild', 20070],
   ['lost-majority', 2396],
   ['lost-majority', 5052],
   ['lost-majority', 200131],

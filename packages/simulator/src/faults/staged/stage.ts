@@ -226,9 +226,10 @@ export class Stage {
 
   /**
    * Restarts a node with data lost. It gets an empty disk, or loses its unsynced data if it answers before
-   * syncing.
+   * syncing. Nothing happens if another node has lost data since the play began, because no guarantee covers both losses.
    */
   async lose(machine: Machine): Promise<void> {
+    if (!this.mayLoseData(machine)) return;
     machine.becomesDoubtful();
     machine.holdDown();
     if (machine.syncsFirst) {
