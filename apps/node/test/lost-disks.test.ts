@@ -39,15 +39,19 @@ const isRebuilt = (id: string) => () =>
   cluster.logger(id).messages('info').includes('partitions rebuilt') &&
   cluster.node(id).suspectPartitions().size === 0;
 
+/** Starts three nodes, writes the keys to a and b only, and stops those two. */
+async function stopOnlyHolders(): Promise<void> {
+  cluster = await startInMemoryCluster(3, fast);
+  cluster.network.cutOff('c:1');
+  for (const key of keys) await put(cluster.node('a'), key, key);
+  await cluster.node('a').stop();
+  await cluster.node('b').stop();
+  cluster.network.heal('c:1');
+}
+
 describe('rule 15: a member whose disk was lost', () => {
   it('rule 15: an empty disk under an old name is noticed, and counts only once it was rebuilt', async () => {
-    cluster = await startInMemoryCluster(3, fast);
-    // c misses these writes, so that they are on a and b only.
-    cluster.network.cutOff('c:1');
-    for (const key of keys) await put(cluster.node('a'), key, key);
-    await cluster.node('a').stop();
-    await cluster.node('b').stop();
-    cluster.network.heal('c:1');
+    await stopOnlyHolders();
     cluster.putDisk('a');
 
     const wiped = await cluster.start('a', fast);
@@ -140,13 +144,7 @@ describe('rule 15: a member whose disk was lost', () => {
   });
 
   it('rule 14: damage that was found on a full disk is not rebuilt from one owner', async () => {
-    cluster = await startInMemoryCluster(3, fast);
-    // c misses these writes, so that they are on a and b only.
-    cluster.network.cutOff('c:1');
-    for (const key of keys) await put(cluster.node('a'), key, key);
-    await cluster.node('a').stop();
-    await cluster.node('b').stop();
-    cluster.network.heal('c:1');
+    await stopOnlyHolders();
     const disk = cluster.copyDisk('a');
     const log = disk.paths().find((path) => path.includes('log-'))!;
     disk.flip(log, 8 * Buffer.from(disk.contents(log)).indexOf('key 7'));
