@@ -10,7 +10,7 @@ import type { PeerClocks } from './peer-clocks.js';
  * operations are possible and records expire, never which write wins.
  */
 export interface LeadOptions {
-  /** The number of members in the cluster, including this one. */
+  /** The number of members of which a majority has to agree, including this one. */
   readonly members: number;
   /** The time that this member had reached before its restart, in Unix milliseconds, or 0. */
   readonly reachedMs: number;

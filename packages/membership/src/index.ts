@@ -1,5 +1,6 @@
 // Members and what they own.
 export {
+  clockWitnessesOf,
   isChanging,
   isStandby,
   memberNamed,

@@ -85,16 +85,18 @@ export function ringMembersOf(members: readonly RingMember[]): RingMember[] {
 }
 
 /**
- * Picks the oldest member of each zone, then the second oldest, so that one failing zone is unlikely to take
- * a majority with it.
+ * Picks the oldest member of each zone, then the second oldest. It picks fewer voters if only that keeps their majority without any one
+ * zone: of four members in three zones, three vote.
  */
 export function votersAmong(members: readonly RingMember[]): number[] {
   const rankOf = ({ zone = '', number }: RingMember): number =>
     zone === '' ? 0 : members.filter((other) => other.zone === zone && other.number < number).length;
-  return members
-    .toSorted((a, b) => rankOf(a) - rankOf(b) || a.number - b.number)
-    .slice(0, votersMax)
-    .map(({ number }) => number);
+  const most = members.toSorted((a, b) => rankOf(a) - rankOf(b) || a.number - b.number).slice(0, votersMax);
+  // The rank of the last voter shows how many voters the fullest zone has.
+  const survivesZone = (voters: readonly RingMember[]): boolean =>
+    voters.length - (rankOf(voters.at(-1)!) + 1) >= majorityOf(voters);
+  const choices = most.map((_, index) => most.slice(0, index + 1));
+  return (choices.findLast(survivesZone) ?? most).map(({ number }) => number);
 }
 
 export function partitionsOf({ owners, copies }: Pick<Layout, 'copies' | 'owners'>): number {

@@ -5,6 +5,7 @@ import {
   type HybridLogicalClock,
   physicalMs,
 } from '@kv/hlc';
+import { clockWitnessesOf } from '@kv/membership';
 
 import type { Clock, NodePorts } from '../ports.js';
 import type { NodeComposition } from '../simulator-hooks.js';
@@ -24,7 +25,7 @@ export function createClocks(
 ): Clocks {
   const lead = {
     get members() {
-      return new Set([...views.view.layout.members, views.self]).size;
+      return clockWitnessesOf(views.view, views.self);
     },
     reachedMs: physicalMs(engine.ceiling),
     isKnownToAll: () => membership.areRulesShared(),
