@@ -1,15 +1,36 @@
 import { describe, expect, it } from '@jest/globals';
 import type { ClusterDescription } from '@kv/client';
-import { firstView, ownerLists } from '@kv/membership';
+import { firstView, ownerLists, type View, withOwners } from '@kv/membership';
 
 import { placementFindings } from './placement-findings.js';
 
 function findingsOf(hosts: readonly string[], { isGrouped = true, replicationFactor = 3 } = {}): string[] {
   const founders = hosts.map((host, index) => ({ id: `n${index + 1}`, address: `${host}:${index + 1}` }));
   const { members, layout } = firstView(founders, { partitions: 256, replicationFactor, isGrouped });
+  return findingsIn({ members, layout });
+}
+
+/** Each member has a host of its own. `voters` stands for those that release 0.6 has chosen. */
+function findingsInZones(zones: string, replicationFactor = 3, voters?: readonly number[]): string[] {
+  const founders = zones
+    .split(',')
+    .map((zone, index) => ({ id: `n${index + 1}`, address: `h${index}:1`, zone }));
+  const { members, next } = withOwners(
+    firstView(founders, { partitions: 256, replicationFactor, isGrouped: true }),
+    [],
+  );
+  return findingsIn({ members, layout: { ...next!, voters: voters ?? next!.voters } });
+}
+
+function findingsIn({ members, layout }: Pick<View, 'members' | 'layout'>): string[] {
+  const { replicationFactor, voters } = layout;
   const cluster: ClusterDescription = {
     ...{ epoch: 1, clusterId: '', replicationFactor, keyHash: { algorithm: 'xxh32', seed: 0, shift: 24 } },
-    members: members.map((member) => ({ ...member, state: 'up' })),
+    members: members.map((member) => ({
+      ...member,
+      state: 'up',
+      ...(voters.includes(member.number) && { isVoter: true }),
+    })),
     partitions: ownerLists(layout),
   };
   return [...placementFindings(cluster)].map(({ what, advice }) => `${what}\n${advice}`);
@@ -43,5 +64,26 @@ describe('the doctor, on where copies lie', () => {
     ['keys have one copy', ['a', 'a', 'b'], 1],
   ])('finds nothing where %s', (_, hosts, replicationFactor) => {
     expect(findingsOf(hosts, { replicationFactor })).toEqual([]);
+  });
+});
+
+describe('the doctor, on zones', () => {
+  it.each<[string, number, RegExp]>([
+    ['a,a,a', 3, /^256 of 256 partitions .* zone a fails\n.* they are in 1/],
+    ['a,a,b', 3, /^256 of 256 partitions .* zone a fails\n.* they are in 2/],
+    ['a,a,b,c', 4, /zone a fails\nThese zones cannot hold 4 copies/],
+    ['a,b,', 3, /^some members have a zone, but not n3/],
+  ])('warns of the zones "%s" with %d copies', (zones, copies, finding) => {
+    expect(findingsInZones(zones, copies)).toEqual([expect.stringMatching(finding)]);
+  });
+
+  it('warns if one zone holds half of the voters', () => {
+    expect(findingsInZones('a,a,b,c', 3, [1, 2, 3, 4])).toEqual([
+      expect.stringMatching(/^the voters lose their quorum if zone a fails.*\n.*kv node factor 3/),
+    ]);
+  });
+
+  it.each(['a,b,c', 'a,a,b,c', 'a,a,a,b,c', ',,'])('finds nothing in the zones "%s"', (zones) => {
+    expect(findingsInZones(zones)).toEqual([]);
   });
 });

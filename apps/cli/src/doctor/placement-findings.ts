@@ -10,6 +10,7 @@ export function* placementFindings(cluster: ClusterDescription): Generator<Findi
   const owners = cluster.members.filter(({ role }) => role === undefined);
   yield* scatterFindings(cluster, owners);
   yield* hostFindings(cluster, owners);
+  yield* zoneFindings(cluster, owners);
 }
 
 function* scatterFindings(
@@ -51,6 +52,42 @@ function* hostFindings(
         ? zones
         : `${copies} copies need ${hostsNeeded} machines to keep a quorum without one, and there are ${hosts.size}: add a machine. ${zones}`,
     );
+  }
+}
+
+function* zoneFindings(
+  { partitions, replicationFactor: copies }: ClusterDescription,
+  members: readonly ClusterMember[],
+): Generator<Finding> {
+  const zones = new Set(members.flatMap(({ zone }) => zone || []));
+  if (zones.size === 0) return;
+  const unzoned = members.filter(({ zone }) => zone === '');
+  if (unzoned.length > 0) {
+    yield warning(
+      `some members have a zone, but not ${unzoned.map(({ id }) => id).join(', ')}`,
+      'A member without a zone counts as a zone of its own, wherever it runs. Restart each with its --zone.',
+    );
+  }
+  const voters = members.filter(({ isVoter }) => isVoter).map(({ number }) => number);
+  const zoneCount = zones.size + unzoned.length;
+  for (const zone of zones) {
+    const there = members.filter((member) => member.zone === zone).map(({ number }) => number);
+    const losesQuorum = (set: readonly number[]): boolean =>
+      set.length > 0 && set.filter((member) => !there.includes(member)).length < majorityOf(set);
+    const exposed = partitions.filter(losesQuorum);
+    if (exposed.length > 0) {
+      yield warning(
+        `${exposed.length} of ${partitions.length} partitions lose their quorum if zone ${zone} fails`,
+        zoneCount < 3
+          ? `Zones protect the data only if the members are in three or more, and they are in ${zoneCount}. Add a member in another zone, or move one there.`
+          : `These zones cannot hold ${copies} copies so that a majority is left without one of them. They can hold 3: run \`kv node factor 3\`, or add members in further zones.`,
+      );
+    } else if (zoneCount >= 3 && losesQuorum(voters)) {
+      yield warning(
+        `the voters lose their quorum if zone ${zone} fails, and a node that restarts might then not serve`,
+        `Once all nodes run this release, run \`kv node factor ${copies}\`. It moves no data, and chooses the voters anew.`,
+      );
+    }
   }
 }
 
