@@ -41,7 +41,7 @@ it('kv certs create keeps keys private, overwrites nothing, and renews under the
     code: 0,
   });
   const [authority, first] = [read('ca.crt'), read('node.crt')];
-  for (const name of ['ca.key', 'node.key', 'client.key', 'cluster.secret'])
+  for (const name of ['ca.key', 'node.key', 'client.key', 'gateway.key', 'cluster.secret'])
     if (isUnix) expect(statSync(join(certs, name)).mode & 0o077).toBe(0);
   expect(await kv('certs', 'create', certs)).toMatchObject({
     code: 2,
@@ -189,6 +189,43 @@ describe('kv certs create', () => {
   }
   const certificateAt = (path: string) => new X509Certificate(readFileSync(path));
   const contentOf = (home: string) => readdirSync(home).map((name) => readFileSync(join(home, name), 'utf8'));
+
+  it('gives each certificate only the rights and the names of its use, also when it renews', async () => {
+    const home = newDirectory();
+    for (const flags of [['--hosts', 'nodes.example', '--gateway-hosts', 'redis.example'], ['--renew']]) {
+      await kv('certs', 'create', home, ...flags);
+      const rightsOf = (use: string) => {
+        const { subject, keyUsage, subjectAltName = '' } = certificateAt(join(home, `${use}.crt`));
+        const usages = keyUsage.map((usage) => (usage.endsWith('.1') ? 'server' : 'client'));
+        return [
+          subject.includes('OU=kv-member'),
+          usages.join(),
+          subjectAltName.match(/\w+\.example/g)?.join(),
+        ];
+      };
+      expect(['node', 'gateway', 'client'].map(rightsOf)).toEqual([
+        [true, 'server,client', 'nodes.example'],
+        [false, 'server', 'redis.example'],
+        [false, 'client', undefined],
+      ]);
+    }
+  });
+
+  it("renews a gateway's certificate only if it made it, or is given its hosts", async () => {
+    const at = await created();
+    const isRenewedBy = async (...flags: string[]) => {
+      const before = readFileSync(at('gateway.crt'), 'utf8');
+      expect(await kv('certs', 'create', at(), '--renew', ...flags)).toMatchObject({ code: 0 });
+      return readFileSync(at('gateway.crt'), 'utf8') !== before;
+    };
+    expect(await isRenewedBy()).toBe(true);
+    copyFileSync(at('node.crt'), at('gateway.crt'));
+    expect(await isRenewedBy()).toBe(false);
+    expect(await isRenewedBy('--gateway-hosts', 'redis.example')).toBe(true);
+    for (const name of ['gateway.crt', 'gateway.key']) rmSync(at(name));
+    expect(await kv('certs', 'create', at(), '--renew')).toMatchObject({ code: 0 });
+    expect(readdirSync(at())).not.toContain('gateway.crt');
+  });
 
   it('lets one of several commands at once make the directory', async () => {
     const home = join(newDirectory(), 'new');

@@ -1,4 +1,4 @@
-/** A certificate authority for trials. */
+/** The certificate authority of `kv certs create`. */
 import 'reflect-metadata'; // @peculiar/x509 needs this to be loaded first.
 
 import { createPrivateKey, KeyObject, type webcrypto } from 'node:crypto';
@@ -8,12 +8,27 @@ import { memberUnit } from '@kv/access';
 import * as x509 from '@peculiar/x509';
 
 import type { CliIo } from '../io.js';
-import { type CertifiedKey, dayMs } from './renewal.js';
+import { type CertifiedKey, dayMs, gatewaySubject } from './renewal.js';
 
 type Ports = Pick<CliIo, 'crypto' | 'nowMs'>;
 
 const algorithm = { name: 'ECDSA', namedCurve: 'P-256', hash: 'SHA-256' };
 const authorityDays = 3_650;
+
+const { clientAuth, serverAuth } = x509.ExtendedKeyUsage;
+
+/** Each certificate is valid for its own use alone. Only that of a node proves a member, which grants every right. */
+const uses = {
+  node: { subject: `OU=${memberUnit}, CN=kv node`, usages: [serverAuth, clientAuth] },
+  gateway: { subject: gatewaySubject, usages: [serverAuth] },
+  client: { subject: 'CN=kv client', usages: [clientAuth] },
+};
+
+interface Order {
+  readonly use: keyof typeof uses;
+  readonly hosts: readonly string[];
+  readonly days: number;
+}
 
 export async function createAuthority({ crypto, nowMs }: Ports): Promise<CertifiedKey> {
   const keys = await crypto.subtle.generateKey(algorithm, true, ['sign', 'verify']);
@@ -22,33 +37,28 @@ export async function createAuthority({ crypto, nowMs }: Ports): Promise<Certifi
     new x509.KeyUsagesExtension(x509.KeyUsageFlags.keyCertSign, true),
     await x509.SubjectKeyIdentifierExtension.create(keys.publicKey, false, crypto),
   ];
-  const fields = { name: 'CN=kv trial authority', ...validity(nowMs(), authorityDays), keys, extensions };
+  const fields = { name: 'CN=kv authority', ...validity(nowMs(), authorityDays), keys, extensions };
   return pemOf(
     await x509.X509CertificateGenerator.createSelfSigned({ ...fields, signingAlgorithm: algorithm }, crypto),
     keys,
   );
 }
 
-/**
- * Issues a member's certificate for these hosts. Without hosts it issues a client's, which passes neither for a member
- * nor for a server.
- */
 export async function issue(
   authority: CertifiedKey,
-  { hosts, days }: { readonly hosts: readonly string[]; readonly days: number },
+  { use, hosts, days }: Order,
   { crypto, nowMs }: Ports,
 ): Promise<CertifiedKey> {
   const issuer = new x509.X509Certificate(authority.cert);
   const issuerKey = createPrivateKey(authority.key).export({ type: 'pkcs8', format: 'der' });
   const keys = await crypto.subtle.generateKey(algorithm, true, ['sign', 'verify']);
-  const { clientAuth, serverAuth } = x509.ExtendedKeyUsage;
-  const isMember = hosts.length > 0;
+  const { subject, usages } = uses[use];
   const names = hosts.map(alternativeNameOf);
   const { notBefore, notAfter } = validity(nowMs(), days);
   // Verifiers find the issuer by the identifier that it gives itself, however that was computed.
   const issuerId = issuer.getExtension(x509.SubjectKeyIdentifierExtension)?.keyId;
   const fields = {
-    subject: isMember ? `OU=${memberUnit}, CN=kv node` : 'CN=kv client',
+    subject,
     issuer: issuer.subjectName,
     notBefore,
     notAfter: notAfter < issuer.notAfter ? notAfter : issuer.notAfter,
@@ -58,9 +68,9 @@ export async function issue(
     extensions: [
       new x509.BasicConstraintsExtension(false, undefined, true),
       new x509.KeyUsagesExtension(x509.KeyUsageFlags.digitalSignature, true),
-      new x509.ExtendedKeyUsageExtension(isMember ? [serverAuth, clientAuth] : [clientAuth]),
+      new x509.ExtendedKeyUsageExtension(usages),
       ...(issuerId === undefined ? [] : [new x509.AuthorityKeyIdentifierExtension(issuerId)]),
-      ...(isMember ? [new x509.SubjectAlternativeNameExtension(names)] : []),
+      ...(names.length > 0 ? [new x509.SubjectAlternativeNameExtension(names)] : []),
     ],
   };
   return pemOf(await x509.X509CertificateGenerator.create(fields, crypto), keys);

@@ -11,15 +11,18 @@ import { formatTime } from '../terminal/format.js';
 import type { CliIo } from '../io.js';
 import { formatTable } from '../terminal/table.js';
 import { editing, readText, writeTexts } from './text-files.js';
-import { checkedAuthority, dayMs, hostsOf } from './renewal.js';
+import { checkedAuthority, dayMs, hostsOf, isOwnGateway } from './renewal.js';
 
 export function addCertsCommand(program: Command, act: ActOffline): void {
   program
     .command('certs')
-    .description('make TLS certificates for a trial')
+    .description('make TLS certificates')
     .command('create <DIR>')
-    .description('make a certificate authority, certificates for nodes and clients, and a cluster secret')
+    .description(
+      'make a certificate authority, certificates for nodes, clients and gateways, and a cluster secret',
+    )
     .option('--hosts <list>', 'the host names and addresses of the nodes, in addition to loopback', hostList)
+    .option('--gateway-hosts <list>', 'the same for Redis gateways', hostList)
     .option(
       '--days <n>',
       'how many days the certificates are valid',
@@ -38,27 +41,30 @@ const purposes = {
   'node.key': '--tls-key of nodes',
   'client.crt': '--tls-cert of clients',
   'client.key': '--tls-key of clients',
+  'gateway.crt': '--listen-tls-cert of kv-redis; valid only for a server',
+  'gateway.key': '--listen-tls-key of kv-redis',
 };
 type FileName = keyof typeof purposes;
 
 interface CreateOptions {
   readonly hosts?: readonly string[];
+  readonly gatewayHosts?: readonly string[];
   readonly days: number;
   readonly renew?: boolean;
 }
 
-const renewed: readonly FileName[] = ['node.crt', 'node.key', 'client.crt', 'client.key'];
-
 async function create(context: OfflineContext<CreateOptions>, directory: string): Promise<ExitCode> {
   const { io, options, global, out } = context;
-  const names = options.renew === true ? renewed : (Object.keys(purposes) as FileName[]);
-  const files = names.map((name) => ({ name, path: join(directory, name), purpose: purposes[name] }));
+  const kept = options.renew === true ? await keptFiles(context, directory) : [];
+  const files = (Object.keys(purposes) as FileName[])
+    .filter((name) => !kept.includes(name))
+    .map((name) => ({ name, path: join(directory, name), purpose: purposes[name] }));
   // This comes first, because no lock can be taken in a directory that does not exist.
   if (options.renew === true) await oldText(io, directory, 'ca.crt');
   else await io.makeDirectory(directory);
   const paths = files.map(({ path }) => path);
   await editing(io, paths, async () => {
-    const texts = await newTexts(context, directory);
+    const texts = await newTexts(context, { directory, kept });
     await writeTexts(
       io,
       files.map(({ name, path }) => ({ path, text: texts[name], isSecret: !name.endsWith('.crt') })),
@@ -71,9 +77,24 @@ async function create(context: OfflineContext<CreateOptions>, directory: string)
   return exitCodes.ok;
 }
 
+/** A renewal keeps the authority and the secret. It also leaves a gateway's certificate alone that this command has not made. */
+async function keptFiles(
+  { io, options }: OfflineContext<CreateOptions>,
+  directory: string,
+): Promise<readonly FileName[]> {
+  const isRenewed =
+    options.gatewayHosts !== undefined || isOwnGateway(await readText(io, join(directory, 'gateway.crt')));
+  return [
+    'ca.crt',
+    'ca.key',
+    'cluster.secret',
+    ...(isRenewed ? [] : (['gateway.crt', 'gateway.key'] as const)),
+  ];
+}
+
 async function newTexts(
   { io, options, err }: OfflineContext<CreateOptions>,
-  directory: string,
+  { directory, kept }: { readonly directory: string; readonly kept: readonly FileName[] },
 ): Promise<Readonly<Record<FileName, string>>> {
   const { renew = false } = options;
   const old = (name: FileName): Promise<string> => oldText(io, directory, name);
@@ -86,22 +107,26 @@ async function newTexts(
   const authority = renew
     ? checkedAuthority({ cert: await old('ca.crt'), key: await old('ca.key') }, io.nowMs())
     : await createAuthority(io);
-  const hosts =
-    renew && options.hosts === undefined
-      ? hostsOf(await old('node.crt'))
-      : [...new Set(['localhost', '127.0.0.1', '::1', ...(options.hosts ?? [])])];
+  const hostsFor = async (name: FileName, flag: string, given: readonly string[] | undefined) =>
+    renew && given === undefined && !kept.includes(name)
+      ? hostsOf(await old(name), { name, flag })
+      : [...new Set(['localhost', '127.0.0.1', '::1', ...(given ?? [])])];
+  const hosts = await hostsFor('node.crt', '--hosts', options.hosts);
+  const gatewayHosts = await hostsFor('gateway.crt', '--gateway-hosts', options.gatewayHosts);
   const { days } = options;
   const endMs = Date.parse(new X509Certificate(authority.cert).validTo);
   if (renew && endMs < io.nowMs() + days * dayMs)
     await err.line(
       `The certificates are valid only until ${formatTime(endMs)}, when their authority expires.`,
     );
-  const node = await issue(authority, { hosts, days }, io);
-  const client = await issue(authority, { hosts: [], days }, io);
+  const node = await issue(authority, { use: 'node', hosts, days }, io);
+  const client = await issue(authority, { use: 'client', hosts: [], days }, io);
+  const gateway = await issue(authority, { use: 'gateway', hosts: gatewayHosts, days }, io);
   const secret = `${io.crypto.getRandomValues(Buffer.alloc(32)).toString('base64url')}\n`;
   return {
     ...{ 'ca.crt': authority.cert, 'ca.key': authority.key, 'cluster.secret': secret },
     ...{ 'node.crt': node.cert, 'node.key': node.key, 'client.crt': client.cert, 'client.key': client.key },
+    ...{ 'gateway.crt': gateway.cert, 'gateway.key': gateway.key },
   };
 }
 

@@ -10,6 +10,7 @@ export interface CertifiedKey {
 }
 
 export const dayMs = 86_400_000;
+export const gatewaySubject = 'CN=kv gateway';
 
 /**
  * Returns the certificate in `ca.crt` that belongs to `ca.key`. While an authority is replaced, the file holds two.
@@ -37,12 +38,21 @@ export function checkedAuthority({ cert, key }: CertifiedKey, nowMs: number): Ce
 
 const serverAndClientAuth = ['1.3.6.1.5.5.7.3.1', '1.3.6.1.5.5.7.3.2'];
 
-/** @throws UsageError */
-export function hostsOf(cert: string): readonly string[] {
-  const names = certificatesIn('node.crt', cert)[0]!.subjectAltName?.split(', ') ?? [];
+/**
+ * Returns the hosts in the certificate file `name`, which `flag` would replace.
+ *
+ * @throws UsageError
+ */
+export function hostsOf(cert: string, { name, flag }: Record<'name' | 'flag', string>): readonly string[] {
+  const names = certificatesIn(name, cert)[0]!.subjectAltName?.split(', ') ?? [];
   const hosts = names.flatMap((name) => /^(?:DNS|IP Address):(.*)/.exec(name)?.[1] ?? []);
-  if (hosts.length === 0) throw refused('node.crt names no host: give --hosts');
+  if (hosts.length === 0) throw refused(`${name} names no host: give ${flag}`);
   return hosts;
+}
+
+/** Returns whether `kv certs create` has made this `gateway.crt`. */
+export function isOwnGateway(cert: string | undefined): boolean {
+  return cert !== undefined && certificatesIn('gateway.crt', cert)[0]!.subject === gatewaySubject;
 }
 
 function certificatesIn(name: string, text: string): X509Certificate[] {
