@@ -24,10 +24,10 @@ type Flags = ClusterFlags &
 /**
  * Parses the gateway's command line.
  *
- * @throws CommanderError after printing help or a usage error; KvError `invalid-argument` for an unreadable file or incomplete TLS flags
+ * @throws CommanderError after printing help or a usage error; KvError `invalid-argument` for an unreadable token file or incomplete TLS flags
  */
 export function optionsOf(words: readonly string[], env: NodeJS.ProcessEnv): GatewayOptions {
-  const flags = withClusterFlags(programOf(), 'for clients that send no AUTH')
+  const flags = withClusterFlags(programOf(env), 'for clients that send no AUTH')
     .parse(words, { from: 'user' })
     .opts<Flags>();
   return {
@@ -42,14 +42,18 @@ export function optionsOf(words: readonly string[], env: NodeJS.ProcessEnv): Gat
   };
 }
 
-function programOf(): Command {
+function programOf(env: NodeJS.ProcessEnv): Command {
   return new Command('kv-redis')
     .description(
       'Lets Redis clients use a kv cluster. The gateway stores nothing, so you can run any number of them.',
     )
     .version(version)
     .optionsGroup('Towards Redis clients:')
-    .option('--host <address>', 'the address to listen on', '127.0.0.1')
+    .option(
+      '--host <address>',
+      'the address to listen on (env: KV_REDIS_HOST)',
+      env['KV_REDIS_HOST'] || '127.0.0.1',
+    )
     .option('--port <port>', 'the port to listen on; 0 takes a free one', wholeNumber, 6379)
     .option(
       '--max-connections <count>',
@@ -78,7 +82,7 @@ function programOf(): Command {
     );
 }
 
-function listenTlsOf({ listenTlsCert, listenTlsKey, listenTlsCa }: Flags): ListenTls | undefined {
+function listenTlsOf({ listenTlsCert, listenTlsKey, listenTlsCa }: Flags): (() => ListenTls) | undefined {
   if ((listenTlsCert ?? listenTlsKey ?? listenTlsCa) === undefined) return undefined;
   if (listenTlsCert === undefined || listenTlsKey === undefined) {
     throw new KvError(
@@ -86,9 +90,9 @@ function listenTlsOf({ listenTlsCert, listenTlsKey, listenTlsCa }: Flags): Liste
       'TLS towards Redis clients needs both --listen-tls-cert and --listen-tls-key',
     );
   }
-  return {
+  return () => ({
     cert: readText(listenTlsCert, '--listen-tls-cert'),
     key: readText(listenTlsKey, '--listen-tls-key'),
     ca: listenTlsCa === undefined ? undefined : readText(listenTlsCa, '--listen-tls-ca'),
-  };
+  });
 }

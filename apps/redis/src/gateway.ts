@@ -66,7 +66,7 @@ export async function startGateway(
     startedAtMs: ports.clock.monotonicMs(),
     figures: () => ({ port: listener.port, connections: connections.size, connectionsEver }),
   };
-  const listener: Listener = await listen(resolved, options.listenTls, timers, (socket) => {
+  const listener: Listener = await listen(resolved, ports, (socket) => {
     connectionsEver += 1;
     const connection = new Connection(socket, shared, memory);
     connections.add(connection);

@@ -12,8 +12,11 @@ export interface GatewayOptions extends SecurityOptions {
   readonly host?: string | undefined;
   /** The port to listen on. The default is 6379, and 0 picks a free port. */
   readonly port?: number | undefined;
-  /** Makes the gateway serve TLS with this certificate and key. Redis clients must then connect by TLS. */
-  readonly listenTls?: ListenTls | undefined;
+  /**
+   * Makes the gateway serve TLS with this certificate and key. Redis clients must then connect by TLS. A function is called for each new
+   * connection, so that a renewed certificate needs no restart. While it throws or returns something unusable, the last usable result applies.
+   */
+  readonly listenTls?: ListenTls | (() => ListenTls) | undefined;
   /** Stores the keys of each database under this prefix, its number and a colon, such as `redis:1:`. By default database 0 is the cluster's keys. */
   readonly keyPrefix?: string | undefined;
   /** Stores MSET, MULTI and scripts in parts where one commit is not possible, and permits FLUSHDB and FLUSHALL on the cluster's keys. */
@@ -33,6 +36,7 @@ export interface ResolvedOptions {
   readonly host: string;
   readonly port: number;
   readonly connectionsMax: number;
+  readonly listenTls: (() => ListenTls) | undefined;
 }
 
 /** @throws KvError `invalid-argument` */
@@ -44,7 +48,9 @@ export function resolveOptions(options: GatewayOptions, security: SecurityOption
   checkKeyPrefix(options.keyPrefix);
   const tls = typeof security.tls === 'object' ? security.tls : {};
   const hasCredentials = (security.token ?? tls.cert ?? tls.certFile) !== undefined;
-  const knowsItsClients = isLoopback(host) || options.listenTls?.ca !== undefined;
+  const given = options.listenTls;
+  const listenTls = typeof given === 'object' ? () => given : given;
+  const knowsItsClients = isLoopback(host) || listenTls?.().ca !== undefined;
   if (hasCredentials && !knowsItsClients && options.shareCredentials !== true) {
     throw new KvError(
       'invalid-argument',
@@ -52,7 +58,7 @@ export function resolveOptions(options: GatewayOptions, security: SecurityOption
         'Listen on loopback, demand client certificates with --listen-tls-ca, or allow it with --share-credentials',
     );
   }
-  return { host, port, connectionsMax };
+  return { host, port, connectionsMax, listenTls };
 }
 
 /** @throws KvError `invalid-argument` */

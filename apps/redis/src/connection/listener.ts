@@ -1,12 +1,13 @@
 import { once } from 'node:events';
 import { type AddressInfo, createServer, type Server, type Socket } from 'node:net';
 import { createServer as createTlsServer } from 'node:tls';
+import { isDeepStrictEqual } from 'node:util';
 
 import { checkedServerTls, KvError } from '@kv/client';
 
 import { handshakeMs, lingerMs } from '../limits.js';
 import type { ListenTls, ResolvedOptions } from '../options.js';
-import type { Timers } from '../ports.js';
+import type { ResolvedPorts, Timers } from '../ports.js';
 
 export interface Listener {
   readonly port: number;
@@ -35,16 +36,16 @@ const refusedMax = 64;
 
 /** @throws KvError `invalid-argument` for a bad certificate or key; `unavailable` if it cannot listen on the address */
 export async function listen(
-  { host, port, connectionsMax }: ResolvedOptions,
-  tls: ListenTls | undefined,
-  timers: Timers,
+  { host, port, connectionsMax, listenTls }: ResolvedOptions,
+  { timers, warn }: Pick<ResolvedPorts, 'timers' | 'warn'>,
   onConnection: (socket: Socket) => void,
 ): Promise<Listener> {
   const sockets = new Set<Socket>();
-  const server = serverOf(tls, (socket) => {
+  const onSocket = (socket: Socket): void => {
     if (sockets.size <= connectionsMax && server.listening) onConnection(socket);
     else refuse(socket, timers);
-  });
+  };
+  const server = listenTls ? tlsServerOf(listenTls, onSocket, warn) : createServer(socketOptions, onSocket);
   server.maxConnections = connectionsMax + refusedMax;
   server.prependListener('connection', (socket) => {
     sockets.add(socket);
@@ -63,15 +64,31 @@ export async function listen(
   return { port: (server.address() as AddressInfo).port, sockets, close: () => void server.close() };
 }
 
-function serverOf(tls: ListenTls | undefined, onSocket: (socket: Socket) => void): Server {
-  if (tls === undefined) return createServer(socketOptions, onSocket);
-  const options = {
-    ...socketOptions,
-    ...checkedServerTls(tls, tlsFlags),
-    requestCert: tls.ca !== undefined,
-    handshakeTimeout: handshakeMs,
-  };
-  return createTlsServer(options, onSocket).on('tlsClientError', (_, socket) => socket.destroy());
+/** Creates a server that reads its certificate again before each handshake, as `@kv/client` does. */
+function tlsServerOf(
+  read: () => ListenTls,
+  onSocket: (socket: Socket) => void,
+  warn: ResolvedPorts['warn'],
+): Server {
+  let used = { ...read() };
+  const requestCert = used.ca !== undefined;
+  const options = { ...socketOptions, ...checkedServerTls(used, tlsFlags), requestCert };
+  const server = createTlsServer({ ...options, handshakeTimeout: handshakeMs }, onSocket);
+  server.on('tlsClientError', (_, socket) => socket.destroy());
+  return server.prependListener('connection', () => {
+    try {
+      const next = { ...read() };
+      if (isDeepStrictEqual(next, used)) return;
+      // Without its authority, a server that asks for certificates would trust the public authorities, which sign for anybody.
+      if (requestCert !== (next.ca !== undefined)) throw new Error('adding or removing `ca` needs a restart');
+      server.setSecureContext(checkedServerTls(next, tlsFlags));
+      used = next;
+    } catch (error) {
+      warn?.(
+        `a changed TLS file cannot be used, so the previous one still applies: ${(error as Error).message}`,
+      );
+    }
+  });
 }
 
 function refuse(socket: Socket, timers: Timers): void {
