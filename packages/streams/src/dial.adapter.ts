@@ -66,7 +66,9 @@ export function dialFailure(error: Error | undefined, { tls }: Credentials): str
   if (isDistrusted(error)) return `its certificate is not trusted here: ${error!.message}`;
   const wasHungUpOn = error === undefined || /ECONNRESET|EPIPE|ERR_HTTP2_ERROR/.test(codeOf(error));
   const reason = error?.message ?? 'it closed the connection';
-  return wasHungUpOn && tls === undefined ? `${reason} (does it need TLS?)` : reason;
+  return wasHungUpOn && tls === undefined
+    ? `${reason} (does it need TLS, or is it a forwarded port without a node behind it?)`
+    : reason;
 }
 
 function codeOf(error: unknown): string {
