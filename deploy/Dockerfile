@@ -9,7 +9,8 @@ RUN npm install --no-audit --no-fund /src/kv-0.7.0.tgz
 
 FROM node:24-bookworm-slim
 COPY --from=build /opt/kv /opt/kv
-COPY deploy/health-check.mjs /opt/kv/health-check.mjs
+COPY deploy/entrypoint.sh deploy/health-check.mjs /opt/kv/
+COPY deploy/kv-backup /usr/local/bin/
 # A new volume takes its owner from this directory.
 RUN install -d -o 1000 -g 1000 /data
 # This is the user "node" of the base image. Kubernetes needs a number to verify that it is not root.
@@ -18,14 +19,17 @@ VOLUME /data
 
 ENV PATH=/opt/kv/node_modules/.bin:$PATH
 ENV KV_HOST=0.0.0.0
+ENV KV_REDIS_HOST=0.0.0.0
 ENV KV_DATA_DIR=/data/kv
+# `kv import` copies a backup from a pipe to this directory. /tmp is read-only in a hardened container, or takes its memory.
+ENV TMPDIR=/data
 # The health check uses this port. It stays on the container's loopback unless KV_HTTP_HOST is set.
 ENV KV_HTTP_PORT=8051
-EXPOSE 50051 8051
+EXPOSE 50051 8051 6379
 
 # A node reads all its data before it answers, which takes a while for a large store.
 HEALTHCHECK --interval=10s --timeout=5s --start-period=5m CMD ["node", "/opt/kv/health-check.mjs"]
 
-# No shell and no npm stands in between, so the node is process 1 and gets the signal itself.
+# The script replaces itself with the command, which is then process 1 and gets the signal.
 STOPSIGNAL SIGTERM
-ENTRYPOINT ["kv-node"]
+ENTRYPOINT ["/opt/kv/entrypoint.sh"]

@@ -13,10 +13,14 @@ x-container: &container
   cap_drop: [ALL]
   security_opt: ['no-new-privileges:true']
 
-x-node: &node
+x-in-network: &in-network
   <<: *container
   network_mode: service:network
-  depends_on: [network]
+  # A restart gives `network` a new namespace, which the others enter only if they restart after it.
+  depends_on: { network: { condition: service_started, restart: true } }
+
+x-node: &node
+  <<: *in-network
   stop_grace_period: 15s # A node takes up to nine seconds to stop.
   mem_limit: 1g # A node refuses puts at 60 % of this. Without it, each of the three would count on the whole machine.
 
@@ -31,12 +35,15 @@ services:
     build: { context: .., dockerfile: deploy/Dockerfile }
     entrypoint: [sleep, infinity]
     init: true
-    # The image's check needs a node. Before Compose 5.0.2, `up --wait` fails on a service whose check is disabled.
-    healthcheck: { test: [CMD, 'true'] }
+    # It is healthy if a node serves in its namespace.
+    healthcheck:
+      test: for port in 8051 8052 8053; do KV_HTTP_PORT=$$port node /opt/kv/health-check.mjs && exit; done
     # The cluster has neither TLS nor users, so only the host itself may reach it.
     ports:
       - 127.0.0.1:50051-50053:50051-50053
       - 127.0.0.1:8051-8053:8051-8053
+      # This port is taken even without the gateway, so by default it is not the one that a local Redis has.
+      - 127.0.0.1:${KV_REDIS_PORT:-56379}:6379
 
   node1:
     <<: *node
@@ -52,6 +59,13 @@ services:
     <<: *node
     environment: { <<: *environment, KV_ID: node3, KV_HTTP_PORT: '8053' }
     volumes: [node3:/data]
+
+  # The Redis gateway starts with --profile redis.
+  redis:
+    <<: *in-network
+    profiles: [redis]
+    command: [kv-redis]
+    environment: { KV_ENDPOINTS: '127.0.0.1:50051,127.0.0.1:50052,127.0.0.1:50053' }
 
 volumes:
   node1:
