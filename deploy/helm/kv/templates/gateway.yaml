@@ -1,0 +1,50 @@
+{{- if .Values.gateway.enabled }}
+{{- if and .Values.tls.existingSecret (not .Values.gateway.existingSecret) }}
+{{- fail "with tls.existingSecret the chart has no authority, so the gateway needs its certificate in gateway.existingSecret" }}
+{{- end }}
+{{- $labels := include "kv.labels" (list . "redis") }}
+apiVersion: v1
+kind: Service
+metadata: {{- include "kv.metadata" (list . "redis") | nindent 2 }}
+spec:
+  selector: {{ $labels }}
+  ports: [{ name: redis, port: 6379 }]
+---
+apiVersion: apps/v1
+kind: Deployment
+metadata: {{- include "kv.metadata" (list . "redis") | nindent 2 }}
+spec:
+  replicas: {{ .Values.gateway.replicas }}
+  strategy: { rollingUpdate: { maxUnavailable: 0 } }
+  selector: { matchLabels: {{ $labels }} }
+  template:
+    {{- include "kv.pod" (list . "redis") | nindent 4 }}
+      automountServiceAccountToken: false
+      topologySpreadConstraints:
+        {{- range list "kubernetes.io/hostname" .Values.zones.label | uniq }}
+        - { topologyKey: {{ quote . }}, maxSkew: 1, whenUnsatisfiable: ScheduleAnyway, labelSelector: { matchLabels: {{ $labels }} }, matchLabelKeys: [pod-template-hash] }
+        {{- end }}
+      containers:
+        - {{- include "kv.container" (list . "redis") | nindent 10 }}
+          command: [kv-redis, --listen-tls-cert, /etc/kv/tls.crt, --listen-tls-key, /etc/kv/tls.key]
+          args: {{ toJson .Values.gateway.args | replace "$" "$$" }}
+          # The gateway has no token and no client certificate, so its clients have only the rights of their own tokens.
+          env:
+            - { name: KV_ENDPOINTS, value: {{ include "kv.endpoints" . | quote }} }
+            - { name: KV_TLS_CA, value: /etc/kv/ca.crt }
+          ports: [{ name: redis, containerPort: 6379 }]
+          readinessProbe: { tcpSocket: { port: redis }, periodSeconds: 2 }
+          # The service sends new connections for a moment after the pod was told to stop.
+          lifecycle: { preStop: { exec: { command: [sleep, '5'] } } }
+          resources: {{ toJson .Values.gateway.resources }}
+          volumeMounts: [{ name: secrets, mountPath: /etc/kv }]
+      volumes:
+        - name: secrets
+          projected:
+            defaultMode: 288 # This is 0440.
+            sources:
+              - secret: { name: {{ include "kv.tlsSecret" . | quote }}, items: [{ key: ca.crt, path: ca.crt }] }
+              - secret:
+                  name: {{ .Values.gateway.existingSecret | default (print (include "kv.name" .) "-gateway-tls") | quote }}
+                  items: [{ key: tls.crt, path: tls.crt }, { key: tls.key, path: tls.key }]
+{{- end }}
