@@ -3,6 +3,7 @@ name: ci
 on:
   push:
     branches: [main]
+    tags: ['v*']
   pull_request:
   schedule:
     - cron: '17 2 * * *'
@@ -78,3 +79,60 @@ jobs:
           mkdir application && cd application && npm init -y
           npm install "git+$(node -p 'url.pathToFileURL(process.env.GITHUB_WORKSPACE).href')#$GITHUB_SHA"
           node_modules/.bin/kv --version
+
+  deploy:
+    runs-on: ubuntu-latest
+    timeout-minutes: 75
+    steps:
+      - uses: actions/checkout@v4
+      - uses: actions/setup-node@v4
+        with:
+          node-version: 22
+      # The runner has Docker, Helm, kind and kubectl.
+      - name: Start a cluster that has the image
+        run: |
+          image=registry.example/kv:$(node -p 'require("./package.json").version')
+          sudo sysctl fs.inotify.max_user_instances=1024 # The default is too low for five machines.
+          kind create cluster --name kv --config deploy/test/kind.yaml --wait 5m
+          docker build -f deploy/Dockerfile -t "$image" .
+          kind load docker-image --name kv "$image"
+      - run: bash .ci/run deploy docker chart manifests
+        env:
+          KV_DEPLOY_DOCKER_HOST: unix:///var/run/docker.sock
+          KV_DEPLOY_CONTEXT: kind-kv
+          KV_DEPLOY_STOP_MACHINE: docker --host unix:///var/run/docker.sock pause "$1"
+          KV_DEPLOY_START_MACHINE: docker --host unix:///var/run/docker.sock unpause "$1"
+
+  publish:
+    if: github.event_name == 'push' && github.ref_type == 'tag'
+    needs: [check, deploy]
+    runs-on: ubuntu-latest
+    timeout-minutes: 60
+    permissions:
+      contents: read
+      packages: write
+    env:
+      REGISTRY: ${{ vars.REGISTRY }}
+    steps:
+      - uses: actions/checkout@v4
+      - name: Check the tag and the registry
+        run: |
+          : "${REGISTRY:?set the repository variable REGISTRY to the host and path of a registry}"
+          version=$(jq -r .version package.json)
+          [ "$GITHUB_REF_NAME" = "v$version" ] || { echo "the tag of version $version has to be v$version"; exit 1; }
+          echo "VERSION=$version" >> "$GITHUB_ENV"
+      - name: Log in
+        run: |
+          docker login "${REGISTRY%%/*}" --username "$LOGIN" --password-stdin <<< "$PASSWORD"
+          helm registry login "${REGISTRY%%/*}" --username "$LOGIN" --password-stdin <<< "$PASSWORD"
+        env:
+          LOGIN: ${{ secrets.REGISTRY_USER || github.actor }}
+          PASSWORD: ${{ secrets.REGISTRY_PASSWORD || github.token }}
+      - name: Publish the image
+        run: docker build -f deploy/Dockerfile -t "$REGISTRY/kv:$VERSION" --push .
+      - name: Publish the chart
+        run: |
+          sed -i "s|^  repository: ''|  repository: $REGISTRY/kv|" deploy/helm/kv/values.yaml
+          helm template deploy/helm/kv > /dev/null
+          helm package deploy/helm/kv
+          helm push "kv-$VERSION.tgz" "oci://$REGISTRY/charts"

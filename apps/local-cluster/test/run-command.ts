@@ -8,7 +8,10 @@ import type { KvClientOptions } from '@kv/client';
 import { nodeMain } from '../src/node-process.js';
 
 export const root = fileURLToPath(new URL('../../..', import.meta.url));
-const cliMain = join(createRequire(import.meta.url).resolve('@kv/cli/package.json'), '../dist/main.js');
+export const cliMain = join(
+  createRequire(import.meta.url).resolve('@kv/cli/package.json'),
+  '../dist/main.js',
+);
 const { setTimeout, clearTimeout, Promise } = globalThis;
 
 export interface Outcome {

@@ -4,7 +4,7 @@ import { errorCodes } from '@kv/errors';
 import { parse } from 'yaml';
 
 import { createStage } from '../stage.js';
-import { readDeployFile } from './deployments.js';
+import { readDeployFile } from './deploy-files.js';
 
 const stage = createStage();
 const page = readDeployFile('../docs/MONITORING.md');
