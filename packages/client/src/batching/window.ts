@@ -41,6 +41,8 @@ export interface Windowed extends Placed {
 export class Window {
   readonly #ports: SystemPorts;
   readonly #line = new WaitingLine<Windowed>();
+  /** The costs of the overtaken attempts that are still in flight. They take no room in the window. */
+  readonly #overtakenCosts = new Map<Windowed, number>();
   #size = windowFirst;
   #cost = 0;
   #bytes = 0;
@@ -98,6 +100,7 @@ export class Window {
 
   leave(operation: Windowed): void {
     if (operation.place !== undefined) this.#line.remove(operation);
+    if (this.#overtakenCosts.size > 0) this.#overtakenCosts.delete(operation);
     this.#cost -= operation.countedCost;
     this.#bytes -= operation.countedBytes;
     operation.countedCost = operation.countedBytes = 0;
@@ -117,8 +120,10 @@ export class Window {
 
   /** Stops counting an attempt that the node has neither refused nor answered, although it has answered a later call. */
   overtaken(operation: Windowed, nowMs: number): void {
+    const cost = this.#overtakenCosts.get(operation) ?? operation.countedCost;
     this.#grow(operation, nowMs);
     this.leave(operation);
+    this.#overtakenCosts.set(operation, cost);
   }
 
   /** Notes a late attempt, before it leaves. A node may be slow for other reasons than load, so the window keeps its first size. */
@@ -169,7 +174,10 @@ export class Window {
   #shrink({ sentAtMs }: Windowed, sizeMin: number, nowMs: number): void {
     if (sentAtMs < this.#shrunkAtMs) return;
     this.#shrunkAtMs = nowMs;
-    this.#size = Math.max(sizeMin, Math.min(this.#size, 2 * this.#cost) * windowCut);
+    // Overtaken attempts count here. Otherwise one refusal among them would close a window that only seems unused.
+    let costInFlight = this.#cost;
+    for (const cost of this.#overtakenCosts.values()) costInFlight += cost;
+    this.#size = Math.max(sizeMin, Math.min(this.#size, 2 * costInFlight) * windowCut);
   }
 
   #releaseSoon(): void {
