@@ -19,12 +19,14 @@ export class WaitingLine<Item extends Placed> {
   readonly #behind = new Place();
 
   add(item: Item, goesAhead: boolean): void {
-    const end = goesAhead ? this.#ahead : this.#behind;
+    let next = goesAhead ? this.#ahead : this.#behind;
+    // The second lane is sorted by deadline. Otherwise an item that may not overtake yet would hold up those that may.
+    while (goesAhead && endsLater(next.before.item, item)) next = next.before;
     const place = new Place(item);
-    place.before = end.before;
-    place.after = end;
-    end.before.after = place;
-    end.before = place;
+    place.before = next.before;
+    place.after = next;
+    next.before.after = place;
+    next.before = place;
     item.place = place;
     this.length += 1;
   }
@@ -40,10 +42,14 @@ export class WaitingLine<Item extends Placed> {
   /** The line must not be empty. */
   takeFirst(): Item {
     const [ahead, behind] = [this.#ahead.after.item, this.#behind.after.item];
-    // Deadlines that are computed from the time left are rounded up.
-    const isAhead = ahead !== undefined && ahead.endsAtMs - 2 <= (behind?.endsAtMs ?? Infinity);
+    const isAhead = ahead !== undefined && !endsLater(ahead, behind);
     const item = (isAhead ? ahead : behind) as Item;
     this.remove(item);
     return item;
   }
+}
+
+/** Deadlines that are computed from the time left are rounded up, so a difference of up to 2 ms does not count. */
+function endsLater(item: Placed | undefined, other: Placed | undefined): boolean {
+  return item !== undefined && other !== undefined && item.endsAtMs - 2 > other.endsAtMs;
 }
