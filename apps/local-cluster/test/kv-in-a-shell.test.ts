@@ -1,8 +1,9 @@
-/** What `kv lock` and `kv export` do with signals, terminals and redirections, which only a real process has. */
+/** What `kv lock`, `kv export` and `kv import` do with signals, terminals and redirections, which only a real process has. */
 import { spawnSync } from 'node:child_process';
 import { readFile, writeFile } from 'node:fs/promises';
 import { constants } from 'node:os';
 import { join } from 'node:path';
+import { gzipSync } from 'node:zlib';
 
 import { beforeAll, describe, expect, it } from '@jest/globals';
 import type { KvClient } from '@kv/client';
@@ -103,5 +104,30 @@ describeOnLinux('kv export', () => {
     const script = `set -e; export="$KV export --prefix data"; echo before > out; ${line}`;
     expect(await inShell(script).outcome).toMatchObject({ exitCode: 0 });
     expect(await readFile(join(cwd, 'out'), 'utf8')).toBe('before\n{"key":"data","value":"v"}\n');
+  });
+});
+
+describeOnLinux('kv import of gzip from standard input, when TMPDIR cannot be written', () => {
+  const inShellWithoutTmp = (script: string) => inShell(`export TMPDIR=$PWD/missing; ${script}`).outcome;
+  const backupOf = (key: string): Buffer => gzipSync(JSON.stringify({ key, value: 'v' }));
+
+  it('reads a redirected file in place, from its current position', async () => {
+    await writeFile(join(cwd, 'in'), Buffer.concat([Buffer.from('header\n'), backupOf('redirected')]));
+    expect(await inShellWithoutTmp('{ read -r header; $KV import; } < in')).toMatchObject({ exitCode: 0 });
+    expect(await client.get('redirected')).toBe('v');
+  });
+
+  it('stores nothing from a redirected file that is cut short', async () => {
+    await writeFile(join(cwd, 'in'), backupOf('cut').subarray(0, -1));
+    expect((await inShellWithoutTmp('$KV import < in')).stderr).toMatch(/cut short.*nothing was imported/);
+    expect(await client.get('cut')).toBeUndefined();
+  });
+
+  it('fails for a pipe, and names the remedy', async () => {
+    await writeFile(join(cwd, 'in'), backupOf('piped'));
+    expect(await inShellWithoutTmp('cat in | $KV import')).toMatchObject({
+      exitCode: 3,
+      stderr: expect.stringMatching(/missing \(ENOENT\); set TMPDIR to a writable directory/),
+    });
   });
 });

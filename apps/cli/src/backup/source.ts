@@ -5,7 +5,7 @@ import { UnreadableInputError } from '../errors.js';
 import { withInput } from '../input.js';
 import { detectGzip } from './gzip.js';
 import type { Chunks } from './peek.js';
-import { spool } from './spool.js';
+import { spool, standardInputInPlace } from './spool.js';
 
 /** The raw input of an import. If it is gzip, it is still compressed. */
 export interface Source {
@@ -37,7 +37,7 @@ export function withSource<T>(
       );
     }
     if (!isGzip || !spoolsGzip) return read({ isGzip, bytes: undefined, chunks, again: undefined });
-    const copy = await (context.io.spool ?? spool)(chunks);
+    const copy = (await standardInputInPlace(stream, chunks)) ?? (await (context.io.spool ?? spool)(chunks));
     try {
       return await read({ isGzip, bytes: copy.bytes, chunks: copy.read(), again: copy.read() });
     } finally {

@@ -1,7 +1,9 @@
 import { randomBytes } from 'node:crypto';
+import { createReadStream, fstatSync } from 'node:fs';
 import { type FileHandle, open, unlink, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import type { Readable } from 'node:stream';
 
 import type { Spool } from '../io.js';
 
@@ -22,6 +24,26 @@ export async function spool(chunks: AsyncIterable<Uint8Array>): Promise<Spool> {
   }
 }
 
+/**
+ * Standard input that is a regular file, as in `kv import < FILE`, can be read again without a copy. Returns undefined for any other
+ * stream, and then leaves its chunks unread.
+ */
+export async function standardInputInPlace(
+  { fd }: Readable & { readonly fd?: number },
+  chunks: AsyncIterable<Uint8Array>,
+): Promise<Spool | undefined> {
+  if (fd !== 0 || !fstatSync(fd).isFile()) return undefined;
+  // An earlier command may have read a part of the file. Node.js cannot ask for the position, so the remaining bytes are counted.
+  let bytes = 0;
+  for await (const chunk of chunks) bytes += chunk.length;
+  const start = Math.max(0, fstatSync(fd).size - bytes);
+  return {
+    bytes,
+    read: () => createReadStream('', { fd, start, autoClose: false }),
+    close: () => Promise.resolve(),
+  };
+}
+
 async function* chunksOf(handle: FileHandle): AsyncGenerator<Uint8Array, void, undefined> {
   for (let position = 0; ;) {
     const { buffer, bytesRead } = await handle.read({ buffer: Buffer.allocUnsafe(chunkBytes), position });
@@ -33,7 +55,7 @@ async function* chunksOf(handle: FileHandle): AsyncGenerator<Uint8Array, void, u
 
 function explained(cause: NodeJS.ErrnoException): never {
   throw new Error(
-    `gzip from a pipe is checked in a temporary file, which cannot be written in ${tmpdir()} (${String(cause.code)}); set TMPDIR, or import from a file`,
+    `gzip from a pipe is checked in a temporary file, which cannot be written in ${tmpdir()} (${String(cause.code)}); set TMPDIR to a writable directory with room for the backup, or import from a file`,
     { cause },
   );
 }
