@@ -4,6 +4,7 @@ import type { OfflineContext } from '../command.js';
 import { messageOf, UnreadableInputError } from '../errors.js';
 import { parseRecords } from './parse-records.js';
 import { withPass } from './pass.js';
+import { isExcluded } from './prefix.js';
 import type { Source } from './source.js';
 
 export interface CheckCounts {
@@ -15,6 +16,12 @@ export interface CheckCounts {
   locks: number;
   /** Lines that are not a record, or whose key or value is outside the limits. */
   invalid: number;
+  /** Records whose key does not begin with the prefix. */
+  excluded: number;
+}
+
+export function linesChecked({ valid, expired, locks, invalid, excluded }: CheckCounts): number {
+  return valid + expired + locks + invalid + excluded;
 }
 
 /**
@@ -25,17 +32,18 @@ export interface CheckCounts {
 export function checkRecords(
   source: Source,
   counts: CheckCounts,
-  context: Pick<OfflineContext, 'io' | 'err' | 'signal'>,
+  context: Pick<OfflineContext, 'io' | 'err' | 'signal'> & { readonly prefix?: Uint8Array | undefined },
 ): Promise<void> {
-  const { io, signal } = context;
-  const describe = (): string => `checked ${counts.valid + counts.expired + counts.locks + counts.invalid}`;
+  const { io, signal, prefix } = context;
+  const describe = (): string => `checked ${linesChecked(counts)}`;
   return withPass(context, { ...source, describe }, (text, report) =>
     parseRecords(text, {
       nowMs: io.nowMs,
       signal,
       warn: report,
       onRecord(record) {
-        if (record.expiresAtMs !== undefined && record.expiresAtMs <= io.nowMs()) counts.expired += 1;
+        if (isExcluded(record.key, prefix)) counts.excluded += 1;
+        else if (record.expiresAtMs !== undefined && record.expiresAtMs <= io.nowMs()) counts.expired += 1;
         else counts[isLockEntry(record) ? 'locks' : 'valid'] += 1;
       },
       async onInvalid(error, { number, isCut }) {

@@ -2,7 +2,6 @@ import { pipeline } from 'node:stream/promises';
 
 import type { Command } from 'commander';
 
-import { bytesOfArgument } from '../bytes.js';
 import type { Act, CommandContext } from '../command.js';
 import { messageOf, UsageError } from '../errors.js';
 import { type ExitCode, exitCodes } from '../exit-code.js';
@@ -10,10 +9,10 @@ import { recordFields } from '../record-line.js';
 import { escapedLines } from '../terminal/output.js';
 import { ExportSource } from './export-source.js';
 import { gzipped } from './gzip.js';
+import { base64PrefixOption, prefixOf, type PrefixOptions } from './prefix.js';
 import { createProgress } from './progress.js';
 
-interface ExportOptions {
-  readonly prefix?: string;
+interface ExportOptions extends PrefixOptions {
   readonly gzip?: boolean;
   readonly consistent?: boolean;
 }
@@ -41,6 +40,7 @@ export function addExportCommand(program: Command, act: Act): void {
     )
     .argument('[FILE]')
     .option('--prefix <P>', 'export only the keys that begin with P')
+    .option(...base64PrefixOption)
     .option('--gzip', 'compress the output, so that kv import can tell whether the backup is complete')
     .option('--consistent', 'fail if the export cannot be of one moment, instead of warning')
     .action(act(exportTo));
@@ -112,12 +112,8 @@ async function exportRecords(
   { client, io, err, options, signal }: Context,
   write: (chunks: AsyncIterable<Uint8Array>) => Promise<void>,
 ): Promise<Summary> {
-  const prefix =
-    options.prefix === undefined
-      ? undefined
-      : bytesOfArgument(options.prefix, { name: '--prefix', base64: false });
   const source = new ExportSource(
-    { prefix, isConsistent: options.consistent === true },
+    { prefix: prefixOf(options), isConsistent: options.consistent === true },
     { client, io, signal },
   );
   const progress = createProgress(io, { err });

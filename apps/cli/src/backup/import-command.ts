@@ -10,22 +10,26 @@ import {
 import { messageOf, sentenceOf, UnreadableInputError, UsageError } from '../errors.js';
 import { type ExitCode, exitCodes } from '../exit-code.js';
 import { redisAdvice } from './archives.js';
-import { checkRecords, type CheckCounts } from './check-records.js';
+import { checkRecords, type CheckCounts, linesChecked } from './check-records.js';
 import { importRecords, type ImportCounts, type StoreRecord } from './import-records.js';
 import { LockSurvey } from './lock-survey.js';
 import { parseRecords } from './parse-records.js';
 import { withPass } from './pass.js';
+import { base64PrefixOption, isExcluded, prefixOf, type PrefixOptions } from './prefix.js';
 import { type Source, withSource } from './source.js';
 
-interface ImportOptions {
+interface ImportOptions extends PrefixOptions {
   readonly concurrency: number;
   readonly deadlineMs: number;
   readonly dryRun?: boolean;
+  readonly ifAbsent?: boolean;
 }
 
 interface Counts extends ImportCounts {
   /** Lines that are not a record, or whose key or value is outside the limits. */
   invalid: number;
+  /** Records whose key does not begin with `--prefix`. */
+  excluded?: number;
 }
 
 const help = `
@@ -33,7 +37,8 @@ A file is checked completely before the first write, and so is gzip from a pipe.
 Nothing is written if the input is cut short or damaged, or if gzip holds an
 invalid line. Invalid lines of plain text are reported, and the rest is stored.
 Plain text from a pipe is stored as it arrives.
-Locks are skipped, and so is a record whose key is a lock that somebody holds.`;
+Locks are skipped, and so is a record whose key is a lock that somebody holds.
+Of several lines with one key the last one wins, but with --if-absent the first.`;
 
 export function addImportCommand(program: Command, act: Act, actOffline: ActOffline): void {
   program
@@ -42,6 +47,9 @@ export function addImportCommand(program: Command, act: Act, actOffline: ActOffl
       'store the records of FILE or standard input, which is NDJSON, plain or compressed with gzip',
     )
     .argument('[FILE]')
+    .option('--prefix <P>', 'import only the keys that begin with P')
+    .option(...base64PrefixOption)
+    .option('--if-absent', 'store only the keys that do not exist, and replace or delete none')
     .option('--dry-run', 'only check the input; needs no cluster')
     .option(
       '--concurrency <N>',
@@ -64,18 +72,26 @@ export function addImportCommand(program: Command, act: Act, actOffline: ActOffl
     });
 }
 
-function runDry(context: OfflineContext, path?: string): Promise<ExitCode> {
-  const { global, out, err } = context;
+function checkedPrefixOf(options: ImportOptions): Uint8Array | undefined {
+  // An empty prefix may come from a shell variable that was never set.
+  if (options.prefix === '')
+    throw new UsageError('--prefix must not be empty; leave it out to import every key');
+  return prefixOf(options);
+}
+
+function runDry(context: OfflineContext<ImportOptions>, path?: string): Promise<ExitCode> {
+  const { options, global, out, err } = context;
+  const prefix = checkedPrefixOf(options);
   return withSource(context, { path, spoolsGzip: false }, async (source) => {
-    const counts: CheckCounts = { valid: 0, expired: 0, locks: 0, invalid: 0 };
-    await checkRecords(source, counts, context);
-    const { valid, expired, locks, invalid } = counts;
-    if (!source.isGzip && valid + expired + locks + invalid === 0) throw new UnreadableInputError(emptyInput);
-    await out.line(
-      global.json
-        ? JSON.stringify({ valid, expired, invalid, ...(locks > 0 && { locks }), gzip: source.isGzip })
-        : `valid ${valid}, expired ${expired}, invalid ${invalid}${locks > 0 ? `, locks ${locks}` : ''}`,
-    );
+    const counts: CheckCounts = { valid: 0, expired: 0, locks: 0, invalid: 0, excluded: 0 };
+    await checkRecords(source, counts, { ...context, prefix });
+    if (!source.isGzip && linesChecked(counts) === 0) throw new UnreadableInputError(emptyInput);
+    const { valid, expired, locks, invalid, excluded } = counts;
+    const shown = { valid, expired, invalid, ...(locks > 0 && { locks }), ...(prefix && { excluded }) };
+    await out.line(global.json ? JSON.stringify({ ...shown, gzip: source.isGzip }) : textOf(shown));
+    if (excluded > 0 && valid + expired + locks === 0 && !global.json) await err.line(noMatch);
+    if (options.ifAbsent === true && !global.json)
+      await err.line('A dry run does not ask the cluster, so it also counts the keys that exist as valid.');
     if (!source.isGzip && !global.json) {
       await err.line(
         'Plain text does not show whether lines are missing at its end. kv export --gzip writes a backup that does.',
@@ -86,14 +102,18 @@ function runDry(context: OfflineContext, path?: string): Promise<ExitCode> {
 }
 
 const emptyInput = 'the input is empty, which a complete backup of kv export --gzip never is';
+const noMatch = 'No key of the input begins with the prefix.';
 
 function runImport(context: CommandContext<ImportOptions>, path?: string): Promise<ExitCode> {
-  const { global, out, err } = context;
+  const { options, global, out, err } = context;
+  const prefix = checkedPrefixOf(options);
   return withSource(context, { path, spoolsGzip: true }, async (source) => {
     const counts: Counts = { imported: 0, failed: 0, invalid: 0, skipped: 0 };
+    if (options.ifAbsent === true) counts.present = 0;
+    if (prefix !== undefined) counts.excluded = 0;
     try {
       if (source.again !== undefined) await checkFirst(source, counts, context);
-      await store(source, counts, context);
+      await store(source, counts, { ...context, prefix });
     } finally {
       // The counts are printed also after an interruption or an unreadable input, since some records may be stored.
       await out.line(global.json ? JSON.stringify(counts) : textOf(counts));
@@ -103,13 +123,15 @@ function runImport(context: CommandContext<ImportOptions>, path?: string): Promi
       if (path?.endsWith('.gz') === true) throw new UnreadableInputError(emptyInput);
       if (!global.json) await err.line('The input is empty.');
     }
-    return counts.failed + counts.invalid === 0 ? exitCodes.ok : exitCodes.failed;
+    const { imported, failed, invalid, skipped, present = 0, excluded = 0 } = counts;
+    if (excluded > 0 && imported + failed + skipped + present === 0 && !global.json) await err.line(noMatch);
+    return failed + invalid === 0 ? exitCodes.ok : exitCodes.failed;
   });
 }
 
 /** Checks the whole input before the first write, and throws if nothing may be written. */
 async function checkFirst(source: Source, counts: Counts, context: OfflineContext): Promise<void> {
-  const checked: CheckCounts = { valid: 0, expired: 0, locks: 0, invalid: 0 };
+  const checked: CheckCounts = { valid: 0, expired: 0, locks: 0, invalid: 0, excluded: 0 };
   try {
     await checkRecords(source, checked, context);
     // Only gzip is refused for an invalid line, because scripts rely on the valid lines of plain text being stored.
@@ -123,8 +145,12 @@ async function checkFirst(source: Source, counts: Counts, context: OfflineContex
   }
 }
 
-function store(source: Source, counts: Counts, context: CommandContext<ImportOptions>): Promise<void> {
-  const { client, io, options, global, signal } = context;
+function store(
+  source: Source,
+  counts: Counts,
+  context: CommandContext<ImportOptions> & { readonly prefix: Uint8Array | undefined },
+): Promise<void> {
+  const { client, io, options, global, signal, prefix } = context;
   const pass = { ...source, chunks: source.again ?? source.chunks, describe: () => textOf(counts) };
   // The check has reported and counted its invalid lines. Any further ones come from a file that has changed since.
   let reported = counts.invalid;
@@ -132,7 +158,11 @@ function store(source: Source, counts: Counts, context: CommandContext<ImportOpt
     const read = (storeRecord: StoreRecord<number>) =>
       parseRecords(text, {
         ...{ nowMs: io.nowMs, signal },
-        onRecord: (record, { number }) => storeRecord(record, number),
+        onRecord(record, { number }) {
+          if (!isExcluded(record.key, prefix)) return storeRecord(record, number);
+          counts.excluded = (counts.excluded ?? 0) + 1;
+          return undefined;
+        },
         async onInvalid(error, { number }) {
           if (reported-- > 0) return;
           counts.invalid += 1;
@@ -152,6 +182,8 @@ function store(source: Source, counts: Counts, context: CommandContext<ImportOpt
   });
 }
 
-function textOf({ imported, failed, invalid, skipped }: Counts): string {
-  return `imported ${imported}, failed ${failed}, invalid ${invalid}, skipped ${skipped}`;
+function textOf(counts: Partial<Counts & CheckCounts>): string {
+  return Object.entries(counts)
+    .map(([name, count]) => `${name} ${count}`)
+    .join(', ');
 }

@@ -12,8 +12,10 @@ export interface ImportCounts {
   imported: number;
   /** Records that the cluster refused, or did not store before their deadline. */
   failed: number;
-  /** Records that have expired, are locks, or would replace a lock. */
+  /** Records that have expired, are locks, or would replace a lock. With `ifAbsent`, deletes are skipped too. */
   skipped: number;
+  /** Records that `ifAbsent` did not store, because their key exists. */
+  present?: number;
 }
 
 /** Stores a record. If it returns a promise, the next record must wait for that. */
@@ -37,12 +39,14 @@ interface WritePorts {
   /** The timeout of one call to the cluster. */
   readonly timeoutMs: number;
   readonly consistency: ConsistencyLevel;
+  /** Stores a record only if its key does not exist, and deletes nothing. */
+  readonly ifAbsent?: boolean;
   /** Without a survey, each key is read before it is written. */
   readonly locks: LockSurvey | undefined;
 }
 
 /** `held` means that the record was skipped, because its key is a lock that somebody holds. */
-type Outcome = 'imported' | 'skipped' | 'held';
+type Outcome = 'imported' | 'skipped' | 'held' | 'present';
 
 const pauseMsFirst = 50;
 const pauseMsMax = 2_000;
@@ -111,7 +115,8 @@ async function importRecord<Place>(
   const answersBefore = cluster.answers;
   try {
     const outcome = await stored(record, ports);
-    counts[outcome === 'imported' ? 'imported' : 'skipped'] += 1;
+    const name = outcome === 'held' ? 'skipped' : outcome;
+    counts[name] = (counts[name] ?? 0) + 1;
     cluster.answers += 1;
     cluster.isAway = false;
     if (outcome === 'held') await ports.onHeld(place).catch(() => undefined);
@@ -138,6 +143,7 @@ async function stored(record: RecordLine, ports: WritePorts): Promise<Outcome> {
     if ((expiresAtMs ?? Infinity) <= nowMs) return 'skipped';
     try {
       const timeoutMs = Math.max(1, Math.min(ports.timeoutMs, endsAtMs - nowMs));
+      if (ports.ifAbsent === true) return await storedIfAbsent(record, timeoutMs, ports);
       const isRead = value === undefined || locks?.mayBeLock(key, nowMs) !== false;
       const outcome = isRead ? await outcomeWithoutWrite(record, timeoutMs, ports) : undefined;
       if (outcome !== undefined) return outcome;
@@ -151,6 +157,25 @@ async function stored(record: RecordLine, ports: WritePorts): Promise<Outcome> {
       await io.sleep(waitMs, signal);
     }
   }
+}
+
+/**
+ * The cluster checks the condition, so the write replaces neither a lock nor a value that has just arrived. If an earlier attempt took
+ * effect although it failed, this one finds the key present.
+ */
+async function storedIfAbsent(
+  { key, value, expiresAtMs }: RecordLine,
+  timeoutMs: number,
+  { client }: WritePorts,
+): Promise<Outcome> {
+  if (value === undefined) return 'skipped';
+  const { applied } = await client.put(key, value, {
+    ifAbsent: true,
+    previous: false,
+    timeoutMs,
+    expiresAtMs,
+  });
+  return applied ? 'imported' : 'present';
 }
 
 /** Reads the key, because a write would take a lock from its holder. Returns undefined if the record is to be written. */

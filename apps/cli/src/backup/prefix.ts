@@ -1,0 +1,21 @@
+/** The options `--prefix` and `--base64`, which select the same keys in an export and in an import. */
+import { bytesOfArgument } from '../bytes.js';
+import { UsageError } from '../errors.js';
+
+export interface PrefixOptions {
+  readonly prefix?: string;
+  readonly base64?: boolean;
+}
+
+export const base64PrefixOption = ['--base64', 'P is given as base64'] as const;
+
+export function prefixOf({ prefix, base64 = false }: PrefixOptions): Uint8Array | undefined {
+  if (prefix !== undefined) return bytesOfArgument(prefix, { name: '--prefix', base64 });
+  if (base64) throw new UsageError('--base64 applies only to --prefix, which is not given');
+  return undefined;
+}
+
+/** Without a prefix, no key is excluded. */
+export function isExcluded(key: Uint8Array, prefix: Uint8Array | undefined): boolean {
+  return prefix !== undefined && prefix.some((byte, index) => key[index] !== byte);
+}
