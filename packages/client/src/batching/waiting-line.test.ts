@@ -11,3 +11,20 @@ it('a write with a late deadline does not keep earlier writes from overtaking re
   const order = Array.from({ length: line.length }, () => line.takeFirst().name);
   expect(order).toEqual(['first write', 'second write', 'read', 'late write']);
 });
+
+it('a retry finds its place near the front without passing the whole lane', () => {
+  const line = new WaitingLine<Placed>();
+  let looks = 0;
+  const due = (ms: number): Placed => ({
+    place: undefined,
+    get endsAtMs() {
+      looks += 1;
+      return ms;
+    },
+  });
+  for (let index = 0; index < 1_000; index += 1) line.add(due(10 * index), true);
+  looks = 0;
+  line.add(due(15), true);
+  expect(looks).toBeLessThan(20);
+  expect([0, 1, 2, 3].map(() => line.takeFirst().endsAtMs)).toEqual([0, 10, 15, 20]);
+});

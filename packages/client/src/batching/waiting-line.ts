@@ -19,9 +19,7 @@ export class WaitingLine<Item extends Placed> {
   readonly #behind = new Place();
 
   add(item: Item, goesAhead: boolean): void {
-    let next = goesAhead ? this.#ahead : this.#behind;
-    // The second lane is sorted by deadline. Otherwise an item that may not overtake yet would hold up those that may.
-    while (goesAhead && endsLater(next.before.item, item)) next = next.before;
+    const next = goesAhead ? this.#placeAfter(item) : this.#behind;
     const place = new Place(item);
     place.before = next.before;
     place.after = next;
@@ -46,6 +44,19 @@ export class WaitingLine<Item extends Placed> {
     const item = (isAhead ? ahead : behind) as Item;
     this.remove(item);
     return item;
+  }
+
+  /**
+   * The second lane is sorted by deadline. Otherwise an item that may not overtake yet would hold up those that may. The search goes from
+   * both ends, because a retry belongs near the front of a long lane, and a new write near its back.
+   */
+  #placeAfter(item: Item): Place {
+    let back = this.#ahead;
+    for (let front = back.after; endsLater(back.before.item, item); front = front.after) {
+      if (endsLater(front.item, item)) return front;
+      back = back.before;
+    }
+    return back;
   }
 }
 
