@@ -11,8 +11,8 @@ FROM node:24-bookworm-slim
 COPY --from=build /opt/kv /opt/kv
 COPY deploy/entrypoint.sh deploy/health-check.mjs /opt/kv/
 COPY deploy/kv-backup /usr/local/bin/
-# A new volume takes its owner from this directory.
-RUN install -d -o 1000 -g 1000 /data
+# The scripts may come from a clone that only its owner can read. A new volume takes its owner from /data.
+RUN chmod 755 /opt/kv/entrypoint.sh /opt/kv/health-check.mjs /usr/local/bin/kv-backup && install -d -o 1000 -g 1000 /data
 # This is the user "node" of the base image. Kubernetes needs a number to verify that it is not root.
 USER 1000:1000
 VOLUME /data

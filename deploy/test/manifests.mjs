@@ -7,7 +7,7 @@ import { eventually } from './shell.mjs';
 const chart = 'kv deploy/helm/kv --set image.repository=registry.example/kv';
 
 export async function testManifests(test) {
-  const { shell, page, step } = test;
+  const { shell, page, step, atEnd } = test;
   const { run, fails } = shell;
   const { namespace, get, instancesOf } = await enterNamespace(test);
   const hasKey = async () => assert.equal(await run('kubectl exec kv-0 -- kv get greeting'), 'hello');
@@ -42,6 +42,12 @@ export async function testManifests(test) {
     );
     await eventually(async () =>
       assert.match(await run('kubectl logs job/kv-roll'), /waiting for kv-2 .*label/),
+    );
+    // With an empty label the pod gets a machine, and its init container fails.
+    atEnd(() => run('kubectl label nodes --all example.org/none-'));
+    await run('kubectl label nodes --all example.org/none=');
+    await eventually(async () =>
+      assert.match(await run('kubectl logs kv-2 --container zone'), /has no zone in its label/),
     );
     assert.equal((await get('statefulset kv')).status.readyReplicas, 2);
     await run('helm rollback kv');

@@ -22,6 +22,7 @@ storage:
   className: ''
 
 # Further flags of kv-node without their dashes, such as `durability: interval` or `evict-prefix: ['cache:']`.
+# replication-factor and partitions are for a new cluster. Later, only `kv node factor` changes the factor.
 settings: {}
 
 # With `required`, each node needs a machine of its own. Use `preferred` only for a trial on fewer machines.
