@@ -47,6 +47,7 @@ if (values.backup.enabled && !claims.includes(`${name}-backups`)) {
     spec: { ...spec, storageClassName: className || undefined },
   });
 }
+await forgetUnfinishedUpgrade();
 
 async function createCertificates() {
   const secrets = [`${name}-node-tls`, `${name}-gateway-tls`];
@@ -121,4 +122,20 @@ function memberIds() {
     console.error(error.stderr ?? error.message);
     return undefined;
   }
+}
+
+/**
+ * Helm 3 compares an upgrade with the last successful one, so it would keep a wrong setting that a failed one has added. Without the
+ * StatefulSet, Helm creates it anew from the chart alone. The pods keep running.
+ */
+async function forgetUnfinishedUpgrade() {
+  const path = inNamespace(`statefulsets/${name}`, 'apis/apps/v1');
+  const read = () => call('GET', path, { tolerated: [404] });
+  const { metadata, status } = (await read()) ?? {};
+  // A StatefulSet of kubernetes.yaml may have the same name, and belongs to somebody else.
+  if (metadata?.labels?.['app.kubernetes.io/name'] !== 'kv') return;
+  if ((status.updatedReplicas ?? 0) === status.replicas) return;
+  await call('DELETE', `${path}?propagationPolicy=Orphan`, { tolerated: [404] });
+  while ((await read())?.metadata.uid === metadata.uid) await sleep(200);
+  console.log('the last upgrade has not replaced all pods, so the StatefulSet is created anew');
 }

@@ -15,6 +15,7 @@ rules:
       - {{ quote . }}
       {{- end }}
   - { apiGroups: [''], resources: [persistentvolumeclaims], verbs: [list, create] }
+  - { apiGroups: [apps], resources: [statefulsets], verbs: [get, delete], resourceNames: [{{ $name }}] }
 ---
 apiVersion: v1
 kind: ConfigMap
