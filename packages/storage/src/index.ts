@@ -57,6 +57,8 @@ export { type LogPosition, positionBefore, type StoredRecord } from './log/log-p
 export { type DamageMode, type Durability, type EngineOptions, type Reserves } from './options.js';
 export { digestBuckets } from './memory/digests.js';
 export { hashesOfPartition, type HashRange } from './memory/index/hash-range.js';
+export type { ValueVisitor } from './memory/prefix-memory.js';
+export { fullLogQuietMs } from './limits.js';
 export { DiskReserve, type DiskReserveOptions } from './reserve/disk-reserve.js';
 export { drawingOnReserve } from './reserve/drawing-on-reserve.js';
 export type { Image, StatusCopy } from './memory/image.js';

@@ -333,3 +333,12 @@ export const watchPageBytesMax = mebibyte;
  * would not keep up with large batches.
  */
 export const watchPageKeysMax = 4_096;
+
+/** A live record counts this many times its size against the memory limit. The rest is dead space between two cleanings. */
+export const usedPerLiveBytesMax = 1.4;
+
+/** A key's share of the index is about this large: a slot has 8 bytes, and about half of the slots are used. */
+export const indexBytesPerKey = 16;
+
+/** A full store logs its first refusal of a put, and another one only after this long without any. */
+export const fullLogQuietMs = 600_000;

@@ -60,6 +60,8 @@ export interface EngineOptions {
   readonly retainTombstones?: boolean | undefined;
   /** What becomes of partitions that may have lost acknowledged records. Default `refuse`. */
   readonly damage?: DamageMode | undefined;
+  /** The prefixes whose memory `prefixBytes` tells. None may begin with another. Default: none. */
+  readonly countedPrefixes?: readonly Uint8Array[] | undefined;
 }
 
 export interface Reserves {
@@ -118,6 +120,7 @@ export function resolveEngineOptions(
     reserves: reservesOption(options.reserves, memoryBytesMax),
     retainTombstones: boolean('retainTombstones', options.retainTombstones ?? true),
     damage: damageOption(options.damage ?? 'refuse'),
+    countedPrefixes: options.countedPrefixes ?? [],
   };
 }
 

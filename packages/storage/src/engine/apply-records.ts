@@ -1,7 +1,7 @@
 import { type ErrorCode, KvError } from '@kv/errors';
 import type { Timestamp } from '@kv/hlc';
 
-import { atomicBatchBytesMax, stagedBytesMax } from '../limits.js';
+import { atomicBatchBytesMax, fullLogQuietMs, stagedBytesMax } from '../limits.js';
 import {
   hasIntentAt,
   keyBytesAt,
@@ -12,7 +12,7 @@ import {
 } from '../memory/records/record-words.js';
 import { type Segment, wordOf } from '../memory/records/segment.js';
 import type { SegmentedMemory } from '../memory/segmented-memory.js';
-import type { Logger } from '../ports.js';
+import type { Clock, Logger } from '../ports.js';
 import { compareRecords, partitionOfHash, readRecords, type RecordView } from '../record/record.js';
 import { flagsOffset, promiseFlag } from '../record/record-layout.js';
 import type { FormatLevel } from '../recovery/format-level.js';
@@ -26,6 +26,7 @@ export interface ApplyParts {
   readonly capacity: CapacityCheck;
   readonly refused: ReadonlySet<number>;
   readonly level: Pick<FormatLevel, 'refusedFlags'>;
+  readonly clock: Clock;
   readonly logger: Logger | undefined;
 }
 
@@ -40,6 +41,7 @@ export class RecordApplier {
   readonly #parts: ApplyParts;
   readonly #facts = new FactsCursor();
   #refusedRepairs = 0;
+  #lastFullAtMs = -Infinity;
 
   constructor(parts: ApplyParts) {
     this.#parts = parts;
@@ -123,6 +125,16 @@ export class RecordApplier {
     );
   }
 
+  #reportFull(): void {
+    const { capacity, clock, logger } = this.#parts;
+    const nowMs = clock.monotonicMs();
+    if (nowMs - this.#lastFullAtMs >= fullLogQuietMs) {
+      const { memoryUsedBytes, memoryBytesMax } = capacity.stats();
+      logger?.warn({ memoryUsedBytes, memoryBytesMax }, 'the memory is full, so puts are refused');
+    }
+    this.#lastFullAtMs = nowMs;
+  }
+
   /** Decides for a whole atomic batch before any of it is applied. */
   #refusalOf(group: readonly RecordView[], options: ApplyOptions): ErrorCode | undefined {
     const { memory, capacity, refused, level } = this.#parts;
@@ -141,8 +153,10 @@ export class RecordApplier {
     if (needs.bytes === 0) return undefined;
     if (!capacity.hasDiskFor(options)) return 'disk-full';
     const isMakingRoom = group.every((record) => makesRoom(record, this.#presentOf(record)));
-    if (!capacity.fits(needs, { mayUseReserve: isMakingRoom || options.isRepair === true }))
+    if (!capacity.fits(needs, { mayUseReserve: isMakingRoom || options.isRepair === true })) {
+      this.#reportFull();
       return 'memory-full';
+    }
     return needs.growth > 0 && !isMakingRoom ? options.growthGate?.(group[0]!.keyHash) : undefined;
   }
 

@@ -1,4 +1,4 @@
-import { expiryForRoomMsMin, missedPutsMs, missedReserveShare } from '../limits.js';
+import { expiryForRoomMsMin, missedPutsMs, missedReserveShare, usedPerLiveBytesMax } from '../limits.js';
 import type { WriteAheadLog } from '../log/write-ahead-log.js';
 import type { Cleaner } from '../memory/cleaner.js';
 import type { ExpirySweep } from '../memory/expiry-sweep.js';
@@ -196,8 +196,6 @@ export class CapacityCheck {
     return true;
   }
 }
-
-const usedPerLiveBytesMax = 1.4;
 
 /** Cleaning needs some free segments, and so does a batch that was already accepted. */
 const segmentsLeftMin = 16;

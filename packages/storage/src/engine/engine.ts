@@ -6,6 +6,7 @@ import type { LogPosition, StoredRecord } from '../log/log-position.js';
 import type { Image } from '../memory/image.js';
 import type { HashRange } from '../memory/index/hash-range.js';
 import type { KeyListener } from '../memory/key-changes.js';
+import type { ValueVisitor, ValueWalk } from '../memory/prefix-memory.js';
 import type { Promises } from '../promises/promises.js';
 import type { Purging } from '../purge/purging.js';
 import type { RecordView } from '../record/record.js';
@@ -329,6 +330,10 @@ export interface StorageEngine {
   readonly liveBytes: number;
   /** What `memoryUsedBytes` would be if all tombstones, remainders and promises were purged. */
   readonly keptBytes: number;
+  /** For each of `countedPrefixes`, the part of `memoryUsedBytes` that its records with a value take. */
+  readonly prefixBytes: ArrayLike<number>;
+  /** Prepares a walk over the records that have a value and one of these prefixes. It needs no order of keys, and writes may go on between its steps. */
+  walkValues(prefixes: readonly Uint8Array[], visitor: ValueVisitor): ValueWalk;
   headroom(): Headroom;
   stats(): EngineStats;
   /**

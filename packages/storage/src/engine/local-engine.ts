@@ -14,6 +14,7 @@ import { KeyChanges, type KeyListener } from '../memory/key-changes.js';
 import { KeyOrders } from '../memory/key-order/key-orders.js';
 import { KeyRange } from '../memory/key-order/key-range.js';
 import { KeyView } from '../memory/key-order/key-view.js';
+import { walkValues } from '../memory/prefix-memory.js';
 import { wordOf } from '../memory/records/segment.js';
 import type { SegmentedMemory } from '../memory/segmented-memory.js';
 import type { Found, FrozenState } from '../memory/frozen-state.js';
@@ -126,20 +127,14 @@ export class LocalEngine implements StorageEngine {
       sweep: memory.retainTombstones ? undefined : sweep,
       clock: ports.clock,
     });
-    const { logger } = ports;
-    this.#applier = new RecordApplier({
-      memory,
-      capacity: this.#capacity,
-      refused: this.#refused,
-      level,
-      logger,
-    });
+    const capacity = this.#capacity;
+    this.#applier = new RecordApplier({ memory, capacity, refused: this.#refused, level, ...ports });
     this.promises = new EnginePromises({
       ...{ memory, level, purging: this.purging },
       refusalOf: (keyHash) => this.refusalOf(keyHash),
       throwUnlessServed: (partition) => this.#check(partition),
       onAppended: (bytes) => {
-        this.#capacity.taken(bytes);
+        capacity.taken(bytes);
         log.kick();
         this.#maintenance.appended();
       },
@@ -418,6 +413,12 @@ export class LocalEngine implements StorageEngine {
   get keptBytes(): number {
     return this.#capacity.keptBytes;
   }
+
+  get prefixBytes(): ArrayLike<number> {
+    return this.memory.prefixBytes;
+  }
+
+  readonly walkValues: StorageEngine['walkValues'] = (...what) => walkValues(this.memory, ...what);
 
   headroom(): Headroom {
     return this.#capacity.headroom();

@@ -2,6 +2,7 @@ import { createsKey } from '../record/intent.js';
 import { remainderFlag, tombstoneFlag } from '../record/record-layout.js';
 import { partitionOfHash } from '../record/record.js';
 import type { Digests } from './digests.js';
+import type { PrefixTally } from './prefix-memory.js';
 import {
   expiryAt,
   flagsAt,
@@ -33,6 +34,8 @@ export class LiveTally {
   #bytes = 0;
   #passedMs = 0;
   #unsettled = 0;
+  /** A store without counted prefixes has no such tally. */
+  prefixes: PrefixTally | undefined = undefined;
 
   constructor(partitions: number, digests: Digests | undefined) {
     this.locks = new Uint32Array(partitions);
@@ -99,6 +102,7 @@ export class LiveTally {
   }
 
   #count(words: Int32Array, record: number, sign: 1 | -1): void {
+    this.prefixes?.count(words, record, sign);
     // Only a replica has digests and statuses. In an embedded store a key of that form is the user's.
     const isStatus = this.digests !== undefined && isCommittedStatusAt(words, record);
     const hasIntent = hasIntentAt(words, record);

@@ -7,6 +7,7 @@ import { readRecords, type RecordView } from '../record/record.js';
 import { Digests } from './digests.js';
 import { HashOrderCursor, oneAfterTheOther } from './index/hash-order-cursor.js';
 import { largeRecordBytesMin, LiveTally } from './live-tally.js';
+import { PrefixTally } from './prefix-memory.js';
 import { PromiseMemory } from './promise-memory.js';
 import { ReadableMemory } from './readable-memory.js';
 import type { AppendedBatch, LiveCursor, RecordMemory } from './record-memory.js';
@@ -35,6 +36,7 @@ export interface RecordMemoryOptions {
   readonly retainTombstones: boolean;
   /** Whether a log takes the appended records. Default true. */
   readonly logged?: boolean | undefined;
+  readonly countedPrefixes?: readonly Uint8Array[] | undefined;
 }
 
 /** The place of records that were copied to a segment but not yet accepted. */
@@ -93,13 +95,18 @@ export class SegmentedMemory extends ReadableMemory implements RecordMemory {
   #newest: number = zeroTimestamp;
   readonly #offered: Mutable<Offered> = { offer: 'stored', present: 0, isClash: false };
 
-  constructor({ partitions, retainTombstones, logged = true }: RecordMemoryOptions) {
+  constructor({ partitions, retainTombstones, logged = true, countedPrefixes = [] }: RecordMemoryOptions) {
     const digests = retainTombstones ? new Digests(partitions) : undefined;
     super(partitions, { space: new SegmentSpace({ logged }), digests });
     assertLittleEndian();
     this.retainTombstones = retainTombstones;
     this.#live = new LiveTally(partitions, digests);
     this.promises = new PromiseMemory(this);
+    if (countedPrefixes.length > 0) this.#live.prefixes = new PrefixTally(countedPrefixes);
+  }
+
+  get prefixBytes(): ArrayLike<number> {
+    return this.#live.prefixes?.bytes ?? [];
   }
 
   get digests(): Digests | undefined {
