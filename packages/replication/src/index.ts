@@ -3,7 +3,7 @@ export type { CoordinatedView, Coordinator } from './coordinator/coordinator.js'
 export type { Caller, RunningOperation } from './coordinator/caller.js';
 export type { Submissions } from './coordinator/submissions.js';
 export type { CoordinatorObserver, SendingEvent, TryingEvent } from './coordinator/observer.js';
-export type { Feature } from './coordinator/context.js';
+export type { Feature, QuotaPort } from './coordinator/context.js';
 export { ruleLevels } from './rule-levels.js';
 export type { CommitRequest, CommitResult } from './coordinator/transactions/commit-request.js';
 export type { CoordinatorOptions } from './options.js';

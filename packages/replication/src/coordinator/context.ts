@@ -26,6 +26,13 @@ import type { TimestampIssuer, TimestampResult } from './writes/timestamp-issuer
 /** What a cluster offers only once all its members know it (rules 33 and 57). */
 export type Feature = 'updates' | 'transactions';
 
+export interface QuotaPort {
+  /** Returns whether the key lies under a quota that this member's records have reached. */
+  isFull(key: Uint8Array): boolean;
+  /** Returns the error for a write of such a key: `memory-full`, not applied. */
+  refuse(key: Uint8Array): KvError;
+}
+
 export interface CoordinatorPorts {
   readonly placement: Placement;
   /** Returns the channel to a member. If there is none now, the request counts as unreachable and not sent. */
@@ -50,6 +57,8 @@ export interface CoordinatorPorts {
   readonly recoveredAtMs?: (() => number) | undefined;
   /** Returns why eviction has made no room, for the message of `memory-full`. It returns undefined if this member evicts nothing. */
   readonly whyNoRoom?: (() => string | undefined) | undefined;
+  /** A member without quotas has no such port. */
+  readonly quotas?: QuotaPort | undefined;
   /** Without a forwarder, this member queues all its updates itself. */
   readonly forwarder?: Forwarder | undefined;
   /** Without this port, every member counts as healthy. */

@@ -188,6 +188,7 @@ function createContext(
     sharedLevel: ports.sharedLevel,
     recoveredAtMs: ports.recoveredAtMs,
     whyNoRoom: ports.whyNoRoom,
+    quotas: ports.quotas,
     forwarder: ports.forwarder,
     health: ports.health,
     load: ports.load,

@@ -26,6 +26,7 @@ import {
   serverTime,
 } from './context.js';
 import { checkCanWrite } from './health.js';
+import { checkQuota } from './quota-check.js';
 import { isOutlived } from './reads/stale-time.js';
 import type {
   CallOptions,
@@ -139,6 +140,7 @@ export function writeLocally(
   const { key, value, ttlMs = 0, version, wantPrevious, leads } = request;
   checkTwoAreQuorum(context, key, 'not-applied');
   checkCanWrite(context, 'one', key);
+  checkQuota(context, request);
   const { decisions, deferred } = context;
   const records = context.records.encodeAll([recordOf({ key, value, ttlMs, operationId }, version)]);
   const operation = new LocalOperation(caller, (answer) =>

@@ -16,6 +16,7 @@ import {
 import { type Context, type Feature, reserveAhead, serverTime } from './context.js';
 import { checkCanRead, checkCanWrite } from './health.js';
 import { readLocally, writeLocally } from './local-operations.js';
+import { checkQuota } from './quota-check.js';
 import { Read } from './reads/read.js';
 import type {
   CallOptions,
@@ -78,6 +79,7 @@ export function createSubmissions(current: () => Batcher, transactions: Transact
   const write = (checked: CheckedWrite, options: CallOptions, caller: Caller<WriteResult>) => {
     const batcher = current();
     checkCanWrite(batcher.context, checked.consistency, checked.key, options.client);
+    checkQuota(batcher.context, checked);
     return started(new Write(batcher, checked, options, caller));
   };
   /** @throws KvError unless this node can take an update of the key now */

@@ -4,6 +4,7 @@ import { nameOf } from '@kv/watch';
 import { fewOperations } from '../../limits.js';
 import type { Batcher } from '../batching/batcher.js';
 import { type Caller, promised, type RunningOperation, started } from '../caller.js';
+import { quotaRefusal } from '../quota-check.js';
 import { Read } from '../reads/read.js';
 import type { CallOptions, GetResult } from '../requests.js';
 import { closeStatus } from '../transactions/status.js';
@@ -58,10 +59,17 @@ export class Updates {
 
   /** Adds an update to this member's own queue. */
   queue(request: UpdateRequest, options: CallOptions, caller: Caller<UpdateResult>): RunningOperation {
-    const name = nameOf(request.key);
+    const { key, update, isRepeatable = false } = request;
+    // A plain write that is repeated here has passed a quota before, and an owner may have stored it.
+    const refusal = isRepeatable ? undefined : quotaRefusal(this.#current().context, key, update);
+    if (refusal !== undefined) {
+      caller.reject(refusal);
+      return { abandon: () => undefined };
+    }
+    const name = nameOf(key);
     let queue = this.#queues.get(name);
     if (queue === undefined) {
-      queue = new KeyQueue(request.key, this.#ports, () => this.#queues.delete(name));
+      queue = new KeyQueue(key, this.#ports, () => this.#queues.delete(name));
       this.#queues.set(name, queue);
     }
     return queue.add(request, options, caller);
