@@ -6,10 +6,12 @@ import ts from 'typescript';
 
 import { root } from './run/workspace.mjs';
 
-const { callDurations, callErrors, syncDurations, metricTable, metricTypeOf } = await loadMetricTable();
+const { callDurations, callErrors, userRefusals, syncDurations, metricTable, metricTypeOf } =
+  await loadMetricTable();
 const metrics = [
   callDurations,
   callErrors,
+  userRefusals,
   syncDurations,
   ...Object.entries(metricTable).map(([name, [help, , ...labelNames]]) => ({
     name,

@@ -320,6 +320,24 @@ tests:
             exp_annotations:
               summary: a is at its memory limit, where it refuses puts. Delete keys, add a node, or raise the limit.
 
+  - name: one quota is nearly full on two nodes, and another has room
+    interval: 1m
+    input_series:
+      - { series: 'kv_quota_used_bytes{job="kv", instance="a", prefix="reports:"}', values: 900x10 }
+      - { series: 'kv_quota_limit_bytes{job="kv", instance="a", prefix="reports:"}', values: 1000x10 }
+      - { series: 'kv_quota_used_bytes{job="kv", instance="b", prefix="reports:"}', values: 950x10 }
+      - { series: 'kv_quota_limit_bytes{job="kv", instance="b", prefix="reports:"}', values: 1000x10 }
+      - { series: 'kv_quota_used_bytes{job="kv", instance="a", prefix="shop:"}', values: 800x10 }
+      - { series: 'kv_quota_limit_bytes{job="kv", instance="a", prefix="shop:"}', values: 1000x10 }
+    alert_rule_test:
+      - { alertname: KvQuotaHigh, eval_time: 9m, exp_alerts: [] }
+      - alertname: KvQuotaHigh
+        eval_time: 10m
+        exp_alerts:
+          - exp_labels: { job: kv, prefix: 'reports:', severity: warning }
+            exp_annotations:
+              summary: 'The keys under reports: use 95% of their quota, at which their puts are refused. Run kv usage.'
+
   - name: one cache is full, and other keys leave another no room
     interval: 1m
     input_series:

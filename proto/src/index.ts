@@ -21,6 +21,17 @@ export {
   VitalsResponse,
   SecurityVitals,
 } from './gen/kv/v1/diagnosis.js';
+export {
+  type KeyTraffic,
+  type MemberQuota,
+  type MemoryUse,
+  type Quota,
+  TopRequest,
+  TopResponse,
+  UsageRequest,
+  UsageResponse,
+  type UserTraffic,
+} from './gen/kv/v1/usage.js';
 export { Error as ErrorMessage, Outcome as OutcomeMessage } from './gen/kv/v1/error.js';
 export {
   ConsistencyLevel,

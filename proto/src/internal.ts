@@ -38,6 +38,7 @@ export {
   WriteResults,
   WriteStatus,
 } from './gen/kv/internal/v1/replica.js';
+export { SampleRequest, SampleResponse } from './gen/kv/internal/v1/sample.js';
 export {
   KeyState,
   TraceRequest,

@@ -33,6 +33,7 @@ import {
   WriteRequest,
   WriteResponse,
 } from './gen/kv/internal/v1/replica.js';
+import { SampleRequest, SampleResponse } from './gen/kv/internal/v1/sample.js';
 import {
   ProgressRequest,
   ProgressResponse,
@@ -66,6 +67,7 @@ export const replicaMethods = {
   pause: method('Pause', PauseRequest, PauseResponse),
   resume: method('Resume', ResumeRequest, ResumeResponse),
   readImage: method('ReadImage', ReadImageRequest, ReadImageResponse),
+  sample: method('Sample', SampleRequest, SampleResponse),
 } as const;
 
 function method<RequestType, ResponseType>(

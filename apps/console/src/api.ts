@@ -159,6 +159,37 @@ export interface Explanation {
   }[];
 }
 
+/** The rows of `api/usage` and `api/top`. `kv/v1/usage.proto` describes their fields. */
+export interface Ranking<Figures> {
+  readonly total: KeyText & Figures;
+  readonly prefixes: readonly (KeyText & Figures)[];
+  readonly keys: readonly (KeyText & Figures)[];
+  readonly missingMembers: readonly string[];
+}
+
+/** `POST api/usage`, with a `prefix` */
+export interface UsageView extends Ranking<
+  Readonly<Record<'keys' | 'bytes' | 'bytesWithoutExpiry', number>>
+> {
+  readonly sampledKeys?: number | undefined;
+  readonly quotas: readonly {
+    readonly prefix: string;
+    readonly member: string;
+    readonly usedBytes: number;
+    readonly bytesMax: number;
+  }[];
+}
+
+/** `POST api/top`, with a `prefix`. The answer takes a second. */
+export interface TopView extends Ranking<Readonly<Record<'readsPerSecond' | 'writesPerSecond', number>>> {
+  readonly sampledOperations?: number | undefined;
+  readonly users: readonly {
+    readonly name: string;
+    readonly operationsPerSecond: number;
+    readonly refusalsPerSecond: number;
+  }[];
+}
+
 /** The body of every response whose status is not 200. */
 export interface Failure {
   readonly code: string;

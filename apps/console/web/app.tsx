@@ -8,6 +8,7 @@ import { KeyPanel } from './key-panel.js';
 import { NodeTable } from './node-table.js';
 import { RingPanel } from './ring-panel.js';
 import { Summary } from './summary.js';
+import { TopPanel, UsagePanel } from './usage-panels.js';
 import { useCluster } from './use-cluster.js';
 
 export function App() {
@@ -44,6 +45,10 @@ export function App() {
               <KeyPanel opened={opened} onPartition={setPartition} />
               <RingPanel {...cluster} partition={partition} onPartition={setPartition} />
             </div>
+          </div>
+          <div class="usage">
+            <UsagePanel />
+            <TopPanel />
           </div>
           <NodeTable {...cluster} />
         </main>

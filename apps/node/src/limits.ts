@@ -349,3 +349,35 @@ export const logCharactersWaitingMax = mebibyte;
  * @remarks The prefixes travel with every answer to a probe, and eviction compares each key with all of them.
  */
 export const evictPrefixesMax = 32;
+
+/**
+ * @limit The most quotas that `--quota` may name.
+ * @remarks A node compares the key of each record that it stores with all of them.
+ */
+export const quotasMax = 64;
+
+/**
+ * @limit The size of the sample from which `kv usage` and `kv top` estimate. A key counts with 32 bytes beside its own.
+ * @remarks That is 3,000 to 5,000 keys of 20 bytes. Fewer keys or operations are counted exactly.
+ */
+export const sampleBytesMax = 256 * kibibyte;
+
+/** @limit The most keys that `kv usage` and `kv top` list, and the most prefixes that they list within one prefix. */
+export const listedNamesMax = 10;
+
+/** @limit The longest time for which one call of `kv top` watches. */
+export const topMsMax = 10_000;
+
+export const topMsDefault = 1_000;
+
+/** @limit The calls of `kv usage` and `kv top` that one node serves at a time. Further ones fail with `overloaded`. */
+export const usageCallsMax = 8;
+
+/** A member that has not sent its sample this long after it was due is left out. The console waits for 10 s. */
+export const sampleTimeoutMs = 8_000;
+
+/** A walk for `kv usage` holds up the event loop for about this long at a time. */
+export const walkSliceMs = 2;
+
+/** @limit A user who sends a node this many deletes within a minute is named in its log, at most once a minute. */
+export const loggedDeletesMin = 500;

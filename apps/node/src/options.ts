@@ -80,6 +80,11 @@ export interface NodeOptions extends SecurityOptions {
    * prefixes. By default no key is evicted.
    */
   readonly evictPrefixes?: readonly string[] | undefined;
+  /**
+   * The most memory that the keys with a prefix may take on this node, in bytes by prefix. At its quota, writes that add data fail
+   * with `memory-full`. All members need the same quotas. By default there are none.
+   */
+  readonly quotas?: Readonly<Record<string, number>> | undefined;
   /** The longest time that a client's request may take. The default is 5,000. */
   readonly requestTimeoutMs?: number | undefined;
   /** The most client connections to the gRPC port. The default is 10,000. */

@@ -19,8 +19,12 @@ import type {
   ScanResponse,
   StatusRequest,
   StatusResponse,
+  TopRequest,
+  TopResponse,
   TouchRequest,
   TouchResponse,
+  UsageRequest,
+  UsageResponse,
   WatchRequest,
   WatchResponse,
 } from '@kv/proto';
@@ -137,6 +141,8 @@ export interface ClusterService {
   readonly vitals: Unary<VitalsRequest, VitalsResponse>;
   readonly change: Unary<ChangeRequest, ChangeResponse>;
   readonly explain: Unary<ExplainRequest, ExplainResponse>;
+  readonly usage: Unary<UsageRequest, UsageResponse>;
+  readonly top: Unary<TopRequest, TopResponse>;
 }
 
 /** The calls between members, by the names of their fields in `LinkRequest` and `LinkResponse`. */
@@ -156,7 +162,7 @@ export type Call<Request, Response> = (request: Request, options: { timeoutMs: n
  */
 export type PeerConnection = {
   readonly [
-    Name in Exclude<ReplicaCall, 'update' | 'notices' | 'usage' | 'progress' | 'trace' | ImageCall>
+    Name in Exclude<ReplicaCall, 'update' | 'notices' | 'usage' | 'progress' | 'trace' | 'sample' | ImageCall>
   ]: Call<ReplicaRequest<Name>, ReplicaResponse<Name>>;
 } & {
   /** Without these calls the peer takes no part in the moment of an export. */
@@ -172,6 +178,8 @@ export type PeerConnection = {
   readonly progress?: Call<ReplicaRequest<'progress'>, ReplicaResponse<'progress'>>;
   /** Without this call, an outcome stays unknown if only the peer has its receipt. */
   readonly trace?: Call<ReplicaRequest<'trace'>, ReplicaResponse<'trace'>>;
+  /** Without this call, the peer is missing in `kv usage` and `kv top`. */
+  readonly sample?: Call<ReplicaRequest<'sample'>, ReplicaResponse<'sample'>>;
   readonly describe: Call<DescribeRequest, DescribeResponse>;
   /** The HTTP port uses `status` and `vitals`. A founder also uses `status`, to find a peer that serves another cluster. */
   readonly status?: Call<StatusRequest, StatusResponse>;

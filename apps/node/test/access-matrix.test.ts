@@ -11,6 +11,7 @@ import {
   RangeRequest,
   SessionRequest,
   SessionResponse,
+  TopRequest,
 } from '@kv/proto';
 import { createRecordingLogger } from '@kv/testing';
 import { HealthState } from 'nice-grpc-server-health';
@@ -50,6 +51,8 @@ const methods: Record<string, Need> = {
   '/kv.v1.Cluster/Describe': 'identity',
   '/kv.v1.Cluster/Status': 'identity',
   '/kv.v1.Cluster/Vitals': 'identity',
+  '/kv.v1.Cluster/Usage': 'read',
+  '/kv.v1.Cluster/Top': 'read',
   '/kv.v1.Cluster/Explain': 'admin',
   '/kv.v1.Cluster/Change': 'admin of all',
   '/kv.internal.v1.Replica/Link': 'membership',
@@ -83,6 +86,8 @@ const routes: Record<string, Need> = {
   '/api/overview': 'identity',
   '/api/get': 'read',
   '/api/list': 'read',
+  '/api/usage': 'read',
+  '/api/top': 'read',
   '/api/put': 'write',
   '/api/delete': 'write',
   '/api/explain': 'admin',
@@ -148,6 +153,7 @@ function requestOf(path: string, need: Need, text: string): Uint8Array {
     return ChangeRequest.encode(ChangeRequest.create({ replicationFactor: 1, dryRun: true })).finish();
   if (path.endsWith('Commit')) return CommitRequest.encode(CommitRequest.create(commitOn(key))).finish();
   if (path.endsWith('If')) return DeleteIfRequest.encode(DeleteIfRequest.create({ key, ifVersion })).finish();
+  if (path.endsWith('Top')) return TopRequest.encode({ prefix: key, durationMs: 1 }).finish();
   if (path.endsWith('Export')) return requestOf('Scan', 'read', 'app:');
   // The key, or the prefix, is field 1 of each.
   return GetRequest.encode(GetRequest.create(isOnKeys(need) ? { key } : {})).finish();
@@ -203,7 +209,7 @@ describe.each(callers)('$name', ({ headers, has }) => {
           (error: unknown) => toKvError(error).code,
         );
         // A scan or watch of a shorter prefix is narrowed to the user's.
-        const judged = /KV\/(Scan|Watch)$/.test(path) && key === 'app' ? 'app:' : key;
+        const judged = /\/(Scan|Watch|Usage|Top)$/.test(path) && key === 'app' ? 'app:' : key;
         expect([path, key, got]).toEqual([path, key, expected(has, need, judged)]);
       }
     }
@@ -222,22 +228,23 @@ describe.each(callers)('$name', ({ headers, has }) => {
 
   it('gets the same by HTTP, where the cluster secret counts for nothing', async () => {
     for (const [path, need] of Object.entries(routes)) {
-      for (const key of isOnKeys(need) ? keys : ['']) {
+      // Each answer of this route takes a second.
+      for (const key of path === '/api/top' ? ['app:', 'xapp:'] : isOnKeys(need) ? keys : ['']) {
         const response = await fetch(`http://127.0.0.1:${node.httpPort!}${path}`, {
           headers: { ...headers, 'content-type': 'application/json' },
           ...(isOnKeys(need)
             ? { method: 'POST', body: JSON.stringify({ key, prefix: key, value: '' }) }
             : {}),
         });
-        // A list never ends, and one of a shorter prefix is narrowed to the user's.
-        const isList = path === '/api/list';
-        if (isList && response.ok) await response.body!.cancel();
+        const isNarrowed = ['/api/list', '/api/usage', '/api/top'].includes(path);
+        // A list never ends.
+        if (path === '/api/list' && response.ok) await response.body!.cancel();
         const body = response.bodyUsed ? '' : await response.text();
         const got = response.ok || body.startsWith('not safe') ? 'ok' : (JSON.parse(body) as KvError).code;
         expect([path, key, got]).toEqual([
           path,
           key,
-          expected(has.includes('membership') ? [] : has, need, isList && key === 'app' ? 'app:' : key),
+          expected(has.includes('membership') ? [] : has, need, isNarrowed && key === 'app' ? 'app:' : key),
         ]);
       }
     }
@@ -263,7 +270,7 @@ it('a fence tells the sum of an increment only to those who may read it', async 
   const fence = { key, operationId, stampAbove: version.timestamp - 1, stampNotAfter: version.timestamp };
   const request = SessionRequest.encode(SessionRequest.create({ operations: [{ id: 1, fence }] })).finish();
   const answerTo = async (user: string) =>
-    SessionResponse.decode((await client.first('/kv.v1.KV/Session', request, as(user)))!).results[0]!.fence;
+    SessionResponse.decode(await client.first('/kv.v1.KV/Session', request, as(user))).results[0]!.fence;
   expect(await answerTo('admin')).toMatchObject({ version, sum: '7', previous: PreviousState.NONE });
   expect(await answerTo('writer')).toMatchObject({ version, sum: undefined, previous: undefined });
 });

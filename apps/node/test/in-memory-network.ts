@@ -73,6 +73,7 @@ export function createInMemoryNetwork(): InMemoryNetwork {
       join: call(methods.join, ({ replica }) => replica.join),
       update: call(methods.update, ({ replica }) => replica.update),
       usage: call(methods.usage, ({ replica }) => replica.usage),
+      sample: call(methods.sample, ({ replica }) => replica.sample),
       trace: call(methods.trace, ({ replica }) => replica.trace),
       progress: call(methods.progress, ({ replica }) => replica.progress),
       pause: call(methods.pause, ({ replica }) => replica.pause),

@@ -16,7 +16,11 @@ export const memberUnit = 'kv-member';
 const operationRights = Object.fromEntries(
   operationNames.map((name) => [name, operations[name].right]),
 ) as Record<OperationName, OperationFacts['right']>;
-const listings: readonly string[] = operationNames.filter((name) => operations[name].kind === 'listing');
+const listings: readonly string[] = [
+  ...operationNames.filter((name) => operations[name].kind === 'listing'),
+  'usage',
+  'top',
+];
 
 /** What each action needs: nothing, any proven identity, that of a member, a right on the key, or both `read` and `write`. */
 export const actions = {
@@ -29,6 +33,8 @@ export const actions = {
   console: 'identity',
   session: 'identity',
   link: 'membership',
+  usage: 'read',
+  top: 'read',
   explain: 'admin',
   change: 'admin',
   ...operationRights,

@@ -71,6 +71,7 @@ export {
   type PurgingStatus,
 } from './admin/cluster-description.js';
 export { type KeyExplanation, type NodeVitals, type ReplicaExplanation } from './admin/diagnosis.js';
+export type { ClusterTraffic, ClusterUsage, TopOptions, UsageOptions } from './admin/usage.js';
 export type { ExportOptions } from './options.js';
 export type { ExportPage } from './ranges/export.js';
 export { checkedLifetimeMs, type Lifetime } from './arguments/lifetime.js';

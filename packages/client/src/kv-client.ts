@@ -4,6 +4,7 @@ import type { Watch, WatchOptions } from '@kv/watch';
 
 import type { ClusterDescription, NodeStatus } from './admin/cluster-description.js';
 import type { KeyExplanation, NodeVitals } from './admin/diagnosis.js';
+import type { ClusterTraffic, ClusterUsage, TopOptions, UsageOptions } from './admin/usage.js';
 import type { ChangePlan, MemberChange } from './admin/member-change.js';
 import type { AnyEncoding, Decoded, Encodable } from './arguments/encoding.js';
 import { assemble, type ClientParts } from './assemble.js';
@@ -386,6 +387,16 @@ export class KvClient<K extends AnyEncoding = 'utf8', V extends AnyEncoding = 'u
   /** Returns what each replica holds of a key, and which version wins. Unlike a read, it repairs nothing. */
   explain(key: Encodable<K>, options: CallerOptions = {}): Promise<KeyExplanation> {
     return named(this.#parts.admin.explain(key, options), { operation: 'explain', key, options });
+  }
+
+  /** Returns the prefixes and keys that take the most memory, among those that the user may read. The default time-out is 40 s. */
+  usage(options: UsageOptions = {}): Promise<ClusterUsage> {
+    return named(this.#parts.admin.usage(options), { operation: 'usage', options });
+  }
+
+  /** Watches all nodes for a moment, and returns the busiest prefixes, keys and users. The default time-out is 40 s. */
+  top(options: TopOptions = {}): Promise<ClusterTraffic> {
+    return named(this.#parts.admin.top(options), { operation: 'top', options });
   }
 
   /**

@@ -401,3 +401,9 @@ export const mirrorEntryOverheadBytes = 384;
  * @setBy `timeoutMs` of `mirror`
  */
 export const mirrorTimeoutMsDefault = 30_000;
+
+/** The longest `durationMs` of `top` that nodes accept. */
+export const topMsMax = 10_000;
+
+/** The default time-out of `usage` and `top`. An attempt gets half of it, and a node may wait 18 s for a member that has just frozen. */
+export const usageTimeoutMs = 40_000;

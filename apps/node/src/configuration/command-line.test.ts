@@ -60,7 +60,7 @@ describe('the command line', () => {
   it('knows every setting of this test, and no other but these', () => {
     const tested = everything.map(([flag]) => flag);
     const all = Object.values(settings).map(({ flag }) => flag);
-    expect([...tested, 'peers', 'log-level', 'evict-prefix'].sort()).toEqual(all.sort());
+    expect([...tested, 'peers', 'log-level', 'evict-prefix', 'quota'].sort()).toEqual(all.sort());
   });
 
   it('takes a list of peers as people keep it: with spaces, lines and commas too many', () => {

@@ -2,7 +2,7 @@ import { Command, CommanderError, Option } from 'commander';
 
 import { StartFailure } from '../errors.js';
 import { defaults, type NodeOptions } from '../options.js';
-import { type LogLevel, type Setting, settings } from './settings.js';
+import { type LogLevel, mayBeRepeated, type Setting, settings } from './settings.js';
 import { formatSources, type LookUp, openSources, type Sources } from './sources.js';
 
 export interface NodeConfiguration {
@@ -66,7 +66,7 @@ function describeCommand(version: string, write: (text: string) => void): Comman
       placeholder === 'BOOLEAN'
         ? new Option(`--${flag} [${placeholder}]`, text).preset('true')
         : new Option(`--${flag} <${placeholder}>`, text);
-    if (placeholder === 'PREFIXES')
+    if (mayBeRepeated(placeholder))
       option.argParser((value, before?: string) => (before === undefined ? value : `${before},${value}`));
     option.attributeName = () => flag;
     command.addOption(option);

@@ -5,7 +5,7 @@ import { savedText } from '@kv/arguments';
 
 import { StartFailure, unreadableFileReason } from '../errors.js';
 import { mayBeSecret } from './may-be-secret.js';
-import { settings } from './settings.js';
+import { mayBeRepeated, settings } from './settings.js';
 
 /** YAML's spellings of null, except for the empty one. In quotes they are text. */
 const nullTag = {
@@ -59,7 +59,7 @@ function textOf(name: string, value: unknown, directory: string): string | undef
   }
   if (value === null) return undefined;
   const { placeholder } = setting;
-  if ((placeholder === 'LIST' || placeholder === 'PREFIXES') && Array.isArray(value)) {
+  if ((placeholder === 'LIST' || mayBeRepeated(placeholder)) && Array.isArray(value)) {
     const items = value.filter((item) => item !== null);
     if (items.every((item) => typeof item === 'string')) return items.join(',');
     throw new Error(`${name}: expected a list of texts`);

@@ -20,6 +20,11 @@ export function checkEvictPrefixes(prefixes: readonly string[] = []): void {
 function problemOf(prefixes: readonly unknown[]): string | undefined {
   if (prefixes.length > evictPrefixesMax)
     return `expected at most ${evictPrefixesMax} prefixes, got ${prefixes.length}`;
+  return problemOfPrefixes(prefixes);
+}
+
+/** Returns why one of the prefixes cannot be meant as it is given. */
+export function problemOfPrefixes(prefixes: readonly unknown[]): string | undefined {
   for (const prefix of prefixes) {
     if (typeof prefix !== 'string') return `expected a prefix such as cache:, got ${typeof prefix}`;
     // A template that lacks a variable leaves the prefix empty.

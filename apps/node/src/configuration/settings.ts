@@ -20,6 +20,7 @@ import {
   type Parsed,
   whole,
 } from './parsers.js';
+import { expectQuotas } from './quotas.js';
 
 export const logLevels = ['trace', 'debug', 'info', 'warn', 'error', 'fatal', 'silent'] as const;
 export type LogLevel = (typeof logLevels)[number];
@@ -31,7 +32,7 @@ export interface Setting<T> {
   readonly flag: string;
   /**
    * Names the value in `--help`. A `BOOLEAN` flag without a value means true. A `FILE` or `DIR` in a configuration file is
-   * relative to that file. A `PREFIXES` flag may be repeated.
+   * relative to that file. A `PREFIXES` or `QUOTAS` flag may be repeated.
    */
   readonly placeholder: string;
   readonly description: string;
@@ -42,6 +43,10 @@ export interface Setting<T> {
 
 export function environmentName({ flag }: Pick<Setting<unknown>, 'flag'>): string {
   return `KV_${flag.toUpperCase().replaceAll('-', '_')}`;
+}
+
+export function mayBeRepeated(placeholder: string): boolean {
+  return placeholder === 'PREFIXES' || placeholder === 'QUOTAS';
 }
 
 /** All settings, in the order in which `--help` lists them. */
@@ -95,6 +100,11 @@ export const settings = {
     'evict-prefix PREFIXES',
     'evict unused keys with this prefix; repeat it, or use commas',
     expectEvictPrefixes,
+  ),
+  quotas: setting(
+    'quota QUOTAS',
+    'limit the memory of a prefix: PREFIX=BYTES; repeat it, or use commas',
+    expectQuotas,
   ),
   requestTimeoutMs: setting(
     'request-timeout-ms MS',

@@ -135,3 +135,32 @@ describe('--evict-prefix', () => {
     });
   });
 });
+
+describe('--quota', () => {
+  it.each<[string, Parameters<typeof read>]>([
+    ['repeated flags', ['quota: other=1', ['--quota', 'reports:=1000', '--quota=team=a/=20']]],
+    ['the environment', ['# nothing', [], { KV_QUOTA: 'reports:=1000,team=a/=20' }]],
+    ['a list in the file', ['quota:\n  - reports:=1000\n  - team=a/=20']],
+  ])('is read from %s', (_, sources) => {
+    expect(read(...sources)).toMatchObject({
+      configuration: { options: { quotas: { 'reports:': 1_000, 'team=a/': 20 } } },
+    });
+  });
+
+  it.each([
+    ['reports:', 'expected PREFIX=BYTES'],
+    ['reports:=100MB', 'a whole number of bytes'],
+    ['reports:=0', 'at least 1 byte'],
+    ['=100', 'would match every key'],
+    ['reports:*=100', 'a * after it'],
+    ['a:=1, b:=1', 'without a space'],
+    ['a:=1,a:=2', 'do not overlap, got "a:" and "a:"'],
+    ['a:b:=1,a:=2', 'do not overlap, got "a:b:" and "a:"'],
+    [Array.from({ length: 65 }, (_, index) => `${index}:=1`).join(), 'at most 64 quotas'],
+  ])('refuses the mistake %#', (value, problem) => {
+    expect(read('# nothing', ['--quota', value])).toEqual({
+      kind: 'refused',
+      problem: expect.stringContaining(problem),
+    });
+  });
+});

@@ -38,7 +38,7 @@ export function keyRoutes({ kv, cluster }: NodeServices): Routes {
 }
 
 /** Makes a POST route. Reads use it too, because a key in a URL would reach browser histories and the logs of proxies. */
-function post(action: Action, answer: (field: Field, context: CallContext) => Promise<object>): Route {
+export function post(action: Action, answer: (field: Field, context: CallContext) => Promise<object>): Route {
   return {
     method: 'POST',
     action,

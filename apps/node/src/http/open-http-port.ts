@@ -38,7 +38,7 @@ export async function openHttpPort(
   const metrics = (context: CallContext): Promise<string> =>
     formatMetrics(
       async () => ({ ...(await figuresOf(sources, context)), process: monitor.figures() }),
-      meter?.all() ?? [],
+      meter.all(),
       timers,
     );
   const routes = createRoutes({ ...sources, survey, clock, logger, metrics, files: await http.files() });
@@ -62,7 +62,7 @@ export async function openHttpPort(
 }
 
 async function figuresOf(
-  { parts, cluster, members, shedder, listener, security }: HttpSources,
+  { parts, cluster, members, shedder, listener, security, users }: HttpSources,
   context: CallContext,
 ): Promise<Omit<Figures, 'process'>> {
   return {
@@ -78,6 +78,7 @@ async function figuresOf(
     connections: listener.connections,
     frameSockets: listener.frameSockets?.(),
     refusedCalls: security.gate.refusedCalls,
+    users: users.all(),
     watches: parts.watches.size,
     pauses: parts.epochs.pause.totals,
     images: parts.images,

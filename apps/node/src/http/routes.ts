@@ -13,6 +13,7 @@ import { json, type Route, type Routes, type StaticFile, text } from './http.js'
 import { keyRoutes } from './key-routes.js';
 import { listRoute } from './list-route.js';
 import { nodeView } from './node-view.js';
+import { usageRoutes } from './usage-routes.js';
 
 export interface RouteSources {
   readonly parts: Pick<NodeParts, 'identity' | 'epochs' | 'views' | 'heartbeat'>;
@@ -71,6 +72,7 @@ export function createRoutes({
     }),
     '/api/list': listRoute(services.kv, logger),
     ...keyRoutes(services),
+    ...usageRoutes(services),
     ...Object.fromEntries([...files].map(([path, file]) => [path, fileRoute(file)])),
   };
 }

@@ -4,29 +4,14 @@ import type { Activity } from '@kv/console';
 import type { OperationTotals, VitalsResponse } from '@kv/proto';
 
 import { latencyBoundsMs } from './call-meter.js';
-
-/** The number of operations that a call counts as if it succeeds, and if it fails. */
-type Share = Readonly<Record<'succeeded' | 'failed', number>>;
-
-const whole: Share = { succeeded: 1, failed: 1 };
-/** The client sends the same request to two owners. If that fails it asks a coordinator, where the operation counts. */
-const oneOfTwo: Share = { succeeded: 0.5, failed: 0 };
-
-const shares: Readonly<Record<string, Share>> = {
-  replicaRead: oneOfTwo,
-  replicaWrite: oneOfTwo,
-  // The operation is counted with the write that follows the ticket. No write follows a ticket that failed.
-  ticket: { succeeded: 0, failed: 1 },
-  // A fence only asks what became of a write.
-  fence: { succeeded: 0, failed: 0 },
-};
+import { type Share, shareOf } from './user-meter.js';
 
 const needs: Readonly<Record<string, string>> = actions;
 
 export function activityOf(vitals: VitalsResponse): Activity {
   const { clock, operations, repairPasses, repairedRecords, getHits = 0, getMisses = 0 } = vitals;
   const total = (count: (calls: OperationTotals, share: Share) => number): number =>
-    sum(operations.map((calls) => count(calls, shares[calls.name] ?? whole)));
+    sum(operations.map((calls) => count(calls, shareOf(calls.name))));
   const needing = (...rights: string[]): number =>
     total(({ name, latencies, errors }, { succeeded, failed }) =>
       rights.includes(needs[name] ?? '') ? (sum(latencies) - errors) * succeeded + errors * failed : 0,

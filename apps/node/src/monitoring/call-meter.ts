@@ -3,12 +3,13 @@
  * takes a few microseconds in all, too few for a metrics library to look up its labels.
  */
 import { type ErrorCode, toKvError } from '@kv/errors';
+import type { OperationName } from '@kv/proto';
 import { hashKey } from '@kv/storage';
 
 import { recentRefusalMs, slowLinesPerSecondMax } from '../limits.js';
 import type { NodePorts } from '../ports.js';
-import type { Principal } from '../security/principal.js';
 import { throttledWarnings } from './throttled-log.js';
+import type { ClientCall, UserMeter } from './user-meter.js';
 
 export const latencyBoundsMs: readonly number[] = [
   0.1, 0.25, 0.5, 1, 2.5, 5, 10, 25, 50, 100, 250, 500, 1_000, 2_500, 5_000,
@@ -38,11 +39,11 @@ export interface CallTotals extends Durations {
   lastRefusalAtMs: number;
 }
 
-export interface MeteredCall {
+export interface MeteredCall extends ClientCall {
   readonly beganAtMs: number;
-  readonly key?: Uint8Array | undefined;
-  readonly principal?: Principal | undefined;
 }
+
+type CallMeterPorts = Pick<NodePorts, 'clock' | 'logger'> & { readonly users?: UserMeter };
 
 export class CallMeter {
   /** Counts the gets that found a value, and those that found none. */
@@ -51,11 +52,13 @@ export class CallMeter {
   readonly #slowMs: number;
   readonly #clock;
   readonly #warn;
+  readonly #users;
 
   /** @param options a `slowMs` of 0 turns the log of slow calls off */
-  constructor({ slowMs }: { readonly slowMs: number }, ports: Pick<NodePorts, 'clock' | 'logger'>) {
+  constructor({ slowMs }: { readonly slowMs: number }, ports: CallMeterPorts) {
     this.#slowMs = slowMs === 0 ? Infinity : slowMs;
     this.#clock = ports.clock;
+    this.#users = ports.users;
     this.#warn = throttledWarnings(slowLinesPerSecondMax, ports);
   }
 
@@ -88,6 +91,7 @@ export class CallMeter {
     countDuration(totals, durationMs);
     if (code !== undefined) totals.errors.set(code, (totals.errors.get(code) ?? 0) + 1);
     if (code === 'overloaded') this.countRefusal(totals);
+    if (totals.service === 'kv') this.#users?.count(totals.name as OperationName, call, code);
     if (durationMs >= this.#slowMs) this.#logSlow(totals, call, { durationMs: Math.round(durationMs), code });
   }
 

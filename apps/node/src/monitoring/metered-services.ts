@@ -4,12 +4,13 @@ import type { CallContext, NodeServices } from '../transport.js';
 import type { CallMeter, CallTotals } from './call-meter.js';
 
 /**
- * Wraps the services so that every call is counted. A session counts its operations itself. Watches and waits for notices
- * are left out, because their duration means nothing.
+ * Wraps the services so that every call is counted. A session counts its operations itself. Watches, waits for notices
+ * and samples are left out, because their duration means nothing.
  */
 export function meteredServices({ kv, cluster, replica }: NodeServices, meter: CallMeter): NodeServices {
   const { session, scan, export: exportPages, watch, ...unary } = kv;
-  const { notices, ...calls } = replica;
+  const { usage, top, ...admin } = cluster;
+  const { notices, sample, ...calls } = replica;
   return {
     kv: {
       ...metered('kv', unary, meter),
@@ -18,8 +19,8 @@ export function meteredServices({ kv, cluster, replica }: NodeServices, meter: C
       scan: meteredPages('scan', scan, meter),
       export: meteredPages('export', exportPages, meter),
     },
-    cluster: metered('cluster', cluster, meter),
-    replica: { ...metered('replica', calls, meter), notices },
+    cluster: { ...metered('cluster', admin, meter), usage, top },
+    replica: { ...metered('replica', calls, meter), notices, sample },
   };
 }
 

@@ -8,6 +8,7 @@ import type { Member } from '../membership/views/members.js';
 import type { Listener } from '../transport.js';
 import type { Durations } from './call-meter.js';
 import type { ProcessMonitor } from './process-monitor.adapter.js';
+import type { UserTotals } from './user-meter.js';
 
 /** The sources of the metrics, which are read once for each scrape. */
 export interface Figures {
@@ -23,6 +24,7 @@ export interface Figures {
   readonly connections: Listener['connections'];
   readonly frameSockets: number | undefined;
   readonly refusedCalls: number;
+  readonly users: readonly UserTotals[];
   readonly watches: number;
   readonly pauses: Pause['totals'];
   readonly images: Pick<Images, 'size' | 'bytes'>;
@@ -49,6 +51,13 @@ export const callErrors = {
   type: 'counter',
   labelNames: ['service', 'call', 'code'],
   help: 'Counts the calls that failed.',
+} as const;
+
+export const userRefusals = {
+  name: 'kv_user_refusals_total',
+  type: 'counter',
+  labelNames: ['user', 'code'],
+  help: 'Counts the operations of each user that were refused for load, for lack of room or for lack of a right.',
 } as const;
 
 export const syncDurations = {
@@ -83,6 +92,11 @@ export const metricTable: Readonly<Record<string, Plain | Labelled>> = {
     'Counts the operations of clients that were refused for load.',
     (f) => Object.fromEntries(f.vitals.operations.map(({ name, refusals = 0 }) => [name, refusals])),
     'call',
+  ],
+  kv_user_operations_total: [
+    'Counts the operations of each user, refused ones included. An operation that two owners serve counts half on each.',
+    (f) => Object.fromEntries(f.users.map(({ name, operations }) => [name, operations])),
+    'user',
   ],
   kv_queued_requests: ['The number of client requests in flight.', (f) => f.inFlight.requests],
   kv_queued_request_bytes: [
@@ -122,6 +136,16 @@ export const metricTable: Readonly<Record<string, Plain | Labelled>> = {
   kv_memory_reserve_bytes: [
     'Repairs may exceed the memory limit by this much.',
     (f) => f.engine.memoryReserveBytes,
+  ],
+  kv_quota_used_bytes: [
+    'The memory that counts against each quota of --quota.',
+    (f) => quotaBytes(f, 'usedBytes'),
+    'prefix',
+  ],
+  kv_quota_limit_bytes: [
+    'The quota, at which the node refuses puts under its prefix.',
+    (f) => quotaBytes(f, 'bytesMax'),
+    'prefix',
   ],
   kv_evicted_keys_total: [
     'Counts the keys that this node has evicted. It exists only with --evict-prefix.',
@@ -314,6 +338,10 @@ export const metricTable: Readonly<Record<string, Plain | Labelled>> = {
 /** Returns the type of a metric in `metricTable`. */
 export function metricTypeOf(name: string): 'counter' | 'gauge' {
   return name.endsWith('_total') ? 'counter' : 'gauge';
+}
+
+function quotaBytes({ status }: Figures, field: 'usedBytes' | 'bytesMax'): Record<string, number> {
+  return Object.fromEntries(status.quotas?.list.map((quota) => [quota.prefix, quota[field]]) ?? []);
 }
 
 function blockerSeconds(

@@ -10,6 +10,7 @@ import {
   metricTable,
   metricTypeOf,
   syncDurations,
+  userRefusals,
 } from './metric-table.js';
 
 export const metricsContentType = Registry.PROMETHEUS_CONTENT_TYPE;
@@ -38,7 +39,9 @@ export async function formatMetrics(
   const durations = await step(() => durationsOf(calls));
   const texts = [
     await step(() => textOf([durations])),
-    await step(() => textOf([errorsOf(calls), syncsOf(figures), ...familiesOf(figures)])),
+    await step(() =>
+      textOf([errorsOf(calls), refusalsOf(figures), syncsOf(figures), ...familiesOf(figures)]),
+    ),
   ];
   return step(() => texts.join('\n'));
 }
@@ -81,6 +84,13 @@ function errorsOf(calls: readonly CallTotals[]): Family {
     [...errors].map(([code, value]) => ({ labels: { service, call, code }, value })),
   );
   return { ...callErrors, values };
+}
+
+function refusalsOf({ users }: Figures): Family {
+  const values = users.flatMap(({ name: user, refusalsByCode }) =>
+    [...refusalsByCode].map(([code, value]) => ({ labels: { user, code }, value })),
+  );
+  return { ...userRefusals, values };
 }
 
 function familiesOf(figures: Figures): readonly Family[] {

@@ -10,7 +10,7 @@ export interface VitalsSources {
   readonly parts: NodeParts;
   readonly members: () => readonly Member[];
   readonly security: Security;
-  readonly meter: CallMeter | undefined;
+  readonly meter: CallMeter;
   readonly loopDelay?: LoopDelay | undefined;
 }
 
@@ -18,7 +18,7 @@ export function vitalsOf({ parts, members, security, meter, loopDelay }: VitalsS
   const { rules } = parts.membership;
   const { repairsDone, writeBacks, versionClashes } = parts.coordinator.counters();
   const { passes, kept, sent } = parts.epochs.counters.antiEntropy;
-  const ofClients = meter?.all().filter(({ service }) => service === 'kv') ?? [];
+  const ofClients = meter.all().filter(({ service }) => service === 'kv');
   return {
     clock: parts.clockFence.verdict(),
     eventLoopDelayMs: loopDelay?.currentMs() ?? 0,
@@ -31,10 +31,10 @@ export function vitalsOf({ parts, members, security, meter, loopDelay }: VitalsS
       errors: [...totals.errors.values()].reduce((sum, count) => sum + count, 0),
       latencies: [...totals.latencies],
       refusals: totals.refusals,
-      wasRefusedRecently: meter?.wasRefusedRecently(totals),
+      wasRefusedRecently: meter.wasRefusedRecently(totals),
     })),
-    getHits: meter?.gets.hits,
-    getMisses: meter?.gets.misses,
+    getHits: meter.gets.hits,
+    getMisses: meter.gets.misses,
     latencyBoundsMs: [...latencyBoundsMs],
     repairPasses: passes,
     repairedRecords: repairsDone + writeBacks + kept + sent,

@@ -85,6 +85,7 @@ export function connectGrpc(
     pause: callOn(urgent, 'pause'),
     resume: callOn(urgent, 'resume'),
     readImage: callOn(cluster, 'readImage'),
+    sample: callOn(cluster, 'sample'),
     describe: publicCall(ClusterDefinition.methods.describe, { connection, address }),
     status: publicCall(ClusterDefinition.methods.status, { connection, address }),
     vitals: publicCall(ClusterDefinition.methods.vitals, { connection, address }),

@@ -1,6 +1,6 @@
 import { KvError } from '@kv/errors';
 import { type Ballot, type Heartbeat, memberNumbered, roleOf, type View, type Vote } from '@kv/membership';
-import type { ReplyHeader, RequestHeader } from '@kv/proto/internal';
+import type { ReplyHeader, RequestHeader, SampleRequest, SampleResponse } from '@kv/proto/internal';
 import {
   type AskForImage,
   type ImageCall,
@@ -218,6 +218,17 @@ export class Peers {
     if (response === undefined) return [];
     openReplyHeader(response.header, member, this.#options);
     return response.used;
+  }
+
+  /** Resolves with undefined if the transport carries no samples. It rejects as described at `PeerConnection`. */
+  async askForSample(
+    member: number,
+    question: Omit<SampleRequest, 'header'>,
+    timeoutMs: number,
+  ): Promise<SampleResponse | undefined> {
+    const header = requestHeader(this.#options, this.#ports, { deadlineMs: timeoutMs });
+    const call = this.connectionTo(member).sample?.({ header, ...question }, { timeoutMs });
+    return call && this.#ports.health.unlessSick(member, call);
   }
 
   readonly askForImage: AskForImage = async (member, name, request, timeoutMs) => {

@@ -106,6 +106,7 @@ export class Gate {
     let identity = identifyNow();
     return {
       client,
+      address: proof.remote.address,
       // The token is hashed again only after the users have changed, not for each operation.
       identity: () => {
         if (users !== policy.users?.current) [users, identity] = [policy.users?.current, identifyNow()];

@@ -9,6 +9,8 @@ export interface Principal {
   identity(): Identity;
   /** The load that all calls of one connection share. It is undefined for a call without a connection. */
   readonly client?: ClientLoad;
+  /** The caller's IP address. It is undefined for a call without a connection. */
+  readonly address?: string;
 }
 
 /** The requests in flight of one connection, as the load shedder counts them. */

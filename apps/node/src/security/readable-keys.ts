@@ -90,7 +90,11 @@ export async function* watchReadable(
  *
  * @throws the error of `authorize` if there is none
  */
-function narrowed(who: Identity, action: 'scan' | 'watch', wanted: Uint8Array): readonly Uint8Array[] {
+export function narrowed(
+  who: Identity,
+  action: 'scan' | 'watch' | 'usage' | 'top',
+  wanted: Uint8Array,
+): readonly Uint8Array[] {
   const within = readablePrefixes(who).filter((prefix) => startsWith(prefix, wanted));
   if (within.length > 0) return within;
   authorize(who, action, wanted);

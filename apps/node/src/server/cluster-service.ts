@@ -20,8 +20,11 @@ import type { Member } from '../membership/views/members.js';
 import type { FixedPlacement } from '../membership/views/placement.js';
 import type { ViewKeeper } from '../membership/views/view-keeper.js';
 import type { Clock } from '../ports.js';
+import type { AuditLog } from '../security/audit-log.js';
 import { authorize, localPrincipal } from '../security/principal.js';
 import type { ClusterService } from '../transport.js';
+import type { Quotas } from '../usage/quotas.js';
+import type { UsageService } from './usage-service.js';
 
 export interface ClusterServiceOptions {
   readonly identity: NodeIdentity;
@@ -43,6 +46,8 @@ export interface ClusterServicePorts {
   readonly heartbeat: () => Heartbeat;
   readonly health: Health;
   readonly evictor: Evictor | undefined;
+  readonly quotas: Quotas | undefined;
+  readonly audit: AuditLog;
   /** Returns the members as this node sees them now. */
   readonly members: () => readonly Member[];
   /**
@@ -59,7 +64,7 @@ const stateOf = { up: MemberState.UP, down: MemberState.DOWN } as const;
 export function createClusterService(
   options: ClusterServiceOptions,
   ports: ClusterServicePorts,
-): ClusterService {
+): Omit<ClusterService, keyof UsageService> {
   const { clock, engine, views, epochs, changes, members, vitals, explain } = ports;
   const { identity } = options;
   const startedMs = clock.monotonicMs();
@@ -73,6 +78,10 @@ export function createClusterService(
     change: async (request, { principal = localPrincipal }) => {
       // A change may move any key, so it needs the right on the empty prefix.
       authorize(principal.identity(), 'change', new Uint8Array(0));
+      // The line comes first, because a change whose call fails may still take effect.
+      const { dryRun, ...change } = request;
+      const what = change.recover ? 'a recovery' : 'a change of members';
+      if (!dryRun) ports.audit.record(principal, { change }, `a client has asked for ${what}`);
       return changes.change(request);
     },
     describe: () =>
@@ -123,6 +132,7 @@ function statusOf(
     damagedPartitions: [...suspects].filter((partition) => placement.owns(partition)),
     standing: { isAdmitted, isIntact, hasLostDisk, areVotesWhole },
     changeObstacles: changer.obstacles(),
+    quotas: ports.quotas && { list: ports.quotas.list() },
     serverTime: hlc.wallTime(),
     leadMs: Math.round(clockFence.leadMs()),
     purging: {

@@ -3,13 +3,14 @@ import { KvError } from '@kv/errors';
 
 import { streamRefusal } from '../membership/liveness/stream-refusal.js';
 import { noBytes } from '../messages/wire-bytes.js';
+import type { AuditLog } from '../security/audit-log.js';
 import { authorize, localPrincipal } from '../security/principal.js';
 import type { NodeParts } from '../start/parts.js';
 import type { KvService } from '../transport.js';
 import { toConsistency } from './call-options.js';
 import { fromEntry } from './kv-service.js';
 
-export function createExportService(parts: NodeParts): Pick<KvService, 'export'> {
+export function createExportService(parts: NodeParts, audit: AuditLog): Pick<KvService, 'export'> {
   return {
     export: async function* ({ prefix, consistency: level }, { principal = localPrincipal, signal }) {
       // Every export pauses all writers, so it needs the right on the empty prefix, whatever its own prefix is (rule 63).
@@ -24,6 +25,7 @@ export function createExportService(parts: NodeParts): Pick<KvService, 'export'>
       parts.coordinator.check.scan({ prefix, consistency });
       const refusal = streamRefusal(parts);
       if (refusal !== undefined) throw refusal;
+      audit.record(principal, { hasPrefix: prefix.length > 0 }, 'a client has asked for an export');
       yield { entries: [], momentMs: 0, isLast: false };
       for await (const page of parts.runExport({ prefix, consistency }, signal)) {
         // An export may take hours, and the right may be taken away meanwhile.

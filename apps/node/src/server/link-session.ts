@@ -37,7 +37,11 @@ export class LinkSession implements Session {
     this.#ports = ports;
     // Every call in flight may add a listener. `linkCallsMax` bounds them, and the default limit would print a warning.
     allowManyListeners(this.#gone.signal);
-    this.#context = { signal: this.#gone.signal, metadata: { get: () => undefined } };
+    this.#context = {
+      principal: ports.principal,
+      signal: this.#gone.signal,
+      metadata: { get: () => undefined },
+    };
   }
 
   get underWay(): number {

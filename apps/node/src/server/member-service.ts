@@ -1,4 +1,4 @@
-/** The calls that members make to each other beside those to a replica: probes, purge rounds, votes, joins, updates, notices, usage, progress, traces and images. */
+/** The calls that members make to each other beside those to a replica: probes, purge rounds, votes, joins, updates, notices, usage, progress, traces, samples and images. */
 import { KvError } from '@kv/errors';
 import { memberOf } from '@kv/hlc';
 import { movedAddresses } from '@kv/membership';
@@ -24,12 +24,25 @@ import { fromReport } from '../messages/reply-messages.js';
 import { fromUpdateResult, toTracedVersion, toUpdateRequest } from '../messages/update-messages.js';
 import { fromHeartbeat, fromView, fromVotes, toView } from '../messages/view-messages.js';
 import type { NodePorts } from '../ports.js';
+import type { AuditLog } from '../security/audit-log.js';
+import { localPrincipal } from '../security/principal.js';
 import type { NodeParts } from '../start/parts.js';
 import type { ReplicaRequest, ReplicaService } from '../transport.js';
+import type { Sampler } from '../usage/sampler.js';
 
 export type MemberService = Pick<
   ReplicaService,
-  'ping' | 'round' | 'vote' | 'join' | 'update' | 'notices' | 'usage' | 'progress' | 'trace' | ImageCall
+  | 'ping'
+  | 'round'
+  | 'vote'
+  | 'join'
+  | 'update'
+  | 'notices'
+  | 'usage'
+  | 'progress'
+  | 'trace'
+  | 'sample'
+  | ImageCall
 >;
 
 const refoundedMessage =
@@ -37,11 +50,13 @@ const refoundedMessage =
 
 interface MemberServicePorts extends Pick<NodePorts, 'clock' | 'loopDelay'> {
   readonly changes: ChangeRequests;
+  readonly sampler: Sampler;
+  readonly audit: AuditLog;
 }
 
 export function createMemberService(
   parts: NodeParts,
-  { changes, clock, loopDelay }: MemberServicePorts,
+  { changes, sampler, audit, clock, loopDelay }: MemberServicePorts,
 ): MemberService {
   const { header: options, identity, engine, hlc, membership, views, peers, epochs, changer } = parts;
   const reply = (): ReplyHeader => replyHeader(options, { hlc, clock }, options.purgeFloor());
@@ -83,10 +98,11 @@ export function createMemberService(
       const { isGranted, votes } = await changer.vote(epoch, { ballot, value: value && toView(value) });
       return { header: reply(), isGranted, votes: fromVotes(votes) };
     },
-    join: async (request) => {
+    join: async (request, { principal = localPrincipal }) => {
       const refusal = membership.rules.olderNodeRefusal(request.id, request);
       if (refusal !== undefined) throw refusal;
       const { view, hasLostDisk } = await changes.join(request);
+      audit.record(principal, { id: request.id, address: request.address }, 'a node has joined');
       return { clusterId: identity.clusterId, view: fromView(view), hasLostDisk };
     },
     update: async (message) => {
@@ -96,6 +112,10 @@ export function createMemberService(
     notices: async (request) => {
       checkedHeader(request.header, options);
       return fromNotices(await parts.notifier.answer(request), reply());
+    },
+    sample: async (request, { signal }) => {
+      checkedHeader(request.header, options);
+      return sampler.take(request, signal);
     },
     ...immediateCalls(parts, reply),
   };

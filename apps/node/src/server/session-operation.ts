@@ -99,6 +99,7 @@ export function createOperation(
       id,
       name: request,
       batch: host.batch,
+      principal: host.principal,
       beganAtMs: host.batch.receivedAtMs,
       isRead: kind?.isRead === true,
       begin,
@@ -190,6 +191,12 @@ export class Submitted
 
   get client(): Principal['client'] {
     return this.principal.client;
+  }
+
+  get deletes(): number {
+    if (this.commit !== undefined)
+      return this.commit.writes.filter(({ value }) => value === undefined).length;
+    return Number(this.isTombstone || this.name === 'delete' || this.name === 'deleteIf');
   }
 
   /** The bounds of a fence are those of an earlier update. */

@@ -43,7 +43,7 @@ export function failureOf(error: unknown, call: Parameters<typeof toldError>[1])
 }
 
 const { get } = KVDefinition.methods;
-const { describe, status, vitals, explain } = ClusterDefinition.methods;
+const { describe, status, vitals, explain, usage, top } = ClusterDefinition.methods;
 
 /** The reads of a session report their errors under this path, as if each were a call of its own. */
 export const readPath = pathOf(KVDefinition, get);
@@ -52,6 +52,8 @@ const readPaths: ReadonlySet<string> = new Set([
   ...callNames.filter(isReadOnly).map((name) => pathOf(KVDefinition, KVDefinition.methods[name])),
   pathOf(ClusterDefinition, vitals),
   pathOf(ClusterDefinition, explain),
+  pathOf(ClusterDefinition, usage),
+  pathOf(ClusterDefinition, top),
   pathOf(ClusterDefinition, describe),
   pathOf(ClusterDefinition, status),
 ]);

@@ -33,6 +33,7 @@ export function createNodeCoordinator(
         parts.workLimit.within({ ...page, cost: costOf('listing', bytes) }, fetch),
       recoveredAtMs: () => parts.epochs.recoveredAtMs,
       whyNoRoom: parts.whyNoRoom,
+      quotas: parts.quotas,
       featureRefusal: (feature) => membership.rules.refusalOf(feature),
       sharedLevel: () => membership.rules.level,
       peek: (key) => engine.peek(key),

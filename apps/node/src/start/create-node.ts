@@ -11,6 +11,7 @@ import { KeyUsage, soundDecisions } from '@kv/replication';
 import { formatEndpoint, parseEndpoint } from '@kv/streams';
 
 import { checkEvictPrefixes } from '../configuration/evict-prefixes.js';
+import { checkQuotas } from '../configuration/quotas.js';
 import { Epochs } from '../epochs/epochs.js';
 import { StartFailure } from '../errors.js';
 import { keepKeyOrder } from '../files/listing-mark.js';
@@ -55,6 +56,7 @@ export async function createNode(
   composition: NodeComposition = {},
 ): Promise<Node> {
   checkEvictPrefixes(options.evictPrefixes);
+  checkQuotas(options);
   const teardown = new Teardown();
   try {
     // 1. Security comes first, because finding the cluster already calls other nodes.

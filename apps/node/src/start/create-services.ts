@@ -5,9 +5,11 @@ import type { Member } from '../membership/views/members.js';
 import { CallMeter } from '../monitoring/call-meter.js';
 import { createExplainer } from '../monitoring/explain.js';
 import { meteredServices } from '../monitoring/metered-services.js';
+import { UserMeter } from '../monitoring/user-meter.js';
 import { vitalsOf } from '../monitoring/vitals.js';
 import { defaults, type NodeOptions } from '../options.js';
 import type { NodePorts } from '../ports.js';
+import { AuditLog } from '../security/audit-log.js';
 import type { Security } from '../security/security.js';
 import { createClusterService } from '../server/cluster-service.js';
 import { createExportService } from '../server/export-service.js';
@@ -15,8 +17,10 @@ import { createKvService } from '../server/kv-service.js';
 import { type LoadShedder, createLoadShedder } from '../server/load-shedder.js';
 import { createMemberService } from '../server/member-service.js';
 import { createReplicaService } from '../server/replica-service.js';
+import { createUsageService } from '../server/usage-service.js';
 import { createWatchService } from '../server/watch-service.js';
 import type { ClusterService, NodeServices } from '../transport.js';
+import { Sampler } from '../usage/sampler.js';
 import { softwareVersion } from '../version.js';
 import type { NodeParts } from './parts.js';
 
@@ -36,8 +40,8 @@ export interface Served {
   readonly cluster: ClusterService;
   readonly shedder: LoadShedder;
   readonly changes: ChangeRequests;
-  /** The meter is undefined if both the HTTP port and the log of slow operations are off. */
-  readonly meter: CallMeter | undefined;
+  readonly meter: CallMeter;
+  readonly users: UserMeter;
 }
 
 export function createServices(options: NodeOptions, ports: NodePorts, sources: ServiceSources): Served {
@@ -54,10 +58,10 @@ export function createServices(options: NodeOptions, ports: NodePorts, sources: 
   const { requestTimeoutMs = defaults.requestTimeoutMs, clientRequestsMax = defaults.clientRequestsMax } =
     options;
   const { slowOperationMs: slowMs = defaults.slowOperationMs, durability = defaults.durability } = options;
-  const meter =
-    slowMs === 0 && options.httpPort === undefined
-      ? undefined
-      : new CallMeter({ slowMs }, { clock: parts.instantClock, logger });
+  const audit = new AuditLog({ clock: parts.instantClock, logger });
+  const users = new UserMeter(audit);
+  const meter = new CallMeter({ slowMs }, { clock: parts.instantClock, logger, users });
+  const sampler = new Sampler({ ...ports, engine, quotas: parts.quotas, users });
   const shedder = createLoadShedder({
     bytesMax: inFlightBytesMax,
     clientRequestsMax,
@@ -65,10 +69,13 @@ export function createServices(options: NodeOptions, ports: NodePorts, sources: 
   });
   const vitals = () => vitalsOf({ ...sources, meter, loopDelay });
   const explain = createExplainer(parts, ports);
-  const cluster = createClusterService(
-    { identity, durability, version: softwareVersion() },
-    { ...parts, changes, clock, members, isServing, vitals, explain },
-  );
+  const cluster = {
+    ...createClusterService(
+      { identity, durability, version: softwareVersion() },
+      { ...parts, changes, clock, members, isServing, vitals, explain, audit },
+    ),
+    ...createUsageService({ ...parts, sampler, members, timers }),
+  };
   const services = {
     kv: {
       ...createKvService(
@@ -76,19 +83,13 @@ export function createServices(options: NodeOptions, ports: NodePorts, sources: 
         { coordinator, shedder, workLimit, engine, meter, timers, logger },
       ),
       ...createWatchService(parts),
-      ...createExportService(parts),
+      ...createExportService(parts, audit),
     },
     cluster,
     replica: {
       ...createReplicaService(header, { ...parts, clock }),
-      ...createMemberService(parts, { changes, clock, loopDelay }),
+      ...createMemberService(parts, { changes, sampler, audit, clock, loopDelay }),
     },
   };
-  return {
-    services: meter === undefined ? services : meteredServices(services, meter),
-    cluster,
-    shedder,
-    changes,
-    meter,
-  };
+  return { services: meteredServices(services, meter), cluster, shedder, changes, meter, users };
 }

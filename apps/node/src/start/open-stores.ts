@@ -19,6 +19,7 @@ import { SyncMeter } from '../monitoring/sync-meter.js';
 import { defaults, memoryDirectory, type NodeOptions } from '../options.js';
 import type { NodePorts } from '../ports.js';
 import type { NodeComposition } from '../simulator-hooks.js';
+import { quotaPrefixesOf, Quotas } from '../usage/quotas.js';
 import type { Teardown } from './teardown.js';
 
 /** The parts of a node that keep their state in its data directory. */
@@ -26,6 +27,8 @@ export interface Stores {
   readonly identity: NodeIdentity;
   readonly engine: StorageEngine;
   readonly syncs: SyncMeter;
+  /** A node without `--quota` has none. */
+  readonly quotas: Quotas | undefined;
   readonly views: ViewKeeper;
   readonly membership: MembershipStatus;
 }
@@ -81,7 +84,8 @@ export async function openStores(
     { engine, memory, logger },
   );
   await views.markDoubtful({ wasAdmitted: membership.wasAdmitted() });
-  return { identity, engine, syncs, views, membership };
+  const quotas = options.quotas && new Quotas(options.quotas, { ...ports, engine });
+  return { identity, engine, syncs, quotas, views, membership };
 }
 
 function reservesOf(
@@ -106,6 +110,7 @@ async function openStorage(
         durabilityIntervalMs: options.durabilityIntervalMs,
         snapshotIntervalMs: options.snapshotIntervalMs,
         memoryBytesMax: options.memoryBytesMax,
+        countedPrefixes: quotaPrefixesOf(options),
         damage: 'rebuild',
       },
       { fileSystem, clock, timers, bootId, logger, onFatal, onSync: (sync) => syncs.time(sync) },

@@ -2,11 +2,17 @@ import { checkedSignal, checkNames } from '@kv/arguments';
 import { isKvError, KvError } from '@kv/errors';
 import type { DescribeResponse, ExplainResponse, StatusResponse } from '@kv/proto';
 
-import { keyBytes } from '../arguments/bounded-bytes.js';
+import { keyBytes, prefixBytes } from '../arguments/bounded-bytes.js';
 import type { AnyEncoding, Encodable } from '../arguments/encoding.js';
-import { callerOptionNames, changeNames } from '../arguments/option-names.js';
+import {
+  callerOptionNames,
+  changeNames,
+  topOptionNames,
+  usageOptionNames,
+} from '../arguments/option-names.js';
 import type { EndpointPool } from '../discovery/endpoint-pool.js';
 import { checkedEndpoint } from '../discovery/parse-endpoints.js';
+import { topMsMax, usageTimeoutMs } from '../limits.js';
 import { Call, type CallRequest } from '../operations/call.js';
 import { offered } from '../operations/offered.js';
 import { type CallerOptions, checkedTimeoutMs, type ResolvedOptions } from '../options.js';
@@ -19,6 +25,7 @@ import {
 } from './cluster-description.js';
 import { type KeyExplanation, keyExplanationOf, type NodeVitals } from './diagnosis.js';
 import { type ChangePlan, changeRequestOf, type MemberChange } from './member-change.js';
+import type { ClusterTraffic, ClusterUsage, TopOptions, UsageOptions } from './usage.js';
 
 export interface AdminPorts {
   readonly endpoints: EndpointPool;
@@ -78,6 +85,26 @@ export class AdminCalls<K extends AnyEncoding> {
         'explain needs a newer release of the nodes (0.2 or later)',
       );
     return keyExplanationOf(await this.#call('explain', options, { send }));
+  }
+
+  async usage(options: UsageOptions): Promise<ClusterUsage> {
+    checkNames(options, usageOptionNames);
+    const { prefix = '', timeoutMs = usageTimeoutMs } = options;
+    const request = { prefix: prefixBytes(prefix) };
+    const send: Send<ClusterUsage> = ({ connection }, call) =>
+      offered(connection.usage?.(request, call), 'usage needs a newer release of the nodes (0.7 or later)');
+    return this.#call('usage', { ...options, timeoutMs }, { send });
+  }
+
+  async top(options: TopOptions): Promise<ClusterTraffic> {
+    checkNames(options, topOptionNames);
+    const { prefix = '', durationMs = 1_000, timeoutMs = usageTimeoutMs } = options;
+    if (!Number.isInteger(durationMs) || durationMs < 1 || durationMs > topMsMax)
+      throw new KvError('invalid-argument', `durationMs must be a whole number from 1 to ${topMsMax}`);
+    const request = { prefix: prefixBytes(prefix), durationMs };
+    const send: Send<ClusterTraffic> = ({ connection }, call) =>
+      offered(connection.top?.(request, call), 'top needs a newer release of the nodes (0.7 or later)');
+    return this.#call('top', { ...options, timeoutMs }, { send });
   }
 
   async changeMembers(change: MemberChange, options: CallerOptions): Promise<ChangePlan> {

@@ -2,6 +2,7 @@ import {
   type DescribeResponse,
   MemberState as StateMessage,
   type PartitionOwners,
+  type Quota,
   type StatusResponse,
 } from '@kv/proto';
 import { isTimestamp, physicalMs } from '@kv/hlc';
@@ -80,6 +81,8 @@ export interface NodeStatus {
   readonly purging?: PurgingStatus | undefined;
   /** The state of eviction. It is undefined for a node without `--evict-prefix`. */
   readonly eviction?: EvictionStatus | undefined;
+  /** How full each quota is on this node. It is undefined for a node without `--quota`. */
+  readonly quotas?: readonly Readonly<Quota>[] | undefined;
   /** The progress of a rebuild or a transfer, while one runs. See `kv/v1/cluster.proto`. */
   readonly merging?: StatusResponse['merging'];
   /** The partitions in which the node may hold a lock. Nodes before release 0.6 do not report them. */
@@ -140,6 +143,7 @@ function nextOwnersOf({ members = [], leaving = [], joining = [] }: Partial<Part
   return [...members.filter((member) => !leaving.includes(member)), ...joining];
 }
 
-export function nodeStatusOf({ serverTime, ...figures }: StatusResponse): NodeStatus {
-  return { ...figures, serverTimeMs: isTimestamp(serverTime) ? physicalMs(serverTime) : 0 };
+export function nodeStatusOf({ serverTime, quotas, ...figures }: StatusResponse): NodeStatus {
+  const serverTimeMs = isTimestamp(serverTime) ? physicalMs(serverTime) : 0;
+  return { ...figures, serverTimeMs, ...(quotas && { quotas: quotas.list }) };
 }

@@ -1,6 +1,7 @@
 import { namesOf } from '@kv/arguments';
 
 import type { MemberChange } from '../admin/member-change.js';
+import type { TopOptions, UsageOptions } from '../admin/usage.js';
 import type {
   ClearOptions,
   CallerOptions,
@@ -63,6 +64,8 @@ export const mirrorOptionNames = namesOf<MirrorOptions>({
   key: true,
   bytesMax: true,
 });
+export const usageOptionNames = namesOf<UsageOptions>({ ...caller, prefix: true });
+export const topOptionNames = namesOf<TopOptions>({ ...caller, prefix: true, durationMs: true });
 export const changeNames = namesOf<MemberChange>({
   add: true,
   remove: true,

@@ -30,8 +30,12 @@ import {
   ScanResponse,
   StatusRequest,
   StatusResponse,
+  TopRequest,
+  TopResponse,
   TouchRequest,
   TouchResponse,
+  UsageRequest,
+  UsageResponse,
   WatchRequest,
   WatchResponse,
 } from '@kv/proto';
@@ -88,6 +92,8 @@ const methods = {
   vitals: [`/${ClusterDefinition.fullName}/Vitals`, VitalsRequest, VitalsResponse],
   change: [`/${ClusterDefinition.fullName}/Change`, ChangeRequest, ChangeResponse],
   explain: [`/${ClusterDefinition.fullName}/Explain`, ExplainRequest, ExplainResponse],
+  usage: [`/${ClusterDefinition.fullName}/Usage`, UsageRequest, UsageResponse],
+  top: [`/${ClusterDefinition.fullName}/Top`, TopRequest, TopResponse],
 } as const satisfies Record<OwnCallName | keyof typeof ClusterDefinition.methods, unknown>;
 
 type Method<Request, Response> = readonly [
@@ -174,6 +180,14 @@ class GrpcConnection implements ClientConnection {
 
   explain(request: ExplainRequest, options: CallOptions): Promise<ExplainResponse> {
     return this.#unary(methods.explain, request, options);
+  }
+
+  usage(request: UsageRequest, options: CallOptions): Promise<UsageResponse> {
+    return this.#unary(methods.usage, request, options);
+  }
+
+  top(request: TopRequest, options: CallOptions): Promise<TopResponse> {
+    return this.#unary(methods.top, request, options);
   }
 
   onDisconnect(listener: () => void): void {

@@ -18,8 +18,12 @@ import type {
   ScanResponse,
   StatusRequest,
   StatusResponse,
+  TopRequest,
+  TopResponse,
   TouchRequest,
   TouchResponse,
+  UsageRequest,
+  UsageResponse,
   WatchRequest,
   WatchResponse,
 } from '@kv/proto';
@@ -71,6 +75,8 @@ export interface ClientConnection {
   vitals?(request: VitalsRequest, options: CallOptions): Promise<VitalsResponse>;
   change?(request: ChangeRequest, options: CallOptions): Promise<ChangeResponse>;
   explain?(request: ExplainRequest, options: CallOptions): Promise<ExplainResponse>;
+  usage?(request: UsageRequest, options: CallOptions): Promise<UsageResponse>;
+  top?(request: TopRequest, options: CallOptions): Promise<TopResponse>;
   /** The caller aborts the signal when the call is over, however it has ended. */
   watch?(request: WatchRequest, options: CallOptions): AsyncIterable<WatchResponse>;
   export?(request: ExportRequest, options: CallOptions): AsyncIterable<ExportResponse>;

@@ -10,6 +10,7 @@ import type { CallContext, CallOptions } from "nice-grpc-common";
 import _m0 from "protobufjs/minimal.js";
 import { ChangeRequest, ChangeResponse } from "./change.js";
 import { ExplainRequest, ExplainResponse, VitalsRequest, VitalsResponse } from "./diagnosis.js";
+import { Quota, TopRequest, TopResponse, UsageRequest, UsageResponse } from "./usage.js";
 
 export enum MemberState {
   UNSPECIFIED = 0,
@@ -111,7 +112,11 @@ export interface StatusResponse {
   /** Puts are refused because the disk is full. */
   diskFull: boolean;
   /** The node is cut off from its peers, or its disk hangs or is far slower than theirs. It refuses what it cannot do, so send operations to another node. */
-  sick?: boolean | undefined;
+  sick?:
+    | boolean
+    | undefined;
+  /** Absent if the node was started without --quota. */
+  quotas: QuotaList | undefined;
   purging:
     | Purging
     | undefined;
@@ -130,6 +135,10 @@ export interface StatusResponse {
 /** The partitions in which a node may hold a lock of @kv/client. It holds none in the others. */
 export interface LockPartitions {
   partitions: number[];
+}
+
+export interface QuotaList {
+  list: Quota[];
 }
 
 /** How far a node has got with a rebuild or a transfer. */
@@ -765,6 +774,7 @@ class StatusResponseFields implements StatusResponse {
   changeObstacles: StatusResponse["changeObstacles"] = undefined;
   diskFull: StatusResponse["diskFull"] = false;
   sick: StatusResponse["sick"] = undefined;
+  quotas: StatusResponse["quotas"] = undefined;
   purging: StatusResponse["purging"] = undefined;
   eviction: StatusResponse["eviction"] = undefined;
   merging: StatusResponse["merging"] = undefined;
@@ -832,6 +842,9 @@ export const StatusResponse = {
     }
     if (message.sick !== undefined) {
       writer.uint32(168).bool(message.sick);
+    }
+    if (message.quotas !== undefined) {
+      QuotaList.encode(message.quotas, writer.uint32(178).fork()).ldelim();
     }
     if (message.purging !== undefined) {
       Purging.encode(message.purging, writer.uint32(322).fork()).ldelim();
@@ -991,6 +1004,13 @@ export const StatusResponse = {
 
           message.sick = reader.bool();
           continue;
+        case 22:
+          if (tag !== 178) {
+            break;
+          }
+
+          message.quotas = QuotaList.decode(reader, reader.uint32());
+          continue;
         case 40:
           if (tag !== 322) {
             break;
@@ -1055,6 +1075,9 @@ export const StatusResponse = {
       : undefined;
     message.diskFull = object.diskFull ?? false;
     message.sick = object.sick ?? undefined;
+    message.quotas = (object.quotas !== undefined && object.quotas !== null)
+      ? QuotaList.fromPartial(object.quotas)
+      : undefined;
     message.purging = (object.purging !== undefined && object.purging !== null)
       ? Purging.fromPartial(object.purging)
       : undefined;
@@ -1128,6 +1151,55 @@ export const LockPartitions = {
   fromPartial(object: DeepPartial<LockPartitions>): LockPartitions {
     const message = createBaseLockPartitions();
     message.partitions = object.partitions?.map((e) => e) || [];
+    return message;
+  },
+};
+
+class QuotaListFields implements QuotaList {
+  list: QuotaList["list"] = [];
+}
+
+function createBaseQuotaList(): QuotaList {
+  return new QuotaListFields();
+}
+
+export const QuotaList = {
+  encode(message: QuotaList, writer: _m0.Writer = _m0.Writer.create()): _m0.Writer {
+    for (const v of message.list) {
+      Quota.encode(v!, writer.uint32(10).fork()).ldelim();
+    }
+    return writer;
+  },
+
+  decode(input: _m0.Reader | Uint8Array, length?: number): QuotaList {
+    const reader = input instanceof _m0.Reader ? input : _m0.Reader.create(input);
+    let end = length === undefined ? reader.len : reader.pos + length;
+    const message = createBaseQuotaList();
+    while (reader.pos < end) {
+      const tag = reader.uint32();
+      switch (tag >>> 3) {
+        case 1:
+          if (tag !== 10) {
+            break;
+          }
+
+          message.list.push(Quota.decode(reader, reader.uint32()));
+          continue;
+      }
+      if ((tag & 7) === 4 || tag === 0) {
+        break;
+      }
+      reader.skipType(tag & 7);
+    }
+    return message;
+  },
+
+  create(base?: DeepPartial<QuotaList>): QuotaList {
+    return QuotaList.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<QuotaList>): QuotaList {
+    const message = createBaseQuotaList();
+    message.list = object.list?.map((e) => Quota.fromPartial(e)) || [];
     return message;
   },
 };
@@ -1730,6 +1802,24 @@ export const ClusterDefinition = {
       responseStream: false,
       options: {},
     },
+    /** Returns the prefixes and keys that take the most memory. The node that answers asks all members. */
+    usage: {
+      name: "Usage",
+      requestType: UsageRequest,
+      requestStream: false,
+      responseType: UsageResponse,
+      responseStream: false,
+      options: {},
+    },
+    /** Watches all members for a moment, and returns the busiest prefixes, keys and users. */
+    top: {
+      name: "Top",
+      requestType: TopRequest,
+      requestStream: false,
+      responseType: TopResponse,
+      responseStream: false,
+      options: {},
+    },
   },
 } as const;
 
@@ -1744,6 +1834,10 @@ export interface ClusterServiceImplementation<CallContextExt = {}> {
   explain(request: ExplainRequest, context: CallContext & CallContextExt): Promise<DeepPartial<ExplainResponse>>;
   /** Begins a change of the members, or says what it would move. Describe shows how it goes on. */
   change(request: ChangeRequest, context: CallContext & CallContextExt): Promise<DeepPartial<ChangeResponse>>;
+  /** Returns the prefixes and keys that take the most memory. The node that answers asks all members. */
+  usage(request: UsageRequest, context: CallContext & CallContextExt): Promise<DeepPartial<UsageResponse>>;
+  /** Watches all members for a moment, and returns the busiest prefixes, keys and users. */
+  top(request: TopRequest, context: CallContext & CallContextExt): Promise<DeepPartial<TopResponse>>;
 }
 
 export interface ClusterClient<CallOptionsExt = {}> {
@@ -1757,6 +1851,10 @@ export interface ClusterClient<CallOptionsExt = {}> {
   explain(request: DeepPartial<ExplainRequest>, options?: CallOptions & CallOptionsExt): Promise<ExplainResponse>;
   /** Begins a change of the members, or says what it would move. Describe shows how it goes on. */
   change(request: DeepPartial<ChangeRequest>, options?: CallOptions & CallOptionsExt): Promise<ChangeResponse>;
+  /** Returns the prefixes and keys that take the most memory. The node that answers asks all members. */
+  usage(request: DeepPartial<UsageRequest>, options?: CallOptions & CallOptionsExt): Promise<UsageResponse>;
+  /** Watches all members for a moment, and returns the busiest prefixes, keys and users. */
+  top(request: DeepPartial<TopRequest>, options?: CallOptions & CallOptionsExt): Promise<TopResponse>;
 }
 
 type Builtin = Date | Function | Uint8Array | string | number | boolean | undefined;

@@ -43,6 +43,7 @@ import {
   WriteRequest,
   WriteResponse,
 } from "./replica.js";
+import { SampleRequest, SampleResponse } from "./sample.js";
 import {
   ProgressRequest,
   ProgressResponse,
@@ -131,6 +132,10 @@ export interface LinkRequest {
   trace?:
     | TraceRequest
     | undefined;
+  /** Asks for a sample of the receiver's records, or of its clients' operations. */
+  sample?:
+    | SampleRequest
+    | undefined;
   /**
    * How long the caller still waits, in milliseconds; 0 = no bound. Work that cannot be done by then is not begun. The field is
    * last and has a fixed size, so that a queued message can get a new deadline without being encoded again.
@@ -161,6 +166,7 @@ export interface LinkResponse {
   resume?: ResumeResponse | undefined;
   readImage?: ReadImageResponse | undefined;
   trace?: TraceResponse | undefined;
+  sample?: SampleResponse | undefined;
 }
 
 class LinkRequestFields implements LinkRequest {
@@ -184,6 +190,7 @@ class LinkRequestFields implements LinkRequest {
   resume: LinkRequest["resume"] = undefined;
   readImage: LinkRequest["readImage"] = undefined;
   trace: LinkRequest["trace"] = undefined;
+  sample: LinkRequest["sample"] = undefined;
   deadlineMs: LinkRequest["deadlineMs"] = 0;
 }
 
@@ -252,6 +259,9 @@ export const LinkRequest = {
     }
     if (message.trace !== undefined) {
       TraceRequest.encode(message.trace, writer.uint32(170).fork()).ldelim();
+    }
+    if (message.sample !== undefined) {
+      SampleRequest.encode(message.sample, writer.uint32(178).fork()).ldelim();
     }
     if (message.deadlineMs !== 0) {
       writer.uint32(125).fixed32(message.deadlineMs);
@@ -406,6 +416,13 @@ export const LinkRequest = {
 
           message.trace = TraceRequest.decode(reader, reader.uint32());
           continue;
+        case 22:
+          if (tag !== 178) {
+            break;
+          }
+
+          message.sample = SampleRequest.decode(reader, reader.uint32());
+          continue;
         case 15:
           if (tag !== 125) {
             break;
@@ -485,6 +502,9 @@ export const LinkRequest = {
     message.trace = (object.trace !== undefined && object.trace !== null)
       ? TraceRequest.fromPartial(object.trace)
       : undefined;
+    message.sample = (object.sample !== undefined && object.sample !== null)
+      ? SampleRequest.fromPartial(object.sample)
+      : undefined;
     message.deadlineMs = object.deadlineMs ?? 0;
     return message;
   },
@@ -512,6 +532,7 @@ class LinkResponseFields implements LinkResponse {
   resume: LinkResponse["resume"] = undefined;
   readImage: LinkResponse["readImage"] = undefined;
   trace: LinkResponse["trace"] = undefined;
+  sample: LinkResponse["sample"] = undefined;
 }
 
 function createBaseLinkResponse(): LinkResponse {
@@ -582,6 +603,9 @@ export const LinkResponse = {
     }
     if (message.trace !== undefined) {
       TraceResponse.encode(message.trace, writer.uint32(170).fork()).ldelim();
+    }
+    if (message.sample !== undefined) {
+      SampleResponse.encode(message.sample, writer.uint32(178).fork()).ldelim();
     }
     return writer;
   },
@@ -740,6 +764,13 @@ export const LinkResponse = {
 
           message.trace = TraceResponse.decode(reader, reader.uint32());
           continue;
+        case 22:
+          if (tag !== 178) {
+            break;
+          }
+
+          message.sample = SampleResponse.decode(reader, reader.uint32());
+          continue;
       }
       if ((tag & 7) === 4 || tag === 0) {
         break;
@@ -812,6 +843,9 @@ export const LinkResponse = {
       : undefined;
     message.trace = (object.trace !== undefined && object.trace !== null)
       ? TraceResponse.fromPartial(object.trace)
+      : undefined;
+    message.sample = (object.sample !== undefined && object.sample !== null)
+      ? SampleResponse.fromPartial(object.sample)
       : undefined;
     return message;
   },

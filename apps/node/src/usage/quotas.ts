@@ -1,0 +1,61 @@
+import { startsWith } from '@kv/access';
+import { KvError } from '@kv/errors';
+import type { Quota } from '@kv/proto';
+import type { QuotaPort } from '@kv/replication';
+import { fullLogQuietMs, type StorageEngine } from '@kv/storage';
+
+import type { NodeOptions } from '../options.js';
+import type { NodePorts } from '../ports.js';
+
+type QuotasPorts = Pick<NodePorts, 'clock' | 'logger'> & {
+  readonly engine: Pick<StorageEngine, 'prefixBytes'>;
+};
+
+/** Returns the prefixes whose memory the engine has to count, in the order in which `Quotas` reads its sums. */
+export function quotaPrefixesOf({ quotas = {} }: Pick<NodeOptions, 'quotas'>): Uint8Array[] {
+  return Object.keys(quotas).map((prefix) => Buffer.from(prefix));
+}
+
+/** Compares the memory that prefixes take on this node with their quotas (protocol rule 69). */
+export class Quotas implements QuotaPort {
+  readonly #quotas;
+  readonly #usedBytes: ArrayLike<number>;
+  readonly #ports: QuotasPorts;
+
+  constructor(quotas: NonNullable<NodeOptions['quotas']>, ports: QuotasPorts) {
+    this.#quotas = Object.entries(quotas).map(([prefix, bytesMax]) => ({
+      ...{ prefix, bytesMax },
+      encoded: Buffer.from(prefix),
+      lastRefusalAtMs: -Infinity,
+    }));
+    this.#usedBytes = ports.engine.prefixBytes;
+    this.#ports = ports;
+  }
+
+  list(): Quota[] {
+    return this.#quotas.map(({ prefix, bytesMax }, index) => ({
+      prefix,
+      usedBytes: this.#usedBytes[index]!,
+      bytesMax,
+    }));
+  }
+
+  isFull(key: Uint8Array): boolean {
+    for (let index = 0; index < this.#quotas.length; index += 1) {
+      const quota = this.#quotas[index]!;
+      if (this.#usedBytes[index]! >= quota.bytesMax && startsWith(key, quota.encoded)) return true;
+    }
+    return false;
+  }
+
+  refuse(key: Uint8Array): KvError {
+    const quota = this.#quotas.find(({ encoded }) => startsWith(key, encoded))!;
+    const { prefix, bytesMax } = quota;
+    const nowMs = this.#ports.clock.monotonicMs();
+    if (nowMs - quota.lastRefusalAtMs >= fullLogQuietMs)
+      this.#ports.logger.warn({ prefix, bytesMax }, 'a quota is full, so puts under its prefix are refused');
+    quota.lastRefusalAtMs = nowMs;
+    const message = `the quota of ${bytesMax} bytes for ${JSON.stringify(prefix)} is full: delete keys with that prefix, or raise --quota`;
+    return new KvError('memory-full', message, { outcome: 'not-applied' });
+  }
+}
