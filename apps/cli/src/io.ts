@@ -25,7 +25,7 @@ export type CliClient = Pick<
   | 'changeMembers'
   | 'close'
 > &
-  Partial<Pick<KvClient<'binary', 'binary'>, 'export' | 'needsDrain' | 'drained'>>;
+  Partial<Pick<KvClient<'binary', 'binary'>, 'export' | 'usage' | 'top' | 'needsDrain' | 'drained'>>;
 
 export type CliClientOptions = KvClientOptions<Extract<Encoding, 'binary'>, 'binary'>;
 

@@ -25,6 +25,7 @@ import { addSecurityOptions, securityOptionsOf } from './security/security-optio
 import { addUsersCommand } from './security/users-command.js';
 import { addStatusCommand } from './cluster/status-command.js';
 import { addStorageCommand } from './storage/storage-command.js';
+import { addTopCommand, addUsageCommand } from './cluster/usage-commands.js';
 import { softwareVersion } from './version.js';
 import { addWatchCommand } from './keys/watch-command.js';
 
@@ -38,6 +39,8 @@ const commands = [
   addScanCommand,
   addWatchCommand,
   addStatusCommand,
+  addUsageCommand,
+  addTopCommand,
   addRingCommand,
   addNodeCommands,
   addRecoverCommand,

@@ -91,6 +91,17 @@ describe('kv doctor', () => {
       0,
       'waits for node1 (older-release, 5s)\n  Upgrade it',
     ],
+    [
+      { quotas: [{ prefix: 'a:', usedBytes: 84, bytesMax: 100 }] },
+      0,
+      'the quotas differ: none on node1; a:=100 on node2',
+    ],
+    [
+      { quotas: [{ prefix: 'a:', usedBytes: 85, bytesMax: 100 }] },
+      0,
+      'quota of a: is nearly full: 85 B of 100 B on node2',
+    ],
+    [{ quotas: [{ prefix: 'a\n', usedBytes: 100, bytesMax: 100 }] }, 0, 'warning: the quota of a\\n is full'],
     [{ eviction: cache }, 0, 'the prefixes to evict differ: none on node1; ["cache:"] on node2'],
     [{ eviction: { ...cache, isExhausted: true } }, 0, 'leave the cache of node2 no room'],
     [{ eviction: { ...cache, isExhausted: true }, memoryBytes: 90 }, 0, 'warning: node2 uses 90 B'],
@@ -135,6 +146,25 @@ describe('kv doctor', () => {
     const store = clusterWith(full('a:', 'b:'));
     store.statuses['a:1'] = { ...status, id: 'node1', ...full('b:', 'a:') };
     expect((await runCli(store, ['doctor', '--endpoints', 'a:1'])).stdout).toContain('nothing is wrong');
+  });
+
+  it.each([
+    [84, false],
+    [85, true],
+  ])('at %d percent of the memory limit, names the largest prefixes: %j', async (memoryBytes, isNamed) => {
+    const store = clusterWith({ memoryBytes });
+    const use = (name: string, bytes: number) => ({
+      name: Buffer.from(name),
+      keys: 1,
+      bytes,
+      bytesWithoutExpiry: 0,
+    });
+    const prefixes = [use('reports:', 60), use('reports:old/', 5), use('shop:', 20)];
+    store.usage = { total: use('', 80), prefixes, keys: [], quotas: [], missingMembers: [] };
+    const { stdout } = await runCli(store, ['doctor', '--endpoints', 'a:1']);
+    expect(stdout.includes('are reports: (60 B, 75 %), shop: (20 B, 25 %), reports:old/ (5 B, 6 %)')).toBe(
+      isNamed,
+    );
   });
 
   it('says why a member does not answer', async () => {

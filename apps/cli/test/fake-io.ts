@@ -2,6 +2,7 @@ import { PassThrough, Readable, Writable } from 'node:stream';
 
 import {
   type KeyValueEntry,
+  type ClusterUsage,
   type NodeVitals,
   type NodeStatus,
   type PutOptions,
@@ -40,6 +41,8 @@ export class FakeStore {
   nowMs = 1_800_000_000_000;
   statuses: Record<string, NodeStatus | KvError> = {};
   allVitals: Record<string, NodeVitals> = {};
+  /** The answer to `usage`. Without one, the call fails as on an earlier release. */
+  usage: ClusterUsage | undefined;
   scanFailure: KvError | undefined;
   /** The errors with which the next exports fail, each after so many entries. */
   readonly exportFailures: { readonly after: number; readonly error: KvError }[] = [];
@@ -67,6 +70,7 @@ export class FakeStore {
           ? Promise.reject(new KvError('unimplemented', 'an earlier release'))
           : Promise.resolve(vitals);
       },
+      usage: () => (this.usage === undefined ? unimplemented() : Promise.resolve(this.usage)),
       changeMembers: unimplemented,
       explain: unimplemented,
       scan: (options) => this.#scan(options),

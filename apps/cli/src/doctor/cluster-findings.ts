@@ -42,6 +42,20 @@ export function* clusterFindings(nodes: readonly Examined[]): Generator<Finding>
       'Give every node the same --evict-prefix. A key is evicted only if all its running owners name its prefix.',
     );
   }
+  const quotas = differences(
+    nodes,
+    ({ status }) =>
+      status.quotas
+        ?.map(({ prefix, bytesMax }) => `${prefix}=${bytesMax}`)
+        .sort()
+        .join() || 'none',
+  );
+  if (quotas !== undefined) {
+    yield warning(
+      `the quotas differ: ${quotas}`,
+      'Give every node the same --quota. A node applies its own quotas to the writes that it takes, and the others store them.',
+    );
+  }
 }
 
 const purgingAdvice: Readonly<Record<string, string>> = {

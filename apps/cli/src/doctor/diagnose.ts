@@ -1,5 +1,5 @@
 /** The diagnosis of `kv doctor`, without its output. The simulator's operator follows the same advice. */
-import type { ClusterDescription, KvClient } from '@kv/client';
+import type { ClusterDescription, ClusterUsage, KvClient } from '@kv/client';
 import { hasCode } from '@kv/errors';
 
 import { isOfCluster, mayBeAsked } from '../cluster/statuses.js';
@@ -8,8 +8,9 @@ import { changeFindings } from './change-findings.js';
 import { clusterFindings } from './cluster-findings.js';
 import { type Examined, type Finding, problem, type Silent } from './finding.js';
 import { memberFindings } from './member-findings.js';
-import { nodeFindings } from './node-findings.js';
+import { isShortOfMemory, nodeFindings } from './node-findings.js';
 import { placementFindings } from './placement-findings.js';
+import { largestPrefixFindings, quotaFindings } from './usage-findings.js';
 
 export type { Finding, Remedy } from './finding.js';
 
@@ -17,6 +18,8 @@ export interface DiagnosisPorts {
   readonly client: Pick<KvClient, 'describe' | 'status' | 'vitals'>;
   /** The endpoints that the client was given. */
   readonly endpoints: readonly string[];
+  /** Without this port, the largest prefixes are not named when memory is short. */
+  readonly usage?: (() => Promise<ClusterUsage> | undefined) | undefined;
   readonly nowMs: () => number;
   readonly signal?: AbortSignal | undefined;
 }
@@ -52,6 +55,9 @@ export async function diagnose(ports: DiagnosisPorts): Promise<Finding[]> {
   }
   const isMember = (node: Examined): boolean =>
     own.includes(node) && cluster.members.some(({ id }) => id === node.status.id);
+  const isShort = ports.usage !== undefined && nodes.some(({ status }) => isShortOfMemory(status));
+  // The other findings hold without it: the user may have no right to read, and the nodes may be of an older release.
+  const usage = isShort ? await ports.usage()?.catch(() => undefined) : undefined;
   return [
     ...examined.filter((node) => !isMember(node)).map((node) => strangerFinding(cluster, node)),
     ...memberFindings(cluster, nodes, silent),
@@ -59,6 +65,8 @@ export async function diagnose(ports: DiagnosisPorts): Promise<Finding[]> {
     ...clusterFindings(nodes),
     ...placementFindings(cluster),
     ...nodes.flatMap((node) => [...nodeFindings(node)]),
+    ...quotaFindings(nodes),
+    ...(usage === undefined ? [] : largestPrefixFindings(usage)),
   ].sort((a, b) => a.severity.localeCompare(b.severity));
 }
 

@@ -13,7 +13,14 @@ export function addDoctorCommand(program: Command, act: Act): void {
     )
     .action(
       act<object>(async ({ client, io, out, global, signal }) => {
-        const findings = await diagnose({ client, endpoints: global.endpoints, nowMs: io.nowMs, signal });
+        const usage = () => client.usage?.({ signal });
+        const findings = await diagnose({
+          client,
+          usage,
+          endpoints: global.endpoints,
+          nowMs: io.nowMs,
+          signal,
+        });
         signal.throwIfAborted();
         const lines = findings.map(
           ({ severity, what, advice }) => `${severity}: ${shown(what)}\n  ${shown(advice)}`,

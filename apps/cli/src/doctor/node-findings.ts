@@ -3,8 +3,8 @@ import type { NodeVitals, NodeStatus } from '@kv/client';
 import { formatBytes, formatDuration, formatTime } from '../terminal/format.js';
 import { type Examined, type Finding, problem, warning } from './finding.js';
 
-const memoryShareHigh = 0.85;
-const memoryShareFull = 0.99;
+export const memoryShareHigh = 0.85;
+export const memoryShareFull = 0.99;
 const loopDelayMsHigh = 100;
 const certificateNoticeMs = 14 * 86_400_000;
 
@@ -94,12 +94,19 @@ function* sicknessFindings({ id, sick }: NodeStatus, vitals: NodeVitals | undefi
     );
 }
 
-/** A cache that has keys left to evict is meant to be full, so it is reported only at the limit itself. */
-function* memoryFindings({ id, memoryBytes, memoryBytesMax, eviction }: NodeStatus): Generator<Finding> {
+/** A cache that has keys left to evict is meant to be full, so it counts only at the limit itself. */
+export function isShortOfMemory({ memoryBytes, memoryBytesMax, eviction }: NodeStatus): boolean {
+  return (
+    memoryBytes >= (eviction?.isExhausted === false ? memoryShareFull : memoryShareHigh) * memoryBytesMax
+  );
+}
+
+function* memoryFindings(status: NodeStatus): Generator<Finding> {
+  const { id, memoryBytes, memoryBytesMax, eviction } = status;
   const remedies = [{ action: 'add-memory', id }, { action: 'add-node' }] as const;
   const isEvicting = eviction?.isExhausted === false;
   const isFull = memoryBytes >= memoryShareFull * memoryBytesMax;
-  if (isFull || (memoryBytes >= memoryShareHigh * memoryBytesMax && !isEvicting)) {
+  if (isShortOfMemory(status)) {
     yield (isFull ? problem : warning)(
       `${id} uses ${formatBytes(memoryBytes)} of ${formatBytes(memoryBytesMax)} memory`,
       isEvicting

@@ -16,6 +16,10 @@ export function formatBytes(bytes: number): string {
   return `${unit === 0 ? amount : amount.toFixed(1)} ${units[unit] ?? ''}`;
 }
 
+export function formatShare(part: number, whole: number): string {
+  return `${Math.round((100 * part) / Math.max(1, whole))} %`;
+}
+
 export function formatDuration(durationMs: number): string {
   const seconds = Math.floor(durationMs / 1000);
   const parts = [
