@@ -77,6 +77,7 @@ export const longTests = [
   'packages/simulator/test/hard-days.test.ts',
   'packages/simulator/test/invariants.test.ts',
   'packages/simulator/test/large-clusters.test.ts',
+  'packages/simulator/test/quotas-under-faults.test.ts',
   'packages/simulator/test/same-modules.test.ts',
   'packages/simulator/test/scenarios.test.ts',
   'packages/simulator/test/sick-nodes.test.ts',

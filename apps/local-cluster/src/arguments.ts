@@ -18,6 +18,7 @@ interface Flags {
   readonly httpPort: number;
   readonly http: boolean;
   readonly evictPrefix?: readonly string[];
+  readonly quota?: readonly string[];
   readonly redisPort?: number;
   readonly keyPrefix?: string;
   readonly allowNonAtomic?: true;
@@ -42,8 +43,9 @@ export function parseArguments(words: readonly string[], invocation: Invocation)
     .option(
       '--evict-prefix <prefix>',
       'evict unused keys with this prefix when memory runs short; may be repeated',
-      (prefix, before?: readonly string[]) => [...(before ?? []), prefix],
+      repeated,
     )
+    .option('--quota <prefix=bytes>', 'limit the memory of a prefix on each node; may be repeated', repeated)
     .option('--no-http', 'without the console and metrics')
     .option(
       '--redis-port <port>',
@@ -61,8 +63,18 @@ export function parseArguments(words: readonly string[], invocation: Invocation)
     .exitOverride((error) => process.exit(error.exitCode === 0 ? 0 : 2));
   command.parse(words, { from: 'user' });
   if (command.args.length > 0) command.error(bareWord(command.args, invocation));
-  const { nodes, basePort, dataDir, httpPort, http, redisPort, keyPrefix, allowNonAtomic, evictPrefix } =
-    command.opts<Flags>();
+  const {
+    nodes,
+    basePort,
+    dataDir,
+    httpPort,
+    http,
+    redisPort,
+    keyPrefix,
+    allowNonAtomic,
+    evictPrefix,
+    quota,
+  } = command.opts<Flags>();
   if (allowNonAtomic && redisPort === undefined) command.error('--allow-non-atomic needs --redis-port');
   if (keyPrefix !== undefined && redisPort === undefined) command.error('--key-prefix needs --redis-port');
   const redis = redisPort === undefined ? undefined : { port: redisPort, keyPrefix, allowNonAtomic };
@@ -73,6 +85,7 @@ export function parseArguments(words: readonly string[], invocation: Invocation)
     httpPort: http ? httpPort : undefined,
     redis,
     evictPrefixes: evictPrefix,
+    quotas: quota,
   };
 }
 
@@ -80,6 +93,10 @@ export function parseArguments(words: readonly string[], invocation: Invocation)
 function bareWord(words: readonly string[], { command }: Invocation): string {
   const advice = command.endsWith(' --') ? 'add `--` before the options, as in' : 'options have names, as in';
   return `unexpected "${words.join(' ')}": ${advice}: ${command} --nodes 5`;
+}
+
+function repeated(value: string, before: readonly string[] = []): readonly string[] {
+  return [...before, value];
 }
 
 function wholeNumber(text: string): number {

@@ -28,6 +28,8 @@ export interface LocalClusterOptions {
   readonly durability?: 'always' | 'interval' | 'os';
   /** The nodes' `--evict-prefix`. By default no key is evicted. */
   readonly evictPrefixes?: readonly string[] | undefined;
+  /** The nodes' `--quota`, each as `PREFIX=BYTES`. By default there are none. */
+  readonly quotas?: readonly string[] | undefined;
   /** Extra command-line arguments for every node, for example `['--snapshot-interval', '1']`. */
   readonly extraArguments?: readonly string[];
   /** Command-line arguments for Node itself, for example `['--import', 'file:///...']`. */
@@ -69,6 +71,7 @@ export function resolveOptions(options: LocalClusterOptions): ResolvedOptions {
       ...['--replication-factor', String(replicationFactor)],
       ...(durability === undefined ? [] : ['--durability', durability]),
       ...(options.evictPrefixes ?? []).map((prefix) => `--evict-prefix=${prefix}`),
+      ...(options.quotas ?? []).map((quota) => `--quota=${quota}`),
       ...(options.extraArguments ?? []),
     ],
     execArguments: options.execArguments ?? [],

@@ -29,6 +29,7 @@ if (chromiumPath === undefined)
     cluster = await stage.cluster({
       httpPort: 0,
       extraArguments: ['--users', path('users.yaml'), '--cluster-secret', path('cluster.secret')],
+      quotas: ['report:=1000000'],
     });
     url = cluster.consoleUrls[0]!;
     browser = await launchBrowser();
@@ -119,6 +120,34 @@ if (chromiumPath === undefined)
         return after[0] - before[0] === 2 && after[1] - before[1] >= times;
       });
     }
+  });
+
+  it('shows where the memory goes and what is busy, as text, and only for keys that the user may read', async () => {
+    const client = stage.client(cluster.endpoints, { token: tokens.ops });
+    const key = 'report:<b>bold</b>';
+    await client.putMany([
+      [key, 'v'.repeat(500_000)],
+      ['greet:ada', 'hello'],
+    ]);
+    const measure = async (page: Page, title: string, expected: string): Promise<string> => {
+      const panel = page.getByRole('region', { name: title });
+      await eventually(`${title} shows ${expected}`, async () => {
+        await panel.getByRole('button').dispatchEvent('click');
+        await client.getMany([key, 'greet:ada']);
+        return (await panel.innerText()).includes(expected);
+      });
+      return panel.innerText();
+    };
+    const page = await newPage('ops');
+    await page.goto(url);
+    expect(await measure(page, 'Memory usage', key)).toMatch(/report:\s+683\.\d KiB\s+976\.6 KiB\s+70 %/);
+    expect(await measure(page, 'Busy now', key)).toMatch(/^ops\s+[1-9]/m);
+    await saveScreenshot(page, 'usage');
+    const narrow = await newPage('reader');
+    await narrow.goto(url);
+    for (const title of ['Memory usage', 'Busy now'])
+      expect(await measure(narrow, title, 'greet:ada')).not.toMatch(/report|ops/);
+    await client.deleteMany([key, 'greet:ada']);
   });
 
   it('lists a prefix in pages, follows what another client does, and frees its watch', async () => {

@@ -30,7 +30,8 @@ export async function startSecuredCluster(
   {
     security,
     createNode = createLocalNode,
-  }: { security?: Security; createNode?: typeof createLocalNode } = {},
+    extraFlags = [],
+  }: { security?: Security; createNode?: typeof createLocalNode; extraFlags?: readonly string[] } = {},
 ): Promise<SecuredCluster> {
   const { path, tls, token } = security ?? (await trialSecurity(stage));
   const basePort = await findFreePorts(6);
@@ -40,6 +41,7 @@ export async function startSecuredCluster(
     `--peers=${places.map(({ id, port }) => `${id}@127.0.0.1:${port}`).join()}`,
     ...['--tls-cert', path('node.crt'), '--tls-key', path('node.key'), '--tls-ca', path('ca.crt')],
     ...['--tls-client-auth', '--users', path('users.yaml')],
+    ...extraFlags,
   ];
   const [ca, cert, key] = await Promise.all(
     [tls.caFile, tls.certFile, tls.keyFile].map((file) => readFile(file)),

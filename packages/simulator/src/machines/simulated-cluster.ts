@@ -211,6 +211,7 @@ function nodeOptions(
     snapshotIntervalMs: cluster.snapshotIntervalMs,
     requestTimeoutMs: cluster.requestTimeoutMs,
     memoryBytesMax: cluster.memoryBytesMax ?? memoryBytesMax,
+    quotas: cluster.quotas,
     antiEntropyIntervalMs: overload === undefined ? antiEntropyIntervalMs : undefined,
     changeNoQuorumMs: 2_000,
     changeNoProgressMs: 4_000,

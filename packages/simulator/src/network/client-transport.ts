@@ -36,6 +36,8 @@ export function createClientTransport(host: string, ports: ClientTransportPorts)
         ['cluster', 'vitals'],
         ['cluster', 'explain'],
         ['cluster', 'change'],
+        ['cluster', 'usage'],
+        ['cluster', 'top'],
       ] as const) {
         const method = serviceMethods[service][key]!;
         const call: SimulatedCall = { ...ways, method, path: pathOf(service, key) };

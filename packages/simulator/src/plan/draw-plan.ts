@@ -77,6 +77,7 @@ function drawCluster(
     hasOlderRelease: profile.hasOlderRelease,
     memoryBytesMax: profile.memoryBytesMax,
     evictPrefixes: profile.hasCache === true ? prefixesOfNodes(nodes, profile) : undefined,
+    quotas: profile.quotas,
     lacksDiskReserve: profile.lacksDiskReserve,
     losesMajorities: profile.losesMajorities,
     replicationFactor:

@@ -50,6 +50,8 @@ export interface ClusterPlan {
   readonly memoryBytesMax?: number | undefined;
   /** The `--evict-prefix` of each node. By default no key is evicted. */
   readonly evictPrefixes?: readonly (readonly string[])[] | undefined;
+  /** The `--quota` of all nodes. By default there is none. */
+  readonly quotas?: Readonly<Record<string, number>> | undefined;
   /** Whether staged faults lose more data than the guarantees cover. If so, no other fault loses any. */
   readonly losesMajorities?: boolean | undefined;
   /** Turns the disk reserve off, so that a full disk refuses repairs and deletes too. */

@@ -50,6 +50,8 @@ export interface Profile {
   readonly losesMajorities?: boolean;
   /** The memory limit of each node. The default is never reached. */
   readonly memoryBytesMax?: number;
+  /** The `--quota` of all nodes. By default there is none. */
+  readonly quotas?: Readonly<Record<string, number>>;
   /**
    * Set this where staged faults fill a disk to make a replica miss writes: a reserve would admit repairs.
    */

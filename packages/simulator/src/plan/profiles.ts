@@ -2,6 +2,7 @@ import type { FaultKind } from '../faults/fault-kinds.js';
 import { cacheProfiles } from './cache-profiles.js';
 import { exportProfiles } from './export-profiles.js';
 import type { Profile } from './profile.js';
+import { quotaProfiles } from './quota-profiles.js';
 import { transactionProfiles } from './transaction-profiles.js';
 import { updateProfiles } from './update-profiles.js';
 
@@ -332,6 +333,7 @@ export const profiles = {
     pageModes: ['small'],
     staged: ['staged-loss-in-transfer', 'staged-loss-in-transfer', 'staged-loss-in-rebuild'],
   },
+  ...quotaProfiles,
 } as const satisfies Record<string, Profile>;
 
 export type ProfileName = keyof typeof profiles;

@@ -146,6 +146,7 @@ function planOf(seed: number, options: DrawOptions): Plan {
     founders: undefined,
     memoryBytesMax: undefined,
     evictPrefixes: undefined,
+    quotas: undefined,
     losesMajorities: false,
   };
   return { ...drawn, cluster, operations: [], clients: [], watchers: [], faults, overload: undefined };

@@ -26,6 +26,8 @@ export interface TestClusterOptions {
   readonly memoryBytesMax?: number;
   /** From 70 % of the memory limit on, unused keys with these prefixes are evicted. By default no key is. */
   readonly evictPrefixes?: readonly string[];
+  /** The most memory that the keys with a prefix may take on each node, such as `{ 'reports:': 1_000_000 }`. By default there are no quotas. */
+  readonly quotas?: Readonly<Record<string, number>>;
   /**
    * The default is `'real'`. With `'ticking'`, the cluster's time stands still while the event loop is held up, so a slow
    * machine or a breakpoint causes no time-out. That time falls behind `Date.now()`: compute dates from `cluster.clock`.
@@ -216,6 +218,7 @@ class InProcessCluster implements TestCluster {
         snapshotIntervalMs: 0,
         memoryBytesMax: memory.memoryBytesMax ?? 256 * 1024 * 1024,
         evictPrefixes: memory.evictPrefixes,
+        quotas: memory.quotas,
         probeIntervalAtStartMs: 5,
       },
       {
