@@ -115,6 +115,13 @@ groups:
         annotations:
           summary: '{{ $labels.instance }} is at its memory limit, where it refuses puts. Delete keys, add a node, or raise the limit.'
 
+      - alert: KvQuotaHigh
+        expr: max by (job, prefix) (kv_quota_used_bytes / kv_quota_limit_bytes) > 0.85
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: 'The keys under {{ $labels.prefix }} use {{ $value | humanizePercentage }} of their quota, at which their puts are refused. Run kv usage.'
+
       - alert: KvCacheWithoutRoom
         expr: kv_eviction_exhausted == 1
         for: 10m

@@ -21,7 +21,7 @@ storage:
   # The default is the cluster's default storage class.
   className: ''
 
-# Further flags of kv-node without their dashes, such as `durability: interval` or `evict-prefix: ['cache:']`.
+# Further flags of kv-node without their dashes, such as `evict-prefix: ['cache:']` or `quota: ['reports:=1000000000']`.
 # replication-factor and partitions are for a new cluster. Later, only `kv node factor` changes the factor.
 settings: {}
 
@@ -87,7 +87,7 @@ restore:
   claim: ''
   # The name of a file there. The default is the newest backup.
   file: ''
-  # Further flags of kv import.
+  # Further flags of kv import, such as ['--prefix', 'cart:', '--if-absent'].
   args: []
 
 # The following values apply to all pods.

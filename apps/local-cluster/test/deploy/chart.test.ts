@@ -46,6 +46,7 @@ withTools('helm')('the chart (needs helm)', () => {
     ['settings.durabilty=os', /durabilty/],
     ['settings.durability=never', /durability/],
     ['resources.limits.memroy=1Gi', /memroy/],
+    ['settings.quota={a:=1GB}', /quota/],
     ['replicas=2', /replicas/],
     ['image.repository=', /set image.repository/],
     ['gateway.enabled=true,tls.existingSecret=own', /needs its certificate in gateway.existingSecret/],
@@ -75,11 +76,17 @@ withTools('helm')('the chart (needs helm)', () => {
       'tcp-frames': false,
       'evict-prefix': ['a: b', '$(KV_ID)'],
       durability: 'os',
+      quota: ['b:=1000', 'c:=2000'],
     };
     await writeFile(values, stringify({ settings }));
     const { spec } = (await render('kv', '--values', values)).get('StatefulSet/kv')!;
     const variables = {
-      ...{ KV_MEMORY_LIMIT: '2000000000', KV_TCP_FRAMES: 'false', KV_DURABILITY: 'os' },
+      ...{
+        KV_MEMORY_LIMIT: '2000000000',
+        KV_TCP_FRAMES: 'false',
+        KV_DURABILITY: 'os',
+        KV_QUOTA: 'b:=1000,c:=2000',
+      },
       KV_EVICT_PREFIX: 'a: b,$$(KV_ID)', // Kubernetes reads $$ as $.
     };
     const env = expect.arrayContaining(Object.entries(variables).map(([name, value]) => ({ name, value })));
