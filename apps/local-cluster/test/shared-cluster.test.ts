@@ -50,10 +50,11 @@ async function logs(): Promise<string> {
   return (await Promise.all(cluster.nodes.map(({ logPath }) => readFile(logPath, 'utf8')))).join('');
 }
 
-async function expectLogged(message: string, fields: object): Promise<void> {
-  await eventually(`the log says "${message}"`, async () => (await logs()).includes(message));
-  const line = (await logs()).split('\n').find((each) => each.includes(message))!;
-  expect(JSON.parse(line)).toMatchObject(fields);
+async function expectLogged(message: string, fields: Record<string, unknown>): Promise<void> {
+  await eventually(`the log says "${message}"`, async () => {
+    const lines = (await logs()).split('\n').filter((line) => line.includes(message));
+    return lines.some((line) => expect.objectContaining(fields).asymmetricMatch(JSON.parse(line)));
+  });
 }
 
 it('a job that would fill the memory stops at its quota, and the other team goes on', async () => {
@@ -116,10 +117,16 @@ it('the log names who has exported, changed the members or asked for a recovery'
   const ops = { user: 'ops', from: '127.0.0.1' };
   await kv('ops', 'export', backup, '--consistent');
   await expectLogged('asked for an export', ops);
+  // This user may not read all keys, so the export is made by a scan.
+  expect(await kv('reports', 'export', `${backup}.reports`)).toContain('may not read all keys');
+  await expectLogged('asked for an export', { user: 'reports' });
   const operator = stage.client(cluster.endpoints, credentialsOf('ops'));
   await operator.changeMembers({ rebalance: true, dryRun: true });
   await expect(operator.changeMembers({ remove: ['node9'] })).rejects.toThrow('node9');
-  await expectLogged('asked for a change of members', { ...ops, change: { remove: ['node9'] } });
+  await expectLogged('asked for a change of members', {
+    ...ops,
+    change: expect.objectContaining({ remove: ['node9'] }),
+  });
   await operator.changeMembers({ recover: true }).catch(() => undefined);
   await expectLogged('asked for a recovery', ops);
 });
@@ -136,4 +143,18 @@ it('after a mistaken kv delete --prefix the log names the user, and no key', asy
   expect(await shop.has(orders[0]!)).toBe(false);
   await expectLogged('500 deletes within a minute', { user: 'shop', from: '127.0.0.1' });
   expect(await logs()).not.toMatch(/shop:|reports:row/);
+});
+
+it("the team brings its keys back from the backup, and nobody's newer value is set back", async () => {
+  const newRow = 'n'.repeat(row.length);
+  await Promise.all([
+    shop.put(orders[0]!, 'refunded'),
+    shop.increment('shop:visits'),
+    reports.put('reports:row:0', newRow),
+  ]);
+  expect(await kv('shop', 'import', backup, '--prefix', 'shop:', '--if-absent')).toMatch(
+    /^imported 1999, failed 0, /,
+  );
+  expect(await shop.getMany(orders)).toEqual(orders.map((_, index) => (index === 0 ? 'refunded' : 'paid')));
+  expect([await shop.get('shop:visits'), await reports.get('reports:row:0')]).toEqual(['2', newRow]);
 });

@@ -13,6 +13,8 @@ import { fromEntry } from './kv-service.js';
 export function createExportService(parts: NodeParts, audit: AuditLog): Pick<KvService, 'export'> {
   return {
     export: async function* ({ prefix, consistency: level }, { principal = localPrincipal, signal }) {
+      // The line comes first, because `kv export` goes on as a scan if this call is refused.
+      audit.record(principal, { hasPrefix: prefix.length > 0 }, 'a client has asked for an export');
       // Every export pauses all writers, so it needs the right on the empty prefix, whatever its own prefix is (rule 63).
       const checkRight = (): void => authorize(principal.identity(), 'export', noBytes);
       checkRight();
@@ -25,7 +27,6 @@ export function createExportService(parts: NodeParts, audit: AuditLog): Pick<KvS
       parts.coordinator.check.scan({ prefix, consistency });
       const refusal = streamRefusal(parts);
       if (refusal !== undefined) throw refusal;
-      audit.record(principal, { hasPrefix: prefix.length > 0 }, 'a client has asked for an export');
       yield { entries: [], momentMs: 0, isLast: false };
       for await (const page of parts.runExport({ prefix, consistency }, signal)) {
         // An export may take hours, and the right may be taken away meanwhile.
