@@ -63,3 +63,18 @@ it('the gateway listens on KV_REDIS_HOST, and not on the KV_HOST of a node', asy
   await portOf(stage, started, /ready: port (\d+)/);
   expect(started.output().stdout).toContain('of 127.0.0.2');
 });
+
+it('the gateway reads a key from a pipe only once', async () => {
+  const { directory, path } = await trialSecurity(stage);
+  const flags =
+    '--port 0 --endpoints 127.0.0.1:1 --listen-tls-cert gateway.crt --listen-tls-key <(cat gateway.key)';
+  const started = startCommand('bash', ['-c', `exec "$0" "$1" ${flags}`, process.execPath, redisMain], {
+    cwd: directory,
+  });
+  const port = await portOf(stage, started, /ready: port (\d+)/);
+  const socket = connect({ host: '127.0.0.1', port, ca: await readFile(path('ca.crt')) });
+  await once(socket, 'secureConnect');
+  socket.destroy();
+  started.child.kill();
+  expect(await started.outcome).toMatchObject({ exitCode: 0, stderr: '' });
+});

@@ -1,3 +1,5 @@
+import { statSync } from 'node:fs';
+
 import { KvError } from '@kv/client';
 import { Command } from 'commander';
 
@@ -24,7 +26,7 @@ type Flags = ClusterFlags &
 /**
  * Parses the gateway's command line.
  *
- * @throws CommanderError after printing help or a usage error; KvError `invalid-argument` for an unreadable token file or incomplete TLS flags
+ * @throws CommanderError after printing help or a usage error; KvError `invalid-argument` for an unreadable file or incomplete TLS flags
  */
 export function optionsOf(words: readonly string[], env: NodeJS.ProcessEnv): GatewayOptions {
   const flags = withClusterFlags(programOf(env), 'for clients that send no AUTH')
@@ -90,9 +92,14 @@ function listenTlsOf({ listenTlsCert, listenTlsKey, listenTlsCa }: Flags): (() =
       'TLS towards Redis clients needs both --listen-tls-cert and --listen-tls-key',
     );
   }
-  return () => ({
-    cert: readText(listenTlsCert, '--listen-tls-cert'),
-    key: readText(listenTlsKey, '--listen-tls-key'),
-    ca: listenTlsCa === undefined ? undefined : readText(listenTlsCa, '--listen-tls-ca'),
-  });
+  const cert = readerOf(listenTlsCert, '--listen-tls-cert');
+  const key = readerOf(listenTlsKey, '--listen-tls-key');
+  const ca = listenTlsCa === undefined ? undefined : readerOf(listenTlsCa, '--listen-tls-ca');
+  return () => ({ cert: cert(), key: key(), ca: ca?.() });
+}
+
+/** Returns a function that reads a file anew at each call. A pipe, as from `<(command)` of a shell, is read only once. */
+function readerOf(path: string, flag: string): () => string {
+  const text = readText(path, flag);
+  return statSync(path, { throwIfNoEntry: false })?.isFile() ? () => readText(path, flag) : () => text;
 }
