@@ -48,6 +48,9 @@ type Symptom = Partial<NodeStatus & NodeVitals & NonNullable<NodeVitals['securit
 /** Returns a cluster in which node2 has the symptom. node1 is healthy, and runs a release that reports no vitals. */
 function clusterWith(symptom: Symptom): FakeStore {
   const store = new FakeStore();
+  // The zone of a single member would be a finding of its own.
+  const members = store.description.members.map((member) => ({ ...member, zone: '' }));
+  store.description = { ...store.description, members };
   store.statuses = { 'a:1': { ...status, id: 'node1' }, 'b:1': { ...status, id: 'node2', ...symptom } };
   store.allVitals = { 'b:1': { ...vitals, ...symptom, security: { ...security, ...symptom } } };
   return store;

@@ -31,6 +31,7 @@ export const momentText = '2027-01-15T08:00:00.000Z';
 
 /** A fake of the client that keeps its entries in a Map, with the keys as latin1 strings. */
 export class FakeStore {
+  description = description;
   readonly entries = new Map<string, Stored>();
   /** The errors with which the next puts of each key fail, in order. */
   readonly putFailures = new Map<string, KvError[]>();
@@ -88,7 +89,7 @@ export class FakeStore {
         const status = this.statuses[endpoint] ?? new KvError('unavailable', `${endpoint}: no connection`);
         return status instanceof KvError ? Promise.reject(status) : Promise.resolve(status);
       },
-      describe: () => Promise.resolve(description),
+      describe: () => Promise.resolve(this.description),
       close: () => {
         this.closed += 1;
         return Promise.resolve();
