@@ -1,4 +1,6 @@
 /** The options `--prefix` and `--base64`, which select the same keys in an export and in an import. */
+import { startsWith } from '@kv/access';
+
 import { bytesOfArgument } from '../bytes.js';
 import { UsageError } from '../errors.js';
 
@@ -17,5 +19,5 @@ export function prefixOf({ prefix, base64 = false }: PrefixOptions): Uint8Array 
 
 /** Without a prefix, no key is excluded. */
 export function isExcluded(key: Uint8Array, prefix: Uint8Array | undefined): boolean {
-  return prefix !== undefined && prefix.some((byte, index) => key[index] !== byte);
+  return prefix !== undefined && !startsWith(key, prefix);
 }
