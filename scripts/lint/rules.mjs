@@ -1,5 +1,5 @@
 /**
- * What is nondeterministic comes in through a port (docs/ARCHITECTURE.md): inside packages only `*.adapter.ts` and tests
+ * What is nondeterministic comes in through a port (docs/internals/ARCHITECTURE.md): inside packages only `*.adapter.ts` and tests
  * may touch the real thing. Each message names the port to take instead.
  */
 const clock = 'Take the time from the injected Clock port.';

@@ -19,7 +19,7 @@ it.each(['cli', 'node', 'redis'])('the command of apps/%s prints it', (app) => {
 });
 
 it('the tarballs and images in the documents and the deploy files are named after it', () => {
-  const files = ['docs', 'deploy'].flatMap((folder) =>
+  const files = ['docs', 'docs/internals', 'deploy'].flatMap((folder) =>
     readdirSync(join(root, folder), { withFileTypes: true })
       .filter((entry) => entry.isFile())
       .map(({ name }) => join(root, folder, name)),

@@ -79,7 +79,7 @@ function headIn(answer: ReadAnswer): RecordHead | undefined {
   return answer.kind === 'head' ? answer.head : undefined;
 }
 
-/** A head holds the length of its record's value at this place, as docs/STORAGE-FORMAT.md shows. */
+/** A head holds the length of its record's value at this place, as docs/internals/STORAGE-FORMAT.md shows. */
 function valueBytesOf({ bytes }: RecordHead): number {
   return new DataView(bytes.buffer, bytes.byteOffset).getUint32(24, true);
 }

@@ -11,7 +11,7 @@ export interface DeliberateBug {
   readonly name: string;
   /** A sentence that says what goes wrong. */
   readonly breaks: string;
-  /** The rule of docs/PROTOCOL.md that the bug breaks. */
+  /** The rule of docs/internals/PROTOCOL.md that the bug breaks. */
   readonly rule: string;
   /** The checker that must object. Another checker's objection, or a timeout, is not enough. */
   readonly checker: RunCheckerName;

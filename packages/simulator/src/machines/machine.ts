@@ -150,7 +150,7 @@ export class Machine {
 
   /**
    * After this time, the peers have stored on disk how long this node's log was. A younger backup may be
-   * indistinguishable from the disk itself, so nothing is promised about restoring it (docs/PROTOCOL.md,
+   * indistinguishable from the disk itself, so nothing is promised about restoring it (docs/internals/PROTOCOL.md,
    * Admission).
    */
   get rememberedAfterMs(): number {

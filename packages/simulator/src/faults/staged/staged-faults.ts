@@ -35,7 +35,7 @@ type StagedFault = Extract<FaultKind, `staged-${string}`>;
 /** Plays a staged fault. Returns undefined if the machines or the moment do not allow it. */
 type Play = (stage: Stage) => Undo | undefined | Promise<Undo | undefined>;
 
-/** The comment on each play names the rule of docs/PROTOCOL.md that it tests. */
+/** The comment on each play names the rule of docs/internals/PROTOCOL.md that it tests. */
 export const stagedFaults: Record<StagedFault, Inflict> = {
   /** Rule 8: writes reach one replica only, and can be read but not written back for a while. */
   'staged-full-majority': staged((stage) => {
