@@ -60,7 +60,7 @@ groups:
       - alert: KvRequestsFailing
         expr: |
           sum by (job) (
-            rate(kv_call_errors_total{service="kv", code=~"unavailable|timeout|corrupt|internal", call!~"replicaRead|replicaWrite|ticket"}[2m])
+            rate(kv_call_errors_total{service="kv", code=~"unavailable|timeout|corrupt|internal", call!~"replicaRead|replicaWrite|replicaTicket|ticket"}[2m])
               unless on (job, instance) (
                 (max_over_time(kv_sick[2m]) == 1 or min_over_time(kv_serving[2m]) == 0)
                   unless on (job) avg by (job) (kv_sick == 1 or 1 - kv_serving or kv_sick) >= 0.5

@@ -92,6 +92,8 @@ export interface FakeNode {
   shows: (request: ReplicaReadRequest) => Partial<ReplicaReadResponse>;
   /** Overrides the node's answer to a replica write. */
   stores: (request: ReplicaWriteRequest) => Partial<ReplicaWriteResponse>;
+  /** Overrides fields of the node's answer to a request for a ticket. */
+  reserves: (request: TicketRequest) => Partial<TicketResponse>;
   readonly faults: Record<Method, Fault[]>;
 }
 
@@ -175,6 +177,7 @@ export function createFakeCluster(seed = 1): FakeCluster {
       skewMs: 0,
       shows,
       stores,
+      reserves: ({ replicaOnly }) => (replicaOnly ? { replica: { member, incarnations: [] } } : {}),
       faults: noFaults(),
     };
     nodes.set(endpoint, made);
@@ -333,6 +336,7 @@ export function createFakeCluster(seed = 1): FakeCluster {
           ticket: { timestamp, node: 65_536 },
           contended: cluster.isContended,
           serverTime: serverTime(endpoint),
+          ...node(endpoint).reserves(request),
         });
       },
       replicaRead: (request: ReplicaReadRequest) => {

@@ -373,7 +373,7 @@ describe('a client leaves a write to a node', () => {
     expect(lastPut(world).reserve).toBe(false);
   });
 
-  it.each(['one', 'all', 'linearizable'] as const)('at %s', async (consistency) => {
+  it.each(['one', 'all'] as const)('at %s', async (consistency) => {
     const world = await reserving();
     await world.cluster.settle(world.client.put('k', 'v', { consistency }));
     expect(methodsOf(world)).not.toContain('replicaWrite');

@@ -19,6 +19,7 @@ export type {
   RangeResult,
   ReplicaReadRequest,
   ReplicaReadResult,
+  ReplicaReservationResult,
   ReplicaWriteRequest,
   ReplicaWriteResult,
   ReservationRequest,

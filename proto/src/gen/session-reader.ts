@@ -41,6 +41,7 @@ export interface OperationFields {
   readonly stampNotAfter: number;
   readonly ticket: Readonly<Version> | undefined;
   readonly reserve: boolean;
+  readonly replicaOnly: boolean;
   readonly tombstone: boolean;
   readonly leads: boolean;
   readonly twin: number;
@@ -96,6 +97,7 @@ class OperationReader implements OperationFields {
   stampNotAfter: number = 0;
   ticket: Readonly<Version> | undefined = undefined;
   reserve: boolean = false;
+  replicaOnly: boolean = false;
   tombstone: boolean = false;
   leads: boolean = false;
   twin: number = 0;
@@ -183,6 +185,7 @@ class OperationReader implements OperationFields {
     this.stampNotAfter = 0;
     this.ticket = undefined;
     this.reserve = false;
+    this.replicaOnly = false;
     this.tombstone = false;
     this.leads = false;
     this.twin = 0;
@@ -313,6 +316,9 @@ class OperationReader implements OperationFields {
           break;
         case 25:
           this.stampNotAfter = wire.fixed64();
+          break;
+        case 32:
+          this.replicaOnly = wire.bool();
           break;
         default:
           wire.skip(tag);

@@ -38,6 +38,8 @@ const shares: Readonly<Record<string, Share>> = {
   replicaWrite: oneOfTwo,
   // The operation is counted with the write that follows the ticket. No write follows a ticket that failed.
   ticket: { succeeded: 0, failed: 1 },
+  // If one of two tickets fails, the client asks a coordinator for one.
+  replicaTicket: { succeeded: 0, failed: 0 },
   // A fence only asks what became of a write.
   fence: { succeeded: 0, failed: 0 },
 };

@@ -11,13 +11,16 @@ import {
   type PutResponse,
   type ReplicaReadResponse,
   type ReplicaWriteResponse,
+  type TicketResponse,
 } from '@kv/proto';
 import type {
   GetResult,
   Incarnation,
   PreviousValue,
   ReplicaReadResult,
+  ReplicaReservationResult,
   ReplicaWriteResult,
+  ReservationResult,
   UpdateResult,
   WriteResult,
 } from '@kv/replication';
@@ -65,6 +68,18 @@ export function fromWriteResult(
     previousValue: previous.kind === 'value' ? forEncoding(previous.value) : noBytes,
     serverTime,
     reserved,
+  };
+}
+
+export function fromReservationResult(
+  result: ReservationResult & Partial<ReplicaReservationResult>,
+): TicketResponse {
+  const { version, serverTime, isContended, replica } = result;
+  return {
+    ticket: version,
+    serverTime,
+    contended: isContended,
+    replica: replica && { member: replica.member, incarnations: fromIncarnations(replica.incarnations) },
   };
 }
 

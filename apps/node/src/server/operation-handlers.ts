@@ -35,6 +35,7 @@ import {
   fromIncrementResult,
   fromReplicaReadResult,
   fromReplicaWriteResult,
+  fromReservationResult,
   fromWriteResult,
 } from './kv-messages.js';
 import type { OperationHandler, OperationKind, Submitted } from './session-operation.js';
@@ -64,11 +65,9 @@ const handlers: { readonly [Name in SessionOperationName]: OperationHandler<Resu
     }),
   },
   ticket: {
-    submit: (operation, submit) => submit.reserve(operation, operation, operation),
-    result: ({ version, serverTime, isContended }: ReservationResult, { id }) => ({
-      id,
-      ticket: { ticket: version, serverTime, contended: isContended },
-    }),
+    submit: (operation, submit) =>
+      (operation.isReplicaOnly ? submit.replicaReserve : submit.reserve)(operation, operation, operation),
+    result: (result: ReservationResult, { id }) => ({ id, ticket: fromReservationResult(result) }),
   },
   putIf: updateHandler({
     updateOf: (fields) => {

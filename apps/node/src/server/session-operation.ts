@@ -38,6 +38,8 @@ export interface SessionOperation extends RunningOperation, MeteredCall {
   readonly name: SessionOperationName | undefined;
   /** The error of a failed read has no outcome. */
   readonly isRead: boolean;
+  /** Whether it asks for one of two tickets, which is counted apart from those of a quorum. */
+  readonly isReplicaOnly?: boolean;
   /** @throws KvError if the operation is refused, in which case nothing has begun */
   begin(): void;
 }
@@ -135,6 +137,7 @@ export class Submitted
   readonly upperBound: number;
   readonly reserved: Version | undefined;
   readonly leads: boolean;
+  readonly isReplicaOnly: boolean;
   readonly secondReplica: number;
   readonly update: Update | undefined;
   commit: CommitRequest | undefined = undefined;
@@ -174,6 +177,7 @@ export class Submitted
     this.upperBound = fields.stampNotAfter;
     this.reserved = toVersion(fields.ticket, this.name === 'replicaWrite' ? 'version' : 'ticket');
     this.leads = fields.leads;
+    this.isReplicaOnly = fields.replicaOnly;
     this.secondReplica = fields.twin;
     this.update = kind.updateOf?.(fields);
     this.#reserves = fields.reserve;

@@ -4,13 +4,7 @@
  * `resultsHeldMs` at most.
  */
 import { type ErrorCode, KvError } from '@kv/errors';
-import {
-  KVDefinition,
-  kvErrorToMessage,
-  readSessionRequest,
-  type SessionOperationName,
-  sessionOperationNames,
-} from '@kv/proto';
+import { KVDefinition, kvErrorToMessage, readSessionRequest, sessionOperationNames } from '@kv/proto';
 import type { Coordinator, Submissions } from '@kv/replication';
 import { UnderWay } from '@kv/streams';
 
@@ -45,18 +39,20 @@ export interface SessionServicePorts {
   readonly logger: Logger;
 }
 
+const callNames = [...sessionOperationNames, 'replicaTicket'];
+
 export function createSessionService(
   { requestTimeoutMs }: { readonly requestTimeoutMs: number },
   ports: SessionServicePorts,
 ): (session: SessionPorts) => Session {
   const answers = new AnswerBudget(ports);
-  const totals = new Map(sessionOperationNames.map((name) => [name, ports.meter?.totalsOf('kv', name)]));
+  const totals = new Map(callNames.map((name) => [name, ports.meter?.totalsOf('kv', name)]));
   return (session) => new CoordinatedSession({ requestTimeoutMs }, { ...ports, ...session, answers, totals });
 }
 
 interface CoordinatedSessionPorts extends SessionServicePorts, SessionPorts {
   readonly answers: AnswerBudget;
-  readonly totals: ReadonlyMap<SessionOperationName | undefined, CallTotals | undefined>;
+  readonly totals: ReadonlyMap<string | undefined, CallTotals | undefined>;
 }
 
 export const sessionPath = pathOf(KVDefinition, KVDefinition.methods.session);
@@ -146,7 +142,9 @@ class CoordinatedSession implements Session, OperationHost {
   end(operation: SessionOperation, code?: ErrorCode): ResultMessages | undefined {
     // The operation is gone if the session was closed meanwhile.
     if (!this.#underWay.delete(operation.id)) return undefined;
-    const totals = this.#ports.totals.get(operation.name);
+    const totals = this.#ports.totals.get(
+      operation.isReplicaOnly === true ? 'replicaTicket' : operation.name,
+    );
     // A cancelled operation has not failed, and would make a healthy node show errors.
     const wasCancelled = this.#cancelled.size > 0 && this.#cancelled.delete(operation.id);
     if (totals !== undefined && !wasCancelled) this.#ports.meter?.record(totals, operation, code);

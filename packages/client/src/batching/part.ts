@@ -13,7 +13,9 @@ export interface Divided {
 }
 
 /** The request of a part. Exactly one field is set. */
-export type PartMessage = Partial<Pick<Operation, 'get' | 'replicaRead' | 'replicaWrite' | 'fence'>>;
+export type PartMessage = Partial<
+  Pick<Operation, 'get' | 'ticket' | 'replicaRead' | 'replicaWrite' | 'fence'>
+>;
 
 /** One of several requests of an operation, each of which goes to a different node. */
 export class Part extends QueuedRequest {
@@ -25,9 +27,14 @@ export class Part extends QueuedRequest {
   readonly contact: Contact;
   readonly #operation: Divided;
 
-  constructor(operation: Divided, { get, replicaRead, replicaWrite, fence }: PartMessage, contact: Contact) {
+  constructor(
+    operation: Divided,
+    { get, ticket, replicaRead, replicaWrite, fence }: PartMessage,
+    contact: Contact,
+  ) {
     super(operation.bytes);
     this.get = get;
+    this.ticket = ticket;
     this.replicaRead = replicaRead;
     this.replicaWrite = replicaWrite;
     this.fence = fence;

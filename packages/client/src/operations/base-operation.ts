@@ -22,7 +22,7 @@ import { firstReadGain, operationOverheadBytes, twoOwnersTimeoutMs } from '../li
 import type { Attempts } from '../retries/attempts.js';
 import { outcomeOf } from '../retries/failure.js';
 import type { Routed } from '../routing/router.js';
-import { Pair, type PairOwner, type Question } from '../routing/two-owners.js';
+import { Pair, type PairOwner, type PairVerdict, type Question } from '../routing/two-owners.js';
 
 /** Receives the result of an operation. `place` identifies the operation if one waiter has many. */
 export interface Waiter<T> {
@@ -217,9 +217,9 @@ export abstract class Operation<T = unknown, R = unknown>
     const { isUnderLoad } = this;
     const graceMs = this.attempts!.overload.graceMs(this, nowMs);
     this.timeoutMs = Math.ceil((isUnderLoad ? this.endsAtMs : this.dueAtMs) + graceMs - nowMs);
-    if (this.isForTwo && !this.#isCoordinated && !isUnderLoad && this.#askTwo(nowMs)) return false;
     let waitMs: number;
     try {
+      if (this.isForTwo && !this.#isCoordinated && !isUnderLoad && this.#askTwo(nowMs)) return false;
       waitMs = this.prepare(nowMs);
     } catch (error) {
       this.lost(toKvError(error), nowMs);
@@ -270,10 +270,12 @@ export abstract class Operation<T = unknown, R = unknown>
     if (response !== undefined) this.complete(response, nowMs);
   }
 
-  /** `response` is undefined if the two owners disagree, or if one of them failed. */
-  answeredByTwo(response: R | undefined, nowMs: number): void {
-    if (response === undefined) this.#coordinate({ isTimedOut: false }, nowMs);
-    else this.complete(response, nowMs);
+  answeredByTwo(verdict: PairVerdict<R>, nowMs: number): void {
+    if (verdict === undefined) this.#coordinate({ isTimedOut: false }, nowMs);
+    else if (verdict === 'next-round') {
+      this.#pair = undefined;
+      this.attempts!.send(this, this.contact!, nowMs);
+    } else this.complete(verdict, nowMs);
   }
 
   /** Ends the operation with this response. It rejects if the response cannot be decoded. */

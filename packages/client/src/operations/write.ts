@@ -9,13 +9,15 @@ import {
   type PutRequest,
   type PutResponse,
   type SetRequest,
+  type TicketResponse,
+  type Version,
 } from '@kv/proto';
 
 import { wallClockOf } from '../arguments/lifetime.js';
 import type { Contact } from '../discovery/member.js';
 import type { TimestampBounds } from '../retries/timestamp-bounds.js';
 import type { Router } from '../routing/router.js';
-import { compareWrites, type Question } from '../routing/two-owners.js';
+import { compareTickets, compareWrites, type Question } from '../routing/two-owners.js';
 import type { Bounds } from './base-operation.js';
 import { BoundedWrite } from './bounded-write.js';
 import { answered, versionOf } from './entry.js';
@@ -39,7 +41,7 @@ export interface WriteContext<T> {
  * A put or a delete. At `linearizable` it has two rounds (protocol rule 10). First a node asks a quorum about the key and
  * reserves a version (a `ticket` on the wire), which writes nothing. Then the write is stored with that version, through any node
  * and with any number of retries. It never gets a second version, because the first may still take effect and that would make two
- * writes.
+ * writes. Under light load both rounds go to two owners directly (rule 69).
  *
  * On a key that is being updated the reserved version would probably expire. The write is then sent as the update `set` (rule
  * 30).
@@ -77,23 +79,51 @@ export class Write<T> extends BoundedWrite<T, WriteResponse> {
   }
 
   protected override get isForTwo(): boolean {
-    return this.#request.consistency === ConsistencyLevel.QUORUM && !this.mayHaveEffect;
+    const { consistency } = this.#request;
+    if (this.mayHaveEffect || this.set !== undefined) return false;
+    return consistency === ConsistencyLevel.QUORUM || consistency === ConsistencyLevel.LINEARIZABLE;
   }
 
-  /**
-   * Two owners store the write with a reserved version. If there is none, a node coordinates, and reserves one for the next
-   * write.
-   */
   protected override questionForTwo(second: Contact, nowMs: number): Question<WriteResponse> | undefined {
-    const { timestamps, router } = this.#context.ports;
+    if (this.kind === 'ticket') return this.#ticketsOfTwo(nowMs);
+    const request = this.#request;
+    if (request.ticket === undefined) return this.#withReservedVersion(second, nowMs);
+    // Every attempt must store the same bytes, so the time to live stays as it was when the ticket was asked for.
+    const ttlMs = 'ttlMs' in request && request.ttlMs !== 0 ? request.ttlMs : undefined;
+    if (ttlMs !== undefined && !this.#context.ports.router.takesExpiringWrites) return undefined;
+    return this.#writeToTwo(request.ticket, ttlMs, second);
+  }
+
+  #ticketsOfTwo(nowMs: number): Question<WriteResponse> | undefined {
+    if (this.prepare(nowMs) > 0) return undefined;
+    const { key, stampAbove, stampNotAfter } = this.ticket!;
+    const message = { ticket: { key, stampAbove, stampNotAfter, replicaOnly: true } };
+    return {
+      messages: [message, message],
+      compare: (one, other, atMs) => {
+        const response = compareTickets(one, other);
+        if (response === undefined) return undefined;
+        this.#takeTicket(response, atMs);
+        return 'next-round';
+      },
+    };
+  }
+
+  /** A write at QUORUM needs a version that was reserved in advance. If there is none, a node coordinates, and reserves one for the next write. */
+  #withReservedVersion(second: Contact, nowMs: number): Question<WriteResponse> | undefined {
     const expiresAtMs = this.#expiryForTwo(nowMs);
     if (expiresAtMs === undefined) return undefined;
-    const version = timestamps.takeReserved(this.key, nowMs);
+    const version = this.timestamps.takeReserved(this.key, nowMs);
     this.#request.reserve = true;
     if (version === undefined) return undefined;
     // Owners count the time to live from the version, which was reserved before this put began.
     const ttlMs =
       expiresAtMs === 0 ? undefined : Math.max(1, expiresAtMs - physicalMs(version.timestamp as Timestamp));
+    return this.#writeToTwo(version, ttlMs, second);
+  }
+
+  #writeToTwo(version: Version, ttlMs: number | undefined, second: Contact): Question<WriteResponse> {
+    const { timestamps, router } = this.#context.ports;
     this.upper = version.timestamp;
     const value = 'value' in this.#request ? this.#request.value : undefined;
     // The first owner forwards the write to all other owners except the second.
@@ -108,7 +138,7 @@ export class Write<T> extends BoundedWrite<T, WriteResponse> {
     const other = new ReplicaWriteMessage(this.#request, value, version, false, 0, ttlMs);
     return {
       messages: [{ replicaWrite: first }, { replicaWrite: other }],
-      compare: (one, two) => {
+      compare: (one, two, nowMs) => {
         timestamps.reserve(one.replicaWrite?.reserved, nowMs);
         return compareWrites(version, one, two);
       },
@@ -146,14 +176,7 @@ export class Write<T> extends BoundedWrite<T, WriteResponse> {
   protected take(result: OperationResult, nowMs: number): WriteResponse | undefined {
     const { timestamps } = this.#context.ports;
     if (this.kind === 'ticket') {
-      const { ticket, serverTime, contended } = answered(result.ticket);
-      timestamps.observe(serverTime, nowMs, this.sentAtMs);
-      if (contended === true) this.set = new SetMessage(this.#request);
-      else {
-        this.#request.ticket = versionOf(ticket);
-        this.upper = this.#request.ticket.timestamp;
-      }
-      this.ticket = undefined;
+      this.#takeTicket(answered(result.ticket), nowMs);
       this.attempts!.send(this, this.contact!, nowMs);
       return undefined;
     }
@@ -161,6 +184,16 @@ export class Write<T> extends BoundedWrite<T, WriteResponse> {
     const response = answered(this.name === 'put' ? result.put : result.delete);
     timestamps.reserve(response.reserved, nowMs);
     return response;
+  }
+
+  #takeTicket({ ticket, serverTime, contended }: TicketResponse, nowMs: number): void {
+    this.timestamps.observe(serverTime, nowMs, this.sentAtMs);
+    if (contended === true) this.set = new SetMessage(this.#request);
+    else {
+      this.#request.ticket = versionOf(ticket);
+      this.upper = this.#request.ticket.timestamp;
+    }
+    this.ticket = undefined;
   }
 
   protected override tracedResult([fence]: readonly FenceResponse[]): Pick<OperationResult, 'set'> {

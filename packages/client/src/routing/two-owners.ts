@@ -1,5 +1,5 @@
 /**
- * Operations without a coordinator (protocol rules 24 and 25; DeCandia et al., "Dynamo", 2007, section 6.4). The same request
+ * Operations without a coordinator (protocol rules 24, 25 and 69; DeCandia et al., "Dynamo", 2007, section 6.4). The same request
  * goes to two owners of the key in parallel. Where a majority is two, two matching answers are a quorum. In every other case a
  * node coordinates, since it can repair, wait and ask other replicas.
  */
@@ -12,6 +12,7 @@ import {
   PreviousState,
   type PutResponse,
   type ReplicaWriteResponse,
+  type TicketResponse,
   type Version as VersionMessage,
 } from '@kv/proto';
 
@@ -67,15 +68,17 @@ export class TwoOwners {
 export interface PairOwner<R> {
   readonly timeoutMs: number;
   readonly bytes: number;
-  /** `response` is undefined if the two owners disagree, or if one of them failed. */
-  answeredByTwo(response: R | undefined, nowMs: number): void;
+  answeredByTwo(verdict: PairVerdict<R>, nowMs: number): void;
 }
+
+/** The operation has its response, or goes on with another round. It is undefined if the two owners disagree, or if one of them failed. */
+export type PairVerdict<R> = R | 'next-round' | undefined;
 
 /** What two owners are asked, and how their answers are compared. */
 export interface Question<R> {
   readonly messages: readonly [PartMessage, PartMessage];
-  /** Combines two results without errors into one response. Returns `undefined` if they disagree. */
-  readonly compare: (first: OperationResult, second: OperationResult) => R | undefined;
+  /** Combines two results without errors. */
+  readonly compare: (first: OperationResult, second: OperationResult, nowMs: number) => PairVerdict<R>;
 }
 
 /** The same request to two owners. */
@@ -130,7 +133,7 @@ export class Pair<R> implements Divided {
     const areOver = (first ?? firstError) !== undefined && (second ?? secondError) !== undefined;
     if (!areOver) return;
     const areAnswered = firstError === undefined && secondError === undefined;
-    this.#owner.answeredByTwo(areAnswered ? this.#compare(first!, second!) : undefined, nowMs);
+    this.#owner.answeredByTwo(areAnswered ? this.#compare(first!, second!, nowMs) : undefined, nowMs);
   }
 
   withdraw(): void {
@@ -156,6 +159,25 @@ export function compareReads(
   if (expiresAtMs !== 0 && !(isTimestamp(latest) && expiresAtMs > physicalMs(latest))) return undefined;
   // `serverTime` is 0, because owners report the latest time that they have heard of, which is no basis for timestamp bounds.
   return { found: identity.length > 0 && !tombstone, value, version, expiresAtMs, serverTime: 0 };
+}
+
+/** Returns a ticket that lies above all that a quorum holds (rule 69), or `undefined` if the two owners are no quorum. */
+export function compareTickets(
+  { ticket: one }: OperationResult,
+  { ticket: other }: OperationResult,
+): TicketResponse | undefined {
+  if (!hasTicket(one) || !hasTicket(other)) return undefined;
+  // A node that names no replica is of an older release, and has asked a quorum itself.
+  if (one.replica === undefined) return one;
+  if (other.replica === undefined) return other;
+  if (!areQuorum(one.replica, other.replica)) return undefined;
+  if (one.contended === true) return one;
+  if (other.contended === true) return other;
+  return compareVersions(one.ticket, other.ticket) > 0 ? one : other;
+}
+
+function hasTicket(response: TicketResponse | undefined): response is TicketResponse & { ticket: Version } {
+  return response?.ticket !== undefined && isTimestamp(response.ticket.timestamp);
 }
 
 /** Returns the response if both owners have stored the write (rule 25), and `undefined` otherwise. */

@@ -1,29 +1,39 @@
 /**
- * One owner's part of the operations that clients send to two owners (rules 24 and 25). Each is an ordinary request to the local
+ * One owner's part of the operations that clients send to two owners (rules 24, 25 and 69). Each is an ordinary request to the local
  * replica, whose answer goes to the client unchanged.
  */
 import { KvError } from '@kv/errors';
 import { physicalMs } from '@kv/hlc';
 import { isExpired } from '@kv/storage';
 
-import { quorumError } from '../errors.js';
+import { quorumError, thrownError, untimedError } from '../errors.js';
+import type { ReadAnswers } from '../messages/answers.js';
 import type { ReplicaChannel } from '../messages/channel.js';
-import { type Incarnation, notSent, perhapsSent, type WriteAnswer } from '../messages/replies.js';
+import {
+  type Incarnation,
+  isShown,
+  notSent,
+  perhapsSent,
+  promiseOf,
+  type WriteAnswer,
+} from '../messages/replies.js';
 import { quorumOf } from '../quorum/consistency-level.js';
 import { type Failure, judgeFailure } from '../quorum/failure.js';
 import { isAbove } from '../quorum/newest-record.js';
 import { previousRecord } from '../quorum/previous-record.js';
 import type { Caller, RunningOperation } from './caller.js';
-import { checkKey, checkReplicaWrite } from './check-request.js';
+import { type CheckedReservation, checkKey, checkReplicaWrite } from './check-request.js';
 import {
   boundedTimeoutMs,
   type Context,
+  issueTimestamp,
   latestTime,
   ownersOf,
   partitionOfKey,
   readTime,
   reserveAhead,
   serverTime,
+  versionOf,
 } from './context.js';
 import { checkCanWrite } from './health.js';
 import { checkQuota } from './quota-check.js';
@@ -32,10 +42,13 @@ import type {
   CallOptions,
   ReplicaReadRequest,
   ReplicaReadResult,
+  ReplicaReservationResult,
   ReplicaWriteRequest,
   ReplicaWriteResult,
 } from './requests.js';
 import type { Waiting } from './soft-timeouts.js';
+import { highestTold } from './updates/ballot.js';
+import { countRefusal, type TimestampResult } from './writes/timestamp-issuer.js';
 import { previousValue, recordOf } from './writes/write.js';
 
 /** Fails at the soft timeout, or at once if it would wait for a disk that is known to be slow. The client can then turn to another owner. */
@@ -72,10 +85,14 @@ class LocalOperation<Result> implements RunningOperation, Waiting {
     this.#caller = undefined;
   }
 
+  reject(error: unknown): void {
+    this.#caller?.reject(error);
+    this.#caller = undefined;
+  }
+
   fail(why: Failure['why'], answer: WriteAnswer = perhapsSent): void {
     const failure = judgeFailure({ why, owners: 1, required: 1, received: 0, answers: [answer] });
-    this.#caller?.reject(quorumError({ ...failure, outcome: this.#outcomeOf(answer) }, undefined));
-    this.#caller = undefined;
+    this.reject(quorumError({ ...failure, outcome: this.#outcomeOf(answer) }, undefined));
   }
 
   onSoftTimeout(): void {
@@ -125,6 +142,47 @@ export function readLocally(
           operation.resolve({ record, identity, member, incarnations, serverTime: latestTime(context) });
         },
       },
+    ),
+  );
+}
+
+/** Issues a version above the local record, promise and purge floor. @throws KvError, not applied */
+export function reserveLocally(
+  context: Context,
+  request: CheckedReservation,
+  options: CallOptions,
+  caller: Caller<ReplicaReservationResult>,
+): RunningOperation {
+  const { key } = request;
+  checkTwoAreQuorum(context, key, 'not-applied');
+  checkCanWrite(context, 'one', key);
+  const operation = new LocalOperation(caller, () => 'not-applied');
+  const onDefect = (error: unknown): void => operation.reject(thrownError(error, 'not-applied'));
+  const onAnswers = (member: number, answers: ReadAnswers, first: number): void => {
+    const answer = answers.answerAt(first);
+    if (!isShown(answer)) {
+      operation.fail('no-quorum', answer as WriteAnswer);
+      return;
+    }
+    const onIssued = (issued: TimestampResult): void => {
+      countRefusal(context.counters, issued);
+      if (issued.kind === 'refused') operation.reject(untimedError(issued.reason, context.hlc));
+      else
+        operation.resolve({
+          version: versionOf(context, issued.timestamp),
+          serverTime: serverTime(context),
+          isContended: promiseOf(answer) === undefined ? undefined : true,
+          replica: { member, incarnations: withEpoch(context, answers.incarnations) },
+        });
+    };
+    const issued = issueTimestamp(context, request, context.decisions.reservesAbove(highestTold(answer)));
+    if ('kind' in issued) onIssued(issued);
+    else issued.then(onIssued, onDefect);
+  };
+  return operation.ask(context, options, (channel, deadlineAtMs) =>
+    channel.read(
+      { keys: [key], at: latestTime(context), wantValues: true, deadlineAtMs, isAlone: true },
+      { onAnswers },
     ),
   );
 }

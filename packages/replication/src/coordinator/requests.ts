@@ -142,6 +142,10 @@ export interface ReservationResult {
   readonly isContended?: true | undefined;
 }
 
+export interface ReplicaReservationResult extends ReservationResult {
+  readonly replica: Pick<ReplicaReadResult, 'member' | 'incarnations'>;
+}
+
 export interface WriteResult {
   readonly version: Version;
   readonly previous: PreviousValue;

@@ -15,7 +15,7 @@ import {
 } from './check-request.js';
 import { type Context, type Feature, reserveAhead, serverTime } from './context.js';
 import { checkCanRead, checkCanWrite } from './health.js';
-import { readLocally, writeLocally } from './local-operations.js';
+import { readLocally, reserveLocally, writeLocally } from './local-operations.js';
 import { checkQuota } from './quota-check.js';
 import { Read } from './reads/read.js';
 import type {
@@ -26,6 +26,7 @@ import type {
   PutRequest,
   ReplicaReadRequest,
   ReplicaReadResult,
+  ReplicaReservationResult,
   ReplicaWriteRequest,
   ReplicaWriteResult,
   ReservationRequest,
@@ -65,6 +66,8 @@ export interface Submissions {
   readonly forwarded: Submit<UpdateRequest, UpdateResult>;
   /** Reads the local replica alone. Rejects as `get` at ONE would if there were no other owner. */
   readonly replicaRead: Submit<ReplicaReadRequest, ReplicaReadResult>;
+  /** Reserves a version above what the local replica alone knows of the key (rule 69). Every failure is `not-applied`. */
+  readonly replicaReserve: Submit<ReservationRequest, ReplicaReservationResult>;
   /** Writes to the local replica alone. Rejects as `put` at ONE would if there were no other owner. */
   readonly replicaWrite: Submit<ReplicaWriteRequest, ReplicaWriteResult>;
   /** Reserves a version for a later `replicaWrite`. Returns undefined if none can be issued without waiting. */
@@ -132,6 +135,9 @@ export function createSubmissions(current: () => Batcher, transactions: Transact
     }),
     replicaRead: checked((request, options, caller) =>
       readLocally(current().context, request, options, caller),
+    ),
+    replicaReserve: checked((request, options, caller) =>
+      reserveLocally(current().context, checkReservation(request), options, caller),
     ),
     replicaWrite: checked((request, options, caller) =>
       writeLocally(current().context, request, options, caller),

@@ -78,6 +78,8 @@ export class EvidenceCollector {
   readonly #world: World;
   readonly #problems: RunViolation[] = [];
   readonly #writes = new Map<string, TracedWrite>();
+  /** A ticket's timestamp is shared by all attempts of its write, so the refusal of one cannot disown it. */
+  readonly #coordinatedTickets = new Set<string>();
   readonly #appended = new Set<string>();
   readonly #denied: DeniedStamp[] = [];
   /** How far the clocks of a majority may have taken the cluster's time ahead of true time. */
@@ -187,6 +189,8 @@ export class EvidenceCollector {
     if (method === 'kv.ReplicaWrite') this.#answeredByOne(request as ReplicaWriteRequest, error);
     if (response !== undefined) this.#updated({ method, request, response });
     if (method !== 'kv.Put' && method !== 'kv.Delete' && method !== 'kv.Set') return;
+    const { key, ticket } = (request ?? {}) as Partial<PutRequest>;
+    if (ticket !== undefined) this.#coordinatedTickets.add(nameOf(latin1(key!), ticket));
     if (response === undefined) this.#failed(request as PutRequest | DeleteRequest | undefined, error);
     else this.#acknowledged(request as PutRequest | DeleteRequest, response as PutResponse);
   };
@@ -206,7 +210,8 @@ export class EvidenceCollector {
    */
   settle(): void {
     for (const { write, key, version } of this.#denied) {
-      if (!this.#appended.has(nameOf(key, version))) write.disown([version]);
+      const name = nameOf(key, version);
+      if (!this.#appended.has(name) && !this.#coordinatedTickets.has(name)) write.disown([version]);
     }
   }
 
@@ -218,7 +223,6 @@ export class EvidenceCollector {
   }
 
   #failed(request: PutRequest | DeleteRequest | undefined, error: unknown): void {
-    // A ticket's timestamp is shared with other attempts, so it cannot be disowned.
     if (request === undefined || request.ticket !== undefined) return;
     if (!isKvError(error) || error.outcome !== 'not-applied') return;
     const { key, operationId, stampAbove, stampNotAfter } = request;

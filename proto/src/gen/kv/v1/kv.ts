@@ -129,6 +129,11 @@ export interface TicketRequest {
   stampAbove: number;
   /** No ticket after this timestamp; 0 = no bound. */
   stampNotAfter: number;
+  /**
+   * The node looks only at its own replica. Where a majority is two, a client may ask two owners in this way, and use the higher of
+   * their tickets if the answers name different members and the same incarnations. One such answer alone guarantees nothing.
+   */
+  replicaOnly?: boolean | undefined;
 }
 
 export interface TicketResponse {
@@ -136,7 +141,17 @@ export interface TicketResponse {
   ticket: Version | undefined;
   serverTime: number;
   /** The key was updated within the last second, so the ticket would probably expire. A SetRequest does better. */
-  contended?: boolean | undefined;
+  contended?:
+    | boolean
+    | undefined;
+  /** Set if the node has looked only at its own replica. An older node ignores replica_only, and has asked a quorum. */
+  replica?: AnsweringReplica | undefined;
+}
+
+/** The fields are as in ReplicaReadResponse. */
+export interface AnsweringReplica {
+  member: number;
+  incarnations: MemberIncarnation[];
 }
 
 /** What an update found under its key. */
@@ -361,7 +376,8 @@ export interface ReplicaReadResponse {
  * Stores a write in one owner's local replica, for clients that coordinate a write at QUORUM themselves. A node has reserved the
  * version for this client, which uses it for one write only. Where a majority is two, the client sends the write to two owners at
  * once, and it is done if both have stored it. That takes one round trip, where a coordinating node takes two. After any other
- * answers the client starts over with Put or Delete, above this version. A single answer guarantees no more than a write at ONE.
+ * answers the client starts over with Put or Delete, above this version. A write at LINEARIZABLE brings its ticket as the version, and
+ * keeps it when it starts over. A single answer guarantees no more than a write at ONE.
  */
 export interface ReplicaWriteRequest {
   key: Buffer;
@@ -1312,6 +1328,7 @@ class TicketRequestFields implements TicketRequest {
   key: TicketRequest["key"] = noBytes;
   stampAbove: TicketRequest["stampAbove"] = 0;
   stampNotAfter: TicketRequest["stampNotAfter"] = 0;
+  replicaOnly: TicketRequest["replicaOnly"] = undefined;
 }
 
 function createBaseTicketRequest(): TicketRequest {
@@ -1328,6 +1345,9 @@ export const TicketRequest = {
     }
     if (message.stampNotAfter !== 0) {
       writer.uint32(25).fixed64(message.stampNotAfter);
+    }
+    if (message.replicaOnly !== undefined) {
+      writer.uint32(32).bool(message.replicaOnly);
     }
     return writer;
   },
@@ -1360,6 +1380,13 @@ export const TicketRequest = {
 
           message.stampNotAfter = longToNumber(reader.fixed64() as Long);
           continue;
+        case 4:
+          if (tag !== 32) {
+            break;
+          }
+
+          message.replicaOnly = reader.bool();
+          continue;
       }
       if ((tag & 7) === 4 || tag === 0) {
         break;
@@ -1377,6 +1404,7 @@ export const TicketRequest = {
     message.key = object.key ?? noBytes;
     message.stampAbove = object.stampAbove ?? 0;
     message.stampNotAfter = object.stampNotAfter ?? 0;
+    message.replicaOnly = object.replicaOnly ?? undefined;
     return message;
   },
 };
@@ -1385,6 +1413,7 @@ class TicketResponseFields implements TicketResponse {
   ticket: TicketResponse["ticket"] = undefined;
   serverTime: TicketResponse["serverTime"] = 0;
   contended: TicketResponse["contended"] = undefined;
+  replica: TicketResponse["replica"] = undefined;
 }
 
 function createBaseTicketResponse(): TicketResponse {
@@ -1401,6 +1430,9 @@ export const TicketResponse = {
     }
     if (message.contended !== undefined) {
       writer.uint32(24).bool(message.contended);
+    }
+    if (message.replica !== undefined) {
+      AnsweringReplica.encode(message.replica, writer.uint32(34).fork()).ldelim();
     }
     return writer;
   },
@@ -1433,6 +1465,13 @@ export const TicketResponse = {
 
           message.contended = reader.bool();
           continue;
+        case 4:
+          if (tag !== 34) {
+            break;
+          }
+
+          message.replica = AnsweringReplica.decode(reader, reader.uint32());
+          continue;
       }
       if ((tag & 7) === 4 || tag === 0) {
         break;
@@ -1452,6 +1491,70 @@ export const TicketResponse = {
       : undefined;
     message.serverTime = object.serverTime ?? 0;
     message.contended = object.contended ?? undefined;
+    message.replica = (object.replica !== undefined && object.replica !== null)
+      ? AnsweringReplica.fromPartial(object.replica)
+      : undefined;
+    return message;
+  },
+};
+
+class AnsweringReplicaFields implements AnsweringReplica {
+  member: AnsweringReplica["member"] = 0;
+  incarnations: AnsweringReplica["incarnations"] = [];
+}
+
+function createBaseAnsweringReplica(): AnsweringReplica {
+  return new AnsweringReplicaFields();
+}
+
+export const AnsweringReplica = {
+  encode(message: AnsweringReplica, writer: _m0.Writer = _m0.Writer.create()): _m0.Writer {
+    if (message.member !== 0) {
+      writer.uint32(8).uint32(message.member);
+    }
+    for (const v of message.incarnations) {
+      MemberIncarnation.encode(v!, writer.uint32(18).fork()).ldelim();
+    }
+    return writer;
+  },
+
+  decode(input: _m0.Reader | Uint8Array, length?: number): AnsweringReplica {
+    const reader = input instanceof _m0.Reader ? input : _m0.Reader.create(input);
+    let end = length === undefined ? reader.len : reader.pos + length;
+    const message = createBaseAnsweringReplica();
+    while (reader.pos < end) {
+      const tag = reader.uint32();
+      switch (tag >>> 3) {
+        case 1:
+          if (tag !== 8) {
+            break;
+          }
+
+          message.member = reader.uint32();
+          continue;
+        case 2:
+          if (tag !== 18) {
+            break;
+          }
+
+          message.incarnations.push(MemberIncarnation.decode(reader, reader.uint32()));
+          continue;
+      }
+      if ((tag & 7) === 4 || tag === 0) {
+        break;
+      }
+      reader.skipType(tag & 7);
+    }
+    return message;
+  },
+
+  create(base?: DeepPartial<AnsweringReplica>): AnsweringReplica {
+    return AnsweringReplica.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<AnsweringReplica>): AnsweringReplica {
+    const message = createBaseAnsweringReplica();
+    message.member = object.member ?? 0;
+    message.incarnations = object.incarnations?.map((e) => MemberIncarnation.fromPartial(e)) || [];
     return message;
   },
 };

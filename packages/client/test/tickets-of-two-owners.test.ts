@@ -1,0 +1,149 @@
+import { describe, expect, it } from '@jest/globals';
+import { KvError } from '@kv/errors';
+
+import { twoOwnersOperationsMax } from '../src/limits.js';
+import { leavingAllToNodes, members, methodsOf, ringOf, routed, type World } from './routed-client.js';
+
+const linearizable = { consistency: 'linearizable' } as const;
+const byTwo = ['ticket', 'ticket', 'replicaWrite', 'replicaWrite'];
+const byCoordinator = ['ticket', 'ticket', 'ticket', 'put'];
+
+/** Sets the answers to the next two requests for tickets. `above` is added to the cluster's time. */
+function reserve({ cluster }: World, ...told) {
+  const now = cluster.serverTime();
+  for (const member of members) {
+    cluster.node(member).reserves = ({ replicaOnly }) => {
+      if (!replicaOnly) return {};
+      const { above = 0, ...fields } = told.shift();
+      const replica = { member: told.length + 1, incarnations: [] };
+      return { replica, ticket: { timestamp: now + above, node: 65_536 }, ...fields };
+    };
+  }
+  return now;
+}
+
+const requestsOf = ({ cluster }: World, method: string): any[] =>
+  cluster.calls.filter((call) => call.method === method).map(({ request }) => request);
+
+const put = ({ cluster, client }: World, options = {}) =>
+  cluster.settle(client.put('k', 'new', { ...linearizable, ...options }));
+
+describe('rule 69: a write at LINEARIZABLE', () => {
+  it('asks two owners for a ticket, and then writes to the same two', async () => {
+    const world = await routed();
+    await put(world);
+    expect(methodsOf(world)).toEqual(byTwo);
+    const endpoints = world.asked().map(({ endpoint }) => endpoint);
+    expect(new Set(endpoints).size).toBe(2);
+    expect(endpoints.slice(2).sort()).toEqual(endpoints.slice(0, 2).sort());
+    expect(requestsOf(world, 'ticket')).toMatchObject([{ replicaOnly: true }, { replicaOnly: true }]);
+    expect(String(world.cluster.stored.get('k'))).toBe('new');
+  });
+
+  it('deletes in the same way', async () => {
+    const world = await routed();
+    await world.cluster.settle(world.client.delete('k', linearizable));
+    expect(methodsOf(world)).toEqual(byTwo);
+    expect(world.cluster.stored.has('k')).toBe(false);
+  });
+
+  it.each([
+    [9, 5],
+    [5, 9],
+  ])('takes the higher of the tickets %d and %d', async (one, other) => {
+    const world = await routed();
+    const now = reserve(world, { above: one }, { above: other });
+    expect((await put(world)).version.timestamp).toBe(now + 9);
+  });
+
+  it.each([
+    [{ above: 5, replica: undefined }, { above: 9 }],
+    [{ above: 9 }, { above: 5, replica: undefined }],
+  ])('takes the ticket of an older node, which has asked a quorum', async (one, other) => {
+    const world = await routed();
+    const now = reserve(world, one, other);
+    expect((await put(world)).version.timestamp).toBe(now + 5);
+    expect(methodsOf(world)).toEqual(byTwo);
+  });
+
+  it.each([
+    ['are one member', { replica: { member: 1, incarnations: [] } }],
+    [
+      'know different incarnations',
+      { replica: { member: 2, incarnations: [{ member: 3, incarnation: 3 }] } },
+    ],
+    ['do not both give a version', { ticket: undefined }],
+  ])('lets a node reserve if the two %s', async (_what, told) => {
+    const world = await routed();
+    reserve(world, told, {});
+    await put(world);
+    expect(methodsOf(world)).toEqual(byCoordinator);
+    expect(requestsOf(world, 'ticket').at(-1).replicaOnly).toBeUndefined();
+  });
+
+  it.each([
+    ['refuses', { fail: new KvError('unavailable', 'suspect', { outcome: 'not-applied' }) }],
+    ['is late', 'hang' as const],
+  ])('lets a node reserve if one owner %s', async (_what, fault) => {
+    const world = await routed();
+    world.cluster.faults.ticket.push(undefined, fault);
+    await put(world);
+    expect(methodsOf(world)).toEqual(byCoordinator);
+  });
+
+  it('is not applied if it gets no ticket in time', async () => {
+    const world = await routed();
+    world.cluster.faults.ticket.push(...Array(50).fill('hang'));
+    await expect(put(world, { timeoutMs: 1_000 })).rejects.toMatchObject({ outcome: 'not-applied' });
+  });
+
+  it.each([
+    [{ contended: true }, { above: 9 }],
+    [{ above: 9 }, { contended: true }],
+  ])('is sent as a set if either owner tells of a promise', async (one, other) => {
+    const world = await routed();
+    reserve(world, one, other);
+    await put(world);
+    expect(methodsOf(world)).toEqual(['ticket', 'ticket', 'set']);
+  });
+
+  it('keeps its version and its time to live when a node has to coordinate after all', async () => {
+    const world = await routed({}, 3, { ...ringOf(3), takesExpiringWrites: true });
+    for (const member of members) world.cluster.node(member).stores = () => ({ stored: false });
+    world.cluster.faults.replicaWrite.push({ slowMs: 7 });
+    const { version } = await put(world, { expiresAtMs: world.cluster.nowMs() + 500 });
+    expect(methodsOf(world)).toEqual([...byTwo, 'put']);
+    const [{ operationId }] = requestsOf(world, 'put');
+    expect(requestsOf(world, 'put')).toMatchObject([{ ticket: version, ttlMs: 500, stampAbove: 0 }]);
+    expect(requestsOf(world, 'replicaWrite')).toMatchObject(
+      Array(2).fill({ version, ttlMs: 500, operationId }),
+    );
+  });
+
+  it('is unknown if one owner may have stored it, whatever the coordinator says', async () => {
+    const world = await routed();
+    const full = { fail: new KvError('memory-full', 'full', { outcome: 'not-applied' }) };
+    world.cluster.faults.replicaWrite.push(undefined, full);
+    world.cluster.faults.put.push(...Array(50).fill(full));
+    await expect(put(world)).rejects.toMatchObject({ code: 'memory-full', outcome: 'unknown' });
+  });
+
+  it('lets a node store a value that expires while an owner may not know that field', async () => {
+    const world = await routed();
+    await put(world, { ttlMs: 500 });
+    expect(methodsOf(world)).toEqual(['ticket', 'ticket', 'put']);
+  });
+
+  it.each(leavingAllToNodes)('is left to a node %s', async (_what, options, replicationFactor) => {
+    const world = await routed(options, replicationFactor);
+    await put(world);
+    expect(methodsOf(world)).toEqual(['ticket', 'put']);
+  });
+
+  it('is left to a node while many operations are in flight', async () => {
+    const world = await routed();
+    const keys = Array.from({ length: twoOwnersOperationsMax + 1 }, (_, index) => `key${index}`);
+    await world.cluster.settle(Promise.all(keys.map((key) => world.client.put(key, 'v', linearizable))));
+    expect(requestsOf(world, 'ticket')).toHaveLength(keys.length);
+  });
+});
