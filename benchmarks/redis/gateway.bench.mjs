@@ -2,31 +2,24 @@
  * The cost of the Redis gateway, on three nodes at durability `interval`. The first part compares ioredis through the gateway with
  * @kv/client at the same level. The second compares the gateway with Redis under redis-benchmark, if both programs are installed. The third
  * measures collections of three sizes, and commits. The fourth has 50 connections contend for keys, and the word `contention` runs only
- * that part. With another built checkout, it only compares the two gateways.
+ * that part.
  *
- *     node benchmarks/redis/gateway.bench.mjs [turns, 9] [contention | other checkout]
+ *     node benchmarks/redis/gateway.bench.mjs [turns, 9] [contention]
  *
  * @quick 1
  */
-import { execFile } from 'node:child_process';
-import { once } from 'node:events';
-import { connect } from 'node:net';
-import { resolve } from 'node:path';
-import { fileURLToPath } from 'node:url';
-import { promisify } from 'node:util';
-
 import { KvClient } from '@kv/client';
-import { findFreePorts, startLocalCluster } from '@kv/local-cluster';
+import { startLocalCluster } from '@kv/local-cluster';
 import { Redis } from 'ioredis';
 
 import { inTurns, rateOf, printRatio, temporaryDirectory } from '../dist/harness/index.js';
-import { startProgram, versionOf } from '../dist/peers/program.js';
+import { versionOf } from '../dist/peers/program.js';
 import { startRedis } from '../dist/peers/redis-servers.js';
 import { contention } from './contention.mjs';
+import { pipelined, redisBenchmark, startGateway } from './programs.mjs';
 
 const turns = Number(process.argv[2] ?? 9);
 const isOnlyContention = process.argv[3] === 'contention';
-const otherCheckout = isOnlyContention ? undefined : process.argv[3];
 const inFlight = 256;
 const turnMs = 500;
 /** On two cores V8 needs this long to compile the code of each operation. */
@@ -40,29 +33,17 @@ const cluster = await startLocalCluster({
   basePort: 0,
   durability: 'interval',
 });
-const { port, stop: stopGateway } = await startGateway(fileURLToPath(new URL('../..', import.meta.url)));
+const { port, stop: stopGateway } = await startGateway(`${import.meta.dirname}/../..`, cluster.endpoints);
 try {
-  if (isOnlyContention) await contention(port, turns);
-  else if (otherCheckout === undefined) {
+  if (!isOnlyContention) {
     await besideClient();
     await besideRedis();
     await collectionsAndCommits();
-    await contention(port, turns);
-  } else await besideOtherGateway();
+  }
+  await contention(port, turns);
 } finally {
   await stopGateway();
   await cluster.stop();
-}
-
-async function startGateway(checkout) {
-  const port = await findFreePorts(1);
-  const main = resolve(checkout, 'apps/redis/dist/main.js');
-  const stop = await startProgram(process.execPath, {
-    count: 1,
-    argumentsOf: () => [main, '--endpoints', cluster.endpoints.join(), '--port', String(port)],
-    isReady: () => listens(port),
-  });
-  return { port, stop };
 }
 
 async function besideClient() {
@@ -95,33 +76,24 @@ async function besideRedis() {
   }
   const redis = await startRedis('interval', 0);
   try {
-    await compareServers('Redis', redis.endpoints[0].split(':')[1], Math.ceil(turns / 3));
+    await compareServers(redis.endpoints[0].split(':')[1], Math.ceil(turns / 3));
   } finally {
     await redis.stop();
   }
 }
 
-async function besideOtherGateway() {
-  const other = await startGateway(otherCheckout);
-  try {
-    await compareServers('the other gateway', other.port, turns);
-  } finally {
-    await other.stop();
-  }
-}
-
-async function compareServers(name, otherPort, runs) {
+async function compareServers(otherPort, runs) {
   for (const options of [
     ['-n', 30_000],
-    ['-n', 60_000, '-r', 10_000, '-P', 16],
+    ['-n', 60_000, ...pipelined],
   ]) {
     const results = await inTurns(
-      [port, otherPort].map((each) => () => redisBenchmark(each, options)),
+      [port, otherPort].map((each) => () => redisBenchmark(each, ['-t', 'set,get,incr', ...options])),
       runs,
     );
     for (const test of ['SET', 'GET', 'INCR']) {
       const rates = results.map((all) => all.map((run) => run[test]));
-      printRatio(`redis-benchmark ${options.join(' ')}, ${test}, gateway ÷ ${name}`, rates);
+      printRatio(`redis-benchmark ${options.join(' ')}, ${test}, gateway ÷ Redis`, rates);
     }
   }
 }
@@ -155,20 +127,4 @@ async function collectionsAndCommits() {
   } finally {
     redis.disconnect();
   }
-}
-
-/** Returns the requests a second, by the name of each test. */
-async function redisBenchmark(port, options) {
-  const words = ['-h', '127.0.0.1', '-p', port, '-t', 'set,get,incr', '--csv', ...options].map(String);
-  const { stdout } = await promisify(execFile)('redis-benchmark', words);
-  return Object.fromEntries(
-    [...stdout.matchAll(/^"(\w+)","([\d.]+)"/gm)].map(([, test, rate]) => [test, Number(rate)]),
-  );
-}
-
-async function listens(port) {
-  const socket = connect(port, '127.0.0.1');
-  await once(socket, 'connect');
-  socket.destroy();
-  return true;
 }

@@ -2,11 +2,12 @@
  * The rates of this checkout divided by those of another one. Each has its own nodes and its own process for the clients, and must
  * be built. A ratio is the median of many short turns, since a machine's speed changes from second to second.
  *
- *     node benchmarks/release/against.bench.mjs OTHER_CHECKOUT [--loads LIST] [--durability interval] [--nodes 3] [--turns 21]
+ *     node benchmarks/release/against.bench.mjs OTHER_CHECKOUT [--loads LIST] [--durability interval] [--nodes 3] [--turns 21] [--control]
  *
  * A load is `WORKLOAD[:zipf]@IN_FLIGHT[/CLIENTS]`, such as `get@10/10` or `mixed:zipf@256`. With `--ttl-ms` the values expire.
  * `--loads atomic` stands for five loads of updates and transactions. On Linux these also compare the CPU time of the busiest node,
- * which limits the rate once each node has a machine of its own.
+ * which limits the rate once each node has a machine of its own. `--control` adds a second cluster of the other checkout, whose ratio
+ * to the first shows the noise.
  *
  * @quick --loads mixed@8 --turns 3 --run-in-ms 500
  */
@@ -17,7 +18,8 @@ import { importFrom, inTurns, printRatio, temporaryDirectory, usageOf } from '..
 import { serveParent, startWorker } from '../dist/harness/worker-process.js';
 import { preload, runLoad } from '../dist/load/driver.js';
 import { defaultLoad, getShares } from '../dist/load/load.js';
-import { atomicWorkloads, runAtomicLoad } from './atomic-loads.mjs';
+import { startGateway } from '../redis/programs.mjs';
+import { atomicWorkloads, pipelinedWorkloads, runAtomicLoad, runPipelinedLoad } from './atomic-loads.mjs';
 
 const defaultLoads = [
   ...['get@1', 'get@10/10', 'put@1', 'put@10/10'],
@@ -27,7 +29,8 @@ const defaultLoads = [
 const atomicLoads = ['conditional-put@256', 'transfer@256', 'hot-transfer@16/16', 'transfer@1', 'mset@1'];
 /** With 256 in flight a transfer takes a few tenths of a second, so a shorter turn would mostly measure its own start and end. */
 const atomicTurnMs = 2_000;
-const workloads = Object.keys({ ...getShares, ...atomicWorkloads });
+const workloads = Object.keys({ ...getShares, ...atomicWorkloads, ...pipelinedWorkloads });
+const gatewayWorkloads = ['set', 'mset', ...Object.keys(pipelinedWorkloads)];
 const text = (byDefault) => ({ type: 'string', default: byDefault });
 const { values: options, positionals } = parseArgs({
   allowPositionals: true,
@@ -38,7 +41,7 @@ const { values: options, positionals } = parseArgs({
       nodes: text('3'),
       turns: text('21'),
     },
-    ...{ 'run-in-ms': text('4000'), 'ttl-ms': { type: 'string' } },
+    ...{ 'run-in-ms': text('4000'), 'ttl-ms': { type: 'string' }, control: { type: 'boolean' } },
   },
 });
 
@@ -54,10 +57,11 @@ async function compare() {
     );
     process.exit(2);
   }
-  const redis = loads.some(([, { workload }]) => workload === 'mset') ? { port: 0 } : undefined;
+  const hasGateway = loads.some(([, { workload }]) => gatewayWorkloads.includes(workload));
   const sides = [
-    await open(resolve(import.meta.dirname, '../..'), redis),
-    await open(resolve(positionals[0]), redis),
+    await open(resolve(import.meta.dirname, '../..'), hasGateway),
+    await open(resolve(positionals[0]), hasGateway),
+    ...(options.control ? [await open(resolve(positionals[0]), hasGateway)] : []),
   ];
   const runIn = { durationMs: Number(options['run-in-ms']) };
   for (const [, load] of loads) for (const side of sides) await side.measure({ ...load, ...runIn });
@@ -65,7 +69,9 @@ async function compare() {
     const measurements = sides.map((side) => () => side.measure(load));
     const results = await inTurns(measurements, Number(options.turns));
     const figures = (figure) => results.map((turns) => turns.map((turn) => turn[figure]));
-    printRatio(name, figures('opsPerSecond'));
+    const [ours, theirs, control] = figures('opsPerSecond');
+    printRatio(name, [ours, theirs]);
+    if (options.control) printRatio('  control', [control, theirs]);
     if (hasCpuTime(load))
       printRatio(
         '  CPU time of the busiest node',
@@ -86,6 +92,7 @@ function loadOf(name) {
     inFlight: Number(inFlight),
     clients: Number(clients),
   };
+  if (Object.hasOwn(pipelinedWorkloads, workload)) return { ...shape, isPipelined: true };
   if (Object.hasOwn(atomicWorkloads, workload)) return { ...shape, isAtomic: true, durationMs: atomicTurnMs };
   return { ...defaultLoad, ...shape, warmUpMs: 100, durationMs: 250 };
 }
@@ -95,7 +102,7 @@ function hasCpuTime({ isAtomic }) {
   return isAtomic && process.platform === 'linux';
 }
 
-async function open(root, redis) {
+async function open(root, hasGateway) {
   const { startLocalCluster } = await importFrom(root, 'apps/local-cluster');
   const [durability, nodes] = [options.durability, Number(options.nodes)];
   const cluster = await startLocalCluster({
@@ -103,13 +110,13 @@ async function open(root, redis) {
     basePort: 0,
     durability,
     nodes,
-    redis,
   });
+  const gateway = hasGateway ? await startGateway(root, cluster.endpoints) : undefined;
   const worker = startWorker(new URL(import.meta.url));
   const target = {
     root,
     endpoints: cluster.endpoints,
-    redisUrl: cluster.redisUrl,
+    gatewayPort: gateway?.port,
     ttlMs: options['ttl-ms'] && Number(options['ttl-ms']),
   };
   await worker.call('preload', { ...target, load: defaultLoad });
@@ -122,7 +129,11 @@ async function open(root, redis) {
       const busiestSeconds = Math.max(0, ...cpuSeconds().map((after, index) => after - before[index]));
       return { opsPerSecond, busiestUs: (busiestSeconds * 1e6) / operations };
     },
-    close: () => worker.stop().then(() => cluster.stop()),
+    async close() {
+      await worker.stop();
+      await gateway?.stop();
+      await cluster.stop();
+    },
   };
 }
 
@@ -139,7 +150,11 @@ function serveLoads() {
   }
   serveParent({
     preload: async (request) => preload(request.load, (await connectionsFor(request))[0]),
-    measure: async (request) =>
-      request.load.isAtomic ? runAtomicLoad(request) : runLoad(request.load, await connectionsFor(request)),
+    measure: async (request) => {
+      if (request.load.isPipelined) return runPipelinedLoad(request);
+      return request.load.isAtomic
+        ? runAtomicLoad(request)
+        : runLoad(request.load, await connectionsFor(request));
+    },
   });
 }

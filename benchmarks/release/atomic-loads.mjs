@@ -1,13 +1,15 @@
-/** The loads of updates and transactions in `against.bench.mjs`. They run in its process for the clients. */
+/** The loads of LINEARIZABLE writes, updates, transactions and the gateway in `against.bench.mjs`. They run in its process for the clients. */
 import { Redis } from 'ioredis';
 
 import { fill, importFrom, inParallel } from '../dist/harness/index.js';
+import { pipelined, redisBenchmark } from '../redis/programs.mjs';
 import { transfer } from '../transactions/transfer.mjs';
 
 const keys = 10_000;
 const value = 'v'.repeat(100);
 const clients = [];
 const versions = new Map();
+const linearizable = { consistency: 'linearizable', previous: false };
 let gateway;
 
 export const atomicWorkloads = {
@@ -19,14 +21,32 @@ export const atomicWorkloads = {
     versions.set(key, version ?? current?.version);
     if (!applied) throw new Error(`the condition on ${key} was refused`);
   },
+  'linearizable-put': ({ client }) => client.put(`plain:${below(keys)}`, value, linearizable),
   'hot-counter': ({ client }) => client.increment('counter'),
   transfer: ({ client }) => transfer(client, keys),
   'hot-transfer': ({ client }) => transfer(client, 10),
-  mset: ({ redisUrl }) =>
-    (gateway ??= new Redis(redisUrl)).mset(`first:${below(keys)}`, value, `second:${below(keys)}`, value),
+  set: ({ gatewayPort }) =>
+    (gateway ??= new Redis(gatewayPort, '127.0.0.1')).set(`plain:${below(keys)}`, value),
+  mset: ({ gatewayPort }) =>
+    (gateway ??= new Redis(gatewayPort, '127.0.0.1')).mset(
+      `first:${below(keys)}`,
+      value,
+      `second:${below(keys)}`,
+      value,
+    ),
 };
 
-export async function runAtomicLoad({ root, endpoints, redisUrl, load }) {
+/** These loads run `redis-benchmark -P 16` with this many requests in a turn. */
+export const pipelinedWorkloads = { 'pipelined-set': 40_000, 'pipelined-get': 80_000 };
+
+export async function runPipelinedLoad({ gatewayPort, load: { workload, inFlight } }) {
+  const [test, operations] = [workload.slice(-3), pipelinedWorkloads[workload]];
+  const options = ['-t', test, '-n', operations, '-c', Math.ceil(inFlight / 16), ...pipelined];
+  const rates = await redisBenchmark(gatewayPort, options);
+  return { operations, opsPerSecond: rates[test.toUpperCase()] };
+}
+
+export async function runAtomicLoad({ root, endpoints, gatewayPort, load }) {
   const { KvClient } = await importFrom(root, 'packages/client');
   const isFirst = clients.length === 0;
   while (clients.length < load.clients)
@@ -38,7 +58,7 @@ export async function runAtomicLoad({ root, endpoints, redisUrl, load }) {
   let operations = 0;
   const errors = [];
   await inParallel(inFlight, async (worker) => {
-    const caller = { client: clients[worker % load.clients], worker, inFlight, redisUrl };
+    const caller = { client: clients[worker % load.clients], worker, inFlight, gatewayPort };
     while (performance.now() < startMs + durationMs)
       await atomicWorkloads[workload](caller).then(
         () => (operations += 1),

@@ -3,6 +3,7 @@ import { startLocalCluster } from '@kv/local-cluster';
 import { temporaryDirectory } from '../harness/index.js';
 import { startWorker } from '../harness/worker-process.js';
 import { startEtcd } from '../peers/etcd-servers.js';
+import { startFloor } from '../peers/floor.js';
 import { startRedis } from '../peers/redis-servers.js';
 import type { Durability, Servers, SystemName } from '../peers/system.js';
 import type { LoadFunctions } from './load-process.js';
@@ -76,6 +77,7 @@ async function startServers(options: TargetOptions): Promise<Servers & Partial<P
   const { system, durability, execArguments = [] } = options;
   if (system === 'ioredis') return startRedis(durability);
   if (system === 'etcd') return startEtcd();
+  if (system === 'floor') return startFloor();
   const cluster = await startLocalCluster({
     dataDirectory: temporaryDirectory(),
     basePort: 0,

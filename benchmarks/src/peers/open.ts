@@ -9,5 +9,7 @@ export async function openConnection(system: SystemName, endpoints: readonly str
       return (await import('./ioredis.js')).openIoredis(endpoints);
     case 'etcd':
       return (await import('./etcd.js')).openEtcd(endpoints);
+    case 'floor':
+      return (await import('./floor.js')).openFloor(endpoints);
   }
 }

@@ -1,6 +1,7 @@
 import { execFileSync, fork } from 'node:child_process';
 import { once } from 'node:events';
 import { closeSync, openSync, readFileSync } from 'node:fs';
+import { connect } from 'node:net';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 
@@ -43,6 +44,14 @@ export async function startProgram(
     throw error;
   }
   return stop;
+}
+
+/** Resolves if something accepts connections on this port of loopback, and rejects otherwise. */
+export async function listens(port: number): Promise<true> {
+  const socket = connect(port, '127.0.0.1');
+  await once(socket, 'connect');
+  socket.destroy();
+  return true;
 }
 
 /** Returns the first line of `program --version`, or undefined if the program is not on the PATH. */

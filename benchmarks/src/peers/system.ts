@@ -1,5 +1,5 @@
-/** `kv` is this store. */
-export type SystemName = 'kv' | 'ioredis' | 'etcd';
+/** `kv` is this store, and `floor` is the simplest programs with its messages and syncs. */
+export type SystemName = 'kv' | 'ioredis' | 'etcd' | 'floor';
 
 /** `always` syncs a write before it is acknowledged, and `interval` syncs it later. */
 export type Durability = 'always' | 'interval';
