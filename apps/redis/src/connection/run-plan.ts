@@ -21,8 +21,7 @@ export function runPlan(plan: Plan, slot: Slot, store: Store, statistics: Statis
   // All keys count, so the pipeline stays full and no later command overtakes a step that is not submitted yet.
   const keys = keyCountOf(plan);
   pipeline.hold(slot, Math.min(keys, pipelinedKeysMax) * keyOverheadBytes, keys);
-  const onEnd = (reply: Reply): void => pipeline.end(slot, reply);
-  new Run(plan, slot, store.queues, statistics, onEnd, store.throttle.counterOf(plan)).submit();
+  new Run(plan, slot, store.queues, statistics, undefined, store.throttle.counterOf(plan)).submit();
 }
 
 export function keyCountOf({ steps }: Plan): number {
@@ -43,7 +42,8 @@ class Run {
     readonly slot: Slot,
     readonly sink: JobSink,
     readonly statistics: Statistics,
-    readonly onEnd: (reply: Reply) => void,
+    /** By default the reply ends the slot. */
+    readonly onEnd?: (reply: Reply) => void,
     readonly countSteps?: (change: 1 | -1) => void,
   ) {
     this.#replies = new Array<Reply>(plan.steps.length);
@@ -97,8 +97,14 @@ class Run {
   #end(index: number): void {
     this.countSteps?.(-1);
     this.#order?.end(index);
-    if (++this.#ended < this.plan.steps.length) this.submit();
-    else this.onEnd(this.slot.pipeline.isAbandoned ? null : this.#reply());
+    if (++this.#ended < this.plan.steps.length) {
+      this.submit();
+      return;
+    }
+    const { slot, onEnd } = this;
+    const reply = slot.pipeline.isAbandoned ? null : this.#reply();
+    if (onEnd === undefined) slot.pipeline.end(slot, reply);
+    else onEnd(reply);
   }
 
   #reply(): Reply {

@@ -56,17 +56,11 @@ export class Batch {
     return by === undefined ? this.#compareAndSet() : this.#increment(by);
   }
 
-  /** Writes at `linearizable`, because a quorum write could take effect twice when it races with a conditional write. */
   async #overwrite(): Promise<Answers> {
     const draft = this.#draft(undefined);
     // A SET whose expiry has passed is a delete. So is a transaction that ends with one.
     if (draft.state === undefined || !draft.onlyPuts) return this.#compareAndSet();
-    await this.#client.put(this.#key, bytesOf(draft.state.value), {
-      expiresAtMs: draft.state.expiresAtMs,
-      consistency: 'linearizable',
-      previous: false,
-      timeoutMs: this.#timeoutMs(),
-    });
+    await overwrite(this.#client, this.#key, draft.state, this.#timeoutMs());
     return draft;
   }
 
@@ -175,6 +169,21 @@ export class Batch {
   #timeoutMs(): number {
     return timeoutMsOfAll(this.#jobs, this.#clock.monotonicMs());
   }
+}
+
+/** Writes at `linearizable`, because a quorum write could take effect twice when it races with a conditional write. */
+export function overwrite(
+  client: Client,
+  key: Buffer,
+  { value, expiresAtMs }: Entry,
+  timeoutMs: number,
+): Promise<unknown> {
+  return client.put(key, bytesOf(value), {
+    expiresAtMs,
+    consistency: 'linearizable',
+    previous: false,
+    timeoutMs,
+  });
 }
 
 function incrementOf({ step: { hint } }: Job): bigint | undefined {

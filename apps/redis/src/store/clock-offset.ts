@@ -32,14 +32,23 @@ export class ClockOffset {
     entry: Entry | undefined,
     client: Client,
     timeLeftMs: () => number,
-  ): Entry | undefined | Promise<Entry> {
-    if (entry?.expiresAtMs === undefined) return entry;
-    if (this.#isKnown) return this.#moved(entry);
+  ): Entry | undefined | Promise<Entry | undefined> {
+    if (this.canMove(entry)) return this.moved(entry);
     this.#originMs = Infinity;
     return Promise.race([this.#measure(client), this.#ports.sleep(timeLeftMs())]).then(() => {
-      if (this.#originMs !== Infinity) return this.#moved(entry);
+      if (this.#originMs !== Infinity) return this.moved(entry);
       throw new KvError('unavailable', 'no node has told its time yet', { outcome: 'not-applied' });
     });
+  }
+
+  /** Returns whether `moved` is right for this entry without a new measurement. */
+  canMove(entry: Entry | undefined): boolean {
+    return entry?.expiresAtMs === undefined || this.#isKnown;
+  }
+
+  moved(entry: Entry | undefined): Entry | undefined {
+    if (entry?.expiresAtMs === undefined || this.#aheadMs === 0) return entry;
+    return { ...entry, expiresAtMs: entry.expiresAtMs + this.#aheadMs };
   }
 
   /** Measures again in the background, if that is due. */
@@ -52,10 +61,6 @@ export class ClockOffset {
     const monotonicMs = clock.monotonicMs();
     const jumpMs = Math.abs(clock.nowMs() - monotonicMs - this.#originMs);
     return jumpMs <= clockToleranceMs && monotonicMs - this.#askedAtMs <= outageMs;
-  }
-
-  #moved(entry: Entry): Entry {
-    return this.#aheadMs === 0 ? entry : { ...entry, expiresAtMs: entry.expiresAtMs! + this.#aheadMs };
   }
 
   #measure(client: Client): Promise<void> {

@@ -2,7 +2,7 @@ import { type ErrorCode, isKvError } from '@kv/client';
 
 import { checkIntervalMs } from '../limits.js';
 import type { GatewayPorts } from '../ports.js';
-import { Batch, type BatchPorts } from './batch.js';
+import { Batch } from './batch.js';
 import { type Claim, Commit } from './commit.js';
 import type { Answers } from './draft.js';
 import { beyondCommit, isTooLarge } from './failures.js';
@@ -10,7 +10,7 @@ import type { Job } from './job.js';
 import { Queues, type QueuesPorts } from './queues.js';
 import { WriteRights } from './write-rights.js';
 
-export type ExecutorPorts = BatchPorts & Omit<QueuesPorts, 'carryOut'> & Pick<GatewayPorts, 'warn'>;
+export type ExecutorPorts = Omit<QueuesPorts, 'carryOut'> & Pick<GatewayPorts, 'warn'>;
 
 /** Single operations may succeed although a commit has failed with one of these, because a node is older or the cluster is full. */
 const commitRefusals: readonly ErrorCode[] = ['unimplemented', 'memory-full', 'disk-full'];
