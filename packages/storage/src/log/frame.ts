@@ -1,3 +1,5 @@
+import { Buffer } from 'node:buffer';
+
 import { isTimestamp, type Timestamp } from '@kv/hlc';
 
 import { readU32, readU64, writeU32, writeU64 } from '../record/little-endian.js';
@@ -98,7 +100,8 @@ export function readFileHeader(bytes: Uint8Array, offset = 0): FileHeader | numb
 }
 
 export function encodeBatchHeader(header: BatchHeader): Uint8Array {
-  const bytes = new Uint8Array(batchHeaderBytes);
+  // A small array of its own would live in V8's heap, and have to be moved out of it for each write.
+  const bytes = Buffer.allocUnsafe(batchHeaderBytes);
   writeU32(bytes, 4, batchMagic);
   writeU64(bytes, 8, header.sequence);
   writeU64(bytes, 16, header.ceiling);

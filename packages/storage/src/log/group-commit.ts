@@ -292,8 +292,8 @@ export class GroupCommitLog implements WriteAheadLog {
       return undefined;
     }
     try {
-      if (this.#options.durability === 'always') await this.#syncFile();
-      else this.#syncLater();
+      if (this.#options.durability !== 'always') this.#syncLater();
+      else if (this.#files.dirty) await this.#syncFile();
     } catch {
       return undefined; // The waiters have been rejected already.
     }

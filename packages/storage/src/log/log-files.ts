@@ -53,6 +53,7 @@ export class LogFiles {
   /** Is true if the newest file is undamaged. */
   #newestIsWhole: boolean;
   #nextSequence: number;
+  /** The newest batch of the files before the current one. */
   #lastBatch: number;
   #continuesAfter: number;
   #syncs = 0;
@@ -75,7 +76,7 @@ export class LogFiles {
 
   /** The sequence of the newest batch that was written completely. */
   get lastBatch(): number {
-    return this.#lastBatch;
+    return this.#current === undefined ? this.#lastBatch : this.#current.nextBatch - 1;
   }
 
   /** The sequence of the next file to be created. */
@@ -102,25 +103,21 @@ export class LogFiles {
     return this.#syncs + (this.#current?.syncs ?? 0);
   }
 
-  /** Writes to the current file, or creates a new one. After a failure, call `end` before trying again. */
-  async write(batches: readonly AppendedBatch[], ceiling: Timestamp): Promise<void> {
-    if (this.#current === undefined) {
-      await this.#create(batches, ceiling);
-      return;
-    }
-    for (const batch of batches) {
-      await this.#current.write(batch, ceiling);
-      this.#lastBatch += 1;
-    }
+  /** Is true if the current file has batches that are not synced. */
+  get dirty(): boolean {
+    return this.#current?.dirty === true;
+  }
+
+  /** Writes one batch to the current file, or any number to a new one. After a failure, call `end` before trying again. */
+  write(batches: readonly AppendedBatch[], ceiling: Timestamp): Promise<void> {
+    return this.#current?.write(batches[0]!, ceiling) ?? this.#create(batches, ceiling);
   }
 
   /**
    * Writes to the current file synchronously. If it returns false, the whole batch still has to be written.
    */
   writeAtOnce(batch: AppendedBatch, ceiling: Timestamp): boolean {
-    if (this.#current?.writeAtOnce(batch, ceiling) !== true) return false;
-    this.#lastBatch += 1;
-    return true;
+    return this.#current?.writeAtOnce(batch, ceiling) === true;
   }
 
   async sync(): Promise<void> {
@@ -137,7 +134,7 @@ export class LogFiles {
     const file = this.#current;
     if (file === undefined) return;
     this.#current = undefined;
-    if (repeatsUnsynced) this.#lastBatch = file.syncedThrough;
+    this.#lastBatch = repeatsUnsynced ? file.syncedThrough : file.nextBatch - 1;
     this.#olderBytes.set(file.sequence, file.bytes);
     this.#bytesWritten += file.bytes;
     this.#syncs += file.syncs;
@@ -165,7 +162,7 @@ export class LogFiles {
     const { running, logLast } = manifest.current;
     // Nothing was written since the end was last recorded.
     if (running === null) return;
-    const closed = this.#newestIsWhole ? { log: logLast, lastBatch: this.#lastBatch } : undefined;
+    const closed = this.#newestIsWhole ? { log: logLast, lastBatch: this.lastBatch } : undefined;
     await manifest.update({ running: null, closed });
   }
 
@@ -189,7 +186,6 @@ export class LogFiles {
     this.#newestIsWhole = true;
     this.#olderBytes.delete(file.sequence);
     this.#current = file;
-    this.#lastBatch = file.nextBatch - 1;
   }
 
   /** Reads the newest log of an earlier run if it is short, so that the new file can replace it. */

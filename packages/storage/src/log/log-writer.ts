@@ -75,9 +75,8 @@ export class LogWriter {
         } as const;
         const laid = batches.flatMap((batch, index) => log.#lay(log.nextBatch + index, batch, ceiling));
         const before = copied === undefined || copied.bytes.length === 0 ? [] : [copied.bytes];
-        await log.#write([encodeFileHeader(header), ...before, ...laid]);
-        log.#nextBatch += batches.length;
-        await log.sync();
+        await log.#write([encodeFileHeader(header), ...before, ...laid], batches.length);
+        if (log.dirty) await log.sync();
         return log;
       },
     );
@@ -107,10 +106,8 @@ export class LogWriter {
     return this.#syncs;
   }
 
-  async write(batch: AppendedBatch, ceiling: Timestamp): Promise<void> {
-    await this.#write(this.#lay(this.#nextBatch, batch, ceiling));
-    this.#nextBatch += 1;
-    if (this.#file.syncsWrites === true) this.#synced(this.#nextBatch - 1);
+  write(batch: AppendedBatch, ceiling: Timestamp): Promise<void> {
+    return this.#write(this.#lay(this.#nextBatch, batch, ceiling), 1);
   }
 
   /** Writes synchronously. If it returns false, the whole batch still has to be written. */
@@ -153,11 +150,14 @@ export class LogWriter {
     return [header, ...ranges];
   }
 
-  async #write(parts: readonly Uint8Array[]): Promise<void> {
+  async #write(parts: readonly Uint8Array[], batches: number): Promise<void> {
+    const { syncsWrites = false } = this.#file;
     this.#dirty = true;
     const written = writePartsFully(this.#file, parts, this.#bytes);
-    await (this.#file.syncsWrites === true ? this.#reported(written) : written);
+    await (syncsWrites ? this.#reported(written) : written);
     this.#bytes += bytesOfParts(parts);
+    this.#nextBatch += batches;
+    if (syncsWrites) this.#synced(this.#nextBatch - 1);
   }
 
   #reported(sync: Promise<void>): Promise<void> {

@@ -1,4 +1,4 @@
-import { constants, writevSync } from 'node:fs';
+import { constants, writev, writevSync } from 'node:fs';
 import { type FileHandle, mkdir, open, readdir, rename } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
 import { performance } from 'node:perf_hooks';
@@ -64,10 +64,17 @@ function writable(handle: FileHandle, syncsWrites: boolean): WritableFile {
   let syncs = 0;
   /** Synchronous writes are allowed from this time on the monotonic clock. */
   let atOnceFromMs = 0;
+  let lastWrite: Promise<number> | undefined;
   return {
     syncsWrites,
     write: async (bytes, position) => (await handle.write(bytes, 0, bytes.length, position)).bytesWritten,
-    writev: async (parts, position) => (await handle.writev(parts, position)).bytesWritten,
+    // The handle's own `writev` costs three more promises, and two typed arrays for statistics that a write never fills.
+    writev: (parts, position) =>
+      (lastWrite = new Promise((resolve, reject) =>
+        writev(handle.fd, parts, position, (error, bytes) =>
+          error === null ? resolve(bytes) : reject(error),
+        ),
+      )),
     writevAtOnce: (parts, position) => {
       const beganMs = performance.now();
       // A write into a file that is being synced may wait for the disk.
@@ -88,7 +95,11 @@ function writable(handle: FileHandle, syncsWrites: boolean): WritableFile {
         syncs -= 1;
       }
     },
-    close: () => handle.close(),
+    close: async () => {
+      // The handle does not know of this write, which could otherwise reach the next file that gets the descriptor.
+      await lastWrite?.catch(() => undefined);
+      await handle.close();
+    },
   };
 }
 
