@@ -2,6 +2,7 @@
 import { type ErrorCode, isKvError } from '@kv/errors';
 import { type HybridLogicalClock, type Version, zeroTimestamp } from '@kv/hlc';
 import {
+  type AnswersReceiver,
   type Bits,
   type Evidence,
   notSent,
@@ -90,9 +91,32 @@ export function createMemberChannel(
     budget: new ByteBudget(memberBytesMax),
     batchesMax: backgroundBatchesMax,
   });
+  /** A request for the local replica alone needs no message and has no others to keep in step with, so it passes the queue. */
+  const atOnce = <Request, Answers>(
+    send: (replica: Replica, batch: readonly Request[], deadlineMs: number) => Answers | Promise<Answers>,
+    request: Request,
+    receiver: AnswersReceiver<Answers | ReturnType<typeof sameAnswer>>,
+  ): void => {
+    let answers: Answers | Promise<Answers>;
+    try {
+      answers = send(replica, [request], 0);
+    } catch (error) {
+      answers = Promise.reject(error as Error);
+    }
+    if (!(answers instanceof Promise)) receiver.onAnswers(member, answers, 0);
+    else
+      answers.then(
+        (all) => receiver.onAnswers(member, all, 0),
+        (error: unknown) => receiver.onAnswers(member, failed(error), 0),
+      );
+  };
   return {
-    write: (request, receiver) => writes.add(request, receiver),
-    read: (request, receiver) => (request.ballots === undefined ? reads : ballots).add(request, receiver),
+    write: (request, receiver) =>
+      isLocal && request.isAlone ? atOnce(sendWrites, request, receiver) : writes.add(request, receiver),
+    read: (request, receiver) => {
+      if (isLocal && request.isAlone) atOnce(sendReads, request, receiver);
+      else (request.ballots === undefined ? reads : ballots).add(request, receiver);
+    },
     repair: ({ record, evidence, timeoutMs, isBackground }) =>
       repair(isBackground ? backgroundRepairs : repairs, {
         records: record,
@@ -159,7 +183,8 @@ function ballotsOf(batch: readonly ReadRequest[]): ReadRequest['ballots'] {
   return ballots;
 }
 
-function recordsOf(batch: readonly WriteRequest[]): Buffer {
+function recordsOf(batch: readonly WriteRequest[]): Uint8Array {
+  if (batch.length === 1) return batch[0]!.records;
   return joined(batch.map(({ records }) => records));
 }
 

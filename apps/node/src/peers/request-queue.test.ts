@@ -64,16 +64,15 @@ const submit = (
     deadlineMs?: number;
     returned?: number;
     count?: number;
-    isAlone?: boolean;
   } = {},
 ): Promise<string> => {
-  const { bytes = 8, deadlineMs = 1_000, returned = 0, count = 1, isAlone = false } = facts;
+  const { bytes = 8, deadlineMs = 1_000, returned = 0, count = 1 } = facts;
   const deadlineAtMs = clock.monotonicMs() + deadlineMs;
   return new Promise((resolve, reject) => {
     let told = 0;
     const isToldOnce = (): boolean => told === 1;
     queue.add(
-      { number, count, bytes, returned, deadlineAtMs, isAlone },
+      { number, count, bytes, returned, deadlineAtMs },
       {
         onAnswers: (from, answers, first) => {
           told += 1;
@@ -122,22 +121,6 @@ describe('a queue of requests', () => {
     }
     await Promise.resolve();
     expect(messages.map(({ requests }) => requests)).toEqual([[3], [2], [1], [0]]);
-  });
-
-  it('answers a lone local read from within the call, if the replica has the answer at hand', () => {
-    queue = queueOf(bytesMax, { isLocal: true, isForReads: true, send: () => 'at hand' });
-    const request = {
-      number: 1,
-      count: 1,
-      bytes: bytesMax / 2,
-      returned: 0,
-      deadlineAtMs: Infinity,
-      isAlone: true,
-    };
-    const told: string[] = [];
-    for (let count = 0; count < 3; count += 1)
-      queue.add(request, { onAnswers: (_from, answers) => told.push(answers) });
-    expect(told).toEqual(['at hand', 'at hand', 'at hand']);
   });
 
   it('keeps few messages in flight, and gathers what comes meanwhile', async () => {

@@ -17,8 +17,6 @@ import type { Flusher, FlushOrder } from './flusher.js';
 export interface QueuedRequest {
   /** The deadline by the monotonic clock, or Infinity for none. */
   readonly deadlineAtMs: number;
-  /** Whether no other owner gets the request. An idle queue for local reads then answers it from within `add`. */
-  readonly isAlone: boolean;
 }
 
 export interface RequestSize {
@@ -105,14 +103,8 @@ export class RequestQueue<Request extends QueuedRequest, Answers> {
       void Promise.resolve().then(() => receiver.onAnswers(this.#options.member, full, 0));
       return;
     }
-    const entry = { request, receiver, size, bytes };
-    const { isLocal, isForReads } = this.#options;
-    if (request.isAlone && isLocal === true && isForReads === true && this.#inFlight === 0)
-      this.#send([entry]);
-    else {
-      this.#waiting.push(entry);
-      this.#scheduleFlush();
-    }
+    this.#waiting.push({ request, receiver, size, bytes });
+    this.#scheduleFlush();
   }
 
   #scheduleFlush(): void {
