@@ -267,7 +267,9 @@ describe('routing', () => {
     await cluster.timers.advanceAsync(31_000);
     for (let turn = 0; turn < 8; turn += 1) await cluster.settle(client.getMany(keys));
     const from = cluster.calls.length;
-    for (let turn = 0; turn < 8; turn += 1) await cluster.settle(client.getMany(keys));
+    // Each owner of a key is the preferred one for a while.
+    for (let turn = 0; turn < 3 * quietPreferredTurns; turn += 1)
+      await cluster.settle(client.getMany(keys.slice(0, 5), { consistency: 'one' }));
     expect(askedFor(cluster, 'get', from)).toContain('b:1');
   });
 

@@ -49,6 +49,7 @@ export class PreferredNode {
   #underWay = 0;
   #turn = 0;
   #isTurn = false;
+  #isEndDue = false;
 
   constructor(options: PreferredNodeOptions, timers: Timers) {
     this.#options = options;
@@ -66,13 +67,14 @@ export class PreferredNode {
    * @param underWay The number of operations in flight to all members.
    */
   next(owners: readonly number[], underWay: number): number {
+    if (underWay === 0 && this.#isTurn && !this.#isEndDue) this.#endTurn();
     const batch = this.#batchOf(owners);
     const isBurst =
       batch.operations >= shareOf(underWay, owners.length) + preferredOperations ||
       this.#options.loadOf(batch.place) >= operationsPerBatchMax;
     if (batch.operations === 0 || isBurst) batch.place = this.#choose(owners, underWay);
     batch.operations += 1;
-    this.#beginTurn();
+    this.#beginTurn(underWay);
     this.#given += 1;
     this.#underWay = underWay;
     return batch.place;
@@ -112,14 +114,16 @@ export class PreferredNode {
     if (least > 0) this.#advance(least);
   }
 
-  #beginTurn(): void {
-    if (this.#isTurn) return;
+  /** The turn of a lone operation ends when the next lone one begins. That spares a client which awaits each a turn of the event loop. */
+  #beginTurn(underWay: number): void {
     this.#isTurn = true;
+    if (underWay === 0 || this.#isEndDue) return;
+    this.#isEndDue = true;
     this.#timers.nextTurn(this.#endTurn);
   }
 
   readonly #endTurn = (): void => {
-    this.#isTurn = false;
+    this.#isTurn = this.#isEndDue = false;
     this.#turn += 1;
     this.#turnsAtRank += 1;
     const isQuiet = this.#underWay < shareOf(this.#underWay, this.#options.members) + preferredOperations;
