@@ -2,6 +2,7 @@ import { checkNames, Waits } from '@kv/arguments';
 import { KvError } from '@kv/errors';
 
 import { AdminCalls } from './admin/admin-calls.js';
+import { HealthSurvey } from './admin/health-survey.js';
 import type { AnyEncoding } from './arguments/encoding.js';
 import { portNames } from './arguments/option-names.js';
 import { BusyPoll } from './batching/busy-poll.js';
@@ -90,6 +91,7 @@ export function assemble<K extends AnyEncoding, V extends AnyEncoding>(
     encodedWatches,
     locks,
     admin: new AdminCalls(resolved, { endpoints, attempts }),
+    health: new HealthSurvey({ consistency: resolved.consistency, listed: parsed }, { ...shared, endpoints }),
   };
 }
 

@@ -31,6 +31,7 @@ export {
   type UpdateOptions,
   type WriteOptions,
 } from './options.js';
+export type { ClusterHealth } from './admin/health-verdict.js';
 export { type Lock } from './locks/held-lock.js';
 export { type Mirror } from './watches/mirror.js';
 export type { Watch, WatchEvent, WatchOptions } from '@kv/watch';

@@ -4,6 +4,7 @@ import type { Watch, WatchOptions } from '@kv/watch';
 
 import type { ClusterDescription, NodeStatus } from './admin/cluster-description.js';
 import type { KeyExplanation, NodeVitals } from './admin/diagnosis.js';
+import type { ClusterHealth } from './admin/health-verdict.js';
 import type { ClusterTraffic, ClusterUsage, TopOptions, UsageOptions } from './admin/usage.js';
 import type { ChangePlan, MemberChange } from './admin/member-change.js';
 import type { AnyEncoding, Decoded, Encodable } from './arguments/encoding.js';
@@ -82,6 +83,14 @@ export class KvClient<K extends AnyEncoding = 'utf8', V extends AnyEncoding = 'u
   /** Waits until a node is ready for requests. Rejects with `timeout` if none is ready in time. */
   ready(options: CallerOptions = {}): Promise<void> {
     return named(this.#parts.admin.ready(options), { operation: 'ready', options });
+  }
+
+  /**
+   * Returns whether this client's reads and writes can succeed now, and if not, why. It is cheap enough for a readiness probe, and
+   * does not reject if the cluster is down or the client is closed. The default time-out is 800 ms.
+   */
+  health(options: CallerOptions = {}): Promise<ClusterHealth> {
+    return named(this.#parts.health.run(options), { operation: 'health', options });
   }
 
   /**

@@ -28,6 +28,15 @@ export const ttlMsMax = 2 ** 43;
 export const timeoutMsDefault = 5_000;
 
 /**
+ * @limit The time-out of `health`. It is below the second that Kubernetes gives a probe by default.
+ * @setBy `timeoutMs` of the call
+ */
+export const healthTimeoutMs = 800;
+
+/** The nodes show a failed peer as down within this time, since two probes a second apart have timed out by then. */
+export const failureNoticedMs = 5_000;
+
+/**
  * @limit The time-out for each page of a scan or a range. It is longer because a node may have to sort its keys first.
  * @setBy `timeoutMs`
  */

@@ -139,7 +139,11 @@ export function clusterDescriptionOf(response: DescribeResponse): ClusterDescrip
 }
 
 /** An application's own transport may know neither `leaving` nor `joining`. */
-function nextOwnersOf({ members = [], leaving = [], joining = [] }: Partial<PartitionOwners>): number[] {
+export function nextOwnersOf({
+  members = [],
+  leaving = [],
+  joining = [],
+}: Partial<PartitionOwners>): number[] {
   return [...members.filter((member) => !leaving.includes(member)), ...joining];
 }
 

@@ -4,7 +4,7 @@
  * random, so that many clients with the same list spread over the nodes.
  */
 import { KvError } from '@kv/errors';
-import type { DescribeResponse } from '@kv/proto';
+import type { DescribeResponse, StatusResponse } from '@kv/proto';
 
 import { RequestQueue } from '../batching/request-queue.js';
 import { channels, type ConnectionEvent, publishEvent } from '../diagnostics.js';
@@ -65,6 +65,11 @@ export class EndpointPool {
 
   get size(): number {
     return this.#listed.length;
+  }
+
+  /** All nodes that the client may call, whether they answer or not. */
+  get nodes(): readonly Member[] {
+    return this.#isClosed ? [] : this.#candidates;
   }
 
   /** The current endpoint, if it is known to answer. */
@@ -173,6 +178,10 @@ export class EndpointPool {
     if (this.#learn(clusterOf(response))) return response;
     this.blame(contact);
     throw new KvError('unavailable', `${contact.endpoint}: another cluster answers there`);
+  }
+
+  status({ connection }: Contact): Promise<StatusResponse> {
+    return this.#calls.run((call) => connection.status({}, call));
   }
 
   /** From now on no connection keeps the process alive. */
