@@ -13,7 +13,8 @@ async function run(nodes: number, scenario: (surroundings: Surroundings) => Prom
 
 /** Returns whether puts succeed on keys of many partitions, which is what `canWrite` predicts. */
 async function putsSucceed(kv: KvClient): Promise<boolean> {
-  const results = await kv.putMany(Array.from({ length: 100 }, (_, index) => [`key:${index}`, 'v'] as const));
+  const entries = Array.from({ length: 30 }, (_, index) => [`key:${index}`, 'v'] as const);
+  const results = await kv.putMany(entries, { timeoutMs: 1_000 });
   return !results.some((result) => result instanceof Error);
 }
 

@@ -71,12 +71,12 @@ function shortageOf(
   const required = level === 'one' ? 1 : level === 'all' ? replicationFactor : majorityOf(replicationFactor);
   const faults = new Set<string>();
   const isShort = (owners: readonly number[], needed: number, partition: number): boolean => {
-    const found = owners.flatMap((number) => {
+    const found: string[] = [];
+    for (const number of owners) {
       const member = members.get(number);
-      if (member === undefined) return [`member ${number} is gone`];
-      const fault = faultOf(member, partition);
-      return fault === undefined ? [] : [`${member.id} ${fault}`];
-    });
+      const fault = member === undefined ? 'is gone' : faultOf(member, partition);
+      if (fault !== undefined) found.push(`${member?.id ?? number} ${fault}`);
+    }
     if (owners.length - found.length >= needed) return false;
     for (const fault of found) faults.add(fault);
     return true;
