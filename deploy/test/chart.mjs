@@ -37,7 +37,7 @@ export async function testChart(test) {
   await underLoad('lets in nobody without a token, and gives each pod only its own secrets', async () => {
     const anonymous = 'kubectl exec kv-0 -- env -u KV_TLS_CERT -u KV_TLS_KEY';
     assert.match(await fails(`${anonymous} kv get a`), /unauthenticated/);
-    assert.match(await fails(`${anonymous} -u KV_TLS_CA kv get a --timeout-ms 2000`), /need TLS/);
+    assert.match(await fails(`${anonymous} -u KV_TLS_CA kv get a --timeout-ms 2000`), /needs? TLS/);
     assert.deepEqual(await application.redis(['SET a 1', 'GET a']), ['OK', '1']);
     assert.deepEqual(await application.redis(['GET a'], ''), ['NOAUTH']);
     assert.deepEqual(Object.keys(await secret('kv-app')), ['KV_ENDPOINTS', 'KV_REDIS_URL', 'ca.crt']);

@@ -61,7 +61,7 @@ describe('mutual TLS', () => {
   });
 
   it.each<[string, KvClientOptions, RegExp]>([
-    ['speaks plain text', {}, /does it need TLS/],
+    ['speaks plain text', {}, /it needs TLS/],
     ['has no certificate', { tls: { caFile: tls.caFile } }, /needs a client certificate/],
     [
       'has one of another authority',

@@ -7,9 +7,10 @@ import type { Socket } from 'node:net';
 
 import { KvError } from '@kv/errors';
 
-import { type Credentials, dial, dialFailure, speaksNoTls, unref } from './dial.adapter.js';
+import { type Credentials, dial, dialFailure, isOtherProtocol, speaksNoTls, unref } from './dial.adapter.js';
 import type { Endpoint } from './endpoint.js';
 import type { FrameSocketOptions } from './frame-socket.adapter.js';
+import { identifyPort } from './identify-port.adapter.js';
 import { destroySession, type KeepAliveLimits, keepSessionAlive } from './keep-alive.adapter.js';
 import type { Timers } from './ports.js';
 import { refusesStrangers } from './refuses-strangers.adapter.js';
@@ -34,7 +35,7 @@ export interface ConnectionLimits extends KeepAliveLimits {
 type State = 'idle' | 'connecting' | 'open' | 'unreachable' | 'closed';
 
 /** At most one timer of each kind is pending. */
-type TimerKind = 'soft' | 'attempt' | 'redial' | 'steady' | 'probe';
+type TimerKind = 'soft' | 'attempt' | 'redial' | 'steady' | 'probe' | 'identify';
 
 interface SessionSockets {
   readonly grpcSocket: Socket;
@@ -63,6 +64,8 @@ export class Connection {
   #failures = 0;
   /** Why the last attempt to connect failed. */
   #failure: { readonly reason: string; readonly cause?: unknown } | undefined;
+  /** What was found to listen on the port in place of a node. */
+  #identified: { readonly reason: string | undefined; usesLeft: number } | undefined;
   /** How many streams of the current session were reset. */
   #resets = 0;
   #keepsProcessAlive = true;
@@ -230,6 +233,7 @@ export class Connection {
       const hasFailed = this.#state !== 'open';
       this.#failure = hasFailed ? { reason: dialFailure(cause, credentials), cause } : undefined;
       if (hasFailed && credentials.mayFallBack === true && speaksNoTls(cause)) this.#connect({});
+      else if (hasFailed && isOtherProtocol(cause)) this.#identify(session, cause);
       else this.#lost(session);
     });
     session.on('goaway', () => this.#lost(session));
@@ -240,6 +244,32 @@ export class Connection {
     });
     this.#after('soft', softTimeoutMs, () => this.#leaveWaiting('unreachable'));
     this.#after('attempt', attemptMs, () => grpcSocket.destroy(new Error('it did not answer in time')));
+  }
+
+  /** Ends a failed attempt once it is known what listens on the port, so that already the first error names it. */
+  #identify(session: ClientHttp2Session, cause: Error | undefined): void {
+    const end = (): void => {
+      if (this.#session !== session) return;
+      const reason = this.#identified?.reason;
+      if (reason !== undefined) this.#failure = { reason, cause };
+      this.#lost(session);
+    };
+    // Members redial each other in the background for as long as one is away, and must keep to their pauses.
+    const isRedialled = this.#limits.redialPauses !== undefined;
+    if (isRedialled || (this.#identified !== undefined && this.#identified.usesLeft-- > 0)) {
+      end();
+      return;
+    }
+    this.#identified = { reason: undefined, usesLeft: attemptsPerIdentification };
+    const controller = new AbortController();
+    this.#cancels.set('identify', () => controller.abort());
+    this.#after('attempt', identifyMs, end);
+    void identifyPort(this.#endpoint, this.#credentials, controller.signal)
+      .catch(() => undefined)
+      .then((reason) => {
+        if (!controller.signal.aborted) this.#identified = { reason, usesLeft: attemptsPerIdentification };
+        end();
+      });
   }
 
   /**
@@ -256,6 +286,7 @@ export class Connection {
     if (this.#session !== session || session.destroyed) return;
     this.#clearTimers();
     this.#state = 'open';
+    this.#identified = undefined;
     session.setLocalWindowSize(this.#limits.windowBytes);
     const socket = this.#sessions.get(session)!.grpcSocket;
     keepSessionAlive(session, { socket, limits: this.#limits, use: this.#use }, this.#timers);
@@ -324,6 +355,12 @@ export class Connection {
 
 /** This is half of the burst of resets that nghttp2, and so every node, allows. */
 const resetsMax = 500;
+
+/** A failed attempt waits at most this long to learn what listens on the port. */
+const identifyMs = 500;
+
+/** Identifying a port takes up to two more connections, so its result serves for this many further attempts. */
+const attemptsPerIdentification = 20;
 
 /** Frame sockets end with their gRPC connection. If that is silent, they get this long to bring the answers in flight. */
 const lastAnswersMs = 500;

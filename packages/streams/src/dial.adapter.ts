@@ -60,13 +60,19 @@ export function speaksNoTls(error: unknown): boolean {
   return /WRONG_VERSION_NUMBER|PACKET_LENGTH_TOO_LONG/.test(codeOf(error));
 }
 
+/** Whether the peer accepted the connection, and then hung up or answered in another protocol. */
+export function isOtherProtocol(error: Error | undefined): boolean {
+  return error === undefined || speaksNoTls(error) || /ECONNRESET|EPIPE|ERR_HTTP2_ERROR/.test(codeOf(error));
+}
+
 /** Explains in words why an attempt to connect failed. */
 export function dialFailure(error: Error | undefined, { tls }: Credentials): string {
   if (speaksNoTls(error)) return 'it does not speak TLS';
   if (isDistrusted(error)) return `its certificate is not trusted here: ${error!.message}`;
-  const wasHungUpOn = error === undefined || /ECONNRESET|EPIPE|ERR_HTTP2_ERROR/.test(codeOf(error));
+  if (codeOf(error).includes('NO_APPLICATION_PROTOCOL'))
+    return "it is an HTTPS server without HTTP/2, such as a node's console; use a node's gRPC port";
   const reason = error?.message ?? 'it closed the connection';
-  return wasHungUpOn && tls === undefined
+  return isOtherProtocol(error) && tls === undefined
     ? `${reason} (does it need TLS, or is it a forwarded port without a node behind it?)`
     : reason;
 }
