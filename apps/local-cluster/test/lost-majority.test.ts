@@ -43,9 +43,16 @@ describe('two of three nodes down', () => {
   it('a get fails with one answer of two', async () => {
     await expect(survivor.get('key')).rejects.toMatchObject({
       code: 'unavailable',
+      message: expect.stringMatching(
+        /too many nodes are down.*2 replicas are needed, but only 1 .*run kv doctor/,
+      ),
       required: 2,
       received: 1,
     });
+  });
+
+  it('health says that neither reads nor writes can succeed', async () => {
+    expect(await survivor.health()).toMatchObject({ canRead: false, canWrite: false });
   });
 
   it('level one still reads, and level all tells that it asks for three', async () => {

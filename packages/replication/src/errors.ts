@@ -29,22 +29,38 @@ function sentenceOf({ why, code, required, received, outcome }: Failure): string
   // A count of answers would suggest that replicas are down.
   if (code === 'memory-full') return "a replica's memory is full";
   if (code === 'disk-full' && why !== 'disk-full') return "a replica's disk is full";
-  const did = outcome === undefined ? 'answered' : 'acknowledged';
-  const tally = `${received} of the ${required} replicas needed ${did}`;
+  const did = outcome === undefined ? 'answered' : 'acknowledged the write';
+  const tally = tallyOf({ required, received }, did);
   switch (why) {
     case 'no-quorum':
-      return code === 'unavailable' ? tally : `${tally}, others refused (${code})`;
+      return code === 'unavailable'
+        ? tooFewReplicas({ required, received }, did)
+        : `${tally}, and others refused (${code})`;
     case 'deadline':
-      return `${tally} before the deadline`;
+      return `${tally} in time (run kv doctor to find nodes that are down or slow)`;
     case 'client-gone':
-      return `the caller gave up when ${tally}`;
+      return `the caller gave up: ${tally} by then`;
     case 'rounds':
       return 'the read had to be restarted too often; try again';
     case 'reservation-expired':
-      return `the reserved version has expired: ${tally}, others refused it (${code})`;
+      return `the reserved version has expired: ${tally}, and others refused it (${code})`;
     default:
       return `a replica has a newer version, and the write could not be repeated because ${timestampRefusals[why]}`;
   }
+}
+
+type Count = Pick<Failure, 'required' | 'received'>;
+
+/** Describes a lost quorum, and says what to do about it. */
+export function tooFewReplicas(count: Count, did: string): string {
+  const advice = 'run kv doctor to see which, and bring them back';
+  return `too many nodes are down, cut off or not ready: ${tallyOf(count, did)} (${advice})`;
+}
+
+function tallyOf({ required, received }: Count, did: string): string {
+  const needed = required === 1 ? '1 replica is needed' : `${required} replicas are needed`;
+  if (received >= required) return `${needed}, and ${received} ${did}`;
+  return `${needed}, but ${received === 0 ? 'none' : `only ${received}`} ${did}`;
 }
 
 const timestampRefusals: Record<TimestampRefusal, string> = {

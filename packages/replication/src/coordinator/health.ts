@@ -1,6 +1,7 @@
 /** A sick node refuses at once what it cannot do, so that its callers turn to another node without waiting (rule 59). */
 import { KvError } from '@kv/errors';
 
+import { tooFewReplicas } from '../errors.js';
 import type { ConsistencyLevel } from '../quorum/consistency-level.js';
 import { type Context, partitionOfKey, requiredFor } from './context.js';
 
@@ -58,8 +59,8 @@ function checkOwners(context: Context, { level, key, isWrite }: Need): void {
     received = Math.min(received, reachedIn(partition));
   if (received >= required) return;
   health.probeNow();
-  const tally = `${received} of the ${required} replicas needed answered the probes of this node`;
-  throw new KvError('unavailable', isWrite ? `${tally}; nothing was written` : tally, {
+  const sentence = tooFewReplicas({ required, received }, 'can be reached');
+  throw new KvError('unavailable', isWrite ? `${sentence}; nothing was written` : sentence, {
     required,
     // For a write this counts the replicas that have acknowledged it.
     received: isWrite ? 0 : received,

@@ -99,7 +99,7 @@ async function sortedPage(
 }
 
 const stillSorting =
-  'the keys are being sorted for the first listing, which takes about a second for each million keys; try again, or allow more time';
+  'the keys are being sorted for the first listing, which takes about two seconds for each million keys; try again, or allow more time';
 
 /** Returns the smallest key that is greater than this one. */
 function keyBehind(key: Uint8Array): Uint8Array {
