@@ -15,7 +15,13 @@ export function isBytes(value: unknown): value is Uint8Array {
 /** @throws TypeError unless the argument is a string or a Uint8Array */
 export function plainBytes(given: Uint8Array | string, subject: Subject): Uint8Array | string {
   if (typeof given === 'string' || isBytes(given)) return given;
-  throw new TypeError(`${subject}: a string or a Uint8Array is needed, not ${nameOfType(given)}`);
+  throw notPlain(given, subject);
+}
+
+function notPlain(given: unknown, subject: Subject): TypeError {
+  const isJson = subject === 'value' && ['object', 'number', 'boolean'].includes(typeof given);
+  const advice = isJson ? "; to store JSON, use typed() or the option valueEncoding: 'json'" : '';
+  return new TypeError(`${subject}: a string or a Uint8Array is needed, not ${nameOfType(given)}${advice}`);
 }
 
 /** @throws TypeError like `plainBytes`, or KvError `invalid-argument` for bytes that are not valid UTF-8 */
