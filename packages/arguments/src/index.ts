@@ -39,5 +39,15 @@ export {
   type WriteLifetime,
 } from './transactions/commit.js';
 export { checkWrittenKeys, commitTooLarge, isCommitTooLarge } from './transactions/too-large.js';
-export type { Transaction, TransactionEntry } from './transactions/transaction.js';
+export { type Transaction, type TransactionEntry, typedTransaction } from './transactions/transaction.js';
 export { type TransactionOptions, Transactions } from './transactions/transactions.js';
+export { decodeReplaced, type Previous, unknown } from './previous.js';
+export type { StandardSchema } from './typed/standard-schema.js';
+export {
+  deleteKey,
+  type NextValue,
+  type TypedChange,
+  untypedChange,
+  type Updated,
+} from './typed/typed-change.js';
+export { typedCodec } from './typed/typed-codec.js';

@@ -129,13 +129,13 @@ function isWithin(value: unknown, place: Place, places: Places): boolean {
 function pathOf(place: Place, places: Places): string {
   const around = places.get(place.holder);
   if (around === undefined) return '';
-  const { holder, name } = place;
-  const step = Array.isArray(holder)
-    ? `[${name}]`
-    : isIdentifier(name)
-      ? `.${name}`
-      : `[${JSON.stringify(name)}]`;
-  return pathOf(around, places) + step;
+  return pathOf(around, places) + stepOf(place.name, Array.isArray(place.holder));
+}
+
+/** Returns one step of a path into a value as JavaScript writes it: `[3]`, `.name` or `["a b"]`. */
+export function stepOf(name: string, isIndex: boolean): string {
+  if (isIndex) return `[${name}]`;
+  return isIdentifier(name) ? `.${name}` : `[${JSON.stringify(name)}]`;
 }
 
 function isIdentifier(name: string): boolean {

@@ -3,7 +3,7 @@ import { KvError } from '@kv/errors';
 
 import { AdminCalls } from './admin/admin-calls.js';
 import { HealthSurvey } from './admin/health-survey.js';
-import type { AnyEncoding } from './arguments/encoding.js';
+import type { AnyEncoding, Codec } from './arguments/encoding.js';
 import { portNames } from './arguments/option-names.js';
 import { BusyPoll } from './batching/busy-poll.js';
 import { EndpointPool } from './discovery/endpoint-pool.js';
@@ -63,32 +63,37 @@ export function assemble<K extends AnyEncoding, V extends AnyEncoding>(
   const busyPoll = new BusyPoll({ pollMs: busyPollMs }, shared);
   const parts = { endpoints, checks, router, twoOwners, busyPoll };
   const attempts = new Attempts(resolved, { ...shared, ...parts });
-  const ranges = new Ranges(
-    resolved,
-    (call) => new Promise((resolve, reject) => attempts.begin(call, { resolve, reject })),
-    timers,
-  );
   const hedges = new Hedges({ isOn: hedging });
-  const operations = new OperationFactory(resolved, { ...shared, router, timestamps, hedges });
   const waits = new Waits(waitsOptionsOf(attempts), shared);
   const entries = new StoredEntries(attempts, { timestamps, hedges });
   const loopPorts = { ...shared, entries, waits };
   const updater = new Updater(resolved, loopPorts);
   const watches = new ResumingWatches({ ...background, attempts, endpoints });
-  const encodedWatches = new EncodedWatches(resolved, watches, shared);
+  /** Creates the parts that encode values. Each typed view has its own. */
+  const partsFor = <E extends AnyEncoding>(values: Codec<E>) => {
+    const encoded = { ...resolved, values };
+    return {
+      operations: new OperationFactory<K, E>(encoded, { ...shared, router, timestamps, hedges }),
+      ranges: new Ranges<K, E>(
+        encoded,
+        (call) => new Promise((resolve, reject) => attempts.begin(call, { resolve, reject })),
+        timers,
+      ),
+      encodedWatches: new EncodedWatches<K, E>(encoded, watches, shared),
+    };
+  };
   const locks = new Locks(resolved, { ...loopPorts, ...background, watches });
   return {
     options: resolved,
     backgroundTimers: unrefTimers,
     endpoints,
     attempts,
-    ranges,
-    operations,
+    ...partsFor(resolved.values),
+    partsFor,
     waits,
     updater,
     transactions: createTransactions(resolved, loopPorts),
     watches,
-    encodedWatches,
     locks,
     admin: new AdminCalls(resolved, { endpoints, attempts }),
     health: new HealthSurvey({ consistency: resolved.consistency, listed: parsed }, { ...shared, endpoints }),

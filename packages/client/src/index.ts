@@ -31,6 +31,8 @@ export {
   type UpdateOptions,
   type WriteOptions,
 } from './options.js';
+export type { TypedClient, TypedTransaction } from './typed/typed-client.js';
+export { deleteKey, type StandardSchema } from '@kv/arguments';
 export type { ClusterHealth } from './admin/health-verdict.js';
 export { type Lock } from './locks/held-lock.js';
 export { type Mirror } from './watches/mirror.js';

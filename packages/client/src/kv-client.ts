@@ -1,4 +1,4 @@
-import { refuseConditions } from '@kv/arguments';
+import { refuseConditions, type StandardSchema } from '@kv/arguments';
 import type { KvError } from '@kv/errors';
 import type { Watch, WatchOptions } from '@kv/watch';
 
@@ -11,7 +11,7 @@ import type { AnyEncoding, Decoded, Encodable } from './arguments/encoding.js';
 import { assemble, type ClientParts } from './assemble.js';
 import type { Lock } from './locks/held-lock.js';
 import type { Operation } from './operations/base-operation.js';
-import { Caller, named } from './operations/caller.js';
+import { named, runOne } from './operations/caller.js';
 import {
   type ConditionalResult,
   keyOfEntry,
@@ -45,6 +45,7 @@ import type {
 import type { ExportPage } from './ranges/export.js';
 import { clear } from './ranges/clear.js';
 import type { Attempts } from './retries/attempts.js';
+import { TypedClient } from './typed/typed-client.js';
 import type { Commit, CommitResult, Transaction } from './updates/transactions.js';
 import type { Change } from './updates/updater.js';
 import type { Mirror } from './watches/mirror.js';
@@ -80,6 +81,14 @@ export class KvClient<K extends AnyEncoding = 'utf8', V extends AnyEncoding = 'u
     this.#attempts = this.#parts.attempts;
   }
 
+  /**
+   * Returns a view on the same connections whose values are JSON of one type, whatever the client's `valueEncoding`. Give the type, as in
+   * `typed<Cart>()`, or a Standard Schema (zod, valibot, arktype), which also checks each value that is read or written.
+   */
+  typed<Output, Input = Output>(schema?: StandardSchema<Input, Output>): TypedClient<Output, Input, K> {
+    return new TypedClient(this.#parts, schema);
+  }
+
   /** Waits until a node is ready for requests. Rejects with `timeout` if none is ready in time. */
   ready(options: CallerOptions = {}): Promise<void> {
     return named(this.#parts.admin.ready(options), { operation: 'ready', options });
@@ -100,12 +109,12 @@ export class KvClient<K extends AnyEncoding = 'utf8', V extends AnyEncoding = 'u
    * const theme = (await client.get('config:theme')) ?? 'light';
    */
   get(key: Encodable<K>, options: ReadOptions = defaultOptions): Promise<Decoded<V> | undefined> {
-    return this.#run('get', key, options, () => this.#operations.get(key, options));
+    return runOne(this.#attempts, 'get', key, options, () => this.#operations.get(key, options));
   }
 
   /** Returns whether the key exists, without fetching its value. */
   has(key: Encodable<K>, options: ReadOptions = defaultOptions): Promise<boolean> {
-    return this.#run('has', key, options, () => this.#operations.has(key, options));
+    return runOne(this.#attempts, 'has', key, options, () => this.#operations.has(key, options));
   }
 
   /** Returns the value with its version and expiry, or `undefined` if the key does not exist. */
@@ -113,7 +122,7 @@ export class KvClient<K extends AnyEncoding = 'utf8', V extends AnyEncoding = 'u
     key: Encodable<K>,
     options: ReadOptions = defaultOptions,
   ): Promise<ValueEntry<Decoded<V>> | undefined> {
-    return this.#run('getEntry', key, options, () => this.#operations.getEntry(key, options));
+    return runOne(this.#attempts, 'getEntry', key, options, () => this.#operations.getEntry(key, options));
   }
 
   /**
@@ -140,7 +149,7 @@ export class KvClient<K extends AnyEncoding = 'utf8', V extends AnyEncoding = 'u
     value: Encodable<V>,
     options: PutOptions = defaultOptions,
   ): Promise<ConditionalResult<Decoded<V>>> {
-    return this.#run('put', key, options, () => this.#operations.put(key, value, options));
+    return runOne(this.#attempts, 'put', key, options, () => this.#operations.put(key, value, options));
   }
 
   /**
@@ -164,7 +173,7 @@ export class KvClient<K extends AnyEncoding = 'utf8', V extends AnyEncoding = 'u
    */
   delete(key: Encodable<K>, options?: WriteOptions & Unconditional): Promise<WriteResult<Decoded<V>>>;
   delete(key: Encodable<K>, options: WriteOptions = defaultOptions): Promise<ConditionalResult<Decoded<V>>> {
-    return this.#run('delete', key, options, () => this.#operations.delete(key, options));
+    return runOne(this.#attempts, 'delete', key, options, () => this.#operations.delete(key, options));
   }
 
   /** Adds to a signed 64-bit counter atomically, and returns the sum. An absent key counts as 0. */
@@ -183,7 +192,9 @@ export class KvClient<K extends AnyEncoding = 'utf8', V extends AnyEncoding = 'u
     by: number | bigint = 1,
     options: IncrementOptions = {},
   ): Promise<number | bigint> {
-    return this.#run('increment', key, options, () => this.#operations.increment(key, by, options));
+    return runOne(this.#attempts, 'increment', key, options, () =>
+      this.#operations.increment(key, by, options),
+    );
   }
 
   /**
@@ -456,16 +467,6 @@ export class KvClient<K extends AnyEncoding = 'utf8', V extends AnyEncoding = 'u
 
   [Symbol.asyncDispose](): Promise<void> {
     return this.close();
-  }
-
-  #run<T>(name: string, key: Encodable<K>, options: CallerOptions, create: () => Operation<T>): Promise<T> {
-    const caller = new Caller<T>(name, key, options);
-    try {
-      this.#attempts.begin(create(), caller);
-    } catch (error) {
-      caller.reject(error);
-    }
-    return caller.result;
   }
 
   async #touch(key: Encodable<K>, options: TouchOptions): Promise<boolean> {

@@ -32,6 +32,8 @@ export type {
   TransactionEntry,
   TransactionOptions,
 } from '@kv/arguments';
+export type { TypedResult, TypedStore, TypedTransaction } from './embedded/typed-store.js';
+export { deleteKey, type Previous, type StandardSchema, unknown } from '@kv/arguments';
 export type { Version } from '@kv/hlc';
 export type { Watch, WatchEvent, WatchOptions } from '@kv/watch';
 

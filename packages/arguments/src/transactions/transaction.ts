@@ -1,13 +1,13 @@
 /** What the function of a transaction is given. It notes what the function reads and writes, which makes up one commit. */
 import type { KvError } from '@kv/errors';
 
+import { nameOfType } from '../bytes.js';
 import type { VersionFields } from '../conditions.js';
-import { withCall } from '../failed-call.js';
+import { nameCall, withCall } from '../failed-call.js';
 import { refused } from '../not-applied.js';
 import { checkNames } from '../option-names.js';
 import {
   CommitKeys,
-  type CommitWrite,
   conditionNames,
   type EncodedCheck,
   type EncodedCommit,
@@ -53,6 +53,26 @@ export interface Codecs<Key, Value, Decoded> extends Encoders<Key, Value> {
   decodeValue(bytes: Uint8Array): Decoded;
 }
 
+/** The encoding of a typed view's values. */
+export type ValueCodecs<Value, Decoded> = Pick<
+  Codecs<unknown, Value, Decoded>,
+  'encodeValue' | 'decodeValue'
+>;
+
+/** Each `tx` holds its attempt under this symbol. */
+const attemptOf = Symbol('kv.attempt');
+
+/** Returns the methods of a running transaction with another encoding of values. */
+export function typedTransaction<Key, Value, Decoded, Version extends VersionFields>(
+  tx: Transaction<Key, never, unknown, Version>,
+  values: ValueCodecs<Value, Decoded>,
+): Transaction<Key, Value, Decoded, Version> {
+  const attempt = (tx as { [attemptOf]?: Attempt<Key, never, unknown, Version> } | undefined)?.[attemptOf];
+  if (attempt !== undefined) return attempt.typed(values);
+  const given = nameOfType(tx) === 'object' ? 'another object' : nameOfType(tx);
+  throw new TypeError(`in: the argument tx of a transaction's function is needed, not ${given}`);
+}
+
 /** One run of a transaction's function. */
 export class Attempt<Key, Value, Decoded, Version extends VersionFields> {
   readonly #codecs: Codecs<Key, Value, Decoded>;
@@ -67,29 +87,7 @@ export class Attempt<Key, Value, Decoded, Version extends VersionFields> {
   #isOver = false;
   #lateUse: KvError | undefined;
 
-  /** The methods need no `this`, so that the function may take them apart. */
-  readonly transaction: Transaction<Key, Value, Decoded, Version> = {
-    get: this.#reader('tx.get', (entry) => entry && this.#codecs.decodeValue(entry.value)),
-    getEntry: this.#reader(
-      'tx.getEntry',
-      (entry) =>
-        entry && {
-          value: this.#codecs.decodeValue(entry.value),
-          version: entry.version,
-          expiresAtMs: entry.expiresAtMs === 0 ? undefined : entry.expiresAtMs,
-        },
-    ),
-    has: this.#reader('tx.has', (entry) => entry !== undefined),
-    put: (key, value, options = {}) => {
-      this.#checkCall(options, { takesExpiry: true });
-      const { ttlMs, expiresAtMs, keepTtl } = checkNames(options, lifetimeNames);
-      this.#write({ type: 'put', key, value, ttlMs, expiresAtMs, keepTtl });
-    },
-    delete: (key, options?: unknown) => {
-      this.#checkCall(options);
-      this.#write({ type: 'delete', key });
-    },
-  };
+  readonly transaction: Transaction<Key, Value, Decoded, Version>;
 
   constructor(
     codecs: Codecs<Key, Value, Decoded>,
@@ -99,6 +97,23 @@ export class Attempt<Key, Value, Decoded, Version extends VersionFields> {
     this.#signal = signal;
     this.#codecs = codecs;
     this.#readStored = read;
+    this.transaction = this.#methodsWith(codecs);
+  }
+
+  /** Returns methods that share this attempt's reads and writes. An error about a value that they put names its key. */
+  typed<V, D>(values: ValueCodecs<V, D>): Transaction<Key, V, D, Version> {
+    const tx = this.#methodsWith<V, D>({ ...this.#codecs, ...values });
+    return {
+      ...tx,
+      put: (key, value, options) => {
+        try {
+          tx.put(key, value, options);
+        } catch (error) {
+          nameCall(error, { operation: 'tx.put', key, options: undefined });
+          throw error;
+        }
+      },
+    };
   }
 
   /** Ends the attempt, and returns a check for each key that it has read, and its writes. */
@@ -115,6 +130,33 @@ export class Attempt<Key, Value, Decoded, Version extends VersionFields> {
   /** @throws KvError `invalid-argument` if `transaction` was used after the end, so that some writes may be missing */
   checkComplete(): void {
     if (this.#lateUse !== undefined) throw this.#lateUse;
+  }
+
+  /** The methods need no `this`, so that the function may take them apart. */
+  #methodsWith<V, D>(codecs: Codecs<Key, V, D>): Transaction<Key, V, D, Version> & { [attemptOf]: unknown } {
+    return {
+      get: this.#reader('tx.get', (entry) => entry && codecs.decodeValue(entry.value)),
+      getEntry: this.#reader(
+        'tx.getEntry',
+        (entry) =>
+          entry && {
+            value: codecs.decodeValue(entry.value),
+            version: entry.version,
+            expiresAtMs: entry.expiresAtMs === 0 ? undefined : entry.expiresAtMs,
+          },
+      ),
+      has: this.#reader('tx.has', (entry) => entry !== undefined),
+      put: (key, value, options = {}) => {
+        this.#checkCall(options, { takesExpiry: true });
+        const { ttlMs, expiresAtMs, keepTtl } = checkNames(options, lifetimeNames);
+        this.#write(encodeWrite({ type: 'put', key, value, ttlMs, expiresAtMs, keepTtl }, codecs));
+      },
+      delete: (key, options?: unknown) => {
+        this.#checkCall(options);
+        this.#write(encodeWrite({ type: 'delete', key }, codecs));
+      },
+      [attemptOf]: this,
+    };
   }
 
   #reader<Result>(
@@ -158,8 +200,7 @@ export class Attempt<Key, Value, Decoded, Version extends VersionFields> {
     return read;
   }
 
-  #write(given: CommitWrite<Key, Value>): void {
-    const write = encodeWrite(given, this.#codecs);
+  #write(write: EncodedWrite): void {
     const name = this.#keys.add(write.key);
     const earlier = this.#writes.get(name);
     // The expiry to keep is that of the transaction's own earlier write, if there is one.

@@ -2,6 +2,7 @@ import { Buffer } from 'node:buffer';
 
 import {
   bytesOf,
+  type Codec as PlainCodec,
   codecFor,
   type CustomEncoding,
   type DecodedTypes,
@@ -30,9 +31,15 @@ export interface Codec<E extends AnyEncoding> {
 
 /** @param option The name of the option that gave the encoding, for error messages. */
 export function codecOf<E extends AnyEncoding>(option: string, encoding: E): Codec<E> {
-  const codec = codecFor<Encodable<E>, Decoded<E>>(option, encoding);
+  return codecFrom<E>(codecFor(option, encoding), { isText: encoding === 'utf8' });
+}
+
+export function codecFrom<E extends AnyEncoding>(
+  codec: PlainCodec<Encodable<E>, Decoded<E>>,
+  { isText = false } = {},
+): Codec<E> {
   return {
-    isText: encoding === 'utf8',
+    isText,
     encode(input, subject) {
       const plain = codec.plain(input, subject);
       return typeof plain === 'string' ? bytesOf(plain, subject) : Buffer.from(plain);

@@ -1,7 +1,25 @@
 /** Hands the result of a call to the application, or an error that names the call and leads to its caller. */
 import { type FailedCall, withCall } from '@kv/arguments';
 
-import type { Waiter } from './base-operation.js';
+import type { Attempts } from '../retries/attempts.js';
+import type { Operation, Waiter } from './base-operation.js';
+
+/** Runs a call that is a single operation. If `create` throws, the returned promise rejects. */
+export function runOne<T>(
+  attempts: Attempts,
+  name: string,
+  key: unknown,
+  options: FailedCall['options'],
+  create: () => Operation<T>,
+): Promise<T> {
+  const caller = new Caller<T>(name, key, options);
+  try {
+    attempts.begin(create(), caller);
+  } catch (error) {
+    caller.reject(error);
+  }
+  return caller.result;
+}
 
 /** Names the failure of a call that takes several steps. */
 export function named<T>(result: Promise<T>, call: FailedCall): Promise<T> {
@@ -18,7 +36,7 @@ function keepResolve(resolve: unknown): void {
 }
 
 /** Does the same as `named` for a single operation, whose success must not pay for a second promise. */
-export class Caller<T> implements Waiter<T>, FailedCall {
+class Caller<T> implements Waiter<T>, FailedCall {
   readonly result = new Promise<T>(keepResolve);
   readonly resolve = lastResolve as (value: T | Promise<T>) => void;
 

@@ -13,7 +13,7 @@ import {
 import { isKvError, KvError } from '@kv/errors';
 
 import { keyBytes, valueBytes } from '../arguments/bounded-bytes.js';
-import type { AnyEncoding, Decoded, Encodable } from '../arguments/encoding.js';
+import type { AnyEncoding, Codec, Decoded, Encodable } from '../arguments/encoding.js';
 import { checkedLifetimeMs, type Lifetime, wallClockOf } from '../arguments/lifetime.js';
 import { lifetimeOptionNames } from '../arguments/option-names.js';
 import type { Bounds } from '../operations/base-operation.js';
@@ -41,6 +41,7 @@ interface UpdateCall<V extends AnyEncoding> {
   /** The key as a string, for maps. */
   readonly name: string;
   readonly change: Change<V>;
+  readonly values: Codec<V>;
   /** The new expiry. Without it the key keeps its current one. */
   readonly lifetime: Lifetime | undefined;
   readonly budget: TimeBudget;
@@ -59,12 +60,14 @@ export class Updater<K extends AnyEncoding, V extends AnyEncoding> {
     this.#queues = new KeyQueues(ports);
   }
 
+  /** @param values A typed view passes its own encoding, and still takes turns with all other updates of the client. */
   async update(
     key: Encodable<K>,
     change: Change<V>,
     options: UpdateOptions,
+    values = this.#options.values,
   ): Promise<Decoded<V> | undefined> {
-    const call = beforeWrite(() => this.#callOf(key, change, options));
+    const call = beforeWrite(() => this.#callOf(key, change, options, values));
     const { name } = call;
     // On an idle key the read begins before this call returns, so that `needsDrain` sees it.
     if (!this.#queues.tryEnter(name, call.budget.signal)) {
@@ -82,7 +85,7 @@ export class Updater<K extends AnyEncoding, V extends AnyEncoding> {
     }
   }
 
-  #callOf(given: Encodable<K>, change: Change<V>, options: UpdateOptions): UpdateCall<V> {
+  #callOf(given: Encodable<K>, change: Change<V>, options: UpdateOptions, values: Codec<V>): UpdateCall<V> {
     const key = keyBytes(this.#options.keys, given);
     if (typeof change !== 'function') {
       throw new TypeError(`update: a function of the current value is needed, not ${nameOfType(change)}`);
@@ -101,7 +104,7 @@ export class Updater<K extends AnyEncoding, V extends AnyEncoding> {
       { clock: this.#ports.clock, queues: this.#queues },
     );
     budget.turn = name;
-    return { key, name, change, lifetime, budget };
+    return { key, name, change, values, lifetime, budget };
   }
 
   /**
@@ -109,9 +112,8 @@ export class Updater<K extends AnyEncoding, V extends AnyEncoding> {
    * stored.
    */
   async #loop(call: UpdateCall<V>): Promise<Decoded<V> | undefined> {
-    const { key, lifetime, budget } = call;
+    const { key, values, lifetime, budget } = call;
     const { entries } = this.#ports;
-    const { values } = this.#options;
     let current = await entries.read(key, this.#boundsOf(call, 0)).catch((error: unknown) => {
       throw error === budget.signal?.reason ? error : notApplied(error);
     });
@@ -134,8 +136,8 @@ export class Updater<K extends AnyEncoding, V extends AnyEncoding> {
 
   /** Calls the function. What it throws is passed on to the caller. */
   #next(call: UpdateCall<V>, current: StoredEntry | undefined): ReturnType<Change<V>> {
-    const { name, change } = call;
-    const value = current && beforeWrite(() => this.#options.values.decode(current.value, 'value'));
+    const { name, change, values } = call;
+    const value = current && beforeWrite(() => values.decode(current.value, 'value'));
     let next: ReturnType<Change<V>>;
     this.#changing = name;
     try {

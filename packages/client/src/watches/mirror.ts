@@ -1,6 +1,12 @@
-import { listenToMany } from '@kv/arguments';
+import { listenToMany, nameCall } from '@kv/arguments';
 import { hasCode, KvError, toKvError } from '@kv/errors';
-import { decodedEvent, type EventDecoders, type StoredEvent, type WatchEvent } from '@kv/watch';
+import {
+  decodedEvent,
+  type EventDecoders,
+  type StoredEvent,
+  type UnreadableEvent,
+  type WatchEvent,
+} from '@kv/watch';
 
 import { markSilenceMsMax, mirrorEntryOverheadBytes } from '../limits.js';
 import { elapsedMs, longAgo, momentOf } from '../moment.js';
@@ -43,6 +49,8 @@ export interface CheckedMirror<Key, K, V> {
   readonly timeoutMs: number;
   readonly signal: AbortSignal | undefined;
   readonly decoders: EventDecoders<K, V>;
+  /** A key whose value cannot be decoded stays in the mirror, and reading that value throws. Otherwise such a key is absent. */
+  readonly keepsUnreadable: boolean;
   /** These return a key's name in the map, from the caller's form of the key and from its stored bytes. */
   readonly nameOfKey: (key: Key) => string;
   readonly nameOfStored: (key: Uint8Array) => string;
@@ -199,10 +207,12 @@ class WatchedMirror<Key, K, V> implements Mirror<Key, K, V> {
     if (event === undefined) return;
     if (stored.type === 'put' || stored.type === 'gone') {
       const name = this.#options.nameOfStored(stored.key);
-      if (stored.type === 'put' && event.type === 'put' && event.error === undefined) {
-        const { key, value, version, expiresAtMs } = event;
+      if (stored.type === 'put' && event.type === 'put') {
         const bytes = stored.key.length + stored.value.length + mirrorEntryOverheadBytes;
-        this.#replace(name, { key, value, version, expiresAtMs, bytes });
+        if (event.error === undefined) {
+          const { key, value, version, expiresAtMs } = event;
+          this.#replace(name, { key, value, version, expiresAtMs, bytes });
+        } else this.#replace(name, this.#options.keepsUnreadable ? heldUnreadable(event, bytes) : undefined);
       } else this.#replace(name, undefined);
     } else if (stored.type === 'synced' && this.#bytes > this.#options.bytesMax) {
       // A mark may follow a put that is newer than the mark, without the delete that made room for it. The next mark has both.
@@ -247,4 +257,18 @@ class WatchedMirror<Key, K, V> implements Mirror<Key, K, V> {
       }
     }
   }
+}
+
+/** The getter throws for every method that reads the value, so that none of them needs a test of its own. */
+function heldUnreadable<K>(
+  { key, version, expiresAtMs, error }: UnreadableEvent<K>,
+  bytes: number,
+): Held<K, never> {
+  nameCall(error, { operation: 'mirror', key, options: undefined });
+  return {
+    ...{ key, version, expiresAtMs, bytes },
+    get value(): never {
+      throw error;
+    },
+  };
 }

@@ -1,4 +1,4 @@
-import { conditionOf, type TransactionOptions } from '@kv/arguments';
+import { conditionOf, type StandardSchema, type TransactionOptions, typedCodec } from '@kv/arguments';
 import { KvError } from '@kv/errors';
 import type { Watch, WatchOptions } from '@kv/watch';
 
@@ -50,6 +50,7 @@ import { StoreCodecs } from './store-codecs.js';
 import type { Entries } from './store-entries.js';
 import type { ResolvedStoreOptions } from './store-options.js';
 import { entryAt, valueBytesAt } from './stored-entry.js';
+import { type TypedParts, TypedStore, type ValueEncoder } from './typed-store.js';
 import { Updater } from './updater.js';
 
 type Conditional<ValueEncoding extends AnyEncoding> = Promise<ConditionalResult<DecodedBy<ValueEncoding>>>;
@@ -60,14 +61,15 @@ export class EmbeddedStore<
   ValueEncoding extends AnyEncoding,
 > implements KvStore<KeyEncoding, ValueEncoding> {
   readonly #engine: LocalEngine;
+  readonly #options: ResolvedStoreOptions<KeyEncoding, ValueEncoding>;
   readonly #memory: SegmentedMemory;
   readonly #codecs: StoreCodecs<KeyEncoding, ValueEncoding>;
   readonly #ranges: RangeReader<KeyEncoding, ValueEncoding>;
-  readonly #updates: EmbeddedUpdates<ValueEncoding>;
-  readonly #updater: Updater<ValueEncoding>;
+  readonly #updates: EmbeddedUpdates;
+  readonly #updater: Updater;
   readonly #appender: Appender;
   readonly #transactions: EmbeddedTransactions<KeyEncoding, ValueEncoding>;
-  readonly #watches: EmbeddedWatches<KeyEncoding, ValueEncoding>;
+  readonly #watches: EmbeddedWatches;
   readonly #ports: { readonly clock: Clock; readonly timers: Timers };
   readonly #clock: Clock;
   /** The reusable list, which is undefined while it is in use. */
@@ -79,6 +81,7 @@ export class EmbeddedStore<
     ports: WatchPorts,
   ) {
     this.#engine = engine;
+    this.#options = options;
     this.#memory = engine.memory;
     this.#codecs = new StoreCodecs(options);
     this.#appender = new Appender(engine, ports.clock);
@@ -100,12 +103,28 @@ export class EmbeddedStore<
     });
     // A caller awaits the time-out of an update, so the process must live to see it.
     const awaited = { ...ports, timers: ports.keepAliveTimers };
-    this.#updater = new Updater(this.#updates, this.#codecs, awaited);
+    this.#updater = new Updater(this.#updates, awaited);
     const parts = { engine, codecs: this.#codecs, updates: this.#updates, appender: this.#appender };
     this.#transactions = new EmbeddedTransactions(parts, awaited);
-    this.#watches = new EmbeddedWatches(engine, this.#codecs, ports);
+    this.#watches = new EmbeddedWatches(engine, ports);
     this.#ports = ports;
     this.#clock = ports.clock;
+  }
+
+  typed<Output, Input = Output>(
+    schema?: StandardSchema<Input, Output>,
+  ): TypedStore<Output, Input, KeyEncoding> {
+    const values = typedCodec<unknown, unknown>(schema);
+    return new TypedStore({
+      codecs: new StoreCodecs<KeyEncoding, 'json'>({ ...this.#options, values, valuesAreViews: false }),
+      store: this as KvStore<KeyEncoding, AnyEncoding>,
+      clock: this.#clock,
+      updates: this.#updates,
+      updater: this.#updater,
+      ranges: this.#ranges,
+      watches: this.#watches,
+      batch: (operations, encoder) => this.#batch(operations, encoder),
+    } satisfies TypedParts<KeyEncoding>);
   }
 
   get(key: EncodableBy<KeyEncoding>): DecodedBy<ValueEncoding> | undefined {
@@ -165,7 +184,7 @@ export class EmbeddedStore<
           value: bytes,
           expiresAtMs: condition?.keepTtl ? undefined : expiresAtMs,
         };
-        return quiet(this.#updates.writeIf(write, condition));
+        return quiet(this.#updates.writeIf<ValueEncoding>(write, condition, this.#codecs));
       }
       this.#codecs.loadKey(key, this.#memory);
       this.#appender.putLoaded(bytes, expiresAtMs);
@@ -182,7 +201,7 @@ export class EmbeddedStore<
       const condition = options === undefined ? undefined : conditionOfDelete(options);
       if (condition !== undefined) {
         const write = { key: this.#codecs.encodeKey(key), value: nothing, expiresAtMs: gone };
-        return quiet(this.#updates.writeIf(write, condition));
+        return quiet(this.#updates.writeIf<ValueEncoding>(write, condition, this.#codecs));
       }
       this.#codecs.loadKey(key, this.#memory);
       this.#appender.appendLoaded(nothing, 0, tombstoneFlag);
@@ -214,7 +233,9 @@ export class EmbeddedStore<
     change: Change<ValueEncoding>,
     options: UpdateOptions = {},
   ): Promise<DecodedBy<ValueEncoding> | undefined> {
-    return quietly(() => this.#updater.update(this.#codecs.encodeKey(key), change, options));
+    return quietly(() =>
+      this.#updater.update<ValueEncoding>(this.#codecs.encodeKey(key), change, options, this.#codecs),
+    );
   }
 
   touch(key: EncodableBy<KeyEncoding>, options: PutOptions = {}): Promise<boolean> {
@@ -233,24 +254,7 @@ export class EmbeddedStore<
   batch(
     given: Iterable<BatchOperation<EncodableBy<KeyEncoding>, EncodableBy<ValueEncoding>>>,
   ): Promise<void> {
-    try {
-      const operations = listOf(given, 'batch');
-      if (operations.length === 0) return Promise.resolve();
-      this.#withKeyList((keys) => {
-        // Everything is checked before anything is done.
-        const mutations = operations.map((operation, index) => {
-          if (index % fetchedAhead === 0) {
-            const end = Math.min(index + fetchedAhead, operations.length);
-            for (let next = index; next < end; next += 1) this.#memory.ahead.text(operations[next]!.key);
-          }
-          return this.#checked(operation, keys);
-        });
-        this.#appender.appendAll(mutations, keys);
-      });
-    } catch (error) {
-      return quietRejection(error);
-    }
-    return this.#engine.written();
+    return this.#batch(given, this.#codecs);
   }
 
   transaction<Result>(
@@ -292,7 +296,7 @@ export class EmbeddedStore<
   watch(
     options: WatchOptions<EncodableBy<KeyEncoding>>,
   ): Watch<DecodedBy<KeyEncoding>, DecodedBy<ValueEncoding>> {
-    return this.#watches.watch(options);
+    return this.#watches.watch(options, this.#codecs);
   }
 
   snapshot(): Promise<void> {
@@ -352,14 +356,39 @@ export class EmbeddedStore<
     return cleared;
   }
 
-  #checked(
-    operation: BatchOperation<EncodableBy<KeyEncoding>, EncodableBy<ValueEncoding>>,
+  #batch<Value>(
+    given: Iterable<BatchOperation<EncodableBy<KeyEncoding>, Value>>,
+    encoder: ValueEncoder<EncodableBy<KeyEncoding>, Value>,
+  ): Promise<void> {
+    try {
+      const operations = listOf(given, 'batch');
+      if (operations.length === 0) return Promise.resolve();
+      this.#withKeyList((keys) => {
+        // Everything is checked before anything is done.
+        const mutations = operations.map((operation, index) => {
+          if (index % fetchedAhead === 0) {
+            const end = Math.min(index + fetchedAhead, operations.length);
+            for (let next = index; next < end; next += 1) this.#memory.ahead.text(operations[next]!.key);
+          }
+          return this.#checked(operation, encoder, keys);
+        });
+        this.#appender.appendAll(mutations, keys);
+      });
+    } catch (error) {
+      return quietRejection(error);
+    }
+    return this.#engine.written();
+  }
+
+  #checked<Value>(
+    operation: BatchOperation<EncodableBy<KeyEncoding>, Value>,
+    encoder: ValueEncoder<EncodableBy<KeyEncoding>, Value>,
     keys: KeyList,
   ): Mutation {
     checkOperation(operation);
     switch (operation.type) {
       case 'put': {
-        const value = this.#codecs.encodeValue(operation.value);
+        const value = encoder.encodeValue(operation.value, operation.key);
         const expiresAtMs = expiryOf(operation, this.#clock);
         this.#list(operation.key, keys);
         return expiresAtMs === gone ? deletion : { value, expiresAtMs, flags: 0 };

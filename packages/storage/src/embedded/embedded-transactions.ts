@@ -43,7 +43,7 @@ export type CommitResult<K extends AnyEncoding = 'utf8'> = AnyCommitResult<Encod
 interface Parts<K extends AnyEncoding, V extends AnyEncoding> {
   readonly engine: LocalEngine;
   readonly codecs: StoreCodecs<K, V>;
-  readonly updates: EmbeddedUpdates<V>;
+  readonly updates: EmbeddedUpdates;
   readonly appender: Appender;
 }
 

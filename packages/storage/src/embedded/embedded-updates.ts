@@ -6,7 +6,7 @@ import type { LocalEngine } from '../engine/local-engine.js';
 import type { AnyEncoding, DecodedBy } from './encodings.js';
 import { refusalOf } from './refusals.js';
 import type { ConditionalResult, ValueEntry } from './store.js';
-import type { ValueCodec } from './store-codecs.js';
+import type { ValueCodec, ValueDecoder } from './store-codecs.js';
 import { entryAt, valueBytesAt, versionAt } from './stored-entry.js';
 
 /** The store's internal access to an encoded key. */
@@ -31,20 +31,23 @@ export interface Write {
  * Writes that depend on what the key holds. Each reads and writes without a pause in between, so it is atomic; only its result waits
  * for the disk.
  */
-export class EmbeddedUpdates<ValueEncoding extends AnyEncoding> {
+export class EmbeddedUpdates {
   readonly #engine: LocalEngine;
-  readonly #codecs: ValueCodec<ValueEncoding>;
+  readonly #codecs: Pick<ValueCodec<AnyEncoding>, 'checkValue'>;
   readonly #keys: KeyAccess;
 
-  constructor(engine: LocalEngine, codecs: ValueCodec<ValueEncoding>, keys: KeyAccess) {
+  constructor(engine: LocalEngine, codecs: Pick<ValueCodec<AnyEncoding>, 'checkValue'>, keys: KeyAccess) {
     this.#engine = engine;
     this.#codecs = codecs;
     this.#keys = keys;
   }
 
-  read(key: Uint8Array): ValueEntry<DecodedBy<ValueEncoding>> | undefined {
+  read<ValueEncoding extends AnyEncoding>(
+    key: Uint8Array,
+    decoder: ValueDecoder<ValueEncoding>,
+  ): ValueEntry<DecodedBy<ValueEncoding>> | undefined {
     const location = this.#keys.find(key);
-    return location === 0 ? undefined : entryAt(this.#engine.memory, location, this.#codecs);
+    return location === 0 ? undefined : entryAt(this.#engine.memory, location, decoder);
   }
 
   /** Works like `read`, but returns a copy of the value's bytes, and an expiry of 0 for never. */
@@ -70,11 +73,12 @@ export class EmbeddedUpdates<ValueEncoding extends AnyEncoding> {
   }
 
   /** @param condition if it is undefined, the write is always applied */
-  async writeIf(
+  async writeIf<ValueEncoding extends AnyEncoding>(
     { key, value, expiresAtMs }: Write,
     condition: { readonly ifVersion: VersionFields | undefined } | undefined,
+    decoder: ValueDecoder<ValueEncoding>,
   ): Promise<ConditionalResult<DecodedBy<ValueEncoding>>> {
-    const current = this.read(key);
+    const current = this.read<ValueEncoding>(key, decoder);
     if (condition !== undefined && !isSame(current?.version, condition.ifVersion)) {
       await this.settled(key);
       return { applied: false, current };

@@ -25,20 +25,14 @@ export interface WatchPorts {
   readonly keepAliveTimers: Timers;
 }
 
-export class EmbeddedWatches<KeyEncoding extends AnyEncoding, ValueEncoding extends AnyEncoding> {
-  readonly #codecs: StoreCodecs<KeyEncoding, ValueEncoding>;
+export class EmbeddedWatches {
   readonly #parts: WatchFeedParts;
   readonly #feeds = new Set<WatchFeed>();
   #keepsAlive = true;
   /** The time is on the monotonic clock. */
   #nextSweepAtMs = -Infinity;
 
-  constructor(
-    engine: LocalEngine,
-    codecs: StoreCodecs<KeyEncoding, ValueEncoding>,
-    { clock, timers, keepAliveTimers }: WatchPorts,
-  ) {
-    this.#codecs = codecs;
+  constructor(engine: LocalEngine, { clock, timers, keepAliveTimers }: WatchPorts) {
     this.#parts = {
       engine,
       clock,
@@ -51,10 +45,10 @@ export class EmbeddedWatches<KeyEncoding extends AnyEncoding, ValueEncoding exte
     };
   }
 
-  watch(
+  watch<KeyEncoding extends AnyEncoding, ValueEncoding extends AnyEncoding>(
     options: WatchOptions<EncodableBy<KeyEncoding>>,
+    codecs: StoreCodecs<KeyEncoding, ValueEncoding>,
   ): Watch<DecodedBy<KeyEncoding>, DecodedBy<ValueEncoding>> {
-    const codecs = this.#codecs;
     const checked = checkedWatch(options, {
       key: (key) => codecs.encodeKey(key),
       prefix: (prefix) => new Uint8Array(bytesOf(plainBytes(prefix, 'prefix'), 'prefix')),

@@ -29,23 +29,23 @@ export class RangeReader<KeyEncoding extends AnyEncoding, ValueEncoding extends 
     range: RangeOptions<EncodableBy<KeyEncoding>> = {},
   ): Entries<[key: DecodedBy<KeyEncoding>, value: DecodedBy<ValueEncoding>]> {
     const { codecs } = this.#parts;
-    return this.#each(range, ({ key, value }) => [codecs.decodeKey(key), codecs.decodeValue(value)]);
+    return this.each(range, ({ key, value }) => [codecs.decodeKey(key), codecs.decodeValue(value)]);
   }
 
   keys(range: RangeOptions<EncodableBy<KeyEncoding>> = {}): Entries<DecodedBy<KeyEncoding>> {
-    return this.#each(range, ({ key }) => this.#parts.codecs.decodeKey(key));
+    return this.each(range, ({ key }) => this.#parts.codecs.decodeKey(key));
   }
 
   values(range: RangeOptions<EncodableBy<KeyEncoding>> = {}): Entries<DecodedBy<ValueEncoding>> {
-    return this.#each(range, ({ value }) => this.#parts.codecs.decodeValue(value));
+    return this.each(range, ({ value }) => this.#parts.codecs.decodeValue(value));
   }
 
   /** Yields copies of the encoded keys. */
   storedKeys(range: RangeOptions<EncodableBy<KeyEncoding>>): Entries<Uint8Array> {
-    return this.#each(range, ({ key }) => new Uint8Array(key));
+    return this.each(range, ({ key }) => new Uint8Array(key));
   }
 
-  #each<Item>(
+  each<Item>(
     range: RangeOptions<EncodableBy<KeyEncoding>>,
     item: (record: RecordView) => Item,
   ): Entries<Item> {

@@ -12,6 +12,11 @@ export type ValueCodec<ValueEncoding extends AnyEncoding> = Pick<
   'encodeValue' | 'checkValue' | 'decodeValue' | 'decodeValueAt'
 >;
 
+export type ValueDecoder<ValueEncoding extends AnyEncoding> = Pick<
+  ValueCodec<ValueEncoding>,
+  'decodeValueAt'
+>;
+
 /** Encodes and decodes a store's keys and values, and enforces their size limits. */
 export class StoreCodecs<KeyEncoding extends AnyEncoding, ValueEncoding extends AnyEncoding> {
   readonly #keys: StoreCodec<KeyEncoding>;

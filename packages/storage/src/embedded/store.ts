@@ -1,4 +1,4 @@
-import type { TransactionOptions } from '@kv/arguments';
+import type { StandardSchema, TransactionOptions } from '@kv/arguments';
 import type { Version } from '@kv/hlc';
 import type { Watch, WatchOptions } from '@kv/watch';
 
@@ -6,6 +6,7 @@ import type { EngineStats } from '../engine/engine.js';
 import type { Commit, CommitResult, Transaction } from './embedded-transactions.js';
 import type { AnyEncoding, DecodedBy, EncodableBy } from './encodings.js';
 import type { Entries } from './store-entries.js';
+import type { TypedStore } from './typed-store.js';
 
 export interface PutOptions {
   /**
@@ -175,6 +176,17 @@ export interface KvStore<
   KeyEncoding extends AnyEncoding = 'utf8',
   ValueEncoding extends AnyEncoding = 'utf8',
 > extends KvReads<KeyEncoding, ValueEncoding> {
+  /**
+   * Returns a view of the store whose values are JSON of one type, whatever the store's `valueEncoding`. Give the type, or a Standard Schema
+   * (zod, valibot, arktype), which also checks each value that is read or written.
+   *
+   * @example
+   * const carts = store.typed<{ items: string[] }>();
+   * await carts.put('cart:ada', { items: ['tea'] });
+   */
+  typed<Output, Input = Output>(
+    schema?: StandardSchema<Input, Output>,
+  ): TypedStore<Output, Input, KeyEncoding>;
   /**
    * Stores the value only if the key is absent, or has a given version. A failed condition is not an error:
    * check `applied`.

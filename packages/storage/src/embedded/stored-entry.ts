@@ -5,12 +5,12 @@ import { stampAt } from '../memory/records/record-words.js';
 import { wordOf } from '../memory/records/segment.js';
 import type { AnyEncoding, DecodedBy } from './encodings.js';
 import type { ValueEntry } from './store.js';
-import type { ValueCodec } from './store-codecs.js';
+import type { ValueDecoder } from './store-codecs.js';
 
 export function entryAt<ValueEncoding extends AnyEncoding>(
   memory: ReadableMemory,
   location: number,
-  codecs: ValueCodec<ValueEncoding>,
+  codecs: ValueDecoder<ValueEncoding>,
 ): ValueEntry<DecodedBy<ValueEncoding>> {
   // Decoding comes last: it may call the application, whose writes may move the record.
   const version = versionAt(memory, location);

@@ -1,19 +1,18 @@
 /** `update`: reads a key, calls the application's function, and writes its result if the key has not changed meanwhile. */
 import type { Buffer } from 'node:buffer';
 
-import { nameOfType } from '@kv/arguments';
+import { nameOfType, notApplied } from '@kv/arguments';
 import { KvError } from '@kv/errors';
 
 import type { Clock, Timers } from '../ports.js';
 import { changedExpiryOf, checkedUpdateOptions, gone, nothing } from './call-options.js';
 import type { EmbeddedUpdates } from './embedded-updates.js';
 import type { AnyEncoding, DecodedBy } from './encodings.js';
-import type { Change, UpdateOptions } from './store.js';
+import type { Change, UpdateOptions, ValueEntry } from './store.js';
 import type { ValueCodec } from './store-codecs.js';
 
-export class Updater<ValueEncoding extends AnyEncoding> {
-  readonly #updates: EmbeddedUpdates<ValueEncoding>;
-  readonly #codecs: ValueCodec<ValueEncoding>;
+export class Updater {
+  readonly #updates: EmbeddedUpdates;
   readonly #ports: { readonly clock: Clock; readonly timers: Timers };
   /**
    * Holds, for each key with calls in flight, a promise that resolves when the last of them has had its turn.
@@ -22,21 +21,17 @@ export class Updater<ValueEncoding extends AnyEncoding> {
   /** The keys whose functions are on the stack. */
   readonly #changing = new Set<string>();
 
-  constructor(
-    updates: EmbeddedUpdates<ValueEncoding>,
-    codecs: ValueCodec<ValueEncoding>,
-    ports: { readonly clock: Clock; readonly timers: Timers },
-  ) {
+  constructor(updates: EmbeddedUpdates, ports: { readonly clock: Clock; readonly timers: Timers }) {
     this.#updates = updates;
-    this.#codecs = codecs;
     this.#ports = ports;
   }
 
   /** A synchronous function whose key is idle takes effect before this returns, like a put. */
-  async update(
+  async update<ValueEncoding extends AnyEncoding>(
     key: Buffer,
     change: Change<ValueEncoding>,
     given: UpdateOptions,
+    codecs: ValueCodec<ValueEncoding>,
   ): Promise<DecodedBy<ValueEncoding> | undefined> {
     if (typeof change !== 'function') {
       throw new TypeError(`update: a function of the current value is needed, not ${nameOfType(change)}`);
@@ -51,14 +46,14 @@ export class Updater<ValueEncoding extends AnyEncoding> {
       if (earlier !== undefined) await earlier;
       const endsAtMs = clock.monotonicMs() + options.timeoutMs;
       do {
-        const current = this.#updates.read(key);
+        const current = this.#read<ValueEncoding>(key, codecs);
         const returned = this.#call(name, () => change(current?.value));
         const isPending = isPromiseLike(returned);
         const next = isPending ? await this.#within(returned, endsAtMs) : returned;
         if (next === late) break;
         // Encodings may call the application, so they run before the version is checked.
-        const value = next === undefined ? nothing : this.#codecs.encodeValue(next);
-        const result = next === undefined ? undefined : this.#codecs.decodeValue(value);
+        const value = next === undefined ? nothing : codecs.encodeValue(next);
+        const result = next === undefined ? undefined : codecs.decodeValue(value);
         if (this.#updates.has(key, current?.version)) {
           const expiresAtMs =
             next === undefined ? gone : (changedExpiryOf(options, clock) ?? current?.expiresAtMs ?? 0);
@@ -77,6 +72,14 @@ export class Updater<ValueEncoding extends AnyEncoding> {
     }
     if (durable === undefined) throw timedOut(options.timeoutMs);
     return durable;
+  }
+
+  #read<V extends AnyEncoding>(key: Buffer, codecs: ValueCodec<V>): ValueEntry<DecodedBy<V>> | undefined {
+    try {
+      return this.#updates.read<V>(key, codecs);
+    } catch (error) {
+      throw notApplied(error);
+    }
   }
 
   #enter(name: string): { readonly earlier: Promise<void> | undefined; readonly leave: () => void } {

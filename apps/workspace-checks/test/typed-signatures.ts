@@ -1,0 +1,140 @@
+/** Shows what compiles with typed views, and what must not. `npm run typecheck` checks this file, and nothing runs it. */
+import {
+  deleteKey,
+  type KvClient,
+  type KvError,
+  type Transaction,
+  type TypedClient,
+  type unknown,
+} from '@kv/client';
+import type { KvStore } from '@kv/storage';
+import { type } from 'arktype';
+import * as v from 'valibot';
+import { z } from 'zod';
+
+interface Cart {
+  items: string[];
+  state: 'open' | 'paid';
+}
+
+/** `is<T>()(value)` compiles only if the value has exactly the type `T`, which also rules out `any`. */
+declare function is<Expected>(): <Actual>(
+  value: Actual,
+  ...proof: 0 extends 1 & Actual ? [never] : [Actual, Expected] extends [Expected, Actual] ? [] : [never]
+) => void;
+
+declare const cart: Cart;
+
+export async function readsAndWritesOfClient(client: KvClient): Promise<void> {
+  const carts = client.typed<Cart>();
+  is<Cart | undefined>()(await carts.get('a'));
+  is<Cart | undefined>()((await carts.getEntry('a'))?.value);
+  is<(Cart | KvError | undefined)[]>()(await carts.getMany(['a']));
+  is<Cart | undefined | typeof unknown>()((await carts.put('a', cart)).previous);
+  const claim = await carts.put('a', cart, { ifAbsent: true });
+  if (!claim.applied) is<Cart | undefined>()(claim.current?.value);
+  for await (const entry of carts.entries()) is<[string, Cart]>()(entry);
+  for await (const { value } of carts.scan()) is<Cart>()(value);
+  for await (const event of carts.watch({ prefix: '' }))
+    if (event.type === 'put' && event.error === undefined) is<Cart>()(event.value);
+  is<Cart | undefined>()((await carts.mirror({ prefix: '' })).get('a'));
+
+  // @ts-expect-error A field is missing.
+  await carts.put('a', { items: [] });
+  // @ts-expect-error The value has another type.
+  await carts.putMany([['a', 'text']]);
+  // @ts-expect-error A view has no prefix, so `clear` would delete the keys of other types too.
+  await Promise.resolve(carts.clear);
+}
+
+export async function updatesOfClient(client: KvClient): Promise<void> {
+  const carts = client.typed<Cart>();
+  is<Cart>()(await carts.update('a', (old = cart) => ({ ...old, state: 'paid' })));
+  is<Cart>()(await carts.update('a', async () => ({ items: [await Promise.resolve('tea')], state: 'open' })));
+  is<Cart | undefined>()(await carts.update('a', (old) => (old ? { ...old, state: 'paid' } : deleteKey)));
+  is<Cart | undefined>()(
+    await carts.update('a', async (old) => ((await carts.has('b')) ? (old ?? cart) : deleteKey)),
+  );
+  await carts.update('a', () => deleteKey);
+  is<number>()(await client.typed<number>().update('a', (count = 0) => count + 1));
+  await client.typed<Cart | null>().update('a', () => null);
+
+  // @ts-expect-error The function changes its argument, and returns nothing.
+  await carts.update('a', (old = cart) => {
+    old.items.push('tea');
+  });
+  // @ts-expect-error The same holds for an asynchronous function.
+  await carts.update('a', async (old = cart) => {
+    old.items.push(await Promise.resolve('tea'));
+  });
+  // @ts-expect-error One branch returns nothing.
+  await carts.update('a', (old) => {
+    if (old === undefined) return cart;
+    old.items.push('tea');
+    return undefined;
+  });
+  // @ts-expect-error `push` returns a number.
+  await carts.update('a', (old = cart) => old.items.push('tea'));
+  // @ts-expect-error Even a view of unknown values needs a result.
+  await client.typed().update('a', () => undefined);
+  // @ts-expect-error `null` is a value, and is not of this type.
+  await carts.update('a', () => null);
+}
+
+export async function transactions(client: KvClient<'utf8', 'binary'>): Promise<void> {
+  const [carts, totals] = [client.typed<Cart>(), client.typed<number>()];
+  await client.transaction(async (tx) => {
+    is<Cart | undefined>()(await carts.in(tx).get('a'));
+    is<Uint8Array | undefined>()(await tx.get('a'));
+    // @ts-expect-error The value has the type of another view.
+    totals.in(tx).put('b', cart);
+  });
+  is<number | undefined>()(await carts.transaction((tx) => totals.in(tx).get('b')));
+}
+
+export async function schemas(client: KvClient): Promise<void> {
+  is<{ n: number } | undefined>()(await client.typed(v.object({ n: v.number() })).get('a'));
+  is<{ n: number } | undefined>()(await client.typed(type({ n: 'number' })).get('a'));
+
+  const counts = client.typed(z.object({ n: z.number().default(0) }));
+  await counts.put('a', {});
+  is<{ n: number }>()(await counts.update('a', (old) => ({ n: (old?.n ?? 0) + 1 })));
+
+  const lengths = client.typed(z.string().transform((text) => text.length));
+  is<number | undefined>()(await lengths.get('a'));
+  // @ts-expect-error A write takes the schema's input, and not its output.
+  await lengths.update('a', (length = 0) => length);
+  // @ts-expect-error This object is no schema.
+  client.typed({ parse: () => cart });
+}
+
+export async function embeddedStore(store: KvStore): Promise<void> {
+  const carts = store.typed<Cart>();
+  is<Cart | undefined>()(carts.get('a'));
+  is<[string, Cart][]>()([...carts.entries()]);
+  is<Cart>()(await carts.update('a', (old = cart) => ({ ...old, state: 'paid' })));
+  is<Cart | undefined>()(await carts.update('a', (old) => old ?? deleteKey));
+  is<Cart | undefined>()(await store.transaction((tx) => carts.in(tx).get('a')));
+  is<number | undefined>()(store.typed(z.number()).get('a'));
+
+  // @ts-expect-error The function changes its argument, and returns nothing.
+  await carts.update('a', (old = cart) => {
+    old.items.push('tea');
+  });
+  // @ts-expect-error The value has another type.
+  await carts.batch([{ type: 'put', key: 'a', value: 1 }]);
+}
+
+export async function genericHelper<Value>(view: TypedClient<Value>, value: Value): Promise<Value> {
+  await view.put('a', value);
+  return (await view.get('a')) ?? value;
+}
+
+/** An application's own `Transaction`, such as a mock, needs no further member. */
+export const mock = (tx: Transaction): Transaction => ({
+  get: (key) => tx.get(key),
+  getEntry: (key) => tx.getEntry(key),
+  has: (key) => tx.has(key),
+  put: () => undefined,
+  delete: () => undefined,
+});
