@@ -5,6 +5,10 @@ export function javascriptBlocks(markdown: string): string[] {
   return [...markdown.matchAll(/^```js\n(.*?)^```/gms)].map((match) => match[1] ?? '');
 }
 
+export function typescriptBlocks(markdown: string): string[] {
+  return [...markdown.matchAll(/^```ts\n(.*?)^```/gms)].map((match) => match[1] ?? '');
+}
+
 /** Turns `import { a as b } from 'x';` into `const { a: b } = require('x');`, and wraps the code in an async function. */
 export function toCommonJs(source: string): string {
   const body = source

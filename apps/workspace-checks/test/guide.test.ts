@@ -1,5 +1,5 @@
 import { execFile } from 'node:child_process';
-import { mkdtemp, readFile, rm } from 'node:fs/promises';
+import { mkdtemp, readFile, rm, symlink, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
@@ -7,46 +7,85 @@ import { promisify } from 'node:util';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { type LocalCluster, startLocalCluster } from '@kv/local-cluster';
 
-import { javascriptBlocks } from './example.js';
+import { javascriptBlocks, typescriptBlocks } from './example.js';
 import { workspace } from './project-files.js';
 
-const sections = (await readFile(join(workspace, 'docs/GUIDE.md'), 'utf8')).split(/^## /m);
-const examples = sections.flatMap((section) =>
-  javascriptBlocks(section).map((source) => [section.slice(0, section.indexOf('\n')), source] as const),
-);
+const read = (document: string) => readFile(join(workspace, document), 'utf8');
+const guide = await read('docs/GUIDE.md');
 
-const needOnlyClient = examples.filter(([, source]) => !/ from '(?!node:|@kv\/client')/.test(source));
+/** The READMEs show typed values in TypeScript too. */
+const typedSectionOf = async (name: string) =>
+  `@kv/${name}: ${(await read(`packages/${name}/README.md`)).split(/^## /m).find((text) => text.startsWith('Typed values'))!}`;
 
-/** The libraries that the guide imports are installed in examples/. */
-const run = (source: string, env = {}) =>
-  promisify(execFile)(process.execPath, ['--input-type=module', '--eval', source], {
-    cwd: join(workspace, 'examples'),
-    env: { ...process.env, ...env },
-    timeout: 100_000,
-  });
+const examples = [...guide.split(/^## /m), await typedSectionOf('client'), await typedSectionOf('storage')]
+  .flatMap((section) =>
+    typescriptBlocks(section).map((source) => ({ title: section.split('\n')[0]!, source })),
+  )
+  .map((example, index) => ({ ...example, name: `${index}-${example.title.replaceAll(/\W+/g, '-')}` }));
+
+const needOnlyClient = examples.filter(({ source }) => !/ from '(?!node:|@kv\/client')/.test(source));
+
+const compilerOptions = {
+  ...{ target: 'es2022', module: 'nodenext', skipLibCheck: true },
+  ...{ types: ['node'], typeRoots: [join(workspace, 'node_modules/@types')] },
+  ...{ strict: true, noUncheckedIndexedAccess: true, exactOptionalPropertyTypes: true },
+  // With these two, a Node that strips types can run the examples as they are.
+  ...{ erasableSyntaxOnly: true, verbatimModuleSyntax: true },
+};
 
 describe('the examples of docs/GUIDE.md', () => {
-  let dataDirectory: string;
+  let folder: string;
   let cluster: LocalCluster;
+  let compilerErrors: string;
+
+  const node = (words: string[], env = {}) =>
+    promisify(execFile)(process.execPath, words, {
+      cwd: folder,
+      env: { ...process.env, ...env },
+      timeout: 100_000,
+    });
+
+  /** Compiles all examples in one run, which writes their JavaScript even if it finds errors. Returns those errors. */
+  async function compile(): Promise<string> {
+    // The libraries that the guide imports are installed in examples/.
+    await symlink(join(workspace, 'examples/node_modules'), join(folder, 'node_modules'), 'junction');
+    for (const { name, source } of examples) await writeFile(join(folder, `${name}.mts`), source);
+    await writeFile(join(folder, 'tsconfig.json'), JSON.stringify({ compilerOptions, include: ['*.mts'] }));
+    return node([join(workspace, 'node_modules/typescript/bin/tsc')]).then(
+      () => '',
+      (error: unknown) => `${String(error)}${(error as { stdout: string }).stdout}`,
+    );
+  }
 
   beforeAll(async () => {
-    dataDirectory = await mkdtemp(join(tmpdir(), 'kv-guide-'));
-    cluster = await startLocalCluster({ basePort: 0, dataDirectory });
+    folder = await mkdtemp(join(tmpdir(), 'kv-guide-'));
+    const dataDirectory = join(folder, 'data');
+    [cluster, compilerErrors] = await Promise.all([
+      startLocalCluster({ basePort: 0, dataDirectory }),
+      compile(),
+    ]);
   });
 
   afterAll(async () => {
     await cluster.stop();
-    await rm(dataDirectory, { recursive: true });
+    await rm(folder, { recursive: true });
   });
 
-  it.each(examples)('%s: runs, and ends by itself', async (_title, source) => {
+  it('are TypeScript that compiles strictly against the built packages', () => {
+    expect(javascriptBlocks(guide)).toEqual([]);
+    expect(examples.length).toBeGreaterThan(10);
+    expect(compilerErrors).toBe('');
+  });
+
+  it.each(examples)('$title: runs, and ends by itself', async ({ name, source }) => {
     expect(source).toMatch(/^\s*assert\./m);
-    await run(source, { KV_ENDPOINTS: cluster.endpoints.join() });
+    await node([`${name}.mjs`], { KV_ENDPOINTS: cluster.endpoints.join() });
   });
 
-  it.each(needOnlyClient)('%s: runs under simulate too', async (_title, source) => {
+  it.each(needOnlyClient)('$title: runs under simulate too', async ({ name }) => {
+    const source = await readFile(join(folder, `${name}.mjs`), 'utf8');
     const imports = /^import .*$/gm;
-    const { stdout } = await run(`
+    const simulated = `
       ${source.match(imports)!.join('')}
       import { simulate } from '@kv/simulator';
       const { result } = await simulate({ seed: 1, scenario: async (surroundings) => {
@@ -54,7 +93,7 @@ describe('the examples of docs/GUIDE.md', () => {
         ${source.replace(imports, '')}
         return 'ended';
       } });
-      console.log(result);`);
-    expect(stdout).toBe('ended\n');
+      console.log(result);`;
+    expect((await node(['--input-type=module', '--eval', simulated])).stdout).toBe('ended\n');
   });
 });
