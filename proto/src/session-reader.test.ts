@@ -182,6 +182,7 @@ const defaults = {
   omitValue: false,
   tombstone: false,
   leads: false,
+  replicaOnly: false,
   twin: 0,
   reserve: false,
   operationId: none,
@@ -203,7 +204,8 @@ function flat({ id, timeoutMs, ...requests }: Operation): OperationFields {
   const { ttlMs = 0 } = asked as { ttlMs?: number };
   const by = Buffer.from(requests.increment?.by ?? '');
   const urgent = requests.putIf?.urgent ?? false;
-  return plain({ ...defaults, ...asked, urgent, ttlMs, by, ticket, id, timeoutMs, request });
+  const replicaOnly = requests.ticket?.replicaOnly ?? false;
+  return plain({ ...defaults, ...asked, urgent, replicaOnly, ttlMs, by, ticket, id, timeoutMs, request });
 }
 
 /** Fields and nothing else, to be compared. */
@@ -220,6 +222,7 @@ function plain({ id, timeoutMs, request, ...asked }: OperationFields): Operation
     omitValue: asked.omitValue,
     tombstone: asked.tombstone,
     leads: asked.leads,
+    replicaOnly: asked.replicaOnly,
     twin: asked.twin,
     reserve: asked.reserve,
     operationId: Uint8Array.from(asked.operationId ?? []),

@@ -9,6 +9,7 @@ const colourOf: Record<Contender['system'], string> = {
   kv: colours.blue,
   ioredis: colours.orange,
   etcd: colours.grey,
+  floor: colours.grey,
 };
 
 const figures = [

@@ -66,7 +66,10 @@ export const openFloor: OpenConnection = async (endpoints) => {
   return {
     get: operationOf(kinds.get, kinds.get),
     put: operationOf(kinds.leadingPut, kinds.put),
-    close: () => Promise.resolve(sockets.forEach((socket) => socket.destroy())),
+    close: () => {
+      for (const socket of sockets) socket.destroy();
+      return Promise.resolve();
+    },
   };
 };
 

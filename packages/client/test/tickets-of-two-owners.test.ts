@@ -1,7 +1,9 @@
 import { describe, expect, it } from '@jest/globals';
 import { KvError } from '@kv/errors';
+import type { PutRequest, TicketRequest, TicketResponse } from '@kv/proto';
 
 import { twoOwnersOperationsMax } from '../src/limits.js';
+import type { Fault } from './fake-cluster.js';
 import { leavingAllToNodes, members, methodsOf, ringOf, routed, type World } from './routed-client.js';
 
 const linearizable = { consistency: 'linearizable' } as const;
@@ -9,12 +11,12 @@ const byTwo = ['ticket', 'ticket', 'replicaWrite', 'replicaWrite'];
 const byCoordinator = ['ticket', 'ticket', 'ticket', 'put'];
 
 /** Sets the answers to the next two requests for tickets. `above` is added to the cluster's time. */
-function reserve({ cluster }: World, ...told) {
+function reserve({ cluster }: World, ...told: (Partial<TicketResponse> & { above?: number })[]) {
   const now = cluster.serverTime();
   for (const member of members) {
     cluster.node(member).reserves = ({ replicaOnly }) => {
       if (!replicaOnly) return {};
-      const { above = 0, ...fields } = told.shift();
+      const { above = 0, ...fields } = told.shift()!;
       const replica = { member: told.length + 1, incarnations: [] };
       return { replica, ticket: { timestamp: now + above, node: 65_536 }, ...fields };
     };
@@ -22,8 +24,10 @@ function reserve({ cluster }: World, ...told) {
   return now;
 }
 
-const requestsOf = ({ cluster }: World, method: string): any[] =>
-  cluster.calls.filter((call) => call.method === method).map(({ request }) => request);
+const requestsOf = ({ cluster }: World, method: string) =>
+  cluster.calls
+    .filter((call) => call.method === method)
+    .map(({ request }) => request as PutRequest & TicketRequest);
 
 const put = ({ cluster, client }: World, options = {}) =>
   cluster.settle(client.put('k', 'new', { ...linearizable, ...options }));
@@ -78,7 +82,7 @@ describe('rule 69: a write at LINEARIZABLE', () => {
     reserve(world, told, {});
     await put(world);
     expect(methodsOf(world)).toEqual(byCoordinator);
-    expect(requestsOf(world, 'ticket').at(-1).replicaOnly).toBeUndefined();
+    expect(requestsOf(world, 'ticket').at(-1)!.replicaOnly).toBeUndefined();
   });
 
   it.each([
@@ -93,7 +97,7 @@ describe('rule 69: a write at LINEARIZABLE', () => {
 
   it('is not applied if it gets no ticket in time', async () => {
     const world = await routed();
-    world.cluster.faults.ticket.push(...Array(50).fill('hang'));
+    world.cluster.faults.ticket.push(...Array<Fault>(50).fill('hang'));
     await expect(put(world, { timeoutMs: 1_000 })).rejects.toMatchObject({ outcome: 'not-applied' });
   });
 
@@ -113,7 +117,7 @@ describe('rule 69: a write at LINEARIZABLE', () => {
     world.cluster.faults.replicaWrite.push({ slowMs: 7 });
     const { version } = await put(world, { expiresAtMs: world.cluster.nowMs() + 500 });
     expect(methodsOf(world)).toEqual([...byTwo, 'put']);
-    const [{ operationId }] = requestsOf(world, 'put');
+    const { operationId } = requestsOf(world, 'put')[0]!;
     expect(requestsOf(world, 'put')).toMatchObject([{ ticket: version, ttlMs: 500, stampAbove: 0 }]);
     expect(requestsOf(world, 'replicaWrite')).toMatchObject(
       Array(2).fill({ version, ttlMs: 500, operationId }),
@@ -124,7 +128,7 @@ describe('rule 69: a write at LINEARIZABLE', () => {
     const world = await routed();
     const full = { fail: new KvError('memory-full', 'full', { outcome: 'not-applied' }) };
     world.cluster.faults.replicaWrite.push(undefined, full);
-    world.cluster.faults.put.push(...Array(50).fill(full));
+    world.cluster.faults.put.push(...Array<Fault>(50).fill(full));
     await expect(put(world)).rejects.toMatchObject({ code: 'memory-full', outcome: 'unknown' });
   });
 

@@ -1,16 +1,21 @@
 import { describe, expect, it } from '@jest/globals';
 import { KvError } from '@kv/errors';
 import { createHybridLogicalClock, zeroTimestamp } from '@kv/hlc';
+import type { Replica } from '@kv/replication';
 import { createManualClock, createManualTimers } from '@kv/testing';
 
 import { Flusher } from './flusher.js';
 import { createMemberChannel } from './member-channel.js';
 
+interface Answers {
+  answerAt(index: number): unknown;
+}
+
 const read = { keys: [Buffer.from('k')], at: zeroTimestamp, wantValues: true };
 const write = { records: Buffer.from('record'), count: 1, wantPrevious: false, expected: undefined };
 const alone = { deadlineAtMs: Infinity, isAlone: true };
 
-function setUp(replica, isLocal = true) {
+function setUp(replica: object, isLocal = true) {
   const clock = createManualClock();
   const timers = createManualTimers(clock);
   const ports = {
@@ -19,9 +24,16 @@ function setUp(replica, isLocal = true) {
     hlc: createHybridLogicalClock({}, { clock }),
     flusher: new Flusher({ timers }),
   };
-  const told = [];
-  const receiver = { onAnswers: (from, answers, first) => told.push([from, answers, first]) };
-  return { channel: createMemberChannel({ member: 2, isLocal }, replica, ports), told, receiver, timers };
+  const told: [number, Answers, number][] = [];
+  const receiver = {
+    onAnswers: (from: number, answers: Answers, first: number) => told.push([from, answers, first]),
+  };
+  return {
+    channel: createMemberChannel({ member: 2, isLocal }, replica as Replica, ports),
+    told,
+    receiver,
+    timers,
+  };
 }
 
 describe('a request for the local replica alone', () => {
@@ -32,9 +44,9 @@ describe('a request for the local replica alone', () => {
   });
 
   it('reaches the replica at once if it is a write, however many others wait for the disk', () => {
-    const given = [];
+    const given: unknown[] = [];
     const { channel, receiver } = setUp({
-      writeBatch: ({ records }) => new Promise(() => given.push(records)),
+      writeBatch: ({ records }: typeof write) => new Promise(() => given.push(records)),
     });
     for (let count = 0; count < 100; count += 1) channel.write({ ...write, ...alone }, receiver);
     expect(given).toEqual(Array(100).fill(write.records));
@@ -59,8 +71,11 @@ describe('a request for the local replica alone', () => {
 });
 
 it('gathers the lone requests for another member into one message', async () => {
-  const batches = [];
-  const { channel, receiver, timers } = setUp({ readBatch: ({ keys }) => batches.push(keys.length) }, false);
+  const batches: number[] = [];
+  const { channel, receiver, timers } = setUp(
+    { readBatch: ({ keys }: typeof read) => batches.push(keys.length) },
+    false,
+  );
   for (let count = 0; count < 3; count += 1) channel.read({ ...read, ...alone }, receiver);
   await timers.advanceAsync(1);
   expect(batches).toEqual([3]);

@@ -66,10 +66,10 @@ export function createMemberChannel(
   const shared = new ByteBudget(memberBytesMax);
   const queueOf = <Request extends QueuedRequest, Answers>(
     sizeOf: (request: Request, isLocal: boolean) => RequestSize,
-    send: (replica: Replica, batch: readonly Request[], deadlineMs: number) => Answers | Promise<Answers>,
+    send: Send<Request, Answers>,
     { budget = shared, batchesMax = batchesInFlightMax, isForReads = false } = {},
   ) =>
-    new RequestQueue<Request, Answers | ReturnType<typeof sameAnswer>>(
+    new RequestQueue<Request, Answers | Failed>(
       {
         member,
         isLocal,
@@ -91,25 +91,7 @@ export function createMemberChannel(
     budget: new ByteBudget(memberBytesMax),
     batchesMax: backgroundBatchesMax,
   });
-  /** A request for the local replica alone needs no message and has no others to keep in step with, so it passes the queue. */
-  const atOnce = <Request, Answers>(
-    send: (replica: Replica, batch: readonly Request[], deadlineMs: number) => Answers | Promise<Answers>,
-    request: Request,
-    receiver: AnswersReceiver<Answers | ReturnType<typeof sameAnswer>>,
-  ): void => {
-    let answers: Answers | Promise<Answers>;
-    try {
-      answers = send(replica, [request], 0);
-    } catch (error) {
-      answers = Promise.reject(error as Error);
-    }
-    if (!(answers instanceof Promise)) receiver.onAnswers(member, answers, 0);
-    else
-      answers.then(
-        (all) => receiver.onAnswers(member, all, 0),
-        (error: unknown) => receiver.onAnswers(member, failed(error), 0),
-      );
-  };
+  const atOnce = sendingAtOnce(member, replica, failed);
   return {
     write: (request, receiver) =>
       isLocal && request.isAlone ? atOnce(sendWrites, request, receiver) : writes.add(request, receiver),
@@ -135,6 +117,35 @@ export function createMemberChannel(
     },
     digest: (operation) => orRefusal(replica.digest(operation), hlc),
     compare: (operation) => orRefusal(replica.compare(operation), hlc),
+  };
+}
+
+type Send<Request, Answers> = (
+  replica: Replica,
+  batch: readonly Request[],
+  deadlineMs: number,
+) => Answers | Promise<Answers>;
+type Failed = ReturnType<typeof sameAnswer>;
+
+/** A request for the local replica alone needs no message, and has no others to keep in step with. So it needs no queue. */
+function sendingAtOnce(member: number, replica: Replica, failed: (error: unknown) => Failed) {
+  return <Request, Answers>(
+    send: Send<Request, Answers>,
+    request: Request,
+    receiver: AnswersReceiver<Answers | Failed>,
+  ): void => {
+    let answers: Answers | Promise<Answers>;
+    try {
+      answers = send(replica, [request], 0);
+    } catch (error) {
+      answers = Promise.reject(error);
+    }
+    if (!(answers instanceof Promise)) receiver.onAnswers(member, answers, 0);
+    else
+      answers.then(
+        (all) => receiver.onAnswers(member, all, 0),
+        (error: unknown) => receiver.onAnswers(member, failed(error), 0),
+      );
   };
 }
 

@@ -38,7 +38,10 @@ export function startAlone(
       job.hasFoundKey = entry !== undefined;
       if (offset.canMove(entry)) reply = outcomeOf(step, offset.moved(entry), clock.nowMs())!.reply;
     } catch (error) {
-      if (!(error instanceof BusyError)) return onError(error);
+      if (!(error instanceof BusyError)) {
+        onError(error);
+        return;
+      }
     }
     onEnd(reply);
   };

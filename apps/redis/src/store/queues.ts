@@ -76,8 +76,7 @@ export class Queues implements JobSink {
         job.succeed(reply);
       }
     };
-    const onError = (error: unknown): void =>
-      this.#takeOver(job, name, number, Promise.reject(error as Error));
+    const onError = (error: unknown): void => this.#takeOver(job, name, number, Promise.reject(error));
     if (!startAlone(job, this.#ports, onEnd, onError)) return false;
     this.#byName.set(name, withoutQueue);
     return true;
