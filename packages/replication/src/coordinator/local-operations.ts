@@ -9,14 +9,7 @@ import { isExpired } from '@kv/storage';
 import { quorumError, thrownError, untimedError } from '../errors.js';
 import type { ReadAnswers } from '../messages/answers.js';
 import type { ReplicaChannel } from '../messages/channel.js';
-import {
-  type Incarnation,
-  isShown,
-  notSent,
-  perhapsSent,
-  promiseOf,
-  type WriteAnswer,
-} from '../messages/replies.js';
+import { type Incarnation, notSent, perhapsSent, promiseOf, type WriteAnswer } from '../messages/replies.js';
 import { quorumOf } from '../quorum/consistency-level.js';
 import { type Failure, judgeFailure } from '../quorum/failure.js';
 import { isAbove } from '../quorum/newest-record.js';
@@ -154,13 +147,14 @@ export function reserveLocally(
   caller: Caller<ReplicaReservationResult>,
 ): RunningOperation {
   const { key } = request;
-  checkTwoAreQuorum(context, key, 'not-applied');
+  const { decisions } = context;
+  if (decisions.reservesOnlyForQuorum()) checkTwoAreQuorum(context, key, 'not-applied');
   checkCanWrite(context, 'one', key);
   const operation = new LocalOperation(caller, () => 'not-applied');
   const onDefect = (error: unknown): void => operation.reject(thrownError(error, 'not-applied'));
   const onAnswers = (member: number, answers: ReadAnswers, first: number): void => {
     const answer = answers.answerAt(first);
-    if (!isShown(answer)) {
+    if (!decisions.reservesAfter(answer)) {
       operation.fail('no-quorum', answer as WriteAnswer);
       return;
     }
@@ -175,7 +169,7 @@ export function reserveLocally(
           replica: { member, incarnations: withEpoch(context, answers.incarnations) },
         });
     };
-    const issued = issueTimestamp(context, request, context.decisions.reservesAbove(highestTold(answer)));
+    const issued = issueTimestamp(context, request, decisions.reservesAbove(highestTold(answer)));
     if ('kind' in issued) onIssued(issued);
     else issued.then(onIssued, onDefect);
   };

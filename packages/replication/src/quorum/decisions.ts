@@ -13,7 +13,7 @@ import {
   type UpdateResult,
   waitsForIntent,
 } from '../coordinator/updates/update.js';
-import { heldNothing, isClean, type WriteAnswer } from '../messages/replies.js';
+import { heldNothing, isClean, isShown, type ReadAnswer, type WriteAnswer } from '../messages/replies.js';
 
 /** The counts of the answers in one round of a write. */
 export interface WriteTally {
@@ -99,6 +99,10 @@ export interface Decisions {
   readonly versionReserved: (issued: Version) => Version;
   /** Rule 25: whether one owner's answer counts for a client that writes to two owners. */
   readonly countsForClient: (answer: WriteAnswer) => boolean;
+  /** Rule 69: whether an owner reserves only where two owners are a quorum. */
+  readonly reservesOnlyForQuorum: () => boolean;
+  /** Rule 69: whether an owner reserves a version after this answer of its own replica. */
+  readonly reservesAfter: (answer: ReadAnswer) => boolean;
 
   /** Rule 26: the version of the entry that an update makes. */
   readonly updateVersion: (stamps: { readonly version: Version; readonly ballot: Version }) => Version;
@@ -192,6 +196,8 @@ export const soundDecisions: Decisions = {
   recordIdentity: (record) => headOf(record).bytes,
   versionReserved: (issued) => issued,
   countsForClient: isClean,
+  reservesOnlyForQuorum: () => true,
+  reservesAfter: isShown,
 
   updateVersion: ({ version }) => version,
   expiryTime: ({ ballot, replied }) => (replied > ballot ? replied : ballot),

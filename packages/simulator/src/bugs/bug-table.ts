@@ -12,6 +12,7 @@ import { readBugs } from './read-bugs.js';
 import { rebuildBugs } from './rebuild-bugs.js';
 import { receiptBugs } from './receipt-bugs.js';
 import { retryBugs } from './retry-bugs.js';
+import { ticketBugs } from './ticket-bugs.js';
 import { transactionBugs } from './transaction-bugs.js';
 import { updateBugs } from './update-bugs.js';
 import { watchBugs } from './watch-bugs.js';
@@ -40,6 +41,7 @@ export const deliberateBugs: readonly DeliberateBug[] = [
   ...receiptBugs,
   ...evictionBugs,
   ...exportBugs,
+  ...ticketBugs,
 ];
 
 export function bugNamed(name: string): DeliberateBug | undefined {

@@ -109,6 +109,8 @@ export const faultKinds = {
   // These make their own commits.
   'staged-commit-races': { weight: 0, durationMsMax: 0 },
   'staged-export-races': { weight: 0, durationMsMax: 0 },
+  // This needs five nodes, and makes its own writes.
+  'staged-ticket-races': { weight: 0, durationMsMax: 0 },
 } as const satisfies Record<string, { readonly weight: number; readonly durationMsMax: number }>;
 
 export type FaultKind = keyof typeof faultKinds;

@@ -95,12 +95,13 @@ export class SimulatedClient {
       onRequest: (method, request) => this.#onRequest(method, request),
       onResponse: (method, response, request) => this.#onResponse(method, response, request),
     });
-    const transport = ports.changeTransport?.(sound) ?? sound;
+    const { misledTo, isCoordinating = number % 2 === 0 } = plan;
+    const reaching = misledTo === undefined ? sound : { connect: () => sound.connect(misledTo) };
+    const transport = ports.changeTransport?.(reaching) ?? reaching;
     const clientPorts = { transport, clock: this.clock, timers: this.#timers, random: ports.random };
     // A client that is bound to one node must not route to the others that it learns of.
     const routes = plan.endpoint === undefined;
-    // Every second client leaves the coordination of all reads and writes to the nodes.
-    const options = { routing: routes, hedging: routes, coordinating: number % 2 === 0 };
+    const options = { routing: routes, hedging: routes, coordinating: isCoordinating };
     this.#client = new KvClient(endpoints, options, clientPorts);
     const sleep = (delayMs: number): Promise<void> => this.sleep(delayMs);
     this.#updates = new ClientUpdates(number, { ...ports, client: this.#client, sleep });

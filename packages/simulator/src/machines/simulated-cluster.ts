@@ -33,7 +33,7 @@ export interface SimulatedCluster {
   /**
    * Creates an extra client, which the caller must close. With a single endpoint, it contacts no other node.
    */
-  readonly createClient: (endpoints: readonly string[]) => SimulatedClient;
+  readonly createClient: (endpoints: readonly string[], plan?: Partial<ClientPlan>) => SimulatedClient;
   readonly probes: Probes;
   readonly operator: Operator;
   readonly recorder: HistoryRecorder;
@@ -67,15 +67,12 @@ export function createSimulatedCluster(
   const machines = createMachines(plan, { world, network, evidence, stepDelays, bug, randomOf });
   evidence.machines = machines;
   let clientCount = 0;
-  const createClient = (
-    endpoints: readonly string[],
-    clientPlan = plainClient(endpoints),
-  ): SimulatedClient => {
+  const createClient = (endpoints: readonly string[], clientPlan?: Partial<ClientPlan>): SimulatedClient => {
     const number = clientCount;
     clientCount += 1;
     const isOlder = number % 5 === 1 && machines.some(({ knowsReceipts }) => !knowsReceipts);
     return new SimulatedClient(
-      { number, plan: clientPlan, endpoints },
+      { number, plan: { ...plainClient(endpoints), ...clientPlan }, endpoints },
       {
         world,
         network,

@@ -81,6 +81,10 @@ export interface ClientPlan {
   readonly sequences: number;
   /** The index of the only node that the client knows, or undefined if it knows them all. */
   readonly endpoint: number | undefined;
+  /** Whether the client asks two owners directly. By default every second client does. */
+  readonly isCoordinating?: boolean;
+  /** If set, every address leads this client to the node at this one, as behind a misconfigured proxy. */
+  readonly misledTo?: string | undefined;
 }
 
 export interface PlannedOperation {

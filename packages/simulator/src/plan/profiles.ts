@@ -334,6 +334,17 @@ export const profiles = {
     staged: ['staged-loss-in-transfer', 'staged-loss-in-transfer', 'staged-loss-in-rebuild'],
   },
   ...quotaProfiles,
+  /** The run is short, and has only the writes of its script. */
+  'tickets-races': {
+    faults: {},
+    nodes: [5],
+    operations: 0,
+    safetyMs: 12_000,
+    isLocal: true,
+    isAvailable: true,
+    waitsLong: true,
+    staged: ['staged-ticket-races'],
+  },
 } as const satisfies Record<string, Profile>;
 
 export type ProfileName = keyof typeof profiles;

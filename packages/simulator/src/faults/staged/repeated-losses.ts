@@ -94,7 +94,7 @@ async function leaveOut(stage: Stage, loser: Machine): Promise<void> {
 }
 
 /** The storage of a running node begins a new incarnation by itself, and lacks the records since its last purge. */
-function noticeLoss(loser: Machine): void {
+export function noticeLoss(loser: Machine): void {
   const { engine } = loser;
   if (engine === undefined) return;
   loser.becomesDoubtful();

@@ -5,10 +5,12 @@ import type { SerialOperation } from '@kv/testing/checkers';
 import type { Probes } from '../../history/probes.js';
 import type { SimulatedClient } from '../../history/simulated-client.js';
 import type { Machine } from '../../machines/machine.js';
+import { createClientTransport } from '../../network/client-transport.js';
 import type { Operator } from '../../operator/operator.js';
-import type { PlannedFault } from '../../plan/plan.js';
+import type { ClientPlan, PlannedFault } from '../../plan/plan.js';
 import type { BurstCall } from '../../runner/bursts.js';
 import type { RunCheckerName } from '../../runner/run-violation.js';
+import { createSimulatedProcess } from '../../world/simulated-process.js';
 import { diskFaults } from '../disk-faults.js';
 import type { FaultSurroundings, Undo } from '../fault.js';
 import type { HeldSteps } from '../step-delays.js';
@@ -75,8 +77,8 @@ export class Stage {
     return this.#surroundings.probes;
   }
 
-  createClient(endpoints: readonly string[]): SimulatedClient {
-    return this.#surroundings.createClient(endpoints);
+  createClient(endpoints: readonly string[], plan?: Partial<ClientPlan>): SimulatedClient {
+    return this.#surroundings.createClient(endpoints, plan);
   }
 
   /** Reports a violation: something that this play demands did not happen. */
@@ -168,6 +170,14 @@ export class Stage {
    */
   reset(machine: Machine, others: readonly Machine[]): void {
     for (const other of others) this.#surroundings.network.reset(machine.host, other.host);
+  }
+
+  /** Makes the node probe its peers now, as a client does whose operations are late. */
+  async probeFrom({ host }: Machine): Promise<void> {
+    const ports = { network: this.#surroundings.network, process: createSimulatedProcess('prober') };
+    const connection = createClientTransport('prober', ports).connect(host);
+    await connection.status({ probe: true }, { signal: new AbortController().signal }).catch(() => undefined);
+    connection.close();
   }
 
   /** Makes all coordinators stand still for up to this long before such a step of a transaction. */

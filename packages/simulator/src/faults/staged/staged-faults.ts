@@ -19,6 +19,7 @@ import { loseInRebuild, loseInTransfer } from './repeated-losses.js';
 import { sickenAmidUpdates } from './lost-answers.js';
 import { sickenNode, sickenNodeBriefly } from './sick-node.js';
 import { Stage } from './stage.js';
+import { raceTickets } from './ticket-races.js';
 import { loseCoordinator, loseDecisions, moveToken, slowSteps } from './transaction-faults.js';
 import {
   changeRelease,
@@ -92,6 +93,7 @@ export const stagedFaults: Record<StagedFault, Inflict> = {
   'staged-lost-coordinator': staged(loseCoordinator),
   'staged-commit-races': alone(raceCommits),
   'staged-export-races': alone(raceExports),
+  'staged-ticket-races': alone(raceTickets),
   'staged-late-accept': staged(delayAccept),
   'staged-passed-over-put': alone(passOverPut),
   'staged-lost-acceptance': alone(loseAcceptance),

@@ -99,7 +99,7 @@ async function growTo(stage: Stage, members: number): Promise<void> {
 }
 
 /** Repeats a request until the cluster accepts it. Resolves with whether the change was done in time. */
-async function insist(
+export async function insist(
   stage: Stage,
   request: Parameters<typeof ask>[1],
   isDone: () => boolean,

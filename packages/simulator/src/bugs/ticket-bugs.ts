@@ -1,0 +1,89 @@
+import type { ClientTransport } from '@kv/client';
+import type { Operation, TicketResponse } from '@kv/proto';
+
+import type { DeliberateBug } from './deliberate-bug.js';
+import { changed, changingConnections, deciding } from './seams.js';
+
+const lowTicket = { rule: '69', checker: 'later-wins', profile: 'tickets-races' } as const;
+
+/** Bugs in the tickets that a client takes from two owners. */
+export const ticketBugs: readonly DeliberateBug[] = [
+  {
+    ...lowTicket,
+    name: 'ticket-of-one-owner',
+    breaks: 'a client takes the ticket of the first owner, even if that of the second is higher',
+    composition: deciding({}),
+    // A client takes a ticket that names no replica without comparing it.
+    clientTransport: namingReplicas(() => undefined),
+  },
+  {
+    ...lowTicket,
+    name: 'one-member-reserves-twice',
+    breaks: 'a client takes the tickets that come from two addresses for those of two members',
+    composition: deciding({}),
+    clientTransport: namingReplicas((replica, connection) => replica && { ...replica, member: connection }),
+  },
+  {
+    ...lowTicket,
+    name: 'suspect-reserves',
+    breaks: 'an owner that has lost data gives a client a ticket before it is rebuilt',
+    composition: deciding({ reservesAfter: ({ kind }) => kind !== 'unreachable' }),
+  },
+  {
+    ...lowTicket,
+    name: 'minority-reserves',
+    breaks: 'an owner gives a client a ticket although two owners are no quorum of the key',
+    composition: deciding({ reservesOnlyForQuorum: () => false }),
+  },
+  {
+    name: 'ticket-dropped-after-two-owners',
+    breaks: 'a write gets a new version after two owners have not both stored it',
+    rule: '69',
+    checker: 'once',
+    profile: 'tickets-races',
+    composition: deciding({}),
+    clientTransport: droppingTickets,
+  },
+];
+
+type Replica = TicketResponse['replica'];
+
+/** Changes the replica that each ticket names. `connection` is a number that no other connection of the client has. */
+function namingReplicas(
+  change: (replica: Replica, connection: number) => Replica,
+): (transport: ClientTransport) => ClientTransport {
+  return (transport) => {
+    let connections = 0;
+    return changingConnections((sound) => {
+      const connection = (connections += 1);
+      return {
+        exchange: (operations, sink) =>
+          sound.exchange(
+            operations,
+            changed(sink, {
+              onResult: (index, result) => {
+                if (result.ticket !== undefined)
+                  result.ticket.replica = change(result.ticket.replica, connection);
+                sink.onResult(index, result);
+              },
+            }),
+          ),
+      };
+    })(transport);
+  };
+}
+
+/** Removes the ticket from each write that went to two owners before, so that its coordinator reserves another version. */
+function droppingTickets(transport: ClientTransport): ClientTransport {
+  const sentToTwo = new Set<string>();
+  const dropTicket = (operation: Operation): Operation => {
+    const { replicaWrite, put, delete: deletion } = operation;
+    if (replicaWrite !== undefined) sentToTwo.add(replicaWrite.operationId.toString('hex'));
+    const write = put ?? deletion;
+    if (write === undefined || !sentToTwo.has(write.operationId.toString('hex'))) return operation;
+    return { ...operation, [put === undefined ? 'delete' : 'put']: { ...write, ticket: undefined } };
+  };
+  return changingConnections((sound) => ({
+    exchange: (operations, sink) => sound.exchange(operations.map(dropTicket), sink),
+  }))(transport);
+}
