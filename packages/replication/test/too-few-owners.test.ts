@@ -50,8 +50,10 @@ describe.each(Object.entries(placements))('a partition of three copies that has 
     const write = { key, value, version, wantPrevious: false, leads: true, secondReplica: 2 };
     coordinator.submit.replicaRead({ key }, {}, caller);
     coordinator.submit.replicaWrite(write, {}, caller);
+    coordinator.submit.replicaReserve({ key }, {}, caller);
     expect(caller.errors).toMatchObject([
       { code: 'wrong-epoch' },
+      { code: 'wrong-epoch', outcome: 'not-applied' },
       { code: 'wrong-epoch', outcome: 'not-applied' },
     ]);
     expect([...reads, ...writes]).toEqual([]);

@@ -26,6 +26,10 @@ it('counts a failed operation once, as a write and as an error', () => {
   expect(after({ ticket: [1, 1] })).toMatchObject({ writes: 1, errors: 1 });
 });
 
+it('counts no error for a refused ticket of one replica, since the client then asks a coordinator', () => {
+  expect(after({ replicaTicket: [2, 1], ticket: [1], put: [1] })).toMatchObject({ writes: 1, errors: 0 });
+});
+
 it('counts a commit as a write, but not the question about its outcome', () => {
   expect(after({ commit: [3], fence: [2, 1] })).toMatchObject({ writes: 3, errors: 0 });
 });

@@ -95,6 +95,7 @@ function openSession({ inFlightBytesMax = 2 ** 20, storedBytes = 0 } = {}) {
   const coordinator = {
     submit: {
       ...{ get, put: submit, delete: submit, reserve: submit, replicaRead: submit, replicaWrite: submit },
+      replicaReserve: submit,
       reserveAhead: () => reserved.shift(),
     },
   } as unknown as Coordinator;
@@ -266,6 +267,15 @@ describe('a session', () => {
     session.receive(encoded({ operations: [], cancelled: [1] }));
     asked[1]!.fail(new KvError('unavailable', 'no quorum'));
     expect([...meter.totalsOf('kv', 'get').errors]).toEqual([['unavailable', 1]]);
+  });
+
+  it('counts the refusal of a ticket of one replica apart from that of a quorum', () => {
+    const { send, submitted, meter } = openSession();
+    const ticket = { key: Buffer.from('k'), stampAbove: 0, stampNotAfter: 0, replicaOnly: true };
+    send({ id: 1, timeoutMs: 0, ticket });
+    submitted[0]!.caller.reject(new KvError('overloaded', 'too many operations'));
+    expect([...meter.totalsOf('kv', 'replicaTicket').errors]).toEqual([['overloaded', 1]]);
+    expect([...meter.totalsOf('kv', 'ticket').errors]).toEqual([]);
   });
 
   it('cannot go on with an id that is under way; one that was answered may come again', async () => {
