@@ -75,7 +75,7 @@ export interface KvClientOptions<
   readonly hedging?: boolean;
   /**
    * While few operations are in flight, the client contacts two replicas directly, which saves one network hop. This applies to
-   * reads at `quorum` and `linearizable`, and to writes at `quorum`. If the two disagree or fail, a node coordinates as usual. It
+   * reads and writes at `quorum` and `linearizable`. If the two disagree or fail, a node coordinates as usual. It
    * needs `hedging` and `routing`. Default true.
    */
   readonly coordinating?: boolean;
