@@ -1,5 +1,6 @@
 import { beforeAll, describe, expect, it, jest } from '@jest/globals';
 
+import { writeLinearizably } from './linearizable-writes.js';
 import { createMemoryStage } from './memory-stage.js';
 import { isInHistory, loadReleased } from './released.js';
 import {
@@ -36,16 +37,35 @@ export function describeUpgradeFrom(commit: string): void {
 
       it('clients of today use its nodes', () => useEverything(cluster.todaysClient, 'client of today'));
 
+      it('clients of today write to its nodes at LINEARIZABLE', () =>
+        writeLinearizably([cluster.todaysClient], 'before the upgrade'));
+
       it('its cluster is upgraded under transactions of both releases, and none fails or ends unknown', async () => {
         const clients = [cluster.releasedClient, cluster.todaysClient];
+        const addresses = cluster.nodes.map(({ address }) => address);
         const { unknown, notApplied } = await transferDuring(clients, 'bank', async (transfers) => {
           await transfers.progress();
           upgraded = await upgradeUnderLoad(stage, cluster, {
             grows: false,
-            afterEach: () => transfers.progress(),
+            afterEach: async ({ id }) => {
+              await transfers.progress();
+              await writeLinearizably(
+                [stage.client(addresses, cluster.credentials), cluster.releasedClient],
+                id,
+              );
+            },
           });
         });
         expect([...unknown, ...notApplied]).toEqual([]);
+      });
+
+      it('the upgraded nodes have been asked for tickets of their own replicas', async () => {
+        const { nodes, todaysClient } = cluster;
+        const vitals = await Promise.all(nodes.map(({ address }) => todaysClient.vitals(address)));
+        const tickets = vitals
+          .flatMap(({ operations }) => operations)
+          .filter(({ name }) => name === 'replicaTicket');
+        expect(Math.max(...tickets.flatMap(({ latencies }) => latencies))).toBeGreaterThan(0);
       });
 
       it('its clients use the nodes of today', () =>
