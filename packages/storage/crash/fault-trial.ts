@@ -18,6 +18,7 @@ import { recoveredState } from './recovered-state.js';
 import { throwUnlessMet } from './requirement.js';
 import { reportFailures } from './report-failures.js';
 import { WriteHistory } from './write-history.js';
+import { leavingZeros } from './zeros-ahead.js';
 
 /**
  * With `sync-linux`, no later sync saves what the failed one should have saved. `names` fails the sync of a
@@ -66,7 +67,8 @@ export class FaultTrial {
     this.#random = createSeededRandom(seed);
     this.#disk = createMemoryFileSystem({ listOperations: false });
     this.#faulty = createFaultyFileSystem(this.#disk, planOf(kind, nth));
-    this.#fileSystem = reportFailures(this.#faulty, () => (this.#acknowledgedBefore ??= this.#count()));
+    const reporting = reportFailures(this.#faulty, () => (this.#acknowledgedBefore ??= this.#count()));
+    this.#fileSystem = seed % 2 === 1 ? leavingZeros(reporting) : reporting;
   }
 
   /** @returns whether there was an operation to fail */

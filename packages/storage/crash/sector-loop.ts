@@ -11,6 +11,7 @@ import { CrashImages } from './crash-images.js';
 import type { Job, Loop, Tally } from './loop.js';
 import { Recoveries } from './recoveries.js';
 import { Workload, type WorkloadShape } from './workload.js';
+import { leavingZeros } from './zeros-ahead.js';
 
 /** At most this many choices of unsynced changes are tried after each operation. */
 const choicesMax = 96;
@@ -34,7 +35,12 @@ export async function runSectorJob({ seed, index }: Job, options: SectorJobOptio
   const random = createSeededRandom((seed * 1_000_003 + index) >>> 0);
   const images = new CrashImages();
   const fileSystem = createMemoryFileSystem({ listOperations: false });
-  const workload = new Workload(options.wrap?.(fileSystem) ?? fileSystem, shapeOf(index, random), random);
+  const given = options.wrap?.(fileSystem) ?? fileSystem;
+  const workload = new Workload(
+    index % 3 === 1 ? leavingZeros(given) : given,
+    shapeOf(index, random),
+    random,
+  );
   let operations = 0;
   fileSystem.afterOperation = (operation, now) => {
     operations += 1;

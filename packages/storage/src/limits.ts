@@ -276,6 +276,12 @@ export const writtenAtOnceBytesMax = mebibyte / 8;
 /** A synchronous write that blocks the process for longer indicates a slow disk. */
 export const writtenAtOnceMsMax = 20;
 
+/** A synced write of up to `smallWriteBytesMax` that passes the end of a log appends this many zeros. */
+export const zerosAheadBytes = 65_536;
+
+/** A synced write of up to this size costs little more than its sync. Only such writes gain from zeros ahead, or from waiting for more. */
+export const smallWriteBytesMax = 4_096;
+
 /** After a slow write, the file is written only by another thread for this long. */
 export const slowDiskMs = 10_000;
 

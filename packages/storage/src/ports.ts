@@ -41,7 +41,8 @@ export interface FileSystem {
   openForRead(path: string): Promise<ReadableFile>;
   /**
    * Creates a file for writing, or truncates an existing one. `syncsWrites` asks for writes that need no
-   * `sync`; the file's `syncsWrites` says whether that was granted.
+   * `sync`; the file's `syncsWrites` says whether that was granted. Such a file is a log: it is written by `writev` from front
+   * to back, and may be followed by zeros.
    */
   create(path: string, options?: { readonly syncsWrites?: boolean | undefined }): Promise<WritableFile>;
   /** Renames a file atomically, and replaces any file of the new name. */

@@ -64,7 +64,7 @@ describe('a power failure', () => {
       const crashed = fileSystem.kill();
       crashed.replace(newest, Buffer.concat([fileSystem.contents(newest), new Uint8Array(zeros)]));
       const { engine } = await openOn(crashed);
-      expect(engine.stats().recovery).toMatchObject({ cutBytes: zeros, damage: [] });
+      expect(engine.stats().recovery).toMatchObject({ cutBytes: 0, damage: [] });
       expect(read(engine, 'key12')).toBe(value(12));
     }
   });

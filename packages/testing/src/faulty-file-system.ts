@@ -6,6 +6,7 @@ import {
   type WritableFileShape,
   FileSystemError,
 } from './file-system-shape.js';
+import { sectorBytes } from './sector.js';
 
 export interface Fault {
   readonly on: FileOperationKind;
@@ -151,6 +152,15 @@ function hitReads(path: string, file: ReadableFileShape, before: Before): Readab
 }
 
 function hitWrites(path: string, file: WritableFileShape, { before, isAwaited }: Faults): WritableFileShape {
+  let fileBytes = 0;
+  async function writev(parts: readonly Uint8Array[], position: number, bytesMax: number): Promise<number> {
+    const end = position + bytesMax;
+    // A file system copies into existing pages as a whole, so only a write at the end of the file can stop at any byte.
+    const allowedEnd = end < fileBytes ? Math.ceil(end / sectorBytes) * sectorBytes : end;
+    const bytes = await file.writev(firstBytes(parts, allowedEnd - position), position);
+    fileBytes = Math.max(fileBytes, position + bytes);
+    return bytes;
+  }
   return {
     write: (bytes, position) =>
       before(
@@ -161,7 +171,7 @@ function hitWrites(path: string, file: WritableFileShape, { before, isAwaited }:
     writev: (parts, position) =>
       before(
         { kind: 'write', path },
-        (bytesMax) => file.writev(firstBytes(parts, bytesMax), position),
+        (bytesMax) => writev(parts, position, bytesMax),
         () => parts.reduce((sum, part) => sum + part.length, 0),
       ),
     // If a fault may hit this write, force the asynchronous path, where it can be delayed.

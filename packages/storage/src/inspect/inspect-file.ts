@@ -83,7 +83,8 @@ async function inspectFile(
       await walk.finish();
       if (end.kind === 'damaged') look.reasons.push(end.reason);
       if (end.kind === 'other-format') look.reasons.push(`it has format version ${end.version}`);
-      return { bytes: fileBytes, content: look.content(fileBytes - wholeBytes, end.kind) };
+      const cutBytes = end.kind === 'complete' ? 0 : fileBytes - wholeBytes;
+      return { bytes: fileBytes, content: look.content(cutBytes, end.kind) };
     });
   } catch (error) {
     const code = fileErrorCode(error);

@@ -2,7 +2,7 @@ import type { KvError } from '@kv/errors';
 import type { Timestamp } from '@kv/hlc';
 
 import type { LogPosition } from './log-position.js';
-import { logFileBytesMax } from '../limits.js';
+import { logFileBytesMax, smallWriteBytesMax } from '../limits.js';
 import type { AppendedBatch } from '../memory/record-memory.js';
 import type { Durability } from '../options.js';
 import type { Logger, Timers } from '../ports.js';
@@ -249,16 +249,17 @@ export class GroupCommitLog implements WriteAheadLog {
     return true;
   }
 
-  /** Writes one batch per turn, so that other tasks get the file in between, however many writes arrive. */
+  /**
+   * Writes one batch, so that other tasks get the file in between, however many writes arrive. A small next batch waits for its turn
+   * like the first. So this one's answers leave before it, and the requests that wait in the sockets share its sync.
+   */
   async #flush(): Promise<void> {
-    while (this.#status.isOpen() && this.#hasWork()) {
-      const blocked = await this.#turns.run(() => this.#flushBatch());
-      if (blocked !== undefined && this.#progress.waiters.empty) {
-        this.#retry.start(() => this.kick());
-        break;
-      }
-    }
-    this.#flushing = false;
+    const blocked = await this.#turns.run(() => this.#flushBatch());
+    const isStalled = blocked !== undefined && this.#progress.waiters.empty;
+    this.#flushing = !isStalled && this.#status.isOpen() && this.#source.untakenBytes > smallWriteBytesMax;
+    if (this.#flushing) void this.#flush();
+    else if (isStalled) this.#retry.start(() => this.kick());
+    else if (this.#hasWork()) this.kick();
   }
 
   #hasWork(): boolean {

@@ -40,6 +40,7 @@ export interface WalkedFile {
   /** The header of the last whole batch, if there is one. */
   readonly last: BatchHeader | undefined;
   readonly end:
+    /** Nothing follows the last whole batch, except perhaps zeros in a log. */
     | { readonly kind: 'complete' }
     /**
      * The bytes after the last whole batch do not count: they were never synced, or a later

@@ -9,6 +9,7 @@ import {
 import type { ReadableFile } from '../ports.js';
 import { FileReader } from './file-reader.js';
 import type { FileVisitor, WalkedFile } from './file-visitor.js';
+import { FileWindow } from './file-window.js';
 import { type LogEnd, unknownEnd } from './log-end.js';
 import { mendBatchHeader, mendFileHeader } from './mend-header.js';
 import { RecordWalk, type WalkPorts } from './record-walk.js';
@@ -65,7 +66,11 @@ export class FileWalk {
       if (!reader.has(position, batchHeaderBytes)) await reader.need(position, batchHeaderBytes);
       const intact = readBatchHeader(reader.segment.bytes, position - reader.base);
       const batch = intact ?? mendBatchHeader(reader.segment.bytes, position - reader.base, expected);
-      if (batch === undefined) return ended(damagedAt(position));
+      if (batch === undefined) {
+        const mayEnd = header?.kind === 'log' && expected! > logEnd.syncedThrough;
+        if (mayEnd && (await hasOnlyZeros(file, position, fileBytes))) break;
+        return ended(damagedAt(position));
+      }
       if (expected !== undefined && batch.sequence !== expected) {
         const reason = `batch ${batch.sequence} at byte ${position} stands where ${expected} belongs`;
         return ended({ kind: 'damaged', reason });
@@ -83,7 +88,9 @@ export class FileWalk {
       last = batch;
       expected = batch.sequence + 1;
     }
-    return ended(endBefore(expected, logEnd) ?? { kind: position < fileBytes ? 'short' : 'complete' });
+    const isComplete =
+      position >= fileBytes || (header?.kind === 'log' && (await hasOnlyZeros(file, position, fileBytes)));
+    return ended(endBefore(expected, logEnd) ?? { kind: isComplete ? 'complete' : 'short' });
   }
 
   #fileHeader(fileBytes: number, visitor: FileVisitor): FileHeader | number | undefined {
@@ -107,6 +114,16 @@ function endBefore(
     kind: 'damaged',
     reason: `it was cut short: it ends before batch ${next}, and had ${syncedThrough}`,
   };
+}
+
+/** A log may run on into zeros that were written ahead (`system/zeros-ahead.ts`). */
+async function hasOnlyZeros(file: ReadableFile, from: number, fileBytes: number): Promise<boolean> {
+  const window = new FileWindow(file, fileBytes);
+  for (let position = from; position < fileBytes; position += window.bytes.length) {
+    await window.load(position);
+    if (window.bytes.subarray(0, fileBytes - position).some((byte) => byte !== 0)) return false;
+  }
+  return true;
 }
 
 function damagedAt(position: number): { readonly kind: 'damaged'; readonly reason: string } {

@@ -11,6 +11,7 @@ import type { FileSystem, Logger, ReadableFile, WritableFile } from '../ports.js
 import { bytesOfParts } from './parts.js';
 import { retryingFileSystem } from './retrying-file-system.js';
 import { systemTimers } from './system-ports.adapter.js';
+import { withZerosAhead } from './zeros-ahead.js';
 
 /**
  * Returns the real file system. It retries operations that a transient error blocks, and logs that. It also
@@ -57,7 +58,9 @@ const writeAndSync = process.platform === 'linux' ? constants.O_DSYNC : undefine
 async function create(path: string, { syncsWrites = false } = {}): Promise<WritableFile> {
   const flags = constants.O_WRONLY | constants.O_CREAT | constants.O_TRUNC;
   const isSynced = syncsWrites && writeAndSync !== undefined;
-  return writable(await open(path, isSynced ? flags | writeAndSync : flags, 0o600), isSynced);
+  const handle = await open(path, isSynced ? flags | writeAndSync : flags, 0o600);
+  const file = writable(handle, isSynced);
+  return isSynced ? withZerosAhead(file, { truncate: (bytes) => handle.truncate(bytes) }) : file;
 }
 
 function writable(handle: FileHandle, syncsWrites: boolean): WritableFile {

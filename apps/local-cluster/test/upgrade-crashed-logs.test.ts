@@ -1,0 +1,65 @@
+import { cp, readdir, readFile } from 'node:fs/promises';
+import { join } from 'node:path';
+
+import { beforeAll, describe, expect, it } from '@jest/globals';
+import * as today from '@kv/storage';
+
+import { fifthRelease, isInHistory, loadReleased, sixthRelease } from './released.js';
+import { createStage } from './stage.js';
+
+const stage = createStage();
+const large = 'v'.repeat(600_000);
+const keys = ['a', 'b', 'c'].flatMap((run) =>
+  ['large', 'larger', 'small', 'last'].map((name) => `${run}:${name}`),
+);
+
+/** Copies a directory whose store is open, which is what a crash would leave. */
+async function imageOf(directory: string): Promise<string> {
+  const image = await stage.directory();
+  await cp(directory, image, { recursive: true, filter: (path) => !/LOCK[^/]*$/i.test(path) });
+  return image;
+}
+
+(process.platform === 'linux' ? describe : describe.skip)(
+  'logs that three crashes have left with zeros ahead',
+  () => {
+    let crashed: string;
+
+    beforeAll(async () => {
+      crashed = await stage.directory();
+      for (const run of ['a', 'b', 'c']) {
+        const store = await today.open(crashed, { durability: 'always' });
+        // The large values keep the next run from replacing this log.
+        for (const key of keys.filter((each) => each.startsWith(run)))
+          await store.put(key, key.includes('large') ? large : key);
+        crashed = await imageOf(crashed);
+        await store.close();
+      }
+    });
+
+    it('are intact, and nothing is cut', async () => {
+      const logs = (await readdir(crashed)).filter((name) => name.includes('log'));
+      expect(logs).toHaveLength(3);
+      for (const name of logs)
+        expect((await readFile(join(crashed, name))).subarray(-4_096)).toEqual(Buffer.alloc(4_096));
+      const ports = { fileSystem: today.nodeFileSystem(), timers: today.systemTimers() };
+      const { files, recovery } = await today.inspectDirectory(crashed, ports);
+      expect(files.filter(({ name }) => logs.includes(name)).map(({ content }) => content)).toMatchObject(
+        Array(3).fill({ end: 'complete', cutBytes: 0, damage: [] }),
+      );
+      expect(recovery).toMatchObject({ keys: keys.length, cutBytes: 0, damage: [] });
+    });
+
+    (isInHistory(fifthRelease) ? it : it.skip).each([fifthRelease, sixthRelease])(
+      'are opened whole by the release at %s',
+      async (commit) => {
+        const { storage } = await loadReleased(commit);
+        const store = await storage.open(await imageOf(crashed));
+        expect([...store.keys()]).toEqual(keys.toSorted());
+        expect(store.stats().recovery.damage).toEqual([]);
+        await store.close();
+      },
+      300_000,
+    );
+  },
+);
