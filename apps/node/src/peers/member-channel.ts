@@ -134,11 +134,11 @@ function sendingAtOnce(member: number, replica: Replica, failed: (error: unknown
     request: Request,
     receiver: AnswersReceiver<Answers | Failed>,
   ): void => {
-    let answers: Answers | Promise<Answers>;
+    let answers: Answers | Promise<Answers | Failed>;
     try {
       answers = send(replica, [request], 0);
     } catch (error) {
-      answers = Promise.reject(error);
+      answers = Promise.resolve(failed(error));
     }
     if (!(answers instanceof Promise)) receiver.onAnswers(member, answers, 0);
     else

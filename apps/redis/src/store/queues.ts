@@ -3,16 +3,13 @@ import { isKvError, KvError } from '@kv/client';
 import { nameOf } from '../commands/step.js';
 import { checkIntervalMs, commitTimeFactor, manyKeysMsMin, operationMsMin } from '../limits.js';
 import type { GatewayPorts } from '../ports.js';
-import type { Reply } from '../resp/reply.js';
-import type { BatchPorts } from './batch.js';
 import type { Claim } from './commit.js';
 import { type Answers, noAnswers } from './draft.js';
 import { failureReply, isPassing, overdue } from './failures.js';
 import { deadlineOfAll, isOverdue, type Job, type JobSink } from './job.js';
 import { byNumber, type Group, type KeyQueue, readyGroups, type QueuedJob } from './key-queue.js';
-import { loneKeyOf, startAlone } from './lone-job.js';
 
-export interface QueuesPorts extends BatchPorts, Pick<GatewayPorts, 'report'> {
+export interface QueuesPorts extends Pick<GatewayPorts, 'clock' | 'report'> {
   /** @throws KvError */
   readonly carryOut: (jobs: readonly Job[], claim: Claim) => Promise<Answers>;
   readonly onSuccess: () => void;
@@ -37,7 +34,6 @@ export class Queues implements JobSink {
   }
 
   submit(job: Job): void {
-    if (this.#startAlone(job)) return;
     const queues = job.uses.map(({ key }) => this.#queueOf(nameOf(key)));
     const queued = { job, queues, number: this.#jobCount++, jobsMax: Infinity };
     if (queues.every(isUnused) && !isOverdue(job.turn, this.#ports.clock.monotonicMs())) {
@@ -59,44 +55,13 @@ export class Queues implements JobSink {
     for (const queue of this.#byName.values()) if (!queue.isBusy) this.#wake(queue);
   }
 
-  /** Returns whether the job has taken the short way. If that does not end with a reply and a free key, `#run` takes over. */
-  #startAlone(job: Job): boolean {
-    const key = loneKeyOf(job);
-    if (key === undefined) return false;
-    const name = nameOf(key);
-    if (this.#byName.has(name)) return false;
-    const number = this.#jobCount++;
-    const onEnd = (reply: Reply | undefined): void => {
-      if (reply === undefined) this.#takeOver(job, name, number);
-      else if (this.#byName.get(name) !== withoutQueue)
-        this.#takeOver(job, name, number, Promise.resolve({ jobs: [job], replies: [reply] }));
-      else {
-        this.#byName.delete(name);
-        this.#ports.onSuccess();
-        job.succeed(reply);
-      }
-    };
-    const onError = (error: unknown): void => this.#takeOver(job, name, number, Promise.reject(error));
-    if (!startAlone(job, this.#ports, onEnd, onError)) return false;
-    this.#byName.set(name, withoutQueue);
-    return true;
-  }
-
-  #takeOver(job: Job, name: string, number: number, answers?: Promise<Answers>): void {
-    const queues = [this.#queueOf(name)];
-    void this.#run(
-      { queuedJobs: [{ job, queues, number, jobsMax: Infinity }], queues, jobsMax: Infinity },
-      answers,
-    );
-  }
-
   #queueOf(name: string): KeyQueue {
     const found = this.#byName.get(name);
-    if (found !== undefined && found !== withoutQueue) return found;
+    if (found !== undefined) return found;
     const queue: KeyQueue = {
       name,
       waiting: [],
-      isBusy: found === withoutQueue,
+      isBusy: false,
       servedSuspects: false,
       neededMs: operationMsMin,
       wake: () => this.#wake(queue),
@@ -175,8 +140,7 @@ export class Queues implements JobSink {
     return true;
   }
 
-  /** @param begun the answers, if the jobs have been carried out already */
-  async #run(group: Group, begun?: Promise<Answers>): Promise<void> {
+  async #run(group: Group): Promise<void> {
     const { queuedJobs, queues } = group;
     for (const queue of queues) queue.isBusy = true;
     const jobs = queuedJobs.map(({ job }) => job);
@@ -190,8 +154,7 @@ export class Queues implements JobSink {
     let hasEnded = false;
     try {
       // The function of a transaction that has timed out may still be running, and must not take keys that nobody would release.
-      answers = await (begun ??
-        this.#ports.carryOut(jobs, (job, names) => !hasEnded && this.#claim(group, job, names)));
+      answers = await this.#ports.carryOut(jobs, (job, names) => !hasEnded && this.#claim(group, job, names));
       if (answers.jobs.length > 0) this.#ports.onSuccess();
       if (answers.jobs.length < jobs.length) {
         const answered = new Set(answers.jobs);
@@ -278,15 +241,5 @@ function isUnused({ isBusy, waiting }: KeyQueue): boolean {
 function remove(queuedJobs: ReadonlySet<QueuedJob>, queues: Iterable<KeyQueue>): void {
   for (const queue of queues) queue.waiting = queue.waiting.filter((queued) => !queuedJobs.has(queued));
 }
-
-/** Stands for the queue of a key on which a lone job works, until another job has to wait there. */
-const withoutQueue: KeyQueue = {
-  name: '',
-  waiting: [],
-  isBusy: true,
-  servedSuspects: false,
-  neededMs: operationMsMin,
-  wake: () => undefined,
-};
 
 const defect = new KvError('internal', 'the gateway has failed; see its log', { outcome: 'unknown' });
