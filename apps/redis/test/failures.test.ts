@@ -57,7 +57,7 @@ test('operations get only the time that their command has left, and a command wi
   const [one, two, three] = await Promise.all([scene.connect(), scene.connect(), scene.connect()]);
   const write = holdBack(scene, ({ method }) => method === 'put');
 
-  const first = one.send('SET', 'k', 1);
+  const first = one.send('SET', 'k', 1, 'NX');
   await write.reached;
   const second = two.pipeline('PING', 'SET k 2');
   await three.send('PING');

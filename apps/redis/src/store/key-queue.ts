@@ -2,7 +2,7 @@
  * Decides which jobs run together. Each key has a queue, and a job waits in the queues of all its keys. Only one batch at a time works on
  * a key. The waiting jobs that are connected by free keys form the next batch, in the order of their arrival. So the commands of a
  * connection on one key keep their order, and commands on hot keys do not compete. A job waits only for running batches and earlier jobs,
- * unless it stands back, so none starves.
+ * unless it stands back, so none starves. Reads and plain SETs on a key without a queue need none (`lone-job.ts`).
  */
 import { joinedKeysMax } from '../limits.js';
 import type { ErrorReply } from '../resp/reply.js';
@@ -12,7 +12,7 @@ export interface KeyQueue extends Sleeper {
   readonly name: string;
   /** The jobs are in the order of their numbers. */
   waiting: QueuedJob[];
-  /** True while a batch works on the key. */
+  /** True while a batch or a lone job works on the key. */
   isBusy: boolean;
   /** True if the key's latest batch was one of suspects, which are connections that the cluster has lately refused. */
   servedSuspects: boolean;

@@ -1,5 +1,5 @@
 /**
- * The short way for the most common jobs: a read or a plain SET that has its key to itself. It makes the same single call of the client as
+ * The short way for the most common jobs: a read or a plain SET on a key that has no queue. It makes the same single call of the client as
  * a `Batch` of that job would. But it needs no queue, batch or draft, whose objects and promises would cost more than that call.
  */
 import { outcomeOf } from '../commands/joint.js';

@@ -3,13 +3,17 @@ import { isKvError, KvError } from '@kv/client';
 import { nameOf } from '../commands/step.js';
 import { checkIntervalMs, commitTimeFactor, manyKeysMsMin, operationMsMin } from '../limits.js';
 import type { GatewayPorts } from '../ports.js';
+import { bulk, type Reply } from '../resp/reply.js';
+import type { BatchPorts } from './batch.js';
 import type { Claim } from './commit.js';
 import { type Answers, noAnswers } from './draft.js';
 import { failureReply, isPassing, overdue } from './failures.js';
 import { deadlineOfAll, isOverdue, type Job, type JobSink } from './job.js';
 import { byNumber, type Group, type KeyQueue, readyGroups, type QueuedJob } from './key-queue.js';
+import { loneKeyOf, startAlone } from './lone-job.js';
+import { LoneJob, LoneJobTable } from './lone-job-table.js';
 
-export interface QueuesPorts extends Pick<GatewayPorts, 'clock' | 'report'> {
+export interface QueuesPorts extends BatchPorts, Pick<GatewayPorts, 'report'> {
   /** @throws KvError */
   readonly carryOut: (jobs: readonly Job[], claim: Claim) => Promise<Answers>;
   readonly onSuccess: () => void;
@@ -18,8 +22,9 @@ export interface QueuesPorts extends Pick<GatewayPorts, 'clock' | 'report'> {
 
 /** Keeps the waiting jobs of one user, starts the batches that `readyGroups` forms, and hands out their replies. */
 export class Queues implements JobSink {
-  /** A key has a queue only while a job waits for it or works on it. */
+  /** A key has a queue only while a job waits for it or a batch works on it. */
   readonly #byName = new Map<string, KeyQueue>();
+  readonly #loneJobs = new LoneJobTable();
   readonly #ports: QueuesPorts;
   /**
    * The connections that the cluster has refused a job, with the time of the refusal. Their next jobs would probably spoil a batch too, so
@@ -34,7 +39,8 @@ export class Queues implements JobSink {
   }
 
   submit(job: Job): void {
-    const queues = job.uses.map(({ key }) => this.#queueOf(nameOf(key)));
+    if (this.#startAlone(job)) return;
+    const queues = job.uses.map(({ key }) => this.#queueOf(nameOf(key), key));
     const queued = { job, queues, number: this.#jobCount++, jobsMax: Infinity };
     if (queues.every(isUnused) && !isOverdue(job.turn, this.#ports.clock.monotonicMs())) {
       void this.#run({ queuedJobs: [queued], queues, jobsMax: Infinity });
@@ -55,17 +61,52 @@ export class Queues implements JobSink {
     for (const queue of this.#byName.values()) if (!queue.isBusy) this.#wake(queue);
   }
 
-  #queueOf(name: string): KeyQueue {
+  /** Returns whether the job has taken the short way. */
+  #startAlone(job: Job): boolean {
+    const key = loneKeyOf(job);
+    if (key === undefined || (this.#byName.size > 0 && this.#byName.has(nameOf(key)))) return false;
+    const lone = new LoneJob(job, key, this.#jobCount++);
+    if (!this.#loneJobs.hasRoomFor(lone)) return false;
+    const { deadlineMs } = job.turn;
+    const onEnd = (reply: Reply | undefined): void => {
+      if (reply === undefined) this.#putBack([queuedOf(lone)]);
+      else {
+        this.#ports.onSuccess();
+        job.succeed(reply);
+      }
+      this.#endAlone(lone);
+    };
+    const onError = (error: unknown): void => {
+      this.#fail([queuedOf(lone)], error, deadlineMs);
+      this.#endAlone(lone);
+    };
+    if (!startAlone(job, this.#ports, onEnd, onError)) return false;
+    this.#loneJobs.add(lone);
+    return true;
+  }
+
+  #endAlone(lone: LoneJob): void {
+    const { queue, key } = lone;
+    this.#loneJobs.delete(lone);
+    if (queue === undefined || this.#loneJobs.on(key).length > 0) return;
+    queue.isBusy = false;
+    this.#wake(queue);
+  }
+
+  /** A new queue is busy until the lone jobs on its key have ended. */
+  #queueOf(name: string, key?: Buffer): KeyQueue {
     const found = this.#byName.get(name);
     if (found !== undefined) return found;
+    const loneJobs = this.#loneJobs.on(key ?? bulk(name));
     const queue: KeyQueue = {
       name,
       waiting: [],
-      isBusy: false,
+      isBusy: loneJobs.length > 0,
       servedSuspects: false,
       neededMs: operationMsMin,
       wake: () => this.#wake(queue),
     };
+    for (const lone of loneJobs) lone.queue = queue;
     this.#byName.set(name, queue);
     return queue;
   }
@@ -179,7 +220,7 @@ export class Queues implements JobSink {
   #claim(group: Group, job: Job, names: readonly string[]): boolean {
     const own = new Set(group.queues.map(({ name }) => name));
     const others = names.filter((name) => !own.has(name));
-    if (others.some((name) => this.#byName.get(name)?.isBusy)) {
+    if (others.some((name) => this.#byName.get(name)?.isBusy ?? this.#loneJobs.on(bulk(name)).length > 0)) {
       group.queuedJobs.find((each) => each.job === job)!.undeclared = names;
       return false;
     }
@@ -221,6 +262,11 @@ export class Queues implements JobSink {
     for (const { job } of queuedJobs)
       job.fail(failureReply(error, { mayWrite: job.step.hint.kind !== 'reads' }));
   }
+}
+
+/** `#putBack` fills in the queues. */
+function queuedOf({ job, number }: LoneJob): QueuedJob {
+  return { job, queues: [], number, jobsMax: Infinity };
 }
 
 function lacksTime(queued: QueuedJob, monotonicMs: number): boolean {
