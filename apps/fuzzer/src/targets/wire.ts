@@ -32,6 +32,7 @@ function item(random: SeededRandom) {
     ttlMs: random.pick(edges),
     omitPrevious: random.below(2) === 0,
     urgent: random.below(2) === 0 ? true : undefined,
+    replicaOnly: time === 0 ? undefined : true,
     operationId: someBytes(random),
     sum: String(random.pick(edges)),
     stampAbove: time,
@@ -50,11 +51,8 @@ function item(random: SeededRandom) {
   };
 }
 
-const optionalDefaults: Readonly<Record<string, unknown>> = {
-  ttlMs: 0,
-  urgent: false,
-  operationId: Buffer.alloc(0),
-};
+/** What the session reader gives for an absent optional field, by the type of its property. */
+const defaults: Readonly<Record<string, unknown>> = { number: 0, boolean: false, object: Buffer.alloc(0) };
 
 /** The decoder of ts-proto must read the same fields from every message that the session reader accepts. */
 export const sessionRequest: Target = {
@@ -102,7 +100,7 @@ export const sessionRequest: Target = {
         // The reader gives text as its bytes, and an absent optional field as its default.
         const asGenerated = own instanceof Uint8Array ? Buffer.from(own) : own;
         const told = typeof value === 'string' ? Buffer.from(own as Uint8Array).toString() : asGenerated;
-        equal(JSON.stringify(told), JSON.stringify(value ?? optionalDefaults[name]), name);
+        equal(JSON.stringify(told), JSON.stringify(value ?? defaults[typeof own]), name);
       }
     }
     return true;

@@ -22,7 +22,7 @@ const slotCount = 2_048;
 /** A longer chain takes no more jobs, so keys that collide on purpose only lose the short way. */
 const chainMax = 16;
 
-/** The lone jobs in flight, in a hash table with chains. A `Map` would need each key as a string, which costs a tenth of a GET. */
+/** The lone jobs in flight, in a hash table with chains. A `Map` would need a string to be made of each key. */
 export class LoneJobTable {
   readonly #slots = new Array<LoneJob | undefined>(slotCount).fill(undefined);
 
