@@ -63,7 +63,7 @@ export const manyKeysMsMin = 2_000;
 /** A command with more than `pipelinedKeysMax` keys works on this many at a time, so that none of them waits long at a busy node. */
 export const largeCommandWindow = 256;
 
-/** So many connections may each read or SET one key at the same time. Further commands wait, and share one call to the cluster. */
+/** This is how many connections may read or SET one key at the same time. Further commands wait, and share one call to the cluster. */
 export const loneJobsPerKeyMax = 3;
 
 /** Commands share a commit up to this many keys. Nodes of release 0.4 take no more, and a larger commit would delay all its commands. */
