@@ -5,10 +5,21 @@ import { refusal } from './resp/errors.js';
 import { bulk } from './resp/reply.js';
 
 /** Without `--key-prefix`, the databases from 1 on lie under this prefix. It is not UTF-8, so no key that is text begins with it. */
-export const reservedPrefix = bulk('\xffkv-redis-database:');
+const databasesPrefix = bulk('\xffkv-redis-database:');
 
-/** The smallest key above all keys with the reserved prefix. */
-export const behindReserved = bulk('\xffkv-redis-database;');
+/** The keys of pub/sub lie under this prefix, whatever `--key-prefix` is. It is text, so that rights can be granted on it. */
+export const pubsubPrefix = bulk('__kv-redis-pubsub__:');
+
+/** Database 0 has all keys of the cluster except these, in ascending order. `behind` is the smallest key above those with the prefix. */
+export const reservedRanges = [
+  { prefix: pubsubPrefix, behind: bulk('__kv-redis-pubsub__;'), purpose: 'pub/sub' },
+  { prefix: databasesPrefix, behind: bulk('\xffkv-redis-database;'), purpose: 'the databases 1 to 15' },
+] as const;
+
+export function reservedRangeOf(key: Uint8Array): (typeof reservedRanges)[number] | undefined {
+  for (const range of reservedRanges) if (startsWith(key, range.prefix)) return range;
+  return undefined;
+}
 
 /** One of the databases that SELECT chooses. It is a prefix of the cluster's keys. */
 export class Database {
@@ -23,7 +34,7 @@ export class Database {
     keyPrefix: string | undefined,
   ) {
     if (keyPrefix !== undefined) this.prefix = Buffer.from(`${keyPrefix}${index}:`);
-    else this.prefix = index === 0 ? bulk('') : Buffer.concat([reservedPrefix, bulk(`${index}:`)]);
+    else this.prefix = index === 0 ? bulk('') : Buffer.concat([databasesPrefix, bulk(`${index}:`)]);
   }
 
   /** True for database 0 without `--key-prefix`, which has the keys of all applications of the cluster. */
@@ -38,12 +49,13 @@ export class Database {
     if (word!.length < least || word!.length > most)
       throw refusal(`a key must have ${least} to ${most} bytes, and this one has ${word!.length}`);
     if (!isShared) return Buffer.concat([prefix, word!]);
-    if (this.has(word!)) return word!;
-    throw refusal('this key begins with the prefix that is reserved for the databases 1 to 15');
+    const reserved = reservedRangeOf(word!);
+    if (reserved === undefined) return word!;
+    throw refusal(`this key begins with the prefix that is reserved for ${reserved.purpose}`);
   }
 
   has(key: Uint8Array): boolean {
-    return this.isShared ? !startsWith(key, reservedPrefix) : startsWith(key, this.prefix);
+    return this.isShared ? reservedRangeOf(key) === undefined : startsWith(key, this.prefix);
   }
 
   /** Returns a stored key as clients know it. */

@@ -7,6 +7,8 @@ import { Database } from './database.js';
 import { answerWithinMs, lingerMs, sweepIntervalMs, warningIntervalMs } from './limits.js';
 import { type GatewayOptions, resolveOptions } from './options.js';
 import type { GatewayPorts, ResolvedPorts } from './ports.js';
+import { HiddenKeys } from './pubsub/hidden-keys.js';
+import { Pubsub } from './pubsub/pubsub.js';
 import { Cursors } from './session/cursors.js';
 import { Scripts } from './session/scripts.js';
 import { ServerTime } from './session/server-time.js';
@@ -47,7 +49,10 @@ export async function startGateway(
   const { timers = system.timers, sleep = system.sleep } = given;
   const ports = withRareWarnings({ ...system, ...given, timers, sleep });
   const databases = Database.all(options.keyPrefix);
-  const stores = new Stores(security, databases, { ...ports, offset: new ClockOffset(endpoints, ports) });
+  const offset: ClockOffset = new ClockOffset(endpoints, ports, (status) => pubsub.noteStatus(status));
+  const keys = new HiddenKeys(options.keyPrefix);
+  const pubsub = new Pubsub({ ...ports, gateway: ports.randomInteger().toString(36), keys, offset });
+  const stores = new Stores(security, databases, { ...ports, offset });
   const connections = new Set<Connection>();
   const memory = new MemoryGuard(connections);
   const budget = new TurnBudget(ports.clock);
@@ -55,6 +60,7 @@ export async function startGateway(
   const shared: Shared = {
     ports,
     stores,
+    pubsub,
     budget,
     scripts: new Scripts(budget, ports.scriptClock),
     cursors: new Cursors(ports.randomInteger),
@@ -78,6 +84,7 @@ export async function startGateway(
   const sweep = (): void => {
     cancelSweep = timers.after(sweepIntervalMs, sweep);
     stores.sweep(ports.clock.monotonicMs());
+    pubsub.sweep(ports.clock.monotonicMs());
     memory.check();
   };
   let cancelSweep = timers.after(sweepIntervalMs, sweep);
@@ -90,7 +97,7 @@ export async function startGateway(
       for (const connection of connections) connection.drain();
       const cutOff = (): void => listener.sockets.forEach((socket) => socket.destroy());
       const cancelCutOff = timers.after(answerWithinMs + lingerMs, cutOff);
-      await Promise.all([...connections].map(({ ended }) => ended));
+      await Promise.all([pubsub.close(), ...[...connections].map(({ ended }) => ended)]);
       cancelCutOff();
       cutOff();
       cancelSweep();

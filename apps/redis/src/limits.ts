@@ -230,6 +230,63 @@ export const clocksAgreeMs = 500;
 /** The gateway waits this long for a node to tell its time. */
 export const clockProbeMs = 1_000;
 
+/** @limit The size of a channel or a pattern of pub/sub. */
+export const channelBytesMax = kib;
+
+/**
+ * @limit The size of one message of pub/sub.
+ * @remarks A message must fit into one value with its channel.
+ */
+export const messageBytesMax = mib - 2 * kib;
+
+/** @limit The subscriptions of one user at one gateway. Each counts with the size of its name and `wordOverheadBytes`. */
+export const subscribedBytesMax = 64 * mib;
+
+/**
+ * @limit The messages that a subscriber has not read yet. Beyond this its connection is closed.
+ * @remarks Redis has the same default.
+ */
+export const subscriberBytesMax = 32 * mib;
+
+/** @limit The time for which published messages stay in the cluster. */
+export const batchTtlMs = 30_000;
+
+/** @limit When the cluster has not confirmed a gateway's watch of messages for this long, the gateway closes its subscribers. */
+export const feedSilenceMsMax = batchTtlMs / 2;
+
+/** A batch counts as acknowledged only if that happens within this time of its creation, whatever the clocks say. */
+export const batchArrivalMs = 10_000;
+
+/** @limit The unexpired messages that one gateway has in the cluster. `PUBLISH` waits so that there are never more. */
+export const unexpiredBytesMax = 96 * mib;
+
+/**
+ * @limit The messages that a gateway publishes at full speed. Further ones are spread over `batchTtlMs`.
+ * @remarks If a burst could use up `unexpiredBytesMax`, every `PUBLISH` would then wait until that burst has expired.
+ */
+export const publishBurstBytes = 32 * mib;
+
+/** A batch counts with this many bytes for its record on a node, beside its key and its value. */
+export const batchOverheadBytes = 128;
+
+/** A feed outlives its last subscriber by this long, because a new one has to list all unexpired messages. */
+export const feedLingerMs = 5_000;
+
+/** A page of a registration takes new topics up to this size. */
+export const pageBytesMax = 32 * kib;
+
+/** A page is written again after half of this time. */
+export const pageTtlMs = 120_000;
+
+/** The index of a registration is written at least this often. That also checks the user's right to write. */
+export const heartbeatMs = 3_000;
+
+/** @limit Other gateways count the subscribers of a gateway for this long after its last sign of life. */
+export const indexTtlMs = 12_000;
+
+/** @limit The age of the count of other gateways' subscribers in the reply of `PUBLISH`. */
+export const countLagMsMax = 2_000;
+
 /**
  * @limit The memory that the source of `kv-redis import` must have free below its `maxmemory`. With less the import stops.
  * @remarks The source counts the connection and its pending replies as used memory, and would evict keys to make room for them.

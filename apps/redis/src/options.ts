@@ -2,6 +2,7 @@ import { BlockList, isIP } from 'node:net';
 
 import { KvError, type SecurityOptions, type ServerPems } from '@kv/client';
 
+import { pubsubPrefix } from './database.js';
 import { connectionsMaxDefault, keyPrefixBytesMax } from './limits.js';
 
 /** `tls` and `token` apply to the gateway's connections to the cluster. A client that sends AUTH uses its password as the token instead. */
@@ -63,8 +64,13 @@ export function resolveOptions(options: GatewayOptions, security: SecurityOption
 
 /** @throws KvError `invalid-argument` */
 export function checkKeyPrefix(keyPrefix: string | undefined): void {
-  if (keyPrefix !== undefined)
-    checkRange('the length of --key-prefix', Buffer.byteLength(keyPrefix), 1, keyPrefixBytesMax);
+  if (keyPrefix === undefined) return;
+  checkRange('the length of --key-prefix', Buffer.byteLength(keyPrefix), 1, keyPrefixBytesMax);
+  if (keyPrefix.startsWith(pubsubPrefix.toString()))
+    throw new KvError(
+      'invalid-argument',
+      `--key-prefix begins with ${pubsubPrefix.toString()}, which is reserved for pub/sub`,
+    );
 }
 
 function isLoopback(host: string): boolean {

@@ -14,6 +14,7 @@ export type Client = Pick<
   | 'entries'
   | 'scan'
   | 'clear'
+  | 'watch'
   | 'describe'
   | 'status'
   | 'ready'

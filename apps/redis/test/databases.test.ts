@@ -120,7 +120,6 @@ test('TIME never gives the same answer twice, also in a script', async () => {
 });
 
 test.each([
-  ['SUBSCRIBE news', 'pub/sub'],
   ['XADD jobs * a 1', 'streams'],
   ['BLPOP jobs 0', 'blocking commands'],
   ['CLIENT TRACKING ON', 'client tracking'],

@@ -71,7 +71,7 @@ function endOfReply(input: string, start: number): number | undefined {
   const count = Number(input.slice(start + 1, lineEnd));
   let end: number | undefined = lineEnd + 2;
   if (mark === '$' && count >= 0) return end + count + 2 <= input.length ? end + count + 2 : undefined;
-  const elements = { '*': count, '~': count, '%': 2 * count }[mark] ?? 0;
+  const elements = { '*': count, '~': count, '>': count, '%': 2 * count }[mark] ?? 0;
   for (let index = 0; index < elements && end !== undefined; index += 1) end = endOfReply(input, end);
   return end;
 }

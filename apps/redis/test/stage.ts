@@ -139,6 +139,7 @@ function intercepted(
     describe: (options) => client.describe(options),
     status: (endpoint, options) => client.status(endpoint, options),
     clear: (range) => client.clear(range),
+    watch: (options) => client.watch(options),
     get needsDrain() {
       return scene.drained !== undefined;
     },

@@ -1,3 +1,4 @@
+import type { Message } from '../pubsub/topics.js';
 import type { Reply } from '../resp/reply.js';
 import type { Turn } from '../store/job.js';
 import type { Entry } from '../values/value.js';
@@ -13,6 +14,26 @@ export interface Plan {
   readonly combine: (replies: readonly Reply[]) => Reply;
   /** Gives each step's place in the order, in a transaction that runs key by key. Steps with the same position run concurrently. */
   readonly positions?: readonly number[];
+  /** Returns the messages that the command has published, given its reply. A transaction collects those of its commands. */
+  readonly messagesOf?: (reply: Reply) => readonly Message[];
+  /** Returns the work that follows the steps, given their reply. */
+  readonly epilogueOf?: (reply: Reply) => Epilogue | undefined;
+}
+
+/**
+ * The work of pub/sub, which has no keys to order it by. It begins when the steps of its command and of all earlier commands of the
+ * connection have ended. So a message never overtakes the write that it announces.
+ */
+export interface Epilogue {
+  /** The memory that the work holds. */
+  readonly bytes: number;
+  /** Resolves with the command's final reply. It may reject with a CommandError or a KvError. */
+  readonly run: (turn: RenewableTurn) => Promise<Reply>;
+}
+
+export interface RenewableTurn extends Turn {
+  /** Restarts the command's timeout, unless the connection has closed. */
+  renew(): void;
 }
 
 /**
@@ -79,6 +100,11 @@ export function planOf(step: Step): Plan {
 /** The plan of a command that needs no key. */
 export function answer(reply: Reply): Plan {
   return { steps: [], combine: () => reply };
+}
+
+/** The plan of a command that has no steps, and gets its reply from an epilogue. */
+export function answerLater(bytes: number, run: Epilogue['run']): Plan {
+  return { ...answer(null), epilogueOf: () => ({ bytes, run }) };
 }
 
 function first(replies: readonly Reply[]): Reply {

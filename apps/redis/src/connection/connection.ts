@@ -8,9 +8,11 @@ import {
   checkTimeoutMs,
   manyKeysMsMin,
   sliceMs,
+  subscriberBytesMax,
   unauthenticatedBytesMax,
   unreadBytesMax,
 } from '../limits.js';
+import type { Link } from '../pubsub/subscriber.js';
 import { CommandError, ProtocolError } from '../resp/errors.js';
 import { Parser } from '../resp/parser.js';
 import type { ErrorReply, Reply } from '../resp/reply.js';
@@ -26,7 +28,7 @@ import { Pipeline, type Slot } from './pipeline.js';
 import { keyCountOf, runPlan } from './run-plan.js';
 
 /** Serves one client: reads its commands as far as the limits allow, starts them in order, and sends their replies in batches. */
-export class Connection {
+export class Connection implements Link {
   /** Resolves when the socket is closed and no command is in flight any more. */
   readonly ended: Promise<void>;
   readonly #socket: Socket;
@@ -57,11 +59,12 @@ export class Connection {
     this.#socket = socket;
     this.#shared = shared;
     this.#memory = memory;
-    this.#session = new Session(shared, socket.remoteAddress ?? '');
+    this.#session = new Session(shared, socket.remoteAddress ?? '', this);
     this.#output = new Output(socket, shared.ports.timers);
     this.#pipeline = new Pipeline(shared.ports.clock, {
       send: (reply) => this.#send(reply),
       onGrowth: (bytes) => memory.noteGrowth(bytes),
+      replyTo: (error) => this.#replyTo(error),
     });
     this.ended = new Promise((resolve) => (this.#onEnded = resolve));
     socket.on('data', (chunk: Buffer) => this.#receive(chunk));
@@ -73,7 +76,7 @@ export class Connection {
 
   get heldBytes(): number {
     const input = this.#socket.readableLength + (this.#parser?.heldBytes ?? 0) + this.#aloneBytes;
-    return input + this.#session.transaction.heldBytes + this.#pipeline.heldBytes + this.#output.heldBytes;
+    return input + this.#session.heldBytes + this.#pipeline.heldBytes + this.#output.heldBytes;
   }
 
   /**
@@ -84,9 +87,21 @@ export class Connection {
     return this.#session.store.isAccepted;
   }
 
+  push(reply: Reply): void {
+    if (this.#output.heldBytes + this.#pipeline.heldBytes <= subscriberBytesMax) {
+      this.#pipeline.push(reply);
+      return;
+    }
+    this.#shared.ports.warn?.(
+      `closed a subscriber that has not read ${subscriberBytesMax} bytes of messages`,
+    );
+    this.destroy();
+  }
+
   /** Starts no more commands, answers those in flight, and then closes the connection. */
   drain(): void {
     this.#parser = undefined;
+    this.#session.unsubscribeAll();
     if (this.#alone !== 'running') this.#alone = undefined;
     this.#schedule();
   }
@@ -139,7 +154,9 @@ export class Connection {
     // A closing connection keeps reading and drops the input, because unread input would make the kernel discard the last replies.
     if (needsInput || this.#parser === undefined) socket.resume();
     else socket.pause();
-    if (this.#parser === undefined && this.#pipeline.isEmpty) this.#close();
+    if (this.#parser !== undefined) return;
+    this.#session.unsubscribeAll();
+    if (this.#pipeline.isEmpty) this.#close();
   }
 
   /** Starts as many commands as the limits allow. Returns whether it stopped for lack of input. */

@@ -1,3 +1,4 @@
+import type { Epilogue, RenewableTurn } from '../commands/step.js';
 import {
   answerWithinMs,
   joinedKeysMax,
@@ -6,14 +7,16 @@ import {
   repeatedErrorBytesMax,
 } from '../limits.js';
 import type { Clock } from '../ports.js';
-import { isError, type Reply } from '../resp/reply.js';
+import { isError, type Reply, sizeOf } from '../resp/reply.js';
 import { isFinal } from '../store/failures.js';
-import type { Sleeper, Turn } from '../store/job.js';
+import type { Sleeper } from '../store/job.js';
 
 export interface PipelineOwner {
   send(reply: Reply): void;
   /** Called when the pipeline's memory has grown by `bytes`. */
   onGrowth(bytes: number): void;
+  /** Returns the reply for an error of an epilogue. */
+  replyTo(error: unknown): Reply;
 }
 
 /** The commands of a connection that are in flight. They finish in any order, but their replies are sent in the order of the commands. */
@@ -28,6 +31,8 @@ export class Pipeline {
   isAbandoned = false;
   committingKeys = 0;
   #last: Slot | undefined;
+  /** The first command whose steps have not ended. The epilogues of the later ones wait for it. */
+  #firstWorking: Slot | undefined;
   #keys = 0;
   #bytes = 0;
   readonly #clock: Clock;
@@ -58,7 +63,21 @@ export class Pipeline {
     if (this.#last === undefined) this.first = slot;
     else this.#last.next = slot;
     this.#last = slot;
+    this.#firstWorking ??= slot;
     return slot;
+  }
+
+  /** Sends a message that no command has asked for, behind the replies to all commands that have begun. */
+  push(reply: Reply): void {
+    if (this.isEmpty) {
+      this.#owner.send(reply);
+      this.#owner.onGrowth(sizeOf(reply));
+      return;
+    }
+    const slot = this.begin(0);
+    slot.reply = reply;
+    this.#startEpilogues();
+    this.hold(slot, sizeOf(reply));
   }
 
   /** Counts memory and keys for a command until its reply is sent. */
@@ -75,6 +94,13 @@ export class Pipeline {
     if (!this.isAbandoned) slot.timedFromMs = this.#clock.monotonicMs();
   }
 
+  /** Ends a command whose steps have ended with the reply of its epilogue. */
+  endAfter(slot: Slot, epilogue: Epilogue): void {
+    slot.epilogue = epilogue;
+    this.hold(slot, epilogue.bytes);
+    this.#startEpilogues();
+  }
+
   end(ended: Slot, reply: Reply): void {
     ended.reply = reply;
     if (isFinal(reply)) ended.settledAtMs = this.#clock.monotonicMs();
@@ -82,6 +108,7 @@ export class Pipeline {
       ended.reply = Array<Reply>(ended.errorCopies).fill({
         error: reply.error.slice(0, repeatedErrorBytesMax),
       });
+    this.#startEpilogues();
     if (ended !== this.first) return;
     for (let slot = this.first as Slot | undefined; slot?.reply !== undefined; slot = this.first) {
       this.first = slot.next;
@@ -95,11 +122,26 @@ export class Pipeline {
     }
     this.first?.wake();
   }
+
+  #startEpilogues(): void {
+    for (let slot = this.#firstWorking; slot !== undefined; slot = this.#firstWorking) {
+      if (slot.reply === undefined && slot.epilogue === undefined) return;
+      this.#firstWorking = slot.next;
+      if (slot.epilogue !== undefined) void this.#runEpilogue(slot, slot.epilogue);
+    }
+  }
+
+  async #runEpilogue(slot: Slot, { run }: Epilogue): Promise<void> {
+    const reply = await run(slot).catch((error: unknown) => this.#owner.replyTo(error));
+    this.hold(slot, sizeOf(reply));
+    this.end(slot, reply);
+  }
 }
 
-export class Slot implements Turn {
+export class Slot implements RenewableTurn {
   next: Slot | undefined = undefined;
   reply: Reply | undefined = undefined;
+  epilogue: Epilogue | undefined = undefined;
   settledAtMs = -Infinity;
   keys = 0;
   bytes = 0;
@@ -121,6 +163,10 @@ export class Slot implements Turn {
 
   get deadlineMs(): number {
     return Math.max(this.timedFromMs, this.pipeline.advancedAtMs) + answerWithinMs;
+  }
+
+  renew(): void {
+    this.pipeline.renew(this);
   }
 
   wakeWhenFirst(sleeper: Sleeper): void {

@@ -15,7 +15,7 @@ export function runPlan(plan: Plan, slot: Slot, store: Store, statistics: Statis
   if (plan.steps.length === 0) {
     const reply = plan.combine([]);
     pipeline.hold(slot, sizeOf(reply), 1);
-    pipeline.end(slot, reply);
+    finish(plan, slot, reply);
     return;
   }
   // All keys count, so the pipeline stays full and no later command overtakes a step that is not submitted yet.
@@ -26,6 +26,12 @@ export function runPlan(plan: Plan, slot: Slot, store: Store, statistics: Statis
 
 export function keyCountOf({ steps }: Plan): number {
   return steps.reduce((sum, step) => sum + ('uses' in step ? step.uses.length : 1), 0);
+}
+
+function finish(plan: Plan, slot: Slot, reply: Reply): void {
+  const epilogue = plan.epilogueOf?.(reply);
+  if (epilogue === undefined) slot.pipeline.end(slot, reply);
+  else slot.pipeline.endAfter(slot, epilogue);
 }
 
 class Run {
@@ -74,7 +80,7 @@ class Run {
   succeed(index: number, reply: Reply): void {
     const { plan, slot } = this;
     this.#mayHaveWritten ||= plan.steps[index]!.hint.kind !== 'reads';
-    if (slot.pipeline.isAbandoned) this.#replies.length = 0;
+    if (this.#isReplyUnused) this.#replies.length = 0;
     else {
       this.#replies[index] = reply;
       slot.pipeline.hold(slot, sizeOf(reply));
@@ -90,6 +96,11 @@ class Run {
     this.#end(index);
   }
 
+  /** The messages of a command depend on its reply, and must be sent even if its client has gone. */
+  get #isReplyUnused(): boolean {
+    return this.slot.pipeline.isAbandoned && this.plan.messagesOf === undefined;
+  }
+
   get #isLarge(): boolean {
     return this.plan.steps.length > pipelinedKeysMax;
   }
@@ -102,8 +113,8 @@ class Run {
       return;
     }
     const { slot, onEnd } = this;
-    const reply = slot.pipeline.isAbandoned ? null : this.#reply();
-    if (onEnd === undefined) slot.pipeline.end(slot, reply);
+    const reply = this.#isReplyUnused ? null : this.#reply();
+    if (onEnd === undefined) finish(this.plan, slot, reply);
     else onEnd(reply);
   }
 

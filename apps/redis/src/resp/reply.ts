@@ -19,7 +19,13 @@ export type Resp3Reply =
   | { readonly map: readonly Pair[] }
   | { readonly pairs: readonly Pair[] }
   | { readonly set: readonly Reply[] }
-  | { readonly double: string };
+  | { readonly double: string }
+  | Pushes;
+
+/** Each element is a frame of its own: a message, or the confirmation of one channel of a SUBSCRIBE. RESP2 writes them as arrays. */
+export interface Pushes {
+  readonly pushes: readonly (readonly Reply[])[];
+}
 
 export type Pair = readonly [Reply, Reply];
 
@@ -56,6 +62,7 @@ export function isRefusal(reply: Reply): reply is ErrorReply & { readonly isRefu
 
 export function inResp2(reply: Resp3Reply): Reply {
   if ('double' in reply) return reply.double;
+  if ('pushes' in reply) return reply.pushes;
   return 'set' in reply ? reply.set : ('map' in reply ? reply.map : reply.pairs).flat();
 }
 

@@ -28,6 +28,9 @@ export class Writer {
     else if ('status' in reply) this.#line(`+${oneLine(reply.status)}`);
     else if ('error' in reply) this.#line(`-${oneLine(reply.error)}`);
     else if ('nullArray' in reply) this.#line(protocol === 3 ? '_' : '*-1');
+    else if ('pushes' in reply)
+      for (const push of reply.pushes)
+        this.#aggregate(`${protocol === 3 ? '>' : '*'}${push.length}`, push, protocol);
     else if (protocol === 2) this.write(inResp2(reply), protocol);
     else if ('double' in reply) this.#line(`,${reply.double}`);
     else if ('pairs' in reply) this.write(reply.pairs, protocol);

@@ -25,7 +25,8 @@ export function ping(words: Words): Plan {
 }
 
 /** Implements a PING that fails during an outage, because probes and load balancers use PING as a health check. */
-export function pingCluster(words: Words, { store: { outage } }: Session): Plan {
+export function pingCluster(words: Words, { isInSubscriberMode, store: { outage } }: Session): Plan {
+  if (isInSubscriberMode && words.length <= 2) return answer(['pong', words[1] ?? '']);
   if (outage === undefined) return ping(words);
   throw new CommandError(
     `TRYAGAIN the gateway reaches no node: ${Buffer.from(outage.message).toString('latin1')}`,
@@ -126,9 +127,15 @@ async function logIn(word: Buffer, session: Session, turn: Turn): Promise<void> 
   const password = word.toString('latin1');
   const isDoubtful = session.hasGivenWrongPassword || word.at(-44) !== 0x2e;
   try {
-    session.use(
-      await session.shared.stores.logIn(password, { lane: `${session.address} ${isDoubtful}`, turn }),
-    );
+    const lease = await session.shared.stores.logIn(password, {
+      lane: `${session.address} ${isDoubtful}`,
+      turn,
+    });
+    if (session.subscriber !== undefined && lease.store !== session.store) {
+      lease.release();
+      throw refusal('a connection cannot change its token while it has subscriptions; unsubscribe first');
+    }
+    session.use(lease);
   } catch (error) {
     session.hasGivenWrongPassword ||= error instanceof CommandError && error.message.startsWith('WRONGPASS ');
     throw error;

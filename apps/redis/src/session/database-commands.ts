@@ -3,7 +3,7 @@ import { isKvError, type KeyRange } from '@kv/client';
 
 import { choiceOf, syntaxError, type Words } from '../commands/arguments.js';
 import { answer } from '../commands/step.js';
-import { behindReserved, type Database, reservedPrefix } from '../database.js';
+import { type Database, reservedRanges } from '../database.js';
 import { answerWithinMs } from '../limits.js';
 import { CommandError, refusal } from '../resp/errors.js';
 import { ok } from '../resp/reply.js';
@@ -11,6 +11,11 @@ import { failureReply, partlyApplied } from '../store/failures.js';
 import { filledRanges } from '../store/listing.js';
 import type { Alone } from './command.js';
 import type { Session } from './session.js';
+
+const unreservedRanges = [...reservedRanges, undefined].map((reserved, index) => ({
+  gte: reservedRanges[index - 1]?.behind,
+  lt: reserved?.prefix,
+}));
 
 export function dbsize(_: Words, session: Session): Alone {
   return async (turn) => {
@@ -38,7 +43,7 @@ function flush(words: Words, databases: readonly Database[], session: Session): 
     );
   }
   const ranges = databases.flatMap(({ isShared, prefix }): KeyRange<'binary'>[] =>
-    isShared ? [{ lt: reservedPrefix }, { gte: behindReserved }] : [{ prefix }],
+    isShared ? unreservedRanges : [{ prefix }],
   );
   return async (turn) => {
     const { store, signal } = session;

@@ -1,7 +1,8 @@
 import { keywordOf, type Words } from '../commands/arguments.js';
 import { checkArity, keyCommands } from '../commands/key-commands.js';
 import { answer } from '../commands/step.js';
-import { refusal } from '../resp/errors.js';
+import { kinds } from '../pubsub/topics.js';
+import { CommandError, refusal } from '../resp/errors.js';
 import { atomically, withinCommit } from './atomic.js';
 import type { Action, Command, Preparation } from './command.js';
 import {
@@ -19,9 +20,11 @@ import { dbsize, flushall, flushdb } from './database-commands.js';
 import { info, prepareInfo } from './info.js';
 import { config, describeCommands, prepareConfig } from './introspection.js';
 import { unknownCommand } from './left-out.js';
+import { preparePublish, preparePublishing, publish, pubsub } from './publish-commands.js';
 import { keys, scan } from './scan.js';
-import { evalScript, evalSha, script } from './script-commands.js';
+import { evalScript, evalSha, mayPublish, script } from './script-commands.js';
 import type { Session } from './session.js';
+import { reset, subscribeTo, unsubscribeFrom } from './subscribe-commands.js';
 import { discard, exec, multi, unwatch, watch } from './transaction-commands.js';
 
 const commands: ReadonlyMap<string, Command> = new Map<string, Command>([
@@ -41,14 +44,25 @@ const commands: ReadonlyMap<string, Command> = new Map<string, Command>([
   ['watch', { arity: -2, afterMulti: 'at-once', usesKeys: true, run: watch }],
   ['unwatch', { arity: 1, afterMulti: 'queued', run: unwatch }],
 
-  ['eval', { arity: -3, afterMulti: 'queued', usesKeys: true, prepare: loadLua, run: evalScript }],
-  ['evalsha', { arity: -3, afterMulti: 'queued', usesKeys: true, prepare: loadLua, run: evalSha }],
+  ['eval', { arity: -3, afterMulti: 'queued', usesKeys: true, prepare: prepareEval, run: evalScript }],
+  ['evalsha', { arity: -3, afterMulti: 'queued', usesKeys: true, prepare: prepareEval, run: evalSha }],
   ['script', { arity: -2, afterMulti: 'queued', prepare: loadLua, run: script }],
+
+  ['publish', { arity: 3, afterMulti: 'queued', prepare: preparePublish, run: publish }],
+  ['spublish', { arity: 3, afterMulti: 'queued', prepare: preparePublish, run: publish }],
+  ['pubsub', { arity: -2, afterMulti: 'refused', prepare: admit, run: pubsub }],
+  ['subscribe', { arity: -2, afterMulti: 'refused', run: subscribeTo(kinds.channel) }],
+  ['psubscribe', { arity: -2, afterMulti: 'refused', run: subscribeTo(kinds.pattern) }],
+  ['ssubscribe', { arity: -2, afterMulti: 'refused', run: subscribeTo(kinds.shard) }],
+  ['unsubscribe', { arity: -1, afterMulti: 'refused', run: unsubscribeFrom(kinds.channel) }],
+  ['punsubscribe', { arity: -1, afterMulti: 'refused', run: unsubscribeFrom(kinds.pattern) }],
+  ['sunsubscribe', { arity: -1, afterMulti: 'refused', run: unsubscribeFrom(kinds.shard) }],
 
   ['hello', { arity: -1, afterMulti: 'refused', run: hello }],
   ['auth', { arity: -2, afterMulti: 'refused', run: auth }],
   ['select', { arity: 2, afterMulti: 'queued', mayQueue: namesDatabase, run: select }],
   ['quit', { arity: -1, afterMulti: 'at-once', run: quit }],
+  ['reset', { arity: 1, afterMulti: 'at-once', run: reset }],
   ['ping', { arity: -1, afterMulti: 'queued', prepare: checkHealth, run: pingCluster }],
   ['echo', { arity: 2, afterMulti: 'queued', run: echo }],
   ['client', { arity: -2, afterMulti: 'queued', run: client }],
@@ -97,6 +111,10 @@ function commandOf(words: Words, session: Session): Command {
   const command = commands.get(name);
   if (command === undefined) throw unknownCommand(words[0]!);
   checkArity(name, command.arity, words);
+  if (session.isInSubscriberMode && !/^(?:[ps]?(?:un)?subscribe|ping|quit|reset)$/.test(name))
+    throw new CommandError(
+      `ERR Can't execute '${name}': only (P|S)SUBSCRIBE / (P|S)UNSUBSCRIBE / PING / QUIT / RESET are allowed in this context`,
+    );
   if (command.usesKeys === true && session.hasWrongDatabase)
     throw refusal('the last SELECT of this connection has failed; select one of the databases 0 to 15');
   const mayQueue = command.mayQueue?.(words, session.scope) ?? command.afterMulti !== 'refused';
@@ -123,6 +141,12 @@ function loadLua(_: Words, session: Session): Preparation | undefined {
   const { scripts } = session.shared;
   if (session.store.isAccepted && scripts.isLoaded) return undefined;
   return (turn) => session.admit(turn).then(() => scripts.load());
+}
+
+function prepareEval(words: Words, session: Session): Preparation | undefined {
+  const load = loadLua(words, session);
+  const prepare = mayPublish(words, session) ? preparePublishing(session) : undefined;
+  return load && prepare ? (turn) => load(turn).then(() => prepare(turn)) : (load ?? prepare);
 }
 
 function checkHealth(_: Words, { store }: Session): Preparation | undefined {

@@ -42,7 +42,7 @@ export function config(words: Words, session: Session): Plan {
   const { shared } = session;
   const subcommand = keywordOf(words[1]);
   if (subcommand === 'set')
-    throw refusal('kv-redis is set up by its flags, and has no keyspace notifications or pub/sub');
+    throw refusal('kv-redis is set up by its flags, and has no keyspace notifications');
   if (subcommand !== 'get') throw unknownSubcommand(words);
   checkArity('config|get', -3, words);
   const settings = {

@@ -4,7 +4,6 @@ import { CommandError, quoted, refusal } from '../resp/errors.js';
 
 /** Clients probe for other commands, such as those of newer releases, and expect Redis's own `ERR unknown command` for them. */
 const families: readonly (readonly [names: RegExp, cause: string])[] = [
-  [/^(?:[ps]?(?:un)?subscribe|s?publish|pubsub)$/, 'has no pub/sub'],
   [
     /^x(?:ack|add|(?:auto)?claim|del|group|info|len|pending|(?:rev)?range|read|readgroup|setid|trim)$/,
     'has no streams, and so runs no job queues',

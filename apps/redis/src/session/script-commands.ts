@@ -4,12 +4,14 @@ import { jointStep, runPlanOn } from '../commands/joint.js';
 import { checkArity, fitsArity, keyCommands } from '../commands/key-commands.js';
 import type { Scope } from '../commands/command.js';
 import { answer, hints, type JointStep, type Plan, planOf } from '../commands/step.js';
-import { guessingCalls } from '../limits.js';
+import { commandBytesMax, guessingCalls } from '../limits.js';
 import type { Script } from '../lua/script.js';
+import type { Message } from '../pubsub/topics.js';
 import { CommandError, errorReply, quoted, refusal, replyTo } from '../resp/errors.js';
 import { bulk, isError, isRefusal, ok, type Reply } from '../resp/reply.js';
 import { echo, namesDatabase, ping } from './connection-commands.js';
 import { leftOut, unknownSubcommand } from './left-out.js';
+import { messageOf, publishing, weightOfMessage } from './publish-commands.js';
 import type { Scripts } from './scripts.js';
 import type { Session } from './session.js';
 
@@ -41,6 +43,12 @@ export function script(words: Words, session: Session): Plan {
   }
 }
 
+/** Returns whether the script of an EVAL or an EVALSHA names PUBLISH. One that builds the name still works, but its count may be older. */
+export function mayPublish(words: Words, { shared }: Session): boolean {
+  const source = keywordOf(words[0]) === 'eval' ? words[1] : shared.scripts.find(words[1]!)?.source;
+  return source !== undefined && (source.includes('publish') || source.includes('PUBLISH'));
+}
+
 /** Checks the credentials again, because the user may have been removed since the command was queued in a transaction. */
 function scriptsOf({ store, shared }: Session): Scripts {
   if (store.isAccepted) return shared.scripts;
@@ -69,9 +77,19 @@ function scriptPlan(script: Script, { keys, args }: Call, session: Session): Pla
   // Every run sees the same times and random numbers. Otherwise a script that names a key after them would need a new key in each run.
   const randomIntegers = replayed(scope.randomInteger);
   const times = replayed(() => shared.time.next());
+  // The reply of a script that has taken effect is that of its last run, so only the messages of that run are sent.
+  let last: { readonly reply: Reply; readonly messages: readonly Message[] } | undefined;
+  const messagesOf: Plan['messagesOf'] = (reply) =>
+    reply === last?.reply && !isRefusal(reply) ? last.messages : [];
   const run: JointStep['run'] = (entries, nowMs) => {
     const own = entries.fork();
-    const inner = { ...scope, randomInteger: randomIntegers(), time: times() };
+    const messages: Message[] = [];
+    const inner = {
+      ...scope,
+      randomInteger: randomIntegers(),
+      time: times(),
+      publish: collector(messages, session),
+    };
     let callsLeft = guessingCalls;
     let hasMetRefusal = false as boolean;
     const call = (words: Words): Reply => {
@@ -86,18 +104,33 @@ function scriptPlan(script: Script, { keys, args }: Call, session: Session): Pla
     const mayBeRefused = ended.isAborted || hasMetRefusal;
     const reply = mayBeRefused && isError(ended.reply) ? errorReply(ended.reply.error) : ended.reply;
     entries.merge(own, { keepsWrites: !isRefusal(reply) });
+    last = { reply, messages };
     return reply;
   };
   const planOn = (stored: readonly Buffer[]): Plan => {
     const uses = stored.map((key) => ({ key, hint: hints.changes }));
-    return planOf({ ...jointStep(uses, run), isScript: true, mayStoreInParts: shared.allowsNonAtomic });
+    const plan = planOf({ ...jointStep(uses, run), isScript: true, mayStoreInParts: shared.allowsNonAtomic });
+    return publishing(plan, messagesOf, session);
   };
   if (keys.length > 0) return planOn(keys.map((word) => scope.database.keyOf(word)));
   // A script without a key runs now, so that a BusyError fails its transaction before anything has been written.
   const entries = new Entries(new Map());
   const reply = run(entries, shared.ports.clock.nowMs());
   const [first] = entries.usedNames;
-  return first === undefined ? answer(reply) : planOn([bulk(first)]);
+  return first === undefined ? publishing(answer(reply), messagesOf, session) : planOn([bulk(first)]);
+}
+
+/** Returns the PUBLISH of one run of a script, which only adds its message to the list. */
+function collector(messages: Message[], session: Session): ScriptScope['publish'] {
+  let bytes = 0;
+  return (words) => {
+    const { message, receivers } = messageOf(words, session);
+    bytes += weightOfMessage(message);
+    if (bytes > commandBytesMax) throw refusal(`the messages of a script may have ${commandBytesMax} bytes`);
+    session.shared.budget.countReply(weightOfMessage(message));
+    messages.push(message);
+    return answer(receivers);
+  };
 }
 
 /** Returns a factory of generators that all give the same sequence. Each value is drawn when it is first needed. */
@@ -111,6 +144,7 @@ function replayed<Value>(draw: () => Value): () => () => Value {
 
 interface ScriptScope extends Scope {
   readonly time: () => Reply;
+  readonly publish: (words: Words) => Plan;
 }
 
 const scriptCommands = new Map<
@@ -121,6 +155,8 @@ const scriptCommands = new Map<
   ['ping', { arity: -1, plan: ping }],
   ['echo', { arity: 2, plan: echo }],
   ['time', { arity: 1, plan: (_, { time }) => answer(time()) }],
+  ['publish', { arity: 3, plan: (words, { publish }) => publish(words) }],
+  ['spublish', { arity: 3, plan: (words, { publish }) => publish(words) }],
   ['select', { arity: 2, plan: selectInScript }],
 ]);
 

@@ -1,6 +1,8 @@
 import type { Scope } from '../commands/command.js';
 import type { Database } from '../database.js';
 import type { ResolvedPorts } from '../ports.js';
+import type { Pubsub } from '../pubsub/pubsub.js';
+import type { Link, Subscriber } from '../pubsub/subscriber.js';
 import { CommandError } from '../resp/errors.js';
 import type { Protocol } from '../resp/writer.js';
 import { timeoutMsUntil, type Turn } from '../store/job.js';
@@ -16,6 +18,7 @@ import { Transaction } from './transaction.js';
 export interface Shared {
   readonly ports: ResolvedPorts;
   readonly stores: Stores;
+  readonly pubsub: Pubsub;
   readonly budget: TurnBudget;
   readonly scripts: Scripts;
   readonly cursors: Cursors;
@@ -53,12 +56,15 @@ export class Session {
   errorCopies = 0;
   /** SELECT replaces the object, so a command that has been planned stays in its database. */
   scope: Scope;
+  /** It is `undefined` while the connection has no subscription. */
+  subscriber: Subscriber | undefined;
   #lease: Lease;
   #abandonment: AbortController | undefined;
 
   constructor(
     readonly shared: Shared,
     readonly address: string,
+    readonly link: Link,
   ) {
     this.id = shared.figures().connectionsEver;
     this.scope = {
@@ -76,6 +82,15 @@ export class Session {
 
   get store(): Store {
     return this.#lease.store;
+  }
+
+  get heldBytes(): number {
+    return this.transaction.heldBytes + (this.subscriber?.heldBytes ?? 0);
+  }
+
+  /** A RESP2 client could not tell replies from messages, so it may send only a few commands while it is subscribed. */
+  get isInSubscriberMode(): boolean {
+    return this.subscriber !== undefined && this.protocol === 2;
   }
 
   timeoutMsOf(turn: Turn): number {
@@ -101,8 +116,23 @@ export class Session {
     this.#abandonment?.abort(new CommandError('UNKNOWN the connection has closed'));
   }
 
+  unsubscribeAll(): void {
+    this.subscriber?.clear();
+    this.subscriber = undefined;
+  }
+
+  /** No command may be in flight. */
+  reset(): void {
+    this.close();
+    this.protocol = 2;
+    this.name = undefined;
+    this.hasWrongDatabase = false;
+    this.scope = { ...this.scope, database: this.shared.databases[0]! };
+  }
+
   close(): void {
     this.transaction.take();
+    this.unsubscribeAll();
     this.use(this.shared.stores.own);
   }
 }

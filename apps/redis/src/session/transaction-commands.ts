@@ -1,9 +1,10 @@
 import type { Words } from '../commands/arguments.js';
 import { answer, hints, nameOf, type Plan } from '../commands/step.js';
 import { CommandError, replyTo } from '../resp/errors.js';
-import { isRefusal, nullArray, ok, type Reply } from '../resp/reply.js';
+import { isArray, isRefusal, nullArray, ok, type Reply } from '../resp/reply.js';
 import { atomically } from './atomic.js';
 import type { Action, Alone } from './command.js';
+import { publishing } from './publish-commands.js';
 import type { Session } from './session.js';
 import { versionsOf, type Watched } from './watches.js';
 
@@ -58,7 +59,17 @@ export function exec(words: Words, session: Session): Action {
     .find(isRefusal);
   if (refused !== undefined) return answer(refused);
   const action = atomically(joinPlans(plans), watched, session);
-  return watched.length === 0 || typeof action === 'function' ? action : inTurn(action, watched, session);
+  const ordered =
+    watched.length === 0 || typeof action === 'function' ? action : inTurn(action, watched, session);
+  return plans.some(({ messagesOf }) => messagesOf) ? withMessages(ordered, plans, session) : ordered;
+}
+
+/** Only a transaction that has taken effect has an array as its reply, so a failed one sends nothing. */
+function withMessages(action: Action, plans: readonly Plan[], session: Session): Action {
+  const messagesOf: Plan['messagesOf'] = (reply) =>
+    isArray(reply) ? plans.flatMap((plan, index) => plan.messagesOf?.(reply[index]!) ?? []) : [];
+  const extend = (plan: Plan): Plan => publishing(plan, messagesOf, session);
+  return typeof action === 'function' ? (turn) => action(turn).then(extend) : extend(action);
 }
 
 /** Lets a rival that has lost more rounds go first, and counts the result of this round. */

@@ -2,7 +2,7 @@
  * Stored expiries are dates of the cluster's clock, while commands compute with the gateway's. So each expiry that is read is moved by the
  * difference between the two. Writes need no correction, because the client sends the time that is left.
  */
-import { KvError } from '@kv/client';
+import { KvError, type NodeStatus } from '@kv/client';
 
 import { checkIntervalMs, clockProbeMs, clocksAgreeMs, clockToleranceMs, outageMs } from '../limits.js';
 import type { Client, ResolvedPorts } from '../ports.js';
@@ -14,6 +14,7 @@ const askedMembersMax = 3;
 export class ClockOffset {
   readonly #endpoints: readonly string[];
   readonly #ports: Pick<ResolvedPorts, 'clock' | 'sleep'>;
+  readonly #onStatus: ((status: NodeStatus) => void) | undefined;
   /** How far the gateway's clock is ahead of the cluster's. */
   #aheadMs = 0;
   #isConfirmed = false;
@@ -22,7 +23,13 @@ export class ClockOffset {
   #askedAtMs = -Infinity;
   #measuring: Promise<void> | undefined;
 
-  constructor(endpoints: readonly string[], ports: Pick<ResolvedPorts, 'clock' | 'sleep'>) {
+  /** @param onStatus gets the whole answer of each node that is asked for its time */
+  constructor(
+    endpoints: readonly string[],
+    ports: Pick<ResolvedPorts, 'clock' | 'sleep'>,
+    onStatus?: (status: NodeStatus) => void,
+  ) {
+    this.#onStatus = onStatus;
     this.#endpoints = endpoints;
     this.#ports = ports;
   }
@@ -34,16 +41,26 @@ export class ClockOffset {
     timeLeftMs: () => number,
   ): Entry | undefined | Promise<Entry | undefined> {
     if (this.canMove(entry)) return this.moved(entry);
+    return this.learn(client, timeLeftMs).then(() => this.moved(entry));
+  }
+
+  /** Measures the offset, unless it is known. @throws KvError */
+  async learn(client: Client, timeLeftMs: () => number): Promise<void> {
+    if (this.isKnown) return;
     this.#originMs = Infinity;
-    return Promise.race([this.#measure(client), this.#ports.sleep(timeLeftMs())]).then(() => {
-      if (this.#originMs !== Infinity) return this.moved(entry);
+    await Promise.race([this.#measure(client), this.#ports.sleep(timeLeftMs())]);
+    if (this.#originMs === Infinity)
       throw new KvError('unavailable', 'no node has told its time yet', { outcome: 'not-applied' });
-    });
+  }
+
+  /** Returns the cluster's time in whole Unix milliseconds. */
+  get clusterNowMs(): number {
+    return Math.round(this.#ports.clock.nowMs() - this.#aheadMs);
   }
 
   /** Returns whether `moved` is right for this entry without a new measurement. */
   canMove(entry: Entry | undefined): boolean {
-    return entry?.expiresAtMs === undefined || this.#isKnown;
+    return entry?.expiresAtMs === undefined || this.isKnown;
   }
 
   moved(entry: Entry | undefined): Entry | undefined {
@@ -56,7 +73,7 @@ export class ClockOffset {
     if (monotonicMs - this.#askedAtMs >= checkIntervalMs) void this.#measure(client);
   }
 
-  get #isKnown(): boolean {
+  get isKnown(): boolean {
     const { clock } = this.#ports;
     const monotonicMs = clock.monotonicMs();
     const jumpMs = Math.abs(clock.nowMs() - monotonicMs - this.#originMs);
@@ -66,7 +83,7 @@ export class ClockOffset {
   #measure(client: Client): Promise<void> {
     const { clock } = this.#ports;
     return (this.#measuring ??= this.#askNodes(client).then(({ offsets, isConfirmed }) => {
-      const isWeaker = this.#isKnown && this.#isConfirmed && !isConfirmed;
+      const isWeaker = this.isKnown && this.#isConfirmed && !isConfirmed;
       const changeOf = (aheadMs: number): number => Math.abs(aheadMs - this.#aheadMs);
       if (offsets.length > 0 && !isWeaker) {
         this.#aheadMs = offsets.sort((one, other) => changeOf(one) - changeOf(other))[0]!;
@@ -86,7 +103,9 @@ export class ClockOffset {
     return new Promise((resolve) => {
       const ask = async (endpoint: string): Promise<void> => {
         const askedAtMs = clock.monotonicMs();
-        const { id, serving, serverTimeMs } = await client.status(endpoint, options);
+        const status = await client.status(endpoint, options);
+        const { id, serving, serverTimeMs } = status;
+        this.#onStatus?.(status);
         if (!serving || byNode.has(id)) return;
         const aheadMs = this.#steadied(clock.nowMs() - serverTimeMs, clock.monotonicMs() - askedAtMs);
         const other = [...byNode.values()].find((each) => Math.abs(each - aheadMs) <= clocksAgreeMs);

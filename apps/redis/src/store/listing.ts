@@ -1,6 +1,6 @@
 import { isKvError, keyBytesMax, type KeyRange, type RangeOptions } from '@kv/client';
 
-import { behindReserved, type Database } from '../database.js';
+import { type Database, reservedRangeOf } from '../database.js';
 import type { Client } from '../ports.js';
 
 export type Listed = readonly [key: Uint8Array, value?: Uint8Array];
@@ -20,20 +20,18 @@ export async function* listKeys(
   const { withValues = false, prefix: start = Buffer.alloc(0), ...bounds } = listing;
   const prefix = Buffer.concat([database.prefix, start]);
   if (prefix.length > keyBytesMax) return;
-  // Database 0 may surround the keys of the others. A second range then begins behind them.
-  for (const range of [
-    { prefix, ...bounds },
-    { prefix, ...bounds, gte: behindReserved },
-  ]) {
-    let isInterrupted = false;
+  // Database 0 may surround reserved keys. The listing then goes on behind them.
+  let gte: Buffer | undefined;
+  do {
+    const range = { prefix, ...bounds, gte };
+    gte = undefined;
     for await (const each of withValues ? client.entries(range) : client.keys(range)) {
       const listed: Listed = Array.isArray(each) ? each : [each];
-      isInterrupted = !database.has(listed[0]);
-      if (isInterrupted) break;
+      if (database.isShared) gte = reservedRangeOf(listed[0])?.behind;
+      if (gte !== undefined) break;
       yield listed;
     }
-    if (!isInterrupted) return;
-  }
+  } while (gte !== undefined);
 }
 
 /** Returns the ranges that have a key which the user may read. @throws KvError `permission-denied` only if no range is readable */

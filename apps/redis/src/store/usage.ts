@@ -1,7 +1,7 @@
 /** Counts keys and memory for DBSIZE and INFO. The cluster keeps no counts by prefix, so counting lists the keys, and its result is cached. */
 import { isKvError, type NodeStatus } from '@kv/client';
 
-import type { Database } from '../database.js';
+import { type Database, pubsubPrefix, reservedRangeOf } from '../database.js';
 import {
   checkTimeoutMs,
   countPauseFactor,
@@ -147,12 +147,7 @@ async function keyspaceOf(
   const prefix = databases[0]!.prefix.subarray(0, -2);
   const limit = isQuick ? quickCountKeys : undefined;
   let [keys, bytes] = [0, 0];
-  for await (const { key, value, expiresAtMs } of client.scan({
-    prefix,
-    ordered: true,
-    limit,
-    timeoutMs: checkTimeoutMs,
-  })) {
+  for await (const { key, value, expiresAtMs } of scanWithoutPubsub(client, prefix, limit)) {
     if (isQuick && (++keys === limit || (bytes += value.length) > quickCountBytes)) return undefined;
     const database = databases.find((each) => each.has(key));
     const count = database && counts.get(database);
@@ -161,6 +156,15 @@ async function keyspaceOf(
     count.expires += Number(expiresAtMs !== undefined);
   }
   return counts;
+}
+
+/** Skips the keys of pub/sub, whose messages could take much longer to read than all other keys. */
+async function* scanWithoutPubsub(client: Client, prefix: Buffer, limit: number | undefined) {
+  const options = { prefix, ordered: true, limit, timeoutMs: checkTimeoutMs };
+  for await (const entry of client.scan(options)) {
+    if (reservedRangeOf(entry.key)?.prefix !== pubsubPrefix) yield entry;
+    else return yield* client.scan({ ...options, after: Buffer.from([...pubsubPrefix, 0xff]) });
+  }
 }
 
 async function memoryOf(client: Client): Promise<Memory | undefined> {
