@@ -47,6 +47,7 @@ export const longTests = [
   'apps/redis/test/databases.test.ts',
   'apps/redis/test/joining.test.ts',
   'apps/redis/test/order.test.ts',
+  'apps/redis/test/pubsub-faults.test.ts',
   'apps/redis/test/refusals.test.ts',
   'apps/redis/test/several-keys.test.ts',
   'apps/redis/test/undeclared-keys.test.ts',

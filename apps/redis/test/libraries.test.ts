@@ -10,7 +10,7 @@ import { RateLimiterRedis } from 'rate-limiter-flexible';
 import { createClient } from 'redis';
 import Redlock from 'redlock';
 
-import { createStage, type Scene } from './stage.js';
+import { createStage, type Scene, until } from './stage.js';
 
 const stage = createStage();
 
@@ -29,6 +29,41 @@ async function nodeRedis({ gateway }: Scene, RESP: 2 | 3 = 3) {
   stage.atEnd(() => client.destroy());
   return client;
 }
+
+test.each([2, 3] as const)(
+  'ioredis and node-redis subscribe at another gateway, in RESP%d',
+  async (protocol) => {
+    const [here, there] = await Promise.all([stage.scene(), stage.scene()]);
+    const [first, second] = [ioredis(there, { protocol }), await nodeRedis(there, protocol)];
+    const heard: string[] = [];
+    for (const event of ['message', 'pmessage', 'smessage'])
+      first.on(event, (...words) => heard.push(words.join()));
+    const listener = (message: string, channel: string) => heard.push(`${channel}: ${message}`);
+    await Promise.all([first.subscribe('news'), first.psubscribe('n*'), first.ssubscribe('shard')]);
+    await Promise.all([
+      second.subscribe('news', listener),
+      second.pSubscribe('n*', listener),
+      second.sSubscribe('shard', listener),
+    ]);
+
+    const publisher = ioredis(here, { protocol });
+    expect([await publisher.publish('news', 'grüße'), await publisher.spublish('shard', 'hi')]).toEqual([
+      4, 2,
+    ]);
+
+    await until(() => heard.length === 6);
+    expect(heard.sort()).toEqual([
+      'n*,news,grüße',
+      'news,grüße',
+      'news: grüße',
+      'news: grüße',
+      'shard,hi',
+      'shard: hi',
+    ]);
+    await Promise.all([second.unsubscribe(), second.pUnsubscribe(), second.sUnsubscribe()]);
+    expect([await second.get('absent'), await first.quit()]).toEqual([null, 'OK']);
+  },
+);
 
 test.each([2, 3] as const)('ioredis shares keys and values with @kv/client, in RESP%d', async (protocol) => {
   const redis = ioredis(await stage.scene(), { protocol });

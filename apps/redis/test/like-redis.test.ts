@@ -9,6 +9,7 @@ import { createSeededRandom, type SeededRandom } from '@kv/testing';
 
 import { keyCommands } from '../src/commands/key-commands.js';
 import { RandomCommands } from './random-commands.js';
+import { randomPubsubCommand, transcriptOf } from './random-pubsub-commands.js';
 import { encode, RawClient, type Word } from './raw-client.js';
 import { overlappingCommand, serialOrder, stateScript } from './serial-order.js';
 import { createStage, until } from './stage.js';
@@ -29,6 +30,11 @@ function versionOf(program: string): string {
 const serverVersion = versionOf('redis-server');
 
 async function connectToRedis(): Promise<RawClient> {
+  return RawClient.connect(await startRedis());
+}
+
+/** Returns the path of the server's socket. */
+async function startRedis(): Promise<string> {
   const directory = await mkdtemp(join(tmpdir(), 'kv-redis-'));
   const socket = join(directory, 'socket');
   const server = spawn('redis-server', [
@@ -47,7 +53,7 @@ async function connectToRedis(): Promise<RawClient> {
   server.stdout.on('data', (bytes: Buffer) => (log += bytes.toString()));
   // The socket's file appears before Redis listens on it.
   await until(() => /ready to accept connections/i.test(log) || server.exitCode !== null);
-  return RawClient.connect(socket);
+  return socket;
 }
 
 /** Other versions of Redis word some errors differently, so there only the codes are compared. */
@@ -227,6 +233,24 @@ function wholeDatabaseCommands(random: SeededRandom): string[] {
     );
     expect(got).toEqual(expected);
   });
+
+  test.each([2, 3])(
+    'seeded random commands of pub/sub get the same replies and messages in RESP%d',
+    async (protocol) => {
+      const random = createSeededRandom(Number(process.env['KV_TEST_SEED'] ?? 0) + protocol);
+      const commands = Array.from({ length: 400 }, () => randomPubsubCommand(random, protocol));
+      const [scene, redis] = await Promise.all([patientScene(), startRedis()]);
+
+      const [got, expected] = await Promise.all(
+        [() => scene.connect(), () => RawClient.connect(redis)].map((connect) =>
+          transcriptOf(commands, protocol, connect),
+        ),
+      );
+
+      expect(got!.map(comparable)).toEqual(expected!.map(comparable));
+      expect(got!.join()).toMatch(/ message .* pmessage .* smessage /s);
+    },
+  );
 
   test('inline commands are split alike', async () => {
     const lines = [

@@ -13,8 +13,8 @@ test.each([
   ['a full list', ['LPUSH', 'list', half], '-REFUSED'],
   ['a value that is too long', ['SET', 'k', `${half}${half}x`], '-REFUSED'],
   ['a damaged value', ['HGET', 'damaged', 'f'], '-CORRUPT'],
-  ['a refused script', ['EVAL', "redis.call('publish', 'news', 1)", 1, 'job'], '-REFUSED'],
-  ['a refused script without keys', ['EVAL', "redis.call('publish', 'news', 1)", 0], '-REFUSED'],
+  ['a refused script', ['EVAL', "redis.call('xlen', 'news')", 1, 'job'], '-REFUSED'],
+  ['a refused script without keys', ['EVAL', "redis.call('xlen', 'news')", 0], '-REFUSED'],
 ])('a transaction that meets %s writes nothing', async (_, command, code) => {
   const client = await (await stage.scene({ allowNonAtomic: true })).connect();
   await stage.binary().put(Buffer.from('damaged'), encode('hash', ['f']));

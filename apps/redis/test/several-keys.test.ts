@@ -159,14 +159,14 @@ test('a script that hits a limit or a missing feature writes nothing, and one th
 
   const replies = await client.pipeline(
     script('while true do end', 'a'),
-    script("redis.call('publish', 'news', 1)", 'a'),
+    script("redis.call('xlen', 'news')", 'a'),
     script("error('no')", 'b'),
     'MGET a b',
   );
 
   expect(replies).toEqual([
     expect.stringContaining('-REFUSED Script aborted'),
-    expect.stringMatching(/^-REFUSED .*pub\/sub/),
+    expect.stringMatching(/^-REFUSED .*streams/),
     expect.stringMatching(/^-ERR .*no/),
     '*2 $-1 $1 1',
   ]);

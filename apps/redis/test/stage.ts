@@ -1,5 +1,5 @@
 import { afterAll, afterEach, beforeAll, expect } from '@jest/globals';
-import { type ErrorCode, KvClient, KvError, type Outcome } from '@kv/client';
+import { type ErrorCode, KvClient, KvError, type Outcome, type WatchEvent } from '@kv/client';
 import { testCluster, type TestCluster } from '@kv/simulator';
 import { ticking } from '@kv/testing';
 
@@ -34,6 +34,10 @@ export interface Scene {
   isImpatient?: boolean;
   /** The gateway's clients report back pressure while this is set. */
   drained?: Promise<void> | undefined;
+  /** The gateway's watches report only the events for which this returns true. */
+  hears?: (event: WatchEvent<Uint8Array, Uint8Array>) => boolean;
+  /** Counts the gateway's open watches. */
+  watches: number;
   connect(): Promise<RawClient>;
 }
 
@@ -72,7 +76,10 @@ export function createStage(clusterOptions: Parameters<typeof testCluster>[0] = 
       nowMs: () => cluster.clock.nowMs() + (made.aheadMs ?? 0),
       monotonicMs: () => made.skippedMs,
     };
-    const made = { calls: [], warnings: [], skippedMs: 0, intercept } as Omit<Scene, 'gateway' | 'connect'>;
+    const made = { calls: [], warnings: [], skippedMs: 0, watches: 0, intercept } as Omit<
+      Scene,
+      'gateway' | 'connect'
+    >;
     const sleep = () => (made.isImpatient === true ? Promise.resolve() : new Promise<void>(() => undefined));
     const warn = (message: string) => made.warnings.push(message);
     const report = (error: unknown) => defects.push(error);
@@ -105,6 +112,7 @@ export function createStage(clusterOptions: Parameters<typeof testCluster>[0] = 
     binary,
     kv: () => cluster.client(),
     nowMs: () => cluster.clock.nowMs(),
+    advanceTime: (ms: number) => cluster.advanceTime(ms),
     atEnd: (act: () => unknown) => acts.push(act),
   };
 }
@@ -118,7 +126,7 @@ function countingClock() {
 function intercepted(
   client: Client,
   token: string | undefined,
-  scene: Pick<Scene, 'drained'>,
+  scene: Pick<Scene, 'drained' | 'hears' | 'watches'>,
   intercept: Interceptor,
 ): Client {
   const wrap = (method: Call['method']) => [
@@ -139,7 +147,14 @@ function intercepted(
     describe: (options) => client.describe(options),
     status: (endpoint, options) => client.status(endpoint, options),
     clear: (range) => client.clear(range),
-    watch: (options) => client.watch(options),
+    watch: async function* (options: Parameters<Client['watch']>[0]) {
+      scene.watches += 1;
+      try {
+        for await (const event of client.watch(options)) if (scene.hears?.(event) !== false) yield event;
+      } finally {
+        scene.watches -= 1;
+      }
+    } as Client['watch'],
     get needsDrain() {
       return scene.drained !== undefined;
     },

@@ -55,7 +55,7 @@ export class Pubsub {
     throw refusal(
       asBytes(
         `pub/sub keeps its messages under "${keys.prefix}", which node ${node} may evict because of --evict-prefix "${prefix}". ` +
-          'Give the nodes a narrower prefix, such as the --key-prefix of the gateway',
+          'Restart the nodes with a narrower prefix, which covers only the keys of your cache',
       ),
     );
   }

@@ -2,7 +2,7 @@
  * Tells other gateways how many subscribers each topic of a feed has. The topics lie in pages, so that a change rewrites few of them. An
  * index lists the revisions of the pages, and is the heartbeat: pages count only while their index exists.
  */
-import { isKvError, type KvError } from '@kv/client';
+import { isKvError } from '@kv/client';
 
 import {
   answerWithinMs,
@@ -95,7 +95,7 @@ export class Registration {
           changes.resolve((this.#changes ??= deferred()).promise);
           break;
         }
-        changes.reject(error as KvError);
+        changes.reject(error);
         this.#onRefusal(error);
       }
     }

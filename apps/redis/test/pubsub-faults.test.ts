@@ -1,0 +1,374 @@
+import { describe, expect, test } from '@jest/globals';
+import { KvError } from '@kv/client';
+
+import {
+  answerWithinMs,
+  batchArrivalMs,
+  batchTtlMs,
+  checkIntervalMs,
+  feedSilenceMsMax,
+  heartbeatMs,
+  indexTtlMs,
+  messageBytesMax,
+  pageBytesMax,
+  publishBurstBytes,
+  subscriberBytesMax,
+  unexpiredBytesMax,
+} from '../src/limits.js';
+import { hiddenPrefix, isBatch, isHidden, messagesUntil, subscribed } from './pubsub-stage.js';
+import { encode } from './raw-client.js';
+import { codeOf, createStage, errorOfExec, holdBack, refuse, type Scene, until } from './stage.js';
+
+const largest = 'm'.repeat(messageBytesMax);
+
+describe('on a cluster without eviction', () => {
+  const stage = createStage();
+  const twoScenes = () => Promise.all([stage.scene(), stage.scene()]);
+
+  /** Resolves when the gateway's watch has reported this many further marks. */
+  async function marks(scene: Scene, count: number): Promise<void> {
+    const { hears } = scene;
+    scene.hears = (event) => {
+      if (event.type === 'synced') count -= 1;
+      return hears?.(event) ?? true;
+    };
+    await until(() => count <= 0);
+  }
+
+  test('a message that got an error arrives at most once, and blocks no later one', async () => {
+    const scene = await stage.scene();
+    const [subscriber, client] = await Promise.all([subscribed(scene), scene.connect()]);
+    let storeLate!: () => Promise<unknown>;
+    const unknown = () => Promise.reject(new KvError('timeout', 'the cause', { outcome: 'unknown' }));
+    const fates = [
+      (store: typeof storeLate) => store().then(store).then(unknown),
+      (store: typeof storeLate) => ((storeLate = store), unknown()),
+      () => Promise.reject(new KvError('memory-full', 'the cause', { outcome: 'not-applied' })),
+    ];
+    scene.intercept = (call, proceed) =>
+      isBatch(call) && fates.length > 0 ? fates.shift()!(proceed) : proceed();
+
+    expect(codeOf(await client.send('PUBLISH', 'news', 'stored'))).toBe('-UNKNOWN');
+    expect(await messagesUntil(subscriber, 'stored')).toEqual(['stored']);
+    expect(codeOf(await client.send('PUBLISH', 'news', 'late'))).toBe('-UNKNOWN');
+    expect(codeOf(await client.send('PUBLISH', 'news', 'refused'))).toBe('-OOM');
+    expect(await client.send('PUBLISH', 'news', 'next')).toBe(':1');
+    expect(await messagesUntil(subscriber, 'next')).toEqual(['next']);
+    await storeLate();
+    await marks(scene, 2);
+    await client.send('PUBLISH', 'news', 'end');
+
+    expect(await messagesUntil(subscriber, 'end')).toEqual(['end']);
+  });
+
+  test('when a batch hangs, its messages get UNKNOWN in time and the waiting ones TRYAGAIN', async () => {
+    const scene = await stage.scene();
+    const [subscriber, first, second] = await Promise.all([
+      subscribed(scene),
+      scene.connect(),
+      scene.connect(),
+    ]);
+    const { reached, release } = holdBack(scene, isBatch);
+    const inFlight = first.send('PUBLISH', 'news', 'slow');
+    await reached;
+    const waiting = second.pipeline('SET k 1', 'PUBLISH news waiting');
+    await until(() => stage.kv().has('k'));
+    await marks(scene, 1);
+
+    scene.skippedMs += answerWithinMs;
+
+    expect([codeOf(await inFlight), codeOf((await waiting)[1]!)]).toEqual(['-UNKNOWN', '-TRYAGAIN']);
+    release();
+    await first.send('PUBLISH', 'news', 'end');
+    expect(await messagesUntil(subscriber, 'end')).not.toContain('waiting');
+  });
+
+  test('a transaction whose writes are stored and whose message fails ends UNKNOWN', async () => {
+    const scene = await stage.scene();
+    const client = await scene.connect();
+    refuse(scene, isBatch, 'unavailable', 'not-applied');
+
+    const withWrite = await client.pipeline('MULTI', 'SET k 1', 'PUBLISH news x', 'EXEC');
+    const without = await client.pipeline('MULTI', 'GET k', 'PUBLISH news x', 'EXEC');
+
+    expect([withWrite, without].map((replies) => codeOf(errorOfExec(replies.at(-1))))).toEqual([
+      '-UNKNOWN',
+      '-TRYAGAIN',
+    ]);
+  });
+
+  test('the messages of a transaction are sent although its client has gone', async () => {
+    const scene = await stage.scene();
+    const [subscriber, client, observer] = await Promise.all([
+      subscribed(scene),
+      scene.connect(),
+      scene.connect(),
+    ]);
+    const { reached, release } = holdBack(scene, ({ key }) => key === 'k');
+    void client.pipeline('MULTI', 'SET k 1', 'PUBLISH news changed', 'EXEC');
+    await reached;
+
+    client.socket.resetAndDestroy();
+    await client.closed;
+    await observer.pipeline('PING', 'GET other');
+    release();
+
+    expect(await messagesUntil(subscriber, 'changed')).toEqual(['changed']);
+  });
+
+  test('without the right to publish, a transaction and a script write nothing, and a later grant applies at once', async () => {
+    const scene = await stage.scene();
+    const client = await scene.connect();
+    refuse(scene, isHidden, 'permission-denied', 'not-applied');
+    const script = "redis.call('set', KEYS[1], 1) if ARGV[1] then redis.call('publish', 'news', 'x') end";
+
+    const replies = await client.pipeline(
+      'MULTI',
+      'SET k 1',
+      'PUBLISH news x',
+      'EXEC',
+      ['EVAL', script, 1, 'k', 'yes'],
+      'GET k',
+      ['EVAL', script, 1, 'k'],
+      'SUBSCRIBE news',
+      'GET k',
+    );
+
+    expect(replies.map(codeOf)).toEqual([
+      '+OK',
+      '+QUEUED',
+      '-NOPERM',
+      '-EXECABORT',
+      '-REFUSED',
+      '$-1',
+      '$-1',
+      '-NOPERM',
+      '$1',
+    ]);
+    expect(replies[2]).toContain(`needs the right write on the prefix "${hiddenPrefix}/"`);
+    scene.intercept = (_, proceed) => proceed();
+    expect(await client.send('PUBLISH', 'news', 'x')).toBe(':0');
+  });
+
+  test('subscribers are closed when the watch has had no mark for half the time to live, and can subscribe again', async () => {
+    const scene = await stage.scene();
+    const subscriber = await subscribed(scene);
+    scene.hears = () => false;
+
+    scene.skippedMs += feedSilenceMsMax + 1;
+
+    expect(await subscriber.reply()).toBe('closed');
+    expect(scene.warnings).toEqual([expect.stringContaining('has not confirmed the watch')]);
+    scene.hears = () => true;
+    await subscribed(scene);
+  });
+
+  test('subscribers are closed after a sleep of the gateway, during which its monotonic clock stood still', async () => {
+    const subscriber = await subscribed(await stage.scene());
+
+    await stage.advanceTime(batchTtlMs);
+
+    expect(await subscriber.reply()).toBe('closed');
+  });
+
+  test('subscribers are closed, and get no later message, when a batch has vanished', async () => {
+    const scene = await stage.scene();
+    const [subscriber, client] = await Promise.all([subscribed(scene), scene.connect()]);
+    const hasArrived = new Promise<void>((resolve) => {
+      scene.hears = (event) => {
+        const text = event.type === 'put' ? Buffer.from(event.value!).toString() : '';
+        if (text.includes('later')) resolve();
+        return !text.includes('vanished');
+      };
+    });
+    await client.send('PUBLISH', 'news', 'vanished');
+    await client.send('PUBLISH', 'news', 'later');
+    await hasArrived;
+
+    await stage.advanceTime(batchArrivalMs);
+
+    expect(await subscriber.reply()).toBe('closed');
+    expect(scene.warnings).toEqual([expect.stringContaining('was deleted')]);
+  });
+
+  test('SUBSCRIBE waits through a short outage, and closes its connection without a reply after a long one', async () => {
+    const scene = await stage.scene();
+    const [first, second] = await Promise.all([scene.connect(), scene.connect()]);
+    const writes = () => scene.calls.filter(isHidden).length;
+    refuse(scene, isHidden, 'unavailable', 'not-applied');
+    const confirmation = first.send('SUBSCRIBE', 'news');
+    await until(() => writes() > 0 && scene.watches > 0);
+    await marks(scene, 1);
+
+    scene.intercept = (_, proceed) => proceed();
+    scene.skippedMs += checkIntervalMs;
+    expect(await confirmation).toBe('*3 $9 subscribe $4 news :1');
+
+    refuse(scene, isHidden, 'unavailable', 'not-applied');
+    const before = writes();
+    const unanswered = second.send('SUBSCRIBE', 'news');
+    await until(() => writes() > before);
+    await stage.advanceTime(feedSilenceMsMax);
+    expect(await unanswered).toBe('closed');
+  });
+
+  test('when memory is full, a first SUBSCRIBE gets OOM, and a further one also closes its connection', async () => {
+    const scene = await stage.scene();
+    const [old, fresh, bystander] = await Promise.all([
+      subscribed(scene),
+      scene.connect(),
+      subscribed(scene),
+    ]);
+    refuse(scene, (call) => isHidden(call) && call.method === 'put', 'memory-full', 'not-applied');
+
+    expect((await fresh.pipeline('SUBSCRIBE news', 'PING')).map(codeOf)).toEqual(['-OOM', '+PONG']);
+    expect([codeOf(await old.send('SUBSCRIBE', 'sport')), await old.reply()]).toEqual(['-OOM', 'closed']);
+    scene.intercept = (_, proceed) => proceed();
+    expect(await fresh.send('PUBLISH', 'news', 'again')).toBe(':1');
+    expect(await messagesUntil(bystander, 'again')).toEqual(['again']);
+  });
+
+  test('a subscriber that does not read is closed, and the others get every message', async () => {
+    const scene = await stage.scene();
+    const [slow, quick, client] = await Promise.all([subscribed(scene), subscribed(scene), scene.connect()]);
+    slow.socket.pause();
+    // The kernel's buffers take some megabytes more.
+    const count = Math.ceil((1.5 * subscriberBytesMax) / messageBytesMax);
+
+    for (let sent = 0; sent < count; sent += 1) {
+      scene.skippedMs += 250;
+      await client.send('PUBLISH', 'news', largest);
+      expect((await quick.reply()).length).toBeGreaterThan(messageBytesMax);
+    }
+
+    slow.socket.resume();
+    await slow.closed;
+    expect(scene.warnings).toEqual([expect.stringContaining('closed a subscriber')]);
+  });
+
+  test('beyond the budget PUBLISH waits without a time-out, and the unexpired bytes stay within it', async () => {
+    const scene = await stage.scene();
+    const client = await scene.connect();
+    const written: { atMs: number; bytes: number }[] = [];
+    // The large batches are not stored, because only their sizes matter here.
+    scene.intercept = (call, proceed) => {
+      if (isBatch(call))
+        written.push({
+          atMs: scene.skippedMs,
+          bytes: (call.words.splice(1, 1, Buffer.of())[0] as Buffer).length,
+        });
+      return proceed();
+    };
+    const burst = Math.ceil(publishBurstBytes / messageBytesMax);
+    const command = encode(['PUBLISH', 'news', largest]);
+    const replies = Array.from({ length: Math.ceil((1.1 * unexpiredBytesMax) / messageBytesMax) }, () => {
+      client.socket.write(command);
+      return client.reply();
+    });
+
+    await replies[burst - 1];
+    while (written.length < replies.length) {
+      const count = written.length;
+      scene.skippedMs += 2_000;
+      await until(() => written.length > count);
+    }
+
+    expect(new Set(await Promise.all(replies))).toEqual(new Set([':0']));
+    const unexpired = written
+      .filter(({ atMs }) => atMs <= batchTtlMs)
+      .reduce((sum, { bytes }) => sum + bytes, 0);
+    expect(unexpired).toBeLessThanOrEqual(unexpiredBytesMax);
+  });
+
+  test('idle channels cost no writes, a change rewrites one page, and a dead gateway stops counting', async () => {
+    const [here, there] = await twoScenes();
+    const [asker, subscriber] = await Promise.all([here.connect(), there.connect()]);
+    const rooms = Array.from({ length: 10_000 }, (_, index) => `SUBSCRIBE room:${index}`);
+    await subscriber.pipeline(...rooms);
+    expect(there.calls.length).toBeLessThan(500);
+    const counts = () => asker.send('PUBSUB', 'NUMSUB', 'room:0', 'room:9999');
+    const written = () =>
+      there.calls
+        .splice(0)
+        .map(({ key, words }) => [key.split('/')[1], (words[1] as Buffer).length < 1.1 * pageBytesMax]);
+    written();
+
+    there.skippedMs += heartbeatMs;
+    await until(() => there.calls.length > 0);
+    expect(written()).toEqual([['index', true]]);
+    await subscriber.send('UNSUBSCRIBE', 'room:0');
+    expect(written()).toEqual([
+      ['index', true],
+      ['page', true],
+    ]);
+    expect(await counts()).toBe('*4 $6 room:0 :0 $9 room:9999 :1');
+
+    await stage.advanceTime(indexTtlMs);
+    await until(async () => (await counts()) === '*4 $6 room:0 :0 $9 room:9999 :0');
+  });
+
+  test('a registration that was deleted is written again', async () => {
+    const [here, there] = await twoScenes();
+    const [asker] = await Promise.all([here.connect(), subscribed(there)]);
+
+    await stage.kv().clear();
+
+    await until(async () => {
+      there.skippedMs += 100;
+      return (await asker.send('PUBSUB', 'NUMSUB', 'news')) === '*2 $4 news :1';
+    });
+  });
+
+  test.each([3_600_000, -3_600_000])(
+    'messages arrive from a gateway whose clock has jumped by %d ms',
+    async (aheadMs) => {
+      const [here, there] = await twoScenes();
+      const [client, subscriber] = await Promise.all([here.connect(), subscribed(there)]);
+      await client.send('PUBLISH', 'news', 'before');
+
+      here.aheadMs = aheadMs;
+
+      expect(await client.send('PUBLISH', 'news', 'after')).toBe(':1');
+      expect(await messagesUntil(subscriber, 'after')).toEqual(['before', 'after']);
+    },
+  );
+
+  test.each([
+    ['soon, with their expiries', 1_000, true],
+    ['later, with a new time to live', batchArrivalMs + 1_000, false],
+  ])('batches that are restored %s are ignored', async (_, afterMs, keepsExpiry) => {
+    const [here, there] = await twoScenes();
+    await (await here.connect()).send('PUBLISH', 'news', 'old');
+    const [kv, backup] = [stage.binary(), []] as [
+      ReturnType<typeof stage.binary>,
+      { key: Uint8Array; value: Uint8Array; expiresAtMs?: number | undefined }[],
+    ];
+    for await (const entry of kv.scan({})) backup.push(entry);
+    await kv.clear();
+    await stage.advanceTime(afterMs);
+    const subscriber = await subscribed(there);
+
+    for (const { key, value, expiresAtMs } of backup)
+      await kv.put(key, value, keepsExpiry ? { expiresAtMs } : { ttlMs: batchTtlMs });
+    await marks(there, 2);
+    await (await there.connect()).send('PUBLISH', 'news', 'end');
+
+    expect([backup.length, await messagesUntil(subscriber, 'end')]).toEqual([1, ['end']]);
+  });
+});
+
+describe('on a cluster that may evict the keys of pub/sub', () => {
+  const stage = createStage({ evictPrefixes: ['cache:', '__'] });
+
+  test('pub/sub is refused with advice, and a script that publishes writes nothing', async () => {
+    const client = await (await stage.scene()).connect();
+    const script = ['EVAL', "redis.call('set', KEYS[1], 1) redis.call('publish', 'news', 'x')", 1, 'k'];
+
+    const replies = await client.pipeline('SUBSCRIBE news', 'PUBLISH news x', script, 'GET k');
+
+    expect(replies).toEqual([
+      ...Array<unknown>(3).fill(expect.stringMatching(/^-REFUSED .* --evict-prefix "__".* narrower prefix/)),
+      '$-1',
+    ]);
+  });
+});
