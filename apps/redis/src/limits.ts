@@ -269,6 +269,9 @@ export const publishBurstBytes = 32 * mib;
 /** A batch counts with this many bytes for its record on a node, beside its key and its value. */
 export const batchOverheadBytes = 128;
 
+/** A feed lets other work run after this time. A shorter one would cost many more writes to the sockets of its subscribers. */
+export const deliverySliceMs = 50;
+
 /** A feed outlives its last subscriber by this long, because a new one has to list all unexpired messages. */
 export const feedLingerMs = 5_000;
 

@@ -61,7 +61,7 @@ describe('on a cluster without eviction', () => {
     expect(await messagesUntil(subscriber, 'end')).toEqual(['end']);
   });
 
-  test('when a batch hangs, its messages get UNKNOWN in time and the waiting ones TRYAGAIN', async () => {
+  test('a message that has waited too long for an earlier batch gets TRYAGAIN, and is never sent', async () => {
     const scene = await stage.scene();
     const [subscriber, first, second] = await Promise.all([
       subscribed(scene),
@@ -77,10 +77,11 @@ describe('on a cluster without eviction', () => {
 
     scene.skippedMs += answerWithinMs;
 
-    expect([codeOf(await inFlight), codeOf((await waiting)[1]!)]).toEqual(['-UNKNOWN', '-TRYAGAIN']);
+    expect(codeOf((await waiting)[1]!)).toBe('-TRYAGAIN');
     release();
+    expect(await inFlight).toBe(':1');
     await first.send('PUBLISH', 'news', 'end');
-    expect(await messagesUntil(subscriber, 'end')).not.toContain('waiting');
+    expect(await messagesUntil(subscriber, 'end')).toEqual(['slow', 'end']);
   });
 
   test('a transaction whose writes are stored and whose message fails ends UNKNOWN', async () => {

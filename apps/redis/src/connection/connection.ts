@@ -298,7 +298,7 @@ export class Connection implements Link {
   #close(): void {
     this.#output.flush();
     if (this.#socket.destroyed) {
-      this.#session.close();
+      this.#session.reset();
       this.#onEnded();
     } else this.#output.end();
   }

@@ -1,9 +1,12 @@
 /** A feed watches the batches with the token of one user, and delivers their messages to that user's subscribers at this gateway. */
+import { setImmediate } from 'node:timers/promises';
+
 import { isKvError, KvError, versionDate, type WatchEvent } from '@kv/client';
 
 import {
   batchTtlMs,
   clocksAgreeMs,
+  deliverySliceMs,
   feedLingerMs,
   feedSilenceMsMax,
   subscribedBytesMax,
@@ -15,9 +18,11 @@ import { bulk, type Reply } from '../resp/reply.js';
 import type { Context } from './context.js';
 import { itemsOf } from './hidden-keys.js';
 import { Registration } from './registration.js';
-import { Sequencer } from './sequencer.js';
+import { type Batch, Sequencer } from './sequencer.js';
 import { kindOf, kinds, nameOfTopic, type Page, type Topic } from './topics.js';
 import { type Deferred, deferred } from './waiting.js';
+
+type PutEvent = Extract<WatchEvent<Uint8Array, Uint8Array>, { type: 'put' }>;
 
 export interface Listener {
   push(reply: Reply): void;
@@ -121,7 +126,7 @@ export class Feed {
     const prefix = this.#context.keys.batches;
     for await (const event of client.watch({ prefix, signal: this.#end.signal })) {
       if (event.type === 'synced') this.#onMark(event.atMs);
-      else if (event.type === 'put') this.#onBatch(event);
+      else if (event.type === 'put') await this.#deliverAll(this.#batchesDueAfter(event));
     }
   }
 
@@ -136,14 +141,26 @@ export class Feed {
     this.#synced.resolve();
   }
 
-  #onBatch({ key, value, version, expiresAtMs = 0 }: WatchEvent<Uint8Array, Uint8Array> & { type: 'put' }) {
+  #batchesDueAfter({ key, value, version, expiresAtMs = 0 }: PutEvent): Batch[] {
     const header = this.#context.keys.headerOf(key);
-    if (header === undefined || value === undefined) return;
+    if (header === undefined || value === undefined) return [];
     // A restored batch keeps its expiry and gets a later version, so it has less than its whole time to live.
     const isCopy = expiresAtMs - versionDate(version).getTime() < batchTtlMs - clocksAgreeMs;
-    for (const batch of this.#sequencer.accept({ ...header, value, isCopy })) {
-      const items = itemsOf(batch.value);
-      for (let at = 0; at + 1 < items.length; at += 2) this.#deliver(items[at] as Topic, items[at + 1]!);
+    return this.#sequencer.accept({ ...header, value, isCopy });
+  }
+
+  /** Pauses now and then, so that a large batch for many listeners neither blocks other commands nor piles up before its sockets. */
+  async #deliverAll(batches: readonly Batch[]): Promise<void> {
+    const { clock } = this.#context;
+    let pauseAtMs = clock.monotonicMs() + deliverySliceMs;
+    for (const { value } of batches) {
+      const items = itemsOf(value);
+      for (let at = 0; at + 1 < items.length; at += 2) {
+        this.#deliver(items[at] as Topic, items[at + 1]!);
+        if (clock.monotonicMs() < pauseAtMs) continue;
+        await setImmediate();
+        pauseAtMs = clock.monotonicMs() + deliverySliceMs;
+      }
     }
   }
 

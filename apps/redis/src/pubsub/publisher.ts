@@ -6,7 +6,6 @@ import { isKvError, KvError, versionDate } from '@kv/client';
 
 import type { RenewableTurn } from '../commands/step.js';
 import {
-  answerWithinMs,
   batchArrivalMs,
   batchOverheadBytes,
   batchTtlMs,
@@ -18,7 +17,7 @@ import {
 import type { Client } from '../ports.js';
 import type { ErrorReply } from '../resp/reply.js';
 import { failureReply, overdue, partlyApplied } from '../store/failures.js';
-import { isOverdue } from '../store/job.js';
+import { isOverdue, timeoutMsUntil } from '../store/job.js';
 import { itemOverheadBytes } from '../values/encoding.js';
 import type { Context } from './context.js';
 import { type BatchId, valueOf } from './hidden-keys.js';
@@ -33,10 +32,6 @@ interface Post {
   taken: number;
   isInFlight: boolean;
 }
-
-const unanswered: ErrorReply = {
-  error: 'UNKNOWN the message may or may not be delivered: the cluster has not answered in time',
-};
 
 /** After a burst, bytes may be written at this rate. So those of one time to live never exceed `unexpiredBytesMax`. */
 const bytesPerMs = (unexpiredBytesMax - publishBurstBytes - messageBytesMax) / batchTtlMs;
@@ -70,14 +65,14 @@ export class Publisher {
     });
   }
 
-  /** Fails the commands whose time is up, and goes on when the budget allows it. Waiting for the budget counts as time only during a stop. */
+  /** Fails the waiting commands whose time is up, and goes on when the budget allows it. Waiting for the budget counts as time only during a stop. */
   sweep(monotonicMs: number, { isStopping }: { readonly isStopping: boolean }): void {
     const isPaused = !this.#isWriting;
     for (const queue of this.#queues.values()) {
       for (const post of queue) {
         if (isPaused && !isStopping) post.turn.renew();
-        if (post.isInFlight ? post.turn.deadlineMs <= monotonicMs : isOverdue(post.turn, monotonicMs))
-          end(post, queue, post.isInFlight ? unanswered : afterPart(post.taken, overdue));
+        if (!post.isInFlight && isOverdue(post.turn, monotonicMs))
+          end(post, queue, afterPart(post.taken, overdue));
       }
     }
     if (this.#queues.size > 0) void this.#writeAll();
@@ -101,6 +96,7 @@ export class Publisher {
     const items: string[] = [];
     const takenBefore = new Map<Post, number>();
     let bytes = 0;
+    let deadlineMs = Infinity;
     for (const post of queue) {
       const { messages, taken } = post;
       for (; post.taken < messages.length; post.taken += 1) {
@@ -110,11 +106,13 @@ export class Publisher {
         items.push(topic, payload);
       }
       post.isInFlight = post.taken > taken;
-      if (post.isInFlight) takenBefore.set(post, taken);
+      if (!post.isInFlight) break;
+      takenBefore.set(post, taken);
+      deadlineMs = Math.min(deadlineMs, post.turn.deadlineMs);
       if (post.taken < messages.length) break;
     }
     if (items.length === 0) return;
-    const failure = await this.#put(client, valueOf(items));
+    const failure = await this.#put(client, valueOf(items), deadlineMs);
     for (const [post, taken] of takenBefore) {
       post.isInFlight = false;
       if (failure !== undefined) end(post, queue, afterPart(taken, failure));
@@ -122,7 +120,7 @@ export class Publisher {
     }
   }
 
-  async #put(client: Client, value: Buffer): Promise<ErrorReply | undefined> {
+  async #put(client: Client, value: Buffer, deadlineMs: number): Promise<ErrorReply | undefined> {
     const { clock, gateway, keys, offset, report } = this.#context;
     const id = { number: ++this.#lastNumber, createdAtMs: offset.clusterNowMs };
     const key = keys.batch({ ...id, gateway, previous: this.#acknowledged });
@@ -130,7 +128,11 @@ export class Publisher {
     const costMs = (value.length + key.length + batchOverheadBytes) / bytesPerMs;
     this.#paidUntilMs = Math.max(this.#paidUntilMs, beganAtMs) + costMs;
     try {
-      const options = { ttlMs: batchTtlMs, previous: false, timeoutMs: answerWithinMs };
+      const options = {
+        ttlMs: batchTtlMs,
+        previous: false,
+        timeoutMs: timeoutMsUntil(deadlineMs, beganAtMs),
+      };
       const { version } = await client.put(key, value, options);
       // Feeds ignore a batch that arrives too long after the time in its key. That takes a freeze, or a jump of this gateway's clock.
       const lateMs =
@@ -144,7 +146,7 @@ export class Publisher {
     } catch (error) {
       if (!isKvError(error)) {
         report(error);
-        return unanswered;
+        return { error: 'UNKNOWN the gateway has failed; see its log' };
       }
       if (error.outcome === 'not-applied') this.#paidUntilMs -= costMs;
       if (error.code === 'permission-denied') this.#onDenied(client);

@@ -120,10 +120,10 @@ export class Pubsub {
       });
   }
 
-  /** Waits until `checkEviction` knows the nodes' settings. In an outage it gives up, and a subscriber then waits for its feed. */
-  async prepareSubscribing(client: Client): Promise<void> {
-    const { offset } = this.#context;
-    await offset.learn(client, () => checkIntervalMs).catch(() => undefined);
+  /** Does what `checkEviction` does, once the nodes' settings are known. An outage is left to the feed. @throws CommandError */
+  async prepareSubscribing(client: Client, timeLeftMs: () => number): Promise<void> {
+    await this.#context.offset.learn(client, timeLeftMs).catch(() => undefined);
+    this.checkEviction();
   }
 
   feedOf(client: Client): Feed {

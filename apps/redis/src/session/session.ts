@@ -121,18 +121,14 @@ export class Session {
     this.subscriber = undefined;
   }
 
-  /** No command may be in flight. */
+  /** Restores the state of a new connection, which also frees all that a closed one holds. No command may be in flight. */
   reset(): void {
-    this.close();
+    this.transaction.take();
+    this.unsubscribeAll();
+    this.use(this.shared.stores.own);
     this.protocol = 2;
     this.name = undefined;
     this.hasWrongDatabase = false;
     this.scope = { ...this.scope, database: this.shared.databases[0]! };
-  }
-
-  close(): void {
-    this.transaction.take();
-    this.unsubscribeAll();
-    this.use(this.shared.stores.own);
   }
 }

@@ -2,7 +2,7 @@
  * The commands that change a connection's subscriptions. A change takes effect when its command begins, and messages queue behind the
  * command's reply. So a channel's messages come between its two confirmations, and pipelined commands share a write of the registration.
  */
-import { isKvError } from '@kv/client';
+import { isKvError, KvError } from '@kv/client';
 
 import type { Words } from '../commands/arguments.js';
 import { answer, answerLater, type Plan } from '../commands/step.js';
@@ -31,7 +31,7 @@ export function subscribeTo(kind: Kind): (words: Words, session: Session) => Act
       // Later commands and messages already count on the subscription, so it cannot be taken back alone.
       await waitForFeed(subscriber.feed, session).catch((error: unknown) => {
         session.link.drain();
-        throw error;
+        throw failed(error, session);
       });
       return reply;
     };
@@ -42,18 +42,20 @@ export function subscribeTo(kind: Kind): (words: Words, session: Session) => Act
 /** The first subscription runs alone, so that a refusal leaves an ordinary connection. */
 function firstSubscription(kind: Kind, topics: readonly Topic[], session: Session): Alone {
   const { pubsub } = session.shared;
-  return async () => {
-    await pubsub.prepareSubscribing(session.store.client);
-    pubsub.checkEviction();
-    const subscriber = new Subscriber(pubsub.feedOf(session.store.client), session.link);
-    const reply = add(kind, topics, subscriber);
-    session.subscriber = subscriber;
-    await waitForFeed(subscriber.feed, session).catch((error: unknown) => {
+  return async (turn) => {
+    try {
+      await session.admit(turn);
+      await pubsub.prepareSubscribing(session.store.client, () => session.timeoutMsOf(turn));
+      const subscriber = new Subscriber(pubsub.feedOf(session.store.client), session.link);
+      const reply = add(kind, topics, subscriber);
+      session.subscriber = subscriber;
+      await waitForFeed(subscriber.feed, session);
+      subscriber.confirm();
+      return answer(reply);
+    } catch (error) {
       session.unsubscribeAll();
-      throw error;
-    });
-    subscriber.confirm();
-    return answer(reply);
+      throw failed(error, session);
+    }
   };
 }
 
@@ -66,17 +68,19 @@ function add(kind: Kind, topics: readonly Topic[], subscriber: Subscriber): Repl
   return { pushes };
 }
 
+/** Waits through an outage, for as long as a feed may be silent. */
+async function waitForFeed(feed: Feed, { shared }: Session): Promise<void> {
+  if (!(await isDoneWithin(shared.ports.timers, feedSilenceMsMax, feed.confirmed())))
+    throw new KvError('timeout', 'the subscription could not be registered in time');
+}
+
 /**
- * Waits through an outage, and at last closes the connection instead of answering TRYAGAIN. Clients subscribe again after a lost
+ * Returns the error for the client. In place of TRYAGAIN it closes the connection without a reply. Clients subscribe again after a lost
  * connection, but after an error they would stay without messages for ever.
  */
-async function waitForFeed(feed: Feed, { link, shared }: Session): Promise<void> {
-  try {
-    if (await isDoneWithin(shared.ports.timers, feedSilenceMsMax, feed.confirmed())) return;
-  } catch (error) {
-    if (!isKvError(error) || !isPassing(error)) throw shared.pubsub.explained(error);
-  }
-  link.destroy();
+function failed(error: unknown, { link, shared }: Session): unknown {
+  if (isKvError(error) && isPassing(error)) link.destroy();
+  return shared.pubsub.explained(error);
 }
 
 export function unsubscribeFrom(kind: Kind): (words: Words, session: Session) => Plan {
