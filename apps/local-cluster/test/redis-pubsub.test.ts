@@ -3,7 +3,7 @@ import { readFile, rename, writeFile } from 'node:fs/promises';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 
-import { expect, it } from '@jest/globals';
+import { expect, it, jest } from '@jest/globals';
 import { createAdapter } from '@socket.io/redis-adapter';
 import { Redis } from 'ioredis';
 import { createClient } from 'redis';
@@ -13,6 +13,8 @@ import { io } from 'socket.io-client';
 import { eventually } from './eventually.js';
 import { startGatewayProcess } from './gateway-process.js';
 import { range } from './in-flight.js';
+import { isInHistory, loadReleased, sixthRelease } from './released.js';
+import { startReleasedCluster } from './rolling-upgrade.js';
 import { runKv } from './run-command.js';
 import { startSecuredCluster } from './secured-cluster.js';
 import { createStage } from './stage.js';
@@ -25,6 +27,7 @@ function connect(port: number, password?: string): Redis {
     host: '127.0.0.1',
     port,
     retryStrategy: () => null,
+    disconnectTimeout: 1,
     ...(password && { password }),
   });
   stage.atEnd(() => redis.disconnect());
@@ -79,6 +82,8 @@ it("runs Socket.IO's rooms, fetchSockets and acknowledgements on two gateways wh
     'both servers have subscribed',
     async () => (await ada.server.of('/').adapter.serverCount()) === 2,
   );
+  // The adapter never clears the time-out of an acknowledgement, which would keep this process alive.
+  const { calls, results } = jest.spyOn(globalThis, 'setTimeout').mock;
   let rounds = 0;
   const round = async (): Promise<void> => {
     const number = (rounds += 1);
@@ -98,6 +103,9 @@ it("runs Socket.IO's rooms, fetchSockets and acknowledgements on two gateways wh
   while (rounds < 60) await round();
 
   await eventually('all news has arrived', () => ada.heard.length + grace.heard.length >= 2 * rounds);
+  for (const [index, [, ms]] of calls.entries())
+    if (ms === 60_000) clearTimeout(results[index]!.value as NodeJS.Timeout);
+  jest.restoreAllMocks();
   expect(grace.heard).toEqual(range(rounds).map((index) => index + 1));
   expect(ada.heard).toEqual(range(rounds).map((index) => -index - 1));
 });
@@ -152,6 +160,21 @@ it('delivers each acknowledged message once and in order while a node is frozen,
   }
 });
 
+(isInHistory(sixthRelease) ? it : it.skip)('works on nodes of release 0.6', async () => {
+  const { nodes } = await startReleasedCluster(stage, await loadReleased(sixthRelease));
+  const [here, there] = await twoGateways(nodes.map(({ address }) => address));
+  const [publisher, subscriber] = [connect(here.port), connect(there.port)];
+  await subscriber.subscribe('news');
+  const message = once(subscriber, 'message');
+
+  await publisher.publish('news', 'hello');
+
+  expect([await message, await publisher.pubsub('NUMSUB', 'news')]).toEqual([
+    ['news', 'hello'],
+    ['news', 1],
+  ]);
+});
+
 it('with users and TLS, needs the rights on the prefix of pub/sub, and closes a subscriber that loses one', async () => {
   const security = await trialSecurity(stage);
   const usersFile = security.path('users.yaml');
@@ -162,6 +185,7 @@ it('with users and TLS, needs the rights on the prefix of pub/sub, and closes a 
     ['--read', prefix],
     ['--read', prefix, '--write', '__kv-redis-pubsub__:r'],
     ['--read', '__kv-redis-pubsub__:r', '--write', prefix],
+    ['--read', prefix, '--write', prefix],
   ];
   for (const [index, rights] of grants.entries())
     tokens.push((await runKv(['users', 'add', usersFile, `user${index}`, ...rights])).stdout.trim());
@@ -182,13 +206,16 @@ it('with users and TLS, needs the rights on the prefix of pub/sub, and closes a 
     );
   await expect(reader.publish('news', 'x')).rejects.toThrow(/^NOPERM /);
   await expect(writer.pubsub('NUMSUB', 'news')).rejects.toThrow(/^NOPERM /);
-  expect(await reader.pubsub('NUMSUB', 'news')).toEqual(['news', 2]);
+  expect(await reader.pubsub('NUMSUB', 'news')).toEqual(['news', 3]);
   expect(await writer.publish('news', 'hello')).toBe(0);
-  await eventually('both have the message', () => heard.join() === 'hello,hello');
+  await eventually('all have the message', () => heard.join() === 'hello,hello,hello');
 
-  // This takes the right to write from one subscriber, and the right to read from the other.
+  // This takes the right to write from one subscriber, and the right to read from another.
   await writeFile(`${usersFile}.new`, (await readFile(usersFile, 'utf8')).replaceAll('__:r"', '__:other"'));
   await rename(`${usersFile}.new`, usersFile);
 
-  await eventually('both are closed', () => subscribers.every(({ status }) => status === 'end'));
+  const statuses = () => subscribers.map(({ status }) => status).join();
+  await eventually('these two are closed', () => statuses() === 'end,end,ready');
+  await runKv(['users', 'remove', usersFile, 'user4']);
+  await eventually('the removed user is closed too', () => statuses() === 'end,end,end');
 });

@@ -5,6 +5,7 @@ import {
   answerWithinMs,
   batchArrivalMs,
   batchTtlMs,
+  channelBytesMax,
   checkIntervalMs,
   feedSilenceMsMax,
   heartbeatMs,
@@ -12,8 +13,10 @@ import {
   messageBytesMax,
   pageBytesMax,
   publishBurstBytes,
+  subscribedBytesMax,
   subscriberBytesMax,
   unexpiredBytesMax,
+  wordOverheadBytes,
 } from '../src/limits.js';
 import { hiddenPrefix, isBatch, isHidden, messagesUntil, subscribed } from './pubsub-stage.js';
 import { encode } from './raw-client.js';
@@ -95,6 +98,33 @@ describe('on a cluster without eviction', () => {
     expect([withWrite, without].map((replies) => codeOf(errorOfExec(replies.at(-1))))).toEqual([
       '-UNKNOWN',
       '-TRYAGAIN',
+    ]);
+  });
+
+  test('a transaction whose writes have used up its time ends UNKNOWN, and shortens the time-out of no batch', async () => {
+    const scene = await stage.scene();
+    const client = await scene.connect();
+    scene.intercept = (call, proceed) =>
+      proceed().finally(() => (scene.skippedMs += call.key === 'k' ? answerWithinMs : 0));
+
+    const replies = await client.pipeline('MULTI', 'SET k 1', 'PUBLISH news x', 'EXEC');
+
+    expect([codeOf(errorOfExec(replies.at(-1))), scene.calls.filter(isBatch)]).toEqual(['-UNKNOWN', []]);
+  });
+
+  test('subscriptions beyond the limit of a user are refused, and the others stay', async () => {
+    const scene = await stage.scene();
+    const names = Array.from({ length: 1_000 }, (_, index) => String(index).padEnd(channelBytesMax, 'c'));
+    const bytes = names.length * (1 + channelBytesMax + wordOverheadBytes);
+    const subscriber = await subscribed(scene);
+    for (let total = bytes; total <= subscribedBytesMax; total += bytes) {
+      const client = await scene.connect();
+      await Promise.all([client.send('SUBSCRIBE', ...names), ...names.slice(1).map(() => client.reply())]);
+    }
+
+    expect(await subscriber.pipeline(['SUBSCRIBE', ...names], 'SUBSCRIBE sport')).toEqual([
+      expect.stringMatching(/^-REFUSED the subscriptions of one user/),
+      '*3 $9 subscribe $5 sport :2',
     ]);
   });
 

@@ -42,8 +42,9 @@ export class Feed {
   #subscribedBytes = 0;
   /** The time that the last mark named, by the cluster's clock. */
   #markMs = Infinity;
-  /** These two are monotonic times. */
+  /** The monotonic time at which the last mark arrived. */
   #heardAtMs: number;
+  /** The monotonic time at which the last subscription ended. */
   #usedAtMs: number;
 
   /** @param owner names the feed's registration */

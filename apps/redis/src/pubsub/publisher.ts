@@ -2,7 +2,7 @@
  * Writes the messages of a gateway as numbered batches. One batch is in flight at a time, and the messages that come meanwhile form the
  * next. So each batch can name the last acknowledged one, which is all that `sequencer.ts` needs to restore the order.
  */
-import { isKvError, KvError, versionDate } from '@kv/client';
+import { isKvError, KvError, valueBytesMax, versionDate } from '@kv/client';
 
 import type { RenewableTurn } from '../commands/step.js';
 import {
@@ -34,7 +34,7 @@ interface Post {
 }
 
 /** After a burst, bytes may be written at this rate. So those of one time to live never exceed `unexpiredBytesMax`. */
-const bytesPerMs = (unexpiredBytesMax - publishBurstBytes - messageBytesMax) / batchTtlMs;
+const bytesPerMs = (unexpiredBytesMax - publishBurstBytes - valueBytesMax) / batchTtlMs;
 
 export class Publisher {
   readonly #context: Context;
@@ -71,8 +71,7 @@ export class Publisher {
     for (const queue of this.#queues.values()) {
       for (const post of queue) {
         if (isPaused && !isStopping) post.turn.renew();
-        if (!post.isInFlight && isOverdue(post.turn, monotonicMs))
-          end(post, queue, afterPart(post.taken, overdue));
+        if (!post.isInFlight) endIfOverdue(post, queue, monotonicMs);
       }
     }
     if (this.#queues.size > 0) void this.#writeAll();
@@ -97,7 +96,10 @@ export class Publisher {
     const takenBefore = new Map<Post, number>();
     let bytes = 0;
     let deadlineMs = Infinity;
+    const monotonicMs = this.#context.clock.monotonicMs();
     for (const post of queue) {
+      // The deadline of a late command would cut off the write of the whole batch.
+      if (endIfOverdue(post, queue, monotonicMs)) continue;
       const { messages, taken } = post;
       for (; post.taken < messages.length; post.taken += 1) {
         const { topic, payload } = messages[post.taken]!;
@@ -156,7 +158,15 @@ export class Publisher {
 }
 
 function end(post: Post, queue: Set<Post>, failure: ErrorReply | undefined): void {
-  if (queue.delete(post)) post.resolve(failure);
+  queue.delete(post);
+  post.resolve(failure);
+}
+
+/** Returns whether the post has too little time left, and then fails it. */
+function endIfOverdue(post: Post, queue: Set<Post>, monotonicMs: number): boolean {
+  if (!isOverdue(post.turn, monotonicMs)) return false;
+  end(post, queue, afterPart(post.taken, overdue));
+  return true;
 }
 
 function afterPart(sentCount: number, failure: ErrorReply): ErrorReply {
