@@ -112,6 +112,22 @@ describe('on a cluster without eviction', () => {
     expect([codeOf(errorOfExec(replies.at(-1))), scene.calls.filter(isBatch)]).toEqual(['-UNKNOWN', []]);
   });
 
+  test('a batch that is stored too late for subscribers, as after a freeze, gets UNKNOWN and blocks no later one', async () => {
+    const scene = await stage.scene();
+    const [subscriber, client] = await Promise.all([subscribed(scene), scene.connect()]);
+    const { reached, release } = holdBack(scene, isBatch);
+    const reply = client.send('PUBLISH', 'news', 'late');
+    await reached;
+
+    await stage.advanceTime(batchArrivalMs + 1);
+    await marks(scene, 2);
+    release();
+
+    expect(await reply).toMatch(/^-UNKNOWN .*frozen/);
+    await client.send('PUBLISH', 'news', 'end');
+    expect(await messagesUntil(subscriber, 'end')).toEqual(['end']);
+  });
+
   test('subscriptions beyond the limit of a user are refused, and the others stay', async () => {
     const scene = await stage.scene();
     const names = Array.from({ length: 1_000 }, (_, index) => String(index).padEnd(channelBytesMax, 'c'));
