@@ -12,7 +12,7 @@ import type { RenewableTurn } from '../commands/step.js';
 import { checkIntervalMs, outageMs } from '../limits.js';
 import type { Client } from '../ports.js';
 import { CommandError, refusal } from '../resp/errors.js';
-import type { ErrorReply } from '../resp/reply.js';
+import { asBytes, type ErrorReply } from '../resp/reply.js';
 import type { Context } from './context.js';
 import { Feed } from './feed.js';
 import { Publisher } from './publisher.js';
@@ -175,9 +175,4 @@ export class Pubsub {
 
 function isDenial(error: unknown): boolean {
   return isKvError(error) && error.code === 'permission-denied';
-}
-
-/** Each character of a reply stands for one byte, and a prefix may be any text. */
-function asBytes(text: string): string {
-  return Buffer.from(text).toString('latin1');
 }

@@ -48,7 +48,7 @@ export class Registration {
     page.set(topic, count);
     if (count === 0) this.#pageOf.delete(topic);
     else this.#pageOf.set(topic, page);
-    this.stored().catch(() => undefined);
+    void this.stored();
   }
 
   /** Resolves once the cluster has the present counts. It waits through an outage, and rejects if the cluster refuses them. */
@@ -59,8 +59,7 @@ export class Registration {
   }
 
   sweep(monotonicMs: number): void {
-    if (monotonicMs >= this.#heartbeatDueAtMs && this.#writing === undefined)
-      this.stored().catch(() => undefined);
+    if (monotonicMs >= this.#heartbeatDueAtMs && this.#writing === undefined) void this.stored();
   }
 
   /** Deletes the keys. If that fails, they expire. */

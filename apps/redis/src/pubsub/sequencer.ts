@@ -43,7 +43,7 @@ export class Sequencer {
     const { previous } = batch;
     const beginsStream = stream.delivered === 0 && previous.createdAtMs < horizonMs!;
     if (previous.number > stream.delivered && !beginsStream) {
-      // Of several batches that name the same previous one, all but the last have failed.
+      // If two batches name the same previous batch, the earlier of the two has failed. So only the later one is kept.
       if (batch.number > (stream.held.get(previous.number)?.number ?? 0))
         stream.held.set(previous.number, batch);
       return [];

@@ -76,6 +76,11 @@ export function sizeOf(reply: Reply): number {
 
 const lineBytes = 16;
 
+/** Converts any text to the form that a reply needs, in which each character stands for one byte of its UTF-8. */
+export function asBytes(text: string): string {
+  return Buffer.from(text).toString('latin1');
+}
+
 export function bulk(text: string): Buffer {
   return Buffer.from(text, 'latin1');
 }

@@ -11,7 +11,7 @@ import { checkArity } from '../commands/key-commands.js';
 import { answer, type Plan } from '../commands/step.js';
 import { nameBytesMax } from '../limits.js';
 import { CommandError, quoted, refusal } from '../resp/errors.js';
-import { bulk, ok, type Reply } from '../resp/reply.js';
+import { asBytes, bulk, ok, type Reply } from '../resp/reply.js';
 import type { Protocol } from '../resp/writer.js';
 import type { Turn } from '../store/job.js';
 import { redisVersion } from '../version.js';
@@ -28,9 +28,7 @@ export function ping(words: Words): Plan {
 export function pingCluster(words: Words, { isInSubscriberMode, store: { outage } }: Session): Plan {
   if (isInSubscriberMode && words.length <= 2) return answer(['pong', words[1] ?? '']);
   if (outage === undefined) return ping(words);
-  throw new CommandError(
-    `TRYAGAIN the gateway reaches no node: ${Buffer.from(outage.message).toString('latin1')}`,
-  );
+  throw new CommandError(`TRYAGAIN the gateway reaches no node: ${asBytes(outage.message)}`);
 }
 
 export function echo(words: Words): Plan {

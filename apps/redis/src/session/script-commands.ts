@@ -125,9 +125,10 @@ function collector(messages: Message[], session: Session): ScriptScope['publish'
   let bytes = 0;
   return (words) => {
     const { message, receivers } = messageOf(words, session);
-    bytes += weightOfMessage(message);
+    const weight = weightOfMessage(message);
+    bytes += weight;
     if (bytes > commandBytesMax) throw refusal(`the messages of a script may have ${commandBytesMax} bytes`);
-    session.shared.budget.countReply(weightOfMessage(message));
+    session.shared.budget.countReply(weight);
     messages.push(message);
     return answer(receivers);
   };

@@ -2,7 +2,7 @@ import { commitKeysMax, type ErrorCode, isCommitTooLarge, KvError } from '@kv/cl
 
 import type { GatewayPorts } from '../ports.js';
 import { CommandError } from '../resp/errors.js';
-import { type ErrorReply, isError, type Reply } from '../resp/reply.js';
+import { asBytes, type ErrorReply, isError, type Reply } from '../resp/reply.js';
 
 const codes: Readonly<Record<ErrorCode, string>> = {
   unavailable: 'TRYAGAIN',
@@ -47,7 +47,7 @@ export function beyondCommit(cause: KvError, { warn }: Pick<GatewayPorts, 'warn'
 /** Converts a KvError to an error reply. Every code except UNKNOWN promises that the command has changed nothing. */
 export function failureReply(error: KvError, { mayWrite }: { readonly mayWrite: boolean }): ErrorReply {
   // An error without an outcome states none. The reply's first word tells that of the command, which may differ from the operation's.
-  const message = Buffer.from(new KvError(error.code, error.message).message).toString('latin1');
+  const message = asBytes(new KvError(error.code, error.message).message);
   if (mayWrite && error.outcome === 'unknown') {
     return { error: `UNKNOWN the command may or may not take effect: ${message}` };
   }
