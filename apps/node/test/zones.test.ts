@@ -3,6 +3,7 @@ import type { View } from '@kv/membership';
 import { ChangeRequest } from '@kv/proto';
 
 import { createInMemoryCluster, type InMemoryCluster, until } from './in-memory-cluster.js';
+import { sleep } from './virtual-time.js';
 
 const keys = Array.from({ length: 100 }, (_, index) => Buffer.from(`key${index}`));
 let cluster: InMemoryCluster;
@@ -36,5 +37,23 @@ it.each(['xxyz', 'xxxyz', 'xxyyzz'])(
     await Promise.all(keys.map((key) => node.coordinator.put({ key, value: key, ...write })));
     await node.change(ChangeRequest.create({ add: { id: 'g', address: 'g:1', zone: 'w', weight: 1 } }));
     expect(views.get(last.id)!.members.map(({ id }) => id)).toContain('g');
+  },
+);
+
+it.each(['xxyz', 'xxxyz'])(
+  'in the zones %s, zone x does not serve if its clock is wrong from the first start on, and the others do',
+  async (letters) => {
+    cluster = createInMemoryCluster(letters.length);
+    const members = letters.split('').map((zone, index) => ({ id: 'abcde'[index]!, zone }));
+    const wrong = members.filter(({ zone }) => zone === 'x');
+    const statuses = () => Promise.all(members.map(({ id }) => cluster.status(id)));
+    for (const { id } of wrong) cluster.setClock(id, 3_600_000);
+    await Promise.all(members.map(({ id, zone }) => cluster.start(id, { zone })));
+    await sleep(5_000);
+    expect((await statuses()).map(({ serving }) => serving)).toEqual(members.map(({ zone }) => zone !== 'x'));
+
+    for (const { id } of wrong) cluster.setClock(id, 0);
+    await sleep(5_000);
+    expect(await statuses()).toMatchObject(members.map(() => ({ serving: true, leadMs: 0 })));
   },
 );

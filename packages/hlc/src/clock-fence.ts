@@ -14,11 +14,11 @@ import { PeerClocks, type PeerObservation } from './peer-clocks.js';
  *
  * - `jumped`: the offset moved by more than half of `maxDriftMs`. Somebody set the clock, or the machine slept, during
  *   which the monotonic clock of most systems stands still. The fence cannot tell these apart, so it waits for evidence:
- *   the offset coming back; or, of the peers heard *since* the jump and itself, a majority agreeing with the new time; or,
+ *   the offset coming back; or a majority, made of itself and peers heard *since* the jump, agreeing with the new time; or,
  *   if no peer was ever heard, ten steady seconds. A machine that slept is therefore back as soon as it spoke with its peers.
- * - `disagrees`: more than half of all known peers read a time more than `maxDriftMs` away from ours; or, where leads are in
+ * - `disagrees`: more than half of all peers read a time more than `maxDriftMs` away from ours; or, where leads are in
  *   force, no majority has agreed with ours yet. Silent peers count
- *   as known: with one of two peers down, the other alone must not be able to fence us, for we fence it as well.
+ *   too: with one of two peers down, the other alone must not be able to fence us, for we fence it as well.
  *
  * The offset we compare with follows the real one slowly (NTP slews, crystals differ), slower than any jump.
  * A core: it reads the clock and decides. The owner calls `sample()` every second or so (at
@@ -116,10 +116,11 @@ class OffsetClockFence implements ClockFence {
 
   constructor(options: ClockFenceOptions, clock: Clock) {
     const maxDriftMs = checkedMaxDriftMs(options.maxDriftMs);
+    const lead = options.lead ?? noLead;
     this.#clock = clock;
     this.#jumpMsMax = maxDriftMs / 2;
-    this.#peers = new PeerClocks(maxDriftMs);
-    this.#lead = new Lead(options.lead ?? noLead, this.#peers);
+    this.#peers = new PeerClocks(maxDriftMs, lead);
+    this.#lead = new Lead(lead, this.#peers);
     this.#monotonicMs = clockReading(clock.monotonicMs(), 'monotonicMs');
     this.#readClocks();
     this.#trustedOffsetMs = (this.#offsetMsMin + this.#offsetMsMax) / 2;
@@ -200,10 +201,10 @@ class OffsetClockFence implements ClockFence {
   #vote(): void {
     this.#voteDueMs = this.#monotonicMs + voteEveryMs;
     const offset = this.#offsetNear(this.#jump?.offsetMs ?? this.#trustedOffsetMs);
-    const { sampled, agreeing, disagreeing } = this.#peers.poll(offset, this.#monotonicMs);
-    this.#hasDissent = disagreeing > 0;
-    this.#disagrees = disagreeing > this.#peers.known / 2;
-    if (this.#jump !== undefined && this.#lead.believesClock({ agreeing, sampled })) this.#believe(offset);
+    const poll = this.#peers.poll(offset, this.#monotonicMs);
+    this.#hasDissent = poll.disagreeing > 0;
+    this.#disagrees = poll.disagreeing > poll.peers / 2;
+    if (this.#jump !== undefined && this.#lead.believesClock(poll)) this.#believe(offset);
     else this.#lead.look(this.#sight());
   }
 

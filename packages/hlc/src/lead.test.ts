@@ -219,6 +219,33 @@ it.each([true, false])(
   },
 );
 
+describe('a member that has heard only some of its cluster', () => {
+  const hearing = (members: number) => {
+    const clock = createManualClock({ nowMs: startMs });
+    const fence = createClockFence({ lead: { members, reachedMs: 0, isKnownToAll: () => true } }, { clock });
+    const hear = (member: number, peerWallMs: number) => {
+      const nowMs = clock.monotonicMs();
+      fence.observePeer({ member, peerWallMs, sentAtMonotonicMs: nowMs, receivedAtMonotonicMs: nowMs });
+    };
+    return { clock, fence, hear };
+  };
+
+  it('is not fenced by the one peer of two that it has heard', () => {
+    const { fence, hear } = hearing(3);
+    hear(2, startMs);
+    hear(2, startMs + hourMs);
+    expect(fence.verdict()).toBe('ok');
+  });
+
+  it('keeps its time after a jump that only a minority has made with it', () => {
+    const { clock, fence, hear } = hearing(5);
+    hear(2, startMs);
+    clock.jump(hourMs);
+    hear(2, startMs + hourMs);
+    expect([fence.verdict(), fence.nowMs()]).toEqual(['jumped', startMs]);
+  });
+});
+
 /** Clocks of one member or of several go wrong and are put right, at any time, and members restart. What went wrong then? */
 function fault(seed: number, decisions: Partial<LeadDecisions>): 'drag' | 'stuck' | undefined {
   const random = createSeededRandom(seed);

@@ -1,5 +1,5 @@
 import { agreedSlackMs } from './limits.js';
-import type { PeerClocks } from './peer-clocks.js';
+import type { Electorate, PeerClocks, Poll } from './peer-clocks.js';
 
 /**
  * Keeps time moving when the clocks of most members were ahead and are corrected: the time is the wall clock
@@ -9,9 +9,7 @@ import type { PeerClocks } from './peer-clocks.js';
  * 0 when a member starts and is kept only in memory. Members need not have the same lead: it decides when
  * operations are possible and records expire, never which write wins.
  */
-export interface LeadOptions {
-  /** The number of members of which a majority has to agree, including this one. */
-  readonly members: number;
+export interface LeadOptions extends Electorate {
   /** The time that this member had reached before its restart, in Unix milliseconds, or 0. */
   readonly reachedMs: number;
   /** Returns whether every member supports leads. Until then no lead is used. */
@@ -54,7 +52,7 @@ export interface LeadDecisions {
   tellsOwnTime(own: { readonly isVouchedFor: boolean; readonly disagrees: boolean }): boolean;
 }
 
-/** The number of members that agree, including this one, out of those that count. */
+/** The weight of the members that agree, including this one, and that of all members. */
 export interface Votes {
   readonly agreeing: number;
   readonly members: number;
@@ -98,12 +96,17 @@ export class Lead {
     this.#peers = peers;
     this.#agreedMs = this.#decisions.remembered(options.reachedMs);
     this.#isInForce = options.isKnownToAll();
-    this.#isVouchedFor = this.#decisions.isVouchedFor({ agreeing: 1, members: options.members });
+    this.#isVouchedFor = this.#decisions.isVouchedFor({
+      agreeing: options.weights?.own ?? 1,
+      members: options.members,
+    });
   }
 
   /** Decides whether a wall clock that was set is now right, from the peers that were heard since. */
-  believesClock({ agreeing, sampled }: { readonly agreeing: number; readonly sampled: number }): boolean {
-    return agreeing > 0 && this.#decisions.believesClock({ agreeing: agreeing + 1, members: sampled + 1 });
+  believesClock({ own, agreeing, sampled }: Poll): boolean {
+    // The first peers to answer may have jumped with this member, so a known cluster counts in full.
+    const members = Math.max(own + sampled, this.#options.members);
+    return agreeing > 0 && this.#decisions.believesClock({ agreeing: own + agreeing, members });
   }
 
   get ms(): number {
@@ -155,10 +158,10 @@ export class Lead {
 
   /** @param leadMs this member's lead, to compare times; without it wall clocks are compared */
   #votes({ offsetMs, monotonicMs }: ClockSight, leadMs?: number): Votes {
-    const { sampled, agreeing, disagreeing } = this.#peers.poll(offsetMs, monotonicMs, leadMs);
+    const { own, sampled, agreeing, disagreeing } = this.#peers.poll(offsetMs, monotonicMs, leadMs);
     // An answer that took long proves nothing about a clock, and must not keep a member out either.
     const others = leadMs === undefined ? agreeing : sampled - disagreeing;
-    return { agreeing: others + 1, members: this.#options.members };
+    return { agreeing: own + others, members: this.#options.members };
   }
 }
 

@@ -15,8 +15,27 @@ export interface PeerObservation {
   readonly receivedAtMonotonicMs: number;
 }
 
+/** How much each member's clock counts in a vote. Members that may share one clock get less weight than the others. */
+export interface ClockWeights {
+  readonly own: number;
+  /** The weight of each peer, by its member number. A peer that is not listed does not count. */
+  readonly peers: ReadonlyMap<number, number>;
+}
+
+/** The members whose clocks vote on the time. */
+export interface Electorate {
+  /** The number of members, including this one. With `weights` it is the sum of their weights. */
+  readonly members: number;
+  /** By default each member weighs 1. */
+  readonly weights?: ClockWeights | undefined;
+}
+
+/** The result of a vote, in weights. */
 export interface Poll {
-  /** The number of peers with a fresh sample. */
+  readonly own: number;
+  /** The weight of all peers, including those that are silent or were never heard. */
+  readonly peers: number;
+  /** The weight of the peers with a fresh sample. */
   readonly sampled: number;
   readonly agreeing: number;
   readonly disagreeing: number;
@@ -31,6 +50,7 @@ export interface Poll {
  */
 export class PeerClocks {
   readonly #maxDriftMs: number;
+  readonly #electorate: Electorate;
   /**
    * Has an entry for every peer that was heard and not forgotten. The entry is undefined while the peer has
    * no valid sample.
@@ -39,8 +59,9 @@ export class PeerClocks {
   /** Answers to requests that were sent before this moment are ignored. */
   #validFromMs = Number.NEGATIVE_INFINITY;
 
-  constructor(maxDriftMs: number) {
+  constructor(maxDriftMs: number, electorate: Electorate) {
     this.#maxDriftMs = maxDriftMs;
+    this.#electorate = electorate;
   }
 
   get known(): number {
@@ -79,17 +100,20 @@ export class PeerClocks {
 
   /** @param leadMs this member's lead, to compare times; without it wall clocks are compared */
   poll(offsetMs: number, nowMonotonicMs: number, leadMs?: number): Poll {
-    let sampled = 0;
-    let agreeing = 0;
-    let disagreeing = 0;
-    for (const sample of this.#fresh(nowMonotonicMs)) {
-      sampled += 1;
+    const { members, weights } = this.#electorate;
+    const poll = { own: weights?.own ?? 1, peers: 0, sampled: 0, agreeing: 0, disagreeing: 0 };
+    for (const [member, sample] of this.#samples) {
+      const weight = weights === undefined ? 1 : (weights.peers.get(member) ?? 0);
+      poll.peers += weight;
+      if (!isFresh(sample, nowMonotonicMs)) continue;
+      poll.sampled += weight;
       const aheadMs = leadMs === undefined ? 0 : sample.leadMs - leadMs;
       const opinion = this.#opinion(sample, offsetMs - aheadMs);
-      if (opinion === 'disagrees') disagreeing += 1;
-      else if (opinion === 'agrees') agreeing += 1;
+      if (opinion === 'disagrees') poll.disagreeing += weight;
+      else if (opinion === 'agrees') poll.agreeing += weight;
     }
-    return { sampled, agreeing, disagreeing };
+    poll.peers = Math.max(poll.peers, members - poll.own);
+    return poll;
   }
 
   /** Yields each peer's lead, and whether that peer's wall clock agrees with this one. */
@@ -97,14 +121,9 @@ export class PeerClocks {
     offsetMs: number,
     nowMonotonicMs: number,
   ): Generator<{ readonly leadMs: number; readonly agrees: boolean }> {
-    for (const sample of this.#fresh(nowMonotonicMs)) {
-      yield { leadMs: sample.leadMs, agrees: this.#opinion(sample, offsetMs) === 'agrees' };
-    }
-  }
-
-  *#fresh(nowMonotonicMs: number): Generator<Sample> {
     for (const sample of this.#samples.values()) {
-      if (sample !== undefined && nowMonotonicMs - sample.receivedAtMs <= peerSampleFreshMs) yield sample;
+      if (isFresh(sample, nowMonotonicMs))
+        yield { leadMs: sample.leadMs, agrees: this.#opinion(sample, offsetMs) === 'agrees' };
     }
   }
 
@@ -121,6 +140,10 @@ interface Sample {
   readonly offsetMsMax: number;
   readonly receivedAtMs: number;
   readonly leadMs: number;
+}
+
+function isFresh(sample: Sample | undefined, nowMonotonicMs: number): sample is Sample {
+  return sample !== undefined && nowMonotonicMs - sample.receivedAtMs <= peerSampleFreshMs;
 }
 
 function check(observation: PeerObservation, nowMonotonicMs: number): void {

@@ -1,3 +1,4 @@
+import { clockVotesOf } from './clock-votes.js';
 import { isChanging, type View } from './view.js';
 
 /** A simulator replaces these decisions to plant a bug. Production code never replaces them. */
@@ -14,6 +15,8 @@ export interface ViewDecisions {
   readonly goesBack: (isOverdue: boolean) => boolean;
   /** Rule 21: a view is durable before anything is served under it. */
   readonly isStored: (view: View) => boolean;
+  /** Rule 38: weighs the members' clocks. */
+  readonly clockVotes: typeof clockVotesOf;
 }
 
 export const soundViewDecisions: ViewDecisions = {
@@ -23,4 +26,5 @@ export const soundViewDecisions: ViewDecisions = {
   isStable: (view) => !isChanging(view),
   goesBack: (isOverdue) => isOverdue,
   isStored: () => true,
+  clockVotes: clockVotesOf,
 };

@@ -1,6 +1,5 @@
 // Members and what they own.
 export {
-  clockWitnessesOf,
   isChanging,
   isStandby,
   memberNamed,
@@ -11,6 +10,7 @@ export {
   type ViewMember,
 } from './view.js';
 export { hasQuorums, type Layout, majorityOf, ownerLists, partitionsOf } from './layout.js';
+export { type ClockVotes, clockVotesOf } from './clock-votes.js';
 export { homeOrders } from './homes.js';
 export { type Spread, spreadAfterRebalance, spreadOf } from './spread.js';
 export {

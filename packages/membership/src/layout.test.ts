@@ -1,9 +1,8 @@
 import { expect, it } from '@jest/globals';
 import fc from 'fast-check';
 
-import { firstLayout, hasQuorums, majorityOf, nextLayout, votersAmong } from './layout.js';
+import { firstLayout, hasQuorums, nextLayout, votersAmong } from './layout.js';
 import { finalView, firstView, withFactor, withOwners } from './successors.js';
-import { clockWitnessesOf } from './view.js';
 
 const membersIn = (zones: readonly string[]) =>
   zones.map((zone, index) => ({ id: `n${index}`, number: index + 1, zone }));
@@ -32,19 +31,6 @@ it.each([
   [',', [1, 2]],
 ])('chooses as many voters as the zones "%s" allow', (zones, voters) => {
   expect(votersAmong(membersIn(zones.split(',')))).toEqual(voters);
-});
-
-it.each([
-  ['a,a,b,c', 2],
-  ['a,a,a,b,c', 2],
-  ['a,a,b,b,c', 3],
-  ['a,a,b,b', 3],
-  [',,,', 3],
-  [',', 2],
-])('in the zones "%s", %d members have to agree on the time', (zones, needed) => {
-  const founders = membersIn(zones.split(',')).map((member) => ({ ...member, address: '' }));
-  const view = firstView(founders, { partitions: 16, replicationFactor: 3 });
-  expect(majorityOf({ length: clockWitnessesOf(view, 1) })).toBe(needed);
 });
 
 it('setting the same replication factor chooses the voters anew, and moves no data', () => {

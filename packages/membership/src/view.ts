@@ -83,18 +83,3 @@ export function isStandby(view: View, member: number): boolean {
   const waiting = view.members.find(({ number }) => roleOf(view, number) === 'waiting');
   return awaitsThird(view) && waiting?.number === member;
 }
-
-/**
- * Returns the number of which a majority has to agree on the time (rule 38). It is the number of members, or less if one of three or more
- * zones holds half of them. Otherwise a member that restarts while that zone is down could not serve.
- */
-export function clockWitnessesOf({ members, layout }: View, self: number): number {
-  const counted = new Set([...layout.members, self]);
-  const zoneSizes = new Map<string | number, number>();
-  for (const { number, zone } of members) {
-    if (counted.has(number)) zoneSizes.set(zone || number, (zoneSizes.get(zone || number) ?? 0) + 1);
-  }
-  if (zoneSizes.size < 3) return counted.size;
-  const outsideLargestZone = counted.size - Math.max(...zoneSizes.values());
-  return Math.min(counted.size, 2 * outsideLargestZone - 1);
-}

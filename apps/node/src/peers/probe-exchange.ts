@@ -112,6 +112,7 @@ export class ProbeExchange {
       return;
     }
     state.openingId = response.openingId;
+    state.zone = response.heartbeat?.zone ?? '';
     for (const missed of response.silent) peerStates.of(missed).isInDoubt = true;
     await this.#learner.learnAddresses(response.addresses);
     // A member that owns nothing must not be able to fence the clock of a sole owner.

@@ -5,8 +5,10 @@ import {
   type HybridLogicalClock,
   physicalMs,
 } from '@kv/hlc';
-import { clockWitnessesOf } from '@kv/membership';
+import { type ClockVotes, soundViewDecisions } from '@kv/membership';
 
+import type { PeerStates } from '../membership/liveness/peer-state.js';
+import type { NodeOptions } from '../options.js';
 import type { Clock, NodePorts } from '../ports.js';
 import type { NodeComposition } from '../simulator-hooks.js';
 import { createInstantClock } from './instant-clock.js';
@@ -19,13 +21,27 @@ export interface Clocks {
 }
 
 export function createClocks(
-  { engine, views, membership }: Stores,
-  { clock }: NodePorts,
-  { maxDriftMs, leadDecisions }: NodeComposition,
+  { zone: ownZone }: NodeOptions,
+  { engine, views, membership, peerStates, clock }: Stores & NodePorts & { readonly peerStates: PeerStates },
+  { maxDriftMs, leadDecisions, viewDecisions }: NodeComposition,
 ): Clocks {
+  const clockVotes = viewDecisions?.clockVotes ?? soundViewDecisions.clockVotes;
+  const votes = (): ClockVotes => {
+    const { self, view } = views;
+    const zones = new Map(view.members.map(({ number, zone }) => [number, zone]));
+    // The first view has no zones, and a later one lags behind `--zone`. So a member's own word counts first.
+    const zoneOf = (member: number): string =>
+      (member === self ? ownZone : peerStates.of(member).zone) || (zones.get(member) ?? '');
+    const counted = new Set([...view.layout.members, self]);
+    return clockVotes([...counted].map((number) => ({ number, zone: zoneOf(number) })));
+  };
   const lead = {
     get members() {
-      return clockWitnessesOf(views.view, views.self);
+      return votes().total;
+    },
+    get weights() {
+      const { byMember } = votes();
+      return { own: byMember.get(views.self)!, peers: byMember };
     },
     reachedMs: physicalMs(engine.ceiling),
     isKnownToAll: () => membership.areRulesShared(),

@@ -96,11 +96,11 @@ async function openParts(
   // 2. The data directory, the engine, and the clocks, which go on from the time that the engine has stored.
   const stores = await openStores(options, ports, { composition, teardown });
   const { engine, views, membership } = stores;
-  const clocks = createClocks(stores, ports, composition);
+  const peerStates = new PeerStates();
+  const clocks = createClocks(options, { ...ports, ...stores, peerStates }, composition);
 
   // 3. The connections to the other members, and the verdict on who is sick.
   const header = headerOptionsOf(stores);
-  const peerStates = new PeerStates();
   const workLimit = new WorkLimit({ ...ports, clock: clocks.instantClock }, composition.workLimitMin);
   const shared = { ...ports, ...stores, ...clocks, peerStates, workLimit, flusher: new Flusher(ports) };
   const directory = options.dataDirectory === memoryDirectory ? undefined : options.dataDirectory;

@@ -21,6 +21,8 @@ export class PeerState {
   failures = 0;
   hasBeenUp = false;
   hasCalled = false;
+  /** The `--zone` that the peer named in its latest answer, if any. */
+  zone = '';
   isDiskSlow = false;
   /** How long the peer's latest test of its disk took. */
   syncMs = 0;
