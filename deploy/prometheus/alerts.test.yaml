@@ -85,7 +85,25 @@ tests:
         exp_alerts:
           - exp_labels: { job: kv, instance: a, severity: critical }
             exp_annotations:
-              summary: a does not reach a majority of the members. Run kv doctor.
+              summary: a does not reach a majority of the owners of some keys. Run kv doctor.
+
+  - name: with zones, b reaches every quorum among half of the members, and a1 reaches none among most
+    interval: 1m
+    input_series:
+      - { series: 'kv_member_up{job="kv", instance="b", member="a1"}', values: 0x5 }
+      - { series: 'kv_member_up{job="kv", instance="b", member="b"}', values: 1x5 }
+      - { series: 'kv_unreachable_partitions{job="kv", instance="b"}', values: 0x5 }
+      - { series: 'kv_member_up{job="kv", instance="a1", member="a1"}', values: 1x5 }
+      - { series: 'kv_member_up{job="kv", instance="a1", member="a2"}', values: 1x5 }
+      - { series: 'kv_member_up{job="kv", instance="a1", member="b"}', values: 0x5 }
+      - { series: 'kv_unreachable_partitions{job="kv", instance="a1"}', values: 256x5 }
+    alert_rule_test:
+      - alertname: KvMajorityUnreachable
+        eval_time: 5m
+        exp_alerts:
+          - exp_labels: { job: kv, instance: a1, severity: critical }
+            exp_annotations:
+              summary: a1 does not reach a majority of the owners of some keys. Run kv doctor.
 
   - name: callers are refused for their own mistakes, and later the cluster fails them
     interval: 1m

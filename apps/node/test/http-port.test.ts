@@ -41,6 +41,7 @@ describe('the HTTP port', () => {
         'kv_purged_records_total 0',
         'kv_queued_requests 0',
         'kv_member_up{member="node1"} 1',
+        'kv_unreachable_partitions 0',
       ]),
     );
     expect(lines.filter((line) => !/^(|# .*|\w+(\{.*\})? \d[\d.e+-]*)$/.test(line))).toEqual([]);

@@ -46,12 +46,13 @@ groups:
           summary: '{{ $value }} node(s) cannot reach {{ $labels.member }}. Run kv doctor.'
 
       # kv_serving stays 1 when a majority is lost, and an idle cluster has no failed requests.
+      # Nodes before release 0.8 do not count partitions, and are judged by the members that they reach.
       - alert: KvMajorityUnreachable
-        expr: avg without (member) (kv_member_up) <= 0.5
+        expr: kv_unreachable_partitions > 0 or (avg without (member) (kv_member_up) <= 0.5 unless kv_unreachable_partitions)
         for: 1m
         labels: { severity: critical }
         annotations:
-          summary: '{{ $labels.instance }} does not reach a majority of the members. Run kv doctor.'
+          summary: '{{ $labels.instance }} does not reach a majority of the owners of some keys. Run kv doctor.'
 
       # A node cannot see whether a retry succeeds, so this leaves out the failures that clients get over:
       # - The other codes are retried, are mistakes of a caller, or have alerts of their own.

@@ -1,5 +1,6 @@
 /** Describes every metric. `npm run gen` copies the names, types, labels and help texts into docs/MONITORING.md. */
 import { physicalMs, type Timestamp } from '@kv/hlc';
+import { majorityOf, ownerLists, type View } from '@kv/membership';
 import type { VitalsResponse, StatusResponse } from '@kv/proto';
 import type { AntiEntropyCounters, Coordinator, Images, Pause, RebuildCounters } from '@kv/replication';
 import type { EngineStats } from '@kv/storage';
@@ -20,6 +21,7 @@ export interface Figures {
   readonly antiEntropy: AntiEntropyCounters;
   readonly rebuild: RebuildCounters;
   readonly members: readonly Member[];
+  readonly view: View;
   readonly inFlight: { readonly requests: number; readonly bytes: number };
   readonly connections: Listener['connections'];
   readonly frameSockets: number | undefined;
@@ -84,6 +86,10 @@ export const metricTable: Readonly<Record<string, Plain | Labelled>> = {
     '1 for each member that answers the probes of this node, otherwise 0.',
     (f) => Object.fromEntries(f.members.map(({ id, state }) => [id, Number(state === 'up')])),
     'member',
+  ],
+  kv_unreachable_partitions: [
+    'The partitions of which no majority of the owners answers the probes of this node.',
+    unreachablePartitions,
   ],
 
   kv_get_hits_total: ['Counts the gets that found a value.', (f) => f.vitals.getHits],
@@ -351,4 +357,14 @@ function blockerSeconds(
   const blockers =
     status.purging?.blockers.filter(({ reason }) => (reason === 'left-out') === isLeftOut) ?? [];
   return Object.fromEntries(blockers.map(({ id, durationMs }) => [id, durationMs / 1_000]));
+}
+
+/** During a change of members, a partition needs a majority of both its old and its new owners (rule 19). */
+function unreachablePartitions({ members, view: { layout, next = layout } }: Figures): number {
+  const up = new Set(members.flatMap(({ number, state }) => (state === 'up' ? number : [])));
+  const isShort = (owners: readonly number[]): boolean =>
+    owners.filter((owner) => up.has(owner)).length < majorityOf(owners);
+  const nextOwners = ownerLists(next);
+  return ownerLists(layout).filter((owners, partition) => isShort(owners) || isShort(nextOwners[partition]!))
+    .length;
 }
