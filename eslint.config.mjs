@@ -121,7 +121,7 @@ export default tseslint.config(
           patterns: [
             {
               regex:
-                '^\\.\\./(?!(messages/replies|coordinator/updates/(update|next-stamp|receipt)|limits|ports)\\.js$)',
+                '^\\.\\./(?!(messages/replies|coordinator/updates/(update|next-stamp|receipt|fences)|limits|ports)\\.js$)',
               message: 'A decision knows what replicas reply, and nothing of how they are reached.',
             },
           ],

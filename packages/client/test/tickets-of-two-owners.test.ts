@@ -151,3 +151,42 @@ describe('rule 69: a write at LINEARIZABLE', () => {
     expect(requestsOf(world, 'ticket')).toHaveLength(keys.length);
   });
 });
+
+describe('rule 73: a write whose ticket has expired', () => {
+  const failing = (code: 'timeout' | 'clock-drift', message: string): Fault => ({
+    fail: new KvError(code, message, { outcome: 'unknown' }),
+  });
+  const isVoid = failing('timeout', 'the reserved version has expired without taking effect');
+  const coordinated = () => routed({ coordinating: false });
+
+  it('is sent as a set if the ticket has not taken effect', async () => {
+    const world = await coordinated();
+    world.cluster.faults.put.push(isVoid);
+    await put(world);
+    expect(methodsOf(world)).toEqual(['ticket', 'put', 'set']);
+    expect(String(world.cluster.stored.get('k'))).toBe('new');
+  });
+
+  it('ends unknown if that set is refused, because replicas may hold the ticket', async () => {
+    const world = await coordinated();
+    world.cluster.faults.put.push(isVoid);
+    world.cluster.faults.set.push({ fail: new KvError('memory-full', 'full', { outcome: 'not-applied' }) });
+    await expect(put(world)).rejects.toMatchObject({ code: 'memory-full', outcome: 'unknown' });
+  });
+
+  it('ends unknown at once if the node cannot tell, as one of release 0.7 never can', async () => {
+    const world = await coordinated();
+    world.cluster.faults.put.push(
+      failing('timeout', 'the reserved version has expired: 2 replicas are needed'),
+    );
+    await expect(put(world)).rejects.toMatchObject({ code: 'timeout', outcome: 'unknown' });
+    expect(methodsOf(world)).toEqual(['ticket', 'put']);
+  });
+
+  it('is repeated if the ticket is only ahead of the clocks', async () => {
+    const world = await coordinated();
+    world.cluster.faults.put.push(failing('clock-drift', 'the reserved version has expired'));
+    await put(world);
+    expect(methodsOf(world)).toEqual(['ticket', 'put', 'put']);
+  });
+});

@@ -1,3 +1,4 @@
+import { expiredTicketWords } from '@kv/arguments';
 import { KvError, type Outcome, toKvError } from '@kv/errors';
 
 import type { CoordinatorPorts } from './coordinator/context.js';
@@ -43,7 +44,7 @@ function sentenceOf({ why, code, required, received, outcome }: Failure): string
     case 'rounds':
       return 'the read had to be restarted too often; try again';
     case 'reservation-expired':
-      return `the reserved version has expired: ${tally}, and others refused it (${code})`;
+      return `${expiredTicketWords}: ${tally}, and others refused it (${code})`;
     default:
       return `a replica has a newer version, and the write could not be repeated because ${timestampRefusals[why]}`;
   }

@@ -388,3 +388,6 @@ export const receiptsMax = 262_139;
 
 /** The fences of a key that end within this time share one trace. */
 export const traceGatherMs = 1;
+
+/** A member remembers this many of its accepted ballots. The fence of an expired ticket needs one that is a few round trips old (rule 73). */
+export const acceptedBallotsMax = 4_096;

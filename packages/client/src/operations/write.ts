@@ -1,3 +1,5 @@
+import { ticketFateOf } from '@kv/arguments';
+import type { KvError, Outcome } from '@kv/errors';
 import { physicalMs, type Timestamp } from '@kv/hlc';
 import {
   ConsistencyLevel,
@@ -40,17 +42,18 @@ export interface WriteContext<T> {
 /**
  * A put or a delete. At `linearizable` it has two rounds (protocol rule 10). First a node asks a quorum about the key and
  * reserves a version (a `ticket` on the wire), which writes nothing. Then the write is stored with that version, through any node
- * and with any number of retries. It never gets a second version, because the first may still take effect and that would make two
+ * and with any number of retries. It gets no second version while the first may still take effect, because that would make two
  * writes. Under light load both rounds go to two owners directly (rule 69).
  *
  * On a key that is being updated the reserved version would probably expire. The write is then sent as the update `set` (rule
- * 30).
+ * 30). So is a write whose reserved version has expired without taking effect (rule 73).
  */
 export class Write<T> extends BoundedWrite<T, WriteResponse> {
   readonly name: 'put' | 'delete';
   set: SetRequest | undefined = undefined;
   readonly #request: WriteRequest;
   readonly #context: WriteContext<T>;
+  #ticketFate: ReturnType<typeof ticketFateOf> = undefined;
 
   constructor(request: WriteRequest, bounds: Bounds, context: WriteContext<T>) {
     const isPut = 'value' in request;
@@ -72,6 +75,16 @@ export class Write<T> extends BoundedWrite<T, WriteResponse> {
 
   override get isRepeatable(): boolean {
     return this.set === undefined;
+  }
+
+  /** An expired ticket would fail in the same way until the deadline. */
+  override get isRetried(): boolean {
+    return this.#ticketFate !== 'in-doubt';
+  }
+
+  /** Replicas may hold a void ticket's record, and `not-applied` would deny that. */
+  override get outcome(): Outcome {
+    return this.#ticketFate === undefined ? super.outcome : 'unknown';
   }
 
   protected get timestamps(): TimestampBounds {
@@ -194,6 +207,18 @@ export class Write<T> extends BoundedWrite<T, WriteResponse> {
       this.upper = this.#request.ticket.timestamp;
     }
     this.ticket = undefined;
+  }
+
+  override lost(error: KvError, nowMs: number): void {
+    const fate = this.#request.ticket && ticketFateOf(error);
+    this.#ticketFate ??= fate;
+    if (fate !== 'void') {
+      super.lost(error, nowMs);
+      return;
+    }
+    this.put = this.delete = this.#request.ticket = undefined;
+    this.set = new SetMessage(this.#request);
+    this.attempts!.send(this, this.contact!, nowMs);
   }
 
   protected override tracedResult([fence]: readonly FenceResponse[]): Pick<OperationResult, 'set'> {

@@ -17,6 +17,7 @@ import type { CoordinatorObserver } from './observer.js';
 import type { CallOptions, GetRequest, GetResult } from './requests.js';
 import type { PageQueue } from './scans/page-queue.js';
 import type { SoftTimeouts } from './soft-timeouts.js';
+import type { FenceRequest, FenceResult } from './updates/fences.js';
 import type { ReceiptRing } from './updates/receipt-ring.js';
 import type { UpdateRequest, UpdateResult } from './updates/update.js';
 import type { DeferredReplication } from './writes/deferred-replication.js';
@@ -97,6 +98,7 @@ export interface Lasting {
   readonly updates: Record<'submit' | 'queue', Submit<UpdateRequest, UpdateResult>> & {
     isBusy(key: Uint8Array): boolean;
   };
+  readonly fences: { readonly submit: Submit<FenceRequest, FenceResult> };
   /** Reads a key in the newest view. */
   readonly get: (request: GetRequest, options?: CallOptions) => Promise<GetResult>;
 }

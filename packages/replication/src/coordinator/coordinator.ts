@@ -27,6 +27,7 @@ import { PageQueue } from './scans/page-queue.js';
 import { SoftTimeouts } from './soft-timeouts.js';
 import { createSubmissions, type Promises, promisesOf, type Submissions } from './submissions.js';
 import { Transactions } from './transactions/transactions.js';
+import { Fences } from './updates/fences.js';
 import { ReceiptRing } from './updates/receipt-ring.js';
 import { createTouch, type Touch } from './updates/touch.js';
 import { Updates } from './updates/updates.js';
@@ -94,6 +95,7 @@ export function createCoordinator(options: CoordinatorOptions, ports: Coordinato
       () => current.batcher,
       (id) => transactions.askForPatience(id),
     ),
+    fences: new Fences(() => newest()),
     get: (request, call) => promises.get(request, call),
   };
   let current = openEpoch(createContext(options, ports, lasting));
@@ -160,7 +162,7 @@ function contextAmong(context: Context, members: readonly number[], get: Lasting
 function createContext(
   coordinatorOptions: CoordinatorOptions,
   ports: CoordinatorPorts,
-  { counters, pages, readAhead, receipts, updates, get }: Lasting,
+  { counters, pages, readAhead, receipts, updates, fences, get }: Lasting,
 ): Context {
   const options = readyOptions(coordinatorOptions);
   const { placement, replica, clock, timers } = ports;
@@ -176,6 +178,7 @@ function createContext(
     readAhead,
     receipts,
     updates,
+    fences,
     get,
     ownerOrder,
     clock,

@@ -41,7 +41,7 @@ import {
   type CommitResult,
 } from './transactions/commit-request.js';
 import type { Transactions } from './transactions/transactions.js';
-import { type FenceRequest, type FenceResult, Fences } from './updates/fences.js';
+import type { FenceRequest, FenceResult } from './updates/fences.js';
 import { queueWrite } from './updates/plain-operations.js';
 import type { UpdateRequest, UpdateResult } from './updates/update.js';
 import { Reservation } from './writes/reservation.js';
@@ -78,7 +78,6 @@ export interface Submissions {
 
 /** @param current returns the batcher of the newest view */
 export function createSubmissions(current: () => Batcher, transactions: Transactions): Submissions {
-  const fences = new Fences(() => current().context);
   const write = (checked: CheckedWrite, options: CallOptions, caller: Caller<WriteResult>) => {
     const batcher = current();
     checkCanWrite(batcher.context, checked.consistency, checked.key, options.client);
@@ -124,8 +123,7 @@ export function createSubmissions(current: () => Batcher, transactions: Transact
     }),
     fence: checked((request, options, caller) => {
       const checked = checkFence(request);
-      updating(checked.key, options);
-      return fences.submit(checked, options, caller);
+      return updating(checked.key, options).fences.submit(checked, options, caller);
     }),
     forwarded: checked((request, options, caller) => {
       const { context } = current();

@@ -176,8 +176,12 @@ export function tellsVersion(answer: WriteAnswer): boolean {
 
 /** Rule 10: the reserved version is too old, below the replica's floor or promise, or too far ahead of its clock. */
 export function refusesReserved(answer: WriteAnswer): boolean {
-  if (answer.kind === 'refused') return answer.code === 'clock-drift';
-  return answer.kind === 'below-floor' || answer.kind === 'promised';
+  return answer.kind === 'refused' ? answer.code === 'clock-drift' : isTooOld(answer);
+}
+
+/** Returns whether the version lies below the replica's floor or promise, so that this replica will never acknowledge it. */
+export function isTooOld({ kind }: { readonly kind: string }): boolean {
+  return kind === 'below-floor' || kind === 'promised';
 }
 
 /**

@@ -5,6 +5,7 @@
 import type { Timestamp, Version } from '@kv/hlc';
 import { headOf, type RecordView } from '@kv/storage';
 
+import type { FenceResult } from '../coordinator/updates/fences.js';
 import { settlesAlone, withoutPromises } from '../coordinator/updates/next-stamp.js';
 import { receiptsOf } from '../coordinator/updates/receipt.js';
 import {
@@ -63,6 +64,8 @@ export interface Decisions {
   readonly reservesAbove: (seen: Timestamp | undefined) => Timestamp | undefined;
   /** Rule 10: a write is stored as the version that was reserved for it, however often it comes. */
   readonly keepsReserved: () => boolean;
+  /** Rule 73: what has become of a reserved version that has expired, given the answer of its fence. */
+  readonly fateOfReserved: (fenced: FenceResult) => FenceResult;
   /** Rule 11: the latest timestamp that the attempt may get. */
   readonly upperBound: (bound: Timestamp | undefined) => Timestamp | undefined;
   /** Rule 11: what the attempt's timestamp must be above. */
@@ -178,6 +181,7 @@ export const soundDecisions: Decisions = {
 
   reservesAbove: (seen) => seen,
   keepsReserved: () => true,
+  fateOfReserved: (fenced) => fenced,
   upperBound: (bound) => bound,
   lowerBound: (bound) => bound,
   leftNoTrace: heldNothing,

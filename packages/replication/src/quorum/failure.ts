@@ -1,5 +1,7 @@
 import type { ErrorCode, Outcome } from '@kv/errors';
 
+import { isTooOld } from '../messages/replies.js';
+
 /**
  * Why there is no timestamp:
  *
@@ -60,9 +62,7 @@ function codeOf(evidence: Evidence): ErrorCode {
     case 'rounds':
       return 'unavailable';
     case 'reservation-expired':
-      return answers.some((answer) => 'code' in answer && answer.code === 'clock-drift')
-        ? 'clock-drift'
-        : 'timeout';
+      return answers.some(isTooOld) ? 'timeout' : 'clock-drift';
     default:
       return codeOfRefusal(why);
   }

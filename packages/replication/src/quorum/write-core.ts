@@ -20,7 +20,7 @@
  */
 import { compareVersions, type Timestamp, type Version } from '@kv/hlc';
 
-import { isClean, refusesReserved, tellsVersion, type WriteAnswer } from '../messages/replies.js';
+import { isClean, isTooOld, refusesReserved, tellsVersion, type WriteAnswer } from '../messages/replies.js';
 import type { JointOwners } from '../ports.js';
 import { countOwners } from './consistency-level.js';
 import type { Core, OperationEvent } from './core.js';
@@ -203,10 +203,10 @@ class QuorumWrite implements Core<WriteInput, WriteEffect> {
   #judgeReserved(): readonly WriteEffect[] {
     const { owners, required } = this.#options;
     if (this.#count(tellsVersion) >= required) return this.#acknowledge(tellsVersion);
-    if (owners.length !== this.#answers.size) return nothing;
-    return this.#fail(
-      [...this.#answers.values()].some(refusesReserved) ? 'reservation-expired' : 'no-quorum',
-    );
+    const answers = [...this.#answers.values()];
+    // An owner that hangs must not keep the write from the fence that would end it (rule 73).
+    if (owners.length !== answers.length && !(this.#isOverdue && answers.some(isTooOld))) return nothing;
+    return this.#fail(answers.some(refusesReserved) ? 'reservation-expired' : 'no-quorum');
   }
 
   #largestReported(): Timestamp {

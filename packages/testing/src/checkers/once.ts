@@ -11,7 +11,8 @@ import { isSameVersion, textOfVersion } from './version-order.js';
  * *Once*: a write at LINEARIZABLE takes effect at most once, however often it is retried. Its value is never seen,
  * overwritten and seen again (three reads at QUORUM, ALL or LINEARIZABLE, each begun after the one before had ended: the
  * value, something else, the value); no replica appends it, and no read returns it, under two versions. (Replicas may append
- * several tries of a write that queued with updates; only one of them may take effect.)
+ * several tries of a write that queued with updates, beside its one reserved version. Only one of all these may take effect, so
+ * only reads at ONE may show the others.)
  *
  * A put at QUORUM or ALL may do so while it runs: it is stamped twice, and somebody may write
  * in between. For such a put it is a violation only if the other value was seen by a read that
@@ -56,15 +57,18 @@ function note(stored: StoredVersions, write: WriteOperation, version: Version): 
 }
 
 function checkVersions(key: KeyHistory, stored: StoredVersions, findings: Findings): void {
+  const stronglyRead: StoredVersions = new Map();
   for (let index = 0; index < key.reads.length; index += 1) {
+    const read = key.reads[index]!;
     const write = key.writes[key.versionsRead[index]!];
-    if (write?.level === 'linearizable') note(stored, write, versionRead(key.reads[index]!)!);
+    if (write?.level !== 'linearizable') continue;
+    if (!write.stamps.some(({ isTry }) => isTry === true)) note(stored, write, versionRead(read)!);
+    else if (isStrong(read)) note(stronglyRead, write, versionRead(read)!);
   }
   for (const write of key.writes) {
-    const versions = stored.get(write);
-    const second = versions?.second;
-    if (versions === undefined || second === undefined) continue;
-    const both = `${textOfVersion(versions.first)} and ${textOfVersion(second)}`;
+    const versions = [stored.get(write), stronglyRead.get(write)].find((each) => each?.second !== undefined);
+    if (versions === undefined) continue;
+    const both = `${textOfVersion(versions.first)} and ${textOfVersion(versions.second!)}`;
     findings.reportOperations(`took effect as ${both}`, [write]);
   }
 }

@@ -6,6 +6,7 @@ import { ballotLeaseMs, batchBytesMax, recordsReturnedMax } from '../../limits.j
 import {
   heldBy,
   isShown,
+  isTooOld,
   promiseOf,
   type ReadAnswer,
   tellsVersion,
@@ -85,7 +86,7 @@ export const accepting: Question<WriteAnswer, Proposal> = {
   },
   bytesOf: ({ record, receipts }) => recordBytesOf(record) + receipts.length * receiptBytes,
   agrees: tellsVersion,
-  objects: ({ kind }) => kind === 'promised' || kind === 'below-floor',
+  objects: isTooOld,
   // An owner that is only slow still holds the lease, and its answer saves the batch from a race with another coordinator.
   patienceMs: ({ options }, { hasLeases }) => (hasLeases ? ballotLeaseMs : options.softTimeoutMs),
 };

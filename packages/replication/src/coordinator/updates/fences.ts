@@ -25,10 +25,12 @@ export interface FenceRequest {
   readonly lowerBound: number;
   readonly upperBound: number;
   readonly operationId?: Uint8Array | undefined;
+  /** An attempt with a reserved version leaves no receipt, and is recognised by that version in place of an id (rule 73). */
+  readonly reserved?: Version | undefined;
 }
 
 export type FenceResult =
-  | { readonly outcome: 'applied'; readonly receipt: Receipt }
+  | { readonly outcome: 'applied'; readonly receipt: Pick<Receipt, 'version' | 'hadValue' | 'sum'> }
   | { readonly outcome: 'not-applied' }
   | { readonly outcome: 'unknown'; readonly reason: string };
 
@@ -51,13 +53,13 @@ export class Fences {
 
   submit(attempt: FenceRequest, options: CallOptions, caller: Caller<FenceResult>): RunningOperation {
     const context = this.#newest();
-    const { key, lowerBound, upperBound, operationId } = attempt;
+    const { key, upperBound, operationId, reserved } = attempt;
     const deadlineAtMs = context.clock.monotonicMs() + boundedTimeoutMs(context, options);
     const update = { kind: 'read', isFence: true } as const;
     return context.updates.submit({ key, update, lowerBound: upperBound, omitPrevious: true }, options, {
       resolve: ({ before: { version } }) => {
         const trace = { attempt, caller, deadlineAtMs, reached: version };
-        if (operationId === undefined || version.timestamp <= lowerBound) this.#end(trace, undefined);
+        if ((operationId ?? reserved) === undefined || hasArrived(trace)) this.#end(trace, undefined);
         else this.#gather(trace);
       },
       reject: (error) => caller.reject(error),
@@ -88,8 +90,7 @@ export class Fences {
         for (const trace of traces.filter((each) => compareVersions(each.reached, reached) >= 0)) {
           const receipt = receipts.find((each) => isOfAttempt(each, trace.attempt));
           trace.reached = reached;
-          if (receipt === undefined && reply !== undefined && reached.timestamp > trace.attempt.lowerBound)
-            continue;
+          if (receipt === undefined && reply !== undefined && !hasArrived(trace)) continue;
           open.delete(trace);
           this.#end(trace, receipt);
         }
@@ -144,29 +145,44 @@ export class Fences {
   }
 }
 
+/** Returns whether the trace has reached the attempt's reserved version or its lower bound, so that no further receipt matters. */
+function hasArrived(trace: Trace): boolean {
+  return trace.reached.timestamp <= trace.attempt.lowerBound || isAtReserved(trace);
+}
+
+function isAtReserved({ attempt: { reserved }, reached }: Trace): boolean {
+  return reserved !== undefined && compareVersions(reached, reserved) === 0;
+}
+
 function requestOf(key: Uint8Array, traces: readonly Trace[]): TraceRequest {
   return {
     keyHash: hashKey(key),
     from: traces.map(({ reached }) => reached).reduce((a, b) => (compareVersions(a, b) < 0 ? b : a)),
     lowerBound: Math.min(...traces.map(({ attempt }) => attempt.lowerBound)),
-    idHashes: traces.map(({ attempt }) => idHashAt(viewOf(attempt.operationId!), 0)),
+    idHashes: traces.flatMap(({ attempt: { operationId: id } }) =>
+      id === undefined ? [] : idHashAt(viewOf(id), 0),
+    ),
   };
 }
 
 /** The ids of one client differ in their last bytes, so those are compared first. */
 function isOfAttempt({ version: { timestamp }, operationId }: Receipt, attempt: FenceRequest): boolean {
+  if (attempt.operationId === undefined) return false;
   if (timestamp <= attempt.lowerBound || timestamp > attempt.upperBound) return false;
   for (let at = operationId.length - 1; at >= 0; at -= 1)
-    if (operationId[at] !== attempt.operationId![at]) return false;
+    if (operationId[at] !== attempt.operationId[at]) return false;
   return true;
 }
 
-function withoutReceipt(context: Context, { attempt, reached }: Trace): FenceResult {
+function withoutReceipt(context: Context, trace: Trace): FenceResult {
+  const { attempt, reached } = trace;
+  if (isAtReserved(trace))
+    return { outcome: 'applied', receipt: { version: reached, hadValue: true, sum: undefined } };
   const unknown = (reason: string): FenceResult => ({ outcome: 'unknown', reason });
   if (mayPrecedeRecovery(context, attempt))
     return unknown('a recovery of the cluster may have lost the write');
   if (reached.timestamp <= attempt.lowerBound) return { outcome: 'not-applied' };
-  if (attempt.operationId === undefined)
+  if ((attempt.operationId ?? attempt.reserved) === undefined)
     return unknown('the key has changed, and the fence names no operation id');
   if (reached.node === 0) return unknown('a delete of the key may have been purged since');
   return unknown(

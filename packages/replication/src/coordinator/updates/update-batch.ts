@@ -25,6 +25,7 @@ import { type ReadAnswer, type ShownKey, tellsVersion, type WriteAnswer } from '
 import { allMembersKnow, type Context, ownCopy, reportDefect, serverTime } from '../context.js';
 import { checkCanRead } from '../health.js';
 import type { GetResult } from '../requests.js';
+import type { AcceptedBallots } from './accepted-ballots.js';
 import {
   accepting,
   highestTold,
@@ -54,6 +55,7 @@ import {
 
 export interface BatchPorts {
   readonly pacer: RewritePacer;
+  readonly accepted: AcceptedBallots;
   /** Returns the context of the newest view. */
   newest(): Context;
   /** A strong read that shows intents, and fails where it would have to join the queue. */
@@ -205,8 +207,10 @@ export class UpdateBatch {
     if (
       run !== undefined &&
       (await this.#accept(proposalOf(context, ballot, run, { hasLeases: true }), run, promisers))
-    )
+    ) {
+      this.#ports.accepted.note(this.#key, ballot.stamp.timestamp, base!);
       return true;
+    }
     if (run === undefined && (!round.isComplete || round.agreements.length > 0)) withdraw(context, ballot);
     this.#meetAll(round.answers);
     context.counters.failedBallots += 1;

@@ -8,10 +8,11 @@ import { quotaRefusal } from '../quota-check.js';
 import { Read } from '../reads/read.js';
 import type { CallOptions, GetResult } from '../requests.js';
 import { closeStatus } from '../transactions/status.js';
+import { AcceptedBallots } from './accepted-ballots.js';
 import { ForwardedUpdate, queueOwnersOf } from './forwarding.js';
 import { KeyQueue, type QueuePorts } from './key-queue.js';
 import { RewritePacer } from './rewrite-pacer.js';
-import type { UpdateRequest, UpdateResult } from './update.js';
+import { isFence, tombstoneOf, type UpdateRequest, type UpdateResult } from './update.js';
 
 export class Updates {
   readonly #current: () => Batcher;
@@ -32,6 +33,7 @@ export class Updates {
         ),
       send: (round) => current().round(round),
       pacer: new RewritePacer(),
+      accepted: new AcceptedBallots(),
       isQuiet: () => this.#queues.size <= fewOperations,
       hasBetterOwner: (key) => {
         const { context } = current();
@@ -72,6 +74,20 @@ export class Updates {
       queue = new KeyQueue(key, this.#ports, () => this.#queues.delete(name));
       this.#queues.set(name, queue);
     }
-    return queue.add(request, options, caller);
+    return queue.add(request, options, isFence(request) ? this.#toldEarliest(request, caller) : caller);
+  }
+
+  /** Answers a fence with the version that the earliest ballot above its bound has found. */
+  #toldEarliest(
+    { key, lowerBound = Infinity }: UpdateRequest,
+    caller: Caller<UpdateResult>,
+  ): Caller<UpdateResult> {
+    return {
+      resolve: (result) => {
+        const found = this.#ports.accepted.foundAbove(key, lowerBound);
+        caller.resolve(found === undefined ? result : { before: tombstoneOf(found), after: undefined });
+      },
+      reject: (error) => caller.reject(error),
+    };
   }
 }

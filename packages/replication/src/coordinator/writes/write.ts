@@ -5,7 +5,7 @@
  * 2. prepare: the write gets a version, which may need a query of a quorum first (rule 10)
  * 3. execute: the batch sends it to the owners (`write-batch.ts`)
  * 4. wait: the write is done if a quorum has stored it. Otherwise its core decides, and may ask for a second round (rule 2) or
- *    send it to the queue of its key (rule 30)
+ *    send it to the queue of its key (rule 30). A reserved version that has expired is fenced (`expired-reservation.ts`)
  * 5. finish: the caller gets the result, or an error with the outcome (rule 12)
  */
 import { KvError } from '@kv/errors';
@@ -14,15 +14,25 @@ import type { RecordFields, RecordView } from '@kv/storage';
 
 import { quorumError, thrownError, uncertainError, untimedError } from '../../errors.js';
 import { isOfEndedEpoch, notSent, type WriteAnswer } from '../../messages/replies.js';
+import type { Failure } from '../../quorum/failure.js';
 import type { PreviousRecord } from '../../quorum/previous-record.js';
 import { createWriteCore, type WriteEffect, type WriteInput } from '../../quorum/write-core.js';
 import type { Batcher } from '../batching/batcher.js';
 import { type Caller, started } from '../caller.js';
 import type { CheckedWrite } from '../check-request.js';
-import { issueTimestamp, ownersOf, partitionOfKey, requiredFor, serverTime, versionOf } from '../context.js';
+import {
+  issueTimestamp,
+  offersUpdates,
+  ownersOf,
+  partitionOfKey,
+  requiredFor,
+  serverTime,
+  versionOf,
+} from '../context.js';
 import { Operation } from '../operation.js';
 import type { CallOptions, PreviousValue, ReservationResult, WriteResult } from '../requests.js';
 import { queueWrite } from '../updates/plain-operations.js';
+import { ExpiredReservation } from './expired-reservation.js';
 import { Reservation } from './reservation.js';
 import { countRefusal, type TimestampResult } from './timestamp-issuer.js';
 
@@ -185,9 +195,18 @@ export class Write extends Operation<WriteInput, WriteEffect, WriteResult> {
         else this.#joinQueue(effect.sent);
         return;
       case 'failed':
-        this.reject(quorumError(effect.failure, this.cause, this.context));
+        this.#fail(effect.failure);
         return;
     }
+  }
+
+  #fail(failure: Failure): void {
+    const { context } = this;
+    const isTooOld = failure.why === 'reservation-expired' && failure.code === 'timeout';
+    if (isTooOld && offersUpdates(context)) {
+      const expired = { write: this.request, version: this.version! };
+      this.handOver((options, caller) => new ExpiredReservation(context, expired, options, caller));
+    } else this.reject(quorumError(failure, this.cause, context));
   }
 
   #sendAgain({ round, version, to }: WriteEffect & { kind: 'send' }): void {

@@ -1,0 +1,74 @@
+/**
+ * Ends a write whose reserved version lies below a promise or a purge floor (rule 73). No repetition can acknowledge that version, but owners may
+ * hold it, and an update may have built on it. So a fence makes its fate final, and tells it.
+ */
+import { expiredTicketWords, voidTicketWords } from '@kv/arguments';
+import { KvError } from '@kv/errors';
+import type { Version } from '@kv/hlc';
+
+import { uncertainError } from '../../errors.js';
+import type { Caller, RunningOperation } from '../caller.js';
+import type { CheckedWrite } from '../check-request.js';
+import { type Context, serverTime } from '../context.js';
+import { Operation } from '../operation.js';
+import type { CallOptions, WriteResult } from '../requests.js';
+import type { FenceResult } from '../updates/fences.js';
+import { queueWrite } from '../updates/plain-operations.js';
+
+export class ExpiredReservation extends Operation<never, never, WriteResult> {
+  readonly #write: CheckedWrite;
+  readonly #version: Version;
+  readonly #fence: RunningOperation;
+
+  constructor(
+    context: Context,
+    { write, version }: { readonly write: CheckedWrite; readonly version: Version },
+    options: CallOptions,
+    caller: Caller<WriteResult>,
+  ) {
+    super(context, options, {
+      resolve: (result) => caller.resolve(result),
+      reject: (error) => caller.reject(uncertainError(error)),
+    });
+    this.#write = write;
+    this.#version = version;
+    const { timestamp } = version;
+    this.#fence = context.fences.submit(
+      { key: write.key, lowerBound: timestamp - 1, upperBound: timestamp, reserved: version },
+      { timeoutMs: this.timeLeftMs() },
+      {
+        resolve: (result) => this.#fenced(context.decisions.fateOfReserved(result)),
+        reject: (error) => this.reject(error),
+      },
+    );
+  }
+
+  override abandon(cause?: unknown): void {
+    this.#fence.abandon(cause);
+    super.abandon(cause);
+  }
+
+  /** The fence decides, so there is no core and there are no effects. */
+  protected execute(): void {}
+
+  #fenced(result: FenceResult): void {
+    const { context } = this;
+    const write = this.#write;
+    switch (result.outcome) {
+      case 'applied': {
+        const previous = { kind: write.wantPrevious ? 'unknown' : 'not-asked' } as const;
+        this.resolve({ version: this.#version, previous, serverTime: serverTime(context) });
+        return;
+      }
+      case 'not-applied':
+        // A ticket may arrive any number of times, so only its client can give the write another version.
+        if (write.reserved !== undefined) this.reject(new KvError('timeout', voidTicketWords));
+        else this.handOver((options, caller) => queueWrite(context, { write, sent: [] }, options, caller));
+        return;
+      case 'unknown':
+        this.reject(
+          new KvError('timeout', `${expiredTicketWords}, and may have taken effect: ${result.reason}`),
+        );
+    }
+  }
+}
