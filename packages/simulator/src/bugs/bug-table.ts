@@ -18,6 +18,7 @@ import { updateBugs } from './update-bugs.js';
 import { watchBugs } from './watch-bugs.js';
 import { wayOutBugs } from './way-out-bugs.js';
 import { writeBugs } from './write-bugs.js';
+import { zoneBugs } from './zone-bugs.js';
 
 /**
  * All deliberate bugs. If a checker misses one, that shows a gap in the checker or in what the plans draw.
@@ -42,6 +43,7 @@ export const deliberateBugs: readonly DeliberateBug[] = [
   ...evictionBugs,
   ...exportBugs,
   ...ticketBugs,
+  ...zoneBugs,
 ];
 
 export function bugNamed(name: string): DeliberateBug | undefined {

@@ -1,13 +1,8 @@
-import type { ViewDecisions } from '@kv/membership';
 import type { NodeComposition } from '@kv/node';
 import type { JointOwners } from '@kv/replication';
 
 import type { DeliberateBug } from './deliberate-bug.js';
-import { deciding } from './seams.js';
-
-function viewing(viewDecisions: Partial<ViewDecisions>): () => NodeComposition {
-  return () => ({ viewDecisions });
-}
+import { deciding, viewing } from './seams.js';
 
 /** Makes coordinators use only one half of a joint view. */
 function countingOnly(half: keyof JointOwners): () => NodeComposition {

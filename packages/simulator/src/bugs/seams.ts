@@ -3,6 +3,7 @@
  * client's connections. Everything else is production code.
  */
 import type { ClientConnection, ClientTransport } from '@kv/client';
+import type { ViewDecisions } from '@kv/membership';
 import type { NodeComposition } from '@kv/node';
 import { createLocalReplica, type Decisions, type LocalReplicaPorts, type Replica } from '@kv/replication';
 import type { StorageEngine } from '@kv/storage';
@@ -10,6 +11,11 @@ import type { StorageEngine } from '@kv/storage';
 /** Overrides some of the node's decisions. */
 export function deciding(decisions: Partial<Decisions>): () => NodeComposition {
   return () => ({ decisions });
+}
+
+/** Overrides some of the node's decisions about views. */
+export function viewing(viewDecisions: Partial<ViewDecisions>): () => NodeComposition {
+  return () => ({ viewDecisions });
 }
 
 /** Overrides some methods of the node's engine. */

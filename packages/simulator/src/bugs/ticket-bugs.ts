@@ -1,12 +1,14 @@
 import type { ClientTransport } from '@kv/client';
-import type { Operation, TicketResponse } from '@kv/proto';
+import type { Operation, OperationResult, TicketResponse } from '@kv/proto';
 
 import type { DeliberateBug } from './deliberate-bug.js';
 import { changed, changingConnections, deciding } from './seams.js';
 
 const lowTicket = { rule: '69', checker: 'later-wins', profile: 'tickets-races' } as const;
 
-/** Bugs in the tickets that a client takes from two owners. */
+const expiredTicket = { rule: '73', profile: 'key-races' } as const;
+
+/** Bugs in the tickets that a client takes from two owners, and in those that expire. */
 export const ticketBugs: readonly DeliberateBug[] = [
   {
     ...lowTicket,
@@ -44,13 +46,48 @@ export const ticketBugs: readonly DeliberateBug[] = [
     composition: deciding({}),
     clientTransport: droppingTickets,
   },
+  {
+    ...expiredTicket,
+    name: 'expired-ticket-repeated',
+    breaks: 'a client repeats a ticket that has expired, until its time is over',
+    checker: 'contention',
+    composition: deciding({}),
+    clientTransport: changingResults(({ error }) => {
+      if (error !== undefined) error.message = 'the write has failed';
+    }),
+  },
+  {
+    ...expiredTicket,
+    name: 'void-ticket-acknowledged',
+    breaks: 'a write is acknowledged although an update has passed over its ticket',
+    checker: 'compare-and-set',
+    composition: deciding({
+      fateOfReserved: (fenced) =>
+        fenced.outcome === 'not-applied' ? { outcome: 'applied', receipt: {} as never } : fenced,
+    }),
+  },
+  {
+    ...expiredTicket,
+    name: 'expired-ticket-written-again',
+    breaks: 'a write gets a second version although its ticket may have taken effect',
+    checker: 'compare-and-set',
+    composition: deciding({ fateOfReserved: () => ({ outcome: 'not-applied' }) }),
+  },
 ];
 
 type Replica = TicketResponse['replica'];
 
-/** Changes the replica that each ticket names. `connection` is a number that no other connection of the client has. */
 function namingReplicas(
   change: (replica: Replica, connection: number) => Replica,
+): (transport: ClientTransport) => ClientTransport {
+  return changingResults(({ ticket }, connection) => {
+    if (ticket !== undefined) ticket.replica = change(ticket.replica, connection);
+  });
+}
+
+/** Changes each result before the client sees it. `connection` is a number that no other connection of the client has. */
+function changingResults(
+  change: (result: OperationResult, connection: number) => void,
 ): (transport: ClientTransport) => ClientTransport {
   return (transport) => {
     let connections = 0;
@@ -62,8 +99,7 @@ function namingReplicas(
             operations,
             changed(sink, {
               onResult: (index, result) => {
-                if (result.ticket !== undefined)
-                  result.ticket.replica = change(result.ticket.replica, connection);
+                change(result, connection);
                 sink.onResult(index, result);
               },
             }),

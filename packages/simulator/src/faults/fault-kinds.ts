@@ -111,6 +111,14 @@ export const faultKinds = {
   'staged-export-races': { weight: 0, durationMsMax: 0 },
   // This needs five nodes, and makes its own writes.
   'staged-ticket-races': { weight: 0, durationMsMax: 0 },
+  // These are no faults, but scripts of operations. The first demands that they end soon.
+  'staged-key-races': { weight: 0, durationMsMax: 0 },
+  'staged-key-races-amid-faults': { weight: 0, durationMsMax: 0 },
+  // These need zones. The cluster must not follow a zone's wrong time, so no checker allows for it as for the faults of clocks.
+  'staged-zone-outage': { weight: 0, durationMsMax: 0 },
+  'staged-zone-time': { weight: 0, durationMsMax: 0 },
+  'staged-zone-outage-and-restart': { weight: 0, durationMsMax: 0 },
+  'staged-zone-time-and-outage': { weight: 0, durationMsMax: 0 },
 } as const satisfies Record<string, { readonly weight: number; readonly durationMsMax: number }>;
 
 export type FaultKind = keyof typeof faultKinds;

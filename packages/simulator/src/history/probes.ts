@@ -5,7 +5,10 @@ import type { Failure, SimulatedClient } from './simulated-client.js';
 
 export type Probe = Pick<PlannedOperation, 'kind' | 'key'> &
   Partial<
-    Pick<PlannedOperation, 'level' | 'valueBytes' | 'ttlMs' | 'timeoutMs' | 'abandonMs' | 'hold' | 'commit'>
+    Pick<
+      PlannedOperation,
+      'level' | 'valueBytes' | 'ttlMs' | 'timeoutMs' | 'abandonMs' | 'hold' | 'commit' | 'wantPrevious'
+    >
   >;
 
 /** A put's id makes its value unique, so probes start above the ids of any plan. */

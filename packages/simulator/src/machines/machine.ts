@@ -125,6 +125,10 @@ export class Machine {
     return this.#nodeOptions.port;
   }
 
+  get zone(): string | undefined {
+    return this.#nodeOptions.zone;
+  }
+
   get memoryBytesMax(): number {
     return this.#nodeOptions.memoryBytesMax;
   }

@@ -132,7 +132,11 @@ function createMachines(
       new Machine(
         {
           id,
-          node: { ...nodeOptions(plan, id, founders), evictPrefixes: cluster.evictPrefixes?.[index] },
+          node: {
+            ...nodeOptions(plan, id, founders),
+            evictPrefixes: cluster.evictPrefixes?.[index],
+            zone: cluster.zones?.[index],
+          },
           others: () =>
             machines
               .filter((other) => other.id !== id)

@@ -15,7 +15,7 @@ const favouredKinds = 5;
 
 export function drawFaults(random: SeededRandom, { safetyMs, profile }: FaultsFacts): PlannedFault[] {
   const stagedFaults = drawStaged(random, { safetyMs, profile });
-  if (profile.isAvailable === true) return numbered(stagedFaults);
+  if (profile.isAvailable === true || profile.isScripted === true) return numbered(stagedFaults);
   const count = stagedFaults.length > 0 ? 6 + random.below(8) : 16 + random.below(20);
   const weights = allFaultKinds.map((kind) => faultKinds[kind].weight * faultWeightOf(profile, kind));
   const favoured = Array.from({ length: favouredKinds }, () => drawKind(random, weights));

@@ -58,7 +58,9 @@ export function drawOperations(random: SeededRandom, facts: OperationsFacts): Pl
     }
   }
   if (profile.hasTransactions === true) return operations.map((each) => withTransactions(random, each));
-  return profile.hasUpdates === true ? operations.map((each) => withUpdates(random, each)) : operations;
+  if (profile.hasUpdates !== true) return operations;
+  const hold = profile.lockTtlMs === undefined ? {} : { hold: { ttlMs: profile.lockTtlMs } };
+  return operations.map((each) => ({ ...withUpdates(random, each), ...hold }));
 }
 
 function drawMix(random: SeededRandom, profile: Profile, thinkMs: number): Mix {

@@ -63,7 +63,9 @@ function drawCluster(
   profile: Profile,
   options: DrawOptions,
 ): Omit<ClusterPlan, 'purging'> {
-  const drawn = profile.nodes === undefined ? drawNodes(random) : random.pick(profile.nodes);
+  const layout = profile.zones && random.pick(profile.zones);
+  const drawn =
+    layout?.length ?? (profile.nodes === undefined ? drawNodes(random) : random.pick(profile.nodes));
   const nodes = options.nodes ?? drawn;
   const each = <Item>(draw: () => Item): Item[] => Array.from({ length: nodes }, draw);
   const isWide = random.float() < 0.15 && profile.isLocal !== true;
@@ -72,6 +74,7 @@ function drawCluster(
   return {
     nodes,
     founders,
+    zones: layout === undefined ? undefined : drawZones(random, layout, { nodes, founders }),
     isScattered: profile.isScattered,
     pageModes: profile.pageModes,
     hasOlderRelease: profile.hasOlderRelease,
@@ -81,7 +84,9 @@ function drawCluster(
     lacksDiskReserve: profile.lacksDiskReserve,
     losesMajorities: profile.losesMajorities,
     replicationFactor:
-      (founders ?? nodes) >= 5 && random.float() < 0.25 && nodes >= 5 ? 5 : Math.min(3, nodes),
+      layout === undefined && (founders ?? nodes) >= 5 && random.float() < 0.25 && nodes >= 5
+        ? 5
+        : Math.min(3, nodes),
     partitions: profile.partitions ?? 16,
     durability: random.pick(profile.durabilities ?? ['always']),
     snapshotIntervalMs: random.float() < 0.7 ? 2_000 + random.below(15_000) : 0,
@@ -91,6 +96,18 @@ function drawCluster(
     skewsMs: each(() => (random.float() - 0.5) * random.pick(skewsMs)),
     rates: each(() => 1 + (random.float() - 0.5) * 0.0004),
   };
+}
+
+/** Rotates the zones of the founders, because voters and homes are chosen by the order of the members. */
+function drawZones(
+  random: SeededRandom,
+  layout: string,
+  { nodes, founders = nodes }: Pick<ClusterPlan, 'nodes' | 'founders'>,
+): string[] {
+  const turn = random.below(founders);
+  return Array.from({ length: nodes }, (_, index) =>
+    layout.charAt((index < founders ? (index + turn) % founders : index) % layout.length),
+  );
 }
 
 function prefixesOfNodes(length: number, { hasMistypedPrefix }: Profile): ClusterPlan['evictPrefixes'] {

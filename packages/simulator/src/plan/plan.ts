@@ -40,6 +40,8 @@ export interface ClusterPlan {
   readonly nodes: number;
   /** The number of nodes that found the cluster. The others are spares. By default all are founders. */
   readonly founders?: number | undefined;
+  /** The `--zone` of each node. By default the nodes have none. */
+  readonly zones?: readonly string[] | undefined;
   /** Whether the founders start from directories of release 0.1, whose partitions are scattered. */
   readonly isScattered?: boolean | undefined;
   /** Whether all machines, the spares too, run release 0.4 until a fault upgrades them. */
@@ -106,7 +108,7 @@ export interface PlannedOperation {
   readonly abandonMs: number;
   readonly wantPrevious: boolean;
   /** How a lock is held. By default it has the shortest time to live, and is held briefly. */
-  readonly hold?: { readonly ttlMs: number; readonly forMs: number };
+  readonly hold?: { readonly ttlMs: number; readonly forMs?: number };
   /** The entries that a commit expects, and the keys that it puts. By default they follow from its id. */
   readonly commit?: { readonly checks: readonly SerialRead[]; readonly written: readonly string[] };
 }

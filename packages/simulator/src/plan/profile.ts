@@ -34,10 +34,14 @@ export interface Profile {
   readonly stagesLong?: boolean;
   /** Only staged faults strike, at one node at a time. Every operation with default settings must succeed. */
   readonly isAvailable?: boolean;
+  /** Only staged faults strike, but they may take a majority, so operations may fail. */
+  readonly isScripted?: boolean;
   /** Rules out a wide-area network, on which operations would miss their time bounds without any fault. */
   readonly isLocal?: boolean;
   /** The cluster sizes to draw from. By default most runs have three nodes. */
   readonly nodes?: readonly number[];
+  /** The layouts to draw from, in place of `nodes`. Each letter is the zone of one node, and the first three differ. */
+  readonly zones?: readonly string[];
   /** The default is 16 partitions. */
   readonly partitions?: number;
   /** The number of nodes that found the cluster. By default all do. */
@@ -73,6 +77,8 @@ export interface Profile {
   readonly waitsLong?: boolean;
   /** Clients also use conditions, counters, touches and locks, on a few hot keys. */
   readonly hasUpdates?: boolean;
+  /** The time to live of those locks. By default it is the shortest, with which a lock need not survive a sick node. */
+  readonly lockTtlMs?: number;
   /** Clients also commit on a few hot keys, and make transfers between accounts. */
   readonly hasTransactions?: boolean;
   /** Clients also take exports. This rules out `hasUpdates`, because the checker needs a value of its own for each write. */

@@ -5,6 +5,7 @@ import type { Profile } from './profile.js';
 import { quotaProfiles } from './quota-profiles.js';
 import { transactionProfiles } from './transaction-profiles.js';
 import { updateProfiles } from './update-profiles.js';
+import { zoneProfiles } from './zone-profiles.js';
 
 const changes = [
   'staged-join',
@@ -345,6 +346,26 @@ export const profiles = {
     waitsLong: true,
     staged: ['staged-ticket-races'],
   },
+  /** Nothing fails, and only the operations of the script run. */
+  'key-races': {
+    faults: {},
+    nodes: [3, 3, 3, 4, 5],
+    operations: 0,
+    safetyMs: 24_000,
+    isLocal: true,
+    isAvailable: true,
+    waitsLong: true,
+    staged: ['staged-key-races'],
+  },
+  'key-races-faults': {
+    faults: { network: 3, staged: 0 },
+    nodes: [3, 3, 4],
+    operations: 0,
+    safetyMs: 16_000,
+    isLocal: true,
+    staged: ['staged-key-races-amid-faults'],
+  },
+  ...zoneProfiles,
 } as const satisfies Record<string, Profile>;
 
 export type ProfileName = keyof typeof profiles;

@@ -29,6 +29,7 @@ export type RunCheckerName =
  * - `exports`: an export shows one moment if it claims so, and otherwise each key that existed throughout
  * - `stamps`: no two updates write different records of a key under one stamp
  * - `overload`: a burst slows the cluster down, and breaks nothing
+ * - `contention`: without faults, no operation takes more than a second while up to eight others race it on its key
  * - `way-out`: the advice of `kv doctor` leads back to full service, and loses only what `kv recover` announced
  */
 export type EvidenceCheckerName =
@@ -45,6 +46,7 @@ export type EvidenceCheckerName =
   | 'exports'
   | 'stamps'
   | 'overload'
+  | 'contention'
   | 'way-out';
 
 export interface RunViolation {

@@ -28,6 +28,8 @@ export class SimulatedClock {
   /** What the wall clock shows while it stands still. */
   #frozenAtMs: number | undefined;
   #suspendedAtMs: number | undefined;
+  /** The part of the wall clock's error that `errorsMs` leaves out. */
+  #misledMs = 0;
   #aheadMsMax = 0;
   #behindMsMax = 0;
 
@@ -50,7 +52,7 @@ export class SimulatedClock {
   /** Returns the wall clock's time in whole Unix milliseconds, as `Date.now()` does. */
   nowMs(): number {
     const nowMs = this.#wallMs();
-    const aheadMs = nowMs - (epochMs + this.#world.nowMs);
+    const aheadMs = nowMs - this.#misledMs - (epochMs + this.#world.nowMs);
     if (aheadMs > this.#aheadMsMax) this.#aheadMsMax = aheadMs;
     else if (-aheadMs > this.#behindMsMax) this.#behindMsMax = -aheadMs;
     return nowMs;
@@ -78,6 +80,12 @@ export class SimulatedClock {
   /** Sets the wall clock forward (positive) or back. */
   jump(byMs: number): void {
     this.#offsetMs += byMs;
+  }
+
+  /** Works like `jump`, for an error that the cluster must not follow. So the checkers get no tolerance for it. */
+  mislead(byMs: number): void {
+    this.jump(byMs);
+    this.#misledMs += byMs;
   }
 
   /** The wall clock stands still until `thaw`. */

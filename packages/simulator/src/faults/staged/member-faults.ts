@@ -96,8 +96,12 @@ function askToRemove(stage: Stage): Promise<boolean> {
 }
 
 /** Resolves with whether some member took the request. */
-export async function ask(stage: Stage, request: Partial<ChangeRequest>): Promise<boolean> {
-  const node = stage.pick(stage.machines.filter(({ isServing }) => isServing))?.node;
+export async function ask(
+  stage: Stage,
+  request: Partial<ChangeRequest>,
+  among = stage.machines,
+): Promise<boolean> {
+  const node = stage.pick(among.filter(({ isServing }) => isServing))?.node;
   return (await node?.change(ChangeRequest.create(request)).catch(() => undefined)) !== undefined;
 }
 

@@ -1,4 +1,5 @@
 import { homeOrders, memberNamed, type View } from '@kv/membership';
+import type { StatusResponse } from '@kv/proto';
 import type { Update } from '@kv/replication';
 import type { SerialOperation } from '@kv/testing/checkers';
 
@@ -67,6 +68,11 @@ export class Stage {
   get homesFirst(): readonly Machine[] {
     const homes = new Set(homeOrders(this.view).map(([home]) => home));
     return this.members.toSorted((a, b) => Number(homes.has(b.member)) - Number(homes.has(a.member)));
+  }
+
+  /** The clients that run the plan's operations. */
+  get clients(): readonly SimulatedClient[] {
+    return this.#surroundings.clients;
   }
 
   get operator(): Operator {
@@ -173,11 +179,19 @@ export class Stage {
   }
 
   /** Makes the node probe its peers now, as a client does whose operations are late. */
-  async probeFrom({ host }: Machine): Promise<void> {
+  async probeFrom(machine: Machine): Promise<void> {
+    await this.statusOf(machine, { probe: true });
+  }
+
+  /** Returns the status that the node tells clients, or undefined if the call fails. */
+  async statusOf({ host }: Machine, request = { probe: false }): Promise<StatusResponse | undefined> {
     const ports = { network: this.#surroundings.network, process: createSimulatedProcess('prober') };
     const connection = createClientTransport('prober', ports).connect(host);
-    await connection.status({ probe: true }, { signal: new AbortController().signal }).catch(() => undefined);
+    const status = await connection
+      .status(request, { signal: new AbortController().signal })
+      .catch(() => undefined);
     connection.close();
+    return status;
   }
 
   /** Makes all coordinators stand still for up to this long before such a step of a transaction. */

@@ -4,6 +4,7 @@ import { loseAcceptance, loseAnswer, passOverPut, stopAmidBallot, touchLate } fr
 import { raceCommits } from './commit-races.js';
 import { raceExports } from './export-races.js';
 import { fillMemory, joinTooSmall } from './full-memory.js';
+import { raceOnKeys } from './key-races.js';
 import { loseMajority, missJoin } from './lost-majority.js';
 import { changeFactor, compete, join, leave, loseNewcomers, replace } from './member-faults.js';
 import { delayLink, restartInTurn, stopAndGoOn } from './minority-faults.js';
@@ -30,6 +31,7 @@ import {
 } from './update-faults.js';
 import { lowerAndRaiseFactor, moveMember, restartRemovedFirst } from './upkeep.js';
 import { raceWithWatch } from './watch-races.js';
+import { loseZone, misleadZone, misleadZoneAlone, restartWithoutZone } from './zone-faults.js';
 
 type StagedFault = Extract<FaultKind, `staged-${string}`>;
 
@@ -94,6 +96,12 @@ export const stagedFaults: Record<StagedFault, Inflict> = {
   'staged-commit-races': alone(raceCommits),
   'staged-export-races': alone(raceExports),
   'staged-ticket-races': alone(raceTickets),
+  'staged-key-races': alone((stage) => raceOnKeys(stage, { isCalm: true })),
+  'staged-key-races-amid-faults': staged((stage) => raceOnKeys(stage, { isCalm: false })),
+  'staged-zone-outage': alone(loseZone),
+  'staged-zone-time': alone(misleadZone),
+  'staged-zone-outage-and-restart': alone(restartWithoutZone),
+  'staged-zone-time-and-outage': alone(misleadZoneAlone),
   'staged-late-accept': staged(delayAccept),
   'staged-passed-over-put': alone(passOverPut),
   'staged-lost-acceptance': alone(loseAcceptance),

@@ -1,0 +1,41 @@
+import type { Profile } from './profile.js';
+
+/** The nodes stand 2+1+1, 3+1+1, 2+2+1, 1+1+1 or 3+1+1+1. In three of these layouts one zone holds half of them or more. */
+const zoned = {
+  faults: {},
+  zones: ['xyzx', 'xyzx', 'xyzxx', 'xyzxx', 'xyzxy', 'xyz', 'xyzwxx'],
+  ttlShare: 0.4,
+  stagesLong: true,
+} as const;
+
+/** The profiles whose nodes have zones, and fail by zones (rules 17, 38 and 39). */
+export const zoneProfiles = {
+  /** Nothing is purged, because the simulator purges within two seconds, and an update whose answer is lost may then end `unknown`. */
+  zones: {
+    ...zoned,
+    isAvailable: true,
+    isLocal: true,
+    hasUpdates: true,
+    lockTtlMs: 5_000,
+    purging: 'never',
+    waitsLong: true,
+    staged: ['staged-zone-outage', 'staged-zone-time'],
+  },
+  'zones-two-faults': {
+    ...zoned,
+    isScripted: true,
+    hasUpdates: true,
+    operations: 600,
+    staged: ['staged-zone-outage-and-restart', 'staged-zone-time-and-outage'],
+  },
+  /** Faults of single clocks are off, because they would make it impossible to judge when a key should expire. */
+  'zones-mixed': {
+    ...zoned,
+    faults: { clock: 0, 'machine-sleep': 0 },
+    zones: ['xyzx', 'xyzxx', 'xyzxy', 'xyzxxw'],
+    spares: 1,
+    hasUpdates: true,
+    stagesLong: false,
+    staged: ['staged-zone-outage', 'staged-zone-time', 'staged-join'],
+  },
+} as const satisfies Record<string, Profile>;
