@@ -189,16 +189,80 @@ describe.each<[string, () => unknown]>([
     expect(await totals.get('conflict')).toBe(11);
   });
 
-  it('stores what was given, and applies defaults and transforms once when it reads', async () => {
+  it('stores what was given with its defaults, and applies transforms once when it reads', async () => {
     const tags = z.string().transform((text) => text.split(','));
     const posts = store.typed(z.object({ tags, likes: z.number().default(0) }));
     await posts.put('post', { tags: 'a,b' });
-    expect(await store.get('post')).toBe('{"tags":"a,b"}');
+    expect(await store.get('post')).toBe('{"tags":"a,b","likes":0}');
     const updated = await posts.update('post', (post) => ({
       tags: post!.tags.join(),
       likes: post!.likes + 1,
     }));
     expect([updated, await posts.get('post')]).toEqual(Array(2).fill({ tags: ['a', 'b'], likes: 1 }));
+  });
+
+  let ids = 0;
+  const newId = () => `id${(ids += 1)}`;
+  const Line = z.object({ id: z.string().default(newId) });
+
+  it.each<[string, StandardSchema<object>]>([
+    ['zod', Line],
+    ['valibot', v.object({ id: v.optional(v.string(), newId) })],
+    ['arktype', type({ id: ['string', '=', newId] })],
+  ])('keeps a default that %s has generated, by whichever call it was written', async (name, schema) => {
+    const lines = store.typed(schema);
+    await lines.put(`${name}:put`, {});
+    await lines.transaction((tx) => tx.put(`${name}:transaction`, {}));
+    const updated = await lines.update(`${name}:update`, () => ({}));
+    const values = await all(lines.values({ prefix: `${name}:` }));
+    expect(values).toEqual(Array(3).fill({ id: expect.any(String) }));
+    expect(await all(lines.values({ prefix: `${name}:` }))).toEqual(values);
+    expect(values[2]).toEqual(updated);
+  });
+
+  it.each<[string, StandardSchema, unknown, unknown]>([
+    [
+      'defaults inside objects and arrays',
+      z.object({ lines: z.array(Line), first: Line.prefault({}) }),
+      { lines: [{}, { id: 'given' }] },
+      { lines: [{ id: expect.any(String) }, { id: 'given' }], first: { id: expect.any(String) } },
+    ],
+    ['a field that the schema strips', Line, { note: 'x' }, { note: 'x', id: expect.any(String) }],
+    [
+      'a generated date',
+      z.object({ at: z.coerce.date().default(() => new Date(0)) }),
+      {},
+      { at: '1970-01-01T00:00:00.000Z' },
+    ],
+    [
+      'no default that the schema would refuse, transform again or get back in another form',
+      Line.extend({
+        at: z.date().default(() => new Date()),
+        cents: z
+          .number()
+          .transform((euros) => euros * 100)
+          .prefault(1),
+        tags: z.set(z.string()).default(() => new Set<string>()),
+        any: z.any().default(() => new Date()),
+      }),
+      {},
+      { id: expect.any(String) },
+    ],
+    [
+      'no computed field that a strict schema would refuse',
+      Line.strict().transform((line) => ({ ...line, path: `/${line.id}` })),
+      {},
+      { id: expect.any(String) },
+    ],
+    [
+      'no default on the wrong item of a list that the schema reorders',
+      z.array(Line.extend({ place: z.number() })).transform((lines) => lines.toReversed()),
+      [{ place: 1 }, { place: 2 }],
+      [{ place: 1 }, { place: 2 }],
+    ],
+  ])('stores %s', async (key, schema, given, stored) => {
+    await store.typed(schema).put(key, given);
+    expect(JSON.parse((await store.get(key))!)).toEqual(stored);
   });
 
   it('drops in an update the fields that the schema strips', async () => {

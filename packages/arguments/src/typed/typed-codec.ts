@@ -6,13 +6,14 @@ import type { Codec } from '../codec.js';
 import { codecs } from '../encodings.js';
 import { parseJson, stepOf, toJson } from '../json.js';
 import { beforeWrite } from '../not-applied.js';
+import { withAddedFields } from './added-fields.js';
 import type { SchemaIssue, SchemaResult, StandardSchema } from './standard-schema.js';
 
 /** A long array can have an issue in each element, so a message names only the first ones. */
 const issuesShownMax = 3;
 
 /**
- * A write stores the value as it was given, and not the schema's result. Otherwise a read would apply the schema's transforms a second time.
+ * A write stores the value as it was given, with the fields that the schema adds.
  *
  * @throws TypeError if the argument is not a Standard Schema
  */
@@ -26,12 +27,12 @@ export function typedCodec<Input, Output>(
       typeof schema === 'object' && (schema as object | null) ? 'another object' : nameOfType(schema);
     throw new TypeError(`typed: a Standard Schema is needed, as zod, valibot and arktype make, not ${given}`);
   }
+  // The check sees what a later read will see, such as the text that a Date has become.
+  const read = (text: string): Output => checked(standard, JSON.parse(text), 'the value, as JSON,');
   return {
     plain(value, subject) {
       const text = toJson(value, subject);
-      // The check sees what a later read will see, such as the text that a Date has become.
-      beforeWrite(() => checked(standard, JSON.parse(text), 'the value, as JSON,'));
-      return text;
+      return beforeWrite(() => withAddedFields(text, read(text), read));
     },
     decode: (bytes, start, end, subject) =>
       checked(standard, parseJson(bytes, start, end, subject), 'the stored value'),
