@@ -1,4 +1,4 @@
-/** Tells Node that dist/cjs of the package in the current folder holds CommonJS. */
-import { copyFileSync } from 'node:fs';
+/** Finishes the CommonJS build of the package in the current folder. */
+import { finishCommonJs } from '../run/finish-commonjs.mjs';
 
-copyFileSync(new URL('commonjs.json', import.meta.url), 'dist/cjs/package.json');
+finishCommonJs(process.cwd());

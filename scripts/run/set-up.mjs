@@ -1,9 +1,10 @@
 import { createHash } from 'node:crypto';
-import { copyFileSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 
 import { buildStamp, builtFolders, isBuilt, noteBuilt } from './build-stamp.mjs';
 import { largeYoungHeap, runChild } from './child.mjs';
+import { finishCommonJs } from './finish-commonjs.mjs';
 import { root, rootManifest, workspacePackages } from './workspace.mjs';
 
 export class SetUpFailed extends Error {
@@ -63,12 +64,7 @@ export async function compile(folders) {
   for (const config of filesIn(folders, 'vite.config.mjs')) {
     await run('node_modules/vite/bin/vite.js', 'build', '--logLevel=warn', '--config', config);
   }
-  for (const project of commonJs) {
-    copyFileSync(
-      join(root, 'scripts/packages/commonjs.json'),
-      join(dirname(project), 'dist/cjs/package.json'),
-    );
-  }
+  for (const project of commonJs) finishCommonJs(dirname(project));
 }
 
 /** Checks the types of all sources and tests. The packages share a compiler process, which parses common declarations once. */
