@@ -107,14 +107,16 @@ describe('kv storage verify', () => {
     await store.close();
   });
 
-  it('takes a cut end for what it is: never acknowledged', async () => {
+  it('takes a cut end for no damage, and names both of its causes', async () => {
     await filled({ crashed: true });
     const log = await newestLog();
     await truncate(log, (await readFile(log)).indexOf('lived') + 2);
     const result = await storage('verify', directory);
     expect(result.code).toBe(0);
     expect(result.stderr).toMatch(/has locked the directory, or died without releasing it/);
-    expect(result.stdout).toMatch(/^opening cuts \d+ bytes of a batch that was never acknowledged$/m);
+    expect(result.stdout).toMatch(
+      /^opening cuts \d+ bytes at the end of the log: a crash .* or the disk has lost them$/m,
+    );
     expect(result.stdout).toMatch(/intact but for \d+ bytes of an unfinished batch/);
   });
 

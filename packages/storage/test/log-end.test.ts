@@ -69,6 +69,24 @@ describe('a power failure', () => {
     }
   });
 
+  it('cannot be told from a zeroed block at the end, which takes many acknowledged writes', async () => {
+    const fileSystem = createMemoryFileSystem();
+    const { engine } = await openOn(fileSystem);
+    const keys = Array.from({ length: 100 }, (_, index) => `key${index}`);
+    for (const [index, key] of keys.entries())
+      await storeDurably(engine, { key, value: key, order: index + 1 });
+    const crashed = fileSystem.kill();
+    const end = crashed.contents(log).findLastIndex((byte) => byte !== 0) + 1;
+    const zeroed = Buffer.from(crashed.contents(log)).fill(0, (Math.ceil(end / 512) - 8) * 512);
+    crashed.replace(log, zeroed);
+
+    const { engine: again } = await openOn(crashed);
+    const kept = keys.filter((key) => read(again, key) !== undefined);
+    expect(kept).toEqual(keys.slice(0, kept.length));
+    expect(keys.length - kept.length).toBeGreaterThanOrEqual(24);
+    expect(again.stats().recovery.damage).toEqual([]);
+  });
+
   it('is no excuse for zeros in what was synced', async () => {
     const fileSystem = createMemoryFileSystem();
     const { engine } = await openOn(fileSystem);

@@ -48,7 +48,9 @@ function linesOf({ refusal, recovery }: DirectoryInspection, verdict: Verdict): 
   return [
     `opening reads ${counted(records, 'record')}: ${entries}${promises > 0 ? `, with ${counted(promises, 'promise')}` : ''}`,
     ...(cutBytes > 0
-      ? [`opening cuts ${counted(cutBytes, 'byte')} of a batch that was never acknowledged`]
+      ? [
+          `opening cuts ${counted(cutBytes, 'byte')} at the end of the log: a crash interrupted these writes, or the disk has lost them`,
+        ]
       : []),
     ...damage.map((reason) => `opening finds ${reason}`),
     ...(suspectPartitions.length > 0

@@ -406,7 +406,7 @@ export interface EngineStats {
 export interface RecoveryReport {
   /** The number of records that were read from the checkpoint and the log. */
   readonly records: number;
-  /** The size of a last batch that a crash left incomplete. It was never acknowledged, and was cut off. */
+  /** The size of the incomplete end of the log that was cut off after a crash. Nothing says that it had been synced. */
   readonly cutBytes: number;
   /** One sentence for each damage found at this opening. */
   readonly damage: readonly string[];

@@ -89,7 +89,7 @@ export interface FileContent {
   readonly promises: number;
   /** Bytes of intact records. */
   readonly recordBytes: number;
-  /** `short` means that the file ends within a batch that was never synced. */
+  /** `short` means that the file ends within a batch that is not known to have been synced. */
   readonly end: 'complete' | 'short' | 'damaged';
   /** The number of bytes after the last whole batch. */
   readonly cutBytes: number;
@@ -108,7 +108,7 @@ export interface RecoveryForecast {
   /** The total size of the keys, tombstones and promises. */
   readonly liveBytes: number;
   /**
-   * The size of a last batch that a crash left incomplete. It was never acknowledged, and would be cut off.
+   * The size of the incomplete end of the log that would be cut off. Nothing says that it had been synced.
    */
   readonly cutBytes: number;
   /** One sentence for each damage. */

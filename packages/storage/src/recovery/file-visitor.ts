@@ -43,7 +43,7 @@ export interface WalkedFile {
     /** Nothing follows the last whole batch, except perhaps zeros in a log. */
     | { readonly kind: 'complete' }
     /**
-     * The bytes after the last whole batch do not count: they were never synced, or a later
+     * The bytes after the last whole batch do not count: nothing says that they were synced, or a later
      * file repeats them.
      */
     | { readonly kind: 'short' }

@@ -1,7 +1,7 @@
 /** Says which batches of a log file count, and which of them must be there. */
 export interface LogEnd {
   /**
-   * Batches after this one do not count, because they were never synced. With Infinity every
+   * Batches after this one do not count, because they count as never synced. With Infinity every
    * whole batch counts.
    */
   readonly lastBatch: number;

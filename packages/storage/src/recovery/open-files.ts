@@ -277,7 +277,11 @@ function warnWithoutBootId(
 
 function tell(logger: Logger | undefined, directory: string, { records, cutBytes, damage }: Replayed): void {
   logger?.info({ directory, records }, 'data directory opened');
-  if (cutBytes > 0) logger?.info({ directory, cutBytes }, 'the log ended within a batch never synced: cut');
+  if (cutBytes > 0)
+    logger?.info(
+      { directory, cutBytes },
+      'the end of the log is incomplete, and was cut: a crash interrupted its writes, or the disk has lost them',
+    );
   if (damage.partitions.size === 0 && damage.reasons.length === 0) return;
   logger?.error(
     { directory, partitions: damage.partitions.size, reasons: damage.reasons },
