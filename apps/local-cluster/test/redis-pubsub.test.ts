@@ -13,7 +13,7 @@ import { io } from 'socket.io-client';
 import { eventually } from './eventually.js';
 import { startGatewayProcess } from './gateway-process.js';
 import { range } from './in-flight.js';
-import { isInHistory, loadReleased, sixthRelease } from './released.js';
+import { isInHistory, loadReleased, seventhRelease, sixthRelease } from './released.js';
 import { startReleasedCluster } from './rolling-upgrade.js';
 import { runKv } from './run-command.js';
 import { startSecuredCluster } from './secured-cluster.js';
@@ -173,6 +173,22 @@ it('delivers each acknowledged message once and in order while a node is frozen,
     ['news', 'hello'],
     ['news', 1],
   ]);
+});
+
+(isInHistory(seventhRelease) ? it : it.skip)('exchanges messages with a gateway of release 0.7', async () => {
+  const released = await loadReleased(seventhRelease);
+  const endpoints = (await startReleasedCluster(stage, released)).nodes.map(({ address }) => address);
+  const older = await (await released.loadRedis()).startGateway({ endpoints, port: 0 });
+  stage.atEnd(() => older.stop());
+  const ports = [older.port, (await startGatewayProcess(stage, endpoints, [])).port];
+
+  for (const [index, port] of ports.entries()) {
+    const subscriber = connect(port);
+    await subscriber.subscribe(`news${index}`);
+    const message = once(subscriber, 'message');
+    await connect(ports[1 - index]!).publish(`news${index}`, 'hello');
+    expect(await message).toEqual([`news${index}`, 'hello']);
+  }
 });
 
 it('with users and TLS, needs the rights on the prefix of pub/sub, and closes a subscriber that loses one', async () => {

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { beforeAll, describe, expect, it } from '@jest/globals';
 import * as today from '@kv/storage';
 
-import { fifthRelease, isInHistory, loadReleased, sixthRelease } from './released.js';
+import { fifthRelease, isInHistory, loadReleased, seventhRelease, sixthRelease } from './released.js';
 import { createStage } from './stage.js';
 
 const stage = createStage();
@@ -20,21 +20,33 @@ async function imageOf(directory: string): Promise<string> {
   return image;
 }
 
+async function crashedBy(storage: typeof today): Promise<string> {
+  let crashed = await stage.directory();
+  for (const run of ['a', 'b', 'c']) {
+    const store = await storage.open(crashed, { durability: 'always' });
+    // The large values keep the next run from replacing this log.
+    for (const key of keys.filter((each) => each.startsWith(run)))
+      await store.put(key, key.includes('large') ? large : key);
+    crashed = await imageOf(crashed);
+    await store.close();
+  }
+  return crashed;
+}
+
+async function expectWhole(storage: typeof today, directory: string): Promise<void> {
+  const store = await storage.open(directory);
+  expect([...store.keys()]).toEqual(keys.toSorted());
+  expect(store.stats().recovery.damage).toEqual([]);
+  await store.close();
+}
+
 (process.platform === 'linux' ? describe : describe.skip)(
   'logs that three crashes have left with zeros ahead',
   () => {
     let crashed: string;
 
     beforeAll(async () => {
-      crashed = await stage.directory();
-      for (const run of ['a', 'b', 'c']) {
-        const store = await today.open(crashed, { durability: 'always' });
-        // The large values keep the next run from replacing this log.
-        for (const key of keys.filter((each) => each.startsWith(run)))
-          await store.put(key, key.includes('large') ? large : key);
-        crashed = await imageOf(crashed);
-        await store.close();
-      }
+      crashed = await crashedBy(today);
     });
 
     it('are intact, and nothing is cut', async () => {
@@ -50,15 +62,15 @@ async function imageOf(directory: string): Promise<string> {
       expect(recovery).toMatchObject({ keys: keys.length, cutBytes: 0, damage: [] });
     });
 
-    (isInHistory(fifthRelease) ? it : it.skip).each([fifthRelease, sixthRelease])(
+    (isInHistory(fifthRelease) ? it : it.skip).each([fifthRelease, sixthRelease, seventhRelease])(
       'are opened whole by the release at %s',
-      async (commit) => {
-        const { storage } = await loadReleased(commit);
-        const store = await storage.open(await imageOf(crashed));
-        expect([...store.keys()]).toEqual(keys.toSorted());
-        expect(store.stats().recovery.damage).toEqual([]);
-        await store.close();
-      },
+      async (commit) => expectWhole((await loadReleased(commit)).storage, await imageOf(crashed)),
+      300_000,
+    );
+
+    (isInHistory(seventhRelease) ? it : it.skip)(
+      'are opened whole if release 0.7 has written them',
+      async () => expectWhole(today, await crashedBy((await loadReleased(seventhRelease)).storage)),
       300_000,
     );
   },

@@ -1,4 +1,4 @@
 import { describeUpgradeFrom } from './released-upgrade.js';
-import { sixthRelease } from './released.js';
+import { seventhRelease } from './released.js';
 
-describeUpgradeFrom(sixthRelease);
+describeUpgradeFrom(seventhRelease);

@@ -18,6 +18,7 @@ jest.setTimeout(600_000);
   ['0.4', releases.fourthRelease],
   ['0.5', releases.fifthRelease],
   ['0.6', releases.sixthRelease],
+  ['0.7', releases.seventhRelease],
 ])('the lock and release %s (needs the git history)', (_, commit) => {
   const stage = createStage();
 

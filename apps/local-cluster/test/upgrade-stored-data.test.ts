@@ -10,7 +10,14 @@ import { Redis } from 'ioredis';
 import { createLocalNode, findFreePorts } from '../src/index.js';
 import { eventually } from './eventually.js';
 import { range } from './in-flight.js';
-import { fifthRelease, fourthRelease, isInHistory, loadReleased, sixthRelease } from './released.js';
+import {
+  fifthRelease,
+  fourthRelease,
+  isInHistory,
+  loadReleased,
+  seventhRelease,
+  sixthRelease,
+} from './released.js';
 import { expectEmbeddedStoreToOpen, expectNodeStoreToOpen, intentsIn } from './released-store.js';
 import { type ReleasedCluster, startReleasedCluster } from './rolling-upgrade.js';
 import { createStage, type Stage } from './stage.js';
@@ -32,6 +39,7 @@ const marker = Buffer.from('fc3d97055ab46d33fe250944634f7561', 'hex');
   ['0.4', fourthRelease, killDuringCommits],
   ['0.5', fifthRelease, stopDuringCommits],
   ['0.6', sixthRelease, stopDuringCommits],
+  ['0.7', seventhRelease, stopDuringCommits],
 ])('the data of release %s (needs the git history)', (_, release, interrupt) => {
   const stage = createStage();
   let cluster: ReleasedCluster;

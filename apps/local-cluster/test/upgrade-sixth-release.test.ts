@@ -1,0 +1,4 @@
+import { describeUpgradeFrom } from './released-upgrade.js';
+import { sixthRelease } from './released.js';
+
+describeUpgradeFrom(sixthRelease);
