@@ -1,5 +1,5 @@
 import { existsSync, readFileSync } from 'node:fs';
-import { copyFile, readdir, readFile, rm, writeFile } from 'node:fs/promises';
+import { copyFile, mkdir, readdir, readFile, rm, symlink, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
 
@@ -74,7 +74,7 @@ async function runExample(file: string, source: string) {
   return installation.run(process.execPath, [file], { KV_ENDPOINTS: cluster.endpoints, JOBS: '1' });
 }
 
-describe('npm install kv-0.7.0.tgz in an empty folder', () => {
+describe('npm install kv-0.8.0.tgz in an empty folder', () => {
   let application: Installation;
 
   beforeAll(async () => {
@@ -180,6 +180,28 @@ describe(`an install from ${isFromGit ? 'git+file:///path/to/clone' : 'the tarba
     const test = `test('loads', () => { for (const name of ${JSON.stringify(requirable)}) require(name); });`;
     await writeFile(join(installation.folder, 'application.test.js'), test);
     await installation.run(process.execPath, [join(workspace, 'node_modules/jest/bin/jest.js')]);
+  });
+
+  it('runs the guide’s test for jest, compiled strictly in a project of CommonJS', async () => {
+    const guide = await readFile(join(workspace, 'docs/GUIDE.md'), 'utf8');
+    const [, options] = /`NODE_OPTIONS=(\S+) npx jest`/.exec(guide)!;
+    const [, source] = /^```typescript\n(.*?)^```/ms.exec(guide)!;
+    const project = join(installation.folder, 'commonjs');
+    await mkdir(join(project, 'node_modules/@jest'), { recursive: true });
+    await symlink(
+      join(workspace, 'node_modules/@jest/globals'),
+      join(project, 'node_modules/@jest/globals'),
+      'junction',
+    );
+    await writeFile(join(project, 'package.json'), '{}');
+    await writeFile(join(project, 'shop.test.ts'), source!);
+    await installation.run(join(workspace, 'node_modules/.bin/tsc'), [
+      ...['--strict', '--skipLibCheck', '--module', 'nodenext', '--outDir', 'commonjs/built'],
+      ...['--typeRoots', join(workspace, 'node_modules/@types'), '--types', 'node', 'commonjs/shop.test.ts'],
+    ]);
+    expect(await readFile(join(project, 'built/shop.test.js'), 'utf8')).toContain('require(');
+    const jest = [join(workspace, 'node_modules/jest/bin/jest.js'), 'commonjs/built/shop.test.js'];
+    await installation.run(process.execPath, jest, { NODE_OPTIONS: options! });
   });
 
   it.each(packages)('$name: its README example runs by import', async ({ name, folder }) => {
