@@ -38,7 +38,7 @@ export {
   type ClockFencePorts,
   type ClockVerdict,
 } from './clock-fence.js';
-export { type ClockWeights, type Electorate, type PeerObservation } from './peer-clocks.js';
+export { type ClockMembers, type ClockWeights, type PeerObservation } from './peer-clocks.js';
 export { type LeadDecisions, type LeadOptions } from './lead.js';
 
 // Errors and limits.

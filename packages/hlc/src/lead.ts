@@ -1,5 +1,5 @@
 import { agreedSlackMs } from './limits.js';
-import type { Electorate, PeerClocks, Poll } from './peer-clocks.js';
+import type { ClockMembers, PeerClocks, Poll } from './peer-clocks.js';
 
 /**
  * Keeps time moving when the clocks of most members were ahead and are corrected: the time is the wall clock
@@ -9,7 +9,7 @@ import type { Electorate, PeerClocks, Poll } from './peer-clocks.js';
  * 0 when a member starts and is kept only in memory. Members need not have the same lead: it decides when
  * operations are possible and records expire, never which write wins.
  */
-export interface LeadOptions extends Electorate {
+export interface LeadOptions extends ClockMembers {
   /** The time that this member had reached before its restart, in Unix milliseconds, or 0. */
   readonly reachedMs: number;
   /** Returns whether every member supports leads. Until then no lead is used. */

@@ -23,7 +23,7 @@ export interface ClockWeights {
 }
 
 /** The members whose clocks vote on the time. */
-export interface Electorate {
+export interface ClockMembers {
   /** The number of members, including this one. With `weights` it is the sum of their weights. */
   readonly members: number;
   /** By default each member weighs 1. */
@@ -50,7 +50,7 @@ export interface Poll {
  */
 export class PeerClocks {
   readonly #maxDriftMs: number;
-  readonly #electorate: Electorate;
+  readonly #cluster: ClockMembers;
   /**
    * Has an entry for every peer that was heard and not forgotten. The entry is undefined while the peer has
    * no valid sample.
@@ -59,9 +59,9 @@ export class PeerClocks {
   /** Answers to requests that were sent before this moment are ignored. */
   #validFromMs = Number.NEGATIVE_INFINITY;
 
-  constructor(maxDriftMs: number, electorate: Electorate) {
+  constructor(maxDriftMs: number, cluster: ClockMembers) {
     this.#maxDriftMs = maxDriftMs;
-    this.#electorate = electorate;
+    this.#cluster = cluster;
   }
 
   get known(): number {
@@ -100,7 +100,7 @@ export class PeerClocks {
 
   /** @param leadMs this member's lead, to compare times; without it wall clocks are compared */
   poll(offsetMs: number, nowMonotonicMs: number, leadMs?: number): Poll {
-    const { members, weights } = this.#electorate;
+    const { members, weights } = this.#cluster;
     const poll = { own: weights?.own ?? 1, peers: 0, sampled: 0, agreeing: 0, disagreeing: 0 };
     for (const [member, sample] of this.#samples) {
       const weight = weights === undefined ? 1 : (weights.peers.get(member) ?? 0);

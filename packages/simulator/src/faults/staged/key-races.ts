@@ -56,6 +56,7 @@ export async function raceOnKeys(stage: Stage, { isCalm }: { readonly isCalm: bo
 async function race(stage: Stage, key: string, { clients, isCalm }: Field): Promise<void> {
   const racers = stage.pick([2, 2, 3, 3, 4, 6, racersMax])!;
   const stepMs = stage.pick([0, 0.3, 1, 3])!;
+  // Each move is copied, so that `mayEndUnknown` tells two racers with the same move apart.
   const moves = Array.from({ length: racers }, () => ({ ...drawMove(stage, key) }));
   await Promise.all(
     moves.map(async (move, index) => {
