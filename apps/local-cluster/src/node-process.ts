@@ -1,7 +1,7 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { closeSync, fstatSync, openSync } from 'node:fs';
 import { createRequire } from 'node:module';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 
 import { KvError } from '@kv/errors';
 
@@ -52,8 +52,8 @@ export interface LocalNode {
 
 /** The path of the built kv-node script. */
 export const nodeMain = join(
-  createRequire(import.meta.url).resolve('@kv/node/package.json'),
-  '../dist/main.js',
+  dirname(createRequire(import.meta.url).resolve('@kv/node/package.json')),
+  'dist/main.js',
 );
 
 /**

@@ -3,7 +3,8 @@ import { join } from 'node:path';
 
 import { describe, expect, it } from '@jest/globals';
 
-import { createLocalNode, findFreePorts } from '../src/index.js';
+import { createLocalNode } from '../src/node-process.js';
+import { findFreePorts } from '../src/ports.js';
 import { inFlight, range } from './in-flight.js';
 import { createStage } from './stage.js';
 import { startAgain } from './start-again.js';

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 
 import { describe, expect, it } from '@jest/globals';
 
-import { findFreePorts } from '../src/index.js';
+import { findFreePorts } from '../src/ports.js';
 import { type Outcome, runNode } from './run-command.js';
 import { createStage } from './stage.js';
 import { startAgain } from './start-again.js';

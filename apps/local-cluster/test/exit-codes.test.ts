@@ -1,7 +1,7 @@
 /** How a node process ends, as docs/OPERATING.md lists it. */
 import { describe, expect, it } from '@jest/globals';
 
-import { findFreePorts } from '../src/index.js';
+import { findFreePorts } from '../src/ports.js';
 import { nodeMain } from '../src/node-process.js';
 import { eventually } from './eventually.js';
 import { startCommand } from './run-command.js';

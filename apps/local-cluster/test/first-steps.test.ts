@@ -4,20 +4,22 @@ import { join } from 'node:path';
 
 import { expect, it } from '@jest/globals';
 
-import { findFreePorts } from '../src/index.js';
+import { findFreePorts } from '../src/ports.js';
 import { eventually } from './eventually.js';
 import { startCommand, type Started } from './run-command.js';
 import { createStage } from './stage.js';
 
 const stage = createStage();
+const cwd = join(import.meta.dirname, '../../..');
 
 function npm(...words: string[]): Started {
-  if (process.platform !== 'win32') return startCommand('npm', words);
+  if (process.platform !== 'win32') return startCommand('npm', words, { cwd });
   // This is the script that npm.cmd runs.
-  return startCommand(process.execPath, [
-    join(process.execPath, '../node_modules/npm/bin/npm-cli.js'),
-    ...words,
-  ]);
+  return startCommand(
+    process.execPath,
+    [join(process.execPath, '../node_modules/npm/bin/npm-cli.js'), ...words],
+    { cwd },
+  );
 }
 
 it('npm start serves npm run kv, and its nodes stop when npm is killed', async () => {

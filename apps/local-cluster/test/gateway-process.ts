@@ -1,13 +1,13 @@
 import { createRequire } from 'node:module';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 
 import { eventually } from './eventually.js';
 import { type Started, startCommand } from './run-command.js';
 import type { Stage } from './stage.js';
 
 export const redisMain = join(
-  createRequire(import.meta.url).resolve('@kv/redis/package.json'),
-  '../dist/main.js',
+  dirname(createRequire(import.meta.url).resolve('@kv/redis/package.json')),
+  'dist/main.js',
 );
 
 export async function portOf(stage: Stage, started: Started, pattern: RegExp): Promise<number> {

@@ -9,7 +9,7 @@ import { beforeAll, describe, expect, it } from '@jest/globals';
 import type { KvClient } from '@kv/client';
 
 import { eventually } from './eventually.js';
-import { root, type Started, startCommand } from './run-command.js';
+import { cliMain, type Started, startCommand } from './run-command.js';
 import { createStage } from './stage.js';
 
 const stage = createStage();
@@ -25,7 +25,7 @@ beforeAll(async () => {
   const { endpoints } = await stage.cluster({ nodes: 1 });
   client = stage.client(endpoints);
   cwd = await stage.directory();
-  const KV = `${process.execPath} ${join(root, 'apps/cli/dist/main.js')} --timeout-ms 30000`;
+  const KV = `${process.execPath} ${cliMain} --timeout-ms 30000`;
   env = { KV, KV_ENDPOINTS: endpoints.join(), SHELL: '/bin/bash' };
 });
 

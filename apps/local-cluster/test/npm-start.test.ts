@@ -4,13 +4,13 @@ import { join } from 'node:path';
 
 import { describe, expect, it } from '@jest/globals';
 
-import { findFreePorts } from '../src/index.js';
-import { portsFrom, requireFreePorts } from '../src/ports.js';
+import { findFreePorts, portsFrom, requireFreePorts } from '../src/ports.js';
 import { eventually } from './eventually.js';
-import { root, runCommand, type Started, startCommand } from './run-command.js';
+import { runCommand, type Started, startCommand } from './run-command.js';
 import { createStage } from './stage.js';
 
 const stage = createStage();
+const root = join(import.meta.dirname, '../../..');
 const script = join(root, 'scripts', 'run.mjs');
 /** Everything was built before this test; building again would pull files from under the nodes of others. */
 const env = { KV_SKIP_SETUP: '1' };
@@ -72,7 +72,7 @@ describe('npm start', () => {
     expect(commands).toHaveLength(3);
     const outputs: string[] = [];
     for (const command of commands) {
-      const { exitCode, stdout } = await runCommand('sh', ['-c', command], { env });
+      const { exitCode, stdout } = await runCommand('sh', ['-c', command], { cwd: root, env });
       expect({ command, exitCode }).toEqual({ command, exitCode: 0 });
       outputs.push(stdout);
     }
@@ -88,7 +88,7 @@ describe('npm start', () => {
     expect(refused).toContain(directory);
     const again = start(...flags);
     await ready(again);
-    const kept = await runCommand('sh', ['-c', commands[1]!], { env });
+    const kept = await runCommand('sh', ['-c', commands[1]!], { cwd: root, env });
     expect(kept.stdout).toBe('hello\n');
     again.child.kill('SIGINT');
     expect(await again.outcome).toMatchObject({ exitCode: 0 });
@@ -100,7 +100,7 @@ describe('npm start', () => {
     ['SIGKILL', null],
   ] as const)('%s to npm alone ends the nodes', async (signal, exitCode) => {
     const { flags, port } = await place(1);
-    const npm = startCommand('npm', ['start', '-s', '--', '--nodes', '1', ...flags], { env });
+    const npm = startCommand('npm', ['start', '-s', '--', '--nodes', '1', ...flags], { cwd: root, env });
     await ready(npm);
     npm.child.kill(signal);
     expect(await npm.outcome).toMatchObject({ exitCode });

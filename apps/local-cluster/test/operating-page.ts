@@ -1,21 +1,21 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import { delimiter, join } from 'node:path';
 
-import { findFreePorts } from '../src/index.js';
-import { type Outcome, root, runCommand } from './run-command.js';
+import { nodeMain } from '../src/node-process.js';
+import { findFreePorts } from '../src/ports.js';
+import { cliMain, type Outcome, runCommand } from './run-command.js';
 
 /** Runs the first script of a section of docs/OPERATING.md in bash. Only its ports, which end in 1, 2 and 3, are replaced. */
 export async function runScriptOf(
   heading: string,
   { cwd, env }: { readonly cwd: string; readonly env?: Readonly<Record<string, string>> },
 ): Promise<Outcome> {
-  for (const [name, app] of Object.entries({ kv: 'cli', 'kv-node': 'node' })) {
-    const main = join(root, 'apps', app, 'dist/main.js');
+  for (const [name, main] of Object.entries({ kv: cliMain, 'kv-node': nodeMain })) {
     await writeFile(join(cwd, name), `#!/bin/sh\nexec "${process.execPath}" "${main}" "$@"\n`, {
       mode: 0o755,
     });
   }
-  const page = await readFile(join(root, 'docs/OPERATING.md'), 'utf8');
+  const page = await readFile(new URL('../../../docs/OPERATING.md', import.meta.url), 'utf8');
   const [, script] = new RegExp(`## ${heading}\n.*?\`\`\`sh\n(.*?)\`\`\``, 's').exec(page)!;
   const tens = Math.ceil((await findFreePorts(14)) / 10);
   // The shell stops its nodes when it exits, and gives up waiting after 90 seconds.

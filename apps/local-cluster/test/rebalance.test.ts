@@ -1,6 +1,7 @@
 import { describe, expect, it, jest } from '@jest/globals';
 
-import { createLocalNode, findFreePorts, type LocalNode } from '../src/index.js';
+import { createLocalNode, type LocalNode } from '../src/node-process.js';
+import { findFreePorts } from '../src/ports.js';
 import { eventually } from './eventually.js';
 import { range } from './in-flight.js';
 import { keepWritingDuring } from './keep-writing.js';

@@ -5,11 +5,12 @@ import { join } from 'node:path';
 import { describe, expect, it } from '@jest/globals';
 import { Redis, type RedisOptions } from 'ioredis';
 
+import { startLocalCluster } from '../src/index.js';
 import { eventually } from './eventually.js';
 import { portOf, redisMain, startGatewayProcess } from './gateway-process.js';
 import { range } from './in-flight.js';
 import { untilServing } from './rolling-upgrade.js';
-import { root, runCommand, runKv, startCommand } from './run-command.js';
+import { runCommand, runKv, startCommand } from './run-command.js';
 import { createStage } from './stage.js';
 import { trialSecurity } from './trial-security.js';
 
@@ -181,7 +182,10 @@ it('answers every command that it has begun before SIGTERM ends it', async () =>
 
 it('says OOM when memory is full, evicts nothing, and goes on after a delete', async () => {
   const extraArguments = ['--memory-limit', String(16 * 2 ** 20)];
-  const cluster = await stage.cluster({ nodes: 1, extraArguments, redis: { port: 0, allowNonAtomic: true } });
+  const cluster = await startLocalCluster({
+    ...{ nodes: 1, basePort: 0, dataDirectory: await stage.directory(), extraArguments },
+    redis: { port: 0, allowNonAtomic: true },
+  });
   stage.atEnd(() => cluster.stop());
   const redis = connect(Number(new URL(cluster.redisUrl!).port));
   const value = Buffer.alloc(2 ** 19);
@@ -330,7 +334,7 @@ it('runs beside a local cluster with --redis-port', async () => {
     '--key-prefix',
     'redis:',
   ];
-  const started = startCommand(process.execPath, [join(root, 'apps/local-cluster/dist/main.js'), ...flags]);
+  const started = startCommand(process.execPath, [join(import.meta.dirname, '../dist/main.js'), ...flags]);
   const redis = connect(await portOf(stage, started, /redis:\/\/127\.0\.0\.1:(\d+)/));
 
   expect(await settled(() => redis.mset(range(200).flatMap((index) => [index, 1])))).toBe('OK');

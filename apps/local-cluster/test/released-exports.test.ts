@@ -8,7 +8,7 @@ import { describe, expect, it } from '@jest/globals';
 import type * as typescript from 'typescript';
 
 import * as released from './released.js';
-import { root, runCommand } from './run-command.js';
+import { runCommand } from './run-command.js';
 import { createStage } from './stage.js';
 
 /** An import would make jest scan the whole compiler for its exports first. */
@@ -22,6 +22,7 @@ interface Export {
   readonly isValue: boolean;
 }
 
+const root = join(import.meta.dirname, '../../..');
 const git = (...words: string[]): string => execFileSync('git', words, { cwd: root, encoding: 'utf8' });
 const readToday: Read = (path) => readFileSync(join(root, path), 'utf8');
 const stage = createStage();

@@ -12,7 +12,6 @@ import type * as storage from '@kv/storage';
 import { transformFileSync } from '@swc/core';
 
 import type * as cluster from '../src/index.js';
-import { root } from './run-command.js';
 
 export const firstRelease = '0ac66fff7b5db5713b5404956f0ab1ef4ffe2a07';
 export const secondRelease = '046aa7eac8860cf13c155a2d3f1f9c05ebc36903';
@@ -35,7 +34,7 @@ export interface Released {
 }
 
 /** Naming the repository keeps git from searching upwards, where it may find another project's. */
-const ownRepository = `--git-dir=${join(root, '.git')}`;
+const ownRepository = `--git-dir=${join(import.meta.dirname, '../../../.git')}`;
 
 /** False in a source archive, in a shallow clone, and where git is not installed. */
 export function isInHistory(commit: string): boolean {
@@ -44,17 +43,16 @@ export function isInHistory(commit: string): boolean {
 
 /** Builds the release at its first use, and keeps it for later runs. */
 export async function loadReleased(commit: string): Promise<Released> {
-  const folder = join(root, '.data/released', commit);
+  const folder = join(import.meta.dirname, '../../../.data/released', commit);
   if (!existsSync(folder)) await build(commit, folder);
-  const load = (path: string): Promise<unknown> =>
-    import(pathToFileURL(join(folder, path, 'dist/index.js')).href);
+  const load = (path: string): Promise<unknown> => import(pathToFileURL(join(path, 'dist/index.js')).href);
   return {
-    client: (await load('packages/client')) as Released['client'],
-    storage: (await load('packages/storage')) as Released['storage'],
-    node: (await load('apps/node')) as Released['node'],
-    cluster: (await load('apps/local-cluster')) as Released['cluster'],
-    cliMain: join(folder, 'apps/cli/dist/main.js'),
-    loadRedis: () => load('apps/redis') as Promise<typeof redis>,
+    client: (await load(`${folder}/packages/client`)) as Released['client'],
+    storage: (await load(`${folder}/packages/storage`)) as Released['storage'],
+    node: (await load(`${folder}/apps/node`)) as Released['node'],
+    cluster: (await load(`${folder}/apps/local-cluster`)) as Released['cluster'],
+    cliMain: `${folder}/apps/cli/dist/main.js`,
+    loadRedis: () => load(`${folder}/apps/redis`) as Promise<typeof redis>,
   };
 }
 
@@ -63,15 +61,14 @@ async function build(commit: string, folder: string): Promise<void> {
   const unfinished = `${folder}.${process.pid}`;
   mkdirSync(unfinished, { recursive: true });
   try {
-    const input = execFileSync('git', [ownRepository, 'archive', commit], { cwd: root, maxBuffer: 2 ** 30 });
+    const input = execFileSync('git', [ownRepository, 'archive', commit], { maxBuffer: 2 ** 30 });
     execFileSync('tar', ['-x', '-C', unfinished], { input });
     await promisify(execFile)(
-      join(root, 'node_modules/.bin/pnpm'),
+      join(import.meta.dirname, '../../../node_modules/.bin/pnpm'),
       ['install', '--frozen-lockfile', '--prod', '--filter=@kv/local-cluster...', '--filter=@kv/cli...'],
       { cwd: unfinished, env: withoutThisWorkspace(process.env) },
     );
     const paths = execFileSync('git', [ownRepository, 'ls-tree', '-r', '--name-only', commit], {
-      cwd: root,
       encoding: 'utf8',
     });
     for (const path of paths.split('\n').filter(isSource)) stripTypes(unfinished, path);

@@ -5,7 +5,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { expect } from '@jest/globals';
 import type { KvClient, KvClientOptions } from '@kv/client';
 
-import { createLocalNode, type LocalNode } from '../src/index.js';
+import { createLocalNode, type LocalNode } from '../src/node-process.js';
 import { eventually } from './eventually.js';
 import { ofOneMoment, sortedKeysIn, withWarning } from './exporting.js';
 import { inFlight, range } from './in-flight.js';

@@ -1,16 +1,14 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { createRequire } from 'node:module';
-import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
+import { dirname, join } from 'node:path';
 
 import type { KvClientOptions } from '@kv/client';
 
 import { nodeMain } from '../src/node-process.js';
 
-export const root = fileURLToPath(new URL('../../..', import.meta.url));
 export const cliMain = join(
-  createRequire(import.meta.url).resolve('@kv/cli/package.json'),
-  '../dist/main.js',
+  dirname(createRequire(import.meta.url).resolve('@kv/cli/package.json')),
+  'dist/main.js',
 );
 const { setTimeout, clearTimeout, Promise } = globalThis;
 
@@ -38,7 +36,7 @@ export interface StartOptions {
 export function startCommand(command: string, args: readonly string[], options: StartOptions = {}): Started {
   const inherited = Object.entries(process.env).filter(([name]) => !/^(npm_|INIT_CWD$)/i.test(name));
   const child = spawn(command, args, {
-    cwd: options.cwd ?? root,
+    cwd: options.cwd,
     env: { ...Object.fromEntries(inherited), ...options.env },
     stdio: 'pipe',
   });

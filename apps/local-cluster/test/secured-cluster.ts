@@ -4,7 +4,8 @@ import type { IncomingMessage } from 'node:http';
 import { get } from 'node:https';
 import { text } from 'node:stream/consumers';
 
-import { createLocalNode, findFreePorts, type LocalNode } from '../src/index.js';
+import { createLocalNode, type LocalNode } from '../src/node-process.js';
+import { findFreePorts } from '../src/ports.js';
 import { eventually } from './eventually.js';
 import { range } from './in-flight.js';
 import type { Stage } from './stage.js';

@@ -4,7 +4,7 @@ import { describe, expect, it } from '@jest/globals';
 import { grpcTransport, KvClient } from '@kv/client';
 
 import { type Relayed, silence, startRelay } from '../../../packages/streams/test/relay.js';
-import { findFreePorts } from '../src/index.js';
+import { findFreePorts } from '../src/ports.js';
 import { eventually } from './eventually.js';
 import { range } from './in-flight.js';
 import { startInProcess } from './node-in-process.js';

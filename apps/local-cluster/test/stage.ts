@@ -5,14 +5,10 @@ import { join } from 'node:path';
 import { afterAll } from '@jest/globals';
 import { KvClient, type KvClientOptions } from '@kv/client';
 
-import {
-  createLocalNode,
-  findFreePorts,
-  type LocalCluster,
-  type LocalClusterOptions,
-  type LocalNode,
-  startLocalCluster,
-} from '../src/index.js';
+import { createLocalNode, type LocalNode } from '../src/node-process.js';
+import type { LocalClusterOptions } from '../src/options.js';
+import { findFreePorts } from '../src/ports.js';
+import { type LocalCluster, startNodes } from '../src/start-nodes.js';
 
 const { env } = process;
 
@@ -24,7 +20,7 @@ export interface Stage {
   /** A new directory, deleted at the end unless KV_TEST_KEEP is set. */
   directory(): Promise<string>;
   /** Three nodes on free ports and a new directory, unless the options say otherwise. */
-  cluster(options?: Partial<LocalClusterOptions>): Promise<LocalCluster>;
+  cluster(options?: Partial<Omit<LocalClusterOptions, 'redis'>>): Promise<LocalCluster>;
   /** One node on a free port and a new directory, not started yet. */
   node(id: string, ...words: string[]): Promise<LocalNode>;
   /** A client that knows these nodes only. */
@@ -48,7 +44,7 @@ export function createStage(): Stage {
     },
     async cluster(options = {}) {
       const dataDirectory = options.dataDirectory ?? (await stage.directory());
-      const cluster = await startLocalCluster({ basePort: 0, ...options, dataDirectory });
+      const cluster = await startNodes({ basePort: 0, ...options, dataDirectory });
       acts.push(() => Promise.all(cluster.nodes.map((node) => node.kill())));
       return cluster;
     },

@@ -13,7 +13,7 @@ import {
   dayMs,
   makeCertificate,
 } from '../../../packages/streams/test/make-certificate.js';
-import { findFreePorts } from '../src/index.js';
+import { findFreePorts } from '../src/ports.js';
 import { eventually } from './eventually.js';
 import { startInProcess } from './node-in-process.js';
 import { runKv } from './run-command.js';

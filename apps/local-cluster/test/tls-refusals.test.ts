@@ -6,7 +6,7 @@ import type { AddressInfo } from 'node:net';
 import { describe, expect, it } from '@jest/globals';
 import type { NodeOptions } from '@kv/node';
 
-import { findFreePorts } from '../src/index.js';
+import { findFreePorts } from '../src/ports.js';
 import { eventually } from './eventually.js';
 import { startInProcess } from './node-in-process.js';
 import { runKv } from './run-command.js';

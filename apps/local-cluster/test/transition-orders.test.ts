@@ -2,7 +2,7 @@ import { it, jest } from '@jest/globals';
 import type { KvClientOptions } from '@kv/client';
 import type { NodeOptions } from '@kv/node';
 
-import { findFreePorts } from '../src/index.js';
+import { findFreePorts } from '../src/ports.js';
 import { eventually } from './eventually.js';
 import { startInProcess } from './node-in-process.js';
 import { createStage, isLight } from './stage.js';

@@ -2,7 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 
 import { expect, it, jest } from '@jest/globals';
 
-import { createLocalNode } from '../src/index.js';
+import { createLocalNode } from '../src/node-process.js';
 import { eventually } from './eventually.js';
 import { createStage } from './stage.js';
 import { trialSecurity } from './trial-security.js';

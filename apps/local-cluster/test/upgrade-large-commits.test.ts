@@ -2,7 +2,7 @@ import { describe, expect, it, jest } from '@jest/globals';
 import { commitKeyBytesMax, commitKeysMax, commitKeysMaxBeforeUpgrade, isCommitTooLarge } from '@kv/client';
 import * as today from '@kv/node';
 
-import { findFreePorts } from '../src/index.js';
+import { findFreePorts } from '../src/ports.js';
 import { eventually } from './eventually.js';
 import { createMemoryStage } from './memory-stage.js';
 import { fourthRelease, isInHistory, loadReleased } from './released.js';

@@ -1,6 +1,6 @@
 import { expect, it } from '@jest/globals';
 
-import { createLocalNode } from '../src/index.js';
+import { createLocalNode } from '../src/node-process.js';
 import { range } from './in-flight.js';
 import { isInHistory, loadReleased, sixthRelease } from './released.js';
 import { startReleasedCluster } from './rolling-upgrade.js';

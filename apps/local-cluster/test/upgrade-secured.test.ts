@@ -6,7 +6,8 @@ import type { KvClient, KvClientOptions } from '@kv/client';
 import type { Node, SecurityOptions } from '@kv/node';
 import { createRecordingLogger } from '@kv/testing';
 
-import { findFreePorts, type LocalNode } from '../src/index.js';
+import type { LocalNode } from '../src/node-process.js';
+import { findFreePorts } from '../src/ports.js';
 import { eventually } from './eventually.js';
 import { range } from './in-flight.js';
 import { expectReleaseRefused } from './older-nodes.js';

@@ -7,7 +7,8 @@ import * as today from '@kv/node';
 import { startGateway } from '@kv/redis';
 import { Redis } from 'ioredis';
 
-import { createLocalNode, findFreePorts } from '../src/index.js';
+import { createLocalNode } from '../src/node-process.js';
+import { findFreePorts } from '../src/ports.js';
 import { eventually } from './eventually.js';
 import { range } from './in-flight.js';
 import {

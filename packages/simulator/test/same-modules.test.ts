@@ -11,7 +11,7 @@ const folder = join(import.meta.dirname, '..');
 async function modulesOf(program: string): Promise<Set<string>> {
   const { stdout } = await execute(
     process.execPath,
-    ['--import', './test/list-modules.mjs', '--input-type=module', '-e', program],
+    ['--import', new URL('list-modules.mjs', import.meta.url).href, '--input-type=module', '-e', program],
     { cwd: folder, maxBuffer: 64 * 1024 * 1024 },
   );
   const loaded = stdout

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 
 import { expect, it } from '@jest/globals';
 
-import { cliMain, root, runCommand } from '../run-command.js';
+import { cliMain, runCommand } from '../run-command.js';
 import { createStage } from '../stage.js';
 
 const stage = createStage();
@@ -18,7 +18,11 @@ it('keeps the newest generations, and deletes none unless a new backup is good',
     });
   const env = { PATH: `${bin}:${process.env['PATH']!}`, KV_ENDPOINTS: endpoints.join() };
   const backUp = async (generations: string) => {
-    const { exitCode } = await runCommand(join(root, 'deploy/kv-backup'), [backups, generations], { env });
+    const { exitCode } = await runCommand(
+      join(import.meta.dirname, '../../../../deploy/kv-backup'),
+      [backups, generations],
+      { env },
+    );
     return { exitCode, files: (await readdir(backups)).filter((name) => name !== '.lock').sort() };
   };
   await installKv();

@@ -6,9 +6,8 @@ import { expect, it } from '@jest/globals';
 import { parse, parseAllDocuments, stringify } from 'yaml';
 
 import { nodeMain } from '../../src/node-process.js';
-import { runCommand } from '../run-command.js';
 import { createStage } from '../stage.js';
-import { readDeployFile, withTools } from './deploy-files.js';
+import { readDeployFile, runTool, withTools } from './deploy-files.js';
 
 const stage = createStage();
 const chart = ['deploy/helm/kv', '--set', 'image.repository=registry.example/kv'];
@@ -16,14 +15,7 @@ const features = ['zones', 'gateway', 'monitoring', 'networkPolicy', 'backup'];
 const everything = ['--set', features.map((feature) => `${feature}.enabled=true`).join()];
 
 async function render(release: string, ...flags: string[]) {
-  const { stdout, stderr } = await runCommand('helm', [
-    'template',
-    release,
-    ...chart,
-    '-n',
-    'shop',
-    ...flags,
-  ]);
+  const { stdout, stderr } = await runTool('helm', ['template', release, ...chart, '-n', 'shop', ...flags]);
   expect(stderr).toBe('');
   const documents = parseAllDocuments(stdout);
   expect(documents.flatMap(({ errors }) => errors)).toEqual([]);
@@ -36,7 +28,7 @@ async function render(release: string, ...flags: string[]) {
 
 withTools('helm')('the chart (needs helm)', () => {
   it.each([[[]], [everything]])('passes helm lint with %j', async (flags) => {
-    const { exitCode, stdout } = await runCommand('helm', ['lint', '--strict', ...chart, ...flags]);
+    const { exitCode, stdout } = await runTool('helm', ['lint', '--strict', ...chart, ...flags]);
     expect([exitCode, stdout]).toEqual([0, expect.stringContaining('0 chart(s) failed')]);
   });
 
@@ -51,7 +43,7 @@ withTools('helm')('the chart (needs helm)', () => {
     ['image.repository=', /set image.repository/],
     ['gateway.enabled=true,tls.existingSecret=own', /needs its certificate in gateway.existingSecret/],
   ])('refuses %s, and names the value', async (value, cause) => {
-    const { exitCode, stderr } = await runCommand('helm', ['template', ...chart, '--set', value]);
+    const { exitCode, stderr } = await runTool('helm', ['template', ...chart, '--set', value]);
     expect([exitCode, stderr]).toEqual([1, expect.stringMatching(cause)]);
   });
 
@@ -97,7 +89,7 @@ withTools('helm')('the chart (needs helm)', () => {
 it("the chart's schema has every setting of a node that the chart does not decide itself", async () => {
   const own =
     /^(id|port|host|advertise|data-dir|peers|join|zone|weight|tls-.*|users|cluster-secret|transition|http-.*)$/;
-  const { stdout } = await runCommand(process.execPath, [nodeMain, '--print-config']);
+  const { stdout } = await runTool(process.execPath, [nodeMain, '--print-config']);
   const flags = [...stdout.matchAll(/^# ([a-z-]+):/gm)].map((match) => match[1]!);
   const schema = JSON.parse(readDeployFile('helm/kv/values.schema.json')) as {
     properties: { settings: { properties: object } };
@@ -120,7 +112,7 @@ withTools('helm', 'promtool')("the chart's alert rules (needs helm and promtool)
         `$1${job}`,
       );
       await writeFile(join(directory, 'cases.yaml'), adapt(cases));
-      const { exitCode, stdout, stderr } = await runCommand('promtool', [
+      const { exitCode, stdout, stderr } = await runTool('promtool', [
         'test',
         'rules',
         join(directory, 'cases.yaml'),

@@ -1,12 +1,18 @@
 import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 
 import { describe } from '@jest/globals';
 
-import { root } from '../run-command.js';
+import { runCommand } from '../run-command.js';
 
-export const readDeployFile = (name: string): string => readFileSync(join(root, 'deploy', name), 'utf8');
+const deployFolder = join(import.meta.dirname, '../../../../deploy');
+
+export const readDeployFile = (name: string): string => readFileSync(join(deployFolder, name), 'utf8');
+
+/** Runs a program at the root of the project, where the commands of the deploy page run. */
+export const runTool = (tool: string, words: readonly string[]) =>
+  runCommand(tool, words, { cwd: dirname(deployFolder) });
 
 /** Tests that need a program are skipped if it is not on the PATH, and `npm run test:long` names them. */
 export function withTools(...tools: string[]): typeof describe.skip {

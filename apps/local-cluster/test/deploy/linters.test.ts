@@ -4,9 +4,8 @@ import { join } from 'node:path';
 
 import { expect, it } from '@jest/globals';
 
-import { runCommand } from '../run-command.js';
 import { createStage } from '../stage.js';
-import { readDeployFile, withTools } from './deploy-files.js';
+import { readDeployFile, runTool, withTools } from './deploy-files.js';
 
 const stage = createStage();
 
@@ -21,7 +20,7 @@ for (const [subject, tool, ...words] of [
 ] as const) {
   withTools(tool)(`${subject} (needs ${tool})`, () => {
     it(`${tool} finds no fault`, async () => {
-      const { exitCode, stdout, stderr } = await runCommand(tool, words);
+      const { exitCode, stdout, stderr } = await runTool(tool, words);
       expect(exitCode === 0 ? '' : `exit code ${exitCode}: ${stdout}${stderr}`).toBe('');
     });
   });
@@ -35,7 +34,7 @@ withTools('systemd-analyze')('the systemd unit (needs systemd-analyze)', () => {
       unit,
       readDeployFile('systemd/kv-node.service').replace(/(?<=^ExecStart=)\S+/m, '/bin/sh'),
     );
-    const { exitCode, stderr } = await runCommand('systemd-analyze', ['verify', unit]);
+    const { exitCode, stderr } = await runTool('systemd-analyze', ['verify', unit]);
     // A misspelt setting is only a warning, and other units of this machine may have warnings of their own.
     expect(stderr.split('\n').filter((line) => line.includes('kv-node.service'))).toEqual([]);
     expect(exitCode).toBe(0);
