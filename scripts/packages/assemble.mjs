@@ -3,6 +3,7 @@ import { dirname, join } from 'node:path';
 
 import { compile, install } from '../run/set-up.mjs';
 import { root, rootManifest } from '../run/workspace.mjs';
+import { packPages } from './pages.mjs';
 import { publicPackages } from './public-packages.mjs';
 
 /** The packages go into a node_modules folder of their own, so that they find each other wherever they are installed. */
@@ -24,11 +25,12 @@ export async function assemble() {
   await copyBuiltPackages(assembled);
 }
 
-/** Copies what the `files` of each public package name, and no more, into a node_modules folder. */
+/** Copies what the `files` of each public package name, and the pages that its README needs, into a node_modules folder. */
 export async function copyBuiltPackages(destination) {
   for (const { folder, manifest } of publicPackages()) {
     const target = join(destination, manifest.name);
     for (const path of await packedFiles(folder, manifest)) cpSync(join(folder, path), join(target, path));
+    packPages(folder, target);
     writeFileSync(join(target, 'package.json'), JSON.stringify(installedManifest(manifest), null, 2));
   }
 }

@@ -1,8 +1,9 @@
-import { existsSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 
 import { describe, expect, it } from '@jest/globals';
 
+import { brokenLinksOf } from './links.js';
 import { projectFiles, workspace } from './project-files.js';
 
 const read = (file: string): string => readFileSync(join(workspace, file), 'utf8');
@@ -27,11 +28,7 @@ const ratesIn = (text: string): string[][] =>
 
 describe('documentation', () => {
   it.each(documents)('%s: every link inside the project leads somewhere', (document) => {
-    const links = [...read(document).matchAll(/\]\((?!https?:)([^)#]+)(?:#[^)]*)?\)/g)].map(
-      ([, link]) => link ?? '',
-    );
-    const broken = links.filter((link) => !existsSync(join(workspace, dirname(document), link)));
-    expect(broken).toEqual([]);
+    expect(brokenLinksOf(join(workspace, document))).toEqual([]);
   });
 
   it.each(documents)('%s: every section that it links to exists', (document) => {

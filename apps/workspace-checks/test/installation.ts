@@ -1,15 +1,13 @@
 /** An empty folder outside the workspace, into which a user installs the project. */
 import { execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { cp, mkdtemp, readFile, realpath, rm, writeFile } from 'node:fs/promises';
+import { cp, mkdtemp, realpath, rm, writeFile } from 'node:fs/promises';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 
-import { assembledFolder, copyBuiltPackages } from '../../../scripts/packages/assemble.mjs';
-import { javascriptBlocks } from './example.js';
 import { projectFiles, workspace } from './project-files.js';
 
 const execute = promisify(execFile);
@@ -68,27 +66,6 @@ export async function runIn(
 ): Promise<string> {
   const env = { ...environmentOfAUser(), ...environment };
   return (await execute(command, words, { cwd: folder, env, maxBuffer: 2 ** 24 })).stdout;
-}
-
-/** Runs the first example of a README, whose assertions show that the package works. */
-export async function runReadmeExample(
-  application: Installation,
-  packageFolder: string,
-  { endpoints = '', runtime = process.execPath } = {},
-): Promise<void> {
-  const [example] = javascriptBlocks(await readFile(join(workspace, packageFolder, 'README.md'), 'utf8'));
-  if (example === undefined) throw new Error(`The README of ${packageFolder} has no example`);
-  await writeFile(join(application.folder, 'example.mjs'), example);
-  await application.run(runtime, ['example.mjs'], { KV_ENDPOINTS: endpoints });
-}
-
-/** Makes the tarball of `npm pack` from the workspace's build. The scripts are left out, because `prepare` would build again. */
-export async function packExistingBuild(destination: string): Promise<string> {
-  const copy = join(destination, 'kv');
-  await copyBuiltPackages(join(copy, assembledFolder));
-  const manifest = JSON.parse(await readFile(join(workspace, 'package.json'), 'utf8')) as object;
-  await writeFile(join(copy, 'package.json'), JSON.stringify({ ...manifest, scripts: {} }));
-  return join(copy, (await runIn(copy, 'npm', ['pack', '--silent'])).trim());
 }
 
 /** Copies the project's current files, including uncommitted ones, into a new git repository. */

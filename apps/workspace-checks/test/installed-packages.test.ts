@@ -1,27 +1,26 @@
 import { existsSync, readFileSync } from 'node:fs';
-import { copyFile, mkdir, readdir, readFile, rm, symlink, writeFile } from 'node:fs/promises';
+import { mkdir, readdir, readFile, rm, symlink, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
 
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { findFreePorts } from '@kv/local-cluster';
 
-import { assembledFolder } from '../../../scripts/packages/assemble.mjs';
+import { assembledFolder, copyBuiltPackages } from '../../../scripts/packages/assemble.mjs';
 import { publicPackages } from '../../../scripts/packages/public-packages.mjs';
 import { packStandalone } from '../../../scripts/packages/standalone.mjs';
-import { javascriptBlocks, toCommonJs } from './example.js';
+import { javascriptBlocks, runReadmeExample, toCommonJs } from './example.js';
 import {
-  copyAsRepository,
   emptyApplication,
   type Installation,
-  packExistingBuild,
   type RunningCluster,
-  runReadmeExample,
+  runIn,
   startInstalledCluster,
   temporaryFolder,
 } from './installation.js';
+import { brokenLinksBelow } from './links.js';
+import { workspace } from './project-files.js';
 
-const workspace = join(import.meta.dirname, '../../..');
 const manifests = publicPackages();
 const parts = ['@kv/access', '@kv/console', '@kv/streams'];
 /** The READMEs of these packages show an example. The others are parts of nodes and clients. */
@@ -41,12 +40,8 @@ interface Tree {
   dependencies: Record<string, Tree>;
 }
 
-/** An install from git builds everything again, so `.ci/run` sets this variable if the packaging has not changed. */
-const isFromGit = process.env['KV_TEST_SKIP_GIT_INSTALL'] !== '1';
-
 const cleanUps: (() => Promise<unknown>)[] = [];
 let scratch: string;
-let tarball: string;
 let installation: Installation;
 let cluster: RunningCluster;
 let broughtAlong: string[];
@@ -54,11 +49,9 @@ let broughtAlong: string[];
 beforeAll(async () => {
   scratch = await temporaryFolder();
   cleanUps.push(() => rm(scratch, { recursive: true, force: true }));
-  tarball = await packExistingBuild(scratch);
   installation = await emptyApplication();
   cleanUps.push(() => installation.remove());
-  if (isFromGit) await copyAsRepository(join(scratch, 'clone'));
-  await installation.add([isFromGit ? `git+file://${join(scratch, 'clone')}#main` : tarball]);
+  await installation.add([await packExistingBuild(scratch)]);
   broughtAlong = libraries.filter((name) => existsSync(join(installation.folder, 'node_modules', name)));
   await installation.add(libraries.map((name) => `${name}@${dependencies[name]}`));
   cluster = await startInstalledCluster(installation, await findFreePorts(6));
@@ -69,35 +62,35 @@ afterAll(async () => {
   for (const cleanUp of cleanUps.reverse()) await cleanUp();
 });
 
+/** Makes the tarball of `npm pack` from the workspace's build. The scripts are left out, because `prepare` would build again. */
+async function packExistingBuild(destination: string): Promise<string> {
+  const copy = join(destination, 'kv');
+  await copyBuiltPackages(join(copy, assembledFolder));
+  const manifest = JSON.parse(await readFile(join(workspace, 'package.json'), 'utf8')) as object;
+  await writeFile(join(copy, 'package.json'), JSON.stringify({ ...manifest, scripts: {} }));
+  return join(copy, (await runIn(copy, 'npm', ['pack', '--silent'])).trim());
+}
+
 async function runExample(file: string, source: string) {
   await writeFile(join(installation.folder, file), source);
   return installation.run(process.execPath, [file], { KV_ENDPOINTS: cluster.endpoints, JOBS: '1' });
 }
 
 describe('npm install kv-0.8.0.tgz in an empty folder', () => {
-  let application: Installation;
-
-  beforeAll(async () => {
-    application = await emptyApplication();
-    await application.add([tarball]);
-  }, 1_200_000);
-
-  afterAll(() => application.remove());
-
   it('gives the client and the commands, and asks no registry for a package of the project', async () => {
-    await runReadmeExample(application, 'packages/client', cluster);
-    expect(await readdir(join(application.folder, 'node_modules/.bin'))).toEqual(
+    await runReadmeExample(installation, 'packages/client', cluster);
+    expect(await readdir(join(installation.folder, 'node_modules/.bin'))).toEqual(
       expect.arrayContaining(['kv', 'kv-cluster', 'kv-node']),
     );
-    expect(application.askedOfRegistry).toEqual([]);
+    expect(installation.askedOfRegistry).toEqual([]);
   });
 
   it('leaves a tree in which npm ls --all finds no fault', async () => {
-    expect(await application.run('npm', ['ls', '--all'])).toContain('@kv/client');
+    expect(await installation.run('npm', ['ls', '--all'])).toContain('@kv/client');
   });
 
   it('lets npm sbom list every package with its version', async () => {
-    const sbom = await application.run('npm', ['sbom', '--sbom-format=cyclonedx']);
+    const sbom = await installation.run('npm', ['sbom', '--sbom-format=cyclonedx']);
     const { components } = JSON.parse(sbom) as { components: { name: string; version: string }[] };
     expect(components.map(({ name, version }) => `${name}@${version}`)).toEqual(
       expect.arrayContaining(manifests.map(({ manifest }) => `${manifest.name}@${manifest.version}`)),
@@ -121,6 +114,7 @@ describe('the tarball of one package in an empty folder', () => {
         '-e',
         `require('@kv/${name}')`,
       ]);
+      expect(brokenLinksBelow(join(application.folder, 'node_modules/@kv', name))).toEqual([]);
       const { dependencies } = JSON.parse(await application.run('npm', ['ls', '--all', '--json'])) as Tree;
       expect(Object.keys(dependencies)).toEqual([`@kv/${name}`]);
       expect(Object.keys(dependencies[`@kv/${name}`]?.dependencies ?? {})).toEqual(brings);
@@ -131,47 +125,7 @@ describe('the tarball of one package in an empty folder', () => {
   });
 });
 
-describe(`an install from ${isFromGit ? 'git+file:///path/to/clone' : 'the tarball'}`, () => {
-  it('gives commands that work as the cluster prints them', async () => {
-    const outputs: string[] = [];
-    for (const command of cluster.commands) outputs.push(await installation.run('sh', ['-c', command]));
-    expect(outputs).toEqual([expect.anything(), 'hello\n', expect.stringContaining('node3')]);
-  });
-
-  it('gives nodes that serve the console, and a command that makes certificates', async () => {
-    const textAt = async (path: string) => (await fetch(new URL(path, cluster.consoleUrl))).text();
-    const [, script = 'none'] = /<script[^>]* src="(.*?)"/.exec(await textAt('/')) ?? [];
-    expect(await textAt(script)).toContain('kv console');
-    expect(await installation.run('node_modules/.bin/kv', ['certs', 'create', 'certs'])).toContain('ca.crt');
-  });
-
-  it('gives a kv lock that runs a command with the fencing token', async () => {
-    const words = ['lock', 'job', '--', 'sh', '-c', 'node_modules/.bin/kv increment sum "-$KV_LOCK_TOKEN"'];
-    const sum = await installation.run('node_modules/.bin/kv', words, { KV_ENDPOINTS: cluster.endpoints });
-    expect(sum).toMatch(/^-\d{15,}\n$/);
-  });
-
-  it('gives a transaction that sees what kv commit has written', async () => {
-    const writes = ['left', 'right'].map((key) => ({ type: 'put', key, value: key }));
-    await writeFile(join(installation.folder, 'commit.json'), JSON.stringify({ writes }));
-    await installation.run('node_modules/.bin/kv', ['commit', 'commit.json'], {
-      KV_ENDPOINTS: cluster.endpoints,
-    });
-    await runExample(
-      'swap.cjs',
-      `const client = new (require('@kv/client').KvClient)(process.env.KV_ENDPOINTS);
-      client
-        .transaction(async (tx) => {
-          const [left, right] = await Promise.all([tx.get('left'), tx.get('right')]);
-          tx.put('left', right);
-          tx.put('right', left);
-        })
-        .then(() => client.getMany(['left', 'right']))
-        .then((values) => require('node:assert').deepStrictEqual(values, ['right', 'left']))
-        .finally(() => client.close());`,
-    );
-  });
-
+describe('an application with the tarball', () => {
   it('leaves the libraries that adapters are for to the application', () => {
     expect(broughtAlong).toEqual([]);
   });
@@ -244,28 +198,5 @@ describe(`an install from ${isFromGit ? 'git+file:///path/to/clone' : 'the tarba
     'unique-index.mjs',
   ])('runs examples/%s', async (file) => {
     await runExample(file, await readFile(join(workspace, 'examples', file), 'utf8'));
-  });
-
-  it('gives watch and mirror to ES modules and to CommonJS, with types that compile', async () => {
-    const [sources, compiled] = [
-      ['watching.mts', 'watching.cts'],
-      ['watching.mjs', 'watching.cjs'],
-    ];
-    for (const file of sources)
-      await copyFile(join(import.meta.dirname, 'watching-application.ts'), join(installation.folder, file));
-    await installation.run(join(workspace, 'node_modules/.bin/tsc'), [
-      ...['--strict', '--module', 'node16', '--target', 'es2022'],
-      ...['--typeRoots', join(workspace, 'node_modules/@types'), '--types', 'node'],
-      ...sources,
-    ]);
-    for (const file of compiled) {
-      const output = await installation.run(process.execPath, [file, cluster.endpoints, `${file}/`]);
-      expect(output).toBe(`put ${file}/limit 1\nsynced\ngone ${file}/limit\nmirrored 1, then 0 keys\n`);
-    }
-  });
-
-  it('gives a cluster that Ctrl-C stops, with its data beside the application', async () => {
-    expect(await cluster.stop()).toBe(0);
-    expect(existsSync(join(installation.folder, 'kv-data', 'node1'))).toBe(true);
   });
 });

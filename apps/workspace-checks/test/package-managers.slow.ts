@@ -12,12 +12,12 @@ import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it, jest 
 import { findFreePorts, type LocalCluster, startLocalCluster } from '@kv/local-cluster';
 
 import { publicPackages } from '../../../scripts/packages/public-packages.mjs';
+import { runReadmeExample } from './example.js';
 import {
   copyAsRepository,
   emptyApplication,
   type Installation,
   runIn,
-  runReadmeExample,
   startInstalledCluster,
   temporaryFolder,
 } from './installation.js';
