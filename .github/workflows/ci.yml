@@ -13,7 +13,7 @@ permissions:
   contents: read
 
 concurrency:
-  # Only runs of a pull request replace each other. A push is compared with the push before it, whose run must therefore finish.
+  # Only runs of a pull request replace each other.
   group: ${{ github.workflow }}-${{ github.event.pull_request.number || github.run_id }}
   cancel-in-progress: true
 
@@ -48,10 +48,21 @@ jobs:
           sudo systemctl stop redis-server prometheus
           redis-server --version
           promtool --version
+      - name: Restore the remembered passes
+        id: passes
+        uses: actions/cache/restore@v4
+        with:
+          path: ~/.cache/kv-ci/passes
+          key: passes-${{ matrix.node }}-run-${{ github.run_id }}-${{ github.run_attempt }}
+          restore-keys: passes-${{ matrix.node }}-run-
       - run: bash .ci/run ${{ matrix.part }}
-        env:
-          # Scheduled and manual runs have no base commit, so they leave nothing out.
-          KV_CI_BASE: ${{ github.event.pull_request.base.sha || github.event.before || 'none' }}
+      # They are also saved after a failure, so that the passes which it has erased stay erased.
+      - name: Save the remembered passes
+        if: ${{ !cancelled() }}
+        uses: actions/cache/save@v4
+        with:
+          path: ~/.cache/kv-ci/passes
+          key: ${{ steps.passes.outputs.cache-primary-key }}
 
   other-systems:
     runs-on: ${{ matrix.system }}

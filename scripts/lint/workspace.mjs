@@ -1,17 +1,19 @@
-/** Lints the packages, a few in each process, because ESLint keeps the types of all that it has seen in memory. */
+/**
+ * Lints the packages in the given folders, or else all. Each process takes a few, because ESLint keeps the types of all that it has
+ * seen in memory.
+ */
 import { largeYoungHeap, runChild } from '../run/child.mjs';
 import { workspacePackages } from '../run/workspace.mjs';
 
-const packagesPerProcess = 5;
 const eslint = [
   largeYoungHeap,
   '--no-turbo-inlining',
   'node_modules/eslint/bin/eslint.js',
   '--max-warnings=0',
 ];
-const waiting = workspacePackages()
-  .map(({ folder }) => folder)
-  .sort();
+const given = process.argv.slice(2);
+const waiting = (given.length > 0 ? given : workspacePackages().map(({ folder }) => folder)).sort();
+const packagesPerProcess = Math.min(5, Math.ceil(waiting.length / 2));
 
 async function lintWaiting() {
   while (waiting.length > 0) {

@@ -12,14 +12,14 @@ const forwarded = ['SIGINT', 'SIGTERM', 'SIGHUP'];
  * Runs a command at the root. Resolves to its exit code and, if a signal ended the run, the signal's name. Spawned, not
  * spawnSync: a blocked process could not pass on the signal that ends it, and would leave the tree below running.
  *
- * @param stdout 'inherit', or 2 to keep our own stdout for the result alone
+ * @param options `stdout` and `stderr` may be descriptors of files, and `env` is added to the environment.
  */
-export function runChild(command, args, { stdout = 'inherit' } = {}) {
+export function runChild(command, args, { stdout = 'inherit', stderr = 'inherit', env = {} } = {}) {
   return new Promise((resolve, reject) => {
     const child = spawn(command, args, {
       cwd: root,
-      env: childEnvironment(),
-      stdio: ['ignore', stdout, 'inherit'],
+      env: { ...childEnvironment(), ...env },
+      stdio: ['ignore', stdout, stderr],
     });
     let interruptedBy;
     const forward = (signal) => {

@@ -1,8 +1,9 @@
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { availableParallelism, tmpdir } from 'node:os';
 import { join } from 'node:path';
 
 import { largeYoungHeap, runChild } from './child.mjs';
+import { Passes } from './passes.mjs';
 import { setUpIfStale } from './set-up.mjs';
 import { testFilesOf } from './test-files.mjs';
 import { readResult, summarize } from './test-results.mjs';
@@ -15,6 +16,7 @@ const workersMax = 4;
 
 /**
  * Builds, runs the quick or the long tests of all packages in one pool of workers, and ends with the line `N passed, N failed`.
+ * A file that fails loses the passes that `.ci/run` remembers of it. `KV_TEST_REPORT` names a file for the result as JSON.
  *
  * @param paths limits the run to these files and folders
  */
@@ -32,10 +34,19 @@ export async function runTests(suite, paths) {
   const files = paths.length === 0 ? all : [...new Set(paths.flatMap(below))];
   await setUpIfStale();
   const options = [`--maxWorkers=${Math.min(workersOf[suite], workersMax)}`];
+  const report = process.env.KV_TEST_REPORT;
+  delete process.env.KV_TEST_REPORT;
   // Unless it is silent, jest ends by repeating the hundreds of paths that it was given.
-  if (paths.length === 0) options.push('--silent');
+  if (paths.length === 0 || report !== undefined) options.push('--silent');
   const { result, exitCode } = await runJest(files, options);
-  const { lines, failed } = summarize(files, result);
+  const { lines, passed, failed, failedFiles, whollyPassed } = summarize(files, result);
+  // Jest writes no result if it was interrupted, and that says nothing about the files.
+  if (result !== undefined) for (const file of failedFiles) new Passes().erase(file);
+  if (report !== undefined) {
+    // If jest has failed although no file has, any of them may be the cause.
+    const isExplained = exitCode === 0 || failed > 0;
+    writeFileSync(report, JSON.stringify({ passed, failed, whollyPassed: isExplained ? whollyPassed : [] }));
+  }
   process.stdout.write(`${lines.join('\n')}\n`);
   process.exitCode = failed === 0 && exitCode === 0 ? 0 : 1;
 }

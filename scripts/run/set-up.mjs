@@ -67,14 +67,20 @@ export async function compile(folders) {
   for (const project of commonJs) finishCommonJs(dirname(project));
 }
 
-/** Checks the types of all sources and tests. The packages share a compiler process, which parses common declarations once. */
-export async function checkTypes() {
+/**
+ * Checks the types of all sources and tests. The packages share a compiler process, which parses common declarations once.
+ *
+ * @param {string[]} packages limits the check to the root's scripts and the packages in these folders
+ */
+export async function checkTypes(packages) {
   await setUpIfStale();
   const run = (...args) => setUpStep(process.execPath, [...tsc, ...args], 'the type check failed');
-  const folders = [root, ...workspacePackages().map(({ folder }) => folder)];
+  const folders = packages.length > 0 ? packages : workspacePackages().map(({ folder }) => folder);
   // Without --force, the compiler would skip a package of which only a dependency has changed.
-  await run('-b', '--force', ...filesIn(folders, 'tsconfig.json'));
-  await run('-p', 'packages/storage/crash', '--noEmit', '--composite', 'false', '--tsBuildInfoFile', 'null');
+  await run('-b', '--force', root, ...filesIn(folders, 'tsconfig.json'));
+  for (const project of filesIn(folders, 'crash/tsconfig.json')) {
+    await run('-p', project, '--noEmit', '--composite', 'false', '--tsBuildInfoFile', 'null');
+  }
 }
 
 const filesIn = (folders, name) =>

@@ -5,7 +5,7 @@ import { pathFromRoot } from './workspace.mjs';
 const slowestShown = 15;
 
 /**
- * Returns what jest wrote, or undefined if jest ended before it had written all of it.
+ * Returns what a run of tests wrote, or undefined if it ended before it had written all of it.
  *
  * @returns {{ testResults: object[] } | undefined}
  */
@@ -20,10 +20,11 @@ export function readResult(file) {
 /**
  * The lines that end a run: the slowest files, the skipped tests, the files that failed, and `N passed, N failed`.
  * A file counts as one failure if it has no result, or if it failed outside its tests, for example while it was loaded.
+ * It has passed wholly if none of its tests has failed or was skipped.
  *
  * @param {string[]} files
  * @param {ReturnType<typeof readResult>} report
- * @returns {{ lines: string[], failed: number }}
+ * @returns {{ lines: string[], passed: number, failed: number, failedFiles: string[], whollyPassed: string[] }}
  */
 export function summarize(files, report) {
   const testResults = report?.testResults ?? [];
@@ -33,15 +34,20 @@ export function summarize(files, report) {
     .map((file) => ({ file, count: failuresOf(results.get(file)) }))
     .filter(({ count }) => count > 0);
   const failed = failures.reduce((sum, { count }) => sum + count, 0);
+  const passed = withStatus(tests, 'passed').length;
   const lines = [
     ...slowestOf(results),
     ...skipsOf(tests),
     ...failures.map(({ file, count }) =>
       results.has(file) ? `${count} failed in ${file}` : `no test result from ${file}`,
     ),
-    `${withStatus(tests, 'passed').length} passed, ${failed} failed`,
+    `${passed} passed, ${failed} failed`,
   ];
-  return { lines, failed };
+  const failedFiles = failures.map(({ file }) => file);
+  const whollyPassed = files
+    .filter((file) => !failedFiles.includes(file))
+    .filter((file) => results.get(file).assertionResults.every(({ status }) => status === 'passed'));
+  return { lines, passed, failed, failedFiles, whollyPassed };
 }
 
 const withStatus = (tests, ...statuses) => tests.filter(({ status }) => statuses.includes(status));

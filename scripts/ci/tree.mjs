@@ -1,0 +1,71 @@
+import { createHash } from 'node:crypto';
+import { readFileSync } from 'node:fs';
+import { join, posix } from 'node:path';
+
+import { parse } from 'yaml';
+
+import { projectFiles } from '../run/project-files.mjs';
+
+export const digestOf = (...parts) =>
+  parts.reduce((hash, part) => hash.update(part).update('\0'), createHash('sha256')).digest('hex');
+
+/**
+ * @typedef {{ folder: string, name: string, needs: string[], needsForTests: string[] }} Package
+ * @typedef {{ root: string, digests: Map<string, string>, packages: Package[] }} Tree
+ */
+
+/**
+ * Reads the packages of the project, and a digest of each file as it is now. The digest of a `package.json` also covers the locked
+ * libraries of its package, so a change of the lock file concerns only the packages whose libraries have changed.
+ *
+ * @returns {Tree}
+ */
+export function readTree(root) {
+  const read = (file) => readFileSync(join(root, file));
+  const digests = new Map(projectFiles(root).map((file) => [file, digestOf(read(file))]));
+  const lock = parse(read('pnpm-lock.yaml').toString());
+  const packages = [];
+  for (const [folder, { dependencies = {}, devDependencies = {} }] of Object.entries(lock.importers)) {
+    const file = posix.join(folder, 'package.json');
+    const manifest = JSON.parse(read(file).toString());
+    const needs = foldersAmong(dependencies, folder);
+    if (folder === '.') {
+      // The root's dependencies are generated from those of the packages, and each of them counts in its own package.
+      const own = JSON.stringify({ ...manifest, dependencies: undefined });
+      digests.set(file, digestOf(own, ...lockedLibraries(lock, devDependencies)));
+    } else {
+      const libraries = lockedLibraries(lock, { ...dependencies, ...devDependencies });
+      digests.set(file, digestOf(digests.get(file), ...libraries));
+      packages.push({
+        folder,
+        name: manifest.name,
+        needs,
+        needsForTests: foldersAmong(devDependencies, folder),
+      });
+    }
+  }
+  return { root, digests, packages };
+}
+
+/** Returns the files that were written, added or removed between two readings. */
+export function changedFiles(before, after) {
+  const files = new Set([...before.digests.keys(), ...after.digests.keys()]);
+  return [...files].filter((file) => before.digests.get(file) !== after.digests.get(file));
+}
+
+function foldersAmong(dependencies, folder) {
+  const links = Object.values(dependencies).filter(({ version }) => version.startsWith('link:'));
+  return links.map(({ version }) => posix.join(folder, version.slice('link:'.length)));
+}
+
+/** Describes these libraries and all that they need, each by its version and its checksum. */
+function lockedLibraries({ snapshots = {}, packages = {} }, dependencies) {
+  // The version of an alias is the whole id of the library that it stands for.
+  const idOf = (name, version) => (version in snapshots ? version : `${name}@${version}`);
+  const ids = new Set(Object.entries(dependencies).map(([name, { version }]) => idOf(name, version)));
+  for (const id of ids) {
+    const needed = { ...snapshots[id]?.dependencies, ...snapshots[id]?.optionalDependencies };
+    for (const [name, version] of Object.entries(needed)) ids.add(idOf(name, version));
+  }
+  return [...ids].map((id) => `${id} ${JSON.stringify(packages[id.replace(/\(.*/, '')]?.resolution)}`);
+}
