@@ -3,6 +3,7 @@ import { dirname, join } from 'node:path';
 
 import { describe, expect, it } from '@jest/globals';
 
+import { publicPackages } from '../../../scripts/packages/public-packages.mjs';
 import { brokenLinksOf } from './links.js';
 import { projectFiles, workspace } from './project-files.js';
 
@@ -58,6 +59,12 @@ describe('documentation', () => {
       const section = page.split('\n## ').find((text) => text.startsWith(heading));
       expect(section).toMatch(new RegExp(` ${row.slice(1, -1).filter(Boolean).join(' .* ')} `));
     }
+  });
+
+  it('lists every public package', () => {
+    const page = read('packages/README.md');
+    const names = publicPackages().map(({ manifest }) => manifest.name);
+    expect(names.filter((name) => !page.includes(`[\`${name}\`](`))).toEqual([]);
   });
 
   it('finds what it checks', () => {

@@ -22,12 +22,12 @@ import {
   remainderShareMax,
   secondLookMsMax,
 } from '../limits.js';
+import type { WorkLimit } from '../load/work-limit.js';
 import type { MembershipStatus } from '../membership/admission/membership-status.js';
 import type { PeerStates } from '../membership/liveness/peer-state.js';
 import type { ViewKeeper } from '../membership/views/view-keeper.js';
 import type { Timing } from '../options.js';
 import type { Peers } from '../peers/peers.js';
-import type { WorkLimit } from '../server/work-limit.js';
 
 export interface BackgroundParts extends Omit<Background, 'pacer' | 'timeoutMs'> {
   readonly clockFence: ClockFence;

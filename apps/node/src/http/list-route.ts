@@ -9,9 +9,9 @@ import { RangeRequest, WatchRequest } from '@kv/proto';
 import { boundsOfPrefix, keyBytesMax } from '@kv/replication';
 
 import { consoleLiveListsMax, httpRequestMs } from '../limits.js';
+import { timeoutMetadataKey } from '../messages/call-options.js';
 import { asBuffer } from '../messages/wire-bytes.js';
 import type { Logger } from '../ports.js';
-import { timeoutMetadataKey } from '../server/call-options.js';
 import { toldError } from '../server/told-error.js';
 import type { CallContext, KvService } from '../transport.js';
 import { fieldsOf } from './fields.js';

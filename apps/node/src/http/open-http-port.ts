@@ -1,5 +1,6 @@
 import { formatEndpoint, parseEndpoint } from '@kv/streams';
 
+import type { Teardown } from '../common/teardown.js';
 import { StartFailure } from '../errors.js';
 import type { Figures } from '../monitoring/metric-table.js';
 import { formatMetrics } from '../monitoring/metrics.js';
@@ -7,8 +8,7 @@ import { Survey } from '../monitoring/survey.js';
 import { connectionLimitsOf, defaults, type NodeOptions } from '../options.js';
 import type { NodePorts } from '../ports.js';
 import { connectionBudgetOf } from '../server/connection-budget.js';
-import type { Served, ServiceSources } from '../start/create-services.js';
-import type { Teardown } from '../start/teardown.js';
+import type { Served, ServiceSources } from '../server/parts.js';
 import type { CallContext, Listener } from '../transport.js';
 import { createRouter } from './router.js';
 import { createRoutes } from './routes.js';

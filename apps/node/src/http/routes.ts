@@ -7,7 +7,7 @@ import { isRebuilt } from '../monitoring/rebuilt.js';
 import { isSafeToRestart } from '../monitoring/safe-to-restart.js';
 import { standingsIn, type Survey } from '../monitoring/survey.js';
 import type { Clock, Logger } from '../ports.js';
-import type { NodeParts } from '../start/parts.js';
+import type { NodeParts } from '../server/parts.js';
 import type { CallContext, NodeServices } from '../transport.js';
 import { json, type Route, type Routes, type StaticFile, text } from './http.js';
 import { keyRoutes } from './key-routes.js';

@@ -2,8 +2,18 @@
 import { type Directory as DirectoryMessage, DirectoryVerdict, type PingResponse } from '@kv/proto/internal';
 import type { Directory } from '@kv/replication';
 
-import type { JudgedAnswer, Judgement } from '../membership/admission/membership-status.js';
-import { rulesKnown } from '../membership/admission/shared-rules.js';
+import { rulesKnown } from './release.js';
+
+export interface Judgement {
+  readonly verdict: 'accepted' | 'outdated';
+  readonly remembered: readonly Directory[];
+  readonly confirmed: boolean;
+}
+
+export interface JudgedAnswer extends Omit<Judgement, 'verdict'> {
+  /** The verdict is undefined if the peer could not judge the directory. */
+  readonly verdict: 'accepted' | 'outdated' | undefined;
+}
 
 export function fromDirectory(directory: Directory): DirectoryMessage {
   return { ...directory, id: Buffer.from(directory.id, 'hex') };

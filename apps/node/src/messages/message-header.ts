@@ -4,8 +4,8 @@ import type { PingResponse, ReplyHeader, RequestHeader } from '@kv/proto/interna
 import { type Incarnation, type ReplyFacts, ReplicaUnreachable } from '@kv/replication';
 import { formatLevels } from '@kv/storage';
 
-import { type Release, rulesKnown } from '../membership/admission/shared-rules.js';
 import type { Clock } from '../ports.js';
+import { type Release, rulesKnown } from './release.js';
 
 export interface HeaderOptions {
   readonly clusterId: Buffer;

@@ -13,7 +13,7 @@ import {
 import type { Change, KeyState, Update, UpdateRequest, UpdateResult } from '@kv/replication';
 import type { TransactionId } from '@kv/storage';
 
-import { toVersion } from '../server/call-options.js';
+import { toVersion } from './call-options.js';
 import { refused } from './invalid-request.js';
 import { asBuffer, noBytes } from './wire-bytes.js';
 

@@ -6,9 +6,9 @@ import { type ErrorCode, toKvError } from '@kv/errors';
 import type { OperationName } from '@kv/proto';
 import { hashKey } from '@kv/storage';
 
+import { throttledWarnings } from '../common/throttled-log.js';
 import { recentRefusalMs, slowLinesPerSecondMax } from '../limits.js';
 import type { NodePorts } from '../ports.js';
-import { throttledWarnings } from './throttled-log.js';
 import type { ClientCall, UserMeter } from './user-meter.js';
 
 export const latencyBoundsMs: readonly number[] = [

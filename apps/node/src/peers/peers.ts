@@ -1,12 +1,11 @@
 import { KvError } from '@kv/errors';
-import { type Ballot, type Heartbeat, memberNumbered, roleOf, type View, type Vote } from '@kv/membership';
+import { type Ballot, type Heartbeat, memberNumbered, roleOf, type View } from '@kv/membership';
 import type { ReplyHeader, RequestHeader, SampleRequest, SampleResponse } from '@kv/proto/internal';
 import {
   type AskForImage,
   type ImageCall,
   type ImageReplies,
   type ImageRequests,
-  type Incarnation,
   isFence,
   type NoticesReply,
   type NoticesRequest,
@@ -21,14 +20,15 @@ import {
   type UsageQuestion,
 } from '@kv/replication';
 
+import type { WorkLimit } from '../load/work-limit.js';
 import type { ProbedPeer } from '../membership/liveness/probe.js';
+import type { PeerCalls, VoteReply } from '../membership/peer-calls.js';
+import { answerWithinMs } from '../messages/call-options.js';
 import { openReplyHeader, requestHeader } from '../messages/message-header.js';
 import { fromNoticesRequest, toNotices } from '../messages/notice-messages.js';
 import { toReport } from '../messages/reply-messages.js';
 import { fromUpdateRequest, toTracedVersion, toUpdateResult } from '../messages/update-messages.js';
 import { fromView, toVotes } from '../messages/view-messages.js';
-import { answerWithinMs } from '../server/call-options.js';
-import type { WorkLimit } from '../server/work-limit.js';
 import type { Call, NodeTransport, PeerConnection } from '../transport.js';
 import { type ChannelPorts, createMemberChannel } from './member-channel.js';
 import { type ExchangeOptions, type ExchangePorts, ProbeExchange } from './probe-exchange.js';
@@ -37,10 +37,6 @@ import { createRemoteReplica } from './remote-replica.js';
 export interface PeersPorts extends ExchangePorts, ChannelPorts {
   readonly transport: NodeTransport;
   readonly workLimit: Pick<WorkLimit, 'heard' | 'forwarding'>;
-}
-
-export interface VoteReply extends Vote {
-  readonly incarnations: readonly Incarnation[];
 }
 
 type ImageConnection = {
@@ -54,8 +50,7 @@ type ImageConnection = {
  * The other members of the view. Views spread only by probes: a member that meets a newer epoch probes the member that has
  * it. So a view always arrives with the directories that its sender remembers, which new voters need as witnesses (rule 37).
  */
-export class Peers {
-  /** The heartbeats of the peers that answer in this epoch, and have accepted this member's incarnation. */
+export class Peers implements PeerCalls {
   readonly heartbeats = new Map<number, Heartbeat>();
   readonly exchange: ProbeExchange;
   readonly #options: ExchangeOptions;
@@ -81,12 +76,10 @@ export class Peers {
       .map(({ id, number }) => ({ id, number, ping: () => this.exchange.probe(number) }));
   }
 
-  /** Returns whether the member answered its last probe, in any epoch. */
   answers(member: number): boolean {
     return this.#ports.peerStates.of(member).lastProbe === 'succeeded';
   }
 
-  /** Returns the peers whose last probe failed. */
   failing(): number[] {
     const { peerStates } = this.#ports;
     return [...this.#connections.keys()].filter((member) => peerStates.of(member).lastProbe === 'failed');
@@ -96,7 +89,6 @@ export class Peers {
     return this.#connections.get(member)?.address;
   }
 
-  /** Probes the chosen peers now, by default all of them. */
   async refresh(isChosen: (peer: ProbedPeer) => boolean = () => true): Promise<void> {
     await Promise.allSettled(
       this.probed()

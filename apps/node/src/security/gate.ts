@@ -2,9 +2,9 @@ import { type Action, refusalOf } from '@kv/access';
 import { KvError } from '@kv/errors';
 import type { RemoteEnd } from '@kv/streams';
 
-import { refusalLinesPerSecondMax, reloadIntervalMs } from '../limits.js';
-import { throttledWarnings } from '../monitoring/throttled-log.js';
 import type { BasePorts } from '../base-ports.js';
+import { throttledWarnings } from '../common/throttled-log.js';
+import { refusalLinesPerSecondMax, reloadIntervalMs } from '../limits.js';
 import { identify, identifyInTransition, type Policy, type Proof } from './identify.js';
 import { authorize, type ClientLoad, type Principal } from './principal.js';
 

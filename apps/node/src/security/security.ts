@@ -4,13 +4,13 @@ import type { SecurityVitals } from '@kv/proto';
 import { ReplicaDefinition } from '@kv/proto/internal';
 import type { Credentials, ServerTls } from '@kv/streams';
 
+import type { BasePorts } from '../base-ports.js';
+import type { Teardown } from '../common/teardown.js';
 import { isLoopback } from '../configuration/wildcard.js';
 import { StartFailure } from '../errors.js';
 import { clusterSecretLengthMin } from '../limits.js';
 import { pathOf } from '../messages/method-path.js';
 import { defaults, type NodeOptions } from '../options.js';
-import type { BasePorts } from '../base-ports.js';
-import type { Teardown } from '../start/teardown.js';
 import { checkSecurityOptions } from './check-options.js';
 import { Gate } from './gate.js';
 import { asksForProof, clusterSecretHeader, type Policy } from './identify.js';
@@ -22,7 +22,7 @@ import {
   proofRefusal,
   trustRefusal,
 } from './node-tls.js';
-import { type Parse, type TextFile, type Reloaded, keepLoaded } from './reloaded-files.js';
+import { keepLoaded, type Parse, type Reloaded, type TextFile } from './reloaded-files.js';
 
 export interface Security {
   readonly isOn: boolean;

@@ -9,10 +9,10 @@ import {
 } from '@kv/proto';
 import type { CommitRequest, CommitResult } from '@kv/replication';
 
+import { toVersion } from '../messages/call-options.js';
 import { refused } from '../messages/invalid-request.js';
 import { asBuffer } from '../messages/wire-bytes.js';
 import { authorize, type Principal } from '../security/principal.js';
-import { toVersion } from './call-options.js';
 import { decoded } from './single-call.js';
 
 /** @throws KvError `invalid-argument` or `permission-denied`, not applied */

@@ -5,12 +5,12 @@ import { errorTrailerKey, kvErrorFromFailure } from '@kv/proto';
 import type { Caller, CallOptions, Coordinator } from '@kv/replication';
 import { createRecordingLogger, ticking } from '@kv/testing';
 
+import { createLoadShedder } from '../load/load-shedder.js';
+import { WorkLimit } from '../load/work-limit.js';
 import { CallMeter } from '../monitoring/call-meter.js';
 import { grpcTransport } from '../system/grpc-transport.adapter.js';
 import type { NodeServices } from '../transport.js';
-import { createLoadShedder } from './load-shedder.js';
 import { createSessionService } from './session-service.js';
-import { WorkLimit } from './work-limit.js';
 
 /** Stands in for an operation whose time runs out. Its error names the time that it was given. */
 function timeOut(_: unknown, { timeoutMs }: CallOptions, caller: Caller<never>) {

@@ -2,13 +2,13 @@
 import { KvError } from '@kv/errors';
 
 import { streamRefusal } from '../membership/liveness/stream-refusal.js';
+import { toConsistency } from '../messages/call-options.js';
 import { noBytes } from '../messages/wire-bytes.js';
 import type { AuditLog } from '../security/audit-log.js';
 import { authorize, localPrincipal } from '../security/principal.js';
-import type { NodeParts } from '../start/parts.js';
 import type { KvService } from '../transport.js';
-import { toConsistency } from './call-options.js';
 import { fromEntry } from './kv-service.js';
+import type { NodeParts } from './parts.js';
 
 export function createExportService(parts: NodeParts, audit: AuditLog): Pick<KvService, 'export'> {
   return {

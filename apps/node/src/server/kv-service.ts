@@ -3,11 +3,11 @@ import { costOf, type ScanEntry as ScanEntryMessage, type ScanResponse } from '@
 import type { Coordinator, ScanEntry } from '@kv/replication';
 
 import { requestOverheadBytes } from '../limits.js';
+import { scanOptions, toConsistency } from '../messages/call-options.js';
 import { asBuffer, forEncoding, noBytes } from '../messages/wire-bytes.js';
 import { authorize, localPrincipal } from '../security/principal.js';
 import { rangeReadable, scanReadable } from '../security/readable-keys.js';
 import type { KvService } from '../transport.js';
-import { scanOptions, toConsistency } from './call-options.js';
 import { createSessionService, type SessionServicePorts } from './session-service.js';
 
 export function createKvService(

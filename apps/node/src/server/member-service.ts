@@ -6,12 +6,11 @@ import type { PingRequest, ReplyHeader } from '@kv/proto/internal';
 import type { ImageCall, UpdateResult } from '@kv/replication';
 import { formatLevels } from '@kv/storage';
 
-import type { Judgement } from '../membership/admission/membership-status.js';
 import type { ChangeRequests } from '../membership/changes/change-requests.js';
 import { clusterIdOf } from '../membership/identity/cluster-identity.js';
 import { dismissalToJoin, mayBePremature } from '../membership/identity/premature-founder.js';
 import type { Dismissal } from '../membership/views/view-file.js';
-import { fromJudgement, toDirectory } from '../messages/directory-messages.js';
+import { fromJudgement, type Judgement, toDirectory } from '../messages/directory-messages.js';
 import {
   checkedHeader,
   checkedTimestamp,
@@ -26,9 +25,9 @@ import { fromHeartbeat, fromView, fromVotes, toView } from '../messages/view-mes
 import type { NodePorts } from '../ports.js';
 import type { AuditLog } from '../security/audit-log.js';
 import { localPrincipal } from '../security/principal.js';
-import type { NodeParts } from '../start/parts.js';
 import type { ReplicaRequest, ReplicaService } from '../transport.js';
 import type { Sampler } from '../usage/sampler.js';
+import type { NodeParts } from './parts.js';
 
 export type MemberService = Pick<
   ReplicaService,

@@ -15,14 +15,14 @@ import type {
 import type { StorageEngine } from '@kv/storage';
 
 import { requestOverheadBytes } from '../limits.js';
+import type { LoadShedder } from '../load/load-shedder.js';
+import type { Cohort, LimitedOperation, WorkLimit } from '../load/work-limit.js';
+import { answerWithinMs, toConsistency, toVersion } from '../messages/call-options.js';
 import { refused } from '../messages/invalid-request.js';
 import type { CallMeter, MeteredCall } from '../monitoring/call-meter.js';
 import { authorize, type Principal } from '../security/principal.js';
-import { answerWithinMs, toConsistency, toVersion } from './call-options.js';
 import { toCommitRequest } from './commit-messages.js';
-import type { LoadShedder } from './load-shedder.js';
 import type { ResultMessages } from './result-messages.js';
-import type { Cohort, LimitedOperation, WorkLimit } from './work-limit.js';
 
 /** The operations of one message of a client. */
 export interface ReceivedBatch {

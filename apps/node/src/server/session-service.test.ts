@@ -32,10 +32,10 @@ import {
   workGrowthMax,
   workLimitMin,
 } from '../limits.js';
+import { createLoadShedder } from '../load/load-shedder.js';
+import { WorkLimit } from '../load/work-limit.js';
 import { CallMeter } from '../monitoring/call-meter.js';
-import { createLoadShedder } from './load-shedder.js';
 import { createSessionService } from './session-service.js';
-import { WorkLimit } from './work-limit.js';
 
 interface Asked {
   readonly key: string;

@@ -9,6 +9,8 @@ import type { Coordinator, Submissions } from '@kv/replication';
 import { UnderWay } from '@kv/streams';
 
 import { heldOperationsMin, resultsHeldMs } from '../limits.js';
+import type { LoadShedder } from '../load/load-shedder.js';
+import type { WorkLimit } from '../load/work-limit.js';
 import { pathOf } from '../messages/method-path.js';
 import type { CallMeter, CallTotals } from '../monitoring/call-meter.js';
 import type { Logger, Timers } from '../ports.js';
@@ -16,7 +18,6 @@ import { localPrincipal, type Principal } from '../security/principal.js';
 import type { Session, SessionPorts } from '../transport.js';
 import { AnswerBudget } from './answer-budget.js';
 import { Drain } from './drain.js';
-import type { LoadShedder } from './load-shedder.js';
 import { operationKinds } from './operation-handlers.js';
 import { ResultMessages } from './result-messages.js';
 import {
@@ -26,7 +27,6 @@ import {
   type SessionOperation,
 } from './session-operation.js';
 import { readPath, toldError } from './told-error.js';
-import type { WorkLimit } from './work-limit.js';
 
 export interface SessionServicePorts {
   /** The coordinator refuses nothing for load, because each operation asks `shedder` and `workLimit` itself. */

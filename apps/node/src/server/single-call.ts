@@ -11,9 +11,9 @@ import {
 } from '@kv/proto';
 
 import { publicRequestBytesMax } from '../limits.js';
+import { callerTimeoutMs } from '../messages/call-options.js';
 import { refused } from '../messages/invalid-request.js';
 import type { CallContext, KvService } from '../transport.js';
-import { callerTimeoutMs } from './call-options.js';
 import type { NodeMethod } from './guarded-method.js';
 
 type Encoder = Parameters<typeof encodeDirectly>[0];

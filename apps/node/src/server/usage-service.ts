@@ -20,11 +20,11 @@ import type { Timers } from '../ports.js';
 import { userNameOf } from '../security/identify.js';
 import { localPrincipal } from '../security/principal.js';
 import { narrowed } from '../security/readable-keys.js';
-import type { NodeParts } from '../start/parts.js';
 import type { ClusterService } from '../transport.js';
 import { groupOf, type KeyGroup, largestGroups, largestPrefixes } from '../usage/key-groups.js';
 import { KeySample } from '../usage/key-sample.js';
 import type { SampleQuestion, Sampler } from '../usage/sampler.js';
+import type { NodeParts } from './parts.js';
 
 export interface UsageServicePorts extends Pick<NodeParts, 'views' | 'peers'> {
   readonly sampler: Sampler;

@@ -1,24 +1,12 @@
-import {
-  type ClockFence,
-  createClockFence,
-  createHybridLogicalClock,
-  type HybridLogicalClock,
-  physicalMs,
-} from '@kv/hlc';
+import { createClockFence, createHybridLogicalClock, physicalMs } from '@kv/hlc';
 import { type ClockVotes, soundViewDecisions } from '@kv/membership';
 
 import type { PeerStates } from '../membership/liveness/peer-state.js';
 import type { NodeOptions } from '../options.js';
-import type { Clock, NodePorts } from '../ports.js';
+import type { NodePorts } from '../ports.js';
+import type { Clocks, Stores } from '../server/parts.js';
 import type { NodeComposition } from '../simulator-hooks.js';
 import { createInstantClock } from './instant-clock.js';
-import type { Stores } from './open-stores.js';
-
-export interface Clocks {
-  readonly clockFence: ClockFence;
-  readonly instantClock: Clock;
-  readonly hlc: HybridLogicalClock;
-}
 
 export function createClocks(
   { zone: ownZone }: NodeOptions,

@@ -2,8 +2,8 @@ import { costOf } from '@kv/proto';
 import { type Coordinator, createCoordinator, createTimestampIssuer, type Decisions } from '@kv/replication';
 
 import { defaults, type NodeOptions } from '../options.js';
+import type { Sources } from '../server/parts.js';
 import type { NodeComposition } from '../simulator-hooks.js';
-import type { Sources } from './parts.js';
 
 type CoordinatorSources = Sources<'peers' | 'health' | 'epochs' | 'workLimit'> &
   Pick<NodeComposition, 'observer'> & {

@@ -2,8 +2,8 @@ import { cacheBytesMaxOf } from '@kv/membership';
 import { Evictor, type EvictorPorts, type KeyUsage } from '@kv/replication';
 
 import type { NodeOptions } from '../options.js';
+import type { Sources } from '../server/parts.js';
 import type { NodeComposition } from '../simulator-hooks.js';
-import type { Sources } from './parts.js';
 
 export function createEvictor(
   { evictPrefixes: prefixes = [] }: NodeOptions,

@@ -2,8 +2,8 @@ import { memberNumbered } from '@kv/membership';
 import { type Decisions, type ExportPorts, type ImageHandlers, Images, runExport } from '@kv/replication';
 
 import { openReplyHeader, replyHeader } from '../messages/message-header.js';
+import type { NodeParts, Sources } from '../server/parts.js';
 import type { NodeComposition } from '../simulator-hooks.js';
-import type { NodeParts, Sources } from './parts.js';
 
 type ExportSources = Sources<'header' | 'peers' | 'epochs' | 'changer'> & {
   readonly decisions: Decisions;

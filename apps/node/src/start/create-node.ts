@@ -10,16 +10,18 @@ import { type Heartbeat, memberNumbered, soundViewDecisions } from '@kv/membersh
 import { KeyUsage, soundDecisions } from '@kv/replication';
 import { formatEndpoint, parseEndpoint } from '@kv/streams';
 
+import { Teardown } from '../common/teardown.js';
 import { checkEvictPrefixes } from '../configuration/evict-prefixes.js';
 import { checkQuotas } from '../configuration/quotas.js';
 import { Epochs } from '../epochs/epochs.js';
+import { ownHeartbeat } from '../epochs/own-heartbeat.js';
 import { StartFailure } from '../errors.js';
 import { keepKeyOrder } from '../files/listing-mark.js';
 import { drainMs, settlingMs } from '../limits.js';
+import { WorkLimit } from '../load/work-limit.js';
 import { FillMonitor } from '../membership/changes/fill-monitor.js';
 import { ViewChanger } from '../membership/changes/view-changer.js';
 import { HealthMonitor } from '../membership/liveness/health-monitor.js';
-import { ownHeartbeat } from '../membership/liveness/own-heartbeat.js';
 import { PeerStates } from '../membership/liveness/peer-state.js';
 import { Readiness } from '../membership/liveness/readiness.js';
 import { type Member, membersOf } from '../membership/views/members.js';
@@ -32,7 +34,7 @@ import type { NodePorts } from '../ports.js';
 import { warnIfOpen } from '../security/check-options.js';
 import { openSecurity, type Security } from '../security/security.js';
 import { connectionBudgetOf, logIfConnectionsAreCut } from '../server/connection-budget.js';
-import { WorkLimit } from '../server/work-limit.js';
+import type { NodeParts, Stores } from '../server/parts.js';
 import type { NodeComposition } from '../simulator-hooks.js';
 import type { NodeTransport } from '../transport.js';
 import { createClocks } from './create-clocks.js';
@@ -41,9 +43,7 @@ import { createEvictor } from './create-evictor.js';
 import { createExports } from './create-exports.js';
 import { createServices } from './create-services.js';
 import { createWatches } from './create-watches.js';
-import { openStores, type Stores } from './open-stores.js';
-import type { NodeParts } from './parts.js';
-import { Teardown } from './teardown.js';
+import { openStores } from './open-stores.js';
 
 /**
  * Starts a node, and resolves once it listens. After a failure nothing is left open or listening.

@@ -1,48 +1,25 @@
 /** Puts a node's services together from its parts. */
-import { overloadedRetryMs, inFlightBytesMax } from '../limits.js';
+import { inFlightBytesMax, overloadedRetryMs } from '../limits.js';
+import { createLoadShedder } from '../load/load-shedder.js';
 import { ChangeRequests } from '../membership/changes/change-requests.js';
-import type { Member } from '../membership/views/members.js';
 import { CallMeter } from '../monitoring/call-meter.js';
-import { createExplainer } from '../monitoring/explain.js';
 import { meteredServices } from '../monitoring/metered-services.js';
 import { UserMeter } from '../monitoring/user-meter.js';
-import { vitalsOf } from '../monitoring/vitals.js';
 import { defaults, type NodeOptions } from '../options.js';
 import type { NodePorts } from '../ports.js';
 import { AuditLog } from '../security/audit-log.js';
-import type { Security } from '../security/security.js';
 import { createClusterService } from '../server/cluster-service.js';
+import { createExplainer } from '../server/explain.js';
 import { createExportService } from '../server/export-service.js';
 import { createKvService } from '../server/kv-service.js';
-import { type LoadShedder, createLoadShedder } from '../server/load-shedder.js';
 import { createMemberService } from '../server/member-service.js';
+import type { Served, ServiceSources } from '../server/parts.js';
 import { createReplicaService } from '../server/replica-service.js';
 import { createUsageService } from '../server/usage-service.js';
+import { vitalsOf } from '../server/vitals.js';
 import { createWatchService } from '../server/watch-service.js';
-import type { ClusterService, NodeServices } from '../transport.js';
 import { Sampler } from '../usage/sampler.js';
 import { softwareVersion } from '../version.js';
-import type { NodeParts } from './parts.js';
-
-export interface ServiceSources {
-  readonly parts: NodeParts;
-  readonly security: Security;
-  readonly members: () => readonly Member[];
-  /** Returns the address at which others reach this node. */
-  readonly address: () => string;
-  /** Returns whether the node takes reads and writes. */
-  readonly isServing: () => boolean;
-}
-
-export interface Served {
-  readonly services: NodeServices;
-  /** The Cluster service without the meter, so that the node's own requests are not counted as calls. */
-  readonly cluster: ClusterService;
-  readonly shedder: LoadShedder;
-  readonly changes: ChangeRequests;
-  readonly meter: CallMeter;
-  readonly users: UserMeter;
-}
 
 export function createServices(options: NodeOptions, ports: NodePorts, sources: ServiceSources): Served {
   const { clock, timers, logger, loopDelay } = ports;

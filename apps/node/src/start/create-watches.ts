@@ -1,8 +1,8 @@
 import { Notifier, Watches } from '@kv/replication';
 
 import { streamRefusal } from '../membership/liveness/stream-refusal.js';
+import type { NodeParts, Sources } from '../server/parts.js';
 import type { NodeComposition, NodeWatchesPorts } from '../simulator-hooks.js';
-import type { NodeParts, Sources } from './parts.js';
 
 type WatchSources = Sources<'peers' | 'health' | 'coordinator'>;
 

@@ -8,31 +8,22 @@ import {
   type StorageEngine,
 } from '@kv/storage';
 
+import type { Teardown } from '../common/teardown.js';
 import { openMemberMemory } from '../membership/admission/member-memory.js';
 import { MembershipStatus } from '../membership/admission/membership-status.js';
 import { describeAt, findCluster } from '../membership/identity/find-cluster.js';
-import { memberNumberOf, type NodeIdentity } from '../membership/identity/node-file.js';
+import { memberNumberOf } from '../membership/identity/node-file.js';
 import { dataDirectoryFailure, openDataDirectory } from '../membership/identity/open-data-directory.js';
 import { writeViewFile } from '../membership/views/view-file.js';
 import { ViewKeeper } from '../membership/views/view-keeper.js';
 import { SyncMeter } from '../monitoring/sync-meter.js';
 import { defaults, memoryDirectory, type NodeOptions } from '../options.js';
 import type { NodePorts } from '../ports.js';
+import type { Stores } from '../server/parts.js';
 import type { NodeComposition } from '../simulator-hooks.js';
 import { quotaPrefixesOf, Quotas } from '../usage/quotas.js';
-import type { Teardown } from './teardown.js';
 
 /** The parts of a node that keep their state in its data directory. */
-export interface Stores {
-  readonly identity: NodeIdentity;
-  readonly engine: StorageEngine;
-  readonly syncs: SyncMeter;
-  /** A node without `--quota` has none. */
-  readonly quotas: Quotas | undefined;
-  readonly views: ViewKeeper;
-  readonly membership: MembershipStatus;
-}
-
 export async function openStores(
   options: NodeOptions,
   ports: NodePorts,

@@ -1,8 +1,8 @@
-import type { Message } from '../pubsub/topics.js';
 import type { Reply } from '../resp/reply.js';
-import type { Turn } from '../store/job.js';
 import type { Entry } from '../values/value.js';
 import type { Entries } from './entries.js';
+import type { Message } from './topics.js';
+import type { Turn } from './turn.js';
 
 /**
  * A command whose arguments have been validated. A connection runs its steps concurrently. A transaction or a script runs them in

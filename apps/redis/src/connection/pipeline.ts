@@ -1,4 +1,5 @@
 import type { Epilogue, RenewableTurn } from '../commands/step.js';
+import type { Sleeper } from '../commands/turn.js';
 import {
   answerWithinMs,
   joinedKeysMax,
@@ -9,7 +10,6 @@ import {
 import type { Clock } from '../ports.js';
 import { isError, type Reply, sizeOf } from '../resp/reply.js';
 import { isFinal } from '../store/failures.js';
-import type { Sleeper } from '../store/job.js';
 
 export interface PipelineOwner {
   send(reply: Reply): void;

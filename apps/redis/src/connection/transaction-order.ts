@@ -1,4 +1,4 @@
-import type { Sleeper, Turn } from '../store/job.js';
+import type { Sleeper, Turn } from '../commands/turn.js';
 
 /**
  * Orders the commands of a transaction on several keys, which all share one turn in the pipeline. This makes a delete wait for the earlier

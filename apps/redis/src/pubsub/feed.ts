@@ -3,6 +3,7 @@ import { setImmediate } from 'node:timers/promises';
 
 import { isKvError, KvError, versionDate, type WatchEvent } from '@kv/client';
 
+import { kindOf, kinds, nameOfTopic, type Page, type Topic } from '../commands/topics.js';
 import {
   batchTtlMs,
   clocksAgreeMs,
@@ -19,7 +20,6 @@ import type { Context } from './context.js';
 import { itemsOf } from './hidden-keys.js';
 import { Registration } from './registration.js';
 import { type Batch, Sequencer } from './sequencer.js';
-import { kindOf, kinds, nameOfTopic, type Page, type Topic } from './topics.js';
 import { type Deferred, deferred } from './waiting.js';
 
 type PutEvent = Extract<WatchEvent<Uint8Array, Uint8Array>, { type: 'put' }>;

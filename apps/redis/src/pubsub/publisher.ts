@@ -5,6 +5,7 @@
 import { isKvError, KvError, valueBytesMax, versionDate } from '@kv/client';
 
 import type { RenewableTurn } from '../commands/step.js';
+import type { Message } from '../commands/topics.js';
 import {
   batchArrivalMs,
   batchOverheadBytes,
@@ -21,7 +22,6 @@ import { isOverdue, timeoutMsUntil } from '../store/job.js';
 import { itemOverheadBytes } from '../values/encoding.js';
 import type { Context } from './context.js';
 import { type BatchId, valueOf } from './hidden-keys.js';
-import type { Message } from './topics.js';
 
 /** The messages of one command. Those of a transaction or a script may need several batches. */
 interface Post {

@@ -9,6 +9,7 @@
 import { isKvError, type NodeStatus } from '@kv/client';
 
 import type { RenewableTurn } from '../commands/step.js';
+import type { Message, Page, Topic } from '../commands/topics.js';
 import { checkIntervalMs, outageMs } from '../limits.js';
 import type { Client } from '../ports.js';
 import { CommandError, refusal } from '../resp/errors.js';
@@ -17,7 +18,6 @@ import type { Context } from './context.js';
 import { Feed } from './feed.js';
 import { Publisher } from './publisher.js';
 import { RemoteCounts } from './remote-counts.js';
-import type { Message, Page, Topic } from './topics.js';
 import { isDoneWithin } from './waiting.js';
 
 export class Pubsub {

@@ -4,6 +4,7 @@
  */
 import { isKvError } from '@kv/client';
 
+import { Page, type Topic } from '../commands/topics.js';
 import {
   answerWithinMs,
   checkIntervalMs,
@@ -16,7 +17,6 @@ import type { Client } from '../ports.js';
 import { isPassing } from '../store/failures.js';
 import type { Context } from './context.js';
 import { valueOf } from './hidden-keys.js';
-import { Page, type Topic } from './topics.js';
 import { deferred, type Deferred } from './waiting.js';
 
 export class Registration {

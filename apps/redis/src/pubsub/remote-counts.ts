@@ -1,9 +1,9 @@
 /** Reads the registrations of the other gateways. It lists their indexes, and fetches only the pages that have changed. */
+import { Page } from '../commands/topics.js';
 import { answerWithinMs, countLagMsMax, figuresWaitMs } from '../limits.js';
 import type { Client } from '../ports.js';
 import type { Context } from './context.js';
 import { itemsOf } from './hidden-keys.js';
-import { Page } from './topics.js';
 import { isDoneWithin } from './waiting.js';
 
 export class RemoteCounts {

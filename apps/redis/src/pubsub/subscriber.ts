@@ -1,6 +1,6 @@
+import { type Kind, kindOf, kinds, type Topic } from '../commands/topics.js';
 import type { Reply } from '../resp/reply.js';
 import { type Feed, type Listener, weightOf } from './feed.js';
-import { type Kind, kindOf, kinds, type Topic } from './topics.js';
 
 /** What pub/sub needs of a connection. */
 export interface Link {

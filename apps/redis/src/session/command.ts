@@ -1,7 +1,7 @@
 import type { Words } from '../commands/arguments.js';
 import type { Scope } from '../commands/command.js';
 import type { Plan } from '../commands/step.js';
-import type { Turn } from '../store/job.js';
+import type { Turn } from '../commands/turn.js';
 import type { Session } from './session.js';
 
 /**

@@ -9,11 +9,11 @@ import {
 import type { Scope } from '../commands/command.js';
 import { checkArity } from '../commands/key-commands.js';
 import { answer, type Plan } from '../commands/step.js';
+import type { Turn } from '../commands/turn.js';
 import { nameBytesMax } from '../limits.js';
 import { CommandError, quoted, refusal } from '../resp/errors.js';
 import { asBytes, bulk, ok, type Reply } from '../resp/reply.js';
 import type { Protocol } from '../resp/writer.js';
-import type { Turn } from '../store/job.js';
 import { redisVersion } from '../version.js';
 import type { Alone } from './command.js';
 import { unknownSubcommand } from './left-out.js';

@@ -1,7 +1,7 @@
 import { keywordOf, type Words } from '../commands/arguments.js';
 import { checkArity, keyCommands } from '../commands/key-commands.js';
 import { answer } from '../commands/step.js';
-import { kinds } from '../pubsub/topics.js';
+import { kinds } from '../commands/topics.js';
 import { CommandError, refusal } from '../resp/errors.js';
 import { atomically, withinCommit } from './atomic.js';
 import type { Action, Command, Preparation } from './command.js';

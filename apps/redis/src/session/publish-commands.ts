@@ -3,7 +3,6 @@ import { keywordOf, type Words } from '../commands/arguments.js';
 import { checkArity } from '../commands/key-commands.js';
 import { globOf } from '../commands/scan-options.js';
 import { answer, answerLater, type Epilogue, nameOf, type Plan } from '../commands/step.js';
-import { messageBytesMax, wordOverheadBytes } from '../limits.js';
 import {
   type Kind,
   kindOf,
@@ -13,7 +12,8 @@ import {
   type Page,
   type Topic,
   topicOf,
-} from '../pubsub/topics.js';
+} from '../commands/topics.js';
+import { messageBytesMax, wordOverheadBytes } from '../limits.js';
 import { isDoneWithin } from '../pubsub/waiting.js';
 import { CommandError, quoted, refusal } from '../resp/errors.js';
 import { bulk, type Reply } from '../resp/reply.js';

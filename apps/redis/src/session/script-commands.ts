@@ -1,12 +1,12 @@
 import { integerOf, keywordOf, type Words } from '../commands/arguments.js';
+import type { Scope } from '../commands/command.js';
 import { Entries } from '../commands/entries.js';
 import { jointStep, runPlanOn } from '../commands/joint.js';
 import { checkArity, fitsArity, keyCommands } from '../commands/key-commands.js';
-import type { Scope } from '../commands/command.js';
 import { answer, hints, type JointStep, type Plan, planOf } from '../commands/step.js';
+import type { Message } from '../commands/topics.js';
 import { commandBytesMax, guessingCalls } from '../limits.js';
 import type { Script } from '../lua/script.js';
-import type { Message } from '../pubsub/topics.js';
 import { CommandError, errorReply, quoted, refusal, replyTo } from '../resp/errors.js';
 import { bulk, isError, isRefusal, ok, type Reply } from '../resp/reply.js';
 import { echo, namesDatabase, ping } from './connection-commands.js';

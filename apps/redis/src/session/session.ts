@@ -1,11 +1,12 @@
 import type { Scope } from '../commands/command.js';
+import type { Turn } from '../commands/turn.js';
 import type { Database } from '../database.js';
 import type { ResolvedPorts } from '../ports.js';
 import type { Pubsub } from '../pubsub/pubsub.js';
 import type { Link, Subscriber } from '../pubsub/subscriber.js';
 import { CommandError } from '../resp/errors.js';
 import type { Protocol } from '../resp/writer.js';
-import { timeoutMsUntil, type Turn } from '../store/job.js';
+import { timeoutMsUntil } from '../store/job.js';
 import type { Store } from '../store/store.js';
 import type { Lease, Stores } from '../store/stores.js';
 import type { TurnBudget } from '../turn-budget.js';

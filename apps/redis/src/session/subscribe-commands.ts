@@ -6,14 +6,14 @@ import { isKvError, KvError } from '@kv/client';
 
 import type { Words } from '../commands/arguments.js';
 import { answer, answerLater, type Plan } from '../commands/step.js';
+import { type Kind, kinds, nameOfTopic, type Topic, topicOf } from '../commands/topics.js';
+import type { Turn } from '../commands/turn.js';
 import { feedSilenceMsMax } from '../limits.js';
 import type { Feed } from '../pubsub/feed.js';
 import { Subscriber } from '../pubsub/subscriber.js';
-import { type Kind, kinds, nameOfTopic, type Topic, topicOf } from '../pubsub/topics.js';
 import { isDoneWithin } from '../pubsub/waiting.js';
 import { type Reply, sizeOf } from '../resp/reply.js';
 import { isPassing } from '../store/failures.js';
-import type { Turn } from '../store/job.js';
 import type { Action, Alone } from './command.js';
 import type { Session } from './session.js';
 

@@ -1,7 +1,7 @@
 import type { Version } from '@kv/client';
 
+import type { Turn } from '../commands/turn.js';
 import { pipelinedKeysMax } from '../limits.js';
-import type { Turn } from '../store/job.js';
 import { type Entry, isSameVersion } from '../values/value.js';
 import type { Session } from './session.js';
 

@@ -12,6 +12,7 @@ import {
 import { Entries } from '../commands/entries.js';
 import { runStepOn } from '../commands/joint.js';
 import { hints, nameOf, type Use } from '../commands/step.js';
+import type { Turn } from '../commands/turn.js';
 import { answerWithinMs, commitSliceMs, joinedKeysMax } from '../limits.js';
 import type { Client, Clock } from '../ports.js';
 import { bulk } from '../resp/reply.js';
@@ -20,8 +21,8 @@ import type { BatchPorts } from './batch.js';
 import type { ClockOffset } from './clock-offset.js';
 import { type Answers, draftOf, noAnswers } from './draft.js';
 import { failureReply, partlyApplied, TooManyKeys } from './failures.js';
-import { type Job, timeoutMsOfAll, type Turn } from './job.js';
 import { FetchedEntries } from './fetched-entries.js';
+import { type Job, timeoutMsOfAll } from './job.js';
 import { beginsWithWrite, type WriteRights } from './write-rights.js';
 
 /** Reserves the undeclared keys of a job for its batch. If another batch has one of them, it returns false, and the job queues for them. */

@@ -1,25 +1,8 @@
 import type { Step, Use } from '../commands/step.js';
+import type { Turn } from '../commands/turn.js';
 import { operationMsMin } from '../limits.js';
 import type { ErrorReply, Reply } from '../resp/reply.js';
 import type { Entry } from '../values/value.js';
-
-/** The place of a command among those of its connection. */
-export interface Turn {
-  /** Identifies the connection: all its commands have the same object here. */
-  readonly pipeline: {
-    /** The keys of the commits in flight that begin with a command of this connection. */
-    committingKeys: number;
-  };
-  /** True once every earlier command of the connection has been answered. */
-  readonly isFirst: boolean;
-  /** The monotonic time by which the command must be answered. */
-  readonly deadlineMs: number;
-  wakeWhenFirst(queue: Sleeper): void;
-}
-
-export interface Sleeper {
-  wake(): void;
-}
 
 /** Takes jobs, and runs those on the same key in their order. */
 export interface JobSink {

@@ -1,7 +1,8 @@
+import type { Turn } from '../commands/turn.js';
 import { loginsAtOnceMax } from '../limits.js';
 import type { Clock } from '../ports.js';
 import { CommandError } from '../resp/errors.js';
-import { isOverdue, type Turn } from './job.js';
+import { isOverdue } from './job.js';
 
 export interface Login {
   /** Logins in the same lane wait for each other. A flooded lane does not delay the other lanes. */

@@ -10,8 +10,9 @@ import {
 
 import { sealJson } from '../../files/sealed-json.js';
 import { writeWholeFile } from '../../files/whole-file.js';
+import type { JudgedAnswer } from '../../messages/directory-messages.js';
 import { openMemberMemory } from './member-memory.js';
-import { type JudgedAnswer, MembershipStatus } from './membership-status.js';
+import { MembershipStatus } from './membership-status.js';
 
 /** Describes a log as older releases do, without an opening id. */
 const logOf = (logSequence: number) => ({ openingId: 0, logSequence, openedSequence: logSequence });

@@ -11,6 +11,7 @@ import {
 } from '@kv/replication';
 import type { StorageEngine } from '@kv/storage';
 
+import type { JudgedAnswer, Judgement } from '../../messages/directory-messages.js';
 import type { Logger } from '../../ports.js';
 import type { MemberMemory } from './member-memory.js';
 import { SharedRules } from './shared-rules.js';
@@ -22,17 +23,6 @@ export interface MembershipEvents {
   onLoss(): void;
   /** Called when a peer shows its directory, which proves that the peer reaches this member. */
   onShown(member: number): void;
-}
-
-export interface Judgement {
-  readonly verdict: 'accepted' | 'outdated';
-  readonly remembered: readonly Directory[];
-  readonly confirmed: boolean;
-}
-
-export interface JudgedAnswer extends Omit<Judgement, 'verdict'> {
-  /** The verdict is undefined if the peer could not judge the directory. */
-  readonly verdict: 'accepted' | 'outdated' | undefined;
 }
 
 export interface MembershipOptions {

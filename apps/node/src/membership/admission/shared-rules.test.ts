@@ -8,8 +8,9 @@ import {
 } from '@kv/testing';
 
 import { memberMemoryIntervalMs } from '../../limits.js';
+import { rulesKnown } from '../../messages/release.js';
 import { openMemberMemory } from './member-memory.js';
-import { rulesKnown, SharedRules } from './shared-rules.js';
+import { SharedRules } from './shared-rules.js';
 
 const current = { epoch: 1, rules: rulesKnown };
 const withoutHomes = { epoch: 1, rules: 3 };

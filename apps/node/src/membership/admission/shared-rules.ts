@@ -16,6 +16,7 @@ import { memberNumbered, type View, type ViewMember } from '@kv/membership';
 import { type Feature, ruleLevels } from '@kv/replication';
 import { formatLevels, type StorageEngine } from '@kv/storage';
 
+import { type Release, rulesKnown } from '../../messages/release.js';
 import type { Logger } from '../../ports.js';
 import type { MemberMemory } from './member-memory.js';
 
@@ -24,21 +25,14 @@ const featureNames: Record<Feature, string> = {
   transactions: 'transactions',
 };
 
-/** The level of this release. */
-export const rulesKnown = Math.max(...Object.values(ruleLevels));
-
 /** What a peer says of itself, in a probe or in the answer to one. */
-export interface RulesStatement {
+export interface RulesStatement extends Release {
   readonly epoch: number;
-  /** The level of the peer's release. Releases without updates tell it only in answers. */
-  readonly rules?: number | undefined;
   /** The level of the peer's data directory. It proves that every member has said that it knows this level. */
   readonly formatLevel?: number;
   /** Whether the peer uses the fourth level. Only the answer to a probe has this field. */
   readonly isAtFourthLevel?: boolean | undefined;
 }
-
-export type Release = Pick<RulesStatement, 'rules'>;
 
 export interface SharedRulesOptions {
   readonly self: number;

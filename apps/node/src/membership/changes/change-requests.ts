@@ -35,11 +35,11 @@ import type { JoinRequest } from '@kv/proto/internal';
 import type { Evictor } from '@kv/replication';
 
 import { adoptionLookMs, adoptionMsMax, replicationFactorMax } from '../../limits.js';
-import type { Peers } from '../../peers/peers.js';
 import type { Timers } from '../../ports.js';
 import type { NodeTransport } from '../../transport.js';
 import type { MembershipStatus } from '../admission/membership-status.js';
 import { occupantAt } from '../identity/find-cluster.js';
+import type { PeerCalls } from '../peer-calls.js';
 import type { ViewKeeper } from '../views/view-keeper.js';
 import { noQuorum, notMember, notNow, shortageMessage, transitShortageMessage } from './change-refusals.js';
 import { checkedNewcomer } from './check-newcomer.js';
@@ -48,7 +48,7 @@ import type { ViewChanger } from './view-changer.js';
 export interface ChangePorts {
   readonly views: ViewKeeper;
   readonly changer: ViewChanger;
-  readonly peers: Peers;
+  readonly peers: PeerCalls;
   readonly membership: MembershipStatus;
   readonly evictor: Evictor | undefined;
   readonly transport: NodeTransport;

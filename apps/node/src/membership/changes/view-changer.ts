@@ -19,7 +19,6 @@ import type { ChangeObstacles } from '@kv/proto';
 import { incarnationOf, Incarnations, soundDecisions } from '@kv/replication';
 
 import type { Timing } from '../../options.js';
-import type { VoteReply } from '../../peers/peers.js';
 import type { NodePorts } from '../../ports.js';
 import { rivalMessage } from '../identity/move.js';
 import {
@@ -28,6 +27,7 @@ import {
   type FounderParts,
   mayBePremature,
 } from '../identity/premature-founder.js';
+import type { VoteReply } from '../peer-calls.js';
 import type { Dismissal } from '../views/view-file.js';
 import { ViewLearner } from '../views/view-learner.js';
 import { ObstacleMonitor } from './change-obstacles.js';

@@ -9,13 +9,13 @@ import { memoryBytesMaxDefault } from '@kv/storage';
 import { parseEndpoint } from '@kv/streams';
 
 import { StartFailure } from '../../errors.js';
-import { joinRetryMs, joinTimeoutMs, connectTimeoutMs } from '../../limits.js';
+import { connectTimeoutMs, joinRetryMs, joinTimeoutMs } from '../../limits.js';
+import { rulesKnown } from '../../messages/release.js';
 import { toView } from '../../messages/view-messages.js';
 import { defaults, type NodeOptions, timingOf } from '../../options.js';
 import type { NodePorts } from '../../ports.js';
 import { refusalIn } from '../../security/refusals.js';
 import type { ConnectOptions, NodeTransport } from '../../transport.js';
-import { rulesKnown } from '../admission/shared-rules.js';
 import { type ClusterShape, type Founding, foundingOf } from './cluster-identity.js';
 import { listenFor } from './lobby.js';
 import { checkOwnAddress } from './own-address.js';

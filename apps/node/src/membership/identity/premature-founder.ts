@@ -7,9 +7,9 @@ import { memberNumbered } from '@kv/membership';
 import type { StorageEngine } from '@kv/storage';
 
 import { connectTimeoutMs } from '../../limits.js';
-import type { Peers } from '../../peers/peers.js';
 import type { NodePorts } from '../../ports.js';
 import type { MembershipStatus } from '../admission/membership-status.js';
+import type { PeerCalls } from '../peer-calls.js';
 import type { Dismissal } from '../views/view-file.js';
 import type { ViewKeeper } from '../views/view-keeper.js';
 import type { NodeIdentity } from './node-file.js';
@@ -19,7 +19,7 @@ export interface FounderParts {
   readonly engine: StorageEngine;
   readonly views: ViewKeeper;
   readonly membership: MembershipStatus;
-  readonly peers: Peers;
+  readonly peers: PeerCalls;
 }
 
 /** Returns whether this node can forget its cluster without a loss: it has stored nothing, and nothing shows that the cluster ever served. */

@@ -5,11 +5,11 @@
 import type { FileSystem, WritableFile } from '@kv/storage';
 
 import { diskProbeIntervalMs, slowDiskToleratedMs, slowSyncMs } from '../../limits.js';
-import type { SyncMeter } from '../../monitoring/sync-meter.js';
 import type { Clock, Timers } from '../../ports.js';
 
 export interface DiskProbePorts {
-  readonly syncs: Pick<SyncMeter, 'latest' | 'time'>;
+  /** Times the syncs of the disk. `latest` resolves when the one that began last has ended. */
+  readonly syncs: { readonly latest: Promise<void>; time(sync: Promise<void>): void };
   readonly fileSystem: Pick<FileSystem, 'create'>;
   readonly clock: Clock;
   readonly timers: Timers;

@@ -3,10 +3,10 @@ import { ScanRequest } from '@kv/proto';
 import type { Coordinator } from '@kv/replication';
 import { createManualClock, createManualTimers, createRecordingLogger, ticking } from '@kv/testing';
 
-import { inFlightBytesMax, clientBytesMax, requestOverheadBytes } from '../limits.js';
+import { clientBytesMax, inFlightBytesMax, requestOverheadBytes } from '../limits.js';
 import { localPrincipal } from '../security/principal.js';
+import { createKvService } from '../server/kv-service.js';
 import { systemLoopDelay } from '../system/loop-delay.adapter.js';
-import { createKvService } from './kv-service.js';
 import { createLoadShedder } from './load-shedder.js';
 import { WorkLimit } from './work-limit.js';
 

@@ -2,11 +2,11 @@ import type { Heartbeat } from '@kv/membership';
 import type { Evictor } from '@kv/replication';
 import type { StorageEngine } from '@kv/storage';
 
-import type { Epochs } from '../../epochs/epochs.js';
-import type { NodeOptions } from '../../options.js';
-import type { MembershipStatus } from '../admission/membership-status.js';
-import type { FillMonitor } from '../changes/fill-monitor.js';
-import type { ViewKeeper } from '../views/view-keeper.js';
+import type { MembershipStatus } from '../membership/admission/membership-status.js';
+import type { FillMonitor } from '../membership/changes/fill-monitor.js';
+import type { ViewKeeper } from '../membership/views/view-keeper.js';
+import type { NodeOptions } from '../options.js';
+import type { Epochs } from './epochs.js';
 
 export interface HeartbeatSources {
   readonly engine: StorageEngine;

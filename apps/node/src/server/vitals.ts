@@ -1,10 +1,10 @@
 import type { VitalsResponse } from '@kv/proto';
 
 import type { Member } from '../membership/views/members.js';
+import { type CallMeter, latencyBoundsMs } from '../monitoring/call-meter.js';
 import type { LoopDelay } from '../ports.js';
 import type { Security } from '../security/security.js';
-import type { NodeParts } from '../start/parts.js';
-import { type CallMeter, latencyBoundsMs } from './call-meter.js';
+import type { NodeParts } from './parts.js';
 
 export interface VitalsSources {
   readonly parts: NodeParts;

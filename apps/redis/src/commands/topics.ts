@@ -1,7 +1,7 @@
-import { Glob } from '../commands/glob.js';
 import { channelBytesMax } from '../limits.js';
 import { refusal } from '../resp/errors.js';
 import { bulk } from '../resp/reply.js';
+import { Glob } from './glob.js';
 
 /** The three kinds of subscriptions have separate names. Each kind is written as one letter. */
 export const kinds = { channel: 'c', pattern: 'p', shard: 's' } as const;

@@ -6,9 +6,9 @@ import type { ReadAnswer } from '@kv/replication';
 import { hashKey, partitionOfHash } from '@kv/storage';
 
 import { surveyTimeoutMs } from '../limits.js';
+import { type Copy, judgeCopies } from '../monitoring/verdict.js';
 import type { NodePorts } from '../ports.js';
-import type { NodeParts } from '../start/parts.js';
-import { type Copy, judgeCopies } from './verdict.js';
+import type { NodeParts } from './parts.js';
 
 export function createExplainer(
   parts: NodeParts,

@@ -1,0 +1,17 @@
+/** The place of a command among those of its connection. */
+export interface Turn {
+  /** Identifies the connection: all its commands have the same object here. */
+  readonly pipeline: {
+    /** The keys of the commits in flight that begin with a command of this connection. */
+    committingKeys: number;
+  };
+  /** True once every earlier command of the connection has been answered. */
+  readonly isFirst: boolean;
+  /** The monotonic time by which the command must be answered. */
+  readonly deadlineMs: number;
+  wakeWhenFirst(queue: Sleeper): void;
+}
+
+export interface Sleeper {
+  wake(): void;
+}
