@@ -19,12 +19,12 @@ export const clientBytesMax = 24 * mebibyte;
 export const requestOverheadBytes = 1_024;
 
 /**
- * @limit A node takes on less work while its event loop is delayed longer than this on average, and more while the delay is shorter.
- * @remarks A commit waits for a loop some twenty times.
+ * A node takes on less work while its event loop is delayed longer than this on average, and more while the delay is shorter.
+ * A commit waits for a loop some twenty times.
  */
 export const loopDelayMsTarget = 25;
 
-/** @limit The cost that a node always lets clients have in flight. A get or a put costs 1, an update 5, a commit of two keys 30, and each 4 KiB 1 more. */
+/** The cost that a node always lets clients have in flight. A get or a put costs 1, an update 5, a commit of two keys 30, and each 4 KiB 1 more. */
 export const workLimitMin = 256;
 
 /** The work limit is adjusted at this interval, at which the delay of the event loop is measured. It grows by `workGrowthMax` at most. */
@@ -44,9 +44,9 @@ export const workShareMax = 3 / 4;
 export const smallCost = 50;
 
 /**
- * @limit How long a write of `@kv/client` waits at a busy node before it is refused with `overloaded`, and sent again. Other operations
+ * How long a write of `@kv/client` waits at a busy node before it is refused with `overloaded`, and sent again. Other operations
  * wait for half of their time-out.
- * @remarks The write needs most of the 400 ms that its timestamp may take (rule 11) for its way to the key's home.
+ * The write needs most of the 400 ms that its timestamp may take (rule 11) for its way to the key's home.
  */
 export const boundedWaitMs = 150;
 
@@ -65,7 +65,7 @@ export const sessionBuildersIdleMax = 8;
 /** The operations in flight in one session. At this number the node stops reading, and the client's messages wait. */
 export const sessionOperationsMax = 16_384;
 
-/** @limit The operations that a node begins or refuses in one turn of its event loop. If more are waiting, connections take turns. */
+/** The operations that a node begins or refuses in one turn of its event loop. If more are waiting, connections take turns. */
 export const operationsPerTurnMax = 2_048;
 
 /**
@@ -293,7 +293,7 @@ export const slowDiskToleratedMs = 750;
 /** After this long a node stops the extra tests that compare its slow disk with peers that are nearly as slow. They would add to the load. */
 export const diskComparisonMsMax = 3_000;
 
-/** @limit A node that is sick because of its disk stays so until its syncs have been fast for this long. So homes do not move back and forth. */
+/** A node that is sick because of its disk stays so until its syncs have been fast for this long. So homes do not move back and forth. */
 export const slowDiskRecoveryMs = 10_000;
 
 /** A node with a slow disk refuses the writes of a connection for this long. A client that sends more afterwards has no other node. */
@@ -311,7 +311,7 @@ export const memberMemoryIntervalMs = 5_000;
 /** The highest rate of rebuilding and anti-entropy. On a slower network, the few pages in flight leave room for clients. */
 export const backgroundBytesPerSecondMax = 256 * mebibyte;
 
-/** @limit A node keeps its keys sorted for this long after the last listing, and sorts them again after a restart. */
+/** A node keeps its keys sorted for this long after the last listing, and sorts them again after a restart. */
 export const keyOrderKeptMs = 7 * 24 * 3_600_000;
 
 /** The pages that rebuilding and anti-entropy may have in flight. */
@@ -335,7 +335,7 @@ export const remainderShareMax = 0.1;
 /** @limit How long a stopping node lets requests in flight finish. */
 export const drainMs = 5_000;
 
-/** @limit How long a stopping node waits, after `drainMs`, for its commits to free their keys. */
+/** How long a stopping node waits, after `drainMs`, for its commits to free their keys. */
 export const settlingMs = 1_000;
 
 /** @limit How long a stop may take in all. Then the process exits regardless. */
@@ -357,8 +357,8 @@ export const evictPrefixesMax = 32;
 export const quotasMax = 64;
 
 /**
- * @limit The size of the sample from which `kv usage` and `kv top` estimate. A key counts with 32 bytes beside its own.
- * @remarks That is 3,000 to 5,000 keys of 20 bytes. Fewer keys or operations are counted exactly.
+ * The size of the sample from which `kv usage` and `kv top` estimate. A key counts with 32 bytes beside its own.
+ * That is 3,000 to 5,000 keys of 20 bytes. Fewer keys or operations are counted exactly.
  */
 export const sampleBytesMax = 256 * kibibyte;
 
@@ -379,5 +379,5 @@ export const sampleTimeoutMs = 8_000;
 /** A walk for `kv usage` holds up the event loop for about this long at a time. */
 export const walkSliceMs = 2;
 
-/** @limit A user who sends a node this many deletes within a minute is named in its log, at most once a minute. */
+/** A user who sends a node this many deletes within a minute is named in its log, at most once a minute. */
 export const loggedDeletesMin = 500;

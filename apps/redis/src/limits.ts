@@ -48,7 +48,7 @@ export const queuedCommandsMax = 65_536;
 /** @limit The keys that the commands of one connection have in flight. The gateway reads on when some are answered. */
 export const pipelinedKeysMax = 1_024;
 
-/** @limit The size of one connection's commands in flight and their waiting replies. The gateway reads on when some are answered. */
+/** The size of one connection's commands in flight and their waiting replies. The gateway reads on when some are answered. */
 export const pipelinedBytesMax = 16 * mib;
 
 /**
@@ -78,7 +78,7 @@ export const viewBytesMax = 256 * mib;
  */
 export const guessingCalls = 2_048;
 
-/** @limit An EXEC waits this long at most for a connection that watches one of its keys and has lost more rounds in a row. */
+/** An EXEC waits this long at most for a connection that watches one of its keys and has lost more rounds in a row. */
 export const rivalWaitMs = 50;
 
 /** The gateway logs at most one warning in this time. */
@@ -131,8 +131,8 @@ export const tokensMax = 256;
 export const idleTokenMs = 60_000;
 
 /**
- * @limit The new passwords that are checked at one time. Further ones wait.
- * @remarks Each check opens its own connections to the nodes, so more would slow all of them down.
+ * The new passwords that are checked at one time. Further ones wait.
+ * Each check opens its own connections to the nodes, so more would slow all of them down.
  */
 export const loginsAtOnceMax = 32;
 
@@ -197,7 +197,7 @@ export const databaseCount = 16;
 /** @limit The size of `--key-prefix`. */
 export const keyPrefixBytesMax = 256;
 
-/** @limit From this number of keys on, the count of DBSIZE and INFO is cached. */
+/** From this number of keys on, the count of DBSIZE and INFO is cached. */
 export const quickCountKeys = 1_000;
 
 /** A quick count for INFO, which reads the values, gives up after this many bytes. */
@@ -221,7 +221,7 @@ export const nameBytesMax = kib;
 /** The longest time to live that the store accepts: 278 years. A later expiry is shortened to it. */
 export const expiryMsMax = 2 ** 43;
 
-/** @limit A gateway whose clock differs from the cluster's by more than this corrects the expiries that it reads. */
+/** A gateway whose clock differs from the cluster's by more than this corrects the expiries that it reads. */
 export const clockToleranceMs = 100;
 
 /** Two nodes confirm each other's time if their clocks are this close, which is the drift that a cluster allows. */
@@ -261,8 +261,8 @@ export const batchArrivalMs = 10_000;
 export const unexpiredBytesMax = 96 * mib;
 
 /**
- * @limit The messages that a gateway publishes at full speed. Further ones are spread over `batchTtlMs`.
- * @remarks If a burst could use up `unexpiredBytesMax`, every `PUBLISH` would then wait until that burst has expired.
+ * The messages that a gateway publishes at full speed. Further ones are spread over `batchTtlMs`.
+ * If a burst could use up `unexpiredBytesMax`, every `PUBLISH` would then wait until that burst has expired.
  */
 export const publishBurstBytes = 32 * mib;
 
@@ -284,10 +284,10 @@ export const pageTtlMs = 120_000;
 /** The index of a registration is written at least this often. That also checks the user's right to write. */
 export const heartbeatMs = 3_000;
 
-/** @limit Other gateways count the subscribers of a gateway for this long after its last sign of life. */
+/** Other gateways count the subscribers of a gateway for this long after its last sign of life. */
 export const indexTtlMs = 12_000;
 
-/** @limit The age of the count of other gateways' subscribers in the reply of `PUBLISH`. */
+/** The age of the count of other gateways' subscribers in the reply of `PUBLISH`. */
 export const countLagMsMax = 2_000;
 
 /**
@@ -296,5 +296,5 @@ export const countLagMsMax = 2_000;
  */
 export const importFreeBytesMin = 384 * kib;
 
-/** @limit The commands and replies of one pipeline of `kv-redis import`. A source with little free memory gets smaller pipelines. */
+/** The commands and replies of one pipeline of `kv-redis import`. A source with little free memory gets smaller pipelines. */
 export const importPipelineBytesMax = 8 * mib;

@@ -242,8 +242,8 @@ export const keepAliveMs = 10_000;
 export const keepAliveTimeoutMs = 5_000;
 
 /**
- * @limit A process that has not run for this long replaces its connections, because a NAT may have forgotten them.
- * @remarks A shorter stall keeps them, since a process that is merely busy would gain nothing by connecting again.
+ * A process that has not run for this long replaces its connections, because a NAT may have forgotten them.
+ * A shorter stall keeps them, since a process that is merely busy would gain nothing by connecting again.
  */
 export const frozenMsMin = 5_000;
 
@@ -274,7 +274,7 @@ export const outageMs = 1_000;
 /** Replaces `outageMs` for a client that reaches only one node of a larger cluster, since that node may just be restarting. */
 export const loneEndpointOutageMs = 4_000;
 
-/** @limit A node that has said nothing for this long is checked before it gets an operation, since it may be frozen. */
+/** A node that has said nothing for this long is checked before it gets an operation, since it may be frozen. */
 export const heardMsMax = 2_000;
 
 /** If a status check takes longer than this, operations go to other nodes until it is answered. */
@@ -360,7 +360,7 @@ export const extensionsPerLease = 3;
 /** After a failed extension the holder waits this share of the remaining lease, so it asks more often towards the end. */
 export const extensionPauseShare = 1 / 16;
 
-/** @limit A client that waits for a lock polls at least this often while its watch of the lock is stale or refused. */
+/** A client that waits for a lock polls at least this often while its watch of the lock is stale or refused. */
 export const lockPollMsMax = 500;
 
 /**

@@ -24,8 +24,8 @@ export const maxDriftMsMin = 10;
 export const maxDriftMsMax = 3_600_000;
 
 /**
- * @limit How far ahead of its wall clock a timestamp from a client can move the logical clock of a node.
- * @remarks Sound clocks differ by less, and clients allow their writes 400 ms.
+ * How far ahead of its wall clock a timestamp from a client can move the logical clock of a node.
+ * Sound clocks differ by less, and clients allow their writes 400 ms.
  */
 export const followedMsMax = 20;
 

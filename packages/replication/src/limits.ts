@@ -30,15 +30,15 @@ export const scanPageRecordsMax = 512;
 export const scanPageBytesMax = 256 * 1024;
 
 /**
- * @limit The pages of scans and ranges that a node fetches at once. Further ones wait.
- * @remarks A page takes up to 1 MiB from each owner.
+ * The pages of scans and ranges that a node fetches at once. Further ones wait.
+ * A page takes up to 1 MiB from each owner.
  */
 export const pagesMax = 32;
 
-/** @limit The pages that a node fetches at once for one connection. This is twice what one scan fetches ahead. */
+/** The pages that a node fetches at once for one connection. This is twice what one scan fetches ahead. */
 export const clientPagesMax = 16;
 
-/** @limit The records that all scans of a node may read ahead. Beyond this, scans fetch one page at a time. */
+/** The records that all scans of a node may read ahead. Beyond this, scans fetch one page at a time. */
 export const readAheadBytesMax = 64 * 1024 * 1024;
 
 /** The most records that a range asks of one replica for one page. They take the replica about a millisecond. */
@@ -184,8 +184,8 @@ export const recordsReturnedMax = 64;
 export const staleTimeMsMax = 250;
 
 /**
- * @limit How long the updates and strong reads of a key wait if a node dies in the midst of updating it.
- * @remarks After a promise, an owner refuses the ballots of other members for this long, unless the record arrives. The lease covers a
+ * How long the updates and strong reads of a key wait if a node dies in the midst of updating it.
+ * After a promise, an owner refuses the ballots of other members for this long, unless the record arrives. The lease covers a
  * slow sync.
  */
 export const ballotLeaseMs = 500;
@@ -241,19 +241,19 @@ export const decisionReserveShare = 0.25;
 export const decisionReserveMsMax = 1_000;
 
 /**
- * @limit Operations that wait for the keys of a commit ask its node about it once it is this old. If it is making no progress, they
+ * Operations that wait for the keys of a commit ask its node about it once it is this old. If it is making no progress, they
  * finish it themselves, or abort it if it is undecided.
- * @remarks Rule 54 says how they close the transaction.
+ * Rule 54 says how they close the transaction.
  */
 export const intentPatienceMs = 500;
 
-/** @limit A commit is making progress if it has finished a step on one of its keys within this time. */
+/** A commit is making progress if it has finished a step on one of its keys within this time. */
 export const commitStallMs = 1_000;
 
 /** A coordinator has this long to say whether its commit is making progress. No write succeeds over a longer round trip. */
 export const progressAnswerMs = 400;
 
-/** @limit The records of abandoned transactions that a node cleans up at a time. */
+/** The records of abandoned transactions that a node cleans up at a time. */
 export const leftoversAtOnce = 32;
 
 /** The most keys with open promises that one page names. If there are more, the page ends at the last one named. */
@@ -276,7 +276,7 @@ export const notedBytesMax = 16 * 1024 * 1024;
 export const allNotedBytesMax = 256 * 1024 * 1024;
 
 /**
- * @limit The changed keys that a replica keeps for a watching node which has not fetched them. Beyond this the watches of that node
+ * The changed keys that a replica keeps for a watching node which has not fetched them. Beyond this the watches of that node
  * list their keys again.
  */
 export const unsentNoticeBytesMax = 16 * 1024 * 1024;
@@ -290,7 +290,7 @@ export const watchRestMs = 10;
 /** The time between two marks of a watch. */
 export const markIntervalMs = 1_000;
 
-/** @limit If a replica does not answer for this long, the watches that rely on it report `stale`. */
+/** If a replica does not answer for this long, the watches that rely on it report `stale`. */
 export const sourceSilenceMsMax = 2_000;
 
 /** A call waits this long at an owner for a notice. Pings find a broken stream sooner. */

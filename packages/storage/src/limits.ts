@@ -192,7 +192,7 @@ export const memoryReserveShare = 0.25;
  */
 export const memoryReserveBytesMin = 64 * mebibyte;
 
-/** @limit Once a full node has missed puts worth this share of its memory reserve, the other replicas refuse puts too. */
+/** Once a full node has missed puts worth this share of its memory reserve, the other replicas refuse puts too. */
 export const missedReserveShare = 0.25;
 
 /**
@@ -210,7 +210,7 @@ export const diskReservePerLiveBytes = 1.25;
 /** The smallest disk reserve, which leaves room for the small files. */
 export const diskReserveBytesMin = 256 * 1024;
 
-/** @limit The most disk space that a node keeps back for deletes, repairs and small files, in case puts fill the disk. */
+/** The most disk space that a node keeps back for deletes, repairs and small files, in case puts fill the disk. */
 export const diskReserveBytesMax = 64 * mebibyte;
 
 /** A checkpoint leaves this much of the reserve to the log, or reads would fail while it is written. */

@@ -1,9 +1,9 @@
 /** Every limit of this package, with its reason. */
 
 /**
- * @limit The changes that a client keeps for the busy reader of one watch, with the last state of each key. Beyond this it stops
+ * The changes that a client keeps for the busy reader of one watch, with the last state of each key. Beyond this it stops
  * receiving until the reader has taken some.
- * @remarks The node notes the changed keys meanwhile.
+ * The node notes the changed keys meanwhile.
  */
 export const backlogBytesMax = 16 * 1024 * 1024;
 
