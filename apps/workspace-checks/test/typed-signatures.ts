@@ -1,4 +1,4 @@
-/** Shows what compiles with typed views, and what must not. `npm run typecheck` checks this file, and nothing runs it. */
+/** Shows what compiles with typed clients and typed stores, and what must not. `npm run typecheck` checks this file, and nothing runs it. */
 import {
   deleteKey,
   type KvClient,
@@ -43,7 +43,7 @@ export async function readsAndWritesOfClient(client: KvClient): Promise<void> {
   await carts.put('a', { items: [] });
   // @ts-expect-error The value has another type.
   await carts.putMany([['a', 'text']]);
-  // @ts-expect-error A view has no prefix, so `clear` would delete the keys of other types too.
+  // @ts-expect-error A typed client has no prefix, so `clear` would delete the keys of other types too.
   await Promise.resolve(carts.clear);
 }
 
@@ -75,7 +75,7 @@ export async function updatesOfClient(client: KvClient): Promise<void> {
   });
   // @ts-expect-error `push` returns a number.
   await carts.update('a', (old = cart) => old.items.push('tea'));
-  // @ts-expect-error Even a view of unknown values needs a result.
+  // @ts-expect-error Even unknown values need a result.
   await client.typed().update('a', () => undefined);
   // @ts-expect-error `null` is a value, and is not of this type.
   await carts.update('a', () => null);
@@ -86,7 +86,7 @@ export async function transactions(client: KvClient<'utf8', 'binary'>): Promise<
   await client.transaction(async (tx) => {
     is<Cart | undefined>()(await carts.in(tx).get('a'));
     is<Uint8Array | undefined>()(await tx.get('a'));
-    // @ts-expect-error The value has the type of another view.
+    // @ts-expect-error The value has another type.
     totals.in(tx).put('b', cart);
   });
   is<number | undefined>()(await carts.transaction((tx) => totals.in(tx).get('b')));
@@ -125,9 +125,9 @@ export async function embeddedStore(store: KvStore): Promise<void> {
   await carts.batch([{ type: 'put', key: 'a', value: 1 }]);
 }
 
-export async function genericHelper<Value>(view: TypedClient<Value>, value: Value): Promise<Value> {
-  await view.put('a', value);
-  return (await view.get('a')) ?? value;
+export async function genericHelper<Value>(values: TypedClient<Value>, value: Value): Promise<Value> {
+  await values.put('a', value);
+  return (await values.get('a')) ?? value;
 }
 
 /** An application's own `Transaction`, such as a mock, needs no further member. */

@@ -1,4 +1,4 @@
-/** Typed views behave alike on a client and on an embedded store. typed-signatures.ts tests their types. */
+/** A typed client and a typed store behave alike. typed-signatures.ts tests their types. */
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { deleteKey, type KvClient, type StandardSchema, unknown } from '@kv/client';
 import { testCluster, type TestCluster } from '@kv/simulator';
@@ -35,7 +35,7 @@ afterAll(() => cluster.stop());
 describe.each<[string, () => unknown]>([
   ['the embedded store', () => open(':memory:')],
   ['a client', () => cluster.client()],
-])('a typed view of %s', (_, create) => {
+])('typed values on %s', (_, create) => {
   /** Every read is awaited, so the client's type describes both. */
   let store: KvClient;
   beforeAll(async () => {
@@ -150,7 +150,7 @@ describe.each<[string, () => unknown]>([
     expect(await carts.has(key)).toBe(false);
   });
 
-  it('lets the updates of several views take turns with those of the store', async () => {
+  it('lets the updates of several types take turns with those of the store', async () => {
     let calls = 0;
     const addOne = (count: number | string = 0) => Promise.resolve((calls += 1) && Number(count) + 1);
     await Promise.all([
@@ -179,7 +179,7 @@ describe.each<[string, () => unknown]>([
     );
   });
 
-  it('runs a transaction again if a key that a view has read was changed', async () => {
+  it('runs a transaction again if a key that was read with a type was changed', async () => {
     const totals = store.typed<number>();
     await store.transaction(async (tx) => {
       const total = await totals.in(tx).get('conflict');
@@ -305,7 +305,7 @@ describe.each<[string, () => unknown]>([
   });
 });
 
-describe('a typed view of a client alone', () => {
+describe('a typed client alone', () => {
   it('gives each item of getMany and putMany its own error, and checks a scan', async () => {
     const client = cluster.client();
     const carts = client.typed(Cart);
@@ -320,6 +320,28 @@ describe('a typed view of a client alone', () => {
     expect(await carts.getMany(['many:1', 'many:2'])).toMatchObject([cartOf(1), misfit({ key: 'many:2' })]);
     await expect(all(carts.scan({ prefix: 'many:' }))).rejects.toMatchObject(misfit());
     expect((await carts.put('many:2', cartOf(2))).previous).toBe(unknown);
+  });
+
+  it('touches and deletes many keys, also those whose value does not fit', async () => {
+    const client = cluster.client();
+    const carts = client.typed(Cart);
+    await Promise.all([carts.put('old:good', cartOf(1)), client.put('old:bad', badText)]);
+    const keys = ['old:good', 'old:bad', 'old:absent'];
+    expect(await Promise.all(keys.map((key) => carts.touch(key, { ttlMs: 60_000 })))).toEqual([
+      true,
+      true,
+      false,
+    ]);
+    expect(await carts.getEntry('old:good')).toMatchObject({
+      value: cartOf(1),
+      expiresAtMs: expect.any(Number),
+    });
+    expect(await carts.deleteMany(keys)).toMatchObject([
+      { previous: cartOf(1) },
+      { previous: unknown },
+      { previous: undefined },
+    ]);
+    expect(await all(carts.keys({ prefix: 'old:' }))).toEqual([]);
   });
 
   it('keeps a key that does not fit in a mirror, and throws for its value until it is replaced', async () => {
@@ -346,7 +368,7 @@ describe('a typed view of a client alone', () => {
   });
 });
 
-describe('a typed view of an embedded store alone', () => {
+describe('a typed store alone', () => {
   it('shows a write at once, and applies no part of a batch with a value that does not fit', async () => {
     const store = await open(':memory:', { valueEncoding: 'view' });
     const carts = store.typed(Cart);

@@ -78,7 +78,7 @@ function refuseLoss(subject: Subject): (this: object, name: string, value: unkno
     if (lost !== undefined) {
       throw new KvError(
         'invalid-argument',
-        `${subject}${pathOf(place, places)}: JSON cannot hold ${lost}; convert it, or give an encoding { name, encode, decode }`,
+        `${subject}${pathOf(place, places)}: JSON cannot hold ${lost}; convert it first (without \`typed\`, you can also give an encoding { name, encode, decode })`,
       );
     }
     if (typeof value === 'object' && value !== null) places.set(value, place);

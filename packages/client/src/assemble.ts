@@ -69,7 +69,7 @@ export function assemble<K extends AnyEncoding, V extends AnyEncoding>(
   const loopPorts = { ...shared, entries, waits };
   const updater = new Updater(resolved, loopPorts);
   const watches = new ResumingWatches({ ...background, attempts, endpoints });
-  /** Creates the parts that encode values. Each typed view has its own. */
+  /** Creates the parts that encode values. Each typed client has its own. */
   const partsFor = <E extends AnyEncoding>(values: Codec<E>) => {
     const encoded = { ...resolved, values };
     return {

@@ -1,6 +1,4 @@
-import { refuseConditions, type StandardSchema } from '@kv/arguments';
-import type { KvError } from '@kv/errors';
-import type { Watch, WatchOptions } from '@kv/watch';
+import type { StandardSchema } from '@kv/arguments';
 
 import type { ClusterDescription, NodeStatus } from './admin/cluster-description.js';
 import type { KeyExplanation, NodeVitals } from './admin/diagnosis.js';
@@ -10,44 +8,24 @@ import type { ChangePlan, MemberChange } from './admin/member-change.js';
 import type { AnyEncoding, Decoded, Encodable } from './arguments/encoding.js';
 import { assemble, type ClientParts } from './assemble.js';
 import type { Lock } from './locks/held-lock.js';
-import type { Operation } from './operations/base-operation.js';
 import { named, runOne } from './operations/caller.js';
-import {
-  type ConditionalResult,
-  keyOfEntry,
-  type KeyValueEntry,
-  type PutEntry,
-  type ValueEntry,
-  type WriteResult,
-} from './operations/entry.js';
-import { type Many, runMany } from './operations/many.js';
-import { defaultOptions, type OperationFactory } from './operations/operation-factory.js';
 import type {
   CallerOptions,
   ClearOptions,
-  DeleteIfOptions,
   ExportOptions,
   IncrementOptions,
   KvClientOptions,
   KvClientPorts,
   LockOptions,
   MirrorOptions,
-  PutIfOptions,
-  PutOptions,
-  RangeOptions,
-  ReadOptions,
-  ScanOptions,
-  TouchOptions,
-  Unconditional,
   UpdateOptions,
-  WriteOptions,
 } from './options.js';
 import type { ExportPage } from './ranges/export.js';
 import { clear } from './ranges/clear.js';
-import type { Attempts } from './retries/attempts.js';
 import { TypedClient } from './typed/typed-client.js';
 import type { Commit, CommitResult, Transaction } from './updates/transactions.js';
 import type { Change } from './updates/updater.js';
+import { ValueMethods } from './value-methods.js';
 import type { Mirror } from './watches/mirror.js';
 
 /**
@@ -62,10 +40,12 @@ import type { Mirror } from './watches/mirror.js';
  * await client.get('greeting'); // 'hello'
  * await client.close();
  */
-export class KvClient<K extends AnyEncoding = 'utf8', V extends AnyEncoding = 'utf8'> {
+export class KvClient<K extends AnyEncoding = 'utf8', V extends AnyEncoding = 'utf8'> extends ValueMethods<
+  K,
+  Decoded<V>,
+  Encodable<V>
+> {
   readonly #parts: ClientParts<K, V>;
-  readonly #operations: OperationFactory<K, V>;
-  readonly #attempts: Attempts;
 
   /**
    * @param addresses The `host:port` of one or more nodes, as an array or separated by commas. Any node serves every key, and
@@ -76,13 +56,13 @@ export class KvClient<K extends AnyEncoding = 'utf8', V extends AnyEncoding = 'u
     options: KvClientOptions<K, V> = {},
     ports: KvClientPorts = {},
   ) {
-    this.#parts = assemble(addresses, options, ports);
-    this.#operations = this.#parts.operations;
-    this.#attempts = this.#parts.attempts;
+    const parts = assemble(addresses, options, ports);
+    super(parts);
+    this.#parts = parts;
   }
 
   /**
-   * Returns a view on the same connections whose values are JSON of one type, whatever the client's `valueEncoding`. Give the type, as in
+   * Returns a typed client on the same connections, whose values are JSON of one type, whatever the client's `valueEncoding`. Give the type, as in
    * `typed<Cart>()`, or a Standard Schema (zod, valibot, arktype), which also checks each value that is read or written.
    */
   typed<Output, Input = Output>(schema?: StandardSchema<Input, Output>): TypedClient<Output, Input, K> {
@@ -102,80 +82,6 @@ export class KvClient<K extends AnyEncoding = 'utf8', V extends AnyEncoding = 'u
     return named(this.#parts.health.run(options), { operation: 'health', options });
   }
 
-  /**
-   * Returns the value, or `undefined` if the key is absent, deleted or expired.
-   *
-   * @example
-   * const theme = (await client.get('config:theme')) ?? 'light';
-   */
-  get(key: Encodable<K>, options: ReadOptions = defaultOptions): Promise<Decoded<V> | undefined> {
-    return runOne(this.#attempts, 'get', key, options, () => this.#operations.get(key, options));
-  }
-
-  /** Returns whether the key exists, without fetching its value. */
-  has(key: Encodable<K>, options: ReadOptions = defaultOptions): Promise<boolean> {
-    return runOne(this.#attempts, 'has', key, options, () => this.#operations.has(key, options));
-  }
-
-  /** Returns the value with its version and expiry, or `undefined` if the key does not exist. */
-  getEntry(
-    key: Encodable<K>,
-    options: ReadOptions = defaultOptions,
-  ): Promise<ValueEntry<Decoded<V>> | undefined> {
-    return runOne(this.#attempts, 'getEntry', key, options, () => this.#operations.getEntry(key, options));
-  }
-
-  /**
-   * Stores the value only if the key is absent, or has a given version. A failed condition is not an error, so check `applied`.
-   *
-   * @example
-   * const result = await client.put('name:ada', 'user 1', { ifAbsent: true });
-   * if (!result.applied) console.log('taken by', result.current?.value);
-   */
-  put(key: Encodable<K>, value: Encodable<V>, options: PutIfOptions): Promise<ConditionalResult<Decoded<V>>>;
-  /**
-   * Stores the value, and returns its version and the value that it replaced.
-   *
-   * @example
-   * const { previous } = await client.put('session:42', 'ada', { ttlMs: 60_000 });
-   */
-  put(
-    key: Encodable<K>,
-    value: Encodable<V>,
-    options?: PutOptions & Unconditional,
-  ): Promise<WriteResult<Decoded<V>>>;
-  put(
-    key: Encodable<K>,
-    value: Encodable<V>,
-    options: PutOptions = defaultOptions,
-  ): Promise<ConditionalResult<Decoded<V>>> {
-    return runOne(this.#attempts, 'put', key, options, () => this.#operations.put(key, value, options));
-  }
-
-  /**
-   * Sets a new expiry without resending the value, which gets a new version. Without options the key never expires. It never
-   * undoes a put or a delete. Returns `false` if the key does not exist.
-   *
-   * @example
-   * const exists = await client.touch('session:42', { ttlMs: 60_000 });
-   */
-  touch(key: Encodable<K>, options: TouchOptions = {}): Promise<boolean> {
-    return named(this.#touch(key, options), { operation: 'touch', key, options });
-  }
-
-  /** Deletes the key only if it has a given version. A failed condition is not an error, so check `applied`. */
-  delete(key: Encodable<K>, options: DeleteIfOptions): Promise<ConditionalResult<Decoded<V>>>;
-  /**
-   * Deletes the key, and returns the version of the delete and the value that it removed. Deleting an absent key is not an error.
-   *
-   * @example
-   * const { previous } = await client.delete('session:42');
-   */
-  delete(key: Encodable<K>, options?: WriteOptions & Unconditional): Promise<WriteResult<Decoded<V>>>;
-  delete(key: Encodable<K>, options: WriteOptions = defaultOptions): Promise<ConditionalResult<Decoded<V>>> {
-    return runOne(this.#attempts, 'delete', key, options, () => this.#operations.delete(key, options));
-  }
-
   /** Adds to a signed 64-bit counter atomically, and returns the sum. An absent key counts as 0. */
   increment(key: Encodable<K>, by: bigint, options?: IncrementOptions): Promise<bigint>;
   /**
@@ -192,8 +98,8 @@ export class KvClient<K extends AnyEncoding = 'utf8', V extends AnyEncoding = 'u
     by: number | bigint = 1,
     options: IncrementOptions = {},
   ): Promise<number | bigint> {
-    return runOne(this.#attempts, 'increment', key, options, () =>
-      this.#operations.increment(key, by, options),
+    return runOne(this.#parts.attempts, 'increment', key, options, () =>
+      this.#parts.operations.increment(key, by, options),
     );
   }
 
@@ -266,53 +172,6 @@ export class KvClient<K extends AnyEncoding = 'utf8', V extends AnyEncoding = 'u
   }
 
   /**
-   * Reads many keys. Returns one result per key, in their order: the value, `undefined` if the key is absent, or a `KvError`.
-   *
-   * @example
-   * const [first, second] = await client.getMany(['color:1', 'color:2']);
-   * if (isKvError(first)) throw first;
-   */
-  getMany(
-    keys: Many<Encodable<K>>,
-    options: ReadOptions = defaultOptions,
-  ): Promise<(Decoded<V> | KvError | undefined)[]> {
-    const operationOf = (key: Encodable<K>) => this.#operations.get(key, options);
-    return runMany(keys, { operation: 'getMany', options, attempts: this.#attempts, operationOf });
-  }
-
-  /**
-   * Stores many entries. Returns one result per entry, in their order: the result of `put`, or a `KvError`. The writes are
-   * independent: `commit` applies them together.
-   *
-   * @example
-   * const results = await client.putMany([['color:1', 'red'], ['color:2', 'green']]);
-   * const failures = results.filter(isKvError);
-   */
-  async putMany(
-    entries: Many<PutEntry<Encodable<K>, Encodable<V>>>,
-    options: PutOptions = defaultOptions,
-  ): Promise<(WriteResult<Decoded<V>> | KvError)[]> {
-    refuseConditions(options, 'putMany');
-    return runMany(entries, {
-      operation: 'putMany',
-      options,
-      attempts: this.#attempts,
-      operationOf: (entry) => this.#operations.putEntry(entry, options) as PlainWrite<V>,
-      keyOf: keyOfEntry,
-    });
-  }
-
-  /** Deletes many keys. Returns one result per key, in their order: the result of `delete`, or a `KvError`. */
-  async deleteMany(
-    keys: Many<Encodable<K>>,
-    options: WriteOptions = defaultOptions,
-  ): Promise<(WriteResult<Decoded<V>> | KvError)[]> {
-    refuseConditions(options, 'deleteMany');
-    const operationOf = (key: Encodable<K>) => this.#operations.delete(key, options) as PlainWrite<V>;
-    return runMany(keys, { operation: 'deleteMany', options, attempts: this.#attempts, operationOf });
-  }
-
-  /**
    * Deletes the keys of a range, or all keys if no range is given, and returns their number. It is not atomic, and may also
    * delete keys that are put while it runs.
    *
@@ -321,55 +180,6 @@ export class KvClient<K extends AnyEncoding = 'utf8', V extends AnyEncoding = 'u
    */
   clear(options: ClearOptions<K> = {}): Promise<number> {
     return named(clear(options, this.#parts), { operation: 'clear', options });
-  }
-
-  /**
-   * Iterates over entries with their versions and expiries, partition by partition unless `ordered` is set. A scan is not a
-   * snapshot, but every key that exists throughout appears once. It resumes when a connection breaks. `timeoutMs` applies to each
-   * page.
-   *
-   * @example
-   * for await (const { key, expiresAtMs } of client.scan({ prefix: 'session:' })) console.log(key, expiresAtMs);
-   */
-  scan(options: ScanOptions<K> = {}): AsyncGenerator<KeyValueEntry<Decoded<K>, Decoded<V>>, void, undefined> {
-    return this.#parts.ranges.scan(options);
-  }
-
-  /**
-   * Iterates over the `[key, value]` pairs of a range, sorted by the bytes of the keys. Each iteration starts from the beginning.
-   * It is not a snapshot, but every key that exists throughout appears once. `timeoutMs` applies to each page.
-   *
-   * @example
-   * for await (const [key, value] of client.entries({ prefix: 'color:', limit: 10 })) console.log(key, value);
-   */
-  entries(options: RangeOptions<K> = {}): AsyncIterable<[key: Decoded<K>, value: Decoded<V>]> {
-    return this.#parts.ranges.entries(options);
-  }
-
-  /** Iterates over the keys of a range in order, without fetching their values. */
-  keys(options: RangeOptions<K> = {}): AsyncIterable<Decoded<K>> {
-    return this.#parts.ranges.keys(options);
-  }
-
-  /** Iterates over the values of a range, in the order of their keys. */
-  values(options: RangeOptions<K> = {}): AsyncIterable<Decoded<V>> {
-    return this.#parts.ranges.values(options);
-  }
-
-  /**
-   * Returns the events that keep a copy of a key or a prefix current: a `put` for each entry, then `synced`, then the changes and
-   * a `synced` every second. A watch is not a log, so it may skip intermediate states. After `stale` it reconnects, and reports
-   * what has changed meanwhile.
-   *
-   * @example
-   * const config = new Map();
-   * for await (const event of client.watch({ prefix: 'config:' })) {
-   *   if (event.type === 'put') config.set(event.key, event.value);
-   *   if (event.type === 'gone') config.delete(event.key);
-   * }
-   */
-  watch(options: WatchOptions<Encodable<K>>): Watch<Decoded<K>, Decoded<V>> {
-    return this.#parts.encodedWatches.watch(options);
   }
 
   /**
@@ -434,12 +244,12 @@ export class KvClient<K extends AnyEncoding = 'utf8', V extends AnyEncoding = 'u
 
   /** Whether many calls wait unsent in this client. Code that starts operations in bulk should then wait for `drained()`. */
   get needsDrain(): boolean {
-    return this.#attempts.backPressure.needsDrain;
+    return this.#parts.attempts.backPressure.needsDrain;
   }
 
   /** Resolves once `needsDrain` is false, which it also is after `close()`. Operations may still be in flight then. */
   drained(): Promise<void> {
-    return this.#attempts.backPressure.drained();
+    return this.#parts.attempts.backPressure.drained();
   }
 
   /**
@@ -458,7 +268,7 @@ export class KvClient<K extends AnyEncoding = 'utf8', V extends AnyEncoding = 'u
    */
   close(): Promise<void> {
     this.#parts.watches.close();
-    this.#attempts.close();
+    this.#parts.attempts.close();
     this.#parts.waits.close();
     this.#parts.endpoints.close();
     this.#parts.locks.close();
@@ -468,21 +278,4 @@ export class KvClient<K extends AnyEncoding = 'utf8', V extends AnyEncoding = 'u
   [Symbol.asyncDispose](): Promise<void> {
     return this.close();
   }
-
-  async #touch(key: Encodable<K>, options: TouchOptions): Promise<boolean> {
-    const touch = this.#operations.touch(key, options);
-    if (touch !== undefined) return this.#begin(touch);
-    const { signal, timeoutMs } = options;
-    const deletion = this.#operations.delete(key, { signal, timeoutMs }) as PlainWrite<V>;
-    return (await this.#begin(deletion)).previous !== undefined;
-  }
-
-  #begin<R>(operation: Operation<R>): Promise<R> {
-    return new Promise((resolve, reject) => {
-      this.#attempts.begin(operation, { resolve, reject });
-    });
-  }
 }
-
-/** A write without a condition is always applied. */
-type PlainWrite<V extends AnyEncoding> = Operation<WriteResult<Decoded<V>>>;

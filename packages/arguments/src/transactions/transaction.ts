@@ -53,7 +53,7 @@ export interface Codecs<Key, Value, Decoded> extends Encoders<Key, Value> {
   decodeValue(bytes: Uint8Array): Decoded;
 }
 
-/** The encoding of a typed view's values. */
+/** The encoding of the values of a typed client or typed store. */
 export type ValueCodecs<Value, Decoded> = Pick<
   Codecs<unknown, Value, Decoded>,
   'encodeValue' | 'decodeValue'

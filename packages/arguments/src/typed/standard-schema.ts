@@ -1,5 +1,5 @@
 /**
- * The part of Standard Schema v1 (https://standardschema.dev) that typed views use. The schemas of zod, valibot and arktype have it.
+ * The part of Standard Schema v1 (https://standardschema.dev) that typed values need. The schemas of zod, valibot and arktype have it.
  * `Input` is the type that the schema accepts, and `Output` is the type that it returns.
  */
 export interface StandardSchema<Input = unknown, Output = Input> {

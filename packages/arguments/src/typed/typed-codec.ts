@@ -1,4 +1,4 @@
-/** The encoding of a typed view: JSON, which a schema checks in both directions. */
+/** The encoding of typed values: JSON, which a schema checks in both directions. */
 import { KvError } from '@kv/errors';
 
 import { nameOfType } from '../bytes.js';

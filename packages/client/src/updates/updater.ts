@@ -60,7 +60,7 @@ export class Updater<K extends AnyEncoding, V extends AnyEncoding> {
     this.#queues = new KeyQueues(ports);
   }
 
-  /** @param values A typed view passes its own encoding, and still takes turns with all other updates of the client. */
+  /** @param values A typed client passes its own encoding, and still takes turns with all other updates of the client. */
   async update(
     key: Encodable<K>,
     change: Change<V>,

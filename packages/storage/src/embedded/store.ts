@@ -92,7 +92,7 @@ export interface RangeOptions<Key> {
   readonly limit?: number | undefined;
 }
 
-/** The reading methods, which a store and its views share. */
+/** The reading methods, which a store and its snapshots share. */
 export interface KvReads<
   KeyEncoding extends AnyEncoding = 'utf8',
   ValueEncoding extends AnyEncoding = 'utf8',
@@ -140,9 +140,9 @@ export interface KvReads<
  * A read-only snapshot of the store. All its reads show the state at its creation, whatever is written later,
  * except that entries still expire.
  *
- * Creating a view costs nothing. While it is open, the first change of each key keeps a copy of the old
+ * Creating a snapshot costs nothing. While it is open, the first change of each key keeps a copy of the old
  * record. So its memory grows with the changes, at most to about the old data plus the new, and counts
- * against `memoryBytesMax`. A view that is no longer referenced is eventually closed by the garbage
+ * against `memoryBytesMax`. A snapshot that is no longer referenced is eventually closed by the garbage
  * collector.
  *
  * Reads throw like those of the store, and throw KvError `closed` after `close()`.
@@ -152,7 +152,7 @@ export interface KvView<
   ValueEncoding extends AnyEncoding = 'utf8',
 > extends KvReads<KeyEncoding, ValueEncoding> {
   /**
-   * Closes the view, and may be called again. Iterations that have begun continue, and keep their remaining
+   * Closes the snapshot, and may be called again. Iterations that have begun continue, and keep their remaining
    * entries until they end.
    */
   close(): void;
@@ -177,7 +177,7 @@ export interface KvStore<
   ValueEncoding extends AnyEncoding = 'utf8',
 > extends KvReads<KeyEncoding, ValueEncoding> {
   /**
-   * Returns a view of the store whose values are JSON of one type, whatever the store's `valueEncoding`. Give the type, or a Standard Schema
+   * Returns a typed store with the same entries, whose values are JSON of one type, whatever the store's `valueEncoding`. Give the type, or a Standard Schema
    * (zod, valibot, arktype), which also checks each value that is read or written.
    *
    * @example

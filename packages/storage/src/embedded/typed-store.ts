@@ -40,7 +40,7 @@ import type { Entries } from './store-entries.js';
 import { valueBytesAt } from './stored-entry.js';
 import type { Updater } from './updater.js';
 
-/** The part of a transaction that reads and writes the values of one typed view. */
+/** The part of a transaction that reads and writes the values of one typed store. */
 export type TypedTransaction<Output, Input = Output, K extends AnyEncoding = 'utf8'> = Transaction<
   EncodableBy<K>,
   Input,
@@ -58,7 +58,7 @@ export interface ValueEncoder<Key, Value> {
   encodeValue(value: Value, key: Key): Uint8Array;
 }
 
-/** The view has its own codecs, and shares all other parts with its store. */
+/** A typed store has its own codecs, and shares all other parts with its store. */
 export interface TypedParts<K extends AnyEncoding> {
   readonly codecs: StoreCodecs<K, 'json'>;
   readonly store: Pick<KvStore<K, 'json'>, 'has' | 'keys' | 'transaction'>;
@@ -74,7 +74,7 @@ export interface TypedParts<K extends AnyEncoding> {
 }
 
 /**
- * A view of a store whose values are JSON of one type. Reads return `Output`, and writes take `Input`. The two differ only for a schema with
+ * A store whose values are JSON of one type. Reads return `Output`, and writes take `Input`. The two differ only for a schema with
  * defaults or transforms. The methods work like those of the store, on all its keys. A `KvError` has the key in its field `key`.
  */
 export class TypedStore<Output, Input = Output, K extends AnyEncoding = 'utf8'> {
@@ -168,7 +168,7 @@ export class TypedStore<Output, Input = Output, K extends AnyEncoding = 'utf8'> 
     });
   }
 
-  /** Runs a transaction whose `tx` has the type of this view. Other views join it with `in`. */
+  /** Runs a transaction whose `tx` has the type of this typed store. Other typed stores join it with `in`. */
   transaction<Result>(
     act: (tx: TypedTransaction<Output, Input, K>) => Result | PromiseLike<Result>,
     options?: TransactionOptions,
@@ -181,7 +181,7 @@ export class TypedStore<Output, Input = Output, K extends AnyEncoding = 'utf8'> 
   }
 
   /**
-   * Returns the methods of a running transaction with the type of this view.
+   * Returns the methods of a running transaction with the type of this typed store.
    *
    * @example
    * await store.transaction(async (tx) => {

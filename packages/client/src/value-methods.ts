@@ -1,0 +1,229 @@
+import { type CustomEncoding, refuseConditions } from '@kv/arguments';
+import type { KvError } from '@kv/errors';
+import type { Watch, WatchOptions } from '@kv/watch';
+
+import type { AnyEncoding, Decoded, Encodable } from './arguments/encoding.js';
+import type { ClientParts } from './assemble.js';
+import type { Operation } from './operations/base-operation.js';
+import { named, runOne } from './operations/caller.js';
+import {
+  type ConditionalResult,
+  keyOfEntry,
+  type KeyValueEntry,
+  type PutEntry,
+  type ValueEntry,
+  type WriteResult,
+} from './operations/entry.js';
+import { type Many, runMany } from './operations/many.js';
+import { defaultOptions, type OperationFactory } from './operations/operation-factory.js';
+import type {
+  DeleteIfOptions,
+  PutIfOptions,
+  PutOptions,
+  RangeOptions,
+  ReadOptions,
+  ScanOptions,
+  TouchOptions,
+  Unconditional,
+  WriteOptions,
+} from './options.js';
+import type { Attempts } from './retries/attempts.js';
+
+/** The methods that the client and a typed client share. Reads return `Output`, and writes take `Input`. */
+export abstract class ValueMethods<K extends AnyEncoding, Output, Input> {
+  /** An encoding has one type for both directions, so the methods that write cast their `Input` to it. */
+  readonly #parts: ClientParts<K, CustomEncoding<Output>>;
+  readonly #operations: OperationFactory<K, CustomEncoding<Output>>;
+  readonly #attempts: Attempts;
+
+  protected constructor(parts: unknown) {
+    this.#parts = parts as ClientParts<K, CustomEncoding<Output>>;
+    this.#operations = this.#parts.operations;
+    this.#attempts = this.#parts.attempts;
+  }
+
+  /**
+   * Returns the value, or `undefined` if the key is absent, deleted or expired.
+   *
+   * @example
+   * const theme = (await client.get('config:theme')) ?? 'light';
+   */
+  get(key: Encodable<K>, options: ReadOptions = defaultOptions): Promise<Output | undefined> {
+    return runOne(this.#attempts, 'get', key, options, () => this.#operations.get(key, options));
+  }
+
+  /** Returns whether the key exists, without fetching its value. */
+  has(key: Encodable<K>, options: ReadOptions = defaultOptions): Promise<boolean> {
+    return runOne(this.#attempts, 'has', key, options, () => this.#operations.has(key, options));
+  }
+
+  /** Returns the value with its version and expiry, or `undefined` if the key does not exist. */
+  getEntry(
+    key: Encodable<K>,
+    options: ReadOptions = defaultOptions,
+  ): Promise<ValueEntry<Output> | undefined> {
+    return runOne(this.#attempts, 'getEntry', key, options, () => this.#operations.getEntry(key, options));
+  }
+
+  /**
+   * Stores the value only if the key is absent, or has a given version. A failed condition is not an error, so check `applied`.
+   *
+   * @example
+   * const result = await client.put('name:ada', 'user 1', { ifAbsent: true });
+   * if (!result.applied) console.log('taken by', result.current?.value);
+   */
+  put(key: Encodable<K>, value: Input, options: PutIfOptions): Promise<ConditionalResult<Output>>;
+  /**
+   * Stores the value, and returns its version and the value that it replaced.
+   *
+   * @example
+   * const { previous } = await client.put('session:42', 'ada', { ttlMs: 60_000 });
+   */
+  put(key: Encodable<K>, value: Input, options?: PutOptions & Unconditional): Promise<WriteResult<Output>>;
+  put(
+    key: Encodable<K>,
+    value: Input,
+    options: PutOptions = defaultOptions,
+  ): Promise<ConditionalResult<Output>> {
+    return runOne(this.#attempts, 'put', key, options, () =>
+      this.#operations.put(key, value as never, options),
+    );
+  }
+
+  /**
+   * Sets a new expiry without resending the value, which gets a new version. Without options the key never expires. It never
+   * undoes a put or a delete. Returns `false` if the key does not exist.
+   *
+   * @example
+   * const exists = await client.touch('session:42', { ttlMs: 60_000 });
+   */
+  touch(key: Encodable<K>, options: TouchOptions = {}): Promise<boolean> {
+    return named(this.#touch(key, options), { operation: 'touch', key, options });
+  }
+
+  /** Deletes the key only if it has a given version. A failed condition is not an error, so check `applied`. */
+  delete(key: Encodable<K>, options: DeleteIfOptions): Promise<ConditionalResult<Output>>;
+  /**
+   * Deletes the key, and returns the version of the delete and the value that it removed. Deleting an absent key is not an error.
+   *
+   * @example
+   * const { previous } = await client.delete('session:42');
+   */
+  delete(key: Encodable<K>, options?: WriteOptions & Unconditional): Promise<WriteResult<Output>>;
+  delete(key: Encodable<K>, options: WriteOptions = defaultOptions): Promise<ConditionalResult<Output>> {
+    return runOne(this.#attempts, 'delete', key, options, () => this.#operations.delete(key, options));
+  }
+
+  /**
+   * Reads many keys. Returns one result per key, in their order: the value, `undefined` if the key is absent, or a `KvError`.
+   *
+   * @example
+   * const [first, second] = await client.getMany(['color:1', 'color:2']);
+   * if (isKvError(first)) throw first;
+   */
+  getMany(
+    keys: Many<Encodable<K>>,
+    options: ReadOptions = defaultOptions,
+  ): Promise<(Output | KvError | undefined)[]> {
+    const operationOf = (key: Encodable<K>) => this.#operations.get(key, options);
+    return runMany(keys, { operation: 'getMany', options, attempts: this.#attempts, operationOf });
+  }
+
+  /**
+   * Stores many entries. Returns one result per entry, in their order: the result of `put`, or a `KvError`. The writes are
+   * independent: `commit` applies them together.
+   *
+   * @example
+   * const results = await client.putMany([['color:1', 'red'], ['color:2', 'green']]);
+   * const failures = results.filter(isKvError);
+   */
+  async putMany(
+    entries: Many<PutEntry<Encodable<K>, Input>>,
+    options: PutOptions = defaultOptions,
+  ): Promise<(WriteResult<Output> | KvError)[]> {
+    refuseConditions(options, 'putMany');
+    return runMany(entries, {
+      operation: 'putMany',
+      options,
+      attempts: this.#attempts,
+      operationOf: (entry) => this.#operations.putEntry(entry as never, options) as PlainWrite<Output>,
+      keyOf: keyOfEntry,
+    });
+  }
+
+  /** Deletes many keys. Returns one result per key, in their order: the result of `delete`, or a `KvError`. */
+  async deleteMany(
+    keys: Many<Encodable<K>>,
+    options: WriteOptions = defaultOptions,
+  ): Promise<(WriteResult<Output> | KvError)[]> {
+    refuseConditions(options, 'deleteMany');
+    const operationOf = (key: Encodable<K>) => this.#operations.delete(key, options) as PlainWrite<Output>;
+    return runMany(keys, { operation: 'deleteMany', options, attempts: this.#attempts, operationOf });
+  }
+
+  /**
+   * Iterates over entries with their versions and expiries, partition by partition unless `ordered` is set. A scan is not a
+   * snapshot, but every key that exists throughout appears once. It resumes when a connection breaks. `timeoutMs` applies to each
+   * page.
+   *
+   * @example
+   * for await (const { key, expiresAtMs } of client.scan({ prefix: 'session:' })) console.log(key, expiresAtMs);
+   */
+  scan(options: ScanOptions<K> = {}): AsyncGenerator<KeyValueEntry<Decoded<K>, Output>, void, undefined> {
+    return this.#parts.ranges.scan(options);
+  }
+
+  /**
+   * Iterates over the `[key, value]` pairs of a range, sorted by the bytes of the keys. Each iteration starts from the beginning.
+   * It is not a snapshot, but every key that exists throughout appears once. `timeoutMs` applies to each page.
+   *
+   * @example
+   * for await (const [key, value] of client.entries({ prefix: 'color:', limit: 10 })) console.log(key, value);
+   */
+  entries(options: RangeOptions<K> = {}): AsyncIterable<[key: Decoded<K>, value: Output]> {
+    return this.#parts.ranges.entries(options);
+  }
+
+  /** Iterates over the keys of a range in order, without fetching their values. */
+  keys(options: RangeOptions<K> = {}): AsyncIterable<Decoded<K>> {
+    return this.#parts.ranges.keys(options);
+  }
+
+  /** Iterates over the values of a range, in the order of their keys. */
+  values(options: RangeOptions<K> = {}): AsyncIterable<Output> {
+    return this.#parts.ranges.values(options);
+  }
+
+  /**
+   * Returns the events that keep a copy of a key or a prefix current: a `put` for each entry, then `synced`, then the changes and
+   * a `synced` every second. A watch is not a log, so it may skip intermediate states. After `stale` it reconnects, and reports
+   * what has changed meanwhile.
+   *
+   * @example
+   * const config = new Map();
+   * for await (const event of client.watch({ prefix: 'config:' })) {
+   *   if (event.type === 'put') config.set(event.key, event.value);
+   *   if (event.type === 'gone') config.delete(event.key);
+   * }
+   */
+  watch(options: WatchOptions<Encodable<K>>): Watch<Decoded<K>, Output> {
+    return this.#parts.encodedWatches.watch(options);
+  }
+
+  async #touch(key: Encodable<K>, options: TouchOptions): Promise<boolean> {
+    const touch = this.#operations.touch(key, options);
+    if (touch !== undefined) return this.#begin(touch);
+    const { signal, timeoutMs } = options;
+    const deletion = this.#operations.delete(key, { signal, timeoutMs }) as PlainWrite<Output>;
+    return (await this.#begin(deletion)).previous !== undefined;
+  }
+
+  #begin<R>(operation: Operation<R>): Promise<R> {
+    return new Promise((resolve, reject) => {
+      this.#attempts.begin(operation, { resolve, reject });
+    });
+  }
+}
+
+/** A write without a condition is always applied. */
+type PlainWrite<Output> = Operation<WriteResult<Output>>;
