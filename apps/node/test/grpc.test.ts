@@ -8,7 +8,7 @@ import { type Channel, createChannel, createClient, Metadata, Status } from 'nic
 import { HealthDefinition } from 'nice-grpc-server-health';
 
 import { requestBytesMax } from '../src/limits.js';
-import { rulesKnown } from '../src/membership/admission/shared-rules.js';
+import { rulesKnown } from '../src/messages/release.js';
 import { serviceNames } from '../src/server/reflection.js';
 import { channelTo, clientsOf, failureOf, type GrpcNode, peerOf, startGrpcNode } from './grpc-node.js';
 
