@@ -1,4 +1,4 @@
-import { existsSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join, posix } from 'node:path';
 
@@ -60,18 +60,22 @@ export class Inputs {
    */
   ofScripts(scripts) {
     const { files, followed } = this.#follow(scripts, { withRoot: true });
-    const strings = [...followed].flatMap((file) => this.#stringsIn(file));
+    const strings = [...followed].flatMap((file) => this.#stringsIn(file).atRunTime);
     return { files: [...files], words: [...new Set(strings.flatMap((text) => text.split(/[^\w.+-]+/)))] };
   }
 
-  /** Returns the files that the compiler may read for a package and its tests. */
+  /**
+   * Returns the files that the compiler may read for a package and its tests.
+   *
+   * @returns {string[]}
+   */
   ofPackage(folder) {
     const own = this.#files.filter((file) => isBelow(file, folder));
-    const { files } = this.#follow([...own, folder], { withRoot: false });
+    const { files } = this.#follow([...own, folder], { withRoot: false, withTypes: true });
     return [...files].filter((file) => !isPage(file));
   }
 
-  #follow(starts, { withRoot }) {
+  #follow(starts, { withRoot, withTypes = false }) {
     const named = new Set(starts);
     const files = new Set();
     const followed = new Set();
@@ -88,7 +92,7 @@ export class Inputs {
         files.add(path);
         if (!isScript(path)) continue;
         followed.add(path);
-        for (const text of this.#stringsIn(path))
+        for (const text of this.#stringsIn(path)[withTypes ? 'all' : 'atRunTime'])
           for (const each of this.#namedBy(text, path)) named.add(each);
       }
     }
@@ -142,14 +146,17 @@ export class Inputs {
   }
 }
 
-/** Returns the strings that are left when a script runs, and so none in comments, types and imports of types. */
+/** Returns all strings of a script, and those that are left when it runs. The latter lack the imports of types. */
 function stringsIn(file) {
-  const strings = new Set();
-  const visit = (node) => {
-    if (node.isTypeOnly || node.importClause?.isTypeOnly || ts.isImportTypeNode(node)) return;
-    if (ts.isStringLiteral(node) || ts.isTemplateLiteralToken(node)) strings.add(node.text);
-    ts.forEachChild(node, visit);
+  const [all, atRunTime] = [new Set(), new Set()];
+  const visit = (node, isInType) => {
+    if (ts.isStringLiteral(node) || ts.isTemplateLiteralToken(node)) {
+      all.add(node.text);
+      if (!isInType) atRunTime.add(node.text);
+    }
+    const isType = isInType || node.isTypeOnly || node.importClause?.isTypeOnly || ts.isImportTypeNode(node);
+    ts.forEachChild(node, (child) => visit(child, isType));
   };
-  if (existsSync(file)) visit(ts.createSourceFile(file, readFileSync(file, 'utf8'), ts.ScriptTarget.Latest));
-  return [...strings];
+  visit(ts.createSourceFile(file, readFileSync(file, 'utf8'), ts.ScriptTarget.Latest), false);
+  return { all: [...all], atRunTime: [...atRunTime] };
 }

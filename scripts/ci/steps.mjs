@@ -29,7 +29,7 @@ export class Steps {
    * Runs a step whatever has passed before.
    *
    * @param {string} title
-   * @param {(step: { exec: Function, print: Function }) => Promise<boolean>} act resolves to whether the step has passed
+   * @param {(step: { exec: Function }) => Promise<boolean>} act runs commands with `exec`, and resolves to whether the step has passed
    * @param options A step that runs beside others shows its output when it has ended.
    */
   async always(title, act, { isBeside = false } = {}) {

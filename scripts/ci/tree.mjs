@@ -22,7 +22,7 @@ export const digestOf = (...parts) =>
  */
 export function readTree(root) {
   const read = (file) => readFileSync(join(root, file));
-  const digests = new Map(projectFiles(root).map((file) => [file, digestOf(read(file))]));
+  const digests = new Map(projectFiles(root).map((file) => [file, digestOfFile(join(root, file))]));
   const lock = parse(read('pnpm-lock.yaml').toString());
   const packages = [];
   for (const [folder, { dependencies = {}, devDependencies = {} }] of Object.entries(lock.importers)) {
@@ -51,6 +51,16 @@ export function readTree(root) {
 export function changedFiles(before, after) {
   const files = new Set([...before.digests.keys(), ...after.digests.keys()]);
   return [...files].filter((file) => before.digests.get(file) !== after.digests.get(file));
+}
+
+/** An editor's file may be gone as soon as it is listed, and git also lists links and nested repositories. */
+function digestOfFile(path) {
+  try {
+    return digestOf(readFileSync(path));
+  } catch (error) {
+    if (error.code === 'ENOENT' || error.code === 'EISDIR') return error.code;
+    throw error;
+  }
 }
 
 function foldersAmong(dependencies, folder) {

@@ -73,6 +73,8 @@ export async function compile(folders) {
  * @param {string[]} packages limits the check to the root's scripts and the packages in these folders
  */
 export async function checkTypes(packages) {
+  const unknown = packages.find((folder) => !existsSync(join(folder, 'package.json')));
+  if (unknown !== undefined) throw new SetUpFailed(`There is no package in "${unknown}".`, 2);
   await setUpIfStale();
   const run = (...args) => setUpStep(process.execPath, [...tsc, ...args], 'the type check failed');
   const folders = packages.length > 0 ? packages : workspacePackages().map(({ folder }) => folder);

@@ -5,6 +5,7 @@ import { dirname, join } from 'node:path';
 
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 
+import { Inputs } from '../../../scripts/ci/inputs.mjs';
 import { Memory } from '../../../scripts/ci/memory.mjs';
 import { readTree } from '../../../scripts/ci/tree.mjs';
 import { Passes } from '../../../scripts/run/passes.mjs';
@@ -173,6 +174,14 @@ describe('a check that has passed', () => {
     expect(await run({ isOn: false, failing: 'store' })).toEqual(all);
     expect(await run()).toEqual(['store']);
   });
+});
+
+it('the types of a package also depend on what it imports only as types, and on no page', () => {
+  const inputs = new Inputs(readTree(join(folder, 'clone'))).ofPackage('libs/store');
+  expect(inputs).toEqual(
+    expect.arrayContaining([tests.store, 'libs/base/src/index.ts', 'libs/gate/src/main.ts']),
+  );
+  expect(inputs.filter((file) => /\.md$|gate\/test/.test(file))).toEqual([]);
 });
 
 describe('no pass is remembered', () => {
