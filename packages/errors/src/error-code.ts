@@ -14,8 +14,8 @@ export const errorCodes = [
   /** A bounded queue is full; retry after `retryAfterMs`. */
   'overloaded',
   /**
-   * The store has reached its memory limit. Raise the limit, or delete keys from an embedded
-   * store. Reads still work.
+   * The store has reached its memory limit, a prefix its quota, or a mirror its `bytesMax`. Raise the limit, or delete keys. Reads
+   * still work.
    */
   'memory-full',
   /** The disk refused a write for lack of space. Free some space. Reads still work. */
