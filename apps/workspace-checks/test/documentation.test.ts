@@ -48,17 +48,11 @@ describe('documentation', () => {
     expect(shown.filter((name) => scripts[name] === undefined)).toEqual([]);
   });
 
-  it('gives the same headline figures in the README, at the top of BENCHMARKS, and in its sections', () => {
-    const page = read('docs/BENCHMARKS.md');
-    const headlines = ratesIn(page);
-    expect(headlines.map((row) => row.slice(0, -1))).toEqual(
-      expect.arrayContaining(ratesIn(read('README.md'))),
-    );
-    for (const row of headlines) {
-      const [, heading = ''] = /^\[(.+)\]/.exec(row.at(-1)!)!;
-      const section = page.split('\n## ').find((text) => text.startsWith(heading));
-      expect(section).toMatch(new RegExp(` ${row.slice(1, -1).filter(Boolean).join(' .* ')} `));
-    }
+  it('takes the figures of the README from rows of BENCHMARKS', () => {
+    const rows = ratesIn(read('README.md'));
+    expect(rows.length).toBeGreaterThan(3);
+    for (const [, ...rates] of rows)
+      expect(read('docs/BENCHMARKS.md')).toMatch(new RegExp(` ${rates.filter(Boolean).join(' .* ')} `));
   });
 
   it('lists every public package', () => {

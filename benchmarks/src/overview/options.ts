@@ -6,9 +6,12 @@ import { listOf, wholeNumber, wholeNumbers } from '../harness/arguments.js';
 import { defaultLoad } from '../load/load.js';
 import { nodesRunInMs } from '../load/target.js';
 
-/** Each part has a section in docs/BENCHMARKS.md. The parts are measured in this order. */
+/** The parts are measured in this order. */
 export const overviewParts = ['throughput', 'mixes', 'clients', 'values'] as const;
 export type OverviewPart = (typeof overviewParts)[number];
+
+/** These parts have a section in docs/BENCHMARKS.md. The others are only printed. */
+export const pageParts = ['throughput', 'clients'] as const;
 
 export interface OverviewOptions {
   readonly only: readonly OverviewPart[];

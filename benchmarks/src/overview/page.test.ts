@@ -48,8 +48,7 @@ describe('writing a run into docs/BENCHMARKS.md', () => {
     const text = await written(overviewOf(100));
     expect(text).toContain('| kv interval | Redis everysec | kv always | Redis always | etcd |');
     expect(text).toContain('| get, 1,024 in flight | 102,000 | 205,000 | 307,000 | 410,000 | 512,000 |');
-    expect(text).toContain('| write-heavy, hot keys | 25,600 |');
-    expect(text).toContain('| put, 10 KB | 0.41 / 12 |');
+    expect(text).toContain('| put, 256 in flight | 0.41 / 12 |');
     expect(text).toContain('typically differ by 60 % of the rate');
     expect(text).toContain('Node v20, redis-server 7.0.15, etcd 3.4.23.');
   });
@@ -74,10 +73,10 @@ describe('writing a run into docs/BENCHMARKS.md', () => {
   it('keeps the figures of a part that broke off', async () => {
     await written(overviewOf(100));
     const next = overviewOf(10);
-    delete next.parts.values;
+    delete next.parts.clients;
     const text = await written(next);
-    expect(text).toContain('| write-heavy, hot keys | 2,560 |');
-    expect(text).toContain('| put, 10 KB | 6,400 |');
+    expect(text).toContain('| put, 256 in flight | 2,560 |');
+    expect(text).toContain('| put, 256 in flight | 25,600 |');
   });
 
   it('refuses the results of a run that left a peer out', async () => {

@@ -3,7 +3,7 @@ import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 
 import { peerPrograms } from './contenders.js';
-import { overviewParts } from './options.js';
+import { pageParts } from './options.js';
 import type { Overview } from './overview.js';
 import { drawPlot, plotTitle } from './plot.js';
 import { renderMachine, renderTables } from './tables.js';
@@ -14,7 +14,7 @@ const end = '<!-- /overview -->';
 /** Throws unless the page has every marked place. */
 export async function checkPage(page: string): Promise<void> {
   const text = await readFile(page, 'utf8');
-  for (const name of ['machine', ...overviewParts]) withPlaceFilled(text, name, '');
+  for (const name of ['machine', ...pageParts]) withPlaceFilled(text, name, '');
 }
 
 /** A part that was not measured completely keeps the figures that the page has. */
@@ -22,7 +22,7 @@ export async function writePage(page: string, overview: Overview): Promise<void>
   const missing = peerPrograms.find((program) => !(program in overview.peers));
   if (missing !== undefined) throw new Error(`the page compares with ${missing}, which this run left out`);
   let text = await readFile(page, 'utf8');
-  for (const part of overviewParts) {
+  for (const part of pageParts) {
     if (!(part in overview.parts)) continue;
     const plot = part === 'throughput' ? `![${plotTitle}](${plotPath})\n\n` : '';
     text = withPlaceFilled(text, part, plot + renderTables(overview, part));
