@@ -2,7 +2,7 @@ import { closeSync, mkdtempSync, openSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
-import { runChild } from '../run/child.mjs';
+import { forwarded, runChild } from '../run/child.mjs';
 import { readResult } from '../run/test-results.mjs';
 
 const print = (text) => process.stdout.write(`${text}\n`);
@@ -41,7 +41,7 @@ export class Steps {
         stderr: output,
         env,
       });
-      if (['SIGINT', 'SIGTERM', 'SIGHUP'].includes(interruptedBy)) process.exit(130);
+      if (forwarded.includes(interruptedBy)) process.exit(130);
       return exitCode === 0;
     };
     if (!isBeside) print(`\n== ${title}`);

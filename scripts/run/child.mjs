@@ -6,7 +6,8 @@ import { root } from './workspace.mjs';
 /** The compiler and jest make much short-lived garbage, and spend less time collecting it with this option of Node. */
 export const largeYoungHeap = '--max-semi-space-size=64';
 
-const forwarded = ['SIGINT', 'SIGTERM', 'SIGHUP'];
+/** These signals end a run, and are passed on to the child. */
+export const forwarded = ['SIGINT', 'SIGTERM', 'SIGHUP'];
 
 /**
  * Runs a command at the root. Resolves to its exit code and, if a signal ended the run, the signal's name. Spawned, not
