@@ -10,8 +10,8 @@ const isTest = (file) => isScript(file) && /\.(test|slow)\.\w+$/.test(file);
 const isPage = (file) => file.endsWith('.md') || file.startsWith('docs/');
 const isBelow = (file, folder) => folder === '.' || file.startsWith(`${folder}/`);
 
-/** These files lie among the configuration, but each concerns only some checks. */
-const notConfiguration = ['pnpm-lock.yaml', 'scripts/run/long-tests.mjs'];
+/** These files lie among the configuration, but each concerns only some checks, apart from the tree's `tooling`. */
+const notConfiguration = ['package.json', 'pnpm-lock.yaml', 'scripts/run/long-tests.mjs'];
 const isConfiguration = (file) => /^([^/]+|(\.ci|scripts)\/.*)$/.test(file);
 
 /**

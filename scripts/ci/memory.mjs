@@ -36,6 +36,7 @@ export class Memory {
     const variables = Object.entries(env).filter(([name]) => /^(KV_.*|NODE_OPTIONS|TZ)$/.test(name));
     this.#machine = digestOf(
       JSON.stringify([nodeVersion, process.platform, process.arch, process.getuid?.(), variables.sort()]),
+      tree.tooling,
       ...this.#describe(this.inputs.common),
     );
   }
@@ -58,9 +59,10 @@ export class Memory {
     if (due.size > 0) {
       const passed = new Set(await run([...due]));
       // If a file was edited during the run, it is not known which version the check has seen.
-      const edited = new Set(changedFiles(this.#tree, readTree(this.#tree.root)));
+      const now = readTree(this.#tree.root);
+      const edited = new Set(changedFiles(this.#tree, now));
       const isEdited = (files) => files.some((file) => edited.has(file));
-      const mayAdd = this.#isOn && !isEdited(this.inputs.common);
+      const mayAdd = this.#isOn && now.tooling === this.#tree.tooling && !isEdited(this.inputs.common);
       for (const check of due) {
         if (!passed.has(check)) this.#passes.erase(check.name);
         else if (mayAdd && !isEdited(check.files)) this.#passes.add(check.name, stamps.get(check));

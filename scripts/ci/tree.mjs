@@ -11,12 +11,13 @@ export const digestOf = (...parts) =>
 
 /**
  * @typedef {{ folder: string, name: string, needs: string[], needsForTests: string[] }} Package
- * @typedef {{ root: string, digests: Map<string, string>, packages: Package[] }} Tree
+ * @typedef {{ root: string, digests: Map<string, string>, packages: Package[], tooling: string }} Tree
  */
 
 /**
- * Reads the packages of the project, and a digest of each file as it is now. The digest of a `package.json` also covers the locked
+ * Reads the packages of the project, and a digest of each file as it is now. The digest of a package's manifest also covers the locked
  * libraries of its package, so a change of the lock file concerns only the packages whose libraries have changed.
+ * `tooling` is a digest of what concerns every check in the root's manifest, with the locked tools.
  *
  * @returns {Tree}
  */
@@ -24,27 +25,24 @@ export function readTree(root) {
   const read = (file) => readFileSync(join(root, file));
   const digests = new Map(projectFiles(root).map((file) => [file, digestOfFile(join(root, file))]));
   const lock = parse(read('pnpm-lock.yaml').toString());
+  const manifestOf = (folder) => JSON.parse(read(posix.join(folder, 'package.json')).toString());
+  const { '.': ofRoot, ...importers } = lock.importers;
   const packages = [];
-  for (const [folder, { dependencies = {}, devDependencies = {} }] of Object.entries(lock.importers)) {
+  for (const [folder, { dependencies = {}, devDependencies = {} }] of Object.entries(importers)) {
     const file = posix.join(folder, 'package.json');
-    const manifest = JSON.parse(read(file).toString());
-    const needs = foldersAmong(dependencies, folder);
-    if (folder === '.') {
-      // The root's dependencies are generated from those of the packages, and each of them counts in its own package.
-      const own = JSON.stringify({ ...manifest, dependencies: undefined });
-      digests.set(file, digestOf(own, ...lockedLibraries(lock, devDependencies)));
-    } else {
-      const libraries = lockedLibraries(lock, { ...dependencies, ...devDependencies });
-      digests.set(file, digestOf(digests.get(file), ...libraries));
-      packages.push({
-        folder,
-        name: manifest.name,
-        needs,
-        needsForTests: foldersAmong(devDependencies, folder),
-      });
-    }
+    const libraries = lockedLibraries(lock, { ...dependencies, ...devDependencies });
+    digests.set(file, digestOf(digests.get(file), ...libraries));
+    packages.push({
+      folder,
+      name: manifestOf(folder).name,
+      needs: foldersAmong(dependencies, folder),
+      needsForTests: foldersAmong(devDependencies, folder),
+    });
   }
-  return { root, digests, packages };
+  // The root's dependencies are generated from those of the packages, and each of them counts in its own package.
+  const own = JSON.stringify({ ...manifestOf('.'), dependencies: undefined });
+  const tooling = digestOf(own, ...lockedLibraries(lock, ofRoot.devDependencies));
+  return { root, digests, packages, tooling };
 }
 
 /** Returns the files that were written, added or removed between two readings. */

@@ -7,7 +7,7 @@ import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 
 import { Inputs } from '../../../scripts/ci/inputs.mjs';
 import { Memory } from '../../../scripts/ci/memory.mjs';
-import { readTree } from '../../../scripts/ci/tree.mjs';
+import { changedFiles, readTree } from '../../../scripts/ci/tree.mjs';
 import { Passes } from '../../../scripts/run/passes.mjs';
 import { runIn } from './installation.js';
 
@@ -151,6 +151,17 @@ describe('a check that has passed', () => {
     },
   );
 
+  it.each([
+    ['scripts', '{}', '{ "test": "runner" }', all],
+    ['generated dependencies', '1.0.0', '1.0.1', ['whole']],
+    ['format', '{}', '{ }', ['whole']],
+  ])('sees a change of the %s in the root’s manifest', async (_kind, old, text, expected) => {
+    const before = readTree(join(folder, 'clone'));
+    replace('package.json', old, text);
+    expect(changedFiles(before, readTree(join(folder, 'clone')))).toEqual(['package.json']);
+    expect(await run()).toEqual(expected);
+  });
+
   it('runs again after a file has been removed', async () => {
     rmSync(join(folder, 'clone/docs/STORE.md'));
     expect(await run()).toEqual(['store']);
@@ -185,6 +196,12 @@ it('the types of a package also depend on what it imports only as types, and on 
 });
 
 describe('no pass is remembered', () => {
+  it('if the root’s manifest is edited while the check runs', async () => {
+    await run({ meanwhile: () => write('package.json', '{}') });
+    write('package.json', files['package.json']);
+    expect(await run()).toEqual(all);
+  });
+
   it('by the nightly run', async () => {
     await run({ isOn: false });
     expect(await run()).toEqual(all);
