@@ -60,16 +60,19 @@ export interface Surroundings {
   /** A generator that is derived from the seed. Use it instead of `Math.random`. */
   readonly random: SeededRandom;
   /**
-   * Cuts the network between two groups of node ids, in both directions. Clients still reach both groups.
-   * Returns a function that heals the partition.
+   * Cuts the network between two groups of node ids and clients, in both directions. A client that is in
+   * neither group still reaches both. Returns a function that heals the partition.
    *
    * @example
    * const heal = partition(['a'], ['b', 'c']);
    * await sleep(5_000);
    * heal();
    */
-  readonly partition: (first: readonly string[], second: readonly string[]) => () => void;
+  readonly partition: (first: readonly Host[], second: readonly Host[]) => () => void;
 }
+
+/** The id of a node, or a client that the scenario has created. */
+type Host = string | Pick<KvClient, 'close'>;
 
 export interface SimulationResult<Result> {
   readonly result: Result;
@@ -158,6 +161,8 @@ function surroundingsOf(
 ): Surroundings & { close(): Promise<void> } {
   const { world, network, machines } = cluster;
   const clients: { close(): Promise<void> }[] = [];
+  const addressOf = (host: Host): string =>
+    typeof host === 'string' ? `${host}:1` : `client${clients.indexOf(host) + 1}`;
   let cuts = 1_000;
   return {
     nodes: createSimulatedNodes(machines),
@@ -176,9 +181,9 @@ function surroundingsOf(
     partition: (first, second) => {
       cuts += 1;
       const cut = cuts;
-      const links = first.flatMap((a) =>
-        second.flatMap((b) => [network.link(`${a}:1`, `${b}:1`), network.link(`${b}:1`, `${a}:1`)]),
-      );
+      const links = first
+        .map(addressOf)
+        .flatMap((a) => second.map(addressOf).flatMap((b) => [network.link(a, b), network.link(b, a)]));
       for (const link of links) link.cuts.add(cut);
       return () => {
         for (const link of links) network.mend(link, cut);
