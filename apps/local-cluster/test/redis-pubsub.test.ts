@@ -191,6 +191,58 @@ it('delivers each acknowledged message once and in order while a node is frozen,
   }
 });
 
+(isInHistory(seventhRelease) ? it : it.skip)(
+  'a gateway of release 0.7 skips a large message whole, and goes on',
+  async () => {
+    const { endpoints } = await stage.cluster();
+    const older = await (
+      await (await loadReleased(seventhRelease)).loadRedis()
+    ).startGateway({ endpoints, port: 0 });
+    stage.atEnd(() => older.stop());
+    const { port } = await startGatewayProcess(stage, endpoints, []);
+    const heard = [older.port, port].map((): number[] => []);
+    for (const [index, each] of [older.port, port].entries())
+      await connect(each)
+        .on('pmessageBuffer', (_, __, { length }) => heard[index]!.push(length))
+        .psubscribe('*');
+    const lengths = [1022 * 1024, 16 * 2 ** 20, 1];
+
+    const publisher = connect(port);
+    for (const length of lengths) await publisher.publish('news', Buffer.alloc(length));
+
+    await eventually('the last message has arrived', () => heard.every((all) => all.includes(1)));
+    expect(heard).toEqual([lengths.toSpliced(1, 1), lengths]);
+  },
+);
+
+it('ioredis without resending and node-redis hear again after an outage that outlasts their gateway', async () => {
+  const { nodes, endpoints } = await stage.cluster();
+  let gateway = await startGatewayProcess(stage, endpoints, []);
+  const { port } = gateway;
+  const heard = new Set<string>();
+  const ioredis = new Redis({ host: '127.0.0.1', port, autoResendUnfulfilledCommands: false }).on(
+    'error',
+    () => undefined,
+  );
+  stage.atEnd(() => ioredis.disconnect());
+  await ioredis.on('message', () => heard.add('ioredis')).subscribe('news');
+  await (await nodeRedis(port)).subscribe('news', () => heard.add('node-redis'));
+
+  await Promise.all(nodes.map((node) => node.kill()));
+  for (let restarts = 0; restarts < 2; restarts += 1) {
+    gateway.child.kill('SIGTERM');
+    await once(gateway.child, 'exit');
+    gateway = await startGatewayProcess(stage, endpoints, ['--port', String(port)]);
+    const probe = connect(port);
+    await eventually('both wait', async () => (await probe.info('clients')).includes('blocked_clients:2'));
+  }
+  const published = connect(port).publish('news', 'hello');
+  for (const node of nodes) node.start();
+
+  expect(await published).toBe(2);
+  await eventually('both hear', () => heard.size === 2);
+});
+
 it('with users and TLS, needs the rights on the prefix of pub/sub, and closes a subscriber that loses one', async () => {
   const security = await trialSecurity(stage);
   const usersFile = security.path('users.yaml');

@@ -21,6 +21,7 @@ type Flags = ClusterFlags &
     host: string;
     port: number;
     maxConnections: number;
+    maxWaitMs?: number;
   };
 
 /**
@@ -41,6 +42,7 @@ export function optionsOf(words: readonly string[], env: NodeJS.ProcessEnv): Gat
     allowNonAtomic: flags.allowNonAtomic,
     shareCredentials: flags.shareCredentials,
     connectionsMax: flags.maxConnections,
+    waitMsMax: flags.maxWaitMs,
   };
 }
 
@@ -62,6 +64,11 @@ function programOf(env: NodeJS.ProcessEnv): Command {
       'how many clients may be connected',
       wholeNumber,
       connectionsMaxDefault,
+    )
+    .option(
+      '--max-wait-ms <ms>',
+      'let commands wait this long through an outage or overload, instead of answering TRYAGAIN after 3 s',
+      wholeNumber,
     )
     .option(
       '--key-prefix <text>',

@@ -12,7 +12,7 @@ import { Pubsub } from './pubsub/pubsub.js';
 import { Cursors } from './session/cursors.js';
 import { Scripts } from './session/scripts.js';
 import { ServerTime } from './session/server-time.js';
-import type { Shared } from './session/session.js';
+import type { Shared, Statistics } from './session/session.js';
 import { ClockOffset } from './store/clock-offset.js';
 import { Stores } from './store/stores.js';
 import { systemPorts } from './system-ports.adapter.js';
@@ -45,17 +45,17 @@ export async function startGateway(
       ? { endpoints: [], tls: options.tls, token: options.token }
       : resolveEndpoints(options.endpoints, options);
   const resolved = resolveOptions(options, security);
-  const system = systemPorts(endpoints);
-  const { timers = system.timers, sleep = system.sleep } = given;
-  const ports = withRareWarnings({ ...system, ...given, timers, sleep });
+  const ports = withRareWarnings(withDefaults(given, systemPorts(endpoints)));
+  const { connectionsMax, waitMsMax } = resolved;
   const databases = Database.all(options.keyPrefix);
   const offset: ClockOffset = new ClockOffset(endpoints, ports, (status) => pubsub.noteStatus(status));
   const keys = new HiddenKeys(options.keyPrefix);
-  const pubsub = new Pubsub({ ...ports, gateway: ports.randomInteger().toString(36), keys, offset });
+  const gateway = ports.randomInteger().toString(36);
+  const pubsub = new Pubsub({ ...ports, gateway, keys, offset, waitsForRoom: waitMsMax > 0 });
   const stores = new Stores(security, databases, { ...ports, offset });
   const connections = new Set<Connection>();
   const memory = new MemoryGuard(connections);
-  const budget = new TurnBudget(ports.clock);
+  const budget = new TurnBudget(ports);
   let connectionsEver = 0;
   const shared: Shared = {
     ports,
@@ -66,13 +66,14 @@ export async function startGateway(
     cursors: new Cursors(ports.randomInteger),
     databases,
     time: new ServerTime(ports.clock),
-    statistics: { commands: 0, hits: 0, misses: 0 },
-    connectionsMax: resolved.connectionsMax,
+    statistics: { commands: 0, hits: 0, misses: 0, waitingConnections: 0, waitingCommands: 0 },
+    connectionsMax,
+    waitMsMax,
     allowsNonAtomic: options.allowNonAtomic === true,
     startedAtMs: ports.clock.monotonicMs(),
     figures: () => ({ port: listener.port, connections: connections.size, connectionsEver }),
   };
-  const listener: Listener = await listen(resolved, ports, (socket) => {
+  const listener: Listener = await (ports.listen ?? listen)(resolved, ports, (socket) => {
     connectionsEver += 1;
     const connection = new Connection(socket, shared, memory);
     connections.add(connection);
@@ -86,6 +87,7 @@ export async function startGateway(
     stores.sweep(ports.clock.monotonicMs());
     pubsub.sweep(ports.clock.monotonicMs());
     memory.check();
+    sweepConnections(connections, shared.statistics);
   };
   let cancelSweep = timers.after(sweepIntervalMs, sweep);
 
@@ -94,7 +96,7 @@ export async function startGateway(
     port: listener.port,
     async stop() {
       listener.close();
-      for (const connection of connections) connection.drain();
+      for (const connection of connections) connection.stop();
       const cutOff = (): void => listener.sockets.forEach((socket) => socket.destroy());
       const cancelCutOff = timers.after(answerWithinMs + lingerMs, cutOff);
       await Promise.all([pubsub.close(), ...[...connections].map(({ ended }) => ended)]);
@@ -104,6 +106,22 @@ export async function startGateway(
       await stores.close();
     },
   };
+}
+
+function sweepConnections(connections: Iterable<Connection>, statistics: Statistics): void {
+  statistics.waitingConnections = statistics.waitingCommands = 0;
+  for (const connection of connections) {
+    const { waitingCommands } = connection;
+    if (waitingCommands === 0) continue;
+    statistics.waitingConnections += 1;
+    statistics.waitingCommands += waitingCommands;
+    connection.readAhead();
+  }
+}
+
+function withDefaults(given: Partial<GatewayPorts>, system: ResolvedPorts): ResolvedPorts {
+  const { timers = system.timers, nextTurn = system.nextTurn, sleep = system.sleep } = given;
+  return { ...system, ...given, timers, nextTurn, sleep };
 }
 
 function withRareWarnings(ports: ResolvedPorts): ResolvedPorts {

@@ -9,6 +9,21 @@ const mib = 1024 * kib;
  */
 export const answerWithinMs = 2_800;
 
+/** @limit The time for which `PUBLISH` waits through an outage or overload, unless `--max-wait-ms` is longer. */
+export const publishWaitMs = 300_000;
+
+/**
+ * A waiting command pauses this long after a failed attempt.
+ * @remarks At this pace even the largest batch of messages, written again and again, stays within the rate of a publisher.
+ */
+export const retryPauseMs = 500;
+
+/** A command counts as waiting once it has been unanswered for this long. */
+export const waitingAfterMs = 1_000;
+
+/** A connection whose commands wait is read up to this far beyond them, because its end shows only behind its input. */
+export const readAheadBytes = 32 * kib;
+
 /** An operation that began with less time than this would often end with an unknown outcome, so its command is refused instead. */
 export const operationMsMin = 500;
 
@@ -35,9 +50,9 @@ export const keyOverheadBytes = kib;
 
 /**
  * @limit The size of one command, and of one transaction. A larger command closes the connection.
- * @remarks The limit exceeds the largest value, so that an oversized value gets an ordinary error.
+ * @remarks The limit exceeds the largest value and the largest message, so that an oversized one gets an ordinary error.
  */
-export const commandBytesMax = 16 * mib;
+export const commandBytesMax = 17 * mib;
 
 /** @limit The size of an inline command, as in Redis. */
 export const lineBytesMax = 64 * kib;
@@ -233,11 +248,11 @@ export const clockProbeMs = 1_000;
 /** @limit The size of a channel or a pattern of pub/sub. */
 export const channelBytesMax = kib;
 
-/**
- * @limit The size of one message of pub/sub.
- * @remarks A message must fit into one value with its channel.
- */
-export const messageBytesMax = mib - 2 * kib;
+/** @limit The size of one message of pub/sub. */
+export const messageBytesMax = 16 * mib;
+
+/** A batch takes messages up to this size, which leaves room in its value for a channel. A larger message is cut into parts. */
+export const batchBytesMax = mib - 2 * kib;
 
 /** @limit The subscriptions of one user at one gateway. Each counts with the size of its name and `wordOverheadBytes`. */
 export const subscribedBytesMax = 64 * mib;
@@ -256,6 +271,9 @@ export const feedSilenceMsMax = batchTtlMs / 2;
 
 /** A batch counts as acknowledged only if that happens within this time of its creation, whatever the clocks say. */
 export const batchArrivalMs = 10_000;
+
+/** A feed remembers a silent gateway for this long. That is the time for which a batch may be repeated, and a margin for its arrival. */
+export const publisherMemoryMs = publishWaitMs + 2 * batchTtlMs;
 
 /** @limit The unexpired messages that one gateway has in the cluster. `PUBLISH` waits so that there are never more. */
 export const unexpiredBytesMax = 96 * mib;

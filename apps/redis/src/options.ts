@@ -26,6 +26,11 @@ export interface GatewayOptions extends SecurityOptions {
   readonly shareCredentials?: boolean | undefined;
   /** The most Redis clients that may be connected at once. The default is 10,000. */
   readonly connectionsMax?: number | undefined;
+  /**
+   * Lets commands wait for up to this many milliseconds where they would get `TRYAGAIN`, and `PUBLISH` also while the cluster is full. It is at
+   * least 3,000. With the default of 0, only `PUBLISH` and `SUBSCRIBE` wait.
+   */
+  readonly waitMsMax?: number | undefined;
 }
 
 /**
@@ -37,15 +42,17 @@ export interface ResolvedOptions {
   readonly host: string;
   readonly port: number;
   readonly connectionsMax: number;
+  readonly waitMsMax: number;
   readonly listenTls: (() => ListenTls) | undefined;
 }
 
 /** @throws KvError `invalid-argument` */
 export function resolveOptions(options: GatewayOptions, security: SecurityOptions): ResolvedOptions {
-  const { host = '127.0.0.1', port = 6379, connectionsMax = connectionsMaxDefault } = options;
+  const { host = '127.0.0.1', port = 6379, connectionsMax = connectionsMaxDefault, waitMsMax = 0 } = options;
   if (host === '') throw new KvError('invalid-argument', '--host is empty; 0.0.0.0 means all interfaces');
   checkRange('--port', port, 0, 65_535);
   checkRange('--max-connections', connectionsMax, 1, 1_000_000);
+  if (waitMsMax !== 0) checkRange('--max-wait-ms', waitMsMax, 3_000, 86_400_000);
   checkKeyPrefix(options.keyPrefix);
   const tls = typeof security.tls === 'object' ? security.tls : {};
   const hasCredentials = (security.token ?? tls.cert ?? tls.certFile) !== undefined;
@@ -59,7 +66,7 @@ export function resolveOptions(options: GatewayOptions, security: SecurityOption
         'Listen on loopback, demand client certificates with --listen-tls-ca, or allow it with --share-credentials',
     );
   }
-  return { host, port, connectionsMax, listenTls };
+  return { host, port, connectionsMax, waitMsMax, listenTls };
 }
 
 /** @throws KvError `invalid-argument` */

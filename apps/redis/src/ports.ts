@@ -1,5 +1,6 @@
 import type { KvClient, SecurityOptions } from '@kv/client';
 
+import type { listen } from './connection/listener.js';
 import type { ProcessClock } from './lua/time-limit.js';
 
 /** The part of the client that the gateway uses. */
@@ -39,6 +40,10 @@ export interface GatewayPorts {
   readonly connect: (security: SecurityOptions) => Client;
   readonly clock: Clock;
   readonly timers?: Timers;
+  /** Calls back at the end of this turn of the event loop, as `setImmediate` does. */
+  readonly nextTurn?: (callback: () => void) => void;
+  /** Accepts the connections of Redis clients. */
+  readonly listen?: typeof listen;
   /** Measures how long a script has run. If it stands still, an endless script is never aborted. */
   readonly scriptClock?: ProcessClock;
   /** Resolves after `ms` milliseconds. It limits the wait of INFO and DBSIZE for a count of keys, and that of EXEC for a rival. */
@@ -52,4 +57,4 @@ export interface GatewayPorts {
 }
 
 /** The ports with their defaults filled in. */
-export type ResolvedPorts = GatewayPorts & Required<Pick<GatewayPorts, 'timers' | 'sleep'>>;
+export type ResolvedPorts = GatewayPorts & Required<Pick<GatewayPorts, 'timers' | 'nextTurn' | 'sleep'>>;

@@ -18,6 +18,7 @@ export function systemPorts(endpoints: string | readonly string[]): ResolvedPort
         return () => clearTimeout(timer);
       },
     },
+    nextTurn: (callback) => void setImmediate(callback),
     sleep: (ms) => sleep(ms, undefined, { ref: false }),
     randomInteger: () => Number(randomBytes(8).readBigUInt64BE() >> 11n) || 1,
     report: (error) => process.stderr.write(`kv-redis: ${inspect(error)}\n`),

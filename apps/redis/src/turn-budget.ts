@@ -1,5 +1,5 @@
 import { scriptRepliesPerTurnBytes, scriptsPerTurnMs } from './limits.js';
-import type { Clock } from './ports.js';
+import type { ResolvedPorts } from './ports.js';
 import { BusyError } from './resp/errors.js';
 
 /**
@@ -7,12 +7,12 @@ import { BusyError } from './resp/errors.js';
  * such work in a turn of the loop, so everything that the gateway does after it counts too.
  */
 export class TurnBudget {
-  readonly #clock: Clock;
+  readonly #ports: Pick<ResolvedPorts, 'clock' | 'nextTurn'>;
   #beganAtMs: number | undefined;
   #replyBytes = 0;
 
-  constructor(clock: Clock) {
-    this.#clock = clock;
+  constructor(ports: Pick<ResolvedPorts, 'clock' | 'nextTurn'>) {
+    this.#ports = ports;
   }
 
   /**
@@ -21,11 +21,11 @@ export class TurnBudget {
    * @throws BusyError if this turn of the event loop has used up its budget
    */
   check(): void {
-    const nowMs = this.#clock.monotonicMs();
+    const nowMs = this.#ports.clock.monotonicMs();
     if (this.#beganAtMs === undefined) {
       this.#beganAtMs = nowMs;
       this.#replyBytes = 0;
-      setImmediate(() => (this.#beganAtMs = undefined));
+      this.#ports.nextTurn(() => (this.#beganAtMs = undefined));
     }
     if (nowMs - this.#beganAtMs > scriptsPerTurnMs || this.#replyBytes > scriptRepliesPerTurnBytes)
       throw new BusyError();

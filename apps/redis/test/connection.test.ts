@@ -110,7 +110,7 @@ test.each([
 
 test.each([
   [`*${wordsMax + 1}\r\n`, /131072 words/],
-  [`*1\r\n$${commandBytesMax + 1}\r\n`, /16777216 bytes/],
+  [`*1\r\n$${commandBytesMax + 1}\r\n`, /17825792 bytes/],
   ['*1\r\n:1\r\n', /expected '\$', got ':'/],
   ['*x\r\n', /invalid multibulk length/],
   ['*1\r\n$1\r\nab\r\n', /longer than its length/],

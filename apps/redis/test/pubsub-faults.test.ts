@@ -4,25 +4,25 @@ import { KvError } from '@kv/client';
 import {
   answerWithinMs,
   batchArrivalMs,
+  batchBytesMax,
   batchTtlMs,
   channelBytesMax,
-  checkIntervalMs,
   feedSilenceMsMax,
   heartbeatMs,
   indexTtlMs,
-  messageBytesMax,
   pageBytesMax,
   publishBurstBytes,
+  publishWaitMs,
   subscribedBytesMax,
   subscriberBytesMax,
   unexpiredBytesMax,
   wordOverheadBytes,
 } from '../src/limits.js';
 import { hiddenPrefix, isBatch, isHidden, messagesUntil, subscribed } from './pubsub-stage.js';
-import { encode } from './raw-client.js';
+import { encode, type RawClient } from './raw-client.js';
 import { codeOf, createStage, errorOfExec, holdBack, refuse, type Scene, until } from './stage.js';
 
-const largest = 'm'.repeat(messageBytesMax);
+const largest = 'm'.repeat(batchBytesMax);
 
 describe('on a cluster without eviction', () => {
   const stage = createStage();
@@ -38,6 +38,11 @@ describe('on a cluster without eviction', () => {
     await until(() => count <= 0);
   }
 
+  /** Sends a message that may not wait, and returns the code of its reply. */
+  async function publishInMulti(client: RawClient, text: string): Promise<string> {
+    return codeOf(errorOfExec((await client.pipeline('MULTI', `PUBLISH news ${text}`, 'EXEC')).at(-1)));
+  }
+
   test('a message that got an error arrives at most once, and blocks no later one', async () => {
     const scene = await stage.scene();
     const [subscriber, client] = await Promise.all([subscribed(scene), scene.connect()]);
@@ -51,9 +56,9 @@ describe('on a cluster without eviction', () => {
     scene.intercept = (call, proceed) =>
       isBatch(call) && fates.length > 0 ? fates.shift()!(proceed) : proceed();
 
-    expect(codeOf(await client.send('PUBLISH', 'news', 'stored'))).toBe('-UNKNOWN');
+    expect(await publishInMulti(client, 'stored')).toBe('-UNKNOWN');
     expect(await messagesUntil(subscriber, 'stored')).toEqual(['stored']);
-    expect(codeOf(await client.send('PUBLISH', 'news', 'late'))).toBe('-UNKNOWN');
+    expect(await publishInMulti(client, 'late')).toBe('-UNKNOWN');
     expect(codeOf(await client.send('PUBLISH', 'news', 'refused'))).toBe('-OOM');
     expect(await client.send('PUBLISH', 'news', 'next')).toBe(':1');
     expect(await messagesUntil(subscriber, 'next')).toEqual(['next']);
@@ -64,7 +69,7 @@ describe('on a cluster without eviction', () => {
     expect(await messagesUntil(subscriber, 'end')).toEqual(['end']);
   });
 
-  test('a message that has waited too long for an earlier batch gets TRYAGAIN, and is never sent', async () => {
+  test('a message in MULTI that has waited too long for an earlier batch gets TRYAGAIN, and is never sent', async () => {
     const scene = await stage.scene();
     const [subscriber, first, second] = await Promise.all([
       subscribed(scene),
@@ -74,13 +79,13 @@ describe('on a cluster without eviction', () => {
     const { reached, release } = holdBack(scene, isBatch);
     const inFlight = first.send('PUBLISH', 'news', 'slow');
     await reached;
-    const waiting = second.pipeline('SET k 1', 'PUBLISH news waiting');
+    const waiting = second.pipeline('SET k 1', 'MULTI', 'PUBLISH news waiting', 'EXEC');
     await until(() => stage.kv().has('k'));
     await marks(scene, 1);
 
     scene.skippedMs += answerWithinMs;
 
-    expect(codeOf((await waiting)[1]!)).toBe('-TRYAGAIN');
+    expect(codeOf(errorOfExec((await waiting).at(-1)))).toBe('-TRYAGAIN');
     release();
     expect(await inFlight).toBe(':1');
     await first.send('PUBLISH', 'news', 'end');
@@ -112,7 +117,7 @@ describe('on a cluster without eviction', () => {
     expect([codeOf(errorOfExec(replies.at(-1))), scene.calls.filter(isBatch)]).toEqual(['-UNKNOWN', []]);
   });
 
-  test('a batch that is stored too late for subscribers, as after a freeze, gets UNKNOWN and blocks no later one', async () => {
+  test('a batch that is stored too late for subscribers, as after a freeze, is written again', async () => {
     const scene = await stage.scene();
     const [subscriber, client] = await Promise.all([subscribed(scene), scene.connect()]);
     const { reached, release } = holdBack(scene, isBatch);
@@ -123,9 +128,9 @@ describe('on a cluster without eviction', () => {
     await marks(scene, 2);
     release();
 
-    expect(await reply).toMatch(/^-UNKNOWN .*frozen/);
+    expect(await reply).toBe(':1');
     await client.send('PUBLISH', 'news', 'end');
-    expect(await messagesUntil(subscriber, 'end')).toEqual(['end']);
+    expect(await messagesUntil(subscriber, 'end')).toEqual(['late', 'end']);
   });
 
   test('subscriptions beyond the limit of a user are refused, and the others stay', async () => {
@@ -238,25 +243,99 @@ describe('on a cluster without eviction', () => {
     expect(scene.warnings).toEqual([expect.stringContaining('was deleted')]);
   });
 
-  test('SUBSCRIBE waits through a short outage, and closes its connection without a reply after a long one', async () => {
+  test('a batch that may be stored is not written again once feeds may have forgotten it, as after a sleep', async () => {
     const scene = await stage.scene();
-    const [first, second] = await Promise.all([scene.connect(), scene.connect()]);
-    const writes = () => scene.calls.filter(isHidden).length;
-    refuse(scene, isHidden, 'unavailable', 'not-applied');
-    const confirmation = first.send('SUBSCRIBE', 'news');
-    await until(() => writes() > 0 && scene.watches > 0);
-    await marks(scene, 1);
+    const client = await scene.connect();
+    scene.intercept = (call, proceed) => {
+      if (!isBatch(call)) return proceed();
+      scene.aheadMs = publishWaitMs + 1_000;
+      return Promise.reject(new KvError('timeout', 'the cause', { outcome: 'unknown' }));
+    };
 
+    expect(codeOf(await client.send('PUBLISH', 'news', 'x'))).toBe('-UNKNOWN');
+    expect(scene.calls.filter(isBatch)).toHaveLength(1);
+  });
+
+  test('with --max-wait-ms, PUBLISH waits while memory is full, and other writes do not', async () => {
+    const scene = await stage.scene({ waitMsMax: 60_000 });
+    const [subscriber, client, other] = await Promise.all([
+      subscribed(scene),
+      scene.connect(),
+      scene.connect(),
+    ]);
+    refuse(scene, ({ method }) => method === 'put', 'memory-full', 'not-applied');
+    const reply = client.send('PUBLISH', 'news', 'patient');
+    await until(() => scene.calls.filter(isBatch).length > 1);
+
+    expect(codeOf(await other.send('SET', 'k', 1))).toBe('-OOM');
     scene.intercept = (_, proceed) => proceed();
-    scene.skippedMs += checkIntervalMs;
-    expect(await confirmation).toBe('*3 $9 subscribe $4 news :1');
 
-    refuse(scene, isHidden, 'unavailable', 'not-applied');
-    const before = writes();
-    const unanswered = second.send('SUBSCRIBE', 'news');
-    await until(() => writes() > before);
-    await stage.advanceTime(feedSilenceMsMax);
-    expect(await unanswered).toBe('closed');
+    expect([await reply, await messagesUntil(subscriber, 'patient')]).toEqual([':1', ['patient']]);
+  });
+
+  test('a message whose last part is refused does not arrive, and the next large one arrives whole', async () => {
+    const scene = await stage.scene();
+    const [subscriber, client] = await Promise.all([subscribed(scene), scene.connect()]);
+    refuse(
+      scene,
+      (call) => isBatch(call) && scene.calls.filter(isBatch).length === 2,
+      'memory-full',
+      'not-applied',
+    );
+
+    expect(codeOf(await client.send('PUBLISH', 'news', `${largest}a`))).toBe('-OOM');
+    expect(await client.send('PUBLISH', 'news', `b${largest}`)).toBe(':1');
+
+    expect((await subscriber.reply()).endsWith(` b${largest}`)).toBe(true);
+  });
+
+  test('the large messages of two users do not mix their parts', async () => {
+    const scene = await stage.scene();
+    const subscriber = await subscribed(scene);
+    const texts = ['a', 'b'].map((letter) => letter.repeat(3 * batchBytesMax));
+
+    await Promise.all(
+      texts.map(async (text) =>
+        (await scene.connect()).pipeline(`AUTH ${text[0]}`, ['PUBLISH', 'news', text]),
+      ),
+    );
+
+    const replies = [await subscriber.reply(), await subscriber.reply()].sort();
+    expect(replies.map((reply, index) => reply.endsWith(` ${texts[index]}`))).toEqual([true, true]);
+  });
+
+  test('a refusal of the first SUBSCRIBE takes back its messages and the commands behind it', async () => {
+    const scene = await stage.scene();
+    const [bystander, client, publisher] = await Promise.all([
+      subscribed(scene),
+      scene.connect(),
+      scene.connect(),
+    ]);
+    let refuseNow!: () => void;
+    const refusal = new Promise<void>((resolve) => (refuseNow = resolve)).then(() => {
+      throw new KvError('memory-full', 'the cause', { outcome: 'not-applied' });
+    });
+    scene.intercept = (call, proceed) => (call.key.includes('/index/') ? refusal : proceed());
+    const replies = client.pipeline(
+      'SUBSCRIBE news',
+      'SUBSCRIBE sport',
+      'UNSUBSCRIBE sport',
+      'PING',
+      'GET k',
+    );
+    await until(async () => (await publisher.send('PUBLISH', 'news', 'x')) === ':2');
+    await publisher.send('PUBLISH', 'news', 'end');
+    await messagesUntil(bystander, 'end');
+
+    refuseNow();
+
+    expect(await replies).toEqual([
+      '-OOM the cause',
+      '-OOM the cause',
+      '*3 $11 unsubscribe $5 sport :0',
+      '+PONG',
+      '$-1',
+    ]);
   });
 
   test('when memory is full, a first SUBSCRIBE gets OOM, and a further one also closes its connection', async () => {
@@ -280,12 +359,12 @@ describe('on a cluster without eviction', () => {
     const [slow, quick, client] = await Promise.all([subscribed(scene), subscribed(scene), scene.connect()]);
     slow.socket.pause();
     // The kernel's buffers take some megabytes more.
-    const count = Math.ceil((1.5 * subscriberBytesMax) / messageBytesMax);
+    const count = Math.ceil((1.5 * subscriberBytesMax) / batchBytesMax);
 
     for (let sent = 0; sent < count; sent += 1) {
       scene.skippedMs += 250;
       await client.send('PUBLISH', 'news', largest);
-      expect((await quick.reply()).length).toBeGreaterThan(messageBytesMax);
+      expect((await quick.reply()).length).toBeGreaterThan(batchBytesMax);
     }
 
     slow.socket.resume();
@@ -306,9 +385,9 @@ describe('on a cluster without eviction', () => {
         });
       return proceed();
     };
-    const burst = Math.ceil(publishBurstBytes / messageBytesMax);
+    const burst = Math.ceil(publishBurstBytes / batchBytesMax);
     const command = encode(['PUBLISH', 'news', largest]);
-    const replies = Array.from({ length: Math.ceil((1.1 * unexpiredBytesMax) / messageBytesMax) }, () => {
+    const replies = Array.from({ length: Math.ceil((1.1 * unexpiredBytesMax) / batchBytesMax) }, () => {
       client.socket.write(command);
       return client.reply();
     });

@@ -1,7 +1,13 @@
 import { expect, test } from '@jest/globals';
 
 import { startGateway } from '../src/index.js';
-import { channelBytesMax, countLagMsMax, feedLingerMs, messageBytesMax } from '../src/limits.js';
+import {
+  batchBytesMax,
+  channelBytesMax,
+  countLagMsMax,
+  feedLingerMs,
+  messageBytesMax,
+} from '../src/limits.js';
 import { hiddenPrefix, isBatch, isHidden, messagesUntil, subscribed } from './pubsub-stage.js';
 import { codeOf, createStage, holdBack, until } from './stage.js';
 
@@ -47,6 +53,43 @@ test('the first subscriber of a gateway gets no backlog, and then the messages o
 
   expect(await messagesUntil(subscriber, texts.at(-1)!)).toEqual(texts);
   expect(here.calls.filter(isBatch).length).toBeLessThan(100);
+});
+
+test('subscriptions that were read before a PUBLISH get its message after their confirmations', async () => {
+  const scene = await stage.scene();
+  const [subscriber, publisher] = await Promise.all([scene.connect(), scene.connect()]);
+  const { release } = holdBack(scene, ({ key }) => key.includes('/index/'));
+  scene.hears = ({ type }) => type !== 'synced';
+  const replies = subscriber.pipeline('SUBSCRIBE a', 'PING', 'UNSUBSCRIBE a', 'SUBSCRIBE b', 'PSUBSCRIBE n*');
+
+  await until(async () => (await publisher.send('INFO', 'stats')).includes('pubsub_patterns:1'));
+  expect(await publisher.send('PUBLISH', 'news', 'early')).toBe(':1');
+  scene.hears = () => true;
+  release();
+
+  expect((await replies).map((reply) => reply.split(' ')[2])).toEqual([
+    'subscribe',
+    'pong',
+    'unsubscribe',
+    'subscribe',
+    'psubscribe',
+  ]);
+  expect(await messagesUntil(subscriber, 'early')).toEqual(['early']);
+});
+
+test("INFO counts this gateway's channels and patterns once for all users, and PUBSUB HELP names each subcommand", async () => {
+  const scene = await stage.scene();
+  const [ada, grace, asker] = await Promise.all([scene.connect(), scene.connect(), scene.connect()]);
+  const counts = async () => (await asker.send('INFO', 'stats')).match(/pubsub\w+:\d+/g)!.join(' ');
+  await ada.pipeline('AUTH ada', 'SUBSCRIBE news', 'SUBSCRIBE sport', 'SSUBSCRIBE news');
+  await grace.pipeline('AUTH grace', 'SUBSCRIBE news', 'PSUBSCRIBE n*');
+
+  expect(await counts()).toBe('pubsub_channels:2 pubsub_patterns:1 pubsubshard_channels:1');
+  await ada.send('RESET');
+  expect(await counts()).toBe('pubsub_channels:1 pubsub_patterns:1 pubsubshard_channels:0');
+  expect(await asker.send('PUBSUB', 'HELP')).toMatch(
+    /CHANNELS .*NUMSUB .*NUMPAT .*SHARDCHANNELS .*SHARDNUMSUB /,
+  );
 });
 
 test('a message keeps its place when its connection changes the user', async () => {
@@ -256,20 +299,23 @@ test('a gateway without subscribers or publishers makes no call for pub/sub', as
 
 test('the largest message arrives on the longest channel, and anything larger is refused', async () => {
   const scene = await stage.scene();
-  const [channel, message] = ['c'.repeat(channelBytesMax), 'm'.repeat(messageBytesMax)];
+  const [channel, message] = [
+    'c'.repeat(channelBytesMax),
+    'message'.repeat(messageBytesMax / 4).slice(0, messageBytesMax),
+  ];
   const [subscriber, client] = await Promise.all([subscribed(scene, channel), scene.connect()]);
-  const flood = "for i = 1, 17 do redis.call('publish', 'news', ARGV[1]) end";
+  const flood = "for i = 1, 18 do redis.call('publish', 'news', ARGV[1]) end";
 
   const replies = await client.pipeline(
     ['PUBLISH', channel, `${message}m`],
     ['PUBLISH', `${channel}c`, 'm'],
     ['SUBSCRIBE', `${channel}c`],
-    ['EVAL', flood, 0, message],
-    ['PUBLISH', channel, message],
+    ['EVAL', flood, 0, message.slice(0, batchBytesMax)],
+    ['PUBLISH', channel, message.slice(0, batchBytesMax)],
     ['PUBLISH', channel, message],
   );
 
   expect(replies.map(codeOf)).toEqual(['-REFUSED', '-REFUSED', '-REFUSED', '-REFUSED', ':1', ':1']);
-  for (const reply of [subscriber.reply(), subscriber.reply()])
-    expect((await reply).endsWith(` ${message}`)).toBe(true);
+  for (const text of [message.slice(0, batchBytesMax), message])
+    expect((await subscriber.reply()).endsWith(` ${text}`)).toBe(true);
 });

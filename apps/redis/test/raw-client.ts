@@ -18,23 +18,27 @@ export class RawClient {
   readonly #replies: string[] = [];
   #input = '';
   #isClosed = false;
+  /** A long reply is looked at again only when this much has arrived, because each look joins all its chunks. */
+  #neededLength = 0;
 
   static async connect(where: number | string): Promise<RawClient> {
     const socket = typeof where === 'number' ? connect(where, '127.0.0.1') : connect(where);
     await once(socket, 'connect');
-    return new RawClient(socket);
+    return new RawClient(socket.setNoDelay());
   }
 
   constructor(readonly socket: Socket) {
-    socket.setNoDelay().setEncoding('latin1');
+    socket.setEncoding('latin1');
     socket.on('error', () => undefined);
     socket.on('data', (text: string) => {
       this.#input += text;
+      if (this.#input.length < this.#neededLength) return;
       for (let end = endOfReply(this.#input, 0); end !== undefined; end = endOfReply(this.#input, 0)) {
         const reply = this.#input.slice(0, end - 2).replaceAll('\r\n', ' ');
         this.#input = this.#input.slice(end);
         (this.#waiting.shift() ?? ((unasked) => this.#replies.push(unasked)))(reply);
       }
+      this.#neededLength = Number(/^[^]{0,2000}?\$(\d{7,})\r\n/.exec(this.#input)?.[1] ?? 0);
     });
     this.closed = new Promise((resolve) => socket.once('close', resolve)).then(() => {
       this.#isClosed = true;

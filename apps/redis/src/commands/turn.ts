@@ -7,8 +7,10 @@ export interface Turn {
   };
   /** True once every earlier command of the connection has been answered. */
   readonly isFirst: boolean;
-  /** The monotonic time by which the command must be answered. */
+  /** The monotonic time by which the command must be answered. While the command may wait, it moves on with the clock. */
   readonly deadlineMs: number;
+  /** True while the command is tried again in place of a `TRYAGAIN`. That ends with its time to wait, and with its connection. */
+  readonly mayWait: boolean;
   wakeWhenFirst(queue: Sleeper): void;
 }
 

@@ -2,11 +2,12 @@ import type { Socket } from 'node:net';
 
 import { isKvError } from '@kv/client';
 
-import type { Words } from '../commands/arguments.js';
+import { keywordOf, type Words } from '../commands/arguments.js';
 import { answer, type Plan } from '../commands/step.js';
 import {
   checkTimeoutMs,
   manyKeysMsMin,
+  readAheadBytes,
   sliceMs,
   subscriberBytesMax,
   unauthenticatedBytesMax,
@@ -15,9 +16,9 @@ import {
 import type { Link } from '../pubsub/subscriber.js';
 import { CommandError, ProtocolError } from '../resp/errors.js';
 import { Parser } from '../resp/parser.js';
-import type { ErrorReply, Reply } from '../resp/reply.js';
+import { type ErrorReply, nothing, type Reply } from '../resp/reply.js';
 import type { Action, Alone } from '../session/command.js';
-import { actionOf } from '../session/dispatch.js';
+import { actionOf, waitMsOf } from '../session/dispatch.js';
 import { Session, type Shared } from '../session/session.js';
 import { failureReply, overdue } from '../store/failures.js';
 import type { Waiter } from '../store/throttle.js';
@@ -68,7 +69,10 @@ export class Connection implements Link {
     });
     this.ended = new Promise((resolve) => (this.#onEnded = resolve));
     socket.on('data', (chunk: Buffer) => this.#receive(chunk));
-    socket.on('end', () => this.#schedule());
+    socket.on('end', () => {
+      this.#pipeline.allowsWaiting = false;
+      this.#schedule();
+    });
     socket.on('drain', () => this.#readAgain());
     socket.on('error', () => socket.destroy());
     socket.on('close', () => this.destroy());
@@ -85,6 +89,15 @@ export class Connection implements Link {
    */
   get isAuthenticated(): boolean {
     return this.#session.store.isAccepted;
+  }
+
+  get waitingCommands(): number {
+    return this.#pipeline.waitingCommands;
+  }
+
+  /** Reads a little beyond the waiting commands. Otherwise the gateway would go on trying those of a client that has left. */
+  readAhead(): void {
+    if (this.#socket.isPaused() && (this.#parser?.heldBytes ?? 0) < readAheadBytes) this.#socket.resume();
   }
 
   push(reply: Reply): void {
@@ -106,11 +119,17 @@ export class Connection implements Link {
     this.#schedule();
   }
 
+  /** Does what `drain` does, and lets no command wait any longer. */
+  stop(): void {
+    this.#pipeline.allowsWaiting = false;
+    this.drain();
+  }
+
   destroy(): void {
     this.#socket.destroy();
     this.#pipeline.isAbandoned = true;
     this.#session.abandon();
-    this.drain();
+    this.stop();
   }
 
   #receive(chunk: Buffer): void {
@@ -140,7 +159,7 @@ export class Connection implements Link {
   #schedule(): void {
     if (this.#isScheduled) return;
     this.#isScheduled = true;
-    setImmediate(() => {
+    this.#shared.ports.nextTurn(() => {
       this.#isScheduled = false;
       this.#advance();
     });
@@ -177,7 +196,7 @@ export class Connection implements Link {
       const words = this.#nextCommand(parser, bytesMax);
       if (words !== undefined) this.#begin(words, parser.commandBytes);
       else if (this.#parser !== parser || parser.announcedBytes <= Math.max(0, bytesMax)) return true;
-      else if (this.#pipeline.isEmpty) void this.#admitOrClose();
+      else if (this.#pipeline.isEmpty) this.#admitOrClose(parser.firstWord);
       else return false;
       if (clock.monotonicMs() > endMs) {
         this.#schedule();
@@ -189,6 +208,7 @@ export class Connection implements Link {
   }
 
   get #isBackedUp(): boolean {
+    if (this.#memory.isTight && this.#pipeline.first?.mayWait === true) return true;
     if (this.isAuthenticated) return this.#pipeline.isFull || this.#output.heldBytes > unreadBytesMax;
     // A socket emits `drain` only after it has reached its high-water mark, so the limit must not be lower.
     const bytesMax = this.#socket.writableHighWaterMark;
@@ -213,14 +233,19 @@ export class Connection implements Link {
    * Handles a command that is too large for an unauthenticated client. It asks the cluster before it closes the connection, because the
    * gateway may not know yet that the cluster accepts this client.
    */
-  async #admitOrClose(): Promise<void> {
-    this.#alone = 'running';
-    await this.#session.store.authenticate(checkTimeoutMs).catch((error: unknown) => {
-      const limit = `before AUTH, a command or a transaction may have ${unauthenticatedBytesMax} bytes`;
-      this.#closeWith({ error: `${this.#replyTo(error).error}; ${limit}` });
-    });
-    this.#alone = undefined;
-    this.#schedule();
+  #admitOrClose(name: Buffer | undefined): void {
+    const session = this.#session;
+    session.waitMs = waitMsOf(name === undefined ? '' : keywordOf(name), session);
+    this.#alone = async (turn) => {
+      try {
+        await session.retrying(turn, () => session.store.authenticate(checkTimeoutMs));
+        return answer(nothing);
+      } catch (error) {
+        this.drain();
+        const limit = `before AUTH, a command or a transaction may have ${unauthenticatedBytesMax} bytes`;
+        return answer({ error: `${this.#replyTo(error).error}; ${limit}` });
+      }
+    };
   }
 
   #closeWith(reply: ErrorReply): void {
@@ -244,7 +269,7 @@ export class Connection implements Link {
   }
 
   #slotOf(bytes: number): Slot {
-    const slot = this.#pipeline.begin(this.#arrivedAtMs);
+    const slot = this.#pipeline.begin(this.#arrivedAtMs, this.#session.waitMs);
     this.#pipeline.hold(slot, bytes);
     slot.errorCopies = this.#session.errorCopies;
     this.#session.errorCopies = 0;
@@ -270,7 +295,7 @@ export class Connection implements Link {
     this.#aloneBytes = 0;
     let plan: Plan;
     try {
-      plan = await action(slot);
+      plan = await this.#session.retrying(slot, action);
       if (this.#needsAdmission(plan)) await this.#session.admit(slot);
     } catch (error) {
       plan = answer(this.#replyTo(error));

@@ -8,6 +8,8 @@ interface Holder {
 
 /** Limits the memory of all connections together. Each has limits of its own, but thousands of them could still exhaust the memory. */
 export class MemoryGuard {
+  /** True while the connections hold half of their limit. Those whose commands may wait are then not read, so that none has to be closed. */
+  isTight = false;
   readonly #connections: ReadonlySet<Holder>;
   #uncheckedBytes = 0;
 
@@ -28,6 +30,7 @@ export class MemoryGuard {
     this.#uncheckedBytes = 0;
     let excess = -heldBytesMax;
     for (const { heldBytes } of this.#connections) excess += heldBytes;
+    this.isTight = excess > -heldBytesMax / 2;
     if (excess <= 0) return;
     const rankOf = ({ heldBytes, isAuthenticated }: Holder): number =>
       isAuthenticated || heldBytes < unauthenticatedBytesMax / 2 ? heldBytes : Number.MAX_SAFE_INTEGER;

@@ -3,9 +3,11 @@ import type { Sleeper } from '../commands/turn.js';
 import {
   answerWithinMs,
   joinedKeysMax,
+  operationMsMin,
   pipelinedBytesMax,
   pipelinedKeysMax,
   repeatedErrorBytesMax,
+  waitingAfterMs,
 } from '../limits.js';
 import type { Clock } from '../ports.js';
 import { isError, type Reply, sizeOf } from '../resp/reply.js';
@@ -19,6 +21,9 @@ export interface PipelineOwner {
   replyTo(error: unknown): Reply;
 }
 
+/** A slot with this time of arrival holds a message, which no command has asked for. */
+const unasked = -Infinity;
+
 /** The commands of a connection that are in flight. They finish in any order, but their replies are sent in the order of the commands. */
 export class Pipeline {
   /**
@@ -29,17 +34,20 @@ export class Pipeline {
   first: Slot | undefined;
   /** Set when the connection has closed. Its commands continue, but their replies are not kept. */
   isAbandoned = false;
+  /** Cleared when the gateway stops, or sees the connection end. Its client may then send the unanswered commands again. */
+  allowsWaiting = true;
   committingKeys = 0;
+  readonly clock: Clock;
   #last: Slot | undefined;
   /** The first command whose steps have not ended. The epilogues of the later ones wait for it. */
   #firstWorking: Slot | undefined;
+  #commands = 0;
   #keys = 0;
   #bytes = 0;
-  readonly #clock: Clock;
   readonly #owner: PipelineOwner;
 
   constructor(clock: Clock, owner: PipelineOwner) {
-    this.#clock = clock;
+    this.clock = clock;
     this.#owner = owner;
   }
 
@@ -58,8 +66,15 @@ export class Pipeline {
     return this.#bytes;
   }
 
-  begin(arrivedAtMs: number): Slot {
-    const slot = new Slot(this, arrivedAtMs);
+  /** If the first command waits for the cluster, this counts it and those behind it. */
+  get waitingCommands(): number {
+    return this.first?.mayWait === true && this.first.elapsedMs >= waitingAfterMs ? this.#commands : 0;
+  }
+
+  /** @param waitMs is the time for which the command may wait, or 0 */
+  begin(arrivedAtMs: number, waitMs = 0): Slot {
+    const slot = new Slot(this, arrivedAtMs, waitMs);
+    if (arrivedAtMs !== unasked) this.#commands += 1;
     if (this.#last === undefined) this.first = slot;
     else this.#last.next = slot;
     this.#last = slot;
@@ -74,7 +89,7 @@ export class Pipeline {
       this.#owner.onGrowth(sizeOf(reply));
       return;
     }
-    const slot = this.begin(0);
+    const slot = this.begin(unasked);
     slot.reply = reply;
     this.#startEpilogues();
     this.hold(slot, sizeOf(reply));
@@ -91,7 +106,7 @@ export class Pipeline {
 
   /** Restarts a command's timeout, unless the connection has closed. */
   renew(slot: Slot): void {
-    if (!this.isAbandoned) slot.timedFromMs = this.#clock.monotonicMs();
+    if (!this.isAbandoned) slot.timedFromMs = this.clock.monotonicMs();
   }
 
   /** Ends a command whose steps have ended with the reply of its epilogue. */
@@ -103,7 +118,7 @@ export class Pipeline {
 
   end(ended: Slot, reply: Reply): void {
     ended.reply = reply;
-    if (isFinal(reply)) ended.settledAtMs = this.#clock.monotonicMs();
+    if (isFinal(reply)) ended.settledAtMs = this.clock.monotonicMs();
     if (isError(reply) && ended.errorCopies > 0)
       ended.reply = Array<Reply>(ended.errorCopies).fill({
         error: reply.error.slice(0, repeatedErrorBytesMax),
@@ -115,6 +130,7 @@ export class Pipeline {
       if (this.first === undefined) this.#last = undefined;
       // Clear the link, or a slot in the garbage collector's old generation would keep all later slots alive.
       slot.next = undefined;
+      if (slot.timedFromMs !== unasked) this.#commands -= 1;
       this.#keys -= slot.keys;
       this.#bytes -= slot.bytes;
       this.advancedAtMs = Math.max(this.advancedAtMs, slot.settledAtMs);
@@ -155,6 +171,7 @@ export class Slot implements RenewableTurn {
   constructor(
     readonly pipeline: Pipeline,
     public timedFromMs: number,
+    readonly waitMs: number,
   ) {}
 
   get isFirst(): boolean {
@@ -162,7 +179,20 @@ export class Slot implements RenewableTurn {
   }
 
   get deadlineMs(): number {
-    return Math.max(this.timedFromMs, this.pipeline.advancedAtMs) + answerWithinMs;
+    if (this.waitMs === 0 || !this.pipeline.allowsWaiting) return this.#sinceMs + answerWithinMs;
+    return Math.min(this.#sinceMs + this.waitMs, this.pipeline.clock.monotonicMs() + answerWithinMs);
+  }
+
+  get mayWait(): boolean {
+    return this.waitMs > 0 && this.pipeline.allowsWaiting && this.waitMs - this.elapsedMs >= operationMsMin;
+  }
+
+  get elapsedMs(): number {
+    return this.pipeline.clock.monotonicMs() - this.#sinceMs;
+  }
+
+  get #sinceMs(): number {
+    return Math.max(this.timedFromMs, this.pipeline.advancedAtMs);
   }
 
   renew(): void {

@@ -64,6 +64,10 @@ class InnerTurn implements Turn {
     return this.outer.deadlineMs;
   }
 
+  get mayWait(): boolean {
+    return this.outer.mayWait;
+  }
+
   wakeWhenFirst(sleeper: Sleeper): void {
     this.order.wakeWhenFirst(this.position, sleeper);
   }

@@ -8,4 +8,6 @@ export interface Context extends ResolvedPorts {
   readonly gateway: string;
   readonly keys: HiddenKeys;
   readonly offset: ClockOffset;
+  /** True if messages wait while the cluster's memory or disks are full, as they do through an outage. */
+  readonly waitsForRoom: boolean;
 }

@@ -1,10 +1,10 @@
 /**
  * The keys of pub/sub. They all lie under `__kv-redis-pubsub__:`, the gateway's `--key-prefix` and a slash. Each value is stored like a list.
  *
- *     batch/GATEWAY/NUMBER/TIME/NUMBER/TIME   topic, payload, topic, payload, …   The second pair names the previous batch.
+ *     batch/GATEWAY/NUMBER/TIME/NUMBER/TIME   topic, payload, topic, payload, …   The second pair names the previous batch. See also `parts.ts`.
  *     index/GATEWAY/FEED                      the revision of each page
  *     page/GATEWAY/FEED/NUMBER                revision, topic, count, topic, count, …
- *     probe                                   never exists, and is deleted to check the right to write
+ *     probe                                   never exists, and is deleted to check the right to write, or that the cluster is back
  */
 import { pubsubPrefix } from '../database.js';
 import { decode, encode, storedTypeOf } from '../values/encoding.js';

@@ -1,7 +1,7 @@
 /**
  * The pub/sub of one gateway, which needs nothing of the nodes but keys and watches.
  *
- *     PUBLISH ──▶ publisher.ts ──▶ batches ──▶ feed.ts ──▶ sequencer.ts ──▶ subscriber.ts
+ *     PUBLISH ──▶ publisher.ts ──▶ batches ──▶ feed.ts ──▶ sequencer.ts ──▶ parts.ts ──▶ subscriber.ts
  *     SUBSCRIBE ──▶ registration.ts ──▶ index and pages ──▶ remote-counts.ts ──▶ PUBSUB, and the reply of PUBLISH
  *
  * Every call to the cluster uses the client of the connection's user, so the cluster decides the rights. Nothing runs until it is needed.
@@ -14,6 +14,7 @@ import { checkIntervalMs, outageMs } from '../limits.js';
 import type { Client } from '../ports.js';
 import { CommandError, refusal } from '../resp/errors.js';
 import { asBytes, type ErrorReply } from '../resp/reply.js';
+import { Census } from './census.js';
 import type { Context } from './context.js';
 import { Feed } from './feed.js';
 import { Publisher } from './publisher.js';
@@ -21,6 +22,7 @@ import { RemoteCounts } from './remote-counts.js';
 import { isDoneWithin } from './waiting.js';
 
 export class Pubsub {
+  readonly census = new Census();
   readonly #context: Context;
   readonly #publisher: Publisher;
   readonly #feeds = new Map<Client, Feed>();
@@ -35,7 +37,10 @@ export class Pubsub {
 
   constructor(context: Context) {
     this.#context = context;
-    this.#publisher = new Publisher(context, (client) => this.#mayWrite.set(client, false));
+    this.#publisher = new Publisher(context, {
+      onDenied: (client) => this.#mayWrite.set(client, false),
+      onAcknowledged: () => this.#feeds.forEach((feed) => feed.noteAcknowledgement()),
+    });
   }
 
   /** Takes the status that a node has sent when the gateway compared its clock. */
@@ -120,8 +125,8 @@ export class Pubsub {
       });
   }
 
-  /** Does what `checkEviction` does, once the nodes' settings are known. An outage is left to the feed. @throws CommandError */
-  async prepareSubscribing(client: Client, timeLeftMs: () => number): Promise<void> {
+  /** Does what `checkEviction` does, once the nodes' settings are known. @throws CommandError */
+  async checkEvictionAnew(client: Client, timeLeftMs: () => number): Promise<void> {
     await this.#context.offset.learn(client, timeLeftMs).catch(() => undefined);
     this.checkEviction();
   }
@@ -129,16 +134,16 @@ export class Pubsub {
   feedOf(client: Client): Feed {
     const open = this.#feeds.get(client);
     if (open !== undefined) return open;
-    const feed = new Feed(
-      client,
-      `${this.#context.gateway}/${++this.#feedsEver}`,
-      this.#context,
-      (cleanup) => {
+    const feed = new Feed(client, this.#context, {
+      owner: `${this.#context.gateway}/${++this.#feedsEver}`,
+      lastNumber: this.#publisher.lastNumber,
+      census: this.census,
+      onEnd: (cleanup) => {
         this.#feeds.delete(client);
         this.#cleanups.add(cleanup);
         void cleanup.then(() => this.#cleanups.delete(cleanup));
       },
-    );
+    });
     this.#feeds.set(client, feed);
     if (this.#isClosed) feed.close();
     return feed;

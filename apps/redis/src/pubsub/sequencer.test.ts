@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { createSeededRandom } from '@kv/testing';
 
-import { batchArrivalMs } from '../limits.js';
+import { batchArrivalMs, publisherMemoryMs, publishWaitMs } from '../limits.js';
 import { type Batch, Sequencer } from './sequencer.js';
 
 const startMs = 1_000_000;
@@ -20,7 +20,7 @@ function batch(number: number, previous: number, more: Partial<Batch> = {}): Bat
 }
 
 function listening(...backlog: Batch[]) {
-  const sequencer = new Sequencer();
+  const sequencer = new Sequencer({ gateway: 'own', number: 0 });
   expect(backlog.flatMap((each) => sequencer.accept(each))).toEqual([]);
   sequencer.mark(startMs);
   const accept = (each: Batch) => sequencer.accept(each).map(({ number }) => number);
@@ -66,9 +66,32 @@ test('a batch that comes again after its gateway was forgotten is not delivered 
   const { accept, mark } = listening();
   expect(accept(batch(1, 0))).toEqual([1]);
 
-  mark(batchArrivalMs + 2);
+  mark(publisherMemoryMs + batchArrivalMs + 2);
 
   expect(accept(batch(1, 0))).toEqual([]);
+});
+
+test('a batch that is written again at the end of its time to wait is not delivered again', () => {
+  const { accept, mark } = listening();
+  expect(accept(batch(1, 0))).toEqual([1]);
+
+  mark(publishWaitMs + batchArrivalMs + 1);
+
+  expect(accept(batch(1, 0, { createdAtMs: startMs + 1 + publishWaitMs }))).toEqual([]);
+});
+
+test('a batch does not wait for one that expired before the listing, although an older one was listed', () => {
+  const { accept } = listening(batch(1, 0));
+
+  expect(accept(batch(3, 2, { previous: { number: 2, createdAtMs: startMs - 60_000 } }))).toEqual([3]);
+});
+
+test("this gateway's batches are delivered from the feed's start on, also before the first mark", () => {
+  const sequencer = new Sequencer({ gateway: 'g', number: 1 });
+
+  const delivered = [batch(3, 2), batch(1, 0), batch(2, 1)].flatMap((each) => sequencer.accept(each));
+
+  expect(delivered.map(({ number }) => number)).toEqual([2, 3]);
 });
 
 test('a restored copy is delivered only in place of a missing batch of a known gateway', () => {

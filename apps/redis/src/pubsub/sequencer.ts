@@ -3,12 +3,16 @@
  *
  * - A batch names the last one before it that was acknowledged, and is held until that one is delivered. No batch names a failed one, so
  *   a failed batch blocks nothing. It is dropped if a later one has been delivered.
+ * - A batch whose outcome was unknown is written again under its number, with a new time. Only the first of these to arrive is delivered.
  * - The batches that come before the watch's first mark are the backlog. They are not delivered, and only say where each gateway stands.
+ *   The exception is this gateway itself, whose batches are delivered from the feed's start on.
  * - The horizon lies `batchArrivalMs` before the latest mark. Every acknowledged batch that was created before the horizon has been
- *   reported. So an older batch that comes now is a late duplicate or a restored copy, and a gateway that has been silent since then
- *   can be forgotten. A batch that still waits for an older one shows that messages are lost.
+ *   reported. So an older batch that comes now is a late duplicate or a restored copy, and a batch that still waits for an older one shows
+ *   that messages are lost.
+ * - A gateway repeats a batch, or goes on with a message in parts, for at most `publishWaitMs`. So it can be forgotten once it has been
+ *   silent for `publisherMemoryMs`.
  */
-import { batchArrivalMs } from '../limits.js';
+import { batchArrivalMs, publisherMemoryMs } from '../limits.js';
 import type { BatchHeader } from './hidden-keys.js';
 
 export interface Batch extends BatchHeader {
@@ -30,6 +34,18 @@ export class Sequencer {
   readonly #streams = new Map<string, Stream>();
   /** It is `undefined` before the first mark. */
   #horizonMs: number | undefined;
+  #firstHorizonMs = 0;
+  readonly #ownGateway: string;
+
+  /** @param own names the last batch that this gateway has begun to write, or has the number 0 */
+  constructor(own: Pick<BatchHeader, 'gateway' | 'number'>) {
+    this.#ownGateway = own.gateway;
+    this.#streams.set(own.gateway, { delivered: own.number, latestCreatedAtMs: Infinity, held: new Map() });
+  }
+
+  remembers(gateway: string): boolean {
+    return this.#streams.has(gateway);
+  }
 
   /** Takes a batch that the watch has reported, and returns the batches that are now to be delivered, in their order. */
   accept(batch: Batch): Batch[] {
@@ -38,10 +54,13 @@ export class Sequencer {
     // A recent copy from another cluster is recognised here. One from this cluster may have replaced a batch that is still missing.
     if (batch.isCopy && !this.#streams.has(batch.gateway)) return [];
     const stream = this.#streamOf(batch);
-    if (horizonMs === undefined) stream.delivered = Math.max(stream.delivered, batch.number);
+    const isOwn = batch.gateway === this.#ownGateway;
+    if (horizonMs === undefined && !isOwn) stream.delivered = Math.max(stream.delivered, batch.number);
     if (batch.number <= stream.delivered) return [];
     const { previous } = batch;
-    const beginsStream = stream.delivered === 0 && previous.createdAtMs < horizonMs!;
+    // The previous batch may have expired before the listing, or belong to a gateway that has been forgotten.
+    const beginsStream =
+      !isOwn && previous.createdAtMs < (stream.delivered === 0 ? horizonMs! : this.#firstHorizonMs);
     if (previous.number > stream.delivered && !beginsStream) {
       // If two batches name the same previous batch, the earlier of the two has failed. So only the later one is kept.
       if (batch.number > (stream.held.get(previous.number)?.number ?? 0))
@@ -60,10 +79,11 @@ export class Sequencer {
   /** Takes the time of a `synced` event. It returns `lost` if an acknowledged batch can no longer arrive. */
   mark(atMs: number): 'complete' | 'lost' {
     const horizonMs = Math.max(this.#horizonMs ?? 0, atMs - batchArrivalMs);
+    if (this.#horizonMs === undefined) this.#firstHorizonMs = horizonMs;
     this.#horizonMs = horizonMs;
     for (const [gateway, { held, latestCreatedAtMs }] of this.#streams) {
       for (const { previous } of held.values()) if (previous.createdAtMs < horizonMs) return 'lost';
-      if (latestCreatedAtMs < horizonMs) this.#streams.delete(gateway);
+      if (latestCreatedAtMs < horizonMs - publisherMemoryMs) this.#streams.delete(gateway);
     }
     return 'complete';
   }

@@ -1,6 +1,7 @@
 import { type Kind, kindOf, kinds, type Topic } from '../commands/topics.js';
-import type { Reply } from '../resp/reply.js';
+import type { Pushes, Reply } from '../resp/reply.js';
 import { type Feed, type Listener, weightOf } from './feed.js';
+import { deferred } from './waiting.js';
 
 /** What pub/sub needs of a connection. */
 export interface Link {
@@ -8,14 +9,17 @@ export interface Link {
   push(reply: Reply): void;
   /** Closes the connection after the replies to those commands. */
   drain(): void;
-  /** Closes the connection at once. */
-  destroy(): void;
 }
 
 /** Holds the subscriptions of one connection, from its first one until it has none left. */
 export class Subscriber implements Listener {
   heldBytes = 0;
-  #state: 'unconfirmed' | 'listening' | 'ended' = 'unconfirmed';
+  /** The state is `pending` until the cluster has confirmed or refused the first subscription. */
+  #state: 'pending' | 'listening' | 'refused' = 'pending';
+  #hasFeedEnded = false;
+  /** The messages that wait behind the reply to the first subscription. A refusal empties them. */
+  #provisional: { pushes: Pushes['pushes'] }[] = [];
+  readonly #outcome = deferred();
   readonly #topics: Readonly<Record<Kind, Set<Topic>>> = { c: new Set(), p: new Set(), s: new Set() };
 
   constructor(
@@ -25,6 +29,19 @@ export class Subscriber implements Listener {
 
   get isEmpty(): boolean {
     return this.heldBytes === 0;
+  }
+
+  get isPending(): boolean {
+    return this.#state === 'pending';
+  }
+
+  get isListening(): boolean {
+    return this.#state === 'listening';
+  }
+
+  /** Resolves when the first subscription is confirmed, and rejects with its refusal. */
+  get outcome(): Promise<void> {
+    return this.#outcome.promise;
   }
 
   topicsOf(kind: Kind): Topic[] {
@@ -55,18 +72,29 @@ export class Subscriber implements Listener {
     for (const topics of Object.values(this.#topics)) for (const topic of topics) this.remove(topic);
   }
 
-  /** A subscriber gets no messages until its first subscription is confirmed, because that one may still be refused. */
   confirm(): void {
-    if (this.#state === 'ended') this.link.drain();
-    else this.#state = 'listening';
+    if (!this.isPending) return;
+    this.#state = 'listening';
+    this.#provisional = [];
+    this.#outcome.resolve();
+    if (this.#hasFeedEnded) this.link.drain();
   }
 
-  push(reply: Reply): void {
-    if (this.#state === 'listening') this.link.push(reply);
+  refuse(error: unknown): void {
+    if (!this.isPending) return;
+    this.#state = 'refused';
+    for (const message of this.#provisional.splice(0)) message.pushes = [];
+    this.#outcome.reject(error);
+  }
+
+  push(message: Pushes): void {
+    const own = this.isPending ? { ...message } : message;
+    if (this.isPending) this.#provisional.push(own);
+    this.link.push(own);
   }
 
   onEnd(): void {
-    if (this.#state === 'listening') this.link.drain();
-    this.#state = 'ended';
+    this.#hasFeedEnded = true;
+    if (this.isListening) this.link.drain();
   }
 }

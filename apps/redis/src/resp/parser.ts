@@ -45,6 +45,11 @@ export class Parser {
     return this.#buffer.length + Math.max(firstBytes, this.#memoryBytes);
   }
 
+  /** The name of the unfinished command, once it has arrived. */
+  get firstWord(): Buffer | undefined {
+    return this.#words[0];
+  }
+
   push(chunk: Buffer): void {
     const left = this.#end - this.#start;
     if (left === 0) {

@@ -47,6 +47,8 @@ export interface NullArray {
 
 export const ok: StatusReply = { status: 'OK' };
 export const nullArray: NullArray = { nullArray: true };
+/** This reply sends no byte. */
+export const nothing: Pushes = { pushes: [] };
 
 export function isArray(reply: Reply): reply is readonly Reply[] {
   return Array.isArray(reply);

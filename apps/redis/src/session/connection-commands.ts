@@ -8,11 +8,11 @@ import {
 } from '../commands/arguments.js';
 import type { Scope } from '../commands/command.js';
 import { checkArity } from '../commands/key-commands.js';
-import { answer, type Plan } from '../commands/step.js';
+import { answer, answerLater, type Plan } from '../commands/step.js';
 import type { Turn } from '../commands/turn.js';
 import { nameBytesMax } from '../limits.js';
 import { CommandError, quoted, refusal } from '../resp/errors.js';
-import { asBytes, bulk, ok, type Reply } from '../resp/reply.js';
+import { asBytes, bulk, ok, type Reply, sizeOf } from '../resp/reply.js';
 import type { Protocol } from '../resp/writer.js';
 import { redisVersion } from '../version.js';
 import type { Alone } from './command.js';
@@ -25,8 +25,19 @@ export function ping(words: Words): Plan {
 }
 
 /** Implements a PING that fails during an outage, because probes and load balancers use PING as a health check. */
-export function pingCluster(words: Words, { isInSubscriberMode, store: { outage } }: Session): Plan {
-  if (isInSubscriberMode && words.length <= 2) return answer(['pong', words[1] ?? '']);
+export function pingCluster(
+  words: Words,
+  { isInSubscriberMode, subscriber, store: { outage } }: Session,
+): Plan {
+  if (isInSubscriberMode && words.length <= 2) {
+    const reply = ['pong', words[1] ?? ''];
+    return answerLater(sizeOf(reply), () =>
+      subscriber!.outcome.then(
+        () => reply,
+        () => ping(words).combine([]),
+      ),
+    );
+  }
   if (outage === undefined) return ping(words);
   throw new CommandError(`TRYAGAIN the gateway reaches no node: ${asBytes(outage.message)}`);
 }

@@ -2,9 +2,10 @@ import { keywordOf, type Words } from '../commands/arguments.js';
 import { checkArity, keyCommands } from '../commands/key-commands.js';
 import { answer } from '../commands/step.js';
 import { kinds } from '../commands/topics.js';
+import { publishWaitMs } from '../limits.js';
 import { CommandError, refusal } from '../resp/errors.js';
 import { atomically, withinCommit } from './atomic.js';
-import type { Action, Command, Preparation } from './command.js';
+import { type Action, type Command, nowOrLater, planOfAction, type Preparation } from './command.js';
 import {
   auth,
   client,
@@ -27,6 +28,11 @@ import type { Session } from './session.js';
 import { reset, subscribeTo, unsubscribeFrom } from './subscribe-commands.js';
 import { discard, exec, multi, unwatch, watch } from './transaction-commands.js';
 
+const publishes = { arity: 3, afterMulti: 'queued', waitMs: publishWaitMs, prepare: preparePublish } as const;
+const subscribes = { arity: -2, afterMulti: 'refused', waitMs: Infinity, prepare: readmit } as const;
+const unsubscribes = { arity: -1, afterMulti: 'refused', waitMs: 0 } as const;
+const subscribersCommands = /^(?:[ps]?(?:un)?subscribe|ping|quit|reset)$/;
+
 const commands: ReadonlyMap<string, Command> = new Map<string, Command>([
   ...[...keyCommands].map(([name, { arity, isAtomic, plan }]): [string, Command] => [
     name,
@@ -48,26 +54,26 @@ const commands: ReadonlyMap<string, Command> = new Map<string, Command>([
   ['evalsha', { arity: -3, afterMulti: 'queued', usesKeys: true, prepare: prepareEval, run: evalSha }],
   ['script', { arity: -2, afterMulti: 'queued', prepare: loadLua, run: script }],
 
-  ['publish', { arity: 3, afterMulti: 'queued', prepare: preparePublish, run: publish }],
-  ['spublish', { arity: 3, afterMulti: 'queued', prepare: preparePublish, run: publish }],
+  ['publish', { ...publishes, run: publish }],
+  ['spublish', { ...publishes, run: publish }],
   ['pubsub', { arity: -2, afterMulti: 'refused', prepare: admit, run: pubsub }],
-  ['subscribe', { arity: -2, afterMulti: 'refused', run: subscribeTo(kinds.channel) }],
-  ['psubscribe', { arity: -2, afterMulti: 'refused', run: subscribeTo(kinds.pattern) }],
-  ['ssubscribe', { arity: -2, afterMulti: 'refused', run: subscribeTo(kinds.shard) }],
-  ['unsubscribe', { arity: -1, afterMulti: 'refused', run: unsubscribeFrom(kinds.channel) }],
-  ['punsubscribe', { arity: -1, afterMulti: 'refused', run: unsubscribeFrom(kinds.pattern) }],
-  ['sunsubscribe', { arity: -1, afterMulti: 'refused', run: unsubscribeFrom(kinds.shard) }],
+  ['subscribe', { ...subscribes, run: subscribeTo(kinds.channel) }],
+  ['psubscribe', { ...subscribes, run: subscribeTo(kinds.pattern) }],
+  ['ssubscribe', { ...subscribes, run: subscribeTo(kinds.shard) }],
+  ['unsubscribe', { ...unsubscribes, run: unsubscribeFrom(kinds.channel) }],
+  ['punsubscribe', { ...unsubscribes, run: unsubscribeFrom(kinds.pattern) }],
+  ['sunsubscribe', { ...unsubscribes, run: unsubscribeFrom(kinds.shard) }],
 
   ['hello', { arity: -1, afterMulti: 'refused', run: hello }],
   ['auth', { arity: -2, afterMulti: 'refused', run: auth }],
   ['select', { arity: 2, afterMulti: 'queued', mayQueue: namesDatabase, run: select }],
   ['quit', { arity: -1, afterMulti: 'at-once', run: quit }],
-  ['reset', { arity: 1, afterMulti: 'at-once', run: reset }],
-  ['ping', { arity: -1, afterMulti: 'queued', prepare: checkHealth, run: pingCluster }],
+  ['reset', { arity: 1, afterMulti: 'at-once', waitMs: 0, run: reset }],
+  ['ping', { arity: -1, afterMulti: 'queued', waitMs: 0, prepare: checkHealth, run: pingCluster }],
   ['echo', { arity: 2, afterMulti: 'queued', run: echo }],
   ['client', { arity: -2, afterMulti: 'queued', run: client }],
 
-  ['info', { arity: -1, afterMulti: 'queued', prepare: prepareInfo, run: info }],
+  ['info', { arity: -1, afterMulti: 'queued', waitMs: 0, prepare: prepareInfo, run: info }],
   ['time', { arity: 1, afterMulti: 'queued', run: time }],
   ['role', { arity: 1, afterMulti: 'queued', run: () => answer(['master', 0, []]) }],
   ['config', { arity: -2, afterMulti: 'queued', prepare: prepareConfig, run: config }],
@@ -87,31 +93,40 @@ const queued = answer({ status: 'QUEUED' });
  * @throws CommandError
  */
 export function actionOf(words: Words, session: Session): Action {
+  const name = keywordOf(words[0]);
+  session.waitMs = waitMsOf(name, session);
+  // The meaning of this command depends on whether the cluster refuses the connection's first subscription.
+  if (session.subscriber?.isPending === true && !subscribersCommands.test(name))
+    return (turn) => planOfAction(actionOf(words, session), turn);
   let command: Command;
   try {
-    command = commandOf(words, session);
+    command = commandOf(name, words, session);
   } catch (error) {
     session.transaction.spoil();
     throw error;
   }
   const prepare = command.prepare?.(words, session);
-  if (prepare === undefined) return runOrQueue(command, words, session);
+  if (prepare === undefined) return nowOrLater(session, () => runOrQueue(command, words, session));
   return async (turn) => {
-    await prepare(turn).catch((error: unknown) => {
+    await session.retrying(turn, prepare).catch((error: unknown) => {
       session.transaction.spoil();
       throw error;
     });
-    const action = runOrQueue(command, words, session);
-    return typeof action === 'function' ? action(turn) : action;
+    return planOfAction(runOrQueue(command, words, session), turn);
   };
 }
 
-function commandOf(words: Words, session: Session): Command {
-  const name = keywordOf(words[0]);
+/** Returns for how long the command with this name may wait for the cluster. */
+export function waitMsOf(name: string, { shared, transaction }: Session): number {
+  const waitMs = transaction.isOpen ? undefined : commands.get(name)?.waitMs;
+  return waitMs === 0 ? 0 : Math.max(waitMs ?? 0, shared.waitMsMax);
+}
+
+function commandOf(name: string, words: Words, session: Session): Command {
   const command = commands.get(name);
   if (command === undefined) throw unknownCommand(words[0]!);
   checkArity(name, command.arity, words);
-  if (session.isInSubscriberMode && !/^(?:[ps]?(?:un)?subscribe|ping|quit|reset)$/.test(name))
+  if (session.isInSubscriberMode && !subscribersCommands.test(name))
     throw new CommandError(
       `ERR Can't execute '${name}': only (P|S)SUBSCRIBE / (P|S)UNSUBSCRIBE / PING / QUIT / RESET are allowed in this context`,
     );
@@ -135,6 +150,11 @@ function runOrQueue(command: Command, words: Words, session: Session): Action {
 /** Checks the credentials for a command that does not reach the cluster, where nothing else would check them. */
 function admit(_: Words, session: Session): Preparation | undefined {
   return session.store.isAccepted ? undefined : (turn) => session.admit(turn);
+}
+
+/** A feed checks the credentials itself. Asking first only spares the cluster its calls for a client that is known to be refused. */
+function readmit(words: Words, session: Session): Preparation | undefined {
+  return session.store.isRefused ? admit(words, session) : undefined;
 }
 
 function loadLua(_: Words, session: Session): Preparation | undefined {

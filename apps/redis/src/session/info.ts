@@ -1,5 +1,6 @@
 import { keywordOf, type Words } from '../commands/arguments.js';
 import { answer, type Plan } from '../commands/step.js';
+import { kinds } from '../commands/topics.js';
 import { figuresWaitMs } from '../limits.js';
 import { redisVersion, version } from '../version.js';
 import type { Preparation } from './command.js';
@@ -26,7 +27,8 @@ export function prepareInfo(words: Words, session: Session): Preparation {
 export function info(words: Words, session: Session): Plan {
   const { shared, store } = session;
   const { port, connections, connectionsEver } = shared.figures();
-  const { commands, hits, misses } = shared.statistics;
+  const { commands, hits, misses, waitingConnections, waitingCommands } = shared.statistics;
+  const topics = shared.pubsub.census.byKind;
   const { memory, keyspace = [] } = store.isAccepted ? store.usage : {};
   const databases = [...keyspace].filter(([, { keys }]) => keys > 0);
   const sections = {
@@ -38,7 +40,12 @@ export function info(words: Words, session: Session): Plan {
       tcp_port: port,
       uptime_in_seconds: Math.floor((shared.ports.clock.monotonicMs() - shared.startedAtMs) / 1000),
     },
-    Clients: { connected_clients: connections, maxclients: shared.connectionsMax, blocked_clients: 0 },
+    Clients: {
+      connected_clients: connections,
+      maxclients: shared.connectionsMax,
+      blocked_clients: waitingConnections,
+      kv_waiting_commands: waitingCommands,
+    },
     Memory: {
       ...(memory && { used_memory: memory.usedBytes, maxmemory: memory.bytesMax }),
       maxmemory_policy: evictionPolicyOf(session),
@@ -49,6 +56,9 @@ export function info(words: Words, session: Session): Plan {
       total_commands_processed: commands,
       keyspace_hits: hits,
       keyspace_misses: misses,
+      pubsub_channels: topics[kinds.channel],
+      pubsub_patterns: topics[kinds.pattern],
+      pubsubshard_channels: topics[kinds.shard],
       ...(memory && { evicted_keys: memory.evictedKeys }),
     },
     Replication: { role: 'master', connected_slaves: 0 },

@@ -13,6 +13,7 @@ import {
   type Topic,
   topicOf,
 } from '../commands/topics.js';
+import type { Turn } from '../commands/turn.js';
 import { messageBytesMax, wordOverheadBytes } from '../limits.js';
 import { isDoneWithin } from '../pubsub/waiting.js';
 import { CommandError, quoted, refusal } from '../resp/errors.js';
@@ -82,16 +83,30 @@ export function publishing(
   return { ...plan, messagesOf, epilogueOf };
 }
 
+const help = [
+  'PUBSUB <subcommand> reports the subscriptions at all gateways:',
+  'CHANNELS [<pattern>]            lists the channels that have a subscriber.',
+  'NUMSUB [<channel> ...]          counts the subscribers of each channel, without those of patterns.',
+  'NUMPAT                          counts the patterns that have a subscriber.',
+  'SHARDCHANNELS [<pattern>]       lists the shard channels that have a subscriber.',
+  'SHARDNUMSUB [<channel> ...]     counts the subscribers of each shard channel.',
+  'HELP                            shows this text.',
+];
+
 export function pubsub(words: Words, session: Session): Plan {
   const { shared, store } = session;
+  if (keywordOf(words[1]) === 'help') {
+    checkArity('pubsub|help', 2, words);
+    return answer(help.map((status) => ({ status })));
+  }
   const query = queryOf(words, shared.budget);
-  const run: Epilogue['run'] = async (turn) => {
+  const run = async (turn: Turn): Promise<Reply> => {
     const reading = shared.pubsub.readCounts(store.client);
     if (!(await isDoneWithin(shared.ports.timers, session.timeoutMsOf(turn), reading)))
       throw new CommandError('TRYAGAIN the cluster has not listed the subscriptions in time');
     return query(shared.pubsub.pagesOf(store.client));
   };
-  return answerLater(0, run);
+  return answerLater(0, (turn) => session.retrying(turn, run));
 }
 
 function queryOf(words: Words, budget: TurnBudget): (pages: readonly Page[]) => Reply {

@@ -8,7 +8,7 @@ import { Scripts } from './scripts.js';
 const stoppedClock = { nowMs: () => 0, monotonicMs: () => 0, cpuMs: () => 0 };
 
 test('the cache forgets the script that was used longest ago', async () => {
-  const scripts = new Scripts(new TurnBudget(stoppedClock), stoppedClock);
+  const scripts = new Scripts(new TurnBudget({ clock: stoppedClock, nextTurn: setImmediate }), stoppedClock);
   await scripts.load();
   const add = (index: number): Buffer => Buffer.from(scripts.add(Buffer.from(`return ${index}`)).sha);
   const [used, unused] = [add(0), add(1)];
@@ -22,7 +22,7 @@ test('the cache forgets the script that was used longest ago', async () => {
 test('slow scripts cannot hold the event loop for long by coming together, nor by being compiled', async () => {
   let monotonicMs = 0;
   const scripts = new Scripts(
-    new TurnBudget({ ...stoppedClock, monotonicMs: () => monotonicMs }),
+    new TurnBudget({ clock: { ...stoppedClock, monotonicMs: () => monotonicMs }, nextTurn: setImmediate }),
     stoppedClock,
   );
   await scripts.load();
@@ -40,7 +40,7 @@ test('slow scripts cannot hold the event loop for long by coming together, nor b
 });
 
 test('scripts cannot fill the memory with their replies in one turn', async () => {
-  const scripts = new Scripts(new TurnBudget(stoppedClock), stoppedClock);
+  const scripts = new Scripts(new TurnBudget({ clock: stoppedClock, nextTurn: setImmediate }), stoppedClock);
   await scripts.load();
   const large = scripts.add(Buffer.from('return ARGV'));
   const run = () => scripts.run(large, { keys: [], args: [Buffer.alloc(2 ** 20)], seed: 1, call: () => 1 });

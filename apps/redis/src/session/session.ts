@@ -7,6 +7,7 @@ import type { Link, Subscriber } from '../pubsub/subscriber.js';
 import { CommandError } from '../resp/errors.js';
 import type { Protocol } from '../resp/writer.js';
 import { timeoutMsUntil } from '../store/job.js';
+import { retrying } from '../store/retries.js';
 import type { Store } from '../store/store.js';
 import type { Lease, Stores } from '../store/stores.js';
 import type { TurnBudget } from '../turn-budget.js';
@@ -28,6 +29,7 @@ export interface Shared {
   readonly statistics: Statistics;
   readonly allowsNonAtomic: boolean;
   readonly connectionsMax: number;
+  readonly waitMsMax: number;
   /** The monotonic time at which the gateway started, for the uptime in INFO. */
   readonly startedAtMs: number;
   readonly figures: () => {
@@ -37,8 +39,11 @@ export interface Shared {
   };
 }
 
-/** What the gateway has done since its start. Hits and misses count the reads of one key. */
-export type Statistics = Record<'commands' | 'hits' | 'misses', number>;
+/** What the gateway has done since its start, and what waited at its last sweep. Hits and misses count the reads of one key. */
+export type Statistics = Record<
+  'commands' | 'hits' | 'misses' | 'waitingConnections' | 'waitingCommands',
+  number
+>;
 
 /** The state that a client's commands have set on its connection. */
 export class Session {
@@ -55,6 +60,8 @@ export class Session {
   mayBePhpRedis = true;
   /** EXEC sets this for its own slot in the pipeline. See `Slot.errorCopies`. */
   errorCopies = 0;
+  /** Each command sets this for its own slot in the pipeline. See `Turn.mayWait`. */
+  waitMs = 0;
   /** SELECT replaces the object, so a command that has been planned stays in its database. */
   scope: Scope;
   /** It is `undefined` while the connection has no subscription. */
@@ -104,7 +111,12 @@ export class Session {
    * @throws KvError
    */
   async admit(turn: Turn): Promise<void> {
-    if (!this.store.isAccepted) await this.store.authenticate(this.timeoutMsOf(turn));
+    if (!this.store.isAccepted)
+      await this.retrying(turn, () => this.store.authenticate(this.timeoutMsOf(turn)));
+  }
+
+  retrying<T>(turn: Turn, work: (turn: Turn) => Promise<T>): Promise<T> {
+    return retrying(this.shared.ports.timers, turn, work);
   }
 
   /** Switches to another store. No command may be in flight, because the old store may close. */

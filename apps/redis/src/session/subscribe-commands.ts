@@ -2,85 +2,58 @@
  * The commands that change a connection's subscriptions. A change takes effect when its command begins, and messages queue behind the
  * command's reply. So a channel's messages come between its two confirmations, and pipelined commands share a write of the registration.
  */
-import { isKvError, KvError } from '@kv/client';
-
 import type { Words } from '../commands/arguments.js';
 import { answer, answerLater, type Plan } from '../commands/step.js';
-import { type Kind, kinds, nameOfTopic, type Topic, topicOf } from '../commands/topics.js';
+import { type Kind, kinds, nameOfTopic, topicOf } from '../commands/topics.js';
 import type { Turn } from '../commands/turn.js';
-import { feedSilenceMsMax } from '../limits.js';
-import type { Feed } from '../pubsub/feed.js';
 import { Subscriber } from '../pubsub/subscriber.js';
-import { isDoneWithin } from '../pubsub/waiting.js';
 import { type Reply, sizeOf } from '../resp/reply.js';
-import { isPassing } from '../store/failures.js';
-import type { Action, Alone } from './command.js';
+import { isTryAgain } from '../store/retries.js';
+import type { Alone } from './command.js';
 import type { Session } from './session.js';
 
 const commandPrefixes = { [kinds.channel]: '', [kinds.pattern]: 'p', [kinds.shard]: 's' } as const;
 
-export function subscribeTo(kind: Kind): (words: Words, session: Session) => Action {
+export function subscribeTo(kind: Kind): (words: Words, session: Session) => Plan {
   return (words, session) => {
     const { pubsub } = session.shared;
     const topics = words.slice(1).map((word) => topicOf(kind, word));
-    const { subscriber } = session;
-    if (subscriber === undefined) return firstSubscription(kind, topics, session);
     pubsub.checkEviction();
-    const reply = add(kind, topics, subscriber);
-    const run = async (): Promise<Reply> => {
-      // Later commands and messages already count on the subscription, so it cannot be taken back alone.
-      await waitForFeed(subscriber.feed, session).catch((error: unknown) => {
-        session.link.drain();
-        throw failed(error, session);
-      });
-      return reply;
-    };
-    return answerLater(sizeOf(reply), run);
+    const subscriber =
+      session.subscriber ?? new Subscriber(pubsub.feedOf(session.store.client), session.link);
+    subscriber.feed.checkRoomFor(topics);
+    session.subscriber = subscriber;
+    const pushes = topics.map((topic) => {
+      subscriber.add(topic);
+      return [`${commandPrefixes[kind]}subscribe`, nameOfTopic(topic), subscriber.countOf(kind)];
+    });
+    const reply = { pushes };
+    return answerLater(sizeOf(reply), (turn) => confirm(subscriber, session, turn).then(() => reply));
   };
-}
-
-/** The first subscription runs alone, so that a refusal leaves an ordinary connection. */
-function firstSubscription(kind: Kind, topics: readonly Topic[], session: Session): Alone {
-  const { pubsub } = session.shared;
-  return async (turn) => {
-    try {
-      await session.admit(turn);
-      await pubsub.prepareSubscribing(session.store.client, () => session.timeoutMsOf(turn));
-      const subscriber = new Subscriber(pubsub.feedOf(session.store.client), session.link);
-      const reply = add(kind, topics, subscriber);
-      session.subscriber = subscriber;
-      await waitForFeed(subscriber.feed, session);
-      subscriber.confirm();
-      return answer(reply);
-    } catch (error) {
-      session.unsubscribeAll();
-      throw failed(error, session);
-    }
-  };
-}
-
-function add(kind: Kind, topics: readonly Topic[], subscriber: Subscriber): Reply {
-  subscriber.feed.checkRoomFor(topics);
-  const pushes = topics.map((topic) => {
-    subscriber.add(topic);
-    return [`${commandPrefixes[kind]}subscribe`, nameOfTopic(topic), subscriber.countOf(kind)];
-  });
-  return { pushes };
-}
-
-/** Waits through an outage, for as long as a feed may be silent. */
-async function waitForFeed(feed: Feed, { shared }: Session): Promise<void> {
-  if (!(await isDoneWithin(shared.ports.timers, feedSilenceMsMax, feed.confirmed())))
-    throw new KvError('timeout', 'the subscription could not be registered in time');
 }
 
 /**
- * Returns the error for the client. In place of TRYAGAIN it closes the connection without a reply. Clients subscribe again after a lost
- * connection, but after an error they would stay without messages for ever.
+ * Waits through an outage of any length. If the wait is cut short, as by a stop of the gateway, the subscription is confirmed and its
+ * connection is closed. Clients then subscribe again, which they would do neither after an error nor without a reply.
+ *
+ * @throws CommandError, KvError if the cluster refuses the subscription
  */
-function failed(error: unknown, { link, shared }: Session): unknown {
-  if (isKvError(error) && isPassing(error)) link.destroy();
-  return shared.pubsub.explained(error);
+async function confirm(subscriber: Subscriber, session: Session, turn: Turn): Promise<void> {
+  const { link, shared, store } = session;
+  try {
+    await subscriber.feed.confirmed(turn);
+    if (subscriber.isPending)
+      await shared.pubsub.checkEvictionAnew(store.client, () => session.timeoutMsOf(turn));
+    subscriber.confirm();
+    // An earlier command may have been refused, which has ended this subscription too.
+    await subscriber.outcome;
+  } catch (error) {
+    // Once a subscriber listens, later commands and messages count on each subscription, so one cannot be taken back alone.
+    if (isTryAgain(error) || subscriber.isListening) link.drain();
+    else if (session.subscriber === subscriber) session.unsubscribeAll();
+    subscriber.refuse(error);
+    if (!isTryAgain(error)) throw shared.pubsub.explained(error);
+  }
 }
 
 export function unsubscribeFrom(kind: Kind): (words: Words, session: Session) => Plan {
@@ -99,7 +72,12 @@ export function unsubscribeFrom(kind: Kind): (words: Words, session: Session) =>
     });
     const reply = { pushes: pushes.length > 0 ? pushes : [confirmation(null)] };
     if (subscriber?.isEmpty === true) session.unsubscribeAll();
-    return answerLater(sizeOf(reply), (turn) => uncounted(subscriber, session, turn).then(() => reply));
+    return answerLater(sizeOf(reply), async (turn) => {
+      await uncounted(subscriber, turn);
+      // If the first subscription is refused, none is left.
+      await subscriber?.outcome.catch(() => reply.pushes.forEach((push) => (push[2] = 0)));
+      return reply;
+    });
   };
 }
 
@@ -108,14 +86,12 @@ export function reset(_: Words, session: Session): Alone {
   return async (turn) => {
     const { subscriber } = session;
     session.reset();
-    await uncounted(subscriber, session, turn);
+    await uncounted(subscriber, turn);
     return answer({ status: 'RESET' });
   };
 }
 
 /** Waits until other gateways no longer count the removed subscriptions, if that is possible in time. Unsubscribing never fails. */
-async function uncounted(subscriber: Subscriber | undefined, session: Session, turn: Turn): Promise<void> {
-  if (subscriber === undefined) return;
-  const stored = subscriber.feed.confirmed().catch(() => undefined);
-  await isDoneWithin(session.shared.ports.timers, session.timeoutMsOf(turn), stored);
+async function uncounted(subscriber: Subscriber | undefined, turn: Turn): Promise<void> {
+  await subscriber?.feed.confirmed(turn).catch(() => undefined);
 }

@@ -2,8 +2,9 @@ import type { Words } from '../commands/arguments.js';
 import { answer, hints, nameOf, type Plan } from '../commands/step.js';
 import { CommandError, replyTo } from '../resp/errors.js';
 import { isArray, isRefusal, nullArray, ok, type Reply } from '../resp/reply.js';
+import { isTryAgain } from '../store/retries.js';
 import { atomically } from './atomic.js';
-import type { Action, Alone } from './command.js';
+import { type Action, type Alone, nowOrLater } from './command.js';
 import { publishing } from './publish-commands.js';
 import type { Session } from './session.js';
 import { versionsOf, type Watched } from './watches.js';
@@ -53,7 +54,10 @@ export function exec(words: Words, session: Session): Action {
   // Other clients get a single error, because ioredis resolves with an array of errors. It writes `exec` in lower case.
   if (session.mayBePhpRedis && session.protocol === 2 && nameOf(words[0]) === 'EXEC')
     session.errorCopies = commands.length;
-  const plans = commands.map(planOrError);
+  return nowOrLater(session, () => actionOfAll(commands.map(planOrError), watched, session));
+}
+
+function actionOfAll(plans: readonly Plan[], watched: readonly Watched[], session: Session): Action {
   const refused = plans
     .map(({ steps, combine }) => (steps.length === 0 ? combine([]) : null))
     .find(isRefusal);
@@ -92,9 +96,8 @@ function planOrError(command: () => Plan): Plan {
   try {
     return command();
   } catch (error) {
-    const reply = replyTo(error);
-    if (reply.error.startsWith('TRYAGAIN ')) throw error;
-    return answer(reply);
+    if (isTryAgain(error)) throw error;
+    return answer(replyTo(error));
   }
 }
 

@@ -38,11 +38,12 @@ export async function versionsOf(
   turn: Turn,
 ): Promise<(Version | undefined)[]> {
   await session.admit(turn);
+  const read = async (key: Buffer) =>
+    (await session.store.client.getEntry(key, { timeoutMs: session.timeoutMsOf(turn) }))?.version;
   const versions = [];
   for (let at = 0; at < keys.length; at += pipelinedKeysMax) {
-    const options = { timeoutMs: session.timeoutMsOf(turn) };
-    const read = async (key: Buffer) => (await session.store.client.getEntry(key, options))?.version;
-    versions.push(...(await Promise.all(keys.slice(at, at + pipelinedKeysMax).map(read))));
+    const batch = keys.slice(at, at + pipelinedKeysMax);
+    versions.push(...(await session.retrying(turn, () => Promise.all(batch.map(read)))));
   }
   return versions;
 }

@@ -4,14 +4,14 @@ import { isInt64 } from '../commands/arguments.js';
 import { outcomeOf } from '../commands/joint.js';
 import { nameOf } from '../commands/step.js';
 import { sliceMs } from '../limits.js';
-import type { Client, Clock } from '../ports.js';
+import type { Client, Clock, ResolvedPorts } from '../ports.js';
 import { bytesOf, type Entry } from '../values/value.js';
 import type { ClockOffset } from './clock-offset.js';
 import { type Answers, draftOf, noAnswers } from './draft.js';
 import { isOverdue, type Job, timeoutMsOfAll } from './job.js';
 import { beginsWithWrite, type WriteRights } from './write-rights.js';
 
-export interface BatchPorts {
+export interface BatchPorts extends Pick<ResolvedPorts, 'nextTurn'> {
   readonly client: Client;
   readonly clock: Clock;
   readonly offset: ClockOffset;

@@ -1,5 +1,3 @@
-import { setImmediate } from 'node:timers/promises';
-
 import {
   commitBytesMax,
   commitKeyBytesMax,
@@ -45,13 +43,14 @@ export class Commit {
   readonly #fetched = new FetchedEntries();
   readonly #client: Client;
   readonly #clock: Clock;
+  readonly #nextTurn: BatchPorts['nextTurn'];
   readonly #offset: ClockOffset;
   readonly #rights: WriteRights;
   readonly #claim: Claim;
 
   constructor(
     jobs: readonly Job[],
-    { client, clock, offset }: BatchPorts,
+    { client, clock, nextTurn, offset }: BatchPorts,
     rights: WriteRights,
     claim: Claim,
   ) {
@@ -59,6 +58,7 @@ export class Commit {
     this.#declared = namesOf(jobs.flatMap(({ uses }) => uses));
     this.#client = client;
     this.#clock = clock;
+    this.#nextTurn = nextTurn;
     this.#offset = offset;
     this.#rights = rights;
     this.#claim = claim;
@@ -136,7 +136,7 @@ export class Commit {
     }
     if (draft.entries.usedNames.length > keysMax) throw new TooManyKeys();
     // A job that found no time must wait for the next turn of the event loop, also if it has read nothing.
-    if (draft.jobs.length === 0) await setImmediate();
+    if (draft.jobs.length === 0) await new Promise<void>((resolve) => this.#nextTurn(resolve));
     return draft;
   }
 

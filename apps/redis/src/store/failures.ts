@@ -26,6 +26,9 @@ export const overdue: ErrorReply = {
     'TRYAGAIN the command was not carried out, because it has waited too long for others; the cluster is overloaded or slow',
 };
 
+/** Stands in for an unexpected error of a write, which has been reported. */
+export const defect = new KvError('internal', 'the gateway has failed; see its log', { outcome: 'unknown' });
+
 /** Thrown when the gateway sees for itself that no commit could take all keys. */
 export class TooManyKeys extends KvError {
   constructor() {

@@ -32,8 +32,8 @@ export interface QueuedJob {
   jobsMax: number;
   /** True if the job has too little time for a commit. It must not join one, because the earliest deadline would cut off all its jobs. */
   isHurried?: boolean;
-  /** The job's last batch has run out of time without effect. Another attempt needs a later deadline than that batch had. */
-  missed?: { readonly deadlineMs: number; readonly reply: ErrorReply };
+  /** The job's last batch has run out of time without effect. Another attempt needs a later deadline than that batch had, or `turn.mayWait`. */
+  missed?: { readonly deadlineMs: number; readonly reply: ErrorReply } | undefined;
 }
 
 /** The jobs of one batch, and the queues of their keys. */

@@ -1,19 +1,20 @@
-import { isKvError, KvError } from '@kv/client';
+import { isKvError, type KvError } from '@kv/client';
 
 import { nameOf } from '../commands/step.js';
 import { checkIntervalMs, commitTimeFactor, manyKeysMsMin, operationMsMin } from '../limits.js';
-import type { GatewayPorts } from '../ports.js';
+import type { ResolvedPorts } from '../ports.js';
 import { bulk, type Reply } from '../resp/reply.js';
 import type { BatchPorts } from './batch.js';
 import type { Claim } from './commit.js';
 import { type Answers, noAnswers } from './draft.js';
-import { failureReply, isPassing, overdue } from './failures.js';
-import { deadlineOfAll, isOverdue, type Job, type JobSink } from './job.js';
+import { defect, failureReply, isPassing, overdue } from './failures.js';
+import { deadlineOfAll, isOverdue, type Job, type JobSink, timeoutMsOfAll } from './job.js';
 import { byNumber, type Group, type KeyQueue, readyGroups, type QueuedJob } from './key-queue.js';
 import { loneKeyOf, startAlone } from './lone-job.js';
 import { LoneJob, LoneJobTable } from './lone-job-table.js';
+import { recovers } from './retries.js';
 
-export interface QueuesPorts extends BatchPorts, Pick<GatewayPorts, 'report'> {
+export interface QueuesPorts extends BatchPorts, Pick<ResolvedPorts, 'report' | 'timers'> {
   /** @throws KvError */
   readonly carryOut: (jobs: readonly Job[], claim: Claim) => Promise<Answers>;
   readonly onSuccess: () => void;
@@ -117,7 +118,7 @@ export class Queues implements JobSink {
       if (this.#byName.get(queue.name) === queue) this.#byName.delete(queue.name);
       return;
     }
-    if (this.#changed.size === 0) queueMicrotask(() => this.#startReady());
+    if (this.#changed.size === 0) void Promise.resolve().then(() => this.#startReady());
     this.#changed.add(queue);
   }
 
@@ -134,7 +135,7 @@ export class Queues implements JobSink {
     // Usually the whole queue of a hot key is its next batch, and the search for groups would cost up to 15 % of the rate.
     for (const queue of changed) {
       if (!queue.isBusy && queue.waiting.length > 0 && queue.waiting.every(isPlain))
-        void this.#run({ queuedJobs: queue.waiting.splice(0), queues: [queue], jobsMax: Infinity });
+        void this.#runOrRetry({ queuedJobs: queue.waiting.splice(0), queues: [queue], jobsMax: Infinity });
     }
     const areSuspectsDue = this.#suspects.size > 0 && ![...changed].some((queue) => queue.servedSuspects);
     this.#startGroups(changed, areSuspectsDue, monotonicMs);
@@ -155,7 +156,7 @@ export class Queues implements JobSink {
         continue;
       }
       remove(new Set(group.queuedJobs.sort(byNumber)), group.queues);
-      void this.#run(group);
+      void this.#runOrRetry(group);
     }
   }
 
@@ -179,6 +180,32 @@ export class Queues implements JobSink {
     for (const queue of queues) this.#wake(queue);
     for (const { job, missed } of late) job.fail(missed?.reply ?? overdue);
     return true;
+  }
+
+  #runOrRetry(group: Group): Promise<void> {
+    return group.queuedJobs.some(({ missed }) => missed?.deadlineMs === Infinity)
+      ? this.#retry(group)
+      : this.#run(group);
+  }
+
+  /** Keeps the keys of waiting jobs until the cluster answers again, or until one of the jobs must be failed. */
+  async #retry(group: Group): Promise<void> {
+    const { queuedJobs, queues } = group;
+    const { client, clock, timers } = this.#ports;
+    const jobs = queuedJobs.map(({ job }) => job);
+    for (const queue of queues) queue.isBusy = true;
+    const haveTime = (): boolean => !queuedJobs.some((queued) => lacksTime(queued, clock.monotonicMs()));
+    const probe = () =>
+      client.getEntry(jobs[0]!.uses[0]!.key, { timeoutMs: timeoutMsOfAll(jobs, clock.monotonicMs()) });
+    if (await recovers(timers, haveTime, probe)) {
+      for (const queued of queuedJobs) queued.missed = undefined;
+      return this.#run(group);
+    }
+    this.#putBack(queuedJobs);
+    for (const queue of queues) {
+      queue.isBusy = false;
+      this.#wake(queue);
+    }
   }
 
   async #run(group: Group): Promise<void> {
@@ -245,13 +272,11 @@ export class Queues implements JobSink {
     if (!isKvError(cause)) this.#ports.report(cause);
     const error = isKvError(cause) ? cause : defect;
     this.#ports.onFailure(error);
-    if (error.outcome !== 'unknown' && (error.code === 'overloaded' || error.code === 'timeout')) {
-      const missed = { deadlineMs, reply: failureReply(error, { mayWrite: false }) };
-      for (const queued of queuedJobs) queued.missed = missed;
-      this.#putBack(queuedJobs);
+    if (isPassing(error)) {
+      this.#failOrWait(queuedJobs, error, deadlineMs);
       return;
     }
-    if (error.outcome !== 'unknown' && !isPassing(error)) {
+    if (error.outcome !== 'unknown') {
       if (queuedJobs.length > 1) {
         for (const queued of queuedJobs) queued.jobsMax = Math.ceil(queuedJobs.length / 2);
         this.#putBack(queuedJobs);
@@ -259,9 +284,35 @@ export class Queues implements JobSink {
       }
       this.#suspects.set(queuedJobs[0]!.job.turn.pipeline, this.#ports.clock.monotonicMs());
     }
-    for (const { job } of queuedJobs)
-      job.fail(failureReply(error, { mayWrite: job.step.hint.kind !== 'reads' }));
+    for (const { job } of queuedJobs) job.fail(failureReply(error, { mayWrite: mayWrite(job) }));
   }
+
+  /**
+   * Puts back the jobs that have had no effect and may get another attempt. A job is not put back if a later one of its connection may have
+   * written, because the two would change places.
+   */
+  #failOrWait(queuedJobs: readonly QueuedJob[], error: KvError, deadlineMs: number): void {
+    const isUnknown = error.outcome === 'unknown';
+    const wasTooSlow = !isUnknown && (error.code === 'overloaded' || error.code === 'timeout');
+    const reply = failureReply(error, { mayWrite: false });
+    const mayHaveWritten = new Set<object>();
+    const again = new Set<QueuedJob>();
+    for (const queued of queuedJobs.toReversed()) {
+      const { job } = queued;
+      const { pipeline, mayWait } = job.turn;
+      if (isUnknown && mayWrite(job)) mayHaveWritten.add(pipeline);
+      if (mayHaveWritten.has(pipeline) || !(mayWait || wasTooSlow)) continue;
+      queued.missed = { deadlineMs: mayWait ? Infinity : deadlineMs, reply };
+      again.add(queued);
+    }
+    this.#putBack([...again]);
+    for (const queued of queuedJobs)
+      if (!again.has(queued)) queued.job.fail(failureReply(error, { mayWrite: mayWrite(queued.job) }));
+  }
+}
+
+function mayWrite({ step }: Job): boolean {
+  return step.hint.kind !== 'reads';
 }
 
 /** `#putBack` fills in the queues. */
@@ -271,6 +322,7 @@ function queuedOf({ job, number }: LoneJob): QueuedJob {
 
 function lacksTime(queued: QueuedJob, monotonicMs: number): boolean {
   const { job, missed } = queued;
+  if (job.turn.mayWait) return false;
   if (missed !== undefined && job.turn.deadlineMs <= missed.deadlineMs) return true;
   return job.needsCommit ? isHurried(queued, monotonicMs) : isOverdue(job.turn, monotonicMs);
 }
@@ -287,5 +339,3 @@ function isUnused({ isBusy, waiting }: KeyQueue): boolean {
 function remove(queuedJobs: ReadonlySet<QueuedJob>, queues: Iterable<KeyQueue>): void {
   for (const queue of queues) queue.waiting = queue.waiting.filter((queued) => !queuedJobs.has(queued));
 }
-
-const defect = new KvError('internal', 'the gateway has failed; see its log', { outcome: 'unknown' });

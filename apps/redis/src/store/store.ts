@@ -54,15 +54,20 @@ export class Store {
     return this.#isAccepted;
   }
 
+  /** Returns whether the last check has shown that the cluster refuses this store's credentials. */
+  get isRefused(): boolean {
+    return this.#failure?.code === 'unauthenticated';
+  }
+
   /** Returns the last error if no node has answered for `outageMs`. A refusal of the credentials counts as an answer. */
   get outage(): KvError | undefined {
-    if (this.#failure === undefined || this.#isRefused) return undefined;
+    if (this.#failure === undefined || this.isRefused) return undefined;
     return this.#clock.monotonicMs() - this.#answeredAtMs > outageMs ? this.#failure : undefined;
   }
 
   /** Returns whether `outage` is unknown or stale, so that `check` must be called before it is read. */
   get needsCheck(): boolean {
-    return this.#checkedAtMs === -Infinity || (this.#isRefused && this.#isCheckDue);
+    return this.#checkedAtMs === -Infinity || (this.isRefused && this.#isCheckDue);
   }
 
   /**
@@ -90,14 +95,10 @@ export class Store {
 
   sweep(monotonicMs: number): void {
     // Refused credentials are checked only on demand, because every refusal shows in the nodes' metrics.
-    if (this.#isCheckDue && !this.#isRefused) void this.check();
+    if (this.#isCheckDue && !this.isRefused) void this.check();
     if (this.#isAccepted) this.#offset.refresh(this.client, monotonicMs);
     this.#executor.sweep(monotonicMs);
     this.throttle.sweep(monotonicMs);
-  }
-
-  get #isRefused(): boolean {
-    return this.#failure?.code === 'unauthenticated';
   }
 
   get #isCheckDue(): boolean {
@@ -108,6 +109,6 @@ export class Store {
     this.#failure = failure;
     this.#isAccepted = failure === undefined || (this.#isAccepted && isPassing(failure));
     this.#checkedAtMs = this.#clock.monotonicMs();
-    if (failure === undefined || this.#isRefused) this.#answeredAtMs = this.#checkedAtMs;
+    if (failure === undefined || this.isRefused) this.#answeredAtMs = this.#checkedAtMs;
   }
 }

@@ -46,7 +46,8 @@ export class Throttle {
     const lane = this.#lanes.get(id) ?? { steps: 0, movedAtMs: 0 };
     this.#lanes.set(id, lane);
     return (change) => {
-      if (change < 0 && lane.steps === pipelinedKeysMax) queueMicrotask(() => this.#resumeReady());
+      if (change < 0 && lane.steps === pipelinedKeysMax)
+        void Promise.resolve().then(() => this.#resumeReady());
       lane.steps += change;
       lane.movedAtMs = this.#clock.monotonicMs();
     };
