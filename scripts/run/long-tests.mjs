@@ -53,6 +53,7 @@ export const longTests = [
   'apps/redis/test/several-keys.test.ts',
   'apps/redis/test/undeclared-keys.test.ts',
   'apps/redis/test/users.test.ts',
+  'apps/redis/test/simulation/',
   'packages/replication/test/large-values.test.ts',
   'packages/storage/test/expired-records.test.ts',
   'packages/storage/test/files.test.ts',

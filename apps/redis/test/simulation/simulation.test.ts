@@ -1,0 +1,76 @@
+/** `KV_GATEWAY_SEEDS=1000-1199` runs those seeds in place of the usual ones. */
+import { afterEach, expect, jest, test } from '@jest/globals';
+import { isKvError, KvError } from '@kv/client';
+
+import type { Client } from '../../src/ports.js';
+import { Sequencer } from '../../src/pubsub/sequencer.js';
+import { runGateways } from './run-gateways.js';
+
+const [first, last] = (process.env['KV_GATEWAY_SEEDS'] ?? '1-6').split('-').map(Number) as [number, number?];
+const seeds = Array.from({ length: (last ?? first) - first + 1 }, (_, index) => first + index);
+
+afterEach(() => void jest.restoreAllMocks());
+
+test.each(seeds)(
+  'two gateways keep one serial order, honest errors and the delivery of messages, with seed %d',
+  async (seed) => {
+    const { violations, acknowledged, heard } = await runGateways(seed);
+
+    expect(violations).toEqual([]);
+    expect(Math.min(acknowledged, heard)).toBeGreaterThan(50);
+  },
+);
+
+test('a seed gives the same run twice', async () => {
+  expect(await runGateways(1)).toEqual(await runGateways(1));
+});
+
+/** Replaces the client's `put` by a function that may call the sound one. */
+function changePut(
+  change: (put: (options: object) => Promise<unknown>, options: object) => Promise<unknown>,
+) {
+  return (client: Client): void => {
+    const put = client.put.bind(client);
+    client.put = ((key: Uint8Array, value: Uint8Array, options: object) =>
+      change((changed) => put(key, value, changed), options)) as typeof put;
+  };
+}
+
+const bugs: [string, RegExp, (client: Client) => void][] = [
+  [
+    'a collection is written whether or not it has changed since its read',
+    /is ok, and has taken effect/,
+    changePut((put, options) =>
+      'ifVersion' in options ? put({ previous: false }).then(() => ({ applied: true })) : put(options),
+    ),
+  ],
+  [
+    'a write whose answer is lost counts as not applied',
+    /is not-applied, and has taken effect|2 times|was not written/,
+    changePut((put, options) =>
+      put(options).catch((error: unknown) => {
+        throw isKvError(error) ? new KvError(error.code, error.message, { outcome: 'not-applied' }) : error;
+      }),
+    ),
+  ],
+  [
+    'a feed takes a publisher for a new one after a silence of ten seconds',
+    /gets a message twice/,
+    () => {
+      const accept = Reflect.get(Sequencer.prototype, 'accept');
+      const aliases = new Map<Sequencer, Map<string, { name: string; atMs: number }>>();
+      if (jest.isMockFunction(accept)) return;
+      jest.spyOn(Sequencer.prototype, 'accept').mockImplementation(function (this: Sequencer, batch) {
+        const own = aliases.get(this) ?? aliases.set(this, new Map()).get(this)!;
+        const { gateway, createdAtMs: atMs } = batch;
+        const { name, atMs: lastMs } = own.get(gateway) ?? { name: gateway, atMs };
+        own.set(gateway, { name: atMs - lastMs > 10_000 ? `${name}'` : name, atMs: Math.max(atMs, lastMs) });
+        return accept.call(this, { ...batch, gateway: own.get(gateway)!.name });
+      });
+    },
+  ],
+];
+
+test.each(bugs)('the checks catch a planted bug: %s', async (_, violation, plant) => {
+  expect((await runGateways(3, plant)).violations).toContainEqual(expect.stringMatching(violation));
+});
