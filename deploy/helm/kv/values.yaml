@@ -47,6 +47,8 @@ gateway:
   # Runs the Redis gateway, with TLS. Its clients give the token of a user as their password.
   enabled: false
   replicas: 2
+  # Lets commands wait this long through an outage, such as 300000, instead of getting TRYAGAIN after 3 s. With 0 only pub/sub waits.
+  maxWaitMs: 0
   # Further flags of kv-redis, such as ['--key-prefix', 'redis:'].
   args: []
   # A Secret with tls.crt and tls.key, for the gateway. It is needed if the nodes have tls.existingSecret.

@@ -27,7 +27,8 @@ spec:
       containers:
         - {{- include "kv.container" (list . "redis") | nindent 10 }}
           command: [kv-redis, --listen-tls-cert, /etc/kv/tls.crt, --listen-tls-key, /etc/kv/tls.key]
-          args: {{ toJson .Values.gateway.args | replace "$" "$$" }}
+          {{- $wait := .Values.gateway.maxWaitMs | int }}
+          args: {{ concat (ternary (list "--max-wait-ms" (toString $wait)) list (gt $wait 0)) .Values.gateway.args | default list | toJson | replace "$" "$$" }}
           # The gateway has no token and no client certificate, so its clients have only the rights of their own tokens.
           env:
             - { name: KV_ENDPOINTS, value: {{ include "kv.endpoints" . | quote }} }
