@@ -2,7 +2,7 @@
  * Tells other gateways how many subscribers each topic of a feed has. The topics lie in pages, so that a change rewrites few of them. An
  * index lists the revisions of the pages, and is the heartbeat: pages count only while their index exists.
  */
-import { isKvError } from '@kv/client';
+import { isKvError, type KvError } from '@kv/client';
 
 import { Page, type Topic } from '../commands/topics.js';
 import {
@@ -90,7 +90,7 @@ export class Registration {
         changes.resolve();
       } catch (error) {
         this.#heartbeatDueAtMs = clock.monotonicMs() + checkIntervalMs;
-        if (isKvError(error) && isPassing(error)) {
+        if (isKvError(error) && this.#mayPass(error)) {
           changes.resolve((this.#changes ??= deferred()).promise);
           break;
         }
@@ -99,6 +99,12 @@ export class Registration {
       }
     }
     this.#writing = undefined;
+  }
+
+  /** A client does not subscribe again after an error, so a full disk counts as an outage. */
+  #mayPass(error: KvError): boolean {
+    if (error.code === 'memory-full') return this.#context.waitsForRoom;
+    return isPassing(error) || error.code === 'disk-full';
   }
 
   /** The index and the pages are written side by side. A reader that finds an older page than the index lists fetches it again next time. */

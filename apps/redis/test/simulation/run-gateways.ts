@@ -18,12 +18,12 @@ export async function runGateways(seed: number, plant?: (client: Client) => void
     const gateways: SimulatedGateway[] = [];
     for (const options of [{}, { waitMsMax: 200_000 }])
       gateways.push(await startSimulatedGateway(world, options, (error) => defects.push(String(error))));
+    const state = { phase: 'faults' as 'faults' | 'settling' | 'over' };
     for (const { client } of gateways) {
-      loseAnswers(client, () => random.below(50) === 0);
+      loseAnswers(client, () => state.phase === 'faults' && random.below(50) === 0);
       plant?.(client);
     }
     const [keys, messages] = [new KeyLoad(world), new MessageLoad(world)];
-    const state = { phase: 'faults' as 'faults' | 'settling' | 'over' };
     // The rounds of all connections begin within a few milliseconds, so that they race.
     const repeat = async (everyMs: number, work: () => Promise<void>): Promise<void> => {
       while (state.phase === 'faults')

@@ -6,8 +6,11 @@ import type { Client } from '../../src/ports.js';
 import { Sequencer } from '../../src/pubsub/sequencer.js';
 import { runGateways } from './run-gateways.js';
 
-const [first, last] = (process.env['KV_GATEWAY_SEEDS'] ?? '1-6').split('-').map(Number) as [number, number?];
-const seeds = Array.from({ length: (last ?? first) - first + 1 }, (_, index) => first + index);
+/** In seeds 22 and 1021, full disks refuse a batch and a subscription. */
+const seeds = (process.env['KV_GATEWAY_SEEDS'] ?? '1-4,22,1021').split(',').flatMap((range) => {
+  const [first, last = first] = range.split('-').map(Number) as [number, number?];
+  return Array.from({ length: last - first + 1 }, (_, index) => first + index);
+});
 
 afterEach(() => void jest.restoreAllMocks());
 
