@@ -7,7 +7,7 @@ import { KeyLoad } from './key-load.js';
 import { MessageLoad } from './message-load.js';
 import { type SimulatedGateway, startSimulatedGateway } from './simulated-gateway.js';
 
-/** The simulator's faults end about now. */
+/** The simulator's last fault has begun by then. */
 const faultsMs = 70_000;
 
 /** @param plant may put a bug between a gateway and its cluster */
@@ -52,6 +52,7 @@ export async function runGateways(seed: number, plant?: (client: Client) => void
     );
     await sleep(Math.max(8_000, endMs - nowMs()));
     state.phase = 'settling';
+    await world.endFaults();
     await Promise.all(loads);
     await sleep(16_000);
     const violations = [...defects, ...messages.judge(), ...(await keys.judge(gateways[1]!.connect()))];

@@ -69,6 +69,8 @@ export interface Surroundings {
    * heal();
    */
   readonly partition: (first: readonly Host[], second: readonly Host[]) => () => void;
+  /** Ends the faults of `faults: true`, sets all clocks right, and starts the nodes that are down. */
+  readonly endFaults: () => Promise<void>;
 }
 
 /** The id of a node, or a client that the scenario has created. */
@@ -114,7 +116,7 @@ export async function simulate<Result>(options: SimulateOptions<Result>): Promis
     const running = runFaults(plan, { ...cluster, world, faultsByKind, bursts: new Bursts(world) });
     const surroundings = surroundingsOf(plan, { ...cluster, world });
     try {
-      return await scenario(surroundings);
+      return await scenario({ ...surroundings, endFaults: () => running.stop() });
     } finally {
       await running.stop();
       await surroundings.close();
@@ -158,7 +160,7 @@ function planOf(seed: number, options: DrawOptions): Plan {
 function surroundingsOf(
   plan: Plan,
   cluster: SimulatedCluster & { readonly world: World },
-): Surroundings & { close(): Promise<void> } {
+): Omit<Surroundings, 'endFaults'> & { close(): Promise<void> } {
   const { world, network, machines } = cluster;
   const clients: { close(): Promise<void> }[] = [];
   const addressOf = (host: Host): string =>
