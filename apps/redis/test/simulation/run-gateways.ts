@@ -76,7 +76,7 @@ async function freezeAllNodes({ nodes, random, sleep }: Surroundings): Promise<v
   await sleep(ms);
 }
 
-/** Cuts a gateway off just when a batch is stored, so that it cannot know. The other gateway delivers the batch, and later sees it again. */
+/** Cuts a gateway off just when its next batch is stored, so that it cannot know. The other gateway delivers the batch, and later sees it again. */
 async function cutOffAfterBatch({ random, sleep }: Surroundings, gateway: SimulatedGateway): Promise<void> {
   let heal: (() => void) | undefined;
   loseAnswers(gateway.client, (key) => {
@@ -84,9 +84,9 @@ async function cutOffAfterBatch({ random, sleep }: Surroundings, gateway: Simula
     heal = gateway.cutOff();
     return true;
   });
-  while (heal === undefined) await sleep(100);
   await sleep(2_000 + random.below(60_000));
-  heal();
+  heal?.();
+  heal = () => undefined;
 }
 
 /** Lets stored writes end `unknown`. The simulator's faults seldom do that, because the client asks again until its time is up. */
