@@ -131,7 +131,7 @@ describe('the command line', () => {
     ['--partitions', '1000', 'a power of two'],
     ['--durability', 'maybe', 'one of always, interval, os'],
     ['--snapshot-interval', '1.5', 'a whole number'],
-    ['--memory-limit', '1G', 'a whole number of at least 1048576'],
+    ['--memory-limit', '1 gig', 'a size of at least 1 MiB'],
     ['--log-level', 'loud', 'one of trace'],
   ])('refuses %s %j, naming the flag and what it expects', (flag, text, expectation) => {
     const line = read([flag, text]);

@@ -17,9 +17,25 @@ export function whole(min: number, max: number): (text: string) => Parsed<number
   return (text) => {
     const number = /^\d{1,16}$/.test(text) ? Number(text) : -1;
     const inRange = number >= min && number <= max;
-    const range = max === Number.MAX_SAFE_INTEGER ? `of at least ${min}` : `from ${min} to ${max}`;
-    return expected(inRange ? number : undefined, `a whole number ${range}`, text);
+    return expected(inRange ? number : undefined, `a whole number from ${min} to ${max}`, text);
   };
+}
+
+/** Parses a number of bytes, which may have a unit. As in Kubernetes, `G` and `GB` are powers of 1000, and `Gi` and `GiB` powers of 1024. */
+export function bytesOf(text: string): number | undefined {
+  const [, amount, letter, binary] = /^(\d+|\d*\.\d+(?= ?[kmgt])) ?(?:([kmgt])(i)?)?b?$/i.exec(text) ?? [];
+  const power = letter === undefined ? 0 : 1 + 'kmgt'.indexOf(letter.toLowerCase());
+  const bytes = Math.round(Number(amount) * (binary === undefined ? 1000 : 1024) ** power);
+  return Number.isSafeInteger(bytes) ? bytes : undefined;
+}
+
+export function expectMemoryLimit(text: string): Parsed<number> {
+  const bytes = bytesOf(text) ?? 0;
+  return expected(
+    bytes >= 2 ** 20 ? bytes : undefined,
+    'a size of at least 1 MiB, such as 512MiB, 2G or 2000000000',
+    text,
+  );
 }
 
 export function oneOf<const T extends string>(choices: readonly T[]): (text: string) => Parsed<T> {

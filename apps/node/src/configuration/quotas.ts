@@ -2,7 +2,7 @@ import { StartFailure } from '../errors.js';
 import { quotasMax } from '../limits.js';
 import type { NodeOptions } from '../options.js';
 import { problemOfPrefixes } from './evict-prefixes.js';
-import type { Parsed } from './parsers.js';
+import { bytesOf, type Parsed } from './parsers.js';
 
 type QuotaEntry = readonly [prefix: string, bytesMax: unknown];
 
@@ -10,12 +10,13 @@ type QuotaEntry = readonly [prefix: string, bytesMax: unknown];
 export function expectQuotas(text: string): Parsed<NonNullable<NodeOptions['quotas']>> {
   const entries: (readonly [string, number])[] = [];
   for (const quota of text.split(',')) {
-    const [, prefix, bytes] = /^(.*)=(\d{1,15})$/s.exec(quota) ?? [];
-    if (prefix === undefined) {
-      const expected = 'PREFIX=BYTES with a whole number of bytes, such as reports:=100000000';
+    const [, prefix, size = ''] = /^(.*)=(.*)$/s.exec(quota) ?? [];
+    const bytes = bytesOf(size);
+    if (prefix === undefined || bytes === undefined) {
+      const expected = 'PREFIX=BYTES, such as reports:=512MiB or reports:=100000000';
       return { problem: `expected ${expected}, got ${JSON.stringify(quota)}` };
     }
-    entries.push([prefix, Number(bytes)]);
+    entries.push([prefix, bytes]);
   }
   const problem = problemOf(entries);
   return problem === undefined ? { value: Object.fromEntries(entries) } : { problem };

@@ -12,6 +12,7 @@ import {
   expectFile,
   expectHost,
   expectId,
+  expectMemoryLimit,
   expectPartitions,
   expectPeers,
   expectWeight,
@@ -92,8 +93,8 @@ export const settings = {
   ),
   memoryBytesMax: setting(
     'memory-limit BYTES',
-    'refuse puts above this memory use, at most 24 GiB',
-    whole(1_048_576, Number.MAX_SAFE_INTEGER),
+    'refuse puts above this size, such as 2GiB; at most 24 GiB',
+    expectMemoryLimit,
     '60 % of the memory',
   ),
   evictPrefixes: setting(
@@ -103,7 +104,7 @@ export const settings = {
   ),
   quotas: setting(
     'quota QUOTAS',
-    'limit the memory of a prefix: PREFIX=BYTES; repeat it, or use commas',
+    'limit the memory of a prefix, as in logs:=2G; repeat it, or use commas',
     expectQuotas,
   ),
   requestTimeoutMs: setting(

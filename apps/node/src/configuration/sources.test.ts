@@ -149,7 +149,7 @@ describe('--quota', () => {
 
   it.each([
     ['reports:', 'expected PREFIX=BYTES'],
-    ['reports:=100MB', 'a whole number of bytes'],
+    ['reports:=100 megs', 'such as reports:=512MiB'],
     ['reports:=0', 'at least 1 byte'],
     ['=100', 'would match every key'],
     ['reports:*=100', 'a * after it'],

@@ -8,7 +8,7 @@ import type { NodeOptions } from '../options.js';
 import type { NodePorts } from '../ports.js';
 
 type QuotasPorts = Pick<NodePorts, 'clock' | 'logger'> & {
-  readonly engine: Pick<StorageEngine, 'prefixBytes'>;
+  readonly engine: Pick<StorageEngine, 'prefixBytes' | 'stats'>;
 };
 
 /** Returns the prefixes whose memory the engine has to count, in the order in which `Quotas` reads its sums. */
@@ -30,6 +30,12 @@ export class Quotas implements QuotaPort {
     }));
     this.#usedBytes = ports.engine.prefixBytes;
     this.#ports = ports;
+    const { memoryBytesMax } = ports.engine.stats();
+    for (const { prefix, bytesMax } of this.#quotas.filter((quota) => quota.bytesMax > memoryBytesMax))
+      ports.logger.warn(
+        { prefix, bytesMax, memoryBytesMax },
+        'a quota is above the memory limit, so it cannot protect the other keys',
+      );
   }
 
   list(): Quota[] {
