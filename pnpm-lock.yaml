@@ -24,6 +24,9 @@ catalogs:
     nice-grpc-common:
       specifier: 2.0.4
       version: 2.0.4
+    prom-client:
+      specifier: 15.1.3
+      version: 15.1.3
     protobufjs:
       specifier: 7.6.6
       version: 7.6.6
@@ -178,6 +181,9 @@ importers:
       '@kv/client':
         specifier: workspace:*
         version: link:../../packages/client
+      '@kv/doctor':
+        specifier: workspace:*
+        version: link:../../packages/doctor
       '@kv/errors':
         specifier: workspace:*
         version: link:../../packages/errors
@@ -346,6 +352,9 @@ importers:
       '@kv/console':
         specifier: workspace:*
         version: link:../console
+      '@kv/doctor':
+        specifier: workspace:*
+        version: link:../../packages/doctor
       '@kv/errors':
         specifier: workspace:*
         version: link:../../packages/errors
@@ -389,7 +398,7 @@ importers:
         specifier: 10.4.0
         version: 10.4.0
       prom-client:
-        specifier: 15.1.3
+        specifier: 'catalog:'
         version: 15.1.3
     devDependencies:
       '@grpc/grpc-js':
@@ -422,6 +431,9 @@ importers:
       ioredis:
         specifier: 6.0.0
         version: 6.0.0(supports-color@8.1.1)
+      prom-client:
+        specifier: 'catalog:'
+        version: 15.1.3
       wasmoon-lua5.1:
         specifier: 1.18.10
         version: 1.18.10
@@ -707,6 +719,19 @@ importers:
       nice-grpc:
         specifier: 'catalog:'
         version: 2.1.18
+
+  packages/doctor:
+    dependencies:
+      '@kv/client':
+        specifier: workspace:*
+        version: link:../client
+      '@kv/membership':
+        specifier: workspace:*
+        version: link:../membership
+    devDependencies:
+      '@jest/globals':
+        specifier: 'catalog:'
+        version: 30.5.2(supports-color@8.1.1)
 
   packages/errors:
     devDependencies:

@@ -38,6 +38,7 @@ catalog:
   fast-check: 4.10.2
   nice-grpc: 2.1.18
   nice-grpc-common: 2.0.4
+  prom-client: 15.1.3
   protobufjs: 7.6.6
   typescript: 6.0.3
   xxhash-wasm: 1.1.0

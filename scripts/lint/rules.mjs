@@ -113,11 +113,13 @@ const mayImport = {
   proto: ['errors'],
   'packages/streams': ['errors', 'proto'],
   'packages/client': ['arguments', 'errors', 'hlc', 'proto', 'ring', 'streams', 'watch'],
+  'packages/doctor': ['client', 'membership'],
   'apps/console': [],
   'apps/node': [
     'access',
     'arguments',
     'console',
+    'doctor',
     'errors',
     'hlc',
     'membership',
@@ -140,7 +142,7 @@ const mayImport = {
     'cli',
     'testing',
   ],
-  'apps/cli': ['access', 'arguments', 'errors', 'client', 'membership', 'storage'],
+  'apps/cli': ['access', 'arguments', 'errors', 'client', 'doctor', 'membership', 'storage'],
   'apps/redis': ['client', 'cli/import'],
   'apps/local-cluster': ['errors', 'client', 'node', 'redis'],
 };

@@ -15,6 +15,8 @@ export interface Overview {
   readonly self: string;
   readonly nowMs: number;
   readonly latencyBoundsMs: readonly number[];
+  /** What `kv doctor` finds, with the problems before the warnings. */
+  readonly findings: readonly Readonly<Record<'severity' | 'what' | 'advice', string>>[];
   readonly nodes: readonly NodeView[];
   readonly partitions: PartitionCounts;
 }

@@ -2,6 +2,7 @@ import { useLayoutEffect, useState } from 'preact/hooks';
 
 import type { KeyText } from '../src/api.js';
 import { Chart, type Line } from './chart.js';
+import { Findings } from './findings.js';
 import { formatTime } from './format.js';
 import { KeyList } from './key-list.js';
 import { KeyPanel } from './key-panel.js';
@@ -33,6 +34,8 @@ export function App() {
         <p class="muted">Asking the nodes…</p>
       ) : (
         <main>
+          <Findings {...cluster.overview} />
+          <NodeTable {...cluster} />
           <Summary {...cluster} />
           <div class="charts">
             {Object.entries(charts).map(([title, lines]) => (
@@ -50,7 +53,6 @@ export function App() {
             <UsagePanel />
             <TopPanel />
           </div>
-          <NodeTable {...cluster} />
         </main>
       )}
     </>

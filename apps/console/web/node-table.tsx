@@ -18,7 +18,7 @@ export function NodeTable({ overview, ring }: Cluster) {
   return (
     <section class="card">
       <h2>Nodes</h2>
-      <div class="scroll" role="region" aria-label="Nodes" tabIndex={0}>
+      <div class="scroll nodes" role="region" aria-label="Nodes" tabIndex={0}>
         <table>
           <thead>
             <tr>

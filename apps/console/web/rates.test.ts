@@ -7,6 +7,7 @@ const node = (id: string, uptimeMs: number, latencies: readonly number[]) =>
   ({ id, status: { uptimeMs }, activity: { reads: sum(latencies), writes: 0, latencies } }) as NodeView;
 const overview = (...nodes: NodeView[]): Overview => ({
   partitions: { withoutQuorum: 0, lackingCopy: 0 },
+  findings: [],
   epoch: 1,
   clusterId: '',
   self: 'a',

@@ -14,13 +14,13 @@ export function Summary({ overview: { nodes, partitions }, ring, samples }: Clus
     <dl class="summary">
       <Tile
         name="Nodes"
-        tone={missing.length > 0 ? 'bad' : 'good'}
+        tone={missing.length > 0 ? 'bad' : ''}
         figure={`${serving.size} of ${nodes.length} serve`}
         note={missing.length > 0 ? `missing: ${someOf(missing)}` : 'none is missing'}
       />
       <Tile
         name="Partitions"
-        tone={lost > 0 ? 'bad' : short > 0 ? 'warn' : 'good'}
+        tone={lost > 0 ? 'bad' : short > 0 ? 'warn' : ''}
         figure={lost > 0 ? `${formatCount(lost)} without quorum` : 'All have a quorum'}
         note={`${formatCount(short)} of ${formatCount(ring.owners.length)} lack a copy`}
       />

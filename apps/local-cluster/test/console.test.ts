@@ -150,6 +150,21 @@ if (chromiumPath === undefined)
     await client.deleteMany([key, 'greet:ada']);
   });
 
+  it('says at its top what kv doctor says, such as that a quota is full', async () => {
+    const client = stage.client(cluster.endpoints, { token: tokens.ops });
+    const page = await newPage('ops');
+    await page.goto(url);
+    await client.put('report:large', 'v'.repeat(900_000), { consistency: 'all' });
+
+    await page
+      .getByRole('region', { name: 'Health' })
+      .getByText(/the quota of report: is full/)
+      .waitFor();
+
+    await saveScreenshot(page, 'full-quota');
+    await client.delete('report:large');
+  });
+
   it('lists a prefix in pages, follows what another client does, and frees its watch', async () => {
     const client = stage.client(cluster.endpoints, { token: tokens.ops });
     const keys = Array.from({ length: 45 }, (_, index) => `flags/checkout/${index + 10}`);
@@ -259,7 +274,8 @@ if (chromiumPath === undefined)
     };
     await page.goto(url);
     await shows(page, 'Look up');
-    await press('Tab', 'Tab', 'Tab', 'Tab');
+    const field = page.getByLabel('Key', { exact: true }).and(page.locator(':focus'));
+    await eventually('the field of the key has the focus', () => press('Tab').then(() => field.isVisible()));
     await page.keyboard.insertText(key);
     await press('Tab', 'Tab');
     await page.keyboard.insertText(value);
@@ -350,6 +366,9 @@ if (chromiumPath === undefined)
     await shows(page, /^Live$/);
     await cluster.nodes[2]!.kill();
     await shows(page, 'missing: node3');
+    const health = page.locator('main > :first-child');
+    await health.getByText(/problem: node3 does not answer/).waitFor();
+    expect(await page.locator('main > :nth-child(2) h2').innerText()).toBe('Nodes');
     await stage.client(cluster.endpoints, { token: tokens.ops }).put('owner/is down', '');
     await lists(page, ['owner/is down']);
     await shows(page, /^Live$/);

@@ -1,18 +1,13 @@
 /** The diagnosis of `kv doctor`, without its output. The simulator's operator follows the same advice. */
 import type { ClusterDescription, ClusterUsage, KvClient } from '@kv/client';
+import { type Examined, type Finding, findingsOf, isShortOfMemory, problem, type Silent } from '@kv/doctor';
 import { hasCode } from '@kv/errors';
 
 import { isOfCluster, mayBeAsked } from '../cluster/statuses.js';
 import { messageOf } from '../errors.js';
-import { changeFindings } from './change-findings.js';
-import { clusterFindings } from './cluster-findings.js';
-import { type Examined, type Finding, problem, type Silent } from './finding.js';
-import { memberFindings } from './member-findings.js';
-import { isShortOfMemory, nodeFindings } from './node-findings.js';
-import { placementFindings } from './placement-findings.js';
-import { largestPrefixFindings, quotaFindings } from './usage-findings.js';
+import { largestPrefixFindings } from './usage-findings.js';
 
-export type { Finding, Remedy } from './finding.js';
+export type { Finding, Remedy } from '@kv/doctor';
 
 export interface DiagnosisPorts {
   readonly client: Pick<KvClient, 'describe' | 'status' | 'vitals'>;
@@ -60,12 +55,7 @@ export async function diagnose(ports: DiagnosisPorts): Promise<Finding[]> {
   const usage = isShort ? await ports.usage()?.catch(() => undefined) : undefined;
   return [
     ...examined.filter((node) => !isMember(node)).map((node) => strangerFinding(cluster, node)),
-    ...memberFindings(cluster, nodes, silent),
-    ...changeFindings(cluster, nodes),
-    ...clusterFindings(nodes),
-    ...placementFindings(cluster),
-    ...nodes.flatMap((node) => [...nodeFindings(node)]),
-    ...quotaFindings(nodes),
+    ...findingsOf(cluster, nodes, silent),
     ...(usage === undefined ? [] : largestPrefixFindings(usage)),
   ].sort((a, b) => a.severity.localeCompare(b.severity));
 }

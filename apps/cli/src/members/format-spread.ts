@@ -1,4 +1,5 @@
 import type { ChangePlan } from '@kv/client';
+import { formatPercent } from '@kv/doctor';
 
 /** Describes how a change alters the replica sets. Nodes of an earlier release do not report that. */
 export function spreadLines({ spreadBefore: before, spreadAfter: after }: ChangePlan): string[] {
@@ -7,8 +8,4 @@ export function spreadLines({ spreadBefore: before, spreadAfter: after }: Change
     `replica sets: ${before.replicaSets} now, ${after.replicaSets} afterwards`,
     `pairs of members whose loss costs some keys their quorum: ${formatPercent(before.fatalPairShare)} now, ${formatPercent(after.fatalPairShare)} afterwards`,
   ];
-}
-
-export function formatPercent(share: number): string {
-  return `${Math.round(100 * share)} %`;
 }

@@ -9,6 +9,7 @@ import { standingsIn, type Survey } from '../monitoring/survey.js';
 import type { Clock, Logger } from '../ports.js';
 import type { NodeParts } from '../server/parts.js';
 import type { CallContext, NodeServices } from '../transport.js';
+import { createDoctor } from './findings.js';
 import { json, type Route, type Routes, type StaticFile, text } from './http.js';
 import { keyRoutes } from './key-routes.js';
 import { listRoute } from './list-route.js';
@@ -37,6 +38,7 @@ export function createRoutes({
   isServing,
   metrics,
 }: RouteSources): Routes {
+  const diagnose = createDoctor();
   return {
     '/healthz': get('health', () => text('ok')),
     '/readyz': get('health', () => (isServing() ? text('ready') : text('not serving', 503))),
@@ -56,7 +58,7 @@ export function createRoutes({
       body: await metrics(context),
     })),
     '/api/ring': get('describe', () => json({ owners: parts.epochs.current.placement.lists } satisfies Ring)),
-    '/api/overview': get('vitals', async () => {
+    '/api/overview': get('vitals', async (_, context) => {
       const { clusterId, id: self } = parts.identity;
       const surveyed = await survey.take();
       const { epoch } = parts.views.view;
@@ -66,6 +68,7 @@ export function createRoutes({
         self,
         nowMs: clock.nowMs(),
         latencyBoundsMs,
+        findings: diagnose(await services.cluster.describe({}, context), surveyed),
         nodes: surveyed.map(nodeView),
         partitions: partitionCounts(replicaSetsOf(parts.views.view), standingsIn(surveyed)),
       } satisfies Overview);

@@ -1,4 +1,11 @@
-import type { NodeVitals, NodeStatus } from '@kv/client';
+import type { ClusterDescription, ClusterMember, NodeStatus, NodeVitals } from '@kv/client';
+
+export type Member = Omit<ClusterMember, 'state'>;
+
+/** The part of a cluster's description that the findings need. */
+export interface Cluster extends Omit<ClusterDescription, 'epoch' | 'clusterId' | 'keyHash' | 'members'> {
+  readonly members: readonly Member[];
+}
 
 export interface Finding {
   /** A problem harms requests or data now; a warning may do so later. */

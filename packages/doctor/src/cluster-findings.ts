@@ -1,4 +1,4 @@
-import { formatDuration } from '../terminal/format.js';
+import { formatDuration } from './format.js';
 import { type Examined, type Finding, problem, warning } from './finding.js';
 
 /** This is half of the drift that nodes tolerate. */

@@ -1,11 +1,10 @@
-import type { ClusterDescription } from '@kv/client';
 import { judgeQuorums, type Quorums, standingOf } from '@kv/membership';
 
-import { type Examined, type Finding, problem, type Remedy, type Silent } from './finding.js';
+import { type Cluster, type Examined, type Finding, problem, type Remedy, type Silent } from './finding.js';
 
 /** Reports the members that are missing, and what that means for quorums. */
 export function* memberFindings(
-  cluster: ClusterDescription,
+  cluster: Cluster,
   nodes: readonly Examined[],
   silent: readonly Silent[],
 ): Generator<Finding> {
@@ -38,7 +37,7 @@ export function* memberFindings(
   }
 }
 
-function quorumsOf(cluster: ClusterDescription, nodes: readonly Examined[]): Quorums {
+function quorumsOf(cluster: Cluster, nodes: readonly Examined[]): Quorums {
   const { members, partitions, nextPartitions, replicationFactor, isRecovery = false } = cluster;
   const numberOf = (id: string): number => members.find((member) => member.id === id)!.number;
   const voters = members.filter(({ isVoter }) => isVoter);
@@ -78,10 +77,7 @@ function quorumFinding({ partitions, overall }: Quorums, silent: readonly Silent
 }
 
 /** A member can be removed only if enough others remain for all copies, and replaced only if it owns partitions. */
-function waysWithout(
-  { members, replicationFactor }: ClusterDescription,
-  id: string,
-): ('remove' | 'replace')[] {
+function waysWithout({ members, replicationFactor }: Cluster, id: string): ('remove' | 'replace')[] {
   const owners = members.filter(({ role }) => role === undefined || role === 'leaving');
   if (!owners.some((member) => member.id === id)) return ['remove'];
   return owners.length > replicationFactor ? ['remove', 'replace'] : ['replace'];

@@ -1,13 +1,8 @@
-import type { ClusterDescription } from '@kv/client';
-
-import { formatBytes } from '../terminal/format.js';
-import { type Examined, type Finding, problem, type Remedy, warning } from './finding.js';
+import { formatBytes } from './format.js';
+import { type Cluster, type Examined, type Finding, problem, type Remedy, warning } from './finding.js';
 
 /** Reports what keeps a change of members from ending. Several nodes may name the same obstacle, which is reported once. */
-export function* changeFindings(
-  { members }: ClusterDescription,
-  nodes: readonly Examined[],
-): Generator<Finding> {
+export function* changeFindings({ members }: Cluster, nodes: readonly Examined[]): Generator<Finding> {
   const obstacles = nodes.flatMap(({ status }) => status.changeObstacles ?? []);
   const newcomers = members
     .filter(({ role }) => role !== undefined && role !== 'leaving')

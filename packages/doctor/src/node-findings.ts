@@ -1,6 +1,6 @@
 import type { NodeVitals, NodeStatus } from '@kv/client';
 
-import { formatBytes, formatDuration, formatTime } from '../terminal/format.js';
+import { formatBytes, formatDuration, formatTime } from './format.js';
 import { type Examined, type Finding, problem, warning } from './finding.js';
 
 export const memoryShareHigh = 0.85;

@@ -1,11 +1,10 @@
-import type { ClusterDescription, ClusterMember } from '@kv/client';
 import { majorityOf, spreadAfterRebalance, spreadOf } from '@kv/membership';
 
-import { formatPercent } from '../members/format-spread.js';
-import { type Finding, warning } from './finding.js';
+import { formatPercent } from './format.js';
+import { type Cluster, type Finding, type Member, warning } from './finding.js';
 
 /** Reports copies that are badly placed. It reports nothing during a change, which is about to place them anew. */
-export function* placementFindings(cluster: ClusterDescription): Generator<Finding> {
+export function* placementFindings(cluster: Cluster): Generator<Finding> {
   if (cluster.isChanging === true) return;
   const owners = cluster.members.filter(({ role }) => role === undefined);
   yield* scatterFindings(cluster, owners);
@@ -14,8 +13,8 @@ export function* placementFindings(cluster: ClusterDescription): Generator<Findi
 }
 
 function* scatterFindings(
-  { partitions, replicationFactor: copies }: ClusterDescription,
-  members: readonly ClusterMember[],
+  { partitions, replicationFactor: copies }: Cluster,
+  members: readonly Member[],
 ): Generator<Finding> {
   const layout = { copies, owners: partitions.flat(), members: members.map(({ number }) => number) };
   const after = spreadAfterRebalance(layout, members);
@@ -32,8 +31,8 @@ function* scatterFindings(
 }
 
 function* hostFindings(
-  { partitions, replicationFactor: copies }: ClusterDescription,
-  members: readonly ClusterMember[],
+  { partitions, replicationFactor: copies }: Cluster,
+  members: readonly Member[],
 ): Generator<Finding> {
   const hosts = new Set(members.map(hostOf));
   if (hosts.size < 2 || copies < 2) return;
@@ -56,8 +55,8 @@ function* hostFindings(
 }
 
 function* zoneFindings(
-  { partitions, replicationFactor: copies }: ClusterDescription,
-  members: readonly ClusterMember[],
+  { partitions, replicationFactor: copies }: Cluster,
+  members: readonly Member[],
 ): Generator<Finding> {
   const zones = new Set(members.flatMap(({ zone }) => zone || []));
   if (zones.size === 0) return;
@@ -92,7 +91,7 @@ function* zoneFindings(
 }
 
 /** Names are not resolved, because they may mean something else where the doctor runs. */
-function hostOf({ address }: ClusterMember): string {
+function hostOf({ address }: Member): string {
   const host = address.replace(/:\d+$/, '').toLowerCase();
   return host === 'localhost' || host === '[::1]' ? '127.0.0.1' : host;
 }

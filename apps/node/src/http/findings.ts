@@ -1,0 +1,55 @@
+/** Gives the console the findings of `kv doctor`, from the answers that this node has got from the members. */
+import { type Cluster, type Examined, type Finding, findingsOf, type Silent } from '@kv/doctor';
+import { physicalMs, type Timestamp } from '@kv/hlc';
+import type { DescribeResponse } from '@kv/proto';
+
+import type { SurveyedMember } from '../monitoring/survey.js';
+
+/** Returns a function that keeps the cluster's description while it stays the same, which spares the doctor its costliest findings. */
+export function createDoctor(): (
+  described: DescribeResponse,
+  survey: readonly SurveyedMember[],
+) => Finding[] {
+  let kept: { readonly identity: string; readonly cluster: Cluster } | undefined;
+  return (described, survey) => {
+    const cluster = descriptionOf(described);
+    const identity = JSON.stringify([described.epoch, cluster.isChanging, cluster.members]);
+    if (kept?.identity !== identity) kept = { identity, cluster };
+    return findingsIn(kept.cluster, survey);
+  };
+}
+
+function findingsIn(cluster: Cluster, survey: readonly SurveyedMember[]): Finding[] {
+  const nodes: Examined[] = [];
+  const silent: Silent[] = [];
+  // The members may have changed while they were asked.
+  const current = survey.filter(({ member }) => cluster.members.some(({ id }) => id === member.id));
+  for (const { member, status, vitals, askedAtMs, answeredAtMs } of current) {
+    if (status?.id !== member.id) {
+      silent.push({ id: member.id, reason: `this node does not reach it at ${member.address}` });
+      continue;
+    }
+    const serverTimeMs = physicalMs(status.serverTime as Timestamp);
+    const converted = { ...status, serverTimeMs, quotas: status.quotas?.list };
+    nodes.push({ address: member.address, status: converted, vitals, askedAtMs, answeredAtMs });
+  }
+  return findingsOf(cluster, nodes, silent);
+}
+
+function descriptionOf(described: DescribeResponse): Cluster {
+  const { members, partitions, isChanging, isRecovery } = described;
+  const nextPartitions = partitions.map(({ members: owners, leaving, joining }) =>
+    owners.filter((owner) => !leaving.includes(owner)).concat(joining),
+  );
+  return {
+    replicationFactor: described.replicationFactor,
+    members: members.map(({ id, number, address, zone, role, isVoter }) => ({
+      ...{ id, number, address, zone },
+      ...(role ? { role } : {}),
+      ...(isVoter ? { isVoter } : {}),
+    })),
+    partitions: partitions.map((owners) => owners.members),
+    ...(isChanging ? { isChanging, nextPartitions } : {}),
+    ...(isRecovery ? { isRecovery } : {}),
+  };
+}
