@@ -471,3 +471,40 @@ tests:
           - exp_labels: { job: kv, instance: a, severity: warning }
             exp_annotations:
               summary: a cannot use a changed certificate, secret or users file, and keeps the old content. Read its log.
+
+  - name: one gateway loses its link, refuses commands and has an old certificate; another has a blip and wrong passwords
+    interval: 1m
+    input_series:
+      - { series: 'kv_redis_link_up{job="kv-redis", instance="a"}', values: 1 0x8 }
+      - { series: 'kv_redis_link_up{job="kv-redis", instance="b"}', values: 1 1 0 1x6 }
+      - { series: 'kv_redis_commands_total{job="kv-redis", instance="a"}', values: 0+600x9 }
+      - { series: 'kv_redis_commands_total{job="kv-redis", instance="b"}', values: 0+600x9 }
+      - { series: 'kv_redis_errors_total{job="kv-redis", instance="a", error="OOM"}', values: 0+60x9 }
+      - { series: 'kv_redis_errors_total{job="kv-redis", instance="b", error="WRONGPASS"}', values: 0+60x9 }
+      - {
+          series: 'kv_redis_certificate_expiry_time_seconds{job="kv-redis", instance="a"}',
+          values: 1123200x1,
+        }
+      - {
+          series: 'kv_redis_certificate_expiry_time_seconds{job="kv-redis", instance="b"}',
+          values: 1296000x1,
+        }
+    alert_rule_test:
+      - alertname: KvGatewayLinkLost
+        eval_time: 2m
+        exp_alerts:
+          - exp_labels: { job: kv-redis, instance: a, severity: critical }
+            exp_annotations:
+              summary: The gateway a reaches no node. Check its network and its certificates, and run kv doctor.
+      - alertname: KvGatewayRefusing
+        eval_time: 8m
+        exp_alerts:
+          - exp_labels: { job: kv-redis, instance: a, error: OOM, severity: warning }
+            exp_annotations:
+              summary: The gateway a answers 10% of its commands with OOM. The reply names the cause.
+      - alertname: KvGatewayCertificateExpiring
+        eval_time: 1m
+        exp_alerts:
+          - exp_labels: { job: kv-redis, instance: a, severity: warning }
+            exp_annotations:
+              summary: The certificate of the gateway a has less than 14 days left. Replace the file; no restart is needed.

@@ -187,3 +187,28 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: '{{ $labels.instance }} cannot use a changed certificate, secret or users file, and keeps the old content. Read its log.'
+
+  # These rules are for Redis gateways with --http-port. Scrape them as another job, such as kv-redis.
+  - name: kv-gateway
+    rules:
+      - alert: KvGatewayLinkLost
+        expr: kv_redis_link_up == 0
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: The gateway {{ $labels.instance }} reaches no node. Check its network and its certificates, and run kv doctor.
+
+      - alert: KvGatewayRefusing
+        expr: |
+          sum by (job, instance, error) (rate(kv_redis_errors_total{error!~"NOAUTH|WRONGPASS|NOPERM"}[2m]))
+            / on (job, instance) group_left rate(kv_redis_commands_total[2m]) > 0.01
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: The gateway {{ $labels.instance }} answers {{ $value | humanizePercentage }} of its commands with {{ $labels.error }}. The reply names the cause.
+
+      - alert: KvGatewayCertificateExpiring
+        expr: kv_redis_certificate_expiry_time_seconds - time() < 14 * 86400
+        labels: { severity: warning }
+        annotations:
+          summary: The certificate of the gateway {{ $labels.instance }} has less than 14 days left. Replace the file; no restart is needed.

@@ -22,6 +22,8 @@ type Flags = ClusterFlags &
     port: number;
     maxConnections: number;
     maxWaitMs?: number;
+    httpHost: string;
+    httpPort?: number;
   };
 
 /**
@@ -43,10 +45,13 @@ export function optionsOf(words: readonly string[], env: NodeJS.ProcessEnv): Gat
     shareCredentials: flags.shareCredentials,
     connectionsMax: flags.maxConnections,
     waitMsMax: flags.maxWaitMs,
+    httpHost: flags.httpHost,
+    httpPort: flags.httpPort,
   };
 }
 
 function programOf(env: NodeJS.ProcessEnv): Command {
+  const httpPort = env['KV_REDIS_HTTP_PORT'];
   return new Command('kv-redis')
     .description(
       'Lets Redis clients use a kv cluster. The gateway stores nothing, so you can run any number of them.',
@@ -84,6 +89,18 @@ function programOf(env: NodeJS.ProcessEnv): Command {
     .option(
       '--share-credentials',
       "let any client use the gateway's token or certificate, also beyond loopback",
+    )
+    .optionsGroup('For Prometheus:')
+    .option(
+      '--http-port <port>',
+      'serve /metrics on this port (env: KV_REDIS_HTTP_PORT)',
+      wholeNumber,
+      httpPort ? Number(httpPort) : undefined,
+    )
+    .option(
+      '--http-host <address>',
+      'the address of that port (env: KV_REDIS_HTTP_HOST)',
+      env['KV_REDIS_HTTP_HOST'] || '127.0.0.1',
     )
     .addHelpText(
       'after',

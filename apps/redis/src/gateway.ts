@@ -5,14 +5,15 @@ import { listen, type Listener } from './connection/listener.js';
 import { MemoryGuard } from './connection/memory-guard.js';
 import { Database } from './database.js';
 import { answerWithinMs, lingerMs, sweepIntervalMs, warningIntervalMs } from './limits.js';
-import { type GatewayOptions, resolveOptions } from './options.js';
+import { type GatewayOptions, type ResolvedOptions, resolveOptions } from './options.js';
 import type { GatewayPorts, ResolvedPorts } from './ports.js';
 import { HiddenKeys } from './pubsub/hidden-keys.js';
 import { Pubsub } from './pubsub/pubsub.js';
 import { Cursors } from './session/cursors.js';
 import { Scripts } from './session/scripts.js';
 import { ServerTime } from './session/server-time.js';
-import type { Shared, Statistics } from './session/session.js';
+import type { Shared } from './session/session.js';
+import { Statistics } from './statistics.js';
 import { ClockOffset } from './store/clock-offset.js';
 import { Stores } from './store/stores.js';
 import { systemPorts } from './system-ports.adapter.js';
@@ -21,6 +22,8 @@ import { TurnBudget } from './turn-budget.js';
 export interface Gateway {
   readonly host: string;
   readonly port: number;
+  /** The port of the metrics, if the option `httpPort` was given. */
+  readonly httpPort?: number | undefined;
   /** Stops accepting commands, answers those in flight, and closes all connections. It is safe to call more than once. */
   stop(): Promise<void>;
 }
@@ -53,11 +56,8 @@ export async function startGateway(
   const gateway = ports.randomInteger().toString(36);
   const pubsub = new Pubsub({ ...ports, gateway, keys, offset, waitsForRoom: waitMsMax > 0 });
   const stores = new Stores(security, databases, { ...ports, offset });
-  const connections = new Set<Connection>();
-  const memory = new MemoryGuard(connections);
   const budget = new TurnBudget(ports);
-  let connectionsEver = 0;
-  const shared: Shared = {
+  return serve(resolved, {
     ports,
     stores,
     pubsub,
@@ -66,20 +66,34 @@ export async function startGateway(
     cursors: new Cursors(ports.randomInteger),
     databases,
     time: new ServerTime(ports.clock),
-    statistics: { commands: 0, hits: 0, misses: 0, waitingConnections: 0, waitingCommands: 0 },
+    statistics: new Statistics(),
     connectionsMax,
     waitMsMax,
     allowsNonAtomic: options.allowNonAtomic === true,
     startedAtMs: ports.clock.monotonicMs(),
-    figures: () => ({ port: listener.port, connections: connections.size, connectionsEver }),
-  };
+  }).catch(async (error: unknown) => {
+    await stores.close();
+    throw error;
+  });
+}
+
+async function serve(resolved: ResolvedOptions, parts: Omit<Shared, 'figures'>): Promise<Gateway> {
+  const { ports, pubsub, stores } = parts;
+  const { timers } = ports;
+  const connections = new Set<Connection>();
+  const memory = new MemoryGuard(connections);
+  let connectionsEver = 0;
+  const figures = () => ({ port: listener.port, connections: connections.size, connectionsEver });
+  const shared: Shared = { ...parts, figures };
   const listener: Listener = await (ports.listen ?? listen)(resolved, ports, (socket) => {
     connectionsEver += 1;
     const connection = new Connection(socket, shared, memory);
     connections.add(connection);
     void connection.ended.then(() => connections.delete(connection));
-  }).catch(async (error: unknown) => {
-    await stores.close();
+  });
+  const metrics = await metricsPortOf(resolved, shared, listener).catch((error: unknown) => {
+    listener.close();
+    for (const socket of listener.sockets) socket.destroy();
     throw error;
   });
   const sweep = (): void => {
@@ -94,8 +108,10 @@ export async function startGateway(
   return {
     host: resolved.host,
     port: listener.port,
+    httpPort: metrics?.port,
     async stop() {
       listener.close();
+      metrics?.close();
       for (const connection of connections) connection.stop();
       const cutOff = (): void => listener.sockets.forEach((socket) => socket.destroy());
       const cancelCutOff = timers.after(answerWithinMs + lingerMs, cutOff);
@@ -106,6 +122,13 @@ export async function startGateway(
       await stores.close();
     },
   };
+}
+
+/** A gateway without that port does not load the library for metrics. */
+async function metricsPortOf(resolved: ResolvedOptions, shared: Shared, listener: Listener) {
+  if (resolved.httpPort === undefined) return undefined;
+  const { openMetricsPort } = await import('./connection/metrics-port.js');
+  return openMetricsPort(resolved, shared, listener);
 }
 
 function sweepConnections(connections: Iterable<Connection>, statistics: Statistics): void {

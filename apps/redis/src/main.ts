@@ -20,6 +20,7 @@ async function serve(words: readonly string[]): Promise<void> {
   const gateway = await startGateway(optionsOf(words, process.env));
   onInterrupt(() => void gateway.stop());
   process.stdout.write(`kv-redis ready: port ${gateway.port} of ${gateway.host}\n`);
+  if (gateway.httpPort !== undefined) process.stdout.write(`kv-redis metrics: port ${gateway.httpPort}\n`);
 }
 
 async function copy(words: readonly string[]): Promise<void> {

@@ -31,6 +31,10 @@ export interface GatewayOptions extends SecurityOptions {
    * least 3,000. With the default of 0, only `PUBLISH` and `SUBSCRIBE` wait.
    */
   readonly waitMsMax?: number | undefined;
+  /** Serves Prometheus metrics at `/metrics` on this port. 0 picks a free port. By default there is none. */
+  readonly httpPort?: number | undefined;
+  /** The address of that port. The default is 127.0.0.1. */
+  readonly httpHost?: string | undefined;
 }
 
 /**
@@ -43,6 +47,8 @@ export interface ResolvedOptions {
   readonly port: number;
   readonly connectionsMax: number;
   readonly waitMsMax: number;
+  readonly httpHost: string;
+  readonly httpPort: number | undefined;
   readonly listenTls: (() => ListenTls) | undefined;
 }
 
@@ -50,7 +56,11 @@ export interface ResolvedOptions {
 export function resolveOptions(options: GatewayOptions, security: SecurityOptions): ResolvedOptions {
   const { host = '127.0.0.1', port = 6379, connectionsMax = connectionsMaxDefault, waitMsMax = 0 } = options;
   if (host === '') throw new KvError('invalid-argument', '--host is empty; 0.0.0.0 means all interfaces');
+  const { httpHost = '127.0.0.1', httpPort } = options;
+  if (httpHost === '')
+    throw new KvError('invalid-argument', '--http-host is empty; 0.0.0.0 means all interfaces');
   checkRange('--port', port, 0, 65_535);
+  if (httpPort !== undefined) checkRange('--http-port', httpPort, 0, 65_535);
   checkRange('--max-connections', connectionsMax, 1, 1_000_000);
   if (waitMsMax !== 0) checkRange('--max-wait-ms', waitMsMax, 3_000, 86_400_000);
   checkKeyPrefix(options.keyPrefix);
@@ -66,7 +76,7 @@ export function resolveOptions(options: GatewayOptions, security: SecurityOption
         'Listen on loopback, demand client certificates with --listen-tls-ca, or allow it with --share-credentials',
     );
   }
-  return { host, port, connectionsMax, waitMsMax, listenTls };
+  return { host, port, connectionsMax, waitMsMax, httpHost, httpPort, listenTls };
 }
 
 /** @throws KvError `invalid-argument` */

@@ -65,6 +65,7 @@ export class Connection implements Link {
     this.#pipeline = new Pipeline(shared.ports.clock, {
       send: (reply) => this.#send(reply),
       onGrowth: (bytes) => memory.noteGrowth(bytes),
+      onError: (reply) => shared.statistics.countError(reply),
       replyTo: (error) => this.#replyTo(error),
     });
     this.ended = new Promise((resolve) => (this.#onEnded = resolve));

@@ -1,3 +1,4 @@
+import { X509Certificate } from 'node:crypto';
 import { once } from 'node:events';
 import { type AddressInfo, createServer, type Server, type Socket } from 'node:net';
 import { createServer as createTlsServer } from 'node:tls';
@@ -13,6 +14,8 @@ export interface Listener {
   readonly port: number;
   /** All open sockets, including those that are still in their TLS handshake. */
   readonly sockets: ReadonlySet<Socket>;
+  /** Returns when the certificate expires that the next client would get, in Unix milliseconds. A listener without TLS lacks this. */
+  readonly certificateExpiresAtMs?: (() => number) | undefined;
   /** Stops accepting connections. */
   close(): void;
 }
@@ -45,13 +48,27 @@ export async function listen(
     if (sockets.size <= connectionsMax && server.listening) onConnection(socket);
     else refuse(socket, timers);
   };
-  const server = listenTls ? tlsServerOf(listenTls, onSocket, warn) : createServer(socketOptions, onSocket);
+  const tls = listenTls && tlsServerOf(listenTls, onSocket, warn);
+  const server = tls?.server ?? createServer(socketOptions, onSocket);
   server.maxConnections = connectionsMax + refusedMax;
   server.prependListener('connection', (socket) => {
     sockets.add(socket);
     socket.on('error', () => undefined); // `close` follows.
     socket.once('close', () => sockets.delete(socket));
   });
+  return {
+    port: await listenOn(server, { host, port }),
+    sockets,
+    certificateExpiresAtMs: tls?.expiresAtMs,
+    close: () => void server.close(),
+  };
+}
+
+/** Resolves with the port that the server has got. @throws KvError `unavailable` */
+export async function listenOn(
+  server: Server,
+  { host, port }: { readonly host: string; readonly port: number },
+): Promise<number> {
   try {
     await once(server.listen({ host, port }), 'listening');
   } catch (cause) {
@@ -61,7 +78,7 @@ export async function listen(
   }
   // Accepting a connection can fail, for example with too many open files. The error is ignored, and the client has to connect again.
   server.on('error', () => undefined);
-  return { port: (server.address() as AddressInfo).port, sockets, close: () => void server.close() };
+  return (server.address() as AddressInfo).port;
 }
 
 /** Creates a server that reads its certificate again before each handshake, as `@kv/client` does. */
@@ -69,13 +86,13 @@ function tlsServerOf(
   read: () => ListenTls,
   onSocket: (socket: Socket) => void,
   warn: ResolvedPorts['warn'],
-): Server {
+): { readonly server: Server; readonly expiresAtMs: () => number } {
   let used = { ...read() };
   const requestCert = used.ca !== undefined;
   const options = { ...socketOptions, ...checkedServerTls(used, tlsFlags), requestCert };
   const server = createTlsServer({ ...options, handshakeTimeout: handshakeMs }, onSocket);
   server.on('tlsClientError', (_, socket) => socket.destroy());
-  return server.prependListener('connection', () => {
+  const renew = (): void => {
     try {
       const next = { ...read() };
       if (isDeepStrictEqual(next, used)) return;
@@ -88,7 +105,12 @@ function tlsServerOf(
         `a changed TLS file cannot be used, so the previous one still applies: ${(error as Error).message}`,
       );
     }
-  });
+  };
+  const expiresAtMs = (): number => {
+    renew();
+    return Date.parse(new X509Certificate(used.cert).validTo);
+  };
+  return { server: server.prependListener('connection', renew), expiresAtMs };
 }
 
 function refuse(socket: Socket, timers: Timers): void {

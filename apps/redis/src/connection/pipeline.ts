@@ -10,13 +10,14 @@ import {
   waitingAfterMs,
 } from '../limits.js';
 import type { Clock } from '../ports.js';
-import { isError, type Reply, sizeOf } from '../resp/reply.js';
+import { type ErrorReply, isError, type Reply, sizeOf } from '../resp/reply.js';
 import { isFinal } from '../store/failures.js';
 
 export interface PipelineOwner {
   send(reply: Reply): void;
   /** Called when the pipeline's memory has grown by `bytes`. */
   onGrowth(bytes: number): void;
+  onError(reply: ErrorReply): void;
   /** Returns the reply for an error of an epilogue. */
   replyTo(error: unknown): Reply;
 }
@@ -119,6 +120,7 @@ export class Pipeline {
   end(ended: Slot, reply: Reply): void {
     ended.reply = reply;
     if (isFinal(reply)) ended.settledAtMs = this.clock.monotonicMs();
+    if (isError(reply)) this.#owner.onError(reply);
     if (isError(reply) && ended.errorCopies > 0)
       ended.reply = Array<Reply>(ended.errorCopies).fill({
         error: reply.error.slice(0, repeatedErrorBytesMax),

@@ -2,7 +2,7 @@ import { type Plan, type Step, type Use, usesOf } from '../commands/step.js';
 import type { Turn } from '../commands/turn.js';
 import { keyOverheadBytes, largeCommandWindow, pipelinedKeysMax } from '../limits.js';
 import { type ErrorReply, type Reply, sizeOf } from '../resp/reply.js';
-import type { Statistics } from '../session/session.js';
+import type { Statistics } from '../statistics.js';
 import { isUnknown, partlyApplied } from '../store/failures.js';
 import type { Job, JobSink } from '../store/job.js';
 import type { Store } from '../store/store.js';

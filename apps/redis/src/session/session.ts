@@ -6,6 +6,7 @@ import type { Pubsub } from '../pubsub/pubsub.js';
 import type { Link, Subscriber } from '../pubsub/subscriber.js';
 import { CommandError } from '../resp/errors.js';
 import type { Protocol } from '../resp/writer.js';
+import type { Statistics } from '../statistics.js';
 import { timeoutMsUntil } from '../store/job.js';
 import { retrying } from '../store/retries.js';
 import type { Store } from '../store/store.js';
@@ -38,12 +39,6 @@ export interface Shared {
     readonly connectionsEver: number;
   };
 }
-
-/** What the gateway has done since its start, and what waited at its last sweep. Hits and misses count the reads of one key. */
-export type Statistics = Record<
-  'commands' | 'hits' | 'misses' | 'waitingConnections' | 'waitingCommands',
-  number
->;
 
 /** The state that a client's commands have set on its connection. */
 export class Session {

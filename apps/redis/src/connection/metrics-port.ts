@@ -1,0 +1,66 @@
+/** Serves `/metrics` for Prometheus. It needs no token, because it has only counts of this gateway, and names no key, channel or user. */
+import { createServer } from 'node:http';
+
+import { Counter, Gauge, Registry } from 'prom-client';
+
+import { handshakeMs } from '../limits.js';
+import type { ResolvedOptions } from '../options.js';
+import type { Shared } from '../session/session.js';
+import { type Listener, listenOn } from './listener.js';
+
+const scrapersMax = 64;
+
+/** @throws KvError `unavailable` if it cannot listen on the address */
+export async function openMetricsPort(
+  { httpHost: host, httpPort: port = 0 }: ResolvedOptions,
+  shared: Shared,
+  listener: Listener,
+): Promise<Pick<Listener, 'port' | 'close'>> {
+  const server = createServer(
+    { requestTimeout: handshakeMs, headersTimeout: handshakeMs },
+    ({ url }, response) => {
+      if (url?.split('?')[0] !== '/metrics')
+        response.writeHead(404).end('the gateway serves only /metrics\n');
+      else
+        metricsOf(shared, listener).then(
+          (text) => response.setHeader('content-type', Registry.PROMETHEUS_CONTENT_TYPE).end(text),
+          (error: unknown) => {
+            shared.ports.report(error);
+            response.writeHead(500).end();
+          },
+        );
+    },
+  );
+  server.maxConnections = scrapersMax;
+  return { port: await listenOn(server, { host, port }), close: () => server.close().closeAllConnections() };
+}
+
+async function metricsOf(
+  { connectionsMax, figures, statistics, stores }: Shared,
+  listener: Listener,
+): Promise<string> {
+  const { store } = stores.own;
+  if (store.needsCheck) await store.check();
+  const registry = new Registry();
+  const named = (name: string, help: string) => ({ name: `kv_redis_${name}`, help, registers: [registry] });
+  const gauge = (name: string, help: string, value: number | undefined): void => {
+    if (value !== undefined) new Gauge(named(name, help)).set(value);
+  };
+  const expiresAtMs = listener.certificateExpiresAtMs?.();
+  gauge('link_up', 'Is 1 while a node answers the gateway.', Number(store.outage === undefined));
+  gauge('connections', 'The open connections of Redis clients.', figures().connections);
+  gauge('connections_limit', 'The value of --max-connections.', connectionsMax);
+  gauge('waiting_commands', 'The commands that wait for the cluster.', statistics.waitingCommands);
+  gauge(
+    'certificate_expiry_time_seconds',
+    'When the certificate expires.',
+    expiresAtMs && expiresAtMs / 1_000,
+  );
+  new Counter(named('commands_total', 'The commands that the gateway has begun.')).inc(statistics.commands);
+  const errors = new Counter({
+    ...named('errors_total', 'The error replies, by their first word.'),
+    labelNames: ['error'],
+  });
+  for (const [error, count] of statistics.errors) errors.inc({ error }, count);
+  return registry.metrics();
+}
