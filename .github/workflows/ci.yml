@@ -96,6 +96,8 @@ jobs:
     timeout-minutes: 75
     steps:
       - uses: actions/checkout@v4
+        with:
+          fetch-depth: 0
       - uses: actions/setup-node@v4
         with:
           node-version: 22
@@ -107,7 +109,7 @@ jobs:
           kind create cluster --name kv --config deploy/test/kind.yaml --wait 5m
           docker build -f deploy/Dockerfile -t "$image" .
           kind load docker-image --name kv "$image"
-      - run: bash .ci/run deploy docker chart manifests
+      - run: bash .ci/run deploy docker chart upgrades rendered manifests
         env:
           KV_DEPLOY_DOCKER_HOST: unix:///var/run/docker.sock
           KV_DEPLOY_CONTEXT: kind-kv

@@ -4,11 +4,11 @@ import { readFileSync } from 'node:fs';
 
 import { eventually } from './shell.mjs';
 
-export async function startApplication({ run }, { like: { spec }, machine }) {
+export async function startApplication({ run }, { like: { spec }, machine = spec.nodeName, resources }) {
   const [{ image, securityContext }] = spec.containers;
   const load = readFileSync(new URL('load.mjs', import.meta.url), 'utf8');
   const container = {
-    ...{ name: 'application', image, securityContext, workingDir: '/opt/kv' },
+    ...{ name: 'application', image, securityContext, resources, workingDir: '/opt/kv' },
     command: ['node', '--input-type=module', '--eval', load],
     envFrom: [{ secretRef: { name: 'kv-app' } }],
     volumeMounts: [{ name: 'kv', mountPath: '/etc/kv' }],
@@ -40,10 +40,14 @@ export async function startApplication({ run }, { like: { spec }, machine }) {
     redis: (commands, password) => inPod(redis, { commands, password }),
     serialAt: (host, port, servername = host) => inPod(serialAt, { host, port, servername }),
     scrape: (options) => inPod(scrape, options),
+    metricsOfGateway: (ip) => inPod(async (host) => (await fetch(`http://${host}:8051/metrics`)).text(), ip),
+    /** Ends the load, and checks that no operation has failed and no write is lost. */
     async stop() {
       await run('kubectl exec kv-0 -- kv put load:stop now');
       await run("kubectl wait pod/application --for=jsonpath='{.status.phase}'=Succeeded --timeout=5m");
-      return JSON.parse(await run('kubectl logs application --tail 1'));
+      const counts = JSON.parse(await run('kubectl logs application --tail 1'));
+      console.log(`   ${JSON.stringify(counts)}`);
+      assert.deepEqual([counts.failed, counts.lost], [0, 0]);
     },
   };
 }

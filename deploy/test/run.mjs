@@ -8,8 +8,10 @@ import { testChart } from './chart.mjs';
 import { testDocker } from './docker.mjs';
 import { testManifests } from './manifests.mjs';
 import { Page } from './page.mjs';
+import { testRendered } from './rendered.mjs';
 import { Shell } from './shell.mjs';
 import { testSystemd } from './systemd.mjs';
+import { testUpgrades } from './upgrades.mjs';
 
 const parts = {
   docker: { test: testDocker, needs: ['DOCKER_HOST'], sections: ['Docker', 'Docker Compose'] },
@@ -18,6 +20,8 @@ const parts = {
     needs: ['CONTEXT', 'STOP_MACHINE', 'START_MACHINE'],
     sections: ['Kubernetes with Helm'],
   },
+  upgrades: { test: testUpgrades, needs: ['CONTEXT'], sections: [] },
+  rendered: { test: testRendered, needs: ['CONTEXT'], sections: ['Kubernetes with GitOps'] },
   manifests: { test: testManifests, needs: ['CONTEXT'], sections: ['Kubernetes without Helm'] },
   systemd: { test: testSystemd, needs: ['ON_MACHINE'], sections: ['systemd'] },
 };
@@ -54,7 +58,7 @@ async function runPart(name) {
   const page = new Page(readFileSync(join(root, 'deploy/README.md'), 'utf8'), parts[name].sections);
   const cleanUps = [];
   try {
-    await parts[name].test({ shell, page, step, atEnd: (cleanUp) => cleanUps.unshift(cleanUp) });
+    await parts[name].test({ root, shell, page, step, atEnd: (cleanUp) => cleanUps.unshift(cleanUp) });
     await step('no command of the page is left out', () => page.end());
   } catch (error) {
     counts.failed += 1;

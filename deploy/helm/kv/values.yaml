@@ -1,3 +1,10 @@
+# A parent chart can name this as the `condition` of its dependency. The chart itself does not read it.
+enabled: true
+# Replaces `kv` in the label app.kubernetes.io/name, and in the names. Set these two before the install: other names mean other volumes.
+nameOverride: ''
+# Replaces the start of all names.
+fullnameOverride: ''
+
 image:
   # The image that deploy/Dockerfile builds, without its tag. This is the only value that you have to give.
   repository: ''
@@ -21,7 +28,7 @@ storage:
   # The default is the cluster's default storage class.
   className: ''
 
-# Further flags of kv-node without their dashes, such as `evict-prefix: ['cache:']` or `quota: ['reports:=1000000000']`.
+# Further flags of kv-node without their dashes, such as `evict-prefix: ['cache:']` or `quota: ['reports:=1GiB']`.
 # replication-factor and partitions are for a new cluster. Later, only `kv node factor` changes the factor.
 settings: {}
 
@@ -46,6 +53,7 @@ users:
 gateway:
   # Runs the Redis gateway, with TLS. Its clients give the token of a user as their password.
   enabled: false
+  # A drain takes one gateway at a time, so keep at least two.
   replicas: 2
   # Lets commands wait this long through an outage, such as 300000, instead of getting TRYAGAIN after 3 s. With 0 only pub/sub waits.
   maxWaitMs: 0
@@ -58,7 +66,7 @@ gateway:
     limits: { memory: 1Gi }
 
 monitoring:
-  # Adds a PodMonitor and a PrometheusRule, which need the Prometheus operator.
+  # Adds PodMonitors and a PrometheusRule, which need the Prometheus operator.
   enabled: false
   # The labels by which your Prometheus selects them, such as { release: prometheus }.
   labels: {}
@@ -87,15 +95,24 @@ backup:
 restore:
   # The claim with the backups. The default is that of this release.
   claim: ''
-  # The name of a file there. The default is the newest backup.
+  # A file there instead of the newest, and further flags of kv import. These two stay in the release, and apply to later restores too.
+  # So rather give them to one Job, as RESTORE_FILE and RESTORE_FLAGS.
   file: ''
-  # Further flags of kv import, such as ['--prefix', 'cart:', '--if-absent'].
   args: []
 
-# The following values apply to all pods.
+# The pods other than nodes and gateways: the hooks, the roller, the test, and the Jobs for backups, restores and certificates.
+jobs:
+  # The default requests 50m and 128Mi, and has a limit of 512Mi. If the nodes have a CPU limit, it has the same.
+  resources: {}
+
+# These six values apply to all pods. Under `gateway` or `jobs`, each of them replaces the common one for those pods.
 nodeSelector: {}
 tolerations: []
+affinity: {} # The nodes also get the term of podAntiAffinity.
+priorityClassName: ''
+podLabels: {}
 podAnnotations: {}
+
 podSecurityContext:
   runAsNonRoot: true
   runAsUser: 1000

@@ -1,18 +1,50 @@
 /** The chart as Helm renders it. `.ci/run deploy` installs it. */
 import { writeFile } from 'node:fs/promises';
+import { connect } from 'node:net';
+import { networkInterfaces } from 'node:os';
 import { join } from 'node:path';
+import { text } from 'node:stream/consumers';
 
 import { expect, it } from '@jest/globals';
 import { parse, parseAllDocuments, stringify } from 'yaml';
 
+import { findFreePorts } from '../../src/index.js';
 import { nodeMain } from '../../src/node-process.js';
+import { portOf, redisMain } from '../gateway-process.js';
+import { startCommand } from '../run-command.js';
 import { createStage } from '../stage.js';
 import { readDeployFile, runTool, withTools } from './deploy-files.js';
 
 const stage = createStage();
 const chart = ['deploy/helm/kv', '--set', 'image.repository=registry.example/kv'];
+const hasIpv6 = Object.values(networkInterfaces())
+  .flat()
+  .some((each) => each?.address === '::1');
 const features = ['zones', 'gateway', 'monitoring', 'networkPolicy', 'backup'];
 const everything = ['--set', features.map((feature) => `${feature}.enabled=true`).join()];
+
+/** Helm renders all hooks only if it knows the cluster's kinds. */
+const withHooks = ['--api-versions', 'v1/Pod'];
+
+interface Pod {
+  metadata: Record<'labels' | 'annotations', Record<string, string>>;
+  spec: { containers: { command: string[]; resources: object }[] };
+}
+
+/** Returns the pod or the pods' template of each resource that has one. */
+function podsIn(resources: Awaited<ReturnType<typeof render>>): Map<string, Pod> {
+  const podOf = (resource: object): Pod | undefined => {
+    const { spec = {} } = resource as { spec?: Record<string, object> };
+    const inner = spec['jobTemplate'] ?? spec['template'];
+    return 'containers' in spec ? (resource as Pod) : inner && podOf(inner);
+  };
+  return new Map(
+    [...resources].flatMap(([name, resource]) => (podOf(resource) ? [[name, podOf(resource)!]] : [])),
+  );
+}
+
+/** Kubernetes reads $$ as $. */
+const commandOf = ({ spec }: Pod) => spec.containers[0]!.command.map((word) => word.replaceAll('$$', '$'));
 
 async function render(release: string, ...flags: string[]) {
   const { stdout, stderr } = await runTool('helm', ['template', release, ...chart, '-n', 'shop', ...flags]);
@@ -38,7 +70,8 @@ withTools('helm')('the chart (needs helm)', () => {
     ['settings.durabilty=os', /durabilty/],
     ['settings.durability=never', /durability/],
     ['resources.limits.memroy=1Gi', /memroy/],
-    ['settings.quota={a:=1GB}', /quota/],
+    ['settings.quota={a:=much}', /quota/],
+    ['jobs.podLabel.a=b', /podLabel/],
     ['replicas=2', /replicas/],
     ['image.repository=', /set image.repository/],
     ['gateway.enabled=true,tls.existingSecret=own', /needs its certificate in gateway.existingSecret/],
@@ -61,6 +94,146 @@ withTools('helm')('the chart (needs helm)', () => {
     );
   });
 
+  it('gives every pod the common values, and the gateways and Jobs their own', async () => {
+    const values = join(await stage.directory(), 'values.yaml');
+    const tolerations = [{ operator: 'Exists' }];
+    const own = { topologyKey: 'rack' };
+    const affinity = { podAntiAffinity: { requiredDuringSchedulingIgnoredDuringExecution: [own] } };
+    const resources = { limits: { cpu: 1 } };
+    await writeFile(
+      values,
+      stringify({
+        ...{ tolerations, affinity, priorityClassName: 'high', podAnnotations: { a: 'b' } },
+        podLabels: { team: 'all', 'app.kubernetes.io/name': 'other' },
+        gateway: { podLabels: { team: 'gateway' } },
+        jobs: { podLabels: { team: 'jobs' }, resources },
+      }),
+    );
+
+    const pods = podsIn(await render('kv', ...everything, ...withHooks, '--values', values));
+
+    expect(pods.size).toBe(9);
+    for (const [name, pod] of pods) {
+      const team = { 'StatefulSet/kv': 'all', 'Deployment/kv-redis': 'gateway' }[name] ?? 'jobs';
+      const terms = team === 'all' ? [own, { topologyKey: 'kubernetes.io/hostname' }] : [own];
+      expect(pod).toMatchObject({
+        metadata: { labels: { team, 'app.kubernetes.io/name': 'kv' }, annotations: { a: 'b' } },
+        spec: {
+          ...{ tolerations, priorityClassName: 'high', containers: [team === 'jobs' ? { resources } : {}] },
+          affinity: { podAntiAffinity: { requiredDuringSchedulingIgnoredDuringExecution: terms } },
+        },
+      });
+    }
+  });
+
+  it('lets no account delete a StatefulSet or a claim', async () => {
+    const rules = [...(await render('kv', ...everything, ...withHooks)).values()].flatMap(
+      (resource) => (resource as { rules?: Record<'resources' | 'verbs', string[]>[] }).rules ?? [],
+    );
+    const deleted = rules.filter(({ verbs }) => verbs.some((verb) => /delete|\*/.test(verb)));
+    expect(deleted.flatMap(({ resources }) => resources)).toEqual(['secrets']);
+  });
+
+  it('renders no Job or pod whose name stays while its content changes, unless a tool replaces it', async () => {
+    const fixed = async (tag: string) =>
+      [...(await render('kv', ...everything, '--set', `image.tag=${tag}`)).keys()].filter((name) =>
+        /^(Job|Pod)\//.test(name),
+      );
+    const [one, other] = await Promise.all([fixed('one'), fixed('other')]);
+    expect([one.length, one.filter((name) => other.includes(name))]).toEqual([1, []]);
+  });
+
+  it('is an optional subchart, twice in one parent, under other names', async () => {
+    const parent = await stage.directory();
+    await runTool('helm', ['package', 'deploy/helm/kv', '--destination', join(parent, 'charts')]);
+    const aliases = ['cache', 'locks', 'unused'];
+    const dependencies = aliases.map((alias) => ({
+      name: 'kv',
+      version: '*',
+      alias,
+      condition: `${alias}.enabled`,
+    }));
+    await writeFile(
+      join(parent, 'Chart.yaml'),
+      stringify({ apiVersion: 'v2', name: 'shop', version: '1.0.0', dependencies }),
+    );
+    const image = { repository: 'registry.example/kv' };
+    const values = {
+      cache: { image, nameOverride: 'cache' },
+      locks: { image, nameOverride: 'locks', fullnameOverride: 'fence' },
+      unused: { enabled: false },
+    };
+    await writeFile(join(parent, 'values.yaml'), stringify(values));
+
+    const { stdout, stderr } = await runTool('helm', ['template', 'shop', parent]);
+
+    const sets = parseAllDocuments(stdout).filter((each) => each.get('kind') === 'StatefulSet');
+    const nameLabel = ['spec', 'selector', 'matchLabels', 'app.kubernetes.io/name'];
+    expect([
+      stderr,
+      ...sets.map((each) => [each.getIn(['metadata', 'name']), each.getIn(nameLabel)]),
+    ]).toEqual(['', ['shop-cache', 'cache'], ['fence', 'locks']]);
+  });
+
+  it('restores by the variables of one Job, and otherwise by the values with a warning', async () => {
+    const directory = await stage.directory();
+    await writeFile(join(directory, 'kv'), '#!/bin/sh\necho "kv $*"', { mode: 0o755 });
+    for (const name of ['kv-1', 'kv-2']) await writeFile(join(directory, `${name}.ndjson.gz`), '');
+    const values = ['--set', 'backup.enabled=true,restore.file=old,restore.args={--prefix,a:}'];
+    const command = commandOf(podsIn(await render('kv', ...values)).get('CronJob/kv-restore')!);
+    const restore = async (...variables: string[]) =>
+      (await runTool('env', ['-C', directory, `PATH=${directory}:/usr/bin:/bin`, ...variables, ...command]))
+        .stdout;
+
+    expect(await restore()).toMatch(/^warning: .* partial.*\n.*\nkv import --prefix a: \.\/old\n$/);
+    expect(await restore('RESTORE_FLAGS=')).toMatch(/^restoring .*\nkv import \.\/kv-2.ndjson.gz\n$/);
+    expect(await restore('RESTORE_FLAGS=--prefix kv*', 'RESTORE_FILE=x')).toContain(
+      'kv import --prefix kv* ./x',
+    );
+  });
+
+  (hasIpv6 ? it : it.skip)(
+    'starts a node and a gateway that serve over IPv6 in a pod with such an address',
+    async () => {
+      const pods = podsIn(await render('kv', ...everything));
+      const start = (resource: string, variables: string[], ...words: string[]) => {
+        const wrapper = commandOf(pods.get(resource)!).slice(0, 4);
+        return startCommand('env', ['POD_IP=fd00::7', ...variables, ...wrapper, process.execPath, ...words]);
+      };
+      const address = `[::1]:${await findFreePorts(1)}`;
+      const node = start(
+        'StatefulSet/kv',
+        ['KV_HTTP_PORT=0'],
+        nodeMain,
+        '--peers',
+        `node1@${address}`,
+        '--data-dir',
+        await stage.directory(),
+      );
+      const httpPort = await portOf(stage, node, /\[::\]:(\d+)\/"/);
+      const gateway = start(
+        'Deployment/kv-redis',
+        ['KV_REDIS_HTTP_PORT=0'],
+        redisMain,
+        '--endpoints',
+        address,
+        '--port',
+        '0',
+        '--max-wait-ms',
+        '60000',
+      );
+
+      const socket = connect(await portOf(stage, gateway, /ready: port (\d+)/), '::1');
+      socket.write('INCR n\r\nQUIT\r\n');
+
+      expect(await text(socket)).toBe(':1\r\n+OK\r\n');
+      for (const each of [httpPort, await portOf(stage, gateway, /metrics: port (\d+)/)])
+        expect(
+          (await fetch(`http://[::1]:${each}/metrics`, { headers: { connection: 'close' } })).status,
+        ).toBe(200);
+    },
+  );
+
   it('passes settings as the node reads them', async () => {
     const values = join(await stage.directory(), 'values.yaml');
     const settings = {
@@ -68,7 +241,7 @@ withTools('helm')('the chart (needs helm)', () => {
       'tcp-frames': false,
       'evict-prefix': ['a: b', '$(KV_ID)'],
       durability: 'os',
-      quota: ['b:=1000', 'c:=2000'],
+      quota: ['b:=1000', 'c:=2GiB'],
     };
     await writeFile(values, stringify({ settings }));
     const { spec } = (await render('kv', '--values', values)).get('StatefulSet/kv')!;
@@ -77,7 +250,7 @@ withTools('helm')('the chart (needs helm)', () => {
         KV_MEMORY_LIMIT: '2000000000',
         KV_TCP_FRAMES: 'false',
         KV_DURABILITY: 'os',
-        KV_QUOTA: 'b:=1000,c:=2000',
+        KV_QUOTA: 'b:=1000,c:=2GiB',
       },
       KV_EVICT_PREFIX: 'a: b,$$(KV_ID)', // Kubernetes reads $$ as $.
     };
@@ -106,7 +279,7 @@ withTools('helm', 'promtool')("the chart's alert rules (needs helm and promtool)
       join(directory, 'alerts.yaml'),
       stringify((await render('kv', ...everything)).get('PrometheusRule/kv')!.spec),
     );
-    const test = async (job: string, adapt = (text: string) => text) => {
+    const test = async (job: string, adapt = (yaml: string) => yaml) => {
       const cases = readDeployFile('prometheus/alerts.test.yaml').replace(
         /(job="|job: |the job )kv\b/g,
         `$1${job}`,
@@ -120,8 +293,8 @@ withTools('helm', 'promtool')("the chart's alert rules (needs helm and promtool)
       expect(exitCode === 0 ? '' : stdout + stderr).toBe('');
     };
     await test('shop/kv');
-    await test('shop/other', (text) => {
-      const cases = parse(text, { merge: true }) as { tests: { alert_rule_test: { alertname: string }[] }[] };
+    await test('shop/other', (yaml) => {
+      const cases = parse(yaml, { merge: true }) as { tests: { alert_rule_test: { alertname: string }[] }[] };
       for (const each of cases.tests) {
         const checks = each.alert_rule_test.filter(({ alertname }) => alertname !== 'KvNotScraped');
         each.alert_rule_test = checks.map((check) => ({ ...check, exp_alerts: [] }));

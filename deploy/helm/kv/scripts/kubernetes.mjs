@@ -23,6 +23,12 @@ if (accountFile('ca.crt').trim() === '') {
 export const namespace = () => accountFile('namespace');
 export const inNamespace = (path, group = 'api/v1') => `/${group}/namespaces/${namespace()}/${path}`;
 
+/** With these annotations, Argo CD neither deletes a resource that is not in Git, nor reports it. */
+export const keptByArgoCd = {
+  'argocd.argoproj.io/sync-options': 'Prune=false,Delete=false',
+  'argocd.argoproj.io/compare-options': 'IgnoreExtraneous',
+};
+
 /** Returns the answer, or undefined for a status in `tolerated`. It retries other failures, since new rights take a moment to apply. */
 export async function call(method, path, { body, tolerated = [] } = {}) {
   for (let attempt = 1; ; attempt += 1) {
@@ -41,7 +47,10 @@ async function send(method, path, body) {
     signal: AbortSignal.timeout(10_000),
     headers: {
       authorization: `Bearer ${accountFile('token')}`,
-      'content-type': method === 'PATCH' ? 'application/merge-patch+json' : 'application/json',
+      'content-type':
+        method === 'PATCH'
+          ? `application/${Array.isArray(body) ? 'json' : 'merge'}-patch+json`
+          : 'application/json',
     },
   });
   const [response] = await once(request.end(JSON.stringify(body)), 'response');

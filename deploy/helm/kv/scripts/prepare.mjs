@@ -5,49 +5,56 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 
 import { directoryWith, newAuthority, newCertificates, newUsers } from './credentials.mjs';
-import { call, inNamespace, namespace, readSecret } from './kubernetes.mjs';
+import { call, inNamespace, keptByArgoCd, namespace, readSecret } from './kubernetes.mjs';
 
-const { NAME: name, ENDPOINTS: endpoints } = process.env;
+/** The name of the release is empty if the chart was only rendered, so that this Job runs beside the change instead of before it. */
+const { NAME: name, ENDPOINTS: endpoints, RELEASE: release } = process.env;
 const values = JSON.parse(process.env.VALUES);
 /** cert-manager needs a moment to issue a Secret that was asked for together with the release. */
 const secretWaitS = 60;
 
-if (!values.tls.existingSecret) await createCertificates();
-if (!values.users.existingSecret) await createSecret(`${name}-users`, newUsers);
-const tls = await secretWith(values.tls.existingSecret || `${name}-node-tls`, [
-  'tls.crt',
-  'tls.key',
-  'ca.crt',
-]);
-if (values.gateway.enabled && values.gateway.existingSecret)
-  await secretWith(values.gateway.existingSecret, ['tls.crt', 'tls.key']);
-const users = await secretWith(values.users.existingSecret || `${name}-users`, [
-  ...['users.yaml', 'app-token'],
-  ...(values.monitoring.enabled ? ['metrics-token'] : []),
-  ...(values.backup.enabled ? ['backup-token'] : []),
-  ...(values.backup.enabled || values.restore.claim ? ['admin-token'] : []),
-]);
-await createSecret(`${name}-app`, () => {
-  const login = `:${encodeURIComponent(users['app-token'].trim())}@`;
-  return {
-    KV_ENDPOINTS: `kvs://${login}${endpoints}`,
-    KV_REDIS_URL: `rediss://${login}${name}-redis.${namespace()}.svc:6379`,
-    'ca.crt': tls['ca.crt'],
-  };
+await prepare().catch(async (error) => {
+  if (release) await forgetPendingRollback().catch(({ message }) => console.error(message));
+  throw error;
 });
-const claims = (await call('GET', inNamespace('persistentvolumeclaims'))).items.map(
-  ({ metadata }) => metadata.name,
-);
-refuseToDropMembers();
-// As a resource of the release, the claim would block `helm install --wait` until the first backup binds it.
-if (values.backup.enabled && !claims.includes(`${name}-backups`)) {
-  const { size, className } = values.backup;
-  const spec = { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: size } } };
-  await create('persistentvolumeclaims', `${name}-backups`, {
-    spec: { ...spec, storageClassName: className || undefined },
+
+async function prepare() {
+  if (!values.tls.existingSecret) await createCertificates();
+  if (!values.users.existingSecret) await createSecret(`${name}-users`, newUsers);
+  const tls = await secretWith(values.tls.existingSecret || `${name}-node-tls`, [
+    'tls.crt',
+    'tls.key',
+    'ca.crt',
+  ]);
+  if (values.gateway.enabled && values.gateway.existingSecret)
+    await secretWith(values.gateway.existingSecret, ['tls.crt', 'tls.key']);
+  const users = await secretWith(values.users.existingSecret || `${name}-users`, [
+    ...['users.yaml', 'app-token'],
+    ...(values.monitoring.enabled ? ['metrics-token'] : []),
+    ...(values.backup.enabled ? ['backup-token'] : []),
+    ...(values.backup.enabled || values.restore.claim ? ['admin-token'] : []),
+  ]);
+  await createSecret(`${name}-app`, () => {
+    const login = `:${encodeURIComponent(users['app-token'].trim())}@`;
+    return {
+      KV_ENDPOINTS: `kvs://${login}${endpoints}`,
+      KV_REDIS_URL: `rediss://${login}${name}-redis.${namespace()}.svc:6379`,
+      'ca.crt': tls['ca.crt'],
+    };
   });
+  const claims = (await call('GET', inNamespace('persistentvolumeclaims'))).items.map(
+    ({ metadata }) => metadata.name,
+  );
+  refuseToDropMembers(claims, tls);
+  // As a resource of the release, the claim would block `helm install --wait` until the first backup binds it.
+  if (values.backup.enabled && !claims.includes(`${name}-backups`)) {
+    const { size, className } = values.backup;
+    const spec = { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: size } } };
+    await create('persistentvolumeclaims', `${name}-backups`, {
+      spec: { ...spec, storageClassName: className || undefined },
+    });
+  }
 }
-await forgetUnfinishedUpgrade();
 
 async function createCertificates() {
   const secrets = [`${name}-node-tls`, `${name}-gateway-tls`];
@@ -65,7 +72,7 @@ async function createSecret(secret, makeContent) {
 }
 
 async function create(resource, itsName, fields) {
-  const metadata = { name: itsName, labels: { 'app.kubernetes.io/name': 'kv' } };
+  const metadata = { name: itsName, labels: { 'app.kubernetes.io/name': 'kv' }, annotations: keptByArgoCd };
   await call('POST', inNamespace(resource), { body: { metadata, ...fields }, tolerated: [409] });
   console.log(`created ${resource}/${itsName}`);
 }
@@ -82,13 +89,13 @@ async function secretWith(secret, keys) {
 }
 
 /** The claims show how many pods there were, even after an uninstall. */
-function refuseToDropMembers() {
+function refuseToDropMembers(claims, tls) {
   const surplus = claims
     .map((claim) => Number(new RegExp(`^data-${name}-(\\d+)$`).exec(claim)?.[1]))
     .filter((ordinal) => ordinal >= values.replicas)
     .map((ordinal) => `${name}-${ordinal}`);
   if (surplus.length === 0) return;
-  const members = memberIds();
+  const members = memberIds(tls);
   const dropped = surplus.filter((pod) => members?.includes(pod) ?? true);
   if (dropped.length === 0) return;
   const doubt =
@@ -96,7 +103,9 @@ function refuseToDropMembers() {
   throw new Error(
     [
       `With replicas=${values.replicas}, pods would be missing that ${doubt}: ${dropped.join(', ')}.`,
-      'Nothing was changed. Keep replicas as it was, or shrink the running cluster in these steps:',
+      release
+        ? 'Nothing was changed. Keep replicas as it was, or shrink the running cluster in these steps:'
+        : 'Their volumes are kept. Apply replicas as it was, and then shrink the running cluster in these steps:',
       `  1. kubectl --namespace ${namespace()} exec ${name}-0 -- kv node remove ${dropped.join(' ')}`,
       `  2. Upgrade the release with replicas=${values.replicas}.`,
       `  3. kubectl --namespace ${namespace()} delete pvc ${surplus.map((pod) => `data-${pod}`).join(' ')}`,
@@ -105,7 +114,7 @@ function refuseToDropMembers() {
 }
 
 /** Returns undefined if the cluster does not answer. */
-function memberIds() {
+function memberIds(tls) {
   const flags = [
     '--endpoints',
     endpoints,
@@ -124,18 +133,8 @@ function memberIds() {
   }
 }
 
-/**
- * Helm 3 compares an upgrade with the last successful one, so it would keep a wrong setting that a failed one has added. Without the
- * StatefulSet, Helm creates it anew from the chart alone. The pods keep running.
- */
-async function forgetUnfinishedUpgrade() {
-  const path = inNamespace(`statefulsets/${name}`, 'apis/apps/v1');
-  const read = () => call('GET', path, { tolerated: [404] });
-  const { metadata, status } = (await read()) ?? {};
-  // A StatefulSet of kubernetes.yaml may have the same name, and belongs to somebody else.
-  if (metadata?.labels?.['app.kubernetes.io/name'] !== 'kv') return;
-  if ((status.updatedReplicas ?? 0) === status.replicas) return;
-  await call('DELETE', `${path}?propagationPolicy=Orphan`, { tolerated: [404] });
-  while ((await read())?.metadata.uid === metadata.uid) await sleep(200);
-  console.log('the last upgrade has not replaced all pods, so the StatefulSet is created anew');
+/** Helm leaves a rollback whose hook has failed pending, and then refuses every upgrade. Nothing was changed, so its record can go. */
+async function forgetPendingRollback() {
+  const selector = `owner=helm,name=${release},status=pending-rollback`;
+  await call('DELETE', inNamespace(`secrets?labelSelector=${selector}`));
 }

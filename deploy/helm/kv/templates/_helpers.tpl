@@ -1,9 +1,13 @@
 {{/* The start of every name. It leaves room for the suffixes within the 52 characters of a CronJob's name. */}}
 {{- define "kv.name" -}}
-{{- $name := contains "kv" .Release.Name | ternary .Release.Name (print .Release.Name "-kv") }}
-{{- if gt (len $name) 44 }}{{ fail "the name of the release is too long: use at most 41 characters" }}{{ end }}
+{{- $chart := .Values.nameOverride | default "kv" }}
+{{- $name := .Values.fullnameOverride | default (contains $chart .Release.Name | ternary .Release.Name (print .Release.Name "-" $chart)) }}
+{{- if gt (len $name) 44 }}{{ fail (print "the name " $name " is too long: give fullnameOverride at most 44 characters") }}{{ end }}
 {{- $name }}
 {{- end }}
+
+{{/* Is not empty if Helm, Flux or Argo CD will run the hooks. They know the cluster's kinds, and a plain `helm template` does not. */}}
+{{- define "kv.runsHooks" }}{{ if .Capabilities.APIVersions.Has "v1/Pod" }}yes{{ end }}{{ end }}
 
 {{- define "kv.domain" }}{{ include "kv.name" . }}-nodes.{{ .Release.Namespace }}.svc{{ end }}
 
@@ -17,7 +21,7 @@
 
 {{/* The following templates take a list that begins with the root, and ends with the name of a component. */}}
 {{- define "kv.labels" -}}
-{{- dict "app.kubernetes.io/name" "kv" "app.kubernetes.io/instance" (first .).Release.Name "app.kubernetes.io/component" (last .) | toJson }}
+{{- dict "app.kubernetes.io/name" ((first .).Values.nameOverride | default "kv") "app.kubernetes.io/instance" (first .).Release.Name "app.kubernetes.io/component" (last .) | toJson }}
 {{- end }}
 
 {{- define "kv.metadata" -}}
@@ -26,17 +30,34 @@ namespace: {{ (first .).Release.Namespace | quote }}
 labels: {{ include "kv.labels" . }}
 {{- end }}
 
-{{/* The start of a pod's template, which ends inside its spec. */}}
+{{/* The start of every pod, which ends inside its spec. The values under `gateway` and `jobs` replace the common ones for those pods. */}}
 {{- define "kv.pod" -}}
-{{- $values := (first .).Values -}}
+{{- $values := (first .).Values }}{{ $labels := include "kv.labels" . | fromJson }}
+{{- $section := get (dict "nodes" dict "redis" $values.gateway) (last .) }}
+{{- $pod := deepCopy $values }}
+{{- range $key, $value := kindIs "map" $section | ternary $section $values.jobs }}{{ $_ := set $pod $key $value }}{{ end }}
+{{- $affinity := $pod.affinity | default dict }}
+{{- if eq (last .) "nodes" }}
+{{- $term := dict "topologyKey" "kubernetes.io/hostname" "labelSelector" (dict "matchLabels" $labels) }}
+{{- if eq $values.podAntiAffinity "preferred" }}{{ $term = dict "weight" 100 "podAffinityTerm" $term }}{{ end }}
+{{- $kind := print $values.podAntiAffinity "DuringSchedulingIgnoredDuringExecution" }}
+{{- $anti := $affinity.podAntiAffinity | default dict }}
+{{- $affinity = set $affinity "podAntiAffinity" (set $anti $kind (append (get $anti $kind | default list) $term)) }}
+{{- end -}}
 metadata:
-  labels: {{ include "kv.labels" . }}
-  annotations: {{ toJson $values.podAnnotations }}
+  labels: {{ merge (dict) $labels ($pod.podLabels | default dict) | toJson }}
+  annotations: {{ toJson $pod.podAnnotations }}
 spec:
   enableServiceLinks: false
   securityContext: {{ toJson $values.podSecurityContext }}
-  nodeSelector: {{ toJson $values.nodeSelector }}
-  tolerations: {{ toJson $values.tolerations }}
+  nodeSelector: {{ toJson $pod.nodeSelector }}
+  tolerations: {{ toJson $pod.tolerations }}
+  {{- with $affinity }}
+  affinity: {{ toJson . }}
+  {{- end }}
+  {{- with $pod.priorityClassName }}
+  priorityClassName: {{ quote . }}
+  {{- end }}
   imagePullSecrets: [{{ range $values.image.pullSecrets }}{ name: {{ quote . }} }, {{ end }}]
 {{- end }}
 
@@ -50,29 +71,38 @@ imagePullPolicy: {{ .pullPolicy }}
 securityContext: { allowPrivilegeEscalation: false, readOnlyRootFilesystem: true, capabilities: { drop: [ALL] } }
 {{- end }}
 
-{{- define "kv.jobResources" }}{ requests: { cpu: 50m, memory: 128Mi }, limits: { memory: 512Mi } }{{ end }}
+{{/* The resources of every other container than those of the nodes and the gateway. A namespace that demands a CPU limit accepts that of the nodes. */}}
+{{- define "kv.jobResources" -}}
+{{- $values := (first .).Values }}
+{{- $limits := merge (dict "memory" "512Mi") (pick (($values.resources).limits | default dict) "cpu") }}
+{{- ($values.jobs).resources | default (dict "requests" (dict "cpu" "50m" "memory" "128Mi") "limits" $limits) | toJson }}
+{{- end }}
 
-{{/* The spec of a Job that runs one of scripts/ with the service account of the same name. The second item names the ConfigMap. */}}
-{{- define "kv.scriptJob" -}}
+{{/* The start of a command that listens on all addresses of its pod. The image's 0.0.0.0 leaves out IPv6, and `::` fails on a machine without it. */}}
+{{- define "kv.listening" -}}
+sh, -c, 'case $POD_IP in *:*) export KV_HOST=:: KV_HTTP_HOST=:: KV_REDIS_HOST=:: KV_REDIS_HTTP_HOST=:: ;; esac; exec "$@"', sh
+{{- end }}
+
+{{/* The template of a pod that runs one of scripts/. It takes the root, the ConfigMap, the account, further variables, and the script. */}}
+{{- define "kv.scriptPod" -}}
 {{- $root := first . }}{{ $name := include "kv.name" $root -}}
-backoffLimit: {{ eq (last .) "prepare" | ternary 0 6 }} # A refusal of the first hook is final.
-template:
-  {{- include "kv.pod" . | nindent 2 }}
-    restartPolicy: Never
-    serviceAccountName: {{ $name }}-{{ last . }}
-    containers:
-      - {{- include "kv.container" . | nindent 8 }}
-        command: [node, /scripts/{{ last . }}.mjs]
-        env:
-          - { name: TMPDIR, value: /tmp }
-          - { name: NAME, value: {{ $name }} }
-          - { name: ENDPOINTS, value: {{ include "kv.endpoints" $root | quote }} }
-          - { name: VALUES, value: {{ pick $root.Values "replicas" "tls" "users" "gateway" "monitoring" "backup" "restore" | toJson | quote }} }
-        resources: {{ include "kv.jobResources" . }}
-        volumeMounts: [{ name: scripts, mountPath: /scripts }, { name: tmp, mountPath: /tmp }]
-    volumes:
-      - { name: scripts, configMap: { name: {{ $name }}-{{ index . 1 }} } }
-      - { name: tmp, emptyDir: { medium: Memory } } # Keys pass through it.
+{{ include "kv.pod" . }}
+  restartPolicy: {{ eq (last .) "roller" | ternary "Always" "Never" }}
+  serviceAccountName: {{ $name }}-{{ index . 2 }}
+  containers:
+    - {{- include "kv.container" . | nindent 6 }}
+      command: [node, /scripts/{{ last . }}.mjs]
+      env:
+        - { name: TMPDIR, value: /tmp }
+        - { name: NAME, value: {{ $name }} }
+        {{- range $variable, $text := index . 3 }}
+        - { name: {{ $variable }}, value: {{ replace "$" "$$" $text | quote }} }
+        {{- end }}
+      resources: {{ include "kv.jobResources" . }}
+      volumeMounts: [{ name: scripts, mountPath: /scripts }, { name: tmp, mountPath: /tmp }]
+  volumes:
+    - { name: scripts, configMap: { name: {{ $name }}-{{ index . 1 }} } }
+    - { name: tmp, emptyDir: { medium: Memory } } # Keys pass through it.
 {{- end }}
 
 {{/* A service account with a role, which ends before the role's rules. The second item holds the annotations. */}}

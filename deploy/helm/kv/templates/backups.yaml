@@ -42,7 +42,11 @@ spec:
     spec: {{- include "kv.backupJob" (list . $command $claim "backup" "backup") | nindent 6 }}
 {{- end }}
 {{- if or .Values.backup.enabled .Values.restore.claim }}
-{{- $script := `set -e; newest=$(printf '%s\n' kv-*.ndjson.gz | tail -n 1); file=${1:-$newest}; shift; echo "restoring $file"; exec kv import "$@" "./$file"` }}
+{{- /* RESTORE_FLAGS belongs to one Job. If it is set, it and RESTORE_FILE replace the values, which stay in the release. */}}
+{{- $script := `set -e; newest=$(printf '%s\n' kv-*.ndjson.gz | tail -n 1); file=${RESTORE_FILE:-$1}; shift
+if [ -n "${RESTORE_FLAGS+set}" ]; then set -f; file=$RESTORE_FILE; set -- $RESTORE_FLAGS
+elif [ $# != 0 ]; then echo "warning: this restore may be partial, because the release has restore.args"; fi
+file=${file:-$newest}; echo "restoring $file" "$@"; exec kv import "$@" "./$file"` }}
 {{- $command := concat (list "sh" "-c" $script "restore" .Values.restore.file) .Values.restore.args }}
 ---
 # This CronJob never runs. It is the template for `kubectl create job --from`.

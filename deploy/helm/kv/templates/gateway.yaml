@@ -10,6 +10,14 @@ spec:
   selector: {{ $labels }}
   ports: [{ name: redis, port: 6379 }]
 ---
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata: {{- include "kv.metadata" (list . "redis") | nindent 2 }}
+spec:
+  maxUnavailable: 1
+  unhealthyPodEvictionPolicy: AlwaysAllow
+  selector: { matchLabels: {{ $labels }} }
+---
 apiVersion: apps/v1
 kind: Deployment
 metadata: {{- include "kv.metadata" (list . "redis") | nindent 2 }}
@@ -26,14 +34,19 @@ spec:
         {{- end }}
       containers:
         - {{- include "kv.container" (list . "redis") | nindent 10 }}
-          command: [kv-redis, --listen-tls-cert, /etc/kv/tls.crt, --listen-tls-key, /etc/kv/tls.key]
+          command: [{{ include "kv.listening" . }}, kv-redis, --listen-tls-cert, /etc/kv/tls.crt, --listen-tls-key, /etc/kv/tls.key]
           {{- $wait := .Values.gateway.maxWaitMs | int }}
           args: {{ concat (ternary (list "--max-wait-ms" (toString $wait)) list (gt $wait 0)) .Values.gateway.args | default list | toJson | replace "$" "$$" }}
           # The gateway has no token and no client certificate, so its clients have only the rights of their own tokens.
           env:
             - { name: KV_ENDPOINTS, value: {{ include "kv.endpoints" . | quote }} }
             - { name: KV_TLS_CA, value: /etc/kv/ca.crt }
-          ports: [{ name: redis, containerPort: 6379 }]
+            - { name: POD_IP, valueFrom: { fieldRef: { fieldPath: status.podIP } } }
+            {{- if .Values.monitoring.enabled }}
+            - { name: KV_REDIS_HTTP_HOST, value: 0.0.0.0 }
+            - { name: KV_REDIS_HTTP_PORT, value: '8051' }
+            {{- end }}
+          ports: [{ name: redis, containerPort: 6379 }, { name: http, containerPort: 8051 }]
           readinessProbe: { tcpSocket: { port: redis }, periodSeconds: 2 }
           # The service sends new connections for a moment after the pod was told to stop.
           lifecycle: { preStop: { exec: { command: [sleep, '5'] } } }

@@ -21,10 +21,25 @@ spec:
         # The address of a pod changes at each restart, and its name does not.
         - { targetLabel: instance, sourceLabels: [__meta_kubernetes_pod_name] }
 ---
+{{- if .Values.gateway.enabled }}
+apiVersion: monitoring.coreos.com/v1
+kind: PodMonitor
+metadata: { name: {{ $name }}-redis, namespace: {{ .Release.Namespace | quote }}, labels: {{ $labels }} }
+spec:
+  selector: { matchLabels: {{ include "kv.labels" (list . "redis") }} }
+  podMetricsEndpoints:
+    - port: http
+      interval: 15s
+      relabelings:
+        - { targetLabel: job, replacement: {{ print $job "-redis" | quote }} }
+        - { targetLabel: instance, sourceLabels: [__meta_kubernetes_pod_name] }
+---
+{{- end }}
 {{- /* Every metric is limited to this release's job, or each release would fire the alerts of all. */}}
 {{- $rules := .Files.Get "alerts.yaml" | replace `job="kv"` (printf `job="%s"` $job) | replace "the job kv" (print "the job " $job) }}
 {{- $rules = regexReplaceAll `\b(kv_\w+)([^\w{])` $rules "${1}{}${2}" }}
 {{- $rules = regexReplaceAll `\b(kv_\w+)\{` $rules (printf `${1}{job="%s",` $job) }}
+{{- $rules = regexReplaceAll `\b(kv_redis_\w+\{job="[^"]+)` $rules "${1}-redis" }}
 apiVersion: monitoring.coreos.com/v1
 kind: PrometheusRule
 metadata: { name: {{ $name }}, namespace: {{ .Release.Namespace | quote }}, labels: {{ $labels }} }

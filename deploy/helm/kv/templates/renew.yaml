@@ -12,5 +12,6 @@ spec:
   schedule: {{ .Values.tls.renewalSchedule | default "@yearly" | quote }}
   suspend: {{ not .Values.tls.renewalSchedule }}
   jobTemplate:
-    spec: {{- include "kv.scriptJob" (list . "scripts" "renew") | nindent 6 }}
+    spec:
+      template: {{- include "kv.scriptPod" (list . "scripts" "renew" dict "renew") | nindent 8 }}
 {{- end }}
