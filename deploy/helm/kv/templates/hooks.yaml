@@ -1,6 +1,6 @@
 {{- /* The first hook runs before the release's own resources exist, so the hooks bring their own. Their rights end with them. */}}
 {{- $name := include "kv.name" . }}{{ $runsHooks := include "kv.runsHooks" . }}
-{{- $before := "pre-install,pre-upgrade,pre-rollback" }}{{ $after := "post-install,post-upgrade,post-rollback" }}
+{{- $before := "pre-install,pre-upgrade,pre-rollback" }}{{ $after := "post-upgrade,post-rollback" }}
 {{- $policy := dict "helm.sh/hook-delete-policy" "before-hook-creation,hook-succeeded" }}
 {{- $both := merge (dict "helm.sh/hook" (print $before "," $after)) $policy }}
 {{- $job := merge (dict "helm.sh/hook-weight" "1" "helm.sh/hook-output-log-policy" "hook-failed") $policy }}
@@ -20,7 +20,6 @@ rules:
   - { apiGroups: [''], resources: [persistentvolumeclaims], verbs: [list, create] }
   {{- if $runsHooks }}
   - { apiGroups: [''], resources: [secrets], verbs: [deletecollection] } # This is for Helm's record of a refused rollback.
-  - { apiGroups: [''], resources: [pods], verbs: [list] }
   - { apiGroups: [apps], resources: [statefulsets], verbs: [get, patch], resourceNames: [{{ $name }}] }
   {{- end }}
 ---
@@ -56,8 +55,17 @@ spec:
 apiVersion: batch/v1
 kind: Job
 metadata:
-  {{- include "kv.metadata" (list . "roll") | nindent 2 }}
+  {{- include "kv.metadata" (list . "tidy") | nindent 2 }}
   annotations: {{ merge (dict "helm.sh/hook" $after) $job | toJson }}
 spec:
-  template: {{- include "kv.scriptPod" (list . "prepare" "prepare" $variables "roll") | nindent 4 }}
+  template: {{- include "kv.scriptPod" (list . "prepare" "prepare" $variables "tidy") | nindent 4 }}
+---
+# This Job has the roller's account, because Helm deletes that of the hooks when it stops waiting.
+apiVersion: batch/v1
+kind: Job
+metadata:
+  {{- include "kv.metadata" (list . "roll") | nindent 2 }}
+  annotations: {{ merge (dict "helm.sh/hook" (print "post-install," $after) "helm.sh/hook-weight" "2") $job | toJson }}
+spec:
+  template: {{- include "kv.scriptPod" (list . "scripts" "roller" dict "roll") | nindent 4 }}
 {{- end }}

@@ -43,7 +43,7 @@ metadata:
   name: {{ $name }}
   namespace: {{ .Release.Namespace | quote }}
   labels: {{ $labels }}
-  annotations: { checksum: {{ sha256sum $pod | quote }} } # scripts/roll.mjs recognises its revision by this.
+  annotations: { checksum: {{ sha256sum $pod | quote }} } # scripts/tidy.mjs recognises its revision by this.
 spec:
   replicas: {{ .Values.replicas }}
   serviceName: {{ $name }}-nodes
