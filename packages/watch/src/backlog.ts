@@ -3,7 +3,8 @@ import { type KeyName, keyNamed, nameOf } from './key-name.js';
 import { backlogEntryOverheadBytes } from './limits.js';
 import type { WatchedCopy, WatchedEntry, WatchPage } from './watched-copy.js';
 
-type Change = Omit<WatchedEntry, 'key'> | 'gone';
+/** The value is kept like a key's name. A view would keep its whole message in memory, and a buffer of its own is slow to make. */
+type Change = (Pick<WatchedEntry, 'version' | 'expiresAtMs'> & { readonly value: string }) | 'gone';
 
 /**
  * The changes that one call of a watch has received, and that its reader has not taken yet. A newer state of a key replaces the older
@@ -30,10 +31,9 @@ export class Backlog {
   }
 
   add({ entries, gone, syncedAtMs }: WatchPage): void {
-    // The value is copied, because a view would keep its whole message in memory.
     for (const { key, value, version, expiresAtMs } of entries)
-      this.#replace(nameOf(key), { value: new Uint8Array(value), version, expiresAtMs });
-    for (const name of gone.map(nameOf)) this.#replace(name, this.#copy.has(name) ? 'gone' : undefined);
+      this.#replace(nameOf(key), { value: nameOf(value), version, expiresAtMs });
+    for (const key of gone) this.#replace(nameOf(key), this.#copy.has(key) ? 'gone' : undefined);
     if (syncedAtMs !== 0) this.#nextMarkMs = syncedAtMs;
   }
 
@@ -65,7 +65,12 @@ export class Backlog {
     this.#replace(name, undefined);
     const key = keyNamed(name);
     if (change === 'gone') return this.#copy.eventsOf({ entries: [], gone: [key], syncedAtMs: 0 });
-    return this.#copy.eventsOf({ entries: [{ key, ...change }], gone: [], syncedAtMs: 0 });
+    const { value, version, expiresAtMs } = change;
+    return this.#copy.eventsOf({
+      entries: [{ key, value: keyNamed(value), version, expiresAtMs }],
+      gone: [],
+      syncedAtMs: 0,
+    });
   }
 
   #replace(name: KeyName, next: Change | undefined): void {

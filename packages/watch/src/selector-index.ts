@@ -5,6 +5,7 @@
  * Selectors are stored under a hash of their bytes. The hash of a key grows byte by byte, and is looked up at each length that
  * some selector has. A trie would do the same with an object for each byte of each selector.
  */
+import { emptyHash, hashOf, nextHash } from './hash.js';
 import { nameOf } from './key-name.js';
 
 /** One key, or all keys that begin with a prefix. */
@@ -88,16 +89,4 @@ export class SelectorIndex<Item> {
 function liesAt(part: Uint8Array, bytes: Uint8Array, start: number): boolean {
   for (let index = 0; index < part.length; index += 1) if (part[index] !== bytes[start + index]) return false;
   return true;
-}
-
-// FNV-1a, cut to 30 bits so that V8 keeps every hash as a small integer.
-
-const emptyHash = 0x011c9dc5;
-
-function nextHash(hash: number, byte: number): number {
-  return Math.imul(hash ^ byte, 0x01000193) & 0x3fffffff;
-}
-
-function hashOf(bytes: Uint8Array): number {
-  return bytes.reduce(nextHash, emptyHash);
 }

@@ -17,6 +17,11 @@ export type WatchOptions<K> = WatchedKeys<K> & {
    * are not reported again, and keys that were deleted or have expired meanwhile are reported as `gone`.
    */
   readonly known?: Iterable<readonly [key: K, version: Version]> | undefined;
+  /**
+   * Says that you need changes only once a second, before each `synced`. A cluster then reads them in large batches, which costs it
+   * much less. The embedded store has nothing to save, and reports changes at once all the same. Default false.
+   */
+  readonly batched?: boolean | undefined;
 };
 
 /** Functions that check a key or a prefix, and return bytes that the caller cannot change. */
@@ -28,17 +33,21 @@ export interface KeyEncoders<K> {
 export interface CheckedWatch {
   readonly selector: KeySelector;
   readonly signal: AbortSignal | undefined;
+  readonly isBatched: boolean;
   readonly known: readonly (readonly [key: Uint8Array, version: Version])[];
 }
 
-const optionNames: ReadonlySet<string> = new Set(['prefix', 'key', 'signal', 'known']);
+const optionNames: ReadonlySet<string> = new Set(['prefix', 'key', 'signal', 'known', 'batched']);
 
 /** @throws TypeError, or KvError `invalid-argument` */
 export function checkedWatch<K>(options: WatchOptions<K>, encoders: KeyEncoders<K>): CheckedWatch {
-  const { signal, known = [] } = checkNames(options, optionNames);
+  const { signal, known = [], batched = false } = checkNames(options, optionNames);
+  if (typeof batched !== 'boolean')
+    throw new TypeError(`batched: true or false is needed, not ${nameOfType(batched)}`);
   return {
     selector: checkedSelector(options, encoders),
     signal: checkedSignal(signal),
+    isBatched: batched,
     known: checkedKnown(known, encoders),
   };
 }

@@ -1,7 +1,7 @@
 import type { Version } from '@kv/hlc';
 
 import type { StoredEvent } from './events.js';
-import { type KeyName, keyNamed, nameOf } from './key-name.js';
+import { VersionTable } from './version-table.js';
 
 /** One message from a store to a watch. It holds the results of reads, each key at most once, and may end with a mark. */
 export interface WatchPage {
@@ -20,41 +20,32 @@ export interface WatchedEntry {
   readonly expiresAtMs: number;
 }
 
-interface Known extends Version {
-  /** The number of the last listing that named the key. */
-  listing: number;
-}
-
 /**
  * Tracks the version of each key that the reader of a watch believes to exist (protocol rule 44). It turns pages into events: it
  * leaves out what changes nothing, and finds the keys that disappeared while the watch was disconnected.
  */
 export class WatchedCopy {
-  readonly #known = new Map<KeyName, Known>();
-  #listing = 0;
+  readonly #known = new VersionTable();
   #isListing = false;
 
   constructor(known: Iterable<readonly [key: Uint8Array, version: Version]> = []) {
-    for (const [key, version] of known) this.#remember(nameOf(key), version);
+    for (const [key, version] of known) this.#known.set(key, version);
   }
 
-  has(name: KeyName): boolean {
-    return this.#known.has(name);
+  has(key: Uint8Array): boolean {
+    return this.#known.has(key);
   }
 
   /** Starts a listing. The pages that follow name every existing key before their first mark. */
   beginListing(): void {
-    this.#listing += 1;
+    this.#known.doubtAll();
     this.#isListing = true;
   }
 
   eventsOf({ entries, gone, syncedAtMs }: WatchPage): StoredEvent[] {
     const events: StoredEvent[] = [];
     for (const { key, value, version, expiresAtMs } of entries) {
-      const name = nameOf(key);
-      const known = this.#known.get(name);
-      this.#remember(name, version);
-      if (known?.timestamp === version.timestamp && known.node === version.node) continue;
+      if (!this.#known.set(key, version)) continue;
       events.push({
         type: 'put',
         key,
@@ -63,24 +54,12 @@ export class WatchedCopy {
         expiresAtMs: expiresAtMs === 0 ? undefined : expiresAtMs,
       });
     }
-    for (const key of gone) if (this.#known.delete(nameOf(key))) events.push({ type: 'gone', key });
+    for (const key of gone) if (this.#known.delete(key)) events.push({ type: 'gone', key });
     if (syncedAtMs === 0) return events;
-    if (this.#isListing) this.#endListing(events);
+    // A listing shows no deletes, and their tombstones may be purged, so only this comparison finds them.
+    if (this.#isListing) for (const key of this.#known.deleteDoubted()) events.push({ type: 'gone', key });
+    this.#isListing = false;
     events.push({ type: 'synced', atMs: syncedAtMs });
     return events;
-  }
-
-  #remember(name: KeyName, { timestamp, node }: Version): void {
-    this.#known.set(name, { timestamp, node, listing: this.#listing });
-  }
-
-  /** A listing shows no deletes, and their tombstones may be purged, so only this comparison finds them. */
-  #endListing(events: StoredEvent[]): void {
-    this.#isListing = false;
-    for (const [name, { listing }] of this.#known) {
-      if (listing === this.#listing) continue;
-      this.#known.delete(name);
-      events.push({ type: 'gone', key: keyNamed(name) });
-    }
   }
 }
