@@ -1,6 +1,6 @@
 /**
  * The delay and the rate of pub/sub through two gateways, beside Redis. One ioredis client publishes messages of 100 bytes at one gateway,
- * and another receives them at the other. Redis has no replicas. The last part runs for longer than the messages stay in the cluster, and
+ * and another receives them at the other. Redis has no replicas. Then the nodes are frozen in turn. The last part runs for longer than the messages stay in the cluster, and
  * then measures how long the first subscription of a gateway takes.
  *
  *     node benchmarks/redis/pubsub.bench.mjs [turns, 5] [seconds of the last part, 40] [durability, always]
@@ -58,6 +58,15 @@ try {
       const delays = results.map((runs) => runs.map((run) => quantile(run.delays, share)));
       printRatio(`${perSecond} a second, ${name} delay, gateways ÷ Redis`, delays, inMs);
     }
+  }
+  for (const { id, pid } of cluster.nodes.slice(0, turns)) {
+    const run = sides[0](200, 2 * turnMs);
+    await sleep(turnMs / 3);
+    process.kill(pid, 'SIGSTOP');
+    const { delays } = await run.finally(() => process.kill(pid, 'SIGCONT'));
+    const [median, longest] = [0.5, 1].map((share) => inMs(quantile(delays, share)));
+    print(`200 a second while ${id} freezes: median delay ${median}, longest ${longest}`);
+    await sleep(turnMs);
   }
   for (const perSecond of [10_000, 30_000]) {
     const { delays, rate } = await sides[0](perSecond, sustainedMs);

@@ -23,7 +23,6 @@ let cluster: LocalCluster;
 let writer: KvClient;
 let mirror: TextMirror;
 let frozen: FrozenMirror;
-let lastKilled: LocalNode | undefined;
 let rounds = 0;
 
 beforeAll(async () => {
@@ -46,17 +45,27 @@ async function deleteBehindAFrozenMirror(): Promise<void> {
   await startAgain([node]);
 }
 
-it.each([
-  ['its node', (own: LocalNode) => own],
-  // A watch does not rely on a node that has returned after it began, and would not notice its loss.
-  ['another node', (own: LocalNode) => cluster.nodes.find((node) => node !== own && node !== lastKilled)!],
-])('a mirror equals the cluster after a SIGKILL of %s, and after its return', async (_, choose) => {
-  const victim = (lastKilled = choose(await nodeOfTheMirror()));
+it('a mirror equals the cluster after a SIGKILL of its node, and after its return', async () => {
+  const victim = await nodeOfTheMirror();
   await expectMirrorToFollow(async () => {
     await Promise.all([victim.kill(), nextStale()]);
     await eventually('the mirror has healed', () => !mirror.isStale);
   });
   await expectMirrorToFollow(() => startAgain([victim]));
+});
+
+it('a mirror is never stale while another node is killed and returns', async () => {
+  // A new watch has all nodes as its sources from the start.
+  const [own, victim] = cluster.nodes;
+  const fresh = await stage.client([own!.address], { routing: false }).mirror({ prefix });
+  const stale: TextEvent[] = [];
+  fresh.onChange((event) => event.type === 'stale' && stale.push(event));
+  for (const fault of [() => victim!.kill(), () => startAgain([victim!])]) {
+    await expectMirrorToFollow(fault);
+    await expectToHold(fresh, await entriesUnder(writer, prefix));
+  }
+  fresh.close();
+  expect(stale).toEqual([]);
 });
 
 it('a mirror equals the cluster after a rolling restart, in which its node ends the watch and stops in order', async () => {

@@ -27,6 +27,7 @@ import { createTransactions } from './updates/transactions.js';
 import { Updater } from './updates/updater.js';
 import { EncodedWatches } from './watches/encoded-watches.js';
 import { ResumingWatches } from './watches/resuming-watches.js';
+import { ServingNodes } from './watches/serving-nodes.js';
 
 export type ClientParts<K extends AnyEncoding, V extends AnyEncoding> = ReturnType<typeof assemble<K, V>>;
 
@@ -68,7 +69,8 @@ export function assemble<K extends AnyEncoding, V extends AnyEncoding>(
   const entries = new StoredEntries(attempts, { timestamps, hedges });
   const loopPorts = { ...shared, entries, waits };
   const updater = new Updater(resolved, loopPorts);
-  const watches = new ResumingWatches({ ...background, attempts, endpoints });
+  const servingNodes = new ServingNodes({ ...background, checks, endpoints });
+  const watches = new ResumingWatches({ ...background, attempts, endpoints, servingNodes });
   /** Creates the parts that encode values. Each typed client has its own. */
   const partsFor = <E extends AnyEncoding>(values: Codec<E>) => {
     const encoded = { ...resolved, values };

@@ -381,6 +381,12 @@ export const lockRequestMsMin = 250;
 export const markSilenceMsMax = 5_000;
 
 /**
+ * A node whose watches have brought nothing for this long is checked. It is more than half of the time between two marks, so an idle
+ * client checks once a second.
+ */
+export const watchQuietMsMax = 550;
+
+/**
  * A watch waits this long for each page of its listing. The first page of a large store waits until the nodes have sorted their
  * keys.
  */

@@ -4,7 +4,7 @@ import type { Timestamp } from '@kv/hlc';
 import { backlogBytesMax } from '@kv/watch';
 
 import type { Watch, WatchEvent } from '../src/index.js';
-import { listingSilenceMsMax, markSilenceMsMax } from '../src/limits.js';
+import { contactTimeoutMs, listingSilenceMsMax, markSilenceMsMax, watchQuietMsMax } from '../src/limits.js';
 import { watchingClient } from './fake-watches.js';
 import { twoClients } from './two-clients.js';
 
@@ -136,6 +136,48 @@ describe('a watch', () => {
       { type: 'put', key: 'bad', value: undefined, error: { code: 'invalid-argument' } },
       { type: 'put', key: 'good', value: 2 },
     ]);
+  });
+});
+
+describe('a watch at a quiet node', () => {
+  async function synced(options = {}) {
+    const stage = watchingClient();
+    const { take } = read(stage.client.watch({ prefix: '', ...options }));
+    const call = await stage.nextCall();
+    await call.mark();
+    take();
+    return { ...stage, call, take, node: stage.cluster.node(call.endpoint) };
+  }
+
+  it('moves to another node once its own has not answered a check', async () => {
+    const { call, node, take, pass, nextCall } = await synced();
+    node.faults.status.push('hang');
+    await pass(watchQuietMsMax + contactTimeoutMs);
+    expect(take()).toEqual(['stale']);
+    expect((await nextCall()).endpoint).not.toBe(call.endpoint);
+  });
+
+  it('stays while the node answers, and shares one check a second with the other watches', async () => {
+    const { client, cluster, call, take, pass, nextCall } = await synced();
+    read(client.watch({ key: 'a' }));
+    const other = await nextCall();
+    const checks = () => cluster.calls.filter(({ method }) => method === 'status').length;
+    await other.mark();
+    const before = checks();
+    for (let second = 0; second < 9; second += 1)
+      await pass(1_000).then(() => Promise.all([call.mark(), other.mark()]));
+    expect(checks() - before).toBe(9);
+    await pass(markSilenceMsMax - 1);
+    expect(take()).not.toContain('stale');
+  });
+
+  it('that is batched says so, and waits for its marks alone', async () => {
+    const { call, node, take, pass } = await synced({ batched: true });
+    node.faults.status.push('hang');
+    await pass(markSilenceMsMax - 1);
+    expect([call.request.batched, take()]).toEqual([true, []]);
+    await pass(1);
+    expect(take()).toEqual(['stale']);
   });
 });
 
@@ -284,6 +326,7 @@ it.each([
   [{ key: '' }, /the key is empty/],
   [{ prefix: 5 }, /prefix/],
   [{ prefx: 'a' }, /did you mean prefix/],
+  [{ prefix: 'a', batched: 1_000 }, /batched: true or false/],
   [{ prefix: 'a', signal: {} }, /AbortSignal/],
   [{ prefix: 'a', known: { a: 1 } }, /known: pairs of a key and its version/],
   [{ prefix: 'a', known: [['a', 'value']] }, /known: the version of an entry/],

@@ -290,11 +290,32 @@ export const watchRestMs = 10;
 /** The time between two marks of a watch. */
 export const markIntervalMs = 1_000;
 
-/** If a replica does not answer for this long, the watches that rely on it report `stale`. */
+/** A source that does not answer for this long is lost. Probes usually show that sooner. */
 export const sourceSilenceMsMax = 2_000;
 
-/** A call waits this long at an owner for a notice. Pings find a broken stream sooner. */
-export const noticesWaitMs = 10_000;
+/** A call waits this long at an owner for a notice, so a silent owner is soon late. */
+export const noticesWaitMs = 250;
+
+/** An owner grants at most this wait, which is what releases up to 0.7 ask for. */
+export const noticesWaitMsMax = 10_000;
+
+/** A source is late once its answer is overdue by this time. It is probed, and a new watch begins without it. */
+export const sourceLateMs = 100;
+
+/** After the loss of a source, the digests of the others are compared up to this many times. */
+export const reconcileLooks = 4;
+
+/** If more partitions than this still differ then, the watches list their keys again. */
+export const reconciledPartitionsMax = 128;
+
+/** A listing gives way to other clients once it has sent this many bytes, so small watches never wait. */
+export const unpacedListingBytes = 2 * 1024 * 1024;
+
+/** The long listings of a node fetch at most this many pages at a time. */
+export const pacedListingsMax = 4;
+
+/** Their pages have at most this many records, because the operations of other clients wait while a page is made. */
+export const pacedPageRecordsMax = 512;
 
 /** An owner ends a stream of notices that has had no call for this long, which is the time of five pings. */
 export const noticeStreamIdleMs = 5_000;

@@ -7,10 +7,14 @@ import { encodeRecord } from '@kv/storage';
 import {
   noticeStreamIdleMs,
   notedBytesMax,
+  noticesWaitMs,
   scanPageBytesMax,
+  sourceLateMs,
   sourceSilenceMsMax,
+  unpacedListingBytes,
   unsentNoticeBytesMax,
   watchesMax,
+  watchReadsMax,
 } from '../src/limits.js';
 import { bytes, type Member } from './model/cluster.js';
 import { createWatchingCluster, key, prefix } from './model/watching-cluster.js';
@@ -149,19 +153,74 @@ describe('rule 43', () => {
   });
 });
 
-describe('rule 44: the call ends', () => {
-  it('when one source is silent, and no mark comes meanwhile', async () => {
-    const { watch, members, pass } = await watching();
-    members[2]!.link = 'hangs';
-    await pass(1_000 + sourceSilenceMsMax);
-    expect([watch.take(), watch.error?.code]).toEqual([[], 'unavailable']);
+describe('rule 74: a source is lost', () => {
+  it('and marks go on, but only after the write that it has completed without a notice', async () => {
+    const cluster = await createWatchingCluster();
+    const [, lost, holder] = cluster.members;
+    // The listing asks the two other owners, and so misses this record.
+    store([holder!], 'a/1', 'x');
+    const watch = cluster.follow(prefix('a/'));
+    await cluster.settle();
+    expect(watch.take()).toEqual(['mark']);
+    lost!.link = 'down';
+    cluster.notifiers[1]!.close();
+    await cluster.pass(1_100);
+    expect([watch.take(), watch.error]).toEqual([['a/1=x', 'mark'], undefined]);
   });
 
-  it('when a source has stopped', async () => {
-    const { watch, notifiers, pass } = await watching();
+  it('after it has been silent, which is probed for at once, and no mark comes meanwhile', async () => {
+    const { watch, members, state, pass } = await watching();
+    members[2]!.link = 'hangs';
+    await pass(noticesWaitMs + sourceLateMs);
+    expect(state.probes).toBe(1);
+    await pass(sourceSilenceMsMax - sourceLateMs - 1);
+    expect(watch.take()).toEqual([]);
+    await pass(100);
+    expect([watch.take().at(-1), watch.error]).toEqual(['mark', undefined]);
+  });
+
+  it('and returns, so that the watch can do without another one later', async () => {
+    const { watch, members, put, settled, pass } = await watching();
+    for (const member of members.slice(1)) {
+      member.link = 'down';
+      await pass(1_000);
+      await settled(put(`a/${members.indexOf(member)}`, 'x'));
+      member.link = 'up';
+      await pass(2_000);
+    }
+    expect([new Set(watch.take()), watch.error]).toEqual([new Set(['a/1=x', 'a/2=x', 'mark']), undefined]);
+  });
+
+  it('and an owner that has lost its disk does not stand in', async () => {
+    const { watch, members, notifiers, pass } = await watching();
+    await members[1]!.engine.markSuspect([0]);
+    notifiers[2]!.close();
+    await pass(1_000);
+    expect([watch.take(), watch.error?.message]).toEqual([[], expect.stringContaining('cannot stand in')]);
+  });
+
+  it('before it has answered, and a new watch does not wait for it', async () => {
+    const cluster = await createWatchingCluster();
+    cluster.members[1]!.link = 'hangs';
+    const watch = cluster.follow(prefix('a/'));
+    await cluster.pass(sourceLateMs + 1);
+    expect(watch.take()).toEqual(['mark']);
+  });
+});
+
+describe('rule 44: the call ends', () => {
+  it('when too few sources are left, although a read still waits for one of them', async () => {
+    const { watch, members, notifiers, pass } = await watching();
     notifiers[1]!.close();
+    members[2]!.link = 'hangs';
+    store([members[0]!], 'a/1', 'x');
+    await pass(100);
+    notifiers[0]!.close();
     await pass(0);
-    expect(watch.error?.message).toContain('the node is stopping');
+    expect([watch.take(), watch.error?.message]).toEqual([
+      [],
+      expect.stringContaining('the node is stopping'),
+    ]);
   });
 
   it('when a source is in a newer epoch', async () => {
@@ -212,6 +271,44 @@ describe('rule 45', () => {
     await pass(10);
     expect(coordinator.counters().watchReads).toBe(11);
     expect(watch.take().at(-1)).toBe('a/1=99');
+  });
+
+  it('a batched watch reads each changed key once, before the next mark', async () => {
+    const { follow, members, pass, coordinator } = await createWatchingCluster();
+    const watch = follow(prefix('a/'), { isBatched: true });
+    for (let step = 0; step < 9; step += 1) {
+      await pass(100);
+      store(members, 'a/1', String(step));
+    }
+    expect(watch.take()).toEqual(['mark']);
+    await pass(130);
+    expect([watch.take(), coordinator.counters().watchReads]).toEqual([['a/1=8', 'mark'], 1]);
+  });
+
+  it('a long listing rests while the node is busy, and reports changes meanwhile', async () => {
+    const { follow, members, state, timers, pass } = await createWatchingCluster();
+    const count = Math.ceil(unpacedListingBytes / 100_000) + 9;
+    for (let number = 0; number < count; number += 1) store(members, `a/long/${number}`, 'x'.repeat(100_000));
+    // Each page takes a millisecond.
+    const { engine } = members[0]!;
+    const readRange = engine.readRange.bind(engine);
+    engine.readRange = (...given) =>
+      new Promise((resolve) => timers.after(1, () => resolve(readRange(...given))));
+    const msUntilMark = async (watch: ReturnType<typeof follow>): Promise<number> => {
+      let ms = 0;
+      for (; !watch.pages.some(({ syncedAtMs }) => syncedAtMs > 0); ms += 1) await pass(1);
+      return ms;
+    };
+    const idleMs = await msUntilMark(follow(prefix('a/')));
+    state.isBusy = true;
+    expect(await msUntilMark(follow(prefix('a/')))).toBeGreaterThan(idleMs + 4);
+
+    const watch = follow(prefix('a/'));
+    await pass(2);
+    for (let number = 0; number < watchReadsMax; number += 1) store(members, `a/${number}`, 'x');
+    await msUntilMark(watch);
+    const told = watch.take();
+    expect([told.length, told.at(-2)!.slice(0, 7)]).toEqual([count + watchReadsMax + 1, 'a/long/']);
   });
 
   it('a slow reader skips states, and gets large values in pages of a bounded size', async () => {

@@ -122,7 +122,7 @@ function standingOf({ views, membership }: BackgroundParts) {
   };
 }
 
-function isUnderLoad({ workLimit, peers }: BackgroundParts): boolean {
+export function isUnderLoad({ workLimit, peers }: Pick<BackgroundParts, 'workLimit' | 'peers'>): boolean {
   return (
     workLimit.delayMs > 0 ||
     [...peers.heartbeats.values()].some((heartbeat) => heartbeat.isUnderLoad === true)

@@ -22,7 +22,13 @@ export function createWatchService({
     watch: async function* (request, { principal = localPrincipal, signal }, scope) {
       const user = userNameOf(principal.identity());
       const pages = watchReadable(principal, selectorOf(request, coordinator), (selectors) =>
-        watches.watch(selectors, { ...scope, signal, user, client: principal.client }),
+        watches.watch(selectors, {
+          ...scope,
+          signal,
+          user,
+          isBatched: request.batched,
+          client: principal.client,
+        }),
       );
       for await (const { entries, gone, syncedAtMs } of pages)
         yield { entries: entries.map(fromEntry), gone: gone.map(forEncoding), syncedAtMs };

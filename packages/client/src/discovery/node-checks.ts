@@ -1,14 +1,16 @@
 /**
  * Finds the nodes that are sick rather than dead (protocol rule 59). A frozen node keeps its connections open, and a node that is cut off
- * from its peers even answers. So the client asks a node for its status in two cases:
+ * from its peers even answers. So the client asks a node for its status in three cases:
  *
  * - before it uses a node that it has not heard from for two seconds, so that no operation is handed to a node that froze meanwhile;
- * - while operations at that node are late, so that they can go elsewhere long before their deadlines.
+ * - while operations at that node are late, so that they can go elsewhere long before their deadlines;
+ * - while the watches at that node are quiet (`serving-nodes.ts`).
  *
- * An idle client sends nothing, and a busy client of a healthy cluster sends nothing but its operations.
+ * Without watches, an idle client sends nothing, and a busy client of a healthy cluster sends nothing but its operations.
  */
 import { contactTimeoutMs, heardMsMax, statusOverdueMs } from '../limits.js';
 import type { TimePorts } from '../ports.js';
+import type { Stalls } from '../retries/schedule.js';
 import type { TimestampBounds } from '../retries/timestamp-bounds.js';
 import type { EndpointPool } from './endpoint-pool.js';
 import type { Contact } from './member.js';
@@ -26,12 +28,12 @@ interface Check {
 }
 
 export class NodeChecks {
-  /** Called when a node is sick and another one is not, so that the operations at the sick one should go elsewhere. */
-  onSick: (contact: Contact, reason: string) => void = () => undefined;
+  /** These are called when a node is sick and another one is not, so that what waits at the sick one should go elsewhere. */
+  readonly onSick: ((contact: Contact, reason: string) => void)[] = [];
   /** Called when a node with late operations has answered a check that began at this time. */
   onAnswer: (contact: Contact, askedAtMs: number) => void = () => undefined;
-  /** Returns the total time for which this process's event loop has stood still. It does not count as the silence of a node. */
-  stalledMs: (nowMs: number) => number = () => 0;
+  /** These tell for how long this process's event loop has stood still. That does not count as the silence of a node. */
+  readonly stalls: Stalls[] = [];
   readonly #ports: NodeChecksPorts;
   readonly #calls: TimedCalls;
   readonly #running = new Map<Contact['queue'], Check>();
@@ -95,7 +97,7 @@ export class NodeChecks {
   ): Promise<void> {
     const { endpoints, timestamps, clock } = this.#ports;
     const { connection, queue } = contact;
-    const stalledBeforeMs = this.stalledMs(beganAtMs);
+    const stalledBeforeMs = this.stalls.map((stalls) => stalls.stalledMs(beganAtMs));
     try {
       const { sick, serving, serverTime } = await this.#calls.run((call) =>
         connection.status({ probe }, call),
@@ -108,7 +110,8 @@ export class NodeChecks {
     } catch {
       if (this.#isClosed || queue.heardAtMs > beganAtMs) return;
       const nowMs = clock.monotonicMs();
-      const listenedMs = nowMs - beganAtMs - (this.stalledMs(nowMs) - stalledBeforeMs);
+      const stalledMs = this.stalls.map((stalls, index) => stalls.stalledMs(nowMs) - stalledBeforeMs[index]!);
+      const listenedMs = nowMs - beganAtMs - Math.max(0, ...stalledMs);
       if (listenedMs > contactTimeoutMs * 0.75)
         this.#leave(contact, `the node has not answered for ${contactTimeoutMs} ms`);
       endpoints.blame(contact);
@@ -119,6 +122,6 @@ export class NodeChecks {
     const { endpoints } = this.#ports;
     if (endpoints.alternativeTo(contact) === undefined) return;
     endpoints.blame(contact);
-    this.onSick(contact, reason);
+    for (const listener of this.onSick) listener(contact, reason);
   }
 }

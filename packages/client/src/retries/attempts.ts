@@ -58,11 +58,12 @@ export class Attempts {
     const onTick = (nowMs: number): void => checkLateNodes(this.#schedule, checks, nowMs);
     this.#schedule = new Schedule({ onDue, onTick }, ports);
     this.overload = new Overload(this.#schedule);
-    checks.stalledMs = (nowMs) => this.#schedule.stalledMs(nowMs);
+    checks.stalls.push(this.#schedule);
     checks.onAnswer = (contact, askedAtMs) =>
       overtakeAttemptsAt(this.#schedule, { contact, askedAtMs }, clock.monotonicMs());
-    checks.onSick = (contact, reason) =>
-      failAttemptsAt(this.#schedule, { contact, reason }, clock.monotonicMs());
+    checks.onSick.push((contact, reason) =>
+      failAttemptsAt(this.#schedule, { contact, reason }, clock.monotonicMs()),
+    );
   }
 
   /** The number of operations in flight, and their bytes. */

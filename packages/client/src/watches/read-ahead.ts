@@ -15,6 +15,7 @@ export interface ReadAheadOptions {
   readonly listingBytesMax: number;
   /** Ends the call after a freeze of this process. A mark may have waited in the socket all that time, and the reader would take it for new. */
   readonly needsFreshMarks: boolean;
+  readonly isBatched: boolean;
 }
 
 /**
@@ -26,7 +27,9 @@ export class ReadAhead {
   readonly #call: WatchCall;
   readonly #listingBytesMax: number;
   readonly #ports: TimePorts;
+  readonly #copy: WatchedCopy;
   readonly #backlog: Backlog;
+  readonly #isBatched: boolean;
   readonly #needsFreshMarks: boolean;
   /** When the last mark or page of the listing arrived. */
   #heardAt: Moment;
@@ -37,7 +40,7 @@ export class ReadAhead {
 
   constructor(
     call: WatchCall,
-    { copy, listingBytesMax, needsFreshMarks }: ReadAheadOptions,
+    { copy, listingBytesMax, needsFreshMarks, isBatched }: ReadAheadOptions,
     ports: TimePorts,
   ) {
     this.#call = call;
@@ -45,6 +48,8 @@ export class ReadAhead {
     this.#ports = ports;
     this.#needsFreshMarks = needsFreshMarks;
     this.#heardAt = call.beganAt;
+    this.#isBatched = isBatched;
+    this.#copy = copy;
     this.#backlog = new Backlog(copy);
   }
 
@@ -53,6 +58,7 @@ export class ReadAhead {
    * which the next listing covers.
    */
   async *events(): AsyncGenerator<Iterable<StoredEvent>, never> {
+    if (this.#listingBytesMax === 0) yield* this.#passOn();
     const { ended } = this.#call;
     ended.addEventListener('abort', () => {
       this.#backlog.clear();
@@ -67,10 +73,24 @@ export class ReadAhead {
       }
       // Wait a turn, so that pages which arrive together are merged first. There are many after a reader has blocked the event
       // loop.
-      await new Promise<void>((resolve) => this.#ports.timers.nextTurn(resolve));
+      await this.#nextTurn();
       this.#checkFreshness();
       yield this.#slice();
     }
+  }
+
+  /** A listing and a batch seldom name a key twice, so a backlog would only cost time. Their pages go straight to the reader. */
+  async *#passOn(): AsyncGenerator<Iterable<StoredEvent>, void> {
+    while (this.#isBatched || !this.hasToldMark) {
+      const page = await this.#call.next();
+      if (page.syncedAtMs !== 0) this.hasToldMark = true;
+      yield this.#copy.eventsOf(page);
+      if (page.entries.length > 0) await this.#nextTurn();
+    }
+  }
+
+  #nextTurn(): Promise<void> {
+    return new Promise((resolve) => this.#ports.timers.nextTurn(resolve));
   }
 
   async #receive(): Promise<never> {

@@ -12,11 +12,13 @@ import type { Attempts } from '../retries/attempts.js';
 import { backoffMs } from '../retries/backoff.js';
 import { closedError, failedAt } from '../retries/failure.js';
 import { ReadAhead, type ReadAheadOptions } from './read-ahead.js';
+import type { ServingNodes } from './serving-nodes.js';
 import { WatchCall } from './watch-call.js';
 
 export interface ResumingWatchesPorts extends SystemPorts {
   readonly attempts: Pick<Attempts, 'begin'>;
   readonly endpoints: Pick<EndpointPool, 'blame'>;
+  readonly servingNodes: ServingNodes;
 }
 
 type Followed = Pick<CheckedWatch, 'selector' | 'known'> & Partial<Omit<ReadAheadOptions, 'copy'>>;
@@ -33,7 +35,7 @@ export class ResumingWatches {
 
   /** Yields a watch's events in groups. Throws the signal's reason, or a KvError that reconnecting would not mend. */
   async *follow(
-    { selector, known, listingBytesMax = 0, needsFreshMarks = false }: Followed,
+    { selector, known, isBatched = false, listingBytesMax = 0, needsFreshMarks = false }: Followed,
     signal: AbortSignal,
   ): AsyncGenerator<Iterable<StoredEvent>, never> {
     if (this.#isClosed) throw closedError();
@@ -46,8 +48,12 @@ export class ResumingWatches {
     signal.addEventListener('abort', onAbort);
     this.#open.add(end);
     try {
-      const loop = new WatchLoop(requestOf(selector), end.signal, this.#ports);
-      return yield* loop.run({ copy: new WatchedCopy(known), listingBytesMax, needsFreshMarks });
+      const loop = new WatchLoop(
+        { ...requestOf(selector), batched: isBatched || undefined },
+        end.signal,
+        this.#ports,
+      );
+      return yield* loop.run({ copy: new WatchedCopy(known), listingBytesMax, needsFreshMarks, isBatched });
     } finally {
       signal.removeEventListener('abort', onAbort);
       this.#open.delete(end);
@@ -124,9 +130,14 @@ class WatchLoop {
   #accepted(): Promise<WatchCall> {
     const send: CallRequest<WatchCall>['send'] = (contact, { signal }) => {
       const call = new WatchCall(contact, this.#request, this.#ports);
+      // A batched watch is in no hurry, and is usually so large that a new listing takes longer than a short silence.
+      if (this.#request.batched !== true) this.#ports.servingNodes.add(call);
       signal.addEventListener('abort', () => call.end());
       this.#interrupt = () => call.end();
-      return call.accepted();
+      return call.accepted().catch((error: unknown) => {
+        call.end();
+        throw error;
+      });
     };
     const bounds = { timeoutMs: markSilenceMsMax, signal: this.#signal };
     return new Promise((resolve, reject) => {

@@ -13,6 +13,7 @@ export class WatchCall {
   readonly contact: Contact;
   readonly beganAt: Moment;
   marksReceived = 0;
+  onPage: () => unknown = () => undefined;
   readonly #ports: TimePorts;
   readonly #end = new AbortController();
   readonly #answers: AsyncIterator<WatchResponse, unknown> | undefined;
@@ -61,12 +62,18 @@ export class WatchCall {
     const cancel = timers.after(Math.max(0, leftMs), () => timers.nextTurn(giveUp));
     const { entries, gone, syncedAtMs } = await this.#answer().finally(cancel);
     isAnswered = true;
+    this.onPage();
     if (syncedAtMs !== 0) {
       this.marksReceived += 1;
       this.#waitedMs = 0;
     } else if (this.#waitedMs !== undefined) this.#waitedMs += clock.monotonicMs() - beganAtMs;
     return {
-      entries: entries.map((entry) => ({ ...entry, version: versionOf(entry.version) })),
+      entries: entries.map(({ key, value, version, expiresAtMs }) => ({
+        key,
+        value,
+        version: versionOf(version),
+        expiresAtMs,
+      })),
       gone,
       syncedAtMs,
     };

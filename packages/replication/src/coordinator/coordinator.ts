@@ -69,7 +69,7 @@ export interface Coordinator extends Promises {
   readonly touchEntry: Touch;
   /** Returns the members that may hold a key that the selector matches. */
   ownersOf(selector: KeySelector): readonly number[];
-  /** Returns a reader that asks only these members. Its reads fail once the view has changed. */
+  /** Returns a reader that asks only the members that this list holds at the time. Its reads fail once the view has changed. */
   readerAmong(members: readonly number[], ports: ReaderPorts): Reader;
   /** Switches to a new view. Operations that replicas refuse because of their epoch begin again in it. */
   enter(view: CoordinatedView): void;

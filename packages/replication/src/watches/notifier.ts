@@ -3,7 +3,7 @@ import { KvError } from '@kv/errors';
 import type { StorageEngine } from '@kv/storage';
 import { type KeyName, selectorName } from '@kv/watch';
 
-import { keyBytesMax, noticesWaitMs, noticeStreamIdleMs, unsentNoticeBytesMax } from '../limits.js';
+import { keyBytesMax, noticesWaitMsMax, noticeStreamIdleMs, unsentNoticeBytesMax } from '../limits.js';
 import type { Random, Timers } from '../ports.js';
 import { noticeBytes, type Notices, type NoticesRequest } from './notices.js';
 
@@ -120,7 +120,7 @@ class NoticeStream {
   #wait(waitMs: number): Promise<void> {
     this.#wake?.();
     return new Promise((resolve) => {
-      const cancel = this.#ports.timers.after(Math.min(waitMs, noticesWaitMs), () => this.#wake?.());
+      const cancel = this.#ports.timers.after(Math.min(waitMs, noticesWaitMsMax), () => this.#wake?.());
       this.#wake = () => {
         this.#wake = undefined;
         cancel();

@@ -19,20 +19,25 @@ interface WaitingRead {
 /**
  * Keeps watchers from multiplying reads (rule 45). Watches that ask for a key share a read that has not begun, and a key rests while it is read,
  * and for a moment after that. The notices of a resting key are held back until the rest ends, so that watches go on with other keys meanwhile.
+ * For batched watches, all notices are held back until the next mark.
  */
 export class SharedReads {
+  readonly #isBatched: boolean;
   readonly #ports: SharedReadsPorts;
   readonly #waiting = new Map<KeyName, WaitingRead>();
   readonly #resting = new Set<KeyName>();
   readonly #held = new Set<KeyName>();
+  /** The keys whose reads have just ended. They share one timer for their rest. */
+  #ended: KeyName[] = [];
   #isDue = false;
 
-  constructor(ports: SharedReadsPorts) {
+  constructor({ isBatched }: { readonly isBatched: boolean }, ports: SharedReadsPorts) {
+    this.#isBatched = isBatched;
     this.#ports = ports;
   }
 
   notice(key: KeyName): void {
-    if (this.#resting.has(key)) this.#held.add(key);
+    if (this.#isBatched || this.#resting.has(key)) this.#held.add(key);
     else this.#ports.note(key);
   }
 
@@ -65,18 +70,26 @@ export class SharedReads {
 
   /** The rest counts from the end of the read, so that it covers the notices of the owners which that read has repaired. */
   #begin(key: KeyName): Promise<GetResult> {
-    const { get, timers } = this.#ports;
     this.#waiting.delete(key);
     this.#resting.add(key);
-    const result = get(keyNamed(key));
-    const rest = (): void => void timers.after(watchRestMs, () => this.#endRest(key));
+    const result = this.#ports.get(keyNamed(key));
+    const rest = (): void => this.#rest(key);
     result.then(rest, rest);
     return result;
   }
 
+  #rest(key: KeyName): void {
+    if (this.#ended.push(key) > 1) return;
+    void Promise.resolve().then(() => {
+      const keys = this.#ended;
+      this.#ended = [];
+      this.#ports.timers.after(watchRestMs, () => keys.forEach((each) => this.#endRest(each)));
+    });
+  }
+
   #endRest(key: KeyName): void {
     this.#resting.delete(key);
-    if (this.#held.delete(key)) this.#ports.note(key);
+    if (!this.#isBatched && this.#held.delete(key)) this.#ports.note(key);
     if (this.#waiting.has(key)) this.#beginSoon();
   }
 }

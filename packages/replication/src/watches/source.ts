@@ -1,30 +1,43 @@
 import { KvError } from '@kv/errors';
 import { type KeyName, type KeySelector, selectorName } from '@kv/watch';
 
-import { noticesWaitMs, sourceSilenceMsMax } from '../limits.js';
+import { noticesWaitMs, sourceLateMs, sourceSilenceMsMax } from '../limits.js';
+import type { Timers } from '../ports.js';
 import type { NoticesReply, NoticesRequest } from './notices.js';
 
 export interface SourcePorts {
   /** Rejects if the member does not answer in time. */
   readonly ask: (request: NoticesRequest, timeoutMs: number) => Promise<NoticesReply>;
+  /** Called when an answer is overdue. */
+  readonly onLate: () => void;
   /** Called once, when the stream has broken or no watch needs it any more. */
   readonly onEnd: () => void;
+  readonly timers: Timers;
+}
+
+export interface SourceOptions {
+  readonly member: number;
+  readonly epoch: number;
+  /** Whether the stream pauses between its calls, so that each brings many notices. */
+  readonly isBatched: boolean;
 }
 
 export interface SourceListener {
   onNotice(key: KeyName): void;
-  /** Notices may be missing from now on. */
-  onGap(error: KvError): void;
+  /** The stream has broken, so this owner's latest notices may be missing. */
+  onLoss(source: Source, error: KvError): void;
+  /** The owner is in a newer view, in which writes may be acknowledged by owners that are not sources. */
+  onNewerView(): void;
 }
 
 /**
  * This node's stream of notices from one owner, which all of its watches share (rules 41, 45). One call always waits there for the next
- * notice. Pings go beside it, one at a time, and carry the changes of subscriptions. The first failure ends the stream (rule 44).
+ * notice. Pings go beside it, one at a time, and carry the changes of subscriptions. The first failure ends the stream (rule 74).
  */
 export class Source {
   readonly member: number;
   readonly listeners = new Set<SourceListener>();
-  readonly #epoch: number;
+  readonly #options: SourceOptions;
   readonly #ports: SourcePorts;
   /** Counts the watches that have subscribed to each selector, by the selector's name. */
   readonly #subscribers = new Map<string, number>();
@@ -36,11 +49,13 @@ export class Source {
   #lastPing: Promise<unknown> = Promise.resolve();
   /** The ping that has not been sent yet, which further callers share. */
   #nextPing: Promise<void> | undefined;
+  /** Rejects the ping in flight, which may otherwise outlast the stream by seconds. */
+  #failPing: ((failure: KvError) => void) | undefined;
   #failure: KvError | undefined;
 
-  constructor({ member, epoch }: { readonly member: number; readonly epoch: number }, ports: SourcePorts) {
-    this.member = member;
-    this.#epoch = epoch;
+  constructor(options: SourceOptions, ports: SourcePorts) {
+    this.member = options.member;
+    this.#options = options;
     this.#ports = ports;
   }
 
@@ -48,20 +63,16 @@ export class Source {
     return this.#failure !== undefined;
   }
 
-  /** Adds a subscription, which the next ping confirms. Returns a function that removes it. */
-  subscribe(selector: KeySelector): () => void {
+  /** Adds a subscription, which the next ping confirms. */
+  subscribe(selector: KeySelector): void {
     const name = selectorName(selector);
-    const count = (by: number): number => {
-      const subscribers = (this.#subscribers.get(name) ?? 0) + by;
-      if (subscribers > 0) this.#subscribers.set(name, subscribers);
-      else this.#subscribers.delete(name);
-      return subscribers;
-    };
-    if (count(1) === 1) this.#changes.set(name, { selector, begins: true });
-    return () => {
-      if (count(-1) === 0) this.#changes.set(name, { selector, begins: false });
-      if (this.#subscribers.size === 0) this.#end(new KvError('closed', 'no watch needs this source'));
-    };
+    if (this.#count(name, 1) === 1) this.#changes.set(name, { selector, begins: true });
+  }
+
+  unsubscribe(selector: KeySelector): void {
+    const name = selectorName(selector);
+    if (this.#count(name, -1) === 0) this.#changes.set(name, { selector, begins: false });
+    if (this.#subscribers.size === 0) this.#end(new KvError('closed', 'no watch needs this source'));
   }
 
   /** Resolves once the listeners have heard of all that the owner had stored when this was called. Rejects if the stream ends. */
@@ -73,32 +84,50 @@ export class Source {
     return this.#nextPing;
   }
 
+  #count(name: string, by: number): number {
+    const subscribers = (this.#subscribers.get(name) ?? 0) + by;
+    if (subscribers > 0) this.#subscribers.set(name, subscribers);
+    else this.#subscribers.delete(name);
+    return subscribers;
+  }
+
   async #sendPing(): Promise<void> {
     this.#nextPing = undefined;
     const changes = [...this.#changes.values()];
     this.#changes.clear();
     this.#sequence += 1;
     const isFirst = this.#stream === 0;
-    await this.#call({
+    const call = this.#call({
       sequence: this.#sequence,
       subscribe: changes.filter(({ begins }) => begins).map(({ selector }) => selector),
       unsubscribe: changes.filter(({ begins }) => !begins).map(({ selector }) => selector),
+    });
+    await new Promise((resolve, reject) => {
+      this.#failPing = reject;
+      call.then(resolve, reject);
     });
     if (isFirst) this.#keepWaiting().catch(() => undefined); // The listeners have been told of the failure.
   }
 
   async #keepWaiting(): Promise<never> {
-    for (;;) await this.#call({ waitMs: noticesWaitMs });
+    for (;;) {
+      await this.#call({ waitMs: noticesWaitMs });
+      if (this.#options.isBatched)
+        await new Promise<void>((resolve) => this.#ports.timers.after(noticesWaitMs, resolve));
+    }
   }
 
   async #call(fields: Partial<NoticesRequest>): Promise<void> {
     if (this.#failure !== undefined) throw this.#failure;
+    const { timers, onLate } = this.#ports;
+    const cancel = timers.after((fields.waitMs ?? 0) + sourceLateMs, onLate);
     try {
       this.#hear(await this.#ask(fields));
     } catch (cause) {
       const reason = (cause as Error).message;
       this.#end(new KvError('unavailable', `an owner has stopped reporting changes: ${reason}`, { cause }));
     }
+    cancel();
     if (this.hasEnded) throw this.#failure!;
   }
 
@@ -109,8 +138,10 @@ export class Source {
 
   #hear({ stream, keys, through, epoch }: NoticesReply): void {
     this.#stream = stream;
-    // Writes in a newer view may be acknowledged by owners that are not sources.
-    if (epoch > this.#epoch) this.#end(viewChanged());
+    if (epoch > this.#options.epoch) {
+      for (const listener of [...this.listeners]) listener.onNewerView();
+      this.#end(viewChanged());
+    }
     if (through <= this.#received) return;
     this.#received = through;
     for (const listener of this.listeners) for (const key of keys) listener.onNotice(key);
@@ -120,7 +151,8 @@ export class Source {
     if (this.#failure !== undefined) return;
     this.#failure = failure;
     this.#ports.onEnd();
-    for (const listener of [...this.listeners]) listener.onGap(failure);
+    for (const listener of [...this.listeners]) listener.onLoss(this, failure);
+    this.#failPing?.(failure);
     // If this is lost, the owner ends the stream when it has been idle.
     if (this.#stream !== 0) this.#ask({ closes: true }).catch(() => undefined);
   }

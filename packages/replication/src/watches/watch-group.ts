@@ -7,7 +7,7 @@ import type { Reader } from '../coordinator/reads/reader.js';
 import { markIntervalMs } from '../limits.js';
 import type { TurnTimers } from '../ports.js';
 import { SharedReads } from './shared-reads.js';
-import type { Source, SourceListener } from './source.js';
+import { SourceSet, type SourceSetPorts } from './source-set.js';
 
 /** What a group needs from each of its watches. */
 export interface GroupedWatch {
@@ -15,79 +15,93 @@ export interface GroupedWatch {
   note(key: KeyName): void;
   mark(atMs: number): void;
   end(failure: KvError): void;
+  defer(release: () => void): void;
 }
 
-export interface WatchGroupPorts {
+export interface WatchGroupOptions {
+  /** The members that may hold a watched key. */
+  readonly owners: readonly number[];
+  /** Whether changed keys are read only before a mark. */
+  readonly isBatched: boolean;
+}
+
+export interface WatchGroupPorts extends Pick<SourceSetPorts, 'sourceOf'> {
   readonly coordinator: Pick<Coordinator, 'readerAmong' | 'submit'>;
-  /** Returns the error that says why this node cannot vouch for a time, or undefined if it can. */
+  /** Returns the members whose last probe failed. A new group does not ask them. */
+  readonly silentMembers: () => readonly number[];
+  /** Returns whether a member that is no source may become one. One that is rebuilding would give notice of every key. */
+  readonly isHealthy: (member: number) => boolean;
+  /** Returns the error that says why this node serves no watches now, or undefined if it does (rules 33, 43). It is called before each mark. */
   readonly refusal: () => KvError | undefined;
   readonly timers: TurnTimers;
   /** Called when the last watch has left the group. */
   readonly onEnd: () => void;
 }
 
-/** The watches of a node that have the same sources. They share reads, which ask only those sources, and marks (rules 42, 43, 45). */
-export class WatchGroup implements SourceListener {
+/** The watches of a node whose keys have the same owners. They share sources, reads, which ask only those sources, and marks (rules 42, 43, 45). */
+export class WatchGroup {
   readonly range: Reader['range'];
   readonly reads: SharedReads;
-  readonly #sources: readonly Source[];
+  readonly #owners: readonly number[];
+  readonly #sources: SourceSet;
   readonly #ports: WatchGroupPorts;
   readonly #reader: Reader;
   readonly #watches = new Set<GroupedWatch>();
   readonly #index = new SelectorIndex<GroupedWatch>();
   #cancelTimer = (): void => undefined;
 
-  constructor(sources: readonly Source[], ports: WatchGroupPorts) {
-    this.#sources = sources;
+  constructor({ owners, isBatched }: WatchGroupOptions, ports: WatchGroupPorts) {
+    const { coordinator, sourceOf, timers } = ports;
+    this.#owners = owners;
     this.#ports = ports;
-    // The queue of a key counts the replies of any owners, so a key that it has answered is read once more (rule 42).
-    this.#reader = ports.coordinator.readerAmong(
-      sources.map(({ member }) => member),
-      { onQueued: (key) => this.onNotice(nameOf(key)) },
-    );
-    this.range = this.#reader.range;
-    this.reads = new SharedReads({
-      get: this.#reader.get,
-      note: (key) => this.#note(key),
-      timers: ports.timers,
+    this.#sources = new SourceSet({
+      ...{ sourceOf, timers },
+      hasQuorum: () => this.#reader.hasQuorum(),
+      reconcile: () => this.#reader.reconcile(),
+      onNotice: (key) => this.reads.notice(key),
+      onGap: (error) => this.#endWatches(error),
     });
-    for (const source of sources) source.listeners.add(this);
+    // The queue of a key counts the replies of any owners, so a key that it has answered is read once more (rule 42).
+    const onQueued = (key: Uint8Array): void => this.reads.notice(nameOf(key));
+    this.#reader = coordinator.readerAmong(this.#sources.counted, { owners, onQueued });
+    this.range = this.#reader.range;
+    this.reads = new SharedReads(
+      { isBatched },
+      { get: this.#reader.get, note: (key) => this.#note(key), timers },
+    );
     this.#markLater();
   }
 
-  /** Adds a watch, and returns a function that removes it. */
-  add(watch: GroupedWatch): () => void {
+  /** Adds a watch until it ends. Resolves once it may list its keys (rule 41). */
+  add(watch: GroupedWatch): Promise<void> {
     this.#watches.add(watch);
     for (const selector of watch.selectors) this.#index.add(selector, watch);
-    return () => {
+    const unsubscribe = this.#sources.subscribe(watch);
+    watch.defer(() => {
+      unsubscribe();
       this.#watches.delete(watch);
       for (const selector of watch.selectors) this.#index.delete(selector, watch);
       if (this.#watches.size === 0) this.#end();
-    };
+    });
+    const silent = this.#ports.silentMembers();
+    return this.#sources.confirm(this.#owners.filter((member) => !silent.includes(member)));
   }
 
   /** Pings all sources. When all have answered, every write that was acknowledged before now has been noted by these watches. */
   mark(watches: Iterable<GroupedWatch>): void {
     const refusal = this.#ports.refusal();
     if (refusal !== undefined) {
-      this.onGap(refusal);
+      this.#endWatches(refusal);
       return;
     }
     const atMs = physicalMs(this.#ports.coordinator.submit.serverTime());
-    Promise.all(this.#sources.map((source) => source.ping())).then(
-      () => {
-        this.reads.release();
-        for (const watch of watches) watch.mark(atMs);
-      },
-      () => undefined, // A failed ping has already called `onGap`.
-    );
+    void this.#sources.ping().then(() => {
+      this.reads.release();
+      for (const watch of watches) watch.mark(atMs);
+    });
   }
 
-  onNotice(key: KeyName): void {
-    this.reads.notice(key);
-  }
-
-  onGap(error: KvError): void {
+  #endWatches(error: KvError): void {
     for (const watch of this.#watches) watch.end(error);
   }
 
@@ -98,13 +112,13 @@ export class WatchGroup implements SourceListener {
   #markLater(): void {
     this.#cancelTimer = this.#ports.timers.after(markIntervalMs, () => {
       this.#markLater();
+      this.#sources.invite(this.#owners.filter(this.#ports.isHealthy));
       this.mark(this.#watches);
     });
   }
 
   #end(): void {
     this.#cancelTimer();
-    for (const source of this.#sources) source.listeners.delete(this);
     this.#reader.close();
     this.#ports.onEnd();
   }

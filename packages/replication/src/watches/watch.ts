@@ -1,7 +1,7 @@
 /**
  * One call of a watch, step by step:
  *
- * 1. subscribe: at all reachable owners, its sources (`watches.ts`). From then on a notice puts its key into the set of noted keys
+ * 1. subscribe: at all reachable owners, its sources (`source-set.ts`). From then on a notice puts its key into the set of noted keys
  * 2. list: the entries of its prefixes, page by page
  * 3. follow: take noted keys out of the set, then read them, and send the results. A mark follows the keys that were noted before it
  *
@@ -23,12 +23,15 @@ import type { CallOptions, GetResult } from '../coordinator/requests.js';
 import { boundsOfPrefix } from '../coordinator/scans/scan.js';
 import {
   notedBytesMax,
+  pacedPageRecordsMax,
   scanPageBytesMax,
+  unpacedListingBytes,
   watchReadsFirst,
   watchReadsMax,
   watchResultsKeptMax,
 } from '../limits.js';
 import type { KeyBounds } from '../messages/replica.js';
+import type { Pacer } from '../repair/pacer.js';
 import { noticeBytes } from './notices.js';
 import type { WatchGroup } from './watch-group.js';
 
@@ -38,6 +41,11 @@ export interface WatchScope {
    * only if this returns true when its notice arrives.
    */
   readonly onlyChangesOf?: ((key: KeyName) => boolean) | undefined;
+}
+
+interface ListingOptions extends Pick<CallOptions, 'client'> {
+  /** Makes a long listing give way to other clients. */
+  readonly pacer: Pacer;
 }
 
 export class Watch {
@@ -58,6 +66,7 @@ export class Watch {
   #isMarkDue = false;
   #failure: KvError | undefined;
   #wake = (): void => undefined;
+  #interrupt: ((failure: KvError) => void) | undefined;
 
   /** @param onNoted is called with the bytes by which the noted keys have grown or shrunk */
   constructor(selectors: readonly KeySelector[], onNoted: (bytes: number) => void, scope: WatchScope = {}) {
@@ -95,13 +104,15 @@ export class Watch {
     this.#account(-this.notedBytes);
     for (const release of this.#releases.splice(0).reverse()) release();
     this.#wake();
+    this.#interrupt?.(failure);
   }
 
   throwIfEnded(): void {
     if (this.#failure !== undefined) throw this.#failure;
   }
 
-  async *pages(group: WatchGroup, options: CallOptions): AsyncGenerator<WatchPage, never> {
+  async *pages(group: WatchGroup, options: ListingOptions): AsyncGenerator<WatchPage, never> {
+    this.throwIfEnded();
     for (const { bytes, isPrefix } of this.selectors) {
       if (!isPrefix) this.note(nameOf(bytes));
       else if (this.#onlyChangesOf === undefined) yield* this.#list(group, boundsOfPrefix(bytes), options);
@@ -114,14 +125,33 @@ export class Watch {
     }
   }
 
-  async *#list(group: WatchGroup, all: KeyBounds, options: CallOptions): AsyncGenerator<WatchPage, void> {
-    for (let bounds: KeyBounds | undefined = all; bounds !== undefined;) {
+  async *#list(
+    group: WatchGroup,
+    all: KeyBounds,
+    { pacer, client }: ListingOptions,
+  ): AsyncGenerator<WatchPage, void> {
+    let bounds: KeyBounds | undefined = all;
+    let listedBytes = 0;
+    const fetch = async (limit: number) => {
       this.throwIfEnded();
-      const { entries, rest } = await group.range(bounds, options);
+      const result = await this.#unlessEnded(group.range({ ...bounds!, limit }, { client }));
+      const bytes = result.entries.reduce((sum, { key, value }) => sum + key.length + value.length, 0);
+      listedBytes += bytes;
+      return { bytes, result };
+    };
+    while (bounds !== undefined) {
+      const { entries, rest } =
+        listedBytes < unpacedListingBytes
+          ? (await fetch(Infinity)).result
+          : await pacer.run(() => fetch(pacedPageRecordsMax));
       this.throwIfEnded();
       // An empty page tells the client that the listing goes on.
       if (entries.length > 0 || rest !== undefined) yield { entries, gone: [], syncedAtMs: 0 };
       bounds = rest;
+      // Otherwise the changes during a long listing would fill the set, and it could never end.
+      if (this.#noted.size >= watchReadsMax) yield* this.#readNoted(group);
+      // A later page may send another state of these keys.
+      this.#sent.clear();
     }
   }
 
@@ -129,6 +159,13 @@ export class Watch {
   async *#follow(group: WatchGroup): AsyncGenerator<WatchPage, void> {
     const syncedAtMs = this.#isMarkDue ? this.#markMs : 0;
     this.#isMarkDue = false;
+    yield* this.#readNoted(group);
+    if (syncedAtMs === 0) return;
+    this.#sent.clear();
+    yield { entries: [], gone: [], syncedAtMs };
+  }
+
+  async *#readNoted(group: WatchGroup): AsyncGenerator<WatchPage, void> {
     const keys = [...this.#noted];
     for (let first = 0, count = watchReadsFirst; first < keys.length;) {
       const { page, keysRead } = await this.#read(group, keys.slice(first, first + count));
@@ -137,16 +174,13 @@ export class Watch {
       first += keysRead;
       count = Math.min(2 * keysRead, watchReadsMax);
     }
-    if (syncedAtMs === 0) return;
-    this.#sent.clear();
-    yield { entries: [], gone: [], syncedAtMs };
   }
 
   /** Reads the keys into one page. The sizes of values are not known beforehand, so keys whose results do not fit are noted again. */
   async #read(group: WatchGroup, keys: readonly KeyName[]): Promise<{ page: WatchPage; keysRead: number }> {
     // The keys leave the set before the reads, so that a notice which arrives meanwhile notes its key again.
     for (const key of keys) if (this.#noted.delete(key)) this.#account(-noticeBytes(key));
-    const results = await Promise.all(keys.map((key) => group.reads.read(key)));
+    const results = await this.#unlessEnded(Promise.all(keys.map((key) => group.reads.read(key))));
     this.throwIfEnded();
     const entries: WatchedEntry[] = [];
     const gone: Uint8Array[] = [];
@@ -162,6 +196,14 @@ export class Watch {
     }
     for (const key of keys.slice(keysRead)) this.note(key);
     return { page: { entries, gone, syncedAtMs: 0 }, keysRead };
+  }
+
+  /** A read may wait for the very owner whose silence has ended the watch, and the client must not wait with it. */
+  #unlessEnded<Result>(reading: Promise<Result>): Promise<Result> {
+    return new Promise<Result>((resolve, reject) => {
+      this.#interrupt = reject;
+      reading.then(resolve, reject);
+    }).finally(() => (this.#interrupt = undefined));
   }
 
   #isNews(key: KeyName, result: GetResult): boolean {

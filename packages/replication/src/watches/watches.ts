@@ -4,35 +4,38 @@ import type { KeySelector, WatchPage } from '@kv/watch';
 
 import type { Coordinator } from '../coordinator/coordinator.js';
 import type { CallOptions } from '../coordinator/requests.js';
-import { allNotedBytesMax, watchesMax } from '../limits.js';
-import type { TurnTimers } from '../ports.js';
+import { allNotedBytesMax, pacedListingsMax, watchesMax } from '../limits.js';
+import type { Clock } from '../ports.js';
+import { createPacer, type Pacer } from '../repair/pacer.js';
 import type { NoticesReply, NoticesRequest } from './notices.js';
 import { Source, viewChanged } from './source.js';
 import { fellBehind, Watch, type WatchScope } from './watch.js';
-import { WatchGroup } from './watch-group.js';
+import { WatchGroup, type WatchGroupPorts } from './watch-group.js';
 
-export interface WatchesPorts {
+export interface WatchesPorts extends Pick<
+  WatchGroupPorts,
+  'silentMembers' | 'isHealthy' | 'refusal' | 'timers'
+> {
   readonly coordinator: Pick<Coordinator, 'ownersOf' | 'readerAmong' | 'submit'>;
-  /** Calls the notifier of a member, this one included. Rejects if it does not answer in time. */
+  /** Calls the notifier of a member, this one included. Rejects if it does not answer in time, or fails a probe meanwhile. */
   readonly askForNotices: (
     member: number,
     request: NoticesRequest,
     timeoutMs: number,
   ) => Promise<NoticesReply>;
-  /** Returns the members whose last probe failed. They are skipped, or every new watch would wait for them in vain. */
-  readonly silentMembers: () => readonly number[];
+  /** Finds out soon whether a source that is late is sick (rule 59). */
+  readonly probeNow: () => void;
+  /** Returns whether the cluster is under load, or this node has stored a write since the last call. Long listings then give way. */
+  readonly isBusy: () => boolean;
   readonly epoch: () => number;
-  /**
-   * Returns the error that says why this node serves no watches now, or undefined if it does (rules 33, 43). It is called again before each
-   * mark.
-   */
-  readonly refusal: () => KvError | undefined;
-  readonly timers: TurnTimers;
+  readonly clock: Clock;
 }
 
 export interface WatchOptions extends Pick<CallOptions, 'signal' | 'client'>, WatchScope {
   /** The user whose share the watch counts against. It is undefined if callers cannot be told apart. */
   readonly user?: string | undefined;
+  /** Lets changes wait for the next mark, so that they are read in large batches. Default false. */
+  readonly isBatched?: boolean | undefined;
 }
 
 /** A user gets at most this share of the watches that all other users leave free. So a few users cannot take all of them either. */
@@ -42,14 +45,17 @@ export class Watches {
   readonly #ports: WatchesPorts;
   readonly #watches = new Set<Watch>();
   readonly #countsByUser = new Map<string, number>();
-  readonly #sources = new Map<number, Source>();
-  /** The groups, keyed by the members that are their sources. */
+  /** Sources are keyed by their member, and groups by their owners. Batched watches have sources and groups of their own. */
+  readonly #sources = new Map<string, Source>();
   readonly #groups = new Map<string, WatchGroup>();
+  readonly #pacer: Pacer;
   #notedBytes = 0;
   #isClosed = false;
 
   constructor(ports: WatchesPorts) {
     this.#ports = ports;
+    const pace = { bytesPerSecondMax: Infinity, atOnceMax: pacedListingsMax, isUnderLoad: ports.isBusy };
+    this.#pacer = createPacer(pace, ports);
   }
 
   get size(): number {
@@ -63,7 +69,7 @@ export class Watches {
    */
   async *watch(
     selectors: readonly KeySelector[],
-    { signal, client, user, ...scope }: WatchOptions = {},
+    { signal, client, user, isBatched = false, ...scope }: WatchOptions = {},
   ): AsyncGenerator<WatchPage, never> {
     const watch = this.#accept(selectors, scope, user);
     const leave = (): void => watch.end(new KvError('closed', 'the caller has ended the watch'));
@@ -72,11 +78,9 @@ export class Watches {
       if (signal?.aborted === true) leave();
       yield { entries: [], gone: [], syncedAtMs: 0 };
       watch.throwIfEnded();
-      const sources = await this.#subscribe(watch);
-      watch.throwIfEnded();
-      const group = this.#groupOf(sources.filter(({ hasEnded }) => !hasEnded));
-      watch.defer(group.add(watch));
-      return yield* watch.pages(group, { client });
+      const group = this.#groupOf(selectors, isBatched);
+      await group.add(watch);
+      return yield* watch.pages(group, { client, pacer: this.#pacer });
     } finally {
       signal?.removeEventListener('abort', leave);
       leave();
@@ -122,43 +126,37 @@ export class Watches {
     };
   }
 
-  /** Resolves when each source has confirmed or ended. If those that confirmed are no quorum, the first read fails. */
-  async #subscribe(watch: Watch): Promise<Source[]> {
-    const { coordinator, silentMembers } = this.#ports;
-    const silent = silentMembers();
-    const owners = new Set(watch.selectors.flatMap((selector) => coordinator.ownersOf(selector)));
-    const sources = [...owners]
-      .filter((member) => !silent.includes(member))
-      .sort((a, b) => a - b)
-      .map((member) => this.#sourceOf(member));
-    for (const source of sources)
-      for (const selector of watch.selectors) watch.defer(source.subscribe(selector));
-    await Promise.allSettled(sources.map((source) => source.ping()));
-    return sources;
-  }
-
-  #sourceOf(member: number): Source {
-    const { askForNotices, epoch } = this.#ports;
-    const source =
-      this.#sources.get(member) ??
-      new Source(
-        { member, epoch: epoch() },
-        {
-          ask: (request, timeoutMs) => askForNotices(member, request, timeoutMs),
-          onEnd: () => this.#sources.delete(member),
-        },
-      );
-    this.#sources.set(member, source);
-    return source;
-  }
-
-  #groupOf(sources: readonly Source[]): WatchGroup {
-    const name = sources.map(({ member }) => member).join();
+  #groupOf(selectors: readonly KeySelector[], isBatched: boolean): WatchGroup {
+    const ownersOfEach = selectors.flatMap((selector) => this.#ports.coordinator.ownersOf(selector));
+    const owners = [...new Set(ownersOfEach)].sort((a, b) => a - b);
+    const name = `${owners.join()} ${isBatched}`;
+    const sourceOf = (member: number): Source => this.#sourceOf(member, isBatched);
     const group =
       this.#groups.get(name) ??
-      new WatchGroup(sources, { ...this.#ports, onEnd: () => this.#groups.delete(name) });
+      new WatchGroup(
+        { owners, isBatched },
+        { ...this.#ports, sourceOf, onEnd: () => this.#groups.delete(name) },
+      );
     this.#groups.set(name, group);
     return group;
+  }
+
+  #sourceOf(member: number, isBatched: boolean): Source {
+    const { askForNotices, epoch, probeNow, timers } = this.#ports;
+    const name = `${member} ${isBatched}`;
+    const source =
+      this.#sources.get(name) ??
+      new Source(
+        { member, epoch: epoch(), isBatched },
+        {
+          ask: (request, timeoutMs) => askForNotices(member, request, timeoutMs),
+          onLate: probeNow,
+          onEnd: () => this.#sources.delete(name),
+          timers,
+        },
+      );
+    this.#sources.set(name, source);
+    return source;
   }
 
   #onNoted(bytes: number): void {

@@ -15,11 +15,13 @@ export async function createWatchingCluster(options: ClusterOptions = {}) {
   const state = {
     epochs: members.map(() => 1),
     silent: [] as number[],
+    probes: 0,
+    isBusy: false,
     refusal: undefined as KvError | undefined,
     asked: [] as (NoticesRequest & { member: number })[],
   };
   const watches = new Watches({
-    ...{ coordinator, timers },
+    ...{ coordinator, timers, clock: cluster.clock },
     askForNotices: (member, request, timeoutMs) =>
       new Promise((resolve, reject) => {
         const target = members[member - 1]!;
@@ -34,6 +36,9 @@ export async function createWatchingCluster(options: ClusterOptions = {}) {
           .finally(() => target.link === 'up' && cancel());
       }),
     silentMembers: () => state.silent,
+    isHealthy: (member) => members[member - 1]!.link === 'up' && !state.silent.includes(member),
+    probeNow: () => void (state.probes += 1),
+    isBusy: () => state.isBusy,
     epoch: () => 1,
     refusal: () => state.refusal,
   });
@@ -55,7 +60,7 @@ export async function createWatchingCluster(options: ClusterOptions = {}) {
       }),
     delete: (key: string) =>
       coordinator.delete({ key: bytes(key), consistency: 'quorum', wantPrevious: false }),
-    follow: (selector: KeySelector) => follow(watches, selector),
+    follow: (selector: KeySelector, options = {}) => follow(watches, selector, options),
   };
 }
 
@@ -63,7 +68,7 @@ export const prefix = (text: string): KeySelector => ({ bytes: bytes(text), isPr
 export const key = (text: string): KeySelector => ({ bytes: bytes(text), isPrefix: false });
 
 /** Reads a watch in the background, unless it is paused. */
-function follow(watches: Watches, selector: KeySelector) {
+function follow(watches: Watches, selector: KeySelector, options: { isBatched?: boolean }) {
   const end = new AbortController();
   let resume = (): void => undefined;
   const reader = {
@@ -86,7 +91,7 @@ function follow(watches: Watches, selector: KeySelector) {
     leave: () => end.abort(),
   };
   void (async () => {
-    for await (const page of watches.watch([selector], { signal: end.signal })) {
+    for await (const page of watches.watch([selector], { ...options, signal: end.signal })) {
       reader.pages.push(page);
       if (reader.isPaused) await new Promise<void>((resolve) => (resume = resolve));
     }

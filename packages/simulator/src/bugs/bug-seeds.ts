@@ -132,6 +132,7 @@ export const bugSeeds: Readonly<Record<string, Pair>> = {
   'settle-takes-fresh-stamp': ['transactions-rivals', 1],
   'settle-trusts-own-copy': ['transactions-rivals', 1],
   'sickness-not-told': ['sick-node', 1],
+  'source-lost-without-reconciling': ['watch-races', 146],
   'source-reconnected-quietly': ['watch-races', 146],
   'status-deleted-early': ['transactions-rivals', 1],
   'status-expires': ['transactions-rivals', 1],

@@ -79,9 +79,19 @@ export const watchBugs: readonly DeliberateBug[] = [
   {
     ...common,
     name: 'source-reconnected-quietly',
-    breaks: 'a broken stream of notices is opened again without ending the calls that rely on it',
-    rule: '44',
+    breaks: 'a broken stream of notices is opened again, and the watches go on as if nothing were missing',
+    rule: '74',
     composition: asking(reconnectingQuietly),
+  },
+  {
+    ...common,
+    name: 'source-lost-without-reconciling',
+    breaks: 'marks go on without a lost source, although the others have not been repaired since',
+    rule: '74',
+    composition: reading((reader) => ({
+      ...reader,
+      reconcile: () => (reader.hasQuorum() ? Promise.resolve() : reader.reconcile()),
+    })),
   },
   {
     ...common,

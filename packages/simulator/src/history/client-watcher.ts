@@ -8,7 +8,7 @@ import { isOfTransactions, keyUseOf, type PlannedWatcher } from '../plan/plan.js
 import type { ClientUpdatesPorts } from './client-updates.js';
 
 export type Watching = Pick<PlannedWatcher, 'keys'> &
-  Partial<Pick<PlannedWatcher, 'readMs' | 'marksPerVisit' | 'awayMs'>>;
+  Partial<Pick<PlannedWatcher, 'readMs' | 'marksPerVisit' | 'awayMs' | 'isBatched'>>;
 
 type Options = Watching & { readonly client: number; readonly host: string };
 
@@ -18,6 +18,8 @@ const expiryLateMs = 3_000;
 export class ClientWatcher {
   /** The true time up to which the watch's marks vouch for its copy. */
   vouchedMs = -Infinity;
+  /** The true time of the first `put` of each key. */
+  readonly heardAtMs = new Map<string, number>();
   readonly #options: Options;
   readonly #ports: ClientUpdatesPorts;
   readonly #recorded: RecordedWatch;
@@ -55,11 +57,12 @@ export class ClientWatcher {
   }
 
   async #visit(): Promise<void> {
-    const { keys, readMs = 0, marksPerVisit = 0 } = this.#options;
+    const { keys, readMs = 0, marksPerVisit = 0, isBatched } = this.#options;
     let marks = 0;
     for await (const event of this.#ports.client.watch({
       ...keys,
       known: this.#copy,
+      batched: isBatched,
       signal: this.#end.signal,
     })) {
       this.#record(event);
@@ -78,6 +81,7 @@ export class ClientWatcher {
     else {
       if (event.type === 'put') this.#copy.set(event.key, event.version);
       else this.#copy.delete(event.key);
+      if (event.type === 'put' && !this.heardAtMs.has(event.key)) this.heardAtMs.set(event.key, world.nowMs);
       const entry = event.type === 'put' ? { value: event.value!, version: event.version } : undefined;
       if (isOfTransactions(event.key)) this.#serial.set(event.key, entry);
       // The history lacks the writes of locks.

@@ -39,7 +39,7 @@ export function drawPlan(seed: number, options: DrawOptions = {}): Plan {
   const faults = drawFaults(random, { safetyMs, profile });
   const watchers =
     count > 0 && hasWatchers(profileName, seed)
-      ? drawWatchers(random, { profile: profileName, clients, operations })
+      ? drawWatchers(random, { seed, profile: profileName, clients, operations })
       : [];
   const plan = { seed, profile: profileName, cluster, clients, operations, watchers, faults, safetyMs };
   return profile.hasExports === true ? { ...plan, exports: drawExports(random, plan) } : plan;

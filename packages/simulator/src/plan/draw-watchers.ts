@@ -11,11 +11,11 @@ export function hasWatchers(profile: Plan['profile'], seed: number): boolean {
 
 /**
  * Draws four watchers. One follows all keys, one follows a hot key, one reads slowly, and one leaves for
- * longer than it takes to purge a delete.
+ * longer than it takes to purge a delete. One of them, in turn, is batched.
  */
 export function drawWatchers(
   random: SeededRandom,
-  { profile, clients, operations }: Pick<Plan, 'profile' | 'clients' | 'operations'>,
+  { seed, profile, clients, operations }: Pick<Plan, 'seed' | 'profile' | 'clients' | 'operations'>,
 ): PlannedWatcher[] {
   const drawKey = (): string => random.pick(operations).key;
   // A node's watches share subscriptions. One for all keys would deliver the notices that a race withholds.
@@ -31,9 +31,10 @@ export function drawWatchers(
       awayMs: 3_000 + random.below(6_000),
     },
   ];
-  return habits.map((habit) => ({
+  return habits.map((habit, index) => ({
     ...{ client: random.below(clients.length), atMs: random.float() * 5_000 },
     ...{ readMs: 0, marksPerVisit: 0, awayMs: 0 },
+    isBatched: (seed + index) % 4 === 0,
     ...habit,
   }));
 }

@@ -124,6 +124,7 @@ export interface PlannedWatcher {
   /** The watcher leaves after this many marks, and resumes with its copy after `awayMs`. With 0 it stays. */
   readonly marksPerVisit: number;
   readonly awayMs: number;
+  readonly isBatched?: boolean | undefined;
 }
 
 export interface PlannedExport {

@@ -6,16 +6,26 @@ import type { CallOptions, GetResult, RangeResult } from '../requests.js';
 import { entryOf } from '../scans/page.js';
 import { readRange } from '../scans/range.js';
 import { Read } from './read.js';
+import { partitionsAmong, reachesQuorum, reconcile } from './reconcile.js';
 
 /** Makes strong reads that ask only some of the members, in one view. Watches read through it (rule 42). */
 export interface Reader {
   readonly get: (key: Uint8Array) => Promise<GetResult>;
-  /** Reads as many of the next entries as fit into one page. */
-  readonly range: (bounds: KeyBounds, options: CallOptions) => Promise<RangeResult>;
+  /** Reads the next entries, up to the limit and as many as fit into one page. */
+  readonly range: (
+    bounds: KeyBounds & { readonly limit: number },
+    options: CallOptions,
+  ) => Promise<RangeResult>;
+  /** Returns whether the members are a quorum of the owners of each key that may be read. */
+  readonly hasQuorum: () => boolean;
+  /** Repairs the differences between the members, so that they can do without one that has just left (rule 74). */
+  readonly reconcile: () => Promise<void>;
   close(): void;
 }
 
 export interface ReaderPorts {
+  /** All owners of the keys that may be read. */
+  readonly owners: readonly number[];
   /** Called when a read has joined its key's queue (rule 29), which counts the replies of any owners. */
   readonly onQueued: (key: Uint8Array) => void;
 }
@@ -23,7 +33,7 @@ export interface ReaderPorts {
 /** @param open makes a batcher that reaches only the reader's members, and confirms pages with the given `get` */
 export function createReader(
   open: (get: Lasting['get']) => { readonly batcher: Batcher; readonly close: () => void },
-  { onQueued }: ReaderPorts,
+  { owners, onQueued }: ReaderPorts,
 ): Reader {
   const get = (key: Uint8Array, options: CallOptions = {}): Promise<GetResult> => {
     batcher.context.counters.watchReads += 1;
@@ -35,10 +45,12 @@ export function createReader(
     get,
     range: async (bounds, options) => {
       // A client takes a long silence of its watch for a fault. So it is told that the keys are being sorted, and calls again.
-      const range = { ...bounds, limit: Infinity, level: 'quorum', waitsForSort: false } as const;
+      const range = { ...bounds, level: 'quorum', waitsForSort: false } as const;
       const { records, rest } = await readRange(batcher.context, range, options);
       return { entries: records.map(entryOf), rest };
     },
+    hasQuorum: () => reachesQuorum(batcher.context, partitionsAmong(batcher.context, owners)),
+    reconcile: () => reconcile(batcher.context, partitionsAmong(batcher.context, owners)),
     close,
   };
 }

@@ -12,7 +12,7 @@ import type { KeyBounds } from '../../messages/replica.js';
 import type { CheckedScan } from '../check-request.js';
 import { type Context, partitionOfKey } from '../context.js';
 import type { CallOptions, ScanPage } from '../requests.js';
-import type { MergedPage } from './page-request.js';
+import type { MergedPage, PageRequest } from './page-request.js';
 import { entryOf, fetchPage } from './page.js';
 import { readRange } from './range.js';
 import { ReadAhead } from './read-ahead.js';
@@ -131,17 +131,11 @@ async function* eachPartition(
   const { prefix, level } = scan;
   const limit = Math.min(scan.limit, scanPageRecordsMax);
   const fetch = (partition: number, after: Uint8Array): Promise<MergedPage> => {
-    const page = fetchPage(
+    const timeoutMs = endsAtMs - context.clock.monotonicMs();
+    const page = partitionPage(
       context,
-      {
-        what: `scan of partition ${partition}`,
-        owners: localFirst(context, context.placement.owners(partition)),
-        joint: context.placement.joint?.(partition),
-        level,
-        ask: (replica, call) =>
-          replica.scanPartition({ partition, prefix, after, limit, bytesMax: scanPageBytesMax, ...call }),
-      },
-      { ...options, timeoutMs: endsAtMs - context.clock.monotonicMs() },
+      { partition, prefix, after, limit, level },
+      { ...options, timeoutMs },
     );
     // A page that was fetched ahead may fail after the reader has left the scan. That must not be an unhandled rejection.
     page.catch(() => undefined);
@@ -165,6 +159,23 @@ async function* eachPartition(
     }
     if (ahead.length > 0) held.give(valueBytesMax);
   }
+}
+
+/** Fetches the next records of one partition. */
+export function partitionPage(
+  context: Context,
+  { level, ...bounds }: CheckedScan & { readonly partition: number },
+  options: CallOptions,
+): Promise<MergedPage> {
+  const { partition } = bounds;
+  const request: PageRequest = {
+    what: `scan of partition ${partition}`,
+    owners: localFirst(context, context.placement.owners(partition)),
+    joint: context.placement.joint?.(partition),
+    level,
+    ask: (replica, call) => replica.scanPartition({ ...bounds, bytesMax: scanPageBytesMax, ...call }),
+  };
+  return fetchPage(context, request, options);
 }
 
 const noBytes = new Uint8Array(0);

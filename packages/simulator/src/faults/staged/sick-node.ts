@@ -1,7 +1,8 @@
 /**
  * One node falls sick while clients of several kinds work, and the checker `available` holds them to the bounds of GUARANTEES (rules 58
- * and 59): updates in flight end soon, and so do later operations, and no lock is lost.
+ * and 59): updates in flight end soon, and so do later operations, no lock is lost, and changes reach watches in time.
  */
+import type { ClientWatcher } from '../../history/client-watcher.js';
 import type { Probe } from '../../history/probes.js';
 import type { SimulatedClient } from '../../history/simulated-client.js';
 import type { Machine } from '../../machines/machine.js';
@@ -15,6 +16,7 @@ const noticedMs = 2_500;
 const operationMsMax = 100;
 const firstOperationMsMax = 500;
 const updateInFlightMsMax = 2_000;
+const changeMsMax = 2_000;
 /** The shortest time to live with which a lock survives. */
 const lockTtlMs = 5_000;
 const stuckOperations = 300;
@@ -63,11 +65,17 @@ export async function sickenNode(stage: Stage, sickMs = playMs): Promise<Undo> {
     stage.createClient(hosts),
   ];
   const bound = stage.createClient([stage.pick(peers)!.host]);
+  const watching = stage.createClient(hosts);
   const clients = [busy, idle, fresh, bound];
   const judge = new Judge(stage, `${sick.id} was ${sickness} for ${sickMs} ms`);
 
   for (const client of [busy, idle, bound])
     await judge.run(client, { kind: 'put', key: judge.newKey('plain') });
+  // A watch of all keys also has to read the counters, whose updates may be stuck.
+  const prefix = `plain-${Math.round(stage.nowMs)}-watched-`;
+  const watchers = (stage.chance(0.7) ? [busy, bound, watching] : []).map((client) =>
+    client.watch({ keys: { prefix: stage.pick([prefix, prefix, ''])! } }),
+  );
   const locks = [busy, bound, busy, bound].map(async (client) => {
     await stage.sleep(stage.pick([0, 300, 600, 900])!);
     await judge.run(client, {
@@ -85,7 +93,8 @@ export async function sickenNode(stage: Stage, sickMs = playMs): Promise<Undo> {
   await stage.sleep(stage.between(60, 30));
   sick.holdDown();
   judge.faultAtMs = stage.nowMs;
-  await sicknesses[sickness]({ stage, sick, sickMs, peers, everybody: [...peers, ...clients] });
+  await sicknesses[sickness]({ stage, sick, sickMs, peers, everybody: [...peers, ...clients, watching] });
+  const changes = judge.followChanges(bound, { prefix, watchers });
   const recovery = stage.sleep(sickMs).then(async () => {
     await stage.end();
     await comeBack(stage, sick);
@@ -95,9 +104,10 @@ export async function sickenNode(stage: Stage, sickMs = playMs): Promise<Undo> {
   await stage.sleep(noticedMs);
   await judge.run(fresh, { kind: 'increment', key: judge.newKey('counter') }, firstOperationMsMax);
   await Promise.all([...clients.map((client) => judge.useEverything(client)), ...counting]);
-  await Promise.all([...locks, recovery, stuck]);
+  await Promise.all([...locks, recovery, stuck, changes]);
 
-  for (const client of clients) await client.close();
+  for (const watcher of watchers) watcher.close({ isAtEnd: false });
+  for (const client of [...clients, watching]) await client.close();
   return stage.end;
 }
 
@@ -146,6 +156,26 @@ class Judge {
       await this.run(client, probe, updateInFlightMsMax);
       if (stage.nowMs > this.faultAtMs) await stage.sleep(200);
     }
+  }
+
+  /** Puts new keys until the fault must have been noticed. Every watcher has to hear of each soon after its acknowledgement. */
+  async followChanges(
+    client: SimulatedClient,
+    { prefix, watchers }: { readonly prefix: string; readonly watchers: readonly ClientWatcher[] },
+  ): Promise<void> {
+    const stage = this.#stage;
+    const follow = async (probe: Probe): Promise<void> => {
+      await this.run(client, probe);
+      await stage.sleep(changeMsMax);
+      if (!watchers.every(({ heardAtMs }) => heardAtMs.has(probe.key)))
+        this.#object(probe, `has not reached every watch ${changeMsMax} ms after its acknowledgement`);
+    };
+    const followed: Promise<void>[] = [];
+    while (watchers.length > 0 && stage.nowMs < this.faultAtMs + noticedMs) {
+      followed.push(follow({ kind: 'put', key: `${prefix}${followed.length}` }));
+      await stage.sleep(300);
+    }
+    await Promise.all(followed);
   }
 
   /** Begins more operations that need the sick node than fit into a window. They may fail, but must not delay the client's others. */

@@ -26,7 +26,7 @@ interface Race {
   readonly run: (probe: Omit<Probe, 'key'> & { readonly key?: string }) => Promise<unknown>;
 }
 
-/** This is longer than the time between two marks, and shorter than a source may be silent. */
+/** This is longer than the time between two marks, and shorter than a call for notices may take. */
 const lateMs = 1_700;
 
 /** A member that is cut off is considered silent after this time. */
@@ -42,6 +42,8 @@ const plays: readonly Play[] = [
   (stage, race) => completeQuorumLate(stage, race, 'repair'),
   (stage, race) => delayNotices(stage, race, 'lost'),
   (stage, race) => completeQuorumLate(stage, race, 'no source'),
+  (stage, race) => completeQuorumLate(stage, race, 'lost source'),
+  replaceSource,
 ];
 
 /** Counts the plays of each run. The run's array of machines identifies it. */
@@ -49,7 +51,7 @@ const playsBegun = new WeakMap<Stage['machines'], number>();
 
 /** A run has time for about eight plays. They take turns, because a draw would leave some out. */
 export function raceWithWatch(stage: Stage): Promise<Undo | undefined> {
-  const turn = playsBegun.get(stage.machines) ?? 0;
+  const turn = playsBegun.get(stage.machines) ?? stage.pick([...plays.keys()])!;
   playsBegun.set(stage.machines, turn + 1);
   return race(stage, plays[turn % plays.length]!);
 }
@@ -79,23 +81,20 @@ async function overtakeRead(stage: Stage, { owners, server, watch, run }: Race):
 }
 
 /**
- * Rules 41 to 43: a write lies on the first owner alone, whose notice leads to a read of the other two. Only then the third owner gets it,
- * from the writer or by repair. That owner's notice is slow, or it is no source because it was silent when the watch began.
+ * Rules 41 to 43, 74: a write lies on the first owner alone, whose notice leads to a read of the other two. Only then the third owner gets it,
+ * from the writer or by repair. That owner's notice is slow or never comes, or it is no source because its stream has just broken.
  */
 async function completeQuorumLate(
   stage: Stage,
   { owners: [first, second, third], server, watch, run }: Race,
-  story: 'slow notice' | 'no source' | 'repair',
+  story: 'slow notice' | 'no source' | 'lost source' | 'repair',
 ): Promise<void> {
   await run({ kind: 'put', level: 'all' });
-  if (story === 'no source') {
-    stage.cut([server], [third]);
-    await stage.sleep(silentMs);
-  }
   await watch();
-  await stage.end();
-  stage.reset(server, [third]);
-  if (story === 'no source') await stage.sleep(lateMs);
+  if (story === 'no source') {
+    stage.reset(server, [third]);
+    await stage.sleep(100);
+  }
   stage.cut([first], story === 'repair' ? [second, third] : [second]);
   stage.cut([second], [third]);
   stage.slow(first, third, 400);
@@ -103,8 +102,26 @@ async function completeQuorumLate(
   const put = run({ kind: 'put', level: story === 'repair' ? 'one' : 'quorum' });
   await stage.sleep(300);
   if (story === 'slow notice') stage.slow(third, server, lateMs);
+  if (story === 'lost source') stage.cutOneWay([third], [server]);
   await put;
+  if (story === 'lost source') await (stage.chance(0.5) ? stage.lose(third) : stage.sleep(lateMs));
   await stage.sleep(story === 'repair' ? 0 : lateMs);
+}
+
+/** Rule 74: an owner returns with an empty disk. Sooner or later the watch has to rely on it, because another one is lost. */
+async function replaceSource(
+  stage: Stage,
+  { owners: [first, second, third], server, watch, run }: Race,
+): Promise<void> {
+  await watch();
+  stage.cut([first], [second]);
+  await run({ kind: 'put' });
+  await stage.lose(third);
+  await stage.end();
+  await stage.sleep(stage.pick([100, 1_000, silentMs])!);
+  stage.cut([server], [first]);
+  await run({ kind: stage.pick(['put', 'delete'] as const)! });
+  await stage.sleep(lateMs);
 }
 
 /** Rules 43, 44: all notices of a write are slower than the next pings, or are lost with their connections. */

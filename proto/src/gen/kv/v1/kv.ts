@@ -525,6 +525,8 @@ export interface WatchRequest {
   prefix: Buffer;
   /** Watches this key alone. */
   key: Buffer;
+  /** Lets changes wait for the next mark, which costs the nodes much less. Releases before 0.8 ignore it. */
+  batched?: boolean | undefined;
 }
 
 /**
@@ -4210,6 +4212,7 @@ export const RangeResponse = {
 class WatchRequestFields implements WatchRequest {
   prefix: WatchRequest["prefix"] = noBytes;
   key: WatchRequest["key"] = noBytes;
+  batched: WatchRequest["batched"] = undefined;
 }
 
 function createBaseWatchRequest(): WatchRequest {
@@ -4223,6 +4226,9 @@ export const WatchRequest = {
     }
     if (message.key.length !== 0) {
       writer.uint32(18).bytes(message.key);
+    }
+    if (message.batched !== undefined) {
+      writer.uint32(24).bool(message.batched);
     }
     return writer;
   },
@@ -4248,6 +4254,13 @@ export const WatchRequest = {
 
           message.key = reader.bytes() as Buffer;
           continue;
+        case 3:
+          if (tag !== 24) {
+            break;
+          }
+
+          message.batched = reader.bool();
+          continue;
       }
       if ((tag & 7) === 4 || tag === 0) {
         break;
@@ -4264,6 +4277,7 @@ export const WatchRequest = {
     const message = createBaseWatchRequest();
     message.prefix = object.prefix ?? noBytes;
     message.key = object.key ?? noBytes;
+    message.batched = object.batched ?? undefined;
     return message;
   },
 };
