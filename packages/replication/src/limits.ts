@@ -324,7 +324,7 @@ export const noticeStreamIdleMs = 5_000;
 export const watchReadsFirst = 16;
 
 /** A watch doubles the number of keys that it reads at once, up to this one, while their results fit into a page. */
-export const watchReadsMax = 512;
+export const watchReadsMax = 1_024;
 
 /** A watch remembers what it has sent for this many keys, so that it does not send the same twice. */
 export const watchResultsKeptMax = 256;

@@ -58,13 +58,14 @@ export class ReadAhead {
    * which the next listing covers.
    */
   async *events(): AsyncGenerator<Iterable<StoredEvent>, never> {
-    if (this.#listingBytesMax === 0) yield* this.#passOn();
+    const lastOfListing = this.#listingBytesMax === 0 ? yield* this.#passOn() : undefined;
     const { ended } = this.#call;
     ended.addEventListener('abort', () => {
       this.#backlog.clear();
       this.#wakeReader();
     });
     this.#receive().catch((error: unknown) => this.#call.end(error));
+    if (lastOfListing !== undefined) yield lastOfListing;
     for (;;) {
       ended.throwIfAborted();
       if (this.#backlog.isEmpty || this.#isHeldBack) {
@@ -79,12 +80,18 @@ export class ReadAhead {
     }
   }
 
-  /** A listing and a batch seldom name a key twice, so a backlog would only cost time. Their pages go straight to the reader. */
-  async *#passOn(): AsyncGenerator<Iterable<StoredEvent>, void> {
-    while (this.#isBatched || !this.hasToldMark) {
+  /**
+   * A listing and a batch seldom name a key twice, so a backlog would only cost time. Their pages go straight to the reader.
+   *
+   * @returns the events of the page with the first mark, unless the watch is batched
+   */
+  async *#passOn(): AsyncGenerator<StoredEvent[], StoredEvent[]> {
+    for (;;) {
       const page = await this.#call.next();
+      const events = this.#copy.eventsOf(page);
       if (page.syncedAtMs !== 0) this.hasToldMark = true;
-      yield this.#copy.eventsOf(page);
+      if (this.hasToldMark && !this.#isBatched) return events;
+      yield events;
       if (page.entries.length > 0) await this.#nextTurn();
     }
   }

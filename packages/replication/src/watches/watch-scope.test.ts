@@ -12,7 +12,7 @@ it('a watch of some changes lists nothing, and reads only the keys that its call
     mark: () => watch.mark(7),
     reads: { read: () => Promise.resolve({ found: false }) },
   } as unknown as WatchGroup;
-  const pages = watch.pages(group, {});
+  const pages = watch.pages(group, { pacer: undefined as never });
   expect((await pages.next()).value).toEqual({ entries: [], gone: [], syncedAtMs: 7 });
   for (const key of ['a0', 'a1', 'a2']) watch.note(key);
   expect((await pages.next()).value).toEqual({ entries: [], gone: [Buffer.from('a1')], syncedAtMs: 0 });

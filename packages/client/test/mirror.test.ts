@@ -1,0 +1,144 @@
+import { describe, expect, it } from '@jest/globals';
+
+import { watchingClient } from './fake-watches.js';
+
+describe('a mirror', () => {
+  async function mirrored(options: { bytesMax?: number; signal?: AbortSignal } = {}) {
+    const stage = watchingClient({ valueEncoding: 'json' });
+    const opening = stage.client.mirror({ prefix: 'a/', ...options });
+    const call = await stage.nextCall();
+    await call.send({ 'a/1': ['1', 1], 'a/2': ['2', 1] }, { syncedAtMs: 10 });
+    const mirror = await opening;
+    const told: string[] = [];
+    mirror.onChange((event) =>
+      told.push(`${event.type} ${'key' in event ? event.key : String(mirror.isStale)}`),
+    );
+    return { ...stage, call, mirror, told };
+  }
+
+  it('answers by whole keys, and tells each change after it has taken it', async () => {
+    const { mirror, call, told } = await mirrored();
+    expect([mirror.get('a/1'), mirror.get(Buffer.from('a/2')), mirror.get('1'), mirror.has('a/2')]).toEqual([
+      1,
+      2,
+      undefined,
+      true,
+    ]);
+    expect(mirror.getEntry('a/1')).toEqual({
+      value: 1,
+      version: { timestamp: 1, node: 1 },
+      expiresAtMs: undefined,
+    });
+    const seen: unknown[] = [];
+    const stop = mirror.onChange(() => seen.push(mirror.get('a/1')));
+    await call.send({ 'a/1': ['3', 2] }, { syncedAtMs: 11 });
+    stop();
+    await call.send({}, { gone: [Buffer.from('a/2')] });
+    expect([seen, told]).toEqual([[3], ['put a/1', 'gone a/2']]);
+    expect([[...mirror], [...mirror.keys()], [...mirror.values()], mirror.size]).toEqual([
+      [['a/1', 3]],
+      ['a/1'],
+      [3],
+      1,
+    ]);
+  });
+
+  it('keeps answering in an outage, and says since when it is stale', async () => {
+    const { mirror, call, told, nextCall } = await mirrored();
+    await call.mark(20);
+    expect([mirror.isStale, mirror.staleSinceMs]).toEqual([false, undefined]);
+    await call.fail();
+    expect([mirror.isStale, mirror.staleSinceMs, mirror.get('a/2')]).toEqual([true, 20, 2]);
+    await (await nextCall()).send({ 'a/1': ['1', 1] }, { syncedAtMs: 30 });
+    expect([told, [...mirror]]).toEqual([['stale true', 'gone a/2', 'synced false'], [['a/1', 1]]]);
+  });
+
+  it('holds no value for a key whose new one does not fit the encoding', async () => {
+    const { mirror, call, told } = await mirrored();
+    await call.send({ 'a/1': ['{', 2] });
+    expect([mirror.has('a/1'), told]).toEqual([false, ['put a/1']]);
+  });
+
+  it('finds keys of other encodings by their bytes', async () => {
+    const { client, nextCall } = watchingClient({ keyEncoding: 'json' });
+    const opening = client.mirror({ prefix: '["user",' });
+    await (await nextCall()).send({ '["user",1]': ['Ada', 1] }, { syncedAtMs: 1 });
+    const mirror = await opening;
+    expect([mirror.get(['user', 1]), mirror.has('["user",1]'), [...mirror.keys()]]).toEqual([
+      'Ada',
+      false,
+      [['user', 1]],
+    ]);
+  });
+
+  it('ends with a clear error when it outgrows its bound; what it has freed does not count', async () => {
+    const { mirror, call, told } = await mirrored({ bytesMax: 1_400 });
+    for (const timestamp of [2, 3, 4]) await call.send({ 'a/1': [`"${'x'.repeat(400)}"`, timestamp] });
+    expect(mirror.isStale).toBe(false);
+    await call.send({ 'a/3': ['3', 5] }, { syncedAtMs: 11 });
+    await call.mark(12);
+    expect(() => mirror.get('a/1')).toThrow(/more than 1400 bytes: raise bytesMax/);
+    expect([told.at(-1), call.signal.aborted]).toEqual(['stale true', true]);
+  });
+
+  it('that is full goes on when new keys arrive before the deletes that made room for them', async () => {
+    const { mirror, call } = await mirrored({ bytesMax: 800 });
+    for (const key of [3, 4, 5]) {
+      await call.send({ [`a/${key}`]: ['1', key] }, { syncedAtMs: 10 + key });
+      await call.send({}, { gone: [Buffer.from(`a/${key - 2}`)] });
+    }
+    expect([...mirror.keys()]).toEqual(['a/4', 'a/5']);
+  });
+
+  it('that is full catches up after gaps in which all its keys were replaced', async () => {
+    const { mirror, call, nextCall } = await mirrored({ bytesMax: 800 });
+    await call.fail();
+    const interrupted = await nextCall();
+    await interrupted.send({ 'a/3': ['3', 2], 'a/4': ['4', 2] });
+    await interrupted.fail();
+    await (await nextCall()).send({ 'a/5': ['5', 3], 'a/6': ['6', 3] }, { syncedAtMs: 20 });
+    expect([mirror.isStale, [...mirror.keys()]]).toEqual([false, ['a/5', 'a/6']]);
+  });
+
+  it.each([
+    [100, []],
+    [300, [1, 2]],
+  ])('is refused if its first listing is larger than %d bytes', async (bytesMax, marks) => {
+    const { client, nextCall } = watchingClient();
+    const refusal = expect(client.mirror({ prefix: '', bytesMax })).rejects.toMatchObject({
+      code: 'memory-full',
+    });
+    const call = await nextCall();
+    await call.send({ a: ['v', 1] });
+    for (const atMs of marks) await call.mark(atMs);
+    await refusal;
+  });
+
+  it('is refused with the cause if it is not synced in time', async () => {
+    const { client, cluster } = watchingClient();
+    for (const endpoint of ['a:1', 'b:1']) cluster.node(endpoint).up = false;
+    await expect(cluster.settle(client.mirror({ prefix: '', timeoutMs: 8_000 }))).rejects.toMatchObject({
+      code: 'timeout',
+      message: expect.stringMatching(/not synced within 8000 ms: .*no connection/),
+    });
+  });
+
+  it('answers no more after `close`, its signal, or the close of its client', async () => {
+    const abort = new AbortController();
+    const [closed, aborted, orphan] = [
+      await mirrored(),
+      await mirrored({ signal: abort.signal }),
+      await mirrored(),
+    ];
+    closed.mirror.close();
+    closed.mirror.close();
+    abort.abort(new Error('enough'));
+    await orphan.client.close().then(() => orphan.pass(0));
+    expect(() => closed.mirror.has('a/1')).toThrow('the mirror was closed');
+    expect(() => aborted.mirror.size).toThrow('enough');
+    expect(() => [...orphan.mirror]).toThrow('the client was closed');
+    expect([closed, aborted, orphan].map(({ call }) => call.signal.aborted)).toEqual([true, true, true]);
+    // A listener that reads the mirror would throw.
+    expect([closed, aborted, orphan].flatMap(({ told }) => told)).toEqual([]);
+  });
+});
