@@ -14,6 +14,8 @@ import type { Stage } from './stage.js';
 /** An operation that begins this long after the fault waits for the sick node no more. */
 const noticedMs = 2_500;
 const operationMsMax = 100;
+/** A node counts as sick for ten seconds after its disk was slow. So an operation may be refused twice, and pause for this long more. */
+const secondRefusalMs = 50;
 const firstOperationMsMax = 500;
 const updateInFlightMsMax = 2_000;
 const changeMsMax = 2_000;
@@ -193,7 +195,8 @@ class Judge {
     for (let round = 0; round < 12; round += 1) {
       const { use, ...probe } = stage.pick(everything)!;
       const key = (use === 'mixed' ? undefined : stage.pick(this.#keys[use])) ?? this.newKey(use);
-      await this.run(client, { ...probe, key }, operationMsMax);
+      const sick = stage.machines.filter(({ health }) => health?.sickness === 'slow-disk');
+      await this.run(client, { ...probe, key }, operationMsMax + (sick.length > 1 ? secondRefusalMs : 0));
       await stage.sleep(stage.pick([0, 0, 100])!);
     }
   }
