@@ -193,6 +193,7 @@ const defaults = {
   ifVersion: undefined,
   keepTtl: false,
   urgent: false,
+  ignoreQuota: false,
   by: none,
 };
 
@@ -205,7 +206,20 @@ function flat({ id, timeoutMs, ...requests }: Operation): OperationFields {
   const by = Buffer.from(requests.increment?.by ?? '');
   const urgent = requests.putIf?.urgent ?? false;
   const replicaOnly = requests.ticket?.replicaOnly ?? false;
-  return plain({ ...defaults, ...asked, urgent, replicaOnly, ttlMs, by, ticket, id, timeoutMs, request });
+  const ignoreQuota = (requests.put ?? requests.putIf ?? requests.set)?.ignoreQuota ?? false;
+  return plain({
+    ...defaults,
+    ...asked,
+    urgent,
+    replicaOnly,
+    ignoreQuota,
+    ttlMs,
+    by,
+    ticket,
+    id,
+    timeoutMs,
+    request,
+  });
 }
 
 /** Fields and nothing else, to be compared. */
@@ -233,6 +247,7 @@ function plain({ id, timeoutMs, request, ...asked }: OperationFields): Operation
     ifVersion: asked.ifVersion,
     keepTtl: asked.keepTtl,
     urgent: asked.urgent,
+    ignoreQuota: asked.ignoreQuota,
     by: Uint8Array.from(Buffer.from(textOf(asked.by))),
   };
 }

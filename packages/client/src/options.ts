@@ -124,7 +124,10 @@ export interface WriteOptions extends CallerOptions {
   readonly previous?: boolean | undefined;
 }
 
-export interface PutOptions extends WriteOptions, Lifetime {}
+export interface PutOptions extends WriteOptions, Lifetime {
+  /** Lets the put pass a full quota, as a restore needs. It has an effect only for a user with `admin` on all keys, or without users. Default false. */
+  readonly ignoreQuota?: boolean | undefined;
+}
 
 /** Stops options that may hold a condition from matching the overloads whose result is always applied. */
 export interface Unconditional {
@@ -147,7 +150,7 @@ export interface PutIfVersionOptions extends DeleteIfOptions, Lifetime {
   readonly keepTtl?: boolean | undefined;
 }
 
-export interface PutIfAbsentOptions extends ConditionalOptions, Lifetime {
+export interface PutIfAbsentOptions extends ConditionalOptions, Omit<PutOptions, 'consistency'> {
   /** Writes only if the key is absent, deleted or expired. `false` sets no condition. */
   readonly ifAbsent: boolean;
 }

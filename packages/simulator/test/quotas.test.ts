@@ -44,6 +44,20 @@ async function until(condition: () => Promise<boolean>): Promise<void> {
 }
 
 describe('a prefix at its quota', () => {
+  it('takes the puts that ask to ignore it, also through a node that forwards them', async () => {
+    await fill(await start());
+    // Each client begins at a random node.
+    for (let index = 0; index < 8; index += 1) {
+      const client = cluster!.client({ routing: false });
+      const key = `team:restored:${index}`;
+      await client.put(key, value, { ifAbsent: true, ignoreQuota: true });
+      // The key has a promise now, so these join its queue.
+      await client.put(key, `${value}.`, { ignoreQuota: true });
+      await client.put(key, `${value}..`, { consistency: 'linearizable', ignoreQuota: true });
+      await expect(client.put(key, `${value}...`)).rejects.toMatchObject(refusal);
+    }
+  });
+
   it('refuses every kind of write that adds data, stores nothing of it, and is logged once', async () => {
     const logger = createRecordingLogger();
     const client = await start({ logger });

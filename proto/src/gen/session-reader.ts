@@ -41,6 +41,7 @@ export interface OperationFields {
   readonly stampNotAfter: number;
   readonly ticket: Readonly<Version> | undefined;
   readonly reserve: boolean;
+  readonly ignoreQuota: boolean;
   readonly replicaOnly: boolean;
   readonly tombstone: boolean;
   readonly leads: boolean;
@@ -97,6 +98,7 @@ class OperationReader implements OperationFields {
   stampNotAfter: number = 0;
   ticket: Readonly<Version> | undefined = undefined;
   reserve: boolean = false;
+  ignoreQuota: boolean = false;
   replicaOnly: boolean = false;
   tombstone: boolean = false;
   leads: boolean = false;
@@ -185,6 +187,7 @@ class OperationReader implements OperationFields {
     this.stampNotAfter = 0;
     this.ticket = undefined;
     this.reserve = false;
+    this.ignoreQuota = false;
     this.replicaOnly = false;
     this.tombstone = false;
     this.leads = false;
@@ -255,6 +258,9 @@ class OperationReader implements OperationFields {
           break;
         case 80:
           this.reserve = wire.bool();
+          break;
+        case 104:
+          this.ignoreQuota = wire.bool();
           break;
         default:
           wire.skip(tag);
@@ -428,6 +434,9 @@ class OperationReader implements OperationFields {
         case 98:
           this.operationId = wire.bytes();
           break;
+        case 104:
+          this.ignoreQuota = wire.bool();
+          break;
         default:
           wire.skip(tag);
       }
@@ -529,6 +538,9 @@ class OperationReader implements OperationFields {
           break;
         case 98:
           this.operationId = wire.bytes();
+          break;
+        case 104:
+          this.ignoreQuota = wire.bool();
           break;
         default:
           wire.skip(tag);

@@ -38,6 +38,7 @@ export function fromUpdateRequest(request: UpdateRequest, header: RequestHeader)
     omitPrevious,
     waitsForAll,
     isRepeatable: request.isRepeatable === true,
+    ignoreQuota: request.ignoreQuota === true || undefined,
     transaction: 'id' in update ? update.id : undefined,
     isCommitted: update.kind === 'settle' && update.isCommitted,
   };
@@ -48,9 +49,19 @@ export function fromUpdateRequest(request: UpdateRequest, header: RequestHeader)
 /** @throws KvError `invalid-argument`, not applied */
 export function toUpdateRequest(message: UpdateMessage): UpdateRequest {
   const { key, stampAbove: lowerBound, stampNotAfter: upperBound } = message;
-  const { receiptId, omitPrevious, waitsForAll, isRepeatable } = message;
+  const { receiptId, omitPrevious, waitsForAll, isRepeatable, ignoreQuota } = message;
   const update = toUpdate(message);
-  return { key, update, receiptId, lowerBound, upperBound, omitPrevious, waitsForAll, isRepeatable };
+  return {
+    key,
+    update,
+    receiptId,
+    lowerBound,
+    upperBound,
+    omitPrevious,
+    waitsForAll,
+    isRepeatable,
+    ignoreQuota,
+  };
 }
 
 /** Leaves out the values that the sender of the request does not need. */

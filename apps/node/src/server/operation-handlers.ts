@@ -95,7 +95,7 @@ const handlers: { readonly [Name in SessionOperationName]: OperationHandler<Resu
   }),
   set: {
     submit: (operation, submit) => {
-      const { key, ttlMs, wantPrevious, operationId, lowerBound, upperBound } = operation;
+      const { key, ttlMs, wantPrevious, operationId, lowerBound, upperBound, ignoreQuota } = operation;
       const request = {
         key,
         value: valueOf(operation),
@@ -104,6 +104,7 @@ const handlers: { readonly [Name in SessionOperationName]: OperationHandler<Resu
         operationId,
         lowerBound,
         upperBound,
+        ignoreQuota,
       };
       return submit.set(request, operation, operation);
     },
@@ -164,8 +165,24 @@ function updateHandler<Result extends OperationResult>(handler: {
 }
 
 function submitUpdate(operation: Submitted, submit: Submissions): RunningOperation {
-  const { key, update, lowerBound, upperBound, wantPrevious, operationId: receiptId } = operation;
-  const request = { key, update: update!, receiptId, lowerBound, upperBound, omitPrevious: !wantPrevious };
+  const {
+    key,
+    update,
+    lowerBound,
+    upperBound,
+    wantPrevious,
+    operationId: receiptId,
+    ignoreQuota,
+  } = operation;
+  const request = {
+    key,
+    update: update!,
+    receiptId,
+    lowerBound,
+    upperBound,
+    omitPrevious: !wantPrevious,
+    ignoreQuota,
+  };
   return submit.update(request, operation, operation);
 }
 

@@ -19,6 +19,7 @@ import type { LoadShedder } from '../load/load-shedder.js';
 import type { Cohort, LimitedOperation, WorkLimit } from '../load/work-limit.js';
 import { answerWithinMs, toConsistency, toVersion } from '../messages/call-options.js';
 import { refused } from '../messages/invalid-request.js';
+import { noBytes } from '../messages/wire-bytes.js';
 import type { CallMeter, MeteredCall } from '../monitoring/call-meter.js';
 import { authorize, type Principal } from '../security/principal.js';
 import { toCommitRequest } from './commit-messages.js';
@@ -132,6 +133,7 @@ export class Submitted
   readonly consistency: ConsistencyLevel;
   readonly wantPrevious: boolean;
   readonly omitsValue: boolean;
+  readonly ignoreQuota: boolean;
   readonly operationId: Uint8Array;
   readonly lowerBound: number;
   readonly upperBound: number;
@@ -172,6 +174,8 @@ export class Submitted
     this.wantPrevious =
       !fields.omitPrevious && !this.isRead && refusalOf(who, 'get', fields.key) === undefined;
     this.omitsValue = fields.omitValue;
+    // Only an administrator of all keys may pass a quota. For others the field has no effect, so that an import can always set it.
+    this.ignoreQuota = fields.ignoreQuota && refusalOf(who, 'change', noBytes) === undefined;
     this.operationId = fields.operationId;
     this.lowerBound = fields.stampAbove;
     this.upperBound = fields.stampNotAfter;

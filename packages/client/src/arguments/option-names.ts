@@ -44,7 +44,7 @@ const lifetime = { ttlMs: true, expiresAtMs: true } as const;
 export const putOptionNames = namesOf<PutIfAbsentOptions & PutIfVersionOptions>({
   ...write,
   ...lifetime,
-  ...{ ifAbsent: true, ifVersion: true, keepTtl: true },
+  ...{ ifAbsent: true, ifVersion: true, keepTtl: true, ignoreQuota: true },
 });
 /** The options of `touch`, `increment` and `update`. */
 export const lifetimeOptionNames = namesOf<TouchOptions>({ ...caller, ...lifetime });

@@ -16,6 +16,7 @@ export interface ConditionalWrite extends Condition {
   /** The date from which `ttlMs` was computed, if the caller gave one. */
   readonly expiresAtMs?: number | undefined;
   readonly omitPrevious: boolean;
+  readonly ignoreQuota?: boolean | undefined;
 }
 
 export interface ConditionalContext<T> {
@@ -25,7 +26,7 @@ export interface ConditionalContext<T> {
 }
 
 export function conditionalWrite<T>(
-  { key, value, ttlMs, expiresAtMs, omitPrevious, ifVersion, keepTtl }: ConditionalWrite,
+  { key, value, ttlMs, expiresAtMs, omitPrevious, ifVersion, keepTtl, ignoreQuota }: ConditionalWrite,
   bounds: Bounds,
   context: ConditionalContext<T>,
 ): Operation<T> {
@@ -44,6 +45,7 @@ export function conditionalWrite<T>(
     ifVersion,
     keepTtl,
     urgent: bounds.isUrgent,
+    ignoreQuota: ignoreQuota === true || undefined,
     stampAbove: 0,
     stampNotAfter: 0,
   };

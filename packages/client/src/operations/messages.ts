@@ -70,6 +70,8 @@ class WriteMessage {
 }
 
 export class PutMessage extends WriteMessage implements PutRequest {
+  ignoreQuota: true | undefined = undefined;
+
   constructor(
     key: Buffer,
     readonly value: Buffer,
@@ -94,11 +96,20 @@ export class SetMessage implements SetRequest {
   readonly operationId: Buffer;
   stampAbove = 0;
   stampNotAfter = 0;
+  readonly ignoreQuota: boolean | undefined;
 
-  constructor({ key, value, ttlMs, omitPrevious, operationId }: DeleteRequest & Partial<PutRequest>) {
+  constructor({
+    key,
+    value,
+    ttlMs,
+    omitPrevious,
+    operationId,
+    ignoreQuota,
+  }: DeleteRequest & Partial<PutRequest>) {
     this.key = key;
     this.value = value ?? noBytes;
     this.ttlMs = ttlMs ?? 0;
+    this.ignoreQuota = ignoreQuota;
     this.tombstone = value === undefined;
     this.omitPrevious = omitPrevious;
     this.operationId = operationId;

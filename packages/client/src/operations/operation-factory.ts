@@ -203,6 +203,7 @@ export class OperationFactory<K extends AnyEncoding, V extends AnyEncoding> {
       ttlMs === undefined
         ? new DeleteMessage(keyPut, level, omits, id)
         : new PutMessage(keyPut, valuePut, level, ttlMs, omits, id);
+    if (options.ignoreQuota === true && request instanceof PutMessage) request.ignoreQuota = true;
     return new Write(request, this.#boundsOf(options), this.#writeContext).expiringAt(expiresAtMs);
   }
 
@@ -223,7 +224,7 @@ export class OperationFactory<K extends AnyEncoding, V extends AnyEncoding> {
   #writeIf(
     { key, value, ttlMs, expiresAtMs }: Pick<ConditionalWrite, 'key' | 'value' | 'ttlMs' | 'expiresAtMs'>,
     { ifVersion, keepTtl }: Condition,
-    options: WriteOptions,
+    options: PutOptions,
   ): Operation<ConditionalResult<Decoded<V>>> {
     if ((options.consistency ?? 'linearizable') !== 'linearizable') {
       throw new KvError(
@@ -233,7 +234,7 @@ export class OperationFactory<K extends AnyEncoding, V extends AnyEncoding> {
     }
     const omitPrevious = omitsPrevious(options);
     return conditionalWrite(
-      { key, value, ttlMs, expiresAtMs, ifVersion, keepTtl, omitPrevious },
+      { key, value, ttlMs, expiresAtMs, ifVersion, keepTtl, omitPrevious, ignoreQuota: options.ignoreQuota },
       this.#boundsOf(options),
       {
         timestamps: this.#timestamps,

@@ -92,8 +92,9 @@ export class Write<T> extends BoundedWrite<T, WriteResponse> {
   }
 
   protected override get isForTwo(): boolean {
-    const { consistency } = this.#request;
-    if (this.mayHaveEffect || this.set !== undefined) return false;
+    const { consistency, ignoreQuota } = this.#request as Partial<PutRequest>;
+    // Only a coordinator can be asked to ignore a quota.
+    if (this.mayHaveEffect || this.set !== undefined || ignoreQuota === true) return false;
     return consistency === ConsistencyLevel.QUORUM || consistency === ConsistencyLevel.LINEARIZABLE;
   }
 

@@ -32,6 +32,7 @@ export interface CheckedWrite extends CheckedReservation {
   readonly operationId: Uint8Array | undefined;
   /** Only a write at `linearizable` brings a reserved version. If it brings none, the coordinator reserves one. */
   readonly reserved: Version | undefined;
+  readonly ignoreQuota?: boolean | undefined;
 }
 
 export interface CheckedReservation extends TimestampRange {
@@ -74,14 +75,24 @@ export function checkTouch({ key, ttlMs }: TouchRequest): void {
 
 /** Only a member may name the status of a transaction (rule 52). @throws as `checkPut` */
 export function checkUpdate(request: UpdateRequest, from: 'client' | 'member'): UpdateRequest {
-  const { key, update, omitPrevious, waitsForAll, isRepeatable } = request;
+  const { key, update, omitPrevious, waitsForAll, isRepeatable, ignoreQuota } = request;
   if (from === 'client' || !isStatusKey(key)) checkKey(key, 'not-applied');
   const { lowerBound, upperBound } = checkedBounds(request);
   if (update.kind === 'write' || update.kind === 'prepare') checkChange(update);
   else if ('ttlMs' in update) checkTtl(update.ttlMs);
   if (update.kind === 'write') checkedOperationId(update.operationId);
   const receiptId = checkedOperationId(request.receiptId);
-  return { key, update, receiptId, lowerBound, upperBound, omitPrevious, waitsForAll, isRepeatable };
+  return {
+    key,
+    update,
+    receiptId,
+    lowerBound,
+    upperBound,
+    omitPrevious,
+    waitsForAll,
+    isRepeatable,
+    ignoreQuota,
+  };
 }
 
 /** @throws as `checkPut` */
@@ -141,14 +152,25 @@ export function checkReplicaWrite(request: ReplicaWriteRequest): Uint8Array | un
 /** Checks the fields that puts and deletes share. A delete passes no value. @throws as `checkPut` */
 export function checkWrite(request: DeleteRequest, value?: Uint8Array, ttlMs = 0): CheckedWrite {
   const { key, lowerBound, upperBound } = checkReservation(request);
-  const { wantPrevious } = request;
+  const { wantPrevious, ignoreQuota } = request;
   const consistency = checkLevel(request.consistency, 'not-applied');
   const operationId = checkedOperationId(request.operationId);
   const reserved =
     request.reserved === undefined
       ? undefined
       : checkedReserved(request.reserved, { lowerBound, upperBound, consistency });
-  return { key, lowerBound, upperBound, value, consistency, ttlMs, wantPrevious, operationId, reserved };
+  return {
+    key,
+    lowerBound,
+    upperBound,
+    value,
+    consistency,
+    ttlMs,
+    wantPrevious,
+    operationId,
+    reserved,
+    ignoreQuota,
+  };
 }
 
 /** @throws as `checkPut` */

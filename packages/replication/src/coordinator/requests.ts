@@ -120,6 +120,8 @@ export interface DeleteRequest extends ReservationRequest {
    * number of times through any coordinator. Without it, the call reserves a version itself, and must not be repeated.
    */
   readonly reserved?: Version | undefined;
+  /** Lets the write pass a full quota (rule 72). Default false. */
+  readonly ignoreQuota?: boolean | undefined;
 }
 
 export interface PutRequest extends DeleteRequest {

@@ -81,7 +81,7 @@ export function createSubmissions(current: () => Batcher, transactions: Transact
   const write = (checked: CheckedWrite, options: CallOptions, caller: Caller<WriteResult>) => {
     const batcher = current();
     checkCanWrite(batcher.context, checked.consistency, checked.key, options.client);
-    checkQuota(batcher.context, checked);
+    if (checked.ignoreQuota !== true) checkQuota(batcher.context, checked);
     return started(new Write(batcher, checked, options, caller));
   };
   /** @throws KvError unless this node can take an update of the key now */

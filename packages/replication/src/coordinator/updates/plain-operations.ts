@@ -45,6 +45,7 @@ export function queueWrite(
     omitPrevious: !wantPrevious,
     waitsForAll: write.consistency === 'all',
     isRepeatable: sent.length > 0,
+    ignoreQuota: write.ignoreQuota,
   };
   context.counters.queuedWrites += 1;
   return context.updates.submit(request, options, {

@@ -95,6 +95,8 @@ export interface UpdateRequest {
    * false.
    */
   readonly isRepeatable?: boolean | undefined;
+  /** Lets the update pass a full quota (rule 72). Default false. */
+  readonly ignoreQuota?: boolean | undefined;
 }
 
 export interface UpdateResult {

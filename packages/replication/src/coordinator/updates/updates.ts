@@ -61,9 +61,10 @@ export class Updates {
 
   /** Adds an update to this member's own queue. */
   queue(request: UpdateRequest, options: CallOptions, caller: Caller<UpdateResult>): RunningOperation {
-    const { key, update, isRepeatable = false } = request;
+    const { key, update, isRepeatable = false, ignoreQuota = false } = request;
     // A plain write that is repeated here has passed a quota before, and an owner may have stored it.
-    const refusal = isRepeatable ? undefined : quotaRefusal(this.#current().context, key, update);
+    const refusal =
+      isRepeatable || ignoreQuota ? undefined : quotaRefusal(this.#current().context, key, update);
     if (refusal !== undefined) {
       caller.reject(refusal);
       return { abandon: () => undefined };

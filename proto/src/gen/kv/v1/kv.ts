@@ -88,6 +88,8 @@ export interface PutRequest {
     | undefined;
   /** In a session, this asks for a version for a later ReplicaWriteRequest. */
   reserve: boolean;
+  /** Lets the put pass a full quota, if the user has the right `admin` on all keys. Releases before 0.8 ignore it. */
+  ignoreQuota?: boolean | undefined;
 }
 
 export interface PutResponse {
@@ -186,7 +188,11 @@ export interface PutIfRequest {
     | boolean
     | undefined;
   /** 16 bytes that no other operation has, not all zero. With them a fence can tell the result if the answer is lost. */
-  operationId?: Buffer | undefined;
+  operationId?:
+    | Buffer
+    | undefined;
+  /** As in PutRequest. */
+  ignoreQuota?: boolean | undefined;
 }
 
 export interface PutIfResponse {
@@ -261,6 +267,7 @@ export interface SetRequest {
   /** A delete; the value is empty. */
   tombstone: boolean;
   operationId: Buffer;
+  ignoreQuota?: boolean | undefined;
 }
 
 /**
@@ -841,6 +848,7 @@ class PutRequestFields implements PutRequest {
   stampNotAfter: PutRequest["stampNotAfter"] = 0;
   ticket: PutRequest["ticket"] = undefined;
   reserve: PutRequest["reserve"] = false;
+  ignoreQuota: PutRequest["ignoreQuota"] = undefined;
 }
 
 function createBasePutRequest(): PutRequest {
@@ -878,6 +886,9 @@ export const PutRequest = {
     }
     if (message.reserve !== false) {
       writer.uint32(80).bool(message.reserve);
+    }
+    if (message.ignoreQuota !== undefined) {
+      writer.uint32(104).bool(message.ignoreQuota);
     }
     return writer;
   },
@@ -959,6 +970,13 @@ export const PutRequest = {
 
           message.reserve = reader.bool();
           continue;
+        case 13:
+          if (tag !== 104) {
+            break;
+          }
+
+          message.ignoreQuota = reader.bool();
+          continue;
       }
       if ((tag & 7) === 4 || tag === 0) {
         break;
@@ -985,6 +1003,7 @@ export const PutRequest = {
       ? Version.fromPartial(object.ticket)
       : undefined;
     message.reserve = object.reserve ?? false;
+    message.ignoreQuota = object.ignoreQuota ?? undefined;
     return message;
   },
 };
@@ -1648,6 +1667,7 @@ class PutIfRequestFields implements PutIfRequest {
   keepTtl: PutIfRequest["keepTtl"] = false;
   urgent: PutIfRequest["urgent"] = undefined;
   operationId: PutIfRequest["operationId"] = undefined;
+  ignoreQuota: PutIfRequest["ignoreQuota"] = undefined;
 }
 
 function createBasePutIfRequest(): PutIfRequest {
@@ -1688,6 +1708,9 @@ export const PutIfRequest = {
     }
     if (message.operationId !== undefined) {
       writer.uint32(98).bytes(message.operationId);
+    }
+    if (message.ignoreQuota !== undefined) {
+      writer.uint32(104).bool(message.ignoreQuota);
     }
     return writer;
   },
@@ -1776,6 +1799,13 @@ export const PutIfRequest = {
 
           message.operationId = reader.bytes() as Buffer;
           continue;
+        case 13:
+          if (tag !== 104) {
+            break;
+          }
+
+          message.ignoreQuota = reader.bool();
+          continue;
       }
       if ((tag & 7) === 4 || tag === 0) {
         break;
@@ -1803,6 +1833,7 @@ export const PutIfRequest = {
     message.keepTtl = object.keepTtl ?? false;
     message.urgent = object.urgent ?? undefined;
     message.operationId = object.operationId ?? undefined;
+    message.ignoreQuota = object.ignoreQuota ?? undefined;
     return message;
   },
 };
@@ -2297,6 +2328,7 @@ class SetRequestFields implements SetRequest {
   stampNotAfter: SetRequest["stampNotAfter"] = 0;
   tombstone: SetRequest["tombstone"] = false;
   operationId: SetRequest["operationId"] = noBytes;
+  ignoreQuota: SetRequest["ignoreQuota"] = undefined;
 }
 
 function createBaseSetRequest(): SetRequest {
@@ -2328,6 +2360,9 @@ export const SetRequest = {
     }
     if (message.operationId.length !== 0) {
       writer.uint32(98).bytes(message.operationId);
+    }
+    if (message.ignoreQuota !== undefined) {
+      writer.uint32(104).bool(message.ignoreQuota);
     }
     return writer;
   },
@@ -2395,6 +2430,13 @@ export const SetRequest = {
 
           message.operationId = reader.bytes() as Buffer;
           continue;
+        case 13:
+          if (tag !== 104) {
+            break;
+          }
+
+          message.ignoreQuota = reader.bool();
+          continue;
       }
       if ((tag & 7) === 4 || tag === 0) {
         break;
@@ -2417,6 +2459,7 @@ export const SetRequest = {
     message.stampNotAfter = object.stampNotAfter ?? 0;
     message.tombstone = object.tombstone ?? false;
     message.operationId = object.operationId ?? noBytes;
+    message.ignoreQuota = object.ignoreQuota ?? undefined;
     return message;
   },
 };

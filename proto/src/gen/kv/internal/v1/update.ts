@@ -58,7 +58,11 @@ export interface UpdateRequest {
   /** A settle applies the intent, and does not drop it. */
   isCommitted: boolean;
   /** The operation id for the receipt. Unlike operation_id, it is not stored in the record. */
-  receiptId?: Buffer | undefined;
+  receiptId?:
+    | Buffer
+    | undefined;
+  /** The sender has checked the right to this. */
+  ignoreQuota?: boolean | undefined;
 }
 
 export interface TransactionId {
@@ -155,6 +159,7 @@ class UpdateRequestFields implements UpdateRequest {
   transaction: UpdateRequest["transaction"] = undefined;
   isCommitted: UpdateRequest["isCommitted"] = false;
   receiptId: UpdateRequest["receiptId"] = undefined;
+  ignoreQuota: UpdateRequest["ignoreQuota"] = undefined;
 }
 
 function createBaseUpdateRequest(): UpdateRequest {
@@ -216,6 +221,9 @@ export const UpdateRequest = {
     }
     if (message.receiptId !== undefined) {
       writer.uint32(146).bytes(message.receiptId);
+    }
+    if (message.ignoreQuota !== undefined) {
+      writer.uint32(152).bool(message.ignoreQuota);
     }
     return writer;
   },
@@ -353,6 +361,13 @@ export const UpdateRequest = {
 
           message.receiptId = reader.bytes() as Buffer;
           continue;
+        case 19:
+          if (tag !== 152) {
+            break;
+          }
+
+          message.ignoreQuota = reader.bool();
+          continue;
       }
       if ((tag & 7) === 4 || tag === 0) {
         break;
@@ -391,6 +406,7 @@ export const UpdateRequest = {
       : undefined;
     message.isCommitted = object.isCommitted ?? false;
     message.receiptId = object.receiptId ?? undefined;
+    message.ignoreQuota = object.ignoreQuota ?? undefined;
     return message;
   },
 };
