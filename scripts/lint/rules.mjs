@@ -142,7 +142,7 @@ const mayImport = {
     'cli',
     'testing',
   ],
-  'apps/cli': ['access', 'arguments', 'errors', 'client', 'doctor', 'membership', 'storage'],
+  'apps/cli': ['access', 'arguments', 'errors', 'client', 'doctor', 'membership', 'storage', 'watch'],
   'apps/redis': ['client', 'cli/import'],
   'apps/local-cluster': ['errors', 'client', 'node', 'redis'],
 };

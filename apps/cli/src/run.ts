@@ -4,6 +4,7 @@ import { Command, CommanderError } from 'commander';
 import { type Act, type ActOffline, addGlobalOptions, givenEndpointsOf, globalOptionsOf } from './command.js';
 import { addCommitCommand } from './keys/commit-command.js';
 import { addDeleteCommand } from './keys/delete-command.js';
+import { addBackupCommand } from './destination/backup-command.js';
 import { addDoctorCommand } from './doctor/doctor-command.js';
 import { errorObjectOf, exitCodeOf, sentenceOf } from './errors.js';
 import { type ExitCode, exitCodes } from './exit-code.js';
@@ -48,6 +49,7 @@ const commands = [
   addDoctorCommand,
   addImportCommand,
   addExportCommand,
+  addBackupCommand,
 ];
 
 /**

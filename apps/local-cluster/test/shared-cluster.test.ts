@@ -131,6 +131,26 @@ it('the log names who has exported, changed the members or asked for a recovery'
   await expectLogged('asked for a recovery', ops);
 });
 
+it("an administrator's import passes the full quota in every way that it writes, and another user's does not", async () => {
+  const ways = [[], ['--if-absent'], ['--consistency', 'linearizable']];
+  const outcomesOf = async (user: User): Promise<string[]> => {
+    const outcomes = [];
+    for (const [way, words] of ways.entries()) {
+      const input = range(9)
+        .map((index) => `{"key":"reports:${user}:${way}:${index}","value":"v"}\n`)
+        .join('');
+      const env = kvEnvironment(cluster.endpoints, credentialsOf(user));
+      outcomes.push((await runKv(['import', ...words], { env, input })).stdout.slice(0, 20));
+    }
+    return outcomes;
+  };
+  expect(await outcomesOf('reports')).toEqual(ways.map(() => 'imported 0, failed 9'));
+  expect(await outcomesOf('ops')).toEqual(ways.map(() => 'imported 9, failed 0'));
+  expect(await kv('reports', 'backup', `${backup}.directory`)).toContain(
+    "needs the right read on the prefix ''",
+  );
+});
+
 it('the log of a member names the address from which a node has joined', async () => {
   const [founder] = (await stage.cluster({ nodes: 1 })).nodes;
   (await stage.node('node2', '--join', founder!.address)).start();

@@ -11,6 +11,7 @@ export type {
 export { type KeyName, keyNamed, nameOf } from './key-name.js';
 export { backlogBytesMax } from './limits.js';
 export { type KeySelector, SelectorIndex, selectorName } from './selector-index.js';
+export { VersionTable } from './version-table.js';
 export { decodedEvent, type EventDecoders, type Watch, watchOf } from './watch.js';
 export {
   type CheckedWatch,

@@ -7,22 +7,21 @@ import {
   type OfflineContext,
   wholeNumber,
 } from '../command.js';
+import { isDestination } from '../destination/destination.js';
+import { restore, restoreDry, type RestoreOptions } from '../destination/restore.js';
 import { messageOf, sentenceOf, UnreadableInputError, UsageError } from '../errors.js';
 import { type ExitCode, exitCodes } from '../exit-code.js';
 import { redisAdvice } from './archives.js';
 import { checkRecords, type CheckCounts, linesChecked } from './check-records.js';
-import { importRecords, type ImportCounts, type StoreRecord } from './import-records.js';
+import { importRecords, type ImportCounts, type StoreRecord, textOfCounts } from './import-records.js';
 import { LockSurvey } from './lock-survey.js';
 import { parseRecords } from './parse-records.js';
 import { withPass } from './pass.js';
-import { base64PrefixOption, isExcluded, prefixOf, type PrefixOptions } from './prefix.js';
+import { base64PrefixOption, isExcluded, noMatch, prefixOf, type PrefixOptions } from './prefix.js';
 import { type Source, withSource } from './source.js';
 
-interface ImportOptions extends PrefixOptions {
-  readonly concurrency: number;
-  readonly deadlineMs: number;
+interface ImportOptions extends PrefixOptions, RestoreOptions {
   readonly dryRun?: boolean;
-  readonly ifAbsent?: boolean;
 }
 
 interface Counts extends ImportCounts {
@@ -38,18 +37,22 @@ Nothing is written if the input is cut short or damaged, or if gzip holds an
 invalid line. Invalid lines of plain text are reported, and the rest is stored.
 Plain text from a pipe is stored as it arrives.
 Locks are skipped, and so is a record whose key is a lock that somebody holds.
-Of several lines with one key the last one wins, but with --if-absent the first.`;
+Of several lines with one key the last one wins, but with --if-absent the first.
+From a destination of kv backup, the newest state is restored unless --at or
+--consistent chooses another. Such an import deletes no key.`;
 
 export function addImportCommand(program: Command, act: Act, actOffline: ActOffline): void {
   program
     .command('import')
     .description(
-      'store the records of FILE or standard input, which is NDJSON, plain or compressed with gzip',
+      'store the records of FILE or standard input, which is NDJSON, plain or compressed with gzip; FILE may also be a destination of kv backup',
     )
     .argument('[FILE]')
     .option('--prefix <P>', 'import only the keys that begin with P')
     .option(...base64PrefixOption)
     .option('--if-absent', 'store only the keys that do not exist, and replace or delete none')
+    .option('--at <TIME>', 'restore the state of this time, such as 2027-01-15T14:02:50Z or "10m ago"')
+    .option('--consistent', 'restore the last export up to that time, which has every transaction whole')
     .option('--dry-run', 'only check the input; needs no cluster')
     .option(
       '--concurrency <N>',
@@ -79,16 +82,26 @@ function checkedPrefixOf(options: ImportOptions): Uint8Array | undefined {
   return prefixOf(options);
 }
 
-function runDry(context: OfflineContext<ImportOptions>, path?: string): Promise<ExitCode> {
+/** @throws UsageError if a file is given with an option that only a destination has */
+async function namesDestination({ at, consistent }: ImportOptions, path = '-'): Promise<boolean> {
+  if (path !== '-' && (await isDestination(path))) return true;
+  if (at === undefined && consistent === undefined) return false;
+  throw new UsageError(
+    `--at and --consistent need a directory or a bucket of kv backup, and ${path} is none`,
+  );
+}
+
+async function runDry(context: OfflineContext<ImportOptions>, path?: string): Promise<ExitCode> {
   const { options, global, out, err } = context;
   const prefix = checkedPrefixOf(options);
+  if (await namesDestination(options, path)) return restoreDry(context, { name: path!, prefix });
   return withSource(context, { path, spoolsGzip: false }, async (source) => {
     const counts: CheckCounts = { valid: 0, expired: 0, locks: 0, invalid: 0, excluded: 0 };
     await checkRecords(source, counts, { ...context, prefix });
     if (!source.isGzip && linesChecked(counts) === 0) throw new UnreadableInputError(emptyInput);
     const { valid, expired, locks, invalid, excluded } = counts;
     const shown = { valid, expired, invalid, ...(locks > 0 && { locks }), ...(prefix && { excluded }) };
-    await out.line(global.json ? JSON.stringify({ ...shown, gzip: source.isGzip }) : textOf(shown));
+    await out.line(global.json ? JSON.stringify({ ...shown, gzip: source.isGzip }) : textOfCounts(shown));
     if (excluded > 0 && valid + expired + locks === 0 && !global.json) await err.line(noMatch);
     if (options.ifAbsent === true && !global.json)
       await err.line('A dry run does not ask the cluster, so it also counts the keys that exist as valid.');
@@ -102,11 +115,11 @@ function runDry(context: OfflineContext<ImportOptions>, path?: string): Promise<
 }
 
 const emptyInput = 'the input is empty, which a complete backup of kv export --gzip never is';
-const noMatch = 'No key of the input begins with the prefix.';
 
-function runImport(context: CommandContext<ImportOptions>, path?: string): Promise<ExitCode> {
+async function runImport(context: CommandContext<ImportOptions>, path?: string): Promise<ExitCode> {
   const { options, global, out, err } = context;
   const prefix = checkedPrefixOf(options);
+  if (await namesDestination(options, path)) return restore(context, { name: path!, prefix });
   return withSource(context, { path, spoolsGzip: true }, async (source) => {
     const counts: Counts = { imported: 0, failed: 0, invalid: 0, skipped: 0 };
     if (options.ifAbsent === true) counts.present = 0;
@@ -116,7 +129,7 @@ function runImport(context: CommandContext<ImportOptions>, path?: string): Promi
       await store(source, counts, { ...context, prefix });
     } finally {
       // The counts are printed also after an interruption or an unreadable input, since some records may be stored.
-      await out.line(global.json ? JSON.stringify(counts) : textOf(counts));
+      await out.line(global.json ? JSON.stringify(counts) : textOfCounts(counts));
     }
     if (!source.isGzip && Object.values(counts).every((count) => count === 0)) {
       // The plain export of an empty cluster is empty too, so only the name can show that a backup is missing.
@@ -151,7 +164,7 @@ function store(
   context: CommandContext<ImportOptions> & { readonly prefix: Uint8Array | undefined },
 ): Promise<void> {
   const { client, io, options, global, signal, prefix } = context;
-  const pass = { ...source, chunks: source.again ?? source.chunks, describe: () => textOf(counts) };
+  const pass = { ...source, chunks: source.again ?? source.chunks, describe: () => textOfCounts(counts) };
   // The check has reported and counted its invalid lines. Any further ones come from a file that has changed since.
   let reported = counts.invalid;
   return withPass(context, pass, (text, report) => {
@@ -180,10 +193,4 @@ function store(
       onFailed: (error, number) => report(`line ${number}: failed: ${sentenceOf(error)}`),
     });
   });
-}
-
-function textOf(counts: Partial<Counts & CheckCounts>): string {
-  return Object.entries(counts)
-    .map(([name, count]) => `${name} ${count}`)
-    .join(', ');
 }

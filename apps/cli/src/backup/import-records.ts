@@ -18,6 +18,12 @@ export interface ImportCounts {
   present?: number;
 }
 
+export function textOfCounts(counts: object): string {
+  return Object.entries(counts)
+    .map(([name, count]) => `${name} ${count as number}`)
+    .join(', ');
+}
+
 /** Stores a record. If it returns a promise, the next record must wait for that. */
 export type StoreRecord<Place> = (record: RecordLine, place: Place) => Promise<void> | undefined;
 
@@ -149,7 +155,7 @@ async function stored(record: RecordLine, ports: WritePorts): Promise<Outcome> {
       if (outcome !== undefined) return outcome;
       // The options are literals, because the client reads an object that was made by a spread far more slowly.
       if (value === undefined) await client.delete(key, { previous: false, timeoutMs });
-      else await client.put(key, value, { previous: false, timeoutMs, expiresAtMs });
+      else await client.put(key, value, { previous: false, timeoutMs, expiresAtMs, ignoreQuota: true });
       return 'imported';
     } catch (error) {
       const waitMs = isKvError(error) ? Math.max(pauseMs, error.retryAfterMs ?? 0) : pauseMs;
@@ -174,6 +180,7 @@ async function storedIfAbsent(
     previous: false,
     timeoutMs,
     expiresAtMs,
+    ignoreQuota: true,
   });
   return applied ? 'imported' : 'present';
 }

@@ -11,6 +11,8 @@ export interface PrefixOptions {
 
 export const base64PrefixOption = ['--base64', 'P is given as base64'] as const;
 
+export const noMatch = 'No key of the input begins with the prefix.';
+
 export function prefixOf({ prefix, base64 = false }: PrefixOptions): Uint8Array | undefined {
   if (prefix !== undefined) return bytesOfArgument(prefix, { name: '--prefix', base64 });
   if (base64) throw new UsageError('--base64 applies only to --prefix, which is not given');

@@ -1,0 +1,118 @@
+/**
+ * The files of a destination, which STORAGE-FORMAT describes. They form numbered series: an export, or a base with the changes that
+ * follow it. A name says all that is needed to choose and check a file, so there is no index that two writers could spoil.
+ */
+import { createHash } from 'node:crypto';
+import { promisify } from 'node:util';
+import { gunzip, gzip } from 'node:zlib';
+
+import { messageOf, UnreadableInputError } from '../errors.js';
+import type { Destination } from './destination.js';
+
+/** A file is closed once it has this many characters, so that each can be written and read in one piece. */
+export const fileLengthMax = 4 * 1024 * 1024;
+
+/** A point at which the lines so far are a state of the cluster. A file's name has the first `fromMs` and the last `atMs` of its marks. */
+export interface Mark {
+  /** The state has every strong write that was acknowledged before this time. */
+  readonly atMs: number;
+  /** The earliest time for which the state may be restored. It is later than `atMs` if the mark was slow to arrive. */
+  readonly fromMs: number;
+}
+
+/** A mark may be restored for times up to this long after it. With the drift of the clocks, that makes three seconds. */
+export const markReachMs = 2_500;
+
+export type SeriesKind = 'export' | 'changes';
+
+export interface StoredFile {
+  readonly name: string;
+  readonly number: number;
+  /** A file without a mark only leads up to a later one. */
+  readonly marks: Mark | undefined;
+}
+
+const seriesPattern = /^(export|changes)-(\d{4})(\d\d)(\d\dT\d\d)(\d\d)(\d\dZ)-(\w+)-[\da-f]{8}(?=_)/;
+const filePattern = /_(\d+)(?:_(\d+)-(\d+))?_[\da-f]{16}\.ndjson\.gz$/;
+
+/** Returns what a name says of its series. It also knows the temporary file of a write that was killed. */
+export function seriesOf(file: string) {
+  const [name, kind, year, month, hour, minute, second, cluster] = seriesPattern.exec(file) ?? [];
+  if (name === undefined) return undefined;
+  const beganMs = Date.parse(`${year}-${month}-${hour}:${minute}:${second}`);
+  return { name, kind: kind as SeriesKind, beganMs, cluster: cluster! };
+}
+
+export function storedFileOf(name: string): StoredFile | undefined {
+  const [, number, fromMs, atMs] = filePattern.exec(name) ?? [];
+  if (number === undefined) return undefined;
+  const marks = atMs === undefined ? undefined : { fromMs: Number(fromMs), atMs: Number(atMs) };
+  return { name, number: Number(number), marks };
+}
+
+export function numbered(series: string, number: number): string {
+  return `${series}_${String(number).padStart(6, '0')}`;
+}
+
+export interface SealedFile extends StoredFile {
+  readonly bytes: Buffer;
+}
+
+/** Gathers the lines of one series into files. */
+export class SeriesWriter {
+  readonly name: string;
+  /** The marks of the open file. */
+  marks: Mark | undefined;
+  #text = '';
+  #number = 0;
+
+  constructor(
+    kind: SeriesKind,
+    id: { readonly beganMs: number; readonly cluster: string; readonly uuid: string },
+  ) {
+    const began = new Date(id.beganMs).toISOString().replaceAll(/[-:]|\.\d+/g, '');
+    this.name = `${kind}-${began}-${id.cluster}-${id.uuid.slice(0, 8)}`;
+  }
+
+  /** The characters in the open file. */
+  get length(): number {
+    return this.#text.length;
+  }
+
+  /** Returns the length of the line. */
+  add(fields: object): number {
+    const line = `${JSON.stringify(fields)}\n`;
+    this.#text += line;
+    return line.length;
+  }
+
+  /** Closes the open file, and begins the next one at once. */
+  async seal(): Promise<SealedFile> {
+    const [text, number, marks] = [this.#text, this.#number, this.marks];
+    [this.#text, this.#number, this.marks] = ['', number + 1, undefined];
+    const stem = numbered(this.name, number) + (marks === undefined ? '' : `_${marks.fromMs}-${marks.atMs}`);
+    const bytes = await promisify(gzip)(text, { level: 3, chunkSize: zlibChunkBytes });
+    return { name: nameWithChecksum(stem, bytes), number, marks, bytes };
+  }
+}
+
+/** Each chunk is a trip to another thread. */
+const zlibChunkBytes = 256 * 1024;
+
+/** The checksum covers the name too, so a file that was renamed counts as damaged. */
+function nameWithChecksum(stem: string, bytes: Uint8Array): string {
+  return `${stem}_${createHash('sha256').update(stem).update(bytes).digest('hex').slice(0, 16)}.ndjson.gz`;
+}
+
+/** Returns the compressed bytes of a file. @throws UnreadableInputError if it is missing or damaged */
+export async function readChecked(destination: Destination, { name }: StoredFile): Promise<Buffer> {
+  const bytes = await destination.read(name).catch((cause: unknown) => {
+    throw new UnreadableInputError(`the file ${name} cannot be read: ${messageOf(cause)}`, { cause });
+  });
+  if (nameWithChecksum(name.slice(0, name.lastIndexOf('_')), bytes) === name) return bytes;
+  throw new UnreadableInputError(`the file ${name} is damaged: its checksum is wrong`);
+}
+
+export function unpacked(bytes: Buffer): Promise<Buffer> {
+  return promisify(gunzip)(bytes, { chunkSize: zlibChunkBytes });
+}

@@ -1,0 +1,114 @@
+/** `kv import` from a destination. */
+import { isLockEntry } from '@kv/client';
+
+import {
+  importRecords,
+  type ImportCounts,
+  type StoreRecord,
+  textOfCounts,
+} from '../backup/import-records.js';
+import { LockSurvey } from '../backup/lock-survey.js';
+import { isExcluded, noMatch } from '../backup/prefix.js';
+import { createProgress } from '../backup/progress.js';
+import { printable } from '../bytes.js';
+import type { CommandContext, OfflineContext } from '../command.js';
+import { sentenceOf, UnreadableInputError } from '../errors.js';
+import { type ExitCode, exitCodes } from '../exit-code.js';
+import { withDestination } from './destination.js';
+import { openState, type StoredState } from './stored-state.js';
+import { isoOf, timeMsOf } from './times.js';
+
+export interface RestoreOptions {
+  readonly at?: string;
+  readonly consistent?: boolean;
+  readonly ifAbsent?: boolean;
+  readonly concurrency: number;
+  readonly deadlineMs: number;
+}
+
+interface Selection {
+  readonly name: string;
+  readonly prefix: Uint8Array | undefined;
+}
+
+export function restore(context: CommandContext<RestoreOptions>, selection: Selection): Promise<ExitCode> {
+  const { client, io, options, global, signal, err } = context;
+  const { prefix } = selection;
+  const counts: ImportCounts & { excluded?: number } = { imported: 0, failed: 0, skipped: 0 };
+  if (options.ifAbsent === true) counts.present = 0;
+  if (prefix !== undefined) counts.excluded = 0;
+  return withState(context, { ...selection, counts }, async (state) => {
+    await state.check().catch((cause: unknown) => {
+      if (!(cause instanceof UnreadableInputError)) throw cause;
+      throw new UnreadableInputError(`${cause.message}; nothing was imported`, { cause });
+    });
+    const progress = createProgress(io, { err });
+    const read = async (store: StoreRecord<Uint8Array>): Promise<void> => {
+      for await (const records of state.records()) {
+        for (const record of records) {
+          signal.throwIfAborted();
+          const storing = isExcluded(record.key, prefix)
+            ? void (counts.excluded! += 1)
+            : store(record, record.key);
+          if (storing !== undefined) await storing;
+        }
+        progress.update({ text: textOfCounts(counts) });
+      }
+    };
+    const nameOf = (key: Uint8Array): string => `key ${printable(key)}`;
+    await importRecords(read, counts, {
+      ...{
+        ...options,
+        timeoutMs: global.timeoutMs,
+        consistency: global.consistency,
+        client,
+        io,
+        signal,
+        nameOf,
+      },
+      locks: new LockSurvey(context),
+      onHeld: (key) => progress.report(`${nameOf(key)}: skipped: it is a lock that somebody holds`),
+      onFailed: (error, key) => progress.report(`${nameOf(key)}: failed: ${sentenceOf(error)}`),
+    }).finally(() => progress.stop());
+    return counts.failed === 0 ? exitCodes.ok : exitCodes.failed;
+  });
+}
+
+/** Counts what a restore would store, and checks every file that it would read. */
+export function restoreDry(context: OfflineContext<RestoreOptions>, selection: Selection): Promise<ExitCode> {
+  const counts = { valid: 0, expired: 0, locks: 0, ...(selection.prefix && { excluded: 0 }) };
+  return withState(context, { ...selection, counts }, async (state) => {
+    const nowMs = context.io.nowMs();
+    for await (const records of state.records()) {
+      for (const record of records) {
+        if (isExcluded(record.key, selection.prefix)) counts.excluded! += 1;
+        else if ((record.expiresAtMs ?? Infinity) <= nowMs) counts.expired += 1;
+        else counts[isLockEntry(record) ? 'locks' : 'valid'] += 1;
+      }
+    }
+    return exitCodes.ok;
+  });
+}
+
+/** Prints the time of the state before it is used, and the counts afterwards. They are printed after a failure too, since keys may be stored. */
+function withState(
+  { io, options, global, signal, out, err }: OfflineContext<RestoreOptions>,
+  { name, counts }: Selection & { readonly counts: { readonly excluded?: number } },
+  use: (state: StoredState) => Promise<ExitCode>,
+): Promise<ExitCode> {
+  const atMs = options.at === undefined ? undefined : timeMsOf(options.at, io.nowMs());
+  const wanted = { atMs, isConsistent: options.consistent === true };
+  return withDestination({ name, io }, async (destination) => {
+    const state = await openState({ destination, signal }, wanted, io.nowMs());
+    const time = isoOf(state.atMs);
+    if (!global.json) await out.line(`state of ${time}`);
+    try {
+      return await use(state);
+    } finally {
+      await out.line(global.json ? JSON.stringify({ time, ...counts }) : textOfCounts(counts));
+      const { excluded = 0, ...others } = counts;
+      if (excluded > 0 && Object.values(others).every((count) => count === 0) && !global.json)
+        await err.line(noMatch);
+    }
+  });
+}

@@ -1,0 +1,75 @@
+/**
+ * Reads the lines that a `SeriesWriter` has written. Their checksum was right, so they need no checks. Up to half of them are replaced by
+ * later ones, and most texts have no escapes. So a line is parsed as JSON only where that is needed, which halves the cost of reading.
+ */
+import { parseBytes, type RecordLine } from '../record-line.js';
+import type { Mark } from './files.js';
+
+const [lineFeed, quote, backslash] = [0x0a, 0x22, 0x5c];
+const markStart = Buffer.from('{"atMs":');
+const keyStart = Buffer.from('{"key":"');
+const valueStart = Buffer.from('","value":"');
+
+export class StoredLine {
+  readonly #text: Buffer;
+  /** The line lies between these offsets. `end` is that of its line feed. */
+  readonly start: number;
+  readonly #end: number;
+
+  constructor(text: Buffer, start: number, end: number) {
+    this.#text = text;
+    this.start = start;
+    this.#end = end;
+  }
+
+  /** Returns undefined for the line of a key. */
+  mark(): Mark | undefined {
+    return this.#has(markStart, this.start) ? (this.#fields() as unknown as Mark) : undefined;
+  }
+
+  key(): Uint8Array {
+    return this.#plainText(keyStart, this.start) ?? parseBytes('key', this.#fields());
+  }
+
+  /** The record of a key that is gone has no value. */
+  record(key: Uint8Array): RecordLine {
+    const value = this.#plainText(valueStart, this.start + keyStart.length + key.length);
+    // Only the closing quote and brace follow the value of a line without an expiry.
+    if (value?.length === this.#end - this.start - keyStart.length - key.length - valueStart.length - 2)
+      return { key, value, expiresAtMs: undefined };
+    const fields = this.#fields();
+    if (fields['tombstone'] === true) return { key, value: undefined, expiresAtMs: undefined };
+    return {
+      key,
+      value: parseBytes('value', fields),
+      expiresAtMs: fields['expiresAtMs'] as number | undefined,
+    };
+  }
+
+  #fields(): Record<string, unknown> {
+    return JSON.parse(this.#text.toString('utf8', this.start, this.#end)) as Record<string, unknown>;
+  }
+
+  #has(part: Buffer, at: number): boolean {
+    for (let index = 0; index < part.length; index += 1)
+      if (this.#text[at + index] !== part[index]) return false;
+    return true;
+  }
+
+  /** Returns the string that follows the opening at this offset, unless it has an escape. */
+  #plainText(opening: Buffer, at: number): Buffer | undefined {
+    if (!this.#has(opening, at)) return undefined;
+    const [text, start] = [this.#text, at + opening.length];
+    let end = start;
+    while (text[end] !== quote && text[end] !== backslash) end += 1;
+    return text[end] === quote ? text.subarray(start, end) : undefined;
+  }
+}
+
+/** Yields the lines of a file's text, the last one first. */
+export function* linesBackwards(text: Buffer): Generator<StoredLine, void> {
+  for (let end = text.length - 1, start; end > 0; end = start - 1) {
+    start = text.lastIndexOf(lineFeed, end - 1) + 1;
+    yield new StoredLine(text, start, end);
+  }
+}
