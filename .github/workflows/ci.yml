@@ -109,7 +109,11 @@ jobs:
           kind create cluster --name kv --config deploy/test/kind.yaml --wait 5m
           docker build -f deploy/Dockerfile -t "$image" .
           kind load docker-image --name kv "$image"
-      - run: bash .ci/run deploy docker chart upgrades rendered manifests
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          environment-name: s3
+          create-args: --channel conda-forge seaweedfs
+      - run: PATH=$PATH:$MAMBA_ROOT_PREFIX/envs/s3/bin bash .ci/run deploy docker chart bucket upgrades rendered manifests
         env:
           KV_DEPLOY_DOCKER_HOST: unix:///var/run/docker.sock
           KV_DEPLOY_CONTEXT: kind-kv

@@ -508,3 +508,29 @@ tests:
           - exp_labels: { job: kv-redis, instance: a, severity: warning }
             exp_annotations:
               summary: The certificate of the gateway a has less than 14 days left. Replace the file; no restart is needed.
+
+  - name: the follower and its target disappear after 20 minutes
+    interval: 1m
+    input_series:
+      - { series: 'kv_backup_restorable_time_seconds{job="kv-backup", instance="a"}', values: 0+60x20 stale }
+    alert_rule_test:
+      - alertname: KvBackupBehind
+        eval_time: 24m
+      - alertname: KvBackupBehind
+        eval_time: 2h
+        exp_alerts:
+          - exp_labels: { job: kv-backup, severity: critical }
+            exp_annotations:
+              summary: No backup has the writes of the last minutes. Check that kv backup --follow runs, and read its log.
+
+  - name: the follower never starts
+    interval: 1m
+    input_series:
+      - { series: 'up{job="kv-backup", instance="a"}', values: 0x10 }
+    alert_rule_test:
+      - alertname: KvBackupBehind
+        eval_time: 6m
+        exp_alerts:
+          - exp_labels: { job: kv-backup, severity: critical }
+            exp_annotations:
+              summary: No backup has the writes of the last minutes. Check that kv backup --follow runs, and read its log.

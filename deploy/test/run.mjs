@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
+import { testBucket } from './bucket.mjs';
 import { testChart } from './chart.mjs';
 import { testDocker } from './docker.mjs';
 import { testManifests } from './manifests.mjs';
@@ -20,6 +21,7 @@ const parts = {
     needs: ['CONTEXT', 'STOP_MACHINE', 'START_MACHINE'],
     sections: ['Kubernetes with Helm'],
   },
+  bucket: { test: testBucket, needs: ['CONTEXT'], sections: ['Backups in a bucket, with Helm'] },
   upgrades: { test: testUpgrades, needs: ['CONTEXT'], sections: [] },
   rendered: { test: testRendered, needs: ['CONTEXT'], sections: ['Kubernetes with GitOps'] },
   manifests: { test: testManifests, needs: ['CONTEXT'], sections: ['Kubernetes without Helm'] },

@@ -1,11 +1,12 @@
 /** The units, on three machines with systemd at the addresses of the deploy page. */
 import assert from 'node:assert/strict';
 
+import { startS3ServerFor } from './s3-server.mjs';
 import { eventually } from './shell.mjs';
 
 const machines = [1, 2, 3];
 
-export async function testSystemd({ shell, page, step }) {
+export async function testSystemd({ shell, page, step, atEnd }) {
   const { run } = shell;
   const onMachine = process.env.KV_DEPLOY_ON_MACHINE;
   const on = (machine, script) => run(onMachine, machine, `set -e; cd /var/tmp/kv-files\n${script}`);
@@ -44,6 +45,23 @@ export async function testSystemd({ shell, page, step }) {
     assert.equal(await on(1, 'systemctl is-active kv-backup.timer'), 'active');
     const [backup] = await backups();
     await on(1, `${asApp} delete greeting; ${asApp} import /var/lib/kv-backup/${backup}`);
+    assert.equal(await on(1, `${asApp} get greeting`), 'hello');
+  });
+
+  await step('follows the changes into a bucket that restores', async () => {
+    const { variables } = await startS3ServerFor('10.0.0.1', atEnd);
+    const settings = Object.entries(variables)
+      .map((variable) => variable.join('='))
+      .join(' ');
+    await on(2, `editor() { printf '%s\\n' ${settings} >> "$1"; }\n${page.next('Backups in a bucket')}`);
+    await eventually(async () =>
+      assert.match(await on(2, 'curl http://127.0.0.1:8052/metrics'), /_seconds [1-9]/),
+    );
+    assert.equal(
+      await on(2, 'systemctl stop kv-follower; systemctl show --value --property Result kv-follower'),
+      'success',
+    );
+    await on(1, `${asApp} delete greeting; ${settings} ${asApp} import s3://backups/kv`);
     assert.equal(await on(1, `${asApp} get greeting`), 'hello');
   });
 

@@ -83,6 +83,15 @@ networkPolicy:
       podSelector: { matchLabels: { app.kubernetes.io/name: prometheus } }
 
 backup:
+  # A bucket, as s3://BUCKET/PREFIX. A follower then stores every change there, and a daily export.
+  destination: ''
+  # Any time this far back can be restored from the bucket.
+  keep: 7d
+  # A Secret with the variables for the bucket, such as AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY, AWS_REGION and AWS_ENDPOINT_URL.
+  bucketSecret: ''
+  # An account of yours that has a role for the bucket. It and the Secret also serve restores.
+  serviceAccountName: ''
+
   # Writes checked backups to a volume on a schedule, and keeps the newest ones.
   enabled: false
   schedule: 0 3 * * *
@@ -93,14 +102,15 @@ backup:
 
 # These values prepare the Job that restores a backup. Nothing is restored until you start it.
 restore:
-  # The claim with the backups. The default is that of this release.
+  # The bucket or the claim with the backups. The default is this release's bucket, or else its claim.
+  destination: ''
   claim: ''
   # A file there instead of the newest, and further flags of kv import. These two stay in the release, and apply to later restores too.
   # So rather give them to one Job, as RESTORE_FILE and RESTORE_FLAGS.
   file: ''
   args: []
 
-# The pods other than nodes and gateways: the hooks, the roller, the test, and the Jobs for backups, restores and certificates.
+# The pods other than nodes and gateways: the hooks, the roller, the test, the follower, and the Jobs for backups, restores and certificates.
 jobs:
   # The default requests 50m and 128Mi, and has a limit of 512Mi. If the nodes have a CPU limit, it has the same.
   resources: {}

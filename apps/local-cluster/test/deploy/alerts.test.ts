@@ -25,7 +25,7 @@ it('a node has every metric that the alert rules and MONITORING.md name', async 
   const response = await fetch(new URL('/metrics', consoleUrls[0]), { headers: { connection: 'close' } });
   // Some metrics have samples only with TLS or during a fault, but their type is always declared.
   const offered = found(await response.text(), /(?<=^# TYPE )\w+|^\w+/gm);
-  const named = found(expressions + page, /\b(kv|process)_(?!redis_)\w+/g);
+  const named = found(expressions + page, /\b(kv|process)_(?!redis_|backup_)\w+/g);
   expect(named.length).toBeGreaterThan(15);
   expect(named.filter((name) => !offered.includes(name))).toEqual([]);
 });

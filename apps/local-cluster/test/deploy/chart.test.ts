@@ -21,7 +21,10 @@ const hasIpv6 = Object.values(networkInterfaces())
   .flat()
   .some((each) => each?.address === '::1');
 const features = ['zones', 'gateway', 'monitoring', 'networkPolicy', 'backup'];
-const everything = ['--set', features.map((feature) => `${feature}.enabled=true`).join()];
+const everything = [
+  '--set',
+  [...features.map((feature) => `${feature}.enabled=true`), 'backup.destination=s3://a/b'].join(),
+];
 
 /** Helm renders all hooks only if it knows the cluster's kinds. */
 const withHooks = ['--api-versions', 'v1/Pod'];
@@ -190,6 +193,7 @@ withTools('helm')('the chart (needs helm)', () => {
     expect(await restore('RESTORE_FLAGS=--prefix kv*', 'RESTORE_FILE=x')).toContain(
       'kv import --prefix kv* ./x',
     );
+    expect(await restore('RESTORE_FLAGS=', 'RESTORE_FILE=s3://a/b')).toContain('kv import s3://a/b');
   });
 
   (hasIpv6 ? it : it.skip)(

@@ -1,32 +1,51 @@
-{{- /* The spec of a Job that runs a command with a claim in /backups. It takes the root, the command, the claim, the user, and the component. */}}
+{{- /* The template of a pod that runs a command. It takes the root, the command, the claim for /backups if any, the user, and the component. */}}
+{{- define "kv.backupPod" -}}
+{{- $root := first . }}{{ $claim := index . 2 }}{{ $component := last . }}
+{{- $bucket := eq $component "backup" | ternary dict $root.Values.backup -}}
+{{ include "kv.pod" . }}
+  restartPolicy: {{ eq $component "follower" | ternary "Always" "Never" }}
+  automountServiceAccountToken: false
+  {{- with $bucket.serviceAccountName }}
+  serviceAccountName: {{ quote . }}
+  {{- end }}
+  containers:
+    - {{- include "kv.container" . | nindent 6 }}
+      command: {{ index . 1 | toJson | replace "$" "$$" }}
+      env:
+        - { name: KV_ENDPOINTS, value: {{ include "kv.endpoints" $root | quote }} }
+        - { name: KV_TLS_CA, value: /etc/kv/ca.crt }
+        - { name: KV_TOKEN_FILE, value: /etc/kv/token }
+        {{- if eq $component "follower" }}
+        - { name: POD_IP, valueFrom: { fieldRef: { fieldPath: status.podIP } } }
+      ports: [{ name: http, containerPort: 8051 }]
+        {{- end }}
+      {{- with $bucket.bucketSecret }}
+      envFrom: [{ secretRef: { name: {{ quote . }} } }]
+      {{- end }}
+      resources: {{ include "kv.jobResources" . }}
+      volumeMounts:
+        - { name: secrets, mountPath: /etc/kv }
+      {{- if $claim }}
+        - { name: backups, mountPath: /backups, readOnly: {{ eq $component "restore" }} }
+      workingDir: /backups
+      {{- end }}
+  volumes:
+    {{- if $claim }}
+    - { name: backups, persistentVolumeClaim: { claimName: {{ quote $claim }} } }
+    {{- end }}
+    - name: secrets
+      projected:
+        defaultMode: 288 # This is 0440.
+        sources:
+          - secret: { name: {{ include "kv.tlsSecret" $root | quote }}, items: [{ key: ca.crt, path: ca.crt }] }
+          - secret: { name: {{ include "kv.usersSecret" $root | quote }}, items: [{ key: {{ index . 3 }}-token, path: token }] }
+{{- end }}
+
+{{- /* The spec of a Job with such a pod. */}}
 {{- define "kv.backupJob" -}}
-{{- $root := first . -}}
 backoffLimit: 2
 activeDeadlineSeconds: 21600 # A Job that cannot start must not keep the following ones from running.
-template:
-  {{- include "kv.pod" . | nindent 2 }}
-    restartPolicy: Never
-    automountServiceAccountToken: false
-    containers:
-      - {{- include "kv.container" . | nindent 8 }}
-        command: {{ index . 1 | toJson | replace "$" "$$" }}
-        workingDir: /backups
-        env:
-          - { name: KV_ENDPOINTS, value: {{ include "kv.endpoints" $root | quote }} }
-          - { name: KV_TLS_CA, value: /etc/kv/ca.crt }
-          - { name: KV_TOKEN_FILE, value: /etc/kv/token }
-        resources: {{ include "kv.jobResources" . }}
-        volumeMounts:
-          - { name: backups, mountPath: /backups, readOnly: {{ eq (last .) "restore" }} }
-          - { name: secrets, mountPath: /etc/kv }
-    volumes:
-      - { name: backups, persistentVolumeClaim: { claimName: {{ index . 2 | quote }} } }
-      - name: secrets
-        projected:
-          defaultMode: 288 # This is 0440.
-          sources:
-            - secret: { name: {{ include "kv.tlsSecret" $root | quote }}, items: [{ key: ca.crt, path: ca.crt }] }
-            - secret: { name: {{ include "kv.usersSecret" $root | quote }}, items: [{ key: {{ index . 3 }}-token, path: token }] }
+template: {{- include "kv.backupPod" . | nindent 2 }}
 {{- end }}
 
 {{- $claim := print (include "kv.name" .) "-backups" }}
@@ -41,13 +60,26 @@ spec:
   jobTemplate:
     spec: {{- include "kv.backupJob" (list . $command $claim "backup" "backup") | nindent 6 }}
 {{- end }}
-{{- if or .Values.backup.enabled .Values.restore.claim }}
+{{- with .Values.backup.destination }}
+{{- $script := `exec kv backup --follow --http-host "$POD_IP" --http-port 8051 --keep "$1" "$2"` }}
+{{- $command := list "sh" "-c" $script "follower" ($.Values.backup.keep | default "7d") . }}
+---
+apiVersion: apps/v1
+kind: Deployment
+metadata: {{- include "kv.metadata" (list $ "follower") | nindent 2 }}
+spec:
+  selector: { matchLabels: {{ include "kv.labels" (list $ "follower") }} }
+  template: {{- include "kv.backupPod" (list $ $command "" "backup" "follower") | nindent 4 }}
+{{- end }}
+{{- $bucket := .Values.restore.destination | default (empty .Values.restore.claim | ternary .Values.backup.destination "") | default "" }}
+{{- $claim = .Values.restore.claim | default (.Values.backup.enabled | ternary $claim "") }}
+{{- if or $claim $bucket }}
 {{- /* RESTORE_FLAGS belongs to one Job. If it is set, it and RESTORE_FILE replace the values, which stay in the release. */}}
-{{- $script := `set -e; newest=$(printf '%s\n' kv-*.ndjson.gz | tail -n 1); file=${RESTORE_FILE:-$1}; shift
+{{- $script := `set -e; newest=${1:-$(printf '%s\n' kv-*.ndjson.gz | tail -n 1)}; file=${RESTORE_FILE:-$2}; shift 2
 if [ -n "${RESTORE_FLAGS+set}" ]; then set -f; file=$RESTORE_FILE; set -- $RESTORE_FLAGS
 elif [ $# != 0 ]; then echo "warning: this restore may be partial, because the release has restore.args"; fi
-file=${file:-$newest}; echo "restoring $file" "$@"; exec kv import "$@" "./$file"` }}
-{{- $command := concat (list "sh" "-c" $script "restore" .Values.restore.file) .Values.restore.args }}
+file=${file:-$newest}; echo "restoring $file" "$@"; case $file in s3://*) ;; *) file=./$file ;; esac; exec kv import "$@" "$file"` }}
+{{- $command := concat (list "sh" "-c" $script "restore" $bucket .Values.restore.file) .Values.restore.args }}
 ---
 # This CronJob never runs. It is the template for `kubectl create job --from`.
 apiVersion: batch/v1
@@ -57,5 +89,5 @@ spec:
   schedule: 0 0 31 2 *
   suspend: true
   jobTemplate:
-    spec: {{- include "kv.backupJob" (list . $command (.Values.restore.claim | default $claim) "admin" "restore") | nindent 6 }}
+    spec: {{- include "kv.backupJob" (list . $command $claim "admin" "restore") | nindent 6 }}
 {{- end }}
