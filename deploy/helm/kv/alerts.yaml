@@ -213,3 +213,16 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: The certificate of the gateway {{ $labels.instance }} has less than 14 days left. Replace the file; no restart is needed.
+
+  # This rule is for `kv backup --follow` with --http-port. Scrape it as the job kv-backup.
+  - name: kv-backup
+    rules:
+      # The last time that was scraped still counts when the follower is gone. One that has never started shows only as a target.
+      - alert: KvBackupBehind
+        expr: |
+          time() - max by (job) (max_over_time(kv_backup_restorable_time_seconds[7d])) > 300
+            or max by (job) (up{job="kv-backup"}) == 0
+        for: 5m
+        labels: { severity: critical }
+        annotations:
+          summary: No backup has the writes of the last minutes. Check that kv backup --follow runs, and read its log.
