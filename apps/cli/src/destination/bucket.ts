@@ -1,4 +1,6 @@
 /** A destination on any store that speaks S3. The library finds the credentials by the usual variables, files and roles of AWS. */
+import { homedir } from 'node:os';
+
 import {
   DeleteObjectCommand,
   GetObjectCommand,
@@ -20,8 +22,7 @@ export function bucketAt(name: string, env: CliIo['env']): Destination {
   const folder = path === '' ? '' : `${path}/`;
   const isOtherStore = Boolean(env['AWS_ENDPOINT_URL_S3'] || env['AWS_ENDPOINT_URL']);
   const region = env['AWS_REGION'] || env['AWS_DEFAULT_REGION'] || (isOtherStore ? 'us-east-1' : undefined);
-  // The library warns on Node 20 of its later versions, which a user of this command cannot choose anyway.
-  process.env['AWS_SDK_JS_NODE_VERSION_SUPPORT_WARNING_DISABLED'] ??= 'true';
+  prepareEnvironment();
   const client = new S3Client({
     ...(region !== undefined && { region }),
     followRegionRedirects: true,
@@ -72,6 +73,18 @@ export function bucketAt(name: string, env: CliIo['env']): Destination {
     },
     close: () => client.destroy(),
   };
+}
+
+/** The library takes these settings only from the environment of the process. */
+function prepareEnvironment(): void {
+  // It warns on Node 20 of its later versions, which a user of this command cannot choose anyway.
+  process.env['AWS_SDK_JS_NODE_VERSION_SUPPORT_WARNING_DISABLED'] ??= 'true';
+  try {
+    homedir();
+  } catch {
+    // It looks for ~/.aws, and ends the process if the user has no home, as a dynamic user of systemd.
+    process.env['HOME'] = '/';
+  }
 }
 
 interface Timed {
