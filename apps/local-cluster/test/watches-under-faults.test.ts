@@ -10,7 +10,14 @@ import { inFlight, range } from './in-flight.js';
 import { metricOf } from './metrics.js';
 import { createStage } from './stage.js';
 import { startAgain } from './start-again.js';
-import { entriesUnder, expectToHold, type TextEvent, type TextMirror } from './watching.js';
+import {
+  entriesUnder,
+  eventsUntil,
+  expectToHold,
+  isSynced,
+  type TextEvent,
+  type TextMirror,
+} from './watching.js';
 
 jest.setTimeout(300_000);
 
@@ -54,18 +61,24 @@ it('a mirror equals the cluster after a SIGKILL of its node, and after its retur
   await expectMirrorToFollow(() => startAgain([victim]));
 });
 
-it('a mirror is never stale while another node is killed and returns', async () => {
-  // A new watch has all nodes as its sources from the start.
-  const [own, victim] = cluster.nodes;
-  const fresh = await stage.client([own!.address], { routing: false }).mirror({ prefix });
-  const stale: TextEvent[] = [];
-  fresh.onChange((event) => event.type === 'stale' && stale.push(event));
-  for (const fault of [() => victim!.kill(), () => startAgain([victim!])]) {
-    await expectMirrorToFollow(fault);
-    await expectToHold(fresh, await entriesUnder(writer, prefix));
+it('a watch is never stale while another node is killed and returns', async () => {
+  // The shared cluster has a node that has only just returned, and cannot stand in for another one yet.
+  const { nodes } = await stage.cluster();
+  const client = stage.client([nodes[0]!.address]);
+  const watch = client.watch({ prefix: '' });
+  // Each mark lets an owner that was late at the start become a source.
+  for (let marks = 0; marks < 5; marks += 1) await eventsUntil(watch, isSynced);
+  for (const [index, fault] of [() => nodes[1]!.kill(), () => startAgain([nodes[1]!])].entries()) {
+    await fault();
+    await client.put(`key${index}`, 'value');
+    const events = [
+      ...(await eventsUntil(watch, ({ type }) => type === 'put')),
+      ...(await eventsUntil(watch, isSynced)),
+    ];
+    expect(events.filter(({ type }) => type !== 'synced')).toMatchObject([{ key: `key${index}` }]);
   }
-  fresh.close();
-  expect(stale).toEqual([]);
+  await client.close();
+  await Promise.all(nodes.map((node) => node.kill()));
 });
 
 it('a mirror equals the cluster after a rolling restart, in which its node ends the watch and stops in order', async () => {

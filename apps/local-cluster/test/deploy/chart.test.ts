@@ -115,7 +115,7 @@ withTools('helm')('the chart (needs helm)', () => {
 
     const pods = podsIn(await render('kv', ...everything, ...withHooks, '--values', values));
 
-    expect(pods.size).toBe(10);
+    expect(pods.size).toBe(11);
     for (const [name, pod] of pods) {
       const team = { 'StatefulSet/kv': 'all', 'Deployment/kv-redis': 'gateway' }[name] ?? 'jobs';
       const terms = team === 'all' ? [own, { topologyKey: 'kubernetes.io/hostname' }] : [own];
