@@ -2,6 +2,7 @@ import { isLockEntry } from '@kv/client';
 
 import type { OfflineContext } from '../command.js';
 import { messageOf, UnreadableInputError } from '../errors.js';
+import type { RecordLine } from '../record-line.js';
 import { parseRecords } from './parse-records.js';
 import { withPass } from './pass.js';
 import { isExcluded } from './prefix.js';
@@ -18,6 +19,17 @@ export interface CheckCounts {
   invalid: number;
   /** Records whose key does not begin with the prefix. */
   excluded: number;
+}
+
+/** Returns the count that a record belongs to. */
+export function kindOf(
+  record: RecordLine,
+  nowMs: number,
+  prefix?: Uint8Array,
+): Exclude<keyof CheckCounts, 'invalid'> {
+  if (isExcluded(record.key, prefix)) return 'excluded';
+  if (record.expiresAtMs !== undefined && record.expiresAtMs <= nowMs) return 'expired';
+  return isLockEntry(record) ? 'locks' : 'valid';
 }
 
 export function linesChecked({ valid, expired, locks, invalid, excluded }: CheckCounts): number {
@@ -42,9 +54,7 @@ export function checkRecords(
       signal,
       warn: report,
       onRecord(record) {
-        if (isExcluded(record.key, prefix)) counts.excluded += 1;
-        else if (record.expiresAtMs !== undefined && record.expiresAtMs <= io.nowMs()) counts.expired += 1;
-        else counts[isLockEntry(record) ? 'locks' : 'valid'] += 1;
+        counts[kindOf(record, io.nowMs(), prefix)] += 1;
       },
       async onInvalid(error, { number, isCut }) {
         counts.invalid += 1;

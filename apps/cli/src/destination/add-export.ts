@@ -1,13 +1,12 @@
-import { isLockEntry } from '@kv/client';
-
+import { kindOf } from '../backup/check-records.js';
 import { ExportSource } from '../backup/export-source.js';
 import type { CommandContext } from '../command.js';
 import { type RecordLine, recordFields } from '../record-line.js';
+import { formatTime } from '../terminal/format.js';
 import { catalogOf, expiredSeries, pointsOf } from './catalog.js';
 import type { Destination } from './destination.js';
 import { fileLengthMax, readChecked } from './files.js';
 import type { SourceCluster } from './source-cluster.js';
-import { isoOf } from './times.js';
 
 export interface BackupContext extends Pick<CommandContext<unknown>, 'client' | 'io' | 'signal' | 'err'> {
   readonly cluster: SourceCluster;
@@ -27,7 +26,7 @@ export const noKeys = 'The cluster has no keys, so no export was stored, and not
 
 /** Returns whether an import would store the record. A state without such a record counts as empty. */
 export function isRestorable(record: RecordLine, nowMs: number): boolean {
-  return record.value !== undefined && (record.expiresAtMs ?? Infinity) > nowMs && !isLockEntry(record);
+  return record.value !== undefined && kindOf(record, nowMs) === 'valid';
 }
 
 /**
@@ -61,7 +60,7 @@ export async function addExport(context: BackupContext): Promise<AddedExport | u
   const atMs = (source.moment as Date).getTime();
   writer.marks = { atMs, fromMs: atMs };
   await store();
-  return { exported, moment: isoOf(atMs), deletedFiles: await prune(writer.name, context) };
+  return { exported, moment: formatTime(atMs), deletedFiles: await prune(writer.name, context) };
 }
 
 export function textOfAdded({ exported, moment, deletedFiles }: AddedExport): string {

@@ -9,13 +9,14 @@ import {
 } from '../command.js';
 import { UsageError } from '../errors.js';
 import { type ExitCode, exitCodes } from '../exit-code.js';
+import { formatTime } from '../terminal/format.js';
 import { addExport, type BackupContext, noKeys, textOfAdded } from './add-export.js';
 import { catalogOf, pointsOf, spansOf } from './catalog.js';
 import { withDestination } from './destination.js';
 import { Follower } from './follower.js';
 import { serveMetrics } from './metrics-port.js';
 import { SourceCluster } from './source-cluster.js';
-import { duration, isoOf } from './times.js';
+import { duration } from './times.js';
 
 interface BackupOptions {
   readonly follow?: boolean;
@@ -91,10 +92,13 @@ function runList({ io, global, out, err }: OfflineContext, name: string): Promis
   return withDestination({ name, io }, async (destination) => {
     const catalog = catalogOf(await destination.list());
     const exports = pointsOf(catalog.filter(({ kind }) => kind === 'export')).map(({ atMs, series }) => ({
-      moment: isoOf(atMs),
+      moment: formatTime(atMs),
       files: `${series.name}_*`,
     }));
-    const spans = spansOf(catalog).map(({ fromMs, toMs }) => ({ from: isoOf(fromMs), to: isoOf(toMs) }));
+    const spans = spansOf(catalog).map(({ fromMs, toMs }) => ({
+      from: formatTime(fromMs),
+      to: formatTime(toMs),
+    }));
     const gaps = spans.slice(1).map(({ from }, index) => ({ from: spans[index]!.to, to: from }));
     const missing = catalog.flatMap((series) => series.missing ?? []);
     const line = (what: string, { from, to }: (typeof spans)[number]): string =>

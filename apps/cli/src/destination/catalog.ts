@@ -1,7 +1,7 @@
 /** Works out from the names of a destination's files which times can be restored, and which files are no longer needed. */
 import { UnreadableInputError } from '../errors.js';
+import { formatTime } from '../terminal/format.js';
 import { type Mark, markReachMs, numbered, seriesOf, type StoredFile, storedFileOf } from './files.js';
-import { isoOf } from './times.js';
 
 export interface Series extends NonNullable<ReturnType<typeof seriesOf>> {
   /** The names of all its files, in their order. */
@@ -96,7 +96,9 @@ export function choosePoint(all: readonly Series[], { atMs, isConsistent }: Want
   if (point !== undefined && broken.length === 0) return point;
   const what = isConsistent ? 'export' : 'state';
   const problem =
-    atMs === undefined ? `the newest ${what} cannot be restored` : `there is no ${what} for ${isoOf(atMs)}`;
+    atMs === undefined
+      ? `the newest ${what} cannot be restored`
+      : `there is no ${what} for ${formatTime(atMs)}`;
   const causes = broken.map(({ missing }) => `, because the file ${missing} is missing`).join('');
   const spans = spansOf(catalog);
   if (spans.length === 0) throw new UnreadableInputError(`the destination has no complete ${what}${causes}`);
@@ -106,7 +108,10 @@ export function choosePoint(all: readonly Series[], { atMs, isConsistent }: Want
 function nearestOf(spans: readonly Span[], atMs: number): string {
   const before = spans.findLast(({ toMs }) => toMs <= atMs);
   const after = spans.find(({ fromMs }) => fromMs > atMs);
-  const times = [before && `${isoOf(before.toMs)} before it`, after && `${isoOf(after.fromMs)} after it`];
+  const times = [
+    before && `${formatTime(before.toMs)} before it`,
+    after && `${formatTime(after.fromMs)} after it`,
+  ];
   return `the nearest that can be restored is ${times.filter(Boolean).join(', and ')}`;
 }
 

@@ -1,9 +1,9 @@
 /** Keeps a recording running, and begins a new base with a new export now and then. The old recording goes on until the new base is stored. */
 import { sentenceOf } from '../errors.js';
+import { formatTime } from '../terminal/format.js';
 import { addExport, type BackupContext, noKeys, textOfAdded } from './add-export.js';
 import { Recording } from './recording.js';
 import { ForeignClusterError } from './source-cluster.js';
-import { isoOf } from './times.js';
 
 const baseAgeMsMax = 24 * 3_600_000;
 
@@ -52,7 +52,7 @@ export class Follower {
     this.#recordings.add(recording);
     recording.ended.catch((error: unknown) => this.#end.abort(error));
     while (recording.storedAtMs === undefined) await io.sleep(pollMs, signal);
-    await this.#report(`stored the base of ${isoOf(recording.storedAtMs)}, and follows the changes`);
+    await this.#report(`stored the base of ${formatTime(recording.storedAtMs)}, and follows the changes`);
     this.#storedAtMs = this.storedAtMs;
     for (const each of older) {
       each.stop();

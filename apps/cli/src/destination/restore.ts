@@ -1,6 +1,5 @@
 /** `kv import` from a destination. */
-import { isLockEntry } from '@kv/client';
-
+import { kindOf } from '../backup/check-records.js';
 import {
   importRecords,
   type ImportCounts,
@@ -14,9 +13,10 @@ import { printable } from '../bytes.js';
 import type { CommandContext, OfflineContext } from '../command.js';
 import { sentenceOf, UnreadableInputError } from '../errors.js';
 import { type ExitCode, exitCodes } from '../exit-code.js';
+import { formatTime } from '../terminal/format.js';
 import { withDestination } from './destination.js';
 import { openState, type StoredState } from './stored-state.js';
-import { isoOf, timeMsOf } from './times.js';
+import { timeMsOf } from './times.js';
 
 export interface RestoreOptions {
   readonly at?: string;
@@ -47,9 +47,11 @@ export function restore(context: CommandContext<RestoreOptions>, selection: Sele
       for await (const records of state.records()) {
         for (const record of records) {
           signal.throwIfAborted();
-          const storing = isExcluded(record.key, prefix)
-            ? void (counts.excluded! += 1)
-            : store(record, record.key);
+          if (isExcluded(record.key, prefix)) {
+            counts.excluded! += 1;
+            continue;
+          }
+          const storing = store(record, record.key);
           if (storing !== undefined) await storing;
         }
         progress.update({ text: textOfCounts(counts) });
@@ -80,11 +82,7 @@ export function restoreDry(context: OfflineContext<RestoreOptions>, selection: S
   return withState(context, { ...selection, counts }, async (state) => {
     const nowMs = context.io.nowMs();
     for await (const records of state.records()) {
-      for (const record of records) {
-        if (isExcluded(record.key, selection.prefix)) counts.excluded! += 1;
-        else if ((record.expiresAtMs ?? Infinity) <= nowMs) counts.expired += 1;
-        else counts[isLockEntry(record) ? 'locks' : 'valid'] += 1;
-      }
+      for (const record of records) counts[kindOf(record, nowMs, selection.prefix)] += 1;
     }
     return exitCodes.ok;
   });
@@ -100,7 +98,7 @@ function withState(
   const wanted = { atMs, isConsistent: options.consistent === true };
   return withDestination({ name, io }, async (destination) => {
     const state = await openState({ destination, signal }, wanted, io.nowMs());
-    const time = isoOf(state.atMs);
+    const time = formatTime(state.atMs);
     if (!global.json) await out.line(`state of ${time}`);
     try {
       return await use(state);

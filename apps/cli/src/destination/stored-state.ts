@@ -7,12 +7,12 @@ import { VersionTable } from '@kv/watch';
 
 import { UnreadableInputError } from '../errors.js';
 import type { RecordLine } from '../record-line.js';
+import { formatTime } from '../terminal/format.js';
 import { isRestorable } from './add-export.js';
 import { catalogOf, choosePoint, pointsOf, type Series, type Wanted } from './catalog.js';
 import type { Destination } from './destination.js';
 import { markReachMs, readChecked, type StoredFile, unpacked } from './files.js';
 import { linesBackwards } from './stored-lines.js';
-import { isoOf } from './times.js';
 
 export interface StoredState {
   readonly atMs: number;
@@ -57,8 +57,10 @@ export async function openState(reading: Reading, wanted: Wanted, nowMs: number)
   if (wanted.atMs !== undefined || wanted.isConsistent || (await hasKeys(state, nowMs))) return state;
   const goodMs = await lastTimeWithKeys(catalog, reading, nowMs);
   throw new UnreadableInputError(
-    `the newest state, of ${isoOf(state.atMs)}, has no keys, as after a loss of the cluster's data; ` +
-      (goodMs === undefined ? 'no earlier one has any' : `the last one with keys is --at ${isoOf(goodMs)}`),
+    `the newest state, of ${formatTime(state.atMs)}, has no keys, as after a loss of the cluster's data; ` +
+      (goodMs === undefined
+        ? 'no earlier one has any'
+        : `the last one with keys is --at ${formatTime(goodMs)}`),
   );
 }
 

@@ -1,6 +1,7 @@
 import { InvalidArgumentError } from 'commander';
 
 import { UsageError } from '../errors.js';
+import { formatTime } from '../terminal/format.js';
 
 const units = [
   [/^(s|secs?|seconds?)$/, 1_000],
@@ -32,12 +33,8 @@ export function timeMsOf(text: string, nowMs: number): number {
   const [, day = '', time = '', zone = ''] = isoTime.exec(text.trim()) ?? [];
   const ms = Date.parse(`${day}T${time}${zone.toUpperCase()}`);
   // The parser takes 30 February for a day in March.
-  if (!Number.isNaN(ms) && isoOf(Date.parse(day)).startsWith(day)) return ms;
+  if (!Number.isNaN(ms) && formatTime(Date.parse(day)).startsWith(day)) return ms;
   throw new UsageError(
     `--at: a time such as 2027-01-15T14:02:50Z or "10m ago" is needed, not ${JSON.stringify(text)}`,
   );
-}
-
-export function isoOf(ms: number): string {
-  return new Date(ms).toISOString();
 }
