@@ -549,6 +549,9 @@ importers:
       arktype:
         specifier: 3.0.7
         version: 3.0.7
+      fast-check:
+        specifier: 'catalog:'
+        version: 4.10.2
       valibot:
         specifier: 1.6.0
         version: 1.6.0(typescript@6.0.3)

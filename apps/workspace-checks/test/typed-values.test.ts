@@ -255,10 +255,13 @@ describe.each<[string, () => unknown]>([
       { id: expect.any(String) },
     ],
     [
-      'no default on the wrong item of a list that the schema reorders',
+      'each default on its own item of a list that the schema reorders',
       z.array(Line.extend({ place: z.number() })).transform((lines) => lines.toReversed()),
-      [{ place: 1 }, { place: 2 }],
-      [{ place: 1 }, { place: 2 }],
+      [{ place: 1, id: 'given' }, { place: 2 }],
+      [
+        { place: 1, id: 'given' },
+        { place: 2, id: expect.stringMatching(/^id/) },
+      ],
     ],
   ])('stores %s', async (key, schema, given, stored) => {
     await store.typed(schema).put(key, given);

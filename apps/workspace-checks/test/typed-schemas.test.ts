@@ -1,0 +1,167 @@
+/** What a typed write stores when its schema reshapes the value. The client and the embedded store share this encoding. */
+import { describe, expect, it } from '@jest/globals';
+import { type StandardSchema, typedCodec } from '@kv/arguments';
+import { type } from 'arktype';
+import fc from 'fast-check';
+import * as v from 'valibot';
+import { z } from 'zod';
+
+type Member = Record<string, unknown>;
+type Transform = (members: Member[]) => Member[];
+
+let generated = 0;
+const newId = () => `generated${(generated += 1)}`;
+const nameOf = (member: Member) => String(member.name ?? member.title);
+const each =
+  (change: (member: Member, index: number) => Member): Transform =>
+  (members) =>
+    members.map(change);
+
+const transforms = {
+  sort: (members) => members.toSorted((one, other) => nameOf(one).localeCompare(nameOf(other))),
+  reverse: (members) => members.toReversed(),
+  rotate: (members) => [...members.slice(1), ...members.slice(0, 1)],
+  filter: (members) => members.filter(({ admin }) => admin !== false),
+  rename: each(({ name, ...rest }) => ({ title: name, ...rest })),
+  derive: each((member, index) => ({ ...member, label: `${index}. ${nameOf(member)}` })),
+  fillIn: each((member) => ({ ...member, rank: member.rank ?? 1, isRanked: 'rank' in member })),
+  generate: each((member) => ({ ...member, nonce: newId() })),
+  disguise: each((member) => ({ ...member, name: `${nameOf(member)}!` })),
+} satisfies Record<string, Transform>;
+
+const libraries: Record<string, (transform: Transform) => StandardSchema> = {
+  zod: (transform) => {
+    const optional = { admin: z.boolean().optional(), rank: z.number().optional() };
+    return z
+      .array(z.object({ name: z.string(), id: z.string().default(newId), ...optional }))
+      .transform(transform);
+  },
+  valibot: (transform) => {
+    const optional = { admin: v.optional(v.boolean()), rank: v.optional(v.number()) };
+    const member = v.strictObject({ name: v.string(), id: v.optional(v.string(), newId), ...optional });
+    return v.pipe(
+      v.array(member),
+      v.transform((members) => transform(members)),
+    );
+  },
+  arktype: (transform) =>
+    type({ name: 'string', id: ['string', '=', newId], 'admin?': 'boolean', 'rank?': 'number' })
+      .array()
+      .pipe(transform),
+};
+
+function write(schema: StandardSchema, given: unknown) {
+  const codec = typedCodec(schema);
+  const bytes = Buffer.from(codec.plain(given, 'value'));
+  return {
+    stored: JSON.parse(bytes.toString()) as unknown,
+    read: () => codec.decode(bytes, 0, bytes.length, 'value'),
+  };
+}
+
+const withoutGenerated = (value: unknown): unknown =>
+  JSON.parse(JSON.stringify(value).replaceAll(/generated\d+/g, 'generated'));
+
+const member = fc.record(
+  {
+    name: fc.constantFrom('Ann', 'Bob', 'Eve', 'Max', 'Zoe'),
+    id: fc.constantFrom('a', 'b', 'c'),
+    admin: fc.boolean(),
+    rank: fc.nat(2),
+  },
+  { requiredKeys: ['name'], noNullPrototype: true },
+);
+const names = Object.keys(transforms) as (keyof typeof transforms)[];
+
+describe.each(Object.entries(libraries))('a schema of %s that reshapes a list', (_, create) => {
+  let steps: typeof names = [];
+  const schema = create((members) => steps.reduce((list, step) => transforms[step](list), members));
+
+  it('reads what it made of the written value, and stores no field of another member', () => {
+    const property = fc.property(
+      fc.array(member),
+      fc.shuffledSubarray(names, { maxLength: 4 }),
+      (given, drawn) => {
+        steps = drawn;
+        const { stored, read } = write(schema, given);
+        const made = schema['~standard'].validate(JSON.parse(JSON.stringify(given))) as { value: unknown };
+        expect(withoutGenerated(read())).toEqual(withoutGenerated(made.value));
+        expect(stored).toMatchObject(given);
+        for (const [index, { name, admin, title = name, label = name }] of (stored as Member[]).entries()) {
+          expect(admin).toBe(given[index]!.admin);
+          expect(title).toContain(name);
+          expect(label).toContain(name);
+        }
+      },
+    );
+    fc.assert(property, { numRuns: 500 });
+  });
+
+  it('keeps the generated ids of members that their names tell apart', () => {
+    const members = fc.uniqueArray(member, { selector: ({ name }) => name });
+    const keepingNames = fc.shuffledSubarray(
+      names.filter((name) => name !== 'disguise'),
+      { maxLength: 4 },
+    );
+    const property = fc.property(members, keepingNames, (given, drawn) => {
+      steps = drawn;
+      const { read } = write(schema, given);
+      const ids = () => (read() as Member[]).map(({ id }) => id);
+      expect(ids()).toEqual(ids());
+    });
+    fc.assert(property, { numRuns: 500 });
+  });
+});
+
+const id = z.string().default(newId);
+const Person = z.object({ name: z.string(), admin: z.boolean().optional() });
+
+it.each<[string, StandardSchema, unknown]>([
+  [
+    'sorts',
+    z.array(Person).transform(transforms.sort),
+    [{ name: 'Zoe' }, { name: 'Ann', admin: true }, { name: 'Bob' }],
+  ],
+  [
+    'swaps two objects',
+    z
+      .object({ from: Person, to: Person })
+      .transform(({ from, to }) => ({ from: to, to: { ...from, label: from.name } })),
+    { from: { name: 'Zoe' }, to: { name: 'Ann', admin: true } },
+  ],
+  [
+    'tells whether a field was given',
+    z
+      .strictObject({ price: z.number().optional() })
+      .transform(({ price }) => ({ price: price ?? 1, isManual: price !== undefined })),
+    {},
+  ],
+])('stores only what was given if the schema %s', (_, schema, given) => {
+  expect(write(schema, given).stored).toEqual(given);
+});
+
+it.each<[string, StandardSchema, unknown]>([
+  [
+    'changes every given field',
+    z.array(z.object({ id, n: z.number().transform((n) => n + 1) })),
+    [{ n: 1 }, { n: 2 }],
+  ],
+  [
+    'trims the names by which it sorts',
+    z.array(z.object({ id, name: z.string().trim() })).transform(transforms.sort),
+    [{ name: 'Zoe ' }, { name: 'Ann' }],
+  ],
+  ['returns a circular value', z.object({ id }).transform((line) => Object.assign(line, { self: line })), {}],
+])('keeps generated ids if the schema %s', (_, schema, given) => {
+  const { read } = write(schema, given);
+  expect(read()).toEqual(read());
+});
+
+it.each([1, 2, 3, 4, 5, 6])(
+  'keeps an id beside a date that cannot be stored, if the clock ticks after read %i',
+  (tick) => {
+    let reads = 0;
+    const at = z.date().default(() => new Date((reads += 1) > tick ? 1 : 0));
+    expect(write(z.object({ id, at }), {}).stored).toEqual({ id: expect.any(String) });
+  },
+);
