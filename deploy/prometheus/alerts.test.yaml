@@ -314,7 +314,7 @@ tests:
         exp_alerts:
           - exp_labels: { job: kv, instance: a, severity: critical }
             exp_annotations:
-              summary: a refuses writes, because its clock disagrees with the other nodes. Check NTP.
+              summary: a refuses writes, because too few nodes agree with its clock. Run kv doctor.
 
   - name: memory fills up to just below the limit
     interval: 1m

@@ -95,7 +95,7 @@ groups:
         for: 2m
         labels: { severity: critical }
         annotations:
-          summary: '{{ $labels.instance }} refuses writes, because its clock disagrees with the other nodes. Check NTP.'
+          summary: '{{ $labels.instance }} refuses writes, because too few nodes agree with its clock. Run kv doctor.'
 
   - name: kv-capacity
     rules:

@@ -74,6 +74,7 @@ describe('kv doctor', () => {
     ],
     [{ isDiskSlow: true, syncMs: 500 }, 3, 'the disk of node2 is slow: a sync takes 500 ms'],
     [{ isDiskSlow: false, syncMs: 120 }, 0, 'nothing is wrong'],
+    [{ clock: 'disagrees', clockLacksVotes: true }, 3, 'too few members have confirmed the time to node2'],
     [{ clock: 'jumped' }, 3, 'clock of node2 has jumped'],
     [{ serverTimeMs: nowMs - 300 }, 0, 'at least 300 ms apart'],
     [{ memoryBytes: 90 }, 0, 'warning: node2 uses 90 B'],

@@ -11,7 +11,12 @@ const certificateNoticeMs = 14 * 86_400_000;
 /** Reports the problems that show in one member's own status. */
 export function* nodeFindings({ status, vitals }: Examined): Generator<Finding> {
   const { id, serving, damagedPartitions, leadMs = 0 } = status;
-  if (vitals !== undefined && vitals.clock !== 'ok') {
+  if (vitals?.clockLacksVotes === true) {
+    yield problem(
+      `too few members have confirmed the time to ${id}`,
+      'Start or reconnect the members that are down, and compare the clocks of the others. Until then this node coordinates no writes.',
+    );
+  } else if (vitals !== undefined && vitals.clock !== 'ok') {
     const how = vitals.clock === 'jumped' ? 'has jumped' : 'disagrees with the others';
     yield problem(
       `the clock of ${id} ${how}`,

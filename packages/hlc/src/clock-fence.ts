@@ -3,7 +3,7 @@ import { ClockDriftError } from './errors.js';
 import { type ClockSight, Lead, type LeadOptions, noLead } from './lead.js';
 import { slewPartsPerMillionMax, stableOffsetMs, voteEveryMs } from './limits.js';
 import { checkedMaxDriftMs } from './options.js';
-import { PeerClocks, type PeerObservation } from './peer-clocks.js';
+import { PeerClocks, type PeerObservation, type Poll } from './peer-clocks.js';
 
 /**
  * Decides whether this machine's wall clock may be trusted to timestamp writes.
@@ -16,7 +16,7 @@ import { PeerClocks, type PeerObservation } from './peer-clocks.js';
  *   which the monotonic clock of most systems stands still. The fence cannot tell these apart, so it waits for evidence:
  *   the offset coming back; or a majority, made of itself and peers heard *since* the jump, agreeing with the new time; or,
  *   if no peer was ever heard, ten steady seconds. A machine that slept is therefore back as soon as it spoke with its peers.
- * - `disagrees`: more than half of all peers read a time more than `maxDriftMs` away from ours; or, where leads are in
+ * - `disagrees`: half of all members or more read a time more than `maxDriftMs` away from ours; or, where leads are in
  *   force, no majority has agreed with ours yet. Silent peers count
  *   too: with one of two peers down, the other alone must not be able to fence us, for we fence it as well.
  *
@@ -38,6 +38,8 @@ export interface ClockFence extends WallClock {
    * members were set back.
    */
   leadMs(): number;
+  /** Returns the latest time on which a majority has agreed, in Unix milliseconds. It stands still while no majority answers. */
+  agreedMs(): number;
   /** Returns how far the wall clock has jumped ahead of the trusted time. It is 0 unless the verdict is `jumped`. */
   jumpedAheadMs(): number;
   /** Returns whether this clock's reading may be shared with other members. */
@@ -60,6 +62,8 @@ export interface ClockFence extends WallClock {
    * write, as not applied.
    */
   verdict(): ClockVerdict;
+  /** Returns true if the verdict is `disagrees` only because too few peers have confirmed this clock, which may well be right. */
+  lacksVotes(): boolean;
   /**
    * Returns true if the verdict is `ok` and no peer's clock disagrees. Otherwise the verdict may soon change,
    * and all peers should be asked often.
@@ -120,7 +124,7 @@ class OffsetClockFence implements ClockFence {
     this.#clock = clock;
     this.#jumpMsMax = maxDriftMs / 2;
     this.#peers = new PeerClocks(maxDriftMs, lead);
-    this.#lead = new Lead(lead, this.#peers);
+    this.#lead = new Lead(lead, this.#peers, maxDriftMs);
     this.#monotonicMs = clockReading(clock.monotonicMs(), 'monotonicMs');
     this.#readClocks();
     this.#trustedOffsetMs = (this.#offsetMsMin + this.#offsetMsMax) / 2;
@@ -154,6 +158,10 @@ class OffsetClockFence implements ClockFence {
     return this.#lead.ms;
   }
 
+  agreedMs(): number {
+    return this.#lead.agreedMs;
+  }
+
   jumpedAheadMs(): number {
     const trustedMs = this.nowMs() - this.#lead.ms;
     return this.#jump === undefined ? 0 : max(0, this.#clock.nowMs() - trustedMs);
@@ -180,6 +188,10 @@ class OffsetClockFence implements ClockFence {
     return this.#disagrees || !this.#lead.isVouchedFor ? 'disagrees' : 'ok';
   }
 
+  lacksVotes(): boolean {
+    return this.verdict() === 'disagrees' && !this.#disagrees;
+  }
+
   isUndisputed(): boolean {
     return this.verdict() === 'ok' && !this.#hasDissent;
   }
@@ -203,7 +215,7 @@ class OffsetClockFence implements ClockFence {
     const offset = this.#offsetNear(this.#jump?.offsetMs ?? this.#trustedOffsetMs);
     const poll = this.#peers.poll(offset, this.#monotonicMs);
     this.#hasDissent = poll.disagreeing > 0;
-    this.#disagrees = poll.disagreeing > poll.peers / 2;
+    this.#disagrees = isOutvoted(poll);
     if (this.#jump !== undefined && this.#lead.believesClock(poll)) this.#believe(offset);
     else this.#lead.look(this.#sight());
   }
@@ -218,7 +230,8 @@ class OffsetClockFence implements ClockFence {
   #sight(): ClockSight {
     const isJumped = this.#jump !== undefined;
     const offsetMs = isJumped ? this.#trustedOffsetMs : this.#offsetNear(this.#trustedOffsetMs);
-    return { monotonicMs: this.#monotonicMs, offsetMs, isJumped };
+    const disagrees = isJumped ? isOutvoted(this.#peers.poll(offsetMs, this.#monotonicMs)) : this.#disagrees;
+    return { monotonicMs: this.#monotonicMs, offsetMs, isJumped, disagrees };
   }
 
   /** The offset closest to `reference` that the latest sample leaves possible. */
@@ -242,6 +255,10 @@ class OffsetClockFence implements ClockFence {
     this.#monotonicMs = after;
     return elapsedMs;
   }
+}
+
+function isOutvoted({ own, peers, disagreeing }: Poll): boolean {
+  return disagreeing >= (own + peers) / 2;
 }
 
 /** Moves `reference` towards `offset`, at most as fast as sound clocks drift apart. */

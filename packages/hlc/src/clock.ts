@@ -7,6 +7,8 @@ export interface WallClock {
   nowMs(): number;
   /** Returns whether the reading may be shared with other members. By default it may. */
   isTold?(): boolean;
+  /** Returns the latest time on which a majority has agreed, in Unix milliseconds. Ceilings record it. */
+  agreedMs?(): number;
 }
 
 /** The port for code that must distinguish a jump of the wall clock from elapsed time. */

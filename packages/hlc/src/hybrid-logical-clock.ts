@@ -1,3 +1,4 @@
+import { ceilingOf } from './ceiling.js';
 import { wallMsSinceEpoch, type WallClock } from './clock.js';
 import { ClockDriftError } from './errors.js';
 import { IssuedAhead } from './issued-ahead.js';
@@ -72,6 +73,8 @@ export interface HybridLogicalClock {
    * durable one. A step is half of `maxDriftMs`. It stays due until `ceilingPersisted`: do not start a second write of it.
    */
   ceilingDue(): Timestamp | undefined;
+  /** Returns the ceiling to make durable so that it covers `time`. It records the agreed time, which `agreedMsOf` reads back. */
+  ceilingFor(time: Timestamp): Timestamp;
   /** Records that `ceiling` is durable. Calls may come in any order; the largest ceiling counts. */
   ceilingPersisted(ceiling: Timestamp): void;
   /** The durable ceiling. A timestamp above it must not leave the process: after a crash it would be issued again. */
@@ -184,7 +187,13 @@ class SingleIntegerClock implements HybridLogicalClock {
 
   ceilingDue(): Timestamp | undefined {
     if (this.#issued === 0 || this.#issued + this.#ceilingStep / 2 < this.#ceiling) return undefined;
-    return min(this.#issued + this.#ceilingStep, maxTimestamp) as Timestamp;
+    return this.ceilingFor(min(this.#issued + this.#ceilingStep, maxTimestamp) as Timestamp);
+  }
+
+  ceilingFor(time: Timestamp): Timestamp {
+    const agreedMs = this.#clock.agreedMs?.();
+    // A clock that is behind by the drift bound still agrees with the others, and must not add its error to their lead at each restart.
+    return agreedMs === undefined ? time : ceilingOf(time, agreedMs - this.#maxDriftMs);
   }
 
   ceilingPersisted(ceiling: Timestamp): void {

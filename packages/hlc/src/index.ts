@@ -28,6 +28,7 @@ export {
   type HybridLogicalClockOptions,
   type HybridLogicalClockPorts,
 } from './hybrid-logical-clock.js';
+export { agreedMsOf } from './ceiling.js';
 export { type Clock, type WallClock } from './clock.js';
 
 // The check of this machine's clock.

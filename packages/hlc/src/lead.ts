@@ -10,7 +10,7 @@ import type { ClockMembers, PeerClocks, Poll } from './peer-clocks.js';
  * operations are possible and records expire, never which write wins.
  */
 export interface LeadOptions extends ClockMembers {
-  /** The time that this member had reached before its restart, in Unix milliseconds, or 0. */
+  /** The time that the cluster had reached before this member's restart, which is `agreedMsOf` its ceiling, or 0. */
   readonly reachedMs: number;
   /** Returns whether every member supports leads. Until then no lead is used. */
   readonly isKnownToAll: () => boolean;
@@ -28,6 +28,11 @@ export interface LeadDecisions {
    * drag all others along.
    */
   isVouchedFor(votes: Votes): boolean;
+  /**
+   * Returns the time that counts as agreed, given the latest one that a majority has told. If a member went by its own clock, a fast clock
+   * would earn a lead when it is corrected.
+   */
+  agreedTime(times: { readonly ownMs: number; readonly toldMs: number }): number;
   /**
    * Returns the time that a member remembers after a restart. Without it, nobody could write
    * above the stored versions.
@@ -56,6 +61,7 @@ export interface LeadDecisions {
 export interface Votes {
   readonly agreeing: number;
   readonly members: number;
+  readonly isHalfEnough?: boolean | undefined;
 }
 
 /** The options for a clock without peers. */
@@ -63,6 +69,7 @@ export const noLead: LeadOptions = { members: 1, reachedMs: 0, isKnownToAll: () 
 
 export const soundLeadDecisions: LeadDecisions = {
   isVouchedFor: isMajority,
+  agreedTime: ({ ownMs, toldMs }) => Math.min(ownMs, toldMs),
   remembered: (reachedMs) => reachedMs,
   mayRaise: isMajority,
   mayTakeOver: ({ clockAgrees }) => clockAgrees,
@@ -77,43 +84,58 @@ export interface ClockSight {
   readonly offsetMs: number;
   /** Is true if the wall clock was set and is not yet known to be right. */
   readonly isJumped: boolean;
+  /** Is true if half of the weight or more contradicts `offsetMs`. */
+  readonly disagrees: boolean;
 }
 
-/** Computes the lead, without I/O. The clock fence passes in its observations, and adds `ms` to the wall clock. */
+/**
+ * Computes the lead, without I/O. The clock fence passes in its observations, and adds `ms` to the wall clock.
+ *
+ * While most clocks are right, every majority has a right clock in it. So the agreed time never passes the right time, no member finds the
+ * clocks of a majority behind it, and no member raises its lead. That is why a lead may be taken over from a single peer.
+ */
 export class Lead {
   readonly #options: LeadOptions;
   readonly #decisions: LeadDecisions;
   readonly #peers: PeerClocks;
+  readonly #maxDriftMs: number;
   #ms = 0;
-  /** The latest time on which this member saw a majority agree, in Unix milliseconds. */
+  /** The latest time that a majority has told. No clock of this machine carries it forward, because both may run fast. */
   #agreedMs: number;
-  #isVouchedFor = false;
+  /** How far this member has gone by its own clock since then. It decides how large a lead is, but never whether there is one. */
+  #reachedMs: number;
+  #isVouchedFor: boolean;
   #isInForce: boolean;
 
-  constructor(options: LeadOptions, peers: PeerClocks) {
+  constructor(options: LeadOptions, peers: PeerClocks, maxDriftMs: number) {
     this.#options = options;
     this.#decisions = { ...soundLeadDecisions, ...options.decisions };
     this.#peers = peers;
+    this.#maxDriftMs = maxDriftMs;
     this.#agreedMs = this.#decisions.remembered(options.reachedMs);
+    this.#reachedMs = this.#agreedMs;
     this.#isInForce = options.isKnownToAll();
-    this.#isVouchedFor = this.#decisions.isVouchedFor({
-      agreeing: options.weights?.own ?? 1,
-      members: options.members,
-    });
+    this.#isVouchedFor = this.#decisions.isVouchedFor(this.#ownVote());
   }
 
   /** Decides whether a wall clock that was set is now right, from the peers that were heard since. */
   believesClock({ own, agreeing, sampled }: Poll): boolean {
     // The first peers to answer may have jumped with this member, so a known cluster counts in full.
     const members = Math.max(own + sampled, this.#options.members);
-    return agreeing > 0 && this.#decisions.believesClock({ agreeing: own + agreeing, members });
+    return (
+      agreeing > 0 && this.#decisions.believesClock({ ...this.#ownVote(), agreeing: own + agreeing, members })
+    );
   }
 
   get ms(): number {
     return this.#ms;
   }
 
-  /** Is true if enough members have had the same time since this one started or its time changed. */
+  get agreedMs(): number {
+    return this.#agreedMs;
+  }
+
+  /** Is true if enough members have had the same time since this one started, disagreed with them, or changed its time. */
   get isVouchedFor(): boolean {
     return this.#isVouchedFor || !this.#isInForce;
   }
@@ -132,20 +154,26 @@ export class Lead {
   /** Updates the lead. The clock fence calls this after every observation, and periodically. */
   look(sight: ClockSight): void {
     this.#isInForce ||= this.#options.isKnownToAll();
-    // Record the agreed time even before leads are in force, because the clocks may be corrected at the very
-    // moment that they come into force.
     if (this.#isInForce) {
       if (!sight.isJumped) this.#raise(sight);
       this.#takeOver(sight);
     }
-    const timeMs = sight.monotonicMs + sight.offsetMs + this.#ms;
-    this.#isVouchedFor ||= this.#decisions.isVouchedFor(this.#votes(sight, this.#ms));
-    if (this.#isVouchedFor) this.#agreedMs = Math.max(this.#agreedMs, timeMs);
+    const toldMs = this.#toldByMajority(sight);
+    if (sight.disagrees) this.#isVouchedFor = false;
+    else if (toldMs > 0) this.#isVouchedFor = true;
+    // Record the time even before leads are in force, because the clocks may be corrected at the very
+    // moment that they come into force.
+    if (this.#isVouchedFor) this.#record(this.#timeAt(sight), toldMs);
   }
 
   #raise(sight: ClockSight): void {
-    const behindMs = this.#agreedMs - (sight.monotonicMs + sight.offsetMs + this.#ms);
-    if (behindMs > agreedSlackMs && this.#decisions.mayRaise(this.#votes(sight))) this.#ms += behindMs;
+    const timeMs = this.#timeAt(sight);
+    const behindMs = this.#reachedMs - timeMs;
+    // This clock may be a drift bound behind a right one, and that one as far behind the clock that told the agreed time.
+    const isSetBack = this.#agreedMs - timeMs > 2 * this.#maxDriftMs;
+    if (!isSetBack || behindMs <= agreedSlackMs) return;
+    const { own, agreeing } = this.#peers.poll(sight.offsetMs, sight.monotonicMs);
+    if (this.#decisions.mayRaise({ ...this.#ownVote(), agreeing: own + agreeing })) this.#ms += behindMs;
   }
 
   #takeOver({ offsetMs, monotonicMs, isJumped }: ClockSight): void {
@@ -156,15 +184,34 @@ export class Lead {
     }
   }
 
-  /** @param leadMs this member's lead, to compare times; without it wall clocks are compared */
-  #votes({ offsetMs, monotonicMs }: ClockSight, leadMs?: number): Votes {
-    const { own, sampled, agreeing, disagreeing } = this.#peers.poll(offsetMs, monotonicMs, leadMs);
-    // An answer that took long proves nothing about a clock, and must not keep a member out either.
-    const others = leadMs === undefined ? agreeing : sampled - disagreeing;
-    return { agreeing: own + others, members: this.#options.members };
+  /** Returns the latest time that every member of a majority that agrees with this one has told, or 0 without such a majority. */
+  #toldByMajority(sight: ClockSight): number {
+    const votes = { ...this.#ownVote() };
+    if (this.#decisions.isVouchedFor(votes)) return this.#timeAt(sight);
+    if (sight.isJumped) return 0;
+    for (const { timeMs, weight } of this.#peers.readings(sight.offsetMs + this.#ms, sight.monotonicMs)) {
+      votes.agreeing += weight;
+      if (this.#decisions.isVouchedFor(votes)) return timeMs;
+    }
+    return 0;
+  }
+
+  #record(ownMs: number, toldMs: number): void {
+    const agreedMs = this.#decisions.agreedTime({ ownMs, toldMs });
+    this.#reachedMs = agreedMs > this.#agreedMs ? ownMs : Math.max(this.#reachedMs, ownMs);
+    this.#agreedMs = Math.max(this.#agreedMs, agreedMs);
+  }
+
+  #timeAt({ monotonicMs, offsetMs }: ClockSight): number {
+    return monotonicMs + offsetMs + this.#ms;
+  }
+
+  #ownVote(): Votes {
+    const { members, weights } = this.#options;
+    return { agreeing: weights?.own ?? 1, members, isHalfEnough: weights?.isHalfEnough };
   }
 }
 
-function isMajority({ agreeing, members }: Votes): boolean {
-  return agreeing > members / 2;
+function isMajority({ agreeing, members, isHalfEnough = false }: Votes): boolean {
+  return isHalfEnough ? agreeing >= members / 2 : agreeing > members / 2;
 }

@@ -20,6 +20,8 @@ export interface ClockWeights {
   readonly own: number;
   /** The weight of each peer, by its member number. A peer that is not listed does not count. */
   readonly peers: ReadonlyMap<number, number>;
+  /** Lets exactly half of the weight confirm a time. Set it only if no members that share a clock weigh that much. */
+  readonly isHalfEnough?: boolean | undefined;
 }
 
 /** The members whose clocks vote on the time. */
@@ -39,6 +41,12 @@ export interface Poll {
   readonly sampled: number;
   readonly agreeing: number;
   readonly disagreeing: number;
+}
+
+/** The time that a peer has told, with its lead, and the weight of that peer. */
+interface Reading {
+  readonly timeMs: number;
+  readonly weight: number;
 }
 
 /**
@@ -82,6 +90,7 @@ export class PeerClocks {
       offsetMsMax: peerWallMs - sentAtMonotonicMs,
       receivedAtMs: receivedAtMonotonicMs,
       leadMs: peerLeadMs,
+      timeMs: peerWallMs + peerLeadMs,
     });
   }
 
@@ -98,22 +107,38 @@ export class PeerClocks {
     for (const member of this.#samples.keys()) this.#samples.set(member, undefined);
   }
 
-  /** @param leadMs this member's lead, to compare times; without it wall clocks are compared */
-  poll(offsetMs: number, nowMonotonicMs: number, leadMs?: number): Poll {
+  /** Compares the peers' wall clocks with this one. */
+  poll(offsetMs: number, nowMonotonicMs: number): Poll {
     const { members, weights } = this.#cluster;
     const poll = { own: weights?.own ?? 1, peers: 0, sampled: 0, agreeing: 0, disagreeing: 0 };
     for (const [member, sample] of this.#samples) {
-      const weight = weights === undefined ? 1 : (weights.peers.get(member) ?? 0);
+      const weight = weightOf(member, weights);
       poll.peers += weight;
       if (!isFresh(sample, nowMonotonicMs)) continue;
       poll.sampled += weight;
-      const aheadMs = leadMs === undefined ? 0 : sample.leadMs - leadMs;
-      const opinion = this.#opinion(sample, offsetMs - aheadMs);
+      const opinion = this.#opinion(sample, offsetMs);
       if (opinion === 'disagrees') poll.disagreeing += weight;
       else if (opinion === 'agrees') poll.agreeing += weight;
     }
     poll.peers = Math.max(poll.peers, members - poll.own);
     return poll;
+  }
+
+  /**
+   * Returns the readings that do not contradict this member's time, the latest first. A slow answer is among them, because it must not keep
+   * a member out.
+   *
+   * @param timeOffsetMs this member's time, with its lead, minus its monotonic clock
+   */
+  readings(timeOffsetMs: number, nowMonotonicMs: number): Reading[] {
+    const { weights } = this.#cluster;
+    const readings: Reading[] = [];
+    for (const [member, sample] of this.#samples) {
+      if (!isFresh(sample, nowMonotonicMs)) continue;
+      if (this.#opinion(sample, timeOffsetMs - sample.leadMs) === 'disagrees') continue;
+      readings.push({ timeMs: sample.timeMs, weight: weightOf(member, weights) });
+    }
+    return readings.sort((one, other) => other.timeMs - one.timeMs);
   }
 
   /** Yields each peer's lead, and whether that peer's wall clock agrees with this one. */
@@ -140,6 +165,11 @@ interface Sample {
   readonly offsetMsMax: number;
   readonly receivedAtMs: number;
   readonly leadMs: number;
+  readonly timeMs: number;
+}
+
+function weightOf(member: number, weights: ClockWeights | undefined): number {
+  return weights === undefined ? 1 : (weights.peers.get(member) ?? 0);
 }
 
 function isFresh(sample: Sample | undefined, nowMonotonicMs: number): sample is Sample {

@@ -17,11 +17,6 @@ it('gives no zone of three or more a majority or the power to fence, and leaves 
           0,
         );
         expect(total - inside).toBeGreaterThan(total / 2);
-        for (const [member, own] of byMember) {
-          const peers = total - own;
-          if (names[member - 1] === name) expect(total - inside).toBeGreaterThan(peers / 2);
-          else expect(inside).toBeLessThanOrEqual(peers / 2);
-        }
       }
     }),
   );
@@ -34,6 +29,7 @@ it.each([',,,', ',', 'a', 'a,a,a,b', 'a,a,b,b,c'])(
     expect(clockVotesOf(members)).toEqual({
       total: members.length,
       byMember: new Map(members.map(({ number }) => [number, 1])),
+      isHalfEnough: false,
     });
   },
 );

@@ -4,6 +4,8 @@ import type { ViewMember } from './view.js';
 export interface ClockVotes {
   readonly total: number;
   readonly byMember: ReadonlyMap<number, number>;
+  /** Exactly half of `total` confirms a time too. Such a half spans two zones, and has a right clock in it while most clocks are right. */
+  readonly isHalfEnough?: boolean;
 }
 
 /**
@@ -16,10 +18,12 @@ export function clockVotesOf(members: readonly Pick<ViewMember, 'number' | 'zone
   for (const { number, zone } of members) sizes.set(zone || number, (sizes.get(zone || number) ?? 0) + 1);
   const [largest, size] = [...sizes].reduce((one, other) => (other[1] > one[1] ? other : one));
   const outside = members.length - size;
+  const hasLargeZone = sizes.size >= 3 && size >= outside;
   // Both weights are multiplied by the zone's size, so that they are whole numbers and a tie is exact.
-  const [inWeight, outWeight] = sizes.size >= 3 && size >= outside ? [outside - 1, size] : [1, 1];
+  const [inWeight, outWeight] = hasLargeZone ? [outside - 1, size] : [1, 1];
   return {
     total: size * inWeight + outside * outWeight,
     byMember: new Map(members.map(({ number, zone }) => [number, zone === largest ? inWeight : outWeight])),
+    isHalfEnough: hasLargeZone,
   };
 }

@@ -67,6 +67,8 @@ function tallyOf({ required, received }: Count, did: string): string {
 const timestampRefusals: Record<TimestampRefusal, string> = {
   drift: "the nodes' clocks are too far apart",
   fenced: "this node's clock jumped, or disagrees with the other nodes' clocks",
+  unvouched:
+    'too few nodes have confirmed the time to this node, because the others are down or have another time',
   'upper-bound': "the time that the client allowed for the write's timestamp has passed",
   'not-ready':
     'this node has restarted, and its clock has not yet passed the timestamps that it issued before',

@@ -21,6 +21,7 @@ export function vitalsOf({ parts, members, security, meter, loopDelay }: VitalsS
   const ofClients = meter.all().filter(({ service }) => service === 'kv');
   return {
     clock: parts.clockFence.verdict(),
+    clockLacksVotes: parts.clockFence.lacksVotes(),
     eventLoopDelayMs: loopDelay?.currentMs() ?? 0,
     syncMs: parts.health.disk?.syncMs,
     isDiskSlow: parts.health.disk?.isSlow,

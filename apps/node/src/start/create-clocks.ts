@@ -1,4 +1,4 @@
-import { createClockFence, createHybridLogicalClock, physicalMs } from '@kv/hlc';
+import { agreedMsOf, createClockFence, createHybridLogicalClock } from '@kv/hlc';
 import { type ClockVotes, soundViewDecisions } from '@kv/membership';
 
 import type { PeerStates } from '../membership/liveness/peer-state.js';
@@ -28,10 +28,10 @@ export function createClocks(
       return votes().total;
     },
     get weights() {
-      const { byMember } = votes();
-      return { own: byMember.get(views.self)!, peers: byMember };
+      const { byMember, isHalfEnough } = votes();
+      return { own: byMember.get(views.self)!, peers: byMember, isHalfEnough };
     },
-    reachedMs: physicalMs(engine.ceiling),
+    reachedMs: agreedMsOf(engine.ceiling),
     isKnownToAll: () => membership.areRulesShared(),
     decisions: leadDecisions,
   };

@@ -36,7 +36,7 @@ export function createExpiredValues(ports: ExpiredValuesPorts): ExpiredValues {
     const throughMs = physicalMs(hlc.wallTime()) - expiredValuesKeptMs;
     if (engine.nextExpiryMs > throughMs) return;
     if (physicalMs(hlc.ceiling()) <= throughMs) {
-      const ceiling = timestampOf(throughMs + 1);
+      const ceiling = hlc.ceilingFor(timestampOf(throughMs + 1));
       await engine.persistCeiling(ceiling);
       hlc.ceilingPersisted(ceiling);
     }

@@ -39,7 +39,7 @@ export interface PurgerOptions {
 }
 
 export interface PurgerPorts extends Background, Pick<AttendancePorts, 'peerStates'> {
-  readonly clockFence: { verdict(): 'ok' | 'jumped' | 'disagrees' };
+  readonly clockFence: { verdict(): 'ok' | 'jumped' | 'disagrees'; agreedMs(): number };
   readonly membership: Background['membership'] & {
     knowsRules(member: number): boolean;
     /** Remembers at least this incarnation of another member, durably. */
@@ -129,7 +129,8 @@ export class Purger {
     const { remainderBytes, unsettled } = engine.purging;
     if (remainderBytes + unsettled === 0 || this.#roundsRunning > 0) return;
     if (!membership.isAdmitted() || !membership.areRulesShared() || clockFence.verdict() !== 'ok') return;
-    const floorMs = this.#nowMs() - delayMs;
+    // A floor counts as a ceiling after a restart, so one fast clock must not carry it past the agreed time (rule 38).
+    const floorMs = Math.min(this.#nowMs() - delayMs, clockFence.agreedMs());
     const restMs = this.#isUrgent() ? intervalMs : this.#periodMs();
     if (floorMs - physicalMs(engine.purging.floor) < restMs) return;
     if (this.#mayLeaveOut() || this.#canProveAny()) this.#enter(timestampOf(floorMs), { isOwn: true });

@@ -86,6 +86,8 @@ export interface Decisions {
   readonly countsIncarnation: (replied: number, newestKnown: number) => boolean;
   /** Rule 16: whether a read is repeated at a replica's time if the record has expired by that time, but not by the reader's. */
   readonly asksExpiredAgain: () => boolean;
+  /** Rule 16: whether records may expire by the time of a reply. */
+  readonly trustsReplyTime: (time: { readonly isWithinDrift: boolean }) => boolean;
 
   /** Rule 9: a write-back names the floor of the reply that showed the record, not the highest floor of all replies. */
   readonly evidenceFloor: (floors: { readonly shown: Timestamp; readonly highest: Timestamp }) => Timestamp;
@@ -191,6 +193,7 @@ export const soundDecisions: Decisions = {
     mergedUnsuspected > (isIntact ? 0 : replicationFactor - writeQuorum) || merged >= others,
   countsIncarnation: (replied, newestKnown) => replied >= newestKnown,
   asksExpiredAgain: () => true,
+  trustsReplyTime: ({ isWithinDrift }) => isWithinDrift,
 
   evidenceFloor: ({ shown }) => shown,
   isReportedToo: (isSame) => isSame,

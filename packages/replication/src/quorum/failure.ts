@@ -8,13 +8,14 @@ import { isTooOld } from '../messages/replies.js';
  * - `drift`: the version that it must exceed is further ahead of the wall clock than the drift bound (rule 5), or the wall clock was
  *   set back so far that peers would refuse the timestamp
  * - `fenced`: the wall clock jumped, or disagrees with a majority of peers (rule 17)
+ * - `unvouched`: too few peers have confirmed this member's time (rule 38)
  * - `upper-bound`: the next timestamp would be above the upper bound (rule 11)
  * - `not-ready`: after a restart the clock has not reached what may have been issued before it (rule 17)
  * - `unconfirmed`: the peers have not yet said that this data directory is the newest of its member (rule 15)
  * - `storage`: the durable ceiling could not be raised; with `disk-full` the cause was a full disk
  */
 export type TimestampRefusal =
-  'drift' | 'fenced' | 'upper-bound' | 'not-ready' | 'unconfirmed' | 'storage' | 'disk-full';
+  'drift' | 'fenced' | 'unvouched' | 'upper-bound' | 'not-ready' | 'unconfirmed' | 'storage' | 'disk-full';
 
 /** Why a quorum was given up. */
 export interface Failure {
@@ -75,6 +76,7 @@ export function codeOfRefusal(reason: TimestampRefusal): ErrorCode {
       return 'clock-drift';
     case 'upper-bound':
       return 'timeout';
+    case 'unvouched':
     case 'not-ready':
     case 'unconfirmed':
     case 'storage':

@@ -167,7 +167,7 @@ export class SourceMerge {
   async #keepTime(time: Timestamp): Promise<void> {
     const { engine, hlc } = this.#background;
     if (time <= hlc.ceiling() || !hlc.admits(time) || engine.nextExpiryMs > physicalMs(time)) return;
-    const ceiling = plusMs(time, expiryAheadMs);
+    const ceiling = hlc.ceilingFor(plusMs(time, expiryAheadMs));
     await engine.persistCeiling(ceiling);
     hlc.ceilingPersisted(ceiling);
   }

@@ -79,8 +79,9 @@ export class LocalGuard {
 
   async persist(time: Timestamp): Promise<void> {
     const { engine, hlc } = this.#ports;
-    await engine.persistCeiling(time);
-    hlc.ceilingPersisted(time);
+    const ceiling = hlc.ceilingFor(time);
+    await engine.persistCeiling(ceiling);
+    hlc.ceilingPersisted(ceiling);
   }
 
   /** Whether this member is admitted and has no suspect partition, so that `abstains` need not be asked. */

@@ -2,9 +2,10 @@ import type { LeadDecisions } from '@kv/hlc';
 import type { NodeComposition } from '@kv/node';
 
 import type { DeliberateBug } from './deliberate-bug.js';
+import { deciding } from './seams.js';
 
 /**
- * Each of these bugs omits one clause of the rule that lets a cluster continue when most clocks are
+ * Each of these bugs omits one clause of the rules that let a cluster continue when wrong clocks are
  * corrected. The other clauses need rarer histories, and are tested in packages/hlc/src/lead.test.ts.
  */
 export const clockBugs: readonly DeliberateBug[] = [
@@ -23,6 +24,23 @@ export const clockBugs: readonly DeliberateBug[] = [
     checker: 'liveness',
     profile: 'majority-clocks',
     composition: leading({ remembered: () => 0 }),
+  },
+  {
+    name: 'drifted-time-agreed',
+    breaks:
+      'a member takes the time of its own fast clock for agreed, and leads all others there once it is corrected',
+    rule: '38',
+    checker: 'expiry',
+    profile: 'drift',
+    composition: leading({ agreedTime: ({ ownMs }) => ownMs }),
+  },
+  {
+    name: 'any-reply-time-trusted',
+    breaks: 'an entry expires by the time of one replica, however far that is ahead',
+    rule: '16',
+    checker: 'expiry',
+    profile: 'drift',
+    composition: deciding({ trustsReplyTime: () => true }),
   },
 ];
 

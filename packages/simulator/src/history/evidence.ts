@@ -1,5 +1,5 @@
 import { isKvError } from '@kv/errors';
-import { physicalMs, type Version as StoredVersion } from '@kv/hlc';
+import { memberOf, physicalMs, type Version as StoredVersion } from '@kv/hlc';
 import type { DeleteRequest, PutRequest, PutResponse, ReplicaWriteRequest } from '@kv/proto';
 import { ConsistencyLevel } from '@kv/proto';
 import type { SendingEvent } from '@kv/replication';
@@ -84,6 +84,8 @@ export class EvidenceCollector {
   readonly #denied: DeniedStamp[] = [];
   /** How far the clocks of a majority may have taken the cluster's time ahead of true time. */
   #clusterAheadMs = 0;
+  /** The Unix time that each member's clock has reached while no majority could contradict it. */
+  readonly #uncheckedMs = new Map<number, number>();
   /** All machines, including the spares. */
   machines: readonly Machine[] = [];
   readonly losses: LossMonitor;
@@ -127,6 +129,11 @@ export class EvidenceCollector {
    */
   clocksSetAhead(byMs: number): void {
     this.#clusterAheadMs += byMs;
+  }
+
+  /** Call this when a clock drifts while its member is cut off. That member cannot know it, and may issue versions up to this time. */
+  clockUnchecked(member: number, untilUnixMs: number): void {
+    this.#uncheckedMs.set(member, untilUnixMs + aheadMsMax);
   }
 
   /** Call this when one clock has jumped. Separate jumps can give a majority the same wrong time, which then holds (rule 38). */
@@ -175,7 +182,8 @@ export class EvidenceCollector {
   readonly appended = ({ key, stamp, version, operationId }: FoundRecord): void => {
     const name = nameOf(key, version);
     const aheadMs = this.tooFarAheadMs(physicalMs(stamp.timestamp), this.#world.nowMs);
-    if (aheadMs !== undefined) {
+    const uncheckedMs = this.#uncheckedMs.get(memberOf(stamp.node)) ?? 0;
+    if (aheadMs !== undefined && physicalMs(stamp.timestamp) > uncheckedMs) {
       this.object('drift', key, `a replica stores a version ${aheadMs} ms ahead of true time`);
     }
     if (this.#appended.has(name) || !isOfHistory({ key, version })) return;

@@ -5,7 +5,7 @@ import type { Profile } from './profile.js';
 import { quotaProfiles } from './quota-profiles.js';
 import { transactionProfiles } from './transaction-profiles.js';
 import { updateProfiles } from './update-profiles.js';
-import { zoneProfiles } from './zone-profiles.js';
+import { drifting, zoneProfiles } from './zone-profiles.js';
 
 const changes = [
   'staged-join',
@@ -158,6 +158,7 @@ export const profiles = {
     ttlMsMax: 4_000,
     keysMax: 6,
   },
+  drift: drifting,
   /** A replica is away while the others purge without it. */
   purging: {
     faults: { disk: 2 },

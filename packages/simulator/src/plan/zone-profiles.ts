@@ -8,6 +8,17 @@ const zoned = {
   stagesLong: true,
 } as const;
 
+/** Clocks run at a wrong rate, while clients use locks and entries that would expire by them. */
+export const drifting = {
+  faults: {},
+  isScripted: true,
+  hasUpdates: true,
+  lockTtlMs: 5_000,
+  ttlShare: 0.6,
+  ttlMsMax: 10_000,
+  staged: ['staged-drift'],
+} as const satisfies Profile;
+
 /** The profiles whose nodes have zones, and fail by zones (rules 17, 38 and 39). */
 export const zoneProfiles = {
   /** Nothing is purged, because the simulator purges within two seconds, and an update whose answer is lost may then end `unknown`. */
@@ -38,4 +49,12 @@ export const zoneProfiles = {
     stagesLong: false,
     staged: ['staged-zone-outage', 'staged-zone-time', 'staged-join'],
   },
+  'zones-half': {
+    ...zoned,
+    zones: ['xyzx'],
+    isScripted: true,
+    operations: 600,
+    staged: ['staged-half-restarts', 'staged-half-restarts', 'staged-drift'],
+  },
+  'zones-drift': { ...zoned, ...drifting },
 } as const satisfies Record<string, Profile>;

@@ -28,8 +28,9 @@ export class SimulatedClock {
   /** What the wall clock shows while it stands still. */
   #frozenAtMs: number | undefined;
   #suspendedAtMs: number | undefined;
-  /** The part of the wall clock's error that `errorsMs` leaves out. */
+  /** The part of the wall clock's error that `errorsMs` leaves out, at `#anchorTrueMs`. It grows by `#misledRate`. */
   #misledMs = 0;
+  #misledRate = 0;
   #aheadMsMax = 0;
   #behindMsMax = 0;
 
@@ -52,7 +53,7 @@ export class SimulatedClock {
   /** Returns the wall clock's time in whole Unix milliseconds, as `Date.now()` does. */
   nowMs(): number {
     const nowMs = this.#wallMs();
-    const aheadMs = nowMs - this.#misledMs - (epochMs + this.#world.nowMs);
+    const aheadMs = nowMs - this.#misledNowMs() - (epochMs + this.#world.nowMs);
     if (aheadMs > this.#aheadMsMax) this.#aheadMsMax = aheadMs;
     else if (-aheadMs > this.#behindMsMax) this.#behindMsMax = -aheadMs;
     return nowMs;
@@ -86,6 +87,12 @@ export class SimulatedClock {
   mislead(byMs: number): void {
     this.jump(byMs);
     this.#misledMs += byMs;
+  }
+
+  /** Adds to the rate of both clocks. As with `mislead`, the checkers get no tolerance for the error that this builds up. */
+  misleadRate(by: number): void {
+    this.setRate(this.#rate + by);
+    this.#misledRate += by;
   }
 
   /** The wall clock stands still until `thaw`. */
@@ -134,7 +141,12 @@ export class SimulatedClock {
     return Math.floor(this.#frozenAtMs ?? this.monotonicMs() + this.#offsetMs);
   }
 
+  #misledNowMs(): number {
+    return this.#misledMs + (this.#world.nowMs - this.#anchorTrueMs) * this.#misledRate;
+  }
+
   #anchor(): void {
+    this.#misledMs = this.#misledNowMs();
     this.#anchorLocalMs = this.monotonicMs();
     this.#anchorTrueMs = this.#suspendedAtMs ?? this.#world.nowMs;
   }

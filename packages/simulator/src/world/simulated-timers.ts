@@ -15,6 +15,8 @@ export function createSimulatedTimers(
 ): SimulatedTimers {
   const turn = { process, label: labels.turn };
   const timer = { process, label: labels.timer };
+  // A clock that nearly stands still may run again at any moment, so its timers look at it in between.
+  const trueDelayMs = (localMs: number): number => Math.min(clock.trueDelayMs(localMs), 2 * localMs + 100);
   return {
     after(delayMs, callback) {
       if (!(delayMs >= 0)) throw new RangeError(`a timer needs a delay from 0, got ${delayMs}`);
@@ -25,10 +27,10 @@ export function createSimulatedTimers(
       function fire(): void {
         // The clock may have become slower, or the machine slept, since the timer was set.
         const leftMs = dueMs - clock.monotonicMs();
-        if (leftMs > 1e-3) cancel = world.after(clock.trueDelayMs(leftMs), timer, fire);
+        if (leftMs > 1e-3) cancel = world.after(trueDelayMs(leftMs), timer, fire);
         else callback();
       }
-      cancel = world.after(clock.trueDelayMs(waitMs), timer, fire);
+      cancel = world.after(trueDelayMs(waitMs), timer, fire);
       return () => cancel();
     },
     nextTurn: (callback) => void world.after(0, turn, callback),

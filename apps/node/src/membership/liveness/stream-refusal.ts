@@ -3,7 +3,7 @@ import type { ClockFence } from '@kv/hlc';
 import type { Health } from '@kv/replication';
 
 interface StreamRefusalPorts {
-  readonly clockFence: Pick<ClockFence, 'verdict'>;
+  readonly clockFence: Pick<ClockFence, 'verdict' | 'lacksVotes'>;
   readonly membership: { isAdmitted(): boolean };
   readonly health: Pick<Health, 'sickness'>;
 }
@@ -13,6 +13,8 @@ interface StreamRefusalPorts {
  * the peers have confirmed (rules 43 and 63). On a node that is cut off, both would wait for the other members in vain (rule 59).
  */
 export function streamRefusal({ clockFence, membership, health }: StreamRefusalPorts): KvError | undefined {
+  if (clockFence.lacksVotes())
+    return new KvError('unavailable', 'too few nodes have confirmed the time to this node');
   if (clockFence.verdict() !== 'ok')
     return new KvError('unavailable', "this node's clock jumped, or disagrees with the other nodes' clocks");
   if (!membership.isAdmitted()) return new KvError('unavailable', 'this node has not heard its peers yet');

@@ -23,6 +23,7 @@ import { holdersFor, ownersOf, partitionOfKey, requiredFor, serverTime } from '.
 import { Operation } from '../operation.js';
 import type { CallOptions, GetResult } from '../requests.js';
 import { queueRead, versionShown } from '../updates/plain-operations.js';
+import { answerWithinDrift } from './replica-time.js';
 import { isOutlived, staleTimeError } from './stale-time.js';
 
 export interface CheckedRead {
@@ -89,7 +90,7 @@ export class Read extends Operation<ReadInput, ReadEffect, GetResult> {
   }
 
   onAnswer(from: number, round: number, answer: ReadAnswer): void {
-    this.#hear({ kind: 'answer', from, round, answer });
+    this.#hear({ kind: 'answer', from, round, answer: answerWithinDrift(this.context, answer) });
   }
 
   #hear(input: ReadInput & { kind: 'answer' | 'write-back-answer' }): void {

@@ -17,6 +17,7 @@ import {
 } from '../context.js';
 import { wellFirst } from '../health.js';
 import { Operation } from '../operation.js';
+import { pageWithinDrift } from '../reads/replica-time.js';
 import { isOutlived, staleTimeError } from '../reads/stale-time.js';
 import type { CallOptions, ScanEntry } from '../requests.js';
 import { confirmPage, type UnconfirmedPage } from './confirm-page.js';
@@ -113,7 +114,7 @@ class PageScan extends Operation<ScanInput, ScanEffect, UnconfirmedPage> {
     for (const from of to) {
       const ask = (): Promise<ScanReply> | undefined => {
         const replica = context.replica(from);
-        return replica && this.#request.ask(replica, bounds);
+        return replica && this.#request.ask(replica, bounds).then((page) => pageWithinDrift(context, page));
       };
       void answerOf<ScanAnswer>(ask).then((answer) => this.input({ kind: 'answer', from, round, answer }));
     }

@@ -13,6 +13,7 @@ import {
   type WriteAnswer,
 } from '../../messages/replies.js';
 import { type Context, latestTime, partitionOfKey } from '../context.js';
+import { answerWithinDrift } from '../reads/replica-time.js';
 import { encodeReceipts, type Receipt, receiptBytes } from './receipt.js';
 import type { Ballot, Question } from './round.js';
 import type { Try } from './tries.js';
@@ -40,6 +41,7 @@ function askingForPromises({ wantValues }: { readonly wantValues: boolean }): Qu
       };
     },
     bytesOf: ({ key }) => (wantValues ? batchBytesMax / recordsReturnedMax : key.length),
+    checked: answerWithinDrift,
     agrees: (answer, ballot) => isPromised(ballot, answer),
     objects: (answer, ballot) => isShown(answer) && !isPromised(ballot, answer),
     patienceMs: ({ options }) => options.softTimeoutMs,

@@ -31,6 +31,8 @@ export interface Question<Answer, Asked extends Ballot = Ballot> {
   message(context: Context, ballots: readonly Asked[]): Message<Answer>;
   /** Returns how much of a message the ballot, or the answer to it, may fill. */
   bytesOf(ballot: Asked): number;
+  /** Returns what counts of an answer. By default all of it does. */
+  checked?(context: Context, answer: Answer): Answer;
   /** Returns whether the answer counts towards the quorum. */
   agrees(answer: Answer | Unreachable, ballot: Asked): boolean;
   /** Returns whether the answer shows something newer in the way, so that another ballot may do better. */
@@ -143,7 +145,8 @@ export class Round<
   }
 
   onAnswers(from: number, answers: Answers<Answer>, first: number): void {
-    const answer = answers.answerAt(first);
+    const received = answers.answerAt(first);
+    const answer = this.question.checked?.(this.#context, received) ?? received;
     this.#note(from, answer);
     if (answers.isNone) this.#context.ownerOrder.wasLate(from);
     if (this.#incarnations.hear(answer)) this.#sift();

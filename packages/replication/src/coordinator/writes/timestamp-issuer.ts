@@ -32,7 +32,7 @@ export type TimestampResult =
 export interface TimestampIssuerPorts {
   readonly hlc: HybridLogicalClock;
   /** Judges this process's own wall clock. */
-  readonly fence: { verdict(): 'ok' | 'jumped' | 'disagrees' };
+  readonly fence: { verdict(): 'ok' | 'jumped' | 'disagrees'; lacksVotes?(): boolean };
   /** Makes the ceiling durable. In a node this is the storage engine. */
   readonly ceilings: { persistCeiling(ceiling: Timestamp): Promise<void> };
   /**
@@ -96,7 +96,8 @@ class CeilingIssuer implements TimestampIssuer {
     const { usesOwnTimestamp } = this.#decisions;
     try {
       const fenced = fence.verdict() !== 'ok';
-      if (!usesOwnTimestamp({ fenced, admitted: true })) return 'fenced';
+      if (!usesOwnTimestamp({ fenced, admitted: true }))
+        return fence.lacksVotes?.() === true ? 'unvouched' : 'fenced';
       if (isAdmitted?.() === false) return 'unconfirmed';
       if (hlc.readyInMs() > 0) return 'not-ready';
       const timestamp = above === undefined ? hlc.now() : hlc.nowAbove(above);

@@ -244,6 +244,12 @@ export class Stage {
     this.#surroundings.evidence.clocksSetAhead(byMs);
   }
 
+  /** Tells the checkers that the clocks of these machines may advance this far before a majority can contradict them. */
+  leaveUnchecked(machines: readonly Machine[], forMs: number): void {
+    for (const { member, clock } of machines)
+      this.#surroundings.evidence.clockUnchecked(member, clock.nowMs() + forMs);
+  }
+
   mayLoseData(machine: Machine): boolean {
     return this.#surroundings.mayLoseData(machine);
   }

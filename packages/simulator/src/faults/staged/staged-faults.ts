@@ -31,7 +31,8 @@ import {
 } from './update-faults.js';
 import { lowerAndRaiseFactor, moveMember, restartRemovedFirst } from './upkeep.js';
 import { raceWithWatch } from './watch-races.js';
-import { loseZone, misleadZone, misleadZoneAlone, restartWithoutZone } from './zone-faults.js';
+import { driftAndCorrect } from './drifting-clocks.js';
+import { loseZone, misleadZone, misleadZoneAlone, restartHalf, restartWithoutZone } from './zone-faults.js';
 
 type StagedFault = Extract<FaultKind, `staged-${string}`>;
 
@@ -102,6 +103,8 @@ export const stagedFaults: Record<StagedFault, Inflict> = {
   'staged-zone-time': alone(misleadZone),
   'staged-zone-outage-and-restart': alone(restartWithoutZone),
   'staged-zone-time-and-outage': alone(misleadZoneAlone),
+  'staged-half-restarts': alone(restartHalf),
+  'staged-drift': alone(driftAndCorrect),
   'staged-late-accept': staged(delayAccept),
   'staged-passed-over-put': alone(passOverPut),
   'staged-lost-acceptance': alone(loseAcceptance),

@@ -39,6 +39,31 @@ export async function restartWithoutZone(stage: Stage): Promise<Undo> {
   return calmDown(stage);
 }
 
+/** In the zones x, x, y, z, one member of x and one of another zone remain and restart. They have half of the votes, which is enough. */
+export async function restartHalf(stage: Stage): Promise<Undo> {
+  await splitByZone(stage);
+  const { members } = stage;
+  const remaining = [members.find(({ zone }) => zone === 'x')!, members.find(({ zone }) => zone !== 'x')!];
+  const start = await holdDown(
+    members.filter((machine) => !remaining.includes(machine)),
+    (machine) => machine.kill(),
+  );
+  for (const machine of remaining) {
+    await stage.restart(machine);
+    await stage.sleep(calmMs);
+  }
+  const puts = Array.from({ length: 24 }, (_, index): Probe => ({
+    kind: 'put',
+    key: `half${index}`,
+    timeoutMs: 1_000,
+  }));
+  const failures = await stage.probes.run(puts);
+  if (failures.length === puts.length)
+    stage.object('available', `two zones that agree take no write: ${failures[0]!.message}`);
+  await start();
+  return calmDown(stage);
+}
+
 export async function misleadZone(stage: Stage): Promise<Undo> {
   await withWrongTime(stage, (await splitByZone(stage)).zone, () => stage.sleep(stage.between(5_000, 2_000)));
   return calmDown(stage);
@@ -67,8 +92,13 @@ export async function misleadZoneAlone(stage: Stage): Promise<Undo> {
   return calmDown(stage);
 }
 
-/** Chooses the zone of a random member, so a large zone is chosen more often. Owners are spread over the zones only by the first change. */
-async function splitByZone(stage: Stage): Promise<Split> {
+/**
+ * Chooses the zone of a random member, so a large zone is chosen more often. A member without a zone is chosen alone. Owners are spread over
+ * the zones only by the first change.
+ */
+export async function splitByZone(stage: Stage): Promise<Split> {
+  const [first, ...others] = stage.members;
+  if (!first!.zone) return { zone: [first!], others };
   await stage.until(() => stage.view.epoch > 1 && stage.view.next === undefined, startMsMax);
   const { members } = stage;
   const isInZone = (machine: Machine): boolean => machine.zone === members[0]!.zone;
@@ -89,7 +119,7 @@ async function strike(stage: Stage, machines: readonly Machine[]): Promise<Undo>
   return stage.pick(outages)!();
 }
 
-async function holdDown(
+export async function holdDown(
   machines: readonly Machine[],
   end: (machine: Machine) => Promise<void>,
 ): Promise<Undo> {
@@ -123,13 +153,6 @@ async function withWrongTime(
 ): Promise<void> {
   // The error is between 1.5 seconds and an hour.
   const byMs = 1_500 * 2_400 ** stage.between(0, 1) * stage.pick([1, 1, -1])!;
-  const sessions = (kind: 'put' | 'get'): Probe[] =>
-    Array.from({ length: 4 }, (_, index) => ({
-      kind,
-      key: `session${index}`,
-      ttlMs: 20_000,
-      timeoutMs: 1_000,
-    }));
   const setClocks = async (ms: number): Promise<void> => {
     const start = stage.chance(0.4) ? await holdDown(zone, (machine) => machine.kill()) : undefined;
     for (const { clock } of zone) clock.mislead(ms);
@@ -144,6 +167,10 @@ async function withWrongTime(
   await stage.probes.run(sessions('get'));
 }
 
+export function sessions(kind: 'put' | 'get', ttlMs = 20_000): Probe[] {
+  return Array.from({ length: 4 }, (_, index) => ({ kind, key: `session${index}`, ttlMs, timeoutMs: 1_000 }));
+}
+
 /** Setting the present replication factor takes a vote, and moves no data. */
 function changesView(stage: Stage, among: readonly Machine[]): Promise<boolean> {
   const { epoch, layout } = stage.view;
@@ -154,12 +181,16 @@ function changesView(stage: Stage, among: readonly Machine[]): Promise<boolean> 
 }
 
 /** Unlike `Machine.isServing`, a node's status also tells whether its clock is fenced. */
-async function allServe(stage: Stage, machines: readonly Machine[]): Promise<boolean> {
+export async function allServe(stage: Stage, machines: readonly Machine[]): Promise<boolean> {
   const statuses = await Promise.all(machines.map((machine) => stage.statusOf(machine)));
   return statuses.every((status) => status?.serving === true);
 }
 
-async function soon(stage: Stage, isSo: () => Promise<boolean>, withinMs = startMsMax): Promise<boolean> {
+export async function soon(
+  stage: Stage,
+  isSo: () => Promise<boolean>,
+  withinMs = startMsMax,
+): Promise<boolean> {
   for (const endMs = stage.nowMs + withinMs; stage.nowMs < endMs;) {
     if (await isSo()) return true;
     await stage.sleep(200);
@@ -167,7 +198,7 @@ async function soon(stage: Stage, isSo: () => Promise<boolean>, withinMs = start
   return false;
 }
 
-async function calmDown(stage: Stage): Promise<Undo> {
+export async function calmDown(stage: Stage): Promise<Undo> {
   await stage.until(() => stage.members.every(({ isServing }) => isServing), startMsMax);
   await stage.sleep(calmMs);
   return stage.end;

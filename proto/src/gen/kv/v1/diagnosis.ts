@@ -56,7 +56,11 @@ export interface VitalsResponse {
     | boolean
     | undefined;
   /** Why StatusResponse.sick is set: "cut-off" or "slow-disk". */
-  sickness?: string | undefined;
+  sickness?:
+    | string
+    | undefined;
+  /** The clock "disagrees" only because too few members have confirmed it. It may well be right. */
+  clockLacksVotes?: boolean | undefined;
 }
 
 export interface OperationTotals {
@@ -165,6 +169,7 @@ class VitalsResponseFields implements VitalsResponse {
   syncMs: VitalsResponse["syncMs"] = undefined;
   isDiskSlow: VitalsResponse["isDiskSlow"] = undefined;
   sickness: VitalsResponse["sickness"] = undefined;
+  clockLacksVotes: VitalsResponse["clockLacksVotes"] = undefined;
 }
 
 function createBaseVitalsResponse(): VitalsResponse {
@@ -219,6 +224,9 @@ export const VitalsResponse = {
     }
     if (message.sickness !== undefined) {
       writer.uint32(122).string(message.sickness);
+    }
+    if (message.clockLacksVotes !== undefined) {
+      writer.uint32(128).bool(message.clockLacksVotes);
     }
     return writer;
   },
@@ -345,6 +353,13 @@ export const VitalsResponse = {
 
           message.sickness = reader.string();
           continue;
+        case 16:
+          if (tag !== 128) {
+            break;
+          }
+
+          message.clockLacksVotes = reader.bool();
+          continue;
       }
       if ((tag & 7) === 4 || tag === 0) {
         break;
@@ -376,6 +391,7 @@ export const VitalsResponse = {
     message.syncMs = object.syncMs ?? undefined;
     message.isDiskSlow = object.isDiskSlow ?? undefined;
     message.sickness = object.sickness ?? undefined;
+    message.clockLacksVotes = object.clockLacksVotes ?? undefined;
     return message;
   },
 };

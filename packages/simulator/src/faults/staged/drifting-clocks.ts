@@ -1,0 +1,63 @@
+/**
+ * Rules 16 and 38: the clocks of one machine or zone run at a wrong rate, and are then corrected. The wall clock and the monotonic clock
+ * drift together, so only the peers can tell. No other member may follow that time, and no entry may expire by it.
+ */
+import type { Machine } from '../../machines/machine.js';
+import type { Undo } from '../fault.js';
+import type { Stage } from './stage.js';
+import { allServe, calmDown, holdDown, sessions, soon, splitByZone } from './zone-faults.js';
+
+const driftForMs = 4_000;
+/** A session outlives the drift and its correction, but not by the fastest clock. */
+const sessionMs = 16_000;
+
+export async function driftAndCorrect(stage: Stage): Promise<Undo> {
+  const { zone, others } = await splitByZone(stage);
+  // The first rate nearly stands still, and the last gains 12 seconds.
+  const rate = stage.pick([0.01, 0.5, 1.2, 3, 4, 4])!;
+  const gainedMs = (rate - 1) * driftForMs;
+  await stage.probes.run(sessions('put', sessionMs));
+
+  const reconnect = stage.chance(0.6) ? stage.cut(zone, others) : undefined;
+  if (reconnect !== undefined) stage.leaveUnchecked(zone, rate * driftForMs + 2_000);
+  await runAt(stage, zone, { rate, forMs: driftForMs });
+  if (stage.chance(0.5)) {
+    await reconnect?.();
+    await stage.sleep(stage.between(0, 2_000));
+  }
+  await correct(stage, zone, gainedMs);
+  await reconnect?.();
+
+  await stage.sleep(1_500);
+  stage.burst(500);
+  await stage.probes.run(sessions('get'));
+  if (!(await allServe(stage, others)))
+    stage.object('available', 'a member whose clock is right does not serve');
+  // A member that nobody could contradict has used its wrong time, and has to wait until that time has come.
+  if (reconnect !== undefined) await stage.sleep(Math.max(0, gainedMs));
+  if (!(await soon(stage, () => allServe(stage, zone))))
+    stage.object('available', 'a member does not serve after its clock was corrected');
+  return calmDown(stage);
+}
+
+/** Corrects the clocks by a step, by a step while their nodes are down, or slowly. */
+async function correct(stage: Stage, machines: readonly Machine[], gainedMs: number): Promise<void> {
+  if (stage.chance(0.2)) {
+    const rate = gainedMs > 0 ? 0.2 : 2;
+    await runAt(stage, machines, { rate, forMs: gainedMs / (1 - rate) });
+    return;
+  }
+  const start = stage.chance(0.4) ? await holdDown(machines, (machine) => machine.kill()) : undefined;
+  for (const { clock } of machines) clock.mislead(-gainedMs);
+  await start?.();
+}
+
+async function runAt(
+  stage: Stage,
+  machines: readonly Machine[],
+  { rate, forMs }: { readonly rate: number; readonly forMs: number },
+): Promise<void> {
+  for (const { clock } of machines) clock.misleadRate(rate - 1);
+  await stage.sleep(forMs);
+  for (const { clock } of machines) clock.misleadRate(1 - rate);
+}
