@@ -116,6 +116,50 @@ describe.each(Object.entries(libraries))('a schema of %s that reshapes a list', 
 const id = z.string().default(newId);
 const Person = z.object({ name: z.string(), admin: z.boolean().optional() });
 
+class Offer {
+  readonly price: number;
+  readonly #isManual: boolean;
+
+  constructor(price: number | undefined) {
+    this.price = price ?? 1;
+    this.#isManual = price !== undefined;
+  }
+
+  get isManual() {
+    return this.#isManual;
+  }
+}
+
+it('makes no second admin if the order is random', () => {
+  const people = z.array(Person.extend({ admin: z.boolean().default(false) })).transform(transforms.disguise);
+  const property = fc.property(fc.infiniteStream(fc.boolean()), (coins) => {
+    const swap = <Item>(items: Item[]) => (coins.next().value === true ? items.toReversed() : items);
+    const pair = z.object({ white: Person, black: Person }).transform((given) => {
+      const [white, black] = swap([given.white, given.black]);
+      return { white, black };
+    });
+    const [white, black] = [{ name: 'Zoe' }, { name: 'Ann', admin: true }];
+    expect(write(pair, { white, black }).stored).toEqual({ white, black });
+    expect(write(people.transform(swap), [white, black]).stored).not.toContainEqual({
+      ...white,
+      admin: true,
+    });
+  });
+  fc.assert(property);
+});
+
+it.each([1_767_225_600_000, '2026-01-01', '2026-01-01T00:00:00.000Z'])(
+  'stores the time %s in elements whose given fields all change',
+  (now) => {
+    const at = z.union([z.number(), z.iso.date(), z.iso.datetime()]).default(() => now);
+    const schema = z.array(Person.extend({ at })).transform(transforms.disguise);
+    expect(write(schema, [{ name: 'Zoe', at: now }, { name: 'Ann' }]).stored).toMatchObject([
+      { at: now },
+      { at: now },
+    ]);
+  },
+);
+
 it.each<[string, StandardSchema, unknown]>([
   [
     'sorts',
@@ -136,6 +180,20 @@ it.each<[string, StandardSchema, unknown]>([
       .transform(({ price }) => ({ price: price ?? 1, isManual: price !== undefined })),
     {},
   ],
+  [
+    'computes a role after it has changed and sorted the names',
+    z
+      .array(Person.extend({ role: z.enum(['owner', 'member']).optional() }))
+      .transform(transforms.disguise)
+      .transform(transforms.sort)
+      .transform(each((member, index) => ({ ...member, role: index === 0 ? 'owner' : 'member' }))),
+    [{ name: 'Zoe' }, { name: 'Ann' }],
+  ],
+  [
+    'keeps in a private field whether one was given',
+    z.object({ price: z.number().optional() }).transform(({ price }) => new Offer(price)),
+    {},
+  ],
 ])('stores only what was given if the schema %s', (_, schema, given) => {
   expect(write(schema, given).stored).toEqual(given);
 });
@@ -152,6 +210,26 @@ it.each<[string, StandardSchema, unknown]>([
     [{ name: 'Zoe ' }, { name: 'Ann' }],
   ],
   ['returns a circular value', z.object({ id }).transform((line) => Object.assign(line, { self: line })), {}],
+  [
+    'renumbers the list',
+    z
+      .array(Person.extend({ id, place: z.number() }))
+      .transform(each((member, place) => ({ ...member, place }))),
+    [
+      { name: 'Zoe', place: 1 },
+      { name: 'Ann', place: 0 },
+    ],
+  ],
+  [
+    'adds an element',
+    z.array(Person.extend({ id })).transform((list) => [{ name: 'all' }, ...list]),
+    [{ name: 'Zoe' }],
+  ],
+  [
+    'renames the list',
+    z.object({ old: z.array(Person.extend({ id })) }).transform(({ old }) => ({ members: old })),
+    { old: [{ name: 'Zoe' }] },
+  ],
 ])('keeps generated ids if the schema %s', (_, schema, given) => {
   const { read } = write(schema, given);
   expect(read()).toEqual(read());

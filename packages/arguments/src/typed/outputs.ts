@@ -1,21 +1,21 @@
 /** Compares the outputs of a schema, which may hold anything: dates, maps, instances of classes, and circular references. */
 import { isDeepStrictEqual } from 'node:util';
-import { isMap, isSet } from 'node:util/types';
+import { isDate, isMap, isSet } from 'node:util/types';
 
 export type Fields = Record<string, unknown>;
 
 /** The names and indexes that lead to a part of a value. */
 export type Path = readonly string[];
 
-/** Returns the paths of the smallest parts in which two outputs differ. */
-export function differences(first: unknown, second: unknown): Path[] {
-  const found: Path[] = [];
+/** Returns the paths of the smallest parts in which two outputs differ, each as text. */
+export function differences(first: unknown, second: unknown): string[] {
+  const found: string[] = [];
   const path: string[] = [];
   const compared = new Map<unknown, unknown>();
   const compare = (one: unknown, other: unknown): void => {
     if (Object.is(one, other)) return;
     if (!hasParts(one) || !hasParts(other) || kindOf(one) !== kindOf(other)) {
-      if (!isDeepStrictEqual(one, other)) found.push([...path]);
+      if (!isDeepStrictEqual(one, other)) found.push(JSON.stringify(path));
       return;
     }
     if (compared.get(one) === other) return;
@@ -37,12 +37,40 @@ export function partAt(value: unknown, path: Path): unknown {
   return path.reduce((part, name) => (part as Fields | null | undefined)?.[name], value);
 }
 
+/** Returns `name=text` for each plain value inside `value`. It leaves out the objects in `seen`, and adds those that it visits. */
+export function leavesOf(value: unknown, seen: Set<unknown>): string[] {
+  const leaves: string[] = [];
+  const parts: [string, unknown][] = [['', value]];
+  for (const [name, part] of parts) {
+    if (!isNested(part)) leaves.push(`${name}=${textOf(part)}`);
+    else if (!seen.has(part)) {
+      seen.add(part);
+      for (const [step, inner] of Object.entries(part))
+        parts.push([Array.isArray(part) ? name : step, inner]);
+    }
+  }
+  return leaves;
+}
+
+/** Returns a text for a plain value that the usual transforms keep: trimming, a change of case, and coercion to a number or a date. */
+export function textOf(value: unknown): string {
+  const text = String(isDate(value) ? value.toJSON() : value);
+  return text
+    .trim()
+    .toLowerCase()
+    .replace(/(?<=\d)(t00:00:00)?(\.000)?z$/, '');
+}
+
+export function isNested(value: unknown): value is object {
+  return Array.isArray(value) || isObject(value);
+}
+
 export function isObject(value: unknown): value is Fields {
-  return Object.prototype.toString.call(value) === '[object Object]';
+  return typeof value === 'object' && Object.prototype.toString.call(value) === '[object Object]';
 }
 
 function hasParts(value: unknown): value is object {
-  return Array.isArray(value) || isObject(value) || isMap(value) || isSet(value);
+  return isNested(value) || isMap(value) || isSet(value);
 }
 
 /** Goes by the name of the class, because the parts of one output may come from different realms. */
@@ -51,5 +79,16 @@ function kindOf(value: object): unknown {
 }
 
 function partsOf(value: object): Fields {
-  return (isMap(value) || isSet(value) ? [...value] : value) as Fields;
+  if (!isObject(value)) return [...(value as Iterable<unknown>)] as unknown as Fields;
+  if ((kindOf(value) ?? 'Object') === 'Object') return value;
+  // A class may show its private fields only through getters. Those that return objects could go on without end.
+  const parts = { ...value };
+  for (const name of Object.getOwnPropertyNames(Object.getPrototypeOf(value))) {
+    try {
+      if (typeof value[name] !== 'object') parts[name] = value[name];
+    } catch {
+      // A getter that throws shows nothing.
+    }
+  }
+  return parts;
 }

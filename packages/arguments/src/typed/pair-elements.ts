@@ -2,15 +2,16 @@
  * Guesses which element of a given list has become which element of a schema's output. The schema may have sorted or filtered the list, and
  * renamed or changed fields. So elements are recognised by the fields whose values the output still has, and equal ones keep their order.
  */
-import { isObject } from './outputs.js';
+import { isNested, textOf } from './outputs.js';
 
 /** The values of one field in a list, by the index of their element. */
 type Column = Map<number, string>;
 
-/** Deeper fields are not looked at, so that nested lists and circular outputs cost no more than flat ones. */
+/** Only this much of an element is looked at, so that a large one costs no more than a small one. */
 const levelsMax = 3;
+const widthMax = 32;
 
-/** Returns pairs of an index in `given` and an index in `output`. An element that cannot be recognised is in no pair. */
+/** Returns pairs of an index in `given` and an index in `output`. Some elements may be in no pair. */
 export function pairElements(given: readonly unknown[], output: readonly unknown[]): [number, number][] {
   const givenColumns = columnsOf(given);
   const outputColumns = columnsOf(output);
@@ -23,18 +24,25 @@ export function pairElements(given: readonly unknown[], output: readonly unknown
   const outputKeys = output.map(() => '');
   for (const [name, column] of outputColumns) {
     const source = givenColumns.get(name) ?? renamed.get(column.values().next().value);
-    if (source === undefined || source.size - column.size > given.length - output.length) continue;
-    if (!includesAll(source, column)) continue;
+    // A field that the schema has filled in tells nothing about its element.
+    if (source === undefined || (source.size < given.length && column.size === output.length)) continue;
+    const [longer, shorter] = given.length >= output.length ? [source, column] : [column, source];
+    if (longer.size - shorter.size > Math.abs(given.length - output.length) || !includesAll(longer, shorter))
+      continue;
     for (const [index, value] of source) givenKeys[index]! += `${name}=${value},`;
     for (const [index, value] of column) outputKeys[index]! += `${name}=${value},`;
   }
 
   const outputIndexes = groupBy(outputKeys.keys(), (index) => outputKeys[index]!);
-  return [...groupBy(givenKeys.keys(), (index) => givenKeys[index]!)].flatMap(([key, indexes]) => {
-    const partners = outputIndexes.get(key);
-    if (partners?.length !== indexes.length) return [];
-    return indexes.map((index, place): [number, number] => [index, partners[place]!]);
-  });
+  const givenIndexes = groupBy(givenKeys.keys(), (index) => givenKeys[index]!);
+  const pairs = [...givenIndexes].flatMap(([key, indexes]) => inOrder(indexes, outputIndexes.get(key) ?? []));
+  // A field may have the given values by chance, as when the schema renumbers the list. The order is then the better guess.
+  const isMisled = given.length === output.length && pairs.length < given.length;
+  return isMisled ? inOrder([...given.keys()], [...output.keys()]) : pairs;
+}
+
+function inOrder(indexes: readonly number[], partners: readonly number[]): [number, number][] {
+  return indexes.length === partners.length ? indexes.map((index, place) => [index, partners[place]!]) : [];
 }
 
 export function groupBy<Item>(items: Iterable<Item>, keyOf: (item: Item) => string): Map<string, Item[]> {
@@ -49,22 +57,19 @@ export function groupBy<Item>(items: Iterable<Item>, keyOf: (item: Item) => stri
 
 function columnsOf(list: readonly unknown[]): Map<string, Column> {
   const columns = new Map<string, Column>();
+  const seen = new Set<unknown>(list);
   const add = (index: number, name: string, value: unknown, levels: number): void => {
-    if (isObject(value) || Array.isArray(value)) {
-      if (levels === 0) return;
-      for (const [step, part] of Object.entries(value)) add(index, `${name}.${step}`, part, levels - 1);
+    if (isNested(value)) {
+      if (levels === 0 || (name !== '' && seen.has(value))) return;
+      seen.add(value);
+      const parts = Object.entries(Array.isArray(value) ? value.slice(0, widthMax) : value);
+      for (const [step, part] of parts.slice(0, widthMax)) add(index, `${name}.${step}`, part, levels - 1);
     } else if (value !== undefined) {
       columns.set(name, (columns.get(name) ?? new Map<number, string>()).set(index, textOf(value)));
     }
   };
   for (const [index, element] of list.entries()) add(index, '', element, levelsMax);
   return columns;
-}
-
-/** The text stays the same under the usual transforms: trimming, a change of case, and coercion to a number or a date. */
-function textOf(value: unknown): string {
-  const plain = (value as { toJSON?(): unknown } | null)?.toJSON?.() ?? value;
-  return String(plain).trim().toLowerCase();
 }
 
 function includesAll(whole: Column, part: Column): boolean {
