@@ -6,8 +6,9 @@ import { KvError } from '@kv/errors';
 /**
  * Free ports are picked below the ephemeral range, which begins at 32,768 on Linux. Within it, an outgoing
  * connection could take a node's port while the node restarts, or a connection attempt could reach itself.
+ * They lie above 10,080, the highest port that browsers and `fetch` refuse.
  */
-const lowest = 10_000;
+const lowest = 10_081;
 const highest = 32_000;
 const attemptsMax = 200;
 
