@@ -13,7 +13,7 @@ import { io } from 'socket.io-client';
 import { eventually } from './eventually.js';
 import { startGatewayProcess } from './gateway-process.js';
 import { range } from './in-flight.js';
-import { isInHistory, loadReleased, seventhRelease, sixthRelease } from './released.js';
+import { eighthRelease, isInHistory, loadReleased, seventhRelease, sixthRelease } from './released.js';
 import { startReleasedCluster } from './rolling-upgrade.js';
 import { runKv } from './run-command.js';
 import { startSecuredCluster } from './secured-cluster.js';
@@ -175,8 +175,12 @@ it('delivers each acknowledged message once and in order while a node is frozen,
   ]);
 });
 
-(isInHistory(seventhRelease) ? it : it.skip)('exchanges messages with a gateway of release 0.7', async () => {
-  const released = await loadReleased(seventhRelease);
+(isInHistory(seventhRelease) ? it : it.skip).each([
+  ['messages with a gateway of release 0.7', seventhRelease, 1],
+  ['messages in parts with a gateway of release 0.8', eighthRelease, 500_000],
+])('exchanges %s', async (_, commit, repeats) => {
+  const text = 'hello'.repeat(repeats);
+  const released = await loadReleased(commit);
   const endpoints = (await startReleasedCluster(stage, released)).nodes.map(({ address }) => address);
   const older = await (await released.loadRedis()).startGateway({ endpoints, port: 0 });
   stage.atEnd(() => older.stop());
@@ -186,8 +190,8 @@ it('delivers each acknowledged message once and in order while a node is frozen,
     const subscriber = connect(port);
     await subscriber.subscribe(`news${index}`);
     const message = once(subscriber, 'message');
-    await connect(ports[1 - index]!).publish(`news${index}`, 'hello');
-    expect(await message).toEqual([`news${index}`, 'hello']);
+    await connect(ports[1 - index]!).publish(`news${index}`, text);
+    expect(await message).toEqual([`news${index}`, text]);
   }
 });
 

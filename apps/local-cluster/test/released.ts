@@ -20,6 +20,7 @@ export const fourthRelease = '25cd7a15cad02a8a97fca1454b25da7cc2ca7fcf';
 export const fifthRelease = 'b67470b38086eedc91aae189c18da9d8b14da07a';
 export const sixthRelease = '59817f99cdee1c690ebac145c1749fbc3a5cd2be';
 export const seventhRelease = 'cdd5460eafd3aa2c073bda39dc5baf28ea2ffa29';
+export const eighthRelease = 'ae752ef842bdc60f1d5915bb3b626971409dcb74';
 
 export interface Released {
   readonly client: typeof client;

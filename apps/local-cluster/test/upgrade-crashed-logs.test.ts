@@ -4,7 +4,14 @@ import { join } from 'node:path';
 import { beforeAll, describe, expect, it } from '@jest/globals';
 import * as today from '@kv/storage';
 
-import { fifthRelease, isInHistory, loadReleased, seventhRelease, sixthRelease } from './released.js';
+import {
+  eighthRelease,
+  fifthRelease,
+  isInHistory,
+  loadReleased,
+  seventhRelease,
+  sixthRelease,
+} from './released.js';
 import { createStage } from './stage.js';
 
 const stage = createStage();
@@ -62,15 +69,20 @@ async function expectWhole(storage: typeof today, directory: string): Promise<vo
       expect(recovery).toMatchObject({ keys: keys.length, cutBytes: 0, damage: [] });
     });
 
-    (isInHistory(fifthRelease) ? it : it.skip).each([fifthRelease, sixthRelease, seventhRelease])(
+    (isInHistory(fifthRelease) ? it : it.skip).each([
+      fifthRelease,
+      sixthRelease,
+      seventhRelease,
+      eighthRelease,
+    ])(
       'are opened whole by the release at %s',
       async (commit) => expectWhole((await loadReleased(commit)).storage, await imageOf(crashed)),
       300_000,
     );
 
-    (isInHistory(seventhRelease) ? it : it.skip)(
-      'are opened whole if release 0.7 has written them',
-      async () => expectWhole(today, await crashedBy((await loadReleased(seventhRelease)).storage)),
+    (isInHistory(seventhRelease) ? it : it.skip).each([seventhRelease, eighthRelease])(
+      'are opened whole if the release at %s has written them',
+      async (commit) => expectWhole(today, await crashedBy((await loadReleased(commit)).storage)),
       300_000,
     );
   },

@@ -1,4 +1,4 @@
 import { describeUpgradeFrom } from './released-upgrade.js';
-import { seventhRelease } from './released.js';
+import { eighthRelease } from './released.js';
 
-describeUpgradeFrom(seventhRelease);
+describeUpgradeFrom(eighthRelease);

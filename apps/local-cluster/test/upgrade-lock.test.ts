@@ -19,6 +19,7 @@ jest.setTimeout(600_000);
   ['0.5', releases.fifthRelease],
   ['0.6', releases.sixthRelease],
   ['0.7', releases.seventhRelease],
+  ['0.8', releases.eighthRelease],
 ])('the lock and release %s (needs the git history)', (_, commit) => {
   const stage = createStage();
 

@@ -12,6 +12,7 @@ import { findFreePorts } from '../src/ports.js';
 import { eventually } from './eventually.js';
 import { range } from './in-flight.js';
 import {
+  eighthRelease,
   fifthRelease,
   fourthRelease,
   isInHistory,
@@ -41,6 +42,7 @@ const marker = Buffer.from('fc3d97055ab46d33fe250944634f7561', 'hex');
   ['0.5', fifthRelease, stopDuringCommits],
   ['0.6', sixthRelease, stopDuringCommits],
   ['0.7', seventhRelease, stopDuringCommits],
+  ['0.8', eighthRelease, stopDuringCommits],
 ])('the data of release %s (needs the git history)', (_, release, interrupt) => {
   const stage = createStage();
   let cluster: ReleasedCluster;
