@@ -31,6 +31,7 @@ jobs:
           - { node: 20.19.0, part: connections }
           - { node: 22, part: tests }
           - { node: 24, part: tests }
+          - { node: 26, part: tests }
     steps:
       - uses: actions/checkout@v4
         with:

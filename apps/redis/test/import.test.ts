@@ -5,6 +5,7 @@ import { type AddressInfo, createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { PassThrough } from 'node:stream';
+import { text as readText } from 'node:stream/consumers';
 import { text } from 'node:stream/consumers';
 
 import { describe, expect, test } from '@jest/globals';
@@ -390,7 +391,7 @@ const hasRedis = spawnSync('redis-server', ['--version']).error === undefined;
     await expect(importFrom([server.url], { ...withFault(fill), stderr })).rejects.toThrow(
       'Raise its maxmemory',
     );
-    expect(String(stderr.read())).toMatch(/The source evicted \d+ of its keys/);
+    expect(await readText(stderr.end())).toMatch(/The source evicted \d+ of its keys/);
   });
 
   test('reports the evictions of a run that goes on, and not those before it', async () => {

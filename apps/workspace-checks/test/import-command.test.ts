@@ -1,5 +1,6 @@
 /** A large `kv import` against a cluster in this process. */
 import { PassThrough, Readable } from 'node:stream';
+import { text } from 'node:stream/consumers';
 
 import { expect, it, jest } from '@jest/globals';
 import { run, systemIo } from '@kv/cli';
@@ -26,7 +27,7 @@ it.each([
     openFile: () => Promise.resolve({ stream: Readable.from([file]), bytes: file.length }),
   });
   await cluster.stop();
-  expect(String(stdout.read())).toBe('imported 7000, failed 0, invalid 0, skipped 1\n');
+  expect(await text(stdout.end())).toBe('imported 7000, failed 0, invalid 0, skipped 1\n');
   if (isOneDown) expect(reads).toHaveBeenCalledTimes(keys.length);
   else expect(reads.mock.calls.length).toBeLessThan(5_500);
 });

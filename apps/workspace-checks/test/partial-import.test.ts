@@ -1,5 +1,6 @@
 /** `kv import --prefix` and `--if-absent`, against a cluster in this process. */
 import { PassThrough, Readable } from 'node:stream';
+import { text as readText } from 'node:stream/consumers';
 import { gzipSync } from 'node:zlib';
 
 import { afterEach, beforeEach, describe, expect, it, jest } from '@jest/globals';
@@ -28,7 +29,11 @@ async function kv(line: string, input: string | Buffer = '', io: Partial<CliIo> 
     connect: (_, options) => cluster.client(options),
     ...io,
   });
-  return { code, stdout: String(stdout.read() ?? '').trim(), stderr: String(stderr.read() ?? '').trim() };
+  return {
+    code,
+    stdout: (await readText(stdout.end())).trim(),
+    stderr: (await readText(stderr.end())).trim(),
+  };
 }
 
 async function contents(): Promise<Record<string, string>> {

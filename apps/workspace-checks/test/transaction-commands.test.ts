@@ -1,5 +1,6 @@
 /** `kv commit`, and what the other commands show of a transaction, against a cluster in this process. */
 import { PassThrough, Readable } from 'node:stream';
+import { text as readText } from 'node:stream/consumers';
 
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { run, systemIo } from '@kv/cli';
@@ -32,7 +33,11 @@ async function kv(line: string, input: string | Buffer = '') {
       path === 'commit.json' ? Promise.resolve({ stream, bytes: bytes.length }) : io.openFile(path),
     connect: (_, options) => cluster.client(options),
   });
-  return { code, stdout: String(stdout.read() ?? '').trim(), stderr: String(stderr.read() ?? '').trim() };
+  return {
+    code,
+    stdout: (await readText(stdout.end())).trim(),
+    stderr: (await readText(stderr.end())).trim(),
+  };
 }
 
 const put = (key: string, value = 'new') => ({ type: 'put', key, value }) as const;

@@ -1,6 +1,7 @@
 /** The `kv` commands for conditions, counters and locks, against a cluster in this process. */
 import { once } from 'node:events';
 import { PassThrough, Readable } from 'node:stream';
+import { text } from 'node:stream/consumers';
 
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { type CliIo, run, systemIo } from '@kv/cli';
@@ -26,7 +27,7 @@ async function kv(line: string, io: Partial<CliIo> = {}) {
     runCommand: () => Promise.reject(new Error('the command must not run')),
     ...io,
   });
-  return { code, stdout: String(stdout.read() ?? '').trim(), stderr: String(stderr.read() ?? '').trim() };
+  return { code, stdout: (await text(stdout.end())).trim(), stderr: (await text(stderr.end())).trim() };
 }
 
 const jsonOf = async (line: string) =>

@@ -1,6 +1,7 @@
 /** A trial has certificates, a user, and clusters that use them. */
 import { join } from 'node:path';
 import { PassThrough } from 'node:stream';
+import { text as readText } from 'node:stream/consumers';
 
 import { run, systemIo } from '@kv/cli';
 import { KvClient } from '@kv/client';
@@ -78,6 +79,6 @@ export async function openTrial() {
 async function kv(...argv: string[]): Promise<string> {
   const [stdout, stderr] = [new PassThrough(), new PassThrough()];
   const exitCode = await run(argv, { ...systemIo(new AbortController().signal), stdout, stderr });
-  if (exitCode !== 0) throw new Error(String(stderr.read()));
-  return String(stdout.read()).trim();
+  if (exitCode !== 0) throw new Error(await readText(stderr.end()));
+  return (await readText(stdout.end())).trim();
 }

@@ -73,7 +73,8 @@ function socketPair(): [Socket, Socket] {
           done?.();
         },
         write(chunk: Buffer, _, done) {
-          if (sockets[1 - side]!.push(chunk)) done();
+          // A real socket's chunk has memory of its own. One from Node's pool would count with the size of that pool.
+          if (sockets[1 - side]!.push(Buffer.alloc(chunk.length, chunk))) done();
           else blockedWrites[side] = done;
         },
         final(done) {
