@@ -220,12 +220,21 @@ it.each([true, false])(
 );
 
 describe('a member that has heard only some of its cluster', () => {
-  const hearing = (members: number) => {
+  const hearing = (members: number, decisions?: Partial<LeadDecisions>) => {
     const clock = createManualClock({ nowMs: startMs });
-    const fence = createClockFence({ lead: { members, reachedMs: 0, isKnownToAll: () => true } }, { clock });
-    const hear = (member: number, peerWallMs: number) => {
+    const fence = createClockFence(
+      { lead: { members, reachedMs: 0, isKnownToAll: () => true, decisions } },
+      { clock },
+    );
+    const hear = (member: number, peerWallMs: number, peerLeadMs = 0) => {
       const nowMs = clock.monotonicMs();
-      fence.observePeer({ member, peerWallMs, sentAtMonotonicMs: nowMs, receivedAtMonotonicMs: nowMs });
+      fence.observePeer({
+        member,
+        peerWallMs,
+        peerLeadMs,
+        sentAtMonotonicMs: nowMs,
+        receivedAtMonotonicMs: nowMs,
+      });
     };
     return { clock, fence, hear };
   };
@@ -235,6 +244,32 @@ describe('a member that has heard only some of its cluster', () => {
     hear(2, startMs);
     hear(2, startMs + hourMs);
     expect(fence.verdict()).toBe('ok');
+  });
+
+  it.each([
+    ['takes no lead from a peer with another wall clock', {}, startMs],
+    ['would otherwise get a time that no member has', { mayTakeOver: () => true }, startMs + hourMs],
+  ])('%s', (_, decisions, timeMs) => {
+    const { fence, hear } = hearing(3, decisions);
+    hear(2, startMs - hourMs, hourMs);
+    expect(fence.nowMs()).toBe(timeMs);
+  });
+
+  it('tells a lack of votes from a clock that the others contradict', () => {
+    const { fence, hear } = hearing(3);
+    expect([fence.verdict(), fence.lacksVotes()]).toEqual(['disagrees', true]);
+    for (const member of [2, 3]) hear(member, startMs + hourMs);
+    expect([fence.verdict(), fence.lacksVotes()]).toEqual(['disagrees', false]);
+  });
+
+  it('takes no lead when its clock is corrected after it ran fast unheard', () => {
+    const { clock, fence, hear } = hearing(3);
+    hear(2, startMs);
+    clock.advance(30_000);
+    expect([fence.verdict(), fence.agreedMs()]).toEqual(['ok', startMs]);
+    clock.jump(-20_000);
+    hear(2, startMs + 10_000);
+    expect([fence.verdict(), fence.leadMs()]).toEqual(['ok', 0]);
   });
 
   it('keeps its time after a jump that only a minority has made with it', () => {
@@ -300,7 +335,6 @@ describe('rule 38, in random histories', () => {
     'without others that vouch': { decisions: { isVouchedFor: () => true }, expected: 'drag' },
     'without a memory of the time': { decisions: { remembered: () => 0 }, expected: 'stuck' },
     'with a lead on top of any clock': { decisions: { mayRaise: () => true }, expected: 'drag' },
-    'with leads of anybody': { decisions: { mayTakeOver: () => true }, expected: 'drag' },
     'with wrong times told': { decisions: { tellsOwnTime: () => true }, expected: 'stuck' },
     'without the own vote': {
       decisions: { believesClock: ({ agreeing, members }) => agreeing - 1 > (members - 1) / 2 },

@@ -31,7 +31,7 @@ export function verdictOf(
   const readFault: FaultOf = (member, partition) => {
     const status = statusOf.get(member.id);
     if (status === undefined) return isPresumedUp(member) ? undefined : 'does not answer';
-    if (!status.serving) return 'is starting or stopping, or its clock is wrong';
+    if (!status.serving) return 'is starting or stopping, or its clock is wrong or unconfirmed';
     if (status.sick === true && level !== 'one') return 'is cut off from its peers, or its disk is slow';
     return status.damagedPartitions.includes(partition) ? 'is rebuilding its data' : undefined;
   };
@@ -44,7 +44,7 @@ export function verdictOf(
   if (readShortage !== undefined) return unhealthy(readShortage);
   if (!statuses.some(({ serving }) => serving))
     return unhealthy(
-      'no node that answers is ready: they are starting or stopping, or their clocks are wrong',
+      'no node that answers is ready: they are starting or stopping, or their clocks are wrong or unconfirmed',
     );
   const reason = shortageOf(cluster, level, writeFault);
   return { canRead: true, canWrite: reason === undefined, reason };

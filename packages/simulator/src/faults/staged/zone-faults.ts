@@ -39,11 +39,12 @@ export async function restartWithoutZone(stage: Stage): Promise<Undo> {
   return calmDown(stage);
 }
 
-/** In the zones x, x, y, z, one member of x and one of another zone remain and restart. They have half of the votes, which is enough. */
+/** In the zones x, x, y, z, the voters of x and of one other zone remain and restart. Their clocks have half of the weight, which is enough. */
 export async function restartHalf(stage: Stage): Promise<Undo> {
   await splitByZone(stage);
   const { members } = stage;
-  const remaining = [members.find(({ zone }) => zone === 'x')!, members.find(({ zone }) => zone !== 'x')!];
+  const voters = members.filter(({ member }) => stage.view.layout.voters.includes(member));
+  const remaining = [voters.find(({ zone }) => zone === 'x')!, voters.find(({ zone }) => zone !== 'x')!];
   const start = await holdDown(
     members.filter((machine) => !remaining.includes(machine)),
     (machine) => machine.kill(),
