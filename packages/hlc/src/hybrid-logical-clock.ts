@@ -192,8 +192,7 @@ class SingleIntegerClock implements HybridLogicalClock {
 
   ceilingFor(time: Timestamp): Timestamp {
     const agreedMs = this.#clock.agreedMs?.();
-    // A clock that is behind by the drift bound still agrees with the others, and must not add its error to their lead at each restart.
-    return agreedMs === undefined ? time : ceilingOf(time, agreedMs - this.#maxDriftMs);
+    return agreedMs === undefined ? time : ceilingOf(time, agreedMs);
   }
 
   ceilingPersisted(ceiling: Timestamp): void {

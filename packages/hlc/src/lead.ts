@@ -6,12 +6,18 @@ import type { ClockMembers, PeerClocks, Poll } from './peer-clocks.js';
  * plus a _lead_.
  *
  * Without a lead, a cluster whose clocks are set back by an hour refuses everything for an hour. The lead is
- * 0 when a member starts and is kept only in memory. Members need not have the same lead: it decides when
+ * 0 when a member starts, until it has heard others. Members need not have the same lead: it decides when
  * operations are possible and records expire, never which write wins.
  */
 export interface LeadOptions extends ClockMembers {
-  /** The time that the cluster had reached before this member's restart, which is `agreedMsOf` its ceiling, or 0. */
+  /** The time that this member had reached before its restart, in Unix milliseconds, or 0. */
   readonly reachedMs: number;
+  /** The time that a majority had agreed on by then, which is `agreedMsOf` the ceiling. The default is `reachedMs`. */
+  readonly agreedMs?: number | undefined;
+  /** The last lead that `onAgreed` got before the restart. The default is 0. */
+  readonly earlierLeadMs?: number | undefined;
+  /** Is called with this member's lead whenever the agreed time advances. */
+  readonly onAgreed?: ((leadMs: number) => void) | undefined;
   /** Returns whether every member supports leads. Until then no lead is used. */
   readonly isKnownToAll: () => boolean;
   /** Replaces some of the sound decisions. Only a simulator does that. */
@@ -92,7 +98,7 @@ export interface ClockSight {
  * Computes the lead, without I/O. The clock fence passes in its observations, and adds `ms` to the wall clock.
  *
  * While most clocks are right, every majority has a right clock in it. So the agreed time never passes the right time, no member finds the
- * clocks of a majority behind it, and no member raises its lead. That is why a lead may be taken over from a single peer.
+ * clocks of a majority behind it, and no lead grows. That is why a lead may be taken over from a single peer.
  */
 export class Lead {
   readonly #options: LeadOptions;
@@ -104,6 +110,8 @@ export class Lead {
   #agreedMs: number;
   /** How far this member has gone by its own clock since then. It decides how large a lead is, but never whether there is one. */
   #reachedMs: number;
+  /** The lead that this member had at the agreed time. */
+  #agreedLeadMs: number;
   #isVouchedFor: boolean;
   #isInForce: boolean;
 
@@ -112,8 +120,9 @@ export class Lead {
     this.#decisions = { ...soundLeadDecisions, ...options.decisions };
     this.#peers = peers;
     this.#maxDriftMs = maxDriftMs;
-    this.#agreedMs = this.#decisions.remembered(options.reachedMs);
-    this.#reachedMs = this.#agreedMs;
+    this.#agreedMs = this.#decisions.remembered(options.agreedMs ?? options.reachedMs);
+    this.#reachedMs = this.#decisions.remembered(options.reachedMs);
+    this.#agreedLeadMs = options.earlierLeadMs ?? 0;
     this.#isInForce = options.isKnownToAll();
     this.#isVouchedFor = this.#decisions.isVouchedFor(this.#ownVote());
   }
@@ -166,14 +175,17 @@ export class Lead {
     if (this.#isVouchedFor) this.#record(this.#timeAt(sight), toldMs);
   }
 
-  #raise(sight: ClockSight): void {
-    const timeMs = this.#timeAt(sight);
-    const behindMs = this.#reachedMs - timeMs;
+  /** Goes on from the time that was reached. The lead exceeds the known one only if the clocks of a majority were set back. */
+  #raise({ monotonicMs, offsetMs }: ClockSight): void {
+    const wallMs = monotonicMs + offsetMs;
+    const neededMs = this.#reachedMs - wallMs;
+    if (neededMs - this.#ms <= agreedSlackMs) return;
+    const { own, agreeing } = this.#peers.poll(offsetMs, monotonicMs);
+    if (!this.#decisions.mayRaise({ ...this.#ownVote(), agreeing: own + agreeing })) return;
+    const knownMs = Math.max(this.#ms, this.#agreedLeadMs);
     // This clock may be a drift bound behind a right one, and that one as far behind the clock that told the agreed time.
-    const isSetBack = this.#agreedMs - timeMs > 2 * this.#maxDriftMs;
-    if (!isSetBack || behindMs <= agreedSlackMs) return;
-    const { own, agreeing } = this.#peers.poll(sight.offsetMs, sight.monotonicMs);
-    if (this.#decisions.mayRaise({ ...this.#ownVote(), agreeing: own + agreeing })) this.#ms += behindMs;
+    const isSetBack = this.#agreedMs - (wallMs + knownMs) > 2 * this.#maxDriftMs;
+    this.#ms = isSetBack ? neededMs : Math.min(neededMs, knownMs);
   }
 
   #takeOver({ offsetMs, monotonicMs, isJumped }: ClockSight): void {
@@ -198,8 +210,14 @@ export class Lead {
 
   #record(ownMs: number, toldMs: number): void {
     const agreedMs = this.#decisions.agreedTime({ ownMs, toldMs });
-    this.#reachedMs = agreedMs > this.#agreedMs ? ownMs : Math.max(this.#reachedMs, ownMs);
-    this.#agreedMs = Math.max(this.#agreedMs, agreedMs);
+    if (agreedMs <= this.#agreedMs) {
+      this.#reachedMs = Math.max(this.#reachedMs, ownMs);
+      return;
+    }
+    this.#agreedMs = agreedMs;
+    this.#reachedMs = ownMs;
+    this.#agreedLeadMs = this.#ms;
+    this.#options.onAgreed?.(this.#ms);
   }
 
   #timeAt({ monotonicMs, offsetMs }: ClockSight): number {

@@ -81,7 +81,7 @@ const timestampRefusals: Record<TimestampRefusal, string> = {
 export function untimedError(reason: TimestampRefusal, clock: { readyInMs(): number }): KvError {
   const why =
     reason === 'drift'
-      ? 'the clocks are too far apart to give this write a timestamp'
+      ? 'the clocks are too far apart to give this write a timestamp, or were so until one was corrected'
       : timestampRefusals[reason];
   const retryAfterMs = reason === 'not-ready' ? clock.readyInMs() : undefined;
   const facts = { outcome: 'not-applied', retryAfterMs } as const;

@@ -1,6 +1,7 @@
-import { agreedMsOf, createClockFence, createHybridLogicalClock } from '@kv/hlc';
+import { agreedMsOf, createClockFence, createHybridLogicalClock, physicalMs } from '@kv/hlc';
 import { type ClockVotes, soundViewDecisions } from '@kv/membership';
 
+import type { LeadFile } from '../files/lead-file.js';
 import type { PeerStates } from '../membership/liveness/peer-state.js';
 import type { NodeOptions } from '../options.js';
 import type { NodePorts } from '../ports.js';
@@ -8,9 +9,14 @@ import type { Clocks, Stores } from '../server/parts.js';
 import type { NodeComposition } from '../simulator-hooks.js';
 import { createInstantClock } from './instant-clock.js';
 
+interface ClockPorts extends Stores, NodePorts {
+  readonly peerStates: PeerStates;
+  readonly leadFile: LeadFile;
+}
+
 export function createClocks(
   { zone: ownZone }: NodeOptions,
-  { engine, views, membership, peerStates, clock }: Stores & NodePorts & { readonly peerStates: PeerStates },
+  { engine, views, membership, peerStates, leadFile, clock }: ClockPorts,
   { maxDriftMs, leadDecisions, viewDecisions }: NodeComposition,
 ): Clocks {
   const clockVotes = viewDecisions?.clockVotes ?? soundViewDecisions.clockVotes;
@@ -31,7 +37,10 @@ export function createClocks(
       const { byMember, isHalfEnough } = votes();
       return { own: byMember.get(views.self)!, peers: byMember, isHalfEnough };
     },
-    reachedMs: agreedMsOf(engine.ceiling),
+    reachedMs: physicalMs(engine.ceiling),
+    agreedMs: agreedMsOf(engine.ceiling),
+    earlierLeadMs: leadFile.earlierMs,
+    onAgreed: (leadMs: number) => leadFile.keep(Math.round(leadMs)),
     isKnownToAll: () => membership.areRulesShared(),
     decisions: leadDecisions,
   };

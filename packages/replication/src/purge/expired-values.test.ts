@@ -20,10 +20,10 @@ async function setUp() {
     { fileSystem: undefined as never, clock, timers },
   );
   const hlc = createHybridLogicalClock({}, { clock });
-  const member = { clockVerdict: 'ok' as 'ok' | 'jumped', mayDrop: true };
+  const member = { clockVerdict: 'ok' as 'ok' | 'jumped', mayDrop: true, agreedMs: Infinity };
   const expiredValues = createExpiredValues({
     ...{ engine, hlc, timers },
-    clockFence: { verdict: () => member.clockVerdict },
+    clockFence: { verdict: () => member.clockVerdict, agreedMs: () => member.agreedMs },
     mayDrop: () => member.mayDrop,
     logger: { warn: () => undefined },
   });
@@ -48,6 +48,17 @@ describe('the values of expired records', () => {
     expect(holdsValue()).toBe(false);
     expect(isExpired(record, physicalMs(engine.ceiling))).toBe(true);
     expect(hlc.ceiling()).toBe(engine.ceiling);
+  });
+
+  it('rule 16: stay until a majority has agreed on a time past the expiry', async () => {
+    const { engine, timers, member, holdsValue } = await setUp();
+    engine.apply(record.bytes);
+    member.agreedMs = record.expiresAtMs - 1;
+    await timers.advanceAsync(20_000);
+    expect(holdsValue()).toBe(true);
+    member.agreedMs = record.expiresAtMs;
+    await timers.advanceAsync(2_000);
+    expect(holdsValue()).toBe(false);
   });
 
   it('rules 16 and 36: stay while the clock is in doubt, or some member would not know what is left', async () => {

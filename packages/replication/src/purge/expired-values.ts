@@ -14,7 +14,7 @@ export interface ExpiredValuesPorts {
   readonly engine: Pick<StorageEngine, 'nextExpiryMs' | 'dropExpired' | 'persistCeiling'>;
   readonly hlc: HybridLogicalClock;
   /** Judges this member's clock, because a fast clock would drop values that are still alive. */
-  readonly clockFence: { verdict(): 'ok' | 'jumped' | 'disagrees' };
+  readonly clockFence: { verdict(): 'ok' | 'jumped' | 'disagrees'; agreedMs(): number };
   readonly timers: Timers;
   /**
    * Returns whether peers have compared their clocks with this member's, and every member knows remainders (rule 36).
@@ -29,11 +29,14 @@ export function createExpiredValues(ports: ExpiredValuesPorts): ExpiredValues {
   let isStopped = false;
 
   /**
-   * Drops only values that have expired by every healthy clock, and that stay expired for this member after a crash.
+   * Drops only values that have expired by every healthy clock and by the agreed time, and that stay expired for this member after a crash.
    */
   async function drop(): Promise<void> {
     if (!ports.mayDrop() || clockFence.verdict() !== 'ok') return;
-    const throughMs = physicalMs(hlc.wallTime()) - expiredValuesKeptMs;
+    const throughMs = Math.min(
+      physicalMs(hlc.wallTime()) - expiredValuesKeptMs,
+      Math.floor(clockFence.agreedMs()),
+    );
     if (engine.nextExpiryMs > throughMs) return;
     if (physicalMs(hlc.ceiling()) <= throughMs) {
       const ceiling = hlc.ceilingFor(timestampOf(throughMs + 1));

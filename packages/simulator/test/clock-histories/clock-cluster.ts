@@ -22,6 +22,7 @@ export class Member {
   fence!: ClockFence;
   hlc!: HybridLogicalClock;
   #ceiling = zeroTimestamp;
+  #keptLeadMs = 0;
 
   constructor(
     readonly number: number,
@@ -40,7 +41,10 @@ export class Member {
     const lead = {
       members: total,
       weights: { own: this.weight, peers: byMember, isHalfEnough },
-      reachedMs: agreedMsOf(this.#ceiling),
+      reachedMs: physicalMs(this.#ceiling),
+      agreedMs: agreedMsOf(this.#ceiling),
+      earlierLeadMs: this.#keptLeadMs,
+      onAgreed: (leadMs: number) => void (this.#keptLeadMs = leadMs),
       isKnownToAll: () => true,
       decisions: this.decisions,
     };

@@ -100,7 +100,7 @@ export class History {
         throw new Error(`member ${number} has a time that no clock had`);
     }
     // A member that no majority could contradict may have used its wrong time, and has to wait until that time has come.
-    if (this.#wasCut || !this.#wereMostRight) this.wait(this.#errorsMs + 1_000 * 60 * 10);
+    if (this.#wasCut || !this.#wereMostRight) this.wait(this.#errorsMs);
     for (const member of this.members)
       if (member.issue() === undefined) throw new Error(`member ${member.number} does not serve again`);
   }

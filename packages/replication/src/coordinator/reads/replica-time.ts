@@ -3,7 +3,7 @@
  * contradict it tells a time that is far ahead, even after its clock is corrected. That time alone would free a lock, or reset a counter.
  */
 import { physicalMs } from '@kv/hlc';
-import { isExpired, type RecordHead } from '@kv/storage';
+import type { RecordHead } from '@kv/storage';
 
 import {
   heldBy,
@@ -45,8 +45,9 @@ function withOwnTime<Reply extends ReplyFacts>(
   shown: readonly RecordHead[],
 ): Reply | (Refusal & ReplyFacts) {
   const hlcTime = latestTime(context);
-  const isDisputed = (record: RecordHead): boolean =>
-    isExpired(record, physicalMs(reply.hlcTime)) && !isExpired(record, physicalMs(hlcTime));
+  // This compares the expiry itself, because a remainder counts as expired at any time.
+  const isDisputed = ({ expiresAtMs }: RecordHead): boolean =>
+    expiresAtMs > physicalMs(hlcTime) && expiresAtMs <= physicalMs(reply.hlcTime);
   if (!shown.some(isDisputed)) return { ...reply, hlcTime };
   const { purgeFloor, epoch, incarnations } = reply;
   return { kind: 'refused', code: 'clock-drift', hlcTime, purgeFloor, epoch, incarnations };

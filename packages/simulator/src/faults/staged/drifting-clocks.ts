@@ -30,7 +30,13 @@ export async function driftAndCorrect(stage: Stage): Promise<Undo> {
 
   await stage.sleep(1_500);
   stage.burst(500);
-  await stage.probes.run(sessions('get'));
+  const client = stage.createClient(others.map(({ host }) => host));
+  const reads = sessions('get').map((probe) => ({ ...probe, timeoutMs: 3_000 }));
+  for (const { message } of await stage.probes.run(reads, [client]))
+    stage.object(
+      'available',
+      `a session cannot be read through the members whose clocks are right: ${message}`,
+    );
   if (!(await allServe(stage, others)))
     stage.object('available', 'a member whose clock is right does not serve');
   // A member that nobody could contradict has used its wrong time, and has to wait until that time has come.

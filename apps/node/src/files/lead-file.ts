@@ -1,0 +1,38 @@
+/** The file with the lead of this member's time (rule 38). Only a member that has had a lead has it, and older releases ignore it. */
+import { memoryDirectory } from '../options.js';
+import type { NodePorts } from '../ports.js';
+import { openSealedJson, sealJson } from './sealed-json.js';
+import { readWholeFile, writeWholeFile } from './whole-file.js';
+
+export interface LeadFile {
+  /** The lead before this start. It is 0 if the file is missing or damaged. */
+  readonly earlierMs: number;
+  /** Writes the lead in the background, if it has changed. */
+  keep(leadMs: number): void;
+  close(): Promise<void>;
+}
+
+export async function openLeadFile(
+  directory: string,
+  { fileSystem, logger }: Pick<NodePorts, 'fileSystem' | 'logger'>,
+): Promise<LeadFile> {
+  const file = { directory, name: 'lead.json' };
+  let isOpen = directory !== memoryDirectory;
+  const bytes = isOpen ? await readWholeFile(file, fileSystem) : undefined;
+  let keptMs = Number(bytes && openSealedJson(bytes)?.['leadMs']) || 0;
+  let written = Promise.resolve();
+  return {
+    earlierMs: keptMs,
+    keep(leadMs) {
+      if (!isOpen || leadMs === keptMs) return;
+      keptMs = leadMs;
+      written = written
+        .then(() => writeWholeFile(file, sealJson({ leadMs }), fileSystem))
+        .catch((error: unknown) => logger.warn({ err: error }, 'lead.json cannot be written'));
+    },
+    close() {
+      isOpen = false;
+      return written;
+    },
+  };
+}
