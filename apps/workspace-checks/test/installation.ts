@@ -118,5 +118,7 @@ export async function startInstalledCluster(
 
 /** Returns the environment without the variables that a package manager adds for its own scripts. */
 function environmentOfAUser(): NodeJS.ProcessEnv {
-  return Object.fromEntries(Object.entries(process.env).filter(([name]) => !/^npm_|^NODE_/i.test(name)));
+  return Object.fromEntries(
+    Object.entries(process.env).filter(([name]) => !/^npm_|^NODE_(?!EXTRA_CA_CERTS)/i.test(name)),
+  );
 }
