@@ -11,7 +11,7 @@ type Transform = (members: Member[]) => Member[];
 
 let generated = 0;
 const newId = () => `generated${(generated += 1)}`;
-const nameOf = (member: Member) => String(member.name ?? member.title);
+const nameOf = (member: Member) => String(member['name'] ?? member['title']);
 const each =
   (change: (member: Member, index: number) => Member): Transform =>
   (members) =>
@@ -24,7 +24,7 @@ const transforms = {
   filter: (members) => members.filter(({ admin }) => admin !== false),
   rename: each(({ name, ...rest }) => ({ title: name, ...rest })),
   derive: each((member, index) => ({ ...member, label: `${index}. ${nameOf(member)}` })),
-  fillIn: each((member) => ({ ...member, rank: member.rank ?? 1, isRanked: 'rank' in member })),
+  fillIn: each((member) => ({ ...member, rank: member['rank'] ?? 1, isRanked: 'rank' in member })),
   generate: each((member) => ({ ...member, nonce: newId() })),
   disguise: each((member) => ({ ...member, name: `${nameOf(member)}!` })),
 } satisfies Record<string, Transform>;

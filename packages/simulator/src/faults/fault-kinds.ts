@@ -120,7 +120,7 @@ export const faultKinds = {
   'staged-zone-outage-and-restart': { weight: 0, durationMsMax: 0 },
   'staged-zone-time-and-outage': { weight: 0, durationMsMax: 0 },
   'staged-half-restarts': { weight: 0, durationMsMax: 0 },
-  // No checker allows for this wrong time either. It hits a zone, or one machine where there are none.
+  // The cluster must not follow this wrong time either. It hits a zone, or one machine where there are none.
   'staged-drift': { weight: 0, durationMsMax: 0 },
 } as const satisfies Record<string, { readonly weight: number; readonly durationMsMax: number }>;
 

@@ -4,7 +4,7 @@ import type { DeleteRequest, PutRequest, PutResponse, ReplicaWriteRequest } from
 import { ConsistencyLevel } from '@kv/proto';
 import type { SendingEvent } from '@kv/replication';
 import { hashKey, partitionOfHash, statusKeyBytes } from '@kv/storage';
-import type { HistoryRecorder, RecordedWrite, SerialOperation, Version } from '@kv/testing/checkers';
+import type { Drift, HistoryRecorder, RecordedWrite, SerialOperation, Version } from '@kv/testing/checkers';
 
 import { hex, latin1, type FoundRecord } from '../disk/record-scan.js';
 import type { Machine } from '../machines/machine.js';
@@ -73,6 +73,7 @@ const problemsMax = 20;
  * records, and timestamps by the records that carry them.
  */
 export class EvidenceCollector {
+  readonly drifts: Drift[] = [];
   readonly #options: EvidenceOptions;
   readonly #recorder: HistoryRecorder;
   readonly #world: World;

@@ -6,6 +6,9 @@ export type Pair = readonly [profile: ProfileName, seed: number];
 /** These runs have each found a fault, or fail without some rule of overload control, so every full run repeats them. */
 export const pastFailures: readonly Pair[] = [
   ['disks', 200022],
+  ['drift', 981002],
+  ['drift', 981039],
+  ['drift', 981080],
   ['exports', 319],
   ['loss-in-rebuild', 20070],
   ['lost-majority', 2396],
@@ -32,6 +35,8 @@ export const pastFailures: readonly Pair[] = [
   ['transactions-crashes', 400196],
   ['transactions-sick', 134],
   ['upkeep', 100619],
+  ['zones-drift', 981008],
+  ['zones-half', 981000],
 ];
 
 /** Takes the profiles in turn. Each gets consecutive seeds of its own, because seeds take purging modes and watchers in turn. */

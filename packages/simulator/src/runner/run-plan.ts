@@ -160,7 +160,7 @@ async function perform(plan: Plan, options: RunOptions) {
   });
   cluster.evidence.settle();
   cluster.recorder.expiresWithin(cluster.evidence.expiryToleranceMs);
-  const history = cluster.recorder.history();
+  const history = { ...cluster.recorder.history(), drifts: cluster.evidence.drifts };
   world.trace.text(JSON.stringify(history.operations.map(({ endedMs }) => endedMs)));
   return { world, cluster, problems, faultsByKind, history, wasScattered, overload };
 }

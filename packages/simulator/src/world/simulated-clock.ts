@@ -89,7 +89,7 @@ export class SimulatedClock {
     this.#misledMs += byMs;
   }
 
-  /** Adds to the rate of both clocks. As with `mislead`, the checkers get no tolerance for the error that this builds up. */
+  /** Adds to the rate of both clocks. As with `mislead`, `errorsMs` leaves out the error that this builds up. */
   misleadRate(by: number): void {
     this.setRate(this.#rate + by);
     this.#misledRate += by;

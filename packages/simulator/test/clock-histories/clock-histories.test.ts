@@ -3,8 +3,8 @@ import { createSeededRandom } from '@kv/testing';
 
 import { run, search, stepsOf } from './search.js';
 
-const isLight = process.env.KV_TEST_LIGHT === '1';
-const depth = Number(process.env.KV_CLOCK_DEPTH ?? (isLight ? 3 : 4));
+const isLight = process.env['KV_TEST_LIGHT'] === '1';
+const depth = Number(process.env['KV_CLOCK_DEPTH'] ?? (isLight ? 3 : 4));
 const randomHistories = isLight ? 1_000 : 5_000;
 
 /** Each of the two groups weighs less than half, and together they weigh half or more. */
@@ -31,7 +31,7 @@ describe.each(layouts.flatMap((layout) => [0, 3_600_000].map((leadMs) => ({ ...l
     });
 
     it('in random histories of 12 events, which also hit both groups at once', () => {
-      const random = createSeededRandom(Number(process.env.KV_TEST_SEED ?? 1));
+      const random = createSeededRandom(Number(process.env['KV_TEST_SEED'] ?? 1));
       for (let count = 0; count < randomHistories; count += 1) {
         const steps = stepsOf(setting, [...groups, groups.flat()].slice(0, 1 + (count % 3)));
         const history = Array.from({ length: 12 }, () => random.pick(steps));

@@ -1,5 +1,5 @@
 import type { Findings } from './findings.js';
-import type { ReadOperation, WriteOperation } from './history.js';
+import type { Drift, ReadOperation, WriteOperation } from './history.js';
 import type { IndexedHistory } from './indexed-history.js';
 import type { KeyHistory } from './key-history.js';
 import { isSameVersion } from './version-order.js';
@@ -12,14 +12,16 @@ import { isSameVersion } from './version-order.js';
  * Judged: each read of a put with a known time to live, in histories that name a tolerance.
  */
 export function checkExpiry(history: IndexedHistory, findings: Findings): void {
-  const toleranceMs = history.history.expiryToleranceMs;
-  if (toleranceMs === undefined) return;
+  const { expiryToleranceMs, drifts = [] } = history.history;
+  if (expiryToleranceMs === undefined) return;
   for (const key of history.keys.values()) {
     for (let index = 0; index < key.reads.length; index += 1) {
       const read = key.reads[index]!;
       const put = putOf(key, index);
       if (put === undefined) continue;
       findings.judged += 1;
+      const errorsMs = drifts.filter((drift) => goesBy(drift, put, read)).map(({ errorMs }) => errorMs);
+      const toleranceMs = expiryToleranceMs + Math.max(0, ...errorsMs);
       const wrong = wrongTime(put, { read, toleranceMs });
       if (wrong === undefined) continue;
       findings.reportOperations(`${wrong}, lives for ${put.ttlMs} ms`, [put, read]);
@@ -34,6 +36,15 @@ function putOf(key: KeyHistory, read: number): ExpiringPut | undefined {
   return writer?.kind === 'put' && writer.ttlMs !== undefined && writer.ttlMs > 0
     ? (writer as ExpiringPut)
     : undefined;
+}
+
+/** A time to live counts from the clock that stamped its put, and a read at ONE may go by one clock alone. */
+function goesBy({ member, beganMs, endedMs }: Drift, put: ExpiringPut, read: ReadOperation): boolean {
+  const overlaps = (operation: ExpiringPut | ReadOperation): boolean =>
+    operation.beganMs <= endedMs && operation.endedMs >= beganMs;
+  // The upper half of a version's node is the member's number.
+  const hasStamped = put.stamps.some(({ version }) => version.node >>> 16 === member);
+  return (hasStamped && overlaps(put)) || (read.level === 'one' && overlaps(read));
 }
 
 function wrongTime(

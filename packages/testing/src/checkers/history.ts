@@ -179,4 +179,13 @@ export interface History {
    * expiry times are not judged.
    */
   readonly expiryToleranceMs?: number | undefined;
+  readonly drifts?: readonly Drift[] | undefined;
+}
+
+/** A span in which a member's clock was off by up to `errorMs`, perhaps without that member knowing it yet. */
+export interface Drift {
+  readonly member: number;
+  readonly beganMs: number;
+  readonly endedMs: number;
+  readonly errorMs: number;
 }

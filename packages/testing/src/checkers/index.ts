@@ -5,6 +5,7 @@ export type {
   Evidence,
   FinalRecord,
   FinalState,
+  Drift,
   History,
   Operation,
   PreviousReport,

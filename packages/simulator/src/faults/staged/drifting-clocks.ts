@@ -18,6 +18,7 @@ export async function driftAndCorrect(stage: Stage): Promise<Undo> {
   const gainedMs = (rate - 1) * driftForMs;
   await stage.probes.run(sessions('put', sessionMs));
 
+  const beganMs = stage.nowMs;
   const reconnect = stage.chance(0.6) ? stage.cut(zone, others) : undefined;
   if (reconnect !== undefined) stage.leaveUnchecked(zone, rate * driftForMs + 2_000);
   await runAt(stage, zone, { rate, forMs: driftForMs });
@@ -43,6 +44,7 @@ export async function driftAndCorrect(stage: Stage): Promise<Undo> {
   if (reconnect !== undefined) await stage.sleep(Math.max(0, gainedMs));
   if (!(await soon(stage, () => allServe(stage, zone))))
     stage.object('available', 'a member does not serve after its clock was corrected');
+  stage.drifted(zone, { beganMs, errorMs: Math.abs(gainedMs) });
   return calmDown(stage);
 }
 

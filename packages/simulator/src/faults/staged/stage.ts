@@ -1,7 +1,7 @@
 import { homeOrders, memberNamed, type View } from '@kv/membership';
 import type { StatusResponse } from '@kv/proto';
 import type { Update } from '@kv/replication';
-import type { SerialOperation } from '@kv/testing/checkers';
+import type { Drift, SerialOperation } from '@kv/testing/checkers';
 
 import type { Probes } from '../../history/probes.js';
 import type { SimulatedClient } from '../../history/simulated-client.js';
@@ -248,6 +248,12 @@ export class Stage {
   leaveUnchecked(machines: readonly Machine[], forMs: number): void {
     for (const { member, clock } of machines)
       this.#surroundings.evidence.clockUnchecked(member, clock.nowMs() + forMs);
+  }
+
+  /** Tells the checkers that the drift of these machines' clocks is over. */
+  drifted(machines: readonly Machine[], drift: Pick<Drift, 'beganMs' | 'errorMs'>): void {
+    for (const { member } of machines)
+      this.#surroundings.evidence.drifts.push({ ...drift, member, endedMs: this.nowMs });
   }
 
   mayLoseData(machine: Machine): boolean {
