@@ -1,7 +1,8 @@
 import { agreedMsOf, createClockFence, createHybridLogicalClock, physicalMs } from '@kv/hlc';
 import { type ClockVotes, soundViewDecisions } from '@kv/membership';
 
-import type { LeadFile } from '../files/lead-file.js';
+import type { Teardown } from '../common/teardown.js';
+import { openLeadFile } from '../files/lead-file.js';
 import type { PeerStates } from '../membership/liveness/peer-state.js';
 import type { NodeOptions } from '../options.js';
 import type { NodePorts } from '../ports.js';
@@ -11,14 +12,17 @@ import { createInstantClock } from './instant-clock.js';
 
 interface ClockPorts extends Stores, NodePorts {
   readonly peerStates: PeerStates;
-  readonly leadFile: LeadFile;
+  readonly teardown: Teardown;
 }
 
-export function createClocks(
-  { zone: ownZone }: NodeOptions,
-  { engine, views, membership, peerStates, leadFile, clock }: ClockPorts,
+export async function createClocks(
+  { zone: ownZone, dataDirectory }: NodeOptions,
+  ports: ClockPorts,
   { maxDriftMs, leadDecisions, viewDecisions }: NodeComposition,
-): Clocks {
+): Promise<Clocks> {
+  const { engine, views, membership, peerStates, teardown, clock } = ports;
+  const leadFile = await openLeadFile(dataDirectory, ports);
+  teardown.defer(() => leadFile.close());
   const clockVotes = viewDecisions?.clockVotes ?? soundViewDecisions.clockVotes;
   const votes = (): ClockVotes => {
     const { self, view } = views;

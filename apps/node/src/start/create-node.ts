@@ -16,7 +16,6 @@ import { checkQuotas } from '../configuration/quotas.js';
 import { Epochs } from '../epochs/epochs.js';
 import { ownHeartbeat } from '../epochs/own-heartbeat.js';
 import { StartFailure } from '../errors.js';
-import { openLeadFile } from '../files/lead-file.js';
 import { keepKeyOrder } from '../files/listing-mark.js';
 import { drainMs, settlingMs } from '../limits.js';
 import { WorkLimit } from '../load/work-limit.js';
@@ -98,9 +97,7 @@ async function openParts(
   const stores = await openStores(options, ports, { composition, teardown });
   const { engine, views, membership } = stores;
   const peerStates = new PeerStates();
-  const leadFile = await openLeadFile(options.dataDirectory, ports);
-  teardown.defer(() => leadFile.close());
-  const clocks = createClocks(options, { ...ports, ...stores, peerStates, leadFile }, composition);
+  const clocks = await createClocks(options, { ...ports, ...stores, peerStates, teardown }, composition);
 
   // 3. The connections to the other members, and the verdict on who is sick.
   const header = headerOptionsOf(stores);

@@ -10,7 +10,7 @@
  */
 import { toJson } from '../json.js';
 import { type AddedField, findFields, isContained } from './find-fields.js';
-import { differences, leavesOf, partAt } from './outputs.js';
+import { differences, leavesOf, partAt, textOf } from './outputs.js';
 import { groupBy } from './pair-elements.js';
 
 /** One value that is being written. */
@@ -72,7 +72,7 @@ function foundIn(value: unknown, fields: readonly AddedField[]): AddedField[] {
 
 /** A clock gives two reads the same value, so a time does not look generated. */
 function mayBeTime({ value }: AddedField): boolean {
-  return typeof value === 'object' || /\d\d/.test(String(value as unknown));
+  return typeof value === 'object' || /\d\d/.test(textOf(value));
 }
 
 /** Returns whether all fields have one value, and another one that is stored in their places comes out in their places. */
