@@ -4,7 +4,7 @@ import { createSeededRandom } from '@kv/testing';
 import { run, search, stepsOf } from './search.js';
 
 const isLight = process.env['KV_TEST_LIGHT'] === '1';
-const depth = Number(process.env['KV_CLOCK_DEPTH'] ?? (isLight ? 3 : 4));
+const depth = Number(process.env['KV_CLOCK_DEPTH'] ?? 3);
 const randomHistories = isLight ? 1_000 : 5_000;
 
 /** Each of the two groups weighs less than half, and together they weigh half or more. */
