@@ -13,12 +13,13 @@ export interface LeadFile {
 }
 
 export async function openLeadFile(
-  directory: string,
+  { directory, hasCeiling }: { readonly directory: string; readonly hasCeiling: boolean },
   { fileSystem, logger }: Pick<NodePorts, 'fileSystem' | 'logger'>,
 ): Promise<LeadFile> {
   const file = { directory, name: 'lead.json' };
   let isOpen = directory !== memoryDirectory;
-  const bytes = isOpen ? await readWholeFile(file, fileSystem) : undefined;
+  // A member without a ceiling has reached no time that a lead could restore.
+  const bytes = isOpen && hasCeiling ? await readWholeFile(file, fileSystem) : undefined;
   let keptMs = Number(bytes && openSealedJson(bytes)?.['leadMs']) || 0;
   let written = Promise.resolve();
   return {

@@ -21,7 +21,7 @@ export async function createClocks(
   { maxDriftMs, leadDecisions, viewDecisions }: NodeComposition,
 ): Promise<Clocks> {
   const { engine, views, membership, peerStates, teardown, clock } = ports;
-  const leadFile = await openLeadFile(dataDirectory, ports);
+  const leadFile = await openLeadFile({ directory: dataDirectory, hasCeiling: engine.ceiling > 0 }, ports);
   teardown.defer(() => leadFile.close());
   const clockVotes = viewDecisions?.clockVotes ?? soundViewDecisions.clockVotes;
   const votes = (): ClockVotes => {
