@@ -73,7 +73,7 @@ export interface HybridLogicalClock {
    * durable one. A step is half of `maxDriftMs`. It stays due until `ceilingPersisted`: do not start a second write of it.
    */
   ceilingDue(): Timestamp | undefined;
-  /** Returns the ceiling to make durable so that it covers `time`. It records the agreed time, which `agreedMsOf` reads back. */
+  /** Returns the form in which to store a ceiling. That is never lower, and also records the agreed time, which `agreedMsOf` reads back. */
   ceilingFor(time: Timestamp): Timestamp;
   /** Records that `ceiling` is durable. Calls may come in any order; the largest ceiling counts. */
   ceilingPersisted(ceiling: Timestamp): void;
@@ -187,7 +187,7 @@ class SingleIntegerClock implements HybridLogicalClock {
 
   ceilingDue(): Timestamp | undefined {
     if (this.#issued === 0 || this.#issued + this.#ceilingStep / 2 < this.#ceiling) return undefined;
-    return this.ceilingFor(min(this.#issued + this.#ceilingStep, maxTimestamp) as Timestamp);
+    return min(this.#issued + this.#ceilingStep, maxTimestamp) as Timestamp;
   }
 
   ceilingFor(time: Timestamp): Timestamp {

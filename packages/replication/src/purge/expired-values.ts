@@ -39,8 +39,8 @@ export function createExpiredValues(ports: ExpiredValuesPorts): ExpiredValues {
     );
     if (engine.nextExpiryMs > throughMs) return;
     if (physicalMs(hlc.ceiling()) <= throughMs) {
-      const ceiling = hlc.ceilingFor(timestampOf(throughMs + 1));
-      await engine.persistCeiling(ceiling);
+      const ceiling = timestampOf(throughMs + 1);
+      await engine.persistCeiling(hlc.ceilingFor(ceiling));
       hlc.ceilingPersisted(ceiling);
     }
     if (!isStopped) engine.dropExpired(throughMs);

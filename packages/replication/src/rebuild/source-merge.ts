@@ -167,8 +167,8 @@ export class SourceMerge {
   async #keepTime(time: Timestamp): Promise<void> {
     const { engine, hlc } = this.#background;
     if (time <= hlc.ceiling() || !hlc.admits(time) || engine.nextExpiryMs > physicalMs(time)) return;
-    const ceiling = hlc.ceilingFor(plusMs(time, expiryAheadMs));
-    await engine.persistCeiling(ceiling);
+    const ceiling = plusMs(time, expiryAheadMs);
+    await engine.persistCeiling(hlc.ceilingFor(ceiling));
     hlc.ceilingPersisted(ceiling);
   }
 }

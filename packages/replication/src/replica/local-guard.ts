@@ -79,9 +79,8 @@ export class LocalGuard {
 
   async persist(time: Timestamp): Promise<void> {
     const { engine, hlc } = this.#ports;
-    const ceiling = hlc.ceilingFor(time);
-    await engine.persistCeiling(ceiling);
-    hlc.ceilingPersisted(ceiling);
+    await engine.persistCeiling(hlc.ceilingFor(time));
+    hlc.ceilingPersisted(time);
   }
 
   /** Whether this member is admitted and has no suspect partition, so that `abstains` need not be asked. */

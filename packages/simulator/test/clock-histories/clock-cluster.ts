@@ -68,8 +68,11 @@ export class Member {
     if (this.fence.verdict() !== 'ok' || this.hlc.readyInMs() > 0) return undefined;
     const stamp = this.hlc.now();
     if (!this.hlc.admits(stamp)) return undefined;
-    this.#ceiling = this.hlc.ceilingDue() ?? this.#ceiling;
-    this.hlc.ceilingPersisted(this.#ceiling);
+    const due = this.hlc.ceilingDue();
+    if (due !== undefined) {
+      this.#ceiling = this.hlc.ceilingFor(due);
+      this.hlc.ceilingPersisted(due);
+    }
     return stamp;
   }
 }

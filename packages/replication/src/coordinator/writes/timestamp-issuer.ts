@@ -123,7 +123,7 @@ class CeilingIssuer implements TimestampIssuer {
     // Another write has raised the ceiling meanwhile. The waiting timestamp checks it again.
     if (ceiling === undefined) return undefined;
     try {
-      await ceilings.persistCeiling(ceiling);
+      await ceilings.persistCeiling(hlc.ceilingFor(ceiling));
       hlc.ceilingPersisted(ceiling);
       return undefined;
     } catch (error) {
