@@ -13,13 +13,12 @@ export interface LeadFile {
 }
 
 export async function openLeadFile(
-  { directory, hasCeiling }: { readonly directory: string; readonly hasCeiling: boolean },
+  { directory, names }: { readonly directory: string; readonly names: readonly string[] },
   { fileSystem, logger }: Pick<NodePorts, 'fileSystem' | 'logger'>,
 ): Promise<LeadFile> {
   const file = { directory, name: 'lead.json' };
   let isOpen = directory !== memoryDirectory;
-  // A member without a ceiling has reached no time that a lead could restore.
-  const bytes = isOpen && hasCeiling ? await readWholeFile(file, fileSystem) : undefined;
+  const bytes = await readWholeFile(file, fileSystem, names);
   let keptMs = Number(bytes && openSealedJson(bytes)?.['leadMs']) || 0;
   let written = Promise.resolve();
   return {

@@ -22,12 +22,16 @@ export async function writeWholeFile(
   await fileSystem.syncDirectory(directory);
 }
 
-/** @returns undefined if the file does not exist */
+/**
+ * @param listed the names in the directory, if the caller has them already
+ * @returns undefined if the file does not exist
+ */
 export async function readWholeFile(
   { directory, name }: { readonly directory: string; readonly name: string },
   fileSystem: FileSystem,
+  listed?: readonly string[],
 ): Promise<Uint8Array | undefined> {
-  const names = await fileSystem.list(directory);
+  const names = listed ?? (await fileSystem.list(directory));
   if (!names.includes(name)) return undefined;
   const file = await fileSystem.openForRead(`${directory}/${name}`);
   try {

@@ -14,6 +14,7 @@ import type { StorageEngine } from '@kv/storage';
 
 import type { Epochs } from '../epochs/epochs.js';
 import type { LoadShedder } from '../load/load-shedder.js';
+import type { LeadFile } from '../files/lead-file.js';
 import type { WorkLimit } from '../load/work-limit.js';
 import type { MembershipStatus } from '../membership/admission/membership-status.js';
 import type { ChangeRequests } from '../membership/changes/change-requests.js';
@@ -34,6 +35,7 @@ import type { ClusterService, NodeServices } from '../transport.js';
 import type { Quotas } from '../usage/quotas.js';
 
 export interface Stores {
+  readonly leadFile: LeadFile;
   readonly identity: NodeIdentity;
   readonly engine: StorageEngine;
   readonly syncs: SyncMeter;

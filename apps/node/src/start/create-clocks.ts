@@ -1,8 +1,6 @@
 import { agreedMsOf, createClockFence, createHybridLogicalClock, physicalMs } from '@kv/hlc';
 import { type ClockVotes, soundViewDecisions } from '@kv/membership';
 
-import type { Teardown } from '../common/teardown.js';
-import { openLeadFile } from '../files/lead-file.js';
 import type { PeerStates } from '../membership/liveness/peer-state.js';
 import type { NodeOptions } from '../options.js';
 import type { NodePorts } from '../ports.js';
@@ -10,19 +8,12 @@ import type { Clocks, Stores } from '../server/parts.js';
 import type { NodeComposition } from '../simulator-hooks.js';
 import { createInstantClock } from './instant-clock.js';
 
-interface ClockPorts extends Stores, NodePorts {
-  readonly peerStates: PeerStates;
-  readonly teardown: Teardown;
-}
-
-export async function createClocks(
-  { zone: ownZone, dataDirectory }: NodeOptions,
-  ports: ClockPorts,
+export function createClocks(
+  { zone: ownZone }: NodeOptions,
+  ports: Stores & NodePorts & { readonly peerStates: PeerStates },
   { maxDriftMs, leadDecisions, viewDecisions }: NodeComposition,
-): Promise<Clocks> {
-  const { engine, views, membership, peerStates, teardown, clock } = ports;
-  const leadFile = await openLeadFile({ directory: dataDirectory, hasCeiling: engine.ceiling > 0 }, ports);
-  teardown.defer(() => leadFile.close());
+): Clocks {
+  const { engine, views, membership, peerStates, leadFile, clock } = ports;
   const clockVotes = viewDecisions?.clockVotes ?? soundViewDecisions.clockVotes;
   const votes = (): ClockVotes => {
     const { self, view } = views;

@@ -97,7 +97,7 @@ async function openParts(
   const stores = await openStores(options, ports, { composition, teardown });
   const { engine, views, membership } = stores;
   const peerStates = new PeerStates();
-  const clocks = await createClocks(options, { ...ports, ...stores, peerStates, teardown }, composition);
+  const clocks = createClocks(options, { ...ports, ...stores, peerStates }, composition);
 
   // 3. The connections to the other members, and the verdict on who is sick.
   const header = headerOptionsOf(stores);

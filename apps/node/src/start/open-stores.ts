@@ -9,6 +9,7 @@ import {
 } from '@kv/storage';
 
 import type { Teardown } from '../common/teardown.js';
+import { openLeadFile } from '../files/lead-file.js';
 import { openMemberMemory } from '../membership/admission/member-memory.js';
 import { MembershipStatus } from '../membership/admission/membership-status.js';
 import { describeAt, findCluster } from '../membership/identity/find-cluster.js';
@@ -41,7 +42,7 @@ export async function openStores(
     describeAt: (address) => describeAt(address, ports.transport),
   });
   teardown.defer(() => directory.release());
-  const { identity } = directory;
+  const { identity, names } = directory;
   const syncs = new SyncMeter(ports.clock);
   const opened = await openStorage(
     options,
@@ -57,6 +58,8 @@ export async function openStores(
   const engine = composition.engine?.(opened) ?? opened;
   const memory = await openMemberMemory(place, { ...ports, fileSystem });
   teardown.defer(() => memory.close());
+  const leadFile = await openLeadFile({ directory: options.dataDirectory, names }, { fileSystem, logger });
+  teardown.defer(() => leadFile.close());
   const self = memberNumberOf(identity);
   const isStored = composition.viewDecisions?.isStored ?? soundViewDecisions.isStored;
   const views = new ViewKeeper(self, directory.state, {
@@ -76,7 +79,7 @@ export async function openStores(
   );
   await views.markDoubtful({ wasAdmitted: membership.wasAdmitted() });
   const quotas = options.quotas && new Quotas(options.quotas, { ...ports, engine });
-  return { identity, engine, syncs, quotas, views, membership };
+  return { identity, engine, syncs, quotas, views, membership, leadFile };
 }
 
 function reservesOf(

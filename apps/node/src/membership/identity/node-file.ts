@@ -38,8 +38,9 @@ const numberFormat = 3;
 export async function readNodeFile(
   directory: string,
   fileSystem: FileSystem,
+  names?: readonly string[],
 ): Promise<NodeIdentity | undefined> {
-  const bytes = await readWholeFile({ directory, name }, fileSystem);
+  const bytes = await readWholeFile({ directory, name }, fileSystem, names);
   if (bytes === undefined) return undefined;
   const identity = decode(bytes);
   if (identity !== undefined) return identity;

@@ -25,6 +25,8 @@ const storeManifestName = 'MANIFEST';
 export interface DataDirectory extends Resolved {
   /** Where the storage engine keeps its files. */
   readonly engineDirectory: string;
+  /** The names that the directory held when it was opened. */
+  readonly names: readonly string[];
   release(): Promise<void>;
 }
 
@@ -38,25 +40,31 @@ export async function openDataDirectory(options: NodeOptions, ports: Ports): Pro
   const { dataDirectory: directory } = options;
   if (directory === memoryDirectory) {
     const resolved = await createIdentity(options, ports);
-    return { ...resolved, engineDirectory: memoryDirectory, release: () => Promise.resolve() };
+    return { ...resolved, engineDirectory: memoryDirectory, names: [], release: () => Promise.resolve() };
   }
   let lock: DirectoryLock | undefined;
   try {
     await ports.fileSystem.makeDirectory(directory);
     lock = await ports.fileSystem.lock(directory);
-    const resolved = await identify(options, ports);
+    const names = await ports.fileSystem.list(directory);
+    const resolved = await identify(options, ports, names);
     const held = lock;
-    return { ...resolved, engineDirectory: `${directory}/${storeName}`, release: () => held.release() };
+    return {
+      ...resolved,
+      engineDirectory: `${directory}/${storeName}`,
+      names,
+      release: () => held.release(),
+    };
   } catch (error) {
     await lock?.release();
     throw dataDirectoryFailure(directory, error);
   }
 }
 
-async function identify(options: NodeOptions, ports: Ports): Promise<Resolved> {
+async function identify(options: NodeOptions, ports: Ports, names?: readonly string[]): Promise<Resolved> {
   const { fileSystem } = ports;
   const { dataDirectory: directory } = options;
-  const stored = await readNodeFile(directory, fileSystem);
+  const stored = await readNodeFile(directory, fileSystem, names);
   if (stored !== undefined) {
     const state = await readViewFile(directory, fileSystem);
     if (state?.dismissal?.reason === 'refounded') {
