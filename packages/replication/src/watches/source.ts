@@ -120,7 +120,10 @@ export class Source {
   async #call(fields: Partial<NoticesRequest>): Promise<void> {
     if (this.#failure !== undefined) throw this.#failure;
     const { timers, onLate } = this.#ports;
-    const cancel = timers.after((fields.waitMs ?? 0) + sourceLateMs, onLate);
+    let cancel = timers.after((fields.waitMs ?? 0) + sourceLateMs, () => {
+      cancel = timers.after(sourceSilenceMsMax / 2, () => this.#askAgain());
+      onLate();
+    });
     try {
       this.#hear(await this.#ask(fields));
     } catch (cause) {
@@ -129,6 +132,16 @@ export class Source {
     }
     cancel();
     if (this.hasEnded) throw this.#failure!;
+  }
+
+  /** A short cut may have lost the calls to all owners. Their notices would then wait until those calls time out. */
+  #askAgain(): void {
+    if (this.hasEnded || this.#stream === 0) return;
+    this.#ask({})
+      .then((reply) => {
+        if (!this.hasEnded) this.#hear(reply);
+      })
+      .catch(() => undefined); // The overdue call decides whether the stream ends.
   }
 
   #ask(fields: Partial<NoticesRequest>): Promise<NoticesReply> {
