@@ -17,7 +17,7 @@ import { parseArgs } from 'node:util';
 import { KvClient } from '@kv/client';
 import { startLocalCluster } from '@kv/local-cluster';
 
-import { fileLengthMax, SeriesWriter } from '../../apps/cli/dist/destination/files.js';
+import { fileLengthMax, SeriesWriter } from '../../apps/cli/dist/backup/files.js';
 import { closedLoop, inTurns, printRatio, temporaryDirectory, until } from '../dist/harness/index.js';
 
 const { values: options } = parseArgs({

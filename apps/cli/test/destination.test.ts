@@ -8,7 +8,7 @@ import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import type { Version } from '@kv/client';
 import { KvError } from '@kv/errors';
 
-import { timeMsOf } from '../src/destination/times.js';
+import { timeMsOf } from '../src/backup/times.js';
 import { type CliClient, systemIo } from '../src/index.js';
 import { FakeStore, runCli } from './fake-io.js';
 

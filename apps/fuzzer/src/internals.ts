@@ -1,7 +1,7 @@
 // Decoders that their packages do not export.
 export { UnreadableInputError } from '../../cli/dist/errors.js';
 export { parseRecordLine, recordFields } from '../../cli/dist/record-line.js';
-export { readRecords as readImport } from '../../cli/dist/backup/records.js';
+export { readRecords as readImport } from '../../cli/dist/records/records.js';
 export { fromKeys, toKeys } from '../../node/dist/messages/key-column.js';
 export { fromNotices, toNotices } from '../../node/dist/messages/notice-messages.js';
 export { fromReadAnswers, toReadAnswers } from '../../node/dist/messages/read-results.js';

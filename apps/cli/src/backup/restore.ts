@@ -1,14 +1,14 @@
 /** `kv import` from a destination. */
-import { kindOf } from '../backup/check-records.js';
+import { kindOf } from '../records/check-records.js';
 import {
   importRecords,
   type ImportCounts,
   type StoreRecord,
   textOfCounts,
-} from '../backup/import-records.js';
-import { LockSurvey } from '../backup/lock-survey.js';
-import { isExcluded, noMatch } from '../backup/prefix.js';
-import { createProgress } from '../backup/progress.js';
+} from '../records/import-records.js';
+import { LockSurvey } from '../records/lock-survey.js';
+import { isExcluded, noMatch } from '../records/prefix.js';
+import { createProgress } from '../records/progress.js';
 import { printable } from '../bytes.js';
 import type { CommandContext, OfflineContext } from '../command.js';
 import { sentenceOf, UnreadableInputError } from '../errors.js';

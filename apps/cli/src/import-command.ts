@@ -6,19 +6,19 @@ import {
   type CommandContext,
   type OfflineContext,
   wholeNumber,
-} from '../command.js';
-import { isDestination } from '../destination/destination.js';
-import { restore, restoreDry, type RestoreOptions } from '../destination/restore.js';
-import { messageOf, sentenceOf, UnreadableInputError, UsageError } from '../errors.js';
-import { type ExitCode, exitCodes } from '../exit-code.js';
-import { redisAdvice } from './archives.js';
-import { checkRecords, type CheckCounts, linesChecked } from './check-records.js';
-import { importRecords, type ImportCounts, type StoreRecord, textOfCounts } from './import-records.js';
-import { LockSurvey } from './lock-survey.js';
-import { parseRecords } from './parse-records.js';
-import { withPass } from './pass.js';
-import { base64PrefixOption, isExcluded, noMatch, prefixOf, type PrefixOptions } from './prefix.js';
-import { type Source, withSource } from './source.js';
+} from './command.js';
+import { isDestination } from './backup/destination.js';
+import { restore, restoreDry, type RestoreOptions } from './backup/restore.js';
+import { messageOf, sentenceOf, UnreadableInputError, UsageError } from './errors.js';
+import { type ExitCode, exitCodes } from './exit-code.js';
+import { redisAdvice } from './records/archives.js';
+import { checkRecords, type CheckCounts, linesChecked } from './records/check-records.js';
+import { importRecords, type ImportCounts, type StoreRecord, textOfCounts } from './records/import-records.js';
+import { LockSurvey } from './records/lock-survey.js';
+import { parseRecords } from './records/parse-records.js';
+import { withPass } from './records/pass.js';
+import { base64PrefixOption, isExcluded, noMatch, prefixOf, type PrefixOptions } from './records/prefix.js';
+import { type Source, withSource } from './records/source.js';
 
 interface ImportOptions extends PrefixOptions, RestoreOptions {
   readonly dryRun?: boolean;

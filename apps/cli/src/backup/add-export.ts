@@ -1,5 +1,5 @@
-import { kindOf } from '../backup/check-records.js';
-import { ExportSource } from '../backup/export-source.js';
+import { kindOf } from '../records/check-records.js';
+import { ExportSource } from '../records/export-source.js';
 import type { CommandContext } from '../command.js';
 import { type RecordLine, recordFields } from '../record-line.js';
 import { formatTime } from '../terminal/format.js';
