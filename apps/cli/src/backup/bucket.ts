@@ -48,14 +48,14 @@ export function bucketAt(name: string, env: CliIo['env']): Destination {
   return {
     name,
     async list(prefix = '') {
-      const files: string[] = [];
+      const files = new Map<string, number>();
       let ContinuationToken: string | undefined;
       do {
         const input = { Bucket, Prefix: folder + prefix, Delimiter: '/', ContinuationToken };
         const page = await request(prefix, (options) =>
           client.send(new ListObjectsV2Command(input), options),
         );
-        for (const { Key } of page.Contents ?? []) files.push(Key!.slice(folder.length));
+        for (const { Key, Size = 0 } of page.Contents ?? []) files.set(Key!.slice(folder.length), Size);
         ContinuationToken = page.IsTruncated === true ? page.NextContinuationToken : undefined;
       } while (ContinuationToken !== undefined);
       return files;

@@ -1,16 +1,22 @@
+import { stat } from 'node:fs';
 import { mkdir, readdir, readFile, rm } from 'node:fs/promises';
-import { join } from 'node:path';
+import { join, resolve } from 'node:path';
 import { pipeline } from 'node:stream/promises';
+import { promisify } from 'node:util';
 
 import { UsageError } from '../errors.js';
 import { statIfThere } from '../file-locks.js';
 import type { CliIo } from '../io.js';
 
+/** Maps the name of each file to its size in bytes. */
+export type Listing = ReadonlyMap<string, number>;
+
 /** A flat set of files that holds the backups of one cluster. */
 export interface Destination {
+  /** The absolute path of the directory, or the URL of the bucket. */
   readonly name: string;
-  /** Returns the names of the files that begin with the prefix, in any order. */
-  list(prefix?: string): Promise<string[]>;
+  /** Returns the files whose names begin with the prefix, in any order. */
+  list(prefix?: string): Promise<Listing>;
   read(file: string): Promise<Buffer>;
   /** The file appears whole or not at all, and is durable when this resolves. */
   write(file: string, bytes: Uint8Array): Promise<void>;
@@ -37,7 +43,9 @@ export async function withDestination<Result>(
   if (scheme === undefined && creates) await mkdir(name, { recursive: true, mode: 0o700 });
   // The library is loaded only on demand, because it would delay the start of every command.
   const destination =
-    scheme === undefined ? directoryAt(name, io) : (await import('./bucket.js')).bucketAt(name, io.env);
+    scheme === undefined
+      ? directoryAt(resolve(name), io)
+      : (await import('./bucket.js')).bucketAt(name, io.env);
   try {
     return await use(destination);
   } finally {
@@ -48,7 +56,7 @@ export async function withDestination<Result>(
 function directoryAt(name: string, io: CliIo): Destination {
   return {
     name,
-    list: async (prefix = '') => (await readdir(name)).filter((file) => file.startsWith(prefix)),
+    list: (prefix = '') => listDirectory(name, prefix),
     read: (file) => readFile(join(name, file)),
     async write(file, bytes) {
       const created = await io.createFile(join(name, file), { isSecret: true });
@@ -62,4 +70,26 @@ function directoryAt(name: string, io: CliIo): Destination {
     },
     delete: (file) => rm(join(name, file), { force: true }),
   };
+}
+
+/** A week of changes has about 60,000 files, and the `stat` of `fs/promises` is slower than this one. */
+const statOf = promisify(stat);
+const statsInFlight = 64;
+
+async function listDirectory(directory: string, prefix: string): Promise<Listing> {
+  const files = (await readdir(directory)).filter((file) => file.startsWith(prefix));
+  const listing = new Map(files.map((file) => [file, 0]));
+  const remaining = files.values();
+  async function addSizes(): Promise<void> {
+    for (const file of remaining) {
+      try {
+        listing.set(file, (await statOf(join(directory, file))).size);
+      } catch (error) {
+        // Another run may have deleted the file meanwhile. Any other fault is reported when the file is read.
+        if ((error as NodeJS.ErrnoException).code === 'ENOENT') listing.delete(file);
+      }
+    }
+  }
+  await Promise.all(Array.from({ length: statsInFlight }, addSizes));
+  return listing;
 }
