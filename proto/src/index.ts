@@ -16,6 +16,7 @@ export {
   ExplainedReplica,
   ExplainRequest,
   ExplainResponse,
+  FirstDirectory,
   OperationTotals,
   VitalsRequest,
   VitalsResponse,

@@ -7,6 +7,7 @@ import { rulesKnown } from './release.js';
 export interface Judgement {
   readonly verdict: 'accepted' | 'outdated';
   readonly remembered: readonly Directory[];
+  readonly replaced?: readonly Directory[];
   readonly confirmed: boolean;
 }
 
@@ -34,17 +35,23 @@ const verdictOf = {
 /** @param judgement undefined if no directory was shown, or if it could not be remembered */
 export function fromJudgement(
   judgement: Judgement | undefined,
-): Pick<PingResponse, 'verdict' | 'remembered' | 'confirmed' | 'rules'> {
+): Pick<PingResponse, 'verdict' | 'remembered' | 'replaced' | 'confirmed' | 'rules'> {
   return {
     verdict: judgement === undefined ? DirectoryVerdict.UNSPECIFIED : verdictOf[judgement.verdict],
     remembered: judgement?.remembered.map(fromDirectory) ?? [],
+    replaced: judgement?.replaced?.map(fromDirectory) ?? [],
     confirmed: judgement?.confirmed ?? false,
     rules: rulesKnown,
   };
 }
 
-export function toJudgedAnswer({ verdict, remembered, confirmed }: PingResponse): JudgedAnswer {
-  return { verdict: toVerdict(verdict), remembered: remembered.map(toDirectory), confirmed };
+export function toJudgedAnswer({ verdict, remembered, replaced, confirmed }: PingResponse): JudgedAnswer {
+  return {
+    verdict: toVerdict(verdict),
+    remembered: remembered.map(toDirectory),
+    replaced: replaced.map(toDirectory),
+    confirmed,
+  };
 }
 
 function toVerdict(verdict: DirectoryVerdict): JudgedAnswer['verdict'] {

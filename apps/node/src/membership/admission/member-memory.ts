@@ -20,6 +20,8 @@ interface Content {
   readonly remembered: readonly Directory[];
   /** The level that each peer last stated, by member number. Older releases ignore this field, and drop it. */
   readonly statedRules?: Readonly<Record<number, number>> | undefined;
+  /** The first directories that `remembered` no longer has. Older releases drop this field too. */
+  readonly replaced?: readonly Directory[] | undefined;
 }
 
 interface MemoryPorts {
@@ -46,6 +48,7 @@ export class MemberMemory {
   readonly #directory: string | undefined;
   readonly #ports: MemoryPorts;
   readonly #remembered: Map<number, Directory>;
+  readonly #first = new Map<number, Directory>();
   readonly #statedRules: Record<number, number>;
   #admitted: number;
   #rules: number;
@@ -65,6 +68,7 @@ export class MemberMemory {
     this.#rules = this.#rulesWanted = content?.rules ?? 0;
     this.#remembered = new Map(content?.remembered.map((entry) => [entry.member, entry]));
     this.#statedRules = { ...content?.statedRules };
+    for (const entry of [...(content?.replaced ?? []), ...this.all()]) this.#keepIfFirst(entry);
     this.#list();
   }
 
@@ -119,6 +123,16 @@ export class MemberMemory {
     return [...this.#remembered.values()];
   }
 
+  /** Returns the earliest known directory of each member. By these a backup recognises its cluster after all disks were replaced. */
+  first(): Directory[] {
+    return [...this.#first.values()];
+  }
+
+  /** Returns the first directories that are not among the remembered ones. */
+  replaced(): Directory[] {
+    return this.first().filter(({ member, id }) => this.get(member)?.id !== id);
+  }
+
   /** Returns the incarnations of the members that ever lost data, in the form that replies carry. */
   incarnations(): readonly Incarnation[] {
     return this.#incarnations;
@@ -135,7 +149,8 @@ export class MemberMemory {
   }
 
   /** Merges what other members remember, and resolves once that is durable. */
-  async merge(remembered: readonly Directory[]): Promise<void> {
+  async merge(remembered: readonly Directory[], replaced: readonly Directory[] = []): Promise<void> {
+    for (const entry of replaced) if (this.#keepIfFirst(entry)) this.#writeLater();
     for (const entry of remembered) this.#remember(entry);
     await this.#durable();
   }
@@ -156,7 +171,15 @@ export class MemberMemory {
     await this.#durable();
   }
 
+  #keepIfFirst(told: Directory): boolean {
+    const isFirst =
+      told.id !== '' && told.incarnation < (this.#first.get(told.member)?.incarnation ?? Infinity);
+    if (isFirst) this.#first.set(told.member, told);
+    return isFirst;
+  }
+
   #remember(told: Directory): void {
+    this.#keepIfFirst(told);
     const known = this.#remembered.get(told.member);
     const entry = known === undefined ? told : newerDirectory(known, told);
     if (entry === known) return;
@@ -204,12 +227,14 @@ export class MemberMemory {
     const directory = this.#directory;
     if (directory !== undefined) {
       const rules = this.#rulesWanted === 0 ? {} : { rules: this.#rulesWanted };
+      const replaced = this.replaced();
       const fields = {
         format,
         admitted: this.#admitted,
         ...rules,
         remembered: this.all(),
         statedRules: this.#statedRules,
+        ...(replaced.length > 0 && { replaced }),
       };
       await writeWholeFile({ directory, name: memberMemoryName }, sealJson(fields), this.#ports.fileSystem);
     }
@@ -225,9 +250,10 @@ function decode(bytes: Uint8Array): Content | undefined {
     rules = 0,
     remembered,
     statedRules,
+    replaced,
   } = fields as unknown as Omit<Content, 'rules'> & Partial<Content>;
   // Older releases remembered no openings. The length that they stored may belong to the running process, so it says
   // nothing about earlier ones.
   const complete = remembered.map((entry) => ({ ...{ openingId: 0, openedSequence: 0 }, ...entry }));
-  return { admitted, rules, remembered: complete, statedRules };
+  return { admitted, rules, remembered: complete, statedRules, replaced };
 }

@@ -1,5 +1,6 @@
 import { versionNode } from '@kv/hlc';
 import type { View } from '@kv/membership';
+import type { FirstDirectory } from '@kv/proto';
 import {
   createAdmissionCore,
   type AdmissionCore,
@@ -116,6 +117,15 @@ export class MembershipStatus {
     return { member, incarnation, id, logSequence, openingId, openedSequence: this.#openedSequence };
   }
 
+  /** Returns the earliest known directory of each member, including this one, in the order of their numbers. */
+  firstDirectories(): FirstDirectory[] {
+    const { self, directoryId: id } = this.#options;
+    const first: FirstDirectory[] = this.#ports.memory.first();
+    if (this.isAdmitted() && !first.some(({ member }) => member === self))
+      first.push({ member: self, incarnation: this.#ports.engine.incarnation, id });
+    return first.sort((a, b) => a.member - b.member);
+  }
+
   /** Returns whether this member counts in quorums, and may issue versions. */
   isAdmitted(): boolean {
     return this.#admitted === this.#ports.engine.incarnation;
@@ -154,6 +164,7 @@ export class MembershipStatus {
       answer.remembered
         .filter(({ member }) => member !== self)
         .map((entry) => (entry.openingId === 0 ? withoutLength(entry) : entry)),
+      answer.replaced,
     );
     const now = this.directory();
     if (verdict === undefined || (verdict === 'outdated' && isMistaken(own, now))) return;
@@ -179,7 +190,8 @@ export class MembershipStatus {
     const verdict = await memory.meet(shown);
     const remembered = shown.openingId === 0 ? memory.all().map(withoutLength) : memory.all();
     // A member that was admitted in this incarnation has a complete memory, even if no peer has answered since its start.
-    return { verdict, remembered, confirmed: memory.admitted === engine.incarnation };
+    const confirmed = memory.admitted === engine.incarnation;
+    return { verdict, remembered, replaced: memory.replaced(), confirmed };
   }
 
   /** Remembers a member's incarnation before this one serves its rebuild. Every later reply names that incarnation. */

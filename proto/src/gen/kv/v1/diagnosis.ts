@@ -60,7 +60,25 @@ export interface VitalsResponse {
     | string
     | undefined;
   /** The clock "disagrees" only because too few members have confirmed it. It may well be right. */
-  clockLacksVotes?: boolean | undefined;
+  clockLacksVotes?:
+    | boolean
+    | undefined;
+  /** Nodes before release 0.9 leave this out. */
+  origin?: Origin | undefined;
+}
+
+/** Tells a cluster from one that was made anew with the same --peers, and so has the same id. */
+export interface Origin {
+  /** The earliest known data directory of each present or former member, in the order of their numbers. */
+  directories: FirstDirectory[];
+}
+
+export interface FirstDirectory {
+  member: number;
+  /** It is 1, unless the member lost data while the nodes ran an older release. */
+  incarnation: number;
+  /** The random id that was drawn when the directory was created, in hexadecimal. */
+  id: string;
 }
 
 export interface OperationTotals {
@@ -170,6 +188,7 @@ class VitalsResponseFields implements VitalsResponse {
   isDiskSlow: VitalsResponse["isDiskSlow"] = undefined;
   sickness: VitalsResponse["sickness"] = undefined;
   clockLacksVotes: VitalsResponse["clockLacksVotes"] = undefined;
+  origin: VitalsResponse["origin"] = undefined;
 }
 
 function createBaseVitalsResponse(): VitalsResponse {
@@ -227,6 +246,9 @@ export const VitalsResponse = {
     }
     if (message.clockLacksVotes !== undefined) {
       writer.uint32(128).bool(message.clockLacksVotes);
+    }
+    if (message.origin !== undefined) {
+      Origin.encode(message.origin, writer.uint32(138).fork()).ldelim();
     }
     return writer;
   },
@@ -360,6 +382,13 @@ export const VitalsResponse = {
 
           message.clockLacksVotes = reader.bool();
           continue;
+        case 17:
+          if (tag !== 138) {
+            break;
+          }
+
+          message.origin = Origin.decode(reader, reader.uint32());
+          continue;
       }
       if ((tag & 7) === 4 || tag === 0) {
         break;
@@ -392,6 +421,131 @@ export const VitalsResponse = {
     message.isDiskSlow = object.isDiskSlow ?? undefined;
     message.sickness = object.sickness ?? undefined;
     message.clockLacksVotes = object.clockLacksVotes ?? undefined;
+    message.origin = (object.origin !== undefined && object.origin !== null)
+      ? Origin.fromPartial(object.origin)
+      : undefined;
+    return message;
+  },
+};
+
+class OriginFields implements Origin {
+  directories: Origin["directories"] = [];
+}
+
+function createBaseOrigin(): Origin {
+  return new OriginFields();
+}
+
+export const Origin = {
+  encode(message: Origin, writer: _m0.Writer = _m0.Writer.create()): _m0.Writer {
+    for (const v of message.directories) {
+      FirstDirectory.encode(v!, writer.uint32(10).fork()).ldelim();
+    }
+    return writer;
+  },
+
+  decode(input: _m0.Reader | Uint8Array, length?: number): Origin {
+    const reader = input instanceof _m0.Reader ? input : _m0.Reader.create(input);
+    let end = length === undefined ? reader.len : reader.pos + length;
+    const message = createBaseOrigin();
+    while (reader.pos < end) {
+      const tag = reader.uint32();
+      switch (tag >>> 3) {
+        case 1:
+          if (tag !== 10) {
+            break;
+          }
+
+          message.directories.push(FirstDirectory.decode(reader, reader.uint32()));
+          continue;
+      }
+      if ((tag & 7) === 4 || tag === 0) {
+        break;
+      }
+      reader.skipType(tag & 7);
+    }
+    return message;
+  },
+
+  create(base?: DeepPartial<Origin>): Origin {
+    return Origin.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<Origin>): Origin {
+    const message = createBaseOrigin();
+    message.directories = object.directories?.map((e) => FirstDirectory.fromPartial(e)) || [];
+    return message;
+  },
+};
+
+class FirstDirectoryFields implements FirstDirectory {
+  member: FirstDirectory["member"] = 0;
+  incarnation: FirstDirectory["incarnation"] = 0;
+  id: FirstDirectory["id"] = "";
+}
+
+function createBaseFirstDirectory(): FirstDirectory {
+  return new FirstDirectoryFields();
+}
+
+export const FirstDirectory = {
+  encode(message: FirstDirectory, writer: _m0.Writer = _m0.Writer.create()): _m0.Writer {
+    if (message.member !== 0) {
+      writer.uint32(8).uint32(message.member);
+    }
+    if (message.incarnation !== 0) {
+      writer.uint32(16).uint32(message.incarnation);
+    }
+    if (message.id !== "") {
+      writer.uint32(26).string(message.id);
+    }
+    return writer;
+  },
+
+  decode(input: _m0.Reader | Uint8Array, length?: number): FirstDirectory {
+    const reader = input instanceof _m0.Reader ? input : _m0.Reader.create(input);
+    let end = length === undefined ? reader.len : reader.pos + length;
+    const message = createBaseFirstDirectory();
+    while (reader.pos < end) {
+      const tag = reader.uint32();
+      switch (tag >>> 3) {
+        case 1:
+          if (tag !== 8) {
+            break;
+          }
+
+          message.member = reader.uint32();
+          continue;
+        case 2:
+          if (tag !== 16) {
+            break;
+          }
+
+          message.incarnation = reader.uint32();
+          continue;
+        case 3:
+          if (tag !== 26) {
+            break;
+          }
+
+          message.id = reader.string();
+          continue;
+      }
+      if ((tag & 7) === 4 || tag === 0) {
+        break;
+      }
+      reader.skipType(tag & 7);
+    }
+    return message;
+  },
+
+  create(base?: DeepPartial<FirstDirectory>): FirstDirectory {
+    return FirstDirectory.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<FirstDirectory>): FirstDirectory {
+    const message = createBaseFirstDirectory();
+    message.member = object.member ?? 0;
+    message.incarnation = object.incarnation ?? 0;
+    message.id = object.id ?? "";
     return message;
   },
 };

@@ -340,7 +340,11 @@ export interface PingResponse {
     | boolean
     | undefined;
   /** As in kv.v1.VitalsResponse, but rounded. */
-  syncMs?: number | undefined;
+  syncMs?:
+    | number
+    | undefined;
+  /** The members' first directories, as in kv.v1.Origin, that `remembered` no longer has. */
+  replaced: Directory[];
 }
 
 export interface DigestRequest {
@@ -2335,6 +2339,7 @@ class PingResponseFields implements PingResponse {
   areTransactionsAllowed: PingResponse["areTransactionsAllowed"] = undefined;
   isAtFourthLevel: PingResponse["isAtFourthLevel"] = undefined;
   syncMs: PingResponse["syncMs"] = undefined;
+  replaced: PingResponse["replaced"] = [];
 }
 
 function createBasePingResponse(): PingResponse {
@@ -2398,6 +2403,9 @@ export const PingResponse = {
     }
     if (message.syncMs !== undefined) {
       writer.uint32(144).uint32(message.syncMs);
+    }
+    for (const v of message.replaced) {
+      Directory.encode(v!, writer.uint32(154).fork()).ldelim();
     }
     return writer;
   },
@@ -2545,6 +2553,13 @@ export const PingResponse = {
 
           message.syncMs = reader.uint32();
           continue;
+        case 19:
+          if (tag !== 154) {
+            break;
+          }
+
+          message.replaced.push(Directory.decode(reader, reader.uint32()));
+          continue;
       }
       if ((tag & 7) === 4 || tag === 0) {
         break;
@@ -2581,6 +2596,7 @@ export const PingResponse = {
     message.areTransactionsAllowed = object.areTransactionsAllowed ?? undefined;
     message.isAtFourthLevel = object.isAtFourthLevel ?? undefined;
     message.syncMs = object.syncMs ?? undefined;
+    message.replaced = object.replaced?.map((e) => Directory.fromPartial(e)) || [];
     return message;
   },
 };
