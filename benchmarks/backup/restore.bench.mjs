@@ -40,7 +40,10 @@ printRatio('restore ÷ load, time', times.toReversed(), (ms) => `${(ms / 1_000).
 async function writeSeries() {
   const beganMs = Date.now() - 10_000 * filesOfADay;
   const writer = new SeriesWriter('changes', { beganMs, cluster: 'benchmark', uuid: randomUUID() });
-  const store = () => writer.seal().then(({ name, bytes }) => writeFileSync(join(destination, name), bytes));
+  const store = () =>
+    writer
+      .seal({ leadMs: 0, skewMs: 0, origin: [] })
+      .then(({ name, bytes }) => writeFileSync(join(destination, name), bytes));
   for (let number = 0; number < keys; number += 1) {
     writer.add({ key: `key:${number}`, value: valueOf(number) });
     if (writer.length >= fileLengthMax) await store();

@@ -13,11 +13,24 @@ import { messageOf, sentenceOf, UnreadableInputError, UsageError } from './error
 import { type ExitCode, exitCodes } from './exit-code.js';
 import { redisAdvice } from './records/archives.js';
 import { checkRecords, type CheckCounts, linesChecked } from './records/check-records.js';
-import { importRecords, type ImportCounts, type StoreRecord, textOfCounts } from './records/import-records.js';
+import {
+  countsFor,
+  importRecords,
+  type ImportCounts,
+  type StoreRecord,
+  textOfCounts,
+} from './records/import-records.js';
 import { LockSurvey } from './records/lock-survey.js';
 import { parseRecords } from './records/parse-records.js';
 import { withPass } from './records/pass.js';
-import { base64PrefixOption, isExcluded, noMatch, prefixOf, type PrefixOptions } from './records/prefix.js';
+import {
+  base64PrefixOption,
+  isExcluded,
+  matchesNothing,
+  noMatch,
+  prefixOf,
+  type PrefixOptions,
+} from './records/prefix.js';
 import { type Source, withSource } from './records/source.js';
 
 interface ImportOptions extends PrefixOptions, RestoreOptions {
@@ -51,7 +64,7 @@ export function addImportCommand(program: Command, act: Act, actOffline: ActOffl
     .option('--prefix <P>', 'import only the keys that begin with P')
     .option(...base64PrefixOption)
     .option('--if-absent', 'store only the keys that do not exist, and replace or delete none')
-    .option('--at <TIME>', 'restore the state of this time, such as 2027-01-15T14:02:50Z or "10m ago"')
+    .option('--at <TIME>', 'restore the state of this time, such as 14:03, 2027-01-15T14:02:50Z or "10m ago"')
     .option('--consistent', 'restore the last export up to that time, which has every transaction whole')
     .option('--dry-run', 'only check the input; needs no cluster')
     .option(
@@ -102,7 +115,7 @@ async function runDry(context: OfflineContext<ImportOptions>, path?: string): Pr
     const { valid, expired, locks, invalid, excluded } = counts;
     const shown = { valid, expired, invalid, ...(locks > 0 && { locks }), ...(prefix && { excluded }) };
     await out.line(global.json ? JSON.stringify({ ...shown, gzip: source.isGzip }) : textOfCounts(shown));
-    if (excluded > 0 && valid + expired + locks === 0 && !global.json) await err.line(noMatch);
+    if (matchesNothing(counts) && !global.json) await err.line(noMatch);
     if (options.ifAbsent === true && !global.json)
       await err.line('A dry run does not ask the cluster, so it also counts the keys that exist as valid.');
     if (!source.isGzip && !global.json) {
@@ -121,9 +134,7 @@ async function runImport(context: CommandContext<ImportOptions>, path?: string):
   const prefix = checkedPrefixOf(options);
   if (await namesDestination(options, path)) return restore(context, { name: path!, prefix });
   return withSource(context, { path, spoolsGzip: true }, async (source) => {
-    const counts: Counts = { imported: 0, failed: 0, invalid: 0, skipped: 0 };
-    if (options.ifAbsent === true) counts.present = 0;
-    if (prefix !== undefined) counts.excluded = 0;
+    const counts = countsFor({ imported: 0, failed: 0, invalid: 0, skipped: 0 }, { ...options, prefix });
     try {
       if (source.again !== undefined) await checkFirst(source, counts, context);
       await store(source, counts, { ...context, prefix });
@@ -136,9 +147,8 @@ async function runImport(context: CommandContext<ImportOptions>, path?: string):
       if (path?.endsWith('.gz') === true) throw new UnreadableInputError(emptyInput);
       if (!global.json) await err.line('The input is empty.');
     }
-    const { imported, failed, invalid, skipped, present = 0, excluded = 0 } = counts;
-    if (excluded > 0 && imported + failed + skipped + present === 0 && !global.json) await err.line(noMatch);
-    return failed + invalid === 0 ? exitCodes.ok : exitCodes.failed;
+    if (matchesNothing(counts) && !global.json) await err.line(noMatch);
+    return counts.failed + counts.invalid === 0 ? exitCodes.ok : exitCodes.failed;
   });
 }
 

@@ -8,6 +8,7 @@ import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import type { Version } from '@kv/client';
 import { KvError } from '@kv/errors';
 
+import { timestampOf } from '../../../packages/hlc/src/index.js';
 import { timeMsOf } from '../src/backup/times.js';
 import { type CliClient, systemIo } from '../src/index.js';
 import { FakeStore, runCli } from './fake-io.js';
@@ -19,28 +20,46 @@ let directory: string;
 let source: FakeStore;
 let startMs: number;
 let changes: Partial<CliClient>;
+/** `aheadMs` is how far the nodes' wall clocks are ahead of the clock of the command. */
+let nodes: { aheadMs: number; leadMs: number; origin: object | undefined };
+
+const originOf = (id: string, incarnation = 1) => ({ directories: [{ member: 1, incarnation, id }] });
 
 beforeEach(async () => {
   directory = await mkdtemp(join(tmpdir(), 'kv-destination-'));
   source = new FakeStore();
   startMs = source.nowMs;
   changes = {};
+  nodes = { aheadMs: 0, leadMs: 0, origin: originOf('aa') };
 });
 afterEach(() => rm(directory, { recursive: true }));
 
 const iso = (afterMs: number): string => new Date(startMs + afterMs).toISOString();
 const filesOf = async (kind: string) =>
   (await readdir(directory)).filter((name) => name.startsWith(kind)).sort();
+const clusterMs = () => source.nowMs + nodes.aheadMs + nodes.leadMs;
 const store = (key: string, value: string) =>
-  source.entries.set(key, { value: Buffer.from(value), version, expiresAtMs: undefined });
+  source.entries.set(key, {
+    value: Buffer.from(value),
+    version: { ...version, timestamp: timestampOf(clusterMs()) },
+    expiresAtMs: undefined,
+  });
 
 function backUp(words: string[] = [], io = {}) {
   const connect: FakeStore['connect'] = (...given) => {
     const client = source.connect(...given);
     async function* exportNow() {
-      for await (const page of client.export!({})) yield { ...page, momentMs: source.nowMs };
+      for await (const page of client.export!({})) yield { ...page, momentMs: clusterMs() };
     }
-    return { ...client, export: exportNow, ...changes };
+    const answer = () => ({
+      ...source.description,
+      ...nodes,
+      serving: true,
+      uptimeMs: 0,
+      serverTimeMs: clusterMs(),
+    });
+    const ask = () => Promise.resolve(answer() as never);
+    return { ...client, export: exportNow, status: ask, vitals: ask, ...changes };
   };
   return runCli(source, ['backup', directory, ...words], { io: { createFile, connect, ...io } });
 }
@@ -97,7 +116,7 @@ function follow(io = {}) {
     stale: () => send({ type: 'stale', error: new KvError('unavailable', 'a gap') }),
     mark: (afterMs: number, lateMs = 0) => {
       source.nowMs = startMs + afterMs + lateMs;
-      return send({ type: 'synced', atMs: startMs + afterMs });
+      return send({ type: 'synced', atMs: clusterMs() - lateMs });
     },
     stop: () => {
       end.abort();
@@ -110,7 +129,8 @@ describe('one run', () => {
   it('stores an export of several files, which restores whole, and whose files are ordinary exports', async () => {
     for (let index = 0; index < 6; index += 1) store(`key${index}`, String(index).repeat(1_000_000));
     expect((await backUp()).stdout).toBe(
-      `stored the export of ${iso(0)} with 6 keys, and deleted 0 old files\n`,
+      `backs up to ${directory}, and keeps the backups for 7 days\n` +
+        `stored the export of ${iso(0)} with 6 keys, and deleted 0 old files\n`,
     );
     const { stdout, entries } = await restore();
     expect([stdout, entries['key5']]).toEqual([
@@ -144,7 +164,7 @@ describe('one run', () => {
   it('deletes nothing if its export does not read back', async () => {
     store('a', '1');
     await backUp();
-    const before = await filesOf('');
+    const before = await filesOf('export');
     source.nowMs += dayMs;
     const damaging: typeof createFile = async (path) => {
       const file = await createFile(path);
@@ -154,7 +174,7 @@ describe('one run', () => {
       code: 3,
       stderr: expect.stringContaining('is damaged'),
     });
-    expect(await filesOf('')).toEqual(before);
+    expect(await filesOf('export')).toEqual(before);
   });
 
   it('refuses the destination of another cluster, and a user who may not read all keys', async () => {
@@ -164,7 +184,141 @@ describe('one run', () => {
     expect(await backUp()).toMatchObject({ code: 3, stderr: expect.stringContaining('another cluster') });
     changes.getEntry = () => Promise.reject(new KvError('permission-denied', 'no right'));
     expect((await backUp(['--follow'])).stderr).toContain("needs the right read on the prefix ''");
-    expect(await filesOf('')).toEqual(['cluster-c1']);
+    expect(await filesOf('')).toEqual(['cluster-c1', expect.stringMatching(/^keep_/)]);
+  });
+});
+
+/** Makes one backup on each of these days, and returns the result of the last. */
+async function backUpOn(days: number[], words: string[] = []) {
+  let result;
+  for (const day of days) {
+    source.nowMs = startMs + day * dayMs;
+    result = await backUp(words);
+  }
+  return result!;
+}
+
+async function daysKept(): Promise<number[]> {
+  const exports = (await list())['exports'] as { moment: string }[];
+  return exports.map(({ moment }) => (Date.parse(moment) - startMs) / dayMs);
+}
+
+async function makeLikeRelease08(): Promise<void> {
+  for (const name of [...(await filesOf('label')), ...(await filesOf('keep'))])
+    await rm(join(directory, name));
+}
+
+describe('deleting old backups', () => {
+  beforeEach(() => void store('a', '1'));
+
+  it.each([
+    ['30d', 'for 30 days', [1, 2, 31]],
+    ['6m', 'for 6 minutes', [2, 31]],
+    ['forever', 'forever', [0, 1, 2, 31]],
+  ])('goes by an earlier --keep %s', async (keep, words, days) => {
+    await backUpOn([0], ['--keep', keep]);
+    expect((await backUpOn([1, 2, 31])).stdout).toContain(`keeps the backups ${words}\n`);
+    expect(await daysKept()).toEqual(days);
+  });
+
+  it('keeps back to the oldest export where no span is recorded, and says what it deletes', async () => {
+    await backUpOn([0, 1, 2]);
+    await makeLikeRelease08();
+    expect((await backUpOn([20])).stdout).toContain('for 20 days');
+    expect((await backUpOn([21])).stdout).toContain('deleted export-20270115T080000Z-');
+    expect(await daysKept()).toEqual([1, 2, 20, 21]);
+  });
+
+  it('deletes nothing while the record of the span is damaged', async () => {
+    await backUpOn([0, 1]);
+    await writeFile(join(directory, (await filesOf('keep'))[0]!), '1\n');
+    expect(await backUpOn([20])).toMatchObject({
+      code: 0,
+      stderr: expect.stringContaining('nothing is deleted'),
+    });
+    expect(await daysKept()).toEqual([0, 1, 20]);
+    await backUpOn([21], ['--keep', '7d']);
+    expect(await daysKept()).toEqual([1, 20, 21]);
+  });
+
+  it.each([
+    ["the nodes' clocks are ahead", 0, 2, 90],
+    ["the nodes' clocks were behind", -90, 2, 0],
+    ["this machine's clock is ahead", 0, 92, -90],
+  ])('deletes nothing early if %s', async (_, aheadAtFirst, day, ahead) => {
+    nodes.aheadMs = aheadAtFirst * dayMs;
+    await backUpOn([0, 1]);
+    nodes.aheadMs = ahead * dayMs;
+    await backUpOn([day]);
+    expect(await daysKept()).toHaveLength(3);
+  });
+
+  it.each([
+    ['release 0.8 wrote them', originOf('bb'), makeLikeRelease08],
+    ['the nodes run release 0.8', undefined, undefined],
+    ['release 0.8 has forgotten a replaced disk', originOf('bb', 3), undefined],
+  ])('keeps files that are older than all values if %s', async (_, origin, prepare) => {
+    await backUpOn([0, 1]);
+    await prepare?.();
+    source.nowMs += 1_000;
+    nodes.origin = origin;
+    store('a', 'restored');
+    expect((await backUpOn([2, 3, 20], ['--keep', '7d'])).stderr).toContain(
+      'may be those of an earlier cluster',
+    );
+    expect(await daysKept()).toEqual([0, 1, 3, 20]);
+  });
+});
+
+describe('a restore', () => {
+  it.each([undefined, makeLikeRelease08])(
+    'warns if an earlier state has far more keys (%p)',
+    async (prepare) => {
+      for (let index = 0; index < 30; index += 1) store(`user:${index}`, '1');
+      await backUpOn([0, 1]);
+      expect((await list())['exports']![0]).toMatchObject({ keys: 30, bytes: expect.any(Number) });
+      source.entries.clear();
+      store('heartbeat', '1');
+      await backUpOn([2]);
+      await prepare?.();
+      for (const words of [[], ['--consistent'], ['--prefix', 'user:']])
+        expect(await restore(...words)).toMatchObject({
+          code: 0,
+          stderr: expect.stringContaining(`--at ${iso(dayMs)} with 30 keys`),
+        });
+      expect((await restore('--at', iso(dayMs))).stderr).toBe('');
+    },
+  );
+
+  it('names the nearest time whose files are intact, and verify names all damage', async () => {
+    const verify = () => runCli(source, ['backup', 'verify', directory]);
+    expect((await verify()).code).toBe(3);
+    store('a', '1');
+    await backUpOn([0, 1, 2]);
+    expect(await verify()).toMatchObject({ code: 0, stdout: expect.stringContaining('read 4 files') });
+    const damaged = (await filesOf('export')).slice(1);
+    for (const name of damaged) await writeFile(join(directory, name), 'x');
+    expect(await restore()).toMatchObject({
+      code: 3,
+      stderr: expect.stringContaining(`${iso(0)} before it`),
+    });
+    const { code, stdout } = await verify();
+    expect(code).toBe(3);
+    for (const part of [...damaged, `lost       ${iso(dayMs)}`, `restorable ${iso(0)}`])
+      expect(stdout).toContain(part);
+  });
+
+  it('takes the state after a correction of the clocks for the newest', async () => {
+    nodes.aheadMs = 30 * dayMs;
+    store('a', 'old');
+    await backUp();
+    nodes = { ...nodes, aheadMs: 0, leadMs: 30 * dayMs };
+    store('a', 'new');
+    await backUpOn([1]);
+    expect(await restore()).toMatchObject({
+      entries: { a: 'new' },
+      stdout: expect.stringContaining(iso(dayMs)),
+    });
   });
 });
 
@@ -234,14 +388,20 @@ describe('a follower', () => {
   it('has the newest state refused if the cluster has lost its keys, also after a restart', async () => {
     const first = follow();
     await first.put('a', '1');
+    await first.put('b', '1');
     for (const afterMs of [0, 1_000]) await first.mark(afterMs);
+    await first.gone('b');
+    await first.mark(1_500);
     await first.gone('a');
     await first.mark(2_000);
     await first.stop();
     const second = follow();
     await second.mark(60_000);
     await second.stop();
-    expect(await restore()).toMatchObject({ code: 3, stderr: expect.stringContaining(`--at ${iso(1_000)}`) });
+    expect(await restore()).toMatchObject({
+      code: 3,
+      stderr: expect.stringContaining(`--at ${iso(1_000)} with 2 keys`),
+    });
   });
 
   it.each([
@@ -322,7 +482,7 @@ it.each([
 ])('--at %j is understood', (text, ms) => expect(timeMsOf(text, 0)).toBe(ms));
 
 it.each([
-  [['import', '.', '--dry-run', '--at', '14:03'], 'a time such as'],
+  [['import', '.', '--dry-run', '--at', 'noon'], 'a time such as'],
   [['import', '.', '--dry-run', '--at', '2027-02-30T00:00Z'], 'a time such as'],
   [['import', 'package.json', '--consistent'], 'need a directory or a bucket'],
   [['backup', '.', '--keep', '7'], 'such as 7d'],

@@ -1,36 +1,36 @@
+import { versionDate } from '@kv/client';
+
+import type { CommandContext } from '../command.js';
+import { recordFields } from '../record-line.js';
 import { kindOf } from '../records/check-records.js';
 import { ExportSource } from '../records/export-source.js';
-import type { CommandContext } from '../command.js';
-import { type RecordLine, recordFields } from '../record-line.js';
 import { formatTime } from '../terminal/format.js';
-import { catalogOf, expiredSeries, pointsOf } from './catalog.js';
 import type { Destination } from './destination.js';
-import { fileLengthMax, readChecked } from './files.js';
+import { fileLengthMax, storeChecked } from './files.js';
+import type { KeptSpan } from './kept-span.js';
 import type { SourceCluster } from './source-cluster.js';
 
 export interface BackupContext extends Pick<CommandContext<unknown>, 'client' | 'io' | 'signal' | 'err'> {
   readonly cluster: SourceCluster;
   readonly destination: Destination;
-  readonly keepMs: number;
+  readonly keptSpan: KeptSpan;
 }
 
 export interface AddedExport {
+  readonly name: string;
   readonly exported: number;
-  readonly moment: string;
-  readonly deletedFiles: number;
+  /** The export's moment by the nodes' wall clocks. */
+  readonly atMs: number;
+  /** The export's moment by the clock of this machine. */
+  readonly localMs: number;
+  /** When the oldest of its values was written. */
+  readonly oldestWriteMs: number;
 }
-
-const deletesAtOnce = 16;
 
 export const noKeys = 'The cluster has no keys, so no export was stored, and nothing was deleted.';
 
-/** Returns whether an import would store the record. A state without such a record counts as empty. */
-export function isRestorable(record: RecordLine, nowMs: number): boolean {
-  return record.value !== undefined && kindOf(record, nowMs) === 'valid';
-}
-
 /**
- * Stores an export of one moment, and then deletes what the kept span does not need.
+ * Stores an export of one moment.
  *
  * @returns undefined if the cluster is empty. It may have lost its data, and must not push out the good backups.
  */
@@ -38,49 +38,37 @@ export async function addExport(context: BackupContext): Promise<AddedExport | u
   const { cluster, destination } = context;
   const source = new ExportSource({ prefix: undefined, isConsistent: true }, context);
   const writer = cluster.beginSeries('export');
-  const store = async (): Promise<void> => {
-    await cluster.check();
-    const file = await writer.seal();
-    await destination.write(file.name, file.bytes);
-    await readChecked(destination, file).catch(async (error: unknown) => {
-      await destination.delete(file.name);
-      throw error;
-    });
-  };
-  let [exported, hasKeys] = [0, false];
+  let exported = 0;
+  let keys = 0;
+  let oldestWriteMs = Infinity;
+  let moment;
   for await (const entries of source.pages()) {
+    moment ??= await readMoment(source.moment as Date, cluster);
     for (const entry of entries) {
-      if (writer.length >= fileLengthMax) await store();
+      if (writer.length >= fileLengthMax) {
+        await cluster.check();
+        await storeChecked(destination, await writer.seal(moment.label));
+      }
       writer.add(recordFields(entry));
       exported += 1;
-      hasKeys ||= isRestorable(entry, cluster.nowMs);
+      if (kindOf(entry, moment.atMs) === 'valid') keys += 1;
+      oldestWriteMs = Math.min(oldestWriteMs, versionDate(entry.version).getTime());
     }
   }
-  if (!hasKeys) return undefined;
-  const atMs = (source.moment as Date).getTime();
+  if (moment === undefined || keys === 0) return undefined;
+  const { atMs, label } = moment;
   writer.marks = { atMs, fromMs: atMs };
-  await store();
-  return { exported, moment: formatTime(atMs), deletedFiles: await prune(writer.name, context) };
+  await cluster.check();
+  await storeChecked(destination, await writer.seal({ ...label, keys }));
+  return { name: writer.name, exported, atMs, localMs: atMs + label.skewMs, oldestWriteMs };
 }
 
-export function textOfAdded({ exported, moment, deletedFiles }: AddedExport): string {
-  return `stored the export of ${moment} with ${exported} keys, and deleted ${deletedFiles} old files`;
+export function textOfAdded({ exported, atMs }: AddedExport, deletedFiles: number): string {
+  return `stored the export of ${formatTime(atMs)} with ${exported} keys, and deleted ${deletedFiles} old files`;
 }
 
-async function prune(
-  added: string,
-  { cluster, destination, keepMs, signal }: BackupContext,
-): Promise<number> {
-  const catalog = catalogOf(await cluster.claim(destination));
-  const [own] = pointsOf(catalog.filter(({ name }) => name === added));
-  if (own === undefined) throw new Error(`${destination.name} does not list all files of ${added}`);
-  // The last files go first, so what a killed run leaves is a shorter series.
-  const expired = expiredSeries(catalog, { nowMs: own.atMs, keepMs }).flatMap(({ names }) =>
-    names.toReversed(),
-  );
-  for (let first = 0; first < expired.length; first += deletesAtOnce) {
-    signal.throwIfAborted();
-    await Promise.all(expired.slice(first, first + deletesAtOnce).map((name) => destination.delete(name)));
-  }
-  return expired.length;
+/** The clocks are read right after the moment, because they may be set while the export runs. */
+async function readMoment(moment: Date, cluster: SourceCluster) {
+  await cluster.check();
+  return { atMs: cluster.wallMsOf(moment.getTime()), label: cluster.label };
 }

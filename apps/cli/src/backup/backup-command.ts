@@ -1,26 +1,23 @@
-import { type Command, Option } from 'commander';
+import type { Command } from 'commander';
 
-import {
-  type Act,
-  type ActOffline,
-  type CommandContext,
-  type OfflineContext,
-  wholeNumber,
-} from '../command.js';
+import { type Act, type ActOffline, type CommandContext, wholeNumber } from '../command.js';
 import { UsageError } from '../errors.js';
 import { type ExitCode, exitCodes } from '../exit-code.js';
 import { formatTime } from '../terminal/format.js';
 import { addExport, type BackupContext, noKeys, textOfAdded } from './add-export.js';
-import { catalogOf, pointsOf, spansOf } from './catalog.js';
-import { withDestination } from './destination.js';
+import { catalogOf, pointsOf } from './catalog.js';
+import { type Destination, withDestination } from './destination.js';
+import { isTimely, type Mark } from './files.js';
 import { Follower } from './follower.js';
+import { keepMsOf, KeptSpan, textOfKeep } from './kept-span.js';
+import { runList, runVerify } from './list-command.js';
 import { serveMetrics } from './metrics-port.js';
+import { prune } from './retention.js';
 import { SourceCluster } from './source-cluster.js';
-import { duration } from './times.js';
 
 interface BackupOptions {
   readonly follow?: boolean;
-  readonly keep: number;
+  readonly keep?: number;
   readonly httpHost: string;
   readonly httpPort?: number;
 }
@@ -35,11 +32,11 @@ export function addBackupCommand(program: Command, act: Act, actOffline: ActOffl
     .command('backup')
     .description('add a checked export to DESTINATION, and delete the backups that are no longer needed')
     .argument('<DESTINATION>')
-    .option('--follow', 'keep running and store all changes too, so that any time can be restored')
-    .addOption(
-      new Option('--keep <duration>', 'how far back times stay restorable')
-        .argParser(duration)
-        .default(duration('7d'), '7d'),
+    .option('--follow', 'keep running and store the changes too, so that any time can be restored')
+    .option(
+      '--keep <duration>',
+      'how far back times stay restorable, such as 30d or forever (default: what DESTINATION has kept so far, at first 7d)',
+      keepMsOf,
     )
     .option(
       '--http-port <port>',
@@ -54,66 +51,66 @@ export function addBackupCommand(program: Command, act: Act, actOffline: ActOffl
     .description('show the exports, and the spans of time that can be restored; needs no cluster')
     .argument('<DESTINATION>')
     .action(actOffline(runList));
+  backup
+    .command('verify')
+    .description('read every file, and name the damaged ones and the times that they cost; needs no cluster')
+    .argument('<DESTINATION>')
+    .action(actOffline(runVerify));
 }
 
-async function runBackup(context: CommandContext<BackupOptions>, name: string): Promise<ExitCode> {
-  const { io, options, global, out, err } = context;
+function runBackup(context: CommandContext<BackupOptions>, name: string): Promise<ExitCode> {
+  const { io, options } = context;
   if (options.httpPort !== undefined && options.follow !== true)
     throw new UsageError('--http-port needs --follow');
+  return withDestination({ name, io, creates: true }, (destination) => backUp(context, destination));
+}
+
+export async function backUp(
+  context: CommandContext<BackupOptions>,
+  destination: Destination,
+): Promise<ExitCode> {
+  const { io, options, global, out, err } = context;
   const cluster = new SourceCluster(context);
-  return withDestination({ name, io, creates: true }, async (destination) => {
-    await cluster.check();
-    const storedAtMs = pointsOf(catalogOf(await cluster.claim(destination))).at(-1)?.atMs ?? 0;
-    const backup = { ...context, cluster, destination, keepMs: options.keep };
-    if (options.follow === true) return follow(backup, storedAtMs);
-    const added = await addExport(backup);
-    if (added !== undefined) await out.line(global.json ? JSON.stringify(added) : textOfAdded(added));
-    else if (global.json) await out.line(JSON.stringify({ exported: 0 }));
-    else await err.line(noKeys);
+  await cluster.check();
+  const listing = await cluster.claim(destination);
+  const newest = pointsOf(catalogOf(listing)).findLast(isTimely);
+  const keptSpan = new KeptSpan({ cluster, destination, io }, options.keep);
+  const keeps = textOfKeep((await keptSpan.begin(listing)).keepMs);
+  const backup = { ...context, cluster, destination, keptSpan };
+  const heading = `backs up to ${destination.name}, and keeps the backups ${keeps}`;
+  if (options.follow === true) return follow(backup, heading, newest);
+  if (!global.json) await out.line(heading);
+  const added = await addExport(backup);
+  const facts = { exported: added?.exported ?? 0, destination: destination.name, keeps };
+  if (added === undefined) {
+    await (global.json ? out.line(JSON.stringify(facts)) : err.line(noKeys));
     // For a new cluster it is no failure to have no keys.
-    return added === undefined && storedAtMs > 0 ? exitCodes.failed : exitCodes.ok;
-  });
+    return newest === undefined ? exitCodes.ok : exitCodes.failed;
+  }
+  const { deletedFiles, deleted, warnings } = await prune(added, backup);
+  if (global.json) {
+    await out.line(
+      JSON.stringify({ ...facts, moment: formatTime(added.atMs), deletedFiles, deleted, warnings }),
+    );
+  } else {
+    for (const files of deleted) await out.line(`deleted ${files}`);
+    await out.line(textOfAdded(added, deletedFiles));
+    for (const warning of warnings) await err.line(`warning: ${warning}`);
+  }
+  return exitCodes.ok;
 }
 
 async function follow(
   context: BackupContext & CommandContext<BackupOptions>,
-  storedAtMs: number,
+  heading: string,
+  newest: Mark | undefined,
 ): Promise<ExitCode> {
   const { options, global, out } = context;
   const report = (message: string) => out.line(global.json ? JSON.stringify({ message }) : message);
-  const follower = new Follower(context, storedAtMs, report);
+  await report(heading);
+  const follower = new Follower(context, newest, report);
   const { httpHost: host, httpPort: port } = options;
   const stopServing = port === undefined ? undefined : await serveMetrics({ host, port }, follower);
   await follower.run().finally(stopServing);
   return exitCodes.ok;
-}
-
-function runList({ io, global, out, err }: OfflineContext, name: string): Promise<ExitCode> {
-  return withDestination({ name, io }, async (destination) => {
-    const catalog = catalogOf(await destination.list());
-    const exports = pointsOf(catalog.filter(({ kind }) => kind === 'export')).map(({ atMs, series }) => ({
-      moment: formatTime(atMs),
-      files: `${series.name}_*`,
-    }));
-    const spans = spansOf(catalog).map(({ fromMs, toMs }) => ({
-      from: formatTime(fromMs),
-      to: formatTime(toMs),
-    }));
-    const gaps = spans.slice(1).map(({ from }, index) => ({ from: spans[index]!.to, to: from }));
-    const missing = catalog.flatMap((series) => series.missing ?? []);
-    const line = (what: string, { from, to }: (typeof spans)[number]): string =>
-      `${what.padEnd(10)} ${from} to ${to}`;
-    const lines = [
-      ...exports.map(({ moment, files }) => `export     ${moment} in ${files}`),
-      ...spans.flatMap((span, index) => [
-        line('restorable', span),
-        ...(gaps[index] ? [line('gap', gaps[index])] : []),
-      ]),
-      ...missing.map((file) => `missing    ${file}`),
-    ];
-    if (global.json) await out.line(JSON.stringify({ exports, spans, gaps, missing }));
-    else if (lines.length > 0) await out.line(lines.join('\n'));
-    else await err.line('The destination has no backup.');
-    return missing.length === 0 ? exitCodes.ok : exitCodes.failed;
-  });
 }

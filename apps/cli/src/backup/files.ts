@@ -8,6 +8,7 @@ import { gunzip, gzip } from 'node:zlib';
 
 import { messageOf, UnreadableInputError } from '../errors.js';
 import type { Destination } from './destination.js';
+import { type Label, needsNewLabel, textOfLabel } from './labels.js';
 
 /** A file is closed once it has this many characters, so that each can be written and read in one piece. */
 export const fileLengthMax = 4 * 1024 * 1024;
@@ -23,6 +24,11 @@ export interface Mark {
 /** A mark may be restored for times up to this long after it. With the drift of the clocks, that makes three seconds. */
 export const markReachMs = 2_500;
 
+/** Returns whether `--at` can choose the mark. One that came too late serves only as the newest state. */
+export function isTimely({ atMs, fromMs }: Mark): boolean {
+  return fromMs <= atMs + markReachMs;
+}
+
 export type SeriesKind = 'export' | 'changes';
 
 export interface StoredFile {
@@ -32,7 +38,7 @@ export interface StoredFile {
   readonly marks: Mark | undefined;
 }
 
-const seriesPattern = /^(export|changes)-(\d{4})(\d\d)(\d\dT\d\d)(\d\d)(\d\dZ)-(\w+)-[\da-f]{8}(?=_)/;
+const seriesPattern = /^(export|changes|label)-(\d{4})(\d\d)(\d\dT\d\d)(\d\d)(\d\dZ)-(\w+)-[\da-f]{8}(?=_)/;
 const filePattern = /_(\d+)(?:_(\d+)-(\d+))?_[\da-f]{16}\.ndjson\.gz$/;
 
 /** Returns what a name says of its series. It also knows the temporary file of a write that was killed. */
@@ -40,7 +46,8 @@ export function seriesOf(file: string) {
   const [name, kind, year, month, hour, minute, second, cluster] = seriesPattern.exec(file) ?? [];
   if (name === undefined) return undefined;
   const beganMs = Date.parse(`${year}-${month}-${hour}:${minute}:${second}`);
-  return { name, kind: kind as SeriesKind, beganMs, cluster: cluster! };
+  const id = name.slice(kind!.length + 1);
+  return { name, id, kind: kind as SeriesKind | 'label', beganMs, cluster: cluster! };
 }
 
 export function storedFileOf(name: string): StoredFile | undefined {
@@ -56,6 +63,8 @@ export function numbered(series: string, number: number): string {
 
 export interface SealedFile extends StoredFile {
   readonly bytes: Buffer;
+  /** The name of a label that has to be stored before the file. */
+  readonly label: string | undefined;
 }
 
 /** Gathers the lines of one series into files. */
@@ -63,6 +72,8 @@ export class SeriesWriter {
   readonly name: string;
   /** The marks of the open file. */
   marks: Mark | undefined;
+  readonly #id: string;
+  #label: Label | undefined;
   #text = '';
   #number = 0;
 
@@ -71,7 +82,8 @@ export class SeriesWriter {
     id: { readonly beganMs: number; readonly cluster: string; readonly uuid: string },
   ) {
     const began = new Date(id.beganMs).toISOString().replaceAll(/[-:]|\.\d+/g, '');
-    this.name = `${kind}-${began}-${id.cluster}-${id.uuid.slice(0, 8)}`;
+    this.#id = `${began}-${id.cluster}-${id.uuid.slice(0, 8)}`;
+    this.name = `${kind}-${this.#id}`;
   }
 
   /** The characters in the open file. */
@@ -87,12 +99,21 @@ export class SeriesWriter {
   }
 
   /** Closes the open file, and begins the next one at once. */
-  async seal(): Promise<SealedFile> {
-    const [text, number, marks] = [this.#text, this.#number, this.marks];
-    [this.#text, this.#number, this.marks] = ['', number + 1, undefined];
+  async seal(current: Label): Promise<SealedFile> {
+    const { marks } = this;
+    const text = this.#text;
+    const number = this.#number;
+    this.marks = undefined;
+    this.#text = '';
+    this.#number += 1;
+    let label: string | undefined;
+    if (needsNewLabel(this.#label, current)) {
+      this.#label = current;
+      label = `label-${numbered(this.#id, number)}_${textOfLabel(current)}`;
+    }
     const stem = numbered(this.name, number) + (marks === undefined ? '' : `_${marks.fromMs}-${marks.atMs}`);
     const bytes = await promisify(gzip)(text, { level: 3, chunkSize: zlibChunkBytes });
-    return { name: nameWithChecksum(stem, bytes), number, marks, bytes };
+    return { name: `${stem}_${checksumOf(stem, bytes)}.ndjson.gz`, number, marks, bytes, label };
   }
 }
 
@@ -100,17 +121,68 @@ export class SeriesWriter {
 const zlibChunkBytes = 256 * 1024;
 
 /** The checksum covers the name too, so a file that was renamed counts as damaged. */
-function nameWithChecksum(stem: string, bytes: Uint8Array): string {
-  return `${stem}_${createHash('sha256').update(stem).update(bytes).digest('hex').slice(0, 16)}.ndjson.gz`;
+export function checksumOf(stem: string, bytes: Uint8Array): string {
+  return createHash('sha256').update(stem).update(bytes).digest('hex').slice(0, 16);
 }
 
-/** Returns the compressed bytes of a file. @throws UnreadableInputError if it is missing or damaged */
-export async function readChecked(destination: Destination, { name }: StoredFile): Promise<Buffer> {
-  const bytes = await destination.read(name).catch((cause: unknown) => {
-    throw new UnreadableInputError(`the file ${name} cannot be read: ${messageOf(cause)}`, { cause });
+/** A file has a wrong checksum. If there is a cause, the file could not be read at all. */
+export class DamagedFileError extends UnreadableInputError {
+  readonly file: string;
+
+  constructor(file: string, cause?: unknown) {
+    const problem =
+      cause === undefined ? 'is damaged: its checksum is wrong' : `cannot be read: ${messageOf(cause)}`;
+    super(`the file ${file} ${problem}`, { cause });
+    this.file = file;
+  }
+}
+
+/** Stores a file, and reads it back. A file that comes back damaged is deleted, where that is allowed. */
+export async function storeChecked(destination: Destination, file: SealedFile): Promise<void> {
+  if (file.label !== undefined) await destination.write(file.label, Buffer.alloc(0));
+  await destination.write(file.name, file.bytes);
+  await readChecked(destination, file).catch(async (error: unknown) => {
+    if ((error as DamagedFileError).cause === undefined)
+      await destination.delete(file.name).catch(() => undefined);
+    throw error;
   });
-  if (nameWithChecksum(name.slice(0, name.lastIndexOf('_')), bytes) === name) return bytes;
-  throw new UnreadableInputError(`the file ${name} is damaged: its checksum is wrong`);
+}
+
+/** Returns the bytes of a file as they are stored. @throws DamagedFileError */
+export async function readChecked(
+  destination: Destination,
+  { name }: Pick<StoredFile, 'name'>,
+): Promise<Buffer> {
+  const bytes = await destination.read(name).catch((cause: unknown) => {
+    throw new DamagedFileError(name, cause);
+  });
+  const stem = name.slice(0, name.lastIndexOf('_'));
+  if (name.startsWith(`${stem}_${checksumOf(stem, bytes)}.`)) return bytes;
+  throw new DamagedFileError(name);
+}
+
+export interface Reading {
+  readonly destination: Destination;
+  readonly signal: AbortSignal;
+}
+
+const filesAhead = 8;
+
+/** Yields each file with its `readChecked`. The next ones are fetched meanwhile, because a day of changes has thousands of small files. */
+export function* readEach<File extends Pick<StoredFile, 'name'>>(
+  files: readonly File[],
+  { destination, signal }: Reading,
+): Generator<{ readonly file: File; readonly bytes: Promise<Buffer> }, void> {
+  const ahead: Promise<Buffer>[] = [];
+  let next = 0;
+  for (const file of files) {
+    signal.throwIfAborted();
+    for (; next < files.length && ahead.length < filesAhead; next += 1) {
+      ahead.push(readChecked(destination, files[next]!));
+      ahead.at(-1)!.catch(() => undefined); // The failure is thrown when the file's turn comes.
+    }
+    yield { file, bytes: ahead.shift()! };
+  }
 }
 
 export function unpacked(bytes: Buffer): Promise<Buffer> {

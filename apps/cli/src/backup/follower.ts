@@ -1,8 +1,10 @@
 /** Keeps a recording running, and begins a new base with a new export now and then. The old recording goes on until the new base is stored. */
 import { sentenceOf } from '../errors.js';
 import { formatTime } from '../terminal/format.js';
-import { addExport, type BackupContext, noKeys, textOfAdded } from './add-export.js';
+import { type AddedExport, addExport, type BackupContext, noKeys, textOfAdded } from './add-export.js';
+import { isTimely, type Mark } from './files.js';
 import { Recording } from './recording.js';
+import { prune } from './retention.js';
 import { ForeignClusterError } from './source-cluster.js';
 
 const baseAgeMsMax = 24 * 3_600_000;
@@ -13,6 +15,9 @@ const exportPauseMs = 60_000;
 /** The follower looks this often whether its files are still there, and also after the destination has failed. */
 const inspectionIntervalMs = 600_000;
 
+/** A failed deletion is tried again after `exportPauseMs`, and then after twice the time, up to this one. */
+const prunePauseMsMax = 3_600_000;
+
 const pollMs = 250;
 
 export class Follower {
@@ -20,18 +25,18 @@ export class Follower {
   readonly #report: (line: string) => Promise<void>;
   readonly #end = new AbortController();
   readonly #recordings = new Set<Recording>();
-  #storedAtMs: number;
+  #newest: Mark | undefined;
 
-  /** @param storedAtMs is the time of the newest state that earlier runs have stored, or 0 */
-  constructor(context: BackupContext, storedAtMs: number, report: (line: string) => Promise<void>) {
+  /** @param newest is the newest timely mark that earlier runs have stored */
+  constructor(context: BackupContext, newest: Mark | undefined, report: (line: string) => Promise<void>) {
     this.#context = { ...context, signal: AbortSignal.any([context.signal, this.#end.signal]) };
-    this.#storedAtMs = storedAtMs;
+    this.#newest = newest;
     this.#report = report;
   }
 
-  /** The time of the newest state that can be restored, or 0 if there is none. */
-  get storedAtMs(): number {
-    return Math.max(this.#storedAtMs, ...[...this.#recordings].map(({ storedAtMs = 0 }) => storedAtMs));
+  /** The newest time that `--at` accepts, or 0 if there is none. */
+  get restorableMs(): number {
+    return this.#newest === undefined ? 0 : Math.max(this.#newest.atMs, this.#newest.fromMs);
   }
 
   /** Resolves when the signal has aborted, and the last changes are stored. Rejects if waiting would not mend a failure. */
@@ -48,12 +53,14 @@ export class Follower {
 
   async #beginBase(): Promise<Recording> {
     const { io, signal } = this.#context;
-    const [older, recording] = [[...this.#recordings], new Recording(this.#context)];
+    const older = [...this.#recordings];
+    const recording = new Recording(this.#context, (marks) => {
+      if (isTimely(marks)) this.#newest = marks;
+    });
     this.#recordings.add(recording);
     recording.ended.catch((error: unknown) => this.#end.abort(error));
-    while (recording.storedAtMs === undefined) await io.sleep(pollMs, signal);
-    await this.#report(`stored the base of ${formatTime(recording.storedAtMs)}, and follows the changes`);
-    this.#storedAtMs = this.storedAtMs;
+    while (recording.baseAtMs === undefined) await io.sleep(pollMs, signal);
+    await this.#report(`stored the base of ${formatTime(recording.baseAtMs)}, and follows the changes`);
     for (const each of older) {
       each.stop();
       await each.ended;
@@ -65,26 +72,45 @@ export class Follower {
   /** Takes the export that goes with the recording, and resolves when a new base is due. */
   async #keep(recording: Recording): Promise<void> {
     const { cluster, io, signal, err } = this.#context;
-    let [exportAtMs, inspectAtMs] = [0, cluster.nowMs + inspectionIntervalMs];
+    // A clock that is set back must not put anything off.
+    const sinceMs = (thenMs: number): number => Math.abs(cluster.nowMs - thenMs);
+    let inspectedMs = cluster.nowMs;
+    let triedMs = cluster.nowMs;
+    let pauseMs = 0;
+    let added: AddedExport | undefined;
     for (;;) {
-      if (cluster.nowMs >= exportAtMs)
-        exportAtMs =
-          (await this.#attempt(() => this.#export())) === true ? Infinity : cluster.nowMs + exportPauseMs;
-      if (cluster.nowMs >= inspectAtMs || recording.hasHadFailures) {
-        inspectAtMs = cluster.nowMs + inspectionIntervalMs;
-        if ((await this.#attempt(() => recording.isWhole())) === false)
-          return err.line('the destination has lost files of the current base, so a new one begins');
+      if (sinceMs(triedMs) >= pauseMs) {
+        const isNew = added === undefined;
+        added ??= await this.#attempt(() => this.#export());
+        if (added !== undefined && (await this.#prune(added, { isNew }))) pauseMs = Infinity;
+        else pauseMs = isNew ? exportPauseMs : Math.min(2 * pauseMs, prunePauseMsMax);
+        triedMs = cluster.nowMs;
       }
-      const ageMs = cluster.nowMs - recording.beganMs;
-      if (ageMs >= (recording.hasOutgrownBase ? exportPauseMs : baseAgeMsMax)) return;
+      if (sinceMs(inspectedMs) >= inspectionIntervalMs || recording.hasHadFailures) {
+        inspectedMs = cluster.nowMs;
+        if ((await this.#attempt(() => recording.isWhole())) === false) {
+          recording.stop();
+          return err.line('the destination has lost files of the current base, so a new one begins');
+        }
+      }
+      if (sinceMs(recording.beganMs) >= (recording.hasOutgrownBase ? exportPauseMs : baseAgeMsMax)) return;
       await io.sleep(pollMs, signal);
     }
   }
 
-  async #export(): Promise<boolean> {
+  async #export(): Promise<AddedExport | undefined> {
     const added = await addExport(this.#context);
-    await (added === undefined ? this.#context.err.line(noKeys) : this.#report(textOfAdded(added)));
-    return added !== undefined;
+    if (added === undefined) await this.#context.err.line(noKeys);
+    return added;
+  }
+
+  /** Returns whether nothing is left to try again. */
+  async #prune(added: AddedExport, { isNew }: { readonly isNew: boolean }): Promise<boolean> {
+    const pruned = await this.#attempt(() => prune(added, this.#context));
+    for (const files of pruned?.deleted ?? []) await this.#report(`deleted ${files}`);
+    if (isNew) await this.#report(textOfAdded(added, pruned?.deletedFiles ?? 0));
+    for (const warning of pruned?.warnings ?? []) await this.#context.err.line(`warning: ${warning}`);
+    return pruned?.hasFailed === false;
   }
 
   /** The recording goes on whatever else fails. It notices by itself if the rights have gone. */

@@ -9,7 +9,16 @@ import { sentenceOf } from '../errors.js';
 import { bytesField, recordFields } from '../record-line.js';
 import type { BackupContext } from './add-export.js';
 import { catalogOf } from './catalog.js';
-import { fileLengthMax, markReachMs, type SealedFile, type SeriesWriter } from './files.js';
+import {
+  fileLengthMax,
+  isTimely,
+  type Mark,
+  markReachMs,
+  type SealedFile,
+  type SeriesWriter,
+  storeChecked,
+} from './files.js';
+import type { Label } from './labels.js';
 
 /** A file is closed once its marks span this time, so a write is stored about ten seconds after its acknowledgement at the latest. */
 const fileSpanMs = 8_500;
@@ -23,31 +32,40 @@ const queuedLengthMax = 64 * 1024 * 1024;
 /** A waiting file counts as this many characters more than it has. */
 const fileOverhead = 4_096;
 
+/** A mark waits this long for the nodes' time. After that, the last reading serves. */
+const clockWaitMs = 250;
+
 const retryMs = 1_000;
+const retryMsMax = 5_000;
 
 export class Recording {
   readonly beganMs: number;
   /** Resolves when the signal or `stop` has ended the recording. Rejects if it cannot go on. */
   readonly ended: Promise<void>;
-  /** The time of the last mark that is at the destination. It is undefined until the base is there. */
-  storedAtMs: number | undefined;
+  /** The time of the first mark. It is undefined until the base is stored. */
+  baseAtMs: number | undefined;
   /** Whether the destination has failed since the last call of `isWhole`. */
   hasHadFailures = false;
   readonly #context: BackupContext;
+  readonly #onStored: (marks: Mark) => void;
   readonly #writer: SeriesWriter;
   readonly #stop = new AbortController();
+  /** The label as it was at the last mark. */
+  #label: Label;
   #length = 0;
   #baseLength: number | undefined;
-  /** After a gap the client may follow another cluster, or may have lost rights. That is checked until the next mark. */
-  #isStale = false;
+  /** At the start and after a gap, the client may follow another cluster, or may have lost rights. That is checked until the next mark. */
+  #isStale = true;
   #hasFailed = false;
   #queuedLength = 0;
   #storedFiles = 0;
   /** Resolves once all files that were closed are stored, or were given up at the end. */
   #stored = Promise.resolve(true);
 
-  constructor(context: BackupContext) {
+  constructor(context: BackupContext, onStored: (marks: Mark) => void) {
     this.#context = context;
+    this.#onStored = onStored;
+    this.#label = context.cluster.label;
     this.#writer = context.cluster.beginSeries('changes');
     this.beganMs = context.cluster.nowMs;
     this.ended = this.#run();
@@ -103,20 +121,25 @@ export class Recording {
     return this.#writer.length >= fileLengthMax;
   }
 
-  async #mark(atMs: number): Promise<void> {
-    const [writer, { cluster }] = [this.#writer, this.#context];
-    const fromMs = Math.max(atMs, cluster.nowMs - markLateMs);
+  async #mark(clusterMs: number): Promise<void> {
+    const writer = this.#writer;
+    const { cluster, io } = this.#context;
     await this.#checkIfStale();
     this.#isStale = false;
-    // A file's name promises every time between its marks, so a gap between two marks ends the file.
-    const lastMs = writer.marks?.atMs;
-    if (lastMs !== undefined && (fromMs > lastMs + markReachMs || atMs < lastMs)) await this.#close();
+    // Each mark has a reading of its own, so a slow answer or a step of a clock spoils no later one.
+    await Promise.race([cluster.readClock(), io.sleep(clockWaitMs, this.#stop.signal)]).catch(
+      () => undefined,
+    );
+    const { label } = cluster;
+    const atMs = cluster.wallMsOf(clusterMs);
+    const fromMs = Math.max(atMs, cluster.nowMs - markLateMs);
+    if (writer.marks !== undefined && !continues(writer.marks, { atMs, fromMs })) await this.#close();
+    this.#label = label;
     writer.add({ atMs, fromMs });
     writer.marks = { atMs, fromMs: writer.marks?.fromMs ?? fromMs };
     if (this.#baseLength !== undefined && atMs - writer.marks.fromMs < fileSpanMs) return;
     this.#baseLength ??= this.#length;
     await this.#close();
-    void cluster.readClock();
   }
 
   /** The cluster may be gone for good, so its last marks are stored at once. */
@@ -144,7 +167,8 @@ export class Recording {
   async #close(): Promise<void> {
     await this.#checkIfStale();
     const length = this.#writer.length + fileOverhead;
-    const [earlier, sealed] = [this.#stored, this.#writer.seal()];
+    const earlier = this.#stored;
+    const sealed = this.#writer.seal(this.#label);
     this.#queuedLength += length;
     this.#stored = earlier.then(async (goesOn) => {
       const isStored = goesOn && (await this.#store(await sealed));
@@ -155,20 +179,26 @@ export class Recording {
   }
 
   /** Tries until the file is stored, or the follower is ending. */
-  async #store({ name, bytes, marks }: SealedFile): Promise<boolean> {
+  async #store(file: SealedFile): Promise<boolean> {
     const { destination, io, signal, err } = this.#context;
     for (let failures = 0; ; failures += 1) {
       try {
-        await destination.write(name, bytes);
+        await storeChecked(destination, file);
         this.#storedFiles += 1;
-        this.storedAtMs = marks?.atMs ?? this.storedAtMs;
+        this.baseAtMs ??= file.marks?.atMs;
+        if (file.marks !== undefined) this.#onStored(file.marks);
         this.hasHadFailures ||= failures > 0;
         return true;
       } catch (error) {
-        if (failures % 60 === 0) await err.line(`the changes wait for the destination: ${sentenceOf(error)}`);
+        if (failures % 12 === 0) await err.line(`the changes wait for the destination: ${sentenceOf(error)}`);
         if (signal.aborted || this.#hasFailed) return false;
-        await io.sleep(retryMs, signal).catch(() => undefined);
+        await io.sleep(Math.min(retryMs * 2 ** failures, retryMsMax), signal).catch(() => undefined);
       }
     }
   }
+}
+
+/** A file's name promises every time between its marks, so a mark that leaves a gap begins the next file. */
+function continues(marks: Mark, next: Mark): boolean {
+  return isTimely(marks) && next.atMs >= marks.atMs && next.fromMs <= marks.atMs + markReachMs;
 }

@@ -1,17 +1,12 @@
 /** `kv import` from a destination. */
 import { kindOf } from '../records/check-records.js';
-import {
-  importRecords,
-  type ImportCounts,
-  type StoreRecord,
-  textOfCounts,
-} from '../records/import-records.js';
+import { countsFor, importRecords, type StoreRecord, textOfCounts } from '../records/import-records.js';
 import { LockSurvey } from '../records/lock-survey.js';
-import { isExcluded, noMatch } from '../records/prefix.js';
+import { isExcluded, matchesNothing, noMatch } from '../records/prefix.js';
 import { createProgress } from '../records/progress.js';
 import { printable } from '../bytes.js';
 import type { CommandContext, OfflineContext } from '../command.js';
-import { sentenceOf, UnreadableInputError } from '../errors.js';
+import { sentenceOf } from '../errors.js';
 import { type ExitCode, exitCodes } from '../exit-code.js';
 import { formatTime } from '../terminal/format.js';
 import { withDestination } from './destination.js';
@@ -34,14 +29,8 @@ interface Selection {
 export function restore(context: CommandContext<RestoreOptions>, selection: Selection): Promise<ExitCode> {
   const { client, io, options, global, signal, err } = context;
   const { prefix } = selection;
-  const counts: ImportCounts & { excluded?: number } = { imported: 0, failed: 0, skipped: 0 };
-  if (options.ifAbsent === true) counts.present = 0;
-  if (prefix !== undefined) counts.excluded = 0;
+  const counts = countsFor({ imported: 0, failed: 0, skipped: 0 }, { ...options, prefix });
   return withState(context, { ...selection, counts }, async (state) => {
-    await state.check().catch((cause: unknown) => {
-      if (!(cause instanceof UnreadableInputError)) throw cause;
-      throw new UnreadableInputError(`${cause.message}; nothing was imported`, { cause });
-    });
     const progress = createProgress(io, { err });
     const read = async (store: StoreRecord<Uint8Array>): Promise<void> => {
       for await (const records of state.records()) {
@@ -59,15 +48,13 @@ export function restore(context: CommandContext<RestoreOptions>, selection: Sele
     };
     const nameOf = (key: Uint8Array): string => `key ${printable(key)}`;
     await importRecords(read, counts, {
-      ...{
-        ...options,
-        timeoutMs: global.timeoutMs,
-        consistency: global.consistency,
-        client,
-        io,
-        signal,
-        nameOf,
-      },
+      ...options,
+      timeoutMs: global.timeoutMs,
+      consistency: global.consistency,
+      client,
+      io,
+      signal,
+      nameOf,
       locks: new LockSurvey(context),
       onHeld: (key) => progress.report(`${nameOf(key)}: skipped: it is a lock that somebody holds`),
       onFailed: (error, key) => progress.report(`${nameOf(key)}: failed: ${sentenceOf(error)}`),
@@ -91,22 +78,22 @@ export function restoreDry(context: OfflineContext<RestoreOptions>, selection: S
 /** Prints the time of the state before it is used, and the counts afterwards. They are printed after a failure too, since keys may be stored. */
 function withState(
   { io, options, global, signal, out, err }: OfflineContext<RestoreOptions>,
-  { name, counts }: Selection & { readonly counts: { readonly excluded?: number } },
+  { name, prefix, counts }: Selection & { readonly counts: { readonly excluded?: number } },
   use: (state: StoredState) => Promise<ExitCode>,
 ): Promise<ExitCode> {
   const atMs = options.at === undefined ? undefined : timeMsOf(options.at, io.nowMs());
   const wanted = { atMs, isConsistent: options.consistent === true };
   return withDestination({ name, io }, async (destination) => {
-    const state = await openState({ destination, signal }, wanted, io.nowMs());
+    const state = await openState({ destination, signal, prefix }, wanted, io.nowMs());
+    const { warning } = state;
     const time = formatTime(state.atMs);
     if (!global.json) await out.line(`state of ${time}`);
+    if (!global.json && warning !== undefined) await err.line(`warning: ${warning}`);
     try {
       return await use(state);
     } finally {
-      await out.line(global.json ? JSON.stringify({ time, ...counts }) : textOfCounts(counts));
-      const { excluded = 0, ...others } = counts;
-      if (excluded > 0 && Object.values(others).every((count) => count === 0) && !global.json)
-        await err.line(noMatch);
+      await out.line(global.json ? JSON.stringify({ time, ...counts, warning }) : textOfCounts(counts));
+      if (matchesNothing(counts) && !global.json) await err.line(noMatch);
     }
   });
 }

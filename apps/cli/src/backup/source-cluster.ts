@@ -1,33 +1,52 @@
+import type { NodeStatus } from '@kv/client';
 import { hasCode, KvError } from '@kv/errors';
 
 import type { CommandContext } from '../command.js';
-import type { Destination } from './destination.js';
-import { type SeriesKind, seriesOf, SeriesWriter } from './files.js';
+import { catalogOf, type Series } from './catalog.js';
+import type { Destination, Listing } from './destination.js';
+import { type SeriesKind, SeriesWriter } from './files.js';
+import { compareOrigins, type Label, type Origin } from './labels.js';
 
 /** The destination, or the run so far, belongs to another cluster. */
 export class ForeignClusterError extends Error {
   override readonly name = 'ForeignClusterError';
+
+  constructor(problem: string) {
+    super(`${problem}; give this cluster a new destination, also if it was made anew with the old settings`);
+  }
 }
 
-type Context = Pick<CommandContext<unknown>, 'client' | 'io' | 'global'>;
+type Context = Pick<CommandContext<unknown>, 'client' | 'io' | 'global' | 'signal'>;
 
 const claimPrefix = 'cluster-';
+
+const servingPollMs = 250;
+const servingPollsMax = 8;
 
 /** Prefixes of rights are UTF-8, which has no byte 0xff. So only a user who may read all keys may read this one. */
 const keyOfNoPrefix = Uint8Array.of(0xff);
 
-/** The cluster that is backed up. It keeps the files of two clusters apart, and tells the time by the nodes' clocks. */
+/** The cluster that is backed up. It keeps the files of two clusters apart, and tells the time by the nodes' wall clocks. */
 export class SourceCluster {
   readonly #context: Context;
   #id: string | undefined;
-  #clockAheadMs = 0;
+  #origin: Origin = [];
+  #addresses: readonly string[] = [];
+  #clocks = { leadMs: 0, skewMs: 0 };
+  #startedMs = Infinity;
+  #readingsBegun = 0;
+  #newestReading = 0;
 
   constructor(context: Context) {
     this.#context = context;
   }
 
   get nowMs(): number {
-    return this.#context.io.nowMs() + this.#clockAheadMs;
+    return this.#context.io.nowMs() - this.#clocks.skewMs;
+  }
+
+  get label(): Label {
+    return { ...this.#clocks, origin: this.#origin };
   }
 
   /** The start of the cluster's id, as the names of files have it. */
@@ -35,54 +54,105 @@ export class SourceCluster {
     return this.#id!.slice(0, 8);
   }
 
+  /** Converts a recent time of the cluster, which includes its lead, to that of the nodes' wall clocks. */
+  wallMsOf(clusterMs: number): number {
+    return clusterMs - this.#clocks.leadMs;
+  }
+
   /** Throws unless the cluster is the same as at the first call, and the user may read all of it. A watch would silently show a part. */
   async check(): Promise<void> {
     const { client } = this.#context;
-    const { clusterId } = await client.describe();
-    if (clusterId !== (this.#id ??= clusterId))
-      throw new ForeignClusterError(
-        'another cluster answers at the endpoints now; give it a new destination',
-      );
+    const replaced = 'another cluster answers at the endpoints now';
+    const { clusterId, members } = await client.describe();
+    if (clusterId !== (this.#id ??= clusterId)) throw new ForeignClusterError(replaced);
+    this.#addresses = members.map(({ address }) => address);
     await client.getEntry(keyOfNoPrefix, { consistency: 'one' }).catch((cause: unknown) => {
       if (!hasCode(cause, 'permission-denied')) throw cause;
       throw new KvError('permission-denied', "a backup needs the right read on the prefix ''", { cause });
     });
-    await this.readClock();
+    const { origin } = await client.vitals(await this.#servingNode());
+    if (origin === undefined) return;
+    if (compareOrigins(this.#origin, origin.directories) === 'other') throw new ForeignClusterError(replaced);
+    this.#origin = origin.directories;
   }
 
-  /** Never rejects. Without an answer, the last reading stays. */
-  async readClock(): Promise<void> {
+  /** After a start or a step of the clocks, the nodes say only a moment later that they serve. */
+  async #servingNode(): Promise<string> {
+    const { io, signal } = this.#context;
+    for (let polls = 1; ; polls += 1) {
+      try {
+        return await this.readClock();
+      } catch (error) {
+        if (polls === servingPollsMax) throw error;
+        await io.sleep(servingPollMs, signal);
+      }
+    }
+  }
+
+  /** Takes the time from the first serving node that answers, and returns that node's address. */
+  async readClock(): Promise<string> {
     const { client, io, global } = this.#context;
-    const read = async (endpoint: string): Promise<number> => {
+    const number = ++this.#readingsBegun;
+    const ask = async (endpoint: string) => {
       const askedMs = io.nowMs();
-      const { serving, clusterId, serverTimeMs } = await client.status(endpoint);
-      if (!serving || clusterId !== this.#id) throw new Error('this node may have a wrong clock');
-      // A slow answer makes the time seem later, which can only make a mark seem late.
-      return Math.round(serverTimeMs - askedMs);
+      const status = await client.status(endpoint);
+      if (!status.serving || status.clusterId !== this.#id)
+        throw new Error('this node may have a wrong clock');
+      return { endpoint, askedMs, status };
     };
-    this.#clockAheadMs = await Promise.any(global.endpoints.map(read)).catch(() => this.#clockAheadMs);
+    const { endpoint, askedMs, status } = await Promise.any(global.endpoints.map(ask))
+      .catch(() => Promise.any(this.#addresses.map(ask)))
+      .catch((cause: unknown) => {
+        throw new KvError('unavailable', 'no serving node tells its time', { cause });
+      });
+    if (number > this.#newestReading) {
+      this.#newestReading = number;
+      this.#setClocks(status, askedMs);
+    }
+    return endpoint;
+  }
+
+  /** A slow answer makes the nodes' time seem later, which can only make a mark seem late. */
+  #setClocks({ serverTimeMs, leadMs = 0, uptimeMs }: NodeStatus, askedMs: number): void {
+    this.#clocks = { leadMs, skewMs: Math.round(askedMs - (serverTimeMs - leadMs)) };
+    this.#startedMs = serverTimeMs - uptimeMs;
   }
 
   /**
-   * Reserves the destination for this cluster. It writes its claim before it looks for others a second time, so of two clusters that
-   * begin together, at most one goes on.
+   * Returns whether the series certainly comes from this cluster. Where the origins do not tell, it does if the cluster existed by then.
    *
-   * @returns the names of the destination's files
+   * @param writtenMs is the time of the cluster's oldest value. A restore gives all values new times.
    */
-  async claim(destination: Destination): Promise<string[]> {
+  owns({ labels, files, beganMs }: Series, writtenMs: number): boolean {
+    if (compareOrigins(labels[0]?.origin ?? [], this.#origin) === 'same') return true;
+    return Math.min(writtenMs, this.#startedMs) <= (files[0]?.marks?.atMs ?? beganMs);
+  }
+
+  /**
+   * Reserves the destination for this cluster, and returns its files. It writes its claim before it looks for others a second time, so
+   * of two clusters that begin together, at most one goes on.
+   */
+  async claim(destination: Destination): Promise<Listing> {
     const own = claimPrefix + this.#tag;
-    const isForeign = (name: string): boolean =>
-      /^cluster-\w+$/.test(name) ? name !== own : (seriesOf(name)?.cluster ?? this.#tag) !== this.#tag;
-    const names = await destination.list();
-    let foreign = names.find(isForeign);
-    if (foreign === undefined && !names.includes(own)) {
+    const listing = await destination.list();
+    let foreign = this.#foreignFileIn(listing);
+    if (foreign === undefined && !listing.has(own)) {
       await destination.write(own, Buffer.from(`${this.#id}\n`));
-      foreign = (await destination.list(claimPrefix)).find(isForeign);
-      if (foreign !== undefined) await destination.delete(own);
+      foreign = this.#foreignFileIn(await destination.list(claimPrefix));
+      if (foreign !== undefined) await destination.delete(own).catch(() => undefined);
     }
-    if (foreign === undefined) return names;
+    if (foreign === undefined) return listing;
     throw new ForeignClusterError(
-      `${destination.name} holds the backups of another cluster, such as ${foreign}; give this one a new destination`,
+      `${destination.name} holds the backups of another cluster, such as ${foreign}`,
+    );
+  }
+
+  #foreignFileIn(listing: Listing): string | undefined {
+    const claims = [...listing.keys()].filter((name) => /^cluster-\w+$/.test(name));
+    const isForeign = ({ cluster, labels }: Series): boolean =>
+      cluster !== this.#tag || labels.some(({ origin }) => compareOrigins(origin, this.#origin) === 'other');
+    return (
+      claims.find((name) => name !== claimPrefix + this.#tag) ?? catalogOf(listing).find(isForeign)?.names[0]
     );
   }
 

@@ -2,66 +2,80 @@
  * Reads one state of the cluster out of a series. It goes backwards from the chosen mark, and the first line that it meets of a key decides.
  * So each key is written once and none is deleted, and the memory holds only the keys, as that of the follower does.
  */
-import type { Version } from '@kv/client';
 import { VersionTable } from '@kv/watch';
 
 import { UnreadableInputError } from '../errors.js';
 import type { RecordLine } from '../record-line.js';
-import { formatTime } from '../terminal/format.js';
-import { isRestorable } from './add-export.js';
-import { catalogOf, choosePoint, pointsOf, type Series, type Wanted } from './catalog.js';
-import type { Destination } from './destination.js';
-import { markReachMs, readChecked, type StoredFile, unpacked } from './files.js';
+import { kindOf } from '../records/check-records.js';
+import { counted, formatTime } from '../terminal/format.js';
+import { catalogOf, type RestorePoint } from './catalog.js';
+import { readWanted, type Wanted } from './choose-point.js';
+import { type Mark, readEach, type Reading, unpacked } from './files.js';
+import { anyVersion, type Counting, countsUpTo, fullerState, type KeyCount } from './key-counts.js';
 import { linesBackwards } from './stored-lines.js';
 
 export interface StoredState {
   readonly atMs: number;
-  /** Reads every file that the state needs. @throws UnreadableInputError if one is missing or damaged */
-  check(): Promise<void>;
+  /** Is set if an earlier state has far more keys. */
+  readonly warning: string | undefined;
   /** Yields the entries in groups, each key once. */
   records(): AsyncGenerator<Iterable<RecordLine>, void>;
 }
 
-interface Reading {
-  readonly destination: Destination;
-  readonly signal: AbortSignal;
+/** A state that is not empty gets a warning only if it lacks at least this many keys. */
+const lackingKeysMin = 10;
+
+/**
+ * Chooses the state, and checks every file that it needs.
+ *
+ * @throws UnreadableInputError if that time cannot be restored, or if no time is given and the newest state is empty
+ */
+export async function openState(counting: Counting, wanted: Wanted, nowMs: number): Promise<StoredState> {
+  const listing = await counting.destination.list();
+  const isWanted = (mark: Mark | undefined): boolean =>
+    mark !== undefined && mark.fromMs <= (wanted.atMs ?? Infinity);
+  const { point, counts } = await readWanted(listing, wanted, async (point) => {
+    const all: KeyCount[] = [];
+    for await (const count of countsUpTo(point, counting)) all.push(count);
+    return { point, counts: all.slice(0, all.findLastIndex(isWanted) + 1) };
+  });
+  const { atMs, keys } = counts.at(-1)!;
+  const records = () => recordsOf(point, isWanted, counting);
+  const isRefused = wanted.atMs === undefined && !wanted.isConsistent && !(await hasKeys(records(), nowMs));
+  const others = catalogOf(listing).filter(({ id }) => id !== point.series.id);
+  const keysMin = isRefused || keys === 0 ? keys + 1 : keys + Math.max(keys, lackingKeysMin);
+  const fuller = await fullerState({ counts, others, keysMin, isThorough: isRefused }, counting);
+  const textOf = (count: number): string =>
+    counted(count, 'key') + (counting.prefix === undefined ? '' : ' of the prefix');
+  const advice =
+    fuller &&
+    `the state before they began to go is --at ${formatTime(fuller.fromMs)} with ${textOf(fuller.keys)}`;
+  if (!isRefused)
+    return {
+      atMs,
+      records,
+      warning: advice && `this state has only ${textOf(keys)}, far fewer than an earlier one; ${advice}`,
+    };
+  const problem =
+    keys === 0 ? "no keys, as after a loss of the cluster's data" : 'only keys that have expired';
+  throw new UnreadableInputError(
+    `the newest state, of ${formatTime(atMs)}, has ${problem}; ${advice ?? 'no earlier one has more'}`,
+  );
 }
 
-const filesAhead = 8;
-
-/** The table serves as a set of keys here. */
-const anyVersion = { timestamp: 0, node: 0 } as Version;
-
-/** @throws UnreadableInputError if that time cannot be restored, or if no time is given and the newest state is empty */
-export async function openState(reading: Reading, wanted: Wanted, nowMs: number): Promise<StoredState> {
-  const catalog = catalogOf(await reading.destination.list());
-  const { series, number, atMs } = choosePoint(catalog, wanted);
-  const [last, ...earlier] = series.files.slice(0, number + 1).reverse();
-  const text = await unpacked(await readChecked(reading.destination, last!));
-  // An export has no line for its one mark, so that its files are ordinary exports.
-  const end = [...linesBackwards(text)].find(
-    (line) => (line.mark()?.fromMs ?? NaN) <= (wanted.atMs ?? Infinity),
-  );
-  const state: StoredState = {
-    atMs: end?.mark()!.atMs ?? atMs,
-    async check() {
-      const files = bytesOfEach(earlier, reading);
-      while ((await files.next()).done !== true);
-    },
-    async *records() {
-      const seen = new VersionTable();
-      yield newestOf(text.subarray(0, end?.start), seen);
-      for await (const bytes of bytesOfEach(earlier, reading)) yield newestOf(await unpacked(bytes), seen);
-    },
-  };
-  if (wanted.atMs !== undefined || wanted.isConsistent || (await hasKeys(state, nowMs))) return state;
-  const goodMs = await lastTimeWithKeys(catalog, reading, nowMs);
-  throw new UnreadableInputError(
-    `the newest state, of ${formatTime(state.atMs)}, has no keys, as after a loss of the cluster's data; ` +
-      (goodMs === undefined
-        ? 'no earlier one has any'
-        : `the last one with keys is --at ${formatTime(goodMs)}`),
-  );
+async function* recordsOf(
+  { series, number }: RestorePoint,
+  isWanted: (mark: Mark | undefined) => boolean,
+  reading: Reading,
+): ReturnType<StoredState['records']> {
+  const seen = new VersionTable();
+  for (const { file, bytes } of readEach(series.files.slice(0, number + 1).reverse(), reading)) {
+    const text = await unpacked(await bytes);
+    // An export has no line for its one mark, so that its files are ordinary exports.
+    const end =
+      file.number === number ? [...linesBackwards(text)].find((line) => isWanted(line.mark())) : undefined;
+    yield newestOf(text.subarray(0, end?.start), seen);
+  }
 }
 
 function* newestOf(text: Buffer, seen: VersionTable): Generator<RecordLine, void> {
@@ -73,50 +87,8 @@ function* newestOf(text: Buffer, seen: VersionTable): Generator<RecordLine, void
   }
 }
 
-async function hasKeys(state: StoredState, nowMs: number): Promise<boolean> {
-  for await (const records of state.records())
-    for (const record of records) if (isRestorable(record, nowMs)) return true;
+async function hasKeys(groups: AsyncIterable<Iterable<RecordLine>>, nowMs: number): Promise<boolean> {
+  for await (const records of groups)
+    for (const record of records) if (kindOf(record, nowMs) === 'valid') return true;
   return false;
-}
-
-/** Replays whole series, the newest first, until none can have a later state with keys. */
-async function lastTimeWithKeys(catalog: readonly Series[], reading: Reading, nowMs: number) {
-  let goodMs: number | undefined;
-  for (const { series, atMs } of catalog
-    .flatMap((each) => pointsOf([each]).slice(-1))
-    .sort((a, b) => b.atMs - a.atMs)) {
-    if (atMs <= (goodMs ?? 0)) break;
-    const keys = new VersionTable();
-    let count = 0;
-    for await (const bytes of bytesOfEach(series.files, reading)) {
-      for (const line of [...linesBackwards(await unpacked(bytes))].reverse()) {
-        const mark = line.mark();
-        if (mark === undefined) {
-          const key = line.key();
-          count += isRestorable(line.record(key), nowMs)
-            ? Number(keys.set(key, anyVersion))
-            : -Number(keys.delete(key));
-        } else if (count > 0 && mark.fromMs <= mark.atMs + markReachMs)
-          goodMs = Math.max(goodMs ?? 0, mark.fromMs);
-      }
-    }
-    if (series.kind === 'export' && count > 0) goodMs = atMs;
-  }
-  return goodMs;
-}
-
-/** Several files are fetched at once, because a day of changes has thousands of small ones. */
-async function* bytesOfEach(
-  files: readonly StoredFile[],
-  { destination, signal }: Reading,
-): AsyncGenerator<Buffer, void> {
-  const ahead: Promise<Buffer>[] = [];
-  for (let next = 0; next < files.length || ahead.length > 0;) {
-    signal.throwIfAborted();
-    for (; next < files.length && ahead.length < filesAhead; next += 1) {
-      ahead.push(readChecked(destination, files[next]!));
-      ahead.at(-1)!.catch(() => undefined); // The failure is thrown when the file's turn comes.
-    }
-    yield await ahead.shift()!;
-  }
 }

@@ -6,9 +6,9 @@ import type { Act, CommandContext } from '../command.js';
 import { confirmed, isInteractive } from '../terminal/confirmed.js';
 import { UsageError } from '../errors.js';
 import { type ExitCode, exitCodes } from '../exit-code.js';
-import { shown } from '../terminal/format.js';
+import { counted, shown } from '../terminal/format.js';
 import { inspectStore } from '../storage/inspect-store.js';
-import { counted, forecastOf } from '../storage/verdict.js';
+import { forecastOf } from '../storage/verdict.js';
 import { followChange } from './follow-change.js';
 
 type Context = CommandContext<{ readonly yes?: boolean; readonly from?: string }>;

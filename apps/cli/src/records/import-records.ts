@@ -24,6 +24,14 @@ export function textOfCounts(counts: object): string {
     .join(', ');
 }
 
+/** Adds the counts that only some options show. */
+export function countsFor<Counts extends ImportCounts>(
+  counts: Counts,
+  { ifAbsent, prefix }: { readonly ifAbsent?: boolean; readonly prefix: Uint8Array | undefined },
+): Counts & { present?: number; excluded?: number } {
+  return { ...counts, ...(ifAbsent === true && { present: 0 }), ...(prefix && { excluded: 0 }) };
+}
+
 /** Stores a record. If it returns a promise, the next record must wait for that. */
 export type StoreRecord<Place> = (record: RecordLine, place: Place) => Promise<void> | undefined;
 

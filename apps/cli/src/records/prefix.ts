@@ -23,3 +23,9 @@ export function prefixOf({ prefix, base64 = false }: PrefixOptions): Uint8Array 
 export function isExcluded(key: Uint8Array, prefix: Uint8Array | undefined): boolean {
   return prefix !== undefined && !startsWith(key, prefix);
 }
+
+/** Returns whether the prefix has excluded every valid record. */
+export function matchesNothing(counts: { readonly excluded?: number }): boolean {
+  const isMatch = ([name, count]: [string, number]) => count > 0 && name !== 'excluded' && name !== 'invalid';
+  return (counts.excluded ?? 0) > 0 && !Object.entries(counts).some(isMatch);
+}

@@ -4,8 +4,9 @@ import type { Command } from 'commander';
 import type { ActOffline } from '../command.js';
 import { exitCodes } from '../exit-code.js';
 import { bytesField, recordFields } from '../record-line.js';
+import { counted } from '../terminal/format.js';
 import { inspectStore } from './inspect-store.js';
-import { counted, forecastOf, warnOfOwner } from './verdict.js';
+import { forecastOf, warnOfOwner } from './verdict.js';
 
 interface DumpOptions {
   readonly prefix?: string;

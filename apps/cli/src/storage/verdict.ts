@@ -30,8 +30,3 @@ export async function warnOfOwner({ lockedBy }: DirectoryInspection, err: Output
     `process ${lockedBy} has locked the directory, or died without releasing it: if it still runs, the output may mix older and newer data`,
   );
 }
-
-/** Formats a count with its noun, as in `1 record` or `2 records`. */
-export function counted(count: number, thing: string): string {
-  return `${count} ${thing}${count === 1 ? '' : 's'}`;
-}

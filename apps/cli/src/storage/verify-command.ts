@@ -3,9 +3,10 @@ import type { Command } from 'commander';
 
 import type { ActOffline } from '../command.js';
 import { exitCodes } from '../exit-code.js';
+import { counted } from '../terminal/format.js';
 import { formatTable } from '../terminal/table.js';
 import { inspectStore } from './inspect-store.js';
-import { counted, type Verdict, verdictOf, warnOfOwner } from './verdict.js';
+import { type Verdict, verdictOf, warnOfOwner } from './verdict.js';
 
 export function addVerifyCommand(storage: Command, act: ActOffline): void {
   storage

@@ -1,0 +1,112 @@
+/** Finds the point that a restore asks for, and goes around damaged files where another series has the same time. */
+import { UnreadableInputError } from '../errors.js';
+import { formatTime } from '../terminal/format.js';
+import {
+  catalogOf,
+  type Damage,
+  exportsIn,
+  lostSpanOf,
+  pointsOf,
+  type RestorePoint,
+  type Series,
+  spansOf,
+} from './catalog.js';
+import type { Listing } from './destination.js';
+import { DamagedFileError, markReachMs } from './files.js';
+
+export interface Wanted {
+  /** Without a time, the newest state is wanted. */
+  readonly atMs: number | undefined;
+  /** Wants the last export up to that time. */
+  readonly isConsistent: boolean;
+}
+
+/** If more files than this cannot be read at all, the destination itself has failed, and a search would only delay the error. */
+const unreadableFilesMax = 2;
+
+/**
+ * @param read reads all files that a point needs, and throws a DamagedFileError for the first bad one
+ * @throws UnreadableInputError if the time cannot be restored, with the nearest that can
+ */
+export async function readWanted<Result>(
+  listing: Listing,
+  wanted: Wanted,
+  read: (point: RestorePoint) => Promise<Result>,
+): Promise<Result> {
+  const damage = new Map<string, Error>();
+  for (let unreadableFiles = 0; ;) {
+    const all = catalogOf(listing, damage);
+    if (new Set(all.map(({ cluster }) => cluster)).size > 1)
+      throw new UnreadableInputError(
+        'the destination holds files of several clusters: move those of one away',
+      );
+    const catalog = wanted.isConsistent ? exportsIn(all) : all;
+    try {
+      const point = pointFor(catalog, wanted);
+      const causes = brokenSeries(catalog, wanted, point).map((series) => faultOf(series, damage));
+      if (point !== undefined && causes.length === 0) return await read(point);
+      const nearest = nearestTimes(catalog, wanted);
+      // Damage seldom comes alone, so these times are tried before they are advised.
+      if (causes.length > 0) for (const atMs of nearest) await read(pointFor(catalog, { ...wanted, atMs })!);
+      throw refusalOf(wanted, causes, nearest);
+    } catch (error) {
+      if (!(error instanceof DamagedFileError)) throw error;
+      if (error.cause !== undefined && ++unreadableFiles > unreadableFilesMax) throw error;
+      damage.set(error.file, error);
+    }
+  }
+}
+
+/** If the clocks were set back, a time may have occurred twice. The later one wins. */
+function pointFor(catalog: readonly Series[], { atMs, isConsistent }: Wanted): RestorePoint | undefined {
+  const points = pointsOf(catalog);
+  if (atMs === undefined) return points.at(-1);
+  return points.findLast((each) => each.fromMs <= atMs && (isConsistent || atMs <= each.atMs + markReachMs));
+}
+
+/** Returns the series that have lost the wanted state. An older state must not silently take its place. */
+function brokenSeries(
+  catalog: readonly Series[],
+  { atMs, isConsistent }: Wanted,
+  point: RestorePoint | undefined,
+): Series[] {
+  const isBetter = (lost: RestorePoint): boolean =>
+    lost.clusterMs > (point?.clusterMs ?? -Infinity) && lost.atMs <= (atMs ?? Infinity);
+  if (atMs === undefined || isConsistent)
+    return catalog.filter((series) => pointsOf([series], 'lostFiles').some(isBetter));
+  if (point !== undefined) return [];
+  return catalog.filter((series) => {
+    const lost = lostSpanOf(series);
+    return lost !== undefined && lost.fromMs <= atMs && atMs <= lost.toMs + markReachMs;
+  });
+}
+
+function faultOf({ lostFiles, missing }: Series, damage: Damage): string {
+  return damage.get(lostFiles[0]!.name)?.message ?? `the file ${missing} is missing`;
+}
+
+function nearestTimes(catalog: readonly Series[], { atMs = Infinity }: Wanted): number[] {
+  const spans = spansOf(catalog);
+  const beforeMs = spans.findLast(({ toMs }) => toMs <= atMs)?.toMs;
+  const afterMs = spans.find(({ fromMs }) => fromMs > atMs)?.fromMs;
+  return [beforeMs, afterMs].filter((ms) => ms !== undefined);
+}
+
+function refusalOf(
+  { atMs, isConsistent }: Wanted,
+  causes: readonly string[],
+  nearest: readonly number[],
+): Error {
+  const what = isConsistent ? 'export' : 'state';
+  const because = causes.length === 0 ? '' : `, because ${causes.join(', and ')}`;
+  if (nearest.length === 0)
+    return new UnreadableInputError(`the destination has no complete ${what}${because}`);
+  const problem =
+    atMs === undefined
+      ? `the newest ${what} cannot be restored`
+      : `there is no ${what} for ${formatTime(atMs)}`;
+  const times = nearest.map((ms) => `${formatTime(ms)} ${ms <= (atMs ?? Infinity) ? 'before' : 'after'} it`);
+  return new UnreadableInputError(
+    `${problem}${because}; the nearest that can be restored is ${times.join(', and ')}`,
+  );
+}

@@ -1,0 +1,106 @@
+/** Counts the keys of the stored states, to find the state from before a wipe. */
+import { isLockEntry, type Version } from '@kv/client';
+import { VersionTable } from '@kv/watch';
+
+import { isExcluded } from '../records/prefix.js';
+import { exportsIn, labelAt, pointsOf, type RestorePoint, type Series } from './catalog.js';
+import { DamagedFileError, isTimely, type Mark, readEach, type Reading, unpacked } from './files.js';
+import { linesBackwards } from './stored-lines.js';
+
+export interface KeyCount extends Mark, Pick<RestorePoint, 'clusterMs'> {
+  readonly keys: number;
+}
+
+export interface Counting extends Reading {
+  /** Only the keys with this prefix count. */
+  readonly prefix: Uint8Array | undefined;
+}
+
+/** With this version a VersionTable serves as a set of keys. */
+export const anyVersion = { timestamp: 0, node: 0 } as Version;
+
+/** Replays a series up to the point, and yields the count at each mark. Locks do not count. @throws DamagedFileError */
+export async function* countsUpTo(point: RestorePoint, counting: Counting): AsyncGenerator<KeyCount, void> {
+  const { series } = point;
+  const present = new VersionTable();
+  let keys = 0;
+  for (const { file, bytes } of readEach(series.files.slice(0, point.number + 1), counting)) {
+    const { leadMs } = labelAt({ series, number: file.number });
+    for (const line of [...linesBackwards(await unpacked(await bytes))].reverse()) {
+      const mark = line.mark();
+      if (mark !== undefined) {
+        yield { ...mark, clusterMs: mark.atMs + leadMs, keys };
+        continue;
+      }
+      const key = line.key();
+      if (isExcluded(key, counting.prefix)) continue;
+      const record = line.record(key);
+      if (record.value === undefined || isLockEntry(record)) keys -= Number(present.delete(key));
+      else keys += Number(present.set(key, anyVersion));
+    }
+  }
+  if (series.kind === 'export') yield { ...point, keys };
+}
+
+/** Any restore replays this much of the earlier series, where a file counts as some bytes more than it has. */
+const replayBytesMax = 4 * 1024 * 1024;
+const fileOverheadBytes = 16 * 1024;
+
+export interface Search {
+  /** The counts of the restored series, up to the restored state. */
+  readonly counts: readonly KeyCount[];
+  readonly others: readonly Series[];
+  readonly keysMin: number;
+  /** Replays all series if that is needed to find such a state. */
+  readonly isThorough: boolean;
+}
+
+/**
+ * Returns the state from before the keys began to go, if an earlier state has at least `keysMin` keys. Replaying a week would take too long.
+ * A large cluster cannot grow much without a new export, so the exports tell which series is worth it.
+ */
+export async function fullerState(search: Search, counting: Counting): Promise<KeyCount | undefined> {
+  const untilMs = search.counts.at(-1)!.clusterMs;
+  const isCandidate = (count: KeyCount): boolean =>
+    count.keys >= search.keysMin && count.clusterMs <= untilMs && isTimely(count);
+  const candidates = search.counts.filter(isCandidate);
+  const uncounted: RestorePoint[] = [];
+  for (const series of search.others.toReversed()) {
+    const points = pointsOf([series]);
+    if ((points[0]?.clusterMs ?? Infinity) > untilMs) continue;
+    const last = points.at(-1)!;
+    const { keys } = labelAt(last);
+    if (keys === undefined || counting.prefix !== undefined) uncounted.push(last);
+    else if (isCandidate({ ...last, keys })) candidates.push({ ...last, keys });
+  }
+  const [largestExport] = exportsIn(uncounted.map(({ series }) => series)).sort((a, b) => b.bytes - a.bytes);
+  let best = beforeTheFall(candidates);
+  let bytes = 0;
+  for (const last of uncounted) {
+    const { series } = last;
+    bytes += series.bytes + series.files.length * fileOverheadBytes;
+    const isPromising =
+      best === undefined ? search.isThorough : series.beganMs <= best.atMs && best.atMs <= last.atMs;
+    if (!isPromising && bytes > replayBytesMax && series !== largestExport) continue;
+    try {
+      for await (const count of countsUpTo(last, counting)) if (isCandidate(count)) candidates.push(count);
+    } catch (error) {
+      if (!(error instanceof DamagedFileError)) throw error;
+    }
+    best = beforeTheFall(candidates);
+  }
+  return best;
+}
+
+/** A cluster that takes longer than this to lose half of its keys is taken to shrink on purpose. */
+const halvingMsMax = 6 * 3_600_000;
+
+/** Goes back from the newest count to each earlier one from which the keys fell fast. */
+function beforeTheFall(counts: readonly KeyCount[]): KeyCount | undefined {
+  let best: KeyCount | undefined;
+  for (const count of counts.toSorted((a, b) => b.clusterMs - a.clusterMs)) {
+    best ??= count;
+    if (count.keys > best.keys * (1 + (best.clusterMs - count.clusterMs) / halvingMsMax)) best = count;
+  }
+  return best;
+}

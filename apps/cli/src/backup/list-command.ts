@@ -1,0 +1,108 @@
+/** `kv backup list` shows what the names of the files promise. `kv backup verify` shows what is left of that after reading them. */
+import type { OfflineContext } from '../command.js';
+import { type ExitCode, exitCodes } from '../exit-code.js';
+import { createProgress } from '../records/progress.js';
+import { counted, formatBytes, formatTime } from '../terminal/format.js';
+import {
+  catalogOf,
+  type Damage,
+  exportsIn,
+  labelAt,
+  lostSpanOf,
+  pointsOf,
+  type Span,
+  spansOf,
+} from './catalog.js';
+import { type Listing, withDestination } from './destination.js';
+import { type DamagedFileError, readEach } from './files.js';
+import { newestRecordsIn } from './kept-span.js';
+
+export function runList(context: OfflineContext, name: string): Promise<ExitCode> {
+  return withDestination({ name, io: context.io }, async (destination) => {
+    const report = reportOf(await destination.list(), new Map());
+    await print(report, context);
+    return report.missing.length === 0 ? exitCodes.ok : exitCodes.failed;
+  });
+}
+
+export function runVerify(context: OfflineContext, name: string): Promise<ExitCode> {
+  const { io, global, signal, out, err } = context;
+  return withDestination({ name, io }, async (destination) => {
+    const before = await destination.list();
+    const stored = catalogOf(before).flatMap(({ files, lostFiles }) => [...files, ...lostFiles]);
+    const files = [...newestRecordsIn(before), ...stored];
+    const damage = new Map<string, Error>();
+    const gone = new Set<string>();
+    const progress = createProgress(io, { err });
+    let read = 0;
+    try {
+      for (const { file, bytes } of readEach(files, { destination, signal })) {
+        await bytes.catch(async (error: unknown) => {
+          // A running backup may have deleted the file. If the whole destination has failed, this listing ends the command.
+          if ((await destination.list(file.name)).has(file.name))
+            damage.set(file.name, error as DamagedFileError);
+          else gone.add(file.name);
+        });
+        read += 1;
+        progress.update({ text: `read ${read} of ${files.length} files` });
+      }
+    } finally {
+      progress.stop();
+    }
+    const report = reportOf(new Map([...before].filter(([file]) => !gone.has(file))), damage);
+    const isSound = damage.size === 0 && report.missing.length === 0 && report.spans.length > 0;
+    await print(report, context);
+    if (isSound && !global.json)
+      await out.line(`read ${counted(read - gone.size, 'file')}, and all are intact`);
+    return isSound ? exitCodes.ok : exitCodes.failed;
+  });
+}
+
+export function reportOf(listing: Listing, damage: Damage) {
+  const catalog = catalogOf(listing, damage);
+  const timesOf = ({ fromMs, toMs }: Span) => ({ from: formatTime(fromMs), to: formatTime(toMs) });
+  const spans = spansOf(catalog).map(timesOf);
+  return {
+    exports: pointsOf(exportsIn(catalog)).map((point) => ({
+      moment: formatTime(point.atMs),
+      files: `${point.series.name}_*`,
+      keys: labelAt(point).keys,
+      bytes: point.series.bytes,
+    })),
+    bases: catalog
+      .filter(({ kind }) => kind === 'changes')
+      .map(({ name, beganMs, bytes }) => ({ began: formatTime(beganMs), files: `${name}_*`, bytes })),
+    spans,
+    gaps: spans.slice(1).map(({ from }, index) => ({ from: spans[index]!.to, to: from })),
+    missing: catalog.flatMap((series) => series.missing ?? []),
+    damaged: [...damage].map(([file, { message }]) => ({ file, message })),
+    lost: catalog.flatMap((series) => {
+      const span = lostSpanOf(series);
+      return span === undefined ? [] : { ...timesOf(span), files: `${series.name}_*` };
+    }),
+  };
+}
+
+async function print(
+  report: ReturnType<typeof reportOf>,
+  { global, out, err }: OfflineContext,
+): Promise<void> {
+  if (global.json) return out.line(JSON.stringify(report));
+  const { exports, bases, spans, gaps, missing, damaged, lost } = report;
+  const lines = [
+    ...exports.map(({ moment, files, keys, bytes }) => {
+      const count = keys === undefined ? '' : `${counted(keys, 'key')} and `;
+      return `export     ${moment} in ${files} with ${count}${formatBytes(bytes)}`;
+    }),
+    ...bases.map(({ began, files, bytes }) => `base       ${began} in ${files} with ${formatBytes(bytes)}`),
+    ...spans.flatMap(({ from, to }, index) => [
+      `restorable ${from} to ${to}`,
+      ...(gaps[index] ? [`gap        ${to} to ${gaps[index].to}`] : []),
+    ]),
+    ...missing.map((file) => `missing    ${file}`),
+    ...damaged.map(({ message }) => `damaged    ${message}`),
+    ...lost.map(({ from, to, files }) => `lost       ${from} to ${to} in ${files}`),
+  ];
+  if (lines.length > 0) await out.line(lines.join('\n'));
+  if (spans.length === 0) await err.line('The destination has no backup.');
+}

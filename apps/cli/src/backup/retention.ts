@@ -1,0 +1,90 @@
+/** Decides which backups are no longer needed, and deletes them. Whatever is in doubt stays. */
+import { sentenceOf } from '../errors.js';
+import type { AddedExport, BackupContext } from './add-export.js';
+import { catalogOf, exportsIn, labelAt, pointsOf, type Series } from './catalog.js';
+
+export interface Pruned {
+  /** The patterns of the series that were deleted. */
+  readonly deleted: string[];
+  deletedFiles: number;
+  /** These say why old files are still there. */
+  readonly warnings: string[];
+  hasFailed: boolean;
+}
+
+/** An unfinished series may still be written by another process, so it stays for this long even if less is kept. */
+const unfinishedMsMax = 24 * 3_600_000;
+
+/** A follower adds a file every ten seconds, so changes that end this shortly before the kept span may still grow into it. */
+const growingMsMax = 30_000;
+
+const deletesAtOnce = 16;
+
+/** A few locked series must not shield all later ones, and a key that may not delete must not try them all. */
+const refusedSeriesMax = 8;
+
+/** Deletes the series that no time of the kept span needs. The span ends at the added export, which is known to be good. */
+export async function prune(added: AddedExport, context: BackupContext): Promise<Pruned> {
+  const { cluster, destination, keptSpan, signal } = context;
+  const listing = await cluster.claim(destination);
+  const catalog = catalogOf(listing);
+  if (pointsOf(catalog.filter(({ name }) => name === added.name)).length === 0)
+    throw new Error(`${destination.name} does not list all files of ${added.name}`);
+  const { keepMs, problem } = await keptSpan.read(listing);
+  const expired = expiredSeries(catalog, added, keepMs);
+  const pruned: Pruned = { deleted: [], deletedFiles: 0, warnings: [], hasFailed: problem !== undefined };
+  if (problem !== undefined) pruned.warnings.push(problem);
+  const doubtful = new Set(expired.filter((series) => !cluster.owns(series, added.oldestWriteMs)));
+  if (doubtful.size > 0) {
+    pruned.warnings.push(
+      `the old backups up to ${[...doubtful].at(-1)!.name}_* may be those of an earlier cluster with the same settings, so they stay until you delete them`,
+    );
+  }
+  let refusedSeries = 0;
+  for (const series of expired.filter((each) => !doubtful.has(each))) {
+    try {
+      await deleteSeries(series, context);
+      pruned.deleted.push(`${series.name}_*`);
+      pruned.deletedFiles += series.names.length - series.labels.length;
+    } catch (error) {
+      signal.throwIfAborted();
+      if (!pruned.hasFailed)
+        pruned.warnings.push(
+          `old backups cannot be deleted, and --keep forever would not try it: ${sentenceOf(error)}`,
+        );
+      pruned.hasFailed = true;
+      if (++refusedSeries === refusedSeriesMax) break;
+    }
+  }
+  return pruned;
+}
+
+function expiredSeries(catalog: readonly Series[], added: AddedExport, keepMs: number): Series[] {
+  const old = catalog.filter((series) => {
+    const points = [...pointsOf([series]), ...pointsOf([series], 'lostFiles')];
+    // The nodes' clocks and the clock of the backup's machine each give an age, and the lower one counts.
+    const ageMsOf = ({ atMs, number }: { readonly atMs: number; readonly number: number }): number =>
+      Math.min(added.atMs - atMs, added.localMs - (atMs + labelAt({ series, number }).skewMs));
+    if (points.length === 0)
+      return ageMsOf({ atMs: series.beganMs, number: 0 }) > Math.max(keepMs, unfinishedMsMax);
+    const ageMsMax = keepMs + (series.kind === 'export' ? 0 : growingMsMax);
+    return points.every((point) => ageMsOf(point) >= ageMsMax);
+  });
+  // The start of the span needs the last export before it.
+  const needed = pointsOf(exportsIn(old)).at(-1)?.series;
+  return old.filter((series) => series !== needed && series.name !== added.name);
+}
+
+/** The last files go first and the labels last, so what a killed run leaves is a shorter series. */
+async function deleteSeries(
+  { names, labels }: Series,
+  { destination, signal }: BackupContext,
+): Promise<void> {
+  const labelNames = labels.map(({ name }) => name);
+  for (const left of [names.filter((name) => !labelNames.includes(name)), labelNames]) {
+    while (left.length > 0) {
+      signal.throwIfAborted();
+      await Promise.all(left.splice(-deletesAtOnce).map((name) => destination.delete(name)));
+    }
+  }
+}
