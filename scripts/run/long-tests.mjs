@@ -71,6 +71,7 @@ export const longTests = [
 
   // These run many seeds of the simulator, or long ones.
   'packages/simulator/src/runner/liveness.test.ts',
+  'packages/simulator/test/backups/',
   'packages/simulator/test/blocked-files.test.ts',
   'packages/simulator/test/bug-paths.test.ts',
   'packages/simulator/test/certain-outcomes.test.ts',
