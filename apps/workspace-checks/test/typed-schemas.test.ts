@@ -243,3 +243,13 @@ it.each([1, 2, 3, 4, 5, 6])(
     expect(write(z.object({ id, at }), {}).stored).toEqual({ id: expect.any(String) });
   },
 );
+
+it('writes a value for which a getter of the output throws', () => {
+  const schema = z.object({ id, tags: z.array(z.string()) }).transform((post) => ({
+    ...post,
+    get firstTag() {
+      return post.tags[0]!.trim();
+    },
+  }));
+  expect(write(schema, { tags: [] }).stored).toEqual({ tags: [], id: expect.any(String) });
+});

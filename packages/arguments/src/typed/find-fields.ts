@@ -1,5 +1,5 @@
 /** Pairs the objects of a given value with those of a schema's output, and finds the fields that only the output has. */
-import { type Fields, isNested, isObject, type Path, textOf } from './outputs.js';
+import { entriesOf, type Fields, isNested, isObject, type Path, textOf } from './outputs.js';
 import { pairElements } from './pair-elements.js';
 
 export interface AddedField {
@@ -32,7 +32,7 @@ export function findFields(write: {
     // The whole value is itself, unless the schema has replaced it by one of its parts.
     const isRecognised =
       !write.isReshaped || (path.length === 0 ? lost.length === 0 : isContained(holder, output));
-    for (const [name, value] of Object.entries(output)) {
+    for (const [name, value] of entriesOf(output)) {
       if (Object.hasOwn(holder, name)) {
         if (typeof value === 'object') visit(holder[name], value, [...path, name]);
       } else if (lost.length > 0 && mayBeRenamed(holder[lost[0]!], value)) {

@@ -24,7 +24,7 @@ export function differences(first: unknown, second: unknown): string[] {
     const otherParts = partsOf(other);
     for (const name of new Set([...Object.keys(parts), ...Object.keys(otherParts)])) {
       path.push(name);
-      compare(parts[name], otherParts[name]);
+      compare(fieldOf(parts, name), fieldOf(otherParts, name));
       path.pop();
     }
   };
@@ -45,8 +45,7 @@ export function leavesOf(value: unknown, seen: Set<unknown>): string[] {
     if (!isNested(part)) leaves.push(`${name}=${textOf(part)}`);
     else if (!seen.has(part)) {
       seen.add(part);
-      for (const [step, inner] of Object.entries(part))
-        parts.push([Array.isArray(part) ? name : step, inner]);
+      for (const [step, inner] of entriesOf(part)) parts.push([Array.isArray(part) ? name : step, inner]);
     }
   }
   return leaves;
@@ -59,6 +58,11 @@ export function textOf(value: unknown): string {
     .trim()
     .toLowerCase()
     .replace(/(?<=\d)(t00:00:00)?(\.000)?z$/, '');
+}
+
+/** Works like `Object.entries`, but takes a getter that throws for undefined. */
+export function entriesOf(value: object): [string, unknown][] {
+  return Object.keys(value).map((name) => [name, fieldOf(value, name)]);
 }
 
 export function isNested(value: unknown): value is object {
@@ -82,13 +86,18 @@ function partsOf(value: object): Fields {
   if (!isObject(value)) return [...(value as Iterable<unknown>)] as unknown as Fields;
   if ((kindOf(value) ?? 'Object') === 'Object') return value;
   // A class may show its private fields only through getters. Those that return objects could go on without end.
-  const parts = { ...value };
+  const parts = Object.fromEntries(entriesOf(value));
   for (const name of Object.getOwnPropertyNames(Object.getPrototypeOf(value))) {
-    try {
-      if (typeof value[name] !== 'object') parts[name] = value[name];
-    } catch {
-      // A getter that throws shows nothing.
-    }
+    const part = fieldOf(value, name);
+    if (typeof part !== 'object') parts[name] = part;
   }
   return parts;
+}
+
+function fieldOf(value: object, name: string): unknown {
+  try {
+    return (value as Fields)[name];
+  } catch {
+    return undefined;
+  }
 }

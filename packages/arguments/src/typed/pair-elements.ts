@@ -2,7 +2,7 @@
  * Guesses which element of a given list has become which element of a schema's output. The schema may have sorted or filtered the list, and
  * renamed or changed fields. So elements are recognised by the fields whose values the output still has, and equal ones keep their order.
  */
-import { isNested, textOf } from './outputs.js';
+import { entriesOf, isNested, textOf } from './outputs.js';
 
 /** The values of one field in a list, by the index of their element. */
 type Column = Map<number, string>;
@@ -62,7 +62,7 @@ function columnsOf(list: readonly unknown[]): Map<string, Column> {
     if (isNested(value)) {
       if (levels === 0 || (name !== '' && seen.has(value))) return;
       seen.add(value);
-      const parts = Object.entries(Array.isArray(value) ? value.slice(0, widthMax) : value);
+      const parts = entriesOf(Array.isArray(value) ? value.slice(0, widthMax) : value);
       for (const [step, part] of parts.slice(0, widthMax)) add(index, `${name}.${step}`, part, levels - 1);
     } else if (value !== undefined) {
       columns.set(name, (columns.get(name) ?? new Map<number, string>()).set(index, textOf(value)));
