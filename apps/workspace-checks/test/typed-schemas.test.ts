@@ -253,3 +253,12 @@ it('writes a value for which a getter of the output throws', () => {
   }));
   expect(write(schema, { tags: [] }).stored).toEqual({ tags: [], id: expect.any(String) });
 });
+
+it('does not store a long list in each of the elements that share it', () => {
+  const schema = z.array(Person.extend({ id })).transform((people) => {
+    const team = people.map(nameOf);
+    return people.map((person) => ({ ...person, team }));
+  });
+  const { stored } = write(schema, Array(500).fill({ name: 'Alexandra' }));
+  expect(Object.keys((stored as Member[])[0]!)).toEqual(['name', 'id']);
+});

@@ -26,6 +26,9 @@ interface Write {
 const groupsTriedMax = 32;
 /** A generated part may have few values, as a coin has, so it can take this many reads to see it change. */
 const rereadsMax = 12;
+/** JSON repeats an object that all elements share. These allowances keep the added text linear in the size of the value. */
+const addedLengthPerWrite = 65_536;
+const addedLengthPerField = 1024;
 
 /**
  * Returns the JSON text with those added fields that are certain to belong where they are stored.
@@ -120,7 +123,7 @@ function checkedText(
     if (write.isReshaped && foundIn(write.given, nested).length > 0) return undefined;
     return differsOnlyWhereGenerated(write, longer, stored) ? longer : undefined;
   } catch {
-    // JSON cannot hold one of the fields, or the schema refuses it.
+    // The fields are too large, JSON cannot hold one of them, or the schema refuses it.
     return undefined;
   }
 }
@@ -143,10 +146,14 @@ function differsOnlyWhereGenerated({ text, output, read }: Write, longer: string
   return unexplained.length === 0;
 }
 
-function textWith({ given }: Write, fields: readonly AddedField[]): string {
+function textWith({ given, text }: Write, fields: readonly AddedField[]): string {
+  let room = text.length + addedLengthPerWrite + fields.length * addedLengthPerField;
   try {
     for (const { holder, name, value } of fields) {
-      const stored: unknown = JSON.parse(toJson(value, 'value'));
+      const json = toJson(value, 'value');
+      room -= json.length;
+      if (room < 0) throw new RangeError('the added fields are too large to store');
+      const stored: unknown = JSON.parse(json);
       // An assignment would take the name `__proto__` for the prototype.
       Object.defineProperty(holder, name, { value: stored, enumerable: true, configurable: true });
     }
