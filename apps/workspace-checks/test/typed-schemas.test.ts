@@ -130,6 +130,8 @@ class Offer {
   }
 }
 
+class SpecialOffer extends Offer {}
+
 it('makes no second admin if the order is random', () => {
   const people = z.array(Person.extend({ admin: z.boolean().default(false) })).transform(transforms.disguise);
   const property = fc.property(fc.infiniteStream(fc.boolean()), (coins) => {
@@ -261,4 +263,73 @@ it('does not store a long list in each of the elements that share it', () => {
   });
   const { stored } = write(schema, Array(500).fill({ name: 'Alexandra' }));
   expect(Object.keys((stored as Member[])[0]!)).toEqual(['name', 'id']);
+});
+
+it.each<[string, (price: number | undefined, id: string) => object]>([
+  ['a closure', (price) => ({ isManual: () => price !== undefined })],
+  ['a partly generated string', (price) => ({ trace: `${price ?? 'auto'}-${newId()}` })],
+  ['a string with the generated id', (price, id) => ({ traces: new Set([`${price ?? 'auto'}-${id}`]) })],
+  ['an inherited getter', (price) => new SpecialOffer(price)],
+  ['a symbol', (price) => ({ [Symbol.for('price')]: price })],
+  ['a property that is not enumerable', (price) => Object.defineProperty({}, 'given', { value: price })],
+])('stores the id but no filled-in price if %s shows whether the price was given', (_, show) => {
+  const schema = z
+    .strictObject({ price: z.number().optional(), id })
+    .transform(({ price, id }) => Object.assign(show(price, id), { price: price ?? 120, id }));
+  expect(write(schema, {}).stored).toEqual({ id: expect.any(String) });
+});
+
+it.each([1_767_225_600, 1_767_225_600_000, 2026, '1/1/26', '09:30', { since: '2026-01-01' }])(
+  'stores the time %j beside a closure',
+  (now) => {
+    const schema = z
+      .object({ at: z.unknown().default(() => now) })
+      .transform(({ at }) => ({ at, show: () => at }));
+    expect(write(schema, {}).stored).toEqual({ at: now });
+  },
+);
+
+it('stores a default that changes only now and then beside a closure', () => {
+  let reads = 0;
+  const isTester = z.boolean().default(() => (reads += 1) % 8 === 0);
+  const schema = z.object({ isTester }).transform((user) => ({ ...user, show: () => user }));
+  expect(write(schema, {}).stored).toEqual({ isTester: false });
+});
+
+it('stores a constant default of a class without private fields', () => {
+  class Page {
+    owner = '';
+  }
+  const schema = z
+    .object({ owner: z.string().default('Ann') })
+    .transform((page) => Object.assign(new Page(), page));
+  expect(write(schema, {}).stored).toEqual({ owner: 'Ann' });
+});
+
+it('keeps an id that comes after many defaults and one that cannot be stored', () => {
+  const flags = Array.from(
+    { length: 40 },
+    (_, index) => [`flag${index}`, z.boolean().default(false)] as const,
+  );
+  const { read } = write(
+    z.object({ ...Object.fromEntries(flags), at: z.date().default(new Date(0)), id }),
+    {},
+  );
+  expect(read()).toEqual(read());
+});
+
+it.each([
+  ['constant', () => 'none'],
+  ['generated', newId],
+])('stores no %s code that would count as given if the order changes between reads', (_, fillIn) => {
+  let reads = 0;
+  const schema = z
+    .array(Person.extend({ code: z.string().optional() }).strict())
+    .transform(each((member) => ({ code: fillIn(), ...member, hasCode: 'code' in member })))
+    .transform((members) => ((reads += 1) % 3 === 0 ? members.toReversed() : members));
+  const given = [{ name: 'Zoe' }, { name: 'Ann', code: 'a' }];
+  for (const start of [0, 1, 2]) {
+    reads = start;
+    expect(write(schema, given).stored).toEqual(given);
+  }
 });

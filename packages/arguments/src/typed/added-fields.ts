@@ -6,11 +6,14 @@
  *
  * 1. guess: `find-fields.ts` pairs the objects, and finds the fields that the given ones lack
  * 2. choose: if the schema has done more than add fields, only those remain for which a wrong guess is ruled out, or will show
- * 3. check: with the fields stored, the whole output must be the same, except in parts that every read generates anew
+ * 3. check: with the fields stored, the whole output must be the same
+ *
+ * Closures, private fields and parts that every read generates anew cannot be compared, and may show whether a field was given. A constant
+ * is then left out, because each read fills it in alike. A generated field is still stored, because it would surely differ otherwise.
  */
 import { toJson } from '../json.js';
 import { type AddedField, findFields, isContained } from './find-fields.js';
-import { differences, leavesOf, partAt, textOf } from './outputs.js';
+import { differences, hidesState, leavesOf, partAt } from './outputs.js';
 import { groupBy } from './pair-elements.js';
 
 /** One value that is being written. */
@@ -22,6 +25,9 @@ interface Write {
   readonly read: (text: string) => unknown;
 }
 
+/** Returns whether `fields` may be stored beside those that are kept already. */
+type Check = (write: Write, kept: readonly AddedField[], fields: readonly AddedField[]) => boolean;
+
 /** Each group of fields costs further checks of the whole value, and a transform may add any number of names. */
 const groupsTriedMax = 32;
 /** A generated part may have few values, as a coin has, so it can take this many reads to see it change. */
@@ -29,6 +35,8 @@ const rereadsMax = 12;
 /** JSON repeats an object that all elements share. These allowances keep the added text linear in the size of the value. */
 const addedLengthPerWrite = 65_536;
 const addedLengthPerField = 1024;
+/** Matches a date, a time of day, a year or a date without separators, and Unix time in seconds or a smaller unit. */
+const timePattern = /\d[-/.]\d\d?[-/.]\d|\d:\d\d|(?<!\d)(20[2-9]\d(\d\d)*|(1[5-9]|2\d)\d{8}(\d{3})*)(?!\d)/;
 
 /**
  * Returns the JSON text with those added fields that are certain to belong where they are stored.
@@ -41,15 +49,17 @@ export function withAddedFields(text: string, output: unknown, read: (text: stri
   const write = { text, given, output, isReshaped: !isContained(given, output), read };
   const fields = chosen(write, findFields(write));
   if (fields.length === 0) return text;
-  const whole = checkedText(write, [], fields);
+  const isComparable = !hidesState(output as object);
+  const whole = attempt(() => {
+    const longer = textWith(write, fields);
+    return isComparable && areEqual(output, read(longer)) ? longer : undefined;
+  });
   if (whole !== undefined) return whole;
 
-  // One field that cannot be stored must not keep the others out.
-  let kept: AddedField[] = [];
-  for (const group of groupsOf(fields)) {
-    if (checkedText(write, kept, group) !== undefined) kept = [...kept, ...group];
-  }
-  return textWith(write, kept);
+  const constants = constantsAmong(write, fields);
+  const generated = fields.filter((field) => !constants.has(field));
+  const kept = extended(write, [], generated, changesOnlyGeneratedParts);
+  return textWith(write, isComparable ? extended(write, kept, [...constants], changesNothing) : kept);
 }
 
 /**
@@ -60,7 +70,9 @@ function chosen(write: Write, fields: AddedField[]): AddedField[] {
   const doubtful = fields.filter(({ isRecognised }) => !isRecognised);
   if (doubtful.length === 0) return fields;
   const recurring = new Set(foundIn(write.read(write.text), doubtful));
-  const times = groupsOf([...recurring].filter(mayBeTime)).filter((group) => passesThrough(write, group));
+  const times = groupsOf(timesAmong([...recurring])).filter((group) =>
+    attempt(() => passesThrough(write, group)),
+  );
   return [...fields.filter((field) => !recurring.has(field)), ...times.flat()];
 }
 
@@ -73,77 +85,126 @@ function foundIn(value: unknown, fields: readonly AddedField[]): AddedField[] {
   );
 }
 
-/** A clock gives two reads the same value, so a time does not look generated. */
-function mayBeTime({ value }: AddedField): boolean {
-  return typeof value === 'object' || /\d\d/.test(textOf(value));
+/** A clock gives two reads the same value, so a time does not look generated, and is recognised by its form. */
+function timesAmong(fields: readonly AddedField[]): AddedField[] {
+  const seen = new Set();
+  return fields.filter(({ value }) => leavesOf(value, seen).some((leaf) => timePattern.test(leaf)));
 }
 
 /** Returns whether all fields have one value, and another one that is stored in their places comes out in their places. */
 function passesThrough(write: Write, fields: readonly AddedField[]): boolean {
-  try {
-    const json = toJson(fields[0]!.value, 'value');
-    // Another last digit keeps the format of a time.
-    const altered = json.replace(/(?<=\d)\d(?=Z?["},\]]|$)/g, (digit) => (digit === '1' ? '2' : '1'));
-    if (altered === json || fields.some(({ value }) => differences(value, fields[0]!.value).length > 0))
-      return false;
-    const value: unknown = JSON.parse(altered);
-    const output = write.read(
-      textWith(
-        write,
-        fields.map((field) => ({ ...field, value })),
-      ),
-    );
-    return fields.every(({ path }) => toJson(partAt(output, path), 'value') === altered);
-  } catch {
-    return false;
+  const json = toJson(fields[0]!.value, 'value');
+  // Another last digit keeps the format of a time.
+  const altered = json.replace(/(?<=\d)\d(?=Z?["},\]]|$)/g, (digit) => (digit === '1' ? '2' : '1'));
+  if (altered === json || fields.some(({ value }) => !areEqual(value, fields[0]!.value))) return false;
+  const value: unknown = JSON.parse(altered);
+  const output = write.read(
+    textWith(
+      write,
+      fields.map((field) => ({ ...field, value })),
+    ),
+  );
+  return fields.every(({ path }) => toJson(partAt(output, path), 'value') === altered);
+}
+
+/** Returns the fields that are no times, and that further reads add with the same values to the same objects. */
+function constantsAmong(write: Write, fields: readonly AddedField[]): Set<AddedField> {
+  const times = new Set(timesAmong(fields));
+  let groups = [...groupBy(fields, placeOf).values()].filter(
+    (group) => !group.some((field) => times.has(field)),
+  );
+  for (let rereads = 0; rereads < rereadsMax && groups.length > 0; rereads += 1) {
+    const output = attempt(() => write.read(write.text));
+    const again = findFields({ ...write, output, isReshaped: !isContained(write.given, output) });
+    const values = new Map<unknown, Map<string, unknown>>();
+    for (const { holder, name, value } of again)
+      values.set(holder, (values.get(holder) ?? new Map<string, unknown>()).set(name, value));
+    const compared = new Map();
+    const recurs = ({ holder, name, value }: AddedField): boolean =>
+      values.get(holder)?.has(name) !== true ||
+      attempt(() => differences(value, values.get(holder)!.get(name), compared))?.length === 0;
+    groups = groups.filter((group) => group.every(recurs));
   }
+  return new Set(groups.flat());
+}
+
+/** Returns the kept fields, and those of the new ones that pass the check. One that fails must not keep the others out. */
+function extended(write: Write, kept: AddedField[], fields: AddedField[], check: Check): AddedField[] {
+  const extend = (before: AddedField[], group: AddedField[]): AddedField[] =>
+    attempt(() => check(write, before, group)) === true ? [...before, ...group] : before;
+  const groups = groupsOf(fields);
+  const all = groups.length > 1 ? extend(kept, fields) : kept;
+  return all === kept ? groups.reduce(extend, kept) : all;
 }
 
 /** Groups the fields that differ only in indexes. The keys of a record can make too many such groups, and then only names count. */
 function groupsOf(fields: readonly AddedField[]): AddedField[][] {
-  const byPlace = groupBy(fields, ({ path }) => path.filter((step) => !/^\d+$/.test(step)).join('.'));
+  const byPlace = groupBy(fields, placeOf);
   const groups = byPlace.size <= groupsTriedMax ? byPlace : groupBy(fields, ({ name }) => name);
   return [...groups.values()].slice(0, groupsTriedMax);
 }
 
-/** Returns the text with the kept and the new fields, or undefined if a read of it would differ from a read of the given text. */
-function checkedText(
-  write: Write,
-  kept: readonly AddedField[],
-  fields: readonly AddedField[],
-): string | undefined {
-  try {
-    const longer = textWith(write, [...kept, ...fields]);
-    const stored = write.read(longer);
-    if (differences(write.output, stored).length === 0) return longer;
-    if (fields.some(({ path, value }) => differences(partAt(stored, path), value).length > 0))
-      return undefined;
-    // If the order is random, every part looks generated, even one that another object was given.
-    const nested = fields.filter(({ holder }) => holder !== write.given);
-    if (write.isReshaped && foundIn(write.given, nested).length > 0) return undefined;
-    return differsOnlyWhereGenerated(write, longer, stored) ? longer : undefined;
-  } catch {
-    // The fields are too large, JSON cannot hold one of them, or the schema refuses it.
-    return undefined;
-  }
+function placeOf({ path }: AddedField): string {
+  return path.filter((step) => !/^\d+$/.test(step)).join('.');
+}
+
+/** Compares with the read before and the read after, because a clock may tick between two of them. */
+function changesNothing(write: Write, kept: readonly AddedField[], fields: readonly AddedField[]): boolean {
+  const shorter = textWith(write, kept);
+  const longer = textWith(write, [...kept, ...fields]);
+  const before = write.read(shorter);
+  const stored = write.read(longer);
+  return areEqual(before, stored) || areEqual(stored, write.read(shorter));
 }
 
 /**
  * Each part that differs must be generated, with the added fields as without them. A clock may give two reads of the longer text the same
  * value, but then it gives that value to the read between them too.
  */
-function differsOnlyWhereGenerated({ text, output, read }: Write, longer: string, stored: unknown): boolean {
-  let unexplained = differences(output, stored);
-  for (let rereads = 0; rereads < rereadsMax && unexplained.length > 0; rereads += 1) {
+function changesOnlyGeneratedParts(
+  write: Write,
+  kept: readonly AddedField[],
+  fields: readonly AddedField[],
+): boolean {
+  const { text, output, read } = write;
+  const longer = textWith(write, [...kept, ...fields]);
+  const stored = read(longer);
+  let parts = differences(output, stored);
+  if (parts.length === 0) return true;
+  // If the order is random, every part looks generated, even one that another object was given.
+  const nested = fields.filter(({ holder }) => holder !== write.given);
+  if (!areInPlace(fields, stored) || (write.isReshaped && foundIn(write.given, nested).length > 0))
+    return false;
+
+  const ticked = new Set<string>();
+  for (let rereads = 0; rereads < rereadsMax && parts.length > 0; rereads += 1) {
     const between = read(text);
+    const storedAgain = read(longer);
+    if (!areInPlace(fields, storedAgain)) return false;
     const generated = new Set(differences(output, between));
-    const stillGenerated = new Set(differences(stored, read(longer)));
+    const stillGenerated = new Set(differences(stored, storedAgain));
     const unlikeStored = new Set(differences(stored, between));
-    const isExplained = (part: string): boolean =>
-      generated.has(part) && (stillGenerated.has(part) || !unlikeStored.has(part));
-    unexplained = unexplained.filter((part) => !isExplained(part));
+    for (const part of parts) if (!unlikeStored.has(part)) ticked.add(part);
+    parts = parts.filter((part) => !generated.has(part) || !stillGenerated.has(part));
   }
-  return unexplained.length === 0;
+  return parts.every((part) => ticked.has(part));
+}
+
+function areInPlace(fields: readonly AddedField[], output: unknown): boolean {
+  return fields.every(({ path, value }) => areEqual(partAt(output, path), value));
+}
+
+function areEqual(first: unknown, second: unknown): boolean {
+  return differences(first, second).length === 0;
+}
+
+/** Returns undefined if the step throws: the fields are too large, JSON cannot hold one of them, or the schema refuses it. */
+function attempt<Result>(step: () => Result): Result | undefined {
+  try {
+    return step();
+  } catch {
+    return undefined;
+  }
 }
 
 function textWith({ given, text }: Write, fields: readonly AddedField[]): string {

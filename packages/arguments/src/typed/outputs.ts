@@ -7,11 +7,14 @@ export type Fields = Record<string, unknown>;
 /** The names and indexes that lead to a part of a value. */
 export type Path = readonly string[];
 
-/** Returns the paths of the smallest parts in which two outputs differ, each as text. */
-export function differences(first: unknown, second: unknown): string[] {
+/** Returns the paths of the smallest parts in which two outputs differ, each as text. It skips the pairs in `compared`, and adds to them. */
+export function differences(
+  first: unknown,
+  second: unknown,
+  compared = new Map<unknown, unknown>(),
+): string[] {
   const found: string[] = [];
   const path: string[] = [];
-  const compared = new Map<unknown, unknown>();
   const compare = (one: unknown, other: unknown): void => {
     if (Object.is(one, other)) return;
     if (!hasParts(one) || !hasParts(other) || kindOf(one) !== kindOf(other)) {
@@ -30,6 +33,35 @@ export function differences(first: unknown, second: unknown): string[] {
   };
   compare(first, second);
   return found;
+}
+
+/** Returns whether two outputs like this one can differ although `differences` finds nothing. */
+export function hidesState(output: object): boolean {
+  const prototypes = new Set<object | null>();
+  const objects = new Set([output]);
+  for (const object of objects) {
+    if (ArrayBuffer.isView(object)) continue;
+    prototypes.add(Object.getPrototypeOf(object) as object | null);
+    const keys = Reflect.ownKeys(object);
+    if (keys.length > (Array.isArray(object) ? object.length + 1 : Object.keys(object).length)) return true;
+    // A getter is not called, because it could return new objects without end.
+    const parts =
+      isMap(object) || isSet(object)
+        ? object
+        : keys.map((key): unknown => Object.getOwnPropertyDescriptor(object, key)?.value);
+    for (const part of parts) if (typeof part === 'object' && part !== null) objects.add(part);
+  }
+  return [...prototypes].some(hasPrivateFields);
+}
+
+/** Only the source of a class shows its private fields. Compilers for older targets turn them into calls such as `field.set(this, …)`. */
+function hasPrivateFields(prototype: object | null): boolean {
+  if (prototype === null || typeof prototype.constructor !== 'function') return false;
+  if (['Object', 'Array', 'Date', 'Map', 'Set'].includes(prototype.constructor.name)) return false;
+  return (
+    /\.#|(?<!assign)\(this,|\[native code\]/.test(String(prototype.constructor)) ||
+    hasPrivateFields(Object.getPrototypeOf(prototype) as object | null)
+  );
 }
 
 /** Follows a path through objects and arrays. */
