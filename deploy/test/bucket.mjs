@@ -16,11 +16,14 @@ export async function testBucket(test) {
   const { variables } = await startS3ServerFor(address, atEnd);
   const lines = Object.entries(variables).map((variable) => variable.join('='));
   writeFileSync(join(shell.directory, 'bucket.env'), lines.join('\n'));
+  const values = ['image: { repository: registry.example/kv }', 'networkPolicy: { enabled: true }'];
+  writeFileSync(join(shell.directory, 'values.yaml'), values.join('\n'));
   const entries = () => run('kubectl exec kv-0 -- kv export | sort');
   let before;
 
   await step('stores the changes, and says so in its metric', async () => {
     await run(page.next('Follow the changes'));
+    assert.notDeepEqual((await get('networkpolicies')).items, [], "the recipe drops the reader's values");
     await eventually(async () =>
       assert.match(await run('kubectl logs deployment/kv-follower'), /stored the base/),
     );

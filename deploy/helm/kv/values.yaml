@@ -83,11 +83,12 @@ networkPolicy:
       podSelector: { matchLabels: { app.kubernetes.io/name: prometheus } }
 
 backup:
-  # A bucket, as s3://BUCKET/PREFIX. A follower then stores every change there, and a daily export.
+  # A bucket, as s3://BUCKET/PREFIX. A continuous backup then stores the changes there, and a daily export.
   destination: ''
   # Any time this far back can be restored from the bucket.
   keep: 7d
   # A Secret with the variables for the bucket, such as AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY, AWS_REGION and AWS_ENDPOINT_URL.
+  # Add KV_S3_ADDRESSING_STYLE=virtual to it if the store wants the bucket in the host name.
   bucketSecret: ''
   # An account of yours that has a role for the bucket. It and the Secret also serve restores.
   serviceAccountName: ''
@@ -110,7 +111,7 @@ restore:
   file: ''
   args: []
 
-# The pods other than nodes and gateways: the hooks, the roller, the test, the follower, and the Jobs for backups, restores and certificates.
+# The pods other than nodes and gateways: the hooks, the roller, the test, the continuous backup, and the Jobs for backups, restores and certificates.
 jobs:
   # The default requests 50m and 128Mi, and has a limit of 512Mi. If the nodes have a CPU limit, it has the same.
   resources: {}
