@@ -1,10 +1,11 @@
 import { stat } from 'node:fs';
 import { mkdir, readdir, readFile, rm } from 'node:fs/promises';
+import { constants } from 'node:os';
 import { join, resolve } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import { promisify } from 'node:util';
 
-import { UsageError } from '../errors.js';
+import { messageOf, UsageError } from '../errors.js';
 import { statIfThere } from '../file-locks.js';
 import type { CliIo } from '../io.js';
 
@@ -26,10 +27,25 @@ export interface Destination {
 }
 
 const urlScheme = /^([a-z][a-z\d+.-]+):\/\//i;
+const mistypedBuckets = [
+  // An env file of Docker keeps the quotes around a value.
+  /^\s*["'`‘’“”]/,
+  // A URL has lost a slash, or follows a space.
+  /^\s*[a-z][a-z\d+.-]+:[/\\]/i,
+  /^\s*s3[; ]?:?\/\//i,
+  // Other tools, such as restic, rclone and the console of AWS, spell a bucket in these ways.
+  /^\s*(s3[an]?|arn|aws|azure|b2|gc?s|minio|r2|rclone|remote):/i,
+  /^\s*\w[\w.-]*\.amazonaws\.com(\/|$)/i,
+];
+
+/** Stores have no common code for a lack of room, so their words are matched too. */
+const noRoom = /\b(ENOSPC|EDQUOT|HTTP 507)\b|StorageFull|(quota|storage cap) ?exceeded/i;
 
 /** Returns whether the argument of an import names a destination, and not a file. */
 export async function isDestination(name: string): Promise<boolean> {
-  return urlScheme.test(name) || (await statIfThere(name))?.isDirectory() === true;
+  if (urlScheme.test(name)) return true;
+  // A mistyped bucket counts, so that `withDestination` explains the mistake.
+  return (await statIfThere(name))?.isDirectory() ?? isMistyped(name);
 }
 
 /** Opens a directory or a bucket, and closes it afterwards. With `creates`, a missing directory is made. */
@@ -40,6 +56,12 @@ export async function withDestination<Result>(
   const scheme = urlScheme.exec(name)?.[1]?.toLowerCase();
   if (name === '' || (scheme !== undefined && scheme !== 's3'))
     throw new UsageError(`a destination is a directory or s3://BUCKET/PREFIX, not ${JSON.stringify(name)}`);
+  if (scheme === undefined && isMistyped(name)) {
+    throw new UsageError(
+      `${JSON.stringify(name)} looks like a mistyped bucket, or has quotes in its name; a bucket is given as s3://BUCKET/PREFIX, ` +
+        `and a local directory of this name, which an earlier release may have written, as ${JSON.stringify(`./${name}`)}`,
+    );
+  }
   if (scheme === undefined && creates) await mkdir(name, { recursive: true, mode: 0o700 });
   // The library is loaded only on demand, because it would delay the start of every command.
   const destination =
@@ -47,9 +69,28 @@ export async function withDestination<Result>(
       ? directoryAt(resolve(name), io)
       : (await import('./bucket.js')).bucketAt(name, io.env);
   try {
-    return await use(destination);
+    return await use({ ...destination, write: (file, bytes) => writeOrAdvise(destination, file, bytes) });
   } finally {
     destination.close?.();
+  }
+}
+
+function isMistyped(name: string): boolean {
+  return mistypedBuckets.some((pattern) => pattern.test(name));
+}
+
+async function writeOrAdvise(destination: Destination, file: string, bytes: Uint8Array): Promise<void> {
+  try {
+    await destination.write(file, bytes);
+  } catch (cause) {
+    // Node has no name for the error of a disk quota.
+    const isOverQuota = (cause as NodeJS.ErrnoException).errno === -constants.errno.EDQUOT;
+    if (!isOverQuota && !noRoom.test(messageOf(cause))) throw cause;
+    throw new Error(
+      `${messageOf(cause)}; ${destination.name} is full: enlarge it, or delete all files of the oldest exports and bases ` +
+        'that kv backup list shows, but never single files or the newest ones',
+      { cause },
+    );
   }
 }
 
