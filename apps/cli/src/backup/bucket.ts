@@ -1,92 +1,136 @@
-/** A destination on any store that speaks S3. The library finds the credentials by the usual variables, files and roles of AWS. */
-import { homedir } from 'node:os';
+/** A destination on any store that speaks S3. */
+import { createHash, getFips } from 'node:crypto';
 
 import {
   DeleteObjectCommand,
   GetObjectCommand,
   ListObjectsV2Command,
+  type ListObjectsV2Output,
   PutObjectCommand,
-  S3Client,
+  type S3Client,
 } from '@aws-sdk/client-s3';
 
 import { UsageError } from '../errors.js';
 import type { CliIo } from '../io.js';
-import type { Destination } from './destination.js';
+import { type BucketError, openBucketClient } from './bucket-client.js';
+import type { Destination, Listing } from './destination.js';
 
-/** A request with its retries may take this long. No file has much more than 4 MiB. */
+/** A request with the library's own quick retries may take this long. No file has much more than 4 MiB. */
 const requestMsMax = 60_000;
+/** A failing read is repeated for about as long as an import repeats a write to the cluster. */
+const retryingMsMax = 60_000;
+const retryDelayMsMin = 250;
+const retryDelayMsMax = 8_000;
+const transientStatuses = new Set([408, 429, 500, 502, 503, 504]);
 
-export function bucketAt(name: string, env: CliIo['env']): Destination {
+type Send<Result> = (client: S3Client, options: { readonly abortSignal: AbortSignal }) => Promise<Result>;
+
+export async function bucketAt(name: string, io: CliIo): Promise<Destination> {
   const [, Bucket, path = ''] = /^s3:\/\/([\w.-]+)(?:\/+(.*?))?\/*$/is.exec(name) ?? [];
   if (Bucket === undefined) throw new UsageError('a bucket is given as s3://BUCKET or s3://BUCKET/PREFIX');
   const folder = path === '' ? '' : `${path}/`;
-  const isOtherStore = Boolean(env['AWS_ENDPOINT_URL_S3'] || env['AWS_ENDPOINT_URL']);
-  const region = env['AWS_REGION'] || env['AWS_DEFAULT_REGION'] || (isOtherStore ? 'us-east-1' : undefined);
-  prepareEnvironment();
-  const client = new S3Client({
-    ...(region !== undefined && { region }),
-    followRegionRedirects: true,
-    // Other stores often have no host name for each bucket, and know no newer checksums. The files have their own.
-    forcePathStyle: isOtherStore,
-    requestChecksumCalculation: 'WHEN_REQUIRED',
-    responseChecksumValidation: 'WHEN_REQUIRED',
-  });
+  const at = (file: string) => ({ Bucket, Key: folder + file });
+  const bucket = await openBucketClient(io.env);
+  const closed = new AbortController();
+  const ended = AbortSignal.any([io.signal, closed.signal]);
 
-  /** The library's errors name neither the bucket nor the file, and some have no message. */
-  async function request<Result>(file: string, send: (options: Timed) => Promise<Result>): Promise<Result> {
-    const abortSignal = AbortSignal.timeout(requestMsMax);
-    try {
-      return await send({ abortSignal });
-    } catch (cause) {
-      const { message, code, name: kind } = cause as NodeJS.ErrnoException;
-      const reason = abortSignal.aborted ? `no answer within ${requestMsMax} ms` : message || code || kind;
-      throw new Error(`s3://${Bucket}/${folder}${file}: ${reason}`, { cause });
+  /** Only reads are repeated here. A writer has to learn of an outage, in which the store may have lost earlier files. */
+  async function request<Result>(kind: 'read' | 'write', file: string, send: Send<Result>): Promise<Result> {
+    for (let waitedMs = 0; ;) {
+      const abortSignal = AbortSignal.timeout(requestMsMax);
+      try {
+        return await bucket.run((client) => send(client, { abortSignal }));
+      } catch (cause) {
+        const error = cause as BucketError;
+        if (kind === 'read' && waitedMs < retryingMsMax && isTransient(error, bucket.hasSucceeded())) {
+          const delayMs = Math.min(retryDelayMsMin + waitedMs, retryDelayMsMax);
+          waitedMs += abortSignal.aborted ? requestMsMax : delayMs;
+          await io.sleep(delayMs, ended).catch(() => undefined);
+          if (!ended.aborted) continue;
+        }
+        const reason = abortSignal.aborted ? `no answer within ${requestMsMax} ms` : reasonOf(error);
+        // The library's errors name neither the bucket nor the file.
+        throw new Error(`s3://${Bucket}/${folder}${file}: ${reason}`, { cause });
+      }
     }
   }
-  const at = (file: string) => ({ Bucket, Key: folder + file });
+
+  async function list(prefix = ''): Promise<Listing> {
+    const files = new Map<string, number>();
+    let ContinuationToken: string | undefined;
+    do {
+      const input = { Bucket, Prefix: folder + prefix, Delimiter: '/', ContinuationToken };
+      const page = await request('read', prefix, async (client, options) => {
+        const answer = await client.send(new ListObjectsV2Command(input), options);
+        if (isWholePage(answer, input.ContinuationToken)) return answer;
+        throw new Error(
+          'the answer is not a complete listing; check that the endpoint serves ListObjectsV2 of S3',
+        );
+      });
+      for (const { Key, Size = 0 } of page.Contents ?? []) files.set(Key!.slice(folder.length), Size);
+      ContinuationToken = page.IsTruncated === true ? page.NextContinuationToken : undefined;
+    } while (ContinuationToken !== undefined);
+    // A web console makes a folder by storing an empty object under the folder's own name.
+    files.delete('');
+    return files;
+  }
 
   return {
     name,
-    async list(prefix = '') {
-      const files = new Map<string, number>();
-      let ContinuationToken: string | undefined;
-      do {
-        const input = { Bucket, Prefix: folder + prefix, Delimiter: '/', ContinuationToken };
-        const page = await request(prefix, (options) =>
-          client.send(new ListObjectsV2Command(input), options),
-        );
-        for (const { Key, Size = 0 } of page.Contents ?? []) files.set(Key!.slice(folder.length), Size);
-        ContinuationToken = page.IsTruncated === true ? page.NextContinuationToken : undefined;
-      } while (ContinuationToken !== undefined);
-      return files;
-    },
+    list,
     read: (file) =>
-      request(file, async (options) => {
-        const { Body } = await client.send(new GetObjectCommand(at(file)), options);
-        return Buffer.from(await Body!.transformToByteArray());
+      request('read', file, async (client, options) => {
+        const { Body, ContentLength, $metadata } = await client.send(new GetObjectCommand(at(file)), options);
+        const bytes = Buffer.from(await Body!.transformToByteArray());
+        // A proxy may drop the length, and then a broken connection looks like the end of the file.
+        const size = ContentLength ?? (await list(file)).get(file) ?? 0;
+        if ($metadata.httpStatusCode === 200 && bytes.length >= size) return bytes;
+        throw new Error('the store sent only a part of the file');
       }),
     async write(file, Body) {
-      await request(file, (options) => client.send(new PutObjectCommand({ ...at(file), Body }), options));
+      const input = { ...at(file), ...checksumOf(Body), Body };
+      await request('write', file, (client, options) => client.send(new PutObjectCommand(input), options));
     },
     async delete(file) {
-      await request(file, (options) => client.send(new DeleteObjectCommand(at(file)), options));
+      await request('write', file, (client, options) =>
+        client.send(new DeleteObjectCommand(at(file)), options).catch(ignoreMissing),
+      );
     },
-    close: () => client.destroy(),
+    close() {
+      closed.abort();
+      bucket.close();
+    },
   };
 }
 
-/** The library takes these settings only from the environment of the process. */
-function prepareEnvironment(): void {
-  // It warns on Node 20 of its later versions, which a user of this command cannot choose anyway.
-  process.env['AWS_SDK_JS_NODE_VERSION_SUPPORT_WARNING_DISABLED'] ??= 'true';
-  try {
-    homedir();
-  } catch {
-    // It looks for ~/.aws, and ends the process if the user has no home, as a dynamic user of systemd.
-    process.env['HOME'] = '/';
-  }
+function isTransient(error: BucketError, hasSucceeded: boolean): boolean {
+  const status = error.$metadata?.httpStatusCode;
+  if (status !== undefined) return status === 200 || transientStatuses.has(status);
+  // Until a request has succeeded, a wrong address or missing credentials are likelier than an outage.
+  return hasSucceeded || error.code === 'ECONNRESET';
 }
 
-interface Timed {
-  readonly abortSignal: AbortSignal;
+/** Some errors have no message, and others have a second line of advice for programmers. */
+function reasonOf({ message, code, name, $metadata }: BucketError): string {
+  const reason = message.split('\n')[0] || code || name;
+  const status = $metadata?.httpStatusCode;
+  return status === undefined ? reason : `${reason} (${name}, HTTP ${status})`;
+}
+
+/** S3 may send invalid XML with the status 200, and the library takes an empty body or a web page for an empty listing. */
+function isWholePage(page: ListObjectsV2Output, sentToken: string | undefined): boolean {
+  const { IsTruncated, NextContinuationToken, KeyCount = 0, Contents = [], CommonPrefixes = [] } = page;
+  if (IsTruncated === undefined || Contents.length + CommonPrefixes.length < KeyCount) return false;
+  return !IsTruncated || (Boolean(NextContinuationToken) && NextContinuationToken !== sentToken);
+}
+
+/** Object Lock demands a checksum. Every store knows MD5, but Node refuses to compute it in FIPS mode. */
+function checksumOf(bytes: Uint8Array) {
+  const digest = (algorithm: string) => createHash(algorithm).update(bytes).digest('base64');
+  return getFips() === 1 ? { ChecksumSHA256: digest('sha256') } : { ContentMD5: digest('md5') };
+}
+
+/** AWS reports success for the delete of a file that is gone, but other stores may not. */
+function ignoreMissing(error: unknown): void {
+  if ((error as BucketError).name !== 'NoSuchKey') throw error;
 }

@@ -67,7 +67,7 @@ export async function withDestination<Result>(
   const destination =
     scheme === undefined
       ? directoryAt(resolve(name), io)
-      : (await import('./bucket.js')).bucketAt(name, io.env);
+      : await (await import('./bucket.js')).bucketAt(name, io);
   try {
     return await use({ ...destination, write: (file, bytes) => writeOrAdvise(destination, file, bytes) });
   } finally {

@@ -1,0 +1,101 @@
+/** Finds a bucket's endpoint, region and style of address. The library finds the credentials by the variables, files and roles of AWS. */
+import { homedir } from 'node:os';
+
+import { S3Client, type S3ServiceException } from '@aws-sdk/client-s3';
+
+import { UsageError } from '../errors.js';
+import type { CliIo } from '../io.js';
+
+/** An error of the store, the library or the network. */
+export type BucketError = NodeJS.ErrnoException & Partial<S3ServiceException> & { readonly Region?: string };
+
+export interface BucketClient {
+  /** Runs a request, and runs it once more if its error shows a better region or style of address. */
+  run<Result>(send: (client: S3Client) => Promise<Result>): Promise<Result>;
+  /** Returns whether any request has succeeded, which shows that the settings are right. */
+  hasSucceeded(): boolean;
+  close(): void;
+}
+
+const unknownHostCodes = new Set(['ENOTFOUND', 'EAI_AGAIN', 'ERR_TLS_CERT_ALTNAME_INVALID']);
+
+export async function openBucketClient(env: CliIo['env']): Promise<BucketClient> {
+  let style = styleOf(env);
+  prepareEnvironment();
+  const { config } = new S3Client();
+  const isOtherStore = Boolean(await config.serviceConfiguredEndpoint?.());
+  let region = env['AWS_REGION'] || env['AWS_DEFAULT_REGION'];
+  region ||= await (isOtherStore ? regionOfProfile(config) : config.region().catch(explainRegion));
+  let hasSucceeded = false;
+  const client = new S3Client({
+    region: () => Promise.resolve(region!),
+    forcePathStyle: style === 'path',
+    // The region and the style may still change.
+    cacheEndpoints: false,
+    // Other stores often know no newer checksums. The files have their own.
+    requestChecksumCalculation: 'WHEN_REQUIRED',
+    responseChecksumValidation: 'WHEN_REQUIRED',
+  });
+
+  function correctSettings({ code = '', $response, Region }: BucketError): void {
+    // The library's `followRegionRedirects` would send every request twice, and fails when requests overlap.
+    if ($response?.statusCode === 301 || $response?.statusCode === 400)
+      region = $response.headers['x-amz-bucket-region'] || Region || region;
+    if (isOtherStore && !hasSucceeded && unknownHostCodes.has(code)) style ??= 'path';
+    client.config.forcePathStyle = style === 'path';
+  }
+
+  return {
+    async run(send) {
+      const used = { region, style };
+      const result = await send(client).catch((error: unknown) => {
+        correctSettings(error as BucketError);
+        if (region === used.region && style === used.style) throw error;
+        return send(client);
+      });
+      hasSucceeded = true;
+      return result;
+    },
+    hasSucceeded: () => hasSucceeded,
+    close: () => client.destroy(),
+  };
+}
+
+/** Returns undefined for AWS and for a profile's endpoint, where the bucket's own host name is tried first. */
+function styleOf(env: CliIo['env']): 'path' | 'virtual' | undefined {
+  const style = env['KV_S3_ADDRESSING_STYLE'];
+  if (style === 'path' || style === 'virtual') return style;
+  if (style) throw new UsageError(`KV_S3_ADDRESSING_STYLE is path or virtual, not ${JSON.stringify(style)}`);
+  // Other stores often have no host name for each bucket.
+  return env['AWS_ENDPOINT_URL_S3'] || env['AWS_ENDPOINT_URL'] ? 'path' : undefined;
+}
+
+/** The library takes these settings only from the environment of the process. */
+function prepareEnvironment(): void {
+  // It warns on Node 20 of its later versions, which a user of this command cannot choose anyway.
+  process.env['AWS_SDK_JS_NODE_VERSION_SUPPORT_WARNING_DISABLED'] ??= 'true';
+  try {
+    homedir();
+  } catch {
+    // It looks for ~/.aws, and ends the process if the user has no home, as a dynamic user of systemd.
+    process.env['HOME'] = '/';
+  }
+}
+
+/** Returns the profile's region, or the one that stores without regions accept. */
+async function regionOfProfile(config: S3Client['config']): Promise<string> {
+  // The library would go on to ask EC2 for the machine's region, which says nothing about another store.
+  const before = process.env['AWS_EC2_METADATA_DISABLED'];
+  process.env['AWS_EC2_METADATA_DISABLED'] = 'true';
+  const region = await config.region().catch(() => 'us-east-1');
+  if (before === undefined) delete process.env['AWS_EC2_METADATA_DISABLED'];
+  else process.env['AWS_EC2_METADATA_DISABLED'] = before;
+  return region;
+}
+
+function explainRegion(cause: unknown): never {
+  throw new Error(
+    "the bucket's region is unknown; set AWS_REGION, or AWS_ENDPOINT_URL for another store than AWS",
+    { cause },
+  );
+}

@@ -1,0 +1,209 @@
+import dns from 'node:dns';
+import { once } from 'node:events';
+import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
+import type { AddressInfo, LookupFunction } from 'node:net';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+
+import { afterEach, beforeEach, expect, it, jest } from '@jest/globals';
+
+import { systemIo } from '../system-io.js';
+// Loading the library here keeps that time out of the first test.
+import './bucket.js';
+import { type Destination, withDestination } from './destination.js';
+
+type Answer = (response: ServerResponse) => void;
+
+/** The server gives these answers in turn, and repeats the last one. */
+let answers: Answer[];
+let requests: IncomingMessage[];
+let knownHosts: string[];
+let sleptMs: number;
+let home: string;
+let port: number;
+
+const server = createServer((request, response) => {
+  const answer = answers[requests.length] ?? answers.at(-1)!;
+  requests.push(request);
+  request.resume().on('end', () => answer(response));
+});
+
+const ok =
+  (body: string): Answer =>
+  (response) =>
+    response.end(body);
+const refusal =
+  (status: number, code: string, headers = {}): Answer =>
+  (response) =>
+    response.writeHead(status, headers).end(`<Error><Code>${code}</Code><Message>no</Message></Error>`);
+const raw =
+  (text: string): Answer =>
+  (response) =>
+    response.socket!.end(`HTTP/1.1 ${text}`);
+const entry = (file: string) => `<Contents><Key>kv/${file}</Key><Size>5</Size></Contents>`;
+const page = (content: string) => ok(`<ListBucketResult>${content}</ListBucketResult>`);
+const last = '<IsTruncated>false</IsTruncated>';
+const more = '<IsTruncated>true</IsTruncated><NextContinuationToken>next</NextContinuationToken>';
+const listing = page(last + entry('a'));
+
+/** No host name reaches a name server, or leads anywhere but to loopback. */
+const lookup: LookupFunction = (host, { all }, done) => {
+  const error = knownHosts.includes(host) ? null : Object.assign(new Error(host), { code: 'ENOTFOUND' });
+  setImmediate(() => done(error, all === true ? [{ address: '127.0.0.1', family: 4 }] : '127.0.0.1', 4));
+};
+
+beforeEach(async () => {
+  answers = [listing];
+  requests = [];
+  knownHosts = ['localhost', 'backups.localhost'];
+  sleptMs = 0;
+  home = await mkdtemp(join(tmpdir(), 'kv-bucket-'));
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  port = (server.address() as AddressInfo).port;
+  jest.spyOn(dns, 'lookup').mockImplementation(lookup as typeof dns.lookup);
+  jest.replaceProperty(process, 'env', {
+    HOME: home,
+    AWS_CONFIG_FILE: join(home, 'config'),
+    AWS_ENDPOINT_URL: `http://localhost:${port}`,
+    AWS_EC2_METADATA_DISABLED: 'true',
+    AWS_ACCESS_KEY_ID: 'made-up',
+    AWS_SECRET_ACCESS_KEY: 'made-up',
+    // The library's own retries wait for real timers.
+    AWS_MAX_ATTEMPTS: '1',
+  });
+});
+
+afterEach(async () => {
+  jest.restoreAllMocks();
+  await once(server.close(), 'close');
+  await rm(home, { recursive: true });
+});
+
+function withBucket<Result>(
+  use: (bucket: Destination) => Promise<Result>,
+  signal = new AbortController().signal,
+) {
+  const sleep = (delayMs: number) => {
+    sleptMs += delayMs;
+    return Promise.resolve();
+  };
+  return withDestination({ name: 's3://backups/kv', io: { ...systemIo(signal), sleep } }, use);
+}
+
+const list = (bucket: Destination) => bucket.list();
+const listAndRead = (bucket: Destination) => bucket.list().then(() => bucket.read('a'));
+const write = (bucket: Destination) => bucket.write('a', Buffer.from('hello'));
+const regions = () => requests.map(({ headers }) => headers.authorization!.split('/')[2]);
+
+it('uploads with the checksum that Object Lock demands', async () => {
+  answers = [ok('')];
+  await withBucket(write);
+  expect(requests[0]!.headers['content-md5']).toBe('XUFAKrxLKna5cZ2REBfFkg==');
+});
+
+it.each([
+  [403, 'QuotaExceeded'],
+  [507, 'InsufficientStorage'],
+])('says how to make room after %i %s', async (status, code) => {
+  answers = [refusal(status, code)];
+  await expect(withBucket(write)).rejects.toThrow('s3://backups/kv is full: enlarge it');
+});
+
+it('deletes a file that is gone, but reports a refused delete', async () => {
+  answers = [refusal(404, 'NoSuchKey'), refusal(403, 'AccessDenied')];
+  await withBucket((bucket) => bucket.delete('a'));
+  await expect(withBucket((bucket) => bucket.delete('a'))).rejects.toThrow(
+    'kv/a: no (AccessDenied, HTTP 403)',
+  );
+});
+
+it.each([
+  ['gets 503', [refusal(503, 'SlowDown')]],
+  ['gets the error page of a proxy', [raw('502 Bad Gateway\r\n\r\n<html><hr></html>')]],
+  ['breaks', [raw('200 OK\r\ncontent-length: 5\r\n\r\nhe')]],
+  ['breaks and has no length', [raw('200 OK\r\n\r\nhe'), listing]],
+  ['has only a range', [raw('206 Partial Content\r\nconnection: close\r\ncontent-length: 2\r\n\r\nhe')]],
+])('repeats a download that %s', async (_, failures) => {
+  answers = [listing, ...failures, ok('hello')];
+  expect(String(await withBucket(listAndRead))).toBe('hello');
+});
+
+it.each([
+  [503, 1],
+  [404, 0],
+  [403, 0],
+])('gives up a download with the status %i after %i minutes', async (status, minutes) => {
+  answers = [listing, refusal(status, 'Refused')];
+  await expect(withBucket(listAndRead)).rejects.toThrow(`HTTP ${status}`);
+  expect(Math.round(sleptMs / 60_000)).toBe(minutes);
+});
+
+it('repeats nothing once the user has interrupted', async () => {
+  answers = [refusal(503, 'SlowDown')];
+  await expect(withBucket(list, AbortSignal.abort())).rejects.toThrow('SlowDown');
+  expect(requests).toHaveLength(1);
+});
+
+it('reports a wrong endpoint at once', async () => {
+  knownHosts = [];
+  await expect(withBucket(list)).rejects.toThrow('localhost');
+  expect(sleptMs).toBe(0);
+});
+
+it('lists all pages with their sizes, and repeats a page that fails', async () => {
+  answers = [page(more + entry('') + entry('b')), ok(''), listing];
+  expect(Object.fromEntries(await withBucket(list))).toEqual({ a: 5, b: 5 });
+  expect(requests[2]!.url).toContain('continuation-token=next');
+});
+
+it.each([
+  ['is empty', ok('')],
+  ['is a web page', ok('<html><body>Log in</body></html>')],
+  ['ends after an entry', ok(`<ListBucketResult>${last}${entry('a')}`)],
+  ['ends within an entry', ok(`<ListBucketResult>${last}<Contents><Key>kv/a`)],
+  ['has fewer keys than it counts', page(`${last}<KeyCount>2</KeyCount>${entry('a')}`)],
+  ['is truncated without a token', page('<IsTruncated>true</IsTruncated>')],
+  ['repeats its token', page(more)],
+])('refuses a listing whose answer %s', async (_, answer) => {
+  answers = [answer];
+  await expect(withBucket(list)).rejects.toThrow('s3://backups/kv/: ');
+});
+
+it("takes the profile's region unless a variable names one", async () => {
+  await writeFile(join(home, 'config'), '[default]\nregion = eu-west-1');
+  await withBucket(list);
+  process.env['AWS_DEFAULT_REGION'] = 'eu-west-2';
+  await withBucket(list);
+  expect(regions()).toEqual(['eu-west-1', 'eu-west-2']);
+});
+
+it.each([301, 400])('keeps the region that the store names with the status %i', async (status) => {
+  answers = [refusal(status, 'WrongRegion', { 'x-amz-bucket-region': 'eu-west-3' }), listing];
+  await withBucket(listAndRead);
+  expect(regions()).toEqual(['us-east-1', 'eu-west-3', 'eu-west-3']);
+});
+
+it("uses the path style at a profile's endpoint only if the bucket has no host name", async () => {
+  await writeFile(join(home, 'config'), `[default]\nendpoint_url = http://localhost:${port}`);
+  delete process.env['AWS_ENDPOINT_URL'];
+  await withBucket(list);
+  knownHosts = ['localhost'];
+  await withBucket(list);
+  expect(requests.map(({ url }) => url!.split('?')[0])).toEqual(['/', '/backups/']);
+});
+
+it.each([
+  ['', 'localhost'],
+  ['path', 'localhost'],
+  ['virtual', 'backups.localhost'],
+])('KV_S3_ADDRESSING_STYLE=%s calls %s', async (style, host) => {
+  process.env['KV_S3_ADDRESSING_STYLE'] = style;
+  await withBucket(list);
+  expect(requests[0]!.headers.host).toBe(`${host}:${port}`);
+});
+
+it('refuses an unknown style of address', async () => {
+  process.env['KV_S3_ADDRESSING_STYLE'] = 'host';
+  await expect(withBucket(list)).rejects.toThrow('path or virtual');
+});
