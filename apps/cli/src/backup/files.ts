@@ -41,7 +41,10 @@ export interface StoredFile {
 const seriesPattern = /^(export|changes|label)-(\d{4})(\d\d)(\d\dT\d\d)(\d\d)(\d\dZ)-(\w+)-[\da-f]{8}(?=_)/;
 const filePattern = /_(\d+)(?:_(\d+)-(\d+))?_[\da-f]{16}\.ndjson\.gz$/;
 
-/** Returns what a name says of its series. It also knows the temporary file of a write that was killed. */
+/**
+ * Returns what a name says of its series. It also knows the temporary file of a write that was killed.
+ * A series of the kind `label` has nothing but labels.
+ */
 export function seriesOf(file: string) {
   const [name, kind, year, month, hour, minute, second, cluster] = seriesPattern.exec(file) ?? [];
   if (name === undefined) return undefined;

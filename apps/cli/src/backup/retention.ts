@@ -34,7 +34,9 @@ export async function prune(added: AddedExport, context: BackupContext): Promise
   const expired = expiredSeries(catalog, added, keepMs);
   const pruned: Pruned = { deleted: [], deletedFiles: 0, warnings: [], hasFailed: problem !== undefined };
   if (problem !== undefined) pruned.warnings.push(problem);
-  const doubtful = new Set(expired.filter((series) => !cluster.owns(series, added.oldestWriteMs)));
+  const doubtful = new Set(
+    expired.filter((series) => series.kind !== 'label' && !cluster.owns(series, added.oldestWriteMs)),
+  );
   if (doubtful.size > 0) {
     pruned.warnings.push(
       `the old backups up to ${[...doubtful].at(-1)!.name}_* may be those of an earlier cluster with the same settings, so they stay until you delete them`,

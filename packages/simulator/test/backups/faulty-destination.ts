@@ -29,11 +29,13 @@ export class FaultyDestination {
     },
     write: (name, bytes) => {
       this.#files.set(name, Buffer.from(bytes));
-      return Promise.resolve(this.#ports.onWritten(name));
+      this.#ports.onWritten(name);
+      return Promise.resolve();
     },
     delete: (name) => {
       this.#files.delete(name);
-      return Promise.resolve(this.#ports.onDeleted(name));
+      this.#ports.onDeleted(name);
+      return Promise.resolve();
     },
   };
 

@@ -216,13 +216,19 @@ export class Weeks {
     await this.#follower?.kill();
     const killed = new AbortController();
     const supervise = async (): Promise<void> => {
-      while (!killed.signal.aborted) {
+      for (;;) {
         this.#log.push(`ended: ${await this.#run({ follow: true, keep: keepMs }, killed.signal)}`);
-        if (!killed.signal.aborted) await this.#world.sleep(5_000);
+        if (killed.signal.aborted) return;
+        await this.#world.sleep(5_000);
       }
     };
     const ended = supervise();
-    this.#follower = { kill: () => Promise.all([killed.abort(), ended]) };
+    this.#follower = {
+      kill() {
+        killed.abort();
+        return ended;
+      },
+    };
   }
 
   /** Returns the exit code, or the text of the error. */

@@ -1,0 +1,258 @@
+/** `kv backup --follow` with a cluster whose watches say what the test tells them to. */
+import { mkdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+
+import { describe, expect, it, jest } from '@jest/globals';
+import { KvError } from '@kv/errors';
+
+import { Follower } from '../src/backup/follower.js';
+import {
+  backUp,
+  backUpOn,
+  changes,
+  clusterMs,
+  createFile,
+  dayMs,
+  daysKept,
+  directory,
+  filesOf,
+  iso,
+  list,
+  restore,
+  source,
+  startMs,
+  store,
+  version,
+} from './backup-stage.js';
+import { collector } from './fake-io.js';
+
+async function until(condition: () => boolean | Promise<boolean>): Promise<void> {
+  while (!(await condition())) await sleep(1);
+}
+
+/** Starts a follower. Each step resolves once the newest watch has handled it. */
+function follow(io = {}) {
+  const watches: { events: object[]; isOver: boolean }[] = [];
+  changes.watch = async function* ({ signal }: { signal: AbortSignal }) {
+    const watch = { events: [] as object[], isOver: false };
+    watches.push(watch);
+    signal.addEventListener('abort', () => (watch.isOver = true));
+    for (; ; watch.events.shift()) {
+      await until(() => watch.events.length > 0 || signal.aborted);
+      signal.throwIfAborted();
+      yield watch.events[0];
+    }
+  } as never;
+  const end = new AbortController();
+  const result = backUp(['--follow'], {
+    signal: end.signal,
+    sleep: (_: number, signal: AbortSignal) => sleep(1, 0, { signal }),
+    ...io,
+  });
+  let hasEnded = false;
+  void result.then(() => (hasEnded = true));
+  const send = async (event: object): Promise<void> => {
+    await until(() => watches.length > 0);
+    const watch = watches.at(-1)!;
+    watch.events.push(event);
+    await until(() => watch.events.length === 0 || hasEnded);
+  };
+  return {
+    ...{ watches, result },
+    put: (key: string, value: string) =>
+      send({ type: 'put', key: Buffer.from(key), value: Buffer.from(value), version }),
+    gone: (key: string) => send({ type: 'gone', key: Buffer.from(key) }),
+    stale: () => send({ type: 'stale', error: new KvError('unavailable', 'a gap') }),
+    mark: (afterMs: number, lateMs = 0) => {
+      source.nowMs = startMs + afterMs + lateMs;
+      return send({ type: 'synced', atMs: clusterMs() - lateMs });
+    },
+    stop: () => {
+      end.abort();
+      return result;
+    },
+  };
+}
+
+describe('a follower', () => {
+  /** The key `a` counts the seconds up to 24, and `b` exists from 3 to 5. Marks are missing from 25 to 29, and those of 30 and 31 come late. */
+  async function followForAWhile(): Promise<void> {
+    store('a', 'exported');
+    const follower = follow();
+    for (let second = 0; second < 25; second += 1) {
+      await follower.put('a', String(second));
+      if (second === 3) await follower.put('b', 'brief');
+      if (second === 6) await follower.gone('b');
+      await follower.mark(second * 1_000);
+      await until(async () => (await filesOf('export')).some((name) => name.endsWith('.gz')));
+    }
+    await follower.stale();
+    for (const second of [30, 31]) await follower.mark(second * 1_000, 4_000);
+    await follower.put('a', 'last');
+    await follower.mark(36_000);
+    await follower.put('a', 'after the last mark');
+    expect((await follower.stop()).code).toBe(0);
+  }
+
+  it('lets each time be restored with one write for each key, and names the ends of a gap', async () => {
+    await followForAWhile();
+    expect(await restore('--at', iso(4_700))).toMatchObject({
+      entries: { a: '4', b: 'brief' },
+      puts: 2,
+      stdout: expect.stringContaining(`state of ${iso(4_000)}`),
+    });
+    expect((await restore('--at', iso(6_000))).entries).toEqual({ a: '6' });
+    expect((await restore('--at', iso(26_500))).entries).toEqual({ a: '24' });
+    expect((await restore()).entries).toEqual({ a: 'last' });
+    expect((await restore('--at', iso(20_000), '--consistent')).entries).toEqual({ a: 'exported' });
+    expect((await restore('--at', iso(5_000), '--prefix', 'b')).entries).toEqual({ b: 'brief' });
+    expect(await restore('--at', iso(5_000), '--dry-run', '--json')).toMatchObject({
+      puts: 0,
+      stdout: `{"time":"${iso(5_000)}","valid":2,"expired":0,"locks":0}\n`,
+    });
+    expect((await list())['gaps']).toEqual([{ from: iso(24_000), to: iso(36_000) }]);
+    expect(await restore('--at', iso(31_000))).toMatchObject({
+      code: 3,
+      stderr: expect.stringContaining(`${iso(24_000)} before it, and ${iso(36_000)} after it`),
+    });
+  });
+
+  it.each([
+    [
+      'damaged',
+      (path: string) => readFile(path).then((bytes) => writeFile(path, bytes.fill(0, 4, 5).fill(1, 5, 6))),
+    ],
+    ['damaged', (path: string) => rename(path, path.replace('000-', '001-'))],
+    ['missing', (path: string) => rm(path)],
+  ])('names a file that is %s, and writes nothing that needs it', async (problem, spoil) => {
+    await followForAWhile();
+    const name = (await filesOf('changes'))[2]!;
+    await spoil(join(directory, name));
+    for (const words of [[], ['--at', iso(15_000)], ['--at', iso(24_000)], ['--dry-run']])
+      expect(await restore(...words)).toMatchObject({
+        code: 3,
+        puts: 0,
+        stderr: expect.stringMatching(`changes-\\S+_000002_\\S+ is ${problem}`),
+      });
+    expect((await restore('--at', iso(9_000))).entries).toEqual({ a: '9' });
+  });
+
+  it('has the newest state refused if the cluster has lost its keys, also after a restart', async () => {
+    const first = follow();
+    await first.put('a', '1');
+    await first.put('b', '1');
+    for (const afterMs of [0, 1_000]) await first.mark(afterMs);
+    await first.gone('b');
+    await first.mark(1_500);
+    await first.gone('a');
+    await first.mark(2_000);
+    await first.stop();
+    const second = follow();
+    await second.mark(60_000);
+    await second.stop();
+    expect(await restore()).toMatchObject({
+      code: 3,
+      stderr: expect.stringContaining(`--at ${iso(1_000)} with 2 keys`),
+    });
+  });
+
+  it.each([
+    ['after a day', dayMs, 0],
+    ['once the changes have outgrown the base', 61_000, 5],
+  ])(
+    'begins a new base and export %s, and follows on until that base is stored',
+    async (_, afterMs, megabytes) => {
+      store('a', '1');
+      const follower = follow();
+      await follower.mark(0);
+      await until(async () => (await list())['exports']!.length === 1);
+      for (let count = 0; count < megabytes; count += 1) await follower.put('a', 'x'.repeat(1_000_000));
+      source.nowMs = startMs + afterMs;
+      await until(() => follower.watches.length === 2);
+      await follower.put('a', 'new');
+      expect(follower.watches[0]!.isOver).toBe(false);
+      await follower.mark(afterMs);
+      await until(async () => follower.watches[0]!.isOver && (await list())['exports']!.length === 2);
+      await follower.stop();
+    },
+  );
+
+  it('stops reading while too much waits for the destination, and then stores all of it', async () => {
+    let isDown = false;
+    const follower = follow({
+      createFile: (path: string) => (isDown ? Promise.reject(new Error('it is down')) : createFile(path)),
+    });
+    await follower.mark(0);
+    await until(async () => (await list())['spans']!.length === 1);
+    isDown = true;
+    const value = Buffer.alloc(1_000_000, 'x');
+    const { events } = follower.watches[0]!;
+    for (let index = 0; index < 80; index += 1)
+      events.push({ type: 'put', key: Buffer.from(String(index % 7)), value, version });
+    await until(() => events.length <= 11);
+    await sleep(50);
+    expect(events).toHaveLength(11);
+    isDown = false;
+    await follower.mark(1_000);
+    expect((await follower.stop()).stderr).toContain('the changes wait for the destination: it is down');
+    expect((await restore('--dry-run')).stdout).toBe(`state of ${iso(1_000)}\nvalid 7, expired 0, locks 0\n`);
+  }, 30_000);
+
+  it('ends without storing anything of another cluster that answers after a gap', async () => {
+    const follower = follow();
+    await follower.put('a', 'own');
+    await follower.mark(0);
+    await follower.stale();
+    source.description = { ...source.description, clusterId: 'c2' };
+    await follower.put('a', 'foreign');
+    await follower.mark(1_000);
+    expect(await follower.result).toMatchObject({
+      code: 3,
+      stderr: expect.stringContaining('another cluster'),
+    });
+    expect((await restore()).entries).toEqual({ a: 'own' });
+  });
+
+  it('counts no mark for its metric that came too late for --at', async () => {
+    const run = jest.spyOn(Follower.prototype, 'run');
+    const follower = follow();
+    await follower.mark(0);
+    await follower.mark(1_000, 5_000);
+    await follower.stop();
+    expect((run.mock.contexts[0] as Follower).restorableMs).toBe(startMs);
+    run.mockRestore();
+  });
+
+  it('tries a refused delete again without another export', async () => {
+    store('a', '1');
+    await backUpOn([0, 1]);
+    const undeletable = join(directory, `${(await filesOf('export'))[0]}.tmp`);
+    await mkdir(undeletable);
+    source.nowMs = startMs + 20 * dayMs;
+    const stderr = collector();
+    const follower = follow({ stderr: stderr.stream });
+    await follower.mark(20 * dayMs);
+    await until(() => stderr.bytes().includes('cannot be deleted'));
+    const labels = (await filesOf('label')).length;
+    await rm(undeletable, { recursive: true });
+    await until(async () => {
+      source.nowMs += 1_000;
+      return (await filesOf('label')).length < labels;
+    });
+    await follower.stop();
+    expect(await daysKept()).toEqual([1, 20]);
+  });
+
+  it('begins a new base if its files have gone', async () => {
+    const follower = follow();
+    await follower.mark(0);
+    await until(async () => (await list())['spans']!.length === 1);
+    await rm(join(directory, (await filesOf('changes'))[0]!));
+    await until(() => {
+      source.nowMs += 60_000;
+      return follower.watches.length === 2;
+    });
+    expect((await follower.stop()).stderr).toContain('has lost files');
+  });
+});
