@@ -10,12 +10,13 @@ import type { LocalNode } from '../src/index.js';
 import { eventually } from './eventually.js';
 import { recordsIn } from './exporting.js';
 import { range } from './in-flight.js';
-import { runScriptOf } from './operating-page.js';
+import { runScriptOf } from './page-script.js';
 import { kvEnvironment, type Outcome, runKv } from './run-command.js';
 import { startSecuredCluster } from './secured-cluster.js';
 import { createStage } from './stage.js';
 import { expectOneMomentOfTransfers, transferDuring } from './transferring.js';
 
+const page = new URL('../../../docs/BACKUPS.md', import.meta.url);
 const stage = createStage();
 let nodes: readonly LocalNode[];
 let client: KvClient;
@@ -30,14 +31,14 @@ beforeAll(async () => {
   env = kvEnvironment([nodes[0]!.address], cluster.credentials);
 });
 
-it('the restore drill of OPERATING.md restores one moment of running transfers into a new cluster', async () => {
+it('the restore drill of BACKUPS.md restores one moment of running transfers into a new cluster', async () => {
   const cwd = await stage.directory();
   let acknowledged = 0;
   let drill: Promise<Outcome> | undefined;
   await transferDuring([client], 'bank', async (transfers) => {
     await transfers.progress();
     ({ acknowledged } = transfers);
-    drill = runScriptOf('Restore drill', { cwd, env });
+    drill = runScriptOf(page, 'Restore drill', { cwd, env });
     await eventually('the backup is written', () => existsSync(join(cwd, 'backup.ndjson.gz')));
   });
 

@@ -5,8 +5,9 @@ import { nodeMain } from '../src/node-process.js';
 import { findFreePorts } from '../src/ports.js';
 import { cliMain, type Outcome, runCommand } from './run-command.js';
 
-/** Runs the first script of a section of docs/OPERATING.md in bash. Only its ports, which end in 1, 2 and 3, are replaced. */
+/** Runs the first script of a section of a page in bash. Only its ports, which end in 1, 2 and 3, are replaced. */
 export async function runScriptOf(
+  page: URL,
   heading: string,
   { cwd, env }: { readonly cwd: string; readonly env?: Readonly<Record<string, string>> },
 ): Promise<Outcome> {
@@ -15,8 +16,8 @@ export async function runScriptOf(
       mode: 0o755,
     });
   }
-  const page = await readFile(new URL('../../../docs/OPERATING.md', import.meta.url), 'utf8');
-  const [, script] = new RegExp(`## ${heading}\n.*?\`\`\`sh\n(.*?)\`\`\``, 's').exec(page)!;
+  const text = await readFile(page, 'utf8');
+  const [, script] = new RegExp(`## ${heading}\n.*?\`\`\`sh\n(.*?)\`\`\``, 's').exec(text)!;
   const tens = Math.ceil((await findFreePorts(14)) / 10);
   // The shell stops its nodes when it exits, and gives up waiting after 90 seconds.
   const guard = `set -e; trap 'kill $(jobs -p) 2>/dev/null || true; wait' EXIT; sleep() { command sleep "$1"; [ $SECONDS -lt 90 ]; }\n`;
