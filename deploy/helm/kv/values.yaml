@@ -85,8 +85,8 @@ networkPolicy:
 backup:
   # A bucket, as s3://BUCKET/PREFIX. A continuous backup then stores the changes there, and a daily export.
   destination: ''
-  # Any time this far back can be restored from the bucket.
-  keep: 7d
+  # Any time this far back can be restored from the bucket, such as 30d or forever. By default the bucket keeps its span, which at first is 7d.
+  keep: ''
   # A Secret with the variables for the bucket, such as AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY, AWS_REGION and AWS_ENDPOINT_URL.
   # Add KV_S3_ADDRESSING_STYLE=virtual to it if the store wants the bucket in the host name.
   bucketSecret: ''

@@ -61,8 +61,8 @@ spec:
     spec: {{- include "kv.backupJob" (list . $command $claim "backup" "backup") | nindent 6 }}
 {{- end }}
 {{- with .Values.backup.destination }}
-{{- $script := `exec kv backup --follow --http-host "$POD_IP" --http-port 8051 --keep "$1" "$2"` }}
-{{- $command := list "sh" "-c" $script "follower" ($.Values.backup.keep | default "7d") . }}
+{{- $script := `exec kv backup --follow --http-host "$POD_IP" --http-port 8051 ${1:+"--keep=$1"} "$2"` }}
+{{- $command := list "sh" "-c" $script "follower" ($.Values.backup.keep | default "") . }}
 ---
 apiVersion: apps/v1
 kind: Deployment
