@@ -16,7 +16,7 @@ export {
   ExplainedReplica,
   ExplainRequest,
   ExplainResponse,
-  FirstDirectory,
+  KnownDirectory,
   OperationTotals,
   VitalsRequest,
   VitalsResponse,

@@ -65,6 +65,11 @@ export function addImportCommand(program: Command, act: Act, actOffline: ActOffl
     .option(...base64PrefixOption)
     .option('--if-absent', 'store only the keys that do not exist, and replace or delete none')
     .option('--at <TIME>', 'restore the state of this time, such as 14:03, 2027-01-15T14:02:50Z or "10m ago"')
+    .option(
+      '--lead-ms <ms>',
+      "with --at, choose between two states of one time after the nodes' clocks were set back",
+      wholeNumber({ min: 0 }),
+    )
     .option('--consistent', 'restore the last export up to that time, which has every transaction whole')
     .option('--dry-run', 'only check the input; needs no cluster')
     .option(
@@ -96,7 +101,8 @@ function checkedPrefixOf(options: ImportOptions): Uint8Array | undefined {
 }
 
 /** @throws UsageError if a file is given with an option that only a destination has */
-async function namesDestination({ at, consistent }: ImportOptions, path = '-'): Promise<boolean> {
+async function namesDestination({ at, consistent, leadMs }: ImportOptions, path = '-'): Promise<boolean> {
+  if (leadMs !== undefined && at === undefined) throw new UsageError('--lead-ms needs --at');
   if (path !== '-' && (await isDestination(path))) return true;
   if (at === undefined && consistent === undefined) return false;
   throw new UsageError(

@@ -6,7 +6,6 @@ import { join } from 'node:path';
 import { afterEach, beforeEach } from '@jest/globals';
 import type { Version } from '@kv/client';
 
-import { timestampOf } from '../../../packages/hlc/src/index.js';
 import { type CliClient, systemIo } from '../src/index.js';
 import { FakeStore, runCli } from './fake-io.js';
 
@@ -36,11 +35,7 @@ export const filesOf = async (kind: string) =>
   (await readdir(directory)).filter((name) => name.startsWith(kind)).sort();
 export const clusterMs = () => source.nowMs + nodes.aheadMs + nodes.leadMs;
 export const store = (key: string, value: string) =>
-  source.entries.set(key, {
-    value: Buffer.from(value),
-    version: { ...version, timestamp: timestampOf(clusterMs()) },
-    expiresAtMs: undefined,
-  });
+  void source.entries.set(key, { value: Buffer.from(value), version, expiresAtMs: undefined });
 
 export function backUp(words: string[] = [], io = {}) {
   const connect: FakeStore['connect'] = (...given) => {
@@ -52,7 +47,6 @@ export function backUp(words: string[] = [], io = {}) {
       ...source.description,
       ...nodes,
       serving: true,
-      uptimeMs: 0,
       serverTimeMs: clusterMs(),
     });
     const ask = () => Promise.resolve(answer() as never);

@@ -109,7 +109,7 @@ describe('deleting old backups', () => {
 
   it('keeps back to the oldest export where no span is recorded, and says what it deletes', async () => {
     await backUpOn([0, 1, 2]);
-    await makeLikeRelease08();
+    await rm(join(directory, (await filesOf('keep'))[0]!));
     expect((await backUpOn([20])).stdout).toContain('for 20 days');
     expect((await backUpOn([21])).stdout).toContain('deleted export-20270115T080000Z-');
     expect(await daysKept()).toEqual([1, 2, 20, 21]);
@@ -143,16 +143,21 @@ describe('deleting old backups', () => {
     ['release 0.8 wrote them', originOf('bb'), makeLikeRelease08],
     ['the nodes run release 0.8', undefined, undefined],
     ['release 0.8 has forgotten a replaced disk', originOf('bb', 3), undefined],
-  ])('keeps files that are older than all values if %s', async (_, origin, prepare) => {
+  ])('keeps files that may be those of another cluster if %s', async (_, origin, prepare) => {
     await backUpOn([0, 1]);
     await prepare?.();
-    source.nowMs += 1_000;
     nodes.origin = origin;
-    store('a', 'restored');
     expect((await backUpOn([2, 3, 20], ['--keep', '7d'])).stderr).toContain(
       'may be those of an earlier cluster',
     );
-    expect(await daysKept()).toEqual([0, 1, 3, 20]);
+    expect(await daysKept()).toEqual(origin === undefined ? [0, 1, 2, 3, 20] : [0, 1, 3, 20]);
+  });
+
+  it('waits for a whole span after both clocks have leapt a year ahead', async () => {
+    await backUpOn([0, 1, 2, 365, 366]);
+    expect(await daysKept()).toEqual([0, 1, 2, 365, 366]);
+    await backUpOn([372]);
+    expect(await daysKept()).toEqual([365, 366, 372]);
   });
 });
 
@@ -194,6 +199,24 @@ describe('a restore', () => {
       expect(stdout).toContain(part);
   });
 
+  it('refuses a far smaller newest state that may be of a cluster that was made anew', async () => {
+    for (let index = 0; index < 30; index += 1) store(`user:${index}`, '1');
+    await backUp();
+    await makeLikeRelease08();
+    source.entries.clear();
+    store('heartbeat', '1');
+    await backUpOn([1]);
+    expect(await restore()).toMatchObject({ code: 3, stderr: expect.stringContaining(`--at ${iso(0)}`) });
+    expect((await restore('--at', iso(dayMs))).entries).toEqual({ heartbeat: '1' });
+  });
+
+  it('lists an export that is gone as missing, unless it was the oldest', async () => {
+    store('a', '1');
+    await backUpOn([0, 1, 2]);
+    for (const name of (await filesOf('export')).toSpliced(1, 1)) await rm(join(directory, name));
+    expect((await list())['missing']).toEqual([expect.stringMatching(/^export-20270117/)]);
+  });
+
   it('takes the state after a correction of the clocks for the newest', async () => {
     nodes.aheadMs = 30 * dayMs;
     store('a', 'old');
@@ -206,6 +229,7 @@ describe('a restore', () => {
       entries: { a: 'new' },
       stdout: expect.stringContaining(iso(dayMs)),
     });
+    expect((await restore('--consistent', '--at', iso(31 * dayMs))).entries).toEqual({ a: 'old' });
   });
 });
 

@@ -19,6 +19,8 @@ import {
   filesOf,
   iso,
   list,
+  nodes,
+  originOf,
   restore,
   source,
   startMs,
@@ -212,6 +214,38 @@ describe('a follower', () => {
       stderr: expect.stringContaining('another cluster'),
     });
     expect((await restore()).entries).toEqual({ a: 'own' });
+  });
+
+  it('advises the time before the last fall of the keys, also if the clocks have shown it twice', async () => {
+    const follower = follow();
+    for (const key of ['job', 'user']) await follower.put(key, '1');
+    await follower.mark(0);
+    await follower.gone('job');
+    for (const afterMs of [1_000, 900_000]) await follower.mark(afterMs);
+    await follower.gone('user');
+    await follower.mark(901_000);
+    nodes.aheadMs = -2_000;
+    nodes.leadMs = 2_000;
+    await follower.mark(902_000);
+    await follower.stop();
+    const at = ['--at', iso(900_000)];
+    expect((await restore()).stderr).toContain(
+      `${at.join(' ')} --lead-ms 0 with 1 key, and the fullest is --at ${iso(0)}`,
+    );
+    expect((await restore(...at)).stderr).toContain('occurred twice');
+    expect((await restore(...at, '--lead-ms', '0')).entries).toEqual({ user: '1' });
+  });
+
+  it('records the origin as soon as the nodes are upgraded', async () => {
+    nodes.origin = undefined;
+    const follower = follow();
+    await follower.mark(0);
+    await follower.stale();
+    nodes.origin = originOf('aa');
+    await follower.mark(1_000);
+    await follower.stop();
+    nodes.origin = originOf('bb');
+    expect((await backUp()).stderr).toContain('another cluster');
   });
 
   it('counts no mark for its metric that came too late for --at', async () => {

@@ -1,5 +1,3 @@
-import { versionDate } from '@kv/client';
-
 import type { CommandContext } from '../command.js';
 import { recordFields } from '../record-line.js';
 import { kindOf } from '../records/check-records.js';
@@ -21,10 +19,6 @@ export interface AddedExport {
   readonly exported: number;
   /** The export's moment by the nodes' wall clocks. */
   readonly atMs: number;
-  /** The export's moment by the clock of this machine. */
-  readonly localMs: number;
-  /** When the oldest of its values was written. */
-  readonly oldestWriteMs: number;
 }
 
 export const noKeys = 'The cluster has no keys, so no export was stored, and nothing was deleted.';
@@ -40,7 +34,6 @@ export async function addExport(context: BackupContext): Promise<AddedExport | u
   const writer = cluster.beginSeries('export');
   let exported = 0;
   let keys = 0;
-  let oldestWriteMs = Infinity;
   let moment;
   for await (const entries of source.pages()) {
     moment ??= await readMoment(source.moment as Date, cluster);
@@ -52,15 +45,16 @@ export async function addExport(context: BackupContext): Promise<AddedExport | u
       writer.add(recordFields(entry));
       exported += 1;
       if (kindOf(entry, moment.atMs) === 'valid') keys += 1;
-      oldestWriteMs = Math.min(oldestWriteMs, versionDate(entry.version).getTime());
     }
   }
   if (moment === undefined || keys === 0) return undefined;
   const { atMs, label } = moment;
   writer.marks = { atMs, fromMs: atMs };
   await cluster.check();
-  await storeChecked(destination, await writer.seal({ ...label, keys }));
-  return { name: writer.name, exported, atMs, localMs: atMs + label.skewMs, oldestWriteMs };
+  await storeChecked(destination, await writer.seal(label));
+  // The export is complete without this label, so a failure is not worth another one.
+  await destination.write(writer.nameOf({ ...label, keys }), Buffer.alloc(0)).catch(() => undefined);
+  return { name: writer.name, exported, atMs };
 }
 
 export function textOfAdded({ exported, atMs }: AddedExport, deletedFiles: number): string {

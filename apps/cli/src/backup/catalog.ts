@@ -9,12 +9,14 @@ import {
   type StoredFile,
   storedFileOf,
 } from './files.js';
-import { type Label, type StoredLabel, storedLabelOf } from './labels.js';
+import { type Label, type Origin, type StoredLabel, storedLabelOf } from './labels.js';
 
 export interface Series extends NonNullable<ReturnType<typeof seriesOf>> {
   /** The names of all its files in their order, and then those of its labels. */
   readonly names: readonly string[];
   readonly labels: readonly StoredLabel[];
+  /** The origin of the cluster with which the series began. */
+  readonly origin: Origin;
   readonly bytes: number;
   /** Its files up to the first that is missing, or known to be damaged. */
   readonly files: readonly StoredFile[];
@@ -28,6 +30,7 @@ export interface Series extends NonNullable<ReturnType<typeof seriesOf>> {
 export interface RestorePoint extends Mark {
   readonly series: Series;
   readonly number: number;
+  readonly leadMs: number;
   /** The cluster's time at the last mark. Unlike the wall clocks it never goes back. */
   readonly clusterMs: number;
 }
@@ -54,10 +57,12 @@ function seriesWith(names: readonly string[], listing: Listing, damage: Damage):
   const all = names.flatMap((name) => storedFileOf(name) ?? []).sort((a, b) => a.number - b.number);
   const hole = all.findIndex(({ number }, index) => number !== index);
   const end = all.findIndex(({ name }, index) => index === hole || damage.has(name));
+  const labels = names.flatMap((name) => storedLabelOf(name) ?? []);
   return {
     ...series,
     names,
-    labels: names.flatMap((name) => storedLabelOf(name) ?? []),
+    labels,
+    origin: labels[0]?.origin ?? [],
     bytes: names.reduce((sum, name) => sum + listing.get(name)!, 0),
     files: end < 0 ? all : all.slice(0, end),
     lostFiles: end < 0 ? [] : all.slice(end),
@@ -75,13 +80,25 @@ export function pointsOf(catalog: readonly Series[], which: 'files' | 'lostFiles
   const pointsIn = (series: Series): RestorePoint[] =>
     series[which].flatMap(({ number, marks }) => {
       if (marks === undefined) return [];
-      return { ...marks, series, number, clusterMs: marks.atMs + labelAt({ series, number }).leadMs };
+      const { leadMs } = labelAt({ series, number });
+      return { ...marks, series, number, leadMs, clusterMs: marks.atMs + leadMs };
     });
   return catalog.flatMap(pointsIn).sort((a, b) => a.clusterMs - b.clusterMs);
 }
 
 export function exportsIn(catalog: readonly Series[]): Series[] {
   return catalog.filter(({ kind }) => kind === 'export');
+}
+
+/** Returns the patterns of the missing files. Whoever deletes the oldest exports by hand leaves their labels, so those do not count. */
+export function missingIn(catalog: readonly Series[]): string[] {
+  const oldestMs = exportsIn(catalog)[0]?.beganMs ?? Infinity;
+  return catalog.flatMap(({ id, beganMs, labels, files, lostFiles, missing }) => {
+    const count = files.length + lostFiles.length;
+    const lacksEnd =
+      beganMs >= oldestMs && labels.some(({ keys, number }) => keys !== undefined && number >= count);
+    return missing ?? (lacksEnd ? `export-${numbered(id, count)}_*` : []);
+  });
 }
 
 export interface Span {

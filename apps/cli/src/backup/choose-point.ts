@@ -13,12 +13,15 @@ import {
 } from './catalog.js';
 import type { Listing } from './destination.js';
 import { DamagedFileError, markReachMs } from './files.js';
+import { isSameLead } from './labels.js';
 
 export interface Wanted {
   /** Without a time, the newest state is wanted. */
   readonly atMs: number | undefined;
   /** Wants the last export up to that time. */
   readonly isConsistent: boolean;
+  /** Chooses among the occurrences of a time, by the lead that the cluster had. */
+  readonly leadMs?: number | undefined;
 }
 
 /** If more files than this cannot be read at all, the destination itself has failed, and a search would only delay the error. */
@@ -47,7 +50,9 @@ export async function readWanted<Result>(
       if (point !== undefined && causes.length === 0) return await read(point);
       const nearest = nearestTimes(catalog, wanted);
       // Damage seldom comes alone, so these times are tried before they are advised.
-      if (causes.length > 0) for (const atMs of nearest) await read(pointFor(catalog, { ...wanted, atMs })!);
+      if (causes.length > 0)
+        for (const atMs of nearest)
+          await read(pointFor(catalog, { atMs, isConsistent: wanted.isConsistent })!);
       throw refusalOf(wanted, causes, nearest);
     } catch (error) {
       if (!(error instanceof DamagedFileError)) throw error;
@@ -57,11 +62,27 @@ export async function readWanted<Result>(
   }
 }
 
-/** If the clocks were set back, a time may have occurred twice. The later one wins. */
-function pointFor(catalog: readonly Series[], { atMs, isConsistent }: Wanted): RestorePoint | undefined {
-  const points = pointsOf(catalog);
+function pointFor(
+  catalog: readonly Series[],
+  { atMs, isConsistent, leadMs }: Wanted,
+): RestorePoint | undefined {
+  const points = pointsOf(catalog).filter((each) => leadMs === undefined || isSameLead(each, { leadMs }));
   if (atMs === undefined) return points.at(-1);
-  return points.findLast((each) => each.fromMs <= atMs && (isConsistent || atMs <= each.atMs + markReachMs));
+  if (isConsistent) return points.sort((a, b) => a.atMs - b.atMs).findLast((each) => each.atMs <= atMs);
+  return points.findLast((each) => covers(each, atMs));
+}
+
+/** If the nodes' clocks were set back, a time may have occurred more than once. This returns a point that has it under another lead. */
+export function otherOccurrence(
+  catalog: readonly Series[],
+  atMs: number,
+  own: Pick<RestorePoint, 'leadMs'>,
+): RestorePoint | undefined {
+  return pointsOf(catalog).findLast((each) => covers(each, atMs) && !isSameLead(each, own));
+}
+
+function covers(point: RestorePoint, atMs: number): boolean {
+  return point.fromMs <= atMs && atMs <= point.atMs + markReachMs;
 }
 
 /** Returns the series that have lost the wanted state. An older state must not silently take its place. */
@@ -71,7 +92,9 @@ function brokenSeries(
   point: RestorePoint | undefined,
 ): Series[] {
   const isBetter = (lost: RestorePoint): boolean =>
-    lost.clusterMs > (point?.clusterMs ?? -Infinity) && lost.atMs <= (atMs ?? Infinity);
+    atMs === undefined
+      ? lost.clusterMs > (point?.clusterMs ?? 0)
+      : lost.atMs > (point?.atMs ?? 0) && lost.atMs <= atMs;
   if (atMs === undefined || isConsistent)
     return catalog.filter((series) => pointsOf([series], 'lostFiles').some(isBetter));
   if (point !== undefined) return [];

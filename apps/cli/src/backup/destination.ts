@@ -87,7 +87,7 @@ async function writeOrAdvise(destination: Destination, file: string, bytes: Uint
     const isOverQuota = (cause as NodeJS.ErrnoException).errno === -constants.errno.EDQUOT;
     if (!isOverQuota && !noRoom.test(messageOf(cause))) throw cause;
     throw new Error(
-      `${messageOf(cause)}; ${destination.name} is full: enlarge it, or delete all files of the oldest exports and bases ` +
+      `${messageOf(cause)}; ${destination.name} is full: enlarge it, or delete all files of unfinished exports and of the oldest exports and bases ` +
         'that kv backup list shows, but never single files or the newest ones',
       { cause },
     );

@@ -101,6 +101,11 @@ export class SeriesWriter {
     return line.length;
   }
 
+  /** Returns the name of a label for the file that was closed last. */
+  nameOf(label: Label): string {
+    return `label-${numbered(this.#id, this.#number - 1)}_${textOfLabel(label)}`;
+  }
+
   /** Closes the open file, and begins the next one at once. */
   async seal(current: Label): Promise<SealedFile> {
     const { marks } = this;
@@ -112,7 +117,7 @@ export class SeriesWriter {
     let label: string | undefined;
     if (needsNewLabel(this.#label, current)) {
       this.#label = current;
-      label = `label-${numbered(this.#id, number)}_${textOfLabel(current)}`;
+      label = this.nameOf(current);
     }
     const stem = numbered(this.name, number) + (marks === undefined ? '' : `_${marks.fromMs}-${marks.atMs}`);
     const bytes = await promisify(gzip)(text, { level: 3, chunkSize: zlibChunkBytes });

@@ -35,7 +35,7 @@ export class KeptSpan {
     return this.#record(this.#givenMs, listing);
   }
 
-  /** Returns the recorded span, which another run may have changed, or that of `--keep` if it is longer. A missing record is written. */
+  /** Returns the recorded span, which another run may have changed. If it is missing, or shorter than `--keep`, it is recorded anew. */
   async read(listing: Listing): Promise<Keeping> {
     const records = newestRecordsIn(listing);
     if (records.length === 0)
@@ -45,11 +45,12 @@ export class KeptSpan {
         records.map((record) => readChecked(this.#context.destination, record)),
       );
       this.#recordedMs = Math.max(...contents.map((bytes) => Number(bytes.toString())));
-      return { keepMs: Math.max(this.#recordedMs, this.#givenMs ?? 0) };
     } catch (error) {
       const problem = `nothing is deleted, because ${messageOf(error)}; a run with --keep records the span again`;
       return { keepMs: Infinity, problem };
     }
+    const keepMs = Math.max(this.#recordedMs, this.#givenMs ?? 0);
+    return keepMs > this.#recordedMs ? this.#record(keepMs, listing) : { keepMs };
   }
 
   /** Release 0.8 recorded no span, so the oldest export is the only hint at it. */

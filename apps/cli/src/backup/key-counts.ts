@@ -4,10 +4,10 @@ import { VersionTable } from '@kv/watch';
 
 import { isExcluded } from '../records/prefix.js';
 import { exportsIn, labelAt, pointsOf, type RestorePoint, type Series } from './catalog.js';
-import { DamagedFileError, isTimely, type Mark, readEach, type Reading, unpacked } from './files.js';
+import { DamagedFileError, isTimely, readEach, type Reading, unpacked } from './files.js';
 import { linesBackwards } from './stored-lines.js';
 
-export interface KeyCount extends Mark, Pick<RestorePoint, 'clusterMs'> {
+export interface KeyCount extends Omit<RestorePoint, 'number'> {
   readonly keys: number;
 }
 
@@ -29,7 +29,7 @@ export async function* countsUpTo(point: RestorePoint, counting: Counting): Asyn
     for (const line of [...linesBackwards(await unpacked(await bytes))].reverse()) {
       const mark = line.mark();
       if (mark !== undefined) {
-        yield { ...mark, clusterMs: mark.atMs + leadMs, keys };
+        yield { ...mark, series, leadMs, clusterMs: mark.atMs + leadMs, keys };
         continue;
       }
       const key = line.key();
@@ -42,7 +42,7 @@ export async function* countsUpTo(point: RestorePoint, counting: Counting): Asyn
   if (series.kind === 'export') yield { ...point, keys };
 }
 
-/** Any restore replays this much of the earlier series, where a file counts as some bytes more than it has. */
+/** A restore replays earlier series up to this size. Once it has replayed one with changes, each further file counts as some bytes more. */
 const replayBytesMax = 4 * 1024 * 1024;
 const fileOverheadBytes = 16 * 1024;
 
@@ -56,10 +56,12 @@ export interface Search {
 }
 
 /**
- * Returns the state from before the keys began to go, if an earlier state has at least `keysMin` keys. Replaying a week would take too long.
- * A large cluster cannot grow much without a new export, so the exports tell which series is worth it.
+ * Returns the state from before the keys began to go, if an earlier state has at least `keysMin` keys. The fullest state follows, if it has
+ * twice as many again.
+ *
+ * Replaying a week would take too long. A large cluster cannot grow much without a new export, so the exports tell which series is worth it.
  */
-export async function fullerState(search: Search, counting: Counting): Promise<KeyCount | undefined> {
+export async function fullerStates(search: Search, counting: Counting): Promise<KeyCount[]> {
   const untilMs = search.counts.at(-1)!.clusterMs;
   const isCandidate = (count: KeyCount): boolean =>
     count.keys >= search.keysMin && count.clusterMs <= untilMs && isTimely(count);
@@ -76,11 +78,15 @@ export async function fullerState(search: Search, counting: Counting): Promise<K
   const [largestExport] = exportsIn(uncounted.map(({ series }) => series)).sort((a, b) => b.bytes - a.bytes);
   let best = beforeTheFall(candidates);
   let bytes = 0;
+  let overheadBytes = 0;
   for (const last of uncounted) {
     const { series } = last;
-    bytes += series.bytes + series.files.length * fileOverheadBytes;
+    bytes += series.bytes + series.files.length * overheadBytes;
+    if (series.kind === 'changes') overheadBytes = fileOverheadBytes;
     const isPromising =
-      best === undefined ? search.isThorough : series.beganMs <= best.atMs && best.atMs <= last.atMs;
+      best === undefined
+        ? search.isThorough
+        : series.beganMs <= best.atMs && best.atMs - steadyMsMin <= last.atMs;
     if (!isPromising && bytes > replayBytesMax && series !== largestExport) continue;
     try {
       for await (const count of countsUpTo(last, counting)) if (isCandidate(count)) candidates.push(count);
@@ -89,8 +95,13 @@ export async function fullerState(search: Search, counting: Counting): Promise<K
     }
     best = beforeTheFall(candidates);
   }
-  return best;
+  if (best === undefined) return [];
+  const [fullest] = candidates.sort((a, b) => b.keys - a.keys || b.clusterMs - a.clusterMs);
+  return fullest!.keys >= 2 * best.keys ? [best, fullest!] : [best];
 }
+
+/** A fall of the keys began after they had been steady for this long. */
+const steadyMsMin = 600_000;
 
 /** A cluster that takes longer than this to lose half of its keys is taken to shrink on purpose. */
 const halvingMsMax = 6 * 3_600_000;
@@ -100,7 +111,9 @@ function beforeTheFall(counts: readonly KeyCount[]): KeyCount | undefined {
   let best: KeyCount | undefined;
   for (const count of counts.toSorted((a, b) => b.clusterMs - a.clusterMs)) {
     best ??= count;
-    if (count.keys > best.keys * (1 + (best.clusterMs - count.clusterMs) / halvingMsMax)) best = count;
+    const earlierByMs = best.clusterMs - count.clusterMs;
+    if (earlierByMs > steadyMsMin) break;
+    if (count.keys > best.keys * (1 + earlierByMs / halvingMsMax)) best = count;
   }
   return best;
 }

@@ -1,7 +1,7 @@
 /** A label is an empty file whose name tells more about a series. So one listing shows all labels, and release 0.8 ignores them. */
 import type { NodeVitals } from '@kv/client';
 
-/** The first data directories of a cluster's members. It is empty for nodes before release 0.9. */
+/** The first data directories of a cluster's members, and then their present ones. It is empty for nodes before release 0.9. */
 export type Origin = Readonly<NonNullable<NodeVitals['origin']>['directories']>;
 
 export interface Label {
@@ -10,7 +10,7 @@ export interface Label {
   /** The clock of the backup's machine less the nodes' wall clocks. It gives a second opinion on the age of a file. */
   readonly skewMs: number;
   readonly origin: Origin;
-  /** Only the label of an export's last file has the number of keys. */
+  /** Only the label that follows a complete export has the number of keys. */
   readonly keys?: number | undefined;
 }
 
@@ -58,17 +58,22 @@ const leadSlackMs = 500;
 /** A slow answer changes the skew for a moment, which is worth no label. */
 const skewSlackMs = 10_000;
 
+export function isSameLead(one: Pick<Label, 'leadMs'>, other: Pick<Label, 'leadMs'>): boolean {
+  return Math.abs(one.leadMs - other.leadMs) <= leadSlackMs;
+}
+
 export function needsNewLabel(last: Label | undefined, next: Label): boolean {
-  if (last === undefined || next.keys !== undefined) return true;
-  return Math.abs(next.leadMs - last.leadMs) > leadSlackMs || next.skewMs - last.skewMs > skewSlackMs;
+  if (last === undefined || next.origin.length > last.origin.length) return true;
+  return !isSameLead(last, next) || next.skewMs - last.skewMs > skewSlackMs;
 }
 
 /** Tells whether an origin that was seen earlier belongs to the cluster that has the present one. */
 export function compareOrigins(earlier: Origin, present: Origin): 'same' | 'other' | 'uncertain' {
   if (earlier.some(({ id }) => present.some((each) => each.id.endsWith(id)))) return 'same';
   // Older releases forget a directory once it is replaced, and each replacement raises the member's incarnation.
-  const mayBeForgotten = earlier.every(({ member, incarnation }) =>
-    present.some((each) => each.member === member && each.incarnation > incarnation),
+  const mayBeForgotten = earlier.every(
+    ({ member, incarnation }) =>
+      (present.find((each) => each.member === member)?.incarnation ?? 0) > incarnation,
   );
   return mayBeForgotten || present.length === 0 ? 'uncertain' : 'other';
 }

@@ -9,6 +9,7 @@ import {
   exportsIn,
   labelAt,
   lostSpanOf,
+  missingIn,
   pointsOf,
   type Span,
   spansOf,
@@ -32,16 +33,14 @@ export function runVerify(context: OfflineContext, name: string): Promise<ExitCo
     const stored = catalogOf(before).flatMap(({ files, lostFiles }) => [...files, ...lostFiles]);
     const files = [...newestRecordsIn(before), ...stored];
     const damage = new Map<string, Error>();
-    const gone = new Set<string>();
     const progress = createProgress(io, { err });
     let read = 0;
     try {
       for (const { file, bytes } of readEach(files, { destination, signal })) {
         await bytes.catch(async (error: unknown) => {
-          // A running backup may have deleted the file. If the whole destination has failed, this listing ends the command.
-          if ((await destination.list(file.name)).has(file.name))
-            damage.set(file.name, error as DamagedFileError);
-          else gone.add(file.name);
+          damage.set(file.name, error as DamagedFileError);
+          // If the whole destination has failed, this listing ends the command. It is made ever more seldom.
+          if (Number.isInteger(Math.log2(damage.size))) await destination.list(file.name);
         });
         read += 1;
         progress.update({ text: `read ${read} of ${files.length} files` });
@@ -49,16 +48,18 @@ export function runVerify(context: OfflineContext, name: string): Promise<ExitCo
     } finally {
       progress.stop();
     }
-    const report = reportOf(new Map([...before].filter(([file]) => !gone.has(file))), damage);
+    // A running backup may have deleted old files meanwhile.
+    const after = await destination.list();
+    for (const file of damage.keys()) if (!after.has(file)) damage.delete(file);
+    const report = reportOf(new Map([...before].filter(([file]) => after.has(file))), damage);
     const isSound = damage.size === 0 && report.missing.length === 0 && report.spans.length > 0;
     await print(report, context);
-    if (isSound && !global.json)
-      await out.line(`read ${counted(read - gone.size, 'file')}, and all are intact`);
+    if (isSound && !global.json) await out.line(`read ${counted(read, 'file')}, and all are intact`);
     return isSound ? exitCodes.ok : exitCodes.failed;
   });
 }
 
-export function reportOf(listing: Listing, damage: Damage) {
+function reportOf(listing: Listing, damage: Damage) {
   const catalog = catalogOf(listing, damage);
   const timesOf = ({ fromMs, toMs }: Span) => ({ from: formatTime(fromMs), to: formatTime(toMs) });
   const spans = spansOf(catalog).map(timesOf);
@@ -72,9 +73,12 @@ export function reportOf(listing: Listing, damage: Damage) {
     bases: catalog
       .filter(({ kind }) => kind === 'changes')
       .map(({ name, beganMs, bytes }) => ({ began: formatTime(beganMs), files: `${name}_*`, bytes })),
+    unfinished: exportsIn(catalog)
+      .filter(({ files, lostFiles }) => [...files, ...lostFiles].every(({ marks }) => marks === undefined))
+      .map(({ name, bytes }) => ({ files: `${name}_*`, bytes })),
     spans,
     gaps: spans.slice(1).map(({ from }, index) => ({ from: spans[index]!.to, to: from })),
-    missing: catalog.flatMap((series) => series.missing ?? []),
+    missing: missingIn(catalog),
     damaged: [...damage].map(([file, { message }]) => ({ file, message })),
     lost: catalog.flatMap((series) => {
       const span = lostSpanOf(series);
@@ -88,13 +92,14 @@ async function print(
   { global, out, err }: OfflineContext,
 ): Promise<void> {
   if (global.json) return out.line(JSON.stringify(report));
-  const { exports, bases, spans, gaps, missing, damaged, lost } = report;
+  const { exports, bases, unfinished, spans, gaps, missing, damaged, lost } = report;
   const lines = [
     ...exports.map(({ moment, files, keys, bytes }) => {
       const count = keys === undefined ? '' : `${counted(keys, 'key')} and `;
       return `export     ${moment} in ${files} with ${count}${formatBytes(bytes)}`;
     }),
     ...bases.map(({ began, files, bytes }) => `base       ${began} in ${files} with ${formatBytes(bytes)}`),
+    ...unfinished.map(({ files, bytes }) => `unfinished ${files} with ${formatBytes(bytes)}`),
     ...spans.flatMap(({ from, to }, index) => [
       `restorable ${from} to ${to}`,
       ...(gaps[index] ? [`gap        ${to} to ${gaps[index].to}`] : []),

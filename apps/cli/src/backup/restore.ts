@@ -15,6 +15,7 @@ import { timeMsOf } from './times.js';
 
 export interface RestoreOptions {
   readonly at?: string;
+  readonly leadMs?: number;
   readonly consistent?: boolean;
   readonly ifAbsent?: boolean;
   readonly concurrency: number;
@@ -82,17 +83,21 @@ function withState(
   use: (state: StoredState) => Promise<ExitCode>,
 ): Promise<ExitCode> {
   const atMs = options.at === undefined ? undefined : timeMsOf(options.at, io.nowMs());
-  const wanted = { atMs, isConsistent: options.consistent === true };
+  const wanted = { atMs, leadMs: options.leadMs, isConsistent: options.consistent === true };
   return withDestination({ name, io }, async (destination) => {
     const state = await openState({ destination, signal, prefix }, wanted, io.nowMs());
-    const { warning } = state;
+    const { warnings } = state;
     const time = formatTime(state.atMs);
     if (!global.json) await out.line(`state of ${time}`);
-    if (!global.json && warning !== undefined) await err.line(`warning: ${warning}`);
+    if (!global.json) for (const warning of warnings) await err.line(`warning: ${warning}`);
     try {
       return await use(state);
     } finally {
-      await out.line(global.json ? JSON.stringify({ time, ...counts, warning }) : textOfCounts(counts));
+      await out.line(
+        global.json
+          ? JSON.stringify({ time, ...counts, ...(warnings.length > 0 && { warnings }) })
+          : textOfCounts(counts),
+      );
       if (matchesNothing(counts) && !global.json) await err.line(noMatch);
     }
   });

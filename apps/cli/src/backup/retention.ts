@@ -1,7 +1,7 @@
 /** Decides which backups are no longer needed, and deletes them. Whatever is in doubt stays. */
 import { sentenceOf } from '../errors.js';
 import type { AddedExport, BackupContext } from './add-export.js';
-import { catalogOf, exportsIn, labelAt, pointsOf, type Series } from './catalog.js';
+import { catalogOf, exportsIn, labelAt, pointsOf, type RestorePoint, type Series } from './catalog.js';
 
 export interface Pruned {
   /** The patterns of the series that were deleted. */
@@ -18,6 +18,9 @@ const unfinishedMsMax = 24 * 3_600_000;
 /** A follower adds a file every ten seconds, so changes that end this shortly before the kept span may still grow into it. */
 const growingMsMax = 30_000;
 
+/** A pause between two exports that exceeds the kept span by this much is likelier a wrong clock. */
+const leapMsMin = 30 * 24 * 3_600_000;
+
 const deletesAtOnce = 16;
 
 /** A few locked series must not shield all later ones, and a key that may not delete must not try them all. */
@@ -28,15 +31,13 @@ export async function prune(added: AddedExport, context: BackupContext): Promise
   const { cluster, destination, keptSpan, signal } = context;
   const listing = await cluster.claim(destination);
   const catalog = catalogOf(listing);
-  if (pointsOf(catalog.filter(({ name }) => name === added.name)).length === 0)
-    throw new Error(`${destination.name} does not list all files of ${added.name}`);
+  const [own] = pointsOf(catalog.filter(({ name }) => name === added.name));
+  if (own === undefined) throw new Error(`${destination.name} does not list all files of ${added.name}`);
   const { keepMs, problem } = await keptSpan.read(listing);
-  const expired = expiredSeries(catalog, added, keepMs);
+  const expired = expiredSeries(catalog, endOfSpan(catalog, own, keepMs), keepMs);
   const pruned: Pruned = { deleted: [], deletedFiles: 0, warnings: [], hasFailed: problem !== undefined };
   if (problem !== undefined) pruned.warnings.push(problem);
-  const doubtful = new Set(
-    expired.filter((series) => series.kind !== 'label' && !cluster.owns(series, added.oldestWriteMs)),
-  );
+  const doubtful = new Set(expired.filter((series) => series.kind !== 'label' && !cluster.owns(series)));
   if (doubtful.size > 0) {
     pruned.warnings.push(
       `the old backups up to ${[...doubtful].at(-1)!.name}_* may be those of an earlier cluster with the same settings, so they stay until you delete them`,
@@ -61,12 +62,22 @@ export async function prune(added: AddedExport, context: BackupContext): Promise
   return pruned;
 }
 
-function expiredSeries(catalog: readonly Series[], added: AddedExport, keepMs: number): Series[] {
+/** A node and the backup may share one clock. If the exports leap far ahead, the span stays before the leap until it has passed once more. */
+function endOfSpan(catalog: readonly Series[], own: RestorePoint, keepMs: number): RestorePoint {
+  const earlier = pointsOf(exportsIn(catalog)).filter(({ atMs }) => atMs <= own.atMs);
+  const beforeLeap = earlier.findLast(({ atMs }, index) => {
+    const nextMs = earlier[index + 1]?.atMs ?? atMs;
+    return nextMs - atMs > keepMs + leapMsMin && own.atMs - nextMs < keepMs;
+  });
+  return beforeLeap ?? own;
+}
+
+function expiredSeries(catalog: readonly Series[], end: RestorePoint, keepMs: number): Series[] {
   const old = catalog.filter((series) => {
     const points = [...pointsOf([series]), ...pointsOf([series], 'lostFiles')];
     // The nodes' clocks and the clock of the backup's machine each give an age, and the lower one counts.
     const ageMsOf = ({ atMs, number }: { readonly atMs: number; readonly number: number }): number =>
-      Math.min(added.atMs - atMs, added.localMs - (atMs + labelAt({ series, number }).skewMs));
+      end.atMs - atMs + Math.min(0, labelAt(end).skewMs - labelAt({ series, number }).skewMs);
     if (points.length === 0)
       return ageMsOf({ atMs: series.beganMs, number: 0 }) > Math.max(keepMs, unfinishedMsMax);
     const ageMsMax = keepMs + (series.kind === 'export' ? 0 : growingMsMax);
@@ -74,16 +85,18 @@ function expiredSeries(catalog: readonly Series[], added: AddedExport, keepMs: n
   });
   // The start of the span needs the last export before it.
   const needed = pointsOf(exportsIn(old)).at(-1)?.series;
-  return old.filter((series) => series !== needed && series.name !== added.name);
+  return old.filter((series) => series !== needed && series !== end.series);
 }
 
-/** The last files go first and the labels last, so what a killed run leaves is a shorter series. */
+/** Files go in the reverse order of their writing, so what a killed run leaves is a shorter series. */
 async function deleteSeries(
   { names, labels }: Series,
   { destination, signal }: BackupContext,
 ): Promise<void> {
-  const labelNames = labels.map(({ name }) => name);
-  for (const left of [names.filter((name) => !labelNames.includes(name)), labelNames]) {
+  const closing = labels.filter(({ keys }) => keys !== undefined).map(({ name }) => name);
+  const opening = labels.filter(({ keys }) => keys === undefined).map(({ name }) => name);
+  const files = names.filter((name) => !closing.includes(name) && !opening.includes(name));
+  for (const left of [closing, files, opening]) {
     while (left.length > 0) {
       signal.throwIfAborted();
       await Promise.all(left.splice(-deletesAtOnce).map((name) => destination.delete(name)));

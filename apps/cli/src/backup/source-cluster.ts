@@ -1,4 +1,3 @@
-import type { NodeStatus } from '@kv/client';
 import { hasCode, KvError } from '@kv/errors';
 
 import type { CommandContext } from '../command.js';
@@ -33,7 +32,6 @@ export class SourceCluster {
   #origin: Origin = [];
   #addresses: readonly string[] = [];
   #clocks = { leadMs: 0, skewMs: 0 };
-  #startedMs = Infinity;
   #readingsBegun = 0;
   #newestReading = 0;
 
@@ -72,6 +70,8 @@ export class SourceCluster {
     });
     const { origin } = await client.vitals(await this.#servingNode());
     if (origin === undefined) return;
+    if (origin.directories.length === 0)
+      throw new KvError('unavailable', 'the node that answers is not admitted yet');
     if (compareOrigins(this.#origin, origin.directories) === 'other') throw new ForeignClusterError(replaced);
     this.#origin = origin.directories;
   }
@@ -107,25 +107,16 @@ export class SourceCluster {
       });
     if (number > this.#newestReading) {
       this.#newestReading = number;
-      this.#setClocks(status, askedMs);
+      const { serverTimeMs, leadMs = 0 } = status;
+      // A slow answer makes the nodes' time seem later, which can only make a mark seem late.
+      this.#clocks = { leadMs, skewMs: Math.round(askedMs - (serverTimeMs - leadMs)) };
     }
     return endpoint;
   }
 
-  /** A slow answer makes the nodes' time seem later, which can only make a mark seem late. */
-  #setClocks({ serverTimeMs, leadMs = 0, uptimeMs }: NodeStatus, askedMs: number): void {
-    this.#clocks = { leadMs, skewMs: Math.round(askedMs - (serverTimeMs - leadMs)) };
-    this.#startedMs = serverTimeMs - uptimeMs;
-  }
-
-  /**
-   * Returns whether the series certainly comes from this cluster. Where the origins do not tell, it does if the cluster existed by then.
-   *
-   * @param writtenMs is the time of the cluster's oldest value. A restore gives all values new times.
-   */
-  owns({ labels, files, beganMs }: Series, writtenMs: number): boolean {
-    if (compareOrigins(labels[0]?.origin ?? [], this.#origin) === 'same') return true;
-    return Math.min(writtenMs, this.#startedMs) <= (files[0]?.marks?.atMs ?? beganMs);
+  /** Returns whether the series certainly comes from this cluster. */
+  owns(series: Series): boolean {
+    return compareOrigins(series.origin, this.#origin) === 'same';
   }
 
   /**

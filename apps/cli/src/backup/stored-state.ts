@@ -8,16 +8,17 @@ import { UnreadableInputError } from '../errors.js';
 import type { RecordLine } from '../record-line.js';
 import { kindOf } from '../records/check-records.js';
 import { counted, formatTime } from '../terminal/format.js';
-import { catalogOf, type RestorePoint } from './catalog.js';
-import { readWanted, type Wanted } from './choose-point.js';
+import { catalogOf, type RestorePoint, type Series } from './catalog.js';
+import { otherOccurrence, readWanted, type Wanted } from './choose-point.js';
 import { type Mark, readEach, type Reading, unpacked } from './files.js';
-import { anyVersion, type Counting, countsUpTo, fullerState, type KeyCount } from './key-counts.js';
+import { anyVersion, type Counting, countsUpTo, fullerStates, type KeyCount } from './key-counts.js';
+import { compareOrigins } from './labels.js';
 import { linesBackwards } from './stored-lines.js';
 
 export interface StoredState {
   readonly atMs: number;
-  /** Is set if an earlier state has far more keys. */
-  readonly warning: string | undefined;
+  /** These say why the user may have meant another state. */
+  readonly warnings: readonly string[];
   /** Yields the entries in groups, each key once. */
   records(): AsyncGenerator<Iterable<RecordLine>, void>;
 }
@@ -28,7 +29,7 @@ const lackingKeysMin = 10;
 /**
  * Chooses the state, and checks every file that it needs.
  *
- * @throws UnreadableInputError if that time cannot be restored, or if no time is given and the newest state is empty
+ * @throws UnreadableInputError if that time cannot be restored, or if no time is given and the newest state looks like a loss of all data
  */
 export async function openState(counting: Counting, wanted: Wanted, nowMs: number): Promise<StoredState> {
   const listing = await counting.destination.list();
@@ -41,26 +42,58 @@ export async function openState(counting: Counting, wanted: Wanted, nowMs: numbe
   });
   const { atMs, keys } = counts.at(-1)!;
   const records = () => recordsOf(point, isWanted, counting);
-  const isRefused = wanted.atMs === undefined && !wanted.isConsistent && !(await hasKeys(records(), nowMs));
-  const others = catalogOf(listing).filter(({ id }) => id !== point.series.id);
-  const keysMin = isRefused || keys === 0 ? keys + 1 : keys + Math.max(keys, lackingKeysMin);
-  const fuller = await fullerState({ counts, others, keysMin, isThorough: isRefused }, counting);
-  const textOf = (count: number): string =>
-    counted(count, 'key') + (counting.prefix === undefined ? '' : ' of the prefix');
-  const advice =
-    fuller &&
-    `the state before they began to go is --at ${formatTime(fuller.fromMs)} with ${textOf(fuller.keys)}`;
-  if (!isRefused)
-    return {
-      atMs,
-      records,
-      warning: advice && `this state has only ${textOf(keys)}, far fewer than an earlier one; ${advice}`,
-    };
-  const problem =
-    keys === 0 ? "no keys, as after a loss of the cluster's data" : 'only keys that have expired';
-  throw new UnreadableInputError(
-    `the newest state, of ${formatTime(atMs)}, has ${problem}; ${advice ?? 'no earlier one has more'}`,
-  );
+  const isEmpty = wanted.atMs === undefined && !wanted.isConsistent && !(await hasKeys(records(), nowMs));
+  const catalog = catalogOf(listing);
+  const others = catalog.filter(({ id }) => id !== point.series.id);
+  const keysMin = isEmpty || keys === 0 ? keys + 1 : keys + Math.max(keys, lackingKeysMin);
+  const fuller = await fullerStates({ counts, others, keysMin, isThorough: isEmpty }, counting);
+  const advice = adviceOf(fuller, catalog, counting);
+  const refusal = (problem: string) =>
+    new UnreadableInputError(`the newest state, of ${formatTime(atMs)}, has ${problem}; ${advice}`);
+  if (isEmpty)
+    throw refusal(
+      keys === 0 ? "no keys, as after a loss of the cluster's data" : 'only keys that have expired',
+    );
+  const warnings = warningsOfTime(catalog, point, { ...wanted, nowMs });
+  if (fuller[0] === undefined) return { atMs, records, warnings };
+  const few = `only ${textOfKeys(keys, counting)}, far fewer than an earlier one`;
+  const { labels, origin } = point.series;
+  if (
+    wanted.atMs === undefined &&
+    labels.length > 0 &&
+    compareOrigins(fuller[0].series.origin, origin) !== 'same'
+  )
+    throw refusal(`${few}, and may be that of a cluster that was made anew, so it needs --at`);
+  return { atMs, records, warnings: [...warnings, `this state has ${few}; ${advice}`] };
+}
+
+function adviceOf(fuller: readonly KeyCount[], catalog: readonly Series[], counting: Counting): string {
+  const states = fuller.map((count) => {
+    const lead =
+      otherOccurrence(catalog, count.fromMs, count) === undefined ? '' : ` --lead-ms ${count.leadMs}`;
+    return `--at ${formatTime(count.fromMs)}${lead} with ${textOfKeys(count.keys, counting)}`;
+  });
+  if (states.length === 0) return 'no earlier one has more';
+  return `the state before the keys began to go is ${states.join(', and the fullest is ')}`;
+}
+
+function textOfKeys(keys: number, { prefix }: Counting): string {
+  return counted(keys, 'key') + (prefix === undefined ? '' : ' of the prefix');
+}
+
+function warningsOfTime(
+  catalog: readonly Series[],
+  point: RestorePoint,
+  { atMs, isConsistent, nowMs }: Wanted & { readonly nowMs: number },
+): string[] {
+  if (atMs === undefined) return [];
+  if (isConsistent && atMs > nowMs)
+    return [`${formatTime(atMs)} is in the future; you may have meant yesterday`];
+  const other = otherOccurrence(catalog, atMs, point);
+  if (other === undefined) return [];
+  return [
+    `the nodes' clocks were set back, so this time occurred twice; --lead-ms ${other.leadMs} restores the other state`,
+  ];
 }
 
 async function* recordsOf(

@@ -40,7 +40,7 @@ export function vitalsOf({ parts, members, security, meter, loopDelay }: VitalsS
     repairPasses: passes,
     repairedRecords: repairsDone + writeBacks + kept + sent,
     versionClashes,
-    origin: { directories: parts.membership.firstDirectories() },
+    origin: { directories: parts.membership.knownDirectories() },
     security: security.vitals(),
     updatesRefusal: (rules.refusalOf('updates') ?? rules.refusalOf('transactions'))?.message,
   };

@@ -98,7 +98,7 @@ export class Weeks {
       for (const key of users) await Promise.all([this.#client.delete(key), this.#world.sleep(200)]);
       await this.#follow();
       await this.#world.sleep(5_000);
-      assert.match((await this.#open(undefined)).warning ?? '', /only 1 key,.* with 31 keys/);
+      assert.match((await this.#open(undefined)).warnings.join(), /only 1 key,.* with 31 keys/);
       await this.#fill();
     },
   };

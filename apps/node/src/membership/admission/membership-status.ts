@@ -1,6 +1,6 @@
 import { versionNode } from '@kv/hlc';
 import type { View } from '@kv/membership';
-import type { FirstDirectory } from '@kv/proto';
+import type { KnownDirectory } from '@kv/proto';
 import {
   createAdmissionCore,
   type AdmissionCore,
@@ -117,13 +117,21 @@ export class MembershipStatus {
     return { member, incarnation, id, logSequence, openingId, openedSequence: this.#openedSequence };
   }
 
-  /** Returns the earliest known directory of each member, including this one, in the order of their numbers. */
-  firstDirectories(): FirstDirectory[] {
-    const { self, directoryId: id } = this.#options;
-    const first: FirstDirectory[] = this.#ports.memory.first();
-    if (this.isAdmitted() && !first.some(({ member }) => member === self))
-      first.push({ member: self, incarnation: this.#ports.engine.incarnation, id });
-    return first.sort((a, b) => a.member - b.member);
+  /** Returns the members' first and present directories, as `kv.v1.Origin` describes them. Only an admitted member knows them. */
+  knownDirectories(): KnownDirectory[] {
+    if (!this.isAdmitted()) return [];
+    const { memory, engine } = this.#ports;
+    const own = {
+      member: this.#options.self,
+      incarnation: engine.incarnation,
+      id: this.#options.directoryId,
+    };
+    const first: KnownDirectory[] = memory.first();
+    if (!first.some(({ member }) => member === own.member)) first.push(own);
+    const later = [...memory.all(), own].filter(
+      ({ id }) => id !== '' && !first.some((each) => each.id === id),
+    );
+    return [first, later].flatMap((list) => list.sort((a, b) => a.member - b.member));
   }
 
   /** Returns whether this member counts in quorums, and may issue versions. */

@@ -69,13 +69,16 @@ export interface VitalsResponse {
 
 /** Tells a cluster from one that was made anew with the same --peers, and so has the same id. */
 export interface Origin {
-  /** The earliest known data directory of each present or former member, in the order of their numbers. */
-  directories: FirstDirectory[];
+  /**
+   * The earliest known data directory of each present or former member, in the order of their numbers. The present directories
+   * follow, where they are other ones.
+   */
+  directories: KnownDirectory[];
 }
 
-export interface FirstDirectory {
+export interface KnownDirectory {
   member: number;
-  /** It is 1, unless the member lost data while the nodes ran an older release. */
+  /** It begins at 1, and rises whenever the member loses data. */
   incarnation: number;
   /** The random id that was drawn when the directory was created, in hexadecimal. */
   id: string;
@@ -439,7 +442,7 @@ function createBaseOrigin(): Origin {
 export const Origin = {
   encode(message: Origin, writer: _m0.Writer = _m0.Writer.create()): _m0.Writer {
     for (const v of message.directories) {
-      FirstDirectory.encode(v!, writer.uint32(10).fork()).ldelim();
+      KnownDirectory.encode(v!, writer.uint32(10).fork()).ldelim();
     }
     return writer;
   },
@@ -456,7 +459,7 @@ export const Origin = {
             break;
           }
 
-          message.directories.push(FirstDirectory.decode(reader, reader.uint32()));
+          message.directories.push(KnownDirectory.decode(reader, reader.uint32()));
           continue;
       }
       if ((tag & 7) === 4 || tag === 0) {
@@ -472,23 +475,23 @@ export const Origin = {
   },
   fromPartial(object: DeepPartial<Origin>): Origin {
     const message = createBaseOrigin();
-    message.directories = object.directories?.map((e) => FirstDirectory.fromPartial(e)) || [];
+    message.directories = object.directories?.map((e) => KnownDirectory.fromPartial(e)) || [];
     return message;
   },
 };
 
-class FirstDirectoryFields implements FirstDirectory {
-  member: FirstDirectory["member"] = 0;
-  incarnation: FirstDirectory["incarnation"] = 0;
-  id: FirstDirectory["id"] = "";
+class KnownDirectoryFields implements KnownDirectory {
+  member: KnownDirectory["member"] = 0;
+  incarnation: KnownDirectory["incarnation"] = 0;
+  id: KnownDirectory["id"] = "";
 }
 
-function createBaseFirstDirectory(): FirstDirectory {
-  return new FirstDirectoryFields();
+function createBaseKnownDirectory(): KnownDirectory {
+  return new KnownDirectoryFields();
 }
 
-export const FirstDirectory = {
-  encode(message: FirstDirectory, writer: _m0.Writer = _m0.Writer.create()): _m0.Writer {
+export const KnownDirectory = {
+  encode(message: KnownDirectory, writer: _m0.Writer = _m0.Writer.create()): _m0.Writer {
     if (message.member !== 0) {
       writer.uint32(8).uint32(message.member);
     }
@@ -501,10 +504,10 @@ export const FirstDirectory = {
     return writer;
   },
 
-  decode(input: _m0.Reader | Uint8Array, length?: number): FirstDirectory {
+  decode(input: _m0.Reader | Uint8Array, length?: number): KnownDirectory {
     const reader = input instanceof _m0.Reader ? input : _m0.Reader.create(input);
     let end = length === undefined ? reader.len : reader.pos + length;
-    const message = createBaseFirstDirectory();
+    const message = createBaseKnownDirectory();
     while (reader.pos < end) {
       const tag = reader.uint32();
       switch (tag >>> 3) {
@@ -538,11 +541,11 @@ export const FirstDirectory = {
     return message;
   },
 
-  create(base?: DeepPartial<FirstDirectory>): FirstDirectory {
-    return FirstDirectory.fromPartial(base ?? {});
+  create(base?: DeepPartial<KnownDirectory>): KnownDirectory {
+    return KnownDirectory.fromPartial(base ?? {});
   },
-  fromPartial(object: DeepPartial<FirstDirectory>): FirstDirectory {
-    const message = createBaseFirstDirectory();
+  fromPartial(object: DeepPartial<KnownDirectory>): KnownDirectory {
+    const message = createBaseKnownDirectory();
     message.member = object.member ?? 0;
     message.incarnation = object.incarnation ?? 0;
     message.id = object.id ?? "";
