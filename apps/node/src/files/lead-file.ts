@@ -7,7 +7,7 @@ import { readWholeFile, writeWholeFile } from './whole-file.js';
 export interface LeadFile {
   /** The lead before this start. It is 0 if the file is missing or damaged. */
   readonly earlierMs: number;
-  /** Writes the lead in the background, if it has changed. */
+  /** Writes the lead in the background, if it has changed or the last write has failed. */
   keep(leadMs: number): void;
   close(): Promise<void>;
 }
@@ -19,16 +19,22 @@ export async function openLeadFile(
   const file = { directory, name: 'lead.json' };
   let isOpen = directory !== memoryDirectory;
   const bytes = await readWholeFile(file, fileSystem, names);
-  let keptMs = Number(bytes && openSealedJson(bytes)?.['leadMs']) || 0;
+  const earlierMs = Number(bytes && openSealedJson(bytes)?.['leadMs']) || 0;
+  let keptMs: number | undefined = earlierMs;
+  let failedMs: number | undefined;
   let written = Promise.resolve();
   return {
-    earlierMs: keptMs,
+    earlierMs,
     keep(leadMs) {
       if (!isOpen || leadMs === keptMs) return;
       keptMs = leadMs;
       written = written
         .then(() => writeWholeFile(file, sealJson({ leadMs }), fileSystem))
-        .catch((error: unknown) => logger.warn({ err: error }, 'lead.json cannot be written'));
+        .catch((error: unknown) => {
+          if (leadMs !== failedMs) logger.warn({ err: error }, 'lead.json cannot be written');
+          failedMs = leadMs;
+          keptMs = undefined;
+        });
     },
     close() {
       isOpen = false;
