@@ -305,7 +305,7 @@ export const metricTable: Readonly<Record<string, Plain | Labelled>> = {
     (f) => f.status.leadMs / 1_000,
   ],
   kv_clock_refusals_total: [
-    'Counts the timestamps that were refused because clocks disagreed.',
+    'Counts the timestamps that were refused because clocks disagreed, or too few had confirmed the time.',
     (f) => f.coordinator.driftRefusals,
   ],
 

@@ -3,7 +3,8 @@ import { KvError } from '@kv/errors';
 import { createHybridLogicalClock, plusMs, type Timestamp, timestampOf } from '@kv/hlc';
 import { createManualClock } from '@kv/testing';
 
-import { createTimestampIssuer } from './timestamp-issuer.js';
+import { createCounters } from '../counters.js';
+import { countRefusal, createTimestampIssuer } from './timestamp-issuer.js';
 
 const startMs = 1_780_000_000_000;
 
@@ -137,4 +138,10 @@ describe('rule 11: bounds of a timestamp', () => {
     await issuer.issue({ above: plusMs(now, 495) });
     expect(await issuer.issue({ notAfter: plusMs(now, 1) })).toMatchObject({ kind: 'issued' });
   });
+});
+
+it('counts a refusal for lack of votes among those of the clock', () => {
+  const counters = createCounters();
+  countRefusal(counters, { kind: 'refused', reason: 'unvouched' });
+  expect(counters.driftRefusals).toBe(1);
 });

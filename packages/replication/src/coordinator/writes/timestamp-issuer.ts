@@ -46,10 +46,10 @@ export interface TimestampIssuerPorts {
 
 /** Counts a timestamp that the drift bound or the clock fence refused (rules 5, 17). */
 export function countRefusal(counters: Counters, result: TimestampResult): void {
-  if (result.kind === 'refused' && (result.reason === 'drift' || result.reason === 'fenced')) {
-    counters.driftRefusals += 1;
-  }
+  if (result.kind === 'refused' && clockRefusals.has(result.reason)) counters.driftRefusals += 1;
 }
+
+const clockRefusals: ReadonlySet<TimestampRefusal> = new Set(['drift', 'fenced', 'unvouched']);
 
 /**
  * Keeps a durable ceiling ahead of the timestamps (rule 17), so that almost all are issued without waiting. The next
