@@ -35,6 +35,8 @@ export interface InMemoryCluster {
   putDisk(id: string, disk?: MemoryFileSystem): void;
   /** Sets its wall clock so far ahead of the virtual time. */
   setClock(id: string, aheadMs: number): void;
+  /** Puts both of its clocks so far ahead, as if they had run fast. */
+  setDrift(id: string, gainedMs: number): void;
   /** What the nodes with this id logged, in all their lives. */
   logger(id: string): RecordingLogger;
   stop(): Promise<void>;
@@ -53,6 +55,7 @@ export function createInMemoryCluster(count: number): InMemoryCluster {
   const nodes: Node[] = [];
 
   const aheadMs = new Map<string, number>();
+  const gainedMs = new Map<string, number>();
   const context = { signal: new AbortController().signal, metadata: new Map<string, string>() };
   let seed = 0;
 
@@ -60,7 +63,10 @@ export function createInMemoryCluster(count: number): InMemoryCluster {
     const transport = network.transport(`${id}:1`);
     return {
       fileSystem: fileSystems.get(id)!,
-      clock: { ...clock, nowMs: () => clock.nowMs() + (aheadMs.get(id) ?? 0) },
+      clock: {
+        nowMs: () => clock.nowMs() + (aheadMs.get(id) ?? 0) + (gainedMs.get(id) ?? 0),
+        monotonicMs: () => clock.monotonicMs() + (gainedMs.get(id) ?? 0),
+      },
       timers,
       random: createSeededRandom((seed += 1)),
       logger: loggers.get(id)!,
@@ -91,6 +97,7 @@ export function createInMemoryCluster(count: number): InMemoryCluster {
     copyDisk: (id) => fileSystems.get(id)!.crash(),
     putDisk: (id, disk = createMemoryFileSystem()) => void fileSystems.set(id, disk),
     setClock: (id, ms) => void aheadMs.set(id, ms),
+    setDrift: (id, ms) => void gainedMs.set(id, ms),
     logger: (id) => loggers.get(id)!,
     stop: async () => {
       await Promise.all(nodes.map((node) => node.stop({ drainMs: 0 })));

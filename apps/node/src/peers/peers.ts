@@ -31,6 +31,7 @@ import { fromUpdateRequest, toTracedVersion, toUpdateResult } from '../messages/
 import { fromView, toVotes } from '../messages/view-messages.js';
 import type { Call, NodeTransport, PeerConnection } from '../transport.js';
 import { type ChannelPorts, createMemberChannel } from './member-channel.js';
+import { PeersAhead } from './peers-ahead.js';
 import { type ExchangeOptions, type ExchangePorts, ProbeExchange } from './probe-exchange.js';
 import { createRemoteReplica } from './remote-replica.js';
 
@@ -52,6 +53,7 @@ type ImageConnection = {
  */
 export class Peers implements PeerCalls {
   readonly heartbeats = new Map<number, Heartbeat>();
+  readonly ahead: PeersAhead;
   readonly exchange: ProbeExchange;
   readonly #options: ExchangeOptions;
   readonly #ports: PeersPorts;
@@ -64,6 +66,7 @@ export class Peers implements PeerCalls {
   constructor(options: ExchangeOptions, ports: PeersPorts) {
     this.#options = options;
     this.#ports = ports;
+    this.ahead = new PeersAhead({ ...ports, probeAll: () => void this.refresh() }, options.maxDriftMs);
     this.exchange = new ProbeExchange(options, ports, this);
     this.#follow(ports.views.view);
     ports.views.listen({ onView: (view) => this.#follow(view) });
@@ -107,7 +110,7 @@ export class Peers implements PeerCalls {
       const catchUp = (): Promise<void> => this.catchUp(member, epoch + 1);
       const replica = createRemoteReplica(
         { clusterId, self, olderMemberRefusal, formatLevel, epoch: () => epoch, member },
-        { hlc, clock, connection, catchUp },
+        { hlc, clock, connection, catchUp, peersAhead: this.ahead },
       );
       channels.set(member, createMemberChannel({ member }, replica, ports));
     }
@@ -265,6 +268,7 @@ export class Peers implements PeerCalls {
       if (memberNumbered(view, member)?.address === address) continue;
       connection.close();
       clockFence.forgetPeer(member);
+      this.ahead.forget(member);
       this.#connections.delete(member);
     }
     for (const { number, address } of view.members) {

@@ -19,10 +19,12 @@ import {
 import { toHeartbeat, toView } from '../messages/view-messages.js';
 import type { Clock } from '../ports.js';
 import type { PeerConnection } from '../transport.js';
+import type { PeersAhead } from './peers-ahead.js';
 
 export interface ExchangeOptions extends HeaderOptions {
   /** The time-out of probes and votes. */
   readonly timeoutMs: number;
+  readonly maxDriftMs?: number | undefined;
 }
 
 export interface ExchangePorts extends HeaderPorts, ViewLearnerPorts {
@@ -41,6 +43,7 @@ export interface ExchangePorts extends HeaderPorts, ViewLearnerPorts {
 
 interface KnownPeers {
   readonly heartbeats: Map<number, Heartbeat>;
+  readonly ahead: PeersAhead;
   addressOf(member: number): string | undefined;
   connectionTo(member: number): PeerConnection;
 }
@@ -81,6 +84,7 @@ export class ProbeExchange {
     } catch (error) {
       state.probeFailed(this.#ports.clock.monotonicMs());
       this.#peers.heartbeats.delete(member);
+      this.#peers.ahead.forget(member);
       throw error;
     }
   }

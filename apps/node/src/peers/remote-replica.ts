@@ -22,6 +22,7 @@ import {
 import { fromVersions } from '../messages/version-column.js';
 import { asBuffer, noBytes } from '../messages/wire-bytes.js';
 import { toWriteAnswers } from '../messages/write-results.js';
+import type { PeersAhead } from './peers-ahead.js';
 
 export interface RemoteReplicaOptions extends Pick<
   HeaderOptions,
@@ -33,6 +34,7 @@ export interface RemoteReplicaOptions extends Pick<
 
 export interface RemoteReplicaPorts extends HeaderPorts {
   readonly connection: PeerConnection;
+  readonly peersAhead?: PeersAhead;
   /**
    * Called when the member refuses the epoch. The refusal is passed on once this resolves, so the operation can go on in the
    * newer view.
@@ -46,7 +48,7 @@ export function createRemoteReplica(options: RemoteReplicaOptions, ports: Remote
   const header = (operation: { readonly deadlineMs: number; readonly at?: number }) =>
     requestHeader(options, ports, operation);
   const facts = (response: { readonly header: ReplyHeader | undefined }) =>
-    openReplyHeader(response.header, options.member, options);
+    hearHeader(response.header, options, ports);
   const failed = async (error: unknown): Promise<never> => {
     if (hasCode(error, 'wrong-epoch')) await ports.catchUp();
     throw error;
@@ -108,6 +110,16 @@ export function createRemoteReplica(options: RemoteReplicaOptions, ports: Remote
       return toDigestReply(response, facts(response));
     },
   };
+}
+
+function hearHeader(
+  header: ReplyHeader | undefined,
+  options: RemoteReplicaOptions,
+  ports: RemoteReplicaPorts,
+) {
+  const facts = openReplyHeader(header, options.member, options);
+  ports.peersAhead?.hear(header!);
+  return facts;
 }
 
 function giveUpAfter({ deadlineMs }: { readonly deadlineMs: number }): { readonly timeoutMs: number } {

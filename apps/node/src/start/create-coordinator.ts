@@ -26,6 +26,7 @@ export function createNodeCoordinator(
         observer?.defect?.(error);
       },
       jumpedAheadMs: () => clockFence.jumpedAheadMs(),
+      peersAhead: parts.peers.ahead,
       forwarder: parts.peers,
       health: parts.health,
       load: parts.workLimit,

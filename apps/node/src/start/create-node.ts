@@ -110,7 +110,7 @@ async function openParts(
   });
   teardown.defer(() => health.close());
   const peers: Peers = new Peers(
-    { ...header, timeoutMs: timing.probeTimeoutMs },
+    { ...header, timeoutMs: timing.probeTimeoutMs, maxDriftMs: composition.maxDriftMs },
     {
       ...shared,
       health,

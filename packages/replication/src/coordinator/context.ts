@@ -70,6 +70,8 @@ export interface CoordinatorPorts {
   readonly hlc: HybridLogicalClock;
   /** Returns how far the wall clock has jumped ahead of the time that `hlc` still goes by (rule 17). The default is 0. */
   readonly jumpedAheadMs?: (() => number) | undefined;
+  /** The peers whose latest message told a time beyond the drift bound (rule 17). By default there are none. */
+  readonly peersAhead?: Pick<ReadonlySet<number>, 'size' | 'has'> | undefined;
   readonly clock: Clock;
   readonly timers: Timers;
   /** The default is `soundDecisions`. */
@@ -131,6 +133,13 @@ export function partitionOfKey({ options }: Pick<Context, 'options'>, key: Uint8
 
 export function ownersOf({ placement }: Context, partition: number) {
   return { owners: placement.owners(partition), joint: placement.joint?.(partition) };
+}
+
+/** Returns how many owners of the key are more than the drift bound ahead of this member (rule 17). */
+export function countOwnersAhead(context: Context, key: Uint8Array): number {
+  const { peersAhead, placement } = context;
+  if (peersAhead === undefined || peersAhead.size === 0) return 0;
+  return placement.owners(partitionOfKey(context, key)).filter((member) => peersAhead.has(member)).length;
 }
 
 /**

@@ -185,6 +185,7 @@ function createContext(
     timers,
     hlc: ports.hlc,
     jumpedAheadMs: ports.jumpedAheadMs,
+    peersAhead: ports.peersAhead,
     timestamps: ports.timestamps,
     purgeFloor: ports.purgeFloor,
     featureRefusal: ports.featureRefusal,

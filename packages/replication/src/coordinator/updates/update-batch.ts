@@ -191,7 +191,13 @@ export class UpdateBatch {
 
   async #runBallot(timestamps: Timestamps, { isFirst }: { readonly isFirst: boolean }): Promise<boolean> {
     const context = this.#ports.newest();
-    const ballot = { key: this.#key, stamp: timestamps.ballot, deadlineAtMs: this.#deadlineAtMs };
+    const hasLifetime = this.#updates.some(setsLifetime);
+    const ballot = {
+      key: this.#key,
+      stamp: timestamps.ballot,
+      deadlineAtMs: this.#deadlineAtMs,
+      hasLifetime,
+    };
     context.decisions.assert(
       ballot.stamp.timestamp > this.#above,
       'a ballot is above all that its batch has met',
@@ -382,6 +388,10 @@ export class UpdateBatch {
 
 function isAwaited(update: QueuedUpdate): boolean {
   return update.isAwaited();
+}
+
+function setsLifetime({ request: { update } }: QueuedUpdate): boolean {
+  return 'ttlMs' in update && update.ttlMs !== 'keep' && update.ttlMs > 0;
 }
 
 function waitsForAll({ request }: QueuedUpdate): boolean {

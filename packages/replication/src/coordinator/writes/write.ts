@@ -13,7 +13,13 @@ import { physicalMs, type Timestamp, type Version } from '@kv/hlc';
 import type { RecordFields, RecordView } from '@kv/storage';
 
 import { quorumError, thrownError, uncertainError, untimedError } from '../../errors.js';
-import { isOfEndedEpoch, notSent, type WriteAnswer } from '../../messages/replies.js';
+import {
+  isOfEndedEpoch,
+  notSent,
+  perhapsSent,
+  tellsVersion,
+  type WriteAnswer,
+} from '../../messages/replies.js';
 import type { Failure } from '../../quorum/failure.js';
 import type { PreviousRecord } from '../../quorum/previous-record.js';
 import { createWriteCore, type WriteEffect, type WriteInput } from '../../quorum/write-core.js';
@@ -21,6 +27,7 @@ import type { Batcher } from '../batching/batcher.js';
 import { type Caller, started } from '../caller.js';
 import type { CheckedWrite } from '../check-request.js';
 import {
+  countOwnersAhead,
   issueTimestamp,
   offersUpdates,
   ownersOf,
@@ -140,12 +147,23 @@ export class Write extends Operation<WriteInput, WriteEffect, WriteResult> {
   onAnswer(from: number, round: number, answer: WriteAnswer): void {
     const { successor } = this.#batcher;
     if (successor === undefined || !isOfEndedEpoch(answer))
-      this.input({ kind: 'answer', from, round, answer: this.#asCounted(answer) });
+      this.input({ kind: 'answer', from, round, answer: this.#asCounted(from, answer) });
     else this.handOver((options, caller) => started(this.#again(successor, options, caller)));
   }
 
-  /** Rule 30: the queue needs a majority, so at ONE a promise counts like a newer record. */
-  #asCounted(answer: WriteAnswer): WriteAnswer {
+  /** Returns whether this member's clock may have shortened the lifetime, so that this owner's acknowledgement must not count (rule 17). */
+  isLifetimeDisputedBy(owner: number): boolean {
+    const { context } = this;
+    const { key, ttlMs, consistency } = this.request;
+    if (ttlMs === 0 || context.peersAhead?.has(owner) !== true) return false;
+    // At ALL every owner answers, so a majority of them outvotes a fast clock.
+    if (consistency === 'all') return 2 * countOwnersAhead(context, key) >= context.options.replicationFactor;
+    return consistency === 'quorum';
+  }
+
+  #asCounted(from: number, answer: WriteAnswer): WriteAnswer {
+    if (tellsVersion(answer) && this.isLifetimeDisputedBy(from)) return perhapsSent;
+    // Rule 30: the queue needs a majority, so at ONE a promise counts like a newer record.
     return answer.kind === 'promised' && this.request.consistency === 'one'
       ? { ...answer, kind: 'newer' }
       : answer;
