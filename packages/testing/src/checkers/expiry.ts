@@ -38,13 +38,16 @@ function putOf(key: KeyHistory, read: number): ExpiringPut | undefined {
     : undefined;
 }
 
-/** A time to live counts from the clock that stamped its put, and a read at ONE may go by one clock alone. */
+/** One clock alone may decide a read at ONE, and the lifetime of a version that no quorum has acknowledged. */
 function goesBy({ member, beganMs, endedMs }: Drift, put: ExpiringPut, read: ReadOperation): boolean {
   const overlaps = (operation: ExpiringPut | ReadOperation): boolean =>
     operation.beganMs <= endedMs && operation.endedMs >= beganMs;
+  if (read.level === 'one' && overlaps(read)) return true;
+  if (read.answer === undefined || !('version' in read.answer)) return false;
+  const { version } = read.answer;
+  const isStrong = put.level !== 'one' && put.version !== undefined && isSameVersion(put.version, version);
   // The upper half of a version's node is the member's number.
-  const hasStamped = put.stamps.some(({ version }) => version.node >>> 16 === member);
-  return (hasStamped && overlaps(put)) || (read.level === 'one' && overlaps(read));
+  return !isStrong && version.node >>> 16 === member && overlaps(put);
 }
 
 function wrongTime(
