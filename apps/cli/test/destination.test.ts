@@ -95,7 +95,7 @@ async function makeLikeRelease08(): Promise<void> {
 }
 
 describe('deleting old backups', () => {
-  beforeEach(() => void store('a', '1'));
+  beforeEach(() => store('a', '1'));
 
   it.each([
     ['30d', 'for 30 days', [1, 2, 31]],
