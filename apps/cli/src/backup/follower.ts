@@ -88,6 +88,8 @@ export class Follower {
       }
       if (sinceMs(inspectedMs) >= inspectionIntervalMs || recording.hasHadFailures) {
         inspectedMs = cluster.nowMs;
+        // Nodes that were upgraded meanwhile tell their origin only when they are asked.
+        await this.#attempt(() => cluster.check());
         if ((await this.#attempt(() => recording.isWhole())) === false) {
           recording.stop();
           return err.line('the destination has lost files of the current base, so a new one begins');
