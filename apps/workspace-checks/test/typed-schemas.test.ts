@@ -333,3 +333,24 @@ it.each([
     expect(write(schema, given).stored).toEqual(given);
   }
 });
+
+it.each([20_818, 'mycenmdk'])('stores the time %j in elements that lose a field, and beside a URL', (now) => {
+  const day = z.unknown().default(() => now);
+  const site = z.string().transform((text) => new URL(text));
+  expect(write(z.array(Person.extend({ day })), [{ name: 'Ann', stripped: 1 }]).stored).toMatchObject([
+    { day: now },
+  ]);
+  expect(write(z.object({ site, day }), { site: 'https://example.com' }).stored).toMatchObject({
+    day: now,
+  });
+});
+
+it('stores the constant that a generated field needs, also beside a closure', () => {
+  const schema = z
+    .object({ algorithm: z.string().optional(), salt: z.string().optional() })
+    .transform((given) => ({
+      ...(given.algorithm ? given : { algorithm: 'scrypt', salt: newId() }),
+      show: () => given,
+    }));
+  expect(write(schema, {}).stored).toEqual({ algorithm: 'scrypt', salt: expect.any(String) });
+});

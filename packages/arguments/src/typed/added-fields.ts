@@ -13,7 +13,7 @@
  */
 import { toJson } from '../json.js';
 import { type AddedField, findFields, isContained } from './find-fields.js';
-import { differences, hidesState, leavesOf, partAt } from './outputs.js';
+import { differences, hidesState, leavesOf, partAt, textOf } from './outputs.js';
 import { groupBy } from './pair-elements.js';
 
 /** One value that is being written. */
@@ -58,7 +58,8 @@ export function withAddedFields(text: string, output: unknown, read: (text: stri
 
   const constants = constantsAmong(write, fields);
   const generated = fields.filter((field) => !constants.has(field));
-  const kept = extended(write, [], generated, changesOnlyGeneratedParts);
+  const alone = extended(write, [], generated, changesOnlyGeneratedParts);
+  const kept = withDependent(write, alone, { generated, constants: [...constants] });
   return textWith(write, isComparable ? extended(write, kept, [...constants], changesNothing) : kept);
 }
 
@@ -70,7 +71,7 @@ function chosen(write: Write, fields: AddedField[]): AddedField[] {
   const doubtful = fields.filter(({ isRecognised }) => !isRecognised);
   if (doubtful.length === 0) return fields;
   const recurring = new Set(foundIn(write.read(write.text), doubtful));
-  const times = groupsOf(timesAmong([...recurring])).filter((group) =>
+  const times = groupsOf([...recurring].filter(mayBeTime)).filter((group) =>
     attempt(() => passesThrough(write, group)),
   );
   return [...fields.filter((field) => !recurring.has(field)), ...times.flat()];
@@ -85,7 +86,12 @@ function foundIn(value: unknown, fields: readonly AddedField[]): AddedField[] {
   );
 }
 
-/** A clock gives two reads the same value, so a time does not look generated, and is recognised by its form. */
+/** A clock gives two reads the same value, so a time does not look generated. In base 16 or 36 it has eight characters. */
+function mayBeTime({ value }: AddedField): boolean {
+  return typeof value === 'object' || /\d\d|^[\da-z]{8}$/.test(textOf(value));
+}
+
+/** Returns the fields that have a usual form of a time. Unlike with `mayBeTime`, no later check would notice a mistake. */
 function timesAmong(fields: readonly AddedField[]): AddedField[] {
   const seen = new Set();
   return fields.filter(({ value }) => leavesOf(value, seen).some((leaf) => timePattern.test(leaf)));
@@ -95,7 +101,9 @@ function timesAmong(fields: readonly AddedField[]): AddedField[] {
 function passesThrough(write: Write, fields: readonly AddedField[]): boolean {
   const json = toJson(fields[0]!.value, 'value');
   // Another last digit keeps the format of a time.
-  const altered = json.replace(/(?<=\d)\d(?=Z?["},\]]|$)/g, (digit) => (digit === '1' ? '2' : '1'));
+  const altered = json.replace(/(?<=\d)\d(?=Z?["},\]]|$)|(?<=^"[\da-z]{7})[\da-z](?="$)/g, (digit) =>
+    digit === '1' ? '2' : '1',
+  );
   if (altered === json || fields.some(({ value }) => !areEqual(value, fields[0]!.value))) return false;
   const value: unknown = JSON.parse(altered);
   const output = write.read(
@@ -135,6 +143,21 @@ function extended(write: Write, kept: AddedField[], fields: AddedField[], check:
   const groups = groupsOf(fields);
   const all = groups.length > 1 ? extend(kept, fields) : kept;
   return all === kept ? groups.reduce(extend, kept) : all;
+}
+
+/** Adds a generated field that can be stored only beside a constant, as a salt may need the name of its algorithm. */
+function withDependent(
+  write: Write,
+  kept: AddedField[],
+  { generated, constants }: Record<'generated' | 'constants', AddedField[]>,
+): AddedField[] {
+  const stored = new Set(kept);
+  const partners = groupsOf(constants);
+  const pair = groupsOf(generated.filter((field) => !stored.has(field)))
+    .flatMap((group) => partners.map((partner) => [group, partner]))
+    .slice(0, groupsTriedMax)
+    .find((groups) => attempt(() => changesOnlyGeneratedParts(write, kept, groups.flat())));
+  return pair === undefined ? kept : [...kept, ...pair.flat()];
 }
 
 /** Groups the fields that differ only in indexes. The keys of a record can make too many such groups, and then only names count. */

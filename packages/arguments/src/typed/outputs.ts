@@ -40,7 +40,7 @@ export function hidesState(output: object): boolean {
   const prototypes = new Set<object | null>();
   const objects = new Set([output]);
   for (const object of objects) {
-    if (ArrayBuffer.isView(object)) continue;
+    if (ArrayBuffer.isView(object) || kindOf(object) === 'RegExp') continue;
     prototypes.add(Object.getPrototypeOf(object) as object | null);
     const keys = Reflect.ownKeys(object);
     if (keys.length > (Array.isArray(object) ? object.length + 1 : Object.keys(object).length)) return true;
@@ -57,9 +57,9 @@ export function hidesState(output: object): boolean {
 /** Only the source of a class shows its private fields. Compilers for older targets turn them into calls such as `field.set(this, …)`. */
 function hasPrivateFields(prototype: object | null): boolean {
   if (prototype === null || typeof prototype.constructor !== 'function') return false;
-  if (['Object', 'Array', 'Date', 'Map', 'Set'].includes(prototype.constructor.name)) return false;
+  if (['Object', 'Array', 'Date', 'Map', 'Set', 'URL'].includes(prototype.constructor.name)) return false;
   return (
-    /\.#|(?<!assign)\(this,|\[native code\]/.test(String(prototype.constructor)) ||
+    /\.#|(\.set|[pP]rivate\w*)\(this,|\[native code\]/.test(String(prototype.constructor)) ||
     hasPrivateFields(Object.getPrototypeOf(prototype) as object | null)
   );
 }
