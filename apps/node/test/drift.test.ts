@@ -48,3 +48,29 @@ it.each(['quorum', 'linearizable', 'update'] as const)(
     await expect(write(kind, 0)).resolves.toBeDefined();
   },
 );
+
+it('rule 17: only the write with a lifetime fails, and names the clocks, while the two owners that are up disagree', async () => {
+  await cluster.node('c').stop({ drainMs: 0 });
+  cluster.setDrift('b', 2_000);
+  const results = await Promise.allSettled([0, 3_000, 0].map((ttlMs) => write('update', ttlMs)));
+  expect(results.map(({ status }) => status)).toEqual(['fulfilled', 'rejected', 'fulfilled']);
+  await expect(write('quorum', 3_000)).rejects.toMatchObject({ code: 'clock-drift', outcome: 'unknown' });
+});
+
+it('rule 17: two fast owners stop no write with a lifetime once most clocks have confirmed the coordinator', async () => {
+  await cluster.stop();
+  cluster = await startInMemoryCluster(5);
+  await sleep(2_000);
+  const put = (id: string, index: number) =>
+    cluster.node(id).coordinator.put({
+      key: Buffer.from(`${id}${index}`),
+      value: key,
+      ttlMs: 60_000,
+      consistency: 'quorum',
+      wantPrevious: false,
+    });
+  for (const id of ['b', 'c']) cluster.setDrift(id, 30_000);
+  await Promise.allSettled([put('b', 0), put('c', 0)]);
+  await sleep(5_000);
+  for (let index = 0; index < 30; index += 1) await expect(put('a', index)).resolves.toBeDefined();
+});

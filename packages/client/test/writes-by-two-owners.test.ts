@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import { KvError } from '@kv/errors';
-import { physicalMs, type Timestamp } from '@kv/hlc';
+import { physicalMs, type Timestamp, timestampOf } from '@kv/hlc';
 import {
   PreviousState,
   type PutRequest,
@@ -354,6 +354,13 @@ describe('a put with a time to live', () => {
     expect(methodsOf(world)).toEqual(['put', ...given]);
     for (const { version, ttlMs } of requestsOf(world, 2))
       expect(physicalMs(version!.timestamp as Timestamp) + ttlMs!).toBe(expiresAtMs);
+  });
+
+  it("rule 17: is repeated by a node if an owner's time is far ahead of the client's", async () => {
+    const world = await upgraded();
+    store(world, { serverTime: timestampOf(world.cluster.nowMs() + 600) });
+    await world.cluster.settle(world.client.put('k', 'v', { ttlMs: 5_000 }));
+    expect(methodsOf(world)).toEqual(['put', ...coordinated]);
   });
 
   it.each([1, -1])("is left to a node where the client's clock is off, in direction %d", async (sign) => {

@@ -69,6 +69,8 @@ export interface ClockFence extends WallClock {
    * and all peers should be asked often.
    */
   isUndisputed(): boolean;
+  /** Returns whether most clocks agree with this one, by the peers that were asked at this monotonic time or later. */
+  isConfirmedSince(monotonicMs: number): boolean;
 }
 
 export type ClockVerdict = 'ok' | 'jumped' | 'disagrees';
@@ -194,6 +196,11 @@ class OffsetClockFence implements ClockFence {
 
   isUndisputed(): boolean {
     return this.verdict() === 'ok' && !this.#hasDissent;
+  }
+
+  isConfirmedSince(monotonicMs: number): boolean {
+    const { own, peers, agreeing } = this.#peers.poll(this.#sight().offsetMs, this.#monotonicMs, monotonicMs);
+    return own + agreeing > (own + peers) / 2;
   }
 
   #sampleJumped(elapsedMs: number): void {

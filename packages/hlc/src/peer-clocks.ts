@@ -88,6 +88,7 @@ export class PeerClocks {
     this.#samples.set(member, {
       offsetMsMin: peerWallMs - receivedAtMonotonicMs,
       offsetMsMax: peerWallMs - sentAtMonotonicMs,
+      sentAtMs: sentAtMonotonicMs,
       receivedAtMs: receivedAtMonotonicMs,
       leadMs: peerLeadMs,
       timeMs: peerWallMs + peerLeadMs,
@@ -107,14 +108,14 @@ export class PeerClocks {
     for (const member of this.#samples.keys()) this.#samples.set(member, undefined);
   }
 
-  /** Compares the peers' wall clocks with this one. */
-  poll(offsetMs: number, nowMonotonicMs: number): Poll {
+  /** Compares the peers' wall clocks with this one. Only the answers to questions from `sinceMs` on count. */
+  poll(offsetMs: number, nowMonotonicMs: number, sinceMs = Number.NEGATIVE_INFINITY): Poll {
     const { members, weights } = this.#cluster;
     const poll = { own: weights?.own ?? 1, peers: 0, sampled: 0, agreeing: 0, disagreeing: 0 };
     for (const [member, sample] of this.#samples) {
       const weight = weightOf(member, weights);
       poll.peers += weight;
-      if (!isFresh(sample, nowMonotonicMs)) continue;
+      if (!isFresh(sample, nowMonotonicMs) || sample.sentAtMs < sinceMs) continue;
       poll.sampled += weight;
       const opinion = this.#opinion(sample, offsetMs);
       if (opinion === 'disagrees') poll.disagreeing += weight;
@@ -163,6 +164,7 @@ export class PeerClocks {
 interface Sample {
   readonly offsetMsMin: number;
   readonly offsetMsMax: number;
+  readonly sentAtMs: number;
   readonly receivedAtMs: number;
   readonly leadMs: number;
   readonly timeMs: number;

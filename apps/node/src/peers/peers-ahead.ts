@@ -3,21 +3,32 @@
  * The timers of its probes are then slow too, so it has to notice that from the messages that it gets anyway.
  */
 import { type ClockFence, maxDriftMsDefault, memberOf, physicalMs, type Timestamp } from '@kv/hlc';
-import type { ReplyHeader } from '@kv/proto/internal';
+import type { PingRequest, ReplyHeader } from '@kv/proto/internal';
 
 import type { Clock } from '../ports.js';
 
 export interface PeersAheadPorts {
   readonly clock: Clock;
-  readonly clockFence: Pick<ClockFence, 'nowMs' | 'verdict'>;
+  /** The clock by which probes are timed. */
+  readonly instantClock: Clock;
+  readonly clockFence: Pick<ClockFence, 'nowMs' | 'verdict' | 'isConfirmedSince'>;
   probeAll(): void;
+}
+
+interface PeerAhead {
+  /** How far the peer's wall clock was ahead in its latest message. */
+  gapMs: number;
+  /** This much of the gap is the peer's own error, because most clocks have confirmed this member's since. */
+  readonly explainedMs: number;
+  /** The message that last caused probes. */
+  readonly probed: { readonly gapMs: number; readonly peerWallMs: number; readonly monotonicMs: number };
 }
 
 export class PeersAhead {
   readonly #ports: PeersAheadPorts;
   readonly #maxDriftMs: number;
-  /** Maps each peer that is ahead to what its wall clock read when it last caused probes. */
-  readonly #probedAtMs = new Map<number, number>();
+  readonly #peers = new Map<number, PeerAhead>();
+  #noticedAtMs = -Infinity;
 
   constructor(ports: PeersAheadPorts, maxDriftMs = maxDriftMsDefault) {
     this.#ports = ports;
@@ -25,30 +36,67 @@ export class PeersAhead {
   }
 
   get size(): number {
-    return this.#probedAtMs.size;
+    return this.#peers.size;
   }
 
+  /** Returns whether the peer is ahead, and the cause may be this member's clock. */
   has(member: number): boolean {
-    return this.#probedAtMs.has(member);
+    const peer = this.#peers.get(member);
+    return peer !== undefined && peer.gapMs - this.#explainedMs(peer) > this.#maxDriftMs;
+  }
+
+  /** Returns the field of a probe that tells a peer that it is ahead. */
+  noticeFor(member: number): { readonly isCalledAhead?: true } {
+    return this.#peers.has(member) ? { isCalledAhead: true } : {};
+  }
+
+  /** Takes in a probe whose header has been checked. A peer that seems behind may only be late, so it has to say that this member is ahead. */
+  hearProbe({ header, isCalledAhead }: PingRequest): void {
+    this.hear(header!);
+    if (isCalledAhead !== true) return;
+    const nowMs = this.#ports.clock.monotonicMs();
+    if (nowMs - this.#noticedAtMs <= this.#maxDriftMs) return;
+    this.#noticedAtMs = nowMs;
+    this.#compareClocks();
   }
 
   /** Takes in the times of a header that has been checked. */
   hear({ from, wallTimeMs, hlcTime }: Pick<ReplyHeader, 'from' | 'wallTimeMs' | 'hlcTime'>): void {
-    const { clock, clockFence } = this.#ports;
+    const { clock, instantClock, clockFence } = this.#ports;
     const member = memberOf(from);
+    const gapMs = wallTimeMs - clock.nowMs();
     // A peer that distrusts its clock is ahead only by its wall clock, and a corrected one only by its logical clock.
-    const isAhead =
-      wallTimeMs - clock.nowMs() > this.#maxDriftMs &&
-      physicalMs(hlcTime as Timestamp) - clockFence.nowMs() > this.#maxDriftMs;
-    if (!isAhead) this.forget(member);
-    // The peer's clock paces the probes, because this member's may stand still.
-    else if (wallTimeMs - (this.#probedAtMs.get(member) ?? 0) > this.#maxDriftMs) {
-      this.#probedAtMs.set(member, wallTimeMs);
-      if (clockFence.verdict() === 'ok') this.#ports.probeAll();
+    if (
+      gapMs <= this.#maxDriftMs ||
+      physicalMs(hlcTime as Timestamp) - clockFence.nowMs() <= this.#maxDriftMs
+    ) {
+      this.forget(member);
+      return;
     }
+    const known = this.#peers.get(member);
+    // The peer's clock paces the probes, because this member's may stand still.
+    if (known !== undefined && Math.abs(wallTimeMs - known.probed.peerWallMs) <= this.#maxDriftMs) {
+      known.gapMs = gapMs;
+      return;
+    }
+    const probed = { gapMs, peerWallMs: wallTimeMs, monotonicMs: instantClock.monotonicMs() };
+    this.#peers.set(member, {
+      gapMs,
+      explainedMs: known === undefined ? 0 : this.#explainedMs(known),
+      probed,
+    });
+    this.#compareClocks();
   }
 
   forget(member: number): void {
-    this.#probedAtMs.delete(member);
+    this.#peers.delete(member);
+  }
+
+  #explainedMs({ probed, explainedMs }: PeerAhead): number {
+    return this.#ports.clockFence.isConfirmedSince(probed.monotonicMs) ? probed.gapMs : explainedMs;
+  }
+
+  #compareClocks(): void {
+    if (this.#ports.clockFence.verdict() === 'ok') this.#ports.probeAll();
   }
 }

@@ -103,6 +103,7 @@ export class ProbeExchange {
       calledId: memberNumbered(views.view, member)?.id ?? '',
       wasAdmitted: membership.wasAdmitted(),
       ...health.notice(),
+      ...this.#peers.ahead.noticeFor(member),
       areUpdatesAllowed: fromFormatLevel(this.#ports.engine.formatLevel).areUpdatesAllowed,
     };
     const response = await connection.ping(request, { timeoutMs }).catch((error: unknown) => {

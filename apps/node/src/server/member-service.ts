@@ -65,7 +65,7 @@ export function createMemberService(
       const dismissal = dismissalBy(parts, request);
       if (dismissal !== undefined) await changer.dismiss(dismissal);
       const { epoch, from } = checkedHeader(request.header, options);
-      peers.ahead.hear(request.header!);
+      peers.ahead.hearProbe(request);
       const report = parts.health.report(memberOf(from), request);
       // A disk that takes no writes is no reason to call this member dead. The answer then just has no verdict on the directory.
       const { rivalAddress = '', judgement } = (await hear(parts, request).catch(() => undefined)) ?? {};

@@ -1,6 +1,6 @@
 import { ticketFateOf } from '@kv/arguments';
 import type { KvError, Outcome } from '@kv/errors';
-import { physicalMs, type Timestamp } from '@kv/hlc';
+import { maxDriftMsDefault, physicalMs, type Timestamp } from '@kv/hlc';
 import {
   ConsistencyLevel,
   type DeleteRequest,
@@ -154,9 +154,17 @@ export class Write<T> extends BoundedWrite<T, WriteResponse> {
       messages: [{ replicaWrite: first }, { replicaWrite: other }],
       compare: (one, two, nowMs) => {
         timestamps.reserve(one.replicaWrite?.reserved, nowMs);
+        const hasOwnExpiry = ttlMs !== undefined && this.#request.ticket === undefined;
+        if (hasOwnExpiry && (this.#isAhead(one) || this.#isAhead(two))) return undefined;
         return compareWrites(version, one, two);
       },
     };
+  }
+
+  /** If an owner's time is far ahead, this machine's clocks may have stood still, and have shortened the lifetime (rule 17). */
+  #isAhead({ replicaWrite }: OperationResult): boolean {
+    const serverMs = physicalMs((replicaWrite?.serverTime ?? 0) as Timestamp);
+    return serverMs - wallClockOf(this.attempts!.ports.clock)() > maxDriftMsDefault;
   }
 
   /**

@@ -70,7 +70,7 @@ export interface CoordinatorPorts {
   readonly hlc: HybridLogicalClock;
   /** Returns how far the wall clock has jumped ahead of the time that `hlc` still goes by (rule 17). The default is 0. */
   readonly jumpedAheadMs?: (() => number) | undefined;
-  /** The peers whose latest message told a time beyond the drift bound (rule 17). By default there are none. */
+  /** The peers whose latest message told a time beyond the drift bound, while this member's is unconfirmed (rule 17). By default there are none. */
   readonly peersAhead?: Pick<ReadonlySet<number>, 'size' | 'has'> | undefined;
   readonly clock: Clock;
   readonly timers: Timers;

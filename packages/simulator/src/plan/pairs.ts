@@ -37,6 +37,7 @@ export const pastFailures: readonly Pair[] = [
   ['transactions-sick', 134],
   ['upkeep', 100619],
   ['zones-drift', 981008],
+  ['zones-drift', 982005],
   ['zones-half', 981000],
 ];
 

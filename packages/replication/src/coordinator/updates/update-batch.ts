@@ -191,7 +191,7 @@ export class UpdateBatch {
 
   async #runBallot(timestamps: Timestamps, { isFirst }: { readonly isFirst: boolean }): Promise<boolean> {
     const context = this.#ports.newest();
-    const hasLifetime = this.#updates.some(setsLifetime);
+    const hasLifetime = this.#updates.some((update) => setsLifetime(update) && update.isAwaited());
     const ballot = {
       key: this.#key,
       stamp: timestamps.ballot,
@@ -245,7 +245,10 @@ export class UpdateBatch {
     const error = round.isContended
       ? new KvError('unavailable', 'another node updates the key')
       : quorumError(failure, undefined);
-    for (const update of this.#updates) if (update.tries === 0) update.fail(error);
+    // The owners may have been refused only for a lifetime, so the other updates get a ballot without it.
+    const isOfLifetime = failure.code === 'clock-drift' && round.ballot.hasLifetime === true;
+    const failed = isOfLifetime ? this.#updates.filter(setsLifetime) : this.#updates;
+    for (const update of failed) if (update.tries === 0) update.fail(error);
   }
 
   /**

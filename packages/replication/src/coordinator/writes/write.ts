@@ -224,7 +224,11 @@ export class Write extends Operation<WriteInput, WriteEffect, WriteResult> {
     if (isTooOld && offersUpdates(context)) {
       const expired = { write: this.request, version: this.version! };
       this.handOver((options, caller) => new ExpiredReservation(context, expired, options, caller));
-    } else this.reject(quorumError(failure, this.cause, context));
+      return;
+    }
+    const { key, ttlMs } = this.request;
+    const isDisputed = failure.code === 'unavailable' && ttlMs > 0 && countOwnersAhead(context, key) > 0;
+    this.reject(quorumError(isDisputed ? { ...failure, code: 'clock-drift' } : failure, this.cause, context));
   }
 
   #sendAgain({ round, version, to }: WriteEffect & { kind: 'send' }): void {

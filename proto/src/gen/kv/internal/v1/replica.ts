@@ -288,7 +288,11 @@ export interface PingRequest {
     | boolean
     | undefined;
   /** The sender is sick because of its disk. A receiver that does not know that yet probes it at once. */
-  isSick?: boolean | undefined;
+  isSick?:
+    | boolean
+    | undefined;
+  /** The receiver's time is beyond the drift bound of the sender's. The receiver then compares its clock with all peers at once. */
+  isCalledAhead?: boolean | undefined;
 }
 
 export interface PingResponse {
@@ -2181,6 +2185,7 @@ class PingRequestFields implements PingRequest {
   areUpdatesAllowed: PingRequest["areUpdatesAllowed"] = undefined;
   testsDisk: PingRequest["testsDisk"] = undefined;
   isSick: PingRequest["isSick"] = undefined;
+  isCalledAhead: PingRequest["isCalledAhead"] = undefined;
 }
 
 function createBasePingRequest(): PingRequest {
@@ -2215,6 +2220,9 @@ export const PingRequest = {
     }
     if (message.isSick !== undefined) {
       writer.uint32(72).bool(message.isSick);
+    }
+    if (message.isCalledAhead !== undefined) {
+      writer.uint32(80).bool(message.isCalledAhead);
     }
     return writer;
   },
@@ -2289,6 +2297,13 @@ export const PingRequest = {
 
           message.isSick = reader.bool();
           continue;
+        case 10:
+          if (tag !== 80) {
+            break;
+          }
+
+          message.isCalledAhead = reader.bool();
+          continue;
       }
       if ((tag & 7) === 4 || tag === 0) {
         break;
@@ -2316,6 +2331,7 @@ export const PingRequest = {
     message.areUpdatesAllowed = object.areUpdatesAllowed ?? undefined;
     message.testsDisk = object.testsDisk ?? undefined;
     message.isSick = object.isSick ?? undefined;
+    message.isCalledAhead = object.isCalledAhead ?? undefined;
     return message;
   },
 };
