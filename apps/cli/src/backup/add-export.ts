@@ -3,6 +3,7 @@ import { recordFields } from '../record-line.js';
 import { kindOf } from '../records/check-records.js';
 import { ExportSource } from '../records/export-source.js';
 import { formatTime } from '../terminal/format.js';
+import { catalogOf, pointOfExport } from './catalog.js';
 import type { Destination } from './destination.js';
 import { fileLengthMax, storeChecked } from './files.js';
 import type { KeptSpan } from './kept-span.js';
@@ -52,6 +53,8 @@ export async function addExport(context: BackupContext): Promise<AddedExport | u
   writer.marks = { atMs, fromMs: atMs };
   await cluster.check();
   await storeChecked(destination, await writer.seal(label));
+  // The destination may have lost the earlier files meanwhile.
+  pointOfExport(catalogOf(await destination.list(writer.name)), writer.name);
   // The export is complete without this label, so a failure is not worth another one.
   await destination.write(writer.nameOf({ ...label, keys }), Buffer.alloc(0)).catch(() => undefined);
   return { name: writer.name, exported, atMs };

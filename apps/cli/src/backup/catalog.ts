@@ -86,6 +86,13 @@ export function pointsOf(catalog: readonly Series[], which: 'files' | 'lostFiles
   return catalog.flatMap(pointsIn).sort((a, b) => a.clusterMs - b.clusterMs);
 }
 
+/** @throws if the export of this name is not complete */
+export function pointOfExport(catalog: readonly Series[], name: string): RestorePoint {
+  const [point] = pointsOf(catalog.filter((series) => series.name === name));
+  if (point === undefined) throw new Error(`the destination does not list all files of ${name}`);
+  return point;
+}
+
 export function exportsIn(catalog: readonly Series[]): Series[] {
   return catalog.filter(({ kind }) => kind === 'export');
 }

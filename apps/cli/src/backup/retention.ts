@@ -1,7 +1,15 @@
 /** Decides which backups are no longer needed, and deletes them. Whatever is in doubt stays. */
 import { sentenceOf } from '../errors.js';
 import type { AddedExport, BackupContext } from './add-export.js';
-import { catalogOf, exportsIn, labelAt, pointsOf, type RestorePoint, type Series } from './catalog.js';
+import {
+  catalogOf,
+  exportsIn,
+  labelAt,
+  pointOfExport,
+  pointsOf,
+  type RestorePoint,
+  type Series,
+} from './catalog.js';
 
 export interface Pruned {
   /** The patterns of the series that were deleted. */
@@ -31,8 +39,7 @@ export async function prune(added: AddedExport, context: BackupContext): Promise
   const { cluster, destination, keptSpan, signal } = context;
   const listing = await cluster.claim(destination);
   const catalog = catalogOf(listing);
-  const [own] = pointsOf(catalog.filter(({ name }) => name === added.name));
-  if (own === undefined) throw new Error(`${destination.name} does not list all files of ${added.name}`);
+  const own = pointOfExport(catalog, added.name);
   const { keepMs, problem } = await keptSpan.read(listing);
   const expired = expiredSeries(catalog, endOfSpan(catalog, own, keepMs), keepMs);
   const pruned: Pruned = { deleted: [], deletedFiles: 0, warnings: [], hasFailed: problem !== undefined };
