@@ -182,7 +182,9 @@ describe('a follower', () => {
 
   it('stops reading while too much waits for the destination, and then stores all of it', async () => {
     let isDown = false;
+    const stderr = collector();
     const follower = follow({
+      stderr: stderr.stream,
       createFile: (path: string) => (isDown ? Promise.reject(new Error('it is down')) : createFile(path)),
     });
     await follower.mark(0);
@@ -193,11 +195,11 @@ describe('a follower', () => {
     for (let index = 0; index < 80; index += 1)
       events.push({ type: 'put', key: Buffer.from(String(index % 7)), value, version });
     await until(() => events.length <= 11);
-    await sleep(50);
+    await until(() => stderr.bytes().includes('the changes wait for the destination: it is down'));
     expect(events).toHaveLength(11);
     isDown = false;
     await follower.mark(1_000);
-    expect((await follower.stop()).stderr).toContain('the changes wait for the destination: it is down');
+    await follower.stop();
     expect((await restore('--dry-run')).stdout).toBe(`state of ${iso(1_000)}\nvalid 7, expired 0, locks 0\n`);
   }, 30_000);
 
@@ -279,9 +281,10 @@ describe('a follower', () => {
   });
 
   it('begins a new base if its files have gone', async () => {
-    const follower = follow();
+    const stdout = collector();
+    const follower = follow({ stdout: stdout.stream });
     await follower.mark(0);
-    await until(async () => (await list())['spans']!.length === 1);
+    await until(() => stdout.bytes().includes('stored the base'));
     await rm(join(directory, (await filesOf('changes'))[0]!));
     await until(() => {
       source.nowMs += 60_000;
