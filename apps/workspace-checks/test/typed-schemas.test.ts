@@ -1,5 +1,5 @@
 /** What a typed write stores when its schema reshapes the value. The client and the embedded store share this encoding. */
-import { describe, expect, it } from '@jest/globals';
+import { afterEach, describe, expect, it, jest } from '@jest/globals';
 import { type StandardSchema, typedCodec } from '@kv/arguments';
 import { type } from 'arktype';
 import fc from 'fast-check';
@@ -8,6 +8,8 @@ import { z } from 'zod';
 
 type Member = Record<string, unknown>;
 type Transform = (members: Member[]) => Member[];
+
+afterEach(() => void jest.restoreAllMocks());
 
 let generated = 0;
 const newId = () => `generated${(generated += 1)}`;
@@ -150,17 +152,22 @@ it('makes no second admin if the order is random', () => {
   fc.assert(property);
 });
 
-it.each([1_767_225_600_000, '2026-01-01', '2026-01-01T00:00:00.000Z'])(
-  'stores the time %s in elements whose given fields all change',
-  (now) => {
-    const at = z.union([z.number(), z.iso.date(), z.iso.datetime()]).default(() => now);
-    const schema = z.array(Person.extend({ at })).transform(transforms.disguise);
-    expect(write(schema, [{ name: 'Zoe', at: now }, { name: 'Ann' }]).stored).toMatchObject([
-      { at: now },
-      { at: now },
-    ]);
-  },
-);
+it.each([
+  1_767_225_600_000,
+  '2026-01-01',
+  '2026-01-31',
+  'upload-1767225600000.png',
+  '2026-01-01T00:00:00.000Z',
+])('stores the time %s in elements whose given fields all change', (now) => {
+  const at = z
+    .union([z.number(), z.iso.date(), z.iso.datetime(), z.string().endsWith('.png')])
+    .default(() => now);
+  const schema = z.array(Person.extend({ at })).transform(transforms.disguise);
+  expect(write(schema, [{ name: 'Zoe', at: now }, { name: 'Ann' }]).stored).toMatchObject([
+    { at: now },
+    { at: now },
+  ]);
+});
 
 it.each<[string, StandardSchema, unknown]>([
   [
@@ -194,6 +201,23 @@ it.each<[string, StandardSchema, unknown]>([
   [
     'keeps in a private field whether one was given',
     z.object({ price: z.number().optional() }).transform(({ price }) => new Offer(price)),
+    {},
+  ],
+  [
+    'strips an object that is like a default',
+    z.object({ owner: Person.default({ name: 'Ann', admin: true }) }),
+    { guest: { name: 'Ann' } },
+  ],
+  [
+    'strips an object that is like a renamed one',
+    z.object({ by: Person }).transform(({ by }) => ({ owner: by })),
+    { guest: { name: 'Ann' }, by: { name: 'Ann', admin: true } },
+  ],
+  [
+    'fills in a version beside a closure',
+    z
+      .object({ version: z.string().default('1.0.0') })
+      .transform((given) => ({ ...given, show: () => given })),
     {},
   ],
 ])('stores only what was given if the schema %s', (_, schema, given) => {
@@ -232,6 +256,14 @@ it.each<[string, StandardSchema, unknown]>([
     z.object({ old: z.array(Person.extend({ id })) }).transform(({ old }) => ({ members: old })),
     { old: [{ name: 'Zoe' }] },
   ],
+  ['strips another list', z.object({ codes: z.array(id).default(() => [newId()]) }), { roles: ['guest'] }],
+  [
+    'renames two objects that are given in another order',
+    z
+      .object({ bill_to: Person.extend({ id }), ship_to: Person.extend({ id }) })
+      .transform((order) => ({ billTo: order.bill_to, shipTo: order.ship_to })),
+    { ship_to: { name: 'Zoe' }, bill_to: { name: 'Ann' } },
+  ],
 ])('keeps generated ids if the schema %s', (_, schema, given) => {
   const { read } = write(schema, given);
   expect(read()).toEqual(read());
@@ -245,6 +277,47 @@ it.each([1, 2, 3, 4, 5, 6])(
     expect(write(z.object({ id, at }), {}).stored).toEqual({ id: expect.any(String) });
   },
 );
+
+describe.each([1, 2, 5, 30, 100])('if the clock ticks after every %i readings', (readingsPerMs) => {
+  let readings = 0;
+  const nowMs = () => 1_767_225_600_000 + Math.floor(readings++ / readingsPerMs);
+  const now = z.number().default(nowMs);
+
+  it.each<[string, StandardSchema, string[]]>([
+    [
+      'two times that must be in order',
+      z.object({ from: now, to: now }).refine(({ from, to }) => from <= to),
+      ['from', 'to'],
+    ],
+    [
+      'a time from which an age is derived',
+      z.object({ at: now }).transform(({ at }) => ({ at, age: nowMs() - at })),
+      ['at'],
+    ],
+    [
+      'an id that is joined with a date',
+      z
+        .object({ id, at: z.date().default(() => new Date(nowMs())) })
+        .transform((row) => ({ ...row, key: row.id + row.at.toJSON() })),
+      ['id'],
+    ],
+    [
+      'a time in base 36 beside a closure',
+      z
+        .object({ at: z.string().default(() => nowMs().toString(36)) })
+        .transform(({ at }) => ({ at, show: () => at })),
+      ['at'],
+    ],
+  ])('a write stores %s', (_, schema, fields) => {
+    jest.spyOn(Date, 'now').mockImplementation(nowMs);
+    for (let first = 0; first < readingsPerMs; first += 1) {
+      readings = first;
+      expect(Object.keys(write(schema, { stripped: {} }).stored as object)).toEqual(
+        expect.arrayContaining(fields),
+      );
+    }
+  });
+});
 
 it('writes a value for which a getter of the output throws', () => {
   const schema = z.object({ id, tags: z.array(z.string()) }).transform((post) => ({
@@ -352,5 +425,7 @@ it('stores the constant that a generated field needs, also beside a closure', ()
       ...(given.algorithm ? given : { algorithm: 'scrypt', salt: newId() }),
       show: () => given,
     }));
-  expect(write(schema, {}).stored).toEqual({ algorithm: 'scrypt', salt: expect.any(String) });
+  const stored = { algorithm: 'scrypt', salt: expect.any(String) };
+  const account = z.object({ password: schema, pin: schema });
+  expect(write(account, { password: {}, pin: {} }).stored).toEqual({ password: stored, pin: stored });
 });

@@ -12,16 +12,15 @@
  * is then left out, because each read fills it in alike. A generated field is still stored, because it would surely differ otherwise.
  */
 import { toJson } from '../json.js';
-import { type AddedField, findFields, isContained } from './find-fields.js';
-import { differences, hidesState, leavesOf, partAt, textOf } from './outputs.js';
+import { type AddedField, findFields, isContained, type Reading } from './find-fields.js';
+import { differences, hidesState, leavesOf, partAt } from './outputs.js';
 import { groupBy } from './pair-elements.js';
+import { holdsTime, mayBeTime, parseAltered, schemaTimeMs } from './times.js';
 
 /** One value that is being written. */
-interface Write {
+interface Write extends Reading {
   readonly text: string;
-  readonly given: unknown;
-  readonly output: unknown;
-  readonly isReshaped: boolean;
+  readonly beganMs: number;
   readonly read: (text: string) => unknown;
 }
 
@@ -35,18 +34,20 @@ const rereadsMax = 12;
 /** JSON repeats an object that all elements share. These allowances keep the added text linear in the size of the value. */
 const addedLengthPerWrite = 65_536;
 const addedLengthPerField = 1024;
-/** Matches a date, a time of day, a year or a date without separators, and Unix time in seconds or a smaller unit. */
-const timePattern = /\d[-/.]\d\d?[-/.]\d|\d:\d\d|(?<!\d)(20[2-9]\d(\d\d)*|(1[5-9]|2\d)\d{8}(\d{3})*)(?!\d)/;
+/** Further reads wait for the next millisecond, but not without end, because tests may have stopped the clock. */
+const rereadsUntilTickMax = 1_000;
 
 /**
  * Returns the JSON text with those added fields that are certain to belong where they are stored.
  *
- * @param output the schema's output for `text`
- * @param read returns the schema's output for another text, and throws if that does not fit
+ * @param read returns the schema's output for a text, and throws if that does not fit
  */
-export function withAddedFields(text: string, output: unknown, read: (text: string) => unknown): string {
+export function withAddedFields(text: string, read: Write['read']): string {
+  const beganMs = schemaTimeMs();
+  const output = read(text);
   const given: unknown = JSON.parse(text);
-  const write = { text, given, output, isReshaped: !isContained(given, output), read };
+  const isReshaped = !isContained(given, output);
+  const write = { text, given, output, read, beganMs, isReshaped, isStripped: stripTest(given, read) };
   const fields = chosen(write, findFields(write));
   if (fields.length === 0) return text;
   const isComparable = !hidesState(output as object);
@@ -63,6 +64,19 @@ export function withAddedFields(text: string, output: unknown, read: (text: stri
   return textWith(write, isComparable ? extended(write, kept, [...constants], changesNothing) : kept);
 }
 
+/** A schema that reads an object or a list refuses a number in its place. Each place is tried once. */
+function stripTest(given: unknown, read: Write['read']): Reading['isStripped'] {
+  const verdicts = new Map<string, boolean>();
+  return ({ holder, name, path }) => {
+    const place = placeOf({ path });
+    if (!verdicts.has(place) && verdicts.size < groupsTriedMax) {
+      const text = JSON.stringify(given, (_, part: unknown) => (part === holder[name] ? 0 : part));
+      verdicts.set(place, attempt(() => read(text)) !== undefined);
+    }
+    return verdicts.get(place) === true;
+  };
+}
+
 /**
  * A schema ignores a stored copy of a field that it computes, so the check would not notice that copy in the wrong object. But a
  * generated value comes back only from the right one.
@@ -71,10 +85,8 @@ function chosen(write: Write, fields: AddedField[]): AddedField[] {
   const doubtful = fields.filter(({ isRecognised }) => !isRecognised);
   if (doubtful.length === 0) return fields;
   const recurring = new Set(foundIn(write.read(write.text), doubtful));
-  const times = groupsOf([...recurring].filter(mayBeTime)).filter((group) =>
-    attempt(() => passesThrough(write, group)),
-  );
-  return [...fields.filter((field) => !recurring.has(field)), ...times.flat()];
+  const proven = groupsOf([...recurring]).filter((group) => attempt(() => passesThrough(write, group)));
+  return [...fields.filter((field) => !recurring.has(field)), ...proven.flat()];
 }
 
 /** Returns the fields whose names and values occur anywhere in `value`. */
@@ -86,33 +98,25 @@ function foundIn(value: unknown, fields: readonly AddedField[]): AddedField[] {
   );
 }
 
-/** A clock gives two reads the same value, so a time does not look generated. In base 16 or 36 it has eight characters. */
-function mayBeTime({ value }: AddedField): boolean {
-  return typeof value === 'object' || /\d\d|^[\da-z]{8}$/.test(textOf(value));
-}
-
-/** Returns the fields that have a usual form of a time. Unlike with `mayBeTime`, no later check would notice a mistake. */
 function timesAmong(fields: readonly AddedField[]): AddedField[] {
   const seen = new Set();
-  return fields.filter(({ value }) => leavesOf(value, seen).some((leaf) => timePattern.test(leaf)));
+  return fields.filter(({ value }) => leavesOf(value, seen).some(holdsTime));
 }
 
-/** Returns whether all fields have one value, and another one that is stored in their places comes out in their places. */
+/** Returns whether the fields may be generated, and other values that are stored in their places come out in their places. */
 function passesThrough(write: Write, fields: readonly AddedField[]): boolean {
-  const json = toJson(fields[0]!.value, 'value');
-  // Another last digit keeps the format of a time.
-  const altered = json.replace(/(?<=\d)\d(?=Z?["},\]]|$)|(?<=^"[\da-z]{7})[\da-z](?="$)/g, (digit) =>
-    digit === '1' ? '2' : '1',
-  );
-  if (altered === json || fields.some(({ value }) => !areEqual(value, fields[0]!.value))) return false;
-  const value: unknown = JSON.parse(altered);
-  const output = write.read(
-    textWith(
-      write,
-      fields.map((field) => ({ ...field, value })),
-    ),
-  );
-  return fields.every(({ path }) => toJson(partAt(output, path), 'value') === altered);
+  const first = fields[0]!;
+  const isUniform = fields.every(({ value }) => areEqual(value, first.value));
+  if (isUniform && !mayBeTime(first.value)) return false;
+  const longer = textWith(write, fields, parseAltered);
+  const output = attempt(() => write.read(longer));
+  // A schema that refuses another time, such as the 32nd of a month, does read the field.
+  if (output === undefined) return isUniform && timesAmong([first]).length > 0;
+  return fields.every(({ path, value }) => {
+    const json = toJson(value, 'value');
+    const shown = toJson(partAt(output, path), 'value');
+    return shown !== json && shown === JSON.stringify(parseAltered(json));
+  });
 }
 
 /** Returns the fields that are no times, and that further reads add with the same values to the same objects. */
@@ -145,7 +149,7 @@ function extended(write: Write, kept: AddedField[], fields: AddedField[], check:
   return all === kept ? groups.reduce(extend, kept) : all;
 }
 
-/** Adds a generated field that can be stored only beside a constant, as a salt may need the name of its algorithm. */
+/** Adds the generated fields that can be stored only beside a constant, as a salt may need the name of its algorithm. */
 function withDependent(
   write: Write,
   kept: AddedField[],
@@ -153,11 +157,16 @@ function withDependent(
 ): AddedField[] {
   const stored = new Set(kept);
   const partners = groupsOf(constants);
-  const pair = groupsOf(generated.filter((field) => !stored.has(field)))
-    .flatMap((group) => partners.map((partner) => [group, partner]))
-    .slice(0, groupsTriedMax)
-    .find((groups) => attempt(() => changesOnlyGeneratedParts(write, kept, groups.flat())));
-  return pair === undefined ? kept : [...kept, ...pair.flat()];
+  const pairs = groupsOf(generated.filter((field) => !stored.has(field)))
+    .flatMap((group) => partners.map((partner) => [group, partner] as const))
+    .slice(0, groupsTriedMax);
+  for (const [group, partner] of pairs) {
+    if (stored.has(group[0]!)) continue;
+    const fields = [...group, ...partner];
+    if (attempt(() => changesOnlyGeneratedParts(write, [...stored], fields)) === true)
+      for (const field of fields) stored.add(field);
+  }
+  return [...stored];
 }
 
 /** Groups the fields that differ only in indexes. The keys of a record can make too many such groups, and then only names count. */
@@ -167,7 +176,7 @@ function groupsOf(fields: readonly AddedField[]): AddedField[][] {
   return [...groups.values()].slice(0, groupsTriedMax);
 }
 
-function placeOf({ path }: AddedField): string {
+function placeOf({ path }: Pick<AddedField, 'path'>): string {
   return path.filter((step) => !/^\d+$/.test(step)).join('.');
 }
 
@@ -181,7 +190,7 @@ function changesNothing(write: Write, kept: readonly AddedField[], fields: reado
 }
 
 /**
- * Each part that differs must be generated, with the added fields as without them. A clock may give two reads of the longer text the same
+ * Each part that differs must be one that reads generate anew even with the added fields. A clock may give two reads of the longer text the same
  * value, but then it gives that value to the read between them too.
  */
 function changesOnlyGeneratedParts(
@@ -200,15 +209,18 @@ function changesOnlyGeneratedParts(
     return false;
 
   const ticked = new Set<string>();
-  for (let rereads = 0; rereads < rereadsMax && parts.length > 0; rereads += 1) {
+  // A part that a tick of the clock has changed will change again only with the next tick.
+  const storedMs = schemaTimeMs();
+  let limit = storedMs === write.beganMs ? rereadsMax : rereadsUntilTickMax;
+  for (let rereads = 0; rereads < limit && parts.length > 0; rereads += 1) {
+    if (schemaTimeMs() !== storedMs) limit = rereadsMax;
     const between = read(text);
     const storedAgain = read(longer);
     if (!areInPlace(fields, storedAgain)) return false;
-    const generated = new Set(differences(output, between));
     const stillGenerated = new Set(differences(stored, storedAgain));
     const unlikeStored = new Set(differences(stored, between));
     for (const part of parts) if (!unlikeStored.has(part)) ticked.add(part);
-    parts = parts.filter((part) => !generated.has(part) || !stillGenerated.has(part));
+    parts = parts.filter((part) => !stillGenerated.has(part));
   }
   return parts.every((part) => ticked.has(part));
 }
@@ -230,16 +242,19 @@ function attempt<Result>(step: () => Result): Result | undefined {
   }
 }
 
-function textWith({ given, text }: Write, fields: readonly AddedField[]): string {
+function textWith(
+  { given, text }: Write,
+  fields: readonly AddedField[],
+  parse: (json: string) => unknown = JSON.parse,
+): string {
   let room = text.length + addedLengthPerWrite + fields.length * addedLengthPerField;
   try {
     for (const { holder, name, value } of fields) {
       const json = toJson(value, 'value');
       room -= json.length;
       if (room < 0) throw new RangeError('the added fields are too large to store');
-      const stored: unknown = JSON.parse(json);
       // An assignment would take the name `__proto__` for the prototype.
-      Object.defineProperty(holder, name, { value: stored, enumerable: true, configurable: true });
+      Object.defineProperty(holder, name, { value: parse(json), enumerable: true, configurable: true });
     }
     return JSON.stringify(given);
   } finally {

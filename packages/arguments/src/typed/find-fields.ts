@@ -1,6 +1,6 @@
 /** Pairs the objects of a given value with those of a schema's output, and finds the fields that only the output has. */
 import { entriesOf, type Fields, isNested, isObject, type Path, textOf } from './outputs.js';
-import { pairElements } from './pair-elements.js';
+import { groupBy, pairElements } from './pair-elements.js';
 
 export interface AddedField {
   /** The object in the given value that lacks the field. */
@@ -13,37 +13,64 @@ export interface AddedField {
   readonly isRecognised: boolean;
 }
 
-export function findFields(write: {
+export interface Reading {
   readonly given: unknown;
   readonly output: unknown;
   readonly isReshaped: boolean;
-}): AddedField[] {
+  /** Returns whether the schema ignores this given object or list. */
+  readonly isStripped: (field: Pick<AddedField, 'holder' | 'name' | 'path'>) => boolean;
+}
+
+export function findFields(reading: Reading): AddedField[] {
+  const { isReshaped, isStripped } = reading;
   const fields: AddedField[] = [];
-  const visit = (given: unknown, output: unknown, path: Path): void => {
-    if (isObject(given) && isObject(output)) visitObject(given, output, path);
+  const visit = (given: unknown, output: unknown, path: Path, isRenamed: boolean): void => {
+    if (isObject(given) && isObject(output)) visitObject(given, output, path, isRenamed);
     if (!Array.isArray(given) || !Array.isArray(output) || !given.some(isNested)) return;
-    const pairs = write.isReshaped
-      ? pairElements(given, output)
-      : given.map((_, index) => [index, index] as const);
-    for (const [from, to] of pairs) visit(given[from], output[to], [...path, String(to)]);
+    const pairs = isReshaped ? pairElements(given, output) : given.map((_, index) => [index, index] as const);
+    for (const [from, to] of pairs) visit(given[from], output[to], [...path, String(to)], isRenamed);
   };
-  const visitObject = (holder: Fields, output: Fields, path: Path): void => {
+  const visitObject = (holder: Fields, output: Fields, path: Path, isRenamed: boolean): void => {
     const lost = Object.keys(holder).filter((name) => !Object.hasOwn(output, name) && isNested(holder[name]));
     // The whole value is itself, unless the schema has replaced it by one of its parts.
     const isRecognised =
-      !write.isReshaped || (path.length === 0 ? lost.length === 0 : isContained(holder, output));
+      !isReshaped || (path.length === 0 ? lost.length === 0 : !isRenamed && isContained(holder, output));
+    const isUsed = (name: string): boolean => !isStripped({ holder, name, path: [...path, name] });
+    const mayRename =
+      lost.length > 0 &&
+      entriesOf(output).some(([name, value]) => isNested(value) && !Object.hasOwn(holder, name));
+    const sources = mayRename ? pairNames(lost.filter(isUsed), { holder, output }) : undefined;
     for (const [name, value] of entriesOf(output)) {
       if (Object.hasOwn(holder, name)) {
-        if (typeof value === 'object') visit(holder[name], value, [...path, name]);
-      } else if (lost.length > 0 && mayBeRenamed(holder[lost[0]!], value)) {
-        visit(holder[lost.shift()!], value, [...path, name]);
+        if (typeof value === 'object') visit(holder[name], value, [...path, name], isRenamed);
+      } else if (sources?.has(name) === true) {
+        visit(holder[sources.get(name)!], value, [...path, name], true);
       } else if (value !== undefined) {
         fields.push({ holder, name, value, path: [...path, name], isRecognised });
       }
     }
   };
-  visit(write.given, write.output, []);
+  visit(reading.given, reading.output, [], false);
   return fields;
+}
+
+/** Guesses for the new names of the output which lost name they had. It goes by their spelling, and then by their order. */
+function pairNames(
+  lost: readonly string[],
+  { holder, output }: Record<'holder' | 'output', Fields>,
+): Map<string, string> {
+  const spellingOf = (name: string): string => name.toLowerCase().replace(/[\s_-]/g, '');
+  const added = entriesOf(output).filter(([name]) => !Object.hasOwn(holder, name));
+  const spellings = new Set(added.map(([name]) => spellingOf(name)));
+  const alike = groupBy(lost, spellingOf);
+  const others = lost.filter((name) => !spellings.has(spellingOf(name)));
+  const sources = new Map<string, string>();
+  for (const [name, value] of added) {
+    const candidates = alike.get(spellingOf(name)) ?? others;
+    if (candidates.length > 0 && mayBeRenamed(holder[candidates[0]!], value))
+      sources.set(name, candidates.shift()!);
+  }
+  return sources;
 }
 
 /** Returns whether the output has all that was given, in the same places. */

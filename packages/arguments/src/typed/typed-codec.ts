@@ -32,7 +32,7 @@ export function typedCodec<Input, Output>(
   return {
     plain(value, subject) {
       const text = toJson(value, subject);
-      return beforeWrite(() => withAddedFields(text, read(text), read));
+      return beforeWrite(() => withAddedFields(text, read));
     },
     decode: (bytes, start, end, subject) =>
       checked(standard, parseJson(bytes, start, end, subject), 'the stored value'),
