@@ -47,19 +47,19 @@ describe('one run', () => {
     await writeFile(join(directory, 'notes.txt'), '');
     expect(await backUp()).toMatchObject({ code: 0, stderr: expect.stringContaining('no keys') });
     store('a', '1');
-    for (const day of [0, 1, 4, 9]) {
+    for (const day of [0, 1, 5, 9, 12]) {
       source.nowMs = startMs + day * dayMs;
       await backUp();
     }
     const moments = (...days: number[]) => ({ exports: days.map((day) => ({ moment: iso(day * dayMs) })) });
-    expect(await list()).toMatchObject(moments(1, 4, 9));
+    expect(await list()).toMatchObject(moments(1, 5, 9, 12));
     source.nowMs += 90 * dayMs;
     source.entries.clear();
     expect((await backUp()).code).toBe(3);
-    expect(await list()).toMatchObject(moments(1, 4, 9));
+    expect(await list()).toMatchObject(moments(1, 5, 9, 12));
     store('a', '2');
     await backUp(['--keep', '0s']);
-    expect([await list(), await filesOf('notes')]).toMatchObject([moments(99), ['notes.txt']]);
+    expect([await list(), await filesOf('notes')]).toMatchObject([moments(102), ['notes.txt']]);
   });
 
   it('deletes nothing if its export does not read back', async () => {
@@ -98,12 +98,12 @@ describe('deleting old backups', () => {
   beforeEach(() => store('a', '1'));
 
   it.each([
-    ['30d', 'for 30 days', [1, 2, 31]],
-    ['6m', 'for 6 minutes', [2, 31]],
-    ['forever', 'forever', [0, 1, 2, 31]],
+    ['30d', 'for 30 days', [1, 11, 21, 31, 41]],
+    ['6m', 'for 6 minutes', [21, 31, 41]],
+    ['forever', 'forever', [0, 1, 11, 21, 31, 41]],
   ])('goes by an earlier --keep %s', async (keep, words, days) => {
     await backUpOn([0], ['--keep', keep]);
-    expect((await backUpOn([1, 2, 31])).stdout).toContain(`keeps the backups ${words}\n`);
+    expect((await backUpOn([1, 11, 21, 31, 41])).stdout).toContain(`keeps the backups ${words}\n`);
     expect(await daysKept()).toEqual(days);
   });
 
@@ -111,8 +111,8 @@ describe('deleting old backups', () => {
     await backUpOn([0, 1, 2]);
     await rm(join(directory, (await filesOf('keep'))[0]!));
     expect((await backUpOn([20])).stdout).toContain('for 20 days');
-    expect((await backUpOn([21])).stdout).toContain('deleted export-20270115T080000Z-');
-    expect(await daysKept()).toEqual([1, 2, 20, 21]);
+    expect((await backUpOn([21, 39])).stdout).toContain('deleted export-20270115T080000Z-');
+    expect(await daysKept()).toEqual([1, 2, 20, 21, 39]);
   });
 
   it('deletes nothing while the record of the span is damaged', async () => {
@@ -123,8 +123,8 @@ describe('deleting old backups', () => {
       stderr: expect.stringContaining('nothing is deleted'),
     });
     expect(await daysKept()).toEqual([0, 1, 20]);
-    await backUpOn([21], ['--keep', '7d']);
-    expect(await daysKept()).toEqual([1, 20, 21]);
+    await backUpOn([27], ['--keep', '7d']);
+    expect(await daysKept()).toEqual([1, 20, 27]);
   });
 
   it.each([
@@ -147,18 +147,22 @@ describe('deleting old backups', () => {
     await backUpOn([0, 1]);
     await prepare?.();
     nodes.origin = origin;
-    expect((await backUpOn([2, 3, 20], ['--keep', '7d'])).stderr).toContain(
+    expect((await backUpOn([2, 3, 13, 20], ['--keep', '7d'])).stderr).toContain(
       'may be those of an earlier cluster',
     );
-    expect(await daysKept()).toEqual(origin === undefined ? [0, 1, 2, 3, 20] : [0, 1, 3, 20]);
+    expect(await daysKept()).toEqual(origin === undefined ? [0, 1, 2, 3, 13, 20] : [0, 1, 3, 13, 20]);
   });
 
-  it('waits for a whole span after both clocks have leapt a year ahead', async () => {
-    await backUpOn([0, 1, 2, 365, 366]);
-    expect(await daysKept()).toEqual([0, 1, 2, 365, 366]);
-    await backUpOn([372]);
-    expect(await daysKept()).toEqual([365, 366, 372]);
-  });
+  it.each([0.5, 3, 8, 45, 365])(
+    'deletes nothing early after a shared clock has leapt %d days ahead',
+    async (leap) => {
+      const days = [0, 1, 2, ...[2, 3, 4, 5, 6, 7.5].map((day) => day + leap)];
+      await backUpOn(days);
+      expect(await daysKept()).toEqual(days);
+      await backUpOn([9 + leap, 10 + leap]);
+      expect(await daysKept()).not.toContain(0);
+    },
+  );
 });
 
 describe('a restore', () => {
@@ -215,6 +219,7 @@ describe('a restore', () => {
     await backUpOn([0, 1, 2]);
     for (const name of (await filesOf('export')).toSpliced(1, 1)) await rm(join(directory, name));
     expect((await list())['missing']).toEqual([expect.stringMatching(/^export-20270117/)]);
+    expect((await restore()).stderr).toContain('the file export-20270117');
   });
 
   it('takes the state after a correction of the clocks for the newest', async () => {

@@ -58,6 +58,8 @@ function seriesWith(names: readonly string[], listing: Listing, damage: Damage):
   const hole = all.findIndex(({ number }, index) => number !== index);
   const end = all.findIndex(({ name }, index) => index === hole || damage.has(name));
   const labels = names.flatMap((name) => storedLabelOf(name) ?? []);
+  const lacksEnd = labels.some(({ keys, number }) => keys !== undefined && number >= all.length);
+  const missingEnd = lacksEnd ? `export-${numbered(series.id, all.length)}_*` : undefined;
   return {
     ...series,
     names,
@@ -66,7 +68,7 @@ function seriesWith(names: readonly string[], listing: Listing, damage: Damage):
     bytes: names.reduce((sum, name) => sum + listing.get(name)!, 0),
     files: end < 0 ? all : all.slice(0, end),
     lostFiles: end < 0 ? [] : all.slice(end),
-    missing: hole < 0 ? undefined : `${numbered(series.name, hole)}_*`,
+    missing: hole < 0 ? missingEnd : `${numbered(series.name, hole)}_*`,
   };
 }
 
@@ -100,12 +102,9 @@ export function exportsIn(catalog: readonly Series[]): Series[] {
 /** Returns the patterns of the missing files. Whoever deletes the oldest exports by hand leaves their labels, so those do not count. */
 export function missingIn(catalog: readonly Series[]): string[] {
   const oldestMs = exportsIn(catalog)[0]?.beganMs ?? Infinity;
-  return catalog.flatMap(({ id, beganMs, labels, files, lostFiles, missing }) => {
-    const count = files.length + lostFiles.length;
-    const lacksEnd =
-      beganMs >= oldestMs && labels.some(({ keys, number }) => keys !== undefined && number >= count);
-    return missing ?? (lacksEnd ? `export-${numbered(id, count)}_*` : []);
-  });
+  return catalog
+    .filter(({ kind, beganMs }) => kind !== 'label' || beganMs >= oldestMs)
+    .flatMap(({ missing }) => missing ?? []);
 }
 
 export interface Span {

@@ -26,8 +26,8 @@ const unfinishedMsMax = 24 * 3_600_000;
 /** A follower adds a file every ten seconds, so changes that end this shortly before the kept span may still grow into it. */
 const growingMsMax = 30_000;
 
-/** A pause between two exports that exceeds the kept span by this much is likelier a wrong clock. */
-const leapMsMin = 30 * 24 * 3_600_000;
+/** A follower that runs leaves no gap of this length between its files. */
+const pauseMsMin = 60_000;
 
 const deletesAtOnce = 16;
 
@@ -41,7 +41,7 @@ export async function prune(added: AddedExport, context: BackupContext): Promise
   const catalog = catalogOf(listing);
   const own = pointOfExport(catalog, added.name);
   const { keepMs, problem } = await keptSpan.read(listing);
-  const expired = expiredSeries(catalog, endOfSpan(catalog, own, keepMs), keepMs);
+  const expired = expiredSeries(catalog, own, keepMs);
   const pruned: Pruned = { deleted: [], deletedFiles: 0, warnings: [], hasFailed: problem !== undefined };
   if (problem !== undefined) pruned.warnings.push(problem);
   const doubtful = new Set(expired.filter((series) => series.kind !== 'label' && !cluster.owns(series)));
@@ -69,22 +69,13 @@ export async function prune(added: AddedExport, context: BackupContext): Promise
   return pruned;
 }
 
-/** A node and the backup may share one clock. If the exports leap far ahead, the span stays before the leap until it has passed once more. */
-function endOfSpan(catalog: readonly Series[], own: RestorePoint, keepMs: number): RestorePoint {
-  const earlier = pointsOf(exportsIn(catalog)).filter(({ atMs }) => atMs <= own.atMs);
-  const beforeLeap = earlier.findLast(({ atMs }, index) => {
-    const nextMs = earlier[index + 1]?.atMs ?? atMs;
-    return nextMs - atMs > keepMs + leapMsMin && own.atMs - nextMs < keepMs;
-  });
-  return beforeLeap ?? own;
-}
-
 function expiredSeries(catalog: readonly Series[], end: RestorePoint, keepMs: number): Series[] {
+  const pauseMs = longestPauseMs(catalog, end, keepMs);
   const old = catalog.filter((series) => {
     const points = [...pointsOf([series]), ...pointsOf([series], 'lostFiles')];
     // The nodes' clocks and the clock of the backup's machine each give an age, and the lower one counts.
     const ageMsOf = ({ atMs, number }: { readonly atMs: number; readonly number: number }): number =>
-      end.atMs - atMs + Math.min(0, labelAt(end).skewMs - labelAt({ series, number }).skewMs);
+      end.atMs - atMs + Math.min(-pauseMs, labelAt(end).skewMs - labelAt({ series, number }).skewMs);
     if (points.length === 0)
       return ageMsOf({ atMs: series.beganMs, number: 0 }) > Math.max(keepMs, unfinishedMsMax);
     const ageMsMax = keepMs + (series.kind === 'export' ? 0 : growingMsMax);
@@ -93,6 +84,22 @@ function expiredSeries(catalog: readonly Series[], end: RestorePoint, keepMs: nu
   // The start of the span needs the last export before it.
   const needed = pointsOf(exportsIn(old)).at(-1)?.series;
   return old.filter((series) => series !== needed && series !== end.series);
+}
+
+/**
+ * Returns the longest pause between two backups within the kept span, which does not count as age. The nodes and the backup may
+ * share one clock, and a step of that clock looks just like a pause.
+ */
+function longestPauseMs(catalog: readonly Series[], end: RestorePoint, keepMs: number): number {
+  const points = pointsOf(catalog).filter(({ clusterMs }) => clusterMs <= end.clusterMs);
+  let longestMs = 0;
+  let laterMs = end.atMs;
+  for (const { atMs } of points.reverse()) {
+    if (laterMs - atMs >= pauseMsMin) longestMs = Math.max(longestMs, laterMs - atMs);
+    if (end.atMs - atMs - longestMs >= keepMs) break;
+    laterMs = atMs;
+  }
+  return longestMs;
 }
 
 /** Files go in the reverse order of their writing, so what a killed run leaves is a shorter series. */

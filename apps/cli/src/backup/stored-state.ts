@@ -54,7 +54,10 @@ export async function openState(counting: Counting, wanted: Wanted, nowMs: numbe
     throw refusal(
       keys === 0 ? "no keys, as after a loss of the cluster's data" : 'only keys that have expired',
     );
-  const warnings = warningsOfTime(catalog, point, { ...wanted, nowMs });
+  const warnings = [
+    ...warningsOfLoss(catalog, point, wanted),
+    ...warningsOfTime(catalog, point, { ...wanted, nowMs }),
+  ];
   if (fuller[0] === undefined) return { atMs, records, warnings };
   const few = `only ${textOfKeys(keys, counting)}, far fewer than an earlier one`;
   const { labels, origin } = point.series;
@@ -79,6 +82,18 @@ function adviceOf(fuller: readonly KeyCount[], catalog: readonly Series[], count
 
 function textOfKeys(keys: number, { prefix }: Counting): string {
   return counted(keys, 'key') + (prefix === undefined ? '' : ' of the prefix');
+}
+
+/** An export has its time in its last file. Without that file it offers no point, and an older state takes its place. */
+function warningsOfLoss(
+  catalog: readonly Series[],
+  point: RestorePoint,
+  { atMs = Infinity }: Wanted,
+): string[] {
+  return catalog
+    .filter(({ kind, missing }) => kind !== 'changes' && missing !== undefined)
+    .filter(({ beganMs }) => beganMs > point.atMs && beganMs <= atMs)
+    .map(({ missing }) => `a newer export cannot be restored, because the file ${missing} is missing`);
 }
 
 function warningsOfTime(
