@@ -3,7 +3,7 @@ import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { type InMemoryCluster, startInMemoryCluster } from './in-memory-cluster.js';
 import { sleep } from './virtual-time.js';
 
-const key = Buffer.from('key');
+const key = Buffer.from('key0');
 let cluster: InMemoryCluster;
 
 beforeEach(async () => {
@@ -13,7 +13,12 @@ beforeEach(async () => {
 afterEach(() => cluster.stop());
 
 /** Writes through node a. An update runs there as if it had been forwarded. */
-function write(kind: 'quorum' | 'linearizable' | 'all' | 'update', ttlMs: number): Promise<unknown> {
+function write(
+  kind: 'quorum' | 'linearizable' | 'all' | 'update',
+  ttlMs: number,
+  index = 0,
+): Promise<unknown> {
+  const key = Buffer.from(`key${index}`);
   const { coordinator } = cluster.node('a');
   if (kind !== 'update')
     return coordinator.put({ key, value: key, ttlMs, consistency: kind, wantPrevious: false });
@@ -56,6 +61,33 @@ it('rule 17: only the write with a lifetime fails, and names the clocks, while t
   expect(results.map(({ status }) => status)).toEqual(['fulfilled', 'rejected', 'fulfilled']);
   await expect(write('quorum', 3_000)).rejects.toMatchObject({ code: 'clock-drift', outcome: 'unknown' });
 });
+
+describe.each(['quorum', 'linearizable', 'all', 'update'] as const)(
+  'rule 17: in five nodes, a write (%s)',
+  (kind) => {
+    const indexes = Array.from({ length: 20 }, (_, index) => index);
+
+    beforeEach(async () => {
+      await cluster.stop();
+      cluster = await startInMemoryCluster(5);
+      await sleep(2_000);
+    });
+
+    it('is not acknowledged by two slow owners once the third has told its time', async () => {
+      for (const id of ['d', 'e']) await cluster.node(id).stop({ drainMs: 0 });
+      cluster.setDrift('c', 10_000);
+      // At ALL the third owner tells its time in its answer, and otherwise in its next probe.
+      if (kind !== 'all') await sleep(2_000);
+      const results = await Promise.allSettled(indexes.map((index) => write(kind, 8_000, index)));
+      expect(results.filter(({ status }) => status === 'fulfilled')).toEqual([]);
+    });
+
+    it('succeeds from the moment at which two clocks are fast', async () => {
+      for (const id of ['b', 'c']) cluster.setDrift(id, 10_000);
+      await expect(Promise.all(indexes.map((index) => write(kind, 60_000, index)))).resolves.toBeDefined();
+    });
+  },
+);
 
 it('rule 17: two fast owners stop no write with a lifetime once most clocks have confirmed the coordinator', async () => {
   await cluster.stop();

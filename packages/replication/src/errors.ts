@@ -88,6 +88,13 @@ export function untimedError(reason: TimestampRefusal, clock: { readyInMs(): num
   return new KvError(codeOfRefusal(reason), `${why}; nothing was written`, facts);
 }
 
+export function disputedLifetimeError(): KvError {
+  return new KvError(
+    'clock-drift',
+    "the time to live cannot be set, because a replica's clock is ahead of this node's, and too few nodes have confirmed this node's time (run kv doctor)",
+  );
+}
+
 /** The error of a call that ended before anything was sent. */
 export function neverSentError(why: 'deadline' | 'client-gone', cause: unknown): KvError {
   const what = why === 'deadline' ? 'the deadline passed' : 'the caller gave up';

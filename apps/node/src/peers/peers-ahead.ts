@@ -12,7 +12,7 @@ export interface PeersAheadPorts {
   /** The clock by which probes are timed. */
   readonly instantClock: Clock;
   readonly clockFence: Pick<ClockFence, 'nowMs' | 'verdict' | 'isConfirmedSince'>;
-  probeAll(): void;
+  probeAll(): Promise<unknown>[];
 }
 
 interface PeerAhead {
@@ -29,6 +29,7 @@ export class PeersAhead {
   readonly #maxDriftMs: number;
   readonly #peers = new Map<number, PeerAhead>();
   #noticedAtMs = -Infinity;
+  #comparison: Promise<boolean> | undefined;
 
   constructor(ports: PeersAheadPorts, maxDriftMs = maxDriftMsDefault) {
     this.#ports = ports;
@@ -43,6 +44,11 @@ export class PeersAhead {
   has(member: number): boolean {
     const peer = this.#peers.get(member);
     return peer !== undefined && peer.gapMs - this.#explainedMs(peer) > this.#maxDriftMs;
+  }
+
+  /** Returns whether the probes in flight show that most clocks agree with this member's. Without such probes it returns false. */
+  isOwnClockConfirmed(): Promise<boolean> {
+    return this.#comparison ?? Promise.resolve(false);
   }
 
   /** Returns the field of a probe that tells a peer that it is ahead. */
@@ -97,6 +103,25 @@ export class PeersAhead {
   }
 
   #compareClocks(): void {
-    if (this.#ports.clockFence.verdict() === 'ok') this.#ports.probeAll();
+    if (this.#ports.clockFence.verdict() !== 'ok') return;
+    const comparison = this.#probeUntilConfirmed().finally(() => {
+      if (this.#comparison === comparison) this.#comparison = undefined;
+    });
+    this.#comparison = comparison;
+  }
+
+  #probeUntilConfirmed(): Promise<boolean> {
+    const { instantClock, clockFence } = this.#ports;
+    const beganMs = instantClock.monotonicMs();
+    const offsetMs = clockFence.nowMs() - beganMs;
+    return new Promise((resolve) => {
+      const probes = this.#ports.probeAll().map(async (probe) => {
+        await probe;
+        // A clock that was set forward meanwhile is right now, but was slow.
+        const stepMs = clockFence.nowMs() - instantClock.monotonicMs() - offsetMs;
+        if (clockFence.isConfirmedSince(beganMs)) resolve(stepMs <= this.#maxDriftMs);
+      });
+      void Promise.allSettled(probes).then(() => resolve(false));
+    });
   }
 }

@@ -66,7 +66,8 @@ export class Peers implements PeerCalls {
   constructor(options: ExchangeOptions, ports: PeersPorts) {
     this.#options = options;
     this.#ports = ports;
-    this.ahead = new PeersAhead({ ...ports, probeAll: () => void this.refresh() }, options.maxDriftMs);
+    const probeAll = () => this.probed().map((peer) => peer.ping());
+    this.ahead = new PeersAhead({ ...ports, probeAll }, options.maxDriftMs);
     this.exchange = new ProbeExchange(options, ports, this);
     this.#follow(ports.views.view);
     ports.views.listen({ onView: (view) => this.#follow(view) });

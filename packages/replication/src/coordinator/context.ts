@@ -71,7 +71,7 @@ export interface CoordinatorPorts {
   /** Returns how far the wall clock has jumped ahead of the time that `hlc` still goes by (rule 17). The default is 0. */
   readonly jumpedAheadMs?: (() => number) | undefined;
   /** The peers whose latest message told a time beyond the drift bound, while this member's is unconfirmed (rule 17). By default there are none. */
-  readonly peersAhead?: Pick<ReadonlySet<number>, 'size' | 'has'> | undefined;
+  readonly peersAhead?: PeersAheadPort | undefined;
   readonly clock: Clock;
   readonly timers: Timers;
   /** The default is `soundDecisions`. */
@@ -88,6 +88,11 @@ export interface CoordinatorPorts {
   /** Is told of a broken invariant or another unexpected exception, even if no client waits for the operation that it fails. */
   readonly onDefect?: ((error: unknown) => void) | undefined;
   readonly observer?: CoordinatorObserver | undefined;
+}
+
+export interface PeersAheadPort extends Pick<ReadonlySet<number>, 'size' | 'has'> {
+  /** Waits for the probes in flight, and returns whether most clocks agree with this member's. */
+  isOwnClockConfirmed(): Promise<boolean>;
 }
 
 /** The parts of a coordinator that outlast a change of epoch. */
@@ -135,11 +140,11 @@ export function ownersOf({ placement }: Context, partition: number) {
   return { owners: placement.owners(partition), joint: placement.joint?.(partition) };
 }
 
-/** Returns how many owners of the key are more than the drift bound ahead of this member (rule 17). */
-export function countOwnersAhead(context: Context, key: Uint8Array): number {
+/** Returns whether an owner of the key is ahead, so that this member's clock may be slow and would shorten a lifetime (rule 17). */
+export function hasOwnerAhead(context: Context, key: Uint8Array): boolean {
   const { peersAhead, placement } = context;
-  if (peersAhead === undefined || peersAhead.size === 0) return 0;
-  return placement.owners(partitionOfKey(context, key)).filter((member) => peersAhead.has(member)).length;
+  if (peersAhead === undefined || peersAhead.size === 0) return false;
+  return placement.owners(partitionOfKey(context, key)).some((member) => peersAhead.has(member));
 }
 
 /**

@@ -367,6 +367,7 @@ export const profiles = {
     staged: ['staged-key-races-amid-faults'],
   },
   ...zoneProfiles,
+  'drift-pair': { ...drifting, nodes: [5], operations: 0, safetyMs: 40_000, staged: ['staged-slow-pair'] },
 } as const satisfies Record<string, Profile>;
 
 export type ProfileName = keyof typeof profiles;

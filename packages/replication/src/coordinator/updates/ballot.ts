@@ -41,18 +41,11 @@ function askingForPromises({ wantValues }: { readonly wantValues: boolean }): Qu
       };
     },
     bytesOf: ({ key }) => (wantValues ? batchBytesMax / recordsReturnedMax : key.length),
-    checked: checkedPromise,
+    checked: answerWithinDrift,
     agrees: (answer, ballot) => isPromised(ballot, answer),
     objects: (answer, ballot) => isShown(answer) && !isPromised(ballot, answer),
     patienceMs: ({ options }) => options.softTimeoutMs,
   };
-}
-
-/** An owner that is ahead counts as refusing a lifetime, because this member's clock may be slow and would shorten it (rule 17). */
-function checkedPromise(context: Context, answer: ReadAnswer, from: number, ballot: Ballot): ReadAnswer {
-  const isDisputed = ballot.hasLifetime === true && context.peersAhead?.has(from) === true;
-  if (isDisputed && isShown(answer)) return { ...answer, kind: 'refused', code: 'clock-drift' };
-  return answerWithinDrift(context, answer);
 }
 
 /** A ballot with the record that it writes. */

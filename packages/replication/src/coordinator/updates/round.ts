@@ -19,8 +19,6 @@ export interface Ballot {
   readonly stamp: Version;
   /** The deadline on the monotonic clock. */
   readonly deadlineAtMs: number;
-  /** Is true if an update of the ballot has a time to live. */
-  readonly hasLifetime?: boolean;
 }
 
 export type AnyAnswer = Telling & { readonly kind: string };
@@ -34,7 +32,7 @@ export interface Question<Answer, Asked extends Ballot = Ballot> {
   /** Returns how much of a message the ballot, or the answer to it, may fill. */
   bytesOf(ballot: Asked): number;
   /** Returns what counts of an answer. By default all of it does. */
-  checked?(context: Context, answer: Answer, from: number, ballot: Asked): Answer;
+  checked?(context: Context, answer: Answer): Answer;
   /** Returns whether the answer counts towards the quorum. */
   agrees(answer: Answer | Unreachable, ballot: Asked): boolean;
   /** Returns whether the answer shows something newer in the way, so that another ballot may do better. */
@@ -148,7 +146,7 @@ export class Round<
 
   onAnswers(from: number, answers: Answers<Answer>, first: number): void {
     const received = answers.answerAt(first);
-    const answer = this.question.checked?.(this.#context, received, from, this.ballot) ?? received;
+    const answer = this.question.checked?.(this.#context, received) ?? received;
     this.#note(from, answer);
     if (answers.isNone) this.#context.ownerOrder.wasLate(from);
     if (this.#incarnations.hear(answer)) this.#sift();

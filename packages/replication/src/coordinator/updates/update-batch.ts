@@ -19,10 +19,17 @@ import { isKvError, KvError } from '@kv/errors';
 import { physicalMs, type Timestamp, zeroTimestamp } from '@kv/hlc';
 import type { RecordView, TransactionId } from '@kv/storage';
 
-import { quorumError } from '../../errors.js';
+import { disputedLifetimeError, quorumError } from '../../errors.js';
 import { ballotLeaseMs, ballotPauseMsMax, roundResendMs } from '../../limits.js';
 import { type ReadAnswer, type ShownKey, tellsVersion, type WriteAnswer } from '../../messages/replies.js';
-import { allMembersKnow, type Context, ownCopy, reportDefect, serverTime } from '../context.js';
+import {
+  allMembersKnow,
+  type Context,
+  hasOwnerAhead,
+  ownCopy,
+  reportDefect,
+  serverTime,
+} from '../context.js';
 import { checkCanRead } from '../health.js';
 import type { GetResult } from '../requests.js';
 import type { AcceptedBallots } from './accepted-ballots.js';
@@ -191,13 +198,7 @@ export class UpdateBatch {
 
   async #runBallot(timestamps: Timestamps, { isFirst }: { readonly isFirst: boolean }): Promise<boolean> {
     const context = this.#ports.newest();
-    const hasLifetime = this.#updates.some((update) => setsLifetime(update) && update.isAwaited());
-    const ballot = {
-      key: this.#key,
-      stamp: timestamps.ballot,
-      deadlineAtMs: this.#deadlineAtMs,
-      hasLifetime,
-    };
+    const ballot = { key: this.#key, stamp: timestamps.ballot, deadlineAtMs: this.#deadlineAtMs };
     context.decisions.assert(
       ballot.stamp.timestamp > this.#above,
       'a ballot is above all that its batch has met',
@@ -207,7 +208,9 @@ export class UpdateBatch {
     const first = isFirst && !this.#updates.some(waitsForAll) ? 'quorum' : 'all';
     const round = new Round(context, this.#wantsValues ? promisingWithValues : promising, ballot, first);
     this.#ports.send(round);
-    const base = (await round.isAgreed) ? this.#baseOf(round, ballot, timestamps) : undefined;
+    const isAgreed = await round.isAgreed;
+    if (isAgreed && hasOwnerAhead(context, this.#key)) await this.#failDisputedLifetimes(context);
+    const base = isAgreed ? this.#baseOf(round, ballot, timestamps) : undefined;
     const run = base && this.#apply(base, timestamps);
     const promisers = context === this.#ports.newest() ? round.asked : 'all';
     if (
@@ -222,6 +225,13 @@ export class UpdateBatch {
     context.counters.failedBallots += 1;
     if (base === undefined && context === this.#ports.newest()) this.#giveUpIfInVain(round);
     return false;
+  }
+
+  /** This member's clock may be slow, so the updates that set a lifetime go on only once most clocks have confirmed it (rule 17). */
+  async #failDisputedLifetimes({ peersAhead }: Context): Promise<void> {
+    const disputed = this.#updates.filter((update) => setsLifetime(update) && update.isAwaited());
+    if (disputed.length === 0 || (await peersAhead!.isOwnClockConfirmed())) return;
+    for (const update of disputed) update.fail(disputedLifetimeError());
   }
 
   #baseOf(round: Round<ReadAnswer>, ballot: Ballot, { first }: Timestamps): KeyState | undefined {
@@ -245,10 +255,7 @@ export class UpdateBatch {
     const error = round.isContended
       ? new KvError('unavailable', 'another node updates the key')
       : quorumError(failure, undefined);
-    // The owners may have been refused only for a lifetime, so the other updates get a ballot without it.
-    const isOfLifetime = failure.code === 'clock-drift' && round.ballot.hasLifetime === true;
-    const failed = isOfLifetime ? this.#updates.filter(setsLifetime) : this.#updates;
-    for (const update of failed) if (update.tries === 0) update.fail(error);
+    for (const update of this.#updates) if (update.tries === 0) update.fail(error);
   }
 
   /**

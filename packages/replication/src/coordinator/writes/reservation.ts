@@ -5,7 +5,7 @@ import { ticketGapTimestamps, ticketHeadStartMs } from '../../limits.js';
 import type { Batcher } from '../batching/batcher.js';
 import type { Caller } from '../caller.js';
 import type { CheckedReservation } from '../check-request.js';
-import { countOwnersAhead, issueTimestamp, offersUpdates, serverTime, versionOf } from '../context.js';
+import { hasOwnerAhead, issueTimestamp, offersUpdates, serverTime, versionOf } from '../context.js';
 import { Operation } from '../operation.js';
 import { Read } from '../reads/read.js';
 import type { CallOptions, ReservationResult } from '../requests.js';
@@ -40,8 +40,7 @@ export class Reservation extends Operation<never, never, ReservationResult> {
         this.#query = undefined;
         if (!read.found) this.#isContended = read.isContended;
         // The write may have a lifetime, which a slow clock would shorten. Only the queue can tell before it stores anything (rule 17).
-        if (countOwnersAhead(this.context, request.key) > 0 && offersUpdates(this.context))
-          this.#isContended = true;
+        if (hasOwnerAhead(this.context, request.key) && offersUpdates(this.context)) this.#isContended = true;
         this.#issue(this.context.decisions.reservesAbove(read.version?.timestamp));
       },
       reject: (error) =>

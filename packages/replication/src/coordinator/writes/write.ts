@@ -12,14 +12,15 @@ import { KvError } from '@kv/errors';
 import { physicalMs, type Timestamp, type Version } from '@kv/hlc';
 import type { RecordFields, RecordView } from '@kv/storage';
 
-import { quorumError, thrownError, uncertainError, untimedError } from '../../errors.js';
 import {
-  isOfEndedEpoch,
-  notSent,
-  perhapsSent,
-  tellsVersion,
-  type WriteAnswer,
-} from '../../messages/replies.js';
+  disputedLifetimeError,
+  errorWithOutcome,
+  quorumError,
+  thrownError,
+  uncertainError,
+  untimedError,
+} from '../../errors.js';
+import { isOfEndedEpoch, notSent, tellsVersion, type WriteAnswer } from '../../messages/replies.js';
 import type { Failure } from '../../quorum/failure.js';
 import type { PreviousRecord } from '../../quorum/previous-record.js';
 import { createWriteCore, type WriteEffect, type WriteInput } from '../../quorum/write-core.js';
@@ -27,7 +28,7 @@ import type { Batcher } from '../batching/batcher.js';
 import { type Caller, started } from '../caller.js';
 import type { CheckedWrite } from '../check-request.js';
 import {
-  countOwnersAhead,
+  hasOwnerAhead,
   issueTimestamp,
   offersUpdates,
   ownersOf,
@@ -146,27 +147,30 @@ export class Write extends Operation<WriteInput, WriteEffect, WriteResult> {
 
   onAnswer(from: number, round: number, answer: WriteAnswer): void {
     const { successor } = this.#batcher;
-    if (successor === undefined || !isOfEndedEpoch(answer))
-      this.input({ kind: 'answer', from, round, answer: this.#asCounted(from, answer) });
-    else this.handOver((options, caller) => started(this.#again(successor, options, caller)));
+    if (successor !== undefined && isOfEndedEpoch(answer))
+      this.handOver((options, caller) => started(this.#again(successor, options, caller)));
+    else if (tellsVersion(answer) && this.isLifetimeDisputed())
+      void this.#countIfConfirmed(from, round, answer);
+    else this.#count(from, round, answer);
   }
 
-  /** Returns whether this member's clock may have shortened the lifetime, so that this owner's acknowledgement must not count (rule 17). */
-  isLifetimeDisputedBy(owner: number): boolean {
-    const { context } = this;
+  /** Returns whether this member's clock may have shortened the lifetime (rule 17). At LINEARIZABLE the reservation has checked that. */
+  isLifetimeDisputed(): boolean {
     const { key, ttlMs, consistency } = this.request;
-    if (ttlMs === 0 || context.peersAhead?.has(owner) !== true) return false;
-    // At ALL every owner answers, so a majority of them outvotes a fast clock.
-    if (consistency === 'all') return 2 * countOwnersAhead(context, key) >= context.options.replicationFactor;
-    return consistency === 'quorum';
+    return (
+      ttlMs > 0 && (consistency === 'quorum' || consistency === 'all') && hasOwnerAhead(this.context, key)
+    );
   }
 
-  #asCounted(from: number, answer: WriteAnswer): WriteAnswer {
-    if (tellsVersion(answer) && this.isLifetimeDisputedBy(from)) return perhapsSent;
+  async #countIfConfirmed(from: number, round: number, answer: WriteAnswer): Promise<void> {
+    if (await this.context.peersAhead!.isOwnClockConfirmed()) this.#count(from, round, answer);
+    else this.reject(errorWithOutcome(disputedLifetimeError(), 'unknown'));
+  }
+
+  #count(from: number, round: number, answer: WriteAnswer): void {
     // Rule 30: the queue needs a majority, so at ONE a promise counts like a newer record.
-    return answer.kind === 'promised' && this.request.consistency === 'one'
-      ? { ...answer, kind: 'newer' }
-      : answer;
+    const isNewer = answer.kind === 'promised' && this.request.consistency === 'one';
+    this.input({ kind: 'answer', from, round, answer: isNewer ? { ...answer, kind: 'newer' } : answer });
   }
 
   #joinQueue(sent: readonly Version[]): void {
@@ -226,9 +230,7 @@ export class Write extends Operation<WriteInput, WriteEffect, WriteResult> {
       this.handOver((options, caller) => new ExpiredReservation(context, expired, options, caller));
       return;
     }
-    const { key, ttlMs } = this.request;
-    const isDisputed = failure.code === 'unavailable' && ttlMs > 0 && countOwnersAhead(context, key) > 0;
-    this.reject(quorumError(isDisputed ? { ...failure, code: 'clock-drift' } : failure, this.cause, context));
+    this.reject(quorumError(failure, this.cause, context));
   }
 
   #sendAgain({ round, version, to }: WriteEffect & { kind: 'send' }): void {

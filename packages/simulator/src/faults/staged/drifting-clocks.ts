@@ -2,6 +2,9 @@
  * Rules 16 and 38: the clocks of one machine or zone run at a wrong rate, and are then corrected. The wall clock and the monotonic clock
  * drift together, so only the peers can tell. No other member may follow that time, and no entry may expire by it.
  */
+import { ownerLists } from '@kv/membership';
+import { partitionOf } from '../../history/partition-of.js';
+
 import type { Machine } from '../../machines/machine.js';
 import type { Undo } from '../fault.js';
 import type { Stage } from './stage.js';
@@ -46,6 +49,41 @@ export async function driftAndCorrect(stage: Stage): Promise<Undo> {
     stage.object('available', 'a member does not serve after its clock was corrected');
   stage.drifted(zone, { beganMs, errorMs: Math.abs(gainedMs) });
   return calmDown(stage);
+}
+
+/**
+ * Rule 17: the clocks of two owners fall behind together, and one of them is asked to store sessions. If the members that are no owners
+ * are down, too few clocks are left to fence the pair.
+ */
+export async function slowPair(stage: Stage): Promise<Undo> {
+  const { members } = stage;
+  const lists = ownerLists(stage.view.layout);
+  const owners = stage.pick(lists)!;
+  const keys = Array.from({ length: 1_000 }, (_, index) => `session-${Math.round(stage.nowMs)}-${index}`)
+    .filter((key) => lists[partitionOf(key, lists.length)] === owners)
+    .slice(0, 60);
+  const pair = members.filter(({ member }) => owners.includes(member)).slice(0, 2);
+  const others = members.filter(({ member }) => !owners.includes(member));
+  const rate = stage.pick([0.01, 0.5])!;
+  const lostMs = (1 - rate) * driftForMs;
+  const start = stage.chance(0.7) ? await holdDown(others, (machine) => machine.kill()) : undefined;
+
+  const beganMs = stage.nowMs;
+  await runAt(stage, pair, { rate, forMs: driftForMs });
+  const puts = keys.map((key) => {
+    const level = stage.pick(['quorum', 'linearizable', 'all'] as const)!;
+    return { kind: 'put', key, level, ttlMs: sessionMs, timeoutMs: 1_000 } as const;
+  });
+  const nearlyExpired = stage.sleep(sessionMs - 1_500);
+  await stage.probes.run(puts, [stage.createClient([pair[0]!.host])]);
+  await start?.();
+  await correct(stage, pair, -lostMs);
+  if (!(await soon(stage, () => allServe(stage, members))))
+    stage.object('available', 'a member does not serve after two slow clocks were corrected');
+  stage.drifted(pair, { beganMs, errorMs: lostMs });
+  await nearlyExpired;
+  await stage.probes.run(keys.map((key) => ({ kind: 'get', key })));
+  return stage.end;
 }
 
 /** Corrects the clocks by a step, by a step while their nodes are down, or slowly. */
