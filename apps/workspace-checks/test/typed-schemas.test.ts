@@ -117,6 +117,7 @@ describe.each(Object.entries(libraries))('a schema of %s that reshapes a list', 
 
 const id = z.string().default(newId);
 const Person = z.object({ name: z.string(), admin: z.boolean().optional() });
+const Plan = z.object({ name: z.string(), until: z.iso.date().optional() });
 
 class Offer {
   readonly price: number;
@@ -220,6 +221,18 @@ it.each<[string, StandardSchema, unknown]>([
       .transform((given) => ({ ...given, show: () => given })),
     {},
   ],
+  [
+    'merges two objects',
+    z.object({ own: Plan, team: Plan }).transform(({ own, team }) => ({ active: { ...team, ...own } })),
+    { own: { name: 'free' }, team: { name: 'pro', until: '2027-12-31' } },
+  ],
+  [
+    'generates a field only if the id was given',
+    z
+      .strictObject({ id: z.string().optional() })
+      .transform(({ id }) => ({ id: id ?? newId(), edit: id ? newId() : null })),
+    {},
+  ],
 ])('stores only what was given if the schema %s', (_, schema, given) => {
   expect(write(schema, given).stored).toEqual(given);
 });
@@ -253,7 +266,9 @@ it.each<[string, StandardSchema, unknown]>([
   ],
   [
     'renames the list',
-    z.object({ old: z.array(Person.extend({ id })) }).transform(({ old }) => ({ members: old })),
+    z
+      .object({ old: z.array(Person.extend({ id })).catch([]) })
+      .transform(({ old }) => ({ tags: [], members: old })),
     { old: [{ name: 'Zoe' }] },
   ],
   ['strips another list', z.object({ codes: z.array(id).default(() => [newId()]) }), { roles: ['guest'] }],
@@ -261,7 +276,7 @@ it.each<[string, StandardSchema, unknown]>([
     'renames two objects that are given in another order',
     z
       .object({ bill_to: Person.extend({ id }), ship_to: Person.extend({ id }) })
-      .transform((order) => ({ billTo: order.bill_to, shipTo: order.ship_to })),
+      .transform((order) => ({ billing: order.bill_to, shipping: order.ship_to })),
     { ship_to: { name: 'Zoe' }, bill_to: { name: 'Ann' } },
   ],
 ])('keeps generated ids if the schema %s', (_, schema, given) => {

@@ -13,7 +13,7 @@
  */
 import { toJson } from '../json.js';
 import { type AddedField, findFields, isContained, type Reading } from './find-fields.js';
-import { differences, hidesState, leavesOf, partAt } from './outputs.js';
+import { differences, distanceAt, hidesState, leavesOf, partAt } from './outputs.js';
 import { groupBy } from './pair-elements.js';
 import { holdsTime, mayBeTime, parseAltered, schemaTimeMs } from './times.js';
 
@@ -47,7 +47,15 @@ export function withAddedFields(text: string, read: Write['read']): string {
   const output = read(text);
   const given: unknown = JSON.parse(text);
   const isReshaped = !isContained(given, output);
-  const write = { text, given, output, read, beganMs, isReshaped, isStripped: stripTest(given, read) };
+  const write = {
+    text,
+    given,
+    output,
+    read,
+    beganMs,
+    isReshaped,
+    isStripped: stripTest({ given, output, read }),
+  };
   const fields = chosen(write, findFields(write));
   if (fields.length === 0) return text;
   const isComparable = !hidesState(output as object);
@@ -64,14 +72,15 @@ export function withAddedFields(text: string, read: Write['read']): string {
   return textWith(write, isComparable ? extended(write, kept, [...constants], changesNothing) : kept);
 }
 
-/** A schema that reads an object or a list refuses a number in its place. Each place is tried once. */
-function stripTest(given: unknown, read: Write['read']): Reading['isStripped'] {
+/** If a number replaces an object that the schema reads, the schema refuses it or gives an output of another size. Each place is tried once. */
+function stripTest({ given, output, read }: Pick<Write, 'given' | 'output' | 'read'>): Reading['isStripped'] {
   const verdicts = new Map<string, boolean>();
+  const sizeOf = (value: unknown): number => leavesOf(value, new Set()).length;
   return ({ holder, name, path }) => {
-    const place = placeOf({ path });
+    const place = `${path.length} ${name}`;
     if (!verdicts.has(place) && verdicts.size < groupsTriedMax) {
       const text = JSON.stringify(given, (_, part: unknown) => (part === holder[name] ? 0 : part));
-      verdicts.set(place, attempt(() => read(text)) !== undefined);
+      verdicts.set(place, attempt(() => sizeOf(read(text))) === sizeOf(output));
     }
     return verdicts.get(place) === true;
   };
@@ -85,7 +94,16 @@ function chosen(write: Write, fields: AddedField[]): AddedField[] {
   const doubtful = fields.filter(({ isRecognised }) => !isRecognised);
   if (doubtful.length === 0) return fields;
   const recurring = new Set(foundIn(write.read(write.text), doubtful));
-  const proven = groupsOf([...recurring]).filter((group) => attempt(() => passesThrough(write, group)));
+  // The schema may have merged two given objects, or chosen one of them.
+  const moved = new Set(
+    foundIn(
+      write.given,
+      [...recurring].filter(({ isRenamed }) => isRenamed),
+    ),
+  );
+  const proven = groupsOf([...recurring].filter((field) => !moved.has(field))).filter((group) =>
+    attempt(() => passesThrough(write, group)),
+  );
   return [...fields.filter((field) => !recurring.has(field)), ...proven.flat()];
 }
 
@@ -100,7 +118,9 @@ function foundIn(value: unknown, fields: readonly AddedField[]): AddedField[] {
 
 function timesAmong(fields: readonly AddedField[]): AddedField[] {
   const seen = new Set();
-  return fields.filter(({ value }) => leavesOf(value, seen).some(holdsTime));
+  const values = new Set(fields.map(({ value }) => value));
+  const times = new Set([...values].filter((value) => leavesOf(value, seen).some(holdsTime)));
+  return fields.filter(({ value }) => times.has(value));
 }
 
 /** Returns whether the fields may be generated, and other values that are stored in their places come out in their places. */
@@ -176,7 +196,7 @@ function groupsOf(fields: readonly AddedField[]): AddedField[][] {
   return [...groups.values()].slice(0, groupsTriedMax);
 }
 
-function placeOf({ path }: Pick<AddedField, 'path'>): string {
+function placeOf({ path }: AddedField): string {
   return path.filter((step) => !/^\d+$/.test(step)).join('.');
 }
 
@@ -190,7 +210,7 @@ function changesNothing(write: Write, kept: readonly AddedField[], fields: reado
 }
 
 /**
- * Each part that differs must be one that reads generate anew even with the added fields. A clock may give two reads of the longer text the same
+ * Each part that differs must be generated, with the added fields as without them, or be the age of a stored time. A clock may give two reads of the longer text the same
  * value, but then it gives that value to the read between them too.
  */
 function changesOnlyGeneratedParts(
@@ -209,18 +229,20 @@ function changesOnlyGeneratedParts(
     return false;
 
   const ticked = new Set<string>();
-  // A part that a tick of the clock has changed will change again only with the next tick.
   const storedMs = schemaTimeMs();
+  const ages = parts.filter((part) => distanceAt(part, output, stored) <= storedMs - write.beganMs);
+  // A part that a tick of the clock has changed will change again only with the next tick.
   let limit = storedMs === write.beganMs ? rereadsMax : rereadsUntilTickMax;
   for (let rereads = 0; rereads < limit && parts.length > 0; rereads += 1) {
     if (schemaTimeMs() !== storedMs) limit = rereadsMax;
     const between = read(text);
     const storedAgain = read(longer);
     if (!areInPlace(fields, storedAgain)) return false;
+    const generated = new Set([...ages, ...differences(output, between)]);
     const stillGenerated = new Set(differences(stored, storedAgain));
     const unlikeStored = new Set(differences(stored, between));
     for (const part of parts) if (!unlikeStored.has(part)) ticked.add(part);
-    parts = parts.filter((part) => !stillGenerated.has(part));
+    parts = parts.filter((part) => !generated.has(part) || !stillGenerated.has(part));
   }
   return parts.every((part) => ticked.has(part));
 }

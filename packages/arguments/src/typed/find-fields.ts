@@ -11,6 +11,8 @@ export interface AddedField {
   readonly path: Path;
   /** Is true if the output's object is the holder by its content, and not only by a guess. */
   readonly isRecognised: boolean;
+  /** Is true if the holder, or an object around it, seems to have an unrelated name in the output. */
+  readonly isRenamed: boolean;
 }
 
 export interface Reading {
@@ -20,6 +22,9 @@ export interface Reading {
   /** Returns whether the schema ignores this given object or list. */
   readonly isStripped: (field: Pick<AddedField, 'holder' | 'name' | 'path'>) => boolean;
 }
+
+/** A record may have any number of keys that change, so a new name is compared with only this many lost ones. */
+const candidatesMax = 8;
 
 export function findFields(reading: Reading): AddedField[] {
   const { isReshaped, isStripped } = reading;
@@ -44,9 +49,10 @@ export function findFields(reading: Reading): AddedField[] {
       if (Object.hasOwn(holder, name)) {
         if (typeof value === 'object') visit(holder[name], value, [...path, name], isRenamed);
       } else if (sources?.has(name) === true) {
-        visit(holder[sources.get(name)!], value, [...path, name], true);
+        const source = sources.get(name)!;
+        visit(holder[source], value, [...path, name], isRenamed || spellingOf(source) !== spellingOf(name));
       } else if (value !== undefined) {
-        fields.push({ holder, name, value, path: [...path, name], isRecognised });
+        fields.push({ holder, name, value, path: [...path, name], isRecognised, isRenamed });
       }
     }
   };
@@ -54,23 +60,32 @@ export function findFields(reading: Reading): AddedField[] {
   return fields;
 }
 
-/** Guesses for the new names of the output which lost name they had. It goes by their spelling, and then by their order. */
+/** Guesses for the new names of the output which lost name they had. It goes by spelling, then by content, and then by order. */
 function pairNames(
   lost: readonly string[],
   { holder, output }: Record<'holder' | 'output', Fields>,
 ): Map<string, string> {
-  const spellingOf = (name: string): string => name.toLowerCase().replace(/[\s_-]/g, '');
-  const added = entriesOf(output).filter(([name]) => !Object.hasOwn(holder, name));
-  const spellings = new Set(added.map(([name]) => spellingOf(name)));
+  const added = entriesOf(output).filter(([name, value]) => isNested(value) && !Object.hasOwn(holder, name));
   const alike = groupBy(lost, spellingOf);
-  const others = lost.filter((name) => !spellings.has(spellingOf(name)));
   const sources = new Map<string, string>();
-  for (const [name, value] of added) {
-    const candidates = alike.get(spellingOf(name)) ?? others;
-    if (candidates.length > 0 && mayBeRenamed(holder[candidates[0]!], value))
-      sources.set(name, candidates.shift()!);
+  for (const [name] of added) {
+    const spelling = spellingOf(name);
+    if (alike.get(spelling)?.length !== 1) continue;
+    sources.set(name, alike.get(spelling)![0]!);
+    alike.delete(spelling);
+  }
+  const others = [...alike.values()].flat();
+  for (const fits of [isContained, mayBeRenamed]) {
+    for (const [name, value] of added.filter(([name]) => !sources.has(name))) {
+      const index = others.slice(0, candidatesMax).findIndex((other) => fits(holder[other], value));
+      if (index >= 0) sources.set(name, others.splice(index, 1)[0]!);
+    }
   }
   return sources;
+}
+
+function spellingOf(name: string): string {
+  return name.toLowerCase().replace(/[\s_-]/g, '');
 }
 
 /** Returns whether the output has all that was given, in the same places. */

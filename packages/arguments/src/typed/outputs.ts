@@ -35,6 +35,14 @@ export function differences(
   return found;
 }
 
+/** Returns how far apart two outputs are in a part that `differences` has found. That is infinite unless both have a number there. */
+export function distanceAt(part: string, first: unknown, second: unknown): number {
+  const path = JSON.parse(part) as Path;
+  const one = partAt(first, path);
+  const other = partAt(second, path);
+  return typeof one === 'number' && typeof other === 'number' ? Math.abs(one - other) : Infinity;
+}
+
 /** Returns whether two outputs like this one can differ although `differences` finds nothing. */
 export function hidesState(output: object): boolean {
   const prototypes = new Set<object | null>();
