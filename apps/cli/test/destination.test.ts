@@ -153,6 +153,15 @@ describe('deleting old backups', () => {
     expect(await daysKept()).toEqual(origin === undefined ? [0, 1, 2, 3, 13, 20] : [0, 1, 3, 13, 20]);
   });
 
+  it('deletes by the true age after a shared clock was far behind for one run', async () => {
+    await backUpOn([0, 1, 2]);
+    nodes.leadMs = 303 * dayMs;
+    await backUpOn([-300]);
+    nodes.leadMs = 0;
+    await backUpOn([4, 6, 8, 10]);
+    expect(new Set(await daysKept())).toEqual(new Set([1, 2, -300, 4, 6, 8, 10]));
+  });
+
   it.each([0.5, 3, 8, 45, 365])(
     'deletes nothing early after a shared clock has leapt %d days ahead',
     async (leap) => {

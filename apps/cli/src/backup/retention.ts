@@ -70,16 +70,17 @@ export async function prune(added: AddedExport, context: BackupContext): Promise
 }
 
 function expiredSeries(catalog: readonly Series[], end: RestorePoint, keepMs: number): Series[] {
-  const pauseMs = longestPauseMs(catalog, end, keepMs);
+  const start = startOfSpan(catalog, end, keepMs);
+  if (start === undefined) return [];
   const old = catalog.filter((series) => {
     const points = [...pointsOf([series]), ...pointsOf([series], 'lostFiles')];
     // The nodes' clocks and the clock of the backup's machine each give an age, and the lower one counts.
     const ageMsOf = ({ atMs, number }: { readonly atMs: number; readonly number: number }): number =>
-      end.atMs - atMs + Math.min(-pauseMs, labelAt(end).skewMs - labelAt({ series, number }).skewMs);
+      end.atMs - atMs + Math.min(0, labelAt(end).skewMs - labelAt({ series, number }).skewMs);
     if (points.length === 0)
       return ageMsOf({ atMs: series.beganMs, number: 0 }) > Math.max(keepMs, unfinishedMsMax);
     const ageMsMax = keepMs + (series.kind === 'export' ? 0 : growingMsMax);
-    return points.every((point) => ageMsOf(point) >= ageMsMax);
+    return points.every((point) => point.clusterMs <= start.clusterMs && ageMsOf(point) >= ageMsMax);
   });
   // The start of the span needs the last export before it.
   const needed = pointsOf(exportsIn(old)).at(-1)?.series;
@@ -87,19 +88,27 @@ function expiredSeries(catalog: readonly Series[], end: RestorePoint, keepMs: nu
 }
 
 /**
- * Returns the longest pause between two backups within the kept span, which does not count as age. The nodes and the backup may
+ * Returns the newest point that is older than the kept span, not counting the longest pause since. The nodes and the backup may
  * share one clock, and a step of that clock looks just like a pause.
  */
-function longestPauseMs(catalog: readonly Series[], end: RestorePoint, keepMs: number): number {
-  const points = pointsOf(catalog).filter(({ clusterMs }) => clusterMs <= end.clusterMs);
-  let longestMs = 0;
-  let laterMs = end.atMs;
-  for (const { atMs } of points.reverse()) {
-    if (laterMs - atMs >= pauseMsMin) longestMs = Math.max(longestMs, laterMs - atMs);
-    if (end.atMs - atMs - longestMs >= keepMs) break;
-    laterMs = atMs;
+function startOfSpan(
+  catalog: readonly Series[],
+  end: RestorePoint,
+  keepMs: number,
+): RestorePoint | undefined {
+  const points = pointsOf(catalog).filter(
+    ({ atMs, clusterMs }) => atMs <= end.atMs && clusterMs <= end.clusterMs,
+  );
+  // A point is no older than those before it, even if the clock was behind.
+  const timesMs: number[] = [];
+  for (const { atMs } of points) timesMs.push(Math.max(atMs, timesMs.at(-1) ?? atMs));
+  let longestPauseMs = 0;
+  for (const [index, timeMs] of [...timesMs.entries()].reverse()) {
+    const gapMs = (timesMs[index + 1] ?? timeMs) - timeMs;
+    if (gapMs >= pauseMsMin) longestPauseMs = Math.max(longestPauseMs, gapMs);
+    if (end.atMs - timeMs - longestPauseMs >= keepMs) return points[index];
   }
-  return longestMs;
+  return undefined;
 }
 
 /** Files go in the reverse order of their writing, so what a killed run leaves is a shorter series. */
