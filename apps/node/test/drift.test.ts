@@ -39,6 +39,14 @@ describe.each(['quorum', 'linearizable', 'all', 'update'] as const)('rule 17: a 
     expect({ found, serving }).toEqual({ found: status === 'fulfilled', serving: false });
   });
 
+  it('fails with a lifetime if the only other owner has restarted with a later time', async () => {
+    for (const id of ['b', 'c']) await cluster.node(id).stop({ drainMs: 0 });
+    cluster.setDrift('c', 10_000);
+    await cluster.start('c');
+    await sleep(5_000);
+    await expect(write(kind, 8_000)).rejects.toMatchObject({ code: 'clock-drift' });
+  });
+
   it.each(['b', 'c'])('succeeds with a lifetime while the clock of %s is fast', async (id) => {
     cluster.setDrift(id, 2_000);
     await expect(write(kind, 3_000)).resolves.toBeDefined();
@@ -88,6 +96,16 @@ describe.each(['quorum', 'linearizable', 'all', 'update'] as const)(
     });
   },
 );
+
+it('rule 17: two of four nodes set lifetimes while the third is fast and the fourth is down', async () => {
+  await cluster.stop();
+  cluster = await startInMemoryCluster(4);
+  await sleep(2_000);
+  await cluster.node('d').stop({ drainMs: 0 });
+  cluster.setDrift('c', 10_000);
+  for (let index = 0; index < 20; index += 1)
+    await expect(write('quorum', 60_000, index)).resolves.toBeDefined();
+});
 
 it('rule 17: two fast owners stop no write with a lifetime once most clocks have confirmed the coordinator', async () => {
   await cluster.stop();

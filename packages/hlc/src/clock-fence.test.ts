@@ -41,6 +41,16 @@ function sleep(clock: ManualClock, ms: number): void {
   clock.jump(ms);
 }
 
+it('stays confirmed when the answer to an earlier question arrives late', () => {
+  const { clock, fence } = setUp();
+  const earlier = { member: 2, peerWallMs: clock.nowMs(), sentAtMonotonicMs: clock.monotonicMs() };
+  clock.advance(10);
+  const sinceMs = clock.monotonicMs();
+  ask({ clock, fence, member: 2 });
+  fence.observePeer({ ...earlier, receivedAtMonotonicMs: clock.monotonicMs() });
+  expect(fence.isConfirmedSince(sinceMs)).toBe(true);
+});
+
 describe('clock fence: a wall clock that jumps', () => {
   it.each([-hourMs, -251, 251, hourMs])('by %d ms is fenced at once', (ms) => {
     const { clock, fence } = setUp();

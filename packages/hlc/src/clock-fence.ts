@@ -69,7 +69,7 @@ export interface ClockFence extends WallClock {
    * and all peers should be asked often.
    */
   isUndisputed(): boolean;
-  /** Returns whether most clocks agree with this one, by the peers that were asked at this monotonic time or later. */
+  /** Returns whether at least half of the clocks agree with this one, by the peers that were asked at this monotonic time or later. */
   isConfirmedSince(monotonicMs: number): boolean;
 }
 
@@ -200,7 +200,8 @@ class OffsetClockFence implements ClockFence {
 
   isConfirmedSince(monotonicMs: number): boolean {
     const { own, peers, agreeing } = this.#peers.poll(this.#sight().offsetMs, this.#monotonicMs, monotonicMs);
-    return own + agreeing > (own + peers) / 2;
+    // While most clocks are right, any half of them has a right one.
+    return agreeing > 0 && own + agreeing >= (own + peers) / 2;
   }
 
   #sampleJumped(elapsedMs: number): void {

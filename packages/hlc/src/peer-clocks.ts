@@ -84,7 +84,7 @@ export class PeerClocks {
     // The peer is known from now on, even if this sample is ignored.
     this.#samples.set(member, newest);
     if (sentAtMonotonicMs < this.#validFromMs) return;
-    if (newest !== undefined && newest.receivedAtMs > receivedAtMonotonicMs) return;
+    if (newest !== undefined && newest.sentAtMs > sentAtMonotonicMs) return;
     this.#samples.set(member, {
       offsetMsMin: peerWallMs - receivedAtMonotonicMs,
       offsetMsMax: peerWallMs - sentAtMonotonicMs,

@@ -12,13 +12,14 @@ export interface PeersAheadPorts {
   /** The clock by which probes are timed. */
   readonly instantClock: Clock;
   readonly clockFence: Pick<ClockFence, 'nowMs' | 'verdict' | 'isConfirmedSince'>;
+  /** Returns the probes that are worth waiting for. */
   probeAll(): Promise<unknown>[];
 }
 
 interface PeerAhead {
   /** How far the peer's wall clock was ahead in its latest message. */
   gapMs: number;
-  /** This much of the gap is the peer's own error, because most clocks have confirmed this member's since. */
+  /** This much of the gap is the peer's own error, because other clocks have confirmed this member's since. */
   readonly explainedMs: number;
   /** The message that last caused probes. */
   readonly probed: { readonly gapMs: number; readonly peerWallMs: number; readonly monotonicMs: number };
@@ -46,7 +47,7 @@ export class PeersAhead {
     return peer !== undefined && peer.gapMs - this.#explainedMs(peer) > this.#maxDriftMs;
   }
 
-  /** Returns whether the probes in flight show that most clocks agree with this member's. Without such probes it returns false. */
+  /** Returns whether the probes in flight confirm this member's clock. Without such probes it returns false. */
   isOwnClockConfirmed(): Promise<boolean> {
     return this.#comparison ?? Promise.resolve(false);
   }
@@ -71,11 +72,10 @@ export class PeersAhead {
     const { clock, instantClock, clockFence } = this.#ports;
     const member = memberOf(from);
     const gapMs = wallTimeMs - clock.nowMs();
-    // A peer that distrusts its clock is ahead only by its wall clock, and a corrected one only by its logical clock.
-    if (
-      gapMs <= this.#maxDriftMs ||
-      physicalMs(hlcTime as Timestamp) - clockFence.nowMs() <= this.#maxDriftMs
-    ) {
+    // A wall clock counts even while its member distrusts it, because it may be the right one.
+    const peerMs = Math.max(wallTimeMs, physicalMs(hlcTime as Timestamp));
+    // This member may have a lead, or distrust its own wall clock, so the peer must be ahead of both its times.
+    if (Math.min(gapMs, peerMs - clockFence.nowMs()) <= this.#maxDriftMs) {
       this.forget(member);
       return;
     }

@@ -66,8 +66,7 @@ export class Peers implements PeerCalls {
   constructor(options: ExchangeOptions, ports: PeersPorts) {
     this.#options = options;
     this.#ports = ports;
-    const probeAll = () => this.probed().map((peer) => peer.ping());
-    this.ahead = new PeersAhead({ ...ports, probeAll }, options.maxDriftMs);
+    this.ahead = new PeersAhead({ ...ports, probeAll: () => this.#probeAll() }, options.maxDriftMs);
     this.exchange = new ProbeExchange(options, ports, this);
     this.#follow(ports.views.view);
     ports.views.listen({ onView: (view) => this.#follow(view) });
@@ -276,6 +275,12 @@ export class Peers implements PeerCalls {
       if (number !== views.self && !this.#connections.has(number))
         this.#connections.set(number, { address, connection: transport.connect(address) });
     }
+  }
+
+  #probeAll(): Promise<unknown>[] {
+    const isDown = ({ number }: ProbedPeer): boolean => this.#ports.peerStates.of(number).isDown;
+    void this.refresh(isDown);
+    return this.probed().flatMap((peer) => (isDown(peer) ? [] : peer.ping()));
   }
 
   async #probeAnywhere(member: number, address: string): Promise<void> {

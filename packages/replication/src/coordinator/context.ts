@@ -70,7 +70,7 @@ export interface CoordinatorPorts {
   readonly hlc: HybridLogicalClock;
   /** Returns how far the wall clock has jumped ahead of the time that `hlc` still goes by (rule 17). The default is 0. */
   readonly jumpedAheadMs?: (() => number) | undefined;
-  /** The peers whose latest message told a time beyond the drift bound, while this member's is unconfirmed (rule 17). By default there are none. */
+  /** The peers whose latest message told a wall clock beyond the drift bound, while this member's is unconfirmed (rule 17). By default there are none. */
   readonly peersAhead?: PeersAheadPort | undefined;
   readonly clock: Clock;
   readonly timers: Timers;
@@ -91,7 +91,7 @@ export interface CoordinatorPorts {
 }
 
 export interface PeersAheadPort extends Pick<ReadonlySet<number>, 'size' | 'has'> {
-  /** Waits for the probes in flight, and returns whether most clocks agree with this member's. */
+  /** Waits for the probes in flight, and returns whether they confirm this member's clock. */
   isOwnClockConfirmed(): Promise<boolean>;
 }
 

@@ -227,7 +227,7 @@ export class UpdateBatch {
     return false;
   }
 
-  /** This member's clock may be slow, so the updates that set a lifetime go on only once most clocks have confirmed it (rule 17). */
+  /** This member's clock may be slow, so the updates that set a lifetime go on only once other clocks have confirmed it (rule 17). */
   async #failDisputedLifetimes({ peersAhead }: Context): Promise<void> {
     const disputed = this.#updates.filter((update) => setsLifetime(update) && update.isAwaited());
     if (disputed.length === 0 || (await peersAhead!.isOwnClockConfirmed())) return;
@@ -345,7 +345,7 @@ export class UpdateBatch {
     }
   }
 
-  #release(run: Try, round: Round<WriteAnswer>, { options }: Context): void {
+  #release(run: Try, round: Round<WriteAnswer>, context: Context): void {
     const forAll: QueuedUpdate[] = [];
     for (const update of this.#updates) {
       if (waitsForAll(update) && run.results.get(update) !== 'waits') forAll.push(update);
@@ -354,9 +354,10 @@ export class UpdateBatch {
     if (forAll.length === 0) return;
     // The next batch does not wait for the remaining owners. An owner that has promised a later ballot meanwhile still holds the
     // record.
-    void round.complete().then(() => {
+    void round.complete().then(async () => {
+      if (hasOwnerAhead(context, this.#key)) await this.#failDisputedLifetimes(context);
       const holds = (answer: WriteAnswer): boolean => tellsVersion(answer) || answer.kind === 'promised';
-      const failure = round.failure(options.replicationFactor, holds);
+      const failure = round.failure(context.options.replicationFactor, holds);
       for (const update of forAll) {
         if (failure === undefined) this.#answer(update, run);
         else update.fail(quorumError(failure, undefined));

@@ -3,8 +3,8 @@
  * drift together, so only the peers can tell. No other member may follow that time, and no entry may expire by it.
  */
 import { ownerLists } from '@kv/membership';
-import { partitionOf } from '../../history/partition-of.js';
 
+import { partitionOf } from '../../history/partition-of.js';
 import type { Machine } from '../../machines/machine.js';
 import type { Undo } from '../fault.js';
 import type { Stage } from './stage.js';
@@ -70,7 +70,7 @@ export async function slowPair(stage: Stage): Promise<Undo> {
 
   const beganMs = stage.nowMs;
   await runAt(stage, pair, { rate, forMs: driftForMs });
-  const puts = keys.map((key) => {
+  const puts = [...keys, ...keys].map((key) => {
     const level = stage.pick(['quorum', 'linearizable', 'all'] as const)!;
     return { kind: 'put', key, level, ttlMs: sessionMs, timeoutMs: 1_000 } as const;
   });
