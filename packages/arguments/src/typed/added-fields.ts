@@ -95,15 +95,10 @@ function chosen(write: Write, fields: AddedField[]): AddedField[] {
   if (doubtful.length === 0) return fields;
   const recurring = new Set(foundIn(write.read(write.text), doubtful));
   // The schema may have merged two given objects, or chosen one of them.
-  const moved = new Set(
-    foundIn(
-      write.given,
-      [...recurring].filter(({ isRenamed }) => isRenamed),
-    ),
-  );
-  const proven = groupsOf([...recurring].filter((field) => !moved.has(field))).filter((group) =>
-    attempt(() => passesThrough(write, group)),
-  );
+  const renamed = [...recurring].filter(({ isRenamed }) => isRenamed);
+  const moved = new Set(foundIn(write.given, renamed));
+  const candidates = [...recurring].filter((field) => !moved.has(field));
+  const proven = groupsOf(candidates).filter((group) => attempt(() => passesThrough(write, group)));
   return [...fields.filter((field) => !recurring.has(field)), ...proven.flat()];
 }
 
@@ -210,8 +205,8 @@ function changesNothing(write: Write, kept: readonly AddedField[], fields: reado
 }
 
 /**
- * Each part that differs must be generated, with the added fields as without them, or be the age of a stored time. A clock may give two reads of the longer text the same
- * value, but then it gives that value to the read between them too.
+ * Each part that differs must be generated, with the added fields as without them, or be the age of a stored time.
+ * A clock may give two reads of the longer text the same value, but then it gives that value to the read between them too.
  */
 function changesOnlyGeneratedParts(
   write: Write,
