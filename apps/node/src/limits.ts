@@ -4,7 +4,7 @@ const kibibyte = 1024;
 const mebibyte = 1024 * kibibyte;
 
 /** @limit The largest request message of a client. The largest key and value fit with ample room. */
-export const publicRequestBytesMax = 2 * mebibyte;
+export const publicRequestBytesMax = 10 * 1024 * 1024;
 
 /** @limit The total size of the client requests in flight at a node. Further ones fail with `overloaded`. */
 export const inFlightBytesMax = 64 * mebibyte;
@@ -94,7 +94,7 @@ export const recordBytesReturnedMax = 64 * mebibyte;
 export const recordBytesPerMessageMax = 2 * mebibyte;
 
 /** The largest message that a node accepts from a peer or a client. */
-export const requestBytesMax = 8 * mebibyte;
+export const requestBytesMax = 24 * 1024 * 1024;
 
 /** The largest reply that a node accepts from a peer. It fits `recordsReturnedMax` intents, each with two values of the largest size. */
 export const replyBytesMax = 136 * mebibyte;

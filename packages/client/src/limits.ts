@@ -7,13 +7,13 @@
 export const keyBytesMax = 1024;
 
 /** @limit The largest value. A value is copied several times on its way, so keep larger data in an object store. */
-export const valueBytesMax = 1024 * 1024;
+export const valueBytesMax = 8 * 1024 * 1024;
 
 /**
  * @limit The keys and values of one commit or transaction together.
  * @remarks A commit must fit into a request of 2 MiB.
  */
-export const commitBytesMax = 2_000_000;
+export const commitBytesMax = 9_000_000;
 
 /**
  * @limit The longest time to live.
