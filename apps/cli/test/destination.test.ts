@@ -47,19 +47,19 @@ describe('one run', () => {
     await writeFile(join(directory, 'notes.txt'), '');
     expect(await backUp()).toMatchObject({ code: 0, stderr: expect.stringContaining('no keys') });
     store('a', '1');
-    for (const day of [0, 1, 5, 9, 12]) {
+    for (const day of [0, 4, 8, 12, 16]) {
       source.nowMs = startMs + day * dayMs;
       await backUp();
     }
     const moments = (...days: number[]) => ({ exports: days.map((day) => ({ moment: iso(day * dayMs) })) });
-    expect(await list()).toMatchObject(moments(1, 5, 9, 12));
+    expect(await list()).toMatchObject(moments(4, 8, 12, 16));
     source.nowMs += 90 * dayMs;
     source.entries.clear();
     expect((await backUp()).code).toBe(3);
-    expect(await list()).toMatchObject(moments(1, 5, 9, 12));
+    expect(await list()).toMatchObject(moments(4, 8, 12, 16));
     store('a', '2');
     await backUp(['--keep', '0s']);
-    expect([await list(), await filesOf('notes')]).toMatchObject([moments(102), ['notes.txt']]);
+    expect([await list(), await filesOf('notes')]).toMatchObject([moments(106), ['notes.txt']]);
   });
 
   it('deletes nothing if its export does not read back', async () => {
@@ -108,23 +108,23 @@ describe('deleting old backups', () => {
   });
 
   it('keeps back to the oldest export where no span is recorded, and says what it deletes', async () => {
-    await backUpOn([0, 1, 2]);
+    await backUpOn([0, 10]);
     await rm(join(directory, (await filesOf('keep'))[0]!));
     expect((await backUpOn([20])).stdout).toContain('for 20 days');
-    expect((await backUpOn([21, 39])).stdout).toContain('deleted export-20270115T080000Z-');
-    expect(await daysKept()).toEqual([1, 2, 20, 21, 39]);
+    expect((await backUpOn([30, 40])).stdout).toContain('deleted export-20270115T080000Z-');
+    expect(await daysKept()).toEqual([10, 20, 30, 40]);
   });
 
   it('deletes nothing while the record of the span is damaged', async () => {
-    await backUpOn([0, 1]);
+    await backUpOn([0, 10, 20]);
     await writeFile(join(directory, (await filesOf('keep'))[0]!), '1\n');
-    expect(await backUpOn([20])).toMatchObject({
+    expect(await backUpOn([30])).toMatchObject({
       code: 0,
       stderr: expect.stringContaining('nothing is deleted'),
     });
-    expect(await daysKept()).toEqual([0, 1, 20]);
-    await backUpOn([27], ['--keep', '7d']);
-    expect(await daysKept()).toEqual([1, 20, 27]);
+    expect(await daysKept()).toEqual([0, 10, 20, 30]);
+    await backUpOn([40], ['--keep', '7d']);
+    expect(await daysKept()).toEqual([20, 30, 40]);
   });
 
   it.each([
@@ -144,22 +144,30 @@ describe('deleting old backups', () => {
     ['the nodes run release 0.8', undefined, undefined],
     ['release 0.8 has forgotten a replaced disk', originOf('bb', 3), undefined],
   ])('keeps files that may be those of another cluster if %s', async (_, origin, prepare) => {
-    await backUpOn([0, 1]);
+    await backUpOn([0, 10]);
     await prepare?.();
     nodes.origin = origin;
-    expect((await backUpOn([2, 3, 13, 20], ['--keep', '7d'])).stderr).toContain(
+    expect((await backUpOn([20, 30, 40, 50], ['--keep', '7d'])).stderr).toContain(
       'may be those of an earlier cluster',
     );
-    expect(await daysKept()).toEqual(origin === undefined ? [0, 1, 2, 3, 13, 20] : [0, 1, 3, 13, 20]);
+    expect(await daysKept()).toEqual(origin === undefined ? [0, 10, 20, 30, 40, 50] : [0, 10, 30, 40, 50]);
   });
 
-  it('deletes by the true age after a shared clock was far behind for one run', async () => {
+  it('goes on deleting after a shared clock was far behind for one run', async () => {
     await backUpOn([0, 1, 2]);
     nodes.leadMs = 303 * dayMs;
     await backUpOn([-300]);
     nodes.leadMs = 0;
-    await backUpOn([4, 6, 8, 10]);
-    expect(new Set(await daysKept())).toEqual(new Set([1, 2, -300, 4, 6, 8, 10]));
+    await backUpOn([4, 5, 6, 7, 8, 9, 10]);
+    expect(new Set(await daysKept())).toEqual(new Set([1, 2, -300, 4, 5, 6, 7, 8, 9, 10]));
+  });
+
+  it("deletes nothing early if the nodes' clocks leap before every run", async () => {
+    for (const day of [0, 1, 2, 3]) {
+      nodes.aheadMs = 10 * day * dayMs;
+      await backUpOn([day]);
+    }
+    expect(await daysKept()).toHaveLength(4);
   });
 
   it.each([0.5, 3, 8, 45, 365])(

@@ -262,7 +262,7 @@ describe('a follower', () => {
 
   it('tries a refused delete again without another export', async () => {
     store('a', '1');
-    await backUpOn([0, 1, 10]);
+    await backUpOn([0, 5, 10, 15]);
     const undeletable = join(directory, `${(await filesOf('export'))[0]}.tmp`);
     await mkdir(undeletable);
     source.nowMs = startMs + 20 * dayMs;
@@ -277,7 +277,7 @@ describe('a follower', () => {
       return (await filesOf('label')).length < labels;
     });
     await follower.stop();
-    expect(await daysKept()).toEqual([1, 10, 20]);
+    expect(await daysKept()).toEqual([5, 10, 15, 20]);
   });
 
   it('begins a new base if its files have gone', async () => {

@@ -10,6 +10,7 @@ import {
   type RestorePoint,
   type Series,
 } from './catalog.js';
+import { startOfSpan } from './start-of-span.js';
 
 export interface Pruned {
   /** The patterns of the series that were deleted. */
@@ -25,9 +26,6 @@ const unfinishedMsMax = 24 * 3_600_000;
 
 /** A follower adds a file every ten seconds, so changes that end this shortly before the kept span may still grow into it. */
 const growingMsMax = 30_000;
-
-/** A follower that runs leaves no gap of this length between its files. */
-const pauseMsMin = 60_000;
 
 const deletesAtOnce = 16;
 
@@ -70,7 +68,7 @@ export async function prune(added: AddedExport, context: BackupContext): Promise
 }
 
 function expiredSeries(catalog: readonly Series[], end: RestorePoint, keepMs: number): Series[] {
-  const start = startOfSpan(catalog, end, keepMs);
+  const start = startOfSpan(pointsOf(catalog), end, keepMs);
   if (start === undefined) return [];
   const old = catalog.filter((series) => {
     const points = [...pointsOf([series]), ...pointsOf([series], 'lostFiles')];
@@ -85,30 +83,6 @@ function expiredSeries(catalog: readonly Series[], end: RestorePoint, keepMs: nu
   // The start of the span needs the last export before it.
   const needed = pointsOf(exportsIn(old)).at(-1)?.series;
   return old.filter((series) => series !== needed && series !== end.series);
-}
-
-/**
- * Returns the newest point that is older than the kept span, not counting the longest pause since. The nodes and the backup may
- * share one clock, and a step of that clock looks just like a pause.
- */
-function startOfSpan(
-  catalog: readonly Series[],
-  end: RestorePoint,
-  keepMs: number,
-): RestorePoint | undefined {
-  const points = pointsOf(catalog).filter(
-    ({ atMs, clusterMs }) => atMs <= end.atMs && clusterMs <= end.clusterMs,
-  );
-  // A point is no older than those before it, even if the clock was behind.
-  const timesMs: number[] = [];
-  for (const { atMs } of points) timesMs.push(Math.max(atMs, timesMs.at(-1) ?? atMs));
-  let longestPauseMs = 0;
-  for (const [index, timeMs] of [...timesMs.entries()].reverse()) {
-    const gapMs = (timesMs[index + 1] ?? timeMs) - timeMs;
-    if (gapMs >= pauseMsMin) longestPauseMs = Math.max(longestPauseMs, gapMs);
-    if (end.atMs - timeMs - longestPauseMs >= keepMs) return points[index];
-  }
-  return undefined;
 }
 
 /** Files go in the reverse order of their writing, so what a killed run leaves is a shorter series. */

@@ -54,8 +54,8 @@ it.each<[string, () => unknown, Fault[], string]>([
   ],
   [
     'the kept span is forgotten',
-    () => jest.spyOn(KeptSpan.prototype, 'read').mockResolvedValue({ keepMs: 7 * 86_400_000 }),
-    Array<Fault>(4).fill('run by hand'),
+    () => jest.spyOn(KeptSpan.prototype, 'read').mockResolvedValue({ keepMs: 86_400_000 }),
+    Array<Fault>(6).fill('run by hand'),
     'was deleted early',
   ],
   [
