@@ -39,6 +39,7 @@ it.each<[string, number, (hour: number) => boolean]>([
   ['nightly', 8, (hour) => hour % 24 === 0],
   ['weekly', 14, (hour) => hour % weekHours === 0],
   ['on weekdays', 12, (hour) => hour % 24 === 0 && hour % weekHours < 5 * 24],
+  ['hourly and then nightly', 14, (hour) => hour < 2 * weekHours || hour % 24 === 0],
   ['in office hours', 8, (hour) => hour % 24 >= 9 && hour % 24 < 18],
 ])('keeps a week of backups that run %s for at most %i days', (_, days, isDue) => {
   expect(Math.max(...agesKept(isDue))).toBeLessThanOrEqual(days * 24);

@@ -14,6 +14,9 @@ interface Pause {
 /** A follower that runs leaves no pause of this length between its files, so shorter ones always count. */
 const doubtfulMsMin = 60_000;
 
+/** The schedule is judged by this many of the latest days with a backup, so that a new one soon counts. */
+const scheduleDays = 8;
+
 const dayMs = 86_400_000;
 
 /** Returns the newest of the points that is surely older than the kept span. They come in the order of their writing. */
@@ -45,13 +48,13 @@ function pausesBetween(points: readonly Point[]): Pause[] {
   return pauses;
 }
 
-/** Returns the length that a pause reached on more than three in four of the days with a backup. Runs by hand hardly change it. */
+/** Returns the length that a pause reached on more than three in four of the latest days. Runs by hand hardly change it. */
 function usualPauseMs(pauses: readonly Pause[]): number {
   const longestByDay = new Map<number, number>();
   for (const { endMs, lengthMs } of pauses) {
     const day = Math.floor(endMs / dayMs);
     longestByDay.set(day, Math.max(lengthMs, longestByDay.get(day) ?? 0));
   }
-  const lengthsMs = [...longestByDay.values()].sort((a, b) => a - b);
+  const lengthsMs = [...longestByDay.values()].slice(-scheduleDays).sort((a, b) => a - b);
   return lengthsMs[Math.ceil(lengthsMs.length / 4) - 1] ?? 0;
 }
