@@ -227,6 +227,11 @@ it.each<[string, StandardSchema, unknown]>([
     { own: { name: 'free' }, team: { name: 'pro', until: '2027-12-31' } },
   ],
   [
+    'merges an object into one that keeps its name',
+    z.object({ own: Person, team: Person }).transform(({ own, team }) => ({ own: { ...team, ...own } })),
+    { own: { name: 'Zoe' }, team: { name: 'ops', admin: true } },
+  ],
+  [
     'generates a field only if the id was given',
     z
       .strictObject({ id: z.string().optional() })
@@ -271,6 +276,13 @@ it.each<[string, StandardSchema, unknown]>([
       .transform(({ old }) => ({ tags: [], members: old })),
     { old: [{ name: 'Zoe' }] },
   ],
+  [
+    'turns another list into a text',
+    z
+      .object({ names: z.array(z.string()), codes: z.array(id).default(() => [newId()]) })
+      .transform(({ names, codes }) => ({ codes, name: names.join(' ') })),
+    { names: ['Zoe'] },
+  ],
   ['strips another list', z.object({ codes: z.array(id).default(() => [newId()]) }), { roles: ['guest'] }],
   [
     'renames two objects that are given in another order',
@@ -306,7 +318,7 @@ describe.each([1, 2, 5, 30, 100])('if the clock ticks after every %i readings', 
     ],
     [
       'a time from which an age is derived',
-      z.object({ at: now }).transform(({ at }) => ({ at, age: nowMs() - at })),
+      z.object({ at: now }).transform(({ at }) => ({ at, age: nowMs() - at, shown: `${nowMs() - at} ms` })),
       ['at'],
     ],
     [

@@ -12,7 +12,7 @@
  * is then left out, because each read fills it in alike. A generated field is still stored, because it would surely differ otherwise.
  */
 import { toJson } from '../json.js';
-import { type AddedField, findFields, isContained, type Reading } from './find-fields.js';
+import { type AddedField, findFields, foundIn, isContained, type Reading } from './find-fields.js';
 import { differences, distanceAt, hidesState, leavesOf, partAt } from './outputs.js';
 import { groupBy } from './pair-elements.js';
 import { holdsTime, mayBeTime, parseAltered, schemaTimeMs } from './times.js';
@@ -43,11 +43,26 @@ const rereadsUntilTickMax = 1_000;
  * @param read returns the schema's output for a text, and throws if that does not fit
  */
 export function withAddedFields(text: string, read: Write['read']): string {
+  const write = writeOf(text, read);
+  const found = findFields(write);
+  const added = found.filter(({ mayBeGiven }) => !mayBeGiven);
+  const longer = withCertain(write, added);
+  if (added.length === found.length) return longer;
+  // What looked like a renamed object may be a default, which is stored as a whole.
+  const next = writeOf(longer, read);
+  const places = new Set(found.filter(({ mayBeGiven }) => mayBeGiven).map(placeOf));
+  const renamed = findFields(next).filter((field) => places.has(placeOf(field)));
+  const stored = new Set(foundIn(next.given, renamed));
+  const defaults = renamed.filter((field) => !stored.has(field));
+  return withCertain(next, defaults);
+}
+
+function writeOf(text: string, read: Write['read']): Write {
   const beganMs = schemaTimeMs();
   const output = read(text);
   const given: unknown = JSON.parse(text);
   const isReshaped = !isContained(given, output);
-  const write = {
+  return {
     text,
     given,
     output,
@@ -56,7 +71,11 @@ export function withAddedFields(text: string, read: Write['read']): string {
     isReshaped,
     isStripped: stripTest({ given, output, read }),
   };
-  const fields = chosen(write, findFields(write));
+}
+
+function withCertain(write: Write, found: AddedField[]): string {
+  const { text, output, read } = write;
+  const fields = chosen(write, found);
   if (fields.length === 0) return text;
   const isComparable = !hidesState(output as object);
   const whole = attempt(() => {
@@ -100,15 +119,6 @@ function chosen(write: Write, fields: AddedField[]): AddedField[] {
   const candidates = [...recurring].filter((field) => !moved.has(field));
   const proven = groupsOf(candidates).filter((group) => attempt(() => passesThrough(write, group)));
   return [...fields.filter((field) => !recurring.has(field)), ...proven.flat()];
-}
-
-/** Returns the fields whose names and values occur anywhere in `value`. */
-function foundIn(value: unknown, fields: readonly AddedField[]): AddedField[] {
-  const leaves = new Set(leavesOf(value, new Set()));
-  const seen = new Set();
-  return fields.filter((field) =>
-    leavesOf({ [field.name]: field.value }, seen).every((leaf) => leaves.has(leaf)),
-  );
 }
 
 function timesAmong(fields: readonly AddedField[]): AddedField[] {

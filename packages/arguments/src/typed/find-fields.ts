@@ -1,5 +1,5 @@
 /** Pairs the objects of a given value with those of a schema's output, and finds the fields that only the output has. */
-import { entriesOf, type Fields, isNested, isObject, type Path, textOf } from './outputs.js';
+import { entriesOf, type Fields, isNested, isObject, leavesOf, type Path, textOf } from './outputs.js';
 import { groupBy, pairElements } from './pair-elements.js';
 
 export interface AddedField {
@@ -13,6 +13,8 @@ export interface AddedField {
   readonly isRecognised: boolean;
   /** Is true if the holder, or an object around it, seems to have an unrelated name in the output. */
   readonly isRenamed: boolean;
+  /** Is true if the field itself seems to be a given object or list under an unrelated name. */
+  readonly mayBeGiven: boolean;
 }
 
 export interface Reading {
@@ -29,6 +31,7 @@ const candidatesMax = 8;
 export function findFields(reading: Reading): AddedField[] {
   const { isReshaped, isStripped } = reading;
   const fields: AddedField[] = [];
+  const consumed: unknown[] = [];
   const visit = (given: unknown, output: unknown, path: Path, isRenamed: boolean): void => {
     if (isObject(given) && isObject(output)) visitObject(given, output, path, isRenamed);
     if (!Array.isArray(given) || !Array.isArray(output) || !given.some(isNested)) return;
@@ -40,24 +43,38 @@ export function findFields(reading: Reading): AddedField[] {
     // The whole value is itself, unless the schema has replaced it by one of its parts.
     const isRecognised =
       !isReshaped || (path.length === 0 ? lost.length === 0 : !isRenamed && isContained(holder, output));
-    const isUsed = (name: string): boolean => !isStripped({ holder, name, path: [...path, name] });
-    const mayRename =
-      lost.length > 0 &&
-      entriesOf(output).some(([name, value]) => isNested(value) && !Object.hasOwn(holder, name));
-    const sources = mayRename ? pairNames(lost.filter(isUsed), { holder, output }) : undefined;
+    const used = lost.filter((name) => !isStripped({ holder, name, path: [...path, name] }));
+    const sources = used.length > 0 ? pairNames(used, { holder, output }) : undefined;
+    if (sources !== undefined) {
+      const paired = new Set(sources.values());
+      for (const name of used) if (!paired.has(name)) consumed.push(holder[name]);
+    }
     for (const [name, value] of entriesOf(output)) {
       if (Object.hasOwn(holder, name)) {
         if (typeof value === 'object') visit(holder[name], value, [...path, name], isRenamed);
-      } else if (sources?.has(name) === true) {
-        const source = sources.get(name)!;
-        visit(holder[source], value, [...path, name], isRenamed || spellingOf(source) !== spellingOf(name));
-      } else if (value !== undefined) {
-        fields.push({ holder, name, value, path: [...path, name], isRecognised, isRenamed });
+        continue;
       }
+      const source = sources?.get(name);
+      const mayBeGiven = source !== undefined && spellingOf(source) !== spellingOf(name);
+      if (source !== undefined) visit(holder[source], value, [...path, name], isRenamed || mayBeGiven);
+      if (mayBeGiven || (source === undefined && value !== undefined))
+        fields.push({ holder, name, value, path: [...path, name], isRecognised, isRenamed, mayBeGiven });
     }
   };
   visit(reading.given, reading.output, [], false);
-  return fields;
+  if (consumed.length === 0) return fields;
+  // An object that the output lacks may have been merged into another one.
+  const merged = new Set(foundIn(consumed, fields));
+  return fields.filter((field) => !merged.has(field));
+}
+
+/** Returns the fields whose names and values occur anywhere in `value`. */
+export function foundIn(value: unknown, fields: readonly AddedField[]): AddedField[] {
+  const leaves = new Set(leavesOf(value, new Set()));
+  const seen = new Set();
+  return fields.filter((field) =>
+    leavesOf({ [field.name]: field.value }, seen).every((leaf) => leaves.has(leaf)),
+  );
 }
 
 /** Guesses for the new names of the output which lost name they had. It goes by spelling, then by content, and then by order. */

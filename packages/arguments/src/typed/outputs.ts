@@ -35,12 +35,16 @@ export function differences(
   return found;
 }
 
-/** Returns how far apart two outputs are in a part that `differences` has found. That is infinite unless both have a number there. */
+/** Returns how far apart two outputs are in a part that `differences` has found. That is NaN unless both have a quantity there. */
 export function distanceAt(part: string, first: unknown, second: unknown): number {
   const path = JSON.parse(part) as Path;
-  const one = partAt(first, path);
-  const other = partAt(second, path);
-  return typeof one === 'number' && typeof other === 'number' ? Math.abs(one - other) : Infinity;
+  return Math.abs(quantityOf(partAt(first, path)) - quantityOf(partAt(second, path)));
+}
+
+/** Reads a number, or a text such as `3 ms`. */
+function quantityOf(value: unknown): number {
+  if (typeof value === 'number') return value;
+  return typeof value === 'string' && /^[\d.]+[ a-z]*$/.test(value) ? parseFloat(value) : NaN;
 }
 
 /** Returns whether two outputs like this one can differ although `differences` finds nothing. */
