@@ -25,7 +25,10 @@ export const hashCommands: KeyCommands = {
   hgetall: reading(2, () => (hash) => ({ map: [...hash.fields] })),
   hscan: reading(
     -3,
-    scanning((hash) => hash.fields),
+    scanning(
+      (hash) => hash.fields.keys(),
+      (hash, field) => [field, hash.fields.get(field)!],
+    ),
   ),
   hrandfield: reading(
     -2,

@@ -1,8 +1,9 @@
 /** What the commands of hashes, sets and sorted sets have in common: scanning the members, and picking some at random. */
-import { randomMembersMax, repeatedMembersBytesMax } from '../limits.js';
+import { randomMembersMax, repeatedMembersBytesMax, unpagedMembersMax } from '../limits.js';
 import { refusal } from '../resp/errors.js';
 import type { Reply } from '../resp/reply.js';
 import type { Collection } from '../values/collections.js';
+import { type Page, ScanOrder } from '../values/scan-order.js';
 import { choiceOf, numberOf, syntaxError, type Words } from './arguments.js';
 import type { CollectionCommand } from './command.js';
 import { cursorOf, scanOptionsOf } from './scan-options.js';
@@ -11,19 +12,26 @@ export function countWhere<Item>(items: readonly Item[], holds: (item: Item) => 
   return items.filter((item) => holds(item)).length;
 }
 
-/** Implements HSCAN, SSCAN or ZSCAN. One call returns all members, because each call reads the whole value. A row begins with its member. */
+/** Implements HSCAN, SSCAN or ZSCAN. Without COUNT, one call returns all members that are left. As in Redis, MATCH filters each page. */
 export function scanning<C extends Collection>(
-  rowsOf: (collection: C) => Iterable<readonly string[]>,
+  membersOf: (collection: C) => Iterable<string>,
+  rowOf: (collection: C, member: string) => readonly string[],
 ): CollectionCommand<C> {
+  const pageOf = (collection: C, cursor: number, count: number): Page => {
+    if (cursor === 0 && collection.size <= Math.max(count, unpagedMembersMax))
+      return { members: [...membersOf(collection)], cursor: 0 };
+    collection.scanOrder ??= new ScanOrder(membersOf(collection));
+    return collection.scanOrder.pageAt(cursor, count);
+  };
   return (words, { budget }) => {
-    cursorOf(words[2]);
+    const cursor = cursorOf(words[2]);
     return (collection) => {
       // Redis validates the options only after it has found the key.
-      const { glob, type } = scanOptionsOf(collection.size === 0 ? [] : words.slice(3));
+      const { glob, count = Infinity, type } = scanOptionsOf(collection.size === 0 ? [] : words.slice(3));
       if (type !== undefined) throw syntaxError();
-      const isMatch = ([member]: readonly string[]): boolean =>
-        glob.matches(Buffer.from(member!, 'latin1'), budget);
-      return ['0', [...rowsOf(collection)].filter(isMatch).flat()];
+      const page = pageOf(collection, cursor, count);
+      const matches = page.members.filter((member) => glob.matches(Buffer.from(member, 'latin1'), budget));
+      return [String(page.cursor), matches.flatMap((member) => rowOf(collection, member))];
     };
   };
 }

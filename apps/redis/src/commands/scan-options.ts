@@ -1,4 +1,4 @@
-import { patternBytesMax, scannedKeysMax } from '../limits.js';
+import { patternBytesMax } from '../limits.js';
 import { CommandError, refusal } from '../resp/errors.js';
 import { bulk } from '../resp/reply.js';
 import { integerOf, keywordOf, syntaxError, type Words } from './arguments.js';
@@ -6,7 +6,7 @@ import { Glob } from './glob.js';
 
 export interface ScanOptions {
   readonly glob: Glob;
-  readonly count: number;
+  readonly count: number | undefined;
   readonly type: string | undefined;
 }
 
@@ -20,7 +20,7 @@ export function cursorOf(word: Buffer | undefined): number {
 /** Parses the words after the cursor. */
 export function scanOptionsOf(words: Words): ScanOptions {
   let pattern = bulk('*');
-  let count = 10n;
+  let count: number | undefined;
   let type: string | undefined;
   for (let at = 0; at < words.length; at += 2) {
     const option = keywordOf(words[at]);
@@ -28,9 +28,9 @@ export function scanOptionsOf(words: Words): ScanOptions {
     if (value === undefined) throw syntaxError();
     if (option === 'match') pattern = value;
     else if (option === 'type') type = keywordOf(value);
-    else if (option !== 'count' || (count = integerOf(value)) < 1n) throw syntaxError();
+    else if (option !== 'count' || (count = Number(integerOf(value))) < 1) throw syntaxError();
   }
-  return { glob: globOf(pattern), count: Math.min(Number(count), scannedKeysMax), type };
+  return { glob: globOf(pattern), count, type };
 }
 
 export function globOf(pattern: Buffer): Glob {

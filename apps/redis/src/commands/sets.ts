@@ -18,7 +18,10 @@ export const setCommands: KeyCommands = {
   ),
   sscan: reading(
     -3,
-    scanning((set) => set.items().map((member) => [member])),
+    scanning(
+      (set) => set.members,
+      (_, member) => [member],
+    ),
   ),
   srandmember: reading(
     -2,

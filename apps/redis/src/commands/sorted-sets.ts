@@ -24,7 +24,10 @@ export const sortedSetCommands: KeyCommands = {
   }),
   zscan: reading(
     -3,
-    scanning((set) => set.sorted.map(({ member, score }) => [member, printDouble(score)])),
+    scanning(
+      (set) => set.sorted.map(({ member }) => member),
+      (set, member) => [member, printDouble(set.scores.get(member)!)],
+    ),
   ),
   zrandmember: reading(
     -2,
@@ -33,7 +36,7 @@ export const sortedSetCommands: KeyCommands = {
 
   zadd: changing(-4, (words) => zadd(words, new Set())),
   zincrby: changing(4, (words) => zadd(words, new Set(['incr']))),
-  zrem: changing(-3, (words) => (set) => countWhere(words.slice(2), (word) => remove(set, nameOf(word)))),
+  zrem: changing(-3, (words) => (set) => countWhere(words.slice(2), (word) => set.delete(nameOf(word)))),
   zpopmin: changing(-2, popping({ isAtEnd: false })),
   zpopmax: changing(-2, popping({ isAtEnd: true })),
   zmpop: popFirst(SortedSet, ['min', 'max'], pop),
@@ -83,11 +86,6 @@ function scoreOf(word: Buffer | undefined): number {
   const score = parseDouble(nameOf(word));
   if (score === undefined) throw new CommandError(notAFloat);
   return score;
-}
-
-function remove(set: SortedSet, member: string): boolean {
-  const rank = set.rankOf(member);
-  return rank !== undefined && set.remove(rank, rank + 1).length > 0;
 }
 
 function pop(set: SortedSet, count: number, isAtEnd: boolean): Pair[] {

@@ -66,10 +66,11 @@ async function bounded(
 /** The first request asks for only `count` keys, which is enough if the pattern is a prefix. Each later request asks for more. */
 async function search(
   after: Uint8Array | undefined,
-  { glob, count, type }: ScanOptions,
+  { glob, count: wanted = 10, type }: ScanOptions,
   bounds: CallerOptions,
   { shared: { budget, cursors, ports }, scope: { database }, store }: Session,
 ): Promise<Plan> {
+  const count = Math.min(wanted, scannedKeysMax);
   const found: Uint8Array[] = [];
   let endMs: number | undefined;
   let gt = after;

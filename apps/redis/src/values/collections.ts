@@ -3,6 +3,7 @@ import { valueBytesMax } from '@kv/client';
 
 import { refusal } from '../resp/errors.js';
 import { damaged, itemOverheadBytes, type TypeName, valueOverheadBytes } from './encoding.js';
+import type { ScanOrder } from './scan-order.js';
 
 export interface CollectionType<C extends Collection> {
   readonly type: TypeName;
@@ -12,6 +13,8 @@ export interface CollectionType<C extends Collection> {
 export abstract class Collection {
   /** Counts the changes, so that a command that changes nothing writes nothing. */
   edits = 0;
+  /** The pages of a scan share this order until the next change. */
+  scanOrder: ScanOrder | undefined;
   #storedBytes = valueOverheadBytes;
 
   get storedBytes(): number {
@@ -33,6 +36,7 @@ export abstract class Collection {
       );
     this.#storedBytes = bytes;
     this.edits += 1;
+    this.scanOrder = undefined;
   }
 }
 

@@ -1,0 +1,81 @@
+import { expect, jest, test } from '@jest/globals';
+
+import { unpagedMembersMax } from '../src/limits.js';
+import { ScanOrder } from '../src/values/scan-order.js';
+import type { RawClient, Word } from './raw-client.js';
+import { createStage } from './stage.js';
+
+const stage = createStage();
+const connect = async () => (await stage.scene()).connect();
+const membersUpTo = (length: number) => Array.from({ length }, (_, index) => `m${index}`);
+
+async function pageOf(client: RawClient, ...words: Word[]) {
+  const [cursor, ...items] = (await client.send(...words)).split(' ').filter((word) => /^\w/.test(word));
+  return { cursor: Number(cursor), items };
+}
+
+test.each([
+  ['SSCAN', 'SADD', 'SREM', (member: string) => [member]],
+  ['HSCAN', 'HSET', 'HDEL', (member: string) => [member, '7']],
+  ['ZSCAN', 'ZADD', 'ZREM', (member: string) => ['7', member]],
+])(
+  '%s keeps to its COUNT and returns each member once, at alternating gateways and while members come and go',
+  async (scan, add, remove, wordsOf) => {
+    const clients = [await connect(), await connect()];
+    const all = membersUpTo(450);
+    await clients[0]!.send(add, 'k', ...all.flatMap(wordsOf));
+    const found: string[] = [];
+    let cursor = 0;
+
+    do {
+      const client = clients.reverse()[0]!;
+      const page = await pageOf(client, scan, 'k', cursor, 'COUNT', 100);
+      cursor = page.cursor;
+      if (cursor !== 0) expect(page.items).toHaveLength(100 * wordsOf('').length);
+      const members = page.items.filter((item) => item.startsWith('m'));
+      found.push(...members);
+      await client.pipeline([remove, 'k', ...members.slice(5)], [add, 'k', ...wordsOf(`new${cursor}`)]);
+    } while (cursor !== 0);
+
+    expect(found.sort()).toEqual(all.sort());
+  },
+);
+
+test.each([
+  [unpagedMembersMax, ['COUNT', 1]],
+  [500, []],
+  [500, ['COUNT', 500]],
+])('a scan returns all %d members at once with the options %j', async (size, options) => {
+  const client = await connect();
+  const items = membersUpTo(size);
+  await client.send('SADD', 'k', ...items);
+
+  expect(await pageOf(client, 'SSCAN', 'k', 0, ...options)).toEqual({ cursor: 0, items });
+});
+
+test('the pages of a large collection share one sorting until it changes, and MATCH filters each page', async () => {
+  const client = await connect();
+  await client.send('SADD', 'k', ...membersUpTo(5_000));
+  const pageAt = jest.spyOn(ScanOrder.prototype, 'pageAt');
+  stage.atEnd(() => jest.restoreAllMocks());
+
+  const { cursor, items } = await pageOf(client, 'SSCAN', 'k', 0, 'COUNT', 2);
+  expect(await pageOf(client, 'SSCAN', 'k', 0, 'COUNT', 2, 'MATCH', 'x*')).toEqual({ cursor, items: [] });
+  expect(new Set(pageAt.mock.contexts).size).toBe(1);
+
+  const replies = await client.pipeline(
+    'MULTI',
+    'SSCAN k 0 COUNT 1',
+    `SREM k ${items[0]}`,
+    'SSCAN k 0 COUNT 1',
+    'EXEC',
+  );
+  expect(replies.at(-1)!.match(/m\d+/g)).toEqual(items);
+});
+
+test('a cursor is a fixed hash of the next member, and members with one hash share a page', () => {
+  const order = new ScanOrder(['a', 'costarring', 'liquid']);
+
+  expect(order.pageAt(0, 1)).toEqual({ members: ['costarring', 'liquid'], cursor: 0xe40c_292c >>> 1 });
+  expect(order.pageAt(2 ** 64, 1)).toEqual({ members: [], cursor: 0 });
+});
