@@ -10,6 +10,10 @@ export class LruMap<K, V> {
     this.#bytesMax = bytesMax;
   }
 
+  get size(): number {
+    return this.#entries.size;
+  }
+
   get(key: K): V | undefined {
     const entry = this.#entries.get(key);
     if (entry === undefined) return undefined;

@@ -69,7 +69,7 @@ test('a command that would make a collection too large changes nothing of it', a
     'SCARD k',
   );
 
-  expect(replies.join(' ')).toMatch(/^:0 :1 -REFUSED .* may have 1048576 bytes :1$/);
+  expect(replies.join(' ')).toMatch(/^:0 :1 -REFUSED .* may have 8388608 bytes :1$/);
 });
 
 test('an aborted script leaves a collection as the commands before it left it', async () => {

@@ -5,16 +5,18 @@ import { outcomeOf } from '../commands/joint.js';
 import { nameOf } from '../commands/step.js';
 import { sliceMs } from '../limits.js';
 import type { Client, Clock, ResolvedPorts } from '../ports.js';
-import { bytesOf, type Entry } from '../values/value.js';
+import { bytesOf, type Entry, storedBytesOf } from '../values/value.js';
 import type { ClockOffset } from './clock-offset.js';
 import { type Answers, draftOf, noAnswers } from './draft.js';
 import { isOverdue, type Job, timeoutMsOfAll } from './job.js';
+import type { KeptCollections } from './kept-collections.js';
 import { beginsWithWrite, type WriteRights } from './write-rights.js';
 
 export interface BatchPorts extends Pick<ResolvedPorts, 'nextTurn'> {
   readonly client: Client;
   readonly clock: Clock;
   readonly offset: ClockOffset;
+  readonly kept: KeptCollections;
 }
 
 interface Draft extends Answers {
@@ -34,14 +36,16 @@ export class Batch {
   readonly #client: Client;
   readonly #clock: Clock;
   readonly #offset: ClockOffset;
+  readonly #kept: KeptCollections;
   readonly #rights: WriteRights;
 
-  constructor(jobs: readonly Job[], { client, clock, offset }: BatchPorts, rights: WriteRights) {
+  constructor(jobs: readonly Job[], { client, clock, kept, offset }: BatchPorts, rights: WriteRights) {
     this.#jobs = jobs;
     this.#key = jobs[0]!.uses[0]!.key;
     this.#client = client;
     this.#clock = clock;
     this.#offset = offset;
+    this.#kept = kept;
     this.#rights = rights;
   }
 
@@ -86,6 +90,7 @@ export class Batch {
   async #compareAndSet(): Promise<Answers> {
     const { seen, step } = this.#jobs[0]!;
     let isGuess = seen !== undefined || step.hint.kind === 'creates';
+    if (!isGuess && this.#kept.hasOwnWrite(this.#key) && this.#mayWrite()) return this.#fetchAgain();
     let stored = isGuess ? seen : await this.#read();
     let hasWriteRight = false;
     for (; ; isGuess = false) {
@@ -101,10 +106,25 @@ export class Batch {
       else {
         const result = await this.#replace(stored, draft.state);
         if (result.applied) return draft;
-        stored = await this.#localized(result.current);
+        stored = await this.#localized(this.#kept.share(this.#key, result.current));
         hasWriteRight = true;
       }
     }
+  }
+
+  /**
+   * A write does not build on the copy of this gateway's last write. Otherwise a busy gateway would always have written again before
+   * another has decoded the collection, and the other's writes would starve. The jobs then go back to their queue, so that those which
+   * have arrived during the fetch share the write.
+   */
+  async #fetchAgain(): Promise<Answers> {
+    this.#kept.forget(this.#key);
+    this.#jobs[0]!.seen = await this.#read();
+    return noAnswers;
+  }
+
+  #mayWrite(): boolean {
+    return this.#jobs.some(({ step }) => step.hint.kind !== 'reads');
   }
 
   #draft(stored: Entry | undefined): Draft {
@@ -134,8 +154,8 @@ export class Batch {
   }
 
   #read(): Promise<Entry | undefined> {
-    return this.#client
-      .getEntry(this.#key, { timeoutMs: this.#timeoutMs() })
+    return this.#kept
+      .read(this.#client, this.#key, this.#timeoutMs())
       .then((entry) => this.#localized(entry));
   }
 
@@ -143,17 +163,35 @@ export class Batch {
     return this.#offset.localized(entry, this.#client, () => this.#timeoutMs());
   }
 
-  #replace(stored: Entry | undefined, entry: Entry | undefined): Promise<ConditionalResult<Uint8Array>> {
+  async #replace(
+    stored: Entry | undefined,
+    entry: Entry | undefined,
+  ): Promise<ConditionalResult<Uint8Array>> {
+    if (entry === undefined) {
+      this.#kept.forget(this.#key);
+      const options = { ifVersion: stored!.version!, previous: false, timeoutMs: this.#timeoutMs() };
+      return this.#client.delete(this.#key, options);
+    }
+    const { value, expiresAtMs } = entry;
+    const bytes = bytesOf(value);
+    const result = await this.#put(stored, bytes, expiresAtMs);
+    if (result.applied) {
+      const { version } = result;
+      this.#kept.noteWrite(this.#key, { value, bytes, version, replacedBytes: storedBytesOf(stored) });
+    }
+    return result;
+  }
+
+  #put(
+    stored: Entry | undefined,
+    value: Uint8Array,
+    expiresAtMs: number | undefined,
+  ): Promise<ConditionalResult<Uint8Array>> {
     const timeoutMs = this.#timeoutMs();
     const ifVersion = stored?.version;
-    if (entry === undefined) {
-      return this.#client.delete(this.#key, { ifVersion: ifVersion!, previous: false, timeoutMs });
-    }
-    const value = bytesOf(entry.value);
-    if (ifVersion !== undefined && entry.expiresAtMs === stored?.expiresAtMs) {
+    if (ifVersion !== undefined && expiresAtMs === stored?.expiresAtMs) {
       return this.#client.put(this.#key, value, { ifVersion, keepTtl: true, previous: false, timeoutMs });
     }
-    const { expiresAtMs } = entry;
     const options =
       ifVersion === undefined
         ? { ifAbsent: true, expiresAtMs, previous: false, timeoutMs }

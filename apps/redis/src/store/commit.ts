@@ -21,6 +21,7 @@ import { type Answers, draftOf, noAnswers } from './draft.js';
 import { failureReply, partlyApplied, TooManyKeys } from './failures.js';
 import { FetchedEntries } from './fetched-entries.js';
 import { type Job, timeoutMsOfAll } from './job.js';
+import type { KeptCollections } from './kept-collections.js';
 import { beginsWithWrite, type WriteRights } from './write-rights.js';
 
 /** Reserves the undeclared keys of a job for its batch. If another batch has one of them, it returns false, and the job queues for them. */
@@ -45,12 +46,13 @@ export class Commit {
   readonly #clock: Clock;
   readonly #nextTurn: BatchPorts['nextTurn'];
   readonly #offset: ClockOffset;
+  readonly #kept: KeptCollections;
   readonly #rights: WriteRights;
   readonly #claim: Claim;
 
   constructor(
     jobs: readonly Job[],
-    { client, clock, nextTurn, offset }: BatchPorts,
+    { client, clock, kept, nextTurn, offset }: BatchPorts,
     rights: WriteRights,
     claim: Claim,
   ) {
@@ -60,6 +62,7 @@ export class Commit {
     this.#clock = clock;
     this.#nextTurn = nextTurn;
     this.#offset = offset;
+    this.#kept = kept;
     this.#rights = rights;
     this.#claim = claim;
   }
@@ -98,7 +101,7 @@ export class Commit {
     let draft: Draft | undefined;
     do {
       const hasChanged = await this.#fetched.fetch(unchecked, async (key) =>
-        this.#localized(await tx.getEntry(key)),
+        this.#localized(this.#kept.share(key, await tx.getEntry(key))),
       );
       for (const name of unchecked) checked.add(name);
       if (draft !== undefined && !hasChanged) break;
@@ -125,7 +128,7 @@ export class Commit {
       const missing = [...reads].filter((name) => !this.#fetched.has(name));
       if (reads.size - missing.length > keysMax) throw new TooManyKeys();
       await this.#fetched.fetch(missing, (key, name) =>
-        this.#client.getEntry(key, this.#options()).then(
+        this.#kept.read(this.#client, key, this.#options().timeoutMs).then(
           (entry) => this.#localized(entry),
           (error: unknown) => {
             if (name === missing[0] || !isKvError(error) || error.code !== 'permission-denied') throw error;

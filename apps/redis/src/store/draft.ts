@@ -20,7 +20,7 @@ type Apply = (job: Job, nowMs: number) => Reply | undefined;
  */
 export function draftOf(candidates: readonly Job[], clock: Clock, sliceMs: number, apply: Apply): Answers {
   const nowMs = clock.nowMs();
-  const endMs = candidates.length > 1 ? clock.monotonicMs() + sliceMs : undefined;
+  let endMs: number | undefined;
   const jobs: Job[] = [];
   const replies: Reply[] = [];
   let heldPipelines: Set<object> | undefined;
@@ -33,7 +33,10 @@ export function draftOf(candidates: readonly Job[], clock: Clock, sliceMs: numbe
       jobs.push(job);
       replies.push(reply);
     }
-    if (endMs !== undefined && clock.monotonicMs() > endMs) break;
+    if (job === candidates.at(-1)) break;
+    // The slice begins after the first job, which decodes the collection for all. Otherwise no jobs would share the write of a large one.
+    endMs ??= clock.monotonicMs() + sliceMs;
+    if (clock.monotonicMs() > endMs) break;
   }
   return { jobs, replies };
 }

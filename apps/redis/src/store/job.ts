@@ -23,7 +23,7 @@ export interface Job {
    * script that uses an undeclared key, since it had no place in that key's queue.
    */
   isHeld: boolean;
-  /** The entry that was stored when the job was held back. Remembering it saves a second read. */
+  /** The entry that was stored when the job went back to its queue. Remembering it saves a second read. */
   seen: Entry | undefined;
   /** Whether the key existed when the step ran. It is known only for a step on one key. */
   hasFoundKey: boolean | undefined;

@@ -1,6 +1,6 @@
 /**
- * The short way for the most common jobs: a read or a plain SET on a key that has no queue. It makes the same single call of the client as
- * a `Batch` of that job would. But it needs no queue, batch or draft, whose objects and promises would cost more than that call.
+ * The short way for the most common jobs: a read or a plain SET on a key that has no queue. It makes the same calls of the client as
+ * a `Batch` of that job would. But it needs no queue, batch or draft, whose objects and promises would cost more than those calls.
  */
 import { outcomeOf } from '../commands/joint.js';
 import { hints, type KeyStep } from '../commands/step.js';
@@ -17,7 +17,7 @@ import { isOverdue, type Job, timeoutMsUntil } from './job.js';
  */
 export function startAlone(
   job: Job,
-  { client, clock, offset }: BatchPorts,
+  { client, clock, kept, offset }: BatchPorts,
   onEnd: (reply: Reply | undefined) => void,
   onError: (error: unknown) => void,
 ): boolean {
@@ -45,7 +45,7 @@ export function startAlone(
     }
     onEnd(reply);
   };
-  client.getEntry(step.key, { timeoutMs }).then(onRead, onError);
+  kept.read(client, step.key, timeoutMs).then(onRead, onError);
   return true;
 }
 

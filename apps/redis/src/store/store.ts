@@ -6,12 +6,13 @@ import type { Client, Clock, ResolvedPorts } from '../ports.js';
 import type { ClockOffset } from './clock-offset.js';
 import { Executor } from './executor.js';
 import { isPassing } from './failures.js';
+import type { KeptCollections } from './kept-collections.js';
 import type { Queues } from './queues.js';
 import { Rivals } from './rivals.js';
 import { Throttle } from './throttle.js';
 import { Usage } from './usage.js';
 
-export type StorePorts = ResolvedPorts & { readonly offset: ClockOffset };
+export type StorePorts = ResolvedPorts & { readonly offset: ClockOffset; readonly kept: KeptCollections };
 
 /** The cluster as one user sees it. All connections with the same token share it. */
 export class Store {

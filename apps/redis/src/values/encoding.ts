@@ -22,6 +22,8 @@ const headerBytes = marker.length + 2;
 const checksumBytes = 4;
 export const valueOverheadBytes = headerBytes + checksumBytes;
 export const itemOverheadBytes = 4;
+/** Up to this length, a loop copies an item faster than a native call does. */
+const shortItemBytesMax = 16;
 
 export function hasMarker(bytes: Uint8Array): boolean {
   return bytes[0] === marker[0] && marker.equals(bytes.subarray(0, marker.length));
@@ -35,7 +37,9 @@ export function encode(type: TypeName, items: readonly string[]): Buffer {
   let at = headerBytes;
   for (const item of items) {
     at = bytes.writeUInt32BE(item.length, at);
-    at += bytes.write(item, at, 'latin1');
+    if (item.length > shortItemBytesMax) bytes.write(item, at, 'latin1');
+    else for (let index = 0; index < item.length; index += 1) bytes[at + index] = item.charCodeAt(index);
+    at += item.length;
   }
   bytes.writeUInt32BE(crc32(bytes.subarray(0, end)), end);
   return bytes;
@@ -70,6 +74,15 @@ export function decode({ buffer, byteOffset, length }: Uint8Array): string[] {
     items.push(text.slice(start, at));
   }
   return items;
+}
+
+/** Counts the items without decoding them. It accepts a damaged value too. */
+export function countItems({ buffer, byteOffset, length }: Uint8Array): number {
+  const view = new DataView(buffer, byteOffset, length);
+  let count = 0;
+  for (let at = headerBytes; at < length - checksumBytes; at += itemOverheadBytes + view.getUint32(at))
+    count += 1;
+  return count;
 }
 
 export function damaged(cause: string): CommandError {

@@ -56,6 +56,14 @@ export class Revision<C extends Collection = Collection> {
     return encode(this.type, this.collection.items());
   }
 
+  /** Hands the collection to an equal revision that rests on the result of `encode`, and so holds no earlier revision in memory. */
+  storedAs(stored: Uint8Array): object {
+    const revision = new Revision(this.#Type, { stored });
+    revision.#collection = this.#collection;
+    this.#collection = undefined;
+    return revision;
+  }
+
   #rebuild(): C {
     const changes = [];
     let origin = this.#origin;

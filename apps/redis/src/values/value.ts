@@ -8,7 +8,7 @@ import { damaged, decode, encodeString, hasMarker, storedTypeOf, type TypeName }
 import { Revision } from './revision.js';
 
 /** The stored bytes, or a collection that is encoded only when it is written. */
-export type Value = Uint8Array | Pick<Revision, 'type' | 'byteLength' | 'encode'>;
+export type Value = Uint8Array | Pick<Revision, 'type' | 'byteLength' | 'encode' | 'storedAs'>;
 
 export interface Entry {
   readonly value: Value;
@@ -75,8 +75,13 @@ export function edit<C extends Collection, Result>(
   return { reply, entry: { value: revision, expiresAtMs: entry?.expiresAtMs } };
 }
 
-/** The commands that share one read of a key also share its decoding. */
+/** The commands that get the same bytes of a key also share their decoding. */
 const decoded = new WeakMap<Uint8Array, object>();
+
+/** Lets the bytes that a value was encoded to take over its collection, so that they need no decoding. */
+export function passOnDecoding(value: Value, bytes: Uint8Array): void {
+  if (!ArrayBuffer.isView(value)) decoded.set(bytes, value.storedAs(bytes));
+}
 
 function revisionOf<C extends Collection>(Type: CollectionType<C>, entry: Entry | undefined): Revision<C> {
   if (entry === undefined) return new Revision(Type, { stored: undefined });

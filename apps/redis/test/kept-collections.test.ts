@@ -1,0 +1,150 @@
+import { afterEach, expect, jest, test } from '@jest/globals';
+import { KvError } from '@kv/client';
+
+import { keptValueBytesMin, sliceMs } from '../src/limits.js';
+import { KeptCollections } from '../src/store/kept-collections.js';
+import { Hash } from '../src/values/collections.js';
+import { encode } from '../src/values/encoding.js';
+import { codeOf, createStage, refuse, type Scene, until } from './stage.js';
+
+const stage = createStage();
+const padding = 'x'.repeat(keptValueBytesMin);
+
+afterEach(() => void jest.restoreAllMocks());
+
+/** Starts a gateway that has read the large hash `k`, whose field `a` is 1. */
+async function withCopy() {
+  await stage.binary().put(Buffer.from('k'), encode('hash', ['a', '1', 'padding', padding]));
+  const scene = await stage.scene();
+  const client = await scene.connect();
+  await client.send('HLEN', 'k');
+  takeCalls(scene);
+  return { scene, client };
+}
+
+function takeCalls({ calls }: Scene): string[] {
+  return calls.splice(0).map(({ method }) => method);
+}
+
+test('a large collection is neither fetched nor decoded again, also after a write', async () => {
+  const { scene, client } = await withCopy();
+  const load = jest.spyOn(Hash.prototype, 'load');
+
+  expect(await client.send('HGET', 'k', 'a')).toBe('$1 1');
+  await client.send('HSET', 'k', 'a', 2);
+  expect(await client.send('HGET', 'k', 'a')).toBe('$1 2');
+  expect(takeCalls(scene)).toEqual(['getMetadata', 'getMetadata', 'put', 'getMetadata']);
+  expect((await client.pipeline('MULTI', 'HGET k a', 'GET other', 'EXEC')).at(-1)).toBe('*2 $1 2 $-1');
+  expect(load).not.toHaveBeenCalled();
+});
+
+test('a gateway fetches a collection between two of its writes, which leaves other gateways time for theirs', async () => {
+  const { scene, client } = await withCopy();
+
+  for (const value of [2, 3]) await client.send('HSET', 'k', 'a', value);
+
+  expect(takeCalls(scene)).toEqual(['getMetadata', 'put', 'getEntry', 'put']);
+});
+
+test('small collections and large strings are read with one call', async () => {
+  const { scene, client } = await withCopy();
+  await client.pipeline('HDEL k padding', ['SET', 'string', padding]);
+  takeCalls(scene);
+
+  for (const key of ['k', 'k', 'string', 'string']) await client.send('TYPE', key);
+
+  expect(takeCalls(scene)).toEqual(Array(4).fill('getEntry'));
+});
+
+test.each([
+  ['HSET k a 2', '$1 2'],
+  ['MULTI,HSET k a 2,SET other 1,EXEC', '$1 2'],
+  ['DEL k', '$-1'],
+  ['SET k text', '-WRONGTYPE'],
+])('a read sees what another gateway did with %s', async (commands, reply) => {
+  const { client } = await withCopy();
+
+  await (await (await stage.scene()).connect()).pipeline(...commands.split(','));
+
+  expect(await client.send('HGET', 'k', 'a')).toContain(reply);
+});
+
+test('a read does not share a check of the version that began before it arrived', async () => {
+  const { scene, client } = await withCopy();
+  let release: (() => void) | undefined;
+  scene.intercept = async (_, proceed) => {
+    const result = await proceed();
+    if (release === undefined) await new Promise<void>((resolve) => (release = resolve));
+    return result;
+  };
+  const early = client.send('HGET', 'k', 'a');
+  await until(() => release);
+  await stage.binary().put(Buffer.from('k'), encode('hash', ['a', '2', 'padding', padding]));
+
+  const late = await (await scene.connect()).send('HGET', 'k', 'a');
+  release!();
+
+  expect([await early, late]).toEqual(['$1 1', '$1 2']);
+});
+
+test('a kept collection expires', async () => {
+  const { client } = await withCopy();
+  await client.send('EXPIRE', 'k', 60);
+  expect(await client.send('TTL', 'k')).toMatch(/^:\d+$/);
+
+  await stage.advanceTime(61_000);
+
+  expect(await client.send('HGET', 'k', 'a')).toBe('$-1');
+});
+
+test('a copy is not shown in another database, to a user without the right, or in an outage', async () => {
+  const { scene, client } = await withCopy();
+  expect(await client.pipeline('SELECT 1', 'HGET k a', 'SELECT 0', 'AUTH ada')).toContain('$-1');
+
+  refuse(scene, ({ token }) => token === 'ada', 'permission-denied');
+  expect(codeOf(await client.send('HGET', 'k', 'a'))).toBe('-NOPERM');
+  refuse(scene, () => true, 'unavailable');
+  expect(codeOf(await client.send('HGET', 'k', 'a'))).toBe('-TRYAGAIN');
+});
+
+test.each([
+  { outcome: 'not-applied', isStored: false },
+  { outcome: 'unknown', isStored: false },
+  { outcome: 'unknown', isStored: true },
+] as const)('after a failed write, a read shows what the cluster has: %j', async ({ outcome, isStored }) => {
+  const { scene, client } = await withCopy();
+  scene.intercept = async ({ method }, proceed) => {
+    if (method !== 'put') return proceed();
+    if (isStored) await proceed();
+    throw new KvError('unavailable', 'the cause', { outcome });
+  };
+
+  expect(await client.send('HSET', 'k', 'a', 2)).toMatch(/^-/);
+  expect(await client.send('HGET', 'k', 'a')).toBe(isStored ? '$1 2' : '$1 1');
+});
+
+test('waiting commands share one write, although decoding takes longer than a time slice', async () => {
+  const { scene, client } = await withCopy();
+  await client.send('HSET', 'k', 'a', 1);
+  takeCalls(scene);
+  const load = Reflect.get(Hash.prototype, 'load');
+  jest.spyOn(Hash.prototype, 'load').mockImplementation(function (this: Hash, items) {
+    scene.skippedMs += 2 * sliceMs;
+    load.call(this, items);
+  });
+
+  expect((await client.pipeline(...Array<string>(50).fill('HINCRBY k a 1'))).at(-1)).toBe(':51');
+  expect(takeCalls(scene)).toEqual(['getEntry', 'put']);
+});
+
+test('the copy used longest ago makes room, and a collection that cannot fit pushes out none', async () => {
+  const client = stage.binary();
+  const kept = new KeptCollections({ nowMs: () => 0, monotonicMs: () => 0 }, 10 * keptValueBytesMin);
+  for (const key of 'abc') await client.put(Buffer.from(key), encode('list', [padding]));
+  await client.put(Buffer.from('X'), encode('list', Array<string>(10_000).fill('')));
+  const getEntry = jest.spyOn(client, 'getEntry');
+
+  for (const key of 'abacXXacb') await kept.read(client, Buffer.from(key), 60_000);
+
+  expect(getEntry.mock.calls.map(([key]) => String(key)).join('')).toBe('abcXXb');
+});
