@@ -5,6 +5,7 @@
 import type { Surroundings } from '@kv/simulator';
 import { checkSerialOrder, type SerialOperation, type SerialRead } from '@kv/testing/checkers';
 
+import { keptValueBytesMin } from '../../src/limits.js';
 import type { RawClient } from '../raw-client.js';
 
 interface Call {
@@ -17,6 +18,8 @@ interface Call {
 }
 
 const lists = ['x', 'y', 'z'];
+/** The gateways keep copies of this list, because its first element has many leading zeros. */
+const largeList = 'x';
 const strings = ['s0', 's1', 's2', 's3'];
 const answerMsMax = 3_000;
 
@@ -24,6 +27,7 @@ export class KeyLoad {
   readonly #calls: Call[] = [];
   readonly #violations: string[] = [];
   #lastId = 0;
+  #hasLargeList = false;
 
   constructor(readonly world: Surroundings) {}
 
@@ -74,11 +78,13 @@ export class KeyLoad {
 
   async #call(client: RawClient, commands: string[]): Promise<Call> {
     const beganMs = this.world.nowMs();
-    const replies = await client.pipeline(
-      ...(commands.length > 1 ? ['MULTI', ...commands, 'EXEC'] : commands),
-    );
+    const push = `RPUSH ${largeList} `;
+    const zeros = this.#hasLargeList ? '' : '0'.repeat(keptValueBytesMin);
+    const sent = commands.map((command) => command.replace(push, push + zeros));
+    const replies = await client.pipeline(...(sent.length > 1 ? ['MULTI', ...sent, 'EXEC'] : sent));
     const reply = replies.at(-1)!;
     const error = /-[A-Z]+ [^-]*|^closed$/.exec(reply)?.[0];
+    this.#hasLargeList ||= error === undefined && commands.some((command) => command.startsWith(push));
     const parts = commands.length > 1 ? reply.split(/ (?=[*:])/).slice(1) : [reply];
     const result = error ?? parts.map(valuesOf);
     const name = `${commands.join(', ')} at ${beganMs.toFixed()} ms`;
@@ -125,7 +131,7 @@ function versionOf(timestamp: number) {
   return { timestamp, node: 0 };
 }
 
-/** Returns the numbers that a reply holds, without its lengths. */
+/** Returns the numbers that a reply holds, without its lengths and leading zeros. */
 function valuesOf(reply: string): string[] {
-  return reply.split(' ').flatMap((word) => /^:?(\d+)$/.exec(word)?.[1] ?? []);
+  return reply.split(' ').flatMap((word) => /^:?0*(\d+)$/.exec(word)?.[1] ?? []);
 }
