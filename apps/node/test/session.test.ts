@@ -101,7 +101,12 @@ describe('a session over gRPC', () => {
       version: put!.put!.version,
       tombstone: false,
     });
-    expect(head).toMatchObject({ member: 1, value: bytes(''), identity: whole!.identity });
+    expect(head).toMatchObject({
+      member: 1,
+      value: bytes(''),
+      identity: whole!.identity,
+      version: whole!.version,
+    });
     expect(whole!.identity.length).toBeGreaterThan(0);
     expect(none).toMatchObject({ identity: bytes(''), version: undefined });
     expect(none!.serverTime).toBeGreaterThan(put!.put!.version!.timestamp);

@@ -2,6 +2,7 @@
 export { KvClient } from './kv-client.js';
 export {
   type ConditionalResult,
+  type EntryMetadata,
   type KeyValueEntry,
   type PutEntry,
   type RefusedWrite,

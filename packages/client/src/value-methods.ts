@@ -8,6 +8,7 @@ import type { Operation } from './operations/base-operation.js';
 import { named, runOne } from './operations/caller.js';
 import {
   type ConditionalResult,
+  type EntryMetadata,
   keyOfEntry,
   type KeyValueEntry,
   type PutEntry,
@@ -63,6 +64,13 @@ export abstract class ValueMethods<K extends AnyEncoding, Output, Input> {
     options: ReadOptions = defaultOptions,
   ): Promise<ValueEntry<Output> | undefined> {
     return runOne(this.#attempts, 'getEntry', key, options, () => this.#operations.getEntry(key, options));
+  }
+
+  /** Returns the version and the expiry without fetching the value, or `undefined` if the key does not exist. */
+  getMetadata(key: Encodable<K>, options: ReadOptions = defaultOptions): Promise<EntryMetadata | undefined> {
+    return runOne(this.#attempts, 'getMetadata', key, options, () =>
+      this.#operations.getMetadata(key, options),
+    );
   }
 
   /**

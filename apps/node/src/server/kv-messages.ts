@@ -49,7 +49,7 @@ export function fromReplicaReadResult(
     identity: identity === undefined ? noBytes : forEncoding(identity),
     tombstone: record?.tombstone ?? false,
     value: record === undefined || omitsValue ? noBytes : forEncoding(record.value),
-    version: record === undefined || omitsValue ? undefined : record.version,
+    version: record?.version,
     expiresAtMs: record?.expiresAtMs ?? 0,
     member,
     incarnations: fromIncarnations(incarnations),

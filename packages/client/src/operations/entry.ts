@@ -16,6 +16,9 @@ export interface ValueEntry<V> {
   readonly expiresAtMs: number | undefined;
 }
 
+/** The version and the expiry of a value. */
+export type EntryMetadata = Omit<ValueEntry<unknown>, 'value'>;
+
 export interface KeyValueEntry<K, V> extends ValueEntry<V> {
   readonly key: K;
 }
@@ -66,6 +69,10 @@ export function valueEntryOf<V extends AnyEncoding>(
     version: versionOf(version),
     expiresAtMs: expiresAtMs === 0 ? undefined : expiresAtMs,
   };
+}
+
+export function metadataOf({ version, expiresAtMs }: EntryMessage): EntryMetadata {
+  return { version: versionOf(version), expiresAtMs: expiresAtMs === 0 ? undefined : expiresAtMs };
 }
 
 /** Decodes an entry of a scan. @throws KvError that names the key */

@@ -45,10 +45,13 @@ import {
 } from '../options.js';
 import type { Clock, Random } from '../ports.js';
 import type { TimestampBounds } from '../retries/timestamp-bounds.js';
+import { compareMetadata } from '../routing/two-owners.js';
 import type { Bounds, Operation } from './base-operation.js';
 import { type ConditionalWrite, conditionalWrite } from './conditional-write.js';
 import {
   type ConditionalResult,
+  type EntryMetadata,
+  metadataOf,
   noAnswer,
   type PutEntry,
   type ValueEntry,
@@ -81,6 +84,7 @@ export class OperationFactory<K extends AnyEncoding, V extends AnyEncoding> {
   readonly #valueContext: ReadContext<Decoded<V> | undefined>;
   readonly #entryContext: ReadContext<ValueEntry<Decoded<V>> | undefined>;
   readonly #presenceContext: ReadContext<boolean>;
+  readonly #metadataContext: ReadContext<EntryMetadata | undefined>;
   readonly #writeContext: WriteContext<WriteResult<Decoded<V>>>;
   readonly #timestamps: TimestampBounds;
   readonly #nextOperationId: () => Buffer;
@@ -94,6 +98,11 @@ export class OperationFactory<K extends AnyEncoding, V extends AnyEncoding> {
     this.#valueContext = { ports, decode: (response) => this.#decodeValue(response) };
     this.#entryContext = { ports, decode: (response) => this.#decodeEntry(response) };
     this.#presenceContext = { ports, decode: ({ found }) => found };
+    this.#metadataContext = {
+      ports,
+      decode: (response) => (response.found ? metadataOf(response) : undefined),
+      compare: compareMetadata,
+    };
     this.#writeContext = { ports, decode: (response) => this.#decodeWrite(response) };
     this.#nextOperationId = createOperationIds(ports.random);
     this.#timestamps = ports.timestamps;
@@ -110,6 +119,10 @@ export class OperationFactory<K extends AnyEncoding, V extends AnyEncoding> {
 
   getEntry(key: Encodable<K>, options: ReadOptions): Read<ValueEntry<Decoded<V>> | undefined> {
     return this.#read(key, options, this.#entryContext);
+  }
+
+  getMetadata(key: Encodable<K>, options: ReadOptions): Read<EntryMetadata | undefined> {
+    return this.#read(key, options, this.#metadataContext, { omitValue: true });
   }
 
   put(key: Encodable<K>, value: Encodable<V>, options: PutOptions): Operation<ConditionalResult<Decoded<V>>> {

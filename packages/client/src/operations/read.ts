@@ -14,6 +14,8 @@ export interface ReadContext<T> {
   readonly ports: { readonly timestamps: TimestampBounds; readonly hedges: Hedges };
   /** Turns the response into what the caller gets. @throws KvError */
   readonly decode: (response: GetResponse) => T;
+  /** Combines the answers of two owners. Default `compareReads`. */
+  readonly compare?: Question<GetResponse>['compare'];
 }
 
 export class Read<T> extends Operation<T, GetResponse> implements Divided {
@@ -41,7 +43,7 @@ export class Read<T> extends Operation<T, GetResponse> implements Divided {
   protected override questionForTwo(): Question<GetResponse> {
     const whole = { replicaRead: new ReplicaReadMessage(this.key, this.get!.omitValue) };
     const head = { replicaRead: new ReplicaReadMessage(this.key, true) };
-    return { messages: [whole, head], compare: compareReads };
+    return { messages: [whole, head], compare: this.#context.compare ?? compareReads };
   }
 
   protected prepare(nowMs: number): number {

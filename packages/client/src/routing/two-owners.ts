@@ -161,6 +161,12 @@ export function compareReads(
   return { found: identity.length > 0 && !tombstone, value, version, expiresAtMs, serverTime: 0 };
 }
 
+/** An owner before release 0.9 leaves out the version with the value. A node must then coordinate, which always tells the version. */
+export function compareMetadata(first: OperationResult, second: OperationResult): GetResponse | undefined {
+  const response = compareReads(first, second);
+  return response?.found === true && response.version === undefined ? undefined : response;
+}
+
 /** Returns a ticket that lies above all that a quorum holds (rule 69), or `undefined` if the two owners are no quorum. */
 export function compareTickets(
   { ticket: one }: OperationResult,

@@ -352,7 +352,7 @@ export interface FenceResponse {
  */
 export interface ReplicaReadRequest {
   key: Buffer;
-  /** Neither value nor version is needed: another owner is asked for them. */
+  /** The response leaves out the value. A node before release 0.9 then leaves out the version too. */
   omitValue: boolean;
 }
 
