@@ -46,6 +46,7 @@ export const longTests = [
   'apps/node/test/moves.test.ts',
   'apps/redis/test/contention.test.ts',
   'apps/redis/test/databases.test.ts',
+  'apps/redis/test/eviction.test.ts',
   'apps/redis/test/joining.test.ts',
   'apps/redis/test/order.test.ts',
   'apps/redis/test/pubsub-faults.test.ts',

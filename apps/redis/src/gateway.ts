@@ -15,6 +15,7 @@ import { ServerTime } from './session/server-time.js';
 import type { Shared } from './session/session.js';
 import { Statistics } from './statistics.js';
 import { ClockOffset } from './store/clock-offset.js';
+import { KeptCollections } from './store/kept-collections.js';
 import { Stores } from './store/stores.js';
 import { systemPorts } from './system-ports.adapter.js';
 import { TurnBudget } from './turn-budget.js';
@@ -55,7 +56,11 @@ export async function startGateway(
   const keys = new HiddenKeys(options.keyPrefix);
   const gateway = ports.randomInteger().toString(36);
   const pubsub = new Pubsub({ ...ports, gateway, keys, offset, waitsForRoom: waitMsMax > 0 });
-  const stores = new Stores(security, databases, { ...ports, offset });
+  const stores = new Stores(security, databases, {
+    ...ports,
+    offset,
+    kept: new KeptCollections(ports.clock),
+  });
   const budget = new TurnBudget(ports);
   return serve(resolved, {
     ports,

@@ -206,6 +206,15 @@ export const randomMembersMax = 100_000;
 /** @limit The size of the members in a reply that may repeat them: that of HMGET, or of a random pick with a negative count. */
 export const repeatedMembersBytesMax = 64 * mib;
 
+/** @limit The estimated memory of the decoded collections that a gateway keeps. The one used longest ago is fetched again when needed. */
+export const keptBytesMax = 128 * mib;
+
+/** A smaller collection is not kept, because fetching it costs little more than asking for its version. */
+export const keptValueBytesMin = 32 * kib;
+
+/** HSCAN, SSCAN and ZSCAN return a collection of up to this many members at once, whatever their COUNT. Redis does so for small ones too. */
+export const unpagedMembersMax = 128;
+
 /** The number of databases that SELECT can choose, as in Redis. */
 export const databaseCount = 16;
 

@@ -7,6 +7,7 @@ import type { ProcessClock } from './lua/time-limit.js';
 export type Client = Pick<
   KvClient<'binary', 'binary'>,
   | 'getEntry'
+  | 'getMetadata'
   | 'put'
   | 'delete'
   | 'increment'

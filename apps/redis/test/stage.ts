@@ -12,7 +12,7 @@ import { RawClient } from './raw-client.js';
 export type Interceptor = (call: Call, proceed: () => Promise<unknown>) => Promise<unknown>;
 
 export interface Call {
-  readonly method: 'getEntry' | 'put' | 'delete' | 'increment' | 'transaction' | 'ready';
+  readonly method: 'getEntry' | 'getMetadata' | 'put' | 'delete' | 'increment' | 'transaction' | 'ready';
   readonly key: string;
   readonly options: Readonly<Record<string, unknown>>;
   readonly token: string | undefined;
@@ -139,7 +139,7 @@ function intercepted(
   ];
   return {
     ...(Object.fromEntries(
-      (['getEntry', 'put', 'delete', 'increment', 'transaction', 'ready'] as const).map(wrap),
+      (['getEntry', 'getMetadata', 'put', 'delete', 'increment', 'transaction', 'ready'] as const).map(wrap),
     ) as Client),
     keys: (range) => client.keys(range),
     entries: (range) => client.entries(range),
