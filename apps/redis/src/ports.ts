@@ -3,11 +3,10 @@ import type { KvClient, SecurityOptions } from '@kv/client';
 import type { listen } from './connection/listener.js';
 import type { ProcessClock } from './lua/time-limit.js';
 
-/** The part of the client that the gateway uses. */
+/** The part of the client that the gateway uses. Without `getMetadata`, each read fetches the whole value. */
 export type Client = Pick<
   KvClient<'binary', 'binary'>,
   | 'getEntry'
-  | 'getMetadata'
   | 'put'
   | 'delete'
   | 'increment'
@@ -23,7 +22,7 @@ export type Client = Pick<
   | 'needsDrain'
   | 'drained'
   | 'close'
->;
+> & Partial<Pick<KvClient<'binary', 'binary'>, 'getMetadata'>>;
 
 export interface Clock {
   /** Returns the wall-clock time in Unix milliseconds. */

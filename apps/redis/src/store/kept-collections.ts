@@ -43,7 +43,7 @@ export class KeptCollections {
   /** Makes a strong read of any key. It fetches the value only if no current copy is kept. @throws KvError */
   read(client: Client, key: Buffer, timeoutMs: number): Promise<Entry | undefined> {
     const copy = this.#copyOf(key);
-    return copy === undefined
+    return copy === undefined || client.getMetadata === undefined
       ? this.#fetch(client, key, timeoutMs)
       : this.#check(copy, client, key, timeoutMs);
   }
@@ -87,7 +87,7 @@ export class KeptCollections {
 
   async #check(copy: Copy, client: Client, key: Buffer, timeoutMs: number): Promise<Entry | undefined> {
     const deadlineMs = this.#clock.monotonicMs() + timeoutMs;
-    const current = await client.getMetadata(key, { timeoutMs });
+    const current = await client.getMetadata!(key, { timeoutMs });
     if (current !== undefined && isSameVersion(current.version, copy.version))
       return { value: copy.bytes, version: current.version, expiresAtMs: current.expiresAtMs };
     if (this.#copyOf(key) === copy) this.forget(key);

@@ -18,7 +18,7 @@ interface Call {
 }
 
 const lists = ['x', 'y', 'z'];
-/** The gateways keep copies of this list, because its first element has many leading zeros. */
+/** The gateways keep copies of this list if its first element has many leading zeros. */
 const largeList = 'x';
 const strings = ['s0', 's1', 's2', 's3'];
 const answerMsMax = 3_000;
@@ -27,9 +27,11 @@ export class KeyLoad {
   readonly #calls: Call[] = [];
   readonly #violations: string[] = [];
   #lastId = 0;
-  #hasLargeList = false;
+  #needsPadding: boolean;
 
-  constructor(readonly world: Surroundings) {}
+  constructor(readonly world: Surroundings, hasLargeList = false) {
+this.#needsPadding = hasLargeList;
+}
 
   get acknowledged(): number {
     return this.#calls.filter(({ result }) => typeof result !== 'string').length;
@@ -79,12 +81,12 @@ export class KeyLoad {
   async #call(client: RawClient, commands: string[]): Promise<Call> {
     const beganMs = this.world.nowMs();
     const push = `RPUSH ${largeList} `;
-    const zeros = this.#hasLargeList ? '' : '0'.repeat(keptValueBytesMin);
+    const zeros = this.#needsPadding ? '0'.repeat(keptValueBytesMin) : '';
     const sent = commands.map((command) => command.replace(push, push + zeros));
     const replies = await client.pipeline(...(sent.length > 1 ? ['MULTI', ...sent, 'EXEC'] : sent));
     const reply = replies.at(-1)!;
     const error = /-[A-Z]+ [^-]*|^closed$/.exec(reply)?.[0];
-    this.#hasLargeList ||= error === undefined && commands.some((command) => command.startsWith(push));
+    if (error === undefined && commands.some((command) => command.startsWith(push))) this.#needsPadding = false;
     const parts = commands.length > 1 ? reply.split(/ (?=[*:])/).slice(1) : [reply];
     const result = error ?? parts.map(valuesOf);
     const name = `${commands.join(', ')} at ${beganMs.toFixed()} ms`;
