@@ -97,6 +97,7 @@ export {
   readRecords,
   type RecordHead,
   type RecordView,
+  recordLengthAt,
   viewRecords,
 } from './record/record.js';
 export {

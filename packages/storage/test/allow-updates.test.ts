@@ -83,12 +83,13 @@ it('raiseFormat keeps the format at a level that has none of its own, and never 
   const fileSystem = createMemoryFileSystem();
   const { engine } = await openOn(fileSystem);
   const reached = [];
-  for (const level of [1, 2, 3, 4, 2]) {
+  for (const level of [1, 2, 3, 4, 2, 5, 3]) {
     await engine.raiseFormat(level);
     reached.push(engine.formatLevel);
   }
-  expect(reached).toEqual([0, 2, 3, 3, 3]);
-  expect((await openOn(fileSystem.crash())).engine.formatLevel).toBe(3);
+  expect(reached).toEqual([0, 2, 3, 3, 3, 5, 5]);
+  expect((await openOn(fileSystem.crash())).engine.formatLevel).toBe(5);
+  expect(textOf(fileSystem.contents(manifestPath))).toMatch(/^kv-storage 6 /);
 });
 
 describe('allowTransactions', () => {

@@ -146,7 +146,7 @@ describe('log recovery', () => {
     const cases: [string, string, string][] = [
       [manifest, 'MANIFEST-000002\n', 'another program'],
       [manifest, '', 'another program'],
-      [manifest, ours.replace('kv-storage 3', 'kv-storage 6'), 'format version 6'],
+      [manifest, ours.replace('kv-storage 3', 'kv-storage 7'), 'format version 7'],
       [manifest, ours.replace('"partitions":8', '"partitions":4'), 'checksum'],
       [manifest, ours.slice(0, -10), 'checksum'],
     ];

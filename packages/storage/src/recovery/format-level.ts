@@ -3,7 +3,7 @@ import type { Features, ManifestFile } from './manifest.js';
 import { naming } from './take-directory.js';
 
 /** The levels of protocol rule 36 that change the format of a data directory. Each includes those below it. */
-export const formatLevels = { plain: 0, updates: 2, transactions: 3 } as const;
+export const formatLevels = { plain: 0, updates: 2, transactions: 3, largeValues: 5 } as const;
 
 /** Knows which kinds of records may be written. The manifest says so first, or an older program would take them for damage. */
 export class FormatLevel {
@@ -48,12 +48,14 @@ export class FormatLevel {
   }
 }
 
-function levelOf({ updates, transactions }: Features): number {
+function levelOf({ updates, transactions, largeValues }: Features): number {
+  if (largeValues) return formatLevels.largeValues;
   if (transactions) return formatLevels.transactions;
   return updates ? formatLevels.updates : formatLevels.plain;
 }
 
 function featuresOf(level: number): Features {
+  if (level >= formatLevels.largeValues) return { updates: true, transactions: true, largeValues: true };
   if (level >= formatLevels.transactions) return { updates: true, transactions: true };
   return level >= formatLevels.updates ? { updates: true } : {};
 }

@@ -56,6 +56,8 @@ export interface Features {
   readonly updates?: true | undefined;
   /** The files may hold intents and statuses too. */
   readonly transactions?: true | undefined;
+  /** The files of a node may hold values above 1 MiB. An embedded store has always taken such values, and never sets this. */
+  readonly largeValues?: true | undefined;
 }
 
 /** The purge floors of a replica (protocol rule 18). An absent floor is 0. */
@@ -82,7 +84,7 @@ const encoder = new TextEncoder();
 const decoder = new TextDecoder();
 
 const formatName = 'kv-storage';
-const formatVersions = { plain: 3, withUpdates: 4, withTransactions: 5 };
+const formatVersions = { plain: 3, withUpdates: 4, withTransactions: 5, withLargeValues: 6 };
 const manifestBytesMax = 16 * 1024 * 1024;
 
 export function firstManifest({
@@ -162,7 +164,8 @@ export function formatManifest(manifest: Manifest): string {
   return `${formatName} ${formatVersionOf(manifest)} ${checksumOf(json)}\n${json}\n`;
 }
 
-function formatVersionOf({ updates, transactions }: Manifest): number {
+function formatVersionOf({ updates, transactions, largeValues }: Manifest): number {
+  if (largeValues === true) return formatVersions.withLargeValues;
   if (transactions === true) return formatVersions.withTransactions;
   return updates === true ? formatVersions.withUpdates : formatVersions.plain;
 }
@@ -276,6 +279,8 @@ function isManifest(value: unknown): value is Manifest {
     manifest.quarantine.every((name) => typeof name === 'string' && dataFileOf(name) !== undefined) &&
     (manifest.updates === undefined || manifest.updates === true) &&
     (manifest.transactions === undefined || (manifest.transactions === true && manifest.updates === true)) &&
+    (manifest.largeValues === undefined ||
+      (manifest.largeValues === true && manifest.transactions === true)) &&
     (running === null || isRun(running)) &&
     (closed === undefined || isClosedLog(closed))
   );
