@@ -3,6 +3,7 @@ import { KvError, type Outcome, toKvError } from '@kv/errors';
 
 import type { CoordinatorPorts } from './coordinator/context.js';
 import type { UpdateRequest } from './coordinator/updates/update.js';
+import { refusedReadRetryMs } from './limits.js';
 import { codeOfRefusal, type Failure, type TimestampRefusal } from './quorum/failure.js';
 
 /** @param cause why the caller gave up, if it did */
@@ -17,6 +18,7 @@ export function quorumError(
   const fate = outcome === undefined ? '' : `; ${fates[outcome]}`;
   return new KvError(code, `${sentence}${fate}`, {
     ...{ outcome, required, received },
+    retryAfterMs: code === 'overloaded' && outcome === undefined ? refusedReadRetryMs : undefined,
     cause: why === 'client-gone' ? cause : undefined,
   });
 }

@@ -6,6 +6,12 @@ export const keyBytesMax = 1024;
 /** The largest value. A value is copied whole, so a larger one would stall the event loop of every replica. */
 export const valueBytesMax = 8 * 1024 * 1024;
 
+/** The largest value that members before release 0.9 take. A larger one is called large, and needs the fifth level (rule 36). */
+export const valueBytesMaxBeforeUpgrade = 1024 * 1024;
+
+/** The largest request that members before release 0.9 take, which bounds the keys and values of their commits. */
+export const commitBytesMaxBeforeUpgrade = 2 * 1024 * 1024;
+
 /** The longest time to live, about 279 years. It keeps the sum of a time and a time to live an exact integer. */
 export const ttlMsMax = 2 ** 43;
 
@@ -29,6 +35,9 @@ export const scanPageRecordsMax = 512;
 /** The most bytes in a replica's page of a scan, unless a single record is larger. */
 export const scanPageBytesMax = 256 * 1024;
 
+/** The values in a page that is merged from those of several replicas. The clients of all releases read messages of 16 MiB. */
+export const mergedPageBytesMax = 12 * 1024 * 1024;
+
 /**
  * The pages of scans and ranges that a node fetches at once. Further ones wait.
  * A page takes up to 1 MiB from each owner.
@@ -40,6 +49,9 @@ export const clientPagesMax = 16;
 
 /** The records that all scans of a node may read ahead. Beyond this, scans fetch one page at a time. */
 export const readAheadBytesMax = 64 * 1024 * 1024;
+
+/** A scan reserves this much for a page that it fetches ahead, because the size is unknown until the page arrives. */
+export const aheadPageBytes = 1024 * 1024;
 
 /** The most records that a range asks of one replica for one page. They take the replica about a millisecond. */
 export const rangePageRecordsMax = 2_048;
@@ -177,8 +189,11 @@ export const comparedBytesEach = 64;
  */
 export const recordsPerLeaf = 3;
 
-/** The most operations in one message whose answers may each carry a record of 1 MiB. It bounds the size of the reply. */
+/** The most operations in one message whose answers may each carry a record. */
 export const recordsReturnedMax = 64;
+
+/** A read that replicas refuse as `overloaded` names this pause. Without one, the client would take its node for a failed one. */
+export const refusedReadRetryMs = 100;
 
 /** The time of a read may be this far behind its coordinator's wall clock. It is half of the drift bound. */
 export const staleTimeMsMax = 250;
@@ -320,7 +335,7 @@ export const pacedPageRecordsMax = 512;
 /** An owner ends a stream of notices that has had no call for this long, which is the time of five pings. */
 export const noticeStreamIdleMs = 5_000;
 
-/** A watch begins by reading this many noted keys at once. They are few, since each may have a value of 1 MiB. */
+/** A watch begins by reading this many noted keys at once. They are few, since each may have a large value. */
 export const watchReadsFirst = 16;
 
 /** A watch doubles the number of keys that it reads at once, up to this one, while their results fit into a page. */

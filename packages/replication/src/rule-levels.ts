@@ -9,4 +9,5 @@ export const ruleLevels = {
   nextStamp: 4,
   largeCommits: 4,
   exports: 4,
+  largeValues: formatLevels.largeValues,
 } as const;

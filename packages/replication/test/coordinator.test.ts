@@ -327,7 +327,7 @@ describe('the caller', () => {
   it.each<[string, Partial<PutRequest>]>([
     ['an empty key', { key: new Uint8Array(0) }],
     ['a key above 1 KiB', { key: new Uint8Array(1_025) }],
-    ['a value above 1 MiB', { value: new Uint8Array(1_048_577) }],
+    ['a value above 8 MiB', { value: new Uint8Array(8_388_609) }],
     ['a negative time to live', { ttlMs: -1 }],
     ['a fractional time to live', { ttlMs: 0.5 }],
     ['an operation id of 15 bytes', { operationId: new Uint8Array(15) }],

@@ -3,7 +3,7 @@ import { describe, expect, it } from '@jest/globals';
 
 import { promised } from '../src/coordinator/caller.js';
 import type { ConsistencyLevel, ScanEntry } from '../src/index.js';
-import { valueBytesMax } from '../src/limits.js';
+import { valueBytesMaxBeforeUpgrade } from '../src/limits.js';
 import { bytes, inTime, textOf } from './model/cluster.js';
 import { type CommittingCluster, createCommittingCluster } from './model/committing-cluster.js';
 import { prefix } from './model/watching-cluster.js';
@@ -79,11 +79,11 @@ describe('a read beside an intent', () => {
     expect(await read()).toMatchObject({ record: { hasIntent: false } });
   });
 
-  it('shows the new entry if both entries have the largest size', async () => {
+  it('shows the new entry if both entries have the largest size of older releases', async () => {
     const cluster = await createCommittingCluster();
-    await cluster.put('x', 'o'.repeat(valueBytesMax));
-    await cluster.stopBefore('settle', { writes: { x: 'n'.repeat(valueBytesMax), y: '' } });
-    expect((await cluster.get('x')) === 'n'.repeat(valueBytesMax)).toBe(true);
+    await cluster.put('x', 'o'.repeat(valueBytesMaxBeforeUpgrade));
+    await cluster.stopBefore('settle', { writes: { x: 'n'.repeat(valueBytesMaxBeforeUpgrade), y: '' } });
+    expect((await cluster.get('x')) === 'n'.repeat(valueBytesMaxBeforeUpgrade)).toBe(true);
   });
 });
 

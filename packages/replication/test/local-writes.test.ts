@@ -151,7 +151,7 @@ describe('writes of one replica', () => {
 
   it.each<[string, Partial<ReplicaWriteRequest>]>([
     ['without a key', { key: bytes('') }],
-    ['with a value that is too large', { value: new Uint8Array(1024 * 1024 + 1) }],
+    ['with a value that is too large', { value: new Uint8Array(8 * 1024 * 1024 + 1) }],
     ['without a version', { version: { timestamp: at(0), node: 0 } }],
     ['with an operation id of another length', { operationId: new Uint8Array(3) }],
   ])('are refused %s', async (_what, fields) => {

@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 
 import type { CallOptions, ScanPage } from '../src/index.js';
-import { clientPagesMax, pagesMax, readAheadBytesMax, valueBytesMax } from '../src/limits.js';
+import { aheadPageBytes, clientPagesMax, pagesMax, readAheadBytesMax } from '../src/limits.js';
 import { settle, setUp } from './model/batch-world.js';
 import { bytes, createCluster } from './model/cluster.js';
 
@@ -84,7 +84,7 @@ it('scans that nobody reads hold a bounded number of pages, and give them back w
     return arrived.scanPartition - before;
   };
   const alone = await begin();
-  for (let held = 0; held < readAheadBytesMax; held += (alone - 1) * valueBytesMax) await begin();
+  for (let held = 0; held < readAheadBytesMax; held += (alone - 1) * aheadPageBytes) await begin();
   expect([alone, await begin()]).toEqual([8, 1]);
   for (const scan of scans) await scan.return();
   expect(await begin()).toBe(alone);

@@ -27,6 +27,13 @@ import type { TimestampIssuer, TimestampResult } from './writes/timestamp-issuer
 /** What a cluster offers only once all its members know it (rules 33 and 57). */
 export type Feature = 'updates' | 'transactions';
 
+/** A cluster allows large values only when the first one is written, because that ends all rollbacks (rule 36). */
+export interface LargeValuesPort {
+  areAllowed(): boolean;
+  /** Resolves once they are allowed. It rejects with a `KvError` that says which member stands in the way. */
+  allow(): Promise<void>;
+}
+
 export interface QuotaPort {
   /** Returns whether the key lies under a quota that this member's records have reached. */
   isFull(key: Uint8Array): boolean;
@@ -52,6 +59,8 @@ export interface CoordinatorPorts {
    * offered.
    */
   readonly featureRefusal?: ((feature: Feature) => KvError | undefined) | undefined;
+  /** Without this port, it is left to the replicas to refuse large values. */
+  readonly largeValues?: LargeValuesPort | undefined;
   /** Returns the lowest level of rules among the members' last statements (rule 36). It can fall. The default is 0. */
   readonly sharedLevel?: (() => number) | undefined;
   /** Returns when this member has last learnt of a recovery (rule 47), by the monotonic clock. By default there was none. */

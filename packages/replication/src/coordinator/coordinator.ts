@@ -189,6 +189,7 @@ function createContext(
     timestamps: ports.timestamps,
     purgeFloor: ports.purgeFloor,
     featureRefusal: ports.featureRefusal,
+    largeValues: ports.largeValues,
     sharedLevel: ports.sharedLevel,
     recoveredAtMs: ports.recoveredAtMs,
     whyNoRoom: ports.whyNoRoom,

@@ -67,7 +67,7 @@ export interface ReplicaReadResult {
 export interface ReplicaWriteRequest {
   /** A key has 1 byte to 1 KiB. This member must own its partition. */
   readonly key: Uint8Array;
-  /** A value has up to 1 MiB. It is undefined for a delete. */
+  /** A value has up to 8 MiB. It is undefined for a delete. */
   readonly value: Uint8Array | undefined;
   /** The time to live counts from the version's timestamp. With the default of 0 the value never expires. */
   readonly ttlMs?: number | undefined;
@@ -125,7 +125,7 @@ export interface DeleteRequest extends ReservationRequest {
 }
 
 export interface PutRequest extends DeleteRequest {
-  /** A value has up to 1 MiB. */
+  /** A value has up to 8 MiB. */
   readonly value: Uint8Array;
   /** The value expires this many milliseconds after the write's timestamp. Leave it out or pass 0 for no expiry. */
   readonly ttlMs?: number | undefined;

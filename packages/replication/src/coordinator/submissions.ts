@@ -14,6 +14,7 @@ import {
   checkWrite,
 } from './check-request.js';
 import { type Context, type Feature, reserveAhead, serverTime } from './context.js';
+import { checkValueIsAllowed, FirstLargeValue, onceAllowed } from './first-large-value.js';
 import { checkCanRead, checkCanWrite } from './health.js';
 import { readLocally, reserveLocally, writeLocally } from './local-operations.js';
 import { checkQuota } from './quota-check.js';
@@ -82,13 +83,8 @@ export function createSubmissions(current: () => Batcher, transactions: Transact
     const batcher = current();
     checkCanWrite(batcher.context, checked.consistency, checked.key, options.client);
     if (checked.ignoreQuota !== true) checkQuota(batcher.context, checked);
+    checkValueIsAllowed(batcher.context, checked.value);
     return started(new Write(batcher, checked, options, caller));
-  };
-  /** @throws KvError unless this node can take an update of the key now */
-  const updating = (key: Uint8Array, { client }: CallOptions): Context => {
-    const context = offering(current().context, 'updates');
-    checkCanWrite(context, 'quorum', key, client);
-    return context;
   };
   return {
     get: checked((request, options, caller) => {
@@ -107,23 +103,28 @@ export function createSubmissions(current: () => Batcher, transactions: Transact
     }),
     update: checked((request, options, caller) => {
       const checked = checkUpdate(request, 'client');
-      return updating(checked.key, options).updates.submit(checked, options, caller);
+      const context = updating(current(), checked.key, options);
+      if (checked.update.kind === 'write') checkValueIsAllowed(context, checked.update.value);
+      return context.updates.submit(checked, options, caller);
     }),
     set: checked(({ value, ...rest }, options, caller) => {
       const request = { ...rest, consistency: 'quorum' } as const;
       const checked = value === undefined ? checkWrite(request) : checkPut({ ...request, value });
-      return queueWrite(updating(checked.key, options), { write: checked, sent: [] }, options, caller);
+      const context = updating(current(), checked.key, options);
+      checkValueIsAllowed(context, value);
+      return queueWrite(context, { write: checked, sent: [] }, options, caller);
     }),
     commit: checked((request, options, caller) => {
       const checked = checkCommit(request);
       const context = offering(current().context, 'transactions');
       checkAllMembersTake(checked, context);
       for (const { key } of checked.keys) checkCanWrite(context, 'quorum', key, options.client);
+      for (const { value } of request.writes) checkValueIsAllowed(context, value);
       return transactions.commit(checked, options, caller);
     }),
     fence: checked((request, options, caller) => {
       const checked = checkFence(request);
-      return updating(checked.key, options).fences.submit(checked, options, caller);
+      return updating(current(), checked.key, options).fences.submit(checked, options, caller);
     }),
     forwarded: checked((request, options, caller) => {
       const { context } = current();
@@ -143,6 +144,12 @@ export function createSubmissions(current: () => Batcher, transactions: Transact
     reserveAhead: () => reserveAhead(current().context),
     serverTime: () => serverTime(current().context),
   };
+}
+
+/** @throws KvError unless this node can take an update of the key now */
+function updating({ context }: Batcher, key: Uint8Array, { client }: CallOptions): Context {
+  checkCanWrite(offering(context, 'updates'), 'quorum', key, client);
+  return context;
 }
 
 /** @throws KvError, not applied, unless all members know the feature (rules 33 and 57) */
@@ -194,6 +201,8 @@ function checked<Request, Result>(begin: Submit<Request, Result>): Submit<Reques
     try {
       return begin(request, options, caller);
     } catch (error) {
+      if (error instanceof FirstLargeValue)
+        return onceAllowed(error.context, checked(begin))(request, options, caller);
       caller.reject(error instanceof TypeError ? error : toKvError(error));
       return ended;
     }

@@ -23,7 +23,7 @@ import {
 } from '../limits.js';
 import { PageOfBytes } from '../messages/page-of-bytes.js';
 import type { Clock, TurnTimers } from '../ports.js';
-import { mergePages } from '../quorum/merge-pages.js';
+import { fitted, mergePages } from '../quorum/merge-pages.js';
 import type { ImageRequests } from './image-calls.js';
 import { dropImage, type ExportRequest, type Moment, type MomentPorts, takeMoment } from './moment.js';
 
@@ -146,7 +146,8 @@ class ImageReader {
       const record = stored.hasIntent ? await this.#resolve(stored) : stored;
       if (!record.tombstone && !isExpired(record, atMs)) entries.push(entryOf(record));
     }
-    return { partition, entries, next };
+    const page = fitted({ records: entries, next });
+    return { partition, entries: page.records, next: page.next };
   }
 
   /** Returns the entry that an intent shows, which the newest copy of its status decides. */

@@ -1,6 +1,7 @@
 /** Pages of several replicas, merged by key (rule 9): the newest version of each counts, as in a read. */
 import { type RecordView, viewRecords } from '@kv/storage';
 
+import { mergedPageBytesMax } from '../limits.js';
 import type { ScanReply } from '../messages/replies.js';
 import { evidenceOf, type Repair } from './evidence.js';
 import { compareHeld, newestRecord } from './newest-record.js';
@@ -33,6 +34,23 @@ export function mergePages(pages: ReadonlyMap<number, PageReply>, options: Merge
     return mergeByKey(pages, options);
   const records = viewRecords(same.bytes);
   return { records, repairs: [], next: same.more ? records.at(-1)?.key : undefined };
+}
+
+interface PageOf<Entry> {
+  readonly records: readonly Entry[];
+  readonly next: Uint8Array | undefined;
+}
+
+/** Ends a page early if no client could read it. Replicas that hold different keys may each have added a large value. */
+export function fitted<Entry extends Pick<RecordView, 'key' | 'value'>>(page: PageOf<Entry>): PageOf<Entry> {
+  const { records } = page;
+  let bytes = 0;
+  for (let index = 0; index < records.length; index += 1) {
+    bytes += records[index]!.value.length;
+    if (index > 0 && bytes > mergedPageBytesMax)
+      return { records: records.slice(0, index), next: records[index - 1]!.key };
+  }
+  return page;
 }
 
 /**

@@ -60,15 +60,21 @@ export async function* differencesWith(
   }
 }
 
-/** Yields the records of these keys, one message at a time. It yields undefined for a message that was not fully answered. */
+/**
+ * Yields the records of these keys, one message at a time. Keys whose large values did not fit are asked for again. It yields undefined for any other
+ * missing answer.
+ */
 export async function* fetchRecords(
   background: Background,
   replica: ReplicaChannel,
   keys: readonly Uint8Array[],
 ): AsyncGenerator<{ readonly records: readonly RecordView[]; readonly reply: ReplyFacts } | undefined, void> {
-  for (let first = 0; first < keys.length; first += recordsReturnedMax) {
+  for (let first = 0; first < keys.length;) {
     yield await background.pacer.run(async () => {
-      const answers = await read(background, replica, keys.slice(first, first + recordsReturnedMax));
+      const all = await read(background, replica, keys.slice(first, first + recordsReturnedMax));
+      const fitting = all.findIndex((answer) => answer.kind === 'refused' && answer.code === 'overloaded');
+      const answers = fitting > 0 ? all.slice(0, fitting) : all;
+      first += answers.length;
       const replies = answers.filter((answer) => answer.kind === 'found' || answer.kind === 'absent');
       const records = replies.flatMap((reply) => (reply.kind === 'found' ? reply.record : []));
       const result = replies.length === answers.length ? { records, reply: replies[0]! } : undefined;

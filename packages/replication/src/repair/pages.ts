@@ -5,6 +5,7 @@ import { copiedPageBytesMax, copiedPageRecordsMax } from '../limits.js';
 import type { ScanOperation } from '../messages/replica.js';
 import type { ScanReply } from '../messages/replies.js';
 import { type Evidence, isCurrent } from '../quorum/evidence.js';
+import { lacksFormatFor } from '../replica/large-values.js';
 import { anyTime, type Background, knowledgeOf } from './background.js';
 import { reconcile } from './leaves.js';
 
@@ -103,7 +104,7 @@ export function nextAfter({ more, records }: Pick<Page, 'more' | 'records'>): Ui
 export type Received = Pick<Page, 'records' | 'bytes'>;
 
 /**
- * Stores the records that are newer than the local ones, and counts them. Returns undefined if one was refused for lack of room, or if the
+ * Stores the records that are newer than the local ones, and counts them. Returns undefined if one was refused, or if the
  * evidence is outdated (rule 9).
  */
 export function takeIn(
@@ -115,7 +116,7 @@ export function takeIn(
   const { engine, observer } = background;
   const records = received.bytes ?? received.records;
   if (records.length === 0) return { offered: 0, stored: 0 };
-  if (!isCurrent(evidence, knowledgeOf(background))) return undefined;
+  if (!isCurrent(evidence, knowledgeOf(background)) || lacksFormatFor(engine, records)) return undefined;
   const results = engine.apply(records, { isRepair: true, tellsPrevious: false, hashes });
   let isAllTaken = true;
   let stored = 0;

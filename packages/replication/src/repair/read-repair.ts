@@ -1,4 +1,5 @@
 import type { Counters } from '../coordinator/counters.js';
+import { valueBytesMax } from '../limits.js';
 import type { ReplicaChannel } from '../messages/channel.js';
 import type { ReadyOptions } from '../options.js';
 import type { Evidence, Repair } from '../quorum/evidence.js';
@@ -25,15 +26,17 @@ export class ReadRepair {
    */
   repair({ record: { bytes }, evidence, to }: Repair): void {
     const { counters, options } = this.#context;
+    // The record of the largest value exceeds the default bound, and would otherwise never be repaired.
+    const countedBytes = Math.min(bytes.length, valueBytesMax);
     for (const member of to) {
-      if (this.#bytesInFlight + bytes.length > options.repairBytesMax) {
+      if (this.#bytesInFlight + countedBytes > options.repairBytesMax) {
         counters.repairsDropped += 1;
         continue;
       }
-      this.#bytesInFlight += bytes.length;
+      this.#bytesInFlight += countedBytes;
       counters.repairsSent += 1;
       void this.#send(bytes, evidence, member).then((done) => {
-        this.#bytesInFlight -= bytes.length;
+        this.#bytesInFlight -= countedBytes;
         if (done) counters.repairsDone += 1;
         else counters.repairsFailed += 1;
       });

@@ -108,7 +108,7 @@ async function isSettled(promise: Promise<unknown>): Promise<boolean> {
 
 it('refuses writes, repairs and ballots while its disk is too far behind, and appends nothing', async () => {
   const { replica, engine, holdSyncs, sync } = await setUp();
-  await engine.raiseFormat(formatLevels.updates);
+  await engine.raiseFormat(formatLevels.largeValues);
   holdSyncs();
   const value = 'v'.repeat(valueBytesMax);
   for (let tick = 1; tick <= unsyncedBytesMax / valueBytesMax; tick += 1)
@@ -245,10 +245,12 @@ describe('what a replica refuses, before it appends', () => {
     expect([...engine.scanPartition(0, {})]).toEqual([]);
   });
 
-  it('not the largest key and value', async () => {
-    const { replica } = await setUp();
+  it('the largest key and value only until the format is raised', async () => {
+    const { replica, engine } = await setUp();
     const largest = { key: 'k'.repeat(keyBytesMax), value: 'v'.repeat(valueBytesMax) };
     const { bytes: record } = recordAt(10, largest);
+    expect(await replica.repair({ record })).toMatchObject({ kind: 'refused', code: 'unavailable' });
+    await engine.raiseFormat(formatLevels.largeValues);
     expect(await replica.write({ record, wantPrevious: false })).toMatchObject({ kind: 'stored' });
     expect(await replica.repair({ record })).toMatchObject({ kind: 'already' });
   });

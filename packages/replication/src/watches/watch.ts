@@ -19,6 +19,7 @@ import {
   type WatchPage,
 } from '@kv/watch';
 
+import { leadingResults } from '../coordinator/reads/leading-results.js';
 import type { CallOptions, GetResult } from '../coordinator/requests.js';
 import { boundsOfPrefix } from '../coordinator/scans/scan.js';
 import {
@@ -180,12 +181,12 @@ export class Watch {
   async #read(group: WatchGroup, keys: readonly KeyName[]): Promise<{ page: WatchPage; keysRead: number }> {
     // The keys leave the set before the reads, so that a notice which arrives meanwhile notes its key again.
     for (const key of keys) if (this.#noted.delete(key)) this.#account(-noticeBytes(key));
-    const results = await this.#unlessEnded(Promise.all(keys.map((key) => group.reads.read(key))));
+    const results = await this.#unlessEnded(leadingResults(keys.map((key) => group.reads.read(key))));
     this.throwIfEnded();
     const entries: WatchedEntry[] = [];
     const gone: Uint8Array[] = [];
     let keysRead = 0;
-    for (let bytes = 0; keysRead < keys.length && bytes < scanPageBytesMax; keysRead += 1) {
+    for (let bytes = 0; keysRead < results.length && bytes < scanPageBytesMax; keysRead += 1) {
       const [key, result] = [keys[keysRead]!, results[keysRead]!];
       if (!this.#isNews(key, result)) continue;
       if (result.found) {

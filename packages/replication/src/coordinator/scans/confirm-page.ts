@@ -4,6 +4,7 @@ import { nameOf } from '@kv/watch';
 
 import { recordsReturnedMax, scanPageBytesMax } from '../../limits.js';
 import type { Context } from '../context.js';
+import { leadingResults } from '../reads/leading-results.js';
 import type { CallOptions } from '../requests.js';
 import type { MergedPage, PageRequest } from './page-request.js';
 
@@ -22,9 +23,10 @@ export async function confirmPage(
   const confirmed: RecordView[] = [];
   let next = horizon;
   let bytes = 0;
-  for (let first = 0; first < doubtful.length && bytes <= scanPageBytesMax; first += recordsReturnedMax) {
+  for (let first = 0; first < doubtful.length && bytes <= scanPageBytesMax;) {
     const keys = doubtful.slice(first, first + recordsReturnedMax);
-    const reads = await Promise.all(keys.map((key) => context.get({ key, consistency }, options())));
+    const reads = await leadingResults(keys.map((key) => context.get({ key, consistency }, options())));
+    first += reads.length;
     for (const [index, read] of reads.entries()) {
       if (!read.found || bytes > scanPageBytesMax) continue;
       const key = keys[index]!;

@@ -5,6 +5,7 @@ import { isExpired, type RecordView, resolveIntent } from '@kv/storage';
 import { quorumError } from '../../errors.js';
 import { answerOf } from '../../messages/channel.js';
 import type { ScanReply } from '../../messages/replies.js';
+import { fitted } from '../../quorum/merge-pages.js';
 import { createScanCore, type ScanAnswer, type ScanEffect, type ScanInput } from '../../quorum/scan-core.js';
 import { type Caller, promised } from '../caller.js';
 import {
@@ -48,7 +49,7 @@ export function fetchPage(context: Context, request: PageRequest, options: CallO
     };
     const page = await (context.admitPage?.(expected, fetch) ?? fetch());
     pages.lastBytes = page.records.reduce((sum, { value }) => sum + value.length, 0);
-    return page;
+    return fitted(page);
   });
 }
 

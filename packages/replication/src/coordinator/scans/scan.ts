@@ -6,7 +6,6 @@ import {
   sortedScanPagesMax,
   sortedScanRecordsMax,
   sortedScanRecordsMin,
-  valueBytesMax,
 } from '../../limits.js';
 import type { KeyBounds } from '../../messages/replica.js';
 import type { CheckedScan } from '../check-request.js';
@@ -15,7 +14,7 @@ import type { CallOptions, ScanPage } from '../requests.js';
 import type { MergedPage, PageRequest } from './page-request.js';
 import { entryOf, fetchPage } from './page.js';
 import { readRange } from './range.js';
-import { ReadAhead } from './read-ahead.js';
+import { type PageAhead, ReadAhead } from './read-ahead.js';
 
 /**
  * Yields entries ordered by partition and then by key, which is the order that saved cursors rely on. A small result is read in
@@ -48,7 +47,7 @@ async function* pagesOf(
     if (few === undefined) held.give();
     yield* few === undefined ? eachPartition(context, scan, options, held) : inPages(few);
   } finally {
-    held.give();
+    held.close();
   }
 }
 
@@ -142,22 +141,21 @@ async function* eachPartition(
     return page;
   };
   const start = scan.after.length === 0 ? 0 : partitionOfKey(context, scan.after);
-  const ahead: Promise<MergedPage>[] = [];
+  const ahead: PageAhead[] = [];
   for (let partition = start; partition < partitions; partition += 1) {
-    while (ahead.length < scanAheadPages && partition + ahead.length < partitions) {
-      // A page's size is unknown until it arrives, so room for the largest value is reserved. The first page is not ahead, and
-      // needs none.
-      if (ahead.length > 0 && !held.take(valueBytesMax)) break;
-      const next = partition + ahead.length;
-      ahead.push(fetch(next, next === start ? scan.after : noBytes));
+    const first = ahead.shift()?.claim() ?? fetch(partition, partition === start ? scan.after : noBytes);
+    const end = Math.min(partitions, partition + scanAheadPages);
+    for (let next = partition + 1 + ahead.length; next < end; next += 1) {
+      const page = held.fetch(() => fetch(next, noBytes));
+      if (page === undefined) break;
+      ahead.push(page);
     }
-    let page = await ahead.shift()!;
+    let page = await first;
     yield page;
     while (page.next !== undefined) {
       page = await fetch(partition, page.next);
       yield page;
     }
-    if (ahead.length > 0) held.give(valueBytesMax);
   }
 }
 

@@ -2,6 +2,7 @@ import { checkWrittenKeys, commitKeysMax, commitKeysMaxBeforeUpgrade, commitTooL
 import type { Timestamp, Version } from '@kv/hlc';
 import { nameOf } from '@kv/watch';
 
+import { commitBytesMaxBeforeUpgrade, valueBytesMaxBeforeUpgrade } from '../../limits.js';
 import {
   checkChange,
   checkedBounds,
@@ -71,11 +72,24 @@ export function checkCommit(request: CommitRequest): CheckedCommit {
   return { keys: [...keys.values()], operationId, ...checkedBounds(request) };
 }
 
-/** Members of release 0.4 refuse a large commit, so all others do too. Otherwise its success would depend on the node that gets it. */
+/** Members of older releases refuse a large commit, so all others do too. Otherwise its success would depend on the node that gets it. */
 export function checkAllMembersTake({ keys }: CheckedCommit, context: Context): void {
+  if (!allMembersKnow(context, 'largeValues') && context.largeValues?.areAllowed() === false)
+    checkBytesBeforeUpgrade(keys);
   if (keys.length <= commitKeysMaxBeforeUpgrade || allMembersKnow(context, 'largeCommits')) return;
   throw commitTooLarge(
     commitKeysMaxBeforeUpgrade,
     `keys until every member is known to run release 0.5 or later; upgrade all nodes to commit up to ${commitKeysMax}`,
+  );
+}
+
+/** A commit with a large value passes here. Splitting it would not help, and the refusal of that value names the older members. */
+function checkBytesBeforeUpgrade(keys: readonly CommitKey[]): void {
+  if (keys.some(({ write }) => (write?.value?.length ?? 0) > valueBytesMaxBeforeUpgrade)) return;
+  const bytes = keys.reduce((sum, { key, write }) => sum + key.length + (write?.value?.length ?? 0), 0);
+  if (bytes <= commitBytesMaxBeforeUpgrade) return;
+  throw commitTooLarge(
+    commitBytesMaxBeforeUpgrade,
+    `bytes until every member is known to run release 0.9 or later, but this one has ${bytes}`,
   );
 }
