@@ -193,17 +193,19 @@ export class CallStream<Call extends StreamCall> {
       this.#retryAtMs = this.#ports.clock.monotonicMs() + pauseMs;
       this.#failures += 1;
     }
-    const { code, message, outcome: told } = kvErrorFromFailure(end);
-    // Calls may have been carried out, unless the stream was refused as it was opened, or a peer that stops says that they were not.
+    const { code, message, outcome: told, retryAfterMs } = kvErrorFromFailure(end);
+    // Calls may have been carried out, unless the stream was refused as it was opened, or a peer that stops or has no room says that they were not.
     const isRefused = code === 'unimplemented' || code === 'unauthenticated' || code === 'permission-denied';
-    const isDrained = code === 'closed' && told === 'not-applied';
+    const hasNoRoom = code === 'overloaded' && retryAfterMs !== undefined;
+    const isDrained = (code === 'closed' || hasNoRoom) && told === 'not-applied';
     const outcome = (isRefused && !isAnswered) || stream.wasRefused || isDrained ? 'not-applied' : 'unknown';
-    const error = new KvError(code, message, { outcome, cause: end.cause });
+    const error = new KvError(code, message, { outcome, retryAfterMs, cause: end.cause });
     this.#failAll(
       this.#calls.all().filter((call) => call.stream === stream),
       error,
     );
-    if (stream === this.#stream && !this.#isOpening) this.#failWaiting(notSent(message, end.cause));
+    if (stream === this.#stream && !this.#isOpening)
+      this.#failWaiting(hasNoRoom && isDrained ? error : notSent(message, end.cause));
   }
 
   #failWaiting(error: KvError): void {

@@ -35,6 +35,8 @@ export interface ConnectionEntry {
   disproven(): void;
   callBegan(): void;
   callEnded(): void;
+  /** Returns whether all connections hold so much that no further large request should be read. */
+  isMemoryShort(): boolean;
   /** Adds to the bytes that are held for the connection. A negative number frees them. */
   hold(bytes: number): void;
   closed(): void;
@@ -51,6 +53,9 @@ interface Row {
  * This many new connections are accepted even when `connectionsMax` is reached, because only its first call identifies a member.
  */
 const newcomersMax = 256;
+
+/** Large requests leave the rest of `heldBytesMax` to small ones and to answers, so that they get no connection dropped. */
+const shortShare = 3 / 4;
 
 /** Returns the largest `connectionsMax` at which the clients, their frame sockets and the newcomers fit into this many sockets. */
 export function connectionsWithin(socketsMax: number): number {
@@ -116,6 +121,7 @@ export class ConnectionTable {
       },
       callBegan: () => count(1),
       callEnded: () => count(-1),
+      isMemoryShort: () => this.#heldBytes > shortShare * this.#limits.heldBytesMax,
       hold: (bytes) => this.#hold(row, bytes),
       closed: () => this.#remove(row),
     };

@@ -57,6 +57,11 @@ export class Inbox {
     return this.waitingBytes + this.#reader.reservedBytes + (this.#message?.length ?? 0);
   }
 
+  /** The size of the message that has arrived in part, or 0. */
+  get arrivingBytes(): number {
+    return this.#reader.reservedBytes;
+  }
+
   get isWithinMessage(): boolean {
     return this.#reader.isWithinMessage;
   }

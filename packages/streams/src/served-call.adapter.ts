@@ -27,6 +27,14 @@ const streamBytes = 16 * 1024;
 const noPlace =
   'this node has as many connections of clients as --max-connections and its limit of open files allow';
 
+/** A larger request is refused unread while memory is short. Clients before release 0.9 send none, and would not understand the refusal. */
+const alwaysReadBytesMax = 2 * 1024 * 1024;
+
+const noRoom = new KvError('overloaded', 'too many large requests are arriving at this node', {
+  outcome: 'not-applied',
+  retryAfterMs: 200,
+});
+
 const refusedHandler: CallHandler = { onMessage: () => undefined, onEnd: () => undefined };
 
 export interface StreamedCallOptions {
@@ -59,6 +67,8 @@ export class StreamedCall implements ServedCall, FrameTaker {
   #trailers: OutgoingHttpHeaders = { 'grpc-status': 0 };
   #isOver = false;
   #isPaused = false;
+  /** A large request has found no room. It and all later ones are dropped, while the earlier ones are answered. */
+  #isRefusing = false;
   #isThrottled = false;
   /** Prevents re-entry, since a handler may resume the call while it handles a message. */
   #isHandling = false;
@@ -155,7 +165,7 @@ export class StreamedCall implements ServedCall, FrameTaker {
   }
 
   readonly #onData = (chunk: Buffer): void => {
-    if (this.#isOver) return;
+    if (this.#isOver || this.#isRefusing) return;
     this.#hasReadSincePing = true;
     this.#inbox.add(chunk);
     this.#read();
@@ -191,7 +201,7 @@ export class StreamedCall implements ServedCall, FrameTaker {
     if (this.#stream.writableLength === 0) this.#stream.write(emptyFrame);
     const isArriving = this.#inbox.isWithinMessage && this.#hasReadSincePing;
     this.#hasReadSincePing = false;
-    if (isArriving || this.#inbox.waitingBytes > 0) this.#pongOnSocket();
+    if (isArriving || this.#isRefusing || this.#inbox.waitingBytes > 0) this.#pongOnSocket();
   }
 
   /** Any bytes answer a ping on the socket, so pongs do not pile up for a caller that does not read. */
@@ -239,7 +249,7 @@ export class StreamedCall implements ServedCall, FrameTaker {
   }
 
   readonly #step: Step = () => {
-    if (this.#isOver || this.#isPaused) return undefined;
+    if (this.#isOver || this.#isPaused || this.#isRefusing) return undefined;
     this.#isHandling = true;
     try {
       return this.#handleNext();
@@ -254,13 +264,15 @@ export class StreamedCall implements ServedCall, FrameTaker {
   };
 
   #handleNext(): number | undefined {
+    const wasArriving = this.#inbox.arrivingBytes > 0;
     const part = this.#inbox.next();
     if (part !== undefined) {
       if (this.#options.method.isStream !== true) this.#requestBytes = part.message.length;
       this.#onMessage(part.message);
       return part.cost;
     }
-    if (this.#requests !== 'ending') return undefined;
+    if (!wasArriving) this.#refuseIfNoRoom();
+    if (this.#requests !== 'ending' || this.#isRefusing) return undefined;
     this.#endRequests();
     // A call that is not a stream decodes its request only now.
     return this.#requestBytes / bytesPerCost;
@@ -275,6 +287,16 @@ export class StreamedCall implements ServedCall, FrameTaker {
     else if (this.#isThrottled) this.#carrier.resume();
     this.#isThrottled = isFull;
     this.#account();
+  }
+
+  /** Judges a request by the size that it announces. A dropped connection would leave the outcomes of its writes unknown. */
+  #refuseIfNoRoom(): void {
+    if (this.#inbox.arrivingBytes <= alwaysReadBytesMax || this.isMember) return;
+    if (!this.#options.connection.entry.isMemoryShort()) return;
+    this.#isRefusing = true;
+    this.#inbox = inboxOf(this.#options);
+    if (this.handler.refuseRest === undefined) this.fail(noRoom);
+    else void this.handler.refuseRest(noRoom);
   }
 
   #unreadable(reason: string): KvError {

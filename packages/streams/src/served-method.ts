@@ -59,4 +59,9 @@ export interface CallHandler {
    * Called when the node stops. It ends the call once the requests in flight are answered. Without it the call ends by itself.
    */
   drain?(): Promise<void>;
+  /**
+   * Called when no further message of a stream will be read. It ends the call with the error once the requests in flight are answered.
+   * Without it the call ends at once.
+   */
+  refuseRest?(error: Error): Promise<void>;
 }
