@@ -4,7 +4,7 @@ const kibibyte = 1024;
 const mebibyte = 1024 * kibibyte;
 
 /** @limit The largest request message of a client. The largest key and value fit with ample room. */
-export const publicRequestBytesMax = 10 * 1024 * 1024;
+export const publicRequestBytesMax = 10 * mebibyte;
 
 /** @limit The total size of the client requests in flight at a node. Further ones fail with `overloaded`. */
 export const inFlightBytesMax = 64 * mebibyte;
@@ -93,11 +93,17 @@ export const recordBytesReturnedMax = 64 * mebibyte;
 /** The bytes of records in one message to a peer, unless a single record is larger. */
 export const recordBytesPerMessageMax = 2 * mebibyte;
 
-/** The largest message that a node accepts from a peer or a client. */
-export const requestBytesMax = 24 * 1024 * 1024;
+/** The largest message that a node accepts from a peer. It fits an intent with two values of the largest size. */
+export const requestBytesMax = 24 * mebibyte;
 
-/** The largest reply that a node accepts from a peer. It fits `recordsReturnedMax` intents, each with two values of the largest size. */
-export const replyBytesMax = 136 * mebibyte;
+/** Once a reply to a peer's reads has this many bytes of records with values above 1 MiB, further such reads are refused as `overloaded`. */
+export const largeBytesReturnedMax = 16 * mebibyte;
+
+/**
+ * The largest reply that a node accepts from a peer. It fits `recordsReturnedMax` intents with two values of 1 MiB, and beside them
+ * `largeBytesReturnedMax` and the largest intent.
+ */
+export const replyBytesMax = 168 * mebibyte;
 
 /** The messages of one kind in flight to one member. Meanwhile later operations gather for the next message. */
 export const batchesInFlightMax = 8;
@@ -144,7 +150,7 @@ export const clientRequestsMaxDefault = 32_768;
 
 /**
  * @limit The memory for the streams, unfinished requests and unread replies of all clients. Beyond it a node drops unauthenticated
- * clients first, and then the client that holds most.
+ * clients first, and then the client that holds most. From three quarters on, requests above 2 MiB fail with `overloaded`.
  */
 export const connectionBytesMax = 256 * mebibyte;
 
@@ -156,6 +162,9 @@ export const healthRequestBytesMax = 4 * kibibyte;
 
 /** @limit The connections to the HTTP port, which serves metrics, health checks and the console. */
 export const httpConnectionsMax = 512;
+
+/** The largest body of an HTTP request. It is twice the largest value, because JSON escapes some characters. */
+export const httpBodyBytesMax = 16 * mebibyte;
 
 /** An HTTP connection with more unanswered requests than this is closed. Browsers and scrapers send one at a time. */
 export const httpPipelinedMax = 4;

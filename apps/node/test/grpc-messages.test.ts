@@ -8,7 +8,7 @@ import { FrameReader } from '@kv/streams';
 import { Status } from 'nice-grpc';
 
 import { sessionPath } from '../src/server/session-service.js';
-import { requestBytesMax } from '../src/limits.js';
+import { publicRequestBytesMax } from '../src/limits.js';
 import { type GrpcNode, startGrpcNode } from './grpc-node.js';
 
 let started: GrpcNode;
@@ -93,7 +93,10 @@ describe('a call', () => {
   it.each([
     ['too large', () => framed(Buffer.alloc(0)).fill(0xff, 1, 5)],
     ['compressed, though nobody has said so', () => framed(gzipSync(request(1)), 1)],
-    ['longer than a client may send', () => framed(Buffer.alloc(requestBytesMax - 1))],
+    [
+      'longer than a client may send',
+      () => framed(Buffer.alloc(publicRequestBytesMax + 1)).subarray(0, 1_000),
+    ],
     ['no message', () => framed(Buffer.from([0xff, 0xff, 0xff]))],
   ])('ends with the reason where a message is %s', async (_what, bytes) => {
     const stream = open();

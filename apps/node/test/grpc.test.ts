@@ -7,7 +7,7 @@ import { ticking } from '@kv/testing';
 import { type Channel, createChannel, createClient, Metadata, Status } from 'nice-grpc';
 import { HealthDefinition } from 'nice-grpc-server-health';
 
-import { requestBytesMax } from '../src/limits.js';
+import { publicRequestBytesMax } from '../src/limits.js';
 import { rulesKnown } from '../src/messages/release.js';
 import { serviceNames } from '../src/server/reflection.js';
 import { channelTo, clientsOf, failureOf, type GrpcNode, peerOf, startGrpcNode } from './grpc-node.js';
@@ -106,8 +106,8 @@ describe('a node answers gRPC', () => {
   it.each([
     ['an empty key', { key: bytes(''), value: bytes('') }, 'at least 1 byte'],
     ['a key above 1 KiB', { key: Buffer.alloc(1_025), value: bytes('') }, '1024'],
-    ['a value above 1 MiB', { key: bytes('k'), value: Buffer.alloc(1_048_577) }, '1048576'],
-    ['a request above 2 MiB', { key: bytes('k'), value: Buffer.alloc(3_000_000) }, '2097152'],
+    ['a value above 8 MiB', { key: bytes('k'), value: Buffer.alloc(8_388_609) }, '8388608'],
+    ['a request above 10 MiB', { key: bytes('k'), value: Buffer.alloc(11_000_000) }, '10485760'],
     ['a negative time to live', { key: bytes('k'), value: bytes(''), ttlMs: -1 }, 'time to live'],
     ['an unknown level', { key: bytes('k'), value: bytes(''), consistency: 9 }, 'no level 9'],
     ['a ticket nobody issued', { key: bytes('k'), value: bytes(''), ticket: { timestamp: 2 ** 53 } }, ''],
@@ -121,9 +121,9 @@ describe('a node answers gRPC', () => {
     });
   });
 
-  it('takes the largest key and value', async () => {
+  it('takes the largest key with the first value above 1 MiB', async () => {
     const { kv } = clientsOf(channel);
-    const request = { key: Buffer.alloc(1_024, 'k'), value: Buffer.alloc(1_048_576, 'v') };
+    const request = { key: Buffer.alloc(1_024, 'k'), value: Buffer.alloc(1_048_577, 'v') };
     await kv.put(request);
     expect((await kv.get({ key: request.key })).value.equals(request.value)).toBe(true);
   });
@@ -144,7 +144,7 @@ describe('a node answers gRPC', () => {
 
   it('answers a message beyond the limit of the transport with INVALID_ARGUMENT and the trailer', async () => {
     const { kv } = clientsOf(channel);
-    const value = Buffer.alloc(requestBytesMax + 1);
+    const value = Buffer.alloc(publicRequestBytesMax + 1);
     expect(await failureOf((options) => kv.put({ key: bytes('k'), value }, options))).toMatchObject({
       status: Status.INVALID_ARGUMENT,
       hasTrailer: true,
@@ -169,7 +169,7 @@ describe('a node answers gRPC', () => {
 
   it('tells of a failed read no outcome, which is for writes', async () => {
     const { kv } = clientsOf(channel);
-    const reads = [{ key: bytes('') }, { key: Buffer.alloc(1_025) }, { key: Buffer.alloc(3_000_000) }];
+    const reads = [{ key: bytes('') }, { key: Buffer.alloc(1_025) }, { key: Buffer.alloc(11_000_000) }];
     for (const request of reads) {
       const { error } = await failureOf((options) => kv.get(request, options));
       expect(error).toMatchObject({ code: 'invalid-argument', outcome: undefined });

@@ -78,7 +78,7 @@ describe('the HTTP port', () => {
   });
 
   it('refuses a large request before it is read', async () => {
-    expect(await ask('/api/put', '', { 'content-length': '9999999' })).toMatchObject({ status: 400 });
+    expect(await ask('/api/put', '', { 'content-length': '20000000' })).toMatchObject({ status: 400 });
   });
 
   it('names its own flag when it is taken', async () => {

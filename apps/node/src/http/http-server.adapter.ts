@@ -9,7 +9,7 @@ import { consoleDirectory } from '@kv/console';
 import { KvError } from '@kv/errors';
 import { type Accepted, Acceptor, type Endpoint } from '@kv/streams';
 
-import { httpPipelinedMax, httpRequestMs, publicRequestBytesMax } from '../limits.js';
+import { httpPipelinedMax, httpRequestMs, httpBodyBytesMax } from '../limits.js';
 import { monitorProcess } from '../monitoring/process-monitor.adapter.js';
 import type { NodePorts } from '../ports.js';
 import { listenOnEveryAddress } from '../server/listen.adapter.js';
@@ -113,10 +113,10 @@ function write(response: ServerResponse, part: string, gone: AbortSignal): Promi
 
 async function bodyOf(request: IncomingMessage, entry: Accepted['entry']): Promise<Buffer> {
   const bytes = Number(request.headers['content-length']);
-  if (!(bytes <= publicRequestBytesMax)) {
+  if (!(bytes <= httpBodyBytesMax)) {
     throw new KvError(
       'invalid-argument',
-      `expected a request with a length of at most ${publicRequestBytesMax} bytes`,
+      `expected a request with a length of at most ${httpBodyBytesMax} bytes`,
     );
   }
   entry.hold(bytes);

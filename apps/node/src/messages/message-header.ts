@@ -36,6 +36,7 @@ export function requestHeader(
   { hlc, clock }: HeaderPorts,
   { deadlineMs, at }: { readonly deadlineMs: number; readonly at?: number },
 ): RequestHeader {
+  const flags = fromFormatLevel(options.formatLevel?.() ?? 0);
   return {
     clusterId: options.clusterId,
     epoch: options.epoch(),
@@ -44,21 +45,27 @@ export function requestHeader(
     wallTimeMs: Math.floor(clock.nowMs()),
     deadlineMs: Math.min(Math.ceil(deadlineMs), 0xffff_ffff),
     rules: rulesKnown,
-    areTransactionsAllowed: fromFormatLevel(options.formatLevel?.() ?? 0).areTransactionsAllowed,
+    areTransactionsAllowed: flags.areTransactionsAllowed,
+    areLargeValuesAllowed: flags.areLargeValuesAllowed,
   };
 }
 
 /** Released members tell and read the format level as these flags. */
-type LevelFlags = Pick<PingResponse, 'areUpdatesAllowed' | 'areTransactionsAllowed'>;
+type LevelFlags = Pick<
+  PingResponse,
+  'areUpdatesAllowed' | 'areTransactionsAllowed' | 'areLargeValuesAllowed'
+>;
 
 export function fromFormatLevel(level: number): LevelFlags {
   return {
     areUpdatesAllowed: level >= formatLevels.updates,
     areTransactionsAllowed: level >= formatLevels.transactions,
+    areLargeValuesAllowed: level >= formatLevels.largeValues || undefined,
   };
 }
 
 export function toFormatLevel(flags: LevelFlags | undefined): number {
+  if (flags?.areLargeValuesAllowed === true) return formatLevels.largeValues;
   if (flags?.areTransactionsAllowed === true) return formatLevels.transactions;
   return flags?.areUpdatesAllowed === true ? formatLevels.updates : formatLevels.plain;
 }

@@ -4,6 +4,7 @@ import { type ReadResponse, ReadStatus, type ReplyHeader } from '@kv/proto/inter
 import {
   bitAt,
   type Bits,
+  hasLargeValue,
   perhapsSent,
   type ReadAnswer,
   type ReadAnswers,
@@ -19,6 +20,7 @@ import {
   recordHeadBytes,
 } from '@kv/storage';
 
+import { largeBytesReturnedMax } from '../limits.js';
 import { refusal } from './refusal.js';
 import { fromVersions, toVersions } from './version-column.js';
 import { noBytes } from './wire-bytes.js';
@@ -36,12 +38,21 @@ export function fromReadAnswers(
   const records: Uint8Array[] = [];
   const heads = Buffer.allocUnsafe(count * recordHeadBytes);
   let headsEnd = 0;
+  let largeBytes = 0;
   const refusals: string[] = [];
   let promises: (Version | undefined)[] | undefined;
   for (let index = 0; index < count; index += 1) {
+    const record = answers.recordAt(index);
+    if (record !== undefined && bitAt(wantValue, index) && hasLargeValue(record)) {
+      if (largeBytes >= largeBytesReturnedMax) {
+        statuses[index] = ReadStatus.REFUSED;
+        refusals.push('overloaded');
+        continue;
+      }
+      largeBytes += record.bytes.length;
+    }
     const promise = answers.promiseAt?.(index);
     if (promise !== undefined) (promises ??= new Array<Version | undefined>(count))[index] = promise;
-    const record = answers.recordAt(index);
     if (record !== undefined && bitAt(wantValue, index)) {
       statuses[index] = ReadStatus.FOUND;
       records.push(record.bytes);

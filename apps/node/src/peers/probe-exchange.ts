@@ -105,6 +105,7 @@ export class ProbeExchange {
       ...health.notice(),
       ...this.#peers.ahead.noticeFor(member),
       areUpdatesAllowed: fromFormatLevel(this.#ports.engine.formatLevel).areUpdatesAllowed,
+      asksForLevel: membership.rules.isAsking || undefined,
     };
     const response = await connection.ping(request, { timeoutMs }).catch((error: unknown) => {
       health.missed(member, { sentAtMs: sentAtMonotonicMs, timeoutMs });
@@ -127,8 +128,8 @@ export class ProbeExchange {
     }
     // This comes before admission, so that this member takes updates as soon as it serves.
     const formatLevel = toFormatLevel(response);
-    const { rules, isAtFourthLevel } = response;
-    await membership.rules.hear(member, { epoch, rules, formatLevel, isAtFourthLevel });
+    const { rules, isAtFourthLevel, sharedLevel } = response;
+    await membership.rules.hear(member, { epoch, rules, formatLevel, isAtFourthLevel, sharedLevel });
     const answer = toJudgedAnswer(response);
     await membership.judged(member, shown, answer);
     if (response.view !== undefined) await this.#learner.learnView(toView(response.view));

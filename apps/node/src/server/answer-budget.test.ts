@@ -13,3 +13,15 @@ it('clients that have fallen behind share one bound, and keep no value from the 
   first.unsentBytes = 0;
   expect(budget.take(5_000, second)).toBeUndefined();
 });
+
+it('clients with one large value each share that bound too', async () => {
+  const timers = createManualTimers(createManualClock());
+  const budget = new AnswerBudget({ timers });
+  const valueBytes = answerBytesMax / 16;
+  const readers = Array.from({ length: 16 }, () => ({ unsentBytes: 0 }));
+  for (const reader of readers) expect(budget.take(valueBytes, reader)).toBeUndefined();
+  await timers.advanceAsync(1);
+  for (const reader of readers) reader.unsentBytes = valueBytes;
+  expect(budget.take(valueBytes, { unsentBytes: 0 })).toMatchObject({ code: 'overloaded' });
+  expect(budget.take(5_000, { unsentBytes: 0 })).toBeUndefined();
+});

@@ -24,18 +24,25 @@ export class AnswerBudget {
   /** @returns the error that the client gets instead of the value, or undefined if there is room */
   take(valueBytes: number, reader: Reader): KvError | undefined {
     // Only sessions that have fallen behind share the bound, so that they cannot keep values from the others.
-    const unsentBytes = isBehind(reader) ? this.#unsentBytesWith(reader) : 0;
+    // A value of several messages' size puts any session behind.
+    const isCounted = isBehind(reader) || valueBytes > 2 * sessionMessageBytesMax;
+    const unsentBytes = isCounted ? this.#unsentBytesWith(reader) : 0;
     if (this.#bytes + unsentBytes >= answerBytesMax) return noRoom;
-    if (this.#bytes === 0) this.#timers.nextTurn(() => (this.#bytes = 0));
+    if (this.#bytes === 0) this.#beginTurn(reader);
     this.#bytes += valueBytes;
     return undefined;
+  }
+
+  /** Sessions are forgotten only here, because the values of a turn reach their streams at its end. */
+  #beginTurn(reader: Reader): void {
+    for (const each of this.#behind) if (each !== reader && !isBehind(each)) this.#behind.delete(each);
+    this.#timers.nextTurn(() => (this.#bytes = 0));
   }
 
   #unsentBytesWith(reader: Reader): number {
     let bytes = 0;
     for (const each of this.#behind.add(reader)) {
       if (isBehind(each)) bytes += each.unsentBytes;
-      else this.#behind.delete(each);
     }
     return bytes;
   }

@@ -81,6 +81,7 @@ export function createMemberService(
         ...{ rivalAddress, silent: peers.failing(), ...report },
         ...fromFormatLevel(engine.formatLevel),
         isAtFourthLevel: membership.rules.level >= 4,
+        sharedLevel: request.asksForLevel === true ? membership.rules.level : undefined,
       };
     },
     round: async ({ header, floor, incarnations }) => {

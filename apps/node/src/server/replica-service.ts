@@ -140,7 +140,7 @@ function stepsOf(options: HeaderOptions, ports: ReplicaServicePorts) {
     const { epoch, from, at, deadlineMs } = checkedHeader(header, options);
     if (epoch > options.epoch()) await peers.catchUp(memberOf(from), epoch);
     const level = toFormatLevel(header);
-    // If the level cannot be stored, the engine refuses intents, and everything else goes on.
+    // If the level cannot be stored, intents and large values are refused, and everything else goes on.
     if (engine.formatLevel < level) await engine.raiseFormat(level).catch(() => undefined);
     // A member sends ballots only once it knows that all members are upgraded (rule 33).
     if (hasBallots && engine.formatLevel < formatLevels.updates)
@@ -160,7 +160,7 @@ function boundsOf({ bytesMax }: { readonly bytesMax: number }, { at, deadlineMs 
   return { at, deadlineMs, bytesMax: Math.min(bytesMax, scanPageBytesMax) };
 }
 
-/** A reply carries up to a record for each operation that wants one, so their number bounds its size. */
+/** A reply carries up to a record for each operation that wants one, so their number is limited. */
 function checkCounts(count: number, wanted?: Bits): void {
   checkCount(count, operationsPerMessageMax);
   if (wanted !== undefined && countBits(wanted) > recordsReturnedMax) {

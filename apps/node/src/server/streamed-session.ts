@@ -61,12 +61,16 @@ class StreamedSession implements NodeCallHandler {
     this.#session.close();
   }
 
-  async drain(): Promise<void> {
+  drain(): Promise<void> {
+    return this.refuseRest(new KvError('closed', 'the node is stopping', { outcome: 'not-applied' }));
+  }
+
+  async refuseRest(error: Error): Promise<void> {
     await this.#session.drained();
     // A call that has ended meanwhile gave its operations up unanswered.
     if (this.#isClosed) return;
     // Whatever was begun has been answered. The outcome tells the caller that it may send the rest elsewhere, updates included.
-    this.#call.fail(new KvError('closed', 'the node is stopping', { outcome: 'not-applied' }));
+    this.#call.fail(error);
   }
 
   /** Pauses reading while the caller sends faster than it is served, or does not read its answers. */

@@ -36,6 +36,10 @@ export function createNodeCoordinator(
       whyNoRoom: parts.whyNoRoom,
       quotas: parts.quotas,
       featureRefusal: (feature) => membership.rules.refusalOf(feature),
+      largeValues: {
+        areAllowed: () => membership.rules.areLargeValuesAllowed,
+        allow: () => membership.rules.allowLargeValues(() => parts.peers.refresh()),
+      },
       sharedLevel: () => membership.rules.level,
       peek: (key) => engine.peek(key),
       peekPromise: (key) => engine.promises.get(key)?.ballot,

@@ -10,7 +10,7 @@ import {
 import { memberMemoryIntervalMs } from '../../limits.js';
 import { rulesKnown } from '../../messages/release.js';
 import { openMemberMemory } from './member-memory.js';
-import { SharedRules } from './shared-rules.js';
+import { type RulesStatement, SharedRules } from './shared-rules.js';
 
 const current = { epoch: 1, rules: rulesKnown };
 const withoutHomes = { epoch: 1, rules: 3 };
@@ -142,7 +142,7 @@ describe('rule 36: the fourth level', () => {
     await rules.hear(2, current);
     expect(rules.level).toBe(0);
     await rules.hear(3, current);
-    expect(rules.level).toBe(4);
+    expect(rules.level).toBe(rulesKnown);
     expect(engine.formatLevel).toBe(3);
     expect(rules.olderMemberRefusal(3, withoutHomes)).toBeUndefined();
     expect(rules.olderNodeRefusal('d', withoutHomes)).toBeUndefined();
@@ -161,7 +161,7 @@ describe('rule 36: the fourth level', () => {
     expect(rules.level).toBe(3);
     state.view = viewOf(['a', 'b', 'c'], 3);
     await rules.agree();
-    expect(rules.level).toBe(4);
+    expect(rules.level).toBe(rulesKnown);
   });
 
   it.each([
@@ -174,12 +174,60 @@ describe('rule 36: the fourth level', () => {
     await timers.advanceAsync(memberMemoryIntervalMs);
     const again = await setUp(fileSystem.crash());
     await again.rules.hear(2, { ...current, isAtFourthLevel: !isOn });
-    expect(again.rules.level).toBe(isOn ? 4 : 3);
+    expect(again.rules.level).toBe(isOn ? rulesKnown : 3);
   });
 
   it('is reached on a new disk beside a silent member, by the word of a peer', async () => {
     const { rules } = await setUp();
     await rules.hear(2, { ...current, isAtFourthLevel: true });
     expect(rules.level).toBe(4);
+  });
+});
+
+describe('rule 36: the first large value', () => {
+  const withoutLargeValues = { epoch: 1, rules: 4 };
+  const agreeing = { ...current, sharedLevel: rulesKnown };
+
+  /** Both peers have run this release. Those with a statement answer the new probe, and the others are silent. */
+  async function ask(...answers: readonly RulesStatement[]) {
+    const { rules } = await setUp();
+    for (const member of [2, 3]) await rules.hear(member, current);
+    expect(rules.areLargeValuesAllowed).toBe(false);
+    const probeAll = async (): Promise<void> => {
+      for (const [index, answer] of answers.entries()) await rules.hear(index + 2, answer);
+    };
+    const error = await rules.allowLargeValues(probeAll).catch((thrown: unknown) => thrown);
+    return { rules, error };
+  }
+
+  it.each([
+    ['all members answer', [agreeing, agreeing]],
+    ['a majority has last heard this release from a silent member', [agreeing]],
+  ])('is allowed if %s, and older releases are refused afterwards', async (_, answers) => {
+    const { rules, error } = await ask(...answers);
+    expect(error).toBeUndefined();
+    expect(rules.olderMemberRefusal(3, withoutLargeValues)).toBeDefined();
+    expect(rules.olderNodeRefusal('d', withoutLargeValues)).toBeDefined();
+  });
+
+  it.each([
+    ['a member was rolled back', [agreeing, withoutLargeValues], refused('unimplemented', 'runs on c')],
+    [
+      'only a peer has heard of a rollback',
+      [{ ...current, sharedLevel: 4 }],
+      refused('unavailable', 'remove c'),
+    ],
+    ['a peer has a newer view', [agreeing, { ...agreeing, epoch: 2 }], refused('unavailable', 'remove c')],
+    ['no majority answers', [], refused('unavailable', 'remove b, c')],
+  ])('is refused if %s, and older releases stay welcome', async (_, answers, refusal) => {
+    const { rules, error } = await ask(...answers);
+    expect(error).toMatchObject(refusal);
+    expect(rules.olderMemberRefusal(3, withoutLargeValues)).toBeUndefined();
+  });
+
+  it('is refused beside a member that has never been heard', async () => {
+    const { rules } = await setUp();
+    const allowing = rules.allowLargeValues(() => rules.hear(2, { ...agreeing, isAtFourthLevel: true }));
+    await expect(allowing).rejects.toMatchObject(refused('unavailable', 'remove c'));
   });
 });

@@ -7,12 +7,13 @@
  *     2      updates, watches                                             the format of the store, which older releases refuse to open
  *     3      transactions                                                 likewise
  *     4      homes, next stamps, large commits                            each peer's last statement in members.json
+ *     5      values above 1 MiB                                           the format of the store, from the first such value on
  *
- * A member of an older release would ignore promises, or serve an intent as a value. So at the second and third level its requests are refused and its replies ignored.
+ * A member of an older release would ignore promises, or serve an intent as a value. So at a level with a format its requests are refused and its replies ignored.
  * Safety does not depend on the fourth level. That level refuses nobody, and falls again when a member states a lower one.
  */
 import { type ErrorCode, KvError } from '@kv/errors';
-import { memberNumbered, type View, type ViewMember } from '@kv/membership';
+import { majorityOf, memberNumbered, type View, type ViewMember } from '@kv/membership';
 import { type Feature, ruleLevels } from '@kv/replication';
 import { formatLevels, type StorageEngine } from '@kv/storage';
 
@@ -20,9 +21,10 @@ import { type Release, rulesKnown } from '../../messages/release.js';
 import type { Logger } from '../../ports.js';
 import type { MemberMemory } from './member-memory.js';
 
-const featureNames: Record<Feature, string> = {
+const featureNames: Record<Feature | 'largeValues', string> = {
   updates: 'conditional writes, counters, locks and watches',
   transactions: 'transactions',
+  largeValues: 'values above 1 MiB',
 };
 
 /** What a peer says of itself, in a probe or in the answer to one. */
@@ -32,6 +34,8 @@ export interface RulesStatement extends Release {
   readonly formatLevel?: number;
   /** Whether the peer uses the fourth level. Only the answer to a probe has this field. */
   readonly isAtFourthLevel?: boolean | undefined;
+  /** The peer's `level`. Only the answer to a probe that was sent during `isAsking` has this field. */
+  readonly sharedLevel?: number | undefined;
 }
 
 export interface SharedRulesOptions {
@@ -53,6 +57,9 @@ export class SharedRules {
   /** The members whose refusal has been logged. */
   readonly #refused = new Set<number>();
   #level = 0;
+  /** The `level` of each peer that has answered, while this node asks whether large values may be allowed. */
+  #answers: Map<number, number> | undefined;
+  #allowing: Promise<void> | undefined;
 
   constructor(options: SharedRulesOptions, ports: SharedRulesPorts) {
     this.#options = options;
@@ -62,6 +69,15 @@ export class SharedRules {
   /** The lowest level among the members' last statements. Every update asks, so `agree` computes it in advance. */
   get level(): number {
     return this.#level;
+  }
+
+  /** Whether probes have to ask for the peer's `level`. */
+  get isAsking(): boolean {
+    return this.#answers !== undefined;
+  }
+
+  get areLargeValuesAllowed(): boolean {
+    return this.#ports.engine.formatLevel >= ruleLevels.largeValues;
   }
 
   areViewsAllowed(): boolean {
@@ -78,6 +94,7 @@ export class SharedRules {
     const rules = statement.rules ?? Math.min(this.#statements.get(member)?.rules ?? 0, ruleLevels.views);
     this.#statements.set(member, { ...statement, rules });
     this.#refused.delete(member);
+    if (statement.sharedLevel !== undefined) this.#answers?.set(member, statement.sharedLevel);
     this.#ports.memory.noteStatedRules(member, rules);
     if (statement.isAtFourthLevel === true) this.#presumeFourthLevel();
     return this.agree();
@@ -99,23 +116,30 @@ export class SharedRules {
   refusalOf(feature: Feature): KvError | undefined {
     const level = ruleLevels[feature];
     if (this.#ports.engine.formatLevel >= level) return undefined;
-    const refusal = (code: ErrorCode, reason: string): KvError =>
-      new KvError(code, `${featureNames[feature]} ${reason}`, { outcome: 'not-applied' });
     if (this.#isProven(level)) {
       void this.agree();
-      return refusal('unavailable', 'wait until this node has raised the format of its data directory');
-    }
-    const older = this.olderMembers(feature);
-    if (older.length > 0)
-      return refusal(
-        'unimplemented',
-        `wait until every member is upgraded: an older release runs on ${idsOf(older)}`,
+      return featureError(
+        feature,
+        'unavailable',
+        'wait until this node has raised the format of its data directory',
       );
+    }
     const unheard = this.#peers().filter(({ number }) => !this.#hasConfirmed(number, level));
-    return refusal(
-      'unavailable',
-      `wait until every member has told its release: start or remove ${idsOf(unheard)}`,
-    );
+    return this.#waitingFor(feature, unheard);
+  }
+
+  /**
+   * Raises the format for the first large value. A member may have been rolled back since its last statement, so all are asked anew.
+   *
+   * @param probeAll resolves when every peer has answered a new probe, or failed to
+   * @throws KvError, not applied, which names the members that stand in the way
+   */
+  allowLargeValues(probeAll: () => Promise<void>): Promise<void> {
+    this.#allowing ??= this.#askAndAllow(probeAll).finally(() => {
+      this.#allowing = undefined;
+      this.#answers = undefined;
+    });
+    return this.#allowing;
   }
 
   /** Returns the members that ran a release without the feature when they were last heard. */
@@ -144,6 +168,52 @@ export class SharedRules {
       : olderReleaseError('unimplemented', id);
   }
 
+  async #askAndAllow(probeAll: () => Promise<void>): Promise<void> {
+    const { engine, logger } = this.#ports;
+    const answers = new Map<number, number>();
+    this.#answers = answers;
+    await probeAll();
+    if (this.areLargeValuesAllowed) return;
+    const doubtful = this.#doubtfulPeers(answers);
+    if (doubtful.length > 0) throw this.#waitingFor('largeValues', doubtful);
+    await engine.raiseFormat(ruleLevels.largeValues);
+    logger.info({}, 'values above 1 MiB are on: no member can return to a release before 0.9');
+    // The members that do not own this value must refuse older releases too.
+    void probeAll();
+  }
+
+  /**
+   * Returns the peers that may not know large values. Silent ones count as knowing them if a majority has answered, and nobody in it has last
+   * heard otherwise. So the loss of a node does not keep the first large value out.
+   */
+  #doubtfulPeers(answers: ReadonlyMap<number, number>): ViewMember[] {
+    const level = ruleLevels.largeValues;
+    const peers = this.#peers();
+    const levels = [this.#level, ...peers.flatMap(({ number }) => answers.get(number) ?? [])];
+    const isMajority = levels.length >= majorityOf(this.#options.view().members.map(({ number }) => number));
+    const areSilentKnown = isMajority && Math.min(...levels) >= level;
+    return peers.filter(({ number }) =>
+      answers.has(number)
+        ? !this.#hasConfirmed(number, level)
+        : !areSilentKnown || (this.#ports.memory.statedRules(number) ?? 0) < level,
+    );
+  }
+
+  #waitingFor(feature: keyof typeof featureNames, unheard: readonly ViewMember[]): KvError {
+    const older = this.olderMembers(feature);
+    if (older.length > 0)
+      return featureError(
+        feature,
+        'unimplemented',
+        `wait until every member is upgraded: an older release runs on ${idsOf(older)}`,
+      );
+    return featureError(
+      feature,
+      'unavailable',
+      `wait until every member has told its release: start or remove ${idsOf(unheard)}`,
+    );
+  }
+
   #updateLevel(): void {
     const { memory, logger } = this.#ports;
     const hadHomes = this.#level >= ruleLevels.homes;
@@ -168,10 +238,10 @@ export class SharedRules {
   }
 
   #isProven(level: number): boolean {
-    return (
-      [...this.#statements.values()].some(({ formatLevel = 0 }) => formatLevel >= level) ||
-      this.#peers().every(({ number }) => this.#hasConfirmed(number, level))
-    );
+    if ([...this.#statements.values()].some(({ formatLevel = 0 }) => formatLevel >= level)) return true;
+    // Only `allowLargeValues` begins the fifth level, so that a cluster without large values can still be rolled back.
+    if (level === ruleLevels.largeValues) return false;
+    return this.#peers().every(({ number }) => this.#hasConfirmed(number, level));
   }
 
   /** A peer in a newer view may know of members that this node has not asked, so its word counts only once that view is here. */
@@ -190,6 +260,10 @@ export class SharedRules {
 
 function knows({ rules = 0 }: Release, level: number): boolean {
   return rules >= level;
+}
+
+function featureError(feature: keyof typeof featureNames, code: ErrorCode, reason: string): KvError {
+  return new KvError(code, `${featureNames[feature]} ${reason}`, { outcome: 'not-applied' });
 }
 
 function olderReleaseError(code: ErrorCode, id: string): KvError {

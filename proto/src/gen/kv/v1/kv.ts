@@ -4966,7 +4966,7 @@ export const SessionResponse = {
   },
 };
 
-/** Keys: 1 byte to 1 KiB. Values: up to 1 MiB. Failures carry the trailer `kv-error-bin`, see Error. */
+/** Keys: 1 byte to 1 KiB. Values: up to 8 MiB. Failures carry the trailer `kv-error-bin`, see Error. */
 export type KVDefinition = typeof KVDefinition;
 export const KVDefinition = {
   name: "KV",

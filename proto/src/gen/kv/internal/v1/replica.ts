@@ -64,7 +64,11 @@ export interface RequestHeader {
     | number
     | undefined;
   /** As in PingResponse. */
-  areTransactionsAllowed?: boolean | undefined;
+  areTransactionsAllowed?:
+    | boolean
+    | undefined;
+  /** As in PingResponse. */
+  areLargeValuesAllowed?: boolean | undefined;
 }
 
 export interface Incarnation {
@@ -292,7 +296,11 @@ export interface PingRequest {
     | boolean
     | undefined;
   /** The receiver's time is beyond the drift bound of the sender's. The receiver then compares its clock with all peers at once. */
-  isCalledAhead?: boolean | undefined;
+  isCalledAhead?:
+    | boolean
+    | undefined;
+  /** The sender wants to store the first large value, and asks for `shared_level`. */
+  asksForLevel?: boolean | undefined;
 }
 
 export interface PingResponse {
@@ -304,7 +312,7 @@ export interface PingResponse {
   confirmed: boolean;
   /**
    * What the receiver knows beyond the first release. 1: remainders of expired records, purging, comparisons, views and leads.
-   * 2: updates. 3: transactions. 4: homes, next stamps and large commits.
+   * 2: updates. 3: transactions. 4: homes, next stamps and large commits. 5: values above 1 MiB.
    * Nothing of it is stored or sent before all members have said that they know it.
    */
   rules: number;
@@ -349,6 +357,12 @@ export interface PingResponse {
     | undefined;
   /** The members' first directories, as in kv.v1.Origin, that `remembered` no longer has. */
   replaced: Directory[];
+  /** The cluster may hold values above 1 MiB. Members of older releases are refused from then on. */
+  areLargeValuesAllowed?:
+    | boolean
+    | undefined;
+  /** The lowest level among the members' last statements to the receiver. It is present only if the sender has asked for it. */
+  sharedLevel?: number | undefined;
 }
 
 export interface DigestRequest {
@@ -496,6 +510,7 @@ class RequestHeaderFields implements RequestHeader {
   deadlineMs: RequestHeader["deadlineMs"] = 0;
   rules: RequestHeader["rules"] = undefined;
   areTransactionsAllowed: RequestHeader["areTransactionsAllowed"] = undefined;
+  areLargeValuesAllowed: RequestHeader["areLargeValuesAllowed"] = undefined;
 }
 
 function createBaseRequestHeader(): RequestHeader {
@@ -527,6 +542,9 @@ export const RequestHeader = {
     }
     if (message.areTransactionsAllowed !== undefined) {
       writer.uint32(64).bool(message.areTransactionsAllowed);
+    }
+    if (message.areLargeValuesAllowed !== undefined) {
+      writer.uint32(72).bool(message.areLargeValuesAllowed);
     }
     return writer;
   },
@@ -594,6 +612,13 @@ export const RequestHeader = {
 
           message.areTransactionsAllowed = reader.bool();
           continue;
+        case 9:
+          if (tag !== 72) {
+            break;
+          }
+
+          message.areLargeValuesAllowed = reader.bool();
+          continue;
       }
       if ((tag & 7) === 4 || tag === 0) {
         break;
@@ -616,6 +641,7 @@ export const RequestHeader = {
     message.deadlineMs = object.deadlineMs ?? 0;
     message.rules = object.rules ?? undefined;
     message.areTransactionsAllowed = object.areTransactionsAllowed ?? undefined;
+    message.areLargeValuesAllowed = object.areLargeValuesAllowed ?? undefined;
     return message;
   },
 };
@@ -2186,6 +2212,7 @@ class PingRequestFields implements PingRequest {
   testsDisk: PingRequest["testsDisk"] = undefined;
   isSick: PingRequest["isSick"] = undefined;
   isCalledAhead: PingRequest["isCalledAhead"] = undefined;
+  asksForLevel: PingRequest["asksForLevel"] = undefined;
 }
 
 function createBasePingRequest(): PingRequest {
@@ -2223,6 +2250,9 @@ export const PingRequest = {
     }
     if (message.isCalledAhead !== undefined) {
       writer.uint32(80).bool(message.isCalledAhead);
+    }
+    if (message.asksForLevel !== undefined) {
+      writer.uint32(88).bool(message.asksForLevel);
     }
     return writer;
   },
@@ -2304,6 +2334,13 @@ export const PingRequest = {
 
           message.isCalledAhead = reader.bool();
           continue;
+        case 11:
+          if (tag !== 88) {
+            break;
+          }
+
+          message.asksForLevel = reader.bool();
+          continue;
       }
       if ((tag & 7) === 4 || tag === 0) {
         break;
@@ -2332,6 +2369,7 @@ export const PingRequest = {
     message.testsDisk = object.testsDisk ?? undefined;
     message.isSick = object.isSick ?? undefined;
     message.isCalledAhead = object.isCalledAhead ?? undefined;
+    message.asksForLevel = object.asksForLevel ?? undefined;
     return message;
   },
 };
@@ -2356,6 +2394,8 @@ class PingResponseFields implements PingResponse {
   isAtFourthLevel: PingResponse["isAtFourthLevel"] = undefined;
   syncMs: PingResponse["syncMs"] = undefined;
   replaced: PingResponse["replaced"] = [];
+  areLargeValuesAllowed: PingResponse["areLargeValuesAllowed"] = undefined;
+  sharedLevel: PingResponse["sharedLevel"] = undefined;
 }
 
 function createBasePingResponse(): PingResponse {
@@ -2422,6 +2462,12 @@ export const PingResponse = {
     }
     for (const v of message.replaced) {
       Directory.encode(v!, writer.uint32(154).fork()).ldelim();
+    }
+    if (message.areLargeValuesAllowed !== undefined) {
+      writer.uint32(160).bool(message.areLargeValuesAllowed);
+    }
+    if (message.sharedLevel !== undefined) {
+      writer.uint32(168).uint32(message.sharedLevel);
     }
     return writer;
   },
@@ -2576,6 +2622,20 @@ export const PingResponse = {
 
           message.replaced.push(Directory.decode(reader, reader.uint32()));
           continue;
+        case 20:
+          if (tag !== 160) {
+            break;
+          }
+
+          message.areLargeValuesAllowed = reader.bool();
+          continue;
+        case 21:
+          if (tag !== 168) {
+            break;
+          }
+
+          message.sharedLevel = reader.uint32();
+          continue;
       }
       if ((tag & 7) === 4 || tag === 0) {
         break;
@@ -2613,6 +2673,8 @@ export const PingResponse = {
     message.isAtFourthLevel = object.isAtFourthLevel ?? undefined;
     message.syncMs = object.syncMs ?? undefined;
     message.replaced = object.replaced?.map((e) => Directory.fromPartial(e)) || [];
+    message.areLargeValuesAllowed = object.areLargeValuesAllowed ?? undefined;
+    message.sharedLevel = object.sharedLevel ?? undefined;
     return message;
   },
 };
