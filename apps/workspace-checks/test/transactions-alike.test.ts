@@ -332,10 +332,10 @@ it('a client refuses too many keys or bytes before it sends anything', async () 
   const long = keysOf('key', 977).map((key) => put(key.padEnd(1_024)));
   for (const [writes, message, isTooLarge] of [
     [many, 'at most 1024 keys', true],
-    [large, 'at most 2000000 bytes of keys and values', true],
+    [large, 'at most 9000000 bytes of keys and values', true],
     [long, 'at most 1000000 bytes in the keys', true],
     [[put('a'), put('a')], 'at most one write', false],
-    [[put('a', 'v'.repeat(2 ** 20))], 'value', false],
+    [[put('a', 'v'.repeat(2 ** 23))], 'value', false],
   ] as const) {
     const error = await client.commit({ writes }).catch((thrown: unknown) => thrown);
     expect(error).toMatchObject(refusal(message));

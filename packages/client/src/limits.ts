@@ -11,9 +11,13 @@ export const valueBytesMax = 8 * 1024 * 1024;
 
 /**
  * @limit The keys and values of one commit or transaction together.
- * @remarks A commit must fit into a request of 2 MiB.
+ * @remarks A commit must fit into a request of 10 MiB.
  */
 export const commitBytesMax = 9_000_000;
+
+/** The largest value and commit that are sent to a node before release 0.9. A larger request could make it end the whole session. */
+export const valueBytesMaxBeforeUpgrade = 1024 * 1024;
+export const commitBytesMaxBeforeUpgrade = 2_000_000;
 
 /**
  * @limit The longest time to live.
@@ -302,6 +306,9 @@ export const backoffMsMax = 1_000;
  * ms), so that a retry, which has to lie above it, is still within the bound (protocol rule 11).
  */
 export const timestampWindowMs = 400;
+
+/** A write that is sent again gets one `timestampWindowMs` for this many bytes of its largest value, so that a slow network can carry it. */
+export const valueBytesPerWindow = 1024 * 1024;
 
 /** An answer is late if it takes this much longer than the fastest one. So the window shrinks before writes miss their bounds. */
 export const lateAnswerMs = timestampWindowMs / 2;

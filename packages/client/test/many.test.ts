@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import { KvError } from '@kv/errors';
 
-import { isKvError, KvClient, valueBytesMax } from '../src/index.js';
+import { isKvError, KvClient } from '../src/index.js';
 import { createFakeCluster } from './fake-cluster.js';
 
 const keys = Array.from({ length: 10 }, (_, index) => `k${index}`);
@@ -127,7 +127,7 @@ describe('many operations under one promise', () => {
   it('wait their turn by their bytes, too', async () => {
     const cluster = createFakeCluster();
     const client = new KvClient('a:1', {}, cluster.ports);
-    const value = 'v'.repeat(valueBytesMax);
+    const value = 'v'.repeat(2 ** 20);
     const large = Array.from({ length: 150 }, (_, index) => [`k${index}`, value] as const);
     const results = await cluster.settle(client.putMany(large));
     expect(results.filter(isKvError)).toEqual([]);

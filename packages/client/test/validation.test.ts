@@ -13,7 +13,7 @@ describe('boundary conditions', () => {
     ['an empty key', '', 'v', {}],
     ['a key above 1 KiB', 'k'.repeat(keyBytesMax + 1), 'v', {}],
     ['a key above 1 KiB in bytes', 'é'.repeat(keyBytesMax / 2 + 1), 'v', {}],
-    ['a value above 1 MiB', 'k', 'v'.repeat(valueBytesMax + 1), {}],
+    ['a value above 8 MiB', 'k', 'v'.repeat(valueBytesMax + 1), {}],
     ['a negative ttl', 'k', 'v', { ttlMs: -1 }],
     ['a fractional ttl', 'k', 'v', { ttlMs: 0.5 }],
     ['a ttl that is no number', 'k', 'v', { ttlMs: NaN }],

@@ -10,7 +10,7 @@ export function keyBytes<K extends AnyEncoding>(codec: Codec<K>, key: Encodable<
   throw new KvError('invalid-argument', 'the key is empty');
 }
 
-/** Encodes a value, and checks that it has at most 1 MiB. */
+/** Encodes a value, and checks that it has at most 8 MiB. */
 export function valueBytes<V extends AnyEncoding>(codec: Codec<V>, value: Encodable<V>): Buffer {
   return bounded(codec.encode(value, 'value'), { subject: 'value', max: valueBytesMax });
 }

@@ -278,6 +278,7 @@ export class EndpointPool {
     }
     member.base.queue.heardAtMs = clock.monotonicMs();
     member.isSilent = false;
+    member.lacksLargeValues = member.health.lacksLargeValues;
     member.failure = undefined;
     this.#accept(member);
   }

@@ -18,6 +18,8 @@ export interface Health {
   readonly isMember: boolean;
   /** The node holds no key. */
   readonly isEmpty: boolean;
+  /** The node runs a release before 0.9, which takes no value above 1 MiB. */
+  readonly lacksLargeValues: boolean;
   readonly serverTime: number;
   /** When `serverTime` was received, by the monotonic clock. */
   readonly toldAtMs: number;
@@ -49,6 +51,7 @@ export async function healthOf(
     isMember,
     isSick: status.sick === true,
     isEmpty: keys === 0,
+    lacksLargeValues: /^0\.[1-8]\./.test(status.version),
     serverTime,
     toldAtMs,
     cluster,

@@ -21,6 +21,8 @@ export interface Member {
   healthCheck?: Promise<void> | undefined;
   /** The answer to its last health check, unless it failed since. */
   health?: Health | undefined;
+  /** Keeps `health.lacksLargeValues` after a failure, for the operations that were routed here before it. */
+  lacksLargeValues?: boolean | undefined;
   /** Why its last health check failed. */
   failure?: KvError | undefined;
   /** A health check has timed out, and the node has answered none since. */

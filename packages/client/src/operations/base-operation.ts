@@ -120,6 +120,11 @@ export abstract class Operation<T = unknown, R = unknown>
     return false;
   }
 
+  /** Whether it writes a value above 1 MiB. */
+  get hasLargeValue(): boolean {
+    return false;
+  }
+
   get isUpdate(): boolean {
     return false;
   }

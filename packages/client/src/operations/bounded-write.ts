@@ -1,8 +1,9 @@
-import type { Outcome } from '@kv/errors';
+import { KvError, type Outcome } from '@kv/errors';
 import type { FenceResponse, OperationResult } from '@kv/proto';
 
 import { checkedLifetimeMs, expiredTtlMs, wallClockOf } from '../arguments/lifetime.js';
 import type { Contact } from '../discovery/member.js';
+import { valueBytesMaxBeforeUpgrade, valueBytesPerWindow } from '../limits.js';
 import { Fences, type Verdict } from '../retries/fences.js';
 import { roomInMs, type TimestampBounds } from '../retries/timestamp-bounds.js';
 import { type AttemptEnd, Operation } from './base-operation.js';
@@ -37,6 +38,11 @@ export abstract class BoundedWrite<T, R> extends Operation<T, R> {
 
   protected abstract get timestamps(): TimestampBounds;
 
+  /** The size of the largest value that the operation writes. */
+  protected get valueBytes(): number {
+    return 0;
+  }
+
   /** Makes the lost answer of an update from those of its fences. */
   protected tracedResult?(fences: readonly FenceResponse[]): Omit<OperationResult, 'id'>;
 
@@ -45,13 +51,35 @@ export abstract class BoundedWrite<T, R> extends Operation<T, R> {
     return undefined;
   }
 
-  /** How many times `timestampWindowMs` the nodes get for the timestamps of an attempt. */
+  /**
+   * How many times `timestampWindowMs` the nodes get for the timestamps of an attempt. A large value gets more only after a failure, because
+   * the next write of the key has to wait for the upper bound of an attempt that was given up.
+   */
   protected get windows(): number {
-    return 1;
+    return this.failures === 0 ? 1 : Math.max(1, Math.ceil(this.valueBytes / valueBytesPerWindow));
+  }
+
+  /** Whether the node of this attempt runs a release that takes no large values (protocol rule 36). */
+  protected get isForOlderNode(): boolean {
+    return this.attempts!.ports.endpoints.member(this.contact!.endpoint).lacksLargeValues === true;
+  }
+
+  /** @throws KvError `unimplemented`, not applied, if the value is too large for the release of this attempt's node */
+  protected checkNodeTakesValue(): void {
+    if (!this.hasLargeValue || !this.isForOlderNode) return;
+    throw new KvError(
+      'unimplemented',
+      'values above 1 MiB wait until every member is upgraded: an older release runs on this node',
+      { outcome: 'not-applied' },
+    );
   }
 
   override get isWrite(): boolean {
     return true;
+  }
+
+  override get hasLargeValue(): boolean {
+    return this.valueBytes > valueBytesMaxBeforeUpgrade;
   }
 
   override get outcome(): Outcome {
@@ -68,7 +96,7 @@ export abstract class BoundedWrite<T, R> extends Operation<T, R> {
       return;
     }
     const nowMs = this.attempts!.ports.clock.monotonicMs();
-    // The upper bound of a large commit may lie further ahead than the nodes allow a ballot.
+    // The upper bound of a large commit or value may lie further ahead than the nodes allow a ballot.
     const waitMs = this.windows > 1 ? roomInMs(this.upper, this.timestamps.upper(Infinity, nowMs)) : 0;
     const timeoutMs = Math.max(1, Math.ceil(this.dueAtMs - nowMs));
     if (waitMs > 0) this.attempts!.postpone(this, waitMs, nowMs);

@@ -16,7 +16,7 @@ import {
   type OperationResult,
 } from '@kv/proto';
 
-import { commitBytesMax, commitKeysPerWindow } from '../limits.js';
+import { commitBytesMax, commitBytesMaxBeforeUpgrade, commitKeysPerWindow } from '../limits.js';
 import type { TimestampBounds } from '../retries/timestamp-bounds.js';
 import type { Bounds } from './base-operation.js';
 import { BoundedWrite } from './bounded-write.js';
@@ -30,12 +30,15 @@ export class Commit extends BoundedWrite<CommitResult<string, Version>, CommitRe
   readonly commit: CommitRequest;
   protected readonly timestamps: TimestampBounds;
   readonly #writes: readonly EncodedWrite[];
+  readonly #bytes: number;
 
   /** The commit goes to the home of its first written key. @throws KvError `invalid-argument` if it is too large */
   constructor(commit: EncodedCommit, bounds: Bounds, timestamps: TimestampBounds) {
     const [writes, checks] = [[...commit.writes.values()], [...commit.checks.values()]];
     checkWrittenKeys(writes);
-    super((writes[0] ?? checks[0])!.key, checkedBytes([...writes, ...checks]), bounds);
+    const bytes = checkedBytes([...writes, ...checks]);
+    super((writes[0] ?? checks[0])!.key, bytes, bounds);
+    this.#bytes = bytes;
     this.timestamps = timestamps;
     this.#writes = writes;
     this.commit = {
@@ -58,8 +61,12 @@ export class Commit extends BoundedWrite<CommitResult<string, Version>, CommitRe
     return this.#writes.map(({ key }) => key);
   }
 
+  protected override get valueBytes(): number {
+    return this.#writes.reduce((largest, { value }) => Math.max(largest, value?.length ?? 0), 0);
+  }
+
   protected override get windows(): number {
-    return Math.ceil(this.#keys / commitKeysPerWindow);
+    return Math.max(super.windows, Math.ceil(this.#keys / commitKeysPerWindow));
   }
 
   override costWith(bytes: number): number {
@@ -71,6 +78,12 @@ export class Commit extends BoundedWrite<CommitResult<string, Version>, CommitRe
   }
 
   protected prepare(nowMs: number): number {
+    this.checkNodeTakesValue();
+    if (this.#bytes > commitBytesMaxBeforeUpgrade && this.isForOlderNode)
+      throw commitTooLarge(
+        commitBytesMaxBeforeUpgrade,
+        `bytes until every member runs release 0.9 or later, but this one has ${this.#bytes}`,
+      );
     for (const [index, { expiresAtMs }] of this.#writes.entries()) {
       if (expiresAtMs !== undefined) this.commit.writes[index]!.ttlMs = this.ttlMsUntil(expiresAtMs);
     }

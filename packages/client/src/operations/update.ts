@@ -57,11 +57,16 @@ export class Update<T, Name extends UpdateName>
     return false;
   }
 
+  protected override get valueBytes(): number {
+    return 'value' in this.#request ? this.#request.value.length : 0;
+  }
+
   protected get timestamps(): TimestampBounds {
     return this.#context.timestamps;
   }
 
   protected prepare(nowMs: number): number {
+    this.checkNodeTakesValue();
     return this.fillBounds(this.#request, nowMs);
   }
 

@@ -87,6 +87,10 @@ export class Write<T> extends BoundedWrite<T, WriteResponse> {
     return this.#ticketFate === undefined ? super.outcome : 'unknown';
   }
 
+  protected override get valueBytes(): number {
+    return 'value' in this.#request ? this.#request.value.length : 0;
+  }
+
   protected get timestamps(): TimestampBounds {
     return this.#context.ports.timestamps;
   }
@@ -181,6 +185,7 @@ export class Write<T> extends BoundedWrite<T, WriteResponse> {
   }
 
   protected prepare(nowMs: number): number {
+    this.checkNodeTakesValue();
     const request = this.#request;
     if (this.set !== undefined) return this.fillBounds(this.set, nowMs);
     if (this.kind === 'ticket') {

@@ -31,15 +31,16 @@ export class Overload {
   /** Notes a failed attempt, and returns whether it has failed only because its node is busy. */
   failed(operation: Operation, { code, outcome, required, retryAfterMs }: KvError, nowMs: number): boolean {
     if (operation.place !== undefined) return false;
-    // A node that has too many connections names no `retryAfterMs`.
-    if (code === 'overloaded' && retryAfterMs !== undefined) {
+    // A node that has too many connections names no `retryAfterMs`. Nor does one whose replicas have no room for a large value yet.
+    const isCrowdedOut = operation.hasLargeValue && required !== undefined;
+    if (code === 'overloaded' && (retryAfterMs !== undefined || isCrowdedOut)) {
       operation.window?.refused(operation, nowMs);
       this.#seenAtMs = nowMs;
       return true;
     }
     const hasMissedItsBound = code === 'timeout' && outcome === 'not-applied' && required === undefined;
     if (hasMissedItsBound) this.#judgeLatency(operation, nowMs);
-    return hasMissedItsBound && operation.isUnderLoad;
+    return hasMissedItsBound && (operation.isUnderLoad || operation.hasLargeValue);
   }
 
   /** Returns whether the cluster has given a sign of load since shortly before this time. */
