@@ -8,6 +8,7 @@ import { keyUseOf, type PlannedOperation } from '../plan/plan.js';
 import type { World } from '../world/world.js';
 import type { Limits } from './client-updates.js';
 import type { EvidenceCollector } from './evidence.js';
+import { serialValueOf } from './planned-value.js';
 
 export interface ClientTransactionsPorts {
   readonly client: KvClient;
@@ -84,12 +85,12 @@ export class ClientTransactions {
   }
 
   async #write(
-    { id, kind, key, level, ttlMs }: PlannedOperation,
+    { id, kind, key, level, ttlMs, valueBytes }: PlannedOperation,
     limits: Limits,
     facts: Facts,
   ): Promise<void> {
     const { client } = this.#ports;
-    const write = { key, value: kind === 'put' ? `v${id}` : undefined, ttlMs };
+    const write = { key, value: kind === 'put' ? serialValueOf({ id, valueBytes }) : undefined, ttlMs };
     Object.assign(facts, { kind: 'plain', writes: [write] });
     const options = { ...limits, consistency: level };
     const { version, previous } = await (write.value === undefined
@@ -165,7 +166,7 @@ export class ClientTransactions {
 }
 
 /** Returns the keys that a commit checks, and its writes. A commit now and then writes a key that nobody reads, so only a sweep can settle it. */
-function shapeOf({ id, kind, key, ttlMs, commit }: PlannedOperation): {
+function shapeOf({ id, kind, key, ttlMs, commit, valueBytes }: PlannedOperation): {
   checked: string[];
   writes: SerialWrite[];
 } {
@@ -176,7 +177,9 @@ function shapeOf({ id, kind, key, ttlMs, commit }: PlannedOperation): {
   const random = createSeededRandom(id);
   const writeOf = (written: string): SerialWrite => ({
     key: written,
-    value: random.float() < 0.1 ? undefined : `v${id}`,
+    // Two of the largest values would not fit into one commit.
+    value:
+      random.float() < 0.1 ? undefined : serialValueOf({ id, valueBytes: written === key ? valueBytes : 0 }),
     ttlMs,
   });
   if (kind === 'check-absent') return { checked: [key, twinOf(key)], writes: [] };

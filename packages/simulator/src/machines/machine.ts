@@ -83,6 +83,7 @@ export class Machine {
   isGone = false;
   /** Whether the node stands in for one of release 0.4. A change takes effect at its next start. */
   hasOlderRelease = false;
+  mayRollBack = true;
   pageMode: PageMode | undefined;
   /** A stray machine is a spare that runs as a cluster of its own. No checker observes that cluster. */
   #isStray = false;
@@ -470,7 +471,9 @@ export class Machine {
       loopDelay: process.cpu && simulatedLoopDelay({ clock: this.clock, timers }),
       bootId: `${this.id}-${this.#boots}`,
       logger: createTraceLogger(world, process.name),
-      transport: this.hasOlderRelease ? atThirdLevel(transport) : withSmallPages(transport, this.pageMode),
+      transport: this.hasOlderRelease
+        ? atThirdLevel(transport, (error) => world.caught(error))
+        : withSmallPages(transport, this.pageMode),
       onFatal: (error: Error) => {
         this.#note(`has to stop: ${error.message}`);
         world.after(0, { label: labels.world }, () => this.#endAndRestart(process));

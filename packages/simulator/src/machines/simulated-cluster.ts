@@ -179,6 +179,7 @@ function createMachines(
   );
   for (const [index, machine] of machines.entries()) {
     machine.hasOlderRelease = cluster.hasOlderRelease === true;
+    machine.mayRollBack = cluster.hasLargeValues !== true;
     machine.pageMode = cluster.pageModes?.[index % cluster.pageModes.length];
   }
   return machines;

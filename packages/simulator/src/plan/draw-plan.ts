@@ -7,6 +7,7 @@ import { drawFaults } from './draw-faults.js';
 import { drawOperations } from './draw-operations.js';
 import { drawOverload } from './draw-overload.js';
 import { drawWatchers, hasWatchers } from './draw-watchers.js';
+import { withLargeValues } from './large-values.js';
 import type { ClientPlan, ClusterPlan, Plan } from './plan.js';
 import type { Profile } from './profile.js';
 import { type ProfileName, profiles } from './profiles.js';
@@ -35,7 +36,8 @@ export function drawPlan(seed: number, options: DrawOptions = {}): Plan {
   const { safetyMs = safetyMsDefault } = profile;
   const count =
     profile.operations ?? (profile.hasTransactions === true ? operationsWithTransactions : operationsPerRun);
-  const operations = drawOperations(random, { clients, safetyMs, count, profile });
+  const small = drawOperations(random, { clients, safetyMs, count, profile });
+  const operations = withLargeValues(random, small, profile);
   const faults = drawFaults(random, { safetyMs, profile });
   const watchers =
     count > 0 && hasWatchers(profileName, seed)
@@ -78,6 +80,7 @@ function drawCluster(
     isScattered: profile.isScattered,
     pageModes: profile.pageModes,
     hasOlderRelease: profile.hasOlderRelease,
+    hasLargeValues: profile.largeShare === undefined ? undefined : true,
     memoryBytesMax: profile.memoryBytesMax,
     evictPrefixes: profile.hasCache === true ? prefixesOfNodes(nodes, profile) : undefined,
     quotas: profile.quotas,

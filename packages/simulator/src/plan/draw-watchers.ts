@@ -6,6 +6,7 @@ import type { Plan, PlannedWatcher } from './plan.js';
 export const firstWatchedSeed = 111;
 
 export function hasWatchers(profile: Plan['profile'], seed: number): boolean {
+  if (profile === 'large-values-upgrade') return seed % 2 === 0;
   return profile === 'watch-races' || (seed >= firstWatchedSeed && (seed - firstWatchedSeed) % 5 === 0);
 }
 

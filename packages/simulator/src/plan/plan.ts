@@ -46,6 +46,8 @@ export interface ClusterPlan {
   readonly isScattered?: boolean | undefined;
   /** Whether all machines, the spares too, run release 0.4 until a fault upgrades them. */
   readonly hasOlderRelease?: boolean | undefined;
+  /** Clients write values above 1 MiB, which end all rollbacks. */
+  readonly hasLargeValues?: boolean | undefined;
   /** The machines take these modes of `withSmallPages` in turn. */
   readonly pageModes?: readonly ('small' | 'older')[] | undefined;
   /** The memory limit of each node. The default is never reached. */

@@ -19,6 +19,8 @@ export interface Profile {
   /** The share of puts that have a time to live. */
   readonly ttlShare?: number;
   readonly deleteShare?: number;
+  /** The share of operations whose value has more than 1 MiB. */
+  readonly largeShare?: number;
   readonly getShare?: number;
   readonly abandonShare?: number;
   readonly keysMax?: number;

@@ -1,6 +1,7 @@
 import type { FaultKind } from '../faults/fault-kinds.js';
 import { cacheProfiles } from './cache-profiles.js';
 import { exportProfiles } from './export-profiles.js';
+import { largeValueProfiles } from './large-values.js';
 import type { Profile } from './profile.js';
 import { quotaProfiles } from './quota-profiles.js';
 import { transactionProfiles } from './transaction-profiles.js';
@@ -368,6 +369,7 @@ export const profiles = {
   },
   ...zoneProfiles,
   'drift-pair': { ...drifting, nodes: [5], operations: 0, safetyMs: 40_000, staged: ['staged-slow-pair'] },
+  ...largeValueProfiles,
 } as const satisfies Record<string, Profile>;
 
 export type ProfileName = keyof typeof profiles;
