@@ -65,11 +65,11 @@ describe('boundary conditions', () => {
 
   it('large values by the dozen pass between nodes, and a scan gives them back', async () => {
     await inFlight(12, range(12), (i) =>
-      clients[i % 3]!.put(`large/${i}`, String(i % 10).repeat(valueBytesMax)),
+      clients[i % 3]!.put(`large/${i}`, String(i % 10).repeat(2 ** 20 + 1)),
     );
     const seen: string[] = [];
     for await (const { key, value } of clients[0]!.scan({ prefix: 'large/' })) {
-      expect(value.length).toBe(valueBytesMax);
+      expect(value.length).toBe(2 ** 20 + 1);
       seen.push(key);
     }
     expect(seen.sort()).toEqual(
@@ -111,7 +111,7 @@ describe('bad input in a request', () => {
     await expect(raw.get(Buffer.from(key))).rejects.toMatchObject(refusal);
   });
 
-  it('a value of more than 1 MiB', async () => {
+  it('a value of more than 8 MiB', async () => {
     const value = 'v'.repeat(valueBytesMax + 1);
     await expect(clients[0]!.put('too large', value)).rejects.toMatchObject({
       ...refusal,
