@@ -1,46 +1,83 @@
-import { expect, it } from '@jest/globals';
-import { KvError } from '@kv/errors';
-import { timestampOf } from '@kv/hlc';
-import { encodeIntent, encodeRecord, formatLevels } from '@kv/storage';
+import { describe, expect, it } from '@jest/globals';
+import { isCommitTooLarge } from '@kv/arguments';
+import { timestampOf, type Version } from '@kv/hlc';
 
-import { leadingResults } from '../src/coordinator/reads/leading-results.js';
-import { valueBytesMax, valueBytesMaxBeforeUpgrade } from '../src/limits.js';
-import { lacksFormatFor } from '../src/replica/large-values.js';
-import { bytes, createCluster } from './model/cluster.js';
+import { commitBytesAtOnce } from '../src/limits.js';
+import { inTime } from './model/cluster.js';
+import { createCommittingCluster, requestOf } from './model/committing-cluster.js';
 
-const version = { timestamp: timestampOf(Date.UTC(2025, 0)), node: 65_537 };
+const large = 'x'.repeat(500_000);
+const keys = Array.from({ length: 27 }, (_, index) => `k${index}`);
+const writesOf = (value: string | undefined) => Object.fromEntries(keys.map((key) => [key, value]));
+/** The writes of one turn may still be in flight at an owner when the next turn begins. */
+const bytesAtOnceMax = 2 * (commitBytesAtOnce + large.length);
 
-it('a range returns one large value at a time, also if each replica holds another, and repairs them', async () => {
-  const { members } = await createCluster({ members: 2 });
-  for (const { engine, number } of members) {
-    await engine.raiseFormat(formatLevels.largeValues);
-    engine.apply(encodeRecord({ key: bytes(`k${number}`), value: new Uint8Array(valueBytesMax), version }));
+describe.each([
+  ['is their home', [2, 1, 3]],
+  ['holds no copies of them', [1, 3, 4]],
+])('rule 50: a commit on large values, whose coordinator %s,', (_, owners) => {
+  /** Each write takes 20 ms of virtual time, and `work` has the most bytes that any owner was writing at once. */
+  async function filled() {
+    const cluster = await createCommittingCluster({ members: 4, owners });
+    const checks: Record<string, Version> = {};
+    for (const key of keys) checks[key] = (await cluster.put(key, large)).version;
+    await cluster.pass(30);
+    const work = { bytesAtOnce: 0 };
+    for (const { replica } of cluster.members) {
+      const write = replica.writeBatch.bind(replica);
+      let bytes = 0;
+      replica.writeBatch = async (batch) => {
+        bytes += batch.records.length;
+        work.bytesAtOnce = Math.max(work.bytesAtOnce, bytes);
+        await new Promise<void>((resolve) => cluster.timers.after(20, resolve));
+        bytes -= batch.records.length;
+        return write(batch);
+      };
+    }
+    return { cluster, checks, work };
   }
-  const { coordinator } = members[0]!;
-  const all = { from: bytes(''), before: bytes(''), reverse: false, limit: 0, consistency: 'all' } as const;
-  const first = await coordinator.range(all);
-  const second = await coordinator.range({ ...all, ...first.rest });
-  const keys = [first, second].map(({ entries }) => entries.map(({ key }) => Buffer.from(key).toString()));
-  expect(keys).toEqual([['k1'], ['k2']]);
-  expect(coordinator.counters().repairsSent).toBeGreaterThan(0);
-});
 
-it.each([
-  [valueBytesMaxBeforeUpgrade, valueBytesMaxBeforeUpgrade, false],
-  [valueBytesMaxBeforeUpgrade + 1, 0, true],
-  [0, valueBytesMaxBeforeUpgrade + 1, true],
-])('an intent that replaces %i bytes by %i needs the newer format: %s', (before, after, isNeeded) => {
-  const entry = (length: number) => ({ value: new Uint8Array(length), version, expiresAtMs: 0 });
-  const value = encodeIntent({ id: { ...version, salt: 0 }, before: entry(before), after: entry(after) });
-  const records = Buffer.concat([
-    encodeRecord({ key: bytes('small'), value: bytes('v'), version }),
-    encodeRecord({ key: bytes('k'), value, version, hasIntent: true }),
-  ]);
-  expect(lacksFormatFor({ formatLevel: formatLevels.transactions }, records)).toBe(isNeeded);
-});
+  it.each([
+    ['deletes', undefined],
+    ['overwrites', 'new'],
+  ])('%s them a few at a time, and tells their bytes', async (_, value) => {
+    const { cluster, work } = await filled();
+    // The client's bound passes during the first turn.
+    const upperBound = timestampOf(cluster.clock.nowMs() + 10);
+    const commit = cluster.send({ ...requestOf({ writes: writesOf(value) }), upperBound });
+    expect(await inTime(cluster, commit)).toMatchObject({ applied: true });
+    await cluster.pass(500);
+    expect(cluster.unsettled()).toEqual([0, 0, 0, 0]);
+    expect(await cluster.get('k26')).toBe(value);
+    expect(work.bytesAtOnce).toBeLessThan(bytesAtOnceMax);
+  });
 
-it('watches and pages go on with the reads before the first one that found no room', async () => {
-  const refused = () => Promise.reject(new KvError('overloaded', 'no room'));
-  expect(await leadingResults([Promise.resolve(1), refused(), Promise.resolve(3)])).toEqual([1]);
-  await expect(leadingResults([refused(), Promise.resolve(2)])).rejects.toThrow('no room');
+  it('writes nothing if it only checks them', async () => {
+    const { cluster, checks, work } = await filled();
+    expect(await cluster.commit({ checks })).toMatchObject({ applied: true });
+    expect(work.bytesAtOnce).toBe(0);
+  });
+
+  it('is refused as too large if its time ends, and puts them back a few at a time', async () => {
+    const { cluster, checks, work } = await filled();
+    const commit = cluster.send(requestOf({ writes: writesOf(undefined) }), { timeoutMs: 70 });
+    const error = await inTime(cluster, commit).catch((thrown: unknown) => thrown);
+    expect(error).toMatchObject({
+      outcome: 'not-applied',
+      message: expect.stringContaining('to copy the values'),
+    });
+    expect(isCommitTooLarge(error)).toBe(true);
+    await cluster.pass(500);
+    expect(cluster.unsettled()).toEqual([0, 0, 0, 0]);
+    expect(await cluster.commit({ checks })).toMatchObject({ applied: true });
+    expect(work.bytesAtOnce).toBeLessThan(bytesAtOnceMax);
+  });
+
+  it('is not called too large if its owners stop answering', async () => {
+    const { cluster } = await filled();
+    const commit = cluster.send(requestOf({ writes: writesOf(undefined) }));
+    await cluster.pass(30);
+    for (const member of cluster.members) member.writeLink = 'hangs';
+    await expect(inTime(cluster, commit)).rejects.toMatchObject({ code: 'timeout', outcome: 'not-applied' });
+  });
 });
