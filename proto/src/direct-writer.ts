@@ -14,6 +14,9 @@ const slabBytes = 64 * 1024;
 /** If a slab has less room left than this, the next message begins a new slab. */
 const slabRestMin = 4 * 1024;
 
+/** The room for the fields that follow a large one. It is below `slabRestMin`, so that later messages do not keep a large slab alive. */
+const tailBytes = 1024;
+
 /** Each message of a gRPC stream has this prefix: u8 compressed (always 0 here) · u32 length, big-endian. */
 const prefixBytes = 5;
 
@@ -236,7 +239,7 @@ class DirectWriter {
   #reserve(bytes: number): void {
     if (this.#at + bytes <= this.#slab.length) return;
     const begun = this.#slab.subarray(this.#start, this.#at);
-    this.#slab = Buffer.allocUnsafeSlow(Math.max(slabBytes, (begun.length + bytes) * 2));
+    this.#slab = Buffer.allocUnsafeSlow(Math.max(slabBytes, 2 * begun.length + bytes + tailBytes));
     this.#slab.set(begun);
     for (let depth = 0; depth < this.#lengthsAt.length; depth += 1) this.#lengthsAt[depth]! -= this.#start;
     this.#start = 0;
