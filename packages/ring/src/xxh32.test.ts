@@ -21,8 +21,8 @@ describe('xxh32', () => {
   });
 
   it('equals xxhash-wasm at every length and alignment, boundary conditions included', () => {
-    const bytes = Uint8Array.from({ length: 700 }, (_, index) => (index * 151 + (index >>> 3)) & 0xff);
-    for (let length = 0; length <= 300; length += 1) {
+    const bytes = Uint8Array.from({ length: 1300 }, (_, index) => (index * 151 + (index >>> 3)) & 0xff);
+    for (let length = 0; length <= 1200; length += length < 300 ? 1 : 17) {
       for (let start = 0; start < 5; start += 1) {
         const part = bytes.subarray(start, start + length);
         expect(xxh32(part)).toBe(reference.h32Raw(part));

@@ -19,6 +19,8 @@ const littleEndian = new Uint8Array(Uint32Array.of(1).buffer)[0] === 1;
 /** For fewer bytes than this, making a view of words costs more than it saves. */
 const wordViewBytesMin = 128;
 
+const dataViewBytesMin = 1024;
+
 /**
  * Hashes `bytes[start, end)`.
  *
@@ -32,7 +34,9 @@ export function xxh32(bytes: Uint8Array, start = 0, end = bytes.length): number 
   if (length >= 16) {
     const stripes = length >>> 4;
     const aligned = littleEndian && length >= wordViewBytesMin && ((bytes.byteOffset + start) & 3) === 0;
-    hash = aligned ? hashWords(bytes, start, stripes) : hashBytes(bytes, start, stripes);
+    if (aligned) hash = hashWords(bytes, start, stripes);
+    else if (length >= dataViewBytesMin) hash = hashUnalignedWords(bytes, start, stripes);
+    else hash = hashBytes(bytes, start, stripes);
     position = start + (stripes << 4);
   }
   hash = (hash + length) | 0;
@@ -69,6 +73,22 @@ function hashWords(bytes: Uint8Array, start: number, stripes: number): number {
     b = round(b, words[word + 1]!);
     c = round(c, words[word + 2]!);
     d = round(d, words[word + 3]!);
+  }
+  return merge(a, b, c, d);
+}
+
+function hashUnalignedWords(bytes: Uint8Array, start: number, stripes: number): number {
+  const length = stripes * 16;
+  const view = new DataView(bytes.buffer, bytes.byteOffset + start, length);
+  let a = (prime1 + prime2) | 0;
+  let b = prime2;
+  let c = 0;
+  let d = -prime1 | 0;
+  for (let position = 0; position < length; position += 16) {
+    a = round(a, view.getInt32(position, true));
+    b = round(b, view.getInt32(position + 4, true));
+    c = round(c, view.getInt32(position + 8, true));
+    d = round(d, view.getInt32(position + 12, true));
   }
   return merge(a, b, c, d);
 }
