@@ -24,6 +24,9 @@ const answerHeaders = {
 /** The approximate memory of an open stream, without its headers and messages. */
 const streamBytes = 16 * 1024;
 
+/** The bytes that may wait for their turn in one call. A larger message still arrives, because each turn takes all chunks of it. */
+const waitingBytesMax = 2 * 1024 * 1024;
+
 const noPlace =
   'this node has as many connections of clients as --max-connections and its limit of open files allow';
 
@@ -278,11 +281,10 @@ export class StreamedCall implements ServedCall, FrameTaker {
     return this.#requestBytes / bytesPerCost;
   }
 
-  /**
-   * Pauses the stream once more than one largest message waits, so that the rest stays in the caller's memory and not the node's.
-   */
+  /** Pauses the stream while too much waits, so that the rest stays in the caller's memory and not the node's. */
   #throttle(): void {
-    const isFull = !this.#isOver && this.#inbox.waitingBytes > this.#options.method.requestBytesMax;
+    const bytesMax = Math.min(this.#options.method.requestBytesMax, waitingBytesMax);
+    const isFull = !this.#isOver && this.#inbox.waitingBytes > bytesMax;
     if (isFull) this.#carrier.pause();
     else if (this.#isThrottled) this.#carrier.resume();
     this.#isThrottled = isFull;
