@@ -11,6 +11,8 @@ const zero = 0x30;
 
 /** The longest header of an array or a bulk string, including its type marker and line break. */
 const headerBytesMax = 32;
+/** A bulk string gets its whole buffer once this share has arrived. Its header alone must not make the gateway allocate megabytes. */
+const trustedShare = 1 / 16;
 const nothing = Buffer.alloc(0);
 
 /**
@@ -57,7 +59,8 @@ export class Parser {
       return;
     }
     if (this.#end + chunk.length > this.#buffer.length) {
-      const wantedBytes = Math.min(2 * left, (this.#bulkLength ?? Infinity) + 2);
+      const wholeBytes = (this.#bulkLength ?? Infinity) + 2;
+      const wantedBytes = left >= wholeBytes * trustedShare ? wholeBytes : 2 * left;
       const grown = Buffer.allocUnsafeSlow(Math.max(left, wantedBytes) + chunk.length);
       this.#buffer.copy(grown, 0, this.#start, this.#end);
       this.#use(grown, left);
