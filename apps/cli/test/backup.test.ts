@@ -292,14 +292,14 @@ describe('kv import --dry-run', () => {
   it.each([
     ['empty input', '', 'the input is empty'],
     ['a cut backup', backup.subarray(0, -1), 'cut short'],
-    ['a huge base64 value', JSON.stringify({ key: 'k', valueBase64: 'A'.repeat(8e6) }), 'has 6000000 bytes'],
+    ['a huge base64 value', JSON.stringify({ key: 'k', valueBase64: 'A'.repeat(12e6) }), 'has 9000000 bytes'],
     ['a line of blanks that is too long to hold', gzipSync(Buffer.alloc(64 * mebibyte, ' ')), 'longer than'],
     ['an empty key', '{"key":"","value":""}', 'line 1: invalid: the key is empty'],
     ['a long key', JSON.stringify({ key: 'k'.repeat(1_025), value: '' }), 'the key has 1025 bytes'],
     [
       'a large value',
-      JSON.stringify({ key: 'k', value: 'v'.repeat(mebibyte + 1) }),
-      'value has 1048577 bytes',
+      JSON.stringify({ key: 'k', value: 'v'.repeat(8 * mebibyte + 1) }),
+      'value has 8388609 bytes',
     ],
   ])('fails for %s', async (_, bytes, message) => {
     const { code, stderr } = await importFile(bytes, { flags });

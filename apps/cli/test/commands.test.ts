@@ -73,10 +73,10 @@ describe('kv put', () => {
     await runCli(store, ['put', 'm', '--file', '-'], { stdin: value });
     expect(['k', 'l', 'm'].map((key) => store.entries.get(key)!.value)).toEqual([value, value, value]);
     const twice = await runCli(store, ['put', 'k', 'v', '--file', 'in']);
-    const tooLong = await runCli(store, ['put', 'k', '-'], { stdin: Buffer.alloc(2 ** 20 + 1) });
+    const tooLong = await runCli(store, ['put', 'k', '-'], { stdin: Buffer.alloc(8 * 2 ** 20 + 1) });
     expect([twice, tooLong]).toMatchObject([
       { code: 2, stderr: expect.stringContaining('VALUE') },
-      { code: 2, stderr: expect.stringContaining('1048576 bytes') },
+      { code: 2, stderr: expect.stringContaining('8388608 bytes') },
     ]);
   });
 

@@ -179,11 +179,11 @@ describe('kv import', () => {
 
   it('refuses a line that is not UTF-8, and one that would not fit into memory', async () => {
     const store = new FakeStore();
-    const long = Buffer.from(`{"key":"k","value":"${'x'.repeat(9 * 1024 * 1024)}"}\n`);
+    const long = Buffer.alloc(50 * 1024 * 1024, 'x');
     const stdin = Buffer.concat([
       Buffer.from([0x22, 0xff, 0x22, 0x0a]),
       long,
-      Buffer.from('{"key":"k","value":"v"}'),
+      Buffer.from('\n{"key":"k","value":"v"}'),
     ]);
     const { code, stdout, stderr } = await runCli(store, ['import'], { stdin });
     expect([code, stdout]).toEqual([3, 'imported 1, failed 0, invalid 2, skipped 0\n']);

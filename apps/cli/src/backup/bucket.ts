@@ -15,7 +15,7 @@ import type { CliIo } from '../io.js';
 import { type BucketError, openBucketClient } from './bucket-client.js';
 import type { Destination, Listing } from './destination.js';
 
-/** A request with the library's own quick retries may take this long. No file has much more than 4 MiB. */
+/** A request with the library's own quick retries may take this long. A file has at most 4 MiB and one more value. */
 const requestMsMax = 60_000;
 /** A failing read is repeated for about as long as an import repeats a write to the cluster. */
 const retryingMsMax = 60_000;

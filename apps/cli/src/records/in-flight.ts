@@ -10,7 +10,7 @@ export interface InFlight {
   drained(): Promise<void>;
 }
 
-/** The most bytes of keys and values in flight. A node refuses more than 24 MiB from one connection as `overloaded`. */
+/** No write begins while this many bytes are in flight. With the largest value on top, that is below the 24 MiB that a node takes from one connection. */
 const bytesMax = 8 * 1024 * 1024;
 
 export function createInFlight(max: number, client: Pick<CliClient, 'needsDrain' | 'drained'>): InFlight {

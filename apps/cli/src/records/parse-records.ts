@@ -17,8 +17,8 @@ export interface ParsePorts {
   readonly warn: ((warning: string) => Promise<void>) | undefined;
 }
 
-/** This fits a value of 1 MiB whose every byte is escaped with six characters, and its key. */
-const lineBytesMax = 8 * 1024 * 1024;
+/** This fits the largest value with every byte escaped as six characters, and leaves 1 MiB for the other fields. */
+const lineBytesMax = 6 * valueBytesMax + 1024 * 1024;
 
 /**
  * If none of this many first lines is a record, the input is another kind of file, and is not reported line by line.
