@@ -191,11 +191,12 @@ const hasRedis = spawnSync('redis-server', ['--version']).error === undefined;
   test('names the keys that it leaves out, and replaces all but a held lock', async () => {
     const { redis, url } = await startRedis(['--databases', '20']);
     const half = 'x'.repeat(valueBytesMax / 2);
+    const members = (count: number) => numbers(count).map((each) => String(each).padEnd(1_000, 'x'));
     await redis.pipeline(
       ...['XADD stream * a b', 'MSET held new old new', `SET ${'k'.repeat(1025)} v`],
       ...[`SET largest ${half}${half}`, `SET string ${half}${half}x`, `RPUSH list ${half} ${half}`],
-      ['SADD', 'fits', ...numbers(80_000)],
-      ['SADD', 'set', ...numbers(120_000)],
+      ['SADD', 'fits', ...members(8_000)],
+      ['SADD', 'set', ...members(8_400)],
       ...['SELECT 17', 'SET far v'],
     );
     const client = stage.kv();
@@ -210,7 +211,7 @@ const hasRedis = spawnSync('redis-server', ['--version']).error === undefined;
       3,
       ['far', 'kkkkkk', 'list', 'set', 'stream', 'string'],
     ]);
-    expect(dry.stdout).toMatch(/^string +3 +1048596 +3$/m);
+    expect(dry.stdout).toMatch(/^string +3 +8388628 +3$/m);
     expect(real).toMatchObject({ code: 3, stdout: 'imported 3, left out 7, expired 0\n' });
     expect(namesIn(real.stderr)).toEqual([...namesIn(dry.stderr), 'held'].sort());
     expect(await client.getMany(['old', 'held', 'set'])).toEqual([
@@ -357,6 +358,19 @@ const hasRedis = spawnSync('redis-server', ['--version']).error === undefined;
     },
   );
 
+  test('reads a collection above 1 MiB only if the source is known to have room for it', async () => {
+    const server = await startRedis();
+    await server.redis.pipeline(
+      'RPUSH small a',
+      repeat(3, `redis.call('rpush', 'large', string.rep('a', 1200000 * i))`),
+    );
+    await leaveFree(server, 3 * mib);
+    expect(await dryRunBesideWriter(server, '-memory')).toMatchObject({ copied: 1, leftOut: 1, harm: 0 });
+    await leaveFree(server, 17 * mib);
+    expect((await dryRunBesideWriter(server, '-info')).stderr).toMatch(/"large": left out: .*Allow INFO/);
+    expect(await dryRunBesideWriter(server, '-memory')).toMatchObject({ copied: 2, harm: 0 });
+  });
+
   test('leaves out a value for which the source has no room, and says how much it needs', async () => {
     const server = await startRedis();
     await server.redis.pipeline(strings(1, 10), strings(1, 1_000_000));
@@ -365,12 +379,8 @@ const hasRedis = spawnSync('redis-server', ['--version']).error === undefined;
     expect(counts).toEqual({ copied: 1, leftOut: 1, harm: 0 });
 
     const lackingMib = Number(/"1000000:1": left out: .*maxmemory by ([\d.]+) MiB/.exec(stderr)![1]);
-    await server.redis.send(
-      'CONFIG',
-      'SET',
-      'maxmemory',
-      (await figureOf(server, 'maxmemory')) + Math.ceil(lackingMib * mib),
-    );
+    const raisedBytes = (await figureOf(server, 'maxmemory')) + Math.ceil(lackingMib * mib);
+    await server.redis.send('CONFIG', 'SET', 'maxmemory', raisedBytes);
     expect(await dryRunBesideWriter(server, documentedRights)).toMatchObject({ copied: 2, harm: 0 });
   });
 

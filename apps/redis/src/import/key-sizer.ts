@@ -8,8 +8,9 @@ import { valueBytesMax } from '@kv/client';
 
 import { itemOverheadBytes } from '../values/encoding.js';
 import type { SourceCommand } from './connection.js';
+import { usualBytesMax } from './room.js';
 import type { Source } from './source.js';
-import { askAbout, type SourceKey, storedItems, tooLarge } from './source-key.js';
+import { askAbout, type SourceKey, storedItems } from './source-key.js';
 
 const lengthCommands: Readonly<Record<string, string>> = {
   string: 'strlen',
@@ -42,6 +43,7 @@ export class KeySizer {
 
   /** Sets the `replyBytes` or the `problem` of each key. The keys must have types that can be copied. */
   async size(keys: readonly SourceKey[]): Promise<void> {
+    const { room } = this.#source;
     const itemCounts = new Map<SourceKey, number>();
     await askAbout(this.#source, keys, {
       commandOf: ({ name, type }) => [lengthCommands[type]!, name],
@@ -49,12 +51,12 @@ export class KeySizer {
         const length = reply as number;
         if (key.type === 'string') {
           key.replyBytes = length;
-          if (length > valueBytesMax) key.problem = tooLarge;
+          key.problem = room.problemWithValue(length);
           return;
         }
         const itemCount = key.type === 'hash' || key.type === 'zset' ? 2 * length : length;
-        if (itemCount * itemOverheadBytes > valueBytesMax) key.problem = tooLarge;
-        else itemCounts.set(key, itemCount);
+        key.problem = room.problemWithValue(itemCount * itemOverheadBytes);
+        if (key.problem === undefined) itemCounts.set(key, itemCount);
       },
     });
     await this.#sizeCollections(itemCounts);
@@ -76,7 +78,7 @@ export class KeySizer {
         if (usage === null) return;
         // Some services refuse MEMORY.
         if (typeof usage !== 'number') {
-          key.problem = room.problemWith(valueBytesMax);
+          key.problem = room.problemWith(usualBytesMax);
           unbounded.push(key);
           return;
         }
@@ -96,19 +98,22 @@ export class KeySizer {
         unbounded.push(key);
       },
     });
-    for (const key of large) await this.#measure([key], Infinity);
+    for (const key of large) await this.#measure([key], { fitsRoom: true });
     while (unbounded.length > 0) {
-      const keyCount = Math.min(measuredKeysMax, Math.ceil(room.members / measuredKeysMax));
-      await this.#measure(unbounded.splice(0, keyCount), room.members);
+      const keyCount = Math.min(measuredKeysMax, Math.ceil(room.membersOf(usualBytesMax) / measuredKeysMax));
+      await this.#measure(unbounded.splice(0, keyCount), { fitsRoom: false });
     }
   }
 
-  /** Adds up the items of collections in growing pages, with at most `membersMax` members in flight. It leaves a collection as soon as that is too large. */
-  async #measure(keys: readonly SourceKey[], membersMax: number): Promise<void> {
+  /** Adds up the items of collections in growing pages, which the room bounds unless they are known to fit. It leaves a collection as soon as that is too large. */
+  async #measure(keys: readonly SourceKey[], { fitsRoom }: { readonly fitsRoom: boolean }): Promise<void> {
+    const { room } = this.#source;
     const walks = new Map(keys.map((key) => [key, { cursor: '0', storedBytes: 0 }]));
     let decompressedBytes = 0;
+    let memberBytesMax = usualBytesMax;
     for (let [start, count] = [0, 1]; walks.size > 0; start += count, count *= 2) {
-      count = Math.min(count, pageMembersMax, Math.floor(membersMax / walks.size));
+      const membersMax = fitsRoom ? Infinity : room.membersOf(memberBytesMax);
+      count = Math.min(count, pageMembersMax, Math.max(1, Math.floor(membersMax / walks.size)));
       await askAbout(this.#source, [...walks.keys()], {
         commandOf: (key): SourceCommand =>
           key.type === 'list'
@@ -122,7 +127,11 @@ export class KeySizer {
           decompressedBytes += pageBytes;
           for (const item of storedItems(key.type, items))
             walk.storedBytes += itemOverheadBytes + item.length;
-          if (walk.storedBytes > valueBytesMax) key.problem = tooLarge;
+          key.problem = room.problemWithValue(walk.storedBytes);
+          if (walk.storedBytes > usualBytesMax && !fitsRoom) {
+            memberBytesMax = valueBytesMax;
+            key.problem ??= room.problemWith(valueBytesMax);
+          }
           walk.cursor = cursor.toString();
           if (key.type === 'list' ? items.length < count : walk.cursor === '0') walks.delete(key);
         },

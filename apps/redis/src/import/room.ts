@@ -6,6 +6,7 @@ import { formatBytes } from '@kv/cli/import';
 import { valueBytesMax } from '@kv/client';
 
 import { importFreeBytesMin, importPipelineBytesMax } from '../limits.js';
+import { tooLarge } from './source-key.js';
 
 /** The source also needs memory for the connection, and 24 KiB of statistics for each kind of command that it runs for the first time. */
 const reserveBytes = 256 * 1024;
@@ -16,15 +17,21 @@ const freeBytesPerRoomByte = 2;
 /** The size of a pipeline for a source that hides its memory. No closed connection makes pipelines smaller than this. */
 export const smallPipelineBytes = 128 * 1024;
 
+/**
+ * Where the import has to guess, it assumes that a collection has no more bytes than this, and that the source can hold as many. With the
+ * largest value in its place, a nearly full source could not be read, or would evict keys.
+ */
+export const usualBytesMax = 1024 * 1024;
+
 export class Room {
   /** This is undefined if the source hides its memory. */
   freeBytes: number | undefined;
   #pipelineBytesMax = importPipelineBytesMax;
 
-  /** The largest reply that the source can hold. If that is unknown, it is the size of a value, without which nothing could be copied. */
+  /** The largest reply that the source can hold. */
   get bytes(): number {
     return this.freeBytes === undefined
-      ? valueBytesMax
+      ? usualBytesMax
       : (this.freeBytes - reserveBytes) / freeBytesPerRoomByte;
   }
 
@@ -33,9 +40,9 @@ export class Room {
     return Math.min(this.freeBytes === undefined ? smallPipelineBytes : this.bytes, this.#pipelineBytesMax);
   }
 
-  /** The number of members of unknown size that may be in flight. No member of a collection that can be copied is larger than a value. */
-  get members(): number {
-    return Math.max(1, Math.floor(this.bytes / valueBytesMax));
+  /** Returns how many members of up to this size may be in flight. */
+  membersOf(memberBytesMax: number): number {
+    return Math.max(1, Math.floor(this.bytes / memberBytesMax));
   }
 
   /** Makes later pipelines smaller, after the source has closed the connection during one of this size. */
@@ -48,6 +55,13 @@ export class Room {
   get problem(): string | undefined {
     if (this.freeBytes === undefined || this.freeBytes >= importFreeBytesMin) return undefined;
     return `has only ${sizeOf(this.freeBytes)} free below its maxmemory, so reading it could make it evict keys or refuse writes. Raise its maxmemory by 64 MiB for the import, or load its RDB file into another server and copy that`;
+  }
+
+  /** Says why a key must not be read, if its value has at least this size. */
+  problemWithValue(valueBytes: number): string | undefined {
+    if (valueBytes > valueBytesMax) return tooLarge;
+    if (this.freeBytes !== undefined || valueBytes <= usualBytesMax) return undefined;
+    return `it has more than ${sizeOf(usualBytesMax)}, and the source does not show whether it has room for such a reply. Allow INFO, or load the source's RDB file into another server and copy that`;
   }
 
   /** Says why a key must not be read, if the source cannot hold a reply of this size. */
