@@ -84,6 +84,9 @@ export const loneJobsPerKeyMax = 3;
 /** Commands share a commit up to this many keys. Nodes of release 0.4 take no more, and a larger commit would delay all its commands. */
 export const joinedKeysMax = 128;
 
+/** A script that is stored in parts writes this much with each commit, unless one value is larger. Nodes of release 0.8 take no more. */
+export const partBytesMax = 2_000_000;
+
 /** @limit The size of the values that one transaction, script or command that combines keys reads. */
 export const viewBytesMax = 256 * mib;
 
@@ -110,6 +113,12 @@ export const unreadBytesMax = 64 * mib;
 
 /** @limit The commands and replies of all connections together. Beyond this the connections that hold most are closed. */
 export const heldBytesMax = 512 * mib;
+
+/** @limit While connections hold half of `heldBytesMax`, a larger command may have to wait, and a read with a larger reply may get `TRYAGAIN`. */
+export const unrationedBytesMax = mib + 64 * kib;
+
+/** While memory is tight, larger commands and replies share this many bytes in each sweep. With none, one stalled client could stop them all. */
+export const rationBytes = 4 * mib;
 
 /** The memory is checked at once when connections have grown by this much, because a burst could exhaust it before the next sweep. */
 export const uncheckedBytesMax = 16 * mib;
@@ -260,8 +269,11 @@ export const channelBytesMax = kib;
 /** @limit The size of one message of pub/sub. */
 export const messageBytesMax = 16 * mib;
 
+/** The value of a batch of messages. Nodes of release 0.8 take no more, and a larger one would delay the messages behind it. */
+export const batchValueBytesMax = mib;
+
 /** A batch takes messages up to this size, which leaves room in its value for a channel. A larger message is cut into parts. */
-export const batchBytesMax = mib - 2 * kib;
+export const batchBytesMax = batchValueBytesMax - 2 * kib;
 
 /** @limit The subscriptions of one user at one gateway. Each counts with the size of its name and `wordOverheadBytes`. */
 export const subscribedBytesMax = 64 * mib;

@@ -1,4 +1,10 @@
-import { heldBytesMax, uncheckedBytesMax, unauthenticatedBytesMax } from '../limits.js';
+import {
+  heldBytesMax,
+  rationBytes,
+  unauthenticatedBytesMax,
+  uncheckedBytesMax,
+  unrationedBytesMax,
+} from '../limits.js';
 
 interface Holder {
   readonly heldBytes: number;
@@ -11,7 +17,10 @@ export class MemoryGuard {
   /** True while the connections hold half of their limit. Those whose commands may wait are then not read, so that none has to be closed. */
   isTight = false;
   readonly #connections: ReadonlySet<Holder>;
+  /** These functions resume the connections whose large commands wait for the next ration, in the order of their arrival. */
+  readonly #waiters = new Set<() => void>();
   #uncheckedBytes = 0;
+  #rationLeftBytes = rationBytes;
 
   constructor(connections: ReadonlySet<Holder>) {
     this.#connections = connections;
@@ -20,6 +29,30 @@ export class MemoryGuard {
   noteGrowth(bytes: number): void {
     this.#uncheckedBytes += bytes;
     if (this.#uncheckedBytes > uncheckedBytesMax) this.check();
+  }
+
+  /** Returns whether a command or a reply of this size needs a share of the ration. */
+  isRationed(bytes: number): boolean {
+    return this.isTight && bytes > unrationedBytesMax;
+  }
+
+  /** Takes bytes from the ration, unless it is used up. In that case `resume` is called at the next sweep. */
+  takeRation(bytes: number, resume?: () => void): boolean {
+    if (this.#rationLeftBytes <= 0) {
+      if (resume !== undefined) this.#waiters.add(resume);
+      return false;
+    }
+    this.#rationLeftBytes -= bytes;
+    return true;
+  }
+
+  /** The ration is not renewed while commands wait for the cluster, because further ones would only pile up behind them. */
+  sweep({ waitingCommands }: { readonly waitingCommands: number }): void {
+    this.check();
+    if (waitingCommands === 0) this.#rationLeftBytes = Math.min(0, this.#rationLeftBytes) + rationBytes;
+    const waiters = [...this.#waiters];
+    this.#waiters.clear();
+    for (const resume of waiters) resume();
   }
 
   /**

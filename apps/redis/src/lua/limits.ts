@@ -3,7 +3,7 @@ const mebibyte = 1024 * 1024;
 /** The longest that a script may run, since it blocks every connection of the gateway. Time spent on other processes does not count. */
 export const scriptMsMax = 250;
 
-/** The most memory for the interpreter, including uncollected garbage and 4 MiB of stack. It has room for dozens of the largest values. */
+/** The most memory for the interpreter, including uncollected garbage and 4 MiB of stack. It has room for a few of the largest values. */
 export const scriptMemoryBytesMax = 64 * mebibyte;
 
 /**

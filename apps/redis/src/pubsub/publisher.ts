@@ -5,7 +5,7 @@
  * A batch that fails is written again under its number, for the commands that may still wait. Feeds deliver only one of its attempts.
  * So a later attempt may lose messages, whose commands get an error, but it never gains any.
  */
-import { isKvError, KvError, valueBytesMax, versionDate } from '@kv/client';
+import { isKvError, KvError, versionDate } from '@kv/client';
 
 import type { RenewableTurn } from '../commands/step.js';
 import type { Message } from '../commands/topics.js';
@@ -15,6 +15,7 @@ import {
   batchBytesMax,
   batchOverheadBytes,
   batchTtlMs,
+  batchValueBytesMax,
   clocksAgreeMs,
   publishBurstBytes,
   publishWaitMs,
@@ -58,7 +59,7 @@ export interface PublisherOwner {
 }
 
 /** After a burst, bytes may be written at this rate. So those of one time to live never exceed `unexpiredBytesMax`. */
-const bytesPerMs = (unexpiredBytesMax - publishBurstBytes - valueBytesMax) / batchTtlMs;
+const bytesPerMs = (unexpiredBytesMax - publishBurstBytes - batchValueBytesMax) / batchTtlMs;
 
 export class Publisher {
   lastNumber = 0;
