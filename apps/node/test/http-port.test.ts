@@ -59,6 +59,14 @@ describe('the HTTP port', () => {
     expect((await ask('/api/get', '{"key":"b"}')).body).toContain('"found":false');
   });
 
+  it('stores a value of 8 MiB, shows its start, and refuses a larger one', async () => {
+    const put = (bytes: number) => ask('/api/put', `{"key":"large","value":"${'v'.repeat(bytes)}"}`);
+    expect(await put(8 * 2 ** 20)).toMatchObject({ status: 200 });
+    expect(await put(8 * 2 ** 20 + 1)).toMatchObject({ status: 400 });
+    const { body } = await ask('/api/get', '{"key":"large"}');
+    expect(JSON.parse(body)).toMatchObject({ bytes: 8 * 2 ** 20, isCut: true });
+  });
+
   it('answers probes under any name, and the console through a tunnel', async () => {
     expect(await ask('/readyz', undefined, { host: 'kv.example' })).toEqual({ status: 200, body: 'ready\n' });
     expect(await ask('/metrics', undefined, { host: 'kv.example' })).toMatchObject({ status: 403 });

@@ -144,7 +144,7 @@ test('the largest key and value work, and larger ones get an error that leaves t
     '+OK',
     matching(/1024 bytes.* 1025/),
     matching(/1 to 1024 bytes/),
-    matching(/1048576 bytes/),
+    matching(/8388608 bytes/),
     matching(/script may have/),
   ]);
   expect(replies.at(-1) === `$${valueBytesMax} ${value}`).toBe(true);
@@ -153,7 +153,11 @@ test('the largest key and value work, and larger ones get an error that leaves t
 test('a transaction that is too long is discarded', async () => {
   const client = await (await stage.scene()).connect();
 
-  const sets = Array<Word[]>(commandBytesMax / valueBytesMax).fill(['SET', 'n', Buffer.alloc(valueBytesMax)]);
+  const sets = Array<Word[]>(Math.ceil(commandBytesMax / valueBytesMax)).fill([
+    'SET',
+    'n',
+    Buffer.alloc(valueBytesMax),
+  ]);
 
   const replies = await client.pipeline('MULTI', ...sets, 'EXEC', 'GET n');
 
@@ -182,12 +186,12 @@ test('a long pipeline is begun only as far as the limit, and then answered whole
 test('a client that asks for gigabytes and reads nothing is cut off, and others go on', async () => {
   const scene = await stage.scene();
   const [greedy, other] = await Promise.all([scene.connect(), scene.connect()]);
-  await other.send('SET', 'large', Buffer.alloc(valueBytesMax));
+  await other.send('SET', 'large', Buffer.alloc(1_000_000));
 
   greedy.socket.pause().write(encode(['MGET', ...Array<string>(2000).fill('large')]));
 
   await until(async () => (await other.send('INFO', 'clients')).includes('connected_clients:1 '));
-  expect(await other.send('STRLEN', 'large')).toBe(`:${valueBytesMax}`);
+  expect(await other.send('STRLEN', 'large')).toBe(':1000000');
 });
 
 test('connections above the limit are told so', async () => {

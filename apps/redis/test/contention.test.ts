@@ -56,7 +56,7 @@ test('scripts that meet on an undeclared key queue for it, and share a commit', 
 
 test.each([
   ['keys', 2 * joinedKeysMax, 'v'],
-  ['bytes', 6, 'v'.repeat(700_000)],
+  ['bytes', 3, 'v'.repeat(4_600_000)],
 ])('commands with too many %s for one commit take several, in their order', async (_, count, value) => {
   const scene = await stage.scene();
   const [client, other] = await Promise.all([scene.connect(), scene.connect()]);

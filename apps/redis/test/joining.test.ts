@@ -53,7 +53,7 @@ async function joined(scene: Scene, key: string, connections: Commands[]): Promi
 
 const script = (source: string): Word[] => ['EVAL', source, 1, 'k'];
 const peek = script("return redis.call('get', 'inbox')");
-const large = 'v'.repeat(800_000);
+const large = 'v'.repeat(3_100_000);
 
 test.each<[string, string, ...Commands[]]>([
   ['a script reads what an MSET has written', 'k', ['MSET k 1 inbox 1'], [peek]],

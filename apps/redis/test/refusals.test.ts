@@ -18,7 +18,7 @@ test.each([
 ])('a transaction that meets %s writes nothing', async (_, command, code) => {
   const client = await (await stage.scene({ allowNonAtomic: true })).connect();
   await stage.binary().put(Buffer.from('damaged'), encode('hash', ['f']));
-  await client.pipeline('SET job 1', ['LPUSH', 'list', half]);
+  await client.pipeline('SET job 1', ['LPUSH', 'list', command.includes('list') ? half : '']);
 
   const replies = await client.pipeline('MULTI', 'DEL job', command, 'EXEC', 'GET job');
 
@@ -106,7 +106,8 @@ test('a script is timed by the clock that the gateway was given', async () => {
 
 test('a reply that would repeat members beyond its limit is refused', async () => {
   const client = await (await stage.scene()).connect();
-  await client.pipeline(['SADD', 's', half], ['ZADD', 'z', 1, half], ['HSET', 'h', 'f', half]);
+  const member = 'x'.repeat(512 * 1024);
+  await client.pipeline(['SADD', 's', member], ['ZADD', 'z', 1, member], ['HSET', 'h', 'f', member]);
 
   const replies = await client.pipeline(
     'SRANDMEMBER s -100000',

@@ -8,7 +8,7 @@ const stage = createStage();
 const namesTheFlag = expect.stringMatching(/^-CROSSSLOT .*--allow-non-atomic/) as unknown;
 const keysOf = (count: number): string[] => Array.from({ length: count }, (_, index) => `k${index}`);
 const tooMany = keysOf(commitKeysMax + 1);
-const halfValue = 'v'.repeat(700_000);
+const thirdOfCommit = 'v'.repeat(3_100_000);
 
 test.each([
   ['MSET', ['MSET a 1 b 2']],
@@ -37,7 +37,7 @@ test('beyond the limits of a commit the error names the flag, and nothing is wri
     namesTheFlag,
   );
   expect(await last(['EVAL', 'return 1', tooMany.length, ...tooMany])).toEqual(namesTheFlag);
-  expect(await last(['MSET', ...keysOf(3).flatMap((key) => [key, halfValue])])).toEqual(namesTheFlag);
+  expect(await last(['MSET', ...keysOf(3).flatMap((key) => [key, thirdOfCommit])])).toEqual(namesTheFlag);
   expect(await last('DBSIZE')).toBe(':0');
   expect(await last(['MSET', ...tooMany.slice(1).flatMap((key) => [key, 1])])).toBe('+OK');
 });
@@ -54,7 +54,9 @@ test('with --allow-non-atomic, an MSET or a transaction beyond these limits runs
     `*3 :${commitKeysMax} +OK $1 1`,
   );
   expect(await last(['WATCH', ...tooMany], 'SET k7 1', 'MULTI', 'SET a 2', 'EXEC')).toBe('*-1');
-  expect(await last(['MSET', ...keysOf(3).flatMap((key) => [key, halfValue])], 'STRLEN k2')).toBe(':700000');
+  expect(await last(['MSET', ...keysOf(3).flatMap((key) => [key, thirdOfCommit])], 'STRLEN k2')).toBe(
+    ':3100000',
+  );
   expect(await last(['MSETNX', ...tooMany.flatMap((key) => [key, 1])])).toEqual(namesTheFlag);
 });
 

@@ -45,11 +45,14 @@ test('a script that is stored in parts keeps the order of its writes, and admits
 });
 
 test('a script that writes too many bytes for one commit takes effect once', async () => {
-  const client = await (await stage.scene({ allowNonAtomic: true })).connect();
+  const scene = await stage.scene({ allowNonAtomic: true });
+  const client = await scene.connect();
   const script = "for i = 1, 3 do redis.call('append', i, ARGV[1]) end return redis.call('incr', KEYS[1])";
 
-  expect(await client.send('EVAL', script, 1, 'n', 'v'.repeat(900_000))).toBe(':1');
-  expect(await client.pipeline('STRLEN 1', 'STRLEN 3', 'GET n')).toEqual([':900000', ':900000', '$1 1']);
+  expect(await client.send('EVAL', script, 1, 'n', 'v'.repeat(3_100_000))).toBe(':1');
+  // After the refused commit, each key gets its own, because parts are cut for the nodes of older releases.
+  expect(scene.calls.filter(({ method }) => method === 'transaction').length).toBeGreaterThanOrEqual(5);
+  expect(await client.pipeline('STRLEN 1', 'STRLEN 3', 'GET n')).toEqual([':3100000', ':3100000', '$1 1']);
 });
 
 test.each([
