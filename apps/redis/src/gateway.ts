@@ -105,7 +105,7 @@ async function serve(resolved: ResolvedOptions, parts: Omit<Shared, 'figures'>):
     cancelSweep = timers.after(sweepIntervalMs, sweep);
     stores.sweep(ports.clock.monotonicMs());
     pubsub.sweep(ports.clock.monotonicMs());
-    memory.check();
+    memory.sweep(shared.statistics);
     sweepConnections(connections, shared.statistics);
   };
   let cancelSweep = timers.after(sweepIntervalMs, sweep);

@@ -4,6 +4,7 @@ import { CommanderError } from 'commander';
 
 import { optionsOf } from './command-line.js';
 import { startGateway } from './gateway.js';
+import { setHeapGrowth } from './heap-growth.adapter.js';
 
 try {
   const words = process.argv.slice(2);
@@ -17,6 +18,7 @@ try {
 }
 
 async function serve(words: readonly string[]): Promise<void> {
+  setHeapGrowth(process);
   const gateway = await startGateway(optionsOf(words, process.env));
   onInterrupt(() => void gateway.stop());
   process.stdout.write(`kv-redis ready: port ${gateway.port} of ${gateway.host}\n`);

@@ -50,6 +50,8 @@ export class Connection implements Link {
   /** The memory that the command in `#alone` holds while it waits. */
   #aloneBytes = 0;
   #isScheduled = false;
+  /** Whether the unfinished command may be read to its end, although it is large and memory is tight. */
+  #hasRation = false;
   /** Under back pressure a connection may still have one command in flight. */
   readonly #reader: Waiter = {
     isReady: () => this.#pipeline.isEmpty || !this.#session.store.client.needsDrain,
@@ -65,6 +67,7 @@ export class Connection implements Link {
     this.#pipeline = new Pipeline(shared.ports.clock, {
       send: (reply) => this.#send(reply),
       onGrowth: (bytes) => memory.noteGrowth(bytes),
+      hasRoomFor: (bytes) => !memory.isRationed(bytes) || memory.takeRation(bytes),
       onError: (reply) => shared.statistics.countError(reply),
       replyTo: (error) => this.#replyTo(error),
     });
@@ -196,7 +199,8 @@ export class Connection implements Link {
         : unauthenticatedBytesMax - this.#session.transaction.heldBytes;
       const words = this.#nextCommand(parser, bytesMax);
       if (words !== undefined) this.#begin(words, parser.commandBytes);
-      else if (this.#parser !== parser || parser.announcedBytes <= Math.max(0, bytesMax)) return true;
+      else if (this.#parser !== parser) return true;
+      else if (parser.announcedBytes <= Math.max(0, bytesMax)) return this.#mayReadOn(parser);
       else if (this.#pipeline.isEmpty) this.#admitOrClose(parser.firstWord);
       else return false;
       if (clock.monotonicMs() > endMs) {
@@ -206,6 +210,12 @@ export class Connection implements Link {
     }
     this.#parser = undefined;
     return false;
+  }
+
+  #mayReadOn({ announcedBytes }: Parser): boolean {
+    if (!this.#memory.isRationed(announcedBytes)) return true;
+    this.#hasRation ||= this.#memory.takeRation(announcedBytes, this.#reader.resume);
+    return this.#hasRation;
   }
 
   get #isBackedUp(): boolean {
@@ -257,6 +267,7 @@ export class Connection implements Link {
   #begin(words: Words, commandBytes: number): void {
     const { transaction, store } = this.#session;
     this.#shared.statistics.commands += 1;
+    this.#hasRation = false;
     const queuedBytes = transaction.heldBytes;
     const action = this.#actionOf(words);
     // EXEC takes over the memory of its transaction.

@@ -17,6 +17,8 @@ export interface PipelineOwner {
   send(reply: Reply): void;
   /** Called when the pipeline's memory has grown by `bytes`. */
   onGrowth(bytes: number): void;
+  /** Returns whether a read may keep a reply of this size. */
+  hasRoomFor(replyBytes: number): boolean;
   onError(reply: ErrorReply): void;
   /** Returns the reply for an error of an epilogue. */
   replyTo(error: unknown): Reply;
@@ -94,6 +96,10 @@ export class Pipeline {
     slot.reply = reply;
     this.#startEpilogues();
     this.hold(slot, sizeOf(reply));
+  }
+
+  hasRoomFor(replyBytes: number): boolean {
+    return this.#owner.hasRoomFor(replyBytes);
   }
 
   /** Counts memory and keys for a command until its reply is sent. */

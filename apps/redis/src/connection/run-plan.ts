@@ -10,6 +10,10 @@ import type { Entry } from '../values/value.js';
 import type { Slot } from './pipeline.js';
 import { TransactionOrder } from './transaction-order.js';
 
+const noRoom: ErrorReply = {
+  error: 'TRYAGAIN the gateway has no memory left for this reply; read fewer large values at once',
+};
+
 /** Runs the steps of a command concurrently, and ends its slot when all of them have finished. */
 export function runPlan(plan: Plan, slot: Slot, store: Store, statistics: Statistics): void {
   const { pipeline } = slot;
@@ -80,11 +84,17 @@ class Run {
 
   succeed(index: number, reply: Reply): void {
     const { plan, slot } = this;
-    this.#mayHaveWritten ||= plan.steps[index]!.hint.kind !== 'reads';
+    const onlyReads = plan.steps[index]!.hint.kind === 'reads';
+    this.#mayHaveWritten ||= !onlyReads;
     if (this.#isReplyUnused) this.#replies.length = 0;
     else {
+      const bytes = sizeOf(reply);
+      if (onlyReads && !slot.pipeline.hasRoomFor(bytes)) {
+        this.fail(index, noRoom);
+        return;
+      }
       this.#replies[index] = reply;
-      slot.pipeline.hold(slot, sizeOf(reply));
+      slot.pipeline.hold(slot, bytes);
     }
     // Like a long pipeline, a large command does not time out while it makes progress.
     if (this.#isLarge && this.#failure === undefined) slot.pipeline.renew(slot);

@@ -11,7 +11,7 @@ import { Entries } from '../commands/entries.js';
 import { runStepOn } from '../commands/joint.js';
 import { hints, nameOf, type Use } from '../commands/step.js';
 import type { Turn } from '../commands/turn.js';
-import { answerWithinMs, commitSliceMs, joinedKeysMax } from '../limits.js';
+import { answerWithinMs, commitSliceMs, joinedKeysMax, partBytesMax } from '../limits.js';
 import type { Client, Clock } from '../ports.js';
 import { bulk } from '../resp/reply.js';
 import { bytesOf, type Entry, storedBytesOf } from '../values/value.js';
@@ -232,7 +232,7 @@ function partsOf(writes: readonly Write[]): Write[][] {
   for (const [name, entry] of writes) {
     const encoded = entry && { ...entry, value: bytesOf(entry.value) };
     const bytes = name.length + (encoded?.value.length ?? 0);
-    if (partBytes + bytes > commitBytesMax || parts.at(-1)!.length === joinedKeysMax) {
+    if (partBytes + bytes > partBytesMax || parts.at(-1)!.length === joinedKeysMax) {
       parts.push([]);
       partBytes = 0;
     }

@@ -4,7 +4,7 @@ import type { Client, Clock } from '../ports.js';
 
 export interface Waiter {
   isReady(): boolean;
-  resume(): void;
+  readonly resume: () => void;
 }
 
 /** Counts the steps in flight of similar commands. */
