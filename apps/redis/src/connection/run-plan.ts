@@ -78,6 +78,18 @@ class Run {
     this.#isSubmitting = false;
   }
 
+  get stepsLeft(): number {
+    return this.plan.steps.length - this.#ended;
+  }
+
+  get nextTurn(): Turn | undefined {
+    // A transaction that runs key by key may still have messages to send after its last step.
+    if (this.#order !== undefined) return undefined;
+    let { next } = this.slot;
+    while (next?.reply !== undefined) ({ next } = next);
+    return next;
+  }
+
   turnOf(index: number): Turn {
     return this.#order?.turnOf(index) ?? this.slot;
   }
@@ -154,10 +166,7 @@ class StepJob implements Job {
   }
 
   get nextTurn(): Turn | undefined {
-    if (this.run.plan.steps.length > 1) return undefined;
-    let { next } = this.run.slot;
-    while (next?.reply !== undefined) ({ next } = next);
-    return next;
+    return this.run.plan.steps.length > 1 ? undefined : this.run.nextTurn;
   }
 
   runKeyByKey(sink: JobSink): Promise<Reply> | undefined {
