@@ -1,11 +1,14 @@
 /** The retries of commands that wait through an outage or overload. Only an attempt that has had no effect is repeated. */
 import { isKvError } from '@kv/client';
 
+import { nameOf } from '../commands/step.js';
 import type { Turn } from '../commands/turn.js';
 import { retryPauseMs } from '../limits.js';
-import type { Timers } from '../ports.js';
+import type { Client, Clock, Timers } from '../ports.js';
 import { CommandError } from '../resp/errors.js';
 import { isPassing } from './failures.js';
+import { isOverdue, type Job, timeoutMsOfAll } from './job.js';
+import { WriteRights } from './write-rights.js';
 
 /** Returns whether the client would get `TRYAGAIN` for this error. */
 export function isTryAgain(error: unknown): boolean {
@@ -39,6 +42,22 @@ export async function recovers(
     if (!hasFailed) return isWanted();
   }
   return false;
+}
+
+/**
+ * Sends an update that changes nothing, ahead of a write that would often end `UNKNOWN` in or just after an outage. A read would not do,
+ * because restarted nodes can be far slower at updates. It resolves with false if a job has no time left afterwards.
+ *
+ * @throws KvError if the key cannot be reached
+ */
+export async function rehearse(jobs: readonly Job[], client: Client, clock: Clock): Promise<boolean> {
+  try {
+    const name = nameOf(jobs[0]!.uses[0]!.key);
+    await new WriteRights(client).confirm(name, timeoutMsOfAll(jobs, clock.monotonicMs()));
+  } catch (error) {
+    if (isTryAgain(error)) throw error;
+  }
+  return !jobs.some(({ turn }) => isOverdue(turn, clock.monotonicMs()));
 }
 
 async function pause(timers: Timers, isWanted: () => boolean): Promise<boolean> {
