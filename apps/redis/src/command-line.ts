@@ -17,7 +17,7 @@ import { version } from './version.js';
 type Texts = 'keyPrefix' | `listenTls${'Cert' | 'Key' | 'Ca'}`;
 
 type Flags = ClusterFlags &
-  Partial<Record<Texts, string> & Record<'allowNonAtomic' | 'shareCredentials', true>> & {
+  Partial<Record<Texts, string> & Record<'allowNonAtomic' | 'closeInOutage' | 'shareCredentials', true>> & {
     host: string;
     port: number;
     maxConnections: number;
@@ -45,6 +45,7 @@ export function optionsOf(words: readonly string[], env: NodeJS.ProcessEnv): Gat
     shareCredentials: flags.shareCredentials,
     connectionsMax: flags.maxConnections,
     waitMsMax: flags.maxWaitMs,
+    closeInOutage: flags.closeInOutage,
     httpHost: flags.httpHost,
     httpPort: flags.httpPort,
   };
@@ -75,6 +76,7 @@ function programOf(env: NodeJS.ProcessEnv): Command {
       'let commands wait this long through an outage or overload, instead of answering TRYAGAIN after 3 s',
       wholeNumber,
     )
+    .option('--close-in-outage', 'close all connections and refuse new ones while the cluster has no quorum')
     .option(
       '--key-prefix <text>',
       "store each database under a prefix, as in redis:0: and redis:1: for 'redis:'",

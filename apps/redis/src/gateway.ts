@@ -3,6 +3,7 @@ import { resolveEndpoints } from '@kv/client';
 import { Connection } from './connection/connection.js';
 import { listen, type Listener } from './connection/listener.js';
 import { MemoryGuard } from './connection/memory-guard.js';
+import { OutageSwitch } from './connection/outage-switch.js';
 import { Database } from './database.js';
 import { answerWithinMs, lingerMs, sweepIntervalMs, warningIntervalMs } from './limits.js';
 import { type GatewayOptions, type ResolvedOptions, resolveOptions } from './options.js';
@@ -16,6 +17,7 @@ import type { Shared } from './session/session.js';
 import { Statistics } from './statistics.js';
 import { ClockOffset } from './store/clock-offset.js';
 import { KeptCollections } from './store/kept-collections.js';
+import { QuorumMonitor } from './store/quorum-monitor.js';
 import { Stores } from './store/stores.js';
 import { systemPorts } from './system-ports.adapter.js';
 import { TurnBudget } from './turn-budget.js';
@@ -31,6 +33,7 @@ export interface Gateway {
 
 /**
  * Starts a gateway, and resolves once it listens. It does not wait for the cluster: until the cluster answers, commands get `TRYAGAIN`.
+ * With `closeInOutage` it first checks the cluster for up to four seconds, and begins with a closed port if it finds no quorum.
  *
  * @example
  * const gateway = await startGateway({ endpoints: '127.0.0.1:50051', port: 0 });
@@ -49,22 +52,22 @@ export async function startGateway(
       ? { endpoints: [], tls: options.tls, token: options.token }
       : resolveEndpoints(options.endpoints, options);
   const resolved = resolveOptions(options, security);
-  const ports = withRareWarnings(withDefaults(given, systemPorts(endpoints)));
+  const plainPorts = withDefaults(given, systemPorts(endpoints));
+  const ports = withRareWarnings(plainPorts);
   const { connectionsMax, waitMsMax } = resolved;
   const databases = Database.all(options.keyPrefix);
   const offset: ClockOffset = new ClockOffset(endpoints, ports, (status) => pubsub.noteStatus(status));
   const keys = new HiddenKeys(options.keyPrefix);
   const gateway = ports.randomInteger().toString(36);
   const pubsub = new Pubsub({ ...ports, gateway, keys, offset, waitsForRoom: waitMsMax > 0 });
-  const stores = new Stores(security, databases, {
-    ...ports,
-    offset,
-    kept: new KeptCollections(ports.clock),
-  });
+  const kept = new KeptCollections(ports.clock);
+  const quorum = new QuorumMonitor({ closesInOutage: options.closeInOutage === true, waitMsMax }, ports);
+  const stores = new Stores(security, databases, { ...ports, offset, kept, quorum });
   const budget = new TurnBudget(ports);
-  return serve(resolved, {
+  return serve(resolved, plainPorts.warn, {
     ports,
     stores,
+    quorum,
     pubsub,
     budget,
     scripts: new Scripts(budget, ports.scriptClock),
@@ -82,20 +85,27 @@ export async function startGateway(
   });
 }
 
-async function serve(resolved: ResolvedOptions, parts: Omit<Shared, 'figures'>): Promise<Gateway> {
-  const { ports, pubsub, stores } = parts;
+async function serve(
+  resolved: ResolvedOptions,
+  log: GatewayPorts['warn'],
+  parts: Omit<Shared, 'figures'>,
+): Promise<Gateway> {
+  const { ports, pubsub, quorum, stores } = parts;
   const { timers } = ports;
   const connections = new Set<Connection>();
   const memory = new MemoryGuard(connections);
   let connectionsEver = 0;
   const figures = () => ({ port: listener.port, connections: connections.size, connectionsEver });
   const shared: Shared = { ...parts, figures };
+  await quorum.start(stores);
   const listener: Listener = await (ports.listen ?? listen)(resolved, ports, (socket) => {
     connectionsEver += 1;
     const connection = new Connection(socket, shared, memory);
     connections.add(connection);
     void connection.ended.then(() => connections.delete(connection));
   });
+  const outageSwitch = new OutageSwitch(listener, connections, log);
+  outageSwitch.follow(quorum.loss);
   const metrics = await metricsPortOf(resolved, shared, listener).catch((error: unknown) => {
     listener.close();
     for (const socket of listener.sockets) socket.destroy();
@@ -103,6 +113,8 @@ async function serve(resolved: ResolvedOptions, parts: Omit<Shared, 'figures'>):
   });
   const sweep = (): void => {
     cancelSweep = timers.after(sweepIntervalMs, sweep);
+    quorum.sweep(stores, ports.clock.monotonicMs());
+    outageSwitch.follow(quorum.loss);
     stores.sweep(ports.clock.monotonicMs());
     pubsub.sweep(ports.clock.monotonicMs());
     memory.sweep(shared.statistics);
@@ -115,9 +127,8 @@ async function serve(resolved: ResolvedOptions, parts: Omit<Shared, 'figures'>):
     port: listener.port,
     httpPort: metrics?.port,
     async stop() {
-      listener.close();
+      outageSwitch.stop();
       metrics?.close();
-      for (const connection of connections) connection.stop();
       const cutOff = (): void => listener.sockets.forEach((socket) => socket.destroy());
       const cancelCutOff = timers.after(answerWithinMs + lingerMs, cutOff);
       await Promise.all([pubsub.close(), ...[...connections].map(({ ended }) => ended)]);

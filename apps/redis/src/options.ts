@@ -31,6 +31,8 @@ export interface GatewayOptions extends SecurityOptions {
    * least 3,000. With the default of 0, only `PUBLISH` and `SUBSCRIBE` wait.
    */
   readonly waitMsMax?: number | undefined;
+  /** Closes all connections and refuses new ones while the cluster has no quorum. That also ends every wait. The default is false. */
+  readonly closeInOutage?: boolean | undefined;
   /** Serves Prometheus metrics at `/metrics` on this port. 0 picks a free port. By default there is none. */
   readonly httpPort?: number | undefined;
   /** The address of that port. The default is 127.0.0.1. */

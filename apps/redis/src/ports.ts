@@ -11,6 +11,7 @@ export type Client = Pick<
   | 'delete'
   | 'increment'
   | 'transaction'
+  | 'commit'
   | 'keys'
   | 'entries'
   | 'scan'
@@ -19,6 +20,7 @@ export type Client = Pick<
   | 'describe'
   | 'status'
   | 'ready'
+  | 'health'
   | 'needsDrain'
   | 'drained'
   | 'close'
@@ -52,7 +54,7 @@ export interface GatewayPorts {
   readonly randomInteger: () => number;
   /** Reports an unexpected error, which is a bug in the gateway. The client whose command caused it gets an error reply. */
   readonly report: (error: unknown) => void;
-  /** Logs a refusal that the operator can remedy. It is called at most once a minute. */
+  /** Logs a refusal that the operator can remedy, at most once a minute. It also logs when `closeInOutage` closes or opens the port. */
   readonly warn?: (message: string) => void;
 }
 

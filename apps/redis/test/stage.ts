@@ -12,7 +12,7 @@ import { RawClient } from './raw-client.js';
 export type Interceptor = (call: Call, proceed: () => Promise<unknown>) => Promise<unknown>;
 
 export interface Call {
-  readonly method: 'getEntry' | 'getMetadata' | 'put' | 'delete' | 'increment' | 'transaction' | 'ready';
+  readonly method: 'getEntry' | 'getMetadata' | 'put' | 'delete' | 'increment' | 'transaction' | 'commit' | 'ready';
   readonly key: string;
   readonly options: Readonly<Record<string, unknown>>;
   readonly token: string | undefined;
@@ -36,6 +36,8 @@ export interface Scene {
   drained?: Promise<void> | undefined;
   /** The gateway's watches report only the events for which this returns true. */
   hears?: (event: WatchEvent<Uint8Array, Uint8Array>) => boolean;
+  /** The gateway's checks of the quorum fail while this is set. */
+  lacksQuorum?: boolean;
   /** Counts the gateway's open watches. */
   watches: number;
   connect(): Promise<RawClient>;
@@ -126,25 +128,29 @@ function countingClock() {
 function intercepted(
   client: Client,
   token: string | undefined,
-  scene: Pick<Scene, 'drained' | 'hears' | 'watches'>,
+  scene: Pick<Scene, 'drained' | 'hears' | 'lacksQuorum' | 'watches'>,
   intercept: Interceptor,
 ): Client {
   const wrap = (method: Call['method']) => [
     method,
     (...words: unknown[]) => {
-      const key = method === 'ready' || method === 'transaction' ? '' : String(words[0]);
+      const key = ['ready', 'transaction', 'commit'].includes(method) ? '' : String(words[0]);
       const call = { method, key, token, words, options: words.at(-1) as Call['options'] };
       return intercept(call, () => (client[method] as (...all: unknown[]) => Promise<unknown>)(...words));
     },
   ];
   return {
     ...(Object.fromEntries(
-      (['getEntry', 'getMetadata', 'put', 'delete', 'increment', 'transaction', 'ready'] as const).map(wrap),
+      (['getEntry', 'getMetadata', 'put', 'delete', 'increment', 'transaction', 'commit', 'ready'] as const).map(wrap),
     ) as Client),
     keys: (range) => client.keys(range),
     entries: (range) => client.entries(range),
     scan: (range) => client.scan(range),
     describe: (options) => client.describe(options),
+    health: async (options) =>
+      scene.lacksQuorum === true
+        ? { canRead: false, canWrite: false, reason: 'the cause' }
+        : client.health(options),
     status: (endpoint, options) => client.status(endpoint, options),
     clear: (range) => client.clear(range),
     watch: async function* (options: Parameters<Client['watch']>[0]) {

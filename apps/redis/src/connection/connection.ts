@@ -64,7 +64,7 @@ export class Connection implements Link {
     this.#memory = memory;
     this.#session = new Session(shared, socket.remoteAddress ?? '', this);
     this.#output = new Output(socket, shared.ports.timers);
-    this.#pipeline = new Pipeline(shared.ports.clock, {
+    this.#pipeline = new Pipeline(shared.ports.clock, shared.quorum, {
       send: (reply) => this.#send(reply),
       onGrowth: (bytes) => memory.noteGrowth(bytes),
       hasRoomFor: (bytes) => !memory.isRationed(bytes) || memory.takeRation(bytes),

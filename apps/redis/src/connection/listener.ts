@@ -18,6 +18,8 @@ export interface Listener {
   readonly certificateExpiresAtMs?: (() => number) | undefined;
   /** Stops accepting connections. */
   close(): void;
+  /** Accepts connections again after `close`, at the same address. */
+  reopen(): Promise<unknown>;
 }
 
 /**
@@ -45,7 +47,9 @@ export async function listen(
 ): Promise<Listener> {
   const sockets = new Set<Socket>();
   const onSocket = (socket: Socket): void => {
-    if (sockets.size <= connectionsMax && server.listening) onConnection(socket);
+    // A TLS handshake can end after the port has closed.
+    if (!server.listening) socket.destroy();
+    else if (sockets.size <= connectionsMax) onConnection(socket);
     else refuse(socket, timers);
   };
   const tls = listenTls && tlsServerOf(listenTls, onSocket, warn);
@@ -56,11 +60,14 @@ export async function listen(
     socket.on('error', () => undefined); // `close` follows.
     socket.once('close', () => sockets.delete(socket));
   });
+  await listenOn(server, { host, port });
+  const bound = server.address() as AddressInfo;
   return {
-    port: await listenOn(server, { host, port }),
+    port: bound.port,
     sockets,
     certificateExpiresAtMs: tls?.expiresAtMs,
     close: () => void server.close(),
+    reopen: () => once(server.listen({ host: bound.address, port: bound.port }), 'listening'),
   };
 }
 

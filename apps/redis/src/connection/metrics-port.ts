@@ -36,7 +36,7 @@ export async function openMetricsPort(
 }
 
 async function metricsOf(
-  { connectionsMax, figures, statistics, stores }: Shared,
+  { connectionsMax, figures, quorum, statistics, stores }: Shared,
   listener: Listener,
 ): Promise<string> {
   const { store } = stores.own;
@@ -47,7 +47,8 @@ async function metricsOf(
     if (value !== undefined) new Gauge(named(name, help)).set(value);
   };
   const expiresAtMs = listener.certificateExpiresAtMs?.();
-  gauge('link_up', 'Is 1 while a node answers the gateway.', Number(store.outage === undefined));
+  const isUp = store.outage === undefined && quorum.loss === undefined;
+  gauge('link_up', 'Is 1 while a node answers, and no outage has closed the port.', Number(isUp));
   gauge('connections', 'The open connections of Redis clients.', figures().connections);
   gauge('connections_limit', 'The value of --max-connections.', connectionsMax);
   gauge('waiting_commands', 'The commands that wait for the cluster.', statistics.waitingCommands);

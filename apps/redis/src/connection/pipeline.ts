@@ -12,6 +12,7 @@ import {
 import type { Clock } from '../ports.js';
 import { type ErrorReply, isError, type Reply, sizeOf } from '../resp/reply.js';
 import { isFinal } from '../store/failures.js';
+import type { QuorumMonitor } from '../store/quorum-monitor.js';
 
 export interface PipelineOwner {
   send(reply: Reply): void;
@@ -41,6 +42,7 @@ export class Pipeline {
   allowsWaiting = true;
   committingKeys = 0;
   readonly clock: Clock;
+  readonly quorum: QuorumMonitor;
   #last: Slot | undefined;
   /** The first command whose steps have not ended. The epilogues of the later ones wait for it. */
   #firstWorking: Slot | undefined;
@@ -49,8 +51,9 @@ export class Pipeline {
   #bytes = 0;
   readonly #owner: PipelineOwner;
 
-  constructor(clock: Clock, owner: PipelineOwner) {
+  constructor(clock: Clock, quorum: QuorumMonitor, owner: PipelineOwner) {
     this.clock = clock;
+    this.quorum = quorum;
     this.#owner = owner;
   }
 
@@ -187,12 +190,13 @@ export class Slot implements RenewableTurn {
   }
 
   get deadlineMs(): number {
-    if (this.waitMs === 0 || !this.pipeline.allowsWaiting) return this.#sinceMs + answerWithinMs;
-    return Math.min(this.#sinceMs + this.waitMs, this.pipeline.clock.monotonicMs() + answerWithinMs);
+    if (this.waitMs === 0 || !this.pipeline.allowsWaiting) return this.#endAfter(answerWithinMs);
+    return Math.min(this.#endAfter(this.waitMs), this.pipeline.clock.monotonicMs() + answerWithinMs);
   }
 
   get mayWait(): boolean {
-    return this.waitMs > 0 && this.pipeline.allowsWaiting && this.waitMs - this.elapsedMs >= operationMsMin;
+    if (this.waitMs === 0 || !this.pipeline.allowsWaiting) return false;
+    return this.#endAfter(this.waitMs) - this.pipeline.clock.monotonicMs() >= operationMsMin;
   }
 
   get elapsedMs(): number {
@@ -201,6 +205,11 @@ export class Slot implements RenewableTurn {
 
   get #sinceMs(): number {
     return Math.max(this.timedFromMs, this.pipeline.advancedAtMs);
+  }
+
+  /** A connection closes only after its last reply, so no command may outlast the time at which an outage closes the gateway. */
+  #endAfter(ms: number): number {
+    return Math.min(this.#sinceMs + ms, this.pipeline.quorum.lostAtMs);
   }
 
   renew(): void {

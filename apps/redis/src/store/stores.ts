@@ -55,6 +55,13 @@ export class Stores {
     }
   }
 
+  /** Leases any store whose credentials the cluster accepts. */
+  leaseAccepted(): Lease | undefined {
+    if (this.own.store.isAccepted) return this.own;
+    const pooled = [...this.#byToken.values()].find(({ store }) => store.isAccepted);
+    return pooled && this.#lease(pooled);
+  }
+
   sweep(monotonicMs: number): void {
     this.#logins.failOverdue(monotonicMs);
     this.own.store.sweep(monotonicMs);

@@ -45,7 +45,8 @@ export class MessageLoad {
     const replies = await client.pipeline(...(isQueued ? ['MULTI', command, 'EXEC'] : [command]));
     message.reply = replies.at(-1)!.replace(/^\*1 /, '');
     const mayFail =
-      gateway.options.waitMsMax === undefined && (isQueued || message.reply.includes('disk is full'));
+      gateway.options.closeInOutage === true ||
+      (gateway.options.waitMsMax === undefined && (isQueued || message.reply.includes('disk is full')));
     if (message.reply[0] !== ':' && !mayFail) this.#violations.push(`${name} gets ${message.reply}`);
   }
 
@@ -61,6 +62,8 @@ export class MessageLoad {
     };
     this.#subscriptions.push(subscription);
     const replies = await client.pipeline('SUBSCRIBE other', 'SUBSCRIBE news');
+    subscription.isClosed = replies[1] === 'closed' && gateway.options.closeInOutage === true;
+    if (subscription.isClosed) return;
     if (replies[1] !== '*3 $9 subscribe $4 news :2') this.#violations.push(`SUBSCRIBE gets ${replies[1]}`);
     subscription.confirmedMs = nowMs();
     for (let reply; (reply = await client.reply()) !== 'closed';) {

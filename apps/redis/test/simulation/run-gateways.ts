@@ -3,6 +3,7 @@ import { KvError } from '@kv/client';
 import { simulate, type Surroundings } from '@kv/simulator';
 
 import type { Client } from '../../src/ports.js';
+import type { RawClient } from '../raw-client.js';
 import { KeyLoad } from './key-load.js';
 import { MessageLoad } from './message-load.js';
 import { type SimulatedGateway, startSimulatedGateway } from './simulated-gateway.js';
@@ -16,7 +17,7 @@ export async function runGateways(seed: number, plant?: (client: Client) => void
     const { nowMs, random, sleep } = world;
     const defects: string[] = [];
     const gateways: SimulatedGateway[] = [];
-    for (const options of [{}, { waitMsMax: 200_000 }])
+    for (const options of [{ closeInOutage: seed % 2 === 0 }, { waitMsMax: 200_000 }])
       gateways.push(await startSimulatedGateway(world, options, (error) => defects.push(String(error))));
     const state = { phase: 'faults' as 'faults' | 'settling' | 'over' };
     for (const { client } of gateways) {
@@ -31,10 +32,12 @@ export async function runGateways(seed: number, plant?: (client: Client) => void
     };
     const loads = [0, 1, 2, 3].flatMap((index) => {
       const gateway = gateways[index % 2]!;
-      const [caller, publisher] = [gateway.connect(), gateway.connect()];
+      const [caller, publisher] = [reconnecting(gateway), reconnecting(gateway)];
       return [
-        repeat(400, () => keys.callOnce(caller, index, index % 2 === 1)),
-        repeat(700, () => Promise.all([0, 1].map(() => messages.publish(publisher, index, gateway))).then()),
+        repeat(400, () => keys.callOnce(caller(), index, index % 2 === 1)),
+        repeat(700, () =>
+          Promise.all([0, 1].map(() => messages.publish(publisher(), index, gateway))).then(),
+        ),
       ];
     });
     for (const gateway of [...gateways, ...gateways]) {
@@ -56,12 +59,29 @@ export async function runGateways(seed: number, plant?: (client: Client) => void
     await Promise.all(loads);
     await sleep(16_000);
     const violations = [...defects, ...messages.judge(), ...(await keys.judge(gateways[1]!.connect()))];
+    if ((await gateways[0]!.connect().send('PING')) !== '+PONG') violations.push('a gateway stays closed');
     state.phase = 'over';
     await Promise.all(gateways.map((gateway) => gateway.stop()));
     return { violations, acknowledged: keys.acknowledged, heard: messages.heard };
   };
   const { result, traceHash } = await simulate({ seed, faults: true, scenario });
   return { ...result, traceHash };
+}
+
+/**
+ * Returns a function that gives the current connection. A command that `--close-in-outage` leaves unanswered is reported as `TRYAGAIN`, so
+ * the checks demand that it has had no effect.
+ */
+function reconnecting(gateway: SimulatedGateway): () => RawClient {
+  let client: RawClient | undefined;
+  return () => {
+    if (gateway.options.closeInOutage !== true) return (client ??= gateway.connect());
+    if (client?.socket.writable === true) return client;
+    client = gateway.connect();
+    const reply = client.reply.bind(client);
+    client.reply = async () => (await reply()).replace(/^closed$/, '-TRYAGAIN the connection has closed');
+    return client;
+  };
 }
 
 async function stopAllNodes({ nodes, random, sleep }: Surroundings): Promise<void> {

@@ -18,6 +18,8 @@ export async function startSimulatedGateway(
 ) {
   const client = createClient({ keyEncoding: 'binary', valueEncoding: 'binary' });
   const sockets = new Set<Socket>();
+  const log: string[] = [];
+  let isListening = true;
   let accept!: (socket: Socket) => void;
   // The gateway's wall clock is decades away from the cluster's.
   const ports: GatewayPorts = {
@@ -34,16 +36,22 @@ export async function startSimulatedGateway(
     sleep,
     listen(_, __, onConnection) {
       accept = onConnection;
-      return Promise.resolve({ port: 0, sockets, close: () => (accept = (socket) => socket.destroy()) });
+      return Promise.resolve({
+        port: 0,
+        sockets,
+        close: () => (isListening = false),
+        reopen: () => Promise.resolve((isListening = true)),
+      });
     },
     randomInteger: () => 1 + random.uint32(),
     report: onDefect,
-    warn: () => undefined,
+    warn: (message) => log.push(message),
   };
   const gateway = await startGateway({ endpoints: nodes.map(({ endpoint }) => endpoint), ...options }, ports);
   return {
     client,
     options,
+    log,
     stop: () => gateway.stop(),
     /** Separates the gateway from all nodes, and returns a function that ends this. */
     cutOff: () =>
@@ -54,7 +62,8 @@ export async function startSimulatedGateway(
     connect(): RawClient {
       const [near, far] = socketPair();
       sockets.add(far);
-      accept(far);
+      if (isListening) accept(far);
+      else far.destroy();
       return new RawClient(near.on('end', () => near.end()));
     },
   };
