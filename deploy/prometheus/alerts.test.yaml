@@ -495,7 +495,7 @@ tests:
         exp_alerts:
           - exp_labels: { job: kv-redis, instance: a, severity: critical }
             exp_annotations:
-              summary: The gateway a reaches no node. Check its network and its certificates, and run kv doctor.
+              summary: The gateway a reaches too few nodes. Check its network and its certificates, and run kv doctor.
       - alertname: KvGatewayRefusing
         eval_time: 8m
         exp_alerts:

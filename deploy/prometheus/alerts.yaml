@@ -196,7 +196,7 @@ groups:
         for: 1m
         labels: { severity: critical }
         annotations:
-          summary: The gateway {{ $labels.instance }} reaches no node. Check its network and its certificates, and run kv doctor.
+          summary: The gateway {{ $labels.instance }} reaches too few nodes. Check its network and its certificates, and run kv doctor.
 
       - alert: KvGatewayRefusing
         expr: |

@@ -57,6 +57,8 @@ gateway:
   replicas: 2
   # Lets commands wait this long through an outage, such as 300000, instead of getting TRYAGAIN after 3 s. With 0 only pub/sub waits.
   maxWaitMs: 0
+  # Closes the connections and the port while the cluster has no quorum, for applications that then do without their cache.
+  closeInOutage: false
   # Further flags of kv-redis, such as ['--key-prefix', 'redis:'].
   args: []
   # A Secret with tls.crt and tls.key, for the gateway. It is needed if the nodes have tls.existingSecret.

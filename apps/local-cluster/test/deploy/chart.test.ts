@@ -129,6 +129,13 @@ withTools('helm')('the chart (needs helm)', () => {
     }
   });
 
+  it('passes closeInOutage to the gateway, which has no probe that could restart it', async () => {
+    const values = 'gateway.enabled=true,gateway.closeInOutage=true,gateway.maxWaitMs=9000';
+    const [gateway] = podsIn(await render('kv', '--set', values)).get('Deployment/kv-redis')!.spec.containers;
+    expect(gateway).toMatchObject({ args: ['--max-wait-ms', '9000', '--close-in-outage'] });
+    expect(Object.keys(gateway!).filter((name) => name.endsWith('Probe'))).toEqual(['readinessProbe']);
+  });
+
   it('lets no account delete a StatefulSet or a claim', async () => {
     const rules = [...(await render('kv', ...everything, ...withHooks)).values()].flatMap(
       (resource) => (resource as { rules?: Record<'resources' | 'verbs', string[]>[] }).rules ?? [],

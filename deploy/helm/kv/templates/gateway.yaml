@@ -36,7 +36,8 @@ spec:
         - {{- include "kv.container" (list . "redis") | nindent 10 }}
           command: [{{ include "kv.listening" . }}, kv-redis, --listen-tls-cert, /etc/kv/tls.crt, --listen-tls-key, /etc/kv/tls.key]
           {{- $wait := .Values.gateway.maxWaitMs | int }}
-          args: {{ concat (ternary (list "--max-wait-ms" (toString $wait)) list (gt $wait 0)) .Values.gateway.args | default list | toJson | replace "$" "$$" }}
+          {{- $close := ternary (list "--close-in-outage") list (.Values.gateway.closeInOutage | default false) }}
+          args: {{ concat (ternary (list "--max-wait-ms" (toString $wait)) list (gt $wait 0)) $close .Values.gateway.args | default list | toJson | replace "$" "$$" }}
           # The gateway has no token and no client certificate, so its clients have only the rights of their own tokens.
           env:
             - { name: KV_ENDPOINTS, value: {{ include "kv.endpoints" . | quote }} }
@@ -47,6 +48,7 @@ spec:
             - { name: KV_REDIS_HTTP_PORT, value: '8051' }
             {{- end }}
           ports: [{ name: redis, containerPort: 6379 }, { name: http, containerPort: 8051 }]
+          # There is no liveness or startup probe, because closeInOutage closes this port, and a restart brings no cluster back.
           readinessProbe: { tcpSocket: { port: redis }, periodSeconds: 2 }
           # The service sends new connections for a moment after the pod was told to stop.
           lifecycle: { preStop: { exec: { command: [sleep, '5'] } } }
