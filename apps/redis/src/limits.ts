@@ -87,6 +87,12 @@ export const joinedKeysMax = 128;
 /** A script that is stored in parts writes this much with each commit, unless one value is larger. Nodes of release 0.8 take no more. */
 export const partBytesMax = 2_000_000;
 
+/** Fewer consecutive deletes than this are faster one by one than in a commit. */
+export const joinedDeletesMin = 4;
+
+/** Deletes share a commit up to this size of their values, because a commit copies the old values. */
+export const joinedDeleteBytesMax = mib;
+
 /** @limit The size of the values that one transaction, script or command that combines keys reads. */
 export const viewBytesMax = 256 * mib;
 
@@ -171,6 +177,27 @@ export const checkTimeoutMs = 2_000;
  * @remarks One failed check is not enough, since a single node may have died during it.
  */
 export const outageMs = 5_000;
+
+/** With `--close-in-outage` or `--max-wait-ms`, the gateway checks the quorum at this interval. */
+export const quorumCheckIntervalMs = 400;
+
+/** A check of the quorum fails after this time. */
+export const quorumCheckTimeoutMs = 800;
+
+/** With `--close-in-outage`, the gateway closes this long after a check has found that too many nodes are gone or cut off. */
+export const quorumRefusedMs = 2_500;
+
+/** With `--close-in-outage`, the gateway closes this long after a check has timed out. So it closes within seven seconds, but not in a freeze of five. */
+export const quorumSilentMs = 5_100;
+
+/** For this long after a failed check, a write that may wait is sent only after an update without effect has succeeded. */
+export const quorumShakyMs = 5_000;
+
+/** The gateway asks at this interval whether all keys have the same owners. */
+export const layoutCheckIntervalMs = 10_000;
+
+/** A longer time between two sweeps means that the gateway itself was too busy, or frozen. */
+export const stalledSweepMs = 400;
 
 /** @limit The size of one Lua script. */
 export const scriptBytesMax = mib;

@@ -10,7 +10,6 @@ import { isKvError, KvError, versionDate } from '@kv/client';
 import type { RenewableTurn } from '../commands/step.js';
 import type { Message } from '../commands/topics.js';
 import {
-  answerWithinMs,
   batchArrivalMs,
   batchBytesMax,
   batchOverheadBytes,
@@ -153,10 +152,13 @@ export class Publisher {
 
   /** Writes the batch until it is acknowledged, or until none of its commands waits any longer. */
   async #write(client: Client, queue: Set<Post>, batch: Batch): Promise<void> {
-    const { keys, offset, timers } = this.#context;
+    const { clock, keys, offset, timers } = this.#context;
     const probe = async (): Promise<void> => {
-      await client.delete(keys.probe, { previous: false, timeoutMs: answerWithinMs });
-      await offset.learn(client, () => answerWithinMs);
+      let deadlineMs = Infinity;
+      for (const { turn } of batch.ends.keys()) deadlineMs = Math.min(deadlineMs, turn.deadlineMs);
+      const timeLeftMs = (): number => timeoutMsUntil(deadlineMs, clock.monotonicMs());
+      await client.delete(keys.probe, { previous: false, timeoutMs: timeLeftMs() });
+      await offset.learn(client, timeLeftMs);
     };
     let isUnknown = false;
     for (let error; (error = await this.#put(client, batch));) {

@@ -8,6 +8,7 @@ import { CommandError } from '../resp/errors.js';
 import type { Protocol } from '../resp/writer.js';
 import type { Statistics } from '../statistics.js';
 import { timeoutMsUntil } from '../store/job.js';
+import type { QuorumMonitor } from '../store/quorum-monitor.js';
 import { retrying } from '../store/retries.js';
 import type { Store } from '../store/store.js';
 import type { Lease, Stores } from '../store/stores.js';
@@ -21,6 +22,7 @@ import { Transaction } from './transaction.js';
 export interface Shared {
   readonly ports: ResolvedPorts;
   readonly stores: Stores;
+  readonly quorum: QuorumMonitor;
   readonly pubsub: Pubsub;
   readonly budget: TurnBudget;
   readonly scripts: Scripts;

@@ -15,6 +15,8 @@ export interface Job {
   readonly turn: Turn;
   /** The turn that becomes first when this job is answered, if the job is its whole command and is first itself. */
   readonly nextTurn: Turn | undefined;
+  /** The job's command, with its unfinished steps and the turn of the next unfinished command of its connection. */
+  readonly run: { readonly stepsLeft: number; readonly nextTurn: Turn | undefined };
   readonly uses: readonly Use[];
   /** True if the job has several keys, or its script has turned out to use an undeclared one. */
   needsCommit: boolean;

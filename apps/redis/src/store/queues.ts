@@ -8,15 +8,17 @@ import type { BatchPorts } from './batch.js';
 import type { Claim } from './commit.js';
 import { type Answers, noAnswers } from './draft.js';
 import { defect, failureReply, isPassing, overdue } from './failures.js';
+import { deleteTogether, HeldDeletes } from './held-deletes.js';
 import { deadlineOfAll, isOverdue, type Job, type JobSink, timeoutMsOfAll } from './job.js';
 import { byNumber, type Group, type KeyQueue, readyGroups, type QueuedJob } from './key-queue.js';
 import { loneKeyOf, startAlone } from './lone-job.js';
 import { LoneJob, LoneJobTable } from './lone-job-table.js';
-import { recovers } from './retries.js';
+import { recovers, rehearse } from './retries.js';
 
 export interface QueuesPorts extends BatchPorts, Pick<ResolvedPorts, 'report' | 'timers'> {
   /** @throws KvError */
   readonly carryOut: (jobs: readonly Job[], claim: Claim) => Promise<Answers>;
+  readonly quorum: { readonly isShaky: boolean; noteSuccess(): void };
   readonly onSuccess: () => void;
   readonly onFailure: (error: KvError) => void;
 }
@@ -26,6 +28,7 @@ export class Queues implements JobSink {
   /** A key has a queue only while a job waits for it or a batch works on it. */
   readonly #byName = new Map<string, KeyQueue>();
   readonly #loneJobs = new LoneJobTable();
+  readonly #heldDeletes = new HeldDeletes();
   readonly #ports: QueuesPorts;
   /**
    * The connections that the cluster has refused a job, with the time of the refusal. Their next jobs would probably spoil a batch too, so
@@ -40,7 +43,7 @@ export class Queues implements JobSink {
   }
 
   submit(job: Job): void {
-    if (this.#startAlone(job)) return;
+    if (!this.#mustRehearse(job) && this.#startAlone(job)) return;
     const queues = job.uses.map(({ key }) => this.#queueOf(nameOf(key), key));
     const queued = { job, queues, number: this.#jobCount++, jobsMax: Infinity };
     if (queues.every(isUnused) && !isOverdue(job.turn, this.#ports.clock.monotonicMs())) {
@@ -60,6 +63,10 @@ export class Queues implements JobSink {
       monotonicMs,
     );
     for (const queue of this.#byName.values()) if (!queue.isBusy) this.#wake(queue);
+  }
+
+  #mustRehearse(job: Job): boolean {
+    return this.#ports.quorum.isShaky && mayWrite(job) && job.turn.mayWait;
   }
 
   /** Returns whether the job has taken the short way. */
@@ -132,6 +139,10 @@ export class Queues implements JobSink {
       !queued.job.isHeld &&
       !this.#isSuspect(queued.job) &&
       !lacksTime(queued, monotonicMs);
+    for (const queue of changed) {
+      const deletes = this.#heldDeletes.take(queue, monotonicMs);
+      if (deletes !== undefined) void this.#run(deletes, (jobs) => deleteTogether(jobs, this.#ports));
+    }
     // Usually the whole queue of a hot key is its next batch, and the search for groups would cost up to 15 % of the rate.
     for (const queue of changed) {
       if (!queue.isBusy && queue.waiting.length > 0 && queue.waiting.every(isPlain))
@@ -208,11 +219,11 @@ export class Queues implements JobSink {
     }
   }
 
-  async #run(group: Group): Promise<void> {
+  async #run(group: Group, carryOut = this.#ports.carryOut): Promise<void> {
     const { queuedJobs, queues } = group;
     for (const queue of queues) queue.isBusy = true;
     const jobs = queuedJobs.map(({ job }) => job);
-    const { clock } = this.#ports;
+    const { client, clock } = this.#ports;
     const deadlineMs = deadlineOfAll(jobs);
     const beganAtMs = clock.monotonicMs();
     const { pipeline } = jobs[0]!.turn;
@@ -221,8 +232,10 @@ export class Queues implements JobSink {
     let answers = noAnswers;
     let hasEnded = false;
     try {
+      const mayBegin = !jobs.some((job) => this.#mustRehearse(job)) || (await rehearse(jobs, client, clock));
       // The function of a transaction that has timed out may still be running, and must not take keys that nobody would release.
-      answers = await this.#ports.carryOut(jobs, (job, names) => !hasEnded && this.#claim(group, job, names));
+      if (mayBegin)
+        answers = await carryOut(jobs, (job, names) => !hasEnded && this.#claim(group, job, names));
       if (answers.jobs.length > 0) this.#ports.onSuccess();
       if (answers.jobs.length < jobs.length) {
         const answered = new Set(answers.jobs);
@@ -263,6 +276,7 @@ export class Queues implements JobSink {
       const names = queued.job.uses.map(({ key }) => nameOf(key)).concat(queued.undeclared ?? []);
       queued.queues = names.map((name) => this.#queueOf(name));
       for (const { waiting } of queued.queues) waiting.push(queued);
+      this.#heldDeletes.note(queued);
     }
     for (const { waiting } of new Set(queuedJobs.flatMap(({ queues }) => queues))) waiting.sort(byNumber);
   }

@@ -6,13 +6,12 @@ import type { Client, Clock, ResolvedPorts } from '../ports.js';
 import type { ClockOffset } from './clock-offset.js';
 import { Executor } from './executor.js';
 import { isPassing } from './failures.js';
-import type { KeptCollections } from './kept-collections.js';
-import type { Queues } from './queues.js';
+import type { Queues, QueuesPorts } from './queues.js';
 import { Rivals } from './rivals.js';
 import { Throttle } from './throttle.js';
 import { Usage } from './usage.js';
 
-export type StorePorts = ResolvedPorts & { readonly offset: ClockOffset; readonly kept: KeptCollections };
+export type StorePorts = ResolvedPorts & Pick<QueuesPorts, 'offset' | 'kept' | 'quorum'>;
 
 /** The cluster as one user sees it. All connections with the same token share it. */
 export class Store {
@@ -42,7 +41,10 @@ export class Store {
     this.#executor = new Executor({
       ...ports,
       client,
-      onSuccess: () => (this.#answeredAtMs = clock.monotonicMs()),
+      onSuccess: () => {
+        this.#answeredAtMs = clock.monotonicMs();
+        ports.quorum.noteSuccess();
+      },
       onFailure: (error) => {
         if (error.code === 'unauthenticated') this.#note(error);
       },
