@@ -11,7 +11,7 @@ import { type SimulatedGateway, startSimulatedGateway } from './simulated-gatewa
 /** The simulator's last fault has begun by then. */
 const faultsMs = 70_000;
 
-/** @param plant may put a bug between a gateway and its cluster */
+/** @param plant may put a bug between a gateway and its cluster. Such a run has more of the faults that show it. */
 export async function runGateways(seed: number, plant?: (client: Client) => void) {
   const scenario = async (world: Surroundings) => {
     const { nowMs, random, sleep } = world;
@@ -21,7 +21,10 @@ export async function runGateways(seed: number, plant?: (client: Client) => void
       gateways.push(await startSimulatedGateway(world, options, (error) => defects.push(String(error))));
     const state = { phase: 'faults' as 'faults' | 'settling' | 'over' };
     for (const { client } of gateways) {
-      loseAnswers(client, () => state.phase === 'faults' && random.below(50) === 0);
+      loseAnswers(
+        client,
+        () => state.phase === 'faults' && random.below(plant === undefined ? 50 : 10) === 0,
+      );
       plant?.(client);
     }
     const [keys, messages] = [new KeyLoad(world), new MessageLoad(world)];
@@ -48,11 +51,18 @@ export async function runGateways(seed: number, plant?: (client: Client) => void
     }
 
     const endMs = nowMs() + faultsMs;
-    await sleep(random.below(40_000));
-    await random.pick([stopAllNodes, freezeAllNodes, cutOffAfterBatch, cutOffAfterBatch])(
-      world,
-      random.pick(gateways),
-    );
+    if (plant === undefined) {
+      await sleep(random.below(40_000));
+      await random.pick([stopAllNodes, freezeAllNodes, cutOffAfterBatch, cutOffAfterBatch])(
+        world,
+        random.pick(gateways),
+      );
+    } else {
+      for (let round = 0; round < 3; round += 1) {
+        await sleep(8_000);
+        await cutOffAfterBatch(world, gateways[1]!, 14_000);
+      }
+    }
     await sleep(Math.max(8_000, endMs - nowMs()));
     state.phase = 'settling';
     await world.endFaults();
@@ -97,14 +107,18 @@ async function freezeAllNodes({ nodes, random, sleep }: Surroundings): Promise<v
 }
 
 /** Cuts a gateway off just when its next batch is stored, so that it cannot know. The other gateway delivers the batch, and later sees it again. */
-async function cutOffAfterBatch({ random, sleep }: Surroundings, gateway: SimulatedGateway): Promise<void> {
+async function cutOffAfterBatch(
+  { random, sleep }: Surroundings,
+  gateway: SimulatedGateway,
+  ms = 2_000 + random.below(60_000),
+): Promise<void> {
   let heal: (() => void) | undefined;
   loseAnswers(gateway.client, (key) => {
     if (heal !== undefined || !key.includes('/batch/')) return false;
     heal = gateway.cutOff();
     return true;
   });
-  await sleep(2_000 + random.below(60_000));
+  await sleep(ms);
   heal?.();
   heal = () => undefined;
 }
