@@ -3,7 +3,7 @@ import type { KvClient, SecurityOptions } from '@kv/client';
 import type { listen } from './connection/listener.js';
 import type { ProcessClock } from './lua/time-limit.js';
 
-/** The part of the client that the gateway uses. Without `getMetadata`, each read fetches the whole value. */
+/** The part of the client that the gateway uses. Only kept collections, shared deletes and checks of the quorum need the optional methods. */
 export type Client = Pick<
   KvClient<'binary', 'binary'>,
   | 'getEntry'
@@ -11,7 +11,6 @@ export type Client = Pick<
   | 'delete'
   | 'increment'
   | 'transaction'
-  | 'commit'
   | 'keys'
   | 'entries'
   | 'scan'
@@ -20,11 +19,11 @@ export type Client = Pick<
   | 'describe'
   | 'status'
   | 'ready'
-  | 'health'
   | 'needsDrain'
   | 'drained'
   | 'close'
-> & Partial<Pick<KvClient<'binary', 'binary'>, 'getMetadata'>>;
+> &
+  Partial<Pick<KvClient<'binary', 'binary'>, 'getMetadata' | 'commit' | 'health'>>;
 
 export interface Clock {
   /** Returns the wall-clock time in Unix milliseconds. */

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { commitKeysMax } from '@kv/client';
+import { commitKeysMax, KvError } from '@kv/client';
 
 import { checkIntervalMs } from '../src/limits.js';
 import { codeOf, createStage, errorOfExec, holdBack, refuse, until } from './stage.js';
@@ -98,6 +98,21 @@ test('during an upgrade, --allow-non-atomic tries a commit only once a second', 
   scene.skippedMs += checkIntervalMs;
   await client.pipeline('MSET a 4 b 4');
   expect(commits()).toBe(2);
+});
+
+test('a value that older nodes refuse makes no command run key by key', async () => {
+  const scene = await stage.scene({ allowNonAtomic: true });
+  const client = await scene.connect();
+  scene.intercept = async ({ words }) => {
+    await (words[0] as (tx: object) => Promise<unknown>)({ put: () => undefined });
+    throw new KvError('unimplemented', 'an older release runs', { outcome: 'not-applied' });
+  };
+
+  expect(codeOf(await client.send('MSET', 'a', 1, 'b', thirdOfCommit))).toBe('-REFUSED');
+  scene.intercept = (_, proceed) => proceed();
+  await client.send('MSET', 'a', 1, 'b', 2);
+
+  expect(scene.calls.map(({ method }) => method)).toEqual(['transaction', 'transaction']);
 });
 
 test('a commit whose outcome is unknown is not repeated key by key', async () => {

@@ -12,7 +12,8 @@ import { RawClient } from './raw-client.js';
 export type Interceptor = (call: Call, proceed: () => Promise<unknown>) => Promise<unknown>;
 
 export interface Call {
-  readonly method: 'getEntry' | 'getMetadata' | 'put' | 'delete' | 'increment' | 'transaction' | 'commit' | 'ready';
+  readonly method:
+    'getEntry' | 'getMetadata' | 'put' | 'delete' | 'increment' | 'transaction' | 'commit' | 'ready';
   readonly key: string;
   readonly options: Readonly<Record<string, unknown>>;
   readonly token: string | undefined;
@@ -141,7 +142,9 @@ function intercepted(
   ];
   return {
     ...(Object.fromEntries(
-      (['getEntry', 'getMetadata', 'put', 'delete', 'increment', 'transaction', 'commit', 'ready'] as const).map(wrap),
+      (
+        ['getEntry', 'getMetadata', 'put', 'delete', 'increment', 'transaction', 'commit', 'ready'] as const
+      ).map(wrap),
     ) as Client),
     keys: (range) => client.keys(range),
     entries: (range) => client.entries(range),
@@ -150,7 +153,7 @@ function intercepted(
     health: async (options) =>
       scene.lacksQuorum === true
         ? { canRead: false, canWrite: false, reason: 'the cause' }
-        : client.health(options),
+        : client.health!(options),
     status: (endpoint, options) => client.status(endpoint, options),
     clear: (range) => client.clear(range),
     watch: async function* (options: Parameters<Client['watch']>[0]) {

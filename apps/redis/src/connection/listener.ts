@@ -18,8 +18,8 @@ export interface Listener {
   readonly certificateExpiresAtMs?: (() => number) | undefined;
   /** Stops accepting connections. */
   close(): void;
-  /** Accepts connections again after `close`, at the same address. */
-  reopen(): Promise<unknown>;
+  /** Accepts connections again after `close`, at the same address. Only `closeInOutage` needs it. */
+  reopen?(): Promise<unknown>;
 }
 
 /**

@@ -38,7 +38,7 @@ export class OutageSwitch {
 
   async #open(): Promise<void> {
     this.#state = 'opening';
-    const failure = await this.#listener.reopen().then(() => undefined, String);
+    const failure = await this.#listener.reopen!().then(() => undefined, String);
     this.#endOpening(failure);
   }
 

@@ -11,7 +11,13 @@ import { Entries } from '../commands/entries.js';
 import { runStepOn } from '../commands/joint.js';
 import { hints, nameOf, type Use } from '../commands/step.js';
 import type { Turn } from '../commands/turn.js';
-import { answerWithinMs, commitSliceMs, joinedKeysMax, partBytesMax } from '../limits.js';
+import {
+  answerWithinMs,
+  commitSliceMs,
+  joinedKeysMax,
+  partBytesMax,
+  valueBytesMaxBeforeUpgrade,
+} from '../limits.js';
 import type { Client, Clock } from '../ports.js';
 import { bulk } from '../resp/reply.js';
 import { bytesOf, type Entry, storedBytesOf } from '../values/value.js';
@@ -39,6 +45,8 @@ interface Draft extends Answers {
 
 /** Jobs on several keys that take effect atomically. They run in sequence on the same entries, and again if a key changes before the commit. */
 export class Commit {
+  /** Whether the last attempt writes a value that older nodes refuse. */
+  hasLargeValue = false;
   readonly #jobs: readonly Job[];
   readonly #declared: ReadonlySet<string>;
   readonly #fetched = new FetchedEntries();
@@ -110,6 +118,9 @@ export class Commit {
       unchecked = [...draft.needs.read].filter((name) => !checked.has(name));
     } while (unchecked.length > 0);
     const changes = new Map(draft.entries.changes);
+    this.hasLargeValue = [...changes.values()].some(
+      (entry) => storedBytesOf(entry) > valueBytesMaxBeforeUpgrade,
+    );
     const unsent = [...draft.needs.write].filter((name) => !changes.has(name));
     await Promise.all(unsent.map(async (name) => this.#rights.confirm(name, this.#options().timeoutMs)));
     for (const each of changes)

@@ -56,6 +56,8 @@ export class Executor {
       return await commit.carryOut();
     } catch (error) {
       if (!isKvError(error) || error.outcome !== 'not-applied') throw error;
+      // An older node refuses such a value in any write, so no command must give up its atomicity for that.
+      if (error.code === 'unimplemented' && commit.hasLargeValue) throw error;
       if (error.code === 'unimplemented') this.#hasOlderNodeUntilMs = clock.monotonicMs() + checkIntervalMs;
       // The queues try the jobs of a refused batch again in smaller batches.
       if (jobs.length > 1 || !(isTooLarge(error) || commitRefusals.includes(error.code))) throw error;
