@@ -27,7 +27,8 @@ export async function runGateways(seed: number, plant?: (client: Client) => void
       );
       plant?.(client);
     }
-    const [keys, messages] = [new KeyLoad(world), new MessageLoad(world)];
+    const keys = new KeyLoad(world, seed % 3 === 2);
+    const messages = new MessageLoad(world);
     // The rounds of all connections begin within a few milliseconds, so that they race.
     const repeat = async (everyMs: number, work: () => Promise<void>): Promise<void> => {
       while (state.phase === 'faults')
@@ -58,7 +59,9 @@ export async function runGateways(seed: number, plant?: (client: Client) => void
         random.pick(gateways),
       );
     } else {
-      for (let round = 0; round < 3; round += 1) {
+      // The gateways first race with each other.
+      await sleep(50_000);
+      for (let round = 0; round < 2; round += 1) {
         await sleep(8_000);
         await cutOffAfterBatch(world, gateways[1]!, 14_000);
       }

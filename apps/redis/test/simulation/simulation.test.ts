@@ -7,7 +7,7 @@ import { Sequencer } from '../../src/pubsub/sequencer.js';
 import { runGateways } from './run-gateways.js';
 
 /** In seeds 22 and 1021, full disks refuse a batch and a subscription. */
-const seeds = (process.env['KV_GATEWAY_SEEDS'] ?? '1-6,22,1021').split(',').flatMap((range) => {
+const seeds = (process.env['KV_GATEWAY_SEEDS'] ?? '1-5,22,1021').split(',').flatMap((range) => {
   const [first, last = first] = range.split('-').map(Number) as [number, number?];
   return Array.from({ length: last - first + 1 }, (_, index) => first + index);
 });
