@@ -1,7 +1,7 @@
 import { runInThisContext } from 'node:vm';
 
 import { afterEach, beforeEach, describe, expect, it, jest } from '@jest/globals';
-import { PingRequest, PingResponse } from '@kv/proto/internal';
+import { PingRequest, PingResponse, ScanPartitionRequest, ScanPartitionResponse } from '@kv/proto/internal';
 import { KvError } from '@kv/errors';
 import { createRecordingLogger, ticking } from '@kv/testing';
 
@@ -30,7 +30,7 @@ function listen(port: number): Promise<Listener> {
       write: (...call: Parameters<ReplicaService['write']>) => write(...call),
       repair: unused,
       read: unused,
-      scanPartition: unused,
+      scanPartition: () => Promise.resolve(ScanPartitionResponse.create({ records: Buffer.alloc(2 ** 23) })),
       ping: () => Promise.resolve(PingResponse.create()),
       digest: unused,
     },
@@ -77,6 +77,16 @@ describe('a connection to a peer', () => {
       );
     }
     expect(answered).toBe(true);
+  });
+
+  it('lets a probe overtake pages with large values', async () => {
+    const pages = Array.from({ length: 6 }, () =>
+      connection.scanPartition(ScanPartitionRequest.create(), { timeoutMs: 60_000 }),
+    );
+    await Promise.race(pages);
+    const probed = connection.ping(ping, { timeoutMs: 60_000 }).then(() => 'probe');
+    expect(await Promise.race([pages.at(-1)!.then(() => 'page'), probed])).toBe('probe');
+    await Promise.all(pages);
   });
 
   it('says "sent" of a request that was never answered', async () => {

@@ -43,7 +43,7 @@ export function connectGrpc(
   const cluster = link();
   // An update waits for calls in the other direction. On a shared link two members could fill it for each other.
   const updates = link();
-  // A stream of notices breaks if its pings wait behind pages, and a pause would last longer.
+  // Behind pages a probe would time out, a stream of notices would break, and a pause would last longer.
   const urgent = link();
 
   function callOn<Name extends ReplicaCall>(
@@ -60,7 +60,7 @@ export function connectGrpc(
       throw new ReplicaUnreachable(`${address} answered something else than ${name}`, { sent: true });
     };
   }
-  const ping = callOn(cluster, 'ping');
+  const ping = callOn(urgent, 'ping');
   return {
     write: callOn(client, 'write'),
     repair: callOn(repair, 'repair'),
