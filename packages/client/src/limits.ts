@@ -310,6 +310,12 @@ export const timestampWindowMs = 400;
 /** A write that is sent again gets one `timestampWindowMs` for this many bytes of its largest value, so that a slow network can carry it. */
 export const valueBytesPerWindow = 1024 * 1024;
 
+/** Only a value above 1 MiB makes a node's message larger than this. */
+export const ordinaryMessageBytesMax = 3 * 1024 * 1024;
+
+/** A large value may hold up its connection for this long after it was sent or received, which outlasts an operation's default time-out. */
+export const largeTransferMs = timeoutMsDefault + congestedMs;
+
 /** An answer is late if it takes this much longer than the fastest one. So the window shrinks before writes miss their bounds. */
 export const lateAnswerMs = timestampWindowMs / 2;
 

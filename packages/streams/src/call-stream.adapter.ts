@@ -9,7 +9,7 @@ import { KvError } from '@kv/errors';
 import { type CallFailure, kvErrorFromFailure } from '@kv/proto';
 
 import type { Connection } from './connection.adapter.js';
-import { MessageStream } from './message-stream.adapter.js';
+import { MessageStream, type MessageStreamOptions } from './message-stream.adapter.js';
 import type { Timers } from './ports.js';
 import { UnderWay } from './under-way.js';
 
@@ -26,7 +26,7 @@ export interface StreamCall {
   fail(error: KvError): void;
 }
 
-export interface CallStreamOptions {
+export interface CallStreamOptions extends Pick<MessageStreamOptions, 'onArriving'> {
   /** The method's path, as in `/package.Service/Method`. */
   readonly path: string;
   /** The largest message that this stream accepts. */

@@ -90,6 +90,12 @@ export class Connection {
     return this.#state === 'open' && session?.closed === false && !session.destroyed ? session : undefined;
   }
 
+  /** The bytes that the open session has read. They also grow while the peer takes an upload, since it grants more of the window. */
+  get receivedBytes(): number {
+    const { open } = this;
+    return open === undefined ? 0 : this.#sessions.get(open)!.grpcSocket.bytesRead;
+  }
+
   /** Returns the open session, and connects first if needed. @throws KvError with `not-applied` */
   connected({ timeoutMs }: { readonly timeoutMs: number }): Promise<ClientHttp2Session> {
     const { open } = this;

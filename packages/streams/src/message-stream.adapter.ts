@@ -35,6 +35,8 @@ export interface MessageStreamOptions {
   readonly headers?: Readonly<Record<string, string>> | undefined;
   /** If set, a busy stream moves its messages to a frame socket, provided that the peer offers one. */
   readonly frames?: FrameSocketOptions | undefined;
+  /** Called with the whole size of a message, each time that a further part of it arrives. */
+  readonly onArriving?: ((messageBytes: number) => void) | undefined;
 }
 
 export class MessageStream {
@@ -165,6 +167,7 @@ export class MessageStream {
       if (this.#isOver) return;
       try {
         reader.push(chunk);
+        if (reader.reservedBytes > 0) this.#options.onArriving?.(reader.reservedBytes);
       } catch (cause) {
         const status = cause instanceof UnreadableFrame ? cause.status : internalStatus;
         this.close({ status, details: `an answer cannot be read: ${String(cause)}`, cause });

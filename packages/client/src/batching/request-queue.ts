@@ -6,7 +6,14 @@
 import type { KvError } from '@kv/errors';
 import type { OperationResult } from '@kv/proto';
 
-import { batchBytesMax, queueBatchesMax, operationsPerBatchMax, slowBatchMs } from '../limits.js';
+import {
+  batchBytesMax,
+  largeTransferMs,
+  valueBytesMaxBeforeUpgrade,
+  queueBatchesMax,
+  operationsPerBatchMax,
+  slowBatchMs,
+} from '../limits.js';
 import type { SystemPorts } from '../ports.js';
 import type { ClientConnection, Exchange, ExchangeSink } from '../transport/transport.js';
 import type { Batch, QueuedRequest } from './request.js';
@@ -31,6 +38,7 @@ export class RequestQueue {
   /** The batches in flight that count towards `queueBatchesMax`, oldest first. */
   #batches: QueuedBatch[] = [];
   #underWay = 0;
+  #largeAtMs = -Infinity;
   #cancelLook: (() => void) | undefined;
 
   constructor(connection: ClientConnection, ports: SystemPorts) {
@@ -39,6 +47,21 @@ export class RequestQueue {
     this.plainWindow = new Window(ports);
     this.updateWindow = new Window(ports);
     this.listingWindow = new Window(ports);
+    connection.onLargeAnswer?.(() => this.heardLargeAnswer());
+  }
+
+  /** Whether values above 1 MiB travel to or from the node. Everything else may wait behind them, so lateness is no sign of a fault. */
+  carriesLargeValues(nowMs: number): boolean {
+    return nowMs - this.#largeAtMs < largeTransferMs;
+  }
+
+  noteLargeValue(nowMs: number): void {
+    this.#largeAtMs = nowMs;
+  }
+
+  heardLargeAnswer(): void {
+    this.heardAtMs = this.nowMs();
+    this.noteLargeValue(this.heardAtMs);
   }
 
   /** The number of requests that are waiting or in flight. */
@@ -199,6 +222,7 @@ class QueuedBatch implements ExchangeSink, Batch {
     if (request === undefined) return;
     if (this.#answers === 0) this.#answersAtMs = this.#queue.nowMs();
     this.#answers += 1;
+    if ((result.get?.value.length ?? 0) > valueBytesMaxBeforeUpgrade) this.#queue.heardLargeAnswer();
     request.answered(result, this.#answersAtMs);
   }
 

@@ -174,14 +174,14 @@ export class EndpointPool {
 
   /** The client's cluster as this node sees it. Rejects if the node has become one of another cluster. */
   async describe(contact: Contact): Promise<DescribeResponse> {
-    const response = await this.#calls.run((call) => contact.connection.describe({}, call));
+    const response = await this.#calls.run(contact, (call) => contact.connection.describe({}, call));
     if (this.#learn(clusterOf(response))) return response;
     this.blame(contact);
     throw new KvError('unavailable', `${contact.endpoint}: another cluster answers there`);
   }
 
-  status({ connection }: Contact): Promise<StatusResponse> {
-    return this.#calls.run((call) => connection.status({}, call));
+  status(contact: Contact): Promise<StatusResponse> {
+    return this.#calls.run(contact, (call) => contact.connection.status({}, call));
   }
 
   /** From now on no connection keeps the process alive. */
@@ -269,7 +269,7 @@ export class EndpointPool {
     const { clock } = this.#ports;
     const beganAtMs = clock.monotonicMs();
     try {
-      member.health = await this.#calls.run((call) => healthOf(connection, call, clock));
+      member.health = await this.#calls.run(member.base, (call) => healthOf(connection, call, clock));
     } catch (error) {
       member.isSilent ||= clock.monotonicMs() - beganAtMs > contactTimeoutMs / 2;
       forget(member);

@@ -99,7 +99,7 @@ export class NodeChecks {
     const { connection, queue } = contact;
     const stalledBeforeMs = this.stalls.map((stalls) => stalls.stalledMs(beganAtMs));
     try {
-      const { sick, serving, serverTime } = await this.#calls.run((call) =>
+      const { sick, serving, serverTime } = await this.#calls.run(contact, (call) =>
         connection.status({ probe }, call),
       );
       queue.heardAtMs = clock.monotonicMs();
@@ -114,6 +114,8 @@ export class NodeChecks {
       const listenedMs = nowMs - beganAtMs - Math.max(0, ...stalledMs);
       if (listenedMs > contactTimeoutMs * 0.75)
         this.#leave(contact, `the node has not answered for ${contactTimeoutMs} ms`);
+      // Copying large values has kept this process from listening, so the next check decides.
+      else if (nowMs - beganAtMs > contactTimeoutMs * 0.75 && queue.carriesLargeValues(nowMs)) return;
       endpoints.blame(contact);
     }
   }

@@ -4,6 +4,7 @@ import { contactTimeoutMs } from '../limits.js';
 import type { Timers } from '../ports.js';
 import { closedError } from '../retries/failure.js';
 import type { CallOptions } from '../transport/transport.js';
+import type { Contact } from './member.js';
 
 /** Calls that the client makes for itself. They must be answered soon, and end when the client is closed. */
 export class TimedCalls {
@@ -14,13 +15,21 @@ export class TimedCalls {
     this.#timers = timers;
   }
 
-  async run<T>(call: (options: CallOptions) => Promise<T>): Promise<T> {
+  /** A call that waits behind large values gets more time for as long as its connection moves. */
+  async run<T>({ connection, queue }: Contact, call: (options: CallOptions) => Promise<T>): Promise<T> {
     const controller = new AbortController();
     const { signal } = controller;
     this.#controllers.add(controller);
-    const cancel = this.#timers.after(contactTimeoutMs, () =>
-      controller.abort(new KvError('timeout', `no answer within ${contactTimeoutMs} ms`)),
-    );
+    let cancel = (): void => undefined;
+    const wait = (): void => {
+      const bytesBefore = connection.receivedBytes ?? 0;
+      cancel = this.#timers.after(contactTimeoutMs, () => {
+        const hasMoved = (connection.receivedBytes ?? 0) > bytesBefore;
+        if (hasMoved && queue.carriesLargeValues(queue.nowMs())) wait();
+        else controller.abort(new KvError('timeout', `no answer within ${contactTimeoutMs} ms`));
+      });
+    };
+    wait();
     try {
       return await new Promise((resolve, reject) => {
         signal.addEventListener('abort', () => reject(signal.reason as Error));

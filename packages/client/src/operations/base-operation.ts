@@ -221,7 +221,10 @@ export abstract class Operation<T = unknown, R = unknown>
     if (this.dueAtMs <= nowMs) this.attempts!.extend(this, nowMs);
     const { isUnderLoad } = this;
     const graceMs = this.attempts!.overload.graceMs(this, nowMs);
-    this.timeoutMs = Math.ceil((isUnderLoad ? this.endsAtMs : this.dueAtMs) + graceMs - nowMs);
+    const { queue } = this.contact!;
+    if (this.hasLargeValue) queue.noteLargeValue(nowMs);
+    const getsAllTime = isUnderLoad || queue.carriesLargeValues(nowMs);
+    this.timeoutMs = Math.ceil((getsAllTime ? this.endsAtMs : this.dueAtMs) + graceMs - nowMs);
     let waitMs: number;
     try {
       if (this.isForTwo && !this.#isCoordinated && !isUnderLoad && this.#askTwo(nowMs)) return false;
@@ -311,8 +314,9 @@ export abstract class Operation<T = unknown, R = unknown>
     const isWaiting = this.place !== undefined || queue.isWaiting(this);
     const isAnswering = nowMs - queue.heardAtMs < this.bounds.timeoutMs / 4;
     const wasDeaf = this.attempts!.overload.stalledMs(this, nowMs) > (nowMs - this.beganAtMs) / 2;
+    const isBusy = (isWaiting && isAnswering) || this.isUnderLoad || queue.carriesLargeValues(nowMs);
     // A retry would blame a node that is only busy, or whose answer this process has not read yet.
-    if (nowMs < this.endsAtMs && ((isWaiting && isAnswering) || this.isUnderLoad || wasDeaf)) {
+    if (nowMs < this.endsAtMs && (isBusy || wasDeaf)) {
       this.attempts!.extend(this, nowMs);
       return;
     }

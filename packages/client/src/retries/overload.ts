@@ -6,6 +6,7 @@ import { KvError } from '@kv/errors';
 
 import {
   congestedMs,
+  contactTimeoutMs,
   overloadedRetryMs,
   reserveLatencies,
   reserveShare,
@@ -16,7 +17,7 @@ import type { Stalls } from './schedule.js';
 
 export class Overload {
   readonly #stalls: Stalls;
-  /** When the cluster last gave a sign of load: a refusal, or a late answer while other operations waited for the window. */
+  /** When the cluster last gave a sign of load: a refusal, a late answer while other operations waited for the window, or a time-out behind large values. */
   #seenAtMs = -Infinity;
 
   constructor(stalls: Stalls) {
@@ -30,7 +31,13 @@ export class Overload {
 
   /** Notes a failed attempt, and returns whether it has failed only because its node is busy. */
   failed(operation: Operation, { code, outcome, required, retryAfterMs }: KvError, nowMs: number): boolean {
-    if (operation.place !== undefined) return false;
+    const queue = operation.contact?.queue;
+    const hasWaitedInVain = code === 'timeout' || (code === 'overloaded' && required !== undefined);
+    // Only a status check can tell whether a node has failed if its answers wait behind large values.
+    const isHeldUp = hasWaitedInVain && queue?.carriesLargeValues(nowMs) === true;
+    if (isHeldUp && required === undefined && queue.load > 1 && nowMs - queue.heardAtMs < contactTimeoutMs)
+      this.#seenAtMs = nowMs;
+    if (operation.place !== undefined) return isHeldUp;
     // A node that has too many connections names no `retryAfterMs`. Nor does one whose replicas have no room for a large value yet.
     const isCrowdedOut = operation.hasLargeValue && required !== undefined;
     if (code === 'overloaded' && (retryAfterMs !== undefined || isCrowdedOut)) {
@@ -40,7 +47,7 @@ export class Overload {
     }
     const hasMissedItsBound = code === 'timeout' && outcome === 'not-applied' && required === undefined;
     if (hasMissedItsBound) this.#judgeLatency(operation, nowMs);
-    return hasMissedItsBound && (operation.isUnderLoad || operation.hasLargeValue);
+    return isHeldUp || (hasMissedItsBound && (operation.isUnderLoad || operation.hasLargeValue));
   }
 
   /** Returns whether the cluster has given a sign of load since shortly before this time. */

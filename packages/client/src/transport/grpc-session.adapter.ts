@@ -41,8 +41,9 @@ export class GrpcSession {
   readonly #stream: CallStream<Batch>;
   #cancelled: number[] = [];
 
-  constructor(connection: Connection) {
-    this.#stream = new CallStream(connection, streamOptions, ports, (message) => this.#receive(message));
+  constructor(connection: Connection, onArriving: (messageBytes: number) => void) {
+    const options = { ...streamOptions, onArriving };
+    this.#stream = new CallStream(connection, options, ports, (message) => this.#receive(message));
   }
 
   exchange(operations: readonly Operation[], sink: ExchangeSink): Exchange {

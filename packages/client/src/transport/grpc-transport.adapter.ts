@@ -49,6 +49,7 @@ import {
   keepAliveMs,
   keepAliveTimeoutMs,
   messageBytesReceivedMax,
+  ordinaryMessageBytesMax,
   sessionWindowBytes,
 } from '../limits.js';
 import type { KvClientOptions, SecurityOptions } from '../options.js';
@@ -113,6 +114,7 @@ class GrpcConnection implements ClientConnection {
   readonly #freezes: FreezeDetector;
   #keepsProcessAlive = true;
   #onDisconnect: (() => void) | undefined;
+  #onLargeAnswer: (() => void) | undefined;
   /** The HTTP/2 session of the latest call. */
   #latest: ClientHttp2Session | undefined;
 
@@ -121,7 +123,7 @@ class GrpcConnection implements ClientConnection {
     this.#connect = () => new Connection(hostAndPort(endpoint), limits, { timers, credentials });
     this.#connection = this.#connect();
     this.#watches.set(this.#connection, 0);
-    this.#session = new GrpcSession(this.#connection);
+    this.#session = new GrpcSession(this.#connection, this.#onArriving);
     this.#freezes = new FreezeDetector(() => this.#renew(), ports);
   }
 
@@ -194,6 +196,14 @@ class GrpcConnection implements ClientConnection {
     this.#onDisconnect = listener;
   }
 
+  onLargeAnswer(listener: () => void): void {
+    this.#onLargeAnswer = listener;
+  }
+
+  get receivedBytes(): number {
+    return this.#connection.receivedBytes;
+  }
+
   renewIfThawed(): void {
     this.#freezes.check();
   }
@@ -208,6 +218,10 @@ class GrpcConnection implements ClientConnection {
     this.#session.close();
     this.#freezes.stop();
   }
+
+  readonly #onArriving = (messageBytes: number): void => {
+    if (messageBytes > ordinaryMessageBytesMax) this.#onLargeAnswer?.();
+  };
 
   /** A frozen process sends no pings, so a NAT may have forgotten its connections. An update that is sent on one would end `unknown`. */
   #renew(): void {
@@ -270,6 +284,7 @@ class GrpcConnection implements ClientConnection {
       path,
       headers,
       messageBytesMax: messageBytesReceivedMax,
+      onArriving: this.#onArriving,
       request: encodeFramed(encoder, request),
       signal,
     });

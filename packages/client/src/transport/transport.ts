@@ -88,6 +88,10 @@ export interface ClientConnection {
    * cluster answers at the address now.
    */
   onDisconnect?(listener: () => void): void;
+  /** Sets the listener for each part that arrives of an answer with a large value, even if its operation was given up. */
+  onLargeAnswer?(listener: () => void): void;
+  /** A count that grows while the node sends or takes anything on the connection that carries `status`. */
+  readonly receivedBytes?: number;
   /** Called before operations begin. If the process was frozen, it gives up the connection and reports that to `onDisconnect`. */
   renewIfThawed?(): void;
   /** From now on it does not keep the process alive. */
