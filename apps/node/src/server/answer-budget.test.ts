@@ -10,6 +10,7 @@ it('clients that have fallen behind share one bound, and keep no value from the 
   expect(budget.take(5_000, first)).toBeUndefined();
   expect(budget.take(5_000, second)).toMatchObject({ code: 'overloaded' });
   expect(budget.take(5_000, { unsentBytes: 0 })).toBeUndefined();
+  expect(budget.take(2 ** 23, { unsentBytes: 0 })).toBeUndefined();
   first.unsentBytes = 0;
   expect(budget.take(5_000, second)).toBeUndefined();
 });

@@ -40,9 +40,11 @@ export class AnswerBudget {
   }
 
   #unsentBytesWith(reader: Reader): number {
+    // One frozen client must not use up the room of a session that reads its answers.
+    const eachBytesMax = isBehind(reader) ? Infinity : answerBytesMax / 4;
     let bytes = 0;
     for (const each of this.#behind.add(reader)) {
-      if (isBehind(each)) bytes += each.unsentBytes;
+      if (isBehind(each)) bytes += Math.min(each.unsentBytes, eachBytesMax);
     }
     return bytes;
   }

@@ -1,6 +1,6 @@
 /**
  * Holds a write back until the cluster allows large values (rule 36). That cannot be undone, so it is asked for only after the request has
- * passed its other checks. The request then begins again, with all its checks.
+ * been validated. The request then begins again, with all its checks.
  */
 import { KvError } from '@kv/errors';
 

@@ -8,6 +8,7 @@ import {
   sortedScanRecordsMin,
 } from '../../limits.js';
 import type { KeyBounds } from '../../messages/replica.js';
+import { hasLargeValue } from '../../replica/large-values.js';
 import type { CheckedScan } from '../check-request.js';
 import { type Context, partitionOfKey } from '../context.js';
 import type { CallOptions, ScanPage } from '../requests.js';
@@ -69,6 +70,8 @@ async function readFew(
     if (left === 0 || pages === sortedScanPagesMax) return undefined;
     try {
       const slice = await readRange(context, { ...rest, limit: left, level, isFew: true }, options);
+      // Large values come one to a page, and would all be read before the first is returned.
+      if (slice.rest !== undefined && slice.records.some(hasLargeValue)) return undefined;
       // The last page needs no room, because even a scan without room may hold one page.
       const bytes = slice.records.reduce((sum, record) => sum + record.bytes.length, 0);
       if (slice.rest !== undefined && !held.take(bytes)) return undefined;
