@@ -91,3 +91,19 @@ test('deletes of large values share no commit', async () => {
 
   expect([countOf('commit'), await keysLeft()]).toEqual([0, '']);
 });
+
+test('a held delete fetches no value, and another connection still changes the real one', async () => {
+  const scene = await stage.scene();
+  await stage.kv().put('a', 'x');
+  const write = holdBack(scene, ({ key }) => key === 'first');
+  const replies = (await scene.connect()).pipeline('SET first 1', 'DEL a');
+  await write.reached;
+  const other = await scene.connect();
+
+  expect(await other.send('APPEND', 'a', 'y')).toBe(':2');
+  expect(scene.calls.filter(({ method }) => method === 'getEntry')).toHaveLength(1);
+  expect(await stage.kv().get('a')).toBe('xy');
+  write.release();
+
+  expect([await replies, await keysLeft()]).toEqual([['+OK', ':1'], '']);
+});

@@ -53,7 +53,7 @@ test.each([
   expect(await pageOf(client, 'SSCAN', 'k', 0, ...options)).toEqual({ cursor: 0, items });
 });
 
-test('the pages of a large collection share one sorting until it changes, and MATCH filters each page', async () => {
+test('the pages of a large collection share one sorting until it gains a member, and MATCH filters each page', async () => {
   const client = await connect();
   await client.send('SADD', 'k', ...membersUpTo(5_000));
   const pageAt = jest.spyOn(ScanOrder.prototype, 'pageAt');
@@ -61,8 +61,9 @@ test('the pages of a large collection share one sorting until it changes, and MA
 
   const { cursor, items } = await pageOf(client, 'SSCAN', 'k', 0, 'COUNT', 2);
   expect(await pageOf(client, 'SSCAN', 'k', 0, 'COUNT', 2, 'MATCH', 'x*')).toEqual({ cursor, items: [] });
-  expect(new Set(pageAt.mock.contexts).size).toBe(1);
 
+  expect(new Set(pageAt.mock.contexts).size).toBe(1);
+  pageAt.mockClear();
   const replies = await client.pipeline(
     'MULTI',
     'SSCAN k 0 COUNT 1',
@@ -71,6 +72,9 @@ test('the pages of a large collection share one sorting until it changes, and MA
     'EXEC',
   );
   expect(replies.at(-1)!.match(/m\d+/g)).toEqual(items);
+  expect(new Set(pageAt.mock.contexts).size).toBe(1);
+  await client.send('SADD', 'k', items[0]!);
+  expect(await pageOf(client, 'SSCAN', 'k', 0, 'COUNT', 2)).toEqual({ cursor, items });
 });
 
 test('a cursor is a fixed hash of the next member, and members with one hash share a page', () => {

@@ -66,7 +66,7 @@ export abstract class ValueMethods<K extends AnyEncoding, Output, Input> {
     return runOne(this.#attempts, 'getEntry', key, options, () => this.#operations.getEntry(key, options));
   }
 
-  /** Returns the version and the expiry without fetching the value, or `undefined` if the key does not exist. */
+  /** Returns the version, expiry and size without fetching the value, or `undefined` if the key does not exist. */
   getMetadata(key: Encodable<K>, options: ReadOptions = defaultOptions): Promise<EntryMetadata | undefined> {
     return runOne(this.#attempts, 'getMetadata', key, options, () =>
       this.#operations.getMetadata(key, options),

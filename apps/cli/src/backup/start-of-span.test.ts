@@ -6,7 +6,10 @@ const hourMs = 3_600_000;
 const weekHours = 7 * 24;
 
 /** Backs up for ten weeks, keeps one, and returns the true age in hours of the oldest backup after each deleting. */
-function agesKept(isDue: (hour: number) => boolean, stepHoursAt = (_hour: number) => 0): number[] {
+function agesKept(
+  isDue: (hour: number) => boolean,
+  stepHoursAt: (hour: number) => number = () => 0,
+): number[] {
   const points = [];
   const ages = [];
   let aheadHours = 0;

@@ -33,6 +33,7 @@ export function fromGetResult(result: GetResult, omitsValue: boolean): GetRespon
     ? {
         found: true,
         value: omitsValue ? noBytes : forEncoding(result.value),
+        valueBytes: omitsValue ? result.value.length : undefined,
         version,
         expiresAtMs: result.expiresAtMs,
         serverTime,
@@ -49,6 +50,7 @@ export function fromReplicaReadResult(
     identity: identity === undefined ? noBytes : forEncoding(identity),
     tombstone: record?.tombstone ?? false,
     value: record === undefined || omitsValue ? noBytes : forEncoding(record.value),
+    valueBytes: omitsValue ? record?.value.length : undefined,
     version: record?.version,
     expiresAtMs: record?.expiresAtMs ?? 0,
     member,

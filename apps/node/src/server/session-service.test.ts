@@ -419,7 +419,7 @@ describe('a session', () => {
     const nothing = { value: Buffer.alloc(0), version: undefined };
     expect(messages.flat().map(({ replicaRead }) => replicaRead)).toEqual([
       { ...head, value: Buffer.from('v'), version, expiresAtMs: 2 ** 42 },
-      { ...head, ...nothing, expiresAtMs: 2 ** 42 },
+      { ...head, ...nothing, version, valueBytes: 1, expiresAtMs: 2 ** 42 },
       { ...head, ...nothing, version, expiresAtMs: 0, tombstone: true },
       { ...head, ...nothing, expiresAtMs: 0, identity: Buffer.alloc(0), incarnations },
     ]);

@@ -9,7 +9,9 @@ const counting: KeyStep['apply'] = (entry) => ({ reply: Number(entry !== undefin
 const getting: KeyStep['apply'] = (entry) => ({ reply: stringOf(entry), entry: undefined });
 
 const del: Planner = (words, { database }) => ({
-  steps: words.slice(1).map((key) => ({ key: database.keyOf(key), apply: counting, hint: hints.deletes })),
+  steps: words
+    .slice(1)
+    .map((key) => ({ key: database.keyOf(key), apply: counting, hint: hints.deletes, ignoresValue: true })),
   combine: sum,
 });
 

@@ -26,7 +26,7 @@ export const hashCommands: KeyCommands = {
   hscan: reading(
     -3,
     scanning(
-      (hash) => hash.fields.keys(),
+      (hash) => hash.fields,
       (hash, field) => [field, hash.fields.get(field)!],
     ),
   ),

@@ -14,14 +14,22 @@ export function countWhere<Item>(items: readonly Item[], holds: (item: Item) => 
 
 /** Implements HSCAN, SSCAN or ZSCAN. Without COUNT, one call returns all members that are left. As in Redis, MATCH filters each page. */
 export function scanning<C extends Collection>(
-  membersOf: (collection: C) => Iterable<string>,
+  membersOf: (collection: C) => ReadonlySet<string> | ReadonlyMap<string, unknown>,
   rowOf: (collection: C, member: string) => readonly string[],
+  inOrder = (collection: C): Iterable<string> => membersOf(collection).keys(),
 ): CollectionCommand<C> {
   const pageOf = (collection: C, cursor: number, count: number): Page => {
+    const present = membersOf(collection);
     if (cursor === 0 && collection.size <= Math.max(count, unpagedMembersMax))
-      return { members: [...membersOf(collection)], cursor: 0 };
-    collection.scanOrder ??= new ScanOrder(membersOf(collection));
-    return collection.scanOrder.pageAt(cursor, count);
+      return { members: [...inOrder(collection)], cursor: 0 };
+    collection.scanOrder ??= new ScanOrder(present.keys());
+    const members: string[] = [];
+    do {
+      const page = collection.scanOrder.pageAt(cursor, count - members.length);
+      for (const member of page.members) if (present.has(member)) members.push(member);
+      cursor = page.cursor;
+    } while (cursor !== 0 && members.length < count);
+    return { members, cursor };
   };
   return (words, { budget }) => {
     const cursor = cursorOf(words[2]);

@@ -25,8 +25,9 @@ export const sortedSetCommands: KeyCommands = {
   zscan: reading(
     -3,
     scanning(
-      (set) => set.sorted.map(({ member }) => member),
+      (set) => set.scores,
       (set, member) => [member, printDouble(set.scores.get(member)!)],
+      (set) => set.sorted.map(({ member }) => member),
     ),
   ),
   zrandmember: reading(

@@ -51,6 +51,8 @@ export interface Use {
 /** What a command does to one key. */
 export interface KeyStep extends Use {
   readonly apply: (entry: Entry | undefined, nowMs: number) => Outcome;
+  /** The step deletes the key whatever it holds, so its value need not be fetched. */
+  readonly ignoresValue?: true;
 }
 
 export interface Outcome {

@@ -5,7 +5,7 @@ import { outcomeOf } from '../commands/joint.js';
 import { nameOf } from '../commands/step.js';
 import { sliceMs } from '../limits.js';
 import type { Client, Clock, ResolvedPorts } from '../ports.js';
-import { bytesOf, type Entry, storedBytesOf } from '../values/value.js';
+import { bytesOf, type Entry, storedBytesOf, unfetchedValue } from '../values/value.js';
 import type { ClockOffset } from './clock-offset.js';
 import { type Answers, draftOf, noAnswers } from './draft.js';
 import { isOverdue, type Job, timeoutMsOfAll } from './job.js';
@@ -88,9 +88,12 @@ export class Batch {
    * the write's condition checks the guess. If nothing is written, the replies must come from a real read.
    */
   async #compareAndSet(): Promise<Answers> {
-    const { seen, step } = this.#jobs[0]!;
-    let isGuess = seen !== undefined || step.hint.kind === 'creates';
-    if (!isGuess && this.#kept.hasOwnWrite(this.#key) && this.#mayWrite()) return this.#fetchAgain();
+    const first = this.#jobs[0]!;
+    const needsValue = !this.#jobs.every(ignoresValue);
+    const seen = needsValue && ignoresValue(first) ? undefined : first.seen;
+    let isGuess = seen !== undefined || first.step.hint.kind === 'creates';
+    if (!isGuess && needsValue && this.#kept.hasOwnWrite(this.#key) && this.#mayWrite())
+      return this.#fetchAgain();
     let stored = isGuess ? seen : await this.#read();
     let hasWriteRight = false;
     for (; ; isGuess = false) {
@@ -154,6 +157,20 @@ export class Batch {
   }
 
   #read(): Promise<Entry | undefined> {
+    const isMetadataEnough = this.#client.getMetadata !== undefined && this.#jobs.every(ignoresValue);
+    return isMetadataEnough ? this.#readMetadata() : this.#readValue();
+  }
+
+  /** A pipeline of deletes would otherwise fetch and hold gigabytes. The size decides which of them share a commit. */
+  async #readMetadata(): Promise<Entry | undefined> {
+    const metadata = await this.#client.getMetadata!(this.#key, { timeoutMs: this.#timeoutMs() });
+    if (metadata === undefined) return undefined;
+    const { valueBytes, version, expiresAtMs } = metadata;
+    if (valueBytes === undefined) return this.#readValue();
+    return this.#localized({ value: unfetchedValue(valueBytes), version, expiresAtMs });
+  }
+
+  #readValue(): Promise<Entry | undefined> {
     return this.#kept
       .read(this.#client, this.#key, this.#timeoutMs())
       .then((entry) => this.#localized(entry));
@@ -222,6 +239,10 @@ export function overwrite(
     previous: false,
     timeoutMs,
   });
+}
+
+function ignoresValue({ step }: Job): boolean {
+  return 'ignoresValue' in step;
 }
 
 function incrementOf({ step: { hint } }: Job): bigint | undefined {

@@ -3,7 +3,7 @@ import { isKvError, type KvError } from '@kv/client';
 import { nameOf } from '../commands/step.js';
 import { checkIntervalMs, commitTimeFactor, manyKeysMsMin, operationMsMin } from '../limits.js';
 import type { ResolvedPorts } from '../ports.js';
-import { bulk, type Reply } from '../resp/reply.js';
+import { bulk, isError, type Reply } from '../resp/reply.js';
 import type { BatchPorts } from './batch.js';
 import type { Claim } from './commit.js';
 import { type Answers, noAnswers } from './draft.js';
@@ -236,7 +236,8 @@ export class Queues implements JobSink {
       // The function of a transaction that has timed out may still be running, and must not take keys that nobody would release.
       if (mayBegin)
         answers = await carryOut(jobs, (job, names) => !hasEnded && this.#claim(group, job, names));
-      if (answers.jobs.length > 0) this.#ports.onSuccess();
+      // An error may be the gateway's own refusal, which says nothing about the cluster.
+      if (!answers.replies.every(isError)) this.#ports.onSuccess();
       if (answers.jobs.length < jobs.length) {
         const answered = new Set(answers.jobs);
         this.#putBack(queuedJobs.filter(({ job }) => !answered.has(job)));

@@ -13,7 +13,7 @@ export interface CollectionType<C extends Collection> {
 export abstract class Collection {
   /** Counts the changes, so that a command that changes nothing writes nothing. */
   edits = 0;
-  /** The pages of a scan share this order until the next change. */
+  /** The pages of a scan share this order until a member is added. It may hold members that have gone. */
   scanOrder: ScanOrder | undefined;
   #storedBytes = valueOverheadBytes;
 
@@ -36,7 +36,7 @@ export abstract class Collection {
       );
     this.#storedBytes = bytes;
     this.edits += 1;
-    this.scanOrder = undefined;
+    if (added.length > removed.length) this.scanOrder = undefined;
   }
 }
 

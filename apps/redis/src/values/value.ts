@@ -26,6 +26,21 @@ export function bytesOf(value: Value): Uint8Array {
   return ArrayBuffer.isView(value) ? value : value.encode();
 }
 
+/** Stands in for a value of which only the size was read. Any other use of it is a bug, and throws. */
+export function unfetchedValue(byteLength: number): Value {
+  const refuse = (): never => {
+    throw new Error('the value was not fetched');
+  };
+  return {
+    byteLength,
+    encode: refuse,
+    storedAs: refuse,
+    get type() {
+      return refuse();
+    },
+  };
+}
+
 export function storedBytesOf(entry: Entry | undefined): number {
   return entry?.value.byteLength ?? 0;
 }

@@ -131,6 +131,20 @@ test('--close-in-outage closes nothing while commands succeed, even if every che
     expect(gateway.log).toEqual([]);
   }));
 
+test('--close-in-outage closes although the gateway itself keeps refusing commands', () =>
+  play(3, async (scene) => {
+    const gateway = await scene.start(closes);
+    const half = Buffer.alloc(4_600_000);
+
+    void faults.killed(scene, 3, 10_000);
+    for (let round = 0; round < 3; round += 1) {
+      await gateway.connect().send('MSET', 'a', half, 'b', half);
+      await scene.sleep(2_000);
+    }
+
+    expect(gateway.log.at(-1)).toContain('closed the port');
+  }));
+
 test('with both flags, a read waits through a freeze of five seconds', () =>
   play(3, async (scene) => {
     const gateway = await scene.start({ ...closes, ...waits });

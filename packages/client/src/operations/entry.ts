@@ -2,7 +2,7 @@ import { isUtf8 } from 'node:buffer';
 
 import { KvError, type Outcome, toKvError } from '@kv/errors';
 import { isTimestamp, type Timestamp, toDate, type Version } from '@kv/hlc';
-import type { ScanEntry, Version as VersionMessage } from '@kv/proto';
+import type { GetResponse, ScanEntry, Version as VersionMessage } from '@kv/proto';
 
 import type { AnyEncoding, Codec, Decoded } from '../arguments/encoding.js';
 import type { Lifetime } from '../arguments/lifetime.js';
@@ -16,8 +16,10 @@ export interface ValueEntry<V> {
   readonly expiresAtMs: number | undefined;
 }
 
-/** The version and the expiry of a value. */
-export type EntryMetadata = Omit<ValueEntry<unknown>, 'value'>;
+export interface EntryMetadata extends Omit<ValueEntry<unknown>, 'value'> {
+  /** The size of the stored value. Nodes before release 0.9 do not tell it. */
+  readonly valueBytes?: number | undefined;
+}
 
 export interface KeyValueEntry<K, V> extends ValueEntry<V> {
   readonly key: K;
@@ -71,8 +73,12 @@ export function valueEntryOf<V extends AnyEncoding>(
   };
 }
 
-export function metadataOf({ version, expiresAtMs }: EntryMessage): EntryMetadata {
-  return { version: versionOf(version), expiresAtMs: expiresAtMs === 0 ? undefined : expiresAtMs };
+export function metadataOf({ version, expiresAtMs, valueBytes }: GetResponse): EntryMetadata {
+  return {
+    version: versionOf(version),
+    expiresAtMs: expiresAtMs === 0 ? undefined : expiresAtMs,
+    valueBytes,
+  };
 }
 
 /** Decodes an entry of a scan. @throws KvError that names the key */

@@ -164,7 +164,8 @@ export function compareReads(
 /** An owner before release 0.9 leaves out the version with the value. A node must then coordinate, which always tells the version. */
 export function compareMetadata(first: OperationResult, second: OperationResult): GetResponse | undefined {
   const response = compareReads(first, second);
-  return response?.found === true && response.version === undefined ? undefined : response;
+  if (response?.found !== true) return response;
+  return response.version && { ...response, valueBytes: first.replicaRead!.valueBytes };
 }
 
 /** Returns a ticket that lies above all that a quorum holds (rule 69), or `undefined` if the two owners are no quorum. */

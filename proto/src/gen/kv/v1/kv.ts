@@ -62,6 +62,8 @@ export interface GetResponse {
   expiresAtMs: number;
   /** Timestamp of the answering node's clock. */
   serverTime: number;
+  /** The size of a value that was left out. Nodes before release 0.9 do not tell it. */
+  valueBytes?: number | undefined;
 }
 
 export interface PutRequest {
@@ -377,6 +379,8 @@ export interface ReplicaReadResponse {
    */
   incarnations: MemberIncarnation[];
   serverTime: number;
+  /** As in GetResponse. */
+  valueBytes?: number | undefined;
 }
 
 /**
@@ -744,6 +748,7 @@ class GetResponseFields implements GetResponse {
   version: GetResponse["version"] = undefined;
   expiresAtMs: GetResponse["expiresAtMs"] = 0;
   serverTime: GetResponse["serverTime"] = 0;
+  valueBytes: GetResponse["valueBytes"] = undefined;
 }
 
 function createBaseGetResponse(): GetResponse {
@@ -766,6 +771,9 @@ export const GetResponse = {
     }
     if (message.serverTime !== 0) {
       writer.uint32(41).fixed64(message.serverTime);
+    }
+    if (message.valueBytes !== undefined) {
+      writer.uint32(48).uint32(message.valueBytes);
     }
     return writer;
   },
@@ -812,6 +820,13 @@ export const GetResponse = {
 
           message.serverTime = longToNumber(reader.fixed64() as Long);
           continue;
+        case 6:
+          if (tag !== 48) {
+            break;
+          }
+
+          message.valueBytes = reader.uint32();
+          continue;
       }
       if ((tag & 7) === 4 || tag === 0) {
         break;
@@ -833,6 +848,7 @@ export const GetResponse = {
       : undefined;
     message.expiresAtMs = object.expiresAtMs ?? 0;
     message.serverTime = object.serverTime ?? 0;
+    message.valueBytes = object.valueBytes ?? undefined;
     return message;
   },
 };
@@ -3084,6 +3100,7 @@ class ReplicaReadResponseFields implements ReplicaReadResponse {
   member: ReplicaReadResponse["member"] = 0;
   incarnations: ReplicaReadResponse["incarnations"] = [];
   serverTime: ReplicaReadResponse["serverTime"] = 0;
+  valueBytes: ReplicaReadResponse["valueBytes"] = undefined;
 }
 
 function createBaseReplicaReadResponse(): ReplicaReadResponse {
@@ -3115,6 +3132,9 @@ export const ReplicaReadResponse = {
     }
     if (message.serverTime !== 0) {
       writer.uint32(65).fixed64(message.serverTime);
+    }
+    if (message.valueBytes !== undefined) {
+      writer.uint32(72).uint32(message.valueBytes);
     }
     return writer;
   },
@@ -3182,6 +3202,13 @@ export const ReplicaReadResponse = {
 
           message.serverTime = longToNumber(reader.fixed64() as Long);
           continue;
+        case 9:
+          if (tag !== 72) {
+            break;
+          }
+
+          message.valueBytes = reader.uint32();
+          continue;
       }
       if ((tag & 7) === 4 || tag === 0) {
         break;
@@ -3206,6 +3233,7 @@ export const ReplicaReadResponse = {
     message.member = object.member ?? 0;
     message.incarnations = object.incarnations?.map((e) => MemberIncarnation.fromPartial(e)) || [];
     message.serverTime = object.serverTime ?? 0;
+    message.valueBytes = object.valueBytes ?? undefined;
     return message;
   },
 };
