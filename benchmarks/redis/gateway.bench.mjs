@@ -108,7 +108,7 @@ async function collectionsAndCommits() {
     'script on 2 keys': (n) => redis.eval(transfer, 2, counterOf(n), counterOf(n + 5000)),
   };
   try {
-    for (const size of [10, 1_000, 20_000]) {
+    for (const size of [10, 1_000]) {
       const members = Array.from({ length: size }, (_, index) => member(index));
       await redis.hset(
         `hash:${size}`,

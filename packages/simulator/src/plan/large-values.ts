@@ -10,8 +10,8 @@ export const largeValueBytesMin = mebibyte + 1;
 
 /** The runs are short, because every large value is copied and checksummed many times. */
 const large = {
-  largeShare: 0.25,
-  operations: 150,
+  largeShare: 0.15,
+  operations: 300,
   safetyMs: 20_000,
   keysMax: 4,
   getShare: 0.4,
