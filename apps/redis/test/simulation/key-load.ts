@@ -29,9 +29,12 @@ export class KeyLoad {
   #lastId = 0;
   #needsPadding: boolean;
 
-  constructor(readonly world: Surroundings, hasLargeList = false) {
-this.#needsPadding = hasLargeList;
-}
+  constructor(
+    readonly world: Surroundings,
+    hasLargeList = false,
+  ) {
+    this.#needsPadding = hasLargeList;
+  }
 
   get acknowledged(): number {
     return this.#calls.filter(({ result }) => typeof result !== 'string').length;
@@ -86,7 +89,8 @@ this.#needsPadding = hasLargeList;
     const replies = await client.pipeline(...(sent.length > 1 ? ['MULTI', ...sent, 'EXEC'] : sent));
     const reply = replies.at(-1)!;
     const error = /-[A-Z]+ [^-]*|^closed$/.exec(reply)?.[0];
-    if (error === undefined && commands.some((command) => command.startsWith(push))) this.#needsPadding = false;
+    if (error === undefined && commands.some((command) => command.startsWith(push)))
+      this.#needsPadding = false;
     const parts = commands.length > 1 ? reply.split(/ (?=[*:])/).slice(1) : [reply];
     const result = error ?? parts.map(valuesOf);
     const name = `${commands.join(', ')} at ${beganMs.toFixed()} ms`;
