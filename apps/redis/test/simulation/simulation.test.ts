@@ -6,8 +6,8 @@ import type { Client } from '../../src/ports.js';
 import { Sequencer } from '../../src/pubsub/sequencer.js';
 import { runGateways } from './run-gateways.js';
 
-/** In seeds 22 and 1021, full disks refuse a batch and a subscription. */
-const seeds = (process.env['KV_GATEWAY_SEEDS'] ?? '1-5,22,1021').split(',').flatMap((range) => {
+/** Seeds 22 and 1021 have failed before. In seeds 2003 and 2006, full disks refuse writes of pub/sub. */
+const seeds = (process.env['KV_GATEWAY_SEEDS'] ?? '1-5,22,1021,2003,2006').split(',').flatMap((range) => {
   const [first, last = first] = range.split('-').map(Number) as [number, number?];
   return Array.from({ length: last - first + 1 }, (_, index) => first + index);
 });
