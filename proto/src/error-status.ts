@@ -5,7 +5,7 @@
  * `kv.v1.Error`. A client rebuilds the KvError from the trailer, or from the status alone where a proxy, or gRPC itself,
  * failed the call.
  */
-import { type ErrorCode, isErrorCode, KvError, type KvErrorFacts, type Outcome } from '@kv/errors';
+import { type ErrorCode, isErrorCode, KvError, type KvErrorFacts, type Outcome, reasonOf } from '@kv/errors';
 
 import { Error as ErrorMessage, Outcome as OutcomeMessage } from './gen/kv/v1/error.js';
 
@@ -54,6 +54,7 @@ export function kvErrorToTrailer(error: KvError): Uint8Array {
 /** Turns an error into the result of a failed operation of a session. */
 export function kvErrorToMessage({
   code,
+  reason,
   outcome,
   required,
   received,
@@ -62,6 +63,7 @@ export function kvErrorToMessage({
 }: KvError): ErrorMessage {
   return {
     code,
+    reason,
     outcome: outcomeToMessage(outcome),
     required: required ?? 0,
     received: received ?? 0,
@@ -73,7 +75,7 @@ export function kvErrorToMessage({
 /** Turns the result of a failed operation of a session back into an error. */
 export function kvErrorFromMessage(message: ErrorMessage): KvError {
   const { code, message: details } = message;
-  if (isErrorCode(code)) return new KvError(code, details, factsOf(message));
+  if (isErrorCode(code)) return receivedError(code, details, factsOf(message));
   return new KvError('internal', `${code}: ${details}`, factsOf(message));
 }
 
@@ -92,13 +94,18 @@ export interface CallFailure {
 export function kvErrorFromFailure({ status, details, trailer, cause }: CallFailure): KvError {
   const message = trailer === undefined ? undefined : decodeTrailer(trailer);
   if (message === undefined || !isErrorCode(message.code)) {
-    return new KvError(codeOfBareStatus[status] ?? 'internal', details, { cause });
+    return receivedError(codeOfBareStatus[status] ?? 'internal', details, { cause });
   }
-  return new KvError(message.code, details, { ...factsOf(message), cause });
+  return receivedError(message.code, details, { ...factsOf(message), cause });
 }
 
-function factsOf({ outcome, required, received, retryAfterMs }: ErrorMessage): KvErrorFacts {
+function receivedError(code: ErrorCode, message: string, facts: KvErrorFacts): KvError {
+  return new KvError(code, message, { ...facts, reason: reasonOf({ code, message, reason: facts.reason }) });
+}
+
+function factsOf({ reason, outcome, required, received, retryAfterMs }: ErrorMessage): KvErrorFacts {
   return {
+    reason,
     outcome: outcomeFromMessage(outcome),
     // Absent and 0 look alike on the wire; a level that asks for 0 replicas does not exist.
     required: required === 0 ? undefined : required,

@@ -50,8 +50,10 @@ export function sentenceOf(error: unknown): string {
 /** Formats an error as the object that `--json` prints. */
 export function errorObjectOf(error: unknown): object {
   if (!isKvError(error)) return { error: { message: messageOf(error) } };
-  const { code, message, outcome, required, received, retryAfterMs } = error;
-  return { error: { code, message: withoutSecrets(message), outcome, required, received, retryAfterMs } };
+  const { code, reason, message, outcome, required, received, retryAfterMs } = error;
+  return {
+    error: { code, reason, message: withoutSecrets(message), outcome, required, received, retryAfterMs },
+  };
 }
 
 function factsOf({ outcome, required, received }: KvError): string[] {

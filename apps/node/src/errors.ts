@@ -20,15 +20,14 @@ const codeOf: Readonly<Record<StartFailureReason, ErrorCode>> = {
 
 /** The error with which `createNode` rejects. The message is one sentence for a person. */
 export class StartFailure extends KvError {
-  readonly reason: StartFailureReason;
+  declare readonly reason: StartFailureReason;
 
   constructor(
     reason: StartFailureReason,
     message: string,
     facts: { code?: ErrorCode; cause?: unknown } = {},
   ) {
-    super(facts.code ?? codeOf[reason], message, { cause: facts.cause });
-    this.reason = reason;
+    super(facts.code ?? codeOf[reason], message, { reason, cause: facts.cause });
   }
 }
 
@@ -52,5 +51,5 @@ export function unreadableFileReason(code = ''): StartFailureReason {
 
 /** Recognises the error by its `reason` field, because `instanceof` fails between two installed copies of this package. */
 export function isStartFailure(error: unknown): error is StartFailure {
-  return error instanceof Error && typeof (error as { reason?: unknown }).reason === 'string';
+  return error instanceof Error && 'reason' in error && Object.hasOwn(codeOf, String(error.reason));
 }

@@ -1,10 +1,11 @@
-import { isKvError, KvError } from '@kv/errors';
+import { type ErrorReason, isKvError, KvError } from '@kv/errors';
 
 /** Marks a KvError as `not-applied`. Use it for failures before a write is sent. */
 export function notApplied(error: unknown): unknown {
   if (!isKvError(error)) return error;
-  const { code, message, cause, retryAfterMs } = error;
-  const make = (): KvError => new KvError(code, message, { outcome: 'not-applied', retryAfterMs, cause });
+  const { code, reason, message, cause, retryAfterMs } = error;
+  const make = (): KvError =>
+    new KvError(code, message, { reason, outcome: 'not-applied', retryAfterMs, cause });
   return code === 'overloaded' ? untraced(make) : make();
 }
 
@@ -32,6 +33,6 @@ export function beforeWrite<T>(step: () => T): T {
   }
 }
 
-export function refused(message: string): KvError {
-  return new KvError('invalid-argument', message, { outcome: 'not-applied' });
+export function refused(message: string, reason?: ErrorReason): KvError {
+  return new KvError('invalid-argument', message, { reason, outcome: 'not-applied' });
 }

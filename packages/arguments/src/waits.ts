@@ -1,5 +1,5 @@
 /** The waiting that `update`, `transaction` and `lock` do between their operations. A caller's signal, a deadline or `close()` ends it. */
-import { KvError } from '@kv/errors';
+import { type ErrorReason, KvError } from '@kv/errors';
 
 import { listenToMany } from './signals.js';
 
@@ -26,6 +26,8 @@ export interface WaitBounds {
   readonly endsAtMs: () => number;
   /** Returns the message of the `timeout` error. */
   readonly lateness: () => string;
+  /** The `reason` of the `timeout` error. */
+  readonly reason?: ErrorReason;
 }
 
 /** Starts to wait, and calls `done` or `fail` later. Returns a function that cancels the wait. */
@@ -48,7 +50,7 @@ export class Waits {
   }
 
   /** Rejects with the signal's reason, or with a KvError that is `not-applied`. */
-  until<T>(waitable: Waitable<T>, { signal, endsAtMs, lateness }: WaitBounds): Promise<T> {
+  until<T>(waitable: Waitable<T>, { signal, endsAtMs, lateness, reason }: WaitBounds): Promise<T> {
     const { clock, timers } = this.#ports;
     return new Promise((resolve, reject) => {
       this.#refuse(signal);
@@ -67,7 +69,7 @@ export class Waits {
       const onAbort = (): void => fail(signal!.reason);
       const checkDeadline = (): void => {
         const leftMs = endsAtMs() - clock.monotonicMs();
-        if (leftMs <= 0) fail(lateError(lateness()));
+        if (leftMs <= 0) fail(lateError(lateness(), reason));
         else if (leftMs < Infinity) cancelTimer = timers.after(leftMs, checkDeadline);
       };
       const takeBack = waitable((value) => {
@@ -122,6 +124,6 @@ export class Waits {
   }
 }
 
-export function lateError(message: string): KvError {
-  return new KvError('timeout', message, { outcome: 'not-applied' });
+export function lateError(message: string, reason?: ErrorReason): KvError {
+  return new KvError('timeout', message, { reason, outcome: 'not-applied' });
 }

@@ -40,6 +40,18 @@ export const errorCodes = [
 
 export type ErrorCode = (typeof errorCodes)[number];
 
+/** Tells apart the causes that share a code. The set is open, because newer nodes and subclasses of `KvError` have further reasons. */
+export type ErrorReason =
+  | 'commit-too-large'
+  | 'invalid-change'
+  | 'lock-not-acquired'
+  | 'node-silent'
+  | 'quota-full'
+  | 'ticket-expired'
+  | 'ticket-void'
+  | 'unknown-operation'
+  | (string & {});
+
 const known: ReadonlySet<unknown> = new Set(errorCodes);
 
 export function isErrorCode(value: unknown): value is ErrorCode {

@@ -1,4 +1,4 @@
-import type { ErrorCode } from './error-code.js';
+import type { ErrorCode, ErrorReason } from './error-code.js';
 import { escapeControls } from './escape-controls.js';
 
 /**
@@ -8,6 +8,7 @@ import { escapeControls } from './escape-controls.js';
 export type Outcome = 'not-applied' | 'unknown';
 
 export interface KvErrorFacts {
+  readonly reason?: ErrorReason | undefined;
   /** What happened to the failed write. It is absent if the error does not concern a write. */
   readonly outcome?: Outcome | undefined;
   /** The number of replicas that the consistency level requires. */
@@ -26,6 +27,8 @@ export class KvError extends Error {
   readonly required: number | undefined;
   readonly received: number | undefined;
   readonly retryAfterMs: number | undefined;
+  /** Names the cause where the code has several that programs must tell apart. Most errors have none. */
+  declare readonly reason?: ErrorReason | undefined;
   /** The method of the client that failed, such as `get`. */
   declare readonly operation?: string;
   /** The key of the failed call, as its caller gave it. Let your logger redact this field if keys are secret. */
@@ -46,6 +49,7 @@ export class KvError extends Error {
     this.required = facts.required;
     this.received = facts.received;
     this.retryAfterMs = facts.retryAfterMs;
+    if (facts.reason !== undefined) this.reason = facts.reason;
   }
 }
 

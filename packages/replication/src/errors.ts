@@ -1,5 +1,4 @@
-import { expiredTicketWords } from '@kv/arguments';
-import { KvError, type Outcome, toKvError } from '@kv/errors';
+import { KvError, legacyWords, type Outcome, toKvError } from '@kv/errors';
 
 import type { CoordinatorPorts } from './coordinator/context.js';
 import type { UpdateRequest } from './coordinator/updates/update.js';
@@ -13,14 +12,22 @@ export function quorumError(
   { whyNoRoom }: Pick<CoordinatorPorts, 'whyNoRoom'> = {},
 ): KvError {
   const { why, code, outcome, required, received } = failure;
-  const reason = code === 'memory-full' ? whyNoRoom?.() : undefined;
-  const sentence = reason === undefined ? sentenceOf(failure) : `${sentenceOf(failure)}, and ${reason}`;
+  const remark = code === 'memory-full' ? whyNoRoom?.() : undefined;
+  const sentence = remark === undefined ? sentenceOf(failure) : `${sentenceOf(failure)}, and ${remark}`;
   const fate = outcome === undefined ? '' : `; ${fates[outcome]}`;
   return new KvError(code, `${sentence}${fate}`, {
-    ...{ outcome, required, received },
+    reason: isTicketTooOld(failure) ? 'ticket-expired' : undefined,
+    outcome,
+    required,
+    received,
     retryAfterMs: code === 'overloaded' && outcome === undefined ? refusedReadRetryMs : undefined,
     cause: why === 'client-gone' ? cause : undefined,
   });
+}
+
+/** A ticket that lies too far ahead is refused as well, but it may succeed later. */
+export function isTicketTooOld({ why, code }: Failure): boolean {
+  return why === 'reservation-expired' && code === 'timeout';
 }
 
 const fates: Record<Outcome, string> = {
@@ -46,7 +53,7 @@ function sentenceOf({ why, code, required, received, outcome }: Failure): string
     case 'rounds':
       return 'the read had to be restarted too often; try again';
     case 'reservation-expired':
-      return `${expiredTicketWords}: ${tally}, and others refused it (${code})`;
+      return `${legacyWords.ticketExpired}: ${tally}, and others refused it (${code})`;
     default:
       return `a replica has a newer version, and the write could not be repeated because ${timestampRefusals[why]}`;
   }
@@ -106,8 +113,8 @@ export function neverSentError(why: 'deadline' | 'client-gone', cause: unknown):
 
 /** Converts an exception during a write into a KvError with this outcome. `what` may reword its message. */
 export function thrownError(thrown: unknown, outcome: Outcome, what?: (message: string) => string): KvError {
-  const { code, message, required, received, retryAfterMs, cause } = toKvError(thrown);
-  const facts = { outcome, required, received, retryAfterMs, cause: cause ?? thrown };
+  const { code, reason, message, required, received, retryAfterMs, cause } = toKvError(thrown);
+  const facts = { reason, outcome, required, received, retryAfterMs, cause: cause ?? thrown };
   return new KvError(code, what?.(message) ?? message, facts);
 }
 
@@ -123,7 +130,7 @@ export function updateError(thrown: unknown, { update }: UpdateRequest, outcome:
 
 /** Gives an error this outcome, in place of any that it had. */
 export function errorWithOutcome(thrown: unknown, outcome: Outcome | undefined): KvError {
-  const { code, message, required, received, retryAfterMs, cause } = toKvError(thrown);
+  const { code, reason, message, required, received, retryAfterMs, cause } = toKvError(thrown);
   const text = outcome === undefined ? message : `${message}; ${fates[outcome]}`;
-  return new KvError(code, text, { outcome, required, received, retryAfterMs, cause });
+  return new KvError(code, text, { reason, outcome, required, received, retryAfterMs, cause });
 }

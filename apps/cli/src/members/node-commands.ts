@@ -1,9 +1,9 @@
 import type { ChangePlan, MemberChange } from '@kv/client';
-import { hasCode, KvError } from '@kv/errors';
+import { isKvError, KvError } from '@kv/errors';
 import { Argument, type Command, InvalidArgumentError } from 'commander';
 
 import { type Act, type CommandContext, wholeNumber } from '../command.js';
-import { messageOf, UsageError } from '../errors.js';
+import { UsageError } from '../errors.js';
 import { type ExitCode, exitCodes } from '../exit-code.js';
 import { counted, formatBytes, shown } from '../terminal/format.js';
 import { formatTable } from '../terminal/table.js';
@@ -104,7 +104,7 @@ async function run(context: Context, change: MemberChange): Promise<ExitCode> {
 
 /** A node of an earlier release does not see the field `rebalance`, and takes the request for an empty one. */
 function isUnknownChange(error: unknown): boolean {
-  return hasCode(error, 'invalid-argument') && messageOf(error).includes('expected one change');
+  return isKvError(error) && error.reason === 'invalid-change';
 }
 
 function olderRelease(cause: unknown): KvError {

@@ -1,6 +1,6 @@
-import { KvError } from '@kv/errors';
+import { type ErrorReason, KvError } from '@kv/errors';
 
 /** Returns the error for a request that is malformed, and therefore was not applied. */
-export function refused(reason: string): KvError {
-  return new KvError('invalid-argument', reason, { outcome: 'not-applied' });
+export function refused(message: string, reason?: ErrorReason): KvError {
+  return new KvError('invalid-argument', message, { reason, outcome: 'not-applied' });
 }

@@ -60,7 +60,7 @@ const readPaths: ReadonlySet<string> = new Set([
 
 /** An outcome says what became of a write: a failed read has none. */
 function withoutOutcome(error: KvError, path: string): KvError {
-  const { code, message, outcome, required, received, retryAfterMs, cause } = error;
+  const { code, reason, message, outcome, required, received, retryAfterMs, cause } = error;
   if (outcome === undefined || !readPaths.has(path)) return error;
-  return new KvError(code, message, { required, received, retryAfterMs, cause });
+  return new KvError(code, message, { reason, required, received, retryAfterMs, cause });
 }

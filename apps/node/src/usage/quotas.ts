@@ -62,6 +62,6 @@ export class Quotas implements QuotaPort {
       this.#ports.logger.warn({ prefix, bytesMax }, 'a quota is full, so puts under its prefix are refused');
     quota.lastRefusalAtMs = nowMs;
     const message = `the quota of ${bytesMax} bytes for ${JSON.stringify(prefix)} is full: delete keys with that prefix, or raise --quota`;
-    return new KvError('memory-full', message, { outcome: 'not-applied' });
+    return new KvError('memory-full', message, { reason: 'quota-full', outcome: 'not-applied' });
   }
 }

@@ -1,8 +1,4 @@
-/**
- * The refusal of a commit that is too large. Nodes of release 0.4 mark it by nothing but the first words of its message, so every such
- * refusal begins with those words, and they must not change.
- */
-import { isKvError, type KvError } from '@kv/errors';
+import { isKvError, type KvError, legacyWords, reasonOf } from '@kv/errors';
 
 import { commitKeyBytesMax } from '../limits.js';
 import { refused } from '../not-applied.js';
@@ -12,15 +8,12 @@ import { refused } from '../not-applied.js';
  * succeed. A single key or value that is too long does not count.
  */
 export function isCommitTooLarge(error: unknown): boolean {
-  return isKvError(error) && error.code === 'invalid-argument' && firstWords.test(error.message);
+  return isKvError(error) && reasonOf(error) === 'commit-too-large';
 }
-
-/** The node's endpoint or the place of an item may stand before the words. */
-const firstWords = /^(?:\S+: )?a commit has at most \d+ /;
 
 /** @param what says what the limit counts, as in `keys` */
 export function commitTooLarge(limit: number, what: string): KvError {
-  return refused(`a commit has at most ${limit} ${what}`);
+  return refused(`${legacyWords.commitTooLarge} ${limit} ${what}`, 'commit-too-large');
 }
 
 /** @throws KvError `invalid-argument` if the status of a cluster's commit could not list these keys */

@@ -8,6 +8,8 @@
  *
  * Without watches, an idle client sends nothing, and a busy client of a healthy cluster sends nothing but its operations.
  */
+import type { KvError } from '@kv/errors';
+
 import { contactTimeoutMs, heardMsMax, statusOverdueMs } from '../limits.js';
 import type { TimePorts } from '../ports.js';
 import type { Stalls } from '../retries/schedule.js';
@@ -27,9 +29,18 @@ interface Check {
   readonly ended: Promise<void>;
 }
 
+/** Describes the errors of the calls that are taken away from a sick node. */
+export type Sickness = Pick<KvError, 'message' | 'reason'>;
+
+const unwell: Sickness = { message: 'the node is cut off from its peers, or its disk is slow or hangs' };
+const silent: Sickness = {
+  message: `the node has not answered for ${contactTimeoutMs} ms`,
+  reason: 'node-silent',
+};
+
 export class NodeChecks {
   /** These are called when a node is sick and another one is not, so that what waits at the sick one should go elsewhere. */
-  readonly onSick: ((contact: Contact, reason: string) => void)[] = [];
+  readonly onSick: ((contact: Contact, sickness: Sickness) => void)[] = [];
   /** Called when a node with late operations has answered a check that began at this time. */
   onAnswer: (contact: Contact, askedAtMs: number) => void = () => undefined;
   /** These tell for how long this process's event loop has stood still. That does not count as the silence of a node. */
@@ -104,26 +115,24 @@ export class NodeChecks {
       );
       queue.heardAtMs = clock.monotonicMs();
       if (serving) timestamps.observe(serverTime, queue.heardAtMs, beganAtMs);
-      if (sick === true)
-        this.#leave(contact, 'the node is cut off from its peers, or its disk is slow or hangs');
+      if (sick === true) this.#leave(contact, unwell);
       if (probe) this.onAnswer(contact, beganAtMs);
     } catch {
       if (this.#isClosed || queue.heardAtMs > beganAtMs) return;
       const nowMs = clock.monotonicMs();
       const stalledMs = this.stalls.map((stalls, index) => stalls.stalledMs(nowMs) - stalledBeforeMs[index]!);
       const listenedMs = nowMs - beganAtMs - Math.max(0, ...stalledMs);
-      if (listenedMs > contactTimeoutMs * 0.75)
-        this.#leave(contact, `the node has not answered for ${contactTimeoutMs} ms`);
+      if (listenedMs > contactTimeoutMs * 0.75) this.#leave(contact, silent);
       // Copying large values has kept this process from listening, so the next check decides.
       else if (nowMs - beganAtMs > contactTimeoutMs * 0.75 && queue.carriesLargeValues(nowMs)) return;
       endpoints.blame(contact);
     }
   }
 
-  #leave(contact: Contact, reason: string): void {
+  #leave(contact: Contact, sickness: Sickness): void {
     const { endpoints } = this.#ports;
     if (endpoints.alternativeTo(contact) === undefined) return;
     endpoints.blame(contact);
-    for (const listener of this.onSick) listener(contact, reason);
+    for (const listener of this.onSick) listener(contact, sickness);
   }
 }

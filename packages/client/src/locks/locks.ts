@@ -101,7 +101,8 @@ export class Locks<K extends AnyEncoding> {
     const waitMs = timeoutMs === undefined ? Infinity : checkedTimeoutMs(timeoutMs);
     const endsAtMs = this.#ports.clock.monotonicMs() + waitMs;
     const lateness = (): string => `the lock could not be acquired within ${waitMs} ms`;
-    return { claim, bounds: { signal: checkedSignal(signal), endsAtMs: () => endsAtMs, lateness } };
+    const reason = 'lock-not-acquired';
+    return { claim, bounds: { signal: checkedSignal(signal), endsAtMs: () => endsAtMs, lateness, reason } };
   }
 
   /** The first request shows whether the cluster can be used at all. Later the caller is waiting anyway, and outlasts an outage. */

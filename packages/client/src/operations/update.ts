@@ -93,10 +93,9 @@ export class Update<T, Name extends UpdateName>
   }
 }
 
-/** Older nodes have no special error code for an operation that they do not know, so only the message identifies it. */
+/** Advises an upgrade if the node does not know the operation. */
 export function orNeedsUpgrade(cause: KvError, feature: string): KvError {
-  if (cause.code !== 'invalid-argument' || !cause.message.includes('asks for nothing this node knows'))
-    return cause;
+  if (cause.reason !== 'unknown-operation') return cause;
   const message = `this node runs an older release; upgrade all nodes before you use ${feature}`;
   return new KvError('unimplemented', message, { outcome: 'not-applied', cause });
 }

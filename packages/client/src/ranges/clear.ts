@@ -43,10 +43,11 @@ async function deleteAll(
     const failure = results.find(isKvError);
     cleared += results.filter((result) => !isKvError(result)).length;
     if (failure === undefined) return;
-    const { code, message, required, received, cause } = failure;
+    const { code, reason, message, required, received, cause } = failure;
     // The outcome is that of the whole call, and not of the one delete.
     const isUntouched = cleared === 0 && results.every((each) => (each as KvError).outcome === 'not-applied');
-    const facts = { outcome: isUntouched ? 'not-applied' : 'unknown', required, received, cause } as const;
+    const outcome = isUntouched ? 'not-applied' : 'unknown';
+    const facts = { reason, outcome, required, received, cause } as const;
     throw new KvError(code, `${cleared} keys were deleted, then: ${message}`, facts);
   };
   for await (const key of keys) {

@@ -61,8 +61,8 @@ export class Attempts {
     checks.stalls.push(this.#schedule);
     checks.onAnswer = (contact, askedAtMs) =>
       overtakeAttemptsAt(this.#schedule, { contact, askedAtMs }, clock.monotonicMs());
-    checks.onSick.push((contact, reason) =>
-      failAttemptsAt(this.#schedule, { contact, reason }, clock.monotonicMs()),
+    checks.onSick.push((contact, sickness) =>
+      failAttemptsAt(this.#schedule, { contact, sickness }, clock.monotonicMs()),
     );
   }
 
@@ -325,6 +325,7 @@ export class Attempts {
     const { failure, remark } = this.overload.explain(operation, nowMs);
     const {
       code,
+      reason,
       message,
       required,
       received,
@@ -334,7 +335,7 @@ export class Attempts {
     const doubt = operation.doubt === undefined ? '' : `; the outcome is unknown: ${operation.doubt}`;
     const text = `${message}${remark}${doubt}${failures > 1 ? ` (${failures} attempts)` : ''}`;
     const error = untraced(
-      () => new KvError(code, text, { outcome, required, received, retryAfterMs, cause }),
+      () => new KvError(code, text, { reason, outcome, required, received, retryAfterMs, cause }),
     );
     this.settle(operation, error, nowMs);
     operation.reject(error);

@@ -37,8 +37,8 @@ export function closedError(outcome?: Outcome): KvError {
 /** Returns the error of one attempt, with the endpoint in its message. */
 export function failedAt({ endpoint }: { readonly endpoint: string }, error: unknown): KvError {
   const failure = toKvError(error);
-  const { code, message, outcome, required, received, retryAfterMs } = failure;
-  const facts = { outcome, required, received, retryAfterMs, cause: failure.cause ?? failure };
+  const { code, reason, message, outcome, required, received, retryAfterMs } = failure;
+  const facts = { reason, outcome, required, received, retryAfterMs, cause: failure.cause ?? failure };
   const text = message.startsWith(endpoint) ? message : `${endpoint}: ${message}`;
   return untraced(() => new KvError(code, text, facts));
 }

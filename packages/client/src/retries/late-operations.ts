@@ -2,7 +2,7 @@
 import { KvError } from '@kv/errors';
 
 import type { Contact } from '../discovery/member.js';
-import type { NodeChecks } from '../discovery/node-checks.js';
+import type { NodeChecks, Sickness } from '../discovery/node-checks.js';
 import { lateOperationMs, lateUnderLoadMs } from '../limits.js';
 import type { Operation } from '../operations/base-operation.js';
 import type { Schedule } from './schedule.js';
@@ -44,7 +44,7 @@ function isLate({ place, state, window, sentAtMs, isUnderLoad }: Operation, nowM
 /** Gives up the attempts that wait at a sick node, so that the next ones go to other nodes. */
 export function failAttemptsAt(
   schedule: Schedule<Operation>,
-  { contact, reason }: { readonly contact: Contact; readonly reason: string },
+  { contact, sickness }: { readonly contact: Contact; readonly sickness: Sickness },
   nowMs: number,
 ): void {
   const operations: Operation[] = [];
@@ -53,6 +53,6 @@ export function failAttemptsAt(
       operations.push(each);
   for (const operation of operations) {
     const outcome = operation.isUnsent ? 'not-applied' : undefined;
-    operation.lost(new KvError('unavailable', reason, { outcome }), nowMs);
+    operation.lost(new KvError('unavailable', sickness.message, { reason: sickness.reason, outcome }), nowMs);
   }
 }

@@ -6,7 +6,7 @@ import { KvError } from '@kv/errors';
 
 import type { Contact } from '../discovery/member.js';
 import type { EndpointPool } from '../discovery/endpoint-pool.js';
-import type { NodeChecks } from '../discovery/node-checks.js';
+import type { NodeChecks, Sickness } from '../discovery/node-checks.js';
 import { watchQuietMsMax } from '../limits.js';
 import type { TimePorts } from '../ports.js';
 import { Schedule, type Scheduled } from '../retries/schedule.js';
@@ -34,7 +34,7 @@ export class ServingNodes {
     const onDue = (node: ServingNode, nowMs: number): void => this.#checkIfQuiet(node, nowMs);
     this.#schedule = new Schedule({ onDue, onTick: () => undefined }, ports);
     ports.checks.stalls.push(this.#schedule);
-    ports.checks.onSick.push((contact, reason) => this.#leave(contact, reason));
+    ports.checks.onSick.push((contact, sickness) => this.#leave(contact, sickness));
   }
 
   /** Minds the call until it ends. */
@@ -76,10 +76,10 @@ export class ServingNodes {
   }
 
   /** A node that still sends pages keeps its watches, however slow it is otherwise. */
-  #leave({ queue }: Contact, reason: string): void {
+  #leave({ queue }: Contact, { message, reason }: Sickness): void {
     const node = this.#nodes.get(queue);
     if (node === undefined || !this.#isQuiet(node, this.#ports.clock.monotonicMs())) return;
-    for (const call of node.calls) call.end(new KvError('unavailable', reason));
+    for (const call of node.calls) call.end(new KvError('unavailable', message, { reason }));
   }
 
   #isQuiet({ heardAtMs }: ServingNode, nowMs: number): boolean {

@@ -53,7 +53,7 @@ export const ticketBugs: readonly DeliberateBug[] = [
     checker: 'contention',
     composition: deciding({}),
     clientTransport: changingResults(({ error }) => {
-      if (error !== undefined) error.message = 'the write has failed';
+      if (error !== undefined) error.reason = 'unrecognised';
     }),
   },
   {

@@ -54,6 +54,7 @@ export interface SimulatedClientPorts {
 export interface Failure {
   /** The error's code, or undefined if the application aborted the operation. */
   readonly code: string | undefined;
+  readonly reason?: string | undefined;
   readonly outcome?: string | undefined;
   readonly message: string;
   /** The ids of the failed operations in the history. The list is empty for a scan. */
@@ -276,10 +277,10 @@ export class SimulatedClient {
   }
 
   #failed(id: number, error: unknown, operations: readonly number[]): Failure {
-    const { code, outcome, message } = error as { code?: string; outcome?: string; message: string };
+    const { code, reason, outcome, message } = error as Omit<Failure, 'operations'>;
     this.#ports.world.trace.text(code ?? 'aborted');
     this.#note(id, () => `failed: ${code ?? ''} ${outcome ?? ''} ${message}`);
-    return { code, outcome, message: `${code ?? 'aborted'}: ${message}`, operations };
+    return { code, reason, outcome, message: `${code ?? 'aborted'}: ${message}`, operations };
   }
 
   #note(id: number, what: () => string): void {

@@ -5,6 +5,7 @@ import {
   createNode,
   defaults,
   memberMemoryIntervalMs,
+  type Dismissal,
   type Node,
   type NodeComposition,
   type NodeOptions,
@@ -398,7 +399,8 @@ export class Machine {
 
   #startFailed(process: SimulatedProcess, error: unknown): void {
     if (!process.isAlive) return;
-    if (String(error).includes('was removed')) {
+    const dismissal = (error as Error).cause as Dismissal | undefined;
+    if (dismissal?.reason === 'removed') {
       this.#retire(process);
       return;
     }

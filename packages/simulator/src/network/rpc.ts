@@ -58,9 +58,9 @@ export type CallFailure =
 
 /** The message of an internal error goes to the node's log, and not to the caller. */
 export function failureAnswerOf(error: unknown): FailureAnswer {
-  const { code, message, outcome, required, received, retryAfterMs } = toKvError(error);
+  const { code, reason, message, outcome, required, received, retryAfterMs } = toKvError(error);
   const details = code === 'internal' ? 'internal error, see the log of the node' : message;
-  const told = new KvError(code, details, { outcome, required, received, retryAfterMs });
+  const told = new KvError(code, details, { reason, outcome, required, received, retryAfterMs });
   return { status: grpcStatusOf(code), details, trailer: kvErrorToTrailer(told) };
 }
 

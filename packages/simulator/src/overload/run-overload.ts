@@ -132,8 +132,7 @@ async function observeHealth(
   const onRetry = (event: unknown): void => {
     const { endpoint, error } = event as RetryEvent;
     const machine = live.find(({ host }) => host === endpoint);
-    // Only the message tells a failed check of the node from any other failed attempt.
-    if (machine !== undefined && error.message.includes('the node has not answered'))
+    if (machine !== undefined && error.reason === 'node-silent')
       report(`a client took node ${machine.id} for silent`);
   };
   subscribe('kv:client:retry', onRetry);

@@ -17,7 +17,7 @@ import type { RunViolation } from './run-violation.js';
 export function judgeFailure(
   plan: Plan,
   { kind, key, level, timeoutMs, abandonMs }: PlannedOperation,
-  { code, outcome, message, operations }: Failure,
+  { code, reason, outcome, message, operations }: Failure,
 ): RunViolation[] {
   const isDefault =
     (level === 'quorum' || isUpdate(kind)) && timeoutMs >= timeoutMsDefault && abandonMs === 0;
@@ -27,7 +27,7 @@ export function judgeFailure(
   if (hasLimit && (kind === 'put' || isUpdate(kind)) && code === 'memory-full') return [];
   if (isUpdate(kind) && kind !== 'touch' && outcome === 'unknown' && !hasUpdatesAlone(key)) return [];
   // Another client may hold the lock until the timeout.
-  if (kind === 'lock' && code === 'timeout' && message.includes('could not be acquired')) return [];
+  if (reason === 'lock-not-acquired') return [];
   const checker = hasLimit ? 'full' : 'available';
   const what = `${kind} failed while a majority of the owners was well: ${message}`;
   return [{ checker, message: what, key: kind === 'scan' ? undefined : key, operations }];

@@ -38,7 +38,7 @@ export async function runLiveness(plan: Plan, run: LivenessRun): Promise<RunViol
         const failure = await client.run(operation);
         if (failure === undefined) continue;
         // A quota stays full when the faults have stopped.
-        if (plan.cluster.quotas !== undefined && failure.message.includes('the quota of')) continue;
+        if (plan.cluster.quotas !== undefined && failure.reason === 'quota-full') continue;
         const message = `${operation.kind} at ${operation.level} still fails ${operationsMs} ms after the last fault: ${failure.message}`;
         problems.push({ checker: 'liveness', message, key, operations: failure.operations });
       }

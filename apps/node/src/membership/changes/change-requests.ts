@@ -1,5 +1,5 @@
 /** Checks and plans the changes that operators and newcomers ask for, and puts them to the vote. */
-import { KvError } from '@kv/errors';
+import { KvError, legacyWords } from '@kv/errors';
 import {
   canBegin,
   canBeginAfterDrops,
@@ -35,6 +35,7 @@ import type { JoinRequest } from '@kv/proto/internal';
 import type { Evictor } from '@kv/replication';
 
 import { adoptionLookMs, adoptionMsMax, replicationFactorMax } from '../../limits.js';
+import { refused } from '../../messages/invalid-request.js';
 import type { Timers } from '../../ports.js';
 import type { NodeTransport } from '../../transport.js';
 import type { MembershipStatus } from '../admission/membership-status.js';
@@ -148,8 +149,9 @@ export class ChangeRequests {
     const { add, remove, replicationFactor, rebalance } = request;
     const namesOther = add !== undefined || remove.length > 0 || replicationFactor > 0;
     if (namesOther === rebalance || (add !== undefined && (remove.length > 1 || replicationFactor > 0))) {
-      throw refusal(
-        'expected one change: add a member, remove some, replace one, set the replication factor, or rebalance',
+      throw refused(
+        `${legacyWords.invalidChange}: add a member, remove some, replace one, set the replication factor, or rebalance`,
+        'invalid-change',
       );
     }
     if (rebalance) return checkedRebalance(view, heartbeats);

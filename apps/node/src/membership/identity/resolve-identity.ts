@@ -37,7 +37,9 @@ export async function confirmIdentity(
 ): Promise<Resolved> {
   const state = stored ?? foundersState(told, identity);
   if (state.dismissal !== undefined)
-    throw new StartFailure('data-directory', `--data-dir ${told.dataDirectory}: ${state.dismissal.message}`);
+    throw new StartFailure('data-directory', `--data-dir ${told.dataDirectory}: ${state.dismissal.message}`, {
+      cause: state.dismissal,
+    });
   const what = `the data directory ${told.dataDirectory} belongs to ${identity.id} of cluster ${identity.clusterId}`;
   const options = { ...told, peers: sorted(told.peers) };
   const view = await movedView(options, { ...identity, view: state.view }, ports);

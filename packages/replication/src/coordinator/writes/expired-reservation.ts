@@ -2,8 +2,7 @@
  * Ends a write whose reserved version lies below a promise or a purge floor (rule 73). No repetition can acknowledge that version, but owners may
  * hold it, and an update may have built on it. So a fence makes its fate final, and tells it.
  */
-import { expiredTicketWords, voidTicketWords } from '@kv/arguments';
-import { KvError } from '@kv/errors';
+import { KvError, legacyWords } from '@kv/errors';
 import type { Version } from '@kv/hlc';
 
 import { uncertainError } from '../../errors.js';
@@ -62,13 +61,14 @@ export class ExpiredReservation extends Operation<never, never, WriteResult> {
       }
       case 'not-applied':
         // A ticket may arrive any number of times, so only its client can give the write another version.
-        if (write.reserved !== undefined) this.reject(new KvError('timeout', voidTicketWords));
+        if (write.reserved !== undefined)
+          this.reject(new KvError('timeout', legacyWords.ticketVoid, { reason: 'ticket-void' }));
         else this.handOver((options, caller) => queueWrite(context, { write, sent: [] }, options, caller));
         return;
-      case 'unknown':
-        this.reject(
-          new KvError('timeout', `${expiredTicketWords}, and may have taken effect: ${result.reason}`),
-        );
+      case 'unknown': {
+        const message = `${legacyWords.ticketExpired}, and may have taken effect: ${result.reason}`;
+        this.reject(new KvError('timeout', message, { reason: 'ticket-expired' }));
+      }
     }
   }
 }

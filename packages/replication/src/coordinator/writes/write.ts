@@ -15,6 +15,7 @@ import type { RecordFields, RecordView } from '@kv/storage';
 import {
   disputedLifetimeError,
   errorWithOutcome,
+  isTicketTooOld,
   quorumError,
   thrownError,
   uncertainError,
@@ -224,8 +225,7 @@ export class Write extends Operation<WriteInput, WriteEffect, WriteResult> {
 
   #fail(failure: Failure): void {
     const { context } = this;
-    const isTooOld = failure.why === 'reservation-expired' && failure.code === 'timeout';
-    if (isTooOld && offersUpdates(context)) {
+    if (isTicketTooOld(failure) && offersUpdates(context)) {
       const expired = { write: this.request, version: this.version! };
       this.handOver((options, caller) => new ExpiredReservation(context, expired, options, caller));
       return;

@@ -32,6 +32,11 @@ export interface Error {
   retryAfterMs: number;
   /** The message is for people. It is empty in a trailer, because the status carries it. */
   message: string;
+  /**
+   * Tells apart the causes that share a code, such as commit-too-large. The README of @kv/errors lists them. Ignore a reason
+   * that you do not know. Nodes before release 0.9 send none.
+   */
+  reason?: string | undefined;
 }
 
 class ErrorFields implements Error {
@@ -41,6 +46,7 @@ class ErrorFields implements Error {
   received: Error["received"] = 0;
   retryAfterMs: Error["retryAfterMs"] = 0;
   message: Error["message"] = "";
+  reason: Error["reason"] = undefined;
 }
 
 function createBaseError(): Error {
@@ -66,6 +72,9 @@ export const Error = {
     }
     if (message.message !== "") {
       writer.uint32(50).string(message.message);
+    }
+    if (message.reason !== undefined) {
+      writer.uint32(58).string(message.reason);
     }
     return writer;
   },
@@ -119,6 +128,13 @@ export const Error = {
 
           message.message = reader.string();
           continue;
+        case 7:
+          if (tag !== 58) {
+            break;
+          }
+
+          message.reason = reader.string();
+          continue;
       }
       if ((tag & 7) === 4 || tag === 0) {
         break;
@@ -139,6 +155,7 @@ export const Error = {
     message.received = object.received ?? 0;
     message.retryAfterMs = object.retryAfterMs ?? 0;
     message.message = object.message ?? "";
+    message.reason = object.reason ?? undefined;
     return message;
   },
 };
