@@ -59,7 +59,7 @@ describe('level LINEARIZABLE', () => {
     let done = 0;
     const callers = range(6).map(async (number) => {
       // Each node is the first endpoint of two clients, so a write is often retried through a node that did
-      // not reserve its version.
+      // not obtain its ticket.
       const { endpoints } = cluster;
       const own = [...endpoints.slice(number % 3), ...endpoints.slice(0, number % 3)];
       const client = stage.client(own, { consistency: level, timeoutMs: 3_000 });

@@ -40,7 +40,7 @@ async function writeBesideUpdates(released: KvClient, updater: KvClient): Promis
   const write = async (): Promise<void> => {
     for (const [value, consistency] of rounds.flatMap(() => strongLevels).entries()) {
       const put = () => released.put(key, String(value), { consistency, timeoutMs: 2_000 });
-      // On a slow machine a ballot may overtake the reserved version, and the put then ends unknown (rule 30).
+      // On a slow machine a ballot may overtake the ticket, and the put then ends unknown (rule 30).
       if (consistency === 'linearizable')
         await eventually('the put is acknowledged', () => put().then(Boolean, () => false));
       else await released.put(key, String(value), { consistency });

@@ -19,7 +19,7 @@ import type { Clock, Random, Timers } from './ports.js';
 import type { ClientTransport } from './transport/transport.js';
 
 /**
- * How many replicas have to answer: `one`, a majority (`quorum`), or `all`. At `linearizable` a write first reserves its version
+ * How many replicas have to answer: `one`, a majority (`quorum`), or `all`. At `linearizable` a write first obtains a ticket
  * at a majority, so it takes effect at most once. Operations at `one` are not ordered with other operations.
  */
 export type ConsistencyLevel = 'one' | 'quorum' | 'all' | 'linearizable';

@@ -1,4 +1,4 @@
-/** These are the names that release 0.1 exported and that have a counterpart today. The README lists the others. */
+/** These are the names that earlier releases exported and that have a counterpart today. The README lists the others. */
 /* eslint-disable @typescript-eslint/no-deprecated -- The old names refer to each other. */
 import type { Timestamp } from '@kv/hlc';
 
@@ -102,8 +102,9 @@ export type { /** @deprecated */ DirectoryVerdict } from './admission/directory.
 export type { /** @deprecated */ CoordinatorCounters } from './coordinator/counters.js';
 export type { /** @deprecated */ SendingEvent as StampedEvent } from './coordinator/observer.js';
 export type {
-  /** @deprecated */ ReservationRequest as TicketRequest,
-  /** @deprecated */ ReservationResult as TicketResult,
+  /** @deprecated */ ReplicaTicketResult as ReplicaReservationResult,
+  /** @deprecated */ TicketRequest as ReservationRequest,
+  /** @deprecated */ TicketResult as ReservationResult,
 } from './coordinator/requests.js';
 export type {
   /** @deprecated */ TimestampBounds as StampBounds,

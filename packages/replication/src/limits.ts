@@ -228,13 +228,13 @@ export const ballotPauseMsMax = 64;
 export const recentPromiseMs = 1_000;
 
 /**
- * On a key that is being updated, a reserved version lies this far ahead of the clock. That covers a slow round trip to the client, and is well
+ * On a key that is being updated, a ticket lies this far ahead of the clock. That covers a slow round trip to the client, and is well
  * within the drift bound.
  */
 export const ticketHeadStartMs = 100;
 
 /**
- * A reserved version on a key that is being updated leaves this many timestamps to the ballots before its write, in case they are ahead of the
+ * A ticket on a key that is being updated leaves this many timestamps to the ballots before its write, in case they are ahead of the
  * clock too.
  */
 export const ticketGapTimestamps = 512;

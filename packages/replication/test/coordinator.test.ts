@@ -355,7 +355,7 @@ describe('the caller', () => {
     ['that no server issued', { reserved: { timestamp: 0 as Timestamp, node: 1 } }],
     ['of node 0', { reserved: { timestamp: timestampOf(epochMs), node: 0 } }],
     ['beside a bound of the timestamp', { lowerBound: timestampOf(epochMs) }],
-  ])('boundary conditions: a reserved version %s is refused, not applied', async (_name, wrong) => {
+  ])('boundary conditions: a ticket %s is refused, not applied', async (_name, wrong) => {
     const { members } = await createCluster();
     const reserved = { timestamp: timestampOf(epochMs), node: 1 };
     await expect(

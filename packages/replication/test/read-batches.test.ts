@@ -2,7 +2,7 @@ import { describe, expect, it } from '@jest/globals';
 import { timestampOf } from '@kv/hlc';
 import { readRecord } from '@kv/storage';
 
-import { type ReadAnswer, readAnswersOf, sameAnswer, type ReservationResult } from '../src/index.js';
+import { type ReadAnswer, readAnswersOf, sameAnswer, type TicketResult } from '../src/index.js';
 import {
   comparisonDelayMs,
   comparisonsPerSecond,
@@ -262,7 +262,7 @@ describe('reads that were submitted together', () => {
 describe('versions that were reserved together', () => {
   const reserveAll = async ({ coordinator }: World) => {
     const callers = keys.map((key) => {
-      const caller = told<ReservationResult>();
+      const caller = told<TicketResult>();
       coordinator.submit.reserve({ key: bytes(key) }, {}, caller);
       return caller;
     });

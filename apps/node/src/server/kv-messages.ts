@@ -18,9 +18,9 @@ import type {
   Incarnation,
   PreviousValue,
   ReplicaReadResult,
-  ReplicaReservationResult,
+  ReplicaTicketResult,
   ReplicaWriteResult,
-  ReservationResult,
+  TicketResult,
   UpdateResult,
   WriteResult,
 } from '@kv/replication';
@@ -73,9 +73,7 @@ export function fromWriteResult(
   };
 }
 
-export function fromReservationResult(
-  result: ReservationResult & Partial<ReplicaReservationResult>,
-): TicketResponse {
+export function fromTicketResult(result: TicketResult & Partial<ReplicaTicketResult>): TicketResponse {
   const { version, serverTime, isContended, replica } = result;
   return {
     ticket: version,

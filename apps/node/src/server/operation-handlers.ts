@@ -17,7 +17,7 @@ import type {
   GetResult,
   ReplicaReadResult,
   ReplicaWriteResult,
-  ReservationResult,
+  TicketResult,
   RunningOperation,
   Submissions,
   Update,
@@ -35,7 +35,7 @@ import {
   fromIncrementResult,
   fromReplicaReadResult,
   fromReplicaWriteResult,
-  fromReservationResult,
+  fromTicketResult,
   fromWriteResult,
 } from './kv-messages.js';
 import type { OperationHandler, OperationKind, Submitted } from './session-operation.js';
@@ -67,7 +67,7 @@ const handlers: { readonly [Name in SessionOperationName]: OperationHandler<Resu
   ticket: {
     submit: (operation, submit) =>
       (operation.isReplicaOnly ? submit.replicaReserve : submit.reserve)(operation, operation, operation),
-    result: (result: ReservationResult, { id }) => ({ id, ticket: fromReservationResult(result) }),
+    result: (result: TicketResult, { id }) => ({ id, ticket: fromTicketResult(result) }),
   },
   putIf: updateHandler({
     updateOf: (fields) => {

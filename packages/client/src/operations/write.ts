@@ -41,12 +41,12 @@ export interface WriteContext<T> {
 
 /**
  * A put or a delete. At `linearizable` it has two rounds (protocol rule 10). First a node asks a quorum about the key and
- * reserves a version (a `ticket` on the wire), which writes nothing. Then the write is stored with that version, through any node
+ * issues a version, which is called a ticket. That writes nothing. Then the write is stored with that version, through any node
  * and with any number of retries. It gets no second version while the first may still take effect, because that would make two
  * writes. Under light load both rounds go to two owners directly (rule 69).
  *
- * On a key that is being updated the reserved version would probably expire. The write is then sent as the update `set` (rule
- * 30). So is a write whose reserved version has expired without taking effect (rule 73).
+ * On a key that is being updated the ticket would probably expire. The write is then sent as the update `set` (rule
+ * 30). So is a write whose ticket has expired without taking effect (rule 73).
  */
 export class Write<T> extends BoundedWrite<T, WriteResponse> {
   readonly name: 'put' | 'delete';

@@ -13,7 +13,7 @@ import type {
   PutRequest,
   RangeRequest,
   ReplicaWriteRequest,
-  ReservationRequest,
+  TicketRequest,
   ScanRequest,
   TouchRequest,
 } from './requests.js';
@@ -22,7 +22,7 @@ import { unlessZeros } from './updates/receipt.js';
 import type { Change, UpdateRequest } from './updates/update.js';
 
 /** A write that has passed its checks. If a check throws, nothing has been sent to any replica. */
-export interface CheckedWrite extends CheckedReservation {
+export interface CheckedWrite extends CheckedTicketRequest {
   /** The value is undefined for a delete. */
   readonly value: Uint8Array | undefined;
   readonly consistency: ConsistencyLevel;
@@ -30,12 +30,12 @@ export interface CheckedWrite extends CheckedReservation {
   readonly ttlMs: number;
   readonly wantPrevious: boolean;
   readonly operationId: Uint8Array | undefined;
-  /** Only a write at `linearizable` brings a reserved version. If it brings none, the coordinator reserves one. */
+  /** Only a write at `linearizable` brings a ticket. If it brings none, the coordinator issues one. */
   readonly reserved: Version | undefined;
   readonly ignoreQuota?: boolean | undefined;
 }
 
-export interface CheckedReservation extends TimestampRange {
+export interface CheckedTicketRequest extends TimestampRange {
   readonly key: Uint8Array;
 }
 
@@ -151,7 +151,7 @@ export function checkReplicaWrite(request: ReplicaWriteRequest): Uint8Array | un
 
 /** Checks the fields that puts and deletes share. A delete passes no value. @throws as `checkPut` */
 export function checkWrite(request: DeleteRequest, value?: Uint8Array, ttlMs = 0): CheckedWrite {
-  const { key, lowerBound, upperBound } = checkReservation(request);
+  const { key, lowerBound, upperBound } = checkTicketRequest(request);
   const { wantPrevious, ignoreQuota } = request;
   const consistency = checkLevel(request.consistency, 'not-applied');
   const operationId = checkedOperationId(request.operationId);
@@ -174,7 +174,7 @@ export function checkWrite(request: DeleteRequest, value?: Uint8Array, ttlMs = 0
 }
 
 /** @throws as `checkPut` */
-export function checkReservation({ key, lowerBound, upperBound }: ReservationRequest): CheckedReservation {
+export function checkTicketRequest({ key, lowerBound, upperBound }: TicketRequest): CheckedTicketRequest {
   checkKey(key, 'not-applied');
   return {
     key,
@@ -184,7 +184,7 @@ export function checkReservation({ key, lowerBound, upperBound }: ReservationReq
 }
 
 /** @throws as `checkPut` */
-export function checkedBounds({ lowerBound, upperBound }: Omit<ReservationRequest, 'key'>): TimestampRange {
+export function checkedBounds({ lowerBound, upperBound }: Omit<TicketRequest, 'key'>): TimestampRange {
   return {
     lowerBound: checkedTimestamp(lowerBound, 'lower bound'),
     upperBound: checkedTimestamp(upperBound, 'upper bound'),
@@ -255,21 +255,19 @@ function checkedTimestamp(bound: number | undefined, name: string): Timestamp | 
 }
 
 /**
- * A write with a reserved version gets no new timestamp. Bounds would be ignored, so they are refused as a mistake of
+ * A write with a ticket gets no new timestamp. Bounds would be ignored, so they are refused as a mistake of
  * the caller.
  */
 function checkedReserved(
   reserved: Version,
   { consistency, lowerBound, upperBound }: Pick<CheckedWrite, 'consistency' | 'lowerBound' | 'upperBound'>,
 ): Version {
-  checkVersion(reserved, 'reserved version');
+  checkVersion(reserved, 'ticket');
   if (consistency !== 'linearizable') {
-    throw refused(`a reserved version is for the level linearizable, not ${consistency}`);
+    throw refused(`a ticket is for the level linearizable, not ${consistency}`);
   }
   if (lowerBound !== undefined || upperBound !== undefined) {
-    throw refused(
-      'a write with a reserved version takes no timestamp bounds: give them to the request that reserves it',
-    );
+    throw refused('a write with a ticket takes no timestamp bounds: give them to the request for the ticket');
   }
   return reserved;
 }

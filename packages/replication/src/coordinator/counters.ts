@@ -3,7 +3,7 @@ const zeros = {
   conflicts: 0,
   /** Second rounds begun with a new timestamp (rule 2). */
   secondRounds: 0,
-  /** Versions reserved after a quorum was asked (rule 10). */
+  /** Counts the tickets that were issued after a quorum was asked (rule 10). */
   reservations: 0,
   /** Timestamps that the drift bound or the clock fence refused (rules 5, 17). */
   driftRefusals: 0,

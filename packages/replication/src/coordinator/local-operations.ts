@@ -15,7 +15,7 @@ import { type Failure, judgeFailure } from '../quorum/failure.js';
 import { isAbove } from '../quorum/newest-record.js';
 import { previousRecord } from '../quorum/previous-record.js';
 import type { Caller, RunningOperation } from './caller.js';
-import { type CheckedReservation, checkKey, checkReplicaWrite } from './check-request.js';
+import { type CheckedTicketRequest, checkKey, checkReplicaWrite } from './check-request.js';
 import {
   boundedTimeoutMs,
   type Context,
@@ -36,7 +36,7 @@ import type {
   CallOptions,
   ReplicaReadRequest,
   ReplicaReadResult,
-  ReplicaReservationResult,
+  ReplicaTicketResult,
   ReplicaWriteRequest,
   ReplicaWriteResult,
 } from './requests.js';
@@ -143,9 +143,9 @@ export function readLocally(
 /** Issues a version above the local record, promise and purge floor. @throws KvError, not applied */
 export function reserveLocally(
   context: Context,
-  request: CheckedReservation,
+  request: CheckedTicketRequest,
   options: CallOptions,
-  caller: Caller<ReplicaReservationResult>,
+  caller: Caller<ReplicaTicketResult>,
 ): RunningOperation {
   const { key } = request;
   const { decisions } = context;

@@ -25,6 +25,6 @@ export interface SendingEvent {
   readonly key: Uint8Array;
   readonly operationId: Uint8Array | undefined;
   readonly version: Version;
-  /** The round is 1, or 2 after a conflict. It is `reserved` if the write has a reserved version. */
+  /** The round is 1, or 2 after a conflict. It is `reserved` if the write has a ticket. */
   readonly round: number | 'reserved';
 }

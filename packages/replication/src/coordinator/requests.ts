@@ -41,7 +41,7 @@ export type GetResult = { readonly serverTime: Timestamp } & (
   | {
       readonly found: false;
       readonly version: Version | undefined;
-      /** Whether the key is being updated (rule 30). Only the query of a reservation sets it. */
+      /** Whether the key is being updated (rule 30). Only the query for a ticket sets it. */
       readonly isContended?: true | undefined;
       /** The purge floor of owners that have no record, if they all have the same. Only the read of a key's queue sets it. */
       readonly purgeFloor?: Timestamp | undefined;
@@ -100,7 +100,7 @@ export interface ReplicaWriteResult {
   readonly reserved: Version | undefined;
 }
 
-export interface ReservationRequest {
+export interface TicketRequest {
   /** A key has 1 byte to 1 KiB. */
   readonly key: Uint8Array;
   /** The version must be above this timestamp (rule 11). Leave it out or pass 0 for no bound. */
@@ -109,7 +109,7 @@ export interface ReservationRequest {
   readonly upperBound?: number | undefined;
 }
 
-export interface DeleteRequest extends ReservationRequest {
+export interface DeleteRequest extends TicketRequest {
   readonly consistency: ConsistencyLevel;
   /** Ask for the value that this write replaces (rule 13). */
   readonly wantPrevious: boolean;
@@ -117,7 +117,7 @@ export interface DeleteRequest extends ReservationRequest {
   readonly operationId?: Uint8Array | undefined;
   /**
    * The version that `Coordinator.reserve` issued for this write at `linearizable` (rule 10). With it, the same request may be sent any
-   * number of times through any coordinator. Without it, the call reserves a version itself, and must not be repeated.
+   * number of times through any coordinator. Without it, the call issues a ticket itself, and must not be repeated.
    */
   readonly reserved?: Version | undefined;
   /** Lets the write pass a full quota (rule 72). Default false. */
@@ -136,7 +136,7 @@ export interface SetRequest extends Omit<PutRequest, 'value' | 'consistency' | '
   readonly value: Uint8Array | undefined;
 }
 
-export interface ReservationResult {
+export interface TicketResult {
   /** Use the version for one write only. Two writes with the same version would be taken for one. */
   readonly version: Version;
   readonly serverTime: Timestamp;
@@ -144,7 +144,7 @@ export interface ReservationResult {
   readonly isContended?: true | undefined;
 }
 
-export interface ReplicaReservationResult extends ReservationResult {
+export interface ReplicaTicketResult extends TicketResult {
   readonly replica: Pick<ReplicaReadResult, 'member' | 'incarnations'>;
 }
 
@@ -164,7 +164,7 @@ export type PreviousValue =
   | { readonly kind: 'none' }
   | { readonly kind: 'value'; readonly value: Uint8Array };
 
-export interface TouchRequest extends ReservationRequest {
+export interface TouchRequest extends TicketRequest {
   /** The value expires this many milliseconds from now, or never if this is 0. */
   readonly ttlMs: number;
   /** Called with the size of the value before it is stored again. It may throw to refuse the touch. */

@@ -9,7 +9,7 @@ import {
   checkKey,
   checkLevel,
   checkPut,
-  checkReservation,
+  checkTicketRequest,
   checkUpdate,
   checkWrite,
 } from './check-request.js';
@@ -27,11 +27,11 @@ import type {
   PutRequest,
   ReplicaReadRequest,
   ReplicaReadResult,
-  ReplicaReservationResult,
+  ReplicaTicketResult,
   ReplicaWriteRequest,
   ReplicaWriteResult,
-  ReservationRequest,
-  ReservationResult,
+  TicketRequest,
+  TicketResult,
   SetRequest,
   WriteResult,
 } from './requests.js';
@@ -45,7 +45,7 @@ import type { Transactions } from './transactions/transactions.js';
 import type { FenceRequest, FenceResult } from './updates/fences.js';
 import { queueWrite } from './updates/plain-operations.js';
 import type { UpdateRequest, UpdateResult } from './updates/update.js';
-import { Reservation } from './writes/reservation.js';
+import { TicketQuery } from './writes/ticket-query.js';
 import { Write } from './writes/write.js';
 
 /** The operations with callbacks, which save a promise each. `Promises` describes what they do and how they fail. */
@@ -53,7 +53,7 @@ export interface Submissions {
   readonly get: Submit<GetRequest, GetResult>;
   readonly put: Submit<PutRequest, WriteResult>;
   readonly delete: Submit<DeleteRequest, WriteResult>;
-  readonly reserve: Submit<ReservationRequest, ReservationResult>;
+  readonly reserve: Submit<TicketRequest, TicketResult>;
   readonly update: Submit<UpdateRequest, UpdateResult>;
   /**
    * Runs a put, or a delete if there is no value, as an update. It takes effect at most once, and must not be repeated (rule 30).
@@ -67,8 +67,8 @@ export interface Submissions {
   readonly forwarded: Submit<UpdateRequest, UpdateResult>;
   /** Reads the local replica alone. Rejects as `get` at ONE would if there were no other owner. */
   readonly replicaRead: Submit<ReplicaReadRequest, ReplicaReadResult>;
-  /** Reserves a version above what the local replica alone knows of the key (rule 69). Every failure is `not-applied`. */
-  readonly replicaReserve: Submit<ReservationRequest, ReplicaReservationResult>;
+  /** Issues a ticket above what the local replica alone knows of the key (rule 69). Every failure is `not-applied`. */
+  readonly replicaReserve: Submit<TicketRequest, ReplicaTicketResult>;
   /** Writes to the local replica alone. Rejects as `put` at ONE would if there were no other owner. */
   readonly replicaWrite: Submit<ReplicaWriteRequest, ReplicaWriteResult>;
   /** Reserves a version for a later `replicaWrite`. Returns undefined if none can be issued without waiting. */
@@ -97,9 +97,9 @@ export function createSubmissions(current: () => Batcher, transactions: Transact
     put: checked((request, options, caller) => write(checkPut(request), options, caller)),
     delete: checked((request, options, caller) => write(checkWrite(request), options, caller)),
     reserve: checked((request, options, caller) => {
-      const checked = checkReservation(request);
+      const checked = checkTicketRequest(request);
       checkCanWrite(current().context, 'quorum', checked.key, options.client);
-      return started(new Reservation(current(), checked, options, caller));
+      return started(new TicketQuery(current(), checked, options, caller));
     }),
     update: checked((request, options, caller) => {
       const checked = checkUpdate(request, 'client');
@@ -136,7 +136,7 @@ export function createSubmissions(current: () => Batcher, transactions: Transact
       readLocally(current().context, request, options, caller),
     ),
     replicaReserve: checked((request, options, caller) =>
-      reserveLocally(current().context, checkReservation(request), options, caller),
+      reserveLocally(current().context, checkTicketRequest(request), options, caller),
     ),
     replicaWrite: checked((request, options, caller) =>
       writeLocally(current().context, request, options, caller),
@@ -170,10 +170,10 @@ export interface Promises {
   /** Writes a tombstone, also for an absent key (rule 6). Rejects as `put`. */
   delete(request: DeleteRequest, options?: CallOptions): Promise<WriteResult>;
   /**
-   * Reserves a version for one write at `linearizable`, above all that a quorum knows of the key (rule 10). It writes nothing.
+   * Issues a ticket for one write at `linearizable`, above all that a quorum knows of the key (rule 10). It writes nothing.
    * Rejects as `get`, with the outcome `not-applied`.
    */
-  reserve(request: ReservationRequest, options?: CallOptions): Promise<ReservationResult>;
+  reserve(request: TicketRequest, options?: CallOptions): Promise<TicketResult>;
   /**
    * Runs a conditional write, an increment or a touch, linearizable with the strong reads of its key (rules 26 to 31). Rejects as
    * `put`, and with `unimplemented` while a member runs an older release. It may be repeated only after the outcome `not-applied`.

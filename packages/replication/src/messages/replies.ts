@@ -174,8 +174,8 @@ export function tellsVersion(answer: WriteAnswer): boolean {
   return isClean(answer) || answer.kind === 'newer';
 }
 
-/** Rule 10: the reserved version is too old, below the replica's floor or promise, or too far ahead of its clock. */
-export function refusesReserved(answer: WriteAnswer): boolean {
+/** Rule 10: the ticket is too old, below the replica's floor or promise, or too far ahead of its clock. */
+export function refusesTicket(answer: WriteAnswer): boolean {
   return answer.kind === 'refused' ? answer.code === 'clock-drift' : isTooOld(answer);
 }
 

@@ -2,7 +2,7 @@ import type { JointOwners } from '../ports.js';
 
 /**
  * How many replicas an operation waits for (rule 23): one, a majority or all. `linearizable` waits for a majority too, and a write does so twice:
- * once to reserve a version, and once to store the record (rule 10).
+ * once to obtain a ticket, and once to store the record (rule 10).
  */
 export type ConsistencyLevel = 'one' | 'quorum' | 'all' | 'linearizable';
 

@@ -39,7 +39,7 @@ export interface Decisions {
   /** Throws unless the invariant holds, which fails the operation as `internal`. A planted bug turns it off, to reach the checkers. */
   readonly assert: (holds: boolean, invariant: string) => void;
 
-  /** Rules 1 and 2: what a round of a write amounts to, unless its version was reserved. */
+  /** Rules 1 and 2: what a round of a write amounts to, unless it has a ticket. */
   readonly writeVerdict: (tally: WriteTally) => WriteVerdict;
   /** Rule 3: for which round an answer to round `answered` counts. */
   readonly countedRound: (answered: number, current: number) => number;
@@ -60,11 +60,11 @@ export interface Decisions {
   /** Rule 8: whether the newest version may be returned without being written back. */
   readonly answersAtOnce: (facts: { readonly holders: number; readonly writeQuorum: number }) => boolean;
 
-  /** Rule 10: a version is reserved above the largest timestamp that a quorum showed. */
+  /** Rule 10: a ticket lies above the largest timestamp that a quorum showed. */
   readonly reservesAbove: (seen: Timestamp | undefined) => Timestamp | undefined;
-  /** Rule 10: a write is stored as the version that was reserved for it, however often it comes. */
+  /** Rule 10: a write is stored with its ticket as the version, however often it comes. */
   readonly keepsReserved: () => boolean;
-  /** Rule 73: what has become of a reserved version that has expired, given the answer of its fence. */
+  /** Rule 73: what has become of a ticket that has expired, given the answer of its fence. */
   readonly fateOfReserved: (fenced: FenceResult) => FenceResult;
   /** Rule 11: the latest timestamp that the attempt may get. */
   readonly upperBound: (bound: Timestamp | undefined) => Timestamp | undefined;
@@ -104,9 +104,9 @@ export interface Decisions {
   readonly versionReserved: (issued: Version) => Version;
   /** Rule 25: whether one owner's answer counts for a client that writes to two owners. */
   readonly countsForClient: (answer: WriteAnswer) => boolean;
-  /** Rule 69: whether an owner reserves only where two owners are a quorum. */
+  /** Rule 69: whether an owner issues tickets only where two owners are a quorum. */
   readonly reservesOnlyForQuorum: () => boolean;
-  /** Rule 69: whether an owner reserves a version after this answer of its own replica. */
+  /** Rule 69: whether an owner issues a ticket after this answer of its own replica. */
   readonly reservesAfter: (answer: ReadAnswer) => boolean;
 
   /** Rule 26: the version of the entry that an update makes. */

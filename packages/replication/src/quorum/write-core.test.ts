@@ -189,7 +189,7 @@ describe('rules 4 and 5: without a second timestamp the outcome is unknown', () 
   );
 });
 
-describe('rule 10: a write with a reserved version', () => {
+describe('rule 10: a write with a ticket', () => {
   const isReserved = (): WriteCore => started({ isReserved: true });
   const belowFloor: WriteAnswer = { kind: 'below-floor', ...facts() };
 
@@ -237,7 +237,7 @@ describe('rule 10: a write with a reserved version', () => {
       answer(core, 1, no);
       answer(core, 2, no);
       expect(answer(core, 3, no)).toMatchObject([
-        { kind: 'failed', failure: { why: 'reservation-expired', code, outcome: 'unknown' } },
+        { kind: 'failed', failure: { why: 'ticket-expired', code, outcome: 'unknown' } },
       ]);
     },
   );

@@ -11,7 +11,7 @@
  * acknowledged before this write began, so a version above the second timestamp is concurrent, and losing to it is as good
  * as being overwritten a moment later.
  *
- * A write with a reserved version (rule 10) has its query behind it, which has seen every earlier acknowledgement. So its only
+ * A write with a ticket (rule 10) has its query behind it, which has seen every earlier acknowledgement. So its only
  * round counts like a second one, and is never followed by another: one operation, one version, however often it is sent.
  *
  * Two alternatives fail: a third round (livelock on a hot key, and no history that needs it); counting late clean replies to
@@ -20,7 +20,7 @@
  */
 import { compareVersions, type Timestamp, type Version } from '@kv/hlc';
 
-import { isClean, isTooOld, refusesReserved, tellsVersion, type WriteAnswer } from '../messages/replies.js';
+import { isClean, isTooOld, refusesTicket, tellsVersion, type WriteAnswer } from '../messages/replies.js';
 import type { JointOwners } from '../ports.js';
 import { countOwners } from './consistency-level.js';
 import type { Core, OperationEvent } from './core.js';
@@ -43,7 +43,7 @@ export interface WriteCoreOptions {
   readonly version: Version;
   readonly wantPrevious: boolean;
   readonly operationId?: Uint8Array | undefined;
-  /** The version was reserved, and this operation keeps it (rule 10). Default false. */
+  /** The version is a ticket, and this operation keeps it (rule 10). The default is false. */
   readonly isReserved?: boolean | undefined;
   /** The default is `soundDecisions`. */
   readonly decisions?: Decisions | undefined;
@@ -168,7 +168,7 @@ class QuorumWrite implements Core<WriteInput, WriteEffect> {
   #judge(): readonly WriteEffect[] {
     if (this.#phase !== 'in-round') return nothing;
     const { owners, required, isReserved } = this.#options;
-    if (isReserved === true) return this.#judgeReserved();
+    if (isReserved === true) return this.#judgeTicket();
     const clean = this.#count(isClean);
     const verdict = this.#decisions.writeVerdict({
       round: this.#round,
@@ -200,13 +200,13 @@ class QuorumWrite implements Core<WriteInput, WriteEffect> {
     return [...this.#answers.values()].some(({ kind }) => kind === 'promised');
   }
 
-  #judgeReserved(): readonly WriteEffect[] {
+  #judgeTicket(): readonly WriteEffect[] {
     const { owners, required } = this.#options;
     if (this.#count(tellsVersion) >= required) return this.#acknowledge(tellsVersion);
     const answers = [...this.#answers.values()];
     // An owner that hangs must not keep the write from the fence that would end it (rule 73).
     if (owners.length !== answers.length && !(this.#isOverdue && answers.some(isTooOld))) return nothing;
-    return this.#fail(answers.some(refusesReserved) ? 'reservation-expired' : 'no-quorum');
+    return this.#fail(answers.some(refusesTicket) ? 'ticket-expired' : 'no-quorum');
   }
 
   #largestReported(): Timestamp {
@@ -243,9 +243,9 @@ class QuorumWrite implements Core<WriteInput, WriteEffect> {
       answers: [...this.#answers.values()],
     });
     // Before the second round exists nothing but the first can have left a trace; after it, both may have.
-    // A reserved version that was refused here may have been, or may yet be, accepted elsewhere.
+    // A ticket that was refused here may have been, or may yet be, accepted elsewhere.
     const isTraceless =
-      why !== 'reservation-expired' && (this.#phase === 'new' || (this.#round === 1 && this.#leftNoTrace()));
+      why !== 'ticket-expired' && (this.#phase === 'new' || (this.#round === 1 && this.#leftNoTrace()));
     this.#decisions.assert(
       !isTraceless || this.#count(isClean) === 0,
       'no owner holds a write that is not applied',

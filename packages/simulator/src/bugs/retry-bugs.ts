@@ -5,7 +5,7 @@ import { deciding, keeping } from './seams.js';
 /** Two checkers catch this bug: one write exists in several versions, and none knows what came before it. */
 const versionsAnew = deciding({ keepsReserved: () => false });
 
-/** Bugs in retries, reserved versions and their bounds. */
+/** Bugs in retries, tickets and their bounds. */
 export const retryBugs: readonly DeliberateBug[] = [
   {
     name: 'upper-bound-ignored',
@@ -37,7 +37,7 @@ export const retryBugs: readonly DeliberateBug[] = [
   },
   {
     name: 'reserved-version-replaced',
-    breaks: 'a write that brings a reserved version gets a new one each time it comes',
+    breaks: 'a write that brings a ticket gets a new one each time it comes',
     rule: '10',
     checker: 'once',
     profile: 'tickets',

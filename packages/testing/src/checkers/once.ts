@@ -11,7 +11,7 @@ import { isSameVersion, textOfVersion } from './version-order.js';
  * *Once*: a write at LINEARIZABLE takes effect at most once, however often it is retried. Its value is never seen,
  * overwritten and seen again (three reads at QUORUM, ALL or LINEARIZABLE, each begun after the one before had ended: the
  * value, something else, the value); no replica appends it, and no read returns it, under two versions. (Replicas may append
- * several tries of a write that queued with updates, beside its one reserved version. Only one of all these may take effect, so
+ * several tries of a write that queued with updates, beside its one ticket. Only one of all these may take effect, so
  * only reads at ONE may show the others.)
  *
  * A put at QUORUM or ALL may do so while it runs: it is stamped twice, and somebody may write

@@ -25,7 +25,7 @@ export interface FenceRequest {
   readonly lowerBound: number;
   readonly upperBound: number;
   readonly operationId?: Uint8Array | undefined;
-  /** An attempt with a reserved version leaves no receipt, and is recognised by that version in place of an id (rule 73). */
+  /** An attempt with a ticket leaves no receipt, and is recognised by that version in place of an id (rule 73). */
   readonly reserved?: Version | undefined;
 }
 
@@ -145,7 +145,7 @@ export class Fences {
   }
 }
 
-/** Returns whether the trace has reached the attempt's reserved version or its lower bound, so that no further receipt matters. */
+/** Returns whether the trace has reached the attempt's ticket or its lower bound, so that no further receipt matters. */
 function hasArrived(trace: Trace): boolean {
   return trace.reached.timestamp <= trace.attempt.lowerBound || isAtReserved(trace);
 }

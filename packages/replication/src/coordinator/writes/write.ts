@@ -5,7 +5,7 @@
  * 2. prepare: the write gets a version, which may need a query of a quorum first (rule 10)
  * 3. execute: the batch sends it to the owners (`write-batch.ts`)
  * 4. wait: the write is done if a quorum has stored it. Otherwise its core decides, and may ask for a second round (rule 2) or
- *    send it to the queue of its key (rule 30). A reserved version that has expired is fenced (`expired-reservation.ts`)
+ *    send it to the queue of its key (rule 30). A ticket that has expired is fenced (`expired-ticket.ts`)
  * 5. finish: the caller gets the result, or an error with the outcome (rule 12)
  */
 import { KvError } from '@kv/errors';
@@ -39,10 +39,10 @@ import {
   versionOf,
 } from '../context.js';
 import { Operation } from '../operation.js';
-import type { CallOptions, PreviousValue, ReservationResult, WriteResult } from '../requests.js';
+import type { CallOptions, PreviousValue, TicketResult, WriteResult } from '../requests.js';
 import { queueWrite } from '../updates/plain-operations.js';
-import { ExpiredReservation } from './expired-reservation.js';
-import { Reservation } from './reservation.js';
+import { ExpiredTicket } from './expired-ticket.js';
+import { TicketQuery } from './ticket-query.js';
 import { countRefusal, type TimestampResult } from './timestamp-issuer.js';
 
 export class Write extends Operation<WriteInput, WriteEffect, WriteResult> {
@@ -52,7 +52,7 @@ export class Write extends Operation<WriteInput, WriteEffect, WriteResult> {
   /** The record that the write is expected to replace, if its caller wants the previous value. */
   expected: RecordView | undefined = undefined;
   readonly #batcher: Batcher;
-  #reservation: Reservation | undefined = undefined;
+  #ticketQuery: TicketQuery | undefined = undefined;
 
   constructor(batcher: Batcher, request: CheckedWrite, options: CallOptions, caller: Caller<WriteResult>) {
     super(batcher.context, options, caller);
@@ -69,20 +69,20 @@ export class Write extends Operation<WriteInput, WriteEffect, WriteResult> {
     else this.#issue(undefined);
   }
 
-  /** Reserves a version for a caller that brought none, and then writes. Both rounds share the timeout of the call. */
+  /** Issues a ticket for a caller that brought none, and then writes. Both rounds share the timeout of the call. */
   #reserve(): void {
     const call = { timeoutMs: this.timeLeftMs() };
-    const caller: Caller<ReservationResult> = {
+    const caller: Caller<TicketResult> = {
       resolve: ({ version, isContended }) => {
-        this.#reservation = undefined;
+        this.#ticketQuery = undefined;
         if (this.isLate()) this.onDeadline();
         else if (isContended === true) this.#joinQueue([]);
         else this.#execute(version);
       },
       reject: (error) => this.reject(error),
     };
-    this.#reservation = new Reservation(this.#batcher, this.request, call, caller);
-    this.#reservation.start();
+    this.#ticketQuery = new TicketQuery(this.#batcher, this.request, call, caller);
+    this.#ticketQuery.start();
   }
 
   /** Issues the timestamp of the first round, or that of the second round, which lies above `met`. */
@@ -155,7 +155,7 @@ export class Write extends Operation<WriteInput, WriteEffect, WriteResult> {
     else this.#count(from, round, answer);
   }
 
-  /** Returns whether this member's clock may have shortened the lifetime (rule 17). At LINEARIZABLE the reservation has checked that. */
+  /** Returns whether this member's clock may have shortened the lifetime (rule 17). At LINEARIZABLE the ticket's query has checked that. */
   isLifetimeDisputed(): boolean {
     const { key, ttlMs, consistency } = this.request;
     return (
@@ -227,7 +227,7 @@ export class Write extends Operation<WriteInput, WriteEffect, WriteResult> {
     const { context } = this;
     if (isTicketTooOld(failure) && offersUpdates(context)) {
       const expired = { write: this.request, version: this.version! };
-      this.handOver((options, caller) => new ExpiredReservation(context, expired, options, caller));
+      this.handOver((options, caller) => new ExpiredTicket(context, expired, options, caller));
       return;
     }
     this.reject(quorumError(failure, this.cause, context));
@@ -259,8 +259,8 @@ export class Write extends Operation<WriteInput, WriteEffect, WriteResult> {
   // Finish
 
   override abandon(cause?: unknown): void {
-    if (this.#reservation === undefined) super.abandon(cause);
-    else this.#reservation.abandon(cause);
+    if (this.#ticketQuery === undefined) super.abandon(cause);
+    else this.#ticketQuery.abandon(cause);
   }
 
   /** Once anything was sent, the outcome is unknown. */

@@ -34,7 +34,7 @@ function held({ members }: { readonly members: readonly Member[] }) {
   });
 }
 
-describe('rule 10: reserved versions', () => {
+describe('rule 10: tickets', () => {
   it('rule 10: one is above what any coordinator wrote before, whatever the clocks', async () => {
     const { members } = await createCluster({ members: 5, owners: [1, 2, 3], skewsMs: [0, 0, 0, 200, -200] });
     const [, , , fast, slow] = members as [Member, Member, Member, Member, Member];
@@ -163,7 +163,7 @@ describe('rule 10: reserved versions', () => {
   });
 });
 
-describe('level LINEARIZABLE without a reserved version', () => {
+describe('level LINEARIZABLE without a ticket', () => {
   it('does both rounds in the coordinator, deletes too', async () => {
     const { members } = await createCluster();
     const [a, b, c] = members as [Member, Member, Member];

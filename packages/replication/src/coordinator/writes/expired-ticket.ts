@@ -1,5 +1,5 @@
 /**
- * Ends a write whose reserved version lies below a promise or a purge floor (rule 73). No repetition can acknowledge that version, but owners may
+ * Ends a write whose ticket lies below a promise or a purge floor (rule 73). No repetition can acknowledge that version, but owners may
  * hold it, and an update may have built on it. So a fence makes its fate final, and tells it.
  */
 import { KvError, legacyWords } from '@kv/errors';
@@ -14,7 +14,7 @@ import type { CallOptions, WriteResult } from '../requests.js';
 import type { FenceResult } from '../updates/fences.js';
 import { queueWrite } from '../updates/plain-operations.js';
 
-export class ExpiredReservation extends Operation<never, never, WriteResult> {
+export class ExpiredTicket extends Operation<never, never, WriteResult> {
   readonly #write: CheckedWrite;
   readonly #version: Version;
   readonly #fence: RunningOperation;

@@ -37,7 +37,7 @@ const fateOf = (storing: Promise<unknown>) =>
     (error: unknown) => ticketFateOf(error as KvError),
   );
 
-describe('rule 73: a reserved version that meets a promise', () => {
+describe('rule 73: a ticket that meets a promise', () => {
   it('is acknowledged if an update has built on it', async () => {
     const { reserved, store, increment, get } = await reserve();
     await store();

@@ -1,14 +1,14 @@
 import { describe, expect, it } from '@jest/globals';
 
-import { type ReadAnswer, readAnswersOf, type ReplicaReservationResult } from '../src/index.js';
+import { type ReadAnswer, readAnswersOf, type ReplicaTicketResult } from '../src/index.js';
 import { found, settle, setUp, told } from './model/batch-world.js';
 import { bytes } from './model/cluster.js';
 import { at, facts, recordAt, version } from './model/core-harness.js';
 
-/** Reserves a version at a member whose replica gives this answer. */
+/** Issues a ticket at a member whose replica gives this answer. */
 async function reserve(answer: ReadAnswer, bounds = {}) {
   const world = setUp();
-  const caller = told<ReplicaReservationResult>();
+  const caller = told<ReplicaTicketResult>();
   world.coordinator.submit.replicaReserve({ key: bytes('k'), ...bounds }, {}, caller);
   await settle();
   expect(world.reads.map(({ to }) => to)).toEqual([1]);
@@ -20,7 +20,7 @@ async function reserve(answer: ReadAnswer, bounds = {}) {
 
 const absent: ReadAnswer = { kind: 'absent', ...facts() };
 
-describe('rule 69: the reservation of one owner', () => {
+describe('rule 69: the ticket of one owner', () => {
   it.each<[string, ReadAnswer, object]>([
     ['its record', found(recordAt(200)), {}],
     ['its promise', { ...absent, promise: version(200) }, {}],

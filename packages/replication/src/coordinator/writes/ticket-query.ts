@@ -4,33 +4,33 @@ import { thrownError, untimedError } from '../../errors.js';
 import { ticketGapTimestamps, ticketHeadStartMs } from '../../limits.js';
 import type { Batcher } from '../batching/batcher.js';
 import type { Caller } from '../caller.js';
-import type { CheckedReservation } from '../check-request.js';
+import type { CheckedTicketRequest } from '../check-request.js';
 import { hasOwnerAhead, issueTimestamp, offersUpdates, serverTime, versionOf } from '../context.js';
 import { Operation } from '../operation.js';
 import { Read } from '../reads/read.js';
-import type { CallOptions, ReservationResult } from '../requests.js';
+import type { CallOptions, TicketResult } from '../requests.js';
 import { countRefusal, type TimestampResult } from './timestamp-issuer.js';
 
 /**
- * Reserves a version for one write (rule 10). It asks a quorum for the newest version of the key, and issues one above it.
+ * Issues a ticket for one write (rule 10). It asks a quorum for the newest version of the key, and issues a version above it.
  *
  * A write with that version may be sent any number of times, through any coordinator. It takes effect at most once, above every write
- * that was acknowledged before it began. The reservation itself writes nothing, so every failure has the outcome `not-applied`.
+ * that was acknowledged before it began. The query itself writes nothing, so every failure has the outcome `not-applied`.
  *
  * It is the query phase of a multi-writer register: Lynch and Shvartsman, "Robust emulation of shared memory using dynamic
  * quorum-acknowledged broadcasts", 1997, after Attiya, Bar-Noy and Dolev, 1995.
  */
-export class Reservation extends Operation<never, never, ReservationResult> {
-  readonly #request: CheckedReservation;
+export class TicketQuery extends Operation<never, never, TicketResult> {
+  readonly #request: CheckedTicketRequest;
   /** The query is cleared once it has answered. */
   #query: Read | undefined;
   #isContended: true | undefined = undefined;
 
   constructor(
     batcher: Batcher,
-    request: CheckedReservation,
+    request: CheckedTicketRequest,
     options: CallOptions,
-    caller: Caller<ReservationResult>,
+    caller: Caller<TicketResult>,
   ) {
     super(batcher.context, options, caller);
     this.#request = request;
@@ -45,7 +45,7 @@ export class Reservation extends Operation<never, never, ReservationResult> {
       },
       reject: (error) =>
         this.reject(
-          thrownError(error, 'not-applied', (why) => `no version was reserved: ${why}; nothing was written`),
+          thrownError(error, 'not-applied', (why) => `no ticket was issued: ${why}; nothing was written`),
         ),
     });
   }
@@ -60,7 +60,7 @@ export class Reservation extends Operation<never, never, ReservationResult> {
     else this.#query.abandon(cause);
   }
 
-  /** A reservation has no core, so there are no effects. */
+  /** A query has no core, so there are no effects. */
   protected execute(): void {}
 
   #issue(seen: Timestamp | undefined): void {
