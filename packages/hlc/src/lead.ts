@@ -28,7 +28,7 @@ export interface LeadOptions extends ClockMembers {
  * Each function is one safeguard whose absence was seen to cause failures. A simulator replaces them to prove
  * that its checkers notice.
  */
-export interface LeadDecisions {
+export interface LeadDecisions extends LeadSeams {
   /**
    * Decides whether this member's time may be used and remembered. Without this check, one wrong clock would
    * drag all others along.
@@ -40,20 +40,10 @@ export interface LeadDecisions {
    */
   agreedTime(times: { readonly ownMs: number; readonly toldMs: number }): number;
   /**
-   * Returns the time that a member remembers after a restart. Without it, nobody could write
-   * above the stored versions.
-   */
-  remembered(reachedMs: number): number;
-  /**
    * Decides whether to continue from the latest agreed time. That takes a vote, because this
    * clock may be the wrong one.
    */
   mayRaise(votes: Votes): boolean;
-  /**
-   * Decides whether to adopt another member's larger lead. Added to a different clock, it would give a time
-   * that nobody has.
-   */
-  mayTakeOver(member: { readonly clockAgrees: boolean }): boolean;
   /**
    * Decides whether a wall clock that was set is now right. If this member had no vote, one
    * wrong peer could block it.
@@ -61,6 +51,20 @@ export interface LeadDecisions {
   believesClock(votes: Votes): boolean;
   /** Decides whether this clock's reading is shared with others, or only times that this member received. */
   tellsOwnTime(own: { readonly isVouchedFor: boolean; readonly disagrees: boolean }): boolean;
+}
+
+/** These exist only for planted bugs, and hand on their argument in production. They are always called as `seams.name(…)`. */
+interface LeadSeams {
+  /**
+   * Returns the time that a member remembers after a restart. Without it, nobody could write
+   * above the stored versions.
+   */
+  remembered(reachedMs: number): number;
+  /**
+   * Decides whether to adopt another member's larger lead. Added to a different clock, it would give a time
+   * that nobody has.
+   */
+  mayTakeOver(member: { readonly clockAgrees: boolean }): boolean;
 }
 
 /** The weight of the members that agree, including this one, and that of all members. */
@@ -103,6 +107,7 @@ export interface ClockSight {
 export class Lead {
   readonly #options: LeadOptions;
   readonly #decisions: LeadDecisions;
+  readonly #seams: LeadSeams;
   readonly #peers: PeerClocks;
   readonly #maxDriftMs: number;
   #ms = 0;
@@ -118,10 +123,11 @@ export class Lead {
   constructor(options: LeadOptions, peers: PeerClocks, maxDriftMs: number) {
     this.#options = options;
     this.#decisions = { ...soundLeadDecisions, ...options.decisions };
+    this.#seams = this.#decisions;
     this.#peers = peers;
     this.#maxDriftMs = maxDriftMs;
-    this.#agreedMs = this.#decisions.remembered(options.agreedMs ?? options.reachedMs);
-    this.#reachedMs = this.#decisions.remembered(options.reachedMs);
+    this.#agreedMs = this.#seams.remembered(options.agreedMs ?? options.reachedMs);
+    this.#reachedMs = this.#seams.remembered(options.reachedMs);
     this.#agreedLeadMs = options.earlierLeadMs ?? 0;
     this.#isInForce = options.isKnownToAll();
     this.#isVouchedFor = this.#decisions.isVouchedFor(this.#ownVote());
@@ -190,7 +196,7 @@ export class Lead {
 
   #takeOver({ offsetMs, monotonicMs, isJumped }: ClockSight): void {
     for (const { leadMs, agrees } of this.#peers.leads(offsetMs, monotonicMs)) {
-      if (leadMs <= this.#ms || !this.#decisions.mayTakeOver({ clockAgrees: agrees && !isJumped })) continue;
+      if (leadMs <= this.#ms || !this.#seams.mayTakeOver({ clockAgrees: agrees && !isJumped })) continue;
       this.#ms = leadMs;
       this.#isVouchedFor = false;
     }

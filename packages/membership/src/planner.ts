@@ -95,7 +95,7 @@ export class Planner {
 
   #ending(next: Layout, heartbeats: Heartbeats, nowMs: number): View | undefined {
     const view = this.#view;
-    const { noQuorumMs, decisions } = this.#options;
+    const { noQuorumMs, decisions: seams } = this.#options;
     const counts = (member: number): boolean => heartbeats.get(member)?.isAdmitted === true;
     const hasMerged = (member: number): boolean =>
       counts(member) && heartbeats.get(member)?.partitionsLeft === 0;
@@ -110,7 +110,7 @@ export class Planner {
     if (behind.length === 0 || (isStalled && mayLeaveBehind && hasQuorums(next, hasMerged)))
       return finalView(view, behind);
     const isOverdue = isStalled || nowMs - this.#quorumAtMs > noQuorumMs;
-    return !view.isRecovery && decisions.goesBack(isOverdue) ? viewBack(view) : undefined;
+    return !view.isRecovery && seams.goesBack(isOverdue) ? viewBack(view) : undefined;
   }
 
   #isStalled(nowMs: number): boolean {

@@ -61,11 +61,11 @@ export async function openStores(
   const leadFile = await openLeadFile({ directory: options.dataDirectory, names }, { fileSystem, logger });
   teardown.defer(() => leadFile.close());
   const self = memberNumberOf(identity);
-  const isStored = composition.viewDecisions?.isStored ?? soundViewDecisions.isStored;
+  const seams = { ...soundViewDecisions, ...composition.viewDecisions };
   const views = new ViewKeeper(self, directory.state, {
     engine,
     store: async (state) => {
-      if (isStored(state.view)) await writeViewFile(options.dataDirectory, state, fileSystem);
+      if (seams.isStored(state.view)) await writeViewFile(options.dataDirectory, state, fileSystem);
     },
   });
   const membership = new MembershipStatus(

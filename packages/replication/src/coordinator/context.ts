@@ -7,6 +7,7 @@ import type { ReadyOptions } from '../options.js';
 import type { Clock, Forwarder, Health, Placement, Random, Timers } from '../ports.js';
 import { type ConsistencyLevel, quorumOf, replicasRequired } from '../quorum/consistency-level.js';
 import type { Decisions } from '../quorum/decisions.js';
+import type { Seams } from '../quorum/seams.js';
 import type { Ownership } from '../quorum/ownership.js';
 import type { ReadRepair } from '../repair/read-repair.js';
 import { ruleLevels } from '../rule-levels.js';
@@ -124,6 +125,7 @@ export interface Context extends CoordinatorPorts, Lasting {
   readonly options: ReadyOptions;
   readonly ownership: Ownership;
   readonly decisions: Decisions;
+  readonly seams: Seams;
   readonly readRepair: ReadRepair;
   /** Marks the time after which an owner that has not answered is presumed to hang. */
   readonly softTimeouts: SoftTimeouts;
@@ -198,13 +200,13 @@ export interface TimestampRange {
 
 /** Issues a timestamp above the client's lower bound and above `met`, but never above the client's upper bound (rule 11). */
 export function issueTimestamp(
-  { timestamps, decisions }: Context,
+  { timestamps, seams }: Context,
   { lowerBound, upperBound }: TimestampRange,
   met: Timestamp | undefined,
 ): TimestampResult | Promise<TimestampResult> {
-  const bound = decisions.lowerBound(lowerBound);
+  const bound = seams.lowerBound(lowerBound);
   const above = met !== undefined && (bound === undefined || met > bound) ? met : bound;
-  return timestamps.issue({ above, notAfter: decisions.upperBound(upperBound) });
+  return timestamps.issue({ above, notAfter: seams.upperBound(upperBound) });
 }
 
 /** Reserves a version for a later write of a client (rule 25). Returns undefined if none can be issued without waiting. */
@@ -212,7 +214,7 @@ export function reserveAhead(context: Context): Version | undefined {
   try {
     const issued = issueTimestamp(context, unbound, undefined);
     if (!('kind' in issued) || issued.kind === 'refused') return undefined;
-    return context.decisions.versionReserved(versionOf(context, issued.timestamp));
+    return context.seams.versionReserved(versionOf(context, issued.timestamp));
   } catch {
     return undefined; // The client can do without a reserved version.
   }

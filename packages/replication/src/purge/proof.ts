@@ -3,7 +3,7 @@ import type { Timestamp } from '@kv/hlc';
 import type { RoundDigests } from '@kv/storage';
 
 import type { Incarnation } from '../messages/replies.js';
-import type { Decisions } from '../quorum/decisions.js';
+import type { Seams } from '../quorum/seams.js';
 import { incarnationOf } from '../quorum/incarnations.js';
 import type { Knowledge } from '../quorum/evidence.js';
 
@@ -43,7 +43,7 @@ export function witnessesAmong(
 export function isProven(
   partition: number,
   reports: readonly (Report | undefined)[],
-  { owners, decisions }: { readonly owners: number; readonly decisions: Pick<Decisions, 'isReportedToo'> },
+  { owners, seams }: { readonly owners: number; readonly seams: Pick<Seams, 'isReportedToo'> },
 ): boolean {
   const [first] = reports;
   if (first === undefined) return false;
@@ -54,7 +54,7 @@ export function isProven(
     (reports.length === owners || newerKeys[partition] === first.newerKeys[partition]);
   return reports.every(
     (report) =>
-      report !== undefined && !report.suspects.has(partition) && decisions.isReportedToo(isSame(report)),
+      report !== undefined && !report.suspects.has(partition) && seams.isReportedToo(isSame(report)),
   );
 }
 

@@ -240,13 +240,12 @@ export class Purger {
   // Purge
 
   #purge(floor: Timestamp, reports: ReadonlyMap<number, Report>): Promise<void> {
-    const { engine, placement, decisions, observer } = this.#ports;
+    const { engine, placement, decisions: seams, observer } = this.#ports;
     for (const partition of this.#owned) {
       const witnesses = this.#witnessesOf(partition);
       const given = witnesses.map((member) => reports.get(member));
       const owners = placement.owners(partition).length;
-      if (engine.suspectPartitions.has(partition) || !isProven(partition, given, { owners, decisions }))
-        continue;
+      if (engine.suspectPartitions.has(partition) || !isProven(partition, given, { owners, seams })) continue;
       observer?.proved?.({ partition, floor, witnesses });
       engine.purging.purge(partition, floor);
     }
@@ -267,9 +266,9 @@ export class Purger {
   }
 
   #witnessesOf(partition: number): readonly number[] {
-    const { placement, membership, decisions } = this.#ports;
+    const { placement, membership, decisions: seams } = this.#ports;
     return witnessesAmong(placement.owners(partition), (member) =>
-      decisions.purgesWithout({
+      seams.purgesWithout({
         isLeftOut: membership.isLeftOut(member),
         isAway: this.#attendance.isAway(member),
       }),

@@ -27,6 +27,7 @@ import { incarnationOf, Incarnations, type Telling } from './incarnations.js';
 import { compareHeld, isAbove, newestRecord, versionsClash } from './newest-record.js';
 import { type Failure, judgeFailure } from './failure.js';
 import { holds, isSilent, type ReadOwner, replied, silentOwner } from './read-owner.js';
+import type { Seams } from './seams.js';
 
 /** With `not-found`, `version` is that of the key's tombstone or expired record. It is undefined if no replica has one. */
 export type ReadResult =
@@ -121,6 +122,7 @@ const nothing: readonly ReadEffect[] = [];
 class QuorumRead implements Core<ReadInput, ReadEffect> {
   readonly #options: ReadCoreOptions;
   readonly #decisions: Decisions;
+  readonly #seams: Seams;
   readonly #incarnations: Incarnations;
   #owners: ReadOwner[] = [];
   #isOver = false;
@@ -134,6 +136,7 @@ class QuorumRead implements Core<ReadInput, ReadEffect> {
   constructor(options: ReadCoreOptions) {
     this.#options = options;
     this.#decisions = options.decisions ?? soundDecisions;
+    this.#seams = this.#decisions;
     this.#incarnations = new Incarnations(this.#decisions);
     this.#at = options.at;
     this.#valueFrom = options.valueFrom;
@@ -319,7 +322,7 @@ class QuorumRead implements Core<ReadInput, ReadEffect> {
       if (best === undefined || answer.purgeFloor > best.purgeFloor) best = evidenceOf(member, answer);
     }
     const { purgeFloor: shown, sources } = best!;
-    return { purgeFloor: this.#decisions.evidenceFloor({ shown, highest }), sources };
+    return { purgeFloor: this.#seams.evidenceFloor({ shown, highest }), sources };
   }
 
   #newest(): RecordHead | undefined {
@@ -348,7 +351,7 @@ class QuorumRead implements Core<ReadInput, ReadEffect> {
    * stays expired.
    */
   #expiredElsewhere(newest: RecordHead): boolean {
-    if (newest.expiresAtMs === 0 || !this.#decisions.asksExpiredAgain()) return false;
+    if (newest.expiresAtMs === 0 || !this.#seams.asksExpiredAgain()) return false;
     if (isExpired(newest, physicalMs(this.#at))) return false;
     let latest = this.#at;
     for (const { answer } of this.#owners) {

@@ -24,6 +24,7 @@ import { Incarnations } from './incarnations.js';
 import { inOrder, type MergedPages, mergePages, type PageReply } from './merge-pages.js';
 import type { Ownership, Suspects } from './ownership.js';
 import { type Failure, judgeFailure } from './failure.js';
+import type { Seams } from './seams.js';
 
 export type ScanAnswer = ScanReply | { readonly kind: 'unreachable' };
 
@@ -85,6 +86,7 @@ const unusable: ScanAnswer = { kind: 'unreachable' };
 class PageScan implements Core<ScanInput, ScanEffect> {
   readonly #options: ScanCoreOptions;
   readonly #decisions: Decisions;
+  readonly #seams: Seams;
   readonly #incarnations: Incarnations;
   readonly #required: number;
   readonly #answers = new Map<number, ScanAnswer>();
@@ -96,9 +98,10 @@ class PageScan implements Core<ScanInput, ScanEffect> {
   constructor(options: ScanCoreOptions) {
     this.#options = options;
     this.#decisions = options.decisions ?? soundDecisions;
+    this.#seams = this.#decisions;
     this.#incarnations = new Incarnations(this.#decisions);
     this.#at = options.at;
-    this.#required = this.#decisions.pageReplies(options.required);
+    this.#required = this.#seams.pageReplies(options.required);
   }
 
   step(input: ScanInput): readonly ScanEffect[] {
@@ -206,7 +209,7 @@ class PageScan implements Core<ScanInput, ScanEffect> {
     let latest = this.#at;
     for (const page of pages.values()) if (page.hlcTime > latest) latest = page.hlcTime;
     const [atMs, latestMs] = [physicalMs(this.#at), physicalMs(latest)];
-    if (latestMs === atMs || !this.#decisions.asksExpiredAgain()) return false;
+    if (latestMs === atMs || !this.#seams.asksExpiredAgain()) return false;
     if (!records.some((record) => isExpired(record, latestMs) && !isExpired(record, atMs))) return false;
     this.#at = latest;
     return true;

@@ -27,7 +27,7 @@ export class Transfer {
   #cancelTimer: () => void = () => undefined;
 
   constructor(options: TransferOptions, background: Background) {
-    const { placement, decisions, isStandby } = background;
+    const { placement, decisions: seams, isStandby } = background;
     const { self } = placement;
     this.#options = options;
     this.#background = background;
@@ -35,7 +35,7 @@ export class Transfer {
       const joint = placement.joint?.(partition);
       return (
         isStandby ||
-        (joint?.next.includes(self) === true && decisions.merges({ isOld: joint.old.includes(self) }))
+        (joint?.next.includes(self) === true && seams.merges({ isOld: joint.old.includes(self) }))
       );
     });
   }

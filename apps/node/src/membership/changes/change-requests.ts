@@ -171,7 +171,8 @@ export class ChangeRequests {
     if (replacedId !== undefined && !view.layout.members.includes(replaces))
       throw refusal(`${replacedId} owns nothing: remove it, and add the other`);
     const newcomer = { ...checkedNewcomer(told, address), replaces };
-    return withNewcomer({ ...view, members }, newcomer, this.#ports.decisions.numberGiven(view));
+    const seams = this.#ports.decisions;
+    return withNewcomer({ ...view, members }, newcomer, seams.numberGiven(view));
   }
 
   async #recover({ remove, dryRun }: ChangeRequest): Promise<ChangeResponse> {

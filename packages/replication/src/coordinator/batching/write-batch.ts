@@ -122,9 +122,9 @@ export class WriteBatch extends Batch<Write, WriteAnswer, WriteAnswers> {
   #previousOf({ request, version, expected }: Write): PreviousValue {
     const last: WriteAnswer = { kind: 'stored', previous: expected, ...noFacts };
     const { operationId } = request;
-    const { decisions } = this.context;
+    const { seams } = this.context;
     const quorum = [{ last }];
-    return previousValue(previousRecord({ version: version!, operationId, quorum, decisions }));
+    return previousValue(previousRecord({ version: version!, operationId, quorum, seams }));
   }
 
   protected override answerTo(write: Write, answers: WriteAnswers, index: number): WriteAnswer {

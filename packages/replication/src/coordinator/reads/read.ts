@@ -56,7 +56,7 @@ export class Read extends Operation<ReadInput, ReadEffect, GetResult> {
     this.key = read.key;
     this.wantsVersion = read.wantsVersion ?? false;
     this.isOfQueue = read.onPromise === 'fail';
-    this.required = this.context.decisions.readReplies(requiredFor(this.context, read.level));
+    this.required = this.context.seams.readReplies(requiredFor(this.context, read.level));
   }
 
   // Execute

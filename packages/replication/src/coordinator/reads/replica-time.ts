@@ -29,9 +29,9 @@ export function pageWithinDrift(context: Context, page: ScanReply): ScanReply {
 }
 
 function isTrusted(context: Context, { hlcTime }: ReplyFacts): boolean {
-  const { hlc, decisions } = context;
+  const { hlc, seams } = context;
   try {
-    return decisions.trustsReplyTime({ isWithinDrift: hlc.admits(hlcTime) });
+    return seams.trustsReplyTime({ isWithinDrift: hlc.admits(hlcTime) });
   } catch {
     // This member's own clock is outside the range of timestamps.
     return false;

@@ -271,20 +271,20 @@ export class UpdateBatch {
 
   /** Returns the state to write and the results that writing it would release, or undefined if this ballot writes nothing. */
   #apply(base: KeyState, { steps, ballot }: Omit<Timestamps, 'first'>): Try | undefined {
-    const { decisions, observer } = this.#ports.newest();
+    const { decisions, seams, observer } = this.#ports.newest();
     const fate = this.#tries.fateBy(base.version);
     if (typeof fate !== 'string') return { state: base, results: fate.results, changes: [] };
-    if (!decisions.runsAgain({ isInDoubt: fate === 'in-doubt' })) {
+    if (!seams.runsAgain({ isInDoubt: fate === 'in-doubt' })) {
       this.#giveUpTries();
       return undefined;
     }
     const awaited = (
       this.#updates.every(isAwaited) ? steps : steps.filter(({ caller }) => caller.isAwaited())
-    ).map(({ caller, version }) => ({ caller, version: decisions.updateVersion({ version, ballot }) }));
+    ).map(({ caller, version }) => ({ caller, version: seams.updateVersion({ version, ballot }) }));
     const run = runUpdatesUpTo(ballot, base, awaited, decisions);
     assertChanges(run, ballot, decisions);
     if (run.changes.length === 0) return run;
-    if (decisions.remembersTry(ballot)) this.#tries.add(run);
+    if (seams.remembersTry(ballot)) this.#tries.add(run);
     observer?.trying?.({
       ...{ key: this.#key, ballot, base },
       changes: run.changes.map(({ caller, after }) => ({ request: caller.request, after })),
@@ -307,7 +307,7 @@ export class UpdateBatch {
   /** Returns whether the updates are answered. */
   async #accept(proposal: Proposal, run: Try, asked: AskedFirst): Promise<boolean> {
     let context = this.#ports.newest();
-    if (!context.decisions.writesState({ isChanged: run.changes.length > 0 })) {
+    if (!context.seams.writesState({ isChanged: run.changes.length > 0 })) {
       for (const update of this.#updates) this.#answer(update, run);
       return true;
     }

@@ -41,7 +41,7 @@ export class TicketQuery extends Operation<never, never, TicketResult> {
         if (!read.found) this.#isContended = read.isContended;
         // The write may have a lifetime, which a slow clock would shorten. Only the queue can tell before it stores anything (rule 17).
         if (hasOwnerAhead(this.context, request.key) && offersUpdates(this.context)) this.#isContended = true;
-        this.#issue(this.context.decisions.reservesAbove(read.version?.timestamp));
+        this.#issue(this.context.seams.reservesAbove(read.version?.timestamp));
       },
       reject: (error) =>
         this.reject(

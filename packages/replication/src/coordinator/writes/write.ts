@@ -64,7 +64,7 @@ export class Write extends Operation<WriteInput, WriteEffect, WriteResult> {
   // Prepare
 
   start(): void {
-    if (this.version !== undefined && this.context.decisions.keepsReserved()) this.#execute(this.version);
+    if (this.version !== undefined && this.context.seams.keepsReserved()) this.#execute(this.version);
     else if (this.version === undefined && this.request.consistency === 'linearizable') this.#reserve();
     else this.#issue(undefined);
   }
@@ -106,7 +106,7 @@ export class Write extends Operation<WriteInput, WriteEffect, WriteResult> {
    * Ends the write if its deadline has passed, even if the timer is late. A write gets no timestamp after its deadline (rule 4).
    */
   #isTooLate(): boolean {
-    const isTooLate = this.isLate() && this.context.decisions.endsWrite('deadline');
+    const isTooLate = this.isLate() && this.context.seams.endsWrite('deadline');
     if (isTooLate) this.onDeadline();
     return isTooLate;
   }
