@@ -36,7 +36,12 @@ export interface Bounds extends StepBounds {
   readonly isUrgent?: boolean;
 }
 
-/** An operation is `seeking` while it waits for a usable node, and `pausing` while it waits for its next attempt. */
+/**
+ * - `seeking`: It waits for a usable node until its deadline, and has no `window`.
+ * - `sent`: Its attempt has a `contact`. It waits in its `window` while it has a `place`, and is otherwise queued or in flight.
+ * - `pausing`: It waits until `dueAtMs` for its next attempt, and has no `window`. A new operation begins in this state.
+ * - `over`: Its attempt has ended. It is finished, unless `Attempts` makes it pause at once.
+ */
 export type OperationState = 'seeking' | 'sent' | 'pausing' | 'over';
 
 /**
@@ -55,50 +60,58 @@ export abstract class Operation<T = unknown, R = unknown>
 {
   readonly key: Buffer;
   readonly bounds: Bounds;
-  onAbort: (() => void) | undefined = undefined;
   /** The result type is `never`, so that operations with different results fit into one list. */
   #waiter: Waiter<never> | undefined = undefined;
   #place = 0;
+  /** Set while two owners are asked directly. */
+  #pair: Pair<R> | undefined = undefined;
+  #isCoordinated = false;
 
-  /** The router keeps the key's slot in the table of hot keys here. */
-  slot = -1;
-
-  // `Attempts` manages the following fields.
+  // `Attempts` writes these fields once, when the operation begins. All times are by the monotonic clock.
   attempts: Attempts | undefined = undefined;
   callContext: CallContext | undefined = undefined;
-  state: OperationState = 'pausing';
-  /** This and all other times are by the monotonic clock. */
+  onAbort: (() => void) | undefined = undefined;
   beganAtMs = 0;
   endsAtMs = 0;
   /** The total of the event loop's stalls when the operation began. */
   stalledBeforeMs = 0;
-  /** When the current attempt or pause ends. */
-  dueAtMs = 0;
+
+  // `Attempts` writes these fields as attempts begin and end.
+  state: OperationState = 'pausing';
   contact: Contact | undefined = undefined;
   /** The endpoint of the first attempt. */
   endpoint: string | undefined = undefined;
-  /** If set, the first attempt goes to this node, whether or not it owns the key. */
+  /** If a subclass sets it, the first attempt goes to this node, whether or not it owns the key. */
   first: Contact | undefined = undefined;
   failures = 0;
-  /** The most informative failure so far. */
+  /** The most informative failure so far. A write may clear it after a fence. */
   failure: KvError | undefined = undefined;
   /** The window that the current attempt waits in, or has passed. */
   window: Window | undefined = undefined;
-  place: Place | undefined = undefined;
+  /** The operation sets this time again when it leaves its queue. */
   sentAtMs = 0;
-  countedCost = 0;
-  countedBytes = 0;
-  answerBytes = 0;
-  heldCost = 0;
   /** Whether the current attempt has waited in its window. */
   hasWaited = false;
   /** Whether the operation only waits to be rejected. */
   isShed = false;
-  /** Set while two owners are asked directly. */
-  #pair: Pair<R> | undefined = undefined;
-  #isCoordinated = false;
+
+  // The `Schedule` writes these fields.
+  /** When the current attempt or pause ends. */
+  dueAtMs = 0;
   before: this | undefined = undefined;
   after: this | undefined = undefined;
+
+  // The `Window` and its waiting line write these fields.
+  place: Place | undefined = undefined;
+  countedCost = 0;
+  countedBytes = 0;
+
+  /** The router keeps the key's slot in the table of hot keys here. */
+  slot = -1;
+  /** `BackPressure` keeps the cost of a waiting operation here. */
+  heldCost = 0;
+  /** A subclass notes the size of its answer here, from which the window learns. */
+  answerBytes = 0;
 
   constructor(key: Buffer, valueBytes: number, bounds: Bounds) {
     super(operationOverheadBytes + key.length + valueBytes);
