@@ -1,11 +1,18 @@
 import { describe, expect, it } from '@jest/globals';
 import { errorCodes, KvError } from '@kv/errors';
 
-import { grpcStatusOf, kvErrorFromFailure, kvErrorToTrailer } from './error-status.js';
+import {
+  grpcStatusOf,
+  kvErrorFromFailure,
+  kvErrorFromMessage,
+  kvErrorToMessage,
+  kvErrorToTrailer,
+} from './error-status.js';
 
 describe('errors on the wire', () => {
   it.each(errorCodes)('carry %s and all its facts', (code) => {
     const error = new KvError(code, 'why', {
+      reason: 'of-a-later-release',
       outcome: 'unknown',
       required: 2,
       received: 1,
@@ -18,12 +25,29 @@ describe('errors on the wire', () => {
     });
     expect(back).toMatchObject({
       code,
+      reason: 'of-a-later-release',
       message: 'why',
       outcome: 'unknown',
       required: 2,
       received: 1,
       retryAfterMs: 20,
     });
+  });
+
+  it.each([
+    ['timeout', 'the reserved version has expired without taking effect', 'ticket-void'],
+    ['timeout', 'the reserved version has expired, and may have taken effect', 'ticket-expired'],
+    ['clock-drift', 'the reserved version has expired: 2 replicas are needed', undefined],
+    ['timeout', 'the key "the reserved version has expired without taking effect" is busy', undefined],
+    ['invalid-argument', 'a commit has at most 128 keys', 'commit-too-large'],
+    ['invalid-argument', 'a commit has at most one write of each key', undefined],
+    ['invalid-argument', 'the operation asks for nothing this node knows', 'unknown-operation'],
+    ['invalid-argument', 'expected one change: add a member', 'invalid-change'],
+  ] as const)('from an older node, %s with "%s" gets the reason %s', (code, details, reason) => {
+    const error = new KvError(code, details);
+    const failure = { status: grpcStatusOf(code), details, trailer: kvErrorToTrailer(error) };
+    expect(kvErrorFromFailure(failure).reason).toBe(reason);
+    expect(kvErrorFromMessage(kvErrorToMessage(error)).reason).toBe(reason);
   });
 
   it('keep "none received" apart from "not about replicas"', () => {

@@ -72,6 +72,7 @@ it('a job that would fill the memory stops at its quota, and the other team goes
   });
   await expect(reports.put('reports:more', row)).rejects.toMatchObject({
     outcome: 'not-applied',
+    reason: 'quota-full',
     message: expect.stringContaining('the quota of 6000000 bytes for "reports:" is full'),
   });
   expect(await reports.get('reports:row:0')).toBe(row);

@@ -90,7 +90,10 @@ describe('a cluster of an earlier release', () => {
     await serve(['b']);
     expect(ids.map(ownersAt)).toEqual(ids.map(() => releasedOwners));
     await until(() => cluster.node('b').suspectPartitions().size === 0);
-    await expect(change({ rebalance: true, remove: ['b'] })).rejects.toThrow('expected one change');
+    await expect(change({ rebalance: true, remove: ['b'] })).rejects.toMatchObject({
+      reason: 'invalid-change',
+      message: expect.stringMatching(/^expected one change/),
+    });
     await change({ rebalance: true });
     await until(() => ids.every((id) => views.get(id)!.epoch === 3));
     expect(await setCount()).toBe(2);

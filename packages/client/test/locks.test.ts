@@ -129,7 +129,10 @@ describe('a lock', () => {
   it('is waited for through an outage, until the time-out, and no longer than the client is open', async () => {
     const { cluster, client, other, pass, settle } = twoClients({ timeoutMs: 100 });
     await settle(other.put('l', 'theirs'));
-    await expect(settle(client.lock('l', { timeoutMs: 200 }))).rejects.toMatchObject({ code: 'timeout' });
+    await expect(settle(client.lock('l', { timeoutMs: 200 }))).rejects.toMatchObject({
+      code: 'timeout',
+      reason: 'lock-not-acquired',
+    });
     cluster.faults.putIf.push(undefined, ...many(refused));
     const waiters = Promise.allSettled([client.lock('l'), client.lock('l')]);
     await pass(2_000);

@@ -1,3 +1,5 @@
+import { subscribe, unsubscribe } from 'node:diagnostics_channel';
+
 import { describe, expect, it } from '@jest/globals';
 import { KvError } from '@kv/errors';
 import type { ManualClock } from '@kv/testing';
@@ -46,6 +48,17 @@ describe('a sick node (rule 59)', () => {
       expect(tookMs).toBeLessThan(1_500);
     },
   );
+
+  it('that is frozen fails its attempts with the reason node-silent', async () => {
+    const { cluster, client, timed, freeze } = await timedCluster();
+    await cluster.settle(client.put('n', '10'));
+    freeze('a:1');
+    const reasons: unknown[] = [];
+    const onRetry = (event: unknown) => reasons.push((event as { error: KvError }).error.reason);
+    subscribe('kv:client:retry', onRetry);
+    await timed(client.increment('n')).finally(() => unsubscribe('kv:client:retry', onRetry));
+    expect(reasons).toEqual(['node-silent']);
+  });
 
   it('is not assumed when all nodes are silent, so a slow update still succeeds', async () => {
     const { cluster, client, freeze } = await timedCluster();

@@ -167,6 +167,16 @@ describe('rule 73: a write whose ticket has expired', () => {
     expect(String(world.cluster.stored.get('k'))).toBe('new');
   });
 
+  it.each([
+    ['ticket-void', 'any other words', ['ticket', 'put', 'set']],
+    ['ticket-expired', 'the reserved version has expired without taking effect', ['ticket', 'put']],
+  ])('goes by the reason %s, whatever the message says', async (reason, message, methods) => {
+    const world = await coordinated();
+    world.cluster.faults.put.push({ fail: new KvError('timeout', message, { reason, outcome: 'unknown' }) });
+    await put(world).catch(() => undefined);
+    expect(methodsOf(world)).toEqual(methods);
+  });
+
   it('ends unknown if that set is refused, because replicas may hold the ticket', async () => {
     const world = await coordinated();
     world.cluster.faults.put.push(isVoid);

@@ -116,6 +116,13 @@ describe('a transaction', () => {
     expect(await settle(countBoth(client).catch(isCommitTooLarge))).toBe(isTooLarge);
   });
 
+  it('counts as too large by the reason of its refusal, whatever the words', async () => {
+    const { cluster, client, settle } = twoClients();
+    const facts = { reason: 'commit-too-large', outcome: 'not-applied' } as const;
+    cluster.faults.commit.push({ fail: new KvError('invalid-argument', 'other words', facts) });
+    expect(await settle(countBoth(client).catch(isCommitTooLarge))).toBe(true);
+  });
+
   it('names the upgrade when an older node does not know commits', async () => {
     const { cluster, client, settle } = twoClients();
     const fail = new KvError('invalid-argument', 'the operation asks for nothing this node knows', {

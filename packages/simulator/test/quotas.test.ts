@@ -8,6 +8,7 @@ const quotaBytes = 20_000;
 const value = 'v'.repeat(1_000);
 const refusal = {
   code: 'memory-full',
+  reason: 'quota-full',
   outcome: 'not-applied',
   message: expect.stringContaining('the quota of 20000 bytes for "team:" is full'),
 };
