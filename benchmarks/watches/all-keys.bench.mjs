@@ -115,11 +115,13 @@ async function besideLoad() {
   };
   const alone = () => steadyAndFlood(startLoad());
   const followed = () => {
-    const [load, startMs] = [startLoad(), performance.now()];
+    const load = startLoad();
+    const startMs = performance.now();
     return watched(async (watch) => {
       const listing = { p99Ms: load.takeP99Ms(), listingSeconds: (performance.now() - startMs) / 1_000 };
       const figures = await steadyAndFlood(load);
-      const [endMs, marks] = [performance.now(), watch.marksAtMs.length];
+      const endMs = performance.now();
+      const marks = watch.marksAtMs.length;
       await until(() => watch.marksAtMs.length >= marks + 2);
       return { ...figures, ...listing, lagSeconds: (watch.marksAtMs.at(-1) - endMs) / 1_000 };
     }).finally(load.stop);

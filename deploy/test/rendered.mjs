@@ -13,7 +13,8 @@ export async function testRendered(test) {
   const { get, instancesOf } = await enterNamespace(test);
   const [values, apply, ...waits] = page.next('Kubernetes with GitOps').trim().split('\n');
   const applyAndWait = () => run([apply, ...waits].join('\n'));
-  let application, uid;
+  let application;
+  let uid;
   const underLoad = (title, action) =>
     step(title, async () => {
       await action();

@@ -8,7 +8,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 
-const [accessKey, secretKey] = ['test-key', 'test-secret'];
+const accessKey = 'test-key';
+const secretKey = 'test-secret';
 const servers = ['master', 'volume', 'filer', 's3'];
 
 /** The server takes this many ports in a row. */

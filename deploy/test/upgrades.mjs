@@ -18,7 +18,8 @@ export async function testUpgrades(test) {
     (await get('statefulset/kv secret/kv-ca secret/kv-users secret/kv-app pvc/data-kv-0')).items.map(
       ({ metadata, data }) => [metadata.uid, data],
     );
-  let application, original;
+  let application;
+  let original;
   const underLoad = (title, action) =>
     step(title, async () => {
       await action();

@@ -148,7 +148,8 @@ export class Inputs {
 
 /** Returns all strings of a script, and those that are left when it runs. The latter lack the imports of types. */
 function stringsIn(file) {
-  const [all, atRunTime] = [new Set(), new Set()];
+  const all = new Set();
+  const atRunTime = new Set();
   const visit = (node, isInType) => {
     if (ts.isStringLiteral(node) || ts.isTemplateLiteralToken(node)) {
       all.add(node.text);

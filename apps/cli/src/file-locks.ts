@@ -101,7 +101,10 @@ async function takeLock(lock: string, signal: AbortSignal): Promise<string> {
       if ((error as NodeJS.ErrnoException).code !== 'EEXIST') throw error;
     }
     const current = String((await statIfThere(lock))?.mtimeMs);
-    if (current !== holder) [holder, waitedMs] = [current, 0];
+    if (current !== holder) {
+      holder = current;
+      waitedMs = 0;
+    }
     if (waitedMs >= lockHeldMsMax)
       throw new Error(`nothing was changed, because ${lock} exists; if no other kv command runs, delete it`);
     await delay(lockRetryMs, undefined, { signal });

@@ -19,7 +19,8 @@ export type StoredRecord = RecordLine & { readonly value: Uint8Array };
 /** Returns the JSON fields of a record. Bytes that are not UTF-8 go into `keyBase64` and `valueBase64`. */
 export function recordFields({ key, value, expiresAtMs }: StoredRecord): Record<string, unknown> {
   const fields: Record<string, unknown> = {};
-  const [keyText, valueText] = [textOf(key), textOf(value)];
+  const keyText = textOf(key);
+  const valueText = textOf(value);
   // Fixed names keep an export fast: spreads and computed names take several times as long.
   if (keyText === undefined) fields['keyBase64'] = base64Of(key);
   else fields['key'] = keyText;

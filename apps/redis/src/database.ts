@@ -45,7 +45,8 @@ export class Database {
   /** Returns the stored key for a client's word. @throws CommandError */
   keyOf(word: Buffer | undefined): Buffer {
     const { prefix, isShared } = this;
-    const [least, most] = [Number(isShared), keyBytesMax - prefix.length];
+    const least = Number(isShared);
+    const most = keyBytesMax - prefix.length;
     if (word!.length < least || word!.length > most)
       throw refusal(`a key must have ${least} to ${most} bytes, and this one has ${word!.length}`);
     if (!isShared) return Buffer.concat([prefix, word!]);

@@ -148,7 +148,8 @@ async function metricsPortOf(resolved: ResolvedOptions, shared: Shared, listener
 }
 
 function sweepConnections(connections: Iterable<Connection>, statistics: Statistics): void {
-  statistics.waitingConnections = statistics.waitingCommands = 0;
+  statistics.waitingConnections = 0;
+  statistics.waitingCommands = 0;
   for (const connection of connections) {
     const { waitingCommands } = connection;
     if (waitingCommands === 0) continue;

@@ -299,10 +299,8 @@ test('a gateway without subscribers or publishers makes no call for pub/sub', as
 
 test('the largest message arrives on the longest channel, and anything larger is refused', async () => {
   const scene = await stage.scene();
-  const [channel, message] = [
-    'c'.repeat(channelBytesMax),
-    'message'.repeat(messageBytesMax / 4).slice(0, messageBytesMax),
-  ];
+  const channel = 'c'.repeat(channelBytesMax);
+  const message = 'message'.repeat(messageBytesMax / 4).slice(0, messageBytesMax);
   const [subscriber, client] = await Promise.all([subscribed(scene, channel), scene.connect()]);
   const flood = "for i = 1, 18 do redis.call('publish', 'news', ARGV[1]) end";
 

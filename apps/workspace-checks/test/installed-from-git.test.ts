@@ -78,10 +78,8 @@ describe('an install from git+file:///path/to/clone', () => {
   });
 
   it('gives watch and mirror to ES modules and to CommonJS, with types that compile', async () => {
-    const [sources, compiled] = [
-      ['watching.mts', 'watching.cts'],
-      ['watching.mjs', 'watching.cjs'],
-    ];
+    const sources = ['watching.mts', 'watching.cts'];
+    const compiled = ['watching.mjs', 'watching.cjs'];
     for (const file of sources)
       await copyFile(join(import.meta.dirname, 'watching-application.ts'), join(installation.folder, file));
     await installation.run(join(workspace, 'node_modules/.bin/tsc'), [

@@ -26,7 +26,8 @@ it.each(publicPackages().map(({ folder, manifest }) => [manifest.name, folder]))
 );
 
 it('links to a file that the package has anyway, rather than copy it', () => {
-  const [folder, target] = [join(workspace, 'packages/access'), join(scratch, 'access')];
+  const folder = join(workspace, 'packages/access');
+  const target = join(scratch, 'access');
   cpSync(join(folder, 'src/decide.ts'), join(target, 'src/decide.ts'));
   packPages(folder, target);
   expect(linksIn(readmeIn(target))).toEqual(

@@ -143,7 +143,8 @@ it('makes no second admin if the order is random', () => {
       const [white, black] = swap([given.white, given.black]);
       return { white, black };
     });
-    const [white, black] = [{ name: 'Zoe' }, { name: 'Ann', admin: true }];
+    const white = { name: 'Zoe' };
+    const black = { name: 'Ann', admin: true };
     expect(write(pair, { white, black }).stored).toEqual({ white, black });
     expect(write(people.transform(swap), [white, black]).stored).not.toContainEqual({
       ...white,

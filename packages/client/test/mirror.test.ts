@@ -125,11 +125,9 @@ describe('a mirror', () => {
 
   it('answers no more after `close`, its signal, or the close of its client', async () => {
     const abort = new AbortController();
-    const [closed, aborted, orphan] = [
-      await mirrored(),
-      await mirrored({ signal: abort.signal }),
-      await mirrored(),
-    ];
+    const closed = await mirrored();
+    const aborted = await mirrored({ signal: abort.signal });
+    const orphan = await mirrored();
     closed.mirror.close();
     closed.mirror.close();
     abort.abort(new Error('enough'));

@@ -115,7 +115,8 @@ export function growingMembers(layout: Layout, next: Layout): number[] {
  * member keeps in its reserve is left out, so that a machine of the same size can take its place.
  */
 function bytesPerPartition({ layout, next = layout }: View, heartbeats: Heartbeats): number {
-  let [bytes, partitions] = [0, 0];
+  let bytes = 0;
+  let partitions = 0;
   for (const [member, heartbeat] of heartbeats) {
     const share = shareOf(layout, member);
     if (share === 0 || heartbeat.suspects.size > 0 || receivedBy(layout, next, member) > 0) continue;

@@ -31,7 +31,8 @@ export class Room {
 
   /** The most partitions that these members can take together. */
   amountFor(set: readonly number[]): number {
-    let [possible, limit] = [0, min(this.partitions, ...set.map((member) => this.#most[member]!))];
+    let possible = 0;
+    let limit = min(this.partitions, ...set.map((member) => this.#most[member]!));
     // Most sets can take all that their smallest member has room for, so the search begins there.
     for (let amount = limit; possible < limit; amount = (possible + limit + 1) >>> 1) {
       this.take(set, amount);
@@ -79,14 +80,17 @@ export class Room {
   #isFeasible(): boolean {
     const { partitions } = this;
     const { zones, zoneCount } = this.#roster;
-    const [fewestOfZone, mostOfZone] = [this.#fewestOfZone.fill(0), this.#mostOfZone.fill(0)];
+    const fewestOfZone = this.#fewestOfZone.fill(0);
+    const mostOfZone = this.#mostOfZone.fill(0);
     for (let member = 0; member < zones.length; member += 1) {
       if (this.#fewest[member]! > partitions) return false;
       fewestOfZone[zones[member]!]! += this.lackOf(member);
       mostOfZone[zones[member]!]! += min(this.#most[member]!, partitions);
     }
-    const [replicas, zoneMax] = [partitions * this.#shape.width, partitions * this.#shape.perZoneMax];
-    let [fewest, most] = [0, 0];
+    const replicas = partitions * this.#shape.width;
+    const zoneMax = partitions * this.#shape.perZoneMax;
+    let fewest = 0;
+    let most = 0;
     for (let zone = 0; zone < zoneCount; zone += 1) {
       if (fewestOfZone[zone]! > zoneMax) return false;
       fewest += fewestOfZone[zone]!;

@@ -25,7 +25,8 @@ export function unitsOf(certificate: X509Certificate): readonly string[] {
 
 /** Returns why the certificate is not valid at this time, or `undefined` if it is valid. */
 export function timeProblem(certificate: X509Certificate, nowMs: number): string | undefined {
-  const [from, to] = [new Date(certificate.validFrom), new Date(certificate.validTo)];
+  const from = new Date(certificate.validFrom);
+  const to = new Date(certificate.validTo);
   if (nowMs < from.getTime()) return `${nameOf(certificate)} is not valid before ${from.toISOString()}`;
   return nowMs > to.getTime() ? `${nameOf(certificate)} has expired on ${to.toISOString()}` : undefined;
 }

@@ -200,7 +200,8 @@ async function contentOf(fileSystem: FileSystemShape, path: string): Promise<num
 }
 
 function equal(actual: unknown, expected: unknown): void {
-  const [a, b] = [JSON.stringify(actual), JSON.stringify(expected)];
+  const a = JSON.stringify(actual);
+  const b = JSON.stringify(expected);
   if (a !== b) throw new Error(`expected ${b}, got ${a}`);
 }
 

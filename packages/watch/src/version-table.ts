@@ -85,7 +85,8 @@ export class VersionTable {
 
   /** Returns the slot of the key between these offsets, or the empty slot where it belongs. */
   #slotOf(source: Uint8Array, start = 0, end = source.length): number {
-    const [bytes, slots] = [this.#bytes, this.#slots];
+    const bytes = this.#bytes;
+    const slots = this.#slots;
     // The multiplication spreads the hashes of similar keys, and its highest bits are the best.
     let slot = Math.imul(hashOf(source, start, end), 0x9e3779b1) >>> (Math.clz32(slots.length) + 1);
     for (; ; slot = (slot + 1) & (slots.length - 1)) {
@@ -120,7 +121,8 @@ export class VersionTable {
 
   /** Drops the deleted entries, and makes room for as many entries again as are left. */
   #rebuild(neededBytes: number): void {
-    let [end, count] = [1, 0];
+    let end = 1;
+    let count = 0;
     for (let at = 1, next; at < this.#end; at = next) {
       next = this.#endOf(at);
       if (!this.#isLive(at)) continue;
@@ -133,7 +135,8 @@ export class VersionTable {
     this.#bytes.set(kept);
     this.#view = new DataView(this.#bytes.buffer);
     this.#slots = new Uint32Array(2 ** Math.ceil(Math.log2(2 * count + slotsMin)));
-    [this.#end, this.#usedSlots] = [1, 0];
+    this.#end = 1;
+    this.#usedSlots = 0;
     while (this.#end < end) this.#index(this.#end);
   }
 }

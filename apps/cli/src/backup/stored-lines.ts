@@ -5,7 +5,9 @@
 import { parseBytes, type RecordLine } from '../record-line.js';
 import type { Mark } from './files.js';
 
-const [lineFeed, quote, backslash] = [0x0a, 0x22, 0x5c];
+const lineFeed = 0x0a;
+const quote = 0x22;
+const backslash = 0x5c;
 const markStart = Buffer.from('{"atMs":');
 const keyStart = Buffer.from('{"key":"');
 const valueStart = Buffer.from('","value":"');
@@ -59,7 +61,8 @@ export class StoredLine {
   /** Returns the string that follows the opening at this offset, unless it has an escape. */
   #plainText(opening: Buffer, at: number): Buffer | undefined {
     if (!this.#has(opening, at)) return undefined;
-    const [text, start] = [this.#text, at + opening.length];
+    const text = this.#text;
+    const start = at + opening.length;
     let end = start;
     while (text[end] !== quote && text[end] !== backslash) end += 1;
     return text[end] === quote ? text.subarray(start, end) : undefined;

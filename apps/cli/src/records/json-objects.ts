@@ -1,9 +1,13 @@
 import { UnreadableInputError } from '../errors.js';
 import type { Line } from './lines.js';
 
-const [quote, backslash, lineFeed] = [0x22, 0x5c, 0x0a];
-export const [open, close] = [0x7b, 0x7d];
-const [openArray, closeArray] = [0x5b, 0x5d];
+const quote = 0x22;
+const backslash = 0x5c;
+const lineFeed = 0x0a;
+export const open = 0x7b;
+export const close = 0x7d;
+const openArray = 0x5b;
+const closeArray = 0x5d;
 /** The bytes that may stand between objects: white space, commas, the brackets of an array, and a byte order mark. */
 const between = new Set([0x20, 0x09, 0x0d, lineFeed, 0x2c, openArray, closeArray, 0xef, 0xbb, 0xbf]);
 
@@ -43,7 +47,10 @@ export class JsonObjects {
         else if (byte === backslash) this.#isEscaped = true;
         else if (byte === quote) this.#isInString = false;
       } else if (byte === open) {
-        if (this.#depth === 0) [from, this.#objectLine] = [at, this.#line];
+        if (this.#depth === 0) {
+          from = at;
+          this.#objectLine = this.#line;
+        }
         this.#depth += 1;
       } else if (this.#depth === 0) {
         if (!between.has(byte)) throw this.#unexpected();

@@ -46,7 +46,8 @@ function contentOf(engine: StorageEngine): readonly string[] {
 
 /** Writes a checkpoint and a log after it, and returns the files as a kill and as a clean stop leave them. */
 async function writeDirectory() {
-  const [fileSystem, random] = [createMemoryFileSystem({ listOperations: false }), createSeededRandom(1)];
+  const fileSystem = createMemoryFileSystem({ listOperations: false });
+  const random = createSeededRandom(1);
   const engine = await open(fileSystem);
   await engine.allowTransactions();
   for (let batch = 0; batch < 6; batch += 1) {
@@ -56,7 +57,8 @@ async function writeDirectory() {
     await engine.durable(last.position);
     if (batch === 2) await engine.snapshot();
   }
-  const [written, killed] = [new Set(contentOf(engine)), fileSystem.kill()];
+  const written = new Set(contentOf(engine));
+  const killed = fileSystem.kill();
   await engine.close();
   return { written, killed, stopped: fileSystem };
 }

@@ -32,7 +32,8 @@ export function someIntent(random: SeededRandom): Uint8Array {
     const value = random.pick([undefined, Buffer.alloc(0), someBytes(random)]);
     return { value, version: someVersion(random), expiresAtMs: value ? random.pick([0, nowMs + 60_000]) : 0 };
   };
-  const [before, after] = [someEntry(), someEntry()];
+  const before = someEntry();
+  const after = someEntry();
   const value = encodeIntent({ id: someTransaction(random), before, after });
   return encodeRecord({ key: someBytes(random), value, version: after.version, hasIntent: true });
 }

@@ -41,11 +41,9 @@ withTools('weed')('a backup in a bucket (needs weed)', () => {
     )) as S3Module;
     const server = await startS3Server({ firstPort: await findFreePorts(portsNeeded) });
     stage.atEnd(server.remove);
-    const [cluster, target, port] = [
-      await stage.cluster(),
-      await stage.cluster({ nodes: 1 }),
-      await findFreePorts(1),
-    ];
+    const cluster = await stage.cluster();
+    const target = await stage.cluster({ nodes: 1 });
+    const port = await findFreePorts(1);
     const envOf = ({ endpoints }: typeof cluster) => ({
       env: { ...server.variables, KV_ENDPOINTS: endpoints.join() },
     });

@@ -80,13 +80,15 @@ async function* follow(kv: Kv, listing: Listing, first: KeyPage): AsyncGenerator
     const text = JSON.stringify(current);
     if (text !== sent) yield { type: 'page', ...current };
     if (isMark) yield { type: 'live' };
-    [sent, sendsAtOnce] = [text, isMark];
+    sent = text;
+    sendsAtOnce = isMark;
   }
 }
 
 function listingOf(body: Buffer, context: CallContext): Listing {
   const field = fieldsOf(body);
-  const [prefix, after] = [field('prefix'), field('after')];
+  const prefix = field('prefix');
+  const after = field('after');
   if (prefix.length > keyBytesMax)
     throw new KvError(
       'invalid-argument',

@@ -109,7 +109,10 @@ export class Gate {
       address: proof.remote.address,
       // The token is hashed again only after the users have changed, not for each operation.
       identity: () => {
-        if (users !== policy.users?.current) [users, identity] = [policy.users?.current, identifyNow()];
+        if (users !== policy.users?.current) {
+          identity = identifyNow();
+          users = policy.users?.current;
+        }
         return identity;
       },
     };

@@ -22,7 +22,9 @@ const depthMax = 5;
 const sampledMembersMin = 3;
 
 export function groupOf(name: KeyName, members: readonly Estimate[]): KeyGroup {
-  let [count, size, markedSize] = [0, 0, 0];
+  let count = 0;
+  let size = 0;
+  let markedSize = 0;
   for (const member of members) {
     count += member.weight;
     size += member.weight * member.size;

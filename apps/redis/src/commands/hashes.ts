@@ -66,7 +66,8 @@ function setting(replyOf: (added: number) => number | typeof ok): CollectionComm
 }
 
 function hincrby(words: Words): (hash: Hash) => bigint {
-  const [field, by] = [nameOf(words[2]), integerOf(words[3])];
+  const field = nameOf(words[2]);
+  const by = integerOf(words[3]);
   return (hash) => {
     const before = parseInteger(bulk(hash.fields.get(field) ?? '0'));
     if (before === undefined) throw new CommandError('ERR hash value is not an integer');
@@ -77,7 +78,8 @@ function hincrby(words: Words): (hash: Hash) => bigint {
 }
 
 function hincrbyfloat(words: Words): (hash: Hash) => string {
-  const [field, by] = [nameOf(words[2]), parseLongDouble(nameOf(words[3]))];
+  const field = nameOf(words[2]);
+  const by = parseLongDouble(nameOf(words[3]));
   if (by === undefined) throw new CommandError(notAFloat);
   if (by === 'infinite') throw new CommandError('ERR value is NaN or Infinity');
   return (hash) => {

@@ -65,7 +65,8 @@ export const listCommands: KeyCommands = {
 
 function ranged(use: (list: List, start: number, end: number) => Reply): CollectionCommand<List> {
   return (words) => {
-    const [start, stop] = [numberOf(words[2]), numberOf(words[3])];
+    const start = numberOf(words[2]);
+    const stop = numberOf(words[3]);
     return (list) => use(list, ...sliceOf(start, stop, list.size));
   };
 }
@@ -138,10 +139,12 @@ function lrem(words: Words): (list: List) => Reply {
 }
 
 function lpos(words: Words): (list: List) => Reply {
-  let [rank, distance] = [1, Infinity];
+  let rank = 1;
+  let distance = Infinity;
   let count: number | undefined;
   for (let at = 3; at < words.length; at += 2) {
-    const [option, value] = [keywordOf(words[at]), words[at + 1]];
+    const option = keywordOf(words[at]);
+    const value = words[at + 1];
     if (value === undefined) throw syntaxError();
     if (option === 'count') count = countOf(value, 0, "COUNT can't be negative") || Infinity;
     else if (option === 'maxlen') distance = countOf(value, 0, "MAXLEN can't be negative") || Infinity;

@@ -121,7 +121,8 @@ function optionsOf(
   keyCount: number,
 ): Options & { readonly withScores: boolean; readonly limit: number } {
   let { weights, aggregate }: Options = {};
-  let [withScores, limit] = [false, Infinity];
+  let withScores = false;
+  let limit = Infinity;
   for (let at = 0; at < words.length; at += 1) {
     const option = allowed[choiceOf(words[at], allowed)];
     if (option === 'withscores') withScores = true;
@@ -184,7 +185,8 @@ function combine(
         if (source.has(member) === (operation === 'diff')) result.delete(member);
     }
     for (const [member, score] of source) {
-      const [before, weighted] = [result.get(member), score * (weights[index] ?? 1) || 0];
+      const before = result.get(member);
+      const weighted = score * (weights[index] ?? 1) || 0;
       if (before !== undefined) result.set(member, aggregate(before, weighted));
       else if (index === 0 || operation === 'union') result.set(member, weighted);
     }

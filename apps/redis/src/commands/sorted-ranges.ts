@@ -81,13 +81,16 @@ function queryOf(
   { mayHaveScores }: { readonly mayHaveScores: boolean },
 ): { readonly select: (set: SortedSet) => Scored[]; readonly withScores: boolean } {
   let { order, isReversed } = given;
-  let [withScores, offset, limit] = [false, 0, -1];
+  let withScores = false;
+  let offset = 0;
+  let limit = -1;
   for (let at = 2; at < words.length; at += 1) {
     const option = keywordOf(words[at]);
     if (option === 'withscores' && mayHaveScores) withScores = true;
-    else if (option === 'limit' && at + 2 < words.length)
-      [offset, limit] = [numberOf(words[++at]), numberOf(words[++at])];
-    else if (option === 'rev' && isReversed === undefined) isReversed = true;
+    else if (option === 'limit' && at + 2 < words.length) {
+      offset = numberOf(words[++at]);
+      limit = numberOf(words[++at]);
+    } else if (option === 'rev' && isReversed === undefined) isReversed = true;
     else if ((option === 'byscore' || option === 'bylex') && order === undefined) order = option;
     else throw syntaxError();
   }
@@ -121,11 +124,13 @@ function rangeOf(
   max: Buffer | undefined,
 ): (set: SortedSet) => [number, number] {
   if (order === 'byrank') {
-    const [start, stop] = [numberOf(min), numberOf(max)];
+    const start = numberOf(min);
+    const stop = numberOf(max);
     return (set) => sliceOf(start, stop, set.size);
   }
   const boundOf = order === 'byscore' ? scoreBoundOf : memberBoundOf;
-  const [isReached, isPassed] = [boundOf(nameOf(min), 'min'), boundOf(nameOf(max), 'max')];
+  const isReached = boundOf(nameOf(min), 'min');
+  const isPassed = boundOf(nameOf(max), 'max');
   return (set) => {
     const start = set.search(isReached);
     return [start, Math.max(start, set.search(isPassed))];

@@ -19,7 +19,8 @@ function append(words: Words, scope: Scope): Plan {
 }
 
 function getrange(words: Words, scope: Scope): Plan {
-  const [start, stop] = [numberOf(words[2]), numberOf(words[3])];
+  const start = numberOf(words[2]);
+  const stop = numberOf(words[3]);
   return costly(words[1], hints.reads, scope, (entry) => {
     const string = stringOf(entry) ?? empty;
     if (stop < 0 && start < 0 && start > stop) return { reply: empty, entry };

@@ -33,7 +33,9 @@ export class StatusReader {
 function statusOfInfo(info: string): SourceStatus {
   const text = (name: string) => new RegExp(`^${name}:(\\w+)`, 'm').exec(info)?.[1];
   const figure = (name: string) => (text(name) === undefined ? undefined : Number(text(name)));
-  const [runId, limitBytes, usedBytes] = [text('run_id'), figure('maxmemory'), figure('used_memory')];
+  const runId = text('run_id');
+  const limitBytes = figure('maxmemory');
+  const usedBytes = figure('used_memory');
   const isReplica = /^(slave|replica)$/.test(text('role') ?? '');
   const freeBytes =
     limitBytes === undefined || usedBytes === undefined

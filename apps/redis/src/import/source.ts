@@ -109,7 +109,9 @@ export class Source {
   ): Promise<void> {
     const commands = items.map(commandOf);
     const sizes = items.map((item, index) => bytesOf(commands[index]!) + (replyBytesOf?.(item) ?? 0));
-    let [start, commandsMax, closes] = [0, items.length, 0];
+    let start = 0;
+    let commandsMax = items.length;
+    let closes = 0;
 
     const sendNext = async (): Promise<unknown[]> => {
       const plan = () => pipelineOf(sizes.slice(start, start + commandsMax), this.room.pipelineBytes);
@@ -194,7 +196,8 @@ export class Source {
   }
 
   async #check(): Promise<void> {
-    const [before, now] = [this.#status!, await this.#statusReader.read(this.#connection!)];
+    const before = this.#status!;
+    const now = await this.#statusReader.read(this.#connection!);
     this.#status = now;
     // CONFIG RESETSTAT and a restart set the count back.
     this.evictedKeys += Math.max(0, (now.evictedKeys ?? 0) - (before.evictedKeys ?? Infinity));
@@ -221,7 +224,8 @@ function problemOf(before: SourceStatus, now: SourceStatus): string | undefined 
 
 /** Takes as many of the first commands as fit the limit, but at least one. */
 function pipelineOf(sizes: readonly number[], bytesMax: number): { count: number; bytes: number } {
-  let [count, bytes] = [1, sizes[0]!];
+  let count = 1;
+  let bytes = sizes[0]!;
   while (count < sizes.length && bytes + sizes[count]! <= bytesMax) bytes += sizes[count++]!;
   return { count, bytes };
 }

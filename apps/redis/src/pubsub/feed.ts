@@ -69,7 +69,8 @@ export class Feed {
     this.#census = census;
     this.#onEnd = onEnd;
     this.#sequencer = new Sequencer({ gateway: context.gateway, number: lastNumber });
-    this.#beganAtMs = this.#usedAtMs = context.clock.monotonicMs();
+    this.#beganAtMs = context.clock.monotonicMs();
+    this.#usedAtMs = this.#beganAtMs;
     this.#registration = new Registration(client, owner, context, (error) => {
       if (!isKvError(error) || ['permission-denied', 'unauthenticated'].includes(error.code))
         this.#fail(error);

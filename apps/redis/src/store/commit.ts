@@ -216,7 +216,8 @@ function namesOf(uses: readonly Use[]): Set<string> {
 }
 
 function mayBeTooLarge({ reads, writes }: Entries): boolean {
-  let [keyBytes, valueBytes] = [0, 0];
+  let keyBytes = 0;
+  let valueBytes = 0;
   for (const name of reads) keyBytes += name.length;
   for (const [name, entry] of writes) {
     keyBytes += name.length;

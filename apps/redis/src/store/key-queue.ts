@@ -100,7 +100,10 @@ function join(queued: QueuedJob, groups: Map<KeyQueue, Group>): boolean {
     if (group === undefined) own.queues.push(queue);
     else if (!parts.includes(group)) parts.push(group);
   }
-  let [largest, keys, jobs, jobsMax] = [own, 0, 0, Infinity];
+  let largest = own;
+  let keys = 0;
+  let jobs = 0;
+  let jobsMax = Infinity;
   for (const part of parts) {
     if (part.queues.length > largest.queues.length) largest = part;
     keys += part.queues.length;

@@ -31,7 +31,8 @@ export class LoneJobTable {
    * batch, which makes one call for all of them.
    */
   hasRoomFor({ job, key, hash }: LoneJob): boolean {
-    let [chained, onKey] = [0, 0];
+    let chained = 0;
+    let onKey = 0;
     for (let other = this.#slots[hash % slotCount]; other !== undefined; other = other.next) {
       chained += 1;
       if (other.hash !== hash || !other.key.equals(key)) continue;

@@ -146,7 +146,8 @@ async function keyspaceOf(
   // All databases lie under the prefix of database 0 without its `0:`.
   const prefix = databases[0]!.prefix.subarray(0, -2);
   const limit = isQuick ? quickCountKeys : undefined;
-  let [keys, bytes] = [0, 0];
+  let keys = 0;
+  let bytes = 0;
   for await (const { key, value, expiresAtMs } of scanWithoutPubsub(client, prefix, limit)) {
     if (isQuick && (++keys === limit || (bytes += value.length) > quickCountBytes)) return undefined;
     const database = databases.find((each) => each.has(key));

@@ -36,7 +36,8 @@ export async function runGateways(seed: number, plant?: (client: Client) => void
     };
     const loads = [0, 1, 2, 3].flatMap((index) => {
       const gateway = gateways[index % 2]!;
-      const [caller, publisher] = [reconnecting(gateway), reconnecting(gateway)];
+      const caller = reconnecting(gateway);
+      const publisher = reconnecting(gateway);
       return [
         repeat(400, () => keys.callOnce(caller(), index, index % 2 === 1)),
         repeat(700, () =>

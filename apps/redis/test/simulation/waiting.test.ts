@@ -49,7 +49,8 @@ async function waitingOf(client: RawClient): Promise<string> {
 
 test('PUBLISH waits five minutes, with the later replies of its connection, and other commands three seconds', () =>
   play({}, async ({ gateway, outage, sleep, timed }) => {
-    const [publisher, other] = [gateway.connect(), gateway.connect()];
+    const publisher = gateway.connect();
+    const other = gateway.connect();
     await publisher.send('PUBLISH', 'news', 'before');
     await outage();
 
@@ -68,7 +69,8 @@ test('at a gateway that starts during an outage, SUBSCRIBE waits for as long as 
   play({}, async ({ outage, sleep, start }) => {
     const end = await outage();
     const gateway = await start();
-    const [subscriber, publisher] = [gateway.connect(), gateway.connect()];
+    const subscriber = gateway.connect();
+    const publisher = gateway.connect();
     const confirmation = subscriber.send('SUBSCRIBE', 'news');
     await sleep(publishWaitMs + 10_000);
     const large = 'x'.repeat(100_000);
@@ -83,7 +85,9 @@ test('at a gateway that starts during an outage, SUBSCRIBE waits for as long as 
 
 test('a subscriber that was closed during an outage, and has subscribed again, gets the messages that waited at another gateway', () =>
   play({}, async ({ gateway, outage, sleep, start }) => {
-    const [first, second, publisher] = [gateway.connect(), gateway.connect(), (await start()).connect()];
+    const first = gateway.connect();
+    const second = gateway.connect();
+    const publisher = (await start()).connect();
     await first.send('SUBSCRIBE', 'news');
     await publisher.send('PUBLISH', 'other', 'x');
     const end = await outage();
@@ -126,7 +130,8 @@ test('with --max-wait-ms, every kind of command waits through an outage, and kee
 
 test('with --max-wait-ms, a command gets TRYAGAIN after that time, and PING and INFO do not wait', () =>
   play(waits, async ({ gateway, outage, sleep, timed }) => {
-    const [client, probe] = [gateway.connect(), gateway.connect()];
+    const client = gateway.connect();
+    const probe = gateway.connect();
     await outage();
 
     const reply = timed(client.send('INCR', 'n'));
@@ -156,7 +161,9 @@ test.each([
   ['has not', false],
 ])('the waiting commands of a connection that ends are not tried again, at a gateway that %s', (_, isWarm) =>
   play(waits, async ({ gateway, outage, sleep }) => {
-    const [subscriber, leaving, staying] = [gateway.connect(), gateway.connect(), gateway.connect()];
+    const subscriber = gateway.connect();
+    const leaving = gateway.connect();
+    const staying = gateway.connect();
     await subscriber.send('SUBSCRIBE', 'news');
     if (isWarm) await staying.send('PUBLISH', 'other', 'x');
     const end = await outage();
@@ -194,7 +201,8 @@ test('a stop answers the waiting commands within three seconds, and confirms a S
 
 test('a connection whose commands wait is no longer read, and loses none of them', () =>
   play({}, async ({ gateway, outage, sleep }) => {
-    const [client, probe] = [gateway.connect(), gateway.connect()];
+    const client = gateway.connect();
+    const probe = gateway.connect();
     await client.send('PUBLISH', 'news', 'x');
     const end = await outage();
 

@@ -79,11 +79,9 @@ export function encodeCommit<Key, Value>(
 ): EncodedCommit & { readonly given: ReadonlyMap<KeyName, Key> } {
   checkNames(commit, commitNames);
   const keys = new CommitKeys();
-  const [checks, writes, given] = [
-    new Map<KeyName, EncodedCheck>(),
-    new Map<KeyName, EncodedWrite>(),
-    new Map<KeyName, Key>(),
-  ];
+  const checks = new Map<KeyName, EncodedCheck>();
+  const writes = new Map<KeyName, EncodedWrite>();
+  const given = new Map<KeyName, Key>();
   forEachItem(commit.checks, 'checks', (check) => {
     const condition = conditionOf(checkNames(check, checkFields));
     if (condition === undefined) throw refused('a check needs ifVersion or ifAbsent: true');

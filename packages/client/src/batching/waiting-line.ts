@@ -39,7 +39,8 @@ export class WaitingLine<Item extends Placed> {
 
   /** The line must not be empty. */
   takeFirst(): Item {
-    const [ahead, behind] = [this.#ahead.after.item, this.#behind.after.item];
+    const ahead = this.#ahead.after.item;
+    const behind = this.#behind.after.item;
     const isAhead = ahead !== undefined && !endsLater(ahead, behind);
     const item = (isAhead ? ahead : behind) as Item;
     this.remove(item);

@@ -95,7 +95,8 @@ export class Claim {
     const { current, serverTime } = result;
     if (current?.value.equals(this.#value) === true) {
       // Any of the requests may have written the value, so the lease is the shortest that one of them gave.
-      const [doubted, known] = [this.#doubtSince ?? longAgo, this.#leaseBegan];
+      const doubted = this.#doubtSince ?? longAgo;
+      const known = this.#leaseBegan;
       return this.#hold(current.version, doubted.monotonicMs > known.monotonicMs ? doubted : known);
     }
     this.version = undefined;

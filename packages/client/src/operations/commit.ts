@@ -34,7 +34,8 @@ export class Commit extends BoundedWrite<CommitResult<string, Version>, CommitRe
 
   /** The commit goes to the home of its first written key. @throws KvError `invalid-argument` if it is too large */
   constructor(commit: EncodedCommit, bounds: Bounds, timestamps: TimestampBounds) {
-    const [writes, checks] = [[...commit.writes.values()], [...commit.checks.values()]];
+    const writes = [...commit.writes.values()];
+    const checks = [...commit.checks.values()];
     checkWrittenKeys(writes);
     const bytes = checkedBytes([...writes, ...checks]);
     super((writes[0] ?? checks[0])!.key, bytes, bounds);

@@ -230,7 +230,9 @@ export class Write<T> extends BoundedWrite<T, WriteResponse> {
       super.lost(error, nowMs);
       return;
     }
-    this.put = this.delete = this.#request.ticket = undefined;
+    this.put = undefined;
+    this.delete = undefined;
+    this.#request.ticket = undefined;
     this.set = new SetMessage(this.#request);
     this.attempts!.send(this, this.contact!, nowMs);
   }

@@ -119,7 +119,8 @@ export class Evictor {
     if (prefixes.length === 0) return 1;
     const isEvictable = matcherOf(prefixes);
     const recordsMax = Math.ceil(evictionRecordsMax / engine.partitions);
-    let [bytes, pinnedBytes] = [0, 0];
+    let bytes = 0;
+    let pinnedBytes = 0;
     for (let partition = 0; partition < engine.partitions; partition += 1) {
       const { records } = engine.readHashes(hashesOfPartition(partition, engine.partitions), recordsMax);
       for (const record of records) {

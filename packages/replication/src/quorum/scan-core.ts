@@ -208,7 +208,8 @@ class PageScan implements Core<ScanInput, ScanEffect> {
   #isTorn(pages: ReadonlyMap<number, PageReply>, records: readonly RecordView[]): boolean {
     let latest = this.#at;
     for (const page of pages.values()) if (page.hlcTime > latest) latest = page.hlcTime;
-    const [atMs, latestMs] = [physicalMs(this.#at), physicalMs(latest)];
+    const atMs = physicalMs(this.#at);
+    const latestMs = physicalMs(latest);
     if (latestMs === atMs || !this.#seams.asksExpiredAgain()) return false;
     if (!records.some((record) => isExpired(record, latestMs) && !isExpired(record, atMs))) return false;
     this.#at = latest;

@@ -100,7 +100,9 @@ export class SourceSet implements SourceListener {
   #start(members: readonly number[]): Promise<void> {
     const { hasQuorum, timers } = this.#ports;
     return new Promise((resolve) => {
-      let [waiting, isLate, hasStarted] = [members.length, false, false];
+      let waiting = members.length;
+      let isLate = false;
+      let hasStarted = false;
       const startIfDue = (): void => {
         hasStarted ||= waiting === 0 || (isLate && hasQuorum());
         if (!hasStarted) return;

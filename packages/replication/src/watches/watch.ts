@@ -187,7 +187,8 @@ export class Watch {
     const gone: Uint8Array[] = [];
     let keysRead = 0;
     for (let bytes = 0; keysRead < results.length && bytes < scanPageBytesMax; keysRead += 1) {
-      const [key, result] = [keys[keysRead]!, results[keysRead]!];
+      const key = keys[keysRead]!;
+      const result = results[keysRead]!;
       if (!this.#isNews(key, result)) continue;
       if (result.found) {
         const { value, version, expiresAtMs } = result;

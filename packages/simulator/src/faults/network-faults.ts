@@ -43,7 +43,8 @@ export const networkFaults: Record<NetworkFault, Inflict> = {
     return cut(fault, surroundings, [...linksBetween(surroundings, [host], others)]);
   },
   'network-cut-link': (fault, surroundings) => {
-    const [a, b] = [targetOf(fault, surroundings).host, otherOf(fault, surroundings).host];
+    const a = targetOf(fault, surroundings).host;
+    const b = otherOf(fault, surroundings).host;
     return cut(fault, surroundings, [...linksBetween(surroundings, [a], [b])]);
   },
   'network-slow-link': (fault, surroundings) =>

@@ -30,7 +30,8 @@ import { atThirdLevel } from './third-level.js';
 import { createTraceLogger } from './trace-logger.js';
 
 /** A node starts on the first port. Each change of its address switches between the two. */
-export const [firstPort, secondPort] = [1, 2];
+export const firstPort = 1;
+export const secondPort = 2;
 
 export type MachineFlags = NodeOptions & { readonly port: number; readonly memoryBytesMax: number };
 

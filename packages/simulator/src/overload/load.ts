@@ -62,7 +62,9 @@ export class Load {
     const { world } = this.#ports;
     const startMs = world.nowMs;
     const failures: LoadFigures['failures'][number][] = [];
-    let [begun, latencyMsMax, endMs] = [0, 0, startMs];
+    let begun = 0;
+    let latencyMsMax = 0;
+    let endMs = startMs;
     const caller = async (client: KvClient): Promise<void> => {
       while (goesOn(begun)) {
         begun += 1;

@@ -42,10 +42,12 @@ export async function runOverload(
   }
   const clients = [...cpus.keys()];
   await Promise.all(clients.map((client) => client.ready()));
-  const [bystander, bursting] = [clients[0]!, clients.slice(1, 1 + plan.clients)];
+  const bystander = clients[0]!;
+  const bursting = clients.slice(1, 1 + plan.clients);
   const observers = { 'the bystander': bystander, 'a bursting client': bursting[0]! };
   const loadPorts = { world, onBegin: (client: KvClient) => cpus.get(client)!.spend(costsMs.clientStep) };
-  const [load, sideLoad] = [new Load('load:', plan.valueBytes, loadPorts), new Load('side:', 1, loadPorts)];
+  const load = new Load('load:', plan.valueBytes, loadPorts);
+  const sideLoad = new Load('side:', 1, loadPorts);
   const probe = () =>
     sideLoad.run(Object.values(observers), {
       kind: 'mix',

@@ -79,7 +79,8 @@ async function joinInTurn(
 ): Promise<RunViolation[]> {
   const { machines, evidence, world } = run;
   for (const machine of machines.filter(({ isSpare }) => isSpare)) {
-    const [before, startedMs] = [evidence.views.newest!, world.nowMs];
+    const before = evidence.views.newest!;
+    const startedMs = world.nowMs;
     machine.join();
     if (!(await waitUntil(() => machine.isOwner && isSettled(run), { withinMs: joinMsMax, world })))
       return [violationOf('liveness', `${machine.id} got no partitions within ${joinMsMax} ms`)];

@@ -61,7 +61,10 @@ export class SimulatedCpu {
 
 /** Reports how late a repeating timer has been on average, since the previous window of readings. */
 export function simulatedLoopDelay({ clock, timers }: Pick<NodePorts, 'clock' | 'timers'>): LoopDelay {
-  let [lateMs, samples, latestMs, windowEndsMs] = [0, 0, 0, 0];
+  let lateMs = 0;
+  let samples = 0;
+  let latestMs = 0;
+  let windowEndsMs = 0;
   const sample = (): void => {
     const dueMs = clock.monotonicMs() + sampleMs;
     timers.after(sampleMs, () => {
@@ -75,7 +78,9 @@ export function simulatedLoopDelay({ clock, timers }: Pick<NodePorts, 'clock' | 
     currentMs: () => {
       if (clock.monotonicMs() < windowEndsMs) return latestMs;
       if (samples > 0) latestMs = lateMs / samples;
-      [lateMs, samples, windowEndsMs] = [0, 0, clock.monotonicMs() + windowMs];
+      lateMs = 0;
+      samples = 0;
+      windowEndsMs = clock.monotonicMs() + windowMs;
       return latestMs;
     },
   };

@@ -148,7 +148,8 @@ class Past {
 }
 
 function marksAbsence(memory: ReadableMemory, location: number): boolean {
-  const [words, record] = [memory.wordsAt(location), wordOf(location)];
+  const words = memory.wordsAt(location);
+  const record = wordOf(location);
   return (flagsAt(words, record) & tombstoneFlag) !== 0 && timestampAt(words, record) === zeroTimestamp;
 }
 

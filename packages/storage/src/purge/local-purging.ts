@@ -127,7 +127,9 @@ export class LocalPurging implements Purging {
 
   async #flush(): Promise<void> {
     const { memory, log, checkpoints, floors } = this.#parts;
-    const [before, purgedBelow, discards] = [this.#flushed, [...this.#purgedBelow], this.#discards];
+    const before = this.#flushed;
+    const purgedBelow = [...this.#purgedBelow];
+    const discards = this.#discards;
     const isChanged = (partition: number): boolean => purgedBelow[partition] !== before[partition];
     if (discards === this.#discardsFlushed && !before.some((_, partition) => isChanged(partition))) return;
     await log.sync();

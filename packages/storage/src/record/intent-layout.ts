@@ -4,7 +4,9 @@ import { isTimestamp } from '@kv/hlc';
 import { readU32, readU64 } from './little-endian.js';
 import { intentHeaderBytes } from './record-layout.js';
 
-export const [oldVersionOffset, oldOffset, newOffset] = [16, 28, 40];
+export const oldVersionOffset = 16;
+export const oldOffset = 28;
+export const newOffset = 40;
 
 /** Returns whether `encodeIntent` can have written this value. Any other would fail every read and settle of its key. */
 export function isIntent(value: Uint8Array): boolean {

@@ -212,7 +212,8 @@ export class RecordWalk {
   ): void {
     let into = 0;
     for (let index = 0; index < intact.length; index += 2) {
-      const [offset, length] = [intact[index]!, intact[index + 1]!];
+      const offset = intact[index]!;
+      const length = intact[index + 1]!;
       segment.bytes.set(bytes.subarray(offset, offset + length), into);
       visitor.record(segment, into, length);
       into += length;

@@ -17,7 +17,8 @@ interface Row {
 
 export function placementOf(view: View, self: number): FixedPlacement {
   const { epoch, layout, next = layout } = view;
-  const [lists, nextLists] = [ownerLists(layout), ownerLists(next)];
+  const lists = ownerLists(layout);
+  const nextLists = ownerLists(next);
   // Partitions with the same owners share one row. Every operation looks one up, and few rows stay in the CPU's cache.
   const shared = new Map<string, Row>();
   const rows = lists.map((old, partition) => {

@@ -148,7 +148,8 @@ async function renewIntent(race: Race): Promise<void> {
  */
 async function settleTwice(race: Race, ttlMs: number): Promise<void> {
   const { stage, rival, keys, via } = race;
-  const [first, second] = [stage.holdSteps('settle', keys[0]), stage.holdSteps('settle', keys[1])];
+  const first = stage.holdSteps('settle', keys[0]);
+  const second = stage.holdSteps('settle', keys[1]);
   const close = stage.holdSteps('close');
   await commitBoth(race, ttlMs);
   await via(rival, { kind: 'get', timeoutMs: closesMs });

@@ -61,11 +61,9 @@ export async function sickenNode(stage: Stage, sickMs = playMs): Promise<Undo> {
   const [sick, ...peers] = (stage.chance(0.5) ? stage.homesFirst : stage.cast) as [Machine, ...Machine[]];
   const sickness = stage.pick(Object.keys(sicknesses) as (keyof typeof sicknesses)[])!;
   const hosts = stage.machines.map(({ host }) => host);
-  const [busy, idle, fresh] = [
-    stage.createClient(hosts),
-    stage.createClient(hosts),
-    stage.createClient(hosts),
-  ];
+  const busy = stage.createClient(hosts);
+  const idle = stage.createClient(hosts);
+  const fresh = stage.createClient(hosts);
   const bound = stage.createClient([stage.pick(peers)!.host]);
   const watching = stage.createClient(hosts);
   const clients = [busy, idle, fresh, bound];

@@ -148,7 +148,8 @@ async function race(stage: Stage, play: Play): Promise<Undo | undefined> {
   const server = serving.find(({ member }) => !numbers.includes(member));
   if (first === undefined || second === undefined || third === undefined || server === undefined)
     return undefined;
-  const [writer, reader] = [stage.createClient([first.host]), stage.createClient([server.host])];
+  const writer = stage.createClient([first.host]);
+  const reader = stage.createClient([server.host]);
   let watcher: ClientWatcher | undefined;
   const nextMark = async (): Promise<void> => {
     const { nowMs } = stage;

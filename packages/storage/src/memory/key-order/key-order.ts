@@ -73,7 +73,9 @@ export class KeyOrder implements KeyObserver {
   }
 
   *#build(): Slices {
-    const [memory, arena, hashes] = [this.#memory, this.#arena, this.#hashes];
+    const memory = this.#memory;
+    const arena = this.#arena;
+    const hashes = this.#hashes;
     const keys = (this.#keys = new OrderedKeys());
     // There is room for keys that come meanwhile, because growing a list of millions would be a pause.
     let refs = new Uint32Array(16 + (hashes === undefined ? Math.floor(1.25 * memory.index.entries) : 0));

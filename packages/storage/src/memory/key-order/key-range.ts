@@ -42,7 +42,8 @@ export class KeyRange {
 
   /** Returns whether the key of `length` bytes at `start` is in the range. */
   holds(bytes: Uint8Array, start: number, length: number): boolean {
-    const [lower, upper] = [this.#lower, this.#upper];
+    const lower = this.#lower;
+    const upper = this.#upper;
     if (lower !== undefined) {
       const order = compareAt(bytes, start, length, lower.key);
       if (order < 0 || (order === 0 && lower.open)) return false;

@@ -53,7 +53,10 @@ export class PiecewiseXxh32 {
 
   /** Adds a piece of `stripes` times 16 bytes. The last piece goes to `end`. */
   add(words: Int32Array, start: number, stripes: number): void {
-    let [a, b, c, d] = [this.#a, this.#b, this.#c, this.#d];
+    let a = this.#a;
+    let b = this.#b;
+    let c = this.#c;
+    let d = this.#d;
     for (let position = start; position < start + (stripes << 2); position += 4) {
       a = (a + imul(words[position]!, prime2)) | 0;
       a = imul((a << 13) | (a >>> 19), prime1);
@@ -64,7 +67,10 @@ export class PiecewiseXxh32 {
       d = (d + imul(words[position + 3]!, prime2)) | 0;
       d = imul((d << 13) | (d >>> 19), prime1);
     }
-    [this.#a, this.#b, this.#c, this.#d] = [a, b, c, d];
+    this.#a = a;
+    this.#b = b;
+    this.#c = c;
+    this.#d = d;
     this.#bytes += stripes << 4;
   }
 
