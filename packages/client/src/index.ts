@@ -67,14 +67,15 @@ export {
 // Tools such as the CLI use these.
 export { parseEndpoints, type ResolvedEndpoints, resolveEndpoints } from './discovery/parse-endpoints.js';
 export { withoutSecrets } from '@kv/streams';
-export {
-  type ClusterDescription,
-  type ClusterMember,
-  type NodeStatus,
-  type EvictionStatus,
-  type PurgingStatus,
-} from './admin/cluster-description.js';
-export { type KeyExplanation, type NodeVitals, type ReplicaExplanation } from './admin/diagnosis.js';
+export type {
+  ClusterDescription,
+  ClusterMember,
+  NodeStatus,
+  NodeVitals,
+  EvictionStatus,
+  PurgingStatus,
+} from '@kv/status';
+export { type KeyExplanation, type ReplicaExplanation } from './admin/diagnosis.js';
 export type { ClusterTraffic, ClusterUsage, TopOptions, UsageOptions } from './admin/usage.js';
 export type { ExportOptions } from './options.js';
 export type { ExportPage } from './ranges/export.js';

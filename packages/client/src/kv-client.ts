@@ -1,7 +1,7 @@
 import type { StandardSchema } from '@kv/arguments';
+import type { ClusterDescription, NodeStatus, NodeVitals } from '@kv/status';
 
-import type { ClusterDescription, NodeStatus } from './admin/cluster-description.js';
-import type { KeyExplanation, NodeVitals } from './admin/diagnosis.js';
+import type { KeyExplanation } from './admin/diagnosis.js';
 import type { ClusterHealth } from './admin/health-verdict.js';
 import type { ClusterTraffic, ClusterUsage, TopOptions, UsageOptions } from './admin/usage.js';
 import type { ChangePlan, MemberChange } from './admin/member-change.js';

@@ -1,4 +1,4 @@
-import type { ClusterDescription, ClusterMember, NodeStatus, NodeVitals } from '@kv/client';
+import type { ClusterDescription, ClusterMember, NodeStatus, NodeVitals } from '@kv/status';
 
 export type Member = Omit<ClusterMember, 'state'>;
 

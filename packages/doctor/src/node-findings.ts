@@ -1,4 +1,4 @@
-import type { NodeVitals, NodeStatus } from '@kv/client';
+import type { NodeStatus, NodeVitals } from '@kv/status';
 
 import { formatBytes, formatDuration, formatTime } from './format.js';
 import { type Examined, type Finding, problem, warning } from './finding.js';

@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
-import type { ClusterDescription } from '@kv/client';
 import { firstView, ownerLists, type View, withOwners } from '@kv/membership';
+import type { ClusterDescription } from '@kv/status';
 
 import { placementFindings } from './placement-findings.js';
 

@@ -1,7 +1,7 @@
 /** Gives the console the findings of `kv doctor`, from the answers that this node has got from the members. */
 import { type Cluster, type Examined, type Finding, findingsOf, type Silent } from '@kv/doctor';
-import { physicalMs, type Timestamp } from '@kv/hlc';
 import type { DescribeResponse } from '@kv/proto';
+import { clusterDescriptionOf, nodeStatusOf } from '@kv/status';
 
 import type { SurveyedMember } from '../monitoring/survey.js';
 
@@ -12,8 +12,10 @@ export function createDoctor(): (
 ) => Finding[] {
   let kept: { readonly identity: string; readonly cluster: Cluster } | undefined;
   return (described, survey) => {
-    const cluster = descriptionOf(described);
-    const identity = JSON.stringify([described.epoch, cluster.isChanging, cluster.members]);
+    const cluster = clusterDescriptionOf(described);
+    // The doctor reads neither of these fields, and they change often.
+    const members = cluster.members.map((member) => ({ ...member, state: '', partitionsLeft: 0 }));
+    const identity = JSON.stringify([described.epoch, cluster.isChanging, members]);
     if (kept?.identity !== identity) kept = { identity, cluster };
     return findingsIn(kept.cluster, survey);
   };
@@ -29,27 +31,7 @@ function findingsIn(cluster: Cluster, survey: readonly SurveyedMember[]): Findin
       silent.push({ id: member.id, reason: `this node does not reach it at ${member.address}` });
       continue;
     }
-    const serverTimeMs = physicalMs(status.serverTime as Timestamp);
-    const converted = { ...status, serverTimeMs, quotas: status.quotas?.list };
-    nodes.push({ address: member.address, status: converted, vitals, askedAtMs, answeredAtMs });
+    nodes.push({ address: member.address, status: nodeStatusOf(status), vitals, askedAtMs, answeredAtMs });
   }
   return findingsOf(cluster, nodes, silent);
-}
-
-function descriptionOf(described: DescribeResponse): Cluster {
-  const { members, partitions, isChanging, isRecovery } = described;
-  const nextPartitions = partitions.map(({ members: owners, leaving, joining }) =>
-    owners.filter((owner) => !leaving.includes(owner)).concat(joining),
-  );
-  return {
-    replicationFactor: described.replicationFactor,
-    members: members.map(({ id, number, address, zone, role, isVoter }) => ({
-      ...{ id, number, address, zone },
-      ...(role ? { role } : {}),
-      ...(isVoter ? { isVoter } : {}),
-    })),
-    partitions: partitions.map((owners) => owners.members),
-    ...(isChanging ? { isChanging, nextPartitions } : {}),
-    ...(isRecovery ? { isRecovery } : {}),
-  };
 }

@@ -1,6 +1,13 @@
 import { checkedSignal, checkNames } from '@kv/arguments';
 import { isKvError, KvError } from '@kv/errors';
 import type { DescribeResponse, ExplainResponse, StatusResponse } from '@kv/proto';
+import {
+  type ClusterDescription,
+  clusterDescriptionOf,
+  type NodeStatus,
+  nodeStatusOf,
+  type NodeVitals,
+} from '@kv/status';
 
 import { keyBytes, prefixBytes } from '../arguments/bounded-bytes.js';
 import type { AnyEncoding, Encodable } from '../arguments/encoding.js';
@@ -17,13 +24,7 @@ import { Call, type CallRequest } from '../operations/call.js';
 import { offered } from '../operations/offered.js';
 import { type CallerOptions, checkedTimeoutMs, type ResolvedOptions } from '../options.js';
 import type { Attempts } from '../retries/attempts.js';
-import {
-  type ClusterDescription,
-  clusterDescriptionOf,
-  type NodeStatus,
-  nodeStatusOf,
-} from './cluster-description.js';
-import { type KeyExplanation, keyExplanationOf, type NodeVitals } from './diagnosis.js';
+import { type KeyExplanation, keyExplanationOf } from './diagnosis.js';
 import { type ChangePlan, changeRequestOf, type MemberChange } from './member-change.js';
 import type { ClusterTraffic, ClusterUsage, TopOptions, UsageOptions } from './usage.js';
 

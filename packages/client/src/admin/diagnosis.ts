@@ -1,10 +1,7 @@
 import type { Version } from '@kv/hlc';
-import type { ExplainedReplica, ExplainResponse, VitalsResponse } from '@kv/proto';
+import type { ExplainedReplica, ExplainResponse } from '@kv/proto';
 
 import { versionOf } from '../operations/entry.js';
-
-/** The metrics and security settings of one node. */
-export type NodeVitals = Readonly<VitalsResponse>;
 
 /** Where a key is stored, and which version wins. */
 export interface KeyExplanation {

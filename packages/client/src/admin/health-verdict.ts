@@ -1,7 +1,7 @@
 import type { DescribeResponse, Member, StatusResponse } from '@kv/proto';
+import { nextOwnersOf } from '@kv/status';
 
 import type { ConsistencyLevel } from '../options.js';
-import { nextOwnersOf } from './cluster-description.js';
 
 /** Whether a client's operations can succeed now, on all keys and at the client's consistency level. */
 export interface ClusterHealth {

@@ -4,6 +4,7 @@ import {
   type PartitionOwners,
   type Quota,
   type StatusResponse,
+  type VitalsResponse,
 } from '@kv/proto';
 import { isTimestamp, physicalMs } from '@kv/hlc';
 
@@ -114,6 +115,9 @@ export interface EvictionStatus {
   /** Is true while eviction is exhausted and the owners name different prefixes. */
   readonly doPrefixesDiffer?: boolean | undefined;
 }
+
+/** The metrics and security settings of one node. */
+export type NodeVitals = Readonly<VitalsResponse>;
 
 export function clusterDescriptionOf(response: DescribeResponse): ClusterDescription {
   const { epoch, clusterId, replicationFactor, members, partitions, keyHash } = response;
