@@ -114,7 +114,7 @@ const mayImport = {
   'packages/streams': ['errors', 'proto'],
   'packages/status': ['hlc', 'proto'],
   'packages/client': ['arguments', 'errors', 'hlc', 'proto', 'ring', 'status', 'streams', 'watch'],
-  'packages/doctor': ['membership', 'status'],
+  'packages/doctor': ['errors', 'membership', 'proto', 'status', 'streams'],
   'apps/console': [],
   'apps/node': [
     'access',
@@ -141,7 +141,7 @@ const mayImport = {
     'proto',
     'client',
     'node',
-    'cli',
+    'doctor',
     'testing',
   ],
   'apps/cli': ['access', 'arguments', 'errors', 'client', 'doctor', 'membership', 'storage', 'watch'],

@@ -1,8 +1,10 @@
 import { withoutSecrets } from '@kv/client';
-import { escapeControls, isKvError, type KvError } from '@kv/errors';
-import { isNativeError } from 'node:util/types';
+import { messageOf } from '@kv/doctor';
+import { isKvError, type KvError } from '@kv/errors';
 
 import { type ExitCode, exitCodes } from './exit-code.js';
+
+export { messageOf };
 
 /** The command line is invalid, or asks for something impossible. */
 export class UsageError extends Error {
@@ -62,10 +64,4 @@ function factsOf({ outcome, required, received }: KvError): string[] {
   if (outcome === 'unknown') facts.push('it may have taken effect');
   if (outcome === 'not-applied') facts.push('nothing was changed');
   return facts;
-}
-
-/** Returns the error's message without its code, for places where the code would add nothing. */
-export function messageOf(error: unknown): string {
-  // A line feed in the name of a file would begin a line that looks like another message.
-  return escapeControls(withoutSecrets(isNativeError(error) ? error.message : String(error)));
 }

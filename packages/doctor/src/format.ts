@@ -1,3 +1,8 @@
+import { isNativeError } from 'node:util/types';
+
+import { escapeControls } from '@kv/errors';
+import { withoutSecrets } from '@kv/streams';
+
 export function formatBytes(bytes: number): string {
   const units = ['B', 'KiB', 'MiB', 'GiB', 'TiB'];
   let amount = bytes;
@@ -35,4 +40,10 @@ export function formatTime(unixMs: number): string {
 
 export function formatPercent(share: number): string {
   return `${Math.round(100 * share)} %`;
+}
+
+/** Returns the error's message without its code, for places where the code would add nothing. */
+export function messageOf(error: unknown): string {
+  // A line feed in the name of a file would begin a line that looks like another message.
+  return escapeControls(withoutSecrets(isNativeError(error) ? error.message : String(error)));
 }

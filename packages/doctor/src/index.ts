@@ -1,3 +1,4 @@
+export { diagnose, type DiagnosisPorts } from './diagnose.js';
 export {
   type Cluster,
   type Examined,
@@ -8,5 +9,6 @@ export {
   warning,
 } from './finding.js';
 export { findingsOf } from './findings.js';
-export { formatBytes, formatDuration, formatPercent, formatShare, formatTime } from './format.js';
+export { formatBytes, formatDuration, formatPercent, formatShare, formatTime, messageOf } from './format.js';
 export { isShortOfMemory } from './node-findings.js';
+export { type Answer, answerOf, ask, askMembers } from './statuses.js';

@@ -24,7 +24,7 @@ async function modulesOf(program: string): Promise<Set<string>> {
 const production = `
   import { createNode, systemPorts } from '@kv/node';
   import { KvClient } from '@kv/client';
-  import { diagnose } from '@kv/cli/doctor';
+  import { diagnose } from '@kv/doctor';
 `;
 
 const simulation = `

@@ -1,4 +1,5 @@
 import type { ClusterDescription, NodeStatus } from '@kv/client';
+import { type Answer, answerOf, ask, askMembers } from '@kv/doctor';
 import { isKvError, KvError } from '@kv/errors';
 import { type Command, Option } from 'commander';
 
@@ -8,7 +9,6 @@ import { type ExitCode, exitCodes } from '../exit-code.js';
 import { formatBytes, formatDuration, formatTime, shown } from '../terminal/format.js';
 import { changeLineOf } from '../members/follow-change.js';
 import { formatTable } from '../terminal/table.js';
-import { type Answer, answerOf, ask, askMembers } from './statuses.js';
 
 type Context = CommandContext<{ readonly all?: boolean; readonly watch?: number }>;
 

@@ -1,9 +1,9 @@
+import { diagnose } from '@kv/doctor';
 import type { Command } from 'commander';
 
 import type { Act } from '../command.js';
 import { exitCodes } from '../exit-code.js';
 import { shown } from '../terminal/format.js';
-import { diagnose } from './diagnose.js';
 
 export function addDoctorCommand(program: Command, act: Act): void {
   program

@@ -1,7 +1,7 @@
 import type { ClusterDescription } from '@kv/client';
+import { askMembers } from '@kv/doctor';
 import { hashKey, partitionOfHash } from '@kv/storage';
 
-import { askMembers } from '../cluster/statuses.js';
 import type { CommandContext } from '../command.js';
 
 /** A survey counts for this long after it began. So this is the most by which it can be older than a read of the key. */

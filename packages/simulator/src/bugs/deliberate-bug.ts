@@ -1,5 +1,5 @@
-import type { Finding } from '@kv/cli/doctor';
 import type { ClientTransport } from '@kv/client';
+import type { Finding } from '@kv/doctor';
 import type { NodeComposition } from '@kv/node';
 
 import type { Announcement } from '../history/loss-monitor.js';

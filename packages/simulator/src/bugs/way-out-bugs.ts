@@ -1,4 +1,4 @@
-import type { Remedy } from '@kv/cli/doctor';
+import type { Remedy } from '@kv/doctor';
 
 import type { DeliberateBug } from './deliberate-bug.js';
 import { deciding, storing } from './seams.js';

@@ -2,8 +2,8 @@
  * Simulates a person who knows only `kv doctor` and what became of the machines. The checker `way-out`
  * demands that following doctor's advice again and again leads back to full service.
  */
-import { diagnose, type Finding } from '@kv/cli/doctor';
 import { KvClient } from '@kv/client';
+import { diagnose, type Finding } from '@kv/doctor';
 import type { SeededRandom } from '@kv/testing';
 
 import type { DeliberateBug } from '../bugs/deliberate-bug.js';

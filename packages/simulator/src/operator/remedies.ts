@@ -1,5 +1,5 @@
-import type { Remedy } from '@kv/cli/doctor';
 import type { KvClient } from '@kv/client';
+import type { Remedy } from '@kv/doctor';
 import { roleOf } from '@kv/membership';
 
 import type { DeliberateBug } from '../bugs/deliberate-bug.js';

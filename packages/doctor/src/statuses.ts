@@ -1,14 +1,17 @@
-import type { ClusterDescription, ClusterMember, NodeStatus } from '@kv/client';
 import { KvError } from '@kv/errors';
+import type { ClusterDescription, ClusterMember, NodeStatus } from '@kv/status';
 
-import type { CommandContext } from '../command.js';
+import type { DoctorClient } from './ports.js';
 
 /** The status of one node, or why there is none. */
 export type Answer = { readonly endpoint: string; readonly member?: ClusterMember } & (
   { readonly status: NodeStatus } | { readonly error: unknown }
 );
 
-type Ports = Pick<CommandContext, 'client' | 'signal'>;
+interface Ports {
+  readonly client: Pick<DoctorClient, 'status'>;
+  readonly signal: AbortSignal;
+}
 
 export async function ask(endpoint: string, { client, signal }: Ports): Promise<Answer> {
   try {

@@ -1,20 +1,22 @@
 /** The diagnosis of `kv doctor`, without its output. The simulator's operator follows the same advice. */
-import type { ClusterDescription, ClusterUsage, KvClient } from '@kv/client';
-import { type Examined, type Finding, findingsOf, isShortOfMemory, problem, type Silent } from '@kv/doctor';
 import { hasCode } from '@kv/errors';
+import type { UsageResponse } from '@kv/proto';
+import type { ClusterDescription } from '@kv/status';
 
-import { isOfCluster, mayBeAsked } from '../cluster/statuses.js';
-import { messageOf } from '../errors.js';
+import { type Examined, type Finding, problem, type Silent } from './finding.js';
+import { findingsOf } from './findings.js';
+import { messageOf } from './format.js';
+import { isShortOfMemory } from './node-findings.js';
+import type { DoctorClient } from './ports.js';
+import { isOfCluster, mayBeAsked } from './statuses.js';
 import { largestPrefixFindings } from './usage-findings.js';
 
-export type { Finding, Remedy } from '@kv/doctor';
-
 export interface DiagnosisPorts {
-  readonly client: Pick<KvClient, 'describe' | 'status' | 'vitals'>;
+  readonly client: DoctorClient;
   /** The endpoints that the client was given. */
   readonly endpoints: readonly string[];
   /** Without this port, the largest prefixes are not named when memory is short. */
-  readonly usage?: (() => Promise<ClusterUsage> | undefined) | undefined;
+  readonly usage?: (() => Promise<UsageResponse> | undefined) | undefined;
   readonly nowMs: () => number;
   readonly signal?: AbortSignal | undefined;
 }

@@ -1,0 +1,29 @@
+import { isUtf8 } from 'node:buffer';
+
+import type { UsageResponse } from '@kv/proto';
+
+import { type Finding, warning } from './finding.js';
+import { formatBytes, formatShare } from './format.js';
+
+const namedPrefixesMax = 5;
+
+/** Names the largest prefixes. It reports nothing if no key has a prefix. */
+export function* largestPrefixFindings({ total, prefixes }: UsageResponse): Generator<Finding> {
+  if (prefixes.length === 0) return;
+  const named = prefixes
+    .toSorted((a, b) => b.bytes - a.bytes)
+    .slice(0, namedPrefixesMax)
+    .map(
+      ({ name, bytes }) =>
+        `${formatPrefix(name)} (${formatBytes(bytes)}, ${formatShare(bytes, total!.bytes)})`,
+    );
+  yield warning(
+    `the largest prefixes that you may read are ${named.join(', ')}`,
+    'See kv usage. With --quota, one prefix cannot take the memory of the others.',
+  );
+}
+
+function formatPrefix(prefix: Uint8Array): string {
+  const bytes = Buffer.from(prefix);
+  return isUtf8(bytes) ? bytes.toString() : `base64:${bytes.toString('base64')}`;
+}
