@@ -115,6 +115,7 @@ const mayImport = {
   'packages/status': ['hlc', 'proto'],
   'packages/client': ['arguments', 'errors', 'hlc', 'proto', 'ring', 'status', 'streams', 'watch'],
   'packages/doctor': ['errors', 'membership', 'proto', 'status', 'streams'],
+  'packages/import': ['client', 'doctor', 'errors', 'storage'],
   'apps/console': [],
   'apps/node': [
     'access',
@@ -144,8 +145,18 @@ const mayImport = {
     'doctor',
     'testing',
   ],
-  'apps/cli': ['access', 'arguments', 'errors', 'client', 'doctor', 'membership', 'storage', 'watch'],
-  'apps/redis': ['client', 'cli/import'],
+  'apps/cli': [
+    'access',
+    'arguments',
+    'errors',
+    'client',
+    'doctor',
+    'import',
+    'membership',
+    'storage',
+    'watch',
+  ],
+  'apps/redis': ['client', 'import'],
   'apps/local-cluster': ['errors', 'client', 'node', 'redis'],
 };
 

@@ -5,11 +5,11 @@ import {
   timeoutMsDefault,
   withoutSecrets,
 } from '@kv/client';
+import { escapedLines, type Output } from '@kv/import';
 import { type Command, InvalidArgumentError, Option } from 'commander';
 
 import type { ExitCode } from './exit-code.js';
 import type { CliClient, CliIo } from './io.js';
-import { escapedLines, type Output } from './terminal/output.js';
 
 /** Options that every command takes. */
 export interface GlobalOptions {

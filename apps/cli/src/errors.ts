@@ -1,10 +1,11 @@
 import { withoutSecrets } from '@kv/client';
 import { messageOf } from '@kv/doctor';
-import { isKvError, type KvError } from '@kv/errors';
+import { isKvError } from '@kv/errors';
+import { BrokenPipeError, sentenceOf } from '@kv/import';
 
 import { type ExitCode, exitCodes } from './exit-code.js';
 
-export { messageOf };
+export { BrokenPipeError, messageOf, sentenceOf };
 
 /** The command line is invalid, or asks for something impossible. */
 export class UsageError extends Error {
@@ -14,11 +15,6 @@ export class UsageError extends Error {
 /** The input of an import is not a list of records, is cut short, or is damaged. */
 export class UnreadableInputError extends Error {
   override readonly name = 'UnreadableInputError';
-}
-
-/** The reader of the output went away, as `head` does when it has seen enough. This does not count as a failure. */
-export class BrokenPipeError extends Error {
-  override readonly name = 'BrokenPipeError';
 }
 
 /** The command of `kv lock` could not be started. */
@@ -42,13 +38,6 @@ export function exitCodeOf(error: unknown): ExitCode {
   return isKvError(error) && error.code === 'invalid-argument' ? exitCodes.usage : exitCodes.failed;
 }
 
-/** Formats an error as one line for a person. */
-export function sentenceOf(error: unknown): string {
-  if (!isKvError(error)) return messageOf(error);
-  const facts = factsOf(error);
-  return `${error.code}: ${withoutSecrets(error.message)}${facts.length > 0 ? ` (${facts.join(', ')})` : ''}`;
-}
-
 /** Formats an error as the object that `--json` prints. */
 export function errorObjectOf(error: unknown): object {
   if (!isKvError(error)) return { error: { message: messageOf(error) } };
@@ -56,12 +45,4 @@ export function errorObjectOf(error: unknown): object {
   return {
     error: { code, reason, message: withoutSecrets(message), outcome, required, received, retryAfterMs },
   };
-}
-
-function factsOf({ outcome, required, received }: KvError): string[] {
-  const facts = [];
-  if (required !== undefined) facts.push(`${received ?? 0} of ${required} replicas answered`);
-  if (outcome === 'unknown') facts.push('it may have taken effect');
-  if (outcome === 'not-applied') facts.push('nothing was changed');
-  return facts;
 }

@@ -1,3 +1,11 @@
+import {
+  countsFor,
+  type ImportCounts,
+  importRecords,
+  LockSurvey,
+  type StoreRecord,
+  textOfCounts,
+} from '@kv/import';
 import type { Command } from 'commander';
 
 import {
@@ -13,14 +21,6 @@ import { messageOf, sentenceOf, UnreadableInputError, UsageError } from './error
 import { type ExitCode, exitCodes } from './exit-code.js';
 import { redisAdvice } from './records/archives.js';
 import { checkRecords, type CheckCounts, linesChecked } from './records/check-records.js';
-import {
-  countsFor,
-  importRecords,
-  type ImportCounts,
-  type StoreRecord,
-  textOfCounts,
-} from './records/import-records.js';
-import { LockSurvey } from './records/lock-survey.js';
 import { parseRecords } from './records/parse-records.js';
 import { withPass } from './records/pass.js';
 import {

@@ -1,12 +1,17 @@
-/** The parts of `kv import` that `kv-redis import` shares. This entry point is internal, and its exports may change. */
-export { type ImportCounts, importRecords, type StoreRecord } from './records/import-records.js';
-export { LockSurvey } from './records/lock-survey.js';
-export { createProgress } from './records/progress.js';
-export { printable } from './bytes.js';
-export { messageOf, sentenceOf } from './errors.js';
+/** Earlier releases had these parts of `kv import` at `@kv/cli/import`. This entry point is internal, and its exports may change. */
+export {
+  createOutput,
+  createProgress,
+  formatBytes,
+  formatTable,
+  type ImportCounts,
+  importRecords,
+  LockSurvey,
+  messageOf,
+  printable,
+  sentenceOf,
+  type StoredRecord,
+  type StoreRecord,
+} from '@kv/import';
 export type { CliIo } from './io.js';
-export type { StoredRecord } from './record-line.js';
 export { systemIo } from './system-io.js';
-export { formatBytes } from './terminal/format.js';
-export { createOutput } from './terminal/output.js';
-export { formatTable } from './terminal/table.js';

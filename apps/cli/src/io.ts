@@ -2,6 +2,7 @@ import type { webcrypto } from 'node:crypto';
 import type { Readable, Writable } from 'node:stream';
 
 import type { Encoding, KvClient, KvClientOptions } from '@kv/client';
+import type { ImportIo } from '@kv/import';
 import type { DirectoryInspection } from '@kv/storage';
 
 /** The methods of the client that the commands use, so that a test can bring its own. Keys and values are bytes. */
@@ -54,19 +55,11 @@ export interface CommandOptions {
 }
 
 /** All the input and output of a command. `systemIo()` returns the real ones, and a test may replace any of them. */
-export interface CliIo {
-  readonly env: Readonly<Record<string, string | undefined>>;
+export interface CliIo extends ImportIo<CliClient> {
   /** Only commands that read standard input call this, because an open standard input keeps a process alive. */
   readonly stdin: () => Readable;
-  readonly stdout: Writable & { readonly isTTY?: boolean };
-  readonly stderr: Writable & { readonly isTTY?: boolean };
-  /** Aborts when the user interrupts. If a signal of the system was the cause, the reason is its name. */
-  readonly signal: AbortSignal;
   /** Makes the process die of this signal after `run` has returned. Without it, only the exit code reports the signal. */
   readonly endBy?: (signal: NodeJS.Signals) => void;
-  readonly nowMs: () => number;
-  readonly sleep: (delayMs: number, signal: AbortSignal) => Promise<void>;
-  readonly connect: (endpoints: readonly string[], options: CliClientOptions) => CliClient;
   /** Reads a data directory offline. */
   readonly inspect: (directory: string) => Promise<DirectoryInspection>;
   /** Opens a file for reading. `bytes` is 0 for a pipe or a device, which can be read only once. */

@@ -1,20 +1,10 @@
 import { checkedLifetimeMs, type Lifetime } from '@kv/client';
 import { KvError } from '@kv/errors';
+import type { RecordLine, StoredRecord } from '@kv/import';
 
 import { base64Of, bytesOfBase64, textOf } from './bytes.js';
 
-/** The record in one line of NDJSON. */
-export interface RecordLine {
-  readonly key: Uint8Array;
-  /** The value is undefined if the key was deleted. */
-  readonly value: Uint8Array | undefined;
-  /** The expiry in Unix milliseconds, or undefined if the value never expires. */
-  readonly expiresAtMs: number | undefined;
-  /** The names of the line's fields that an import does not know. */
-  readonly ignoredFields?: readonly string[];
-}
-
-export type StoredRecord = RecordLine & { readonly value: Uint8Array };
+export type { RecordLine, StoredRecord };
 
 /** Returns the JSON fields of a record. Bytes that are not UTF-8 go into `keyBase64` and `valueBase64`. */
 export function recordFields({ key, value, expiresAtMs }: StoredRecord): Record<string, unknown> {

@@ -1,4 +1,5 @@
 import { resolveEndpoints } from '@kv/client';
+import { createOutput } from '@kv/import';
 import { Command, CommanderError } from 'commander';
 
 import { type Act, type ActOffline, addGlobalOptions, givenEndpointsOf, globalOptionsOf } from './command.js';
@@ -15,7 +16,6 @@ import { addImportCommand } from './import-command.js';
 import { addIncrementCommand } from './keys/increment-command.js';
 import type { CliIo } from './io.js';
 import { addLockCommand } from './lock/lock-command.js';
-import { createOutput } from './terminal/output.js';
 import { addNodeCommands } from './members/node-commands.js';
 import { addRecoverCommand } from './members/recover-command.js';
 import { addPutCommand } from './keys/put-command.js';

@@ -2,9 +2,8 @@ import { randomBytes, webcrypto } from 'node:crypto';
 import { createReadStream, createWriteStream } from 'node:fs';
 import { mkdir, open, rm } from 'node:fs/promises';
 import { dirname } from 'node:path';
-import { setTimeout as delay } from 'node:timers/promises';
 
-import { KvClient } from '@kv/client';
+import { systemImportIo } from '@kv/import';
 import { inspectDirectory, nodeFileSystem, systemTimers } from '@kv/storage';
 
 import { descriptorOf, isSameFile } from './descriptors.js';
@@ -15,24 +14,10 @@ import { syncingStream } from './syncing-stream.js';
 /** Each read or write of a file is a trip to another thread, so they are larger than by default. */
 const fileBufferBytes = 256 * 1024;
 
-/** Works like `binary`, but returns Buffers from Node's pool. Memory of its own for each key and value would be a third of an export's time. */
-const pooled = {
-  name: 'binary',
-  encode: (bytes: unknown) => bytes,
-  decode: (bytes: Uint8Array) => bytes,
-} as unknown as 'binary';
-
 export function systemIo(signal: AbortSignal): CliIo {
   return {
-    env: process.env,
+    ...systemImportIo(signal),
     stdin: () => process.stdin,
-    stdout: process.stdout,
-    stderr: process.stderr,
-    signal,
-    nowMs: () => Date.now(),
-    sleep: (delayMs, until) => delay(delayMs, undefined, { signal: until }),
-    connect: (endpoints, options) =>
-      new KvClient(endpoints, { ...options, keyEncoding: pooled, valueEncoding: pooled }),
     inspect: (directory) =>
       inspectDirectory(directory, { fileSystem: nodeFileSystem(), timers: systemTimers() }),
     async openFile(path) {

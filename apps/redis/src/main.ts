@@ -27,11 +27,11 @@ async function serve(words: readonly string[]): Promise<void> {
 
 async function copy(words: readonly string[]): Promise<void> {
   // A gateway loads neither these modules nor the Redis client.
-  const { systemIo } = await import('@kv/cli/import');
+  const { systemImportIo } = await import('@kv/import');
   const { runImport } = await import('./import/run-import.js');
   const interrupted = new AbortController();
   onInterrupt(() => interrupted.abort(new KvError('closed', 'the import was interrupted')));
-  process.exitCode = await runImport(words, systemIo(interrupted.signal));
+  process.exitCode = await runImport(words, systemImportIo(interrupted.signal));
 }
 
 /** Each handler runs only once, so that repeating the signal ends the process immediately. */

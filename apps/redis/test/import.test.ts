@@ -9,10 +9,10 @@ import { text as readText } from 'node:stream/consumers';
 import { text } from 'node:stream/consumers';
 
 import { describe, expect, test } from '@jest/globals';
-import { run, systemIo } from '@kv/cli';
+import { type CliIo, run, systemIo } from '@kv/cli';
 import { valueBytesMax } from '@kv/client';
 
-import { type ImportIo, runImport } from '../src/import/run-import.js';
+import { runImport } from '../src/import/run-import.js';
 import { encode } from '../src/values/encoding.js';
 import {
   documentedRights,
@@ -63,7 +63,7 @@ async function startRedis(flags: string[] = [], givenPort?: number) {
   return { port, stop, url: `redis://127.0.0.1:${port}`, redis: await RawClient.connect(port) };
 }
 
-async function importFrom(words: string[], given: Partial<ImportIo> = {}) {
+async function importFrom(words: string[], given: Partial<CliIo> = {}) {
   const [stdout, stderr] = [new PassThrough(), new PassThrough()];
   const [out, err] = [text(stdout), text(stderr)];
   const io = { ...system(), env: {}, stdout, stderr, nowMs: stage.nowMs, connect: stage.binary, ...given };
@@ -73,7 +73,7 @@ async function importFrom(words: string[], given: Partial<ImportIo> = {}) {
 }
 
 /** Holds the first writes until the fault has happened, so that it falls into the middle of a long scan. */
-function withFault(fault: () => Promise<unknown>): Partial<ImportIo> {
+function withFault(fault: () => Promise<unknown>): Partial<CliIo> {
   const client = stage.binary();
   const put = client.put.bind(client);
   let happened: Promise<unknown> | undefined;

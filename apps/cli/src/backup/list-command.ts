@@ -1,7 +1,8 @@
 /** `kv backup list` shows what the names of the files promise. `kv backup verify` shows what is left of that after reading them. */
+import { createProgress } from '@kv/import';
+
 import type { OfflineContext } from '../command.js';
 import { type ExitCode, exitCodes } from '../exit-code.js';
-import { createProgress } from '../records/progress.js';
 import { counted, formatBytes, formatTime } from '../terminal/format.js';
 import {
   catalogOf,

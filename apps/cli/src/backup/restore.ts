@@ -1,9 +1,15 @@
 /** `kv import` from a destination. */
+import {
+  countsFor,
+  createProgress,
+  importRecords,
+  LockSurvey,
+  type StoreRecord,
+  textOfCounts,
+} from '@kv/import';
+
 import { kindOf } from '../records/check-records.js';
-import { countsFor, importRecords, type StoreRecord, textOfCounts } from '../records/import-records.js';
-import { LockSurvey } from '../records/lock-survey.js';
 import { isExcluded, matchesNothing, noMatch } from '../records/prefix.js';
-import { createProgress } from '../records/progress.js';
 import { printable } from '../bytes.js';
 import type { CommandContext, OfflineContext } from '../command.js';
 import { sentenceOf } from '../errors.js';

@@ -1,4 +1,5 @@
 import { type ReplicaExplanation, versionDate } from '@kv/client';
+import { formatTable } from '@kv/import';
 import type { Command } from 'commander';
 
 import { bytesOfArgument } from '../bytes.js';
@@ -6,7 +7,6 @@ import { type Act, base64Option } from '../command.js';
 import { exitCodes } from '../exit-code.js';
 import { formatVersion } from '../keys/key-version.js';
 import { formatTime, shown } from '../terminal/format.js';
-import { formatTable } from '../terminal/table.js';
 
 export function addExplainCommand(program: Command, act: Act): void {
   program

@@ -1,10 +1,10 @@
 import type { ClusterDescription } from '@kv/client';
+import { formatTable } from '@kv/import';
 import type { Command } from 'commander';
 
 import type { Act } from '../command.js';
 import { exitCodes } from '../exit-code.js';
 import { shown } from '../terminal/format.js';
-import { formatTable } from '../terminal/table.js';
 
 export function addRingCommand(program: Command, act: Act): void {
   program

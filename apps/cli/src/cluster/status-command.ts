@@ -1,6 +1,7 @@
 import type { ClusterDescription, NodeStatus } from '@kv/client';
 import { type Answer, answerOf, ask, askMembers } from '@kv/doctor';
 import { isKvError, KvError } from '@kv/errors';
+import { formatTable } from '@kv/import';
 import { type Command, Option } from 'commander';
 
 import { type Act, type CommandContext, wholeNumber } from '../command.js';
@@ -8,7 +9,6 @@ import { errorObjectOf, messageOf, sentenceOf } from '../errors.js';
 import { type ExitCode, exitCodes } from '../exit-code.js';
 import { formatBytes, formatDuration, formatTime, shown } from '../terminal/format.js';
 import { changeLineOf } from '../members/follow-change.js';
-import { formatTable } from '../terminal/table.js';
 
 type Context = CommandContext<{ readonly all?: boolean; readonly watch?: number }>;
 

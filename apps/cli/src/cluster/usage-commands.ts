@@ -1,13 +1,13 @@
 /** `kv usage` and `kv top`, which show who uses the cluster. */
 import type { ClusterTraffic, ClusterUsage } from '@kv/client';
 import { KvError } from '@kv/errors';
+import { formatTable } from '@kv/import';
 import type { Command } from 'commander';
 
 import { base64Of, bytesOfArgument, printable, textOf } from '../bytes.js';
 import { type Act, wholeNumber } from '../command.js';
 import { exitCodes } from '../exit-code.js';
 import { formatBytes, formatShare, shown } from '../terminal/format.js';
-import { formatTable } from '../terminal/table.js';
 
 interface PrefixOptions {
   readonly prefix?: string;

@@ -1,12 +1,12 @@
 import type { ChangePlan, MemberChange } from '@kv/client';
 import { isKvError, KvError } from '@kv/errors';
+import { formatTable } from '@kv/import';
 import { Argument, type Command, InvalidArgumentError } from 'commander';
 
 import { type Act, type CommandContext, wholeNumber } from '../command.js';
 import { UsageError } from '../errors.js';
 import { type ExitCode, exitCodes } from '../exit-code.js';
 import { counted, formatBytes, shown } from '../terminal/format.js';
-import { formatTable } from '../terminal/table.js';
 import { followChange } from './follow-change.js';
 import { spreadLines } from './format-spread.js';
 

@@ -1,16 +1,15 @@
 import { pipeline } from 'node:stream/promises';
 
+import { createProgress, escapedLines } from '@kv/import';
 import type { Command } from 'commander';
 
 import type { Act, CommandContext } from '../command.js';
 import { messageOf, UsageError } from '../errors.js';
 import { type ExitCode, exitCodes } from '../exit-code.js';
 import { recordFields } from '../record-line.js';
-import { escapedLines } from '../terminal/output.js';
 import { ExportSource } from './export-source.js';
 import { gzipped } from './gzip.js';
 import { base64PrefixOption, prefixOf, type PrefixOptions } from './prefix.js';
-import { createProgress } from './progress.js';
 
 interface ExportOptions extends PrefixOptions {
   readonly gzip?: boolean;

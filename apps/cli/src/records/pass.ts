@@ -1,6 +1,7 @@
+import { createProgress } from '@kv/import';
+
 import type { OfflineContext } from '../command.js';
 import { gunzipped } from './gzip.js';
-import { createProgress } from './progress.js';
 import type { Source } from './source.js';
 
 /** One reading of an input, from its first byte to its last. */

@@ -2,6 +2,7 @@ import { X509Certificate } from 'node:crypto';
 import { isIP } from 'node:net';
 import { join } from 'node:path';
 
+import { formatTable } from '@kv/import';
 import { type Command, InvalidArgumentError } from 'commander';
 
 import { type ActOffline, type OfflineContext, wholeNumber } from '../command.js';
@@ -9,7 +10,6 @@ import { UsageError } from '../errors.js';
 import { type ExitCode, exitCodes } from '../exit-code.js';
 import { formatTime } from '../terminal/format.js';
 import type { CliIo } from '../io.js';
-import { formatTable } from '../terminal/table.js';
 import { editing, readText, writeTexts } from './text-files.js';
 import { checkedAuthority, dayMs, hostsOf, isOwnGateway } from './renewal.js';
 

@@ -1,11 +1,11 @@
 import { createToken, parseUsers, type Right, rights, type Users, withoutUser, withUser } from '@kv/access';
+import { formatTable } from '@kv/import';
 import type { Command } from 'commander';
 
 import type { ActOffline, OfflineContext } from '../command.js';
 import { UsageError } from '../errors.js';
 import { type ExitCode, exitCodes } from '../exit-code.js';
 import { shown } from '../terminal/format.js';
-import { formatTable } from '../terminal/table.js';
 import { editing, readText, writeTexts } from './text-files.js';
 
 export function addUsersCommand(program: Command, act: ActOffline): void {

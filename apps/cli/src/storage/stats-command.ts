@@ -1,9 +1,9 @@
+import { formatTable } from '@kv/import';
 import type { DirectoryInspection, FileInspection, FileRole } from '@kv/storage';
 import type { Command } from 'commander';
 
 import type { ActOffline } from '../command.js';
 import { exitCodes } from '../exit-code.js';
-import { formatTable } from '../terminal/table.js';
 import { inspectStore } from './inspect-store.js';
 import { forecastOf, verdictOf, warnOfOwner } from './verdict.js';
 

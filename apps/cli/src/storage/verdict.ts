@@ -1,7 +1,6 @@
 import { KvError } from '@kv/errors';
+import type { Output } from '@kv/import';
 import type { DirectoryInspection, RecoveryForecast } from '@kv/storage';
-
-import type { Output } from '../terminal/output.js';
 
 /**
  * The state of a data directory:

@@ -1,10 +1,10 @@
+import { formatTable } from '@kv/import';
 import type { DirectoryInspection, FileInspection } from '@kv/storage';
 import type { Command } from 'commander';
 
 import type { ActOffline } from '../command.js';
 import { exitCodes } from '../exit-code.js';
 import { counted } from '../terminal/format.js';
-import { formatTable } from '../terminal/table.js';
 import { inspectStore } from './inspect-store.js';
 import { type Verdict, verdictOf, warnOfOwner } from './verdict.js';
 

@@ -1,17 +1,17 @@
 /** `kv-redis import`: scans the source, reads its keys, and stores them as `kv import` does, or only counts them. */
+import { type ResolvedEndpoints, timeoutMsDefault } from '@kv/client';
 import {
-  type CliIo,
   createOutput,
   createProgress,
   type ImportCounts,
+  type ImportIo,
   importRecords,
   LockSurvey,
   printable,
   sentenceOf,
   type StoredRecord,
   type StoreRecord,
-} from '@kv/cli/import';
-import { type ResolvedEndpoints, timeoutMsDefault } from '@kv/client';
+} from '@kv/import';
 
 import { Database } from '../database.js';
 import { databaseCount } from '../limits.js';
@@ -22,8 +22,6 @@ import { KeyReader } from './key-reader.js';
 import { openDatabases, scanDatabase } from './scan-source.js';
 import { Source } from './source.js';
 import type { SourceKey } from './source-key.js';
-
-export type ImportIo = Pick<CliIo, 'env' | 'stdout' | 'stderr' | 'signal' | 'nowMs' | 'sleep' | 'connect'>;
 
 interface Place {
   readonly database: number;

@@ -1,5 +1,5 @@
-import { type CliIo, messageOf } from '@kv/cli/import';
 import { isKvError, KvError } from '@kv/client';
+import { type ImportIo, messageOf } from '@kv/import';
 
 import { adviceOn, Connection, ConnectionClosed, Refusal, type SourceCommand } from './connection.js';
 import type { SourceAddress } from './import-options.js';
@@ -15,7 +15,7 @@ export interface Requests<Item> {
   readonly take: (item: Item, reply: unknown) => void;
 }
 
-interface SourcePorts extends Pick<CliIo, 'nowMs' | 'sleep' | 'signal'> {
+interface SourcePorts extends Pick<ImportIo, 'nowMs' | 'sleep' | 'signal'> {
   readonly deadlineMs: number;
   readonly report: (line: string) => Promise<void>;
 }

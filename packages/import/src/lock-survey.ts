@@ -2,7 +2,12 @@ import type { ClusterDescription } from '@kv/client';
 import { askMembers } from '@kv/doctor';
 import { hashKey, partitionOfHash } from '@kv/storage';
 
-import type { CommandContext } from '../command.js';
+import type { ImportClient } from './ports.js';
+
+interface SurveyContext {
+  readonly client: Pick<ImportClient, 'describe' | 'status'>;
+  readonly signal: AbortSignal;
+}
 
 /** A survey counts for this long after it began. So this is the most by which it can be older than a read of the key. */
 const surveyAgeMsMax = 250;
@@ -19,13 +24,13 @@ const keysBeforeSurvey = 4_096;
  * from every member, any key may be a lock.
  */
 export class LockSurvey {
-  readonly #context: Pick<CommandContext<unknown>, 'client' | 'signal'>;
+  readonly #context: SurveyContext;
   #described: { readonly cluster: ClusterDescription; readonly atMs: number } | undefined;
   #found = { atMs: -Infinity, partitions: 1, locked: new Set<number>() };
   #nextAtMs = 0;
   #keys = 0;
 
-  constructor(context: Pick<CommandContext<unknown>, 'client' | 'signal'>) {
+  constructor(context: SurveyContext) {
     this.#context = context;
   }
 

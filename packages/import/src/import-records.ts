@@ -3,10 +3,22 @@ import { setMaxListeners } from 'node:events';
 import { type ConsistencyLevel, isLockEntry } from '@kv/client';
 import { hasCode, isKvError, KvError } from '@kv/errors';
 
-import type { CliClient, CliIo } from '../io.js';
-import type { RecordLine } from '../record-line.js';
 import { createInFlight } from './in-flight.js';
 import type { LockSurvey } from './lock-survey.js';
+import type { ImportClient, ImportIo } from './ports.js';
+
+/** The record in one line of NDJSON. */
+export interface RecordLine {
+  readonly key: Uint8Array;
+  /** The value is undefined if the key was deleted. */
+  readonly value: Uint8Array | undefined;
+  /** The expiry in Unix milliseconds, or undefined if the value never expires. */
+  readonly expiresAtMs: number | undefined;
+  /** The names of the line's fields that an import does not know. */
+  readonly ignoredFields?: readonly string[];
+}
+
+export type StoredRecord = RecordLine & { readonly value: Uint8Array };
 
 export interface ImportCounts {
   imported: number;
@@ -44,8 +56,8 @@ export interface ImportPorts<Place> extends WritePorts {
 
 interface WritePorts {
   /** The client is closed when the signal aborts. */
-  readonly client: Pick<CliClient, 'getEntry' | 'put' | 'delete' | 'close' | 'needsDrain' | 'drained'>;
-  readonly io: Pick<CliIo, 'nowMs' | 'sleep'>;
+  readonly client: Pick<ImportClient, 'getEntry' | 'put' | 'delete' | 'close' | 'needsDrain' | 'drained'>;
+  readonly io: Pick<ImportIo, 'nowMs' | 'sleep'>;
   readonly signal: AbortSignal;
   readonly concurrency: number;
   /** The time allowed for one record, retries included. */

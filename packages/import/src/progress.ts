@@ -1,7 +1,7 @@
 import { SingleBar } from 'cli-progress';
 
-import type { CliIo } from '../io.js';
-import type { Output } from '../terminal/output.js';
+import type { ImportIo } from './ports.js';
+import type { Output } from './output.js';
 
 /** Shows the progress of an import or export on standard error, if that is a terminal. */
 export interface Progress {
@@ -13,7 +13,7 @@ export interface Progress {
 
 /** @param bytes the total to process. If it is unknown, only the text is shown, without a bar. */
 export function createProgress(
-  { stderr }: Pick<CliIo, 'stderr'>,
+  { stderr }: Pick<ImportIo, 'stderr'>,
   { err, bytes }: { readonly err: Output; readonly bytes?: number | undefined },
 ): Progress {
   if (stderr.isTTY !== true) {

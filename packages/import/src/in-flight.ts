@@ -1,6 +1,6 @@
 import { hashKey } from '@kv/storage';
 
-import type { CliClient } from '../io.js';
+import type { ImportClient } from './ports.js';
 
 /** Limits the writes in flight by number, by bytes and by the client's back pressure, and runs the writes of one key in their order. */
 export interface InFlight {
@@ -13,7 +13,7 @@ export interface InFlight {
 /** No write begins while this many bytes are in flight. With the largest value on top, that is below the 24 MiB that a node takes from one connection. */
 const bytesMax = 8 * 1024 * 1024;
 
-export function createInFlight(max: number, client: Pick<CliClient, 'needsDrain' | 'drained'>): InFlight {
+export function createInFlight(max: number, client: Pick<ImportClient, 'needsDrain' | 'drained'>): InFlight {
   const hashes = new Set<number>();
   let bytesInFlight = 0;
   let wake: (() => void) | undefined;

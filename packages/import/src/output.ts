@@ -3,8 +3,8 @@ import type { Writable } from 'node:stream';
 
 import { escapeControls } from '@kv/errors';
 
-import { printable, textOf } from '../bytes.js';
-import { BrokenPipeError } from '../errors.js';
+import { printable, textOf } from './bytes.js';
+import { BrokenPipeError } from './errors.js';
 
 /**
  * Writes as fast as the reader reads, and no faster: an export may be larger than memory. Text may come from keys, files and nodes,

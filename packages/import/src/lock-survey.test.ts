@@ -5,7 +5,7 @@ import type { ClusterDescription, NodeStatus } from '@kv/client';
 import { KvError } from '@kv/errors';
 import { hashKey, partitionOfHash } from '@kv/storage';
 
-import type { CliClient } from '../io.js';
+import type { ImportClient } from './ports.js';
 import { LockSurvey } from './lock-survey.js';
 
 const partitions = 64;
@@ -16,7 +16,7 @@ const lockOfJob = { partitions: [partitionOfHash(hashKey(job), partitions)] };
 /** Returns a survey that has asked the members at time 0. The reports are by member, and may be changed later. */
 async function surveyOf(reports: Record<string, NodeStatus['locks'] | KvError>): Promise<LockSurvey> {
   const members = Object.keys(reports).map((id) => ({ id, address: id, state: 'up' }));
-  const client: Pick<CliClient, 'describe' | 'status'> = {
+  const client: Pick<ImportClient, 'describe' | 'status'> = {
     describe: () =>
       Promise.resolve({ members, partitions: Array(partitions) } as unknown as ClusterDescription),
     status(id) {
@@ -24,7 +24,7 @@ async function surveyOf(reports: Record<string, NodeStatus['locks'] | KvError>):
       return locks instanceof KvError ? Promise.reject(locks) : Promise.resolve({ id, locks } as NodeStatus);
     },
   };
-  const survey = new LockSurvey({ client: client as CliClient, signal: new AbortController().signal });
+  const survey = new LockSurvey({ client, signal: new AbortController().signal });
   // A survey begins only once the import has proved to be large.
   for (let keys = 0; keys < 5_000; keys += 1) survey.mayBeLock(data, 0);
   await nextTurn();
