@@ -6,8 +6,8 @@ import type { LocalClusterOptions } from './options.js';
 export interface Invocation {
   /** This command, as the user types it. */
   readonly command: string;
-  /** The kv command, as the user types it in the same folder. */
-  readonly kvCommand: string;
+  /** The kv command, as the user types it in the same folder. It is undefined if the command was not found. */
+  readonly kvCommand: string | undefined;
   readonly dataDirectory: string;
 }
 

@@ -75,7 +75,8 @@ function aborted(signal: AbortSignal): Promise<void> {
 /** The endpoints that the kv command uses by default. */
 const defaultEndpoints = '127.0.0.1:50051,127.0.0.1:50052,127.0.0.1:50053';
 
-function commandsToTry(endpoints: readonly string[], kvCommand: string): string {
+function commandsToTry(endpoints: readonly string[], kvCommand: string | undefined): string {
+  if (kvCommand === undefined) return '  The kv command is in the package @kv/cli.\n';
   const list = endpoints.join(',');
   const where = list === defaultEndpoints ? '' : ` --endpoints ${list}`;
   const commands = ['put greeting hello', 'get greeting', 'status'];
