@@ -193,6 +193,9 @@ importers:
       '@kv/errors':
         specifier: workspace:*
         version: link:../../packages/errors
+      '@kv/import':
+        specifier: workspace:*
+        version: link:../../packages/import
       '@kv/membership':
         specifier: workspace:*
         version: link:../../packages/membership
@@ -382,6 +385,9 @@ importers:
       '@kv/ring':
         specifier: workspace:*
         version: link:../../packages/ring
+      '@kv/status':
+        specifier: workspace:*
+        version: link:../../packages/status
       '@kv/storage':
         specifier: workspace:*
         version: link:../../packages/storage
@@ -428,12 +434,12 @@ importers:
 
   apps/redis:
     dependencies:
-      '@kv/cli':
-        specifier: workspace:*
-        version: link:../cli
       '@kv/client':
         specifier: workspace:*
         version: link:../../packages/client
+      '@kv/import':
+        specifier: workspace:*
+        version: link:../../packages/import
       commander:
         specifier: 'catalog:'
         version: 14.0.3
@@ -450,6 +456,9 @@ importers:
       '@jest/globals':
         specifier: 'catalog:'
         version: 30.5.2(supports-color@8.1.1)
+      '@kv/cli':
+        specifier: workspace:*
+        version: link:../cli
       '@kv/simulator':
         specifier: workspace:*
         version: link:../../packages/simulator
@@ -712,6 +721,9 @@ importers:
       '@kv/ring':
         specifier: workspace:*
         version: link:../ring
+      '@kv/status':
+        specifier: workspace:*
+        version: link:../status
       '@kv/streams':
         specifier: workspace:*
         version: link:../streams
@@ -734,12 +746,21 @@ importers:
 
   packages/doctor:
     dependencies:
-      '@kv/client':
+      '@kv/errors':
         specifier: workspace:*
-        version: link:../client
+        version: link:../errors
       '@kv/membership':
         specifier: workspace:*
         version: link:../membership
+      '@kv/proto':
+        specifier: workspace:*
+        version: link:../../proto
+      '@kv/status':
+        specifier: workspace:*
+        version: link:../status
+      '@kv/streams':
+        specifier: workspace:*
+        version: link:../streams
     devDependencies:
       '@jest/globals':
         specifier: 'catalog:'
@@ -762,6 +783,31 @@ importers:
       fast-check:
         specifier: 'catalog:'
         version: 4.10.2
+
+  packages/import:
+    dependencies:
+      '@kv/client':
+        specifier: workspace:*
+        version: link:../client
+      '@kv/doctor':
+        specifier: workspace:*
+        version: link:../doctor
+      '@kv/errors':
+        specifier: workspace:*
+        version: link:../errors
+      '@kv/storage':
+        specifier: workspace:*
+        version: link:../storage
+      cli-progress:
+        specifier: 3.12.0
+        version: 3.12.0
+    devDependencies:
+      '@jest/globals':
+        specifier: 'catalog:'
+        version: 30.5.2(supports-color@8.1.1)
+      '@types/cli-progress':
+        specifier: 3.11.6
+        version: 3.11.6
 
   packages/keyv:
     dependencies:
@@ -915,12 +961,12 @@ importers:
 
   packages/simulator:
     dependencies:
-      '@kv/cli':
-        specifier: workspace:*
-        version: link:../../apps/cli
       '@kv/client':
         specifier: workspace:*
         version: link:../client
+      '@kv/doctor':
+        specifier: workspace:*
+        version: link:../doctor
       '@kv/errors':
         specifier: workspace:*
         version: link:../errors
@@ -949,9 +995,21 @@ importers:
       '@jest/globals':
         specifier: 'catalog:'
         version: 30.5.2(supports-color@8.1.1)
+      '@kv/cli':
+        specifier: workspace:*
+        version: link:../../apps/cli
       fast-check:
         specifier: 'catalog:'
         version: 4.10.2
+
+  packages/status:
+    dependencies:
+      '@kv/hlc':
+        specifier: workspace:*
+        version: link:../hlc
+      '@kv/proto':
+        specifier: workspace:*
+        version: link:../../proto
 
   packages/storage:
     dependencies:
