@@ -20,7 +20,8 @@ export function clockVotesOf(members: readonly Pick<ViewMember, 'number' | 'zone
   const outside = members.length - size;
   const hasLargeZone = sizes.size >= 3 && size >= outside;
   // Both weights are multiplied by the zone's size, so that they are whole numbers and a tie is exact.
-  const [inWeight, outWeight] = hasLargeZone ? [outside - 1, size] : [1, 1];
+  const inWeight = hasLargeZone ? outside - 1 : 1;
+  const outWeight = hasLargeZone ? size : 1;
   return {
     total: size * inWeight + outside * outWeight,
     byMember: new Map(members.map(({ number, zone }) => [number, zone === largest ? inWeight : outWeight])),
