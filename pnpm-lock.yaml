@@ -208,9 +208,6 @@ importers:
       '@peculiar/x509':
         specifier: 3.1.0
         version: 3.1.0(@peculiar/asn1-schema@3.1.1(asn1js@4.1.0))(asn1js@4.1.0)
-      cli-progress:
-        specifier: 3.12.0
-        version: 3.12.0
       commander:
         specifier: 'catalog:'
         version: 14.0.3
@@ -224,9 +221,6 @@ importers:
       '@jest/globals':
         specifier: 'catalog:'
         version: 30.5.2(supports-color@8.1.1)
-      '@types/cli-progress':
-        specifier: 3.11.6
-        version: 3.11.6
       '@types/cross-spawn':
         specifier: 6.0.6
         version: 6.0.6
