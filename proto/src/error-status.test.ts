@@ -42,12 +42,14 @@ describe('errors on the wire', () => {
     ['invalid-argument', 'a commit has at most 128 keys', 'commit-too-large'],
     ['invalid-argument', 'a commit has at most one write of each key', undefined],
     ['invalid-argument', 'the operation asks for nothing this node knows', 'unknown-operation'],
+    ['invalid-argument', 'a:1: expected one change: add a member', 'invalid-change'],
     ['invalid-argument', 'expected one change: add a member', 'invalid-change'],
   ] as const)('from an older node, %s with "%s" gets the reason %s', (code, details, reason) => {
     const error = new KvError(code, details);
     const failure = { status: grpcStatusOf(code), details, trailer: kvErrorToTrailer(error) };
     expect(kvErrorFromFailure(failure).reason).toBe(reason);
     expect(kvErrorFromMessage(kvErrorToMessage(error)).reason).toBe(reason);
+    expect(kvErrorFromMessage({ ...kvErrorToMessage(error), reason: '' }).reason).toBe(reason);
   });
 
   it('keep "none received" apart from "not about replicas"', () => {

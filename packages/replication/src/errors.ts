@@ -27,7 +27,7 @@ export function quorumError(
 
 /** A ticket that lies too far ahead is refused as well, but it may succeed later. */
 export function isTicketTooOld({ why, code }: Failure): boolean {
-  return why === 'ticket-expired' && code === 'timeout';
+  return why === 'reservation-expired' && code === 'timeout';
 }
 
 const fates: Record<Outcome, string> = {
@@ -52,7 +52,7 @@ function sentenceOf({ why, code, required, received, outcome }: Failure): string
       return `the caller gave up: ${tally} by then`;
     case 'rounds':
       return 'the read had to be restarted too often; try again';
-    case 'ticket-expired':
+    case 'reservation-expired':
       return `${legacyWords.ticketExpired}: ${tally}, and others refused it (${code})`;
     default:
       return `a replica has a newer version, and the write could not be repeated because ${timestampRefusals[why]}`;

@@ -1,5 +1,5 @@
 import type { ChangePlan, MemberChange } from '@kv/client';
-import { isKvError, KvError } from '@kv/errors';
+import { isKvError, KvError, reasonOf } from '@kv/errors';
 import { formatTable } from '@kv/import';
 import { Argument, type Command, InvalidArgumentError } from 'commander';
 
@@ -104,7 +104,7 @@ async function run(context: Context, change: MemberChange): Promise<ExitCode> {
 
 /** A node of an earlier release does not see the field `rebalance`, and takes the request for an empty one. */
 function isUnknownChange(error: unknown): boolean {
-  return isKvError(error) && error.reason === 'invalid-change';
+  return isKvError(error) && reasonOf(error) === 'invalid-change';
 }
 
 function olderRelease(cause: unknown): KvError {

@@ -1,4 +1,4 @@
-import { KvError } from '@kv/errors';
+import { KvError, reasonOf } from '@kv/errors';
 import type {
   FenceResponse,
   OperationResult,
@@ -95,7 +95,7 @@ export class Update<T, Name extends UpdateName>
 
 /** Advises an upgrade if the node does not know the operation. */
 export function orNeedsUpgrade(cause: KvError, feature: string): KvError {
-  if (cause.reason !== 'unknown-operation') return cause;
+  if (reasonOf(cause) !== 'unknown-operation') return cause;
   const message = `this node runs an older release; upgrade all nodes before you use ${feature}`;
   return new KvError('unimplemented', message, { outcome: 'not-applied', cause });
 }

@@ -23,11 +23,12 @@ export interface Failure {
    * The cause of the failure. Three kinds need explaining:
    *
    * - `rounds`: A read began again too often (rules 8, 16).
-   * - `ticket-expired`: Replicas refused a ticket as too old or too far ahead. A new timestamp would turn one write
+   * - `reservation-expired`: Replicas refused a ticket as too old or too far ahead. A new timestamp would turn one write
    *   into two (rule 10).
    * - A `TimestampRefusal`: A write got no timestamp for its second round.
    */
-  readonly why: 'no-quorum' | 'deadline' | 'client-gone' | 'rounds' | 'ticket-expired' | TimestampRefusal;
+  readonly why:
+    'no-quorum' | 'deadline' | 'client-gone' | 'rounds' | 'reservation-expired' | TimestampRefusal;
   readonly code: ErrorCode;
   /** The number of replicas that had to answer. If enough answered a read, it is the number that had to hold the record. */
   readonly required: number;
@@ -61,7 +62,7 @@ function codeOf(evidence: Evidence): ErrorCode {
       return 'timeout';
     case 'rounds':
       return 'unavailable';
-    case 'ticket-expired':
+    case 'reservation-expired':
       return answers.some(isTooOld) ? 'timeout' : 'clock-drift';
     default:
       return codeOfRefusal(why);

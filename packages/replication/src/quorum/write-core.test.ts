@@ -237,7 +237,7 @@ describe('rule 10: a write with a ticket', () => {
       answer(core, 1, no);
       answer(core, 2, no);
       expect(answer(core, 3, no)).toMatchObject([
-        { kind: 'failed', failure: { why: 'ticket-expired', code, outcome: 'unknown' } },
+        { kind: 'failed', failure: { why: 'reservation-expired', code, outcome: 'unknown' } },
       ]);
     },
   );

@@ -209,7 +209,7 @@ class QuorumWrite implements Core<WriteInput, WriteEffect> {
     const answers = [...this.#answers.values()];
     // An owner that hangs must not keep the write from the fence that would end it (rule 73).
     if (owners.length !== answers.length && !(this.#isOverdue && answers.some(isTooOld))) return nothing;
-    return this.#fail(answers.some(refusesTicket) ? 'ticket-expired' : 'no-quorum');
+    return this.#fail(answers.some(refusesTicket) ? 'reservation-expired' : 'no-quorum');
   }
 
   #largestReported(): Timestamp {
@@ -248,7 +248,7 @@ class QuorumWrite implements Core<WriteInput, WriteEffect> {
     // Before the second round exists nothing but the first can have left a trace; after it, both may have.
     // A ticket that was refused here may have been, or may yet be, accepted elsewhere.
     const isTraceless =
-      why !== 'ticket-expired' && (this.#phase === 'new' || (this.#round === 1 && this.#leftNoTrace()));
+      why !== 'reservation-expired' && (this.#phase === 'new' || (this.#round === 1 && this.#leftNoTrace()));
     this.#decisions.assert(
       !isTraceless || this.#count(isClean) === 0,
       'no owner holds a write that is not applied',
