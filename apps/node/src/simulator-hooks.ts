@@ -20,7 +20,7 @@ import type { FixedPlacement } from './membership/views/placement.js';
 
 /**
  * Lets a simulator put a node together differently: to plant a bug that a checker must find, or to record what no client
- * sees. Production uses none of it.
+ * sees. Production uses none of it, so the node's code calls it `seams`.
  */
 export interface NodeComposition {
   /** Replaces decisions of the coordinator. */

@@ -16,6 +16,6 @@ it('a seam for planted bugs is called through `seams`, and never passes for a de
   const declarations = source.match(/interface \w*Seams \{.*?^\}/gms)!.join('\n');
   const names = [...declarations.matchAll(/^ {2}(?:readonly )?(\w+)/gm)].map(([, name]) => name!);
   expect(names).toEqual(expect.arrayContaining(['keepsReserved', 'goesBack', 'remembered']));
-  expect(names.filter((name) => !source.includes(`seams.${name}`))).toEqual([]);
+  expect(names.filter((name) => !new RegExp(`[sS]eams\\.${name}`).test(source))).toEqual([]);
   expect(names.filter((name) => source.includes(`decisions.${name}`))).toEqual([]);
 });

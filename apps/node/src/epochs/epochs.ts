@@ -48,16 +48,16 @@ export class Epochs {
   readonly pause: Pause;
   readonly #timing: Timing;
   readonly #ports: EpochsPorts;
-  readonly #composition: NodeComposition;
+  readonly #seams: NodeComposition;
   readonly #replica: Replica;
   /** Caches the last result of `replicaOf`, because nearly every request has the same epoch as the one before. */
   #asked: { readonly epoch: number; readonly replica: Replica } | undefined;
 
-  constructor(timing: Timing, ports: EpochsPorts, composition: NodeComposition) {
+  constructor(timing: Timing, ports: EpochsPorts, seams: NodeComposition) {
     const { engine, hlc, views, membership, observer, logger } = ports;
     this.#timing = timing;
     this.#ports = ports;
-    this.#composition = composition;
+    this.#seams = seams;
     const view = {
       epoch: () => views.epoch,
       owns: (partition: number) => this.current.placement.owns(partition),
@@ -65,7 +65,7 @@ export class Epochs {
       isAdmitted: () => membership.isAdmitted(),
     };
     this.leaseDrain = new LeaseDrain(views.self, ports);
-    const replica = (composition.localReplica ?? createLocalReplica)({
+    const replica = (seams.localReplica ?? createLocalReplica)({
       engine,
       hlc,
       view,
@@ -108,7 +108,7 @@ export class Epochs {
 
   #open(): Epoch {
     const { view, self } = this.#ports.views;
-    const { remainderBytesMax } = this.#composition;
+    const { remainderBytesMax } = this.#seams;
     if (mayHaveRecovered(this.#epoch, view)) this.recoveredAtMs = this.#ports.clock.monotonicMs();
     this.#epoch = view.epoch;
     const placement = placementOf(view, self);
@@ -131,7 +131,7 @@ export class Epochs {
     };
     return {
       placement,
-      coordinated: this.#composition.coordinated?.(coordinated) ?? coordinated,
+      coordinated: this.#seams.coordinated?.(coordinated) ?? coordinated,
       background: createBackgroundWork(this.#timing, this.counters, parts),
     };
   }

@@ -8,7 +8,7 @@ import type { NodeComposition } from '../simulator-hooks.js';
 export function createEvictor(
   { evictPrefixes: prefixes = [] }: NodeOptions,
   parts: Sources<'peers' | 'health' | 'epochs' | 'coordinator'> & { readonly usage: KeyUsage },
-  composition: NodeComposition,
+  seams: NodeComposition,
 ): Evictor {
   const { engine, membership, clockFence, peers, health, coordinator, usage, timers, random, logger } = parts;
   const placement = () => parts.epochs.current.placement;
@@ -26,6 +26,6 @@ export function createEvictor(
   };
   return new Evictor(
     { prefixes, memoryBytesMax: engine.stats().memoryBytesMax },
-    composition.evictorPorts?.(evictorPorts) ?? evictorPorts,
+    seams.evictorPorts?.(evictorPorts) ?? evictorPorts,
   );
 }

@@ -53,7 +53,7 @@ import { openStores } from './open-stores.js';
 export async function createNode(
   options: NodeOptions,
   ports: NodePorts,
-  composition: NodeComposition = {},
+  seams: NodeComposition = {},
 ): Promise<Node> {
   checkEvictPrefixes(options.evictPrefixes);
   checkQuotas(options);
@@ -67,7 +67,7 @@ export async function createNode(
       options.peers?.some(({ id }) => id !== (options.id ?? defaults.id)) === true
     )
       security.checkFitsCluster();
-    const parts = await openParts(options, guarded, { composition, teardown });
+    const parts = await openParts(options, guarded, { seams, teardown });
     security.keepFitting(() => {
       const { view, self } = parts.views;
       return view.members.length > 1 ? (options.advertise ?? memberNumbered(view, self)?.address) : undefined;
@@ -86,22 +86,22 @@ export async function createNode(
 async function openParts(
   options: NodeOptions,
   ports: NodePorts,
-  { composition, teardown }: { readonly composition: NodeComposition; readonly teardown: Teardown },
+  { seams, teardown }: { readonly seams: NodeComposition; readonly teardown: Teardown },
 ): Promise<NodeParts> {
-  const { observer } = composition;
+  const { observer } = seams;
   const timing = timingOf(options);
-  const decisions = { ...soundDecisions, ...composition.decisions };
-  const viewDecisions = { ...soundViewDecisions, ...composition.viewDecisions };
+  const decisions = { ...soundDecisions, ...seams.decisions };
+  const viewDecisions = { ...soundViewDecisions, ...seams.viewDecisions };
 
   // 2. The data directory, the engine, and the clocks, which go on from the time that the engine has stored.
-  const stores = await openStores(options, ports, { composition, teardown });
+  const stores = await openStores(options, ports, { seams, teardown });
   const { engine, views, membership } = stores;
   const peerStates = new PeerStates();
-  const clocks = createClocks(options, { ...ports, ...stores, peerStates }, composition);
+  const clocks = createClocks(options, { ...ports, ...stores, peerStates }, seams);
 
   // 3. The connections to the other members, and the verdict on who is sick.
   const header = headerOptionsOf(stores);
-  const workLimit = new WorkLimit({ ...ports, clock: clocks.instantClock }, composition.workLimitMin);
+  const workLimit = new WorkLimit({ ...ports, clock: clocks.instantClock }, seams.workLimitMin);
   const shared = { ...ports, ...stores, ...clocks, peerStates, workLimit, flusher: new Flusher(ports) };
   const directory = options.dataDirectory === memoryDirectory ? undefined : options.dataDirectory;
   const health = new HealthMonitor(directory, {
@@ -110,7 +110,7 @@ async function openParts(
   });
   teardown.defer(() => health.close());
   const peers: Peers = new Peers(
-    { ...header, timeoutMs: timing.probeTimeoutMs, maxDriftMs: composition.maxDriftMs },
+    { ...header, timeoutMs: timing.probeTimeoutMs, maxDriftMs: seams.maxDriftMs },
     {
       ...shared,
       health,
@@ -126,11 +126,7 @@ async function openParts(
   // 4. The local replica, and the channels and background work of the current view.
   const onLeftovers = (keys: readonly Uint8Array[]): void => void coordinator.transactions.sweep(keys);
   const usage = options.evictPrefixes?.length ? new KeyUsage(engine.stats().memoryBytesMax) : undefined;
-  const epochs = new Epochs(
-    timing,
-    { ...shared, peers, decisions, observer, onLeftovers, usage },
-    composition,
-  );
+  const epochs = new Epochs(timing, { ...shared, peers, decisions, observer, onLeftovers, usage }, seams);
   observer?.opened?.({ engine, health, hlc: clocks.hlc, placement: epochs.current.placement });
   observer?.adopted?.(views.view);
   views.listen({ onView: (view) => observer?.adopted?.(view) });
@@ -140,7 +136,7 @@ async function openParts(
   const sources = { ...shared, peers, health, epochs, decisions, observer, whyNoRoom };
   const coordinator = createNodeCoordinator(options, sources);
   teardown.defer(() => coordinator.close());
-  const evictor = usage && createEvictor(options, { ...sources, coordinator, usage }, composition);
+  const evictor = usage && createEvictor(options, { ...sources, coordinator, usage }, seams);
   views.listen({ onView: () => coordinator.enter(epochs.current.coordinated) });
   views.listen({ onView: () => membership.reconsider() });
 
@@ -160,9 +156,9 @@ async function openParts(
   });
 
   // 7. Watches and exports.
-  const watching = createWatches({ ...shared, peers, health, coordinator }, composition);
+  const watching = createWatches({ ...shared, peers, health, coordinator }, seams);
   const parts = { header, peers, health, epochs, coordinator, evictor, changer, heartbeat, viewDecisions };
-  const exporting = createExports({ ...shared, ...parts, decisions }, composition);
+  const exporting = createExports({ ...shared, ...parts, decisions }, seams);
   return { ...stores, ...clocks, ...watching, ...exporting, ...parts, peerStates, usage, workLimit };
 }
 

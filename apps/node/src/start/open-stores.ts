@@ -28,11 +28,11 @@ import { quotaPrefixesOf, Quotas } from '../usage/quotas.js';
 export async function openStores(
   options: NodeOptions,
   ports: NodePorts,
-  { composition, teardown }: { readonly composition: NodeComposition; readonly teardown: Teardown },
+  { seams, teardown }: { readonly seams: NodeComposition; readonly teardown: Teardown },
 ): Promise<Stores> {
   const { random, logger } = ports;
   const place = options.dataDirectory === memoryDirectory ? undefined : options.dataDirectory;
-  const reserves = reservesOf(place, ports, composition);
+  const reserves = reservesOf(place, ports, seams);
   // The lock and the small files are written on a full disk too.
   const fileSystem = drawingOnReserve(ports.fileSystem, reserves.disk);
   const directory = await openDataDirectory(options, {
@@ -50,22 +50,22 @@ export async function openStores(
     {
       directory: directory.engineDirectory,
       partitions: identity.partitions,
-      retainTombstones: composition.retainTombstones ?? true,
+      retainTombstones: seams.retainTombstones ?? true,
       reserves,
     },
   );
   teardown.defer(() => opened.close());
-  const engine = composition.engine?.(opened) ?? opened;
+  const engine = seams.engine?.(opened) ?? opened;
   const memory = await openMemberMemory(place, { ...ports, fileSystem });
   teardown.defer(() => memory.close());
   const leadFile = await openLeadFile({ directory: options.dataDirectory, names }, { fileSystem, logger });
   teardown.defer(() => leadFile.close());
   const self = memberNumberOf(identity);
-  const seams = { ...soundViewDecisions, ...composition.viewDecisions };
+  const viewSeams = { ...soundViewDecisions, ...seams.viewDecisions };
   const views = new ViewKeeper(self, directory.state, {
     engine,
     store: async (state) => {
-      if (seams.isStored(state.view)) await writeViewFile(options.dataDirectory, state, fileSystem);
+      if (viewSeams.isStored(state.view)) await writeViewFile(options.dataDirectory, state, fileSystem);
     },
   });
   const membership = new MembershipStatus(
