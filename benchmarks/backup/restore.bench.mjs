@@ -23,7 +23,8 @@ import { closedLoop, inTurns, printRatio, temporaryDirectory, until } from '../d
 const { values: options } = parseArgs({
   options: { keys: { type: 'string', default: '1000000' }, turns: { type: 'string', default: '3' } },
 });
-const [keys, turns] = [options.keys, options.turns].map(Number);
+const keys = Number(options.keys);
+const turns = Number(options.turns);
 if (![keys, turns].every((n) => Number.isInteger(n) && n > 0)) {
   console.error('usage: restore.bench.mjs [--keys N] [--turns N]');
   process.exit(2);

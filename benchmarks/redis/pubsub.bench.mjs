@@ -64,7 +64,8 @@ try {
     await sleep(turnMs / 3);
     process.kill(pid, 'SIGSTOP');
     const { delays } = await run.finally(() => process.kill(pid, 'SIGCONT'));
-    const [median, longest] = [0.5, 1].map((share) => inMs(quantile(delays, share)));
+    const median = inMs(quantile(delays, 0.5));
+    const longest = inMs(quantile(delays, 1));
     print(`200 a second while ${id} freezes: median delay ${median}, longest ${longest}`);
     await sleep(turnMs);
   }

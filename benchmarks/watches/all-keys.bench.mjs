@@ -39,7 +39,9 @@ const { values: options, positionals } = parseArgs({
 });
 const parts = { load: besideLoad, idle: besideExport, restart: acrossRestarts };
 const names = positionals.length > 0 ? positionals : Object.keys(parts);
-const [keys, turns, seconds] = [options.keys, options.turns, options.seconds].map(Number);
+const keys = Number(options.keys);
+const turns = Number(options.turns);
+const seconds = Number(options.seconds);
 if (![keys, turns, seconds].every((n) => Number.isInteger(n) && n > 0) || !names.every((n) => n in parts)) {
   console.error('usage: all-keys.bench.mjs [--keys N] [--turns N] [--seconds N] [load] [idle] [restart]');
   process.exit(2);

@@ -26,7 +26,9 @@ export function pairElements(given: readonly unknown[], output: readonly unknown
     const source = givenColumns.get(name) ?? renamed.get(column.values().next().value);
     // A field that the schema has filled in tells nothing about its element.
     if (source === undefined || (source.size < given.length && column.size === output.length)) continue;
-    const [longer, shorter] = given.length >= output.length ? [source, column] : [column, source];
+    const hasGrown = output.length > given.length;
+    const longer = hasGrown ? column : source;
+    const shorter = hasGrown ? source : column;
     if (longer.size - shorter.size > Math.abs(given.length - output.length) || !includesAll(longer, shorter))
       continue;
     for (const [index, value] of source) givenKeys[index]! += `${name}=${value},`;

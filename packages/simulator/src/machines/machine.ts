@@ -23,17 +23,12 @@ import { type SimulatedCpu, simulatedLoopDelay } from '../world/simulated-cpu.js
 import { createSimulatedProcess, type SimulatedProcess } from '../world/simulated-process.js';
 import { createSimulatedTimers } from '../world/simulated-timers.js';
 import { labels, type World } from '../world/world.js';
+import type { MachineFlags } from './machine-flags.js';
 import { textOfAnswer } from './text-of-answer.js';
 import { type PageMode, withSmallPages } from './small-pages.js';
 import { withoutReceipts } from './no-receipts.js';
 import { atThirdLevel } from './third-level.js';
 import { createTraceLogger } from './trace-logger.js';
-
-/** A node starts on the first port. Each change of its address switches between the two. */
-export const firstPort = 1;
-export const secondPort = 2;
-
-export type MachineFlags = NodeOptions & { readonly port: number; readonly memoryBytesMax: number };
 
 export interface MachineOptions {
   readonly id: string;

@@ -1,7 +1,7 @@
 import { scatteredFounding, writeNodeFile } from '@kv/node';
 import type { MemoryFileSystem } from '@kv/testing';
 
-import type { MachineFlags } from './machine.js';
+import type { MachineFlags } from './machine-flags.js';
 
 /**
  * Writes a founder's directory as release 0.1 leaves it. That release stores no owners: they follow from the

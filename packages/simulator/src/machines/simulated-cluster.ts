@@ -12,7 +12,8 @@ import { Operator } from '../operator/operator.js';
 import type { ClientPlan, Plan } from '../plan/plan.js';
 import { SimulatedCpu } from '../world/simulated-cpu.js';
 import type { World } from '../world/world.js';
-import { firstPort, Machine, type MachineFlags, secondPort } from './machine.js';
+import { firstPort, type MachineFlags, secondPort } from './machine-flags.js';
+import { Machine } from './machine.js';
 import { withoutUpdateIds } from './no-receipts.js';
 import { writeReleasedDirectory } from './released-directory.js';
 

@@ -35,11 +35,7 @@ export async function runOverload(
   await world.sleep(settleMs);
 
   // The burst comes from new clients, as after a restart of an application, which have learnt nothing from the calm phase.
-  const cpus = new Map<KvClient, SimulatedCpu>();
-  for (let number = 0; number <= 2 * plan.clients; number += 1) {
-    const cpu = new SimulatedCpu(world);
-    cpus.set(connectClient({ seed, number, cpu }, ports), cpu);
-  }
+  const cpus = connectClients({ seed, count: 1 + 2 * plan.clients }, ports);
   const clients = [...cpus.keys()];
   await Promise.all(clients.map((client) => client.ready()));
   const bystander = clients[0]!;
@@ -100,6 +96,19 @@ export async function runOverload(
     end.abort();
     await Promise.all(clients.map((client) => client.close()));
   }
+}
+
+/** Connects clients that each have a CPU of their own. */
+function connectClients(
+  { seed, count }: { readonly seed: number; readonly count: number },
+  ports: ConnectPorts,
+): Map<KvClient, SimulatedCpu> {
+  const cpus = new Map<KvClient, SimulatedCpu>();
+  for (let number = 0; number < count; number += 1) {
+    const cpu = new SimulatedCpu(ports.world);
+    cpus.set(connectClient({ seed, number, cpu }, ports), cpu);
+  }
+  return cpus;
 }
 
 interface Observing {

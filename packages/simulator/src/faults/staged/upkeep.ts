@@ -2,7 +2,8 @@
 import { majorityOf, ownerLists } from '@kv/membership';
 
 import type { Probe } from '../../history/probes.js';
-import { firstPort, type Machine, secondPort } from '../../machines/machine.js';
+import { firstPort, secondPort } from '../../machines/machine-flags.js';
+import type { Machine } from '../../machines/machine.js';
 import type { Undo } from '../fault.js';
 import { ask, spares } from './member-faults.js';
 import type { Stage } from './stage.js';
