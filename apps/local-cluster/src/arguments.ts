@@ -36,7 +36,7 @@ export function parseArguments(words: readonly string[], invocation: Invocation)
     .option('--data-dir <directory>', 'where the nodes keep their data', invocation.dataDirectory)
     .option(
       '--http-port <port>',
-      'port of the first node for the console and metrics; 0 = free ports',
+      'port of the first node for the console and metrics; 0 = 8051 with the default base port, else free ports',
       wholeNumber,
       0,
     )

@@ -34,7 +34,7 @@ export interface Profile {
   readonly staged?: readonly StagedKind[];
   /** Leaves more time between staged faults, for those that take long. */
   readonly stagesLong?: boolean;
-  /** Only staged faults strike, at one node at a time. Every operation with default settings must succeed. */
+  /** Only staged faults strike, and they spare a majority. Every operation with default settings must succeed. */
   readonly isAvailable?: boolean;
   /** Only staged faults strike, but they may take a majority, so operations may fail. */
   readonly isScripted?: boolean;
