@@ -12,11 +12,11 @@ type ExportSources = Sources<'header' | 'peers' | 'epochs' | 'changer'> & {
 /** Creates the exports that this node serves, and the images that it keeps for the exports of all nodes. */
 export function createExports(
   parts: ExportSources,
-  { imagesPorts, exportPorts }: NodeComposition,
+  seams: NodeComposition,
 ): Pick<NodeParts, 'images' | 'runExport'> {
   const { identity, header, views, membership, peers, epochs, changer, timers } = parts;
   const sources = { ...parts, pause: epochs.pause };
-  const images = new Images(imagesPorts?.(sources) ?? sources);
+  const images = new Images(seams.imagesPorts?.(sources) ?? sources);
   const own: ImageHandlers = images;
   views.listen({ onView: () => images.dropAll() });
   const ports: ExportPorts = {
@@ -43,6 +43,6 @@ export function createExports(
     }),
     nameOf: (member) => memberNumbered(views.view, member)?.id ?? `member ${member}`,
   };
-  const composed = exportPorts?.(ports) ?? ports;
+  const composed = seams.exportPorts?.(ports) ?? ports;
   return { images, runExport: (request, signal) => runExport(request, composed, signal) };
 }

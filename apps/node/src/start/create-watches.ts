@@ -10,7 +10,7 @@ type WatchSources = Sources<'peers' | 'health' | 'coordinator' | 'workLimit'>;
 /** Creates the watches that this node serves, and the notifier that reports its changes to the watches of all nodes. */
 export function createWatches(
   parts: WatchSources,
-  { watchesPorts }: NodeComposition,
+  seams: NodeComposition,
 ): Pick<NodeParts, 'notifier' | 'watches' | 'endWatches'> {
   const { engine, views, peers, health, membership, coordinator, clock, timers } = parts;
   const notifier = new Notifier(parts);
@@ -41,7 +41,7 @@ export function createWatches(
     epoch: () => views.epoch,
     refusal: () => membership.rules.refusalOf('updates') ?? streamRefusal(parts),
   };
-  const watches = new Watches(watchesPorts?.(ports) ?? ports);
+  const watches = new Watches(seams.watchesPorts?.(ports) ?? ports);
   views.listen({ onView: () => watches.onView() });
   const endWatches = (): void => {
     watches.close();
