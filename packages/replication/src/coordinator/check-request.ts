@@ -262,7 +262,7 @@ function checkedReserved(
   reserved: Version,
   { consistency, lowerBound, upperBound }: Pick<CheckedWrite, 'consistency' | 'lowerBound' | 'upperBound'>,
 ): Version {
-  checkVersion(reserved, 'ticket');
+  checkVersion(reserved, 'ticket version');
   if (consistency !== 'linearizable') {
     throw refused(`a ticket is for the level linearizable, not ${consistency}`);
   }
