@@ -3,6 +3,7 @@ import { dirname, join } from 'node:path';
 
 import { compile, install } from '../run/set-up.mjs';
 import { root, rootManifest } from '../run/workspace.mjs';
+import { packSdk } from './aws-sdk.mjs';
 import { packPages } from './pages.mjs';
 import { publicPackages } from './public-packages.mjs';
 
@@ -25,12 +26,13 @@ export async function assemble() {
   await copyBuiltPackages(assembled);
 }
 
-/** Copies what the `files` of each public package name, and the pages that its README needs, into a node_modules folder. */
+/** Copies what the `files` of each public package name, the pages that its README needs and the AWS SDK into a node_modules folder. */
 export async function copyBuiltPackages(destination) {
   for (const { folder, manifest } of publicPackages()) {
     const target = join(destination, manifest.name);
     for (const path of await packedFiles(folder, manifest)) cpSync(join(folder, path), join(target, path));
     packPages(folder, target);
+    packSdk(manifest, target);
     writeFileSync(join(target, 'package.json'), JSON.stringify(installedManifest(manifest), null, 2));
   }
 }

@@ -1,8 +1,9 @@
 /** The tarballs of public packages as they are published, made by `pnpm pack`, which resolves `workspace:` and `catalog:`. */
-import { rmSync } from 'node:fs';
+import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { root } from '../run/workspace.mjs';
+import { packSdk, sdkName } from './aws-sdk.mjs';
 import { packPages } from './pages.mjs';
 import { publicPackages, tarballName } from './public-packages.mjs';
 import { runTool } from './run-tool.mjs';
@@ -17,17 +18,22 @@ export function packPublicPackages(destination, packages = publicPackages()) {
   const packed = [];
   for (const { folder, manifest } of packages) {
     runTool(pnpm, ['pack', '--pack-destination', destination], { cwd: folder });
-    addPages(folder, destination, tarballName(manifest));
+    addFiles(folder, destination, tarballName(manifest));
     packed.push({ name: manifest.name, manifest, tarball: join(destination, tarballName(manifest)) });
   }
   return packed;
 }
 
-/** pnpm packs a package only from its own folder, so the pages are added afterwards. */
-function addPages(folder, destination, tarball) {
+/** pnpm packs a package only from its own folder, so the pages and the AWS SDK are added afterwards. */
+function addFiles(folder, destination, tarball) {
   const unpacked = join(destination, 'package');
   runTool('tar', ['-xzf', tarball], { cwd: destination });
   packPages(folder, unpacked);
+  const file = join(unpacked, 'package.json');
+  const manifest = JSON.parse(readFileSync(file, 'utf8'));
+  packSdk(manifest, unpacked);
+  delete manifest.dependencies?.[sdkName];
+  writeFileSync(file, JSON.stringify(manifest, null, 2));
   runTool('npm', ['pack', '--silent', '--ignore-scripts', unpacked], { cwd: destination });
   rmSync(unpacked, { recursive: true });
 }

@@ -1,4 +1,5 @@
 import { catalogVersion, workspacePackages } from '../run/workspace.mjs';
+import { sdkName } from './aws-sdk.mjs';
 
 /**
  * @typedef {{ name: string, version: string, main?: string, bin?: Record<string, string>, dependencies?: Record<string, string> }} Manifest
@@ -36,7 +37,7 @@ export function withDependencies(names) {
 }
 
 /**
- * The libraries from outside the workspace that these packages depend on, as pairs of name and version.
+ * The libraries from outside the workspace that a package manager must fetch for these packages, as pairs of name and version.
  *
  * @param {Package[]} packages
  * @returns {[string, string][]}
@@ -44,7 +45,7 @@ export function withDependencies(names) {
 export function librariesOf(packages) {
   return packages
     .flatMap(({ manifest }) => Object.entries(manifest.dependencies ?? {}))
-    .filter(([, version]) => !isOfWorkspace(version))
+    .filter(([name, version]) => !isOfWorkspace(version) && name !== sdkName)
     .map(([name, version]) => [name, version === 'catalog:' ? catalogVersion(name) : version]);
 }
 
