@@ -5,9 +5,10 @@ import { cp, mkdtemp, realpath, rm, writeFile } from 'node:fs/promises';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
 
+import { sdkVersions } from '../../../scripts/packages/aws-sdk.mjs';
 import { projectFiles, workspace } from './project-files.js';
 
 const execute = promisify(execFile);
@@ -19,7 +20,7 @@ export interface Installation {
   /** Runs a command in the application's folder. Resolves with its standard output, and rejects if it fails. */
   run(command: string, words: readonly string[], environment?: Record<string, string>): Promise<string>;
   /** Installs more packages with npm. Each may be given in any form that `npm install` takes. */
-  add(packages: readonly string[]): Promise<void>;
+  add(packages: readonly string[], environment?: Record<string, string>): Promise<void>;
   remove(): Promise<void>;
 }
 
@@ -47,8 +48,8 @@ export async function emptyApplication(): Promise<Installation> {
     folder,
     askedOfRegistry,
     run,
-    add: async (packages) => {
-      await run('npm', ['install', '--no-audit', '--no-fund', '--prefer-offline', ...packages]);
+    add: async (packages, environment) => {
+      await run('npm', ['install', '--no-audit', '--no-fund', '--prefer-offline', ...packages], environment);
     },
     remove: async () => {
       registry.close();
@@ -66,6 +67,13 @@ export async function runIn(
 ): Promise<string> {
   const env = { ...environmentOfAUser(), ...environment };
   return (await execute(command, words, { cwd: folder, env, maxBuffer: 2 ** 24 })).stdout;
+}
+
+/** Loads the installed command line's code for buckets, and returns the versions of the AWS SDK that this code finds. */
+export async function loadInstalledSdk({ folder }: Installation): Promise<Record<string, string>> {
+  const code = dirname(await realpath(join(folder, 'node_modules/.bin/kv')));
+  await runIn(code, process.execPath, ['backup/bucket.js']);
+  return sdkVersions(code);
 }
 
 /** Copies the project's current files, including uncommitted ones, into a new git repository. */

@@ -5,19 +5,23 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { findFreePorts } from '@kv/local-cluster';
 
+import { sdkVersions } from '../../../scripts/packages/aws-sdk.mjs';
 import {
   copyAsRepository,
   emptyApplication,
   type Installation,
+  loadInstalledSdk,
   type RunningCluster,
   startInstalledCluster,
   temporaryFolder,
 } from './installation.js';
+import { type LaterRegistry, startLaterRegistry } from './later-registry.js';
 import { brokenLinksBelow } from './links.js';
 import { workspace } from './project-files.js';
 
 const cleanUps: (() => Promise<unknown>)[] = [];
 let installation: Installation;
+let registry: LaterRegistry;
 let cluster: RunningCluster;
 
 beforeAll(async () => {
@@ -26,7 +30,9 @@ beforeAll(async () => {
   await copyAsRepository(clone);
   installation = await emptyApplication();
   cleanUps.push(() => installation.remove());
-  await installation.add([`git+file://${clone}#main`]);
+  registry = await startLaterRegistry();
+  cleanUps.push(() => registry.stop());
+  await installation.add([`git+file://${clone}#main`], registry.environment);
   cluster = await startInstalledCluster(installation, await findFreePorts(6));
   cleanUps.push(() => cluster.stop());
 }, 1_200_000);
@@ -91,6 +97,11 @@ describe('an install from git+file:///path/to/clone', () => {
       const output = await installation.run(process.execPath, [file, cluster.endpoints, `${file}/`]);
       expect(output).toBe(`put ${file}/limit 1\nsynced\ngone ${file}/limit\nmirrored 1, then 0 keys\n`);
     }
+  });
+
+  it('gives the AWS SDK of the lock file, although the registry has later releases', async () => {
+    expect(registry.asked).toContain('@smithy/core');
+    expect(await loadInstalledSdk(installation)).toEqual(sdkVersions());
   });
 
   it('gives packages whose pages have no broken link', () => {

@@ -7,17 +7,20 @@ import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { findFreePorts } from '@kv/local-cluster';
 
 import { assembledFolder, copyBuiltPackages } from '../../../scripts/packages/assemble.mjs';
+import { sdkName, sdkVersions } from '../../../scripts/packages/aws-sdk.mjs';
 import { publicPackages } from '../../../scripts/packages/public-packages.mjs';
 import { packStandalone } from '../../../scripts/packages/standalone.mjs';
 import { javascriptBlocks, runReadmeExample, toCommonJs } from './example.js';
 import {
   emptyApplication,
   type Installation,
+  loadInstalledSdk,
   type RunningCluster,
   runIn,
   startInstalledCluster,
   temporaryFolder,
 } from './installation.js';
+import { type LaterRegistry, laterVersion, startLaterRegistry } from './later-registry.js';
 import { brokenLinksBelow } from './links.js';
 import { workspace } from './project-files.js';
 
@@ -35,6 +38,8 @@ const { dependencies } = JSON.parse(readFileSync(join(workspace, 'examples/packa
 };
 const libraries = Object.keys(dependencies).filter((name) => !name.startsWith('@kv/'));
 
+const otherSdk = `${sdkName}@${laterVersion(sdkName)}`;
+
 /** What `npm ls --json` prints. */
 interface Tree {
   dependencies: Record<string, Tree>;
@@ -42,6 +47,8 @@ interface Tree {
 
 const cleanUps: (() => Promise<unknown>)[] = [];
 let scratch: string;
+let registry: LaterRegistry;
+let tarball: string;
 let installation: Installation;
 let cluster: RunningCluster;
 let broughtAlong: string[];
@@ -51,9 +58,13 @@ beforeAll(async () => {
   cleanUps.push(() => rm(scratch, { recursive: true, force: true }));
   installation = await emptyApplication();
   cleanUps.push(() => installation.remove());
-  await installation.add([await packExistingBuild(scratch)]);
+  tarball = await packExistingBuild(scratch);
+  registry = await startLaterRegistry();
+  cleanUps.push(() => registry.stop());
+  await installation.add([tarball], registry.environment);
   broughtAlong = libraries.filter((name) => existsSync(join(installation.folder, 'node_modules', name)));
-  await installation.add(libraries.map((name) => `${name}@${dependencies[name]}`));
+  const ofExamples = libraries.map((name) => `${name}@${dependencies[name]}`);
+  await installation.add([...ofExamples, otherSdk, 'yarn@1.22.22'], registry.environment);
   cluster = await startInstalledCluster(installation, await findFreePorts(6));
   cleanUps.push(() => cluster.stop());
 }, 1_200_000);
@@ -96,6 +107,23 @@ describe('npm install kv-0.9.0.tgz in an empty folder', () => {
       expect.arrayContaining(manifests.map(({ manifest }) => `${manifest.name}@${manifest.version}`)),
     );
   });
+});
+
+describe('the tarball beside another AWS SDK, when the registry has later releases of its dependencies', () => {
+  async function expectBothSdks(application: Installation): Promise<void> {
+    expect(await loadInstalledSdk(application)).toEqual(sdkVersions());
+    expect(sdkVersions(application.folder)).toEqual({ [sdkName]: laterVersion(sdkName) });
+  }
+
+  it('gives kv the SDK of the lock file with npm', () => expectBothSdks(installation));
+
+  it('gives kv the SDK of the lock file with yarn 1', async () => {
+    const application = await emptyApplication();
+    cleanUps.push(() => application.remove());
+    const yarn = join(installation.folder, 'node_modules/.bin/yarn');
+    await application.run(yarn, ['add', '--cache-folder=.cache', tarball, otherSdk], registry.environment);
+    await expectBothSdks(application);
+  }, 600_000);
 });
 
 describe('the tarball of one package in an empty folder', () => {
