@@ -117,12 +117,14 @@ describe('the tarball beside another AWS SDK, when the registry has later releas
 
   it('gives kv the SDK of the lock file with npm', () => expectBothSdks(installation));
 
-  it('gives kv the SDK of the lock file with yarn 1', async () => {
+  it('gives kv the SDK of the lock file with yarn 1, and the libraries for certificates', async () => {
     const application = await emptyApplication();
     cleanUps.push(() => application.remove());
     const yarn = join(installation.folder, 'node_modules/.bin/yarn');
     await application.run(yarn, ['add', '--cache-folder=.cache', tarball, otherSdk], registry.environment);
     await expectBothSdks(application);
+    // yarn 1 installs no peer dependencies, so @kv/cli has to name those of @peculiar/x509.
+    expect(await application.run('node_modules/.bin/kv', ['certs', 'create', 'certs'])).toContain('ca.crt');
   }, 600_000);
 });
 
