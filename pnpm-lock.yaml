@@ -48,18 +48,21 @@ importers:
 
   .:
     dependencies:
-      '@aws-sdk/client-s3':
-        specifier: 3.1193.0
-        version: 3.1193.0
       '@grpc/grpc-js':
         specifier: 1.14.7
         version: 1.14.7
+      '@peculiar/asn1-schema':
+        specifier: ^3.1.1
+        version: 3.1.1(asn1js@4.1.0)
       '@peculiar/x509':
         specifier: 3.1.0
         version: 3.1.0(@peculiar/asn1-schema@3.1.1(asn1js@4.1.0))(asn1js@4.1.0)
       abstract-level:
         specifier: 3.1.1
         version: 3.1.1
+      asn1js:
+        specifier: ^4.1.0
+        version: 4.1.0
       cli-progress:
         specifier: 3.12.0
         version: 3.12.0
@@ -112,6 +115,9 @@ importers:
       '@arethetypeswrong/cli':
         specifier: 0.18.5
         version: 0.18.5
+      '@aws-sdk/client-s3':
+        specifier: 3.1193.0
+        version: 3.1193.0
       '@eslint/js':
         specifier: 10.0.1
         version: 10.0.1(eslint@10.15.0(supports-color@8.1.1))
@@ -205,9 +211,15 @@ importers:
       '@kv/watch':
         specifier: workspace:*
         version: link:../../packages/watch
+      '@peculiar/asn1-schema':
+        specifier: ^3.1.1
+        version: 3.1.1(asn1js@4.1.0)
       '@peculiar/x509':
         specifier: 3.1.0
         version: 3.1.0(@peculiar/asn1-schema@3.1.1(asn1js@4.1.0))(asn1js@4.1.0)
+      asn1js:
+        specifier: ^4.1.0
+        version: 4.1.0
       commander:
         specifier: 'catalog:'
         version: 14.0.3

@@ -1,10 +1,12 @@
 import { expect, it } from '@jest/globals';
 
-import { librariesOf, publicPackages, withDependencies } from '../../../scripts/packages/public-packages.mjs';
+import { publicPackages, withDependencies } from '../../../scripts/packages/public-packages.mjs';
 
 it('only @kv/cli installs the AWS SDK, directly or through another package', () => {
   const installsSdk = (name: string) =>
-    librariesOf(withDependencies([name])).some(([library]) => /^@(aws|smithy)/.test(library));
+    withDependencies([name])
+      .flatMap(({ manifest }) => Object.keys(manifest.dependencies ?? {}))
+      .some((library) => /^@(aws|smithy)/.test(library));
   const names = publicPackages().map(({ manifest }) => manifest.name);
   expect(names.filter(installsSdk)).toEqual(['@kv/cli']);
 });
