@@ -22,8 +22,8 @@ export function installedByRoot() {
   // Without `file:`, yarn looks for the folder in the application instead of in this package.
   const own = manifests.map(({ name }) => [name, `file:./${join(assembledFolder, name)}`]);
   // npm links these folders correctly, but `npm ls` and `npm sbom` then expect them beside the tarball and call the links
-  // invalid. This tells npm to accept them. It cannot name a version, because npm makes the links before it unpacks.
-  const accepted = manifests.map(({ name }) => [name, '*']);
+  // invalid. This tells npm to accept them. With `*` for the version, npm would keep the links of an earlier tarball, and crash.
+  const accepted = manifests.map(({ name, version }) => [name, version]);
   const sdk = sdkVersions();
   return {
     bin: sorted(commands),
