@@ -19,7 +19,7 @@ export const sdkName = '@aws-sdk/client-s3';
  */
 export function packSdk(manifest, target) {
   if (manifest.dependencies?.[sdkName] === undefined) return;
-  for (const [name, { folder }] of sdkPackages(join(root, 'apps/cli'))) {
+  for (const [name, { folder }] of sdkPackages()) {
     const filter = (path) => path !== join(folder, 'node_modules');
     cpSync(folder, join(target, 'dist/node_modules', name), { recursive: true, filter });
   }
@@ -34,7 +34,8 @@ export function sdkVersions(from = join(root, 'apps/cli')) {
   return Object.fromEntries([...sdkPackages(from)].map(([name, { version }]) => [name, version]));
 }
 
-function sdkPackages(from) {
+/** @returns {Map<string, { folder: string, version: string }>} */
+export function sdkPackages(from = join(root, 'apps/cli')) {
   const found = new Map();
   const visit = (name, dependent) => {
     const folder = installedFolder(name, dependent);

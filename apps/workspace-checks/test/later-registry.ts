@@ -1,12 +1,12 @@
-/** A registry on loopback that adds later releases of the AWS SDK's dependencies to those of the configured registry. */
+/** A registry on loopback with the workspace's AWS SDK, and with later releases of each of its packages. */
 import { hash, randomUUID } from 'node:crypto';
 import { once } from 'node:events';
-import { mkdir, readFile, rm, writeFile } from 'node:fs/promises';
+import { cp, mkdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 
-import { sdkVersions } from '../../../scripts/packages/aws-sdk.mjs';
+import { sdkPackages } from '../../../scripts/packages/aws-sdk.mjs';
 import { runIn, temporaryFolder } from './installation.js';
 
 export interface LaterRegistry {
@@ -23,11 +23,11 @@ const laterReleases = [
   { patch: 9999, node: '>=22' },
 ] as const;
 
-const locked = sdkVersions();
+const locked = sdkPackages();
 
 /** Returns the version of a later release, by default of the one that Node 20 can install. */
 export const laterVersion = (name: string, patch: number = laterReleases[0].patch): string =>
-  locked[name]!.replace(/\d+$/, String(patch));
+  locked.get(name)!.version.replace(/\d+$/, String(patch));
 
 export async function startLaterRegistry(): Promise<LaterRegistry> {
   const folder = await temporaryFolder();
@@ -43,21 +43,23 @@ export async function startLaterRegistry(): Promise<LaterRegistry> {
   const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}/`;
 
   async function answer(requested: string): Promise<Buffer | string> {
-    if (requested.startsWith('/later/')) return readFile(join(folder, requested));
-    const headers = { accept: 'application/vnd.npm.install-v1+json, */*' };
-    const original = await fetch(`${configured}${requested}`, { headers });
-    if (!original.ok) throw new Error(`The registry answered ${original.status} for ${requested}.`);
+    if (requested.endsWith('.tgz')) return readFile(join(folder, requested));
     const name = decodeURIComponent(requested.slice(1));
-    if (!(name in locked)) return Buffer.from(await original.arrayBuffer());
     asked.push(name);
-    const { versions } = (await original.json()) as { versions: Record<string, object> };
+    const installed = locked.get(name)!;
+    const manifest = JSON.parse(await readFile(join(installed.folder, 'package.json'), 'utf8')) as object;
+    const versions = { [installed.version]: await publish(manifest, installed.folder) };
     for (const { patch, node } of laterReleases) {
-      const manifest = { name, version: laterVersion(name, patch), engines: { node } };
-      const path = `later/${randomUUID()}`;
-      const shasum = hash('sha1', await packEmptyPackage(manifest, join(folder, path)));
-      versions[manifest.version] = { ...manifest, dist: { shasum, tarball: `${url}${path}/package.tgz` } };
+      const version = laterVersion(name, patch);
+      versions[version] = await publish({ name, version, engines: { node } });
     }
     return JSON.stringify({ name, versions, 'dist-tags': { latest: Object.keys(versions).at(-1) } });
+  }
+
+  async function publish(manifest: object, source?: string): Promise<object> {
+    const path = randomUUID();
+    const shasum = hash('sha1', await pack(manifest, { source, folder: join(folder, path) }));
+    return { ...manifest, dist: { shasum, tarball: `${url}${path}/package.tgz` } };
   }
 
   const scopes = ['@aws', '@aws-sdk', '@smithy'];
@@ -74,8 +76,13 @@ export async function startLaterRegistry(): Promise<LaterRegistry> {
   };
 }
 
-async function packEmptyPackage(manifest: object, folder: string): Promise<Buffer> {
+/** Without a source, the package has only its manifest. */
+async function pack(
+  manifest: object,
+  { source, folder }: { source: string | undefined; folder: string },
+): Promise<Buffer> {
   await mkdir(join(folder, 'package'), { recursive: true });
+  if (source !== undefined) await cp(source, join(folder, 'package'), { recursive: true });
   await writeFile(join(folder, 'package/package.json'), JSON.stringify(manifest));
   await runIn(folder, 'tar', ['-czf', 'package.tgz', 'package']);
   return readFile(join(folder, 'package.tgz'));
