@@ -67,8 +67,82 @@ it('rule 17: only the write with a lifetime fails, and names the clocks, while t
   cluster.setDrift('b', 2_000);
   const results = await Promise.allSettled([0, 3_000, 0].map((ttlMs) => write('update', ttlMs)));
   expect(results.map(({ status }) => status)).toEqual(['fulfilled', 'rejected', 'fulfilled']);
-  await expect(write('quorum', 3_000)).rejects.toMatchObject({ code: 'clock-drift', outcome: 'unknown' });
+  await expect(write('quorum', 3_000)).rejects.toMatchObject({
+    code: 'clock-drift',
+    outcome: 'unknown',
+    message: expect.stringContaining('the clock of b is 2000 ms ahead of the clock of a'),
+  });
 });
+
+describe.each(['quorum', 'linearizable', 'update'] as const)(
+  'rule 17: while c is down, a write with a lifetime (%s)',
+  (kind) => {
+    /** Sets the clock of b ahead, lets c confirm the clock of a, and stops c. */
+    async function confirmGap(gapMs: number): Promise<void> {
+      cluster.setDrift('b', gapMs);
+      await sleep(3_000);
+      await cluster.node('c').stop({ drainMs: 0 });
+    }
+    const expectSuccess = () => expect(write(kind, 60_000)).resolves.toBeDefined();
+    const expectRefusal = () => expect(write(kind, 60_000)).rejects.toMatchObject({ code: 'clock-drift' });
+
+    it('succeeds beside an unconfirmed gap of a second, and fails beside a larger one', async () => {
+      await confirmGap(0);
+      cluster.setDrift('b', 1_000);
+      await expectSuccess();
+      cluster.setDrift('b', 1_010);
+      await expectRefusal();
+    });
+
+    it('succeeds until a confirmed gap has grown by more than 500 ms', async () => {
+      await confirmGap(800);
+      cluster.setDrift('b', 1_300);
+      await expectSuccess();
+      cluster.setDrift('b', 1_310);
+      await expectRefusal();
+    });
+
+    it('succeeds after messages were so late that they showed no gap', async () => {
+      await confirmGap(2_000);
+      cluster.network.delay('b:1', 1_800);
+      await sleep(5_000);
+      cluster.network.delay('b:1', 0);
+      await sleep(5_000);
+      await expectSuccess();
+    });
+
+    it.each([
+      ['succeeds', 30_000, expectSuccess],
+      ['fails', 61_000, expectRefusal],
+    ])('%s after the fast node was cut off for %i ms', async (_, cutMs, expectOutcome) => {
+      await confirmGap(2_000);
+      cluster.network.cutOff('b:1');
+      await sleep(cutMs);
+      cluster.network.heal('b:1');
+      await sleep(5_000);
+      await expectOutcome();
+    });
+
+    it('succeeds after the fast clock was partly corrected', async () => {
+      await confirmGap(10_000);
+      cluster.setClock('b', -7_000);
+      await sleep(2_000);
+      await expectSuccess();
+    });
+
+    it.each([0, 3_000])(
+      'fails if the fast clock was corrected to a gap of %i ms, and the right one is then slow',
+      async (gapMs) => {
+        await confirmGap(10_000);
+        cluster.setClock('b', gapMs - 10_000);
+        await sleep(2_000);
+        // To a, a clock of its own that stands still looks like one of b that runs fast.
+        cluster.setDrift('b', 12_000);
+        await expectRefusal();
+      },
+    );
+  },
+);
 
 describe.each(['quorum', 'linearizable', 'all', 'update'] as const)(
   'rule 17: in five nodes, a write (%s)',

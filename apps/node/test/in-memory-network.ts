@@ -6,6 +6,7 @@ import { formatEndpoint } from '@kv/streams';
 
 import { StartFailure } from '../src/errors.js';
 import type { CallContext, Listener, NodeServices, NodeTransport, PeerConnection } from '../src/transport.js';
+import { sleep } from './virtual-time.js';
 
 /** A network within the process: every message is encoded and decoded, as on a real one. */
 export interface InMemoryNetwork {
@@ -14,6 +15,8 @@ export interface InMemoryNetwork {
   /** Nobody reaches this address any more, nor does it reach anybody. */
   cutOff(address: string): void;
   heal(address: string): void;
+  /** Delays the requests and answers that this address sends. */
+  delay(address: string, ms: number): void;
   /** Calls delivered so far, by method. */
   readonly delivered: ReadonlyMap<string, number>;
 }
@@ -32,6 +35,7 @@ interface Method<Request, Response> {
 export function createInMemoryNetwork(): InMemoryNetwork {
   const listening = new Map<string, NodeServices>();
   const isCutOff = new Set<string>();
+  const delaysMs = new Map<string, number>();
   const delivered = new Map<string, number>();
 
   function connect(from: string, to: string): PeerConnection {
@@ -42,6 +46,7 @@ export function createInMemoryNetwork(): InMemoryNetwork {
         handler: (services: NodeServices) => (request: Request, context: CallContext) => Promise<Response>,
       ) =>
       async (request: Request): Promise<Response> => {
+        if (delaysMs.get(from)) await sleep(delaysMs.get(from)!);
         const services = listening.get(to);
         if (isClosed || services === undefined || isCutOff.has(from) || isCutOff.has(to)) {
           throw new ReplicaUnreachable(`${to} cannot be reached`, { sent: false });
@@ -53,6 +58,7 @@ export function createInMemoryNetwork(): InMemoryNetwork {
             throw toKvError(error);
           },
         );
+        if (delaysMs.get(to)) await sleep(delaysMs.get(to)!);
         if (isCutOff.has(from) || isCutOff.has(to)) {
           throw new ReplicaUnreachable(`${to} did not answer`, { sent: true });
         }
@@ -109,6 +115,7 @@ export function createInMemoryNetwork(): InMemoryNetwork {
     }),
     cutOff: (address) => void isCutOff.add(address),
     heal: (address) => void isCutOff.delete(address),
+    delay: (address, ms) => void delaysMs.set(address, ms),
     delivered,
   };
 }

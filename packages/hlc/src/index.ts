@@ -44,4 +44,4 @@ export { type LeadDecisions, type LeadOptions } from './lead.js';
 
 // Errors and limits.
 export { ClockDriftError, InvalidArgumentError } from './errors.js';
-export { maxDriftMsDefault } from './limits.js';
+export { maxDriftMsDefault, peerSampleFreshMs } from './limits.js';

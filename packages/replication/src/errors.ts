@@ -97,10 +97,18 @@ export function untimedError(reason: TimestampRefusal, clock: { readyInMs(): num
   return new KvError(codeOfRefusal(reason), `${why}; nothing was written`, facts);
 }
 
-export function disputedLifetimeError(): KvError {
+/** A peer's wall clock is `gapMs` ahead of this member's, and no other clocks have said which one is wrong. */
+export interface ClockDispute {
+  readonly ownId: string;
+  readonly peerId: string;
+  readonly gapMs: number;
+}
+
+export function disputedLifetimeError({ ownId, peerId, gapMs }: ClockDispute): KvError {
+  const gap = `the clock of ${peerId} is ${Math.round(gapMs)} ms ahead of the clock of ${ownId}`;
   return new KvError(
     'clock-drift',
-    "the time to live cannot be set, because a replica's clock is ahead of this node's, and too few nodes have confirmed this node's time (run kv doctor)",
+    `the time to live cannot be set, because ${gap}, and too few other nodes confirm either (correct the wrong clock, or start the nodes that are down)`,
   );
 }
 

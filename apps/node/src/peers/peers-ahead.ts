@@ -1,9 +1,22 @@
 /**
  * Tracks the peers whose time is more than the drift bound ahead of this member's (rule 17). This member may be the one whose clock is wrong.
  * The timers of its probes are then slow too, so it has to notice that from the messages that it gets anyway.
+ *
+ * A message shows the least that the gap can be, because it may be late. The answer to a probe also shows the most that it can be, because
+ * the peer read its clock after the probe had left. So only such an answer takes back what other clocks have confirmed.
  */
-import { type ClockFence, maxDriftMsDefault, memberOf, physicalMs, type Timestamp } from '@kv/hlc';
+import {
+  type ClockFence,
+  maxDriftMsDefault,
+  memberOf,
+  type PeerObservation,
+  peerSampleFreshMs,
+  physicalMs,
+  type Timestamp,
+} from '@kv/hlc';
+import { memberNumbered, type View } from '@kv/membership';
 import type { PingRequest, ReplyHeader } from '@kv/proto/internal';
+import type { ClockDispute } from '@kv/replication';
 
 import type { Clock } from '../ports.js';
 
@@ -12,23 +25,30 @@ export interface PeersAheadPorts {
   /** The clock by which probes are timed. */
   readonly instantClock: Clock;
   readonly clockFence: Pick<ClockFence, 'nowMs' | 'verdict' | 'isConfirmedSince'>;
+  readonly views: { readonly view: View; readonly self: number };
   /** Returns the probes that are worth waiting for. */
   probeAll(): Promise<unknown>[];
+}
+
+/** How far a peer's wall clock was ahead at one time of this member's monotonic clock. */
+interface Reading {
+  gapMs: number;
+  readonly monotonicMs: number;
 }
 
 interface PeerAhead {
   /** How far the peer's wall clock was ahead in its latest message. */
   gapMs: number;
-  /** This much of the gap is the peer's own error, because other clocks have confirmed this member's since. */
-  readonly explainedMs: number;
   /** The message that last caused probes. */
-  readonly probed: { readonly gapMs: number; readonly peerWallMs: number; readonly monotonicMs: number };
+  readonly probed: Reading & { readonly peerWallMs: number };
 }
 
 export class PeersAhead {
   readonly #ports: PeersAheadPorts;
   readonly #maxDriftMs: number;
   readonly #peers = new Map<number, PeerAhead>();
+  /** This much of each peer's gap is its own error, because other clocks have confirmed this member's. */
+  readonly #explained = new Map<number, Reading>();
   #noticedAtMs = -Infinity;
   #comparison: Promise<boolean> | undefined;
 
@@ -41,10 +61,17 @@ export class PeersAhead {
     return this.#peers.size;
   }
 
-  /** Returns whether the peer is ahead, and the cause may be this member's clock. */
-  has(member: number): boolean {
-    const peer = this.#peers.get(member);
-    return peer !== undefined && peer.gapMs - this.#explainedMs(peer) > this.#maxDriftMs;
+  /**
+   * Returns undefined unless this member's clock may be more than twice the drift bound behind the peer's right one. A confirmed clock may
+   * have been one drift bound behind already, so the gap may grow by only one more.
+   */
+  disputeWith(member: number): ClockDispute | undefined {
+    const gapMs = this.#peers.get(member)?.gapMs ?? 0;
+    if (gapMs <= 2 * this.#maxDriftMs) return undefined;
+    if (gapMs - this.#explainedMs(member) <= this.#maxDriftMs) return undefined;
+    const { view, self } = this.#ports.views;
+    const idOf = (number: number): string => memberNumbered(view, number)?.id ?? `member ${number}`;
+    return { ownId: idOf(self), peerId: idOf(member), gapMs };
   }
 
   /** Returns whether the probes in flight confirm this member's clock. Without such probes it returns false. */
@@ -86,20 +113,47 @@ export class PeersAhead {
       return;
     }
     const probed = { gapMs, peerWallMs: wallTimeMs, monotonicMs: instantClock.monotonicMs() };
-    this.#peers.set(member, {
-      gapMs,
-      explainedMs: known === undefined ? 0 : this.#explainedMs(known),
-      probed,
-    });
+    this.#peers.set(member, { gapMs, probed });
     this.#compareClocks();
   }
 
+  /** Takes in the answer to a probe, after the clock fence has counted it. */
+  hearAnswer(answer: PeerObservation): void {
+    this.#lowerGaps(answer);
+    for (const [member, { probed }] of this.#peers) {
+      const { gapMs, monotonicMs } = probed;
+      if (gapMs > this.#explainedMs(member) && this.#ports.clockFence.isConfirmedSince(monotonicMs))
+        this.#explained.set(member, { gapMs, monotonicMs });
+    }
+  }
+
+  /** The peer no longer counts as ahead. What was confirmed stays. */
   forget(member: number): void {
     this.#peers.delete(member);
   }
 
-  #explainedMs({ probed, explainedMs }: PeerAhead): number {
-    return this.#ports.clockFence.isConfirmedSince(probed.monotonicMs) ? probed.gapMs : explainedMs;
+  /** Once the peer's clock is corrected, its old error must not excuse a slow clock of this member. */
+  #lowerGaps({ member, peerWallMs, sentAtMonotonicMs, receivedAtMonotonicMs }: PeerObservation): void {
+    const roundTripMs = receivedAtMonotonicMs - sentAtMonotonicMs;
+    const gapMsMax = peerWallMs - this.#ports.instantClock.nowMs() + roundTripMs;
+    const peer = this.#peers.get(member);
+    if (peer !== undefined && peer.probed.monotonicMs <= sentAtMonotonicMs) {
+      peer.gapMs = Math.min(peer.gapMs, gapMsMax);
+      peer.probed.gapMs = Math.min(peer.probed.gapMs, gapMsMax);
+    }
+    const explained = this.#explained.get(member);
+    if (explained !== undefined && explained.monotonicMs <= sentAtMonotonicMs) {
+      const gapMs = Math.min(this.#explainedMs(member), gapMsMax);
+      this.#explained.set(member, { gapMs, monotonicMs: sentAtMonotonicMs });
+    }
+  }
+
+  /** A peer that has not answered for as long as a clock's reading counts may have been corrected unseen. */
+  #explainedMs(member: number): number {
+    const explained = this.#explained.get(member);
+    if (explained === undefined) return 0;
+    const ageMs = this.#ports.instantClock.monotonicMs() - explained.monotonicMs;
+    return ageMs <= peerSampleFreshMs ? explained.gapMs : 0;
   }
 
   #compareClocks(): void {

@@ -121,11 +121,11 @@ export class ProbeExchange {
     state.zone = response.heartbeat?.zone ?? '';
     for (const missed of response.silent) peerStates.of(missed).isInDoubt = true;
     await this.#learner.learnAddresses(response.addresses);
+    const peer = { member, peerWallMs: response.header?.wallTimeMs ?? 0, peerLeadMs: response.leadMs };
+    const observation = { ...peer, sentAtMonotonicMs, receivedAtMonotonicMs: clock.monotonicMs() };
     // A member that owns nothing must not be able to fence the clock of a sole owner.
-    if (views.view.layout.members.includes(member)) {
-      const peer = { member, peerWallMs: response.header?.wallTimeMs ?? 0, peerLeadMs: response.leadMs };
-      clockFence.observePeer({ ...peer, sentAtMonotonicMs, receivedAtMonotonicMs: clock.monotonicMs() });
-    }
+    if (views.view.layout.members.includes(member)) clockFence.observePeer(observation);
+    this.#peers.ahead.hearAnswer(observation);
     // This comes before admission, so that this member takes updates as soon as it serves.
     const formatLevel = toFormatLevel(response);
     const { rules, isAtFourthLevel, sharedLevel } = response;

@@ -2,6 +2,7 @@ import { isKvError, type KvError, toKvError } from '@kv/errors';
 import type { HybridLogicalClock, Timestamp, Version } from '@kv/hlc';
 import { hashKey, partitionOfHash, type RecordView } from '@kv/storage';
 
+import type { ClockDispute } from '../errors.js';
 import type { ReplicaChannel } from '../messages/channel.js';
 import type { ReadyOptions } from '../options.js';
 import type { Clock, Forwarder, Health, Placement, Random, Timers } from '../ports.js';
@@ -80,7 +81,7 @@ export interface CoordinatorPorts {
   readonly hlc: HybridLogicalClock;
   /** Returns how far the wall clock has jumped ahead of the time that `hlc` still goes by (rule 17). The default is 0. */
   readonly jumpedAheadMs?: (() => number) | undefined;
-  /** The peers whose latest message told a wall clock beyond the drift bound, while this member's is unconfirmed (rule 17). By default there are none. */
+  /** The peers whose latest message told a wall clock beyond the drift bound (rule 17). By default there are none. */
   readonly peersAhead?: PeersAheadPort | undefined;
   readonly clock: Clock;
   readonly timers: Timers;
@@ -100,7 +101,10 @@ export interface CoordinatorPorts {
   readonly observer?: CoordinatorObserver | undefined;
 }
 
-export interface PeersAheadPort extends Pick<ReadonlySet<number>, 'size' | 'has'> {
+export interface PeersAheadPort {
+  readonly size: number;
+  /** Returns undefined unless the peer is so far ahead that this member must not set a lifetime. */
+  disputeWith(member: number): ClockDispute | undefined;
   /** Waits for the probes in flight, and returns whether they confirm this member's clock. */
   isOwnClockConfirmed(): Promise<boolean>;
 }
@@ -151,11 +155,14 @@ export function ownersOf({ placement }: Context, partition: number) {
   return { owners: placement.owners(partition), joint: placement.joint?.(partition) };
 }
 
-/** Returns whether an owner of the key is ahead, so that this member's clock may be slow and would shorten a lifetime (rule 17). */
-export function hasOwnerAhead(context: Context, key: Uint8Array): boolean {
+/** Returns undefined unless an owner of the key is ahead, so that this member's clock may be slow and would shorten a lifetime (rule 17). */
+export function clockDisputeFor(context: Context, key: Uint8Array): ClockDispute | undefined {
   const { peersAhead, placement } = context;
-  if (peersAhead === undefined || peersAhead.size === 0) return false;
-  return placement.owners(partitionOfKey(context, key)).some((member) => peersAhead.has(member));
+  if (peersAhead === undefined || peersAhead.size === 0) return undefined;
+  return placement
+    .owners(partitionOfKey(context, key))
+    .map((member) => peersAhead.disputeWith(member))
+    .find((dispute) => dispute !== undefined);
 }
 
 /**

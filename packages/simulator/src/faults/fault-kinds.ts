@@ -123,6 +123,7 @@ export const faultKinds = {
   // The cluster must not follow this wrong time either. It hits a zone, or one machine where there are none.
   'staged-drift': { weight: 0, durationMsMax: 0 },
   'staged-slow-pair': { weight: 0, durationMsMax: 0 },
+  'staged-fast-clock-and-outage': { weight: 0, durationMsMax: 0 },
 } as const satisfies Record<string, { readonly weight: number; readonly durationMsMax: number }>;
 
 export type FaultKind = keyof typeof faultKinds;

@@ -370,6 +370,14 @@ export const profiles = {
   ...zoneProfiles,
   'drift-pair': { ...drifting, nodes: [5], operations: 0, safetyMs: 40_000, staged: ['staged-slow-pair'] },
   ...largeValueProfiles,
+  'drift-outage': {
+    ...drifting,
+    nodes: [3],
+    operations: 400,
+    safetyMs: 40_000,
+    isLocal: true,
+    staged: ['staged-fast-clock-and-outage'],
+  },
 } as const satisfies Record<string, Profile>;
 
 export type ProfileName = keyof typeof profiles;

@@ -103,7 +103,7 @@ export class WriteBatch extends Batch<Write, WriteAnswer, WriteAnswers> {
 
   protected isAgreed(write: Write, index: number): boolean {
     const { member, answers, first } = this.heard.at(-1)!;
-    if (write.isLifetimeDisputed()) return false;
+    if (write.clockDispute() !== undefined) return false;
     if (!this.#wantPrevious) return answers.isStored(first + index);
     if (answers.isAsExpected(first + index)) return true;
     // A new owner may lack the previous record. The old owners in the quorum report it (rule 19).

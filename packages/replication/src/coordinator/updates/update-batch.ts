@@ -19,13 +19,13 @@ import { isKvError, KvError } from '@kv/errors';
 import { physicalMs, type Timestamp, zeroTimestamp } from '@kv/hlc';
 import type { RecordView, TransactionId } from '@kv/storage';
 
-import { disputedLifetimeError, quorumError } from '../../errors.js';
+import { type ClockDispute, disputedLifetimeError, quorumError } from '../../errors.js';
 import { ballotLeaseMs, ballotPauseMsMax, roundResendMs } from '../../limits.js';
 import { type ReadAnswer, type ShownKey, tellsVersion, type WriteAnswer } from '../../messages/replies.js';
 import {
   allMembersKnow,
+  clockDisputeFor,
   type Context,
-  hasOwnerAhead,
   ownCopy,
   reportDefect,
   serverTime,
@@ -209,7 +209,8 @@ export class UpdateBatch {
     const round = new Round(context, this.#wantsValues ? promisingWithValues : promising, ballot, first);
     this.#ports.send(round);
     const isAgreed = await round.isAgreed;
-    if (isAgreed && hasOwnerAhead(context, this.#key)) await this.#failDisputedLifetimes(context);
+    const dispute = isAgreed ? clockDisputeFor(context, this.#key) : undefined;
+    if (dispute !== undefined) await this.#failDisputedLifetimes(context, dispute);
     const base = isAgreed ? this.#baseOf(round, ballot, timestamps) : undefined;
     const run = base && this.#apply(base, timestamps);
     const promisers = context === this.#ports.newest() ? round.asked : 'all';
@@ -228,10 +229,10 @@ export class UpdateBatch {
   }
 
   /** This member's clock may be slow, so the updates that set a lifetime go on only once other clocks have confirmed it (rule 17). */
-  async #failDisputedLifetimes({ peersAhead }: Context): Promise<void> {
+  async #failDisputedLifetimes({ peersAhead }: Context, dispute: ClockDispute): Promise<void> {
     const disputed = this.#updates.filter((update) => setsLifetime(update) && update.isAwaited());
     if (disputed.length === 0 || (await peersAhead!.isOwnClockConfirmed())) return;
-    for (const update of disputed) update.fail(disputedLifetimeError());
+    for (const update of disputed) update.fail(disputedLifetimeError(dispute));
   }
 
   #baseOf(round: Round<ReadAnswer>, ballot: Ballot, { first }: Timestamps): KeyState | undefined {
@@ -355,7 +356,8 @@ export class UpdateBatch {
     // The next batch does not wait for the remaining owners. An owner that has promised a later ballot meanwhile still holds the
     // record.
     void round.complete().then(async () => {
-      if (hasOwnerAhead(context, this.#key)) await this.#failDisputedLifetimes(context);
+      const dispute = clockDisputeFor(context, this.#key);
+      if (dispute !== undefined) await this.#failDisputedLifetimes(context, dispute);
       const holds = (answer: WriteAnswer): boolean => tellsVersion(answer) || answer.kind === 'promised';
       const failure = round.failure(context.options.replicationFactor, holds);
       for (const update of forAll) {

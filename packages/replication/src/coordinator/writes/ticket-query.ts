@@ -5,7 +5,7 @@ import { ticketGapTimestamps, ticketHeadStartMs } from '../../limits.js';
 import type { Batcher } from '../batching/batcher.js';
 import type { Caller } from '../caller.js';
 import type { CheckedTicketRequest } from '../check-request.js';
-import { hasOwnerAhead, issueTimestamp, offersUpdates, serverTime, versionOf } from '../context.js';
+import { clockDisputeFor, issueTimestamp, offersUpdates, serverTime, versionOf } from '../context.js';
 import { Operation } from '../operation.js';
 import { Read } from '../reads/read.js';
 import type { CallOptions, TicketResult } from '../requests.js';
@@ -40,7 +40,8 @@ export class TicketQuery extends Operation<never, never, TicketResult> {
         this.#query = undefined;
         if (!read.found) this.#isContended = read.isContended;
         // The write may have a lifetime, which a slow clock would shorten. Only the queue can tell before it stores anything (rule 17).
-        if (hasOwnerAhead(this.context, request.key) && offersUpdates(this.context)) this.#isContended = true;
+        const isDisputed = clockDisputeFor(this.context, request.key) !== undefined;
+        if (isDisputed && offersUpdates(this.context)) this.#isContended = true;
         this.#issue(this.context.seams.reservesAbove(read.version?.timestamp));
       },
       reject: (error) =>

@@ -13,6 +13,7 @@ import { physicalMs, type Timestamp, type Version } from '@kv/hlc';
 import type { RecordFields, RecordView } from '@kv/storage';
 
 import {
+  type ClockDispute,
   disputedLifetimeError,
   errorWithOutcome,
   isTicketTooOld,
@@ -29,7 +30,7 @@ import type { Batcher } from '../batching/batcher.js';
 import { type Caller, started } from '../caller.js';
 import type { CheckedWrite } from '../check-request.js';
 import {
-  hasOwnerAhead,
+  clockDisputeFor,
   issueTimestamp,
   offersUpdates,
   ownersOf,
@@ -148,24 +149,25 @@ export class Write extends Operation<WriteInput, WriteEffect, WriteResult> {
 
   onAnswer(from: number, round: number, answer: WriteAnswer): void {
     const { successor } = this.#batcher;
-    if (successor !== undefined && isOfEndedEpoch(answer))
+    if (successor !== undefined && isOfEndedEpoch(answer)) {
       this.handOver((options, caller) => started(this.#again(successor, options, caller)));
-    else if (tellsVersion(answer) && this.isLifetimeDisputed())
-      void this.#countIfConfirmed(from, round, answer);
-    else this.#count(from, round, answer);
+      return;
+    }
+    const dispute = tellsVersion(answer) ? this.clockDispute() : undefined;
+    if (dispute === undefined) this.#count(from, round, answer);
+    else void this.#ifConfirmed(dispute, () => this.#count(from, round, answer));
   }
 
-  /** Returns whether this member's clock may have shortened the lifetime (rule 17). At LINEARIZABLE the ticket's query has checked that. */
-  isLifetimeDisputed(): boolean {
+  /** Returns undefined unless this member's clock may have shortened the lifetime (rule 17). At LINEARIZABLE the ticket's query has checked that. */
+  clockDispute(): ClockDispute | undefined {
     const { key, ttlMs, consistency } = this.request;
-    return (
-      ttlMs > 0 && (consistency === 'quorum' || consistency === 'all') && hasOwnerAhead(this.context, key)
-    );
+    const isChecked = ttlMs > 0 && (consistency === 'quorum' || consistency === 'all');
+    return isChecked ? clockDisputeFor(this.context, key) : undefined;
   }
 
-  async #countIfConfirmed(from: number, round: number, answer: WriteAnswer): Promise<void> {
-    if (await this.context.peersAhead!.isOwnClockConfirmed()) this.#count(from, round, answer);
-    else this.reject(errorWithOutcome(disputedLifetimeError(), 'unknown'));
+  async #ifConfirmed(dispute: ClockDispute, goOn: () => void): Promise<void> {
+    if (await this.context.peersAhead!.isOwnClockConfirmed()) goOn();
+    else this.reject(errorWithOutcome(disputedLifetimeError(dispute), 'unknown'));
   }
 
   #count(from: number, round: number, answer: WriteAnswer): void {

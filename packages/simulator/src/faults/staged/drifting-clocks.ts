@@ -5,6 +5,7 @@
 import { ownerLists } from '@kv/membership';
 
 import { partitionOf } from '../../history/partition-of.js';
+import type { Probe } from '../../history/probes.js';
 import type { Machine } from '../../machines/machine.js';
 import type { Undo } from '../fault.js';
 import type { Stage } from './stage.js';
@@ -13,6 +14,8 @@ import { allServe, calmDown, holdDown, sessions, soon, splitByZone } from './zon
 const driftForMs = 4_000;
 /** A session outlives the drift and its correction, but not by the fastest clock. */
 const sessionMs = 16_000;
+/** Within this time the members have probed each other, and know each other's clocks and health. */
+const noticeMs = 3_000;
 
 export async function driftAndCorrect(stage: Stage): Promise<Undo> {
   const { zone, others } = await splitByZone(stage);
@@ -65,25 +68,67 @@ export async function slowPair(stage: Stage): Promise<Undo> {
   const pair = members.filter(({ member }) => owners.includes(member)).slice(0, 2);
   const others = members.filter(({ member }) => !owners.includes(member));
   const rate = stage.pick([0.01, 0.5])!;
-  const lostMs = (1 - rate) * driftForMs;
   const start = stage.chance(0.7) ? await holdDown(others, (machine) => machine.kill()) : undefined;
+  await storeBySlowClocks(stage, { slow: pair, rate, keys, start });
+  return stage.end;
+}
 
+/**
+ * Rule 17: one of three clocks is ahead while another member is down. Sessions and locks must go on if the gap is below a second, or if the
+ * absent member has confirmed the right clock, however late messages are. Once the fast clock is corrected, it excuses no slow one.
+ */
+export async function fastClockAndOutage(stage: Stage): Promise<Undo> {
+  const [fast, right, absent] = stage.members as [Machine, Machine, Machine];
+  const gapMs = stage.pick([900, 900, 5_000, 60_000])!;
+  const aheadMs = gapMs - (fast.clock.nowMs() - right.clock.nowMs());
+  fast.clock.mislead(aheadMs);
+  if (gapMs > 1_000 || stage.chance(0.3)) await stage.sleep(noticeMs);
+  const start = await holdDown([absent], (machine) => machine.kill());
+  await stage.sleep(noticeMs);
+  const stallMs = stage.between(1_500, 6_000);
+  stage.pick([right, right, fast])!.pause(stallMs);
+  await stage.sleep(stallMs + noticeMs);
+
+  const keys = Array.from({ length: 8 }, (_, index) => `${Math.round(stage.nowMs)}-${index}`);
+  const writes = keys.flatMap((key): Probe[] => [
+    { kind: 'put', key: `session-${key}`, level: stage.pick(['quorum', 'linearizable'])!, ttlMs: sessionMs },
+    { kind: 'lock', key: `lock-${key}`, hold: { ttlMs: sessionMs } },
+  ]);
+  for (const { message } of await stage.probes.run(writes))
+    stage.object('available', `no time to live is set beside a clock that is ${gapMs} ms ahead: ${message}`);
+
+  fast.clock.mislead(-aheadMs);
+  await stage.sleep(noticeMs);
+  await storeBySlowClocks(stage, { slow: [right], rate: 0.01, keys, start });
+  return stage.end;
+}
+
+interface SlowClocks {
+  readonly slow: readonly Machine[];
+  readonly rate: number;
+  readonly keys: readonly string[];
+  /** Starts the members that are down. */
+  readonly start: Undo | undefined;
+}
+
+/** Stores sessions through a member whose clock has fallen behind, and reads them just before they should expire. */
+async function storeBySlowClocks(stage: Stage, { slow, rate, keys, start }: SlowClocks): Promise<void> {
+  const lostMs = (1 - rate) * driftForMs;
   const beganMs = stage.nowMs;
-  await runAt(stage, pair, { rate, forMs: driftForMs });
+  await runAt(stage, slow, { rate, forMs: driftForMs });
   const puts = [...keys, ...keys].map((key) => {
     const level = stage.pick(['quorum', 'linearizable', 'all'] as const)!;
     return { kind: 'put', key, level, ttlMs: sessionMs, timeoutMs: 1_000 } as const;
   });
   const nearlyExpired = stage.sleep(sessionMs - 1_500);
-  await stage.probes.run(puts, [stage.createClient([pair[0]!.host])]);
+  await stage.probes.run(puts, [stage.createClient([slow[0]!.host])]);
   await start?.();
-  await correct(stage, pair, -lostMs);
-  if (!(await soon(stage, () => allServe(stage, members))))
-    stage.object('available', 'a member does not serve after two slow clocks were corrected');
-  stage.drifted(pair, { beganMs, errorMs: lostMs });
+  await correct(stage, slow, -lostMs);
+  if (!(await soon(stage, () => allServe(stage, stage.members))))
+    stage.object('available', 'a member does not serve after slow clocks were corrected');
+  stage.drifted(slow, { beganMs, errorMs: lostMs });
   await nearlyExpired;
   await stage.probes.run(keys.map((key) => ({ kind: 'get', key })));
-  return stage.end;
 }
 
 /** Corrects the clocks by a step, by a step while their nodes are down, or slowly. */

@@ -31,7 +31,7 @@ import {
 } from './update-faults.js';
 import { lowerAndRaiseFactor, moveMember, restartRemovedFirst } from './upkeep.js';
 import { raceWithWatch } from './watch-races.js';
-import { driftAndCorrect, slowPair } from './drifting-clocks.js';
+import { driftAndCorrect, fastClockAndOutage, slowPair } from './drifting-clocks.js';
 import { loseZone, misleadZone, misleadZoneAlone, restartHalf, restartWithoutZone } from './zone-faults.js';
 
 type StagedFault = Extract<FaultKind, `staged-${string}`>;
@@ -106,6 +106,7 @@ export const stagedFaults: Record<StagedFault, Inflict> = {
   'staged-half-restarts': alone(restartHalf),
   'staged-drift': alone(driftAndCorrect),
   'staged-slow-pair': alone(slowPair),
+  'staged-fast-clock-and-outage': alone(fastClockAndOutage),
   'staged-late-accept': staged(delayAccept),
   'staged-passed-over-put': alone(passOverPut),
   'staged-lost-acceptance': alone(loseAcceptance),
