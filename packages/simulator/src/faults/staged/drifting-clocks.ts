@@ -79,15 +79,17 @@ export async function slowPair(stage: Stage): Promise<Undo> {
  */
 export async function fastClockAndOutage(stage: Stage): Promise<Undo> {
   const [fast, right, absent] = stage.members as [Machine, Machine, Machine];
-  const gapMs = stage.pick([900, 900, 5_000, 60_000])!;
+  const gapMs = stage.pick([900, 5_000, 60_000])!;
   const aheadMs = gapMs - (fast.clock.nowMs() - right.clock.nowMs());
   fast.clock.mislead(aheadMs);
   if (gapMs > 1_000 || stage.chance(0.3)) await stage.sleep(noticeMs);
   const start = await holdDown([absent], (machine) => machine.kill());
   await stage.sleep(noticeMs);
   const stallMs = stage.between(1_500, 6_000);
-  stage.pick([right, right, fast])!.pause(stallMs);
-  await stage.sleep(stallMs + noticeMs);
+  for (const stalled of [right, fast]) {
+    stalled.pause(stallMs);
+    await stage.sleep(stallMs + noticeMs);
+  }
 
   const keys = Array.from({ length: 8 }, (_, index) => `${Math.round(stage.nowMs)}-${index}`);
   const writes = keys.flatMap((key): Probe[] => [
