@@ -30,7 +30,7 @@ describe('a seed that fails, for a bug was planted', () => {
   let seed: number;
 
   beforeAll(async () => {
-    const words = `--bug ${name} --profile ${profile} --from ${from} --seeds 50 --once --workers 1 --shrink`;
+    const words = `--bug ${name} --profile ${profile} --from ${from} --seeds 1 --once --workers 1 --shrink`;
     ended = await simulator(words.split(' '));
     lines = ended.stdout.split('\n');
     seed = Number(/^seed (\d+) /m.exec(ended.stdout)?.[1]);

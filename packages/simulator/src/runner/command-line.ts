@@ -25,7 +25,7 @@ export interface Command {
   readonly listBugs: boolean;
   /** With `--bugs`, the command shows that each of these deliberate bugs is caught. */
   readonly bugs: readonly DeliberateBug[] | undefined;
-  /** Stores the seeds that catch the deliberate bugs, for the next time. */
+  /** Renews the stored seeds that no longer catch their bugs. */
   readonly store: boolean;
   /** Runs each seed only once, without the check for determinism. */
   readonly once: boolean;
@@ -48,10 +48,10 @@ export const usage = `usage: npm run -s sim -- [options]
   --once        run each seed once only, without the check that a second run is the same
   --shrink      reduce the first failing seed to a minimal case
   --bug NAME    plant a deliberate bug, until a seed catches it
-  --bugs        show that every deliberate bug is caught, and that the same seed passes without it
+  --bugs        show that the stored seed of every deliberate bug catches it, and passes without it; with --bug, only of that one
   --quarter N   with --bugs: only every fourth bug, chosen by N modulo 4
-  --tries N     with --bugs: seeds tried for each bug, at most (default 200)
-  --store       with --bugs: write the seeds found into src/bugs/bug-seeds.ts
+  --store       with --bugs: search a new seed for each stored one that misses, and write it into src/bugs/bug-seeds.ts
+  --tries N     with --bugs: seeds tried for each bug, at most (default 1, and ${bugSeedsMax} with --store)
   --list-bugs   print their names
   --workers N   processes (default 2)
 The last line of the output is a summary as JSON.
@@ -73,7 +73,7 @@ export function readCommandLine(words: readonly string[]): Command {
       workers: { type: 'string', default: '2' },
       bug: { type: 'string' },
       bugs: { type: 'boolean', default: false },
-      tries: { type: 'string', default: String(bugSeedsMax) },
+      tries: { type: 'string' },
       store: { type: 'boolean', default: false },
       'list-bugs': { type: 'boolean', default: false },
       once: { type: 'boolean', default: false },
@@ -87,7 +87,9 @@ export function readCommandLine(words: readonly string[]): Command {
   });
   const pairs = half ? all.slice(0, Math.ceil(all.length / 2)) : all;
   const quarter = values.quarter === undefined ? undefined : whole('quarter', values.quarter, anyCount) % 4;
-  const bugs = deliberateBugs.filter((_, index) => quarter === undefined || index % 4 === quarter);
+  const bugs = deliberateBugs
+    .filter((_, index) => quarter === undefined || index % 4 === quarter)
+    .filter(({ name }) => values.bug === undefined || name === values.bug);
   return {
     pairs: full ? [...pastFailures, ...pairs] : pairs,
     full,
@@ -97,7 +99,10 @@ export function readCommandLine(words: readonly string[]): Command {
     workers: whole('workers', values.workers, { least: 1, most: 64 }),
     bug: values.bug,
     bugs: values.bugs ? bugs : undefined,
-    tries: whole('tries', values.tries, { least: 1, most: bugSeedsMax }),
+    tries: whole('tries', values.tries ?? String(values.store ? bugSeedsMax : 1), {
+      least: 1,
+      most: bugSeedsMax,
+    }),
     store: values.store,
     listBugs: values['list-bugs'],
     once: values.once,

@@ -7,10 +7,11 @@ import { type Command, readCommandLine, usage } from './command-line.js';
 import { explain } from './explain.js';
 import { shortOfMinimum } from './minimum.js';
 import { createProgress } from './progress.js';
+import { proveBugs } from './prove-bugs.js';
 import { runPlan } from './run-plan.js';
 import type { SeedReport } from './run-seed.js';
 import { runSeeds } from './run-seeds.js';
-import { type BugVerdict, catches, searchBug, sharingSoundRuns } from './search-bug.js';
+import { catches } from './search-bug.js';
 import { storeSeeds } from './store-seeds.adapter.js';
 import { summarise } from './summary.js';
 import { runWorker } from './worker.adapter.js';
@@ -46,7 +47,7 @@ async function carryOut(command: Command, own: NodeJS.Process): Promise<number> 
   const workers = startWorkers(command.workers);
   try {
     return command.bugs !== undefined
-      ? await proveBugs(command, { workers, own })
+      ? await runBugs(command, { workers, own })
       : await runMany(command, { workers, own });
   } finally {
     workers.close();
@@ -125,33 +126,16 @@ async function explainSeed({ profile, seed, violations }: SeedReport, command: C
   return `${size}seed ${seed}: ${explain(result, violation)}`;
 }
 
-async function proveBugs(command: Command, { workers, own }: Surroundings): Promise<number> {
-  const { bugs = [], tries, store } = command;
+async function runBugs(command: Command, { workers, own }: Surroundings): Promise<number> {
   const startedMs = realPerformance.now();
-  const failing: SeedReport[] = [];
-  const run = sharingSoundRuns(
-    (task) => workers.run(task),
-    (report) => failing.push(report),
-  );
-  const verdicts = await Promise.all(
-    bugs.map(async (bug) => {
-      const verdict = await searchBug(bug, run, { triesMax: tries });
-      own.stdout.write(`${sentenceOf(verdict)}\n`);
-      return verdict;
-    }),
-  );
-  for (const report of failing) own.stdout.write(`${tell(report, command)}\n`);
-  if (store) storeSeeds(verdicts);
+  const print = (line: string): void => void own.stdout.write(`${line}\n`);
+  const { verdicts, failing } = await proveBugs(command, { run: (task) => workers.run(task), print });
+  for (const report of failing) print(tell(report, { ...command, bug: undefined }));
+  if (command.store) storeSeeds(verdicts);
   const missed = verdicts.filter(({ pair }) => pair === undefined).map(({ bug }) => bug);
   const seconds = Number(((realPerformance.now() - startedMs) / 1_000).toFixed(1));
-  own.stdout.write(
-    `${JSON.stringify({ bugs: verdicts.length, caught: verdicts.length - missed.length, missed, seconds })}\n`,
+  print(
+    JSON.stringify({ bugs: command.bugs?.length, caught: verdicts.length - missed.length, missed, seconds }),
   );
   return missed.length > 0 || failing.length > 0 ? exitCodes.failed : exitCodes.ok;
-}
-
-function sentenceOf({ bug, checker, pair, tried }: BugVerdict): string {
-  return pair === undefined
-    ? `${bug}: MISSED by ${checker} in ${tried} seeds`
-    : `${bug}: caught by ${checker}, seed ${pair[1]} of ${pair[0]} (${tried} tried), which passes without it`;
 }

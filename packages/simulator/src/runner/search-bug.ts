@@ -14,15 +14,14 @@ export interface BugVerdict {
   readonly tried: number;
 }
 
-type Run = (task: SeedTask) => Promise<SeedReport>;
+export type Run = (task: SeedTask) => Promise<SeedReport>;
 
-/** A bug counts as missed if this many seeds do not show it. */
+/** The search for a new seed gives up if this many seeds do not show the bug. */
 export const bugSeedsMax = 200;
 
 /**
  * Looks for a seed under which the bug's checker objects, and which passes without the bug. It tries the
- * stored pair first, and then other seeds of the bug's profiles. So a stored pair that is out of
- * date costs time, but does not weaken the proof.
+ * stored pair first, and then other seeds of the bug's profiles.
  * @param triesMax The most seeds to try.
  */
 export async function searchBug(
