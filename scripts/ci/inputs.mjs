@@ -14,13 +14,17 @@ const isBelow = (file, folder) => folder === '.' || file.startsWith(`${folder}/`
 const notConfiguration = ['package.json', 'pnpm-lock.yaml', 'scripts/run/long-tests.mjs'];
 const isConfiguration = (file) => /^([^/]+|(\.ci|scripts)\/.*)$/.test(file);
 
+/** These scripts concern only the checks that name them or the root. pnpm's hook is not among them, because every install runs it. */
+const isForPacking = (file) => isBelow(file, 'scripts/packages') && !file.endsWith('/pnpmfile.cjs');
+
 /**
  * Finds what a check depends on. It starts at the check's own files, and follows every string in them that names something:
  *
  * - A path of a script, as in an import or a URL, stands for that script and for all that it names in turn.
  * - A package's name, or a path into its `dist`, stands for its source and for the packages that it needs.
  * - The path of another file stands for that file, and one that ends in `.md` for every page whose path ends so.
- * - The path of a folder stands for all below it but tests and pages. So a test that names the root depends on every package.
+ * - The path of a folder stands for all below it but tests and pages. So a test that names the root depends on every package,
+ *   and on every script that npm may run there, such as `prepare`.
  *
  * A string that only looks like a path costs a needless run, and no more.
  */
@@ -44,7 +48,7 @@ export class Inputs {
     const claimed = this.#follow(this.#files.filter(isTest), { withRoot: false }).files;
     const isClaimed = (file) => claimed.has(file) || this.#isSource(file);
     this.#common = this.#files
-      .filter((file) => !isPage(file) && !notConfiguration.includes(file))
+      .filter((file) => !isPage(file) && !isForPacking(file) && !notConfiguration.includes(file))
       .filter((file) => isConfiguration(file) || !isClaimed(file));
   }
 

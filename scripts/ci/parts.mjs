@@ -58,7 +58,7 @@ async function lintAndProofs(run, seed) {
   await proof('simulator: every profile', simulator, npm('sim', '--full', ...light('--half')));
 }
 
-/** Returns a check for each package. The root's own scripts are among the common inputs, and every run of these commands covers them. */
+/** Returns a check for each package. */
 function ofEachPackage(kind, { tree, inputs }) {
   return tree.packages.map(({ folder }) => ({
     name: `${kind} of ${folder}`,
@@ -69,13 +69,11 @@ function ofEachPackage(kind, { tree, inputs }) {
 
 const foldersOf = (checks) => checks.map(({ folder }) => folder);
 
+/** The root's scripts have a check of their own, because not all of them are among the common inputs. */
 function types(run) {
-  return run.steps.checks(
-    'types',
-    ofEachPackage('types', run),
-    (due) => npm('typecheck', ...foldersOf(due)),
-    beside,
-  );
+  const files = [...run.tree.digests.keys()].filter((file) => file.startsWith('scripts/'));
+  const checks = [{ name: 'types of the scripts', files, folder: '.' }, ...ofEachPackage('types', run)];
+  return run.steps.checks('types', checks, (due) => npm('typecheck', ...foldersOf(due)), beside);
 }
 
 /** The linter has the lowest priority, so that it does not delay the tests beside it. */

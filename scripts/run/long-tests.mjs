@@ -27,6 +27,7 @@ export const longTests = [
   'apps/node/test/ways-out.test.ts',
   'apps/redis/test/large-commands.test.ts',
   'apps/workspace-checks/test/large-values-in-adapters.test.ts',
+  'apps/workspace-checks/test/packing-inputs.test.ts',
   'packages/ring/src/claim-groups.test.ts',
   'packages/ring/test/changes.test.ts',
   'packages/storage/src/memory/segmented-memory.test.ts',

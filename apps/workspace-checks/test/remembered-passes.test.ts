@@ -30,6 +30,10 @@ const files = {
   'tsconfig.json': '{}',
   '.gitignore': 'dist/\n',
   'scripts/tool.mjs': '',
+  'scripts/packages/pack.mjs': "import './sdk.mjs';",
+  'scripts/packages/sdk.mjs': '',
+  'scripts/packages/prepare.mjs': '',
+  'scripts/packages/pnpmfile.cjs': '',
   'docs/STORE.md': '',
   'docs/OTHER.md': '',
   'chart/values.yaml': '',
@@ -46,7 +50,7 @@ const files = {
   'libs/gate/package.json': '{ "name": "@x/gate" }',
   'libs/gate/src/main.ts': '',
   'libs/gate/test/gate.test.ts':
-    "run('sh', ['-c', 'cat x | renderer']); read('chart'); run(resolve('@x/base/main'));",
+    "run('sh', ['-c', 'cat x | renderer']); read('chart'); run(resolve('@x/base/main')); run('scripts/packages/pack.mjs');",
   'libs/gate/test/whole.test.ts':
     "const root = join(import.meta.dirname, '../../..'); read(`${root}/${folder}/README.md`);",
 };
@@ -127,6 +131,9 @@ describe('a check that has passed', () => {
     ['a program that it drives', '../bin/renderer', ['gate']],
     ['the configuration', 'tsconfig.json', all],
     ['a script of the root', 'scripts/tool.mjs', all],
+    ['a packing script that it uses through another', 'scripts/packages/sdk.mjs', ['gate', 'whole']],
+    ['a packing script that only npm starts at the root', 'scripts/packages/prepare.mjs', ['whole']],
+    ['the hook of every install', 'scripts/packages/pnpmfile.cjs', all],
     ['a file that no check claims', 'new/thing.txt', all],
     ['a helper that no test names', 'libs/gate/test/spawned.mjs', all],
     ['another page', 'docs/OTHER.md', []],
