@@ -71,6 +71,9 @@ export class MessageStream {
         ':method': 'POST',
         ':path': path,
         te: 'trailers',
+        // This asks the peer to interleave the answers of all streams (RFC 9218). Otherwise newer versions of Node serve the
+        // oldest stream first, and a small answer waits for all large ones that are queued there.
+        priority: 'i',
         'content-type': 'application/grpc+proto',
       },
       { endStream: false },
