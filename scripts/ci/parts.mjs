@@ -7,10 +7,26 @@ import { changedFiles, readTree } from './tree.mjs';
 const npm = (script, ...words) => ['npm', 'run', '-s', script, '--', ...words];
 const beside = { isBeside: true };
 
-/** Node's sockets differ between patch releases, so they are also tested on the oldest supported one. */
-const oldestNode = '20.19.0';
-const testsConnections =
-  /^(packages\/streams\/|packages\/client\/src\/transport\/|apps\/local-cluster\/test\/(tls|silent-connections)\.test)/;
+/** Node's sockets differ even between patch releases, so they are also tested on the oldest supported one and on a recent one. */
+const otherNodes = [
+  { version: '20.19.0', suites: ['quick', 'long'] },
+  { version: '26.10.0', suites: ['quick'] },
+];
+
+/** The tests of sockets and streams, each given by the start of its path. */
+const testsOfConnections = [
+  'packages/streams/',
+  'packages/client/src/transport/',
+  'apps/node/src/peers/',
+  'apps/node/src/server/',
+  'apps/node/test/grpc-messages.test.ts',
+  'apps/node/test/receive-window.test.ts',
+  'apps/redis/test/closing.test.ts',
+  'apps/redis/test/connection.test.ts',
+  'apps/local-cluster/test/tls.test.ts',
+  'apps/local-cluster/test/silent-connections.test.ts',
+];
+const scriptOfSuite = { quick: 'test', long: 'test:long' };
 
 /**
  * @typedef {object} Run
@@ -24,7 +40,8 @@ const testsConnections =
  */
 export async function runPart(part, run) {
   const { steps, programs } = run;
-  if (part === 'connections') return connections(run, process.versions.node);
+  if (part === 'connections')
+    return connections(run, { version: process.versions.node, suites: ['quick', 'long'] });
   const seed = part === 'nightly' ? process.env.KV_TEST_SEED : undefined;
   await steps.allTests('quick tests', npm('test'));
   if (part !== 'tests') await lintAndProofs(run, seed);
@@ -47,7 +64,7 @@ async function lintAndProofs(run, seed) {
   await steps.command('protocol: lint, format, breaking changes', npm('proto:lint'));
   await proof('package manifests, exports and types', 'scripts/packages/lint.mjs', npm('packages:lint'));
   await proof('fuzzer', 'apps/fuzzer/src/main.ts', npm('fuzz', '--seed', seed ?? '1'));
-  await connectionsOnOldestNode(run);
+  for (const node of otherNodes) await connectionsOnOtherNode(run, node);
   // This many states reach each kind of damaged file, and each durability.
   await proof('crash evidence', 'packages/storage/crash/main.ts', npm('crash', ...light('--states=100000')));
   await linting;
@@ -106,29 +123,31 @@ function generatedFiles({ steps, tree }) {
   });
 }
 
-async function connections({ steps }, version, env) {
-  for (const [suite, script] of Object.entries({ quick: 'test', long: 'test:long' })) {
-    const files = testFilesOf(suite).filter((file) => testsConnections.test(file));
-    await steps.tests(`${suite} tests of connections on Node ${version}`, npm(script), files, {
+async function connections({ steps }, { version, suites }, env) {
+  for (const suite of suites) {
+    const files = testFilesOf(suite).filter((file) =>
+      testsOfConnections.some((path) => file.startsWith(path)),
+    );
+    await steps.tests(`${suite} tests of connections on Node ${version}`, npm(scriptOfSuite[suite]), files, {
       settings: [version],
       env,
     });
   }
 }
 
-/** It comes from npm, because conda-forge has no build of it. npm has none for some systems, where these tests are left out. */
-async function connectionsOnOldestNode(run) {
-  const folder = join(run.programs, 'oldest-node');
-  const name = `node-${process.platform}-${process.arch}@${oldestNode}`;
+/** Node comes from npm, because conda-forge lacks some releases. npm has no build for some systems, where these tests are left out. */
+async function connectionsOnOtherNode(run, node) {
+  const folder = join(run.programs, `node-${node.version}`);
+  const name = `node-${process.platform}-${process.arch}@${node.version}`;
   let isInstalled;
-  await run.steps.always(`install of Node ${oldestNode}`, async ({ exec }) => {
+  await run.steps.always(`install of Node ${node.version}`, async ({ exec }) => {
     const flags = ['--silent', '--no-save', '--ignore-scripts', '--prefer-offline'];
     isInstalled = await exec(['npm', 'install', ...flags, '--prefix', folder, name]);
     if (!isInstalled) process.stdout.write(`skipped: ${name} cannot be installed\n`);
     return true;
   });
   const PATH = [join(folder, 'node_modules/.bin'), process.env.PATH].join(delimiter);
-  if (isInstalled) await connections(run, oldestNode, { PATH });
+  if (isInstalled) await connections(run, node, { PATH });
 }
 
 async function nightlyChecks({ steps }, seed) {
