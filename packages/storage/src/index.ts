@@ -63,6 +63,7 @@ export type { ValueVisitor } from './memory/prefix-memory.js';
 export { fullLogQuietMs } from './limits.js';
 export { DiskReserve, type DiskReserveOptions } from './reserve/disk-reserve.js';
 export { drawingOnReserve } from './reserve/drawing-on-reserve.js';
+export { type OwnDirectory, ownDirectory } from './system/own-directory.js';
 export type { Image, StatusCopy } from './memory/image.js';
 export type { Promises, StoredPromise } from './promises/promises.js';
 export type { Purging, RoundDigests, RoundLeftovers } from './purge/purging.js';
@@ -71,9 +72,11 @@ export { nextIncarnation } from './recovery/suspect-marks.js';
 export type {
   Clock,
   DirectoryLock,
+  DirectoryState,
   EnginePorts,
   FileSystem,
   Logger,
+  PinnedDirectory,
   ReadableFile,
   Timers,
   WritableFile,

@@ -55,7 +55,26 @@ export interface FileSystem {
    * message names the directory and the process that has it. A lock whose owner died is taken over.
    */
   lock(directory: string): Promise<DirectoryLock>;
+  /**
+   * Remembers which directory the path leads to now. Without this method a store cannot notice that its directory
+   * was moved or replaced, and uses the path as it was given.
+   */
+  pinDirectory?: ((directory: string) => Promise<PinnedDirectory>) | undefined;
 }
+
+export interface PinnedDirectory {
+  /** This path depends neither on the working directory nor on symbolic links. */
+  readonly realPath: string;
+  state(): Promise<DirectoryState>;
+  release(): void;
+}
+
+/**
+ * - `in-place`: the real path leads to the pinned directory, or the file system cannot tell
+ * - `displaced`: the directory is somewhere else, or something else is at its path
+ * - `removed`: nothing is at the path, and the directory is not known to be anywhere else
+ */
+export type DirectoryState = 'in-place' | 'displaced' | 'removed';
 
 export interface ReadableFile {
   size(): Promise<number>;

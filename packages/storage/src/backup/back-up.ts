@@ -10,6 +10,7 @@ import type { SuspectMarks } from '../recovery/suspect-marks.js';
 import { naming } from '../recovery/take-directory.js';
 import type { FormatLevel } from '../recovery/format-level.js';
 import { writeCheckpoint } from '../checkpoint/checkpoint-writer.js';
+import { ownDirectory } from '../system/own-directory.js';
 
 export interface BackupTask {
   readonly fileSystem: FileSystem;
@@ -36,28 +37,38 @@ const sequence = 1;
  * @throws KvError `invalid-argument` if the directory is not empty or not writable; `disk-full`; `closed`
  */
 export async function backUp(task: BackupTask): Promise<void> {
+  const { directory } = task;
+  const own = ownDirectory(task.fileSystem, directory);
+  try {
+    await naming(`cannot back up to ${directory}`, () =>
+      fillDirectory({ ...task, fileSystem: own.fileSystem }),
+    );
+  } finally {
+    own.release();
+  }
+}
+
+async function fillDirectory(task: BackupTask): Promise<void> {
   const { fileSystem, directory, memory } = task;
-  await naming(`cannot back up to ${directory}`, async () => {
-    await fileSystem.makeDirectory(directory);
-    const [present] = await fileSystem.list(directory);
-    if (present !== undefined) {
-      throw new KvError(
-        'invalid-argument',
-        `cannot back up to ${directory}: it is not empty, it has ${present}`,
-      );
+  await fileSystem.makeDirectory(directory);
+  const [present] = await fileSystem.list(directory);
+  if (present !== undefined) {
+    throw new KvError(
+      'invalid-argument',
+      `cannot back up to ${directory}: it is not empty, it has ${present}`,
+    );
+  }
+  const place = { fileSystem, directory, partitions: memory.partitions };
+  try {
+    const lastBatch = await writeFiles(task, place);
+    await writeManifest(task, { place, lastBatch });
+  } catch (error) {
+    // Clean up, so that the next attempt finds the directory empty. Only the first error is reported.
+    for (const name of [checkpointName(sequence), logName(sequence)]) {
+      await fileSystem.remove(joinPath(directory, name)).catch(() => undefined);
     }
-    const place = { fileSystem, directory, partitions: memory.partitions };
-    try {
-      const lastBatch = await writeFiles(task, place);
-      await writeManifest(task, { place, lastBatch });
-    } catch (error) {
-      // Clean up, so that the next attempt finds the directory empty. Only the first error is reported.
-      for (const name of [checkpointName(sequence), logName(sequence)]) {
-        await fileSystem.remove(joinPath(directory, name)).catch(() => undefined);
-      }
-      throw error;
-    }
-  });
+    throw error;
+  }
 }
 
 /** @returns the last batch of the log */

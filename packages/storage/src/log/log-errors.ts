@@ -1,5 +1,7 @@
 import { KvError } from '@kv/errors';
 
+import { DirectoryLostError } from '../system/own-directory.js';
+
 export function diskFull(): KvError {
   return new KvError(
     'disk-full',
@@ -19,10 +21,15 @@ export function closed(): KvError {
 }
 
 export function failed(what: string, cause: unknown): KvError {
-  return new KvError('internal', `${what}: no write is acknowledged until the store or node is restarted`, {
-    outcome: 'unknown',
-    cause,
-  });
+  const why = cause instanceof DirectoryLostError ? `. ${cause.message}` : '';
+  return new KvError(
+    'internal',
+    `${what}: no write is acknowledged until the store or node is restarted${why}`,
+    {
+      outcome: 'unknown',
+      cause,
+    },
+  );
 }
 
 /** Returns a rejected promise that causes no unhandled rejection if the caller ignores it. */

@@ -15,13 +15,14 @@ import { drawingOnReserve } from '../reserve/drawing-on-reserve.js';
 import { createDirectoryCheckpoints } from '../checkpoint/directory-checkpoints.js';
 import type { Checkpoints } from '../checkpoint/checkpoints.js';
 import { isSystemError } from '../system/file-errors.js';
+import { DirectoryLostError, ownDirectory } from '../system/own-directory.js';
 import { inChain, type ManifestFile, type PurgeFloors } from './manifest.js';
 import { releaseOldFiles } from './old-files.js';
 import type { Tidy } from './record-walk.js';
 import { replay, type Replayed } from './replay.js';
 import { FormatLevel } from './format-level.js';
 import { createSuspectMarks, nextIncarnation, type SuspectMarks } from './suspect-marks.js';
-import { naming, takeDirectory, unlessFull } from './take-directory.js';
+import { naming, takeDirectory, type TakenDirectory, unlessFull } from './take-directory.js';
 
 /** The part of an engine that is on the disk. */
 export interface EngineFiles {
@@ -63,17 +64,16 @@ export async function openFiles(
   ports: EnginePorts,
   into: EngineMemory,
 ): Promise<EngineFiles> {
-  const { fileSystem, logger } = ports;
-  const { directory } = options;
-  const { lock, manifest, names } = await takeDirectory(
-    drawingOnReserve(fileSystem, options.reserves.disk),
-    options,
-    logger,
-  );
+  const { timers, logger } = ports;
+  const { directory, retainTombstones } = options;
+  const own = ownDirectory(ports.fileSystem, directory);
+  const { fileSystem } = own;
+  let taken: TakenDirectory | undefined;
   let opened = false;
   try {
+    taken = await takeDirectory(drawingOnReserve(fileSystem, options.reserves.disk), options, logger);
+    const { lock, manifest, names } = taken;
     const files = await naming(`cannot recover ${directory}`, async () => {
-      const { timers } = ports;
       const crash = crashOfTheMachine(manifest, options, ports.bootId);
       into.memory.raiseNewest(manifest.current.newestTimestamp);
       const found = await replay({ fileSystem, timers, directory, manifest: manifest.current, ...into });
@@ -86,7 +86,7 @@ export async function openFiles(
         // A failure during opening is reported by the opening itself.
         if (opened) ports.onFatal?.(error);
       };
-      const files = assemble(options, { ...ports, onFatal }, { manifest, found, loss, into });
+      const files = assemble(options, { ...ports, fileSystem, onFatal }, { manifest, found, loss, into });
       // If the chain is damaged, keep the older files, which may make up for some of the loss.
       if (found.damage.partitions.size > 0) await loss.note().catch(unlessFull);
       else await releaseOldFiles({ fileSystem, directory }, manifest.current, names).catch(unlessFull);
@@ -104,31 +104,33 @@ export async function openFiles(
       manifest,
       backup: (to, beforeSlice) =>
         backUp({
-          ...{ fileSystem, directory: to, timers: ports.timers, beforeSlice, memory: into.memory },
-          ...{
-            log: files.log,
-            suspects: files.suspects,
-            level,
-            retainTombstones: options.retainTombstones,
-          },
+          ...{ fileSystem: ports.fileSystem, directory: to, timers, beforeSlice, memory: into.memory },
+          ...{ log: files.log, suspects: files.suspects, level, retainTombstones },
         }),
       async release({ synced }) {
         try {
-          if (synced) await files.logFiles.noteEnd();
-        } catch (error) {
-          // This failure loses nothing, because all writes are on stable storage.
-          logger?.warn(
-            { err: error },
-            'where the log ends could not be noted: the next opening searches for it',
-          );
+          if (synced) await noteEnd(files.logFiles, logger);
         } finally {
+          own.release();
           await lock.release();
         }
       },
     };
   } catch (error) {
-    await lock.release();
+    own.release();
+    if (taken !== undefined) await taken.lock.release();
     throw error;
+  }
+}
+
+async function noteEnd(logFiles: LogFiles, logger: Logger | undefined): Promise<void> {
+  try {
+    await logFiles.noteEnd();
+  } catch (error) {
+    // The caller must learn that its data is no longer at the path. But tests often delete a directory before they close it.
+    if (error instanceof DirectoryLostError && !error.isRemoved) throw error;
+    // This failure loses nothing, because all writes are on stable storage.
+    logger?.warn({ err: error }, 'where the log ends could not be noted: the next opening searches for it');
   }
 }
 

@@ -4,6 +4,7 @@ import type { ResolvedEngineOptions } from '../options.js';
 import type { DirectoryLock, FileSystem, Logger } from '../ports.js';
 import { isDiskFull, toFileError } from '../system/file-errors.js';
 import { dataFileOf, joinPath, manifestName } from './file-names.js';
+import { refuseLevelDb } from './leveldb-directory.js';
 import {
   createManifestFile,
   firstManifest,
@@ -91,6 +92,7 @@ function refuseOtherOptions(
 
 /** A crash while the directory was created leaves no data; data without a manifest means that the manifest was lost. */
 export function refuseWithoutManifest(directory: string, names: readonly string[]): void {
+  refuseLevelDb(directory, names);
   const data = names.find((name) => {
     const file = dataFileOf(name);
     return file !== undefined && file.kind !== 'temporary';

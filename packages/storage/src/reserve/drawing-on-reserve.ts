@@ -50,5 +50,6 @@ export function drawingOnReserve(
     remove: (path) => fileSystem.remove(path),
     syncDirectory: (directory) => fileSystem.syncDirectory(directory),
     lock: (directory) => repeated(() => fileSystem.lock(directory)),
+    pinDirectory: fileSystem.pinDirectory?.bind(fileSystem),
   };
 }

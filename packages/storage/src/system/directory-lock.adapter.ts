@@ -13,6 +13,7 @@ import {
   takeKernelLock,
 } from './kernel-lock.adapter.js';
 import { type LockSockets, systemLockSockets } from './lock-socket.adapter.js';
+import { pinDirectory } from './pinned-directory.adapter.js';
 import type { DirectoryLock, Logger } from '../ports.js';
 import {
   type Liveness,
@@ -25,6 +26,7 @@ import {
   systemProcesses,
 } from './process-identity.adapter.js';
 import { kernelLockPrefix } from '../recovery/file-names.js';
+import { refuseLevelDb } from '../recovery/leveldb-directory.js';
 import { pause } from './system-ports.adapter.js';
 
 export interface LockPorts extends ProcessPorts {
@@ -58,9 +60,12 @@ export function systemLockPorts(): LockPorts {
  * The lock does not hold between machines that share a directory.
  */
 export async function lockDirectory(directory: string, ports = systemLockPorts()): Promise<DirectoryLock> {
+  // LevelDB has a `LOCK` too. Even reading that file would free the lock of a database that this process has open.
+  refuseLevelDb(directory, await readdir(directory));
   const identity = await ownIdentity(ports);
   const token = randomBytes(8).toString('hex');
   const heldPath = kernelLockPath(directory, token);
+  const pinned = await pinDirectory(directory);
   let unlock: (() => void) | undefined;
   try {
     unlock = ports.openLocked && takeKernelLock(heldPath, ports.openLocked);
@@ -71,6 +76,7 @@ export async function lockDirectory(directory: string, ports = systemLockPorts()
     if (socket?.failure !== undefined) warnOfNoSocket(directory, socket.failure, ports);
   } catch (error) {
     unlock?.();
+    pinned.release();
     await withdraw(announcementPath(directory, token), token);
     throw error;
   }
@@ -80,10 +86,13 @@ export async function lockDirectory(directory: string, ports = systemLockPorts()
       // A second release must not close a descriptor whose number has been reused.
       if (isReleased) return;
       isReleased = true;
-      const isFree = await removeOwnLock(directory, token, ports);
+      // The directory may have been moved, and the files at its old path are then somebody else's.
+      const place = await pinned.locate().catch(() => undefined);
+      pinned.release();
+      const isFree = place !== undefined && (await removeOwnLock(place, token, ports));
       unlock?.();
       // If `LOCK` stays, the free kernel lock shows the next process that its owner has left.
-      if (isFree) await remove(heldPath);
+      if (isFree) await remove(kernelLockPath(place, token));
     },
   };
 }

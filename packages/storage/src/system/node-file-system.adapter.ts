@@ -9,6 +9,7 @@ import { fileErrorCode } from './file-errors.js';
 import { GradualRemoval } from './gradual-removal.adapter.js';
 import type { FileSystem, Logger, ReadableFile, WritableFile } from '../ports.js';
 import { bytesOfParts } from './parts.js';
+import { pinDirectory } from './pinned-directory.adapter.js';
 import { retryingFileSystem } from './retrying-file-system.js';
 import { systemTimers } from './system-ports.adapter.js';
 import { withZerosAhead } from './zeros-ahead.js';
@@ -35,6 +36,7 @@ export function nodeFileSystem({ logger }: { readonly logger?: Logger | undefine
     remove: (path) => removal.remove(path),
     syncDirectory,
     lock: (directory) => lockDirectory(directory, { ...systemLockPorts(), logger }),
+    pinDirectory,
   };
   const retrying = retryingFileSystem(direct, { timers: systemTimers(), platform: process.platform, logger });
   return retrying;

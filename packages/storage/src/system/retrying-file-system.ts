@@ -43,6 +43,7 @@ export function retryingFileSystem(fileSystem: FileSystem, ports: RetryPorts): F
     }
   }
 
+  const pin = fileSystem.pinDirectory?.bind(fileSystem);
   return {
     // A second call would find the directory, and skip the sync that the first one has missed.
     makeDirectory: (path) => fileSystem.makeDirectory(path),
@@ -54,6 +55,7 @@ export function retryingFileSystem(fileSystem: FileSystem, ports: RetryPorts): F
     // Without a descriptor the directory was not opened, so no sync has failed.
     syncDirectory: (path) => retried(path, () => fileSystem.syncDirectory(path), isOutOfDescriptors),
     lock: (path) => retried(path, () => fileSystem.lock(path), isTransientAtLock),
+    pinDirectory: pin && ((path) => retried(path, () => pin(path))),
   };
 }
 

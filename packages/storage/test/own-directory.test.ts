@@ -1,0 +1,219 @@
+/** A store on the real file system, whose path comes to mean another directory. */
+import * as fs from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+
+import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
+import { createMemoryFileSystem } from '@kv/testing';
+
+import { type FileSystem, nodeFileSystem, open } from '../src/index.js';
+
+const lost = {
+  code: 'internal',
+  message: expect.stringContaining('no longer the directory that was opened'),
+};
+const home = process.cwd();
+let root = '';
+let data = '';
+let aside = '';
+
+beforeEach(() => {
+  root = fs.mkdtempSync(join(tmpdir(), 'kv-own-'));
+  data = join(root, 'data');
+  aside = join(root, 'aside');
+});
+
+afterEach(() => {
+  process.chdir(home);
+  fs.rmSync(root, { recursive: true });
+});
+
+function filesIn(directory: string): Record<string, string> {
+  const entries = fs.readdirSync(directory, { withFileTypes: true });
+  const contentOf = (entry: fs.Dirent): string =>
+    entry.isFile() ? fs.readFileSync(join(directory, entry.name), 'hex') : '';
+  return Object.fromEntries(entries.map((entry) => [entry.name, contentOf(entry)]));
+}
+
+async function storeWith(directory: string, value: string) {
+  const store = await open(directory);
+  await store.put('key', value);
+  return store;
+}
+
+async function valueIn(directory: string): Promise<string | undefined> {
+  const store = await open(directory);
+  const value = store.get('key');
+  await store.close();
+  return value;
+}
+
+// Windows does not move a directory that has open files. Only Linux finds a directory that was moved.
+(process.platform === 'linux' ? describe : describe.skip)('a store whose directory is moved', () => {
+  it('leaves the backup in its place untouched when it closes, and frees its own lock', async () => {
+    const store = await storeWith(data, 'backed up');
+    await store.backup(join(root, 'backup'));
+    await store.snapshot();
+    await store.put('key', 'later');
+    fs.renameSync(data, aside);
+    fs.renameSync(join(root, 'backup'), data);
+    const before = filesIn(data);
+
+    await expect(store.close()).rejects.toMatchObject(lost);
+    expect(filesIn(data)).toEqual(before);
+    expect(fs.readdirSync(aside).filter((name) => name.startsWith('LOCK'))).toEqual([]);
+    expect(await valueIn(data)).toBe('backed up');
+    expect(await valueIn(aside)).toBe('later');
+  });
+
+  it('refuses a checkpoint and a new log file, and leaves a second store at the path its lock', async () => {
+    const first = await storeWith(data, 'first');
+    fs.renameSync(data, aside);
+    const second = await storeWith(data, 'second');
+    const before = filesIn(data);
+
+    await expect(first.snapshot()).rejects.toMatchObject(lost);
+    await expect(first.put('key', 'refused')).rejects.toMatchObject(lost);
+    await first.close();
+    expect(filesIn(data)).toEqual(before);
+    await expect(open(data)).rejects.toMatchObject({ code: 'unavailable' });
+    await second.close();
+  });
+
+  it('appends without a check, and syncs its log in a close that fails', async () => {
+    let syncs = 0;
+    const store = await open(data, { durability: 'os' }, { onSync: () => void (syncs += 1) });
+    await store.put('key', 'before');
+    fs.renameSync(data, aside);
+    await store.put('key', 'after');
+    syncs = 0;
+
+    await expect(store.close()).rejects.toMatchObject(lost);
+    expect(syncs).toBe(1);
+    expect(fs.existsSync(data)).toBe(false);
+    expect(await valueIn(aside)).toBe('after');
+  });
+
+  it('can still be backed up', async () => {
+    const store = await storeWith(data, 'value');
+    fs.renameSync(data, aside);
+    await store.backup(join(root, 'backup'));
+    await expect(store.close()).rejects.toMatchObject(lost);
+    expect(await valueIn(join(root, 'backup'))).toBe('value');
+  });
+
+  it('writes nothing into a directory that was removed and made anew', async () => {
+    const store = await open(data);
+    fs.rmSync(data, { recursive: true });
+    fs.mkdirSync(data);
+    await expect(store.put('key', 'value')).rejects.toMatchObject(lost);
+    await store.close();
+    expect(fs.readdirSync(data)).toEqual([]);
+  });
+
+  it('closes without an error after its directory was deleted', async () => {
+    const store = await storeWith(data, 'value');
+    fs.rmSync(data, { recursive: true });
+    await expect(store.close()).resolves.toBeUndefined();
+  });
+
+  it('gives up a backup whose target is replaced, and leaves the new directory untouched', async () => {
+    const target = join(root, 'backup');
+    const real = nodeFileSystem();
+    const fileSystem: FileSystem = {
+      ...real,
+      async syncDirectory(directory) {
+        await real.syncDirectory(directory);
+        if (!directory.endsWith('backup')) return;
+        fs.renameSync(target, aside);
+        fs.mkdirSync(target);
+        fs.writeFileSync(join(target, 'log-0000000001.kv'), '');
+      },
+    };
+    const store = await open(data, {}, { fileSystem });
+    await expect(store.backup(target)).rejects.toMatchObject(lost);
+    await store.close();
+    expect(filesIn(target)).toEqual({ 'log-0000000001.kv': '' });
+  });
+});
+
+describe('a store whose path changes its meaning', () => {
+  async function expectStaysInData(path: string, redirect: (parent: string) => void): Promise<void> {
+    const namesake = join(aside, 'data');
+    await (await storeWith(namesake, 'namesake')).close();
+    const before = filesIn(namesake);
+    const store = await storeWith(path, 'before');
+    redirect(aside);
+    await store.snapshot();
+    await store.put('key', 'after');
+    await store.close();
+    expect(filesIn(namesake)).toEqual(before);
+    expect(await valueIn(data)).toBe('after');
+  }
+
+  it('stays with its directory when the working directory changes', () => {
+    process.chdir(root);
+    return expectStaysInData('data', (parent) => process.chdir(parent));
+  });
+
+  it('stays with its directory when a symbolic link is repointed', () => {
+    const link = join(root, 'link');
+    fs.mkdirSync(data);
+    fs.symlinkSync(data, link, 'junction');
+    return expectStaysInData(link, (parent) => {
+      fs.unlinkSync(link);
+      fs.symlinkSync(join(parent, 'data'), link, 'junction');
+    });
+  });
+
+  it('works on a file system without pinDirectory', async () => {
+    const store = await open(data, {}, { fileSystem: { ...nodeFileSystem(), pinDirectory: undefined } });
+    await store.put('key', 'value');
+    await store.close();
+    expect(await valueIn(data)).toBe('value');
+  });
+});
+
+describe('the directory of a LevelDB database', () => {
+  const refusal = {
+    code: 'corrupt',
+    message: expect.stringContaining('holds a LevelDB or RocksDB database'),
+  };
+  const levelDb = ['CURRENT', 'MANIFEST-000002', '000003.log', 'LOG'];
+
+  function addFiles(names: readonly string[]): void {
+    fs.mkdirSync(data, { recursive: true });
+    for (const name of names) fs.writeFileSync(join(data, name), '');
+  }
+
+  it.each([
+    ['with LOCK', [...levelDb, 'LOCK']],
+    ['without LOCK', levelDb],
+    ['that has only tables left', ['000005.ldb']],
+    ['of RocksDB', ['CURRENT', 'IDENTITY', 'LOCK', 'MANIFEST-000005', 'OPTIONS-000007', '000009.sst']],
+  ])('%s is refused untouched', async (_, names) => {
+    addFiles(names);
+    fs.utimesSync(data, 1000, 1000);
+    await expect(open(data)).rejects.toMatchObject(refusal);
+    expect(fs.readdirSync(data).sort()).toEqual([...names].sort());
+    expect(fs.statSync(data).mtimeMs).toBe(1_000_000);
+  });
+
+  it('is refused on a file system in memory too', async () => {
+    const fileSystem = createMemoryFileSystem();
+    await fileSystem.makeDirectory('/db');
+    await (await fileSystem.create('/db/MANIFEST-000002')).close();
+    await expect(open('/db', {}, { fileSystem })).rejects.toMatchObject(refusal);
+  });
+
+  it('opens if it already holds a store', async () => {
+    await (await storeWith(data, 'value')).close();
+    addFiles(levelDb);
+    expect(await valueIn(data)).toBe('value');
+  });
+
+  it('is not assumed because of other files with similar names', async () => {
+    addFiles(['CURRENT', 'LOG', '20270101.log', 'MANIFEST.in']);
+    expect(await valueIn(data)).toBeUndefined();
+  });
+});
