@@ -10,7 +10,7 @@ import type {
   Notifier,
   Watches,
 } from '@kv/replication';
-import type { StorageEngine } from '@kv/storage';
+import type { FileSystem, StorageEngine } from '@kv/storage';
 
 import type { Epochs } from '../epochs/epochs.js';
 import type { LoadShedder } from '../load/load-shedder.js';
@@ -35,6 +35,8 @@ import type { ClusterService, NodeServices } from '../transport.js';
 import type { Quotas } from '../usage/quotas.js';
 
 export interface Stores {
+  /** Every file in the data directory is written through this file system, which stays with that directory. */
+  readonly fileSystem: FileSystem;
   readonly leadFile: LeadFile;
   readonly identity: NodeIdentity;
   readonly engine: StorageEngine;

@@ -4,6 +4,7 @@ import {
   drawingOnReserve,
   type EngineOptions,
   openEngine,
+  ownDirectory,
   type Reserves,
   type StorageEngine,
 } from '@kv/storage';
@@ -27,9 +28,10 @@ import { quotaPrefixesOf, Quotas } from '../usage/quotas.js';
 /** The parts of a node that keep their state in its data directory. */
 export async function openStores(
   options: NodeOptions,
-  ports: NodePorts,
+  given: NodePorts,
   { seams, teardown }: { readonly seams: NodeComposition; readonly teardown: Teardown },
 ): Promise<Stores> {
+  const ports = portsInDataDirectory(options, given, teardown);
   const { random, logger } = ports;
   const place = options.dataDirectory === memoryDirectory ? undefined : options.dataDirectory;
   const reserves = reservesOf(place, ports, seams);
@@ -79,7 +81,32 @@ export async function openStores(
   );
   await views.markDoubtful({ wasAdmitted: membership.wasAdmitted() });
   const quotas = options.quotas && new Quotas(options.quotas, { ...ports, engine });
-  return { identity, engine, syncs, quotas, views, membership, leadFile };
+  return { fileSystem: ports.fileSystem, identity, engine, syncs, quotas, views, membership, leadFile };
+}
+
+/**
+ * Keeps the node with its data directory. Losing that directory is fatal, as a failed disk is: the node could store
+ * no view, and its next start would not find the writes that it acknowledges.
+ */
+function portsInDataDirectory(
+  { dataDirectory }: NodeOptions,
+  ports: NodePorts,
+  teardown: Teardown,
+): NodePorts {
+  let hasFailed = false;
+  const onFatal = (error: Error): void => {
+    if (hasFailed) return;
+    hasFailed = true;
+    ports.onFatal?.(error);
+  };
+  const own = ownDirectory(ports.fileSystem, dataDirectory, (error) => {
+    // A node that is stopping must still sync its log and free its locks.
+    if (hasFailed || teardown.hasBegun) return;
+    ports.logger.error({ err: error }, error.message);
+    onFatal(error);
+  });
+  teardown.defer(() => own.release());
+  return { ...ports, fileSystem: own.fileSystem, onFatal };
 }
 
 function reservesOf(
