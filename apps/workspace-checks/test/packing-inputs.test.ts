@@ -24,7 +24,7 @@ it.each([
 it.each(['packages/simulator/src/main.ts', 'apps/local-cluster/test/members.test.ts'])(
   '%s depends on no packing script but the hook of every install',
   (check) => {
-    const used = packingAmong([...inputs.common, ...inputs.ofScripts([check]).files]);
+    const used = packingAmong([...inputs.common, ...(inputs.ofScripts([check]).files as string[])]);
     expect(used).toEqual(['scripts/packages/pnpmfile.cjs']);
   },
 );
