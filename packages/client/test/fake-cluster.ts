@@ -82,6 +82,8 @@ export interface FakeNode {
   up: boolean;
   serving: boolean;
   sick: boolean;
+  /** The version of the software that the node reports. */
+  version: string;
   /** The number of keys that the node reports. */
   keys: number;
   /** Tells all clients that their connection to it is lost. */
@@ -172,6 +174,7 @@ export function createFakeCluster(seed = 1): FakeCluster {
       up: true,
       serving: true,
       sick: false,
+      version: '',
       keys: 0,
       disconnect,
       skewMs: 0,
@@ -387,6 +390,7 @@ export function createFakeCluster(seed = 1): FakeCluster {
             id: endpoint,
             serving: node(endpoint).serving,
             sick: node(endpoint).sick,
+            version: node(endpoint).version,
             keys: node(endpoint).keys,
             serverTime: serverTime(endpoint),
           }),
