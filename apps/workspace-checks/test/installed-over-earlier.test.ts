@@ -30,16 +30,23 @@ async function pack(
   return `./kv-${version}.tgz`;
 }
 
-it('npm installs the tarball over that of release 0.8', async () => {
-  const { version } = rootManifest as { version: string };
-  const application = await emptyApplication();
-  const { folder } = application;
-  try {
-    await application.add([await pack(folder, { version: '0.8.0', accepted: '*' })]);
-    await application.add([await pack(folder, { version, accepted: root.acceptDependencies[name]! })]);
-    const installed = await readFile(join(folder, 'node_modules', name, 'package.json'), 'utf8');
-    expect(JSON.parse(installed)).toEqual({ name, version });
-  } finally {
-    await application.remove();
-  }
-}, 120_000);
+it.each([
+  { version: '0.8.0', accepted: '*' },
+  { version: '0.9.0', accepted: '0.9.0' },
+])(
+  'npm installs the tarball over that of release $version',
+  async (earlier) => {
+    const { version } = rootManifest as { version: string };
+    const application = await emptyApplication();
+    const { folder } = application;
+    try {
+      await application.add([await pack(folder, earlier)]);
+      await application.add([await pack(folder, { version, accepted: root.acceptDependencies[name]! })]);
+      const installed = await readFile(join(folder, 'node_modules', name, 'package.json'), 'utf8');
+      expect(JSON.parse(installed)).toEqual({ name, version });
+    } finally {
+      await application.remove();
+    }
+  },
+  120_000,
+);
