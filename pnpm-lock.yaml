@@ -319,6 +319,9 @@ importers:
       '@kv/console':
         specifier: workspace:*
         version: link:../console
+      '@kv/hlc':
+        specifier: workspace:*
+        version: link:../../packages/hlc
       '@kv/proto':
         specifier: workspace:*
         version: link:../../proto

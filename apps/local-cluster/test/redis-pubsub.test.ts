@@ -13,7 +13,14 @@ import { io } from 'socket.io-client';
 import { eventually } from './eventually.js';
 import { startGatewayProcess } from './gateway-process.js';
 import { range } from './in-flight.js';
-import { eighthRelease, isInHistory, loadReleased, seventhRelease, sixthRelease } from './released.js';
+import {
+  eighthRelease,
+  isInHistory,
+  loadReleased,
+  ninthRelease,
+  seventhRelease,
+  sixthRelease,
+} from './released.js';
 import { startReleasedCluster } from './rolling-upgrade.js';
 import { runKv } from './run-command.js';
 import { startSecuredCluster } from './secured-cluster.js';
@@ -178,6 +185,7 @@ it('delivers each acknowledged message once and in order while a node is frozen,
 (isInHistory(seventhRelease) ? it : it.skip).each([
   ['messages with a gateway of release 0.7', seventhRelease, 1],
   ['messages in parts with a gateway of release 0.8', eighthRelease, 500_000],
+  ['messages in parts with a gateway of release 0.9', ninthRelease, 500_000],
 ])('exchanges %s', async (_, commit, repeats) => {
   const text = 'hello'.repeat(repeats);
   const released = await loadReleased(commit);

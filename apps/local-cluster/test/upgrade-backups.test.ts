@@ -1,40 +1,55 @@
 import { expect, it } from '@jest/globals';
 
 import { eventually } from './eventually.js';
-import { eighthRelease, isInHistory, loadReleased } from './released.js';
+import { eighthRelease, isInHistory, loadReleased, ninthRelease } from './released.js';
 import { kvEnvironment, runKv, startCommand } from './run-command.js';
 import { createStage } from './stage.js';
 
+/** The part of `kv backup list --json` that the test reads. */
+interface Listing {
+  readonly exports: readonly { readonly keys?: number }[];
+  readonly spans: readonly { readonly to: string }[];
+}
+
 const stage = createStage();
 
-(isInHistory(eighthRelease) ? it : it.skip)(
-  'restores the changes that kv backup of release 0.8 has stored, and adds a backup to them (needs the git history)',
-  async () => {
-    const { cliMain } = await loadReleased(eighthRelease);
+// Only a label tells the number of keys. Release 0.8 stored neither labels nor the span of --keep.
+(isInHistory(eighthRelease) ? it : it.skip).each([
+  { release: '0.8', commit: eighthRelease, keeps: 'for 7 days', keys: undefined },
+  { release: '0.9', commit: ninthRelease, keeps: 'for 30 days', keys: 1 },
+])(
+  'lists and restores what kv backup of release $release has stored, and adds a backup that is kept $keeps (needs the git history)',
+  async ({ commit, keeps, keys }) => {
+    const { cliMain } = await loadReleased(commit);
     const { endpoints } = await stage.cluster();
     const client = stage.client(endpoints);
     const options = { env: kvEnvironment(endpoints, {}) };
     const destination = await stage.directory();
-    const isRestorable = async (atMs: number) => {
+    const list = async (): Promise<Listing> => {
       const { stdout } = await runKv(['backup', 'list', destination, '--json'], options);
-      const { spans = [] } = JSON.parse(stdout || '{}') as { spans?: { to: string }[] };
-      return spans.some(({ to }) => Date.parse(to) > atMs);
+      return stdout === '' ? { exports: [], spans: [] } : (JSON.parse(stdout) as Listing);
     };
+    const isRestorable = async (atMs: number) => (await list()).spans.some(({ to }) => Date.parse(to) > atMs);
 
     await client.put('early', 'in the base');
-    const follower = startCommand(process.execPath, [cliMain, 'backup', destination, '--follow'], options);
+    const words = ['backup', destination, '--follow', '--keep', '30d'];
+    const follower = startCommand(process.execPath, [cliMain, ...words], options);
     stage.atEnd(() => follower.child.kill('SIGKILL'));
-    await eventually('the base is stored', () => isRestorable(0));
+    await eventually('the base and its export are stored', async () => (await list()).exports.length > 0);
     await client.put('late', 'in the changes');
     const writtenMs = Date.now();
     await eventually('the change is stored', () => isRestorable(writtenMs + 1_000));
     follower.child.kill('SIGTERM');
     await follower.outcome;
+    expect((await list()).exports.map((each) => each.keys)).toEqual([keys]);
 
     await client.deleteMany(['early', 'late']);
     expect(await runKv(['import', destination], options)).toMatchObject({ exitCode: 0 });
     expect(await client.getMany(['early', 'late'])).toEqual(['in the base', 'in the changes']);
-    expect(await runKv(['backup', destination], options)).toMatchObject({ exitCode: 0 });
+    expect(await runKv(['backup', destination], options)).toMatchObject({
+      exitCode: 0,
+      stdout: expect.stringContaining(`keeps the backups ${keeps}`),
+    });
   },
   300_000,
 );

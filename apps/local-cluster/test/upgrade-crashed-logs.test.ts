@@ -9,6 +9,7 @@ import {
   fifthRelease,
   isInHistory,
   loadReleased,
+  ninthRelease,
   seventhRelease,
   sixthRelease,
 } from './released.js';
@@ -74,13 +75,14 @@ async function expectWhole(storage: typeof today, directory: string): Promise<vo
       sixthRelease,
       seventhRelease,
       eighthRelease,
+      ninthRelease,
     ])(
       'are opened whole by the release at %s',
       async (commit) => expectWhole((await loadReleased(commit)).storage, await imageOf(crashed)),
       300_000,
     );
 
-    (isInHistory(seventhRelease) ? it : it.skip).each([seventhRelease, eighthRelease])(
+    (isInHistory(seventhRelease) ? it : it.skip).each([seventhRelease, eighthRelease, ninthRelease])(
       'are opened whole if the release at %s has written them',
       async (commit) => expectWhole(today, await crashedBy((await loadReleased(commit)).storage)),
       300_000,

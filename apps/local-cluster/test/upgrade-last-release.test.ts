@@ -1,4 +1,4 @@
 import { describeUpgradeFrom } from './released-upgrade.js';
-import { eighthRelease } from './released.js';
+import { ninthRelease } from './released.js';
 
-describeUpgradeFrom(eighthRelease);
+describeUpgradeFrom(ninthRelease);

@@ -20,6 +20,7 @@ jest.setTimeout(600_000);
   ['0.6', releases.sixthRelease],
   ['0.7', releases.seventhRelease],
   ['0.8', releases.eighthRelease],
+  ['0.9', releases.ninthRelease],
 ])('the lock and release %s (needs the git history)', (_, commit) => {
   const stage = createStage();
 

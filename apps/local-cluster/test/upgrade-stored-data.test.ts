@@ -17,6 +17,7 @@ import {
   fourthRelease,
   isInHistory,
   loadReleased,
+  ninthRelease,
   seventhRelease,
   sixthRelease,
 } from './released.js';
@@ -43,6 +44,7 @@ const marker = Buffer.from('fc3d97055ab46d33fe250944634f7561', 'hex');
   ['0.6', sixthRelease, stopDuringCommits],
   ['0.7', seventhRelease, stopDuringCommits],
   ['0.8', eighthRelease, stopDuringCommits],
+  ['0.9', ninthRelease, stopDuringCommits],
 ])('the data of release %s (needs the git history)', (_, release, interrupt) => {
   const stage = createStage();
   let cluster: ReleasedCluster;

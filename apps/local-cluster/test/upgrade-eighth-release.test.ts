@@ -1,0 +1,4 @@
+import { describeUpgradeFrom } from './released-upgrade.js';
+import { eighthRelease } from './released.js';
+
+describeUpgradeFrom(eighthRelease);
