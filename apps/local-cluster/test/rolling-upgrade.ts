@@ -221,7 +221,10 @@ export async function upgradeAndRollBack(
 }
 
 /** Asks for the node's status, since the health check of `waitUntilServing` speaks no TLS. */
-export function untilServing(client: KvClient, { id, address }: LocalNode): Promise<void> {
+export function untilServing(
+  client: KvClient,
+  { id, address }: Pick<LocalNode, 'id' | 'address'>,
+): Promise<void> {
   return eventually(`${id} serves`, () =>
     client.status(address).then(
       ({ serving }) => serving,

@@ -13,6 +13,7 @@ import { eventually } from './eventually.js';
 import { range } from './in-flight.js';
 import { expectNodeStoreToOpen } from './released-store.js';
 import { isInHistory, loadReleased, ninthRelease, type Released } from './released.js';
+import { untilServing } from './rolling-upgrade.js';
 import { createStage } from './stage.js';
 
 // The first run builds the release.
@@ -40,8 +41,8 @@ interface Place {
     let directoryBefore: string;
     let client: KvClient;
 
-    async function start(release: typeof today, { id, port, dataDirectory }: Place) {
-      const peers = places.map(({ id, address }) => ({ id, address }));
+    async function start(release: typeof today, { id, port, address, dataDirectory }: Place) {
+      const peers = places.map((peer) => ({ id: peer.id, address: peer.address }));
       const ports = release.systemPorts({ logger: createRecordingLogger() });
       const clock: today.Clock = {
         nowMs: () => ports.clock.nowMs() + clocks.passedMs + clocks.aheadMs,
@@ -53,7 +54,7 @@ interface Place {
         { observer: { opened: ({ engine }) => void ceilingsAtStart.set(id, engine.ceiling) } },
       );
       stage.atEnd(() => node.stop({ drainMs: 0 }));
-      await node.serving();
+      await untilServing(stage.client([address]), { id, address });
       return node;
     }
 
