@@ -94,6 +94,13 @@ describe.each(['quorum', 'linearizable', 'update'] as const)(
       await expectRefusal();
     });
 
+    it('names both nodes and the gap if it fails on the node that is ahead', async () => {
+      await confirmGap(0);
+      cluster.setDrift('a', 3_000);
+      await sleep(2_000);
+      await expect(write(kind, 60_000)).rejects.toThrow('the clock of a is 3000 ms ahead of the clock of b');
+    });
+
     it('succeeds until a confirmed gap has grown by more than 500 ms', async () => {
       await confirmGap(800);
       cluster.setDrift('b', 1_300);

@@ -5,14 +5,12 @@ import type { UpdateRequest } from './coordinator/updates/update.js';
 import { refusedReadRetryMs } from './limits.js';
 import { codeOfRefusal, type Failure, type TimestampRefusal } from './quorum/failure.js';
 
+type RemarkPorts = Pick<CoordinatorPorts, 'whyNoRoom' | 'peersAhead'>;
+
 /** @param cause why the caller gave up, if it did */
-export function quorumError(
-  failure: Failure,
-  cause: unknown,
-  { whyNoRoom }: Pick<CoordinatorPorts, 'whyNoRoom'> = {},
-): KvError {
+export function quorumError(failure: Failure, cause: unknown, ports: RemarkPorts = {}): KvError {
   const { why, code, outcome, required, received } = failure;
-  const remark = code === 'memory-full' ? whyNoRoom?.() : undefined;
+  const remark = remarkOn(failure, ports);
   const sentence = remark === undefined ? sentenceOf(failure) : `${sentenceOf(failure)}, and ${remark}`;
   const fate = outcome === undefined ? '' : `; ${fates[outcome]}`;
   return new KvError(code, `${sentence}${fate}`, {
@@ -23,6 +21,12 @@ export function quorumError(
     retryAfterMs: code === 'overloaded' && outcome === undefined ? refusedReadRetryMs : undefined,
     cause: why === 'client-gone' ? cause : undefined,
   });
+}
+
+function remarkOn({ code }: Failure, { whyNoRoom, peersAhead }: RemarkPorts): string | undefined {
+  if (code === 'memory-full') return whyNoRoom?.();
+  const gap = code === 'clock-drift' ? peersAhead?.gapToSlowestPeer() : undefined;
+  return gap && sentenceOfGap(gap);
 }
 
 /** A ticket that lies too far ahead is refused as well, but it may succeed later. */
@@ -97,19 +101,23 @@ export function untimedError(reason: TimestampRefusal, clock: { readyInMs(): num
   return new KvError(codeOfRefusal(reason), `${why}; nothing was written`, facts);
 }
 
-/** A peer's wall clock is `gapMs` ahead of this member's, and no other clocks have said which one is wrong. */
-export interface ClockDispute {
-  readonly ownId: string;
-  readonly peerId: string;
+/** The wall clock of one node is `gapMs` ahead of that of another. */
+export interface ClockGap {
+  readonly aheadId: string;
+  readonly behindId: string;
   readonly gapMs: number;
 }
 
-export function disputedLifetimeError({ ownId, peerId, gapMs }: ClockDispute): KvError {
-  const gap = `the clock of ${peerId} is ${Math.round(gapMs)} ms ahead of the clock of ${ownId}`;
+export function disputedLifetimeError(gap: ClockGap): KvError {
+  const advice = 'correct the wrong clock, or start the nodes that are down';
   return new KvError(
     'clock-drift',
-    `the time to live cannot be set, because ${gap}, and too few other nodes confirm either (correct the wrong clock, or start the nodes that are down)`,
+    `the time to live cannot be set, because ${sentenceOfGap(gap)}, and too few other nodes confirm either (${advice})`,
   );
+}
+
+function sentenceOfGap({ aheadId, behindId, gapMs }: ClockGap): string {
+  return `the clock of ${aheadId} is ${Math.round(gapMs)} ms ahead of the clock of ${behindId}`;
 }
 
 /** The error of a call that ended before anything was sent. */

@@ -16,7 +16,7 @@ import {
 } from '@kv/hlc';
 import { memberNumbered, type View } from '@kv/membership';
 import type { PingRequest, ReplyHeader } from '@kv/proto/internal';
-import type { ClockDispute } from '@kv/replication';
+import type { ClockGap } from '@kv/replication';
 
 import type { Clock } from '../ports.js';
 
@@ -49,6 +49,8 @@ export class PeersAhead {
   readonly #peers = new Map<number, PeerAhead>();
   /** This much of each peer's gap is its own error, because other clocks have confirmed this member's. */
   readonly #explained = new Map<number, Reading>();
+  /** The peers whose latest answer to a probe was more than the drift bound behind. */
+  readonly #behindMs = new Map<number, number>();
   #noticedAtMs = -Infinity;
   #comparison: Promise<boolean> | undefined;
 
@@ -65,13 +67,19 @@ export class PeersAhead {
    * Returns undefined unless this member's clock may be more than twice the drift bound behind the peer's right one. A confirmed clock may
    * have been one drift bound behind already, so the gap may grow by only one more.
    */
-  disputeWith(member: number): ClockDispute | undefined {
+  disputeWith(member: number): ClockGap | undefined {
     const gapMs = this.#peers.get(member)?.gapMs ?? 0;
     if (gapMs <= 2 * this.#maxDriftMs) return undefined;
     if (gapMs - this.#explainedMs(member) <= this.#maxDriftMs) return undefined;
-    const { view, self } = this.#ports.views;
-    const idOf = (number: number): string => memberNumbered(view, number)?.id ?? `member ${number}`;
-    return { ownId: idOf(self), peerId: idOf(member), gapMs };
+    return { aheadId: this.#idOf(member), behindId: this.#idOf(this.#ports.views.self), gapMs };
+  }
+
+  /** Such a peer refuses this member's versions, and the error of the write names the cause. */
+  gapToSlowestPeer(): ClockGap | undefined {
+    const [slowest] = [...this.#behindMs].sort(([, one], [, other]) => other - one);
+    if (slowest === undefined) return undefined;
+    const [member, gapMs] = slowest;
+    return { aheadId: this.#idOf(this.#ports.views.self), behindId: this.#idOf(member), gapMs };
   }
 
   /** Returns whether the probes in flight confirm this member's clock. Without such probes it returns false. */
@@ -103,7 +111,7 @@ export class PeersAhead {
     const peerMs = Math.max(wallTimeMs, physicalMs(hlcTime as Timestamp));
     // This member may have a lead, or distrust its own wall clock, so the peer must be ahead of both its times.
     if (Math.min(gapMs, peerMs - clockFence.nowMs()) <= this.#maxDriftMs) {
-      this.forget(member);
+      this.#peers.delete(member);
       return;
     }
     const known = this.#peers.get(member);
@@ -119,7 +127,11 @@ export class PeersAhead {
 
   /** Takes in the answer to a probe, after the clock fence has counted it. */
   hearAnswer(answer: PeerObservation): void {
-    this.#lowerGaps(answer);
+    const roundTripMs = answer.receivedAtMonotonicMs - answer.sentAtMonotonicMs;
+    const gapMsMax = answer.peerWallMs - this.#ports.instantClock.nowMs() + roundTripMs;
+    if (gapMsMax < -this.#maxDriftMs) this.#behindMs.set(answer.member, -gapMsMax);
+    else this.#behindMs.delete(answer.member);
+    this.#lowerGaps(answer, gapMsMax);
     for (const [member, { probed }] of this.#peers) {
       const { gapMs, monotonicMs } = probed;
       if (gapMs > this.#explainedMs(member) && this.#ports.clockFence.isConfirmedSince(monotonicMs))
@@ -127,15 +139,18 @@ export class PeersAhead {
     }
   }
 
-  /** The peer no longer counts as ahead. What was confirmed stays. */
+  /** Forgets the gap of a peer that is gone or silent. What was confirmed stays. */
   forget(member: number): void {
     this.#peers.delete(member);
+    this.#behindMs.delete(member);
+  }
+
+  #idOf(member: number): string {
+    return memberNumbered(this.#ports.views.view, member)?.id ?? `member ${member}`;
   }
 
   /** Once the peer's clock is corrected, its old error must not excuse a slow clock of this member. */
-  #lowerGaps({ member, peerWallMs, sentAtMonotonicMs, receivedAtMonotonicMs }: PeerObservation): void {
-    const roundTripMs = receivedAtMonotonicMs - sentAtMonotonicMs;
-    const gapMsMax = peerWallMs - this.#ports.instantClock.nowMs() + roundTripMs;
+  #lowerGaps({ member, sentAtMonotonicMs }: PeerObservation, gapMsMax: number): void {
     const peer = this.#peers.get(member);
     if (peer !== undefined && peer.probed.monotonicMs <= sentAtMonotonicMs) {
       peer.gapMs = Math.min(peer.gapMs, gapMsMax);

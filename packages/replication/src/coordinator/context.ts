@@ -2,7 +2,7 @@ import { isKvError, type KvError, toKvError } from '@kv/errors';
 import type { HybridLogicalClock, Timestamp, Version } from '@kv/hlc';
 import { hashKey, partitionOfHash, type RecordView } from '@kv/storage';
 
-import type { ClockDispute } from '../errors.js';
+import type { ClockGap } from '../errors.js';
 import type { ReplicaChannel } from '../messages/channel.js';
 import type { ReadyOptions } from '../options.js';
 import type { Clock, Forwarder, Health, Placement, Random, Timers } from '../ports.js';
@@ -104,7 +104,9 @@ export interface CoordinatorPorts {
 export interface PeersAheadPort {
   readonly size: number;
   /** Returns undefined unless the peer is so far ahead that this member must not set a lifetime. */
-  disputeWith(member: number): ClockDispute | undefined;
+  disputeWith(member: number): ClockGap | undefined;
+  /** Returns undefined unless a peer's wall clock is more than the drift bound behind this member's. */
+  gapToSlowestPeer(): ClockGap | undefined;
   /** Waits for the probes in flight, and returns whether they confirm this member's clock. */
   isOwnClockConfirmed(): Promise<boolean>;
 }
@@ -156,7 +158,7 @@ export function ownersOf({ placement }: Context, partition: number) {
 }
 
 /** Returns undefined unless an owner of the key is ahead, so that this member's clock may be slow and would shorten a lifetime (rule 17). */
-export function clockDisputeFor(context: Context, key: Uint8Array): ClockDispute | undefined {
+export function clockDisputeFor(context: Context, key: Uint8Array): ClockGap | undefined {
   const { peersAhead, placement } = context;
   if (peersAhead === undefined || peersAhead.size === 0) return undefined;
   return placement

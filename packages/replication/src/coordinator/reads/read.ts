@@ -124,7 +124,7 @@ export class Read extends Operation<ReadInput, ReadEffect, GetResult> {
         this.#joinQueue();
         return;
       case 'failed':
-        this.reject(quorumError(effect.failure, this.cause));
+        this.reject(quorumError(effect.failure, this.cause, this.context));
         return;
     }
   }

@@ -19,7 +19,7 @@ import { isKvError, KvError } from '@kv/errors';
 import { physicalMs, type Timestamp, zeroTimestamp } from '@kv/hlc';
 import type { RecordView, TransactionId } from '@kv/storage';
 
-import { type ClockDispute, disputedLifetimeError, quorumError } from '../../errors.js';
+import { type ClockGap, disputedLifetimeError, quorumError } from '../../errors.js';
 import { ballotLeaseMs, ballotPauseMsMax, roundResendMs } from '../../limits.js';
 import { type ReadAnswer, type ShownKey, tellsVersion, type WriteAnswer } from '../../messages/replies.js';
 import {
@@ -229,7 +229,7 @@ export class UpdateBatch {
   }
 
   /** This member's clock may be slow, so the updates that set a lifetime go on only once other clocks have confirmed it (rule 17). */
-  async #failDisputedLifetimes({ peersAhead }: Context, dispute: ClockDispute): Promise<void> {
+  async #failDisputedLifetimes({ peersAhead }: Context, dispute: ClockGap): Promise<void> {
     const disputed = this.#updates.filter((update) => setsLifetime(update) && update.isAwaited());
     if (disputed.length === 0 || (await peersAhead!.isOwnClockConfirmed())) return;
     for (const update of disputed) update.fail(disputedLifetimeError(dispute));
@@ -255,7 +255,7 @@ export class UpdateBatch {
     if (round.isContended && !this.#isDisplaced()) return;
     const error = round.isContended
       ? new KvError('unavailable', 'another node updates the key')
-      : quorumError(failure, undefined);
+      : quorumError(failure, undefined, this.#ports.newest());
     for (const update of this.#updates) if (update.tries === 0) update.fail(error);
   }
 

@@ -13,7 +13,7 @@ import { physicalMs, type Timestamp, type Version } from '@kv/hlc';
 import type { RecordFields, RecordView } from '@kv/storage';
 
 import {
-  type ClockDispute,
+  type ClockGap,
   disputedLifetimeError,
   errorWithOutcome,
   isTicketTooOld,
@@ -159,13 +159,13 @@ export class Write extends Operation<WriteInput, WriteEffect, WriteResult> {
   }
 
   /** Returns undefined unless this member's clock may have shortened the lifetime (rule 17). At LINEARIZABLE the ticket's query has checked that. */
-  clockDispute(): ClockDispute | undefined {
+  clockDispute(): ClockGap | undefined {
     const { key, ttlMs, consistency } = this.request;
     const isChecked = ttlMs > 0 && (consistency === 'quorum' || consistency === 'all');
     return isChecked ? clockDisputeFor(this.context, key) : undefined;
   }
 
-  async #ifConfirmed(dispute: ClockDispute, goOn: () => void): Promise<void> {
+  async #ifConfirmed(dispute: ClockGap, goOn: () => void): Promise<void> {
     if (await this.context.peersAhead!.isOwnClockConfirmed()) goOn();
     else this.reject(errorWithOutcome(disputedLifetimeError(dispute), 'unknown'));
   }
