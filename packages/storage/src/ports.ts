@@ -57,20 +57,23 @@ export interface FileSystem {
   lock(directory: string): Promise<DirectoryLock>;
   /**
    * Remembers which directory the path leads to now. Without this method a store cannot notice that its directory
-   * was moved or replaced, and uses the path as it was given.
+   * was moved or replaced.
    */
   pinDirectory?: ((directory: string) => Promise<PinnedDirectory>) | undefined;
+  /**
+   * Returns a path of the directory that depends neither on the working directory nor on symbolic links. A store that
+   * pins its directory uses that path from then on.
+   */
+  realPath?: ((directory: string) => Promise<string>) | undefined;
 }
 
 export interface PinnedDirectory {
-  /** This path depends neither on the working directory nor on symbolic links. */
-  readonly realPath: string;
   state(): Promise<DirectoryState>;
   release(): void;
 }
 
 /**
- * - `in-place`: the real path leads to the pinned directory, or the file system cannot tell
+ * - `in-place`: the path leads to the pinned directory, or the file system cannot tell
  * - `displaced`: the directory is somewhere else, or something else is at its path
  * - `removed`: nothing is at the path, and the directory is not known to be anywhere else
  */

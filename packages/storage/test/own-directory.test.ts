@@ -1,7 +1,7 @@
 /** A store on the real file system, whose path comes to mean another directory. */
 import * as fs from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { createMemoryFileSystem } from '@kv/testing';
@@ -164,6 +164,27 @@ describe('a store whose path changes its meaning', () => {
       fs.unlinkSync(link);
       fs.symlinkSync(join(parent, 'data'), link, 'junction');
     });
+  });
+
+  it('gives a wrapper of the real file system its paths as they were given, and fails after a change of the working directory', async () => {
+    const real = nodeFileSystem();
+    const created: string[] = [];
+    const fileSystem: FileSystem = {
+      ...real,
+      create(path, options) {
+        created.push(path);
+        return real.create(path, options);
+      },
+    };
+    fs.mkdirSync(join(aside, 'data'), { recursive: true });
+    process.chdir(root);
+    const store = await open('data', {}, { fileSystem });
+    await store.put('key', 'value');
+    expect(new Set(created.map((path) => dirname(path)))).toEqual(new Set(['data']));
+    process.chdir(aside);
+    await expect(store.close()).rejects.toMatchObject(lost);
+    expect(fs.readdirSync(join(aside, 'data'))).toEqual([]);
+    expect(await valueIn(data)).toBe('value');
   });
 
   it('works on a file system without pinDirectory', async () => {

@@ -13,7 +13,7 @@ import {
   takeKernelLock,
 } from './kernel-lock.adapter.js';
 import { type LockSockets, systemLockSockets } from './lock-socket.adapter.js';
-import { pinDirectory } from './pinned-directory.adapter.js';
+import { pinDirectory, realPath } from './pinned-directory.adapter.js';
 import type { DirectoryLock, Logger } from '../ports.js';
 import {
   type Liveness,
@@ -65,7 +65,7 @@ export async function lockDirectory(directory: string, ports = systemLockPorts()
   const identity = await ownIdentity(ports);
   const token = randomBytes(8).toString('hex');
   const heldPath = kernelLockPath(directory, token);
-  const pinned = await pinDirectory(directory);
+  const pinned = await pinDirectory(await realPath(directory));
   let unlock: (() => void) | undefined;
   try {
     unlock = ports.openLocked && takeKernelLock(heldPath, ports.openLocked);

@@ -9,7 +9,7 @@ import { fileErrorCode } from './file-errors.js';
 import { GradualRemoval } from './gradual-removal.adapter.js';
 import type { FileSystem, Logger, ReadableFile, WritableFile } from '../ports.js';
 import { bytesOfParts } from './parts.js';
-import { pinDirectory } from './pinned-directory.adapter.js';
+import { pinDirectory, realPath } from './pinned-directory.adapter.js';
 import { retryingFileSystem } from './retrying-file-system.js';
 import { systemTimers } from './system-ports.adapter.js';
 import { withZerosAhead } from './zeros-ahead.js';
@@ -39,7 +39,8 @@ export function nodeFileSystem({ logger }: { readonly logger?: Logger | undefine
     pinDirectory,
   };
   const retrying = retryingFileSystem(direct, { timers: systemTimers(), platform: process.platform, logger });
-  return retrying;
+  // A wrapper that copies the methods may map or match paths, so it must get them as they were given.
+  return Object.defineProperty(retrying, 'realPath', { value: realPath, enumerable: false });
 }
 
 function readable(handle: FileHandle): ReadableFile {

@@ -14,7 +14,7 @@ export interface OwnDirectory {
  * real path, so a new working directory or a repointed symbolic link changes nothing. Each operation that takes a
  * path first checks that the real path still leads to the same directory. Writes to open files are not checked.
  *
- * A file system without `pinDirectory` is used as it is.
+ * A file system without `realPath` gets the paths as they were given, and one without `pinDirectory` is used as it is.
  *
  * @param onLost is called before an operation rejects with `DirectoryLostError`
  */
@@ -25,18 +25,19 @@ export function ownDirectory(
 ): OwnDirectory {
   const pin = fileSystem.pinDirectory?.bind(fileSystem);
   if (pin === undefined) return { fileSystem, release: () => undefined };
+  let realPath = directory;
   let pinned: PinnedDirectory | undefined;
 
   function redirected(path: string): string {
     const isInside = path === directory || path.startsWith(`${directory}/`);
-    return pinned !== undefined && isInside ? pinned.realPath + path.slice(directory.length) : path;
+    return isInside ? realPath + path.slice(directory.length) : path;
   }
 
   async function checked(path: string): Promise<string> {
     if (pinned === undefined) return path;
     const state = await pinned.state();
     if (state === 'in-place') return redirected(path);
-    const error = new DirectoryLostError(pinned.realPath, state === 'removed');
+    const error = new DirectoryLostError(realPath, state === 'removed');
     onLost?.(error);
     throw error;
   }
@@ -45,7 +46,9 @@ export function ownDirectory(
     fileSystem: {
       async makeDirectory(path) {
         await fileSystem.makeDirectory(await checked(path));
-        pinned ??= await pin(directory);
+        if (pinned !== undefined) return;
+        realPath = (await fileSystem.realPath?.(directory)) ?? directory;
+        pinned = await pin(realPath);
       },
       list: async (path) => fileSystem.list(await checked(path)),
       openForRead: async (path) => fileSystem.openForRead(await checked(path)),

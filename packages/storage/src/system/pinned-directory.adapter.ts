@@ -16,13 +16,13 @@ interface SystemPinnedDirectory extends PinnedDirectory {
  * the last change instead.
  *
  * A file system without inode numbers reports 0 for every directory, so any directory at the path passes.
+ * Everything passes if the path leads nowhere from the start, as when a wrapper keeps the files somewhere else.
  */
 export async function pinDirectory(directory: string): Promise<SystemPinnedDirectory> {
-  // Some drives of Windows have no real paths, and a process may lack access to the parents of its working directory.
-  const realPath = await realpath(directory).catch(() => directory);
-  const identity = await identityAt(realPath);
+  const identity = await identityAt(directory);
   // The garbage collector would close a FileHandle. Windows needs no descriptor, because NTFS does not reuse its ids.
-  let descriptor = process.platform === 'win32' ? undefined : await promisify(open)(realPath, 'r');
+  const isHeld = identity !== undefined && process.platform !== 'win32';
+  let descriptor = isHeld ? await promisify(open)(directory, 'r') : undefined;
 
   async function pathByDescriptor(): Promise<string | undefined> {
     if (descriptor === undefined) return undefined;
@@ -31,20 +31,24 @@ export async function pinDirectory(directory: string): Promise<SystemPinnedDirec
   }
 
   async function state(): Promise<DirectoryState> {
-    const present = await identityAt(realPath);
-    if (present === identity) return 'in-place';
+    const present = await identityAt(directory);
+    if (identity === undefined || present === identity) return 'in-place';
     return present === undefined && (await pathByDescriptor()) === undefined ? 'removed' : 'displaced';
   }
 
   return {
-    realPath,
     state,
-    locate: async () => ((await identityAt(realPath)) === identity ? realPath : pathByDescriptor()),
+    locate: async () => ((await identityAt(directory)) === identity ? directory : pathByDescriptor()),
     release() {
       if (descriptor !== undefined) closeSync(descriptor);
       descriptor = undefined;
     },
   };
+}
+
+/** Some drives of Windows have no real paths, and a process may lack access to the parents of its working directory. */
+export function realPath(directory: string): Promise<string> {
+  return realpath(directory).catch(() => directory);
 }
 
 /** @returns undefined if the path leads nowhere */

@@ -18,7 +18,7 @@ describe('pinDirectory of the real file system', () => {
     directory = join(root, 'data');
     fs.mkdirSync(directory);
     fs.symlinkSync(directory, join(root, 'link'), 'junction');
-    pinned = await nodeFileSystem().pinDirectory!(join(root, 'link'));
+    pinned = await nodeFileSystem().pinDirectory!(directory);
   });
 
   afterEach(() => {
@@ -26,8 +26,8 @@ describe('pinDirectory of the real file system', () => {
     fs.rmSync(root, { recursive: true });
   });
 
-  it('resolves symbolic links', () => {
-    expect(pinned.realPath).toBe(directory);
+  it('is given a real path without symbolic links', async () => {
+    expect(await nodeFileSystem().realPath!(join(root, 'link'))).toBe(directory);
   });
 
   it('reports a directory as in place after its files, times and permissions have changed', async () => {
@@ -51,10 +51,10 @@ describe('pinDirectory of the real file system', () => {
     expect(await pinned.state()).toBe('displaced');
   });
 
-  it('rejects with ENOENT for a directory that does not exist', async () => {
-    await expect(nodeFileSystem().pinDirectory!(join(root, 'none'))).rejects.toMatchObject({
-      code: 'ENOENT',
-    });
+  it('reports a directory that it could not find as in place', async () => {
+    const unknown = await nodeFileSystem().pinDirectory!(join(root, 'none'));
+    fs.mkdirSync(join(root, 'none'));
+    expect(await unknown.state()).toBe('in-place');
   });
 
   onLinux('holds one descriptor until it is released', () => {
