@@ -35,6 +35,13 @@ function filesIn(directory: string): Record<string, string> {
   return Object.fromEntries(entries.map((entry) => [entry.name, contentOf(entry)]));
 }
 
+/** Returns a new function for the method, as a proxy does that traces calls. */
+function forwarding(real: FileSystem, name: string | symbol): unknown {
+  return function (this: unknown, ...words: unknown[]): unknown {
+    return Reflect.apply(Reflect.get(real, name) as () => unknown, this, words);
+  };
+}
+
 async function storeWith(directory: string, value: string) {
   const store = await open(directory);
   await store.put('key', value);
@@ -166,26 +173,34 @@ describe('a store whose path changes its meaning', () => {
     });
   });
 
-  it('gives a wrapper of the real file system its paths as they were given, and fails after a change of the working directory', async () => {
-    const real = nodeFileSystem();
-    const created: string[] = [];
-    const fileSystem: FileSystem = {
-      ...real,
-      create(path, options) {
+  it.each<[string, (real: FileSystem, create: FileSystem['create']) => FileSystem]>([
+    ['copy', (real, create) => ({ ...real, create })],
+    ['heir', (real, create) => Object.assign(Object.create(real) as FileSystem, { create })],
+    [
+      'proxy',
+      (real, create) =>
+        new Proxy(real, { get: (_, name) => (name === 'create' ? create : forwarding(real, name)) }),
+    ],
+  ])(
+    'gives a %s of the real file system its paths as given, and fails after a change of the working directory',
+    async (_, wrap) => {
+      const real = nodeFileSystem();
+      const created: string[] = [];
+      const fileSystem = wrap(real, (path, options) => {
         created.push(path);
         return real.create(path, options);
-      },
-    };
-    fs.mkdirSync(join(aside, 'data'), { recursive: true });
-    process.chdir(root);
-    const store = await open('data', {}, { fileSystem });
-    await store.put('key', 'value');
-    expect(new Set(created.map((path) => dirname(path)))).toEqual(new Set(['data']));
-    process.chdir(aside);
-    await expect(store.close()).rejects.toMatchObject(lost);
-    expect(fs.readdirSync(join(aside, 'data'))).toEqual([]);
-    expect(await valueIn(data)).toBe('value');
-  });
+      });
+      fs.mkdirSync(join(aside, 'data'), { recursive: true });
+      process.chdir(root);
+      const store = await open('data', {}, { fileSystem });
+      await store.put('key', 'value');
+      expect(new Set(created.map((path) => dirname(path)))).toEqual(new Set(['data']));
+      process.chdir(aside);
+      await expect(store.close()).rejects.toMatchObject(lost);
+      expect(fs.readdirSync(join(aside, 'data'))).toEqual([]);
+      expect(await valueIn(data)).toBe('value');
+    },
+  );
 
   it('works on a file system without pinDirectory', async () => {
     const store = await open(data, {}, { fileSystem: { ...nodeFileSystem(), pinDirectory: undefined } });

@@ -39,8 +39,15 @@ export function nodeFileSystem({ logger }: { readonly logger?: Logger | undefine
     pinDirectory,
   };
   const retrying = retryingFileSystem(direct, { timers: systemTimers(), platform: process.platform, logger });
-  // A wrapper that copies the methods may map or match paths, so it must get them as they were given.
-  return Object.defineProperty(retrying, 'realPath', { value: realPath, enumerable: false });
+  return withRealPath(retrying);
+}
+
+/** A wrapper may map or match paths, so it must get them as they were given. It neither copies this method, nor inherits its effect. */
+function withRealPath(fileSystem: FileSystem): FileSystem {
+  function value(this: FileSystem, directory: string): Promise<string> {
+    return this === fileSystem ? realPath(directory) : Promise.resolve(directory);
+  }
+  return Object.defineProperty(fileSystem, 'realPath', { value, configurable: true, writable: true });
 }
 
 function readable(handle: FileHandle): ReadableFile {
