@@ -39,7 +39,8 @@ const entries: ReadonlyMap<string, Entry> = new Map(
 type AnyHandler = (request: unknown, context: object) => unknown;
 
 /** Serves a node's services on the simulated network. Messages are decoded and encoded as on a real one. */
-export function serve(services: NodeServices, ports: ServePorts): Handler {
+export function serve(given: NodeServices, ports: ServePorts): Handler {
+  const services = ports.cpu === undefined ? given : withFixedVersion(given);
   return (call) => {
     if (call.method === sessionPath) {
       serveSession(services.kv, call, ports);
@@ -51,6 +52,15 @@ export function serve(services: NodeServices, ports: ServePorts): Handler {
     if (handler === undefined) throw new Error(`the node does not offer ${call.method}`);
     void answer(call, { method: entry.method, handler, ...ports });
   };
+}
+
+/** Where each byte costs CPU time, the length of the release's version would change the run that a stored seed stands for. */
+function withFixedVersion({ cluster, ...others }: NodeServices): NodeServices {
+  const status: typeof cluster.status = async (request, context) => ({
+    ...(await cluster.status(request, context)),
+    version: '0.0.0',
+  });
+  return { ...others, cluster: { ...cluster, status } };
 }
 
 /** What a handler learns beside the request. This is a class, because an object literal with a getter is slow to create. */
