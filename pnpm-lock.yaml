@@ -193,6 +193,9 @@ importers:
       '@kv/arguments':
         specifier: workspace:*
         version: link:../../packages/arguments
+      '@kv/cli-core':
+        specifier: workspace:*
+        version: link:../../packages/cli-core
       '@kv/client':
         specifier: workspace:*
         version: link:../../packages/client
@@ -202,12 +205,6 @@ importers:
       '@kv/errors':
         specifier: workspace:*
         version: link:../../packages/errors
-      '@kv/import':
-        specifier: workspace:*
-        version: link:../../packages/import
-      '@kv/membership':
-        specifier: workspace:*
-        version: link:../../packages/membership
       '@kv/storage':
         specifier: workspace:*
         version: link:../../packages/storage
@@ -394,9 +391,6 @@ importers:
       '@kv/replication':
         specifier: workspace:*
         version: link:../../packages/replication
-      '@kv/ring':
-        specifier: workspace:*
-        version: link:../../packages/ring
       '@kv/status':
         specifier: workspace:*
         version: link:../../packages/status
@@ -446,12 +440,12 @@ importers:
 
   apps/redis:
     dependencies:
+      '@kv/cli-core':
+        specifier: workspace:*
+        version: link:../../packages/cli-core
       '@kv/client':
         specifier: workspace:*
         version: link:../../packages/client
-      '@kv/import':
-        specifier: workspace:*
-        version: link:../../packages/import
       commander:
         specifier: 'catalog:'
         version: 14.0.3
@@ -716,6 +710,31 @@ importers:
         specifier: 'catalog:'
         version: 4.10.2
 
+  packages/cli-core:
+    dependencies:
+      '@kv/client':
+        specifier: workspace:*
+        version: link:../client
+      '@kv/doctor':
+        specifier: workspace:*
+        version: link:../doctor
+      '@kv/errors':
+        specifier: workspace:*
+        version: link:../errors
+      '@kv/storage':
+        specifier: workspace:*
+        version: link:../storage
+      cli-progress:
+        specifier: 3.12.0
+        version: 3.12.0
+    devDependencies:
+      '@jest/globals':
+        specifier: 'catalog:'
+        version: 30.5.2(supports-color@8.1.1)
+      '@types/cli-progress':
+        specifier: 3.11.6
+        version: 3.11.6
+
   packages/client:
     dependencies:
       '@kv/arguments':
@@ -795,31 +814,6 @@ importers:
       fast-check:
         specifier: 'catalog:'
         version: 4.10.2
-
-  packages/import:
-    dependencies:
-      '@kv/client':
-        specifier: workspace:*
-        version: link:../client
-      '@kv/doctor':
-        specifier: workspace:*
-        version: link:../doctor
-      '@kv/errors':
-        specifier: workspace:*
-        version: link:../errors
-      '@kv/storage':
-        specifier: workspace:*
-        version: link:../storage
-      cli-progress:
-        specifier: 3.12.0
-        version: 3.12.0
-    devDependencies:
-      '@jest/globals':
-        specifier: 'catalog:'
-        version: 30.5.2(supports-color@8.1.1)
-      '@types/cli-progress':
-        specifier: 3.11.6
-        version: 3.11.6
 
   packages/keyv:
     dependencies:

@@ -115,7 +115,7 @@ const mayImport = {
   'packages/status': ['hlc', 'proto'],
   'packages/client': ['arguments', 'errors', 'hlc', 'proto', 'ring', 'status', 'streams', 'watch'],
   'packages/doctor': ['errors', 'membership', 'proto', 'status', 'streams'],
-  'packages/import': ['client', 'doctor', 'errors', 'storage'],
+  'packages/cli-core': ['client', 'doctor', 'errors', 'storage'],
   'apps/console': [],
   'apps/node': [
     'access',
@@ -125,7 +125,6 @@ const mayImport = {
     'errors',
     'hlc',
     'membership',
-    'ring',
     'storage',
     'replication',
     'proto',
@@ -145,18 +144,8 @@ const mayImport = {
     'doctor',
     'testing',
   ],
-  'apps/cli': [
-    'access',
-    'arguments',
-    'errors',
-    'client',
-    'doctor',
-    'import',
-    'membership',
-    'storage',
-    'watch',
-  ],
-  'apps/redis': ['client', 'import'],
+  'apps/cli': ['access', 'arguments', 'errors', 'client', 'doctor', 'cli-core', 'storage', 'watch'],
+  'apps/redis': ['client', 'cli-core'],
   'apps/local-cluster': ['errors', 'client', 'node', 'redis'],
 };
 

@@ -1,6 +1,6 @@
 import { UsageError } from './errors.js';
 
-export { base64Of, printable, textOf } from '@kv/import';
+export { base64Of, printable, textOf } from '@kv/cli-core';
 
 const encoder = new TextEncoder();
 

@@ -1,3 +1,4 @@
+import { escapedLines, type Output } from '@kv/cli-core';
 import {
   type ConsistencyLevel,
   consistencyLevels,
@@ -5,7 +6,6 @@ import {
   timeoutMsDefault,
   withoutSecrets,
 } from '@kv/client';
-import { escapedLines, type Output } from '@kv/import';
 import { type Command, InvalidArgumentError, Option } from 'commander';
 
 import type { ExitCode } from './exit-code.js';

@@ -1,7 +1,7 @@
+import { BrokenPipeError, sentenceOf } from '@kv/cli-core';
 import { withoutSecrets } from '@kv/client';
 import { messageOf } from '@kv/doctor';
 import { isKvError } from '@kv/errors';
-import { BrokenPipeError, sentenceOf } from '@kv/import';
 
 import { type ExitCode, exitCodes } from './exit-code.js';
 

@@ -5,7 +5,7 @@ import {
   LockSurvey,
   type StoreRecord,
   textOfCounts,
-} from '@kv/import';
+} from '@kv/cli-core';
 import type { Command } from 'commander';
 
 import {

@@ -12,6 +12,6 @@ export {
   sentenceOf,
   type StoredRecord,
   type StoreRecord,
-} from '@kv/import';
+} from '@kv/cli-core';
 export type { CliIo } from './io.js';
 export { systemIo } from './system-io.js';

@@ -1,6 +1,6 @@
+import type { RecordLine, StoredRecord } from '@kv/cli-core';
 import { checkedLifetimeMs, type Lifetime } from '@kv/client';
 import { KvError } from '@kv/errors';
-import type { RecordLine, StoredRecord } from '@kv/import';
 
 import { base64Of, bytesOfBase64, textOf } from './bytes.js';
 

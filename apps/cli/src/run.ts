@@ -1,5 +1,5 @@
+import { createOutput } from '@kv/cli-core';
 import { resolveEndpoints } from '@kv/client';
-import { createOutput } from '@kv/import';
 import { Command, CommanderError } from 'commander';
 
 import { type Act, type ActOffline, addGlobalOptions, givenEndpointsOf, globalOptionsOf } from './command.js';

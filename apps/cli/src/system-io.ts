@@ -3,7 +3,7 @@ import { createReadStream, createWriteStream } from 'node:fs';
 import { mkdir, open, rm } from 'node:fs/promises';
 import { dirname } from 'node:path';
 
-import { systemImportIo } from '@kv/import';
+import { systemImportIo } from '@kv/cli-core';
 import { inspectDirectory, nodeFileSystem, systemTimers } from '@kv/storage';
 
 import { descriptorOf, isSameFile } from './descriptors.js';

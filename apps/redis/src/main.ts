@@ -27,7 +27,7 @@ async function serve(words: readonly string[]): Promise<void> {
 
 async function copy(words: readonly string[]): Promise<void> {
   // A gateway loads neither these modules nor the Redis client.
-  const { systemImportIo } = await import('@kv/import');
+  const { systemImportIo } = await import('@kv/cli-core');
   const { runImport } = await import('./import/run-import.js');
   const interrupted = new AbortController();
   onInterrupt(() => interrupted.abort(new KvError('closed', 'the import was interrupted')));

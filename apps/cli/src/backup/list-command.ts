@@ -1,5 +1,5 @@
 /** `kv backup list` shows what the names of the files promise. `kv backup verify` shows what is left of that after reading them. */
-import { createProgress } from '@kv/import';
+import { createProgress } from '@kv/cli-core';
 
 import type { OfflineContext } from '../command.js';
 import { type ExitCode, exitCodes } from '../exit-code.js';

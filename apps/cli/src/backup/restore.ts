@@ -6,7 +6,7 @@ import {
   LockSurvey,
   type StoreRecord,
   textOfCounts,
-} from '@kv/import';
+} from '@kv/cli-core';
 
 import { kindOf } from '../records/check-records.js';
 import { isExcluded, matchesNothing, noMatch } from '../records/prefix.js';

@@ -1,5 +1,5 @@
+import { formatTable } from '@kv/cli-core';
 import { type ReplicaExplanation, versionDate } from '@kv/client';
-import { formatTable } from '@kv/import';
 import type { Command } from 'commander';
 
 import { bytesOfArgument } from '../bytes.js';

@@ -1,5 +1,5 @@
+import { formatTable } from '@kv/cli-core';
 import type { ClusterDescription } from '@kv/client';
-import { formatTable } from '@kv/import';
 import type { Command } from 'commander';
 
 import type { Act } from '../command.js';

@@ -1,7 +1,7 @@
+import { formatTable } from '@kv/cli-core';
 import type { ClusterDescription, NodeStatus } from '@kv/client';
 import { type Answer, answerOf, ask, askMembers } from '@kv/doctor';
 import { isKvError, KvError } from '@kv/errors';
-import { formatTable } from '@kv/import';
 import { type Command, Option } from 'commander';
 
 import { type Act, type CommandContext, wholeNumber } from '../command.js';

@@ -1,7 +1,7 @@
 /** `kv usage` and `kv top`, which show who uses the cluster. */
+import { formatTable } from '@kv/cli-core';
 import type { ClusterTraffic, ClusterUsage } from '@kv/client';
 import { KvError } from '@kv/errors';
-import { formatTable } from '@kv/import';
 import type { Command } from 'commander';
 
 import { base64Of, bytesOfArgument, printable, textOf } from '../bytes.js';

@@ -1,6 +1,6 @@
+import { formatTable } from '@kv/cli-core';
 import type { ChangePlan, MemberChange } from '@kv/client';
 import { isKvError, KvError, reasonOf } from '@kv/errors';
-import { formatTable } from '@kv/import';
 import { Argument, type Command, InvalidArgumentError } from 'commander';
 
 import { type Act, type CommandContext, wholeNumber } from '../command.js';

@@ -1,6 +1,6 @@
 import { pipeline } from 'node:stream/promises';
 
-import { createProgress, escapedLines } from '@kv/import';
+import { createProgress, escapedLines } from '@kv/cli-core';
 import type { Command } from 'commander';
 
 import type { Act, CommandContext } from '../command.js';

@@ -1,4 +1,4 @@
-import { createProgress } from '@kv/import';
+import { createProgress } from '@kv/cli-core';
 
 import type { OfflineContext } from '../command.js';
 import { gunzipped } from './gzip.js';

@@ -2,7 +2,7 @@ import { X509Certificate } from 'node:crypto';
 import { isIP } from 'node:net';
 import { join } from 'node:path';
 
-import { formatTable } from '@kv/import';
+import { formatTable } from '@kv/cli-core';
 import { type Command, InvalidArgumentError } from 'commander';
 
 import { type ActOffline, type OfflineContext, wholeNumber } from '../command.js';

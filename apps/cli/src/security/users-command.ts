@@ -1,5 +1,5 @@
 import { createToken, parseUsers, type Right, rights, type Users, withoutUser, withUser } from '@kv/access';
-import { formatTable } from '@kv/import';
+import { formatTable } from '@kv/cli-core';
 import type { Command } from 'commander';
 
 import type { ActOffline, OfflineContext } from '../command.js';

@@ -1,5 +1,5 @@
+import type { Output } from '@kv/cli-core';
 import { KvError } from '@kv/errors';
-import type { Output } from '@kv/import';
 import type { DirectoryInspection, RecoveryForecast } from '@kv/storage';
 
 /**

@@ -1,4 +1,4 @@
-import { formatTable } from '@kv/import';
+import { formatTable } from '@kv/cli-core';
 import type { DirectoryInspection, FileInspection } from '@kv/storage';
 import type { Command } from 'commander';
 

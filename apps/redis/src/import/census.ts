@@ -1,4 +1,4 @@
-import { formatBytes, formatTable, type StoredRecord } from '@kv/import';
+import { formatBytes, formatTable, type StoredRecord } from '@kv/cli-core';
 
 /** These follow how a node counts its memory. A test compares the result with a node's own figure. */
 const recordBytes = { fixed: 32, expiry: 8, alignment: 8 };

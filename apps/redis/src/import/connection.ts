@@ -1,6 +1,6 @@
 import { isAscii } from 'node:buffer';
 
-import { messageOf } from '@kv/import';
+import { messageOf } from '@kv/cli-core';
 import { Redis } from 'ioredis';
 
 import type { SourceAddress } from './import-options.js';

@@ -2,8 +2,8 @@
  * Redis counts the replies that it has not yet sent against `maxmemory`. If they take it past that limit, the next command of any client
  * makes it evict keys or refuse writes. So the import limits its bytes in flight to a share of the source's free memory, which is its room.
  */
+import { formatBytes } from '@kv/cli-core';
 import { valueBytesMax } from '@kv/client';
-import { formatBytes } from '@kv/import';
 
 import { importFreeBytesMin, importPipelineBytesMax } from '../limits.js';
 import { tooLarge } from './source-key.js';

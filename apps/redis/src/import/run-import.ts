@@ -1,5 +1,4 @@
 /** `kv-redis import`: scans the source, reads its keys, and stores them as `kv import` does, or only counts them. */
-import { type ResolvedEndpoints, timeoutMsDefault } from '@kv/client';
 import {
   createOutput,
   createProgress,
@@ -11,7 +10,8 @@ import {
   sentenceOf,
   type StoredRecord,
   type StoreRecord,
-} from '@kv/import';
+} from '@kv/cli-core';
+import { type ResolvedEndpoints, timeoutMsDefault } from '@kv/client';
 
 import { Database } from '../database.js';
 import { databaseCount } from '../limits.js';

@@ -1,5 +1,5 @@
+import { type ImportIo, messageOf } from '@kv/cli-core';
 import { isKvError, KvError } from '@kv/client';
-import { type ImportIo, messageOf } from '@kv/import';
 
 import { adviceOn, Connection, ConnectionClosed, Refusal, type SourceCommand } from './connection.js';
 import type { SourceAddress } from './import-options.js';
