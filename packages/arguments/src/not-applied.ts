@@ -1,11 +1,10 @@
-import { type ErrorReason, isKvError, KvError } from '@kv/errors';
+import { type ErrorReason, factsOf, isKvError, KvError } from '@kv/errors';
 
 /** Marks a KvError as `not-applied`. Use it for failures before a write is sent. */
 export function notApplied(error: unknown): unknown {
   if (!isKvError(error)) return error;
-  const { code, reason, message, cause, retryAfterMs } = error;
-  const make = (): KvError =>
-    new KvError(code, message, { reason, outcome: 'not-applied', retryAfterMs, cause });
+  const { code, message } = error;
+  const make = (): KvError => new KvError(code, message, { ...factsOf(error), outcome: 'not-applied' });
   return code === 'overloaded' ? untraced(make) : make();
 }
 

@@ -53,6 +53,11 @@ export class KvError extends Error {
   }
 }
 
+/** Returns the facts of an error, for a new error that restates it. */
+export function factsOf({ reason, outcome, required, received, retryAfterMs, cause }: KvError): KvErrorFacts {
+  return { reason, outcome, required, received, retryAfterMs, cause };
+}
+
 /** The words with which nodes of every release state an outcome in a message. */
 const outcomeClauses = /(?:; nothing was written|; whether it takes effect is unknown)+/g;
 

@@ -1,4 +1,4 @@
-import { KvError, legacyWords, type Outcome, toKvError } from '@kv/errors';
+import { factsOf, KvError, legacyWords, type Outcome, toKvError } from '@kv/errors';
 
 import type { CoordinatorPorts } from './coordinator/context.js';
 import type { UpdateRequest } from './coordinator/updates/update.js';
@@ -129,9 +129,9 @@ export function neverSentError(why: 'deadline' | 'client-gone', cause: unknown):
 
 /** Converts an exception during a write into a KvError with this outcome. `what` may reword its message. */
 export function thrownError(thrown: unknown, outcome: Outcome, what?: (message: string) => string): KvError {
-  const { code, reason, message, required, received, retryAfterMs, cause } = toKvError(thrown);
-  const facts = { reason, outcome, required, received, retryAfterMs, cause: cause ?? thrown };
-  return new KvError(code, what?.(message) ?? message, facts);
+  const error = toKvError(thrown);
+  const facts = { ...factsOf(error), outcome, cause: error.cause ?? thrown };
+  return new KvError(error.code, what?.(error.message) ?? error.message, facts);
 }
 
 /** Gives a write's error the outcome `unknown`, because an earlier try may have been stored. */
@@ -146,7 +146,7 @@ export function updateError(thrown: unknown, { update }: UpdateRequest, outcome:
 
 /** Gives an error this outcome, in place of any that it had. */
 export function errorWithOutcome(thrown: unknown, outcome: Outcome | undefined): KvError {
-  const { code, reason, message, required, received, retryAfterMs, cause } = toKvError(thrown);
-  const text = outcome === undefined ? message : `${message}; ${fates[outcome]}`;
-  return new KvError(code, text, { reason, outcome, required, received, retryAfterMs, cause });
+  const error = toKvError(thrown);
+  const text = outcome === undefined ? error.message : `${error.message}; ${fates[outcome]}`;
+  return new KvError(error.code, text, { ...factsOf(error), outcome });
 }

@@ -1,4 +1,4 @@
-import { isKvError, KvError, toKvError } from '@kv/errors';
+import { factsOf, isKvError, KvError, toKvError } from '@kv/errors';
 import {
   type CallFailure,
   callNames,
@@ -60,7 +60,6 @@ const readPaths: ReadonlySet<string> = new Set([
 
 /** An outcome says what became of a write: a failed read has none. */
 function withoutOutcome(error: KvError, path: string): KvError {
-  const { code, reason, message, outcome, required, received, retryAfterMs, cause } = error;
-  if (outcome === undefined || !readPaths.has(path)) return error;
-  return new KvError(code, message, { reason, required, received, retryAfterMs, cause });
+  if (error.outcome === undefined || !readPaths.has(path)) return error;
+  return new KvError(error.code, error.message, { ...factsOf(error), outcome: undefined });
 }

@@ -1,5 +1,5 @@
 /** Tells whether a call of `update` or `transaction` has run out of time because other writers kept winning. */
-import { type ErrorCode, isKvError, KvError } from '@kv/errors';
+import { type ErrorCode, factsOf, isKvError, KvError } from '@kv/errors';
 
 import type { TimeBudget } from '../time-budget.js';
 import type { TimePorts } from '../waits.js';
@@ -38,20 +38,13 @@ export class Conflicts {
       return error;
     const leftMs = budget.endsAtMs() - this.#clock.monotonicMs();
     if (leftMs > budget.timeoutMs * deadlineShare || !this.haveUsedUp(budget)) return error;
-    const { code, reason, outcome, required, received, retryAfterMs } = error;
+    const { code, outcome } = error;
     const doubt = outcome === 'unknown' ? '; whether it takes effect is unknown' : '';
     const message = lateness();
     // An error without an outcome states none, so the doubt is not told twice.
     const own = new KvError(code, error.message).message;
     const saysMore = code !== 'overloaded' && !own.includes('overloaded') && !own.startsWith(message);
     const ending = saysMore ? `; the last attempt ended with: ${own}` : '';
-    return new KvError(code, message + doubt + ending, {
-      reason,
-      outcome,
-      required,
-      received,
-      retryAfterMs,
-      cause: error,
-    });
+    return new KvError(code, message + doubt + ending, { ...factsOf(error), cause: error });
   }
 }

@@ -1,5 +1,5 @@
 import { checkNames, refuseConditions } from '@kv/arguments';
-import { isKvError, KvError } from '@kv/errors';
+import { factsOf, isKvError, KvError } from '@kv/errors';
 
 import type { AnyEncoding } from '../arguments/encoding.js';
 import { clearOptionNames } from '../arguments/option-names.js';
@@ -43,11 +43,11 @@ async function deleteAll(
     const failure = results.find(isKvError);
     cleared += results.filter((result) => !isKvError(result)).length;
     if (failure === undefined) return;
-    const { code, reason, message, required, received, cause } = failure;
+    const { code, message } = failure;
     // The outcome is that of the whole call, and not of the one delete.
     const isUntouched = cleared === 0 && results.every((each) => (each as KvError).outcome === 'not-applied');
     const outcome = isUntouched ? 'not-applied' : 'unknown';
-    const facts = { reason, outcome, required, received, cause } as const;
+    const facts = { ...factsOf(failure), outcome } as const;
     throw new KvError(code, `${cleared} keys were deleted, then: ${message}`, facts);
   };
   for await (const key of keys) {

@@ -1,5 +1,5 @@
 import { untraced } from '@kv/arguments';
-import { type ErrorCode, KvError, type Outcome, toKvError } from '@kv/errors';
+import { type ErrorCode, factsOf, KvError, type Outcome, toKvError } from '@kv/errors';
 
 import { fewAttempts } from '../limits.js';
 
@@ -37,8 +37,8 @@ export function closedError(outcome?: Outcome): KvError {
 /** Returns the error of one attempt, with the endpoint in its message. */
 export function failedAt({ endpoint }: { readonly endpoint: string }, error: unknown): KvError {
   const failure = toKvError(error);
-  const { code, reason, message, outcome, required, received, retryAfterMs } = failure;
-  const facts = { reason, outcome, required, received, retryAfterMs, cause: failure.cause ?? failure };
+  const { code, message } = failure;
+  const facts = { ...factsOf(failure), cause: failure.cause ?? failure };
   const text = message.startsWith(endpoint) ? message : `${endpoint}: ${message}`;
   return untraced(() => new KvError(code, text, facts));
 }

@@ -1,4 +1,4 @@
-import { KvError, toKvError } from '@kv/errors';
+import { factsOf, KvError, toKvError } from '@kv/errors';
 import type { CallContext } from '@kv/node';
 import {
   grpcStatusOf,
@@ -58,9 +58,10 @@ export type CallFailure =
 
 /** The message of an internal error goes to the node's log, and not to the caller. */
 export function failureAnswerOf(error: unknown): FailureAnswer {
-  const { code, reason, message, outcome, required, received, retryAfterMs } = toKvError(error);
+  const failure = toKvError(error);
+  const { code, message } = failure;
   const details = code === 'internal' ? 'internal error, see the log of the node' : message;
-  const told = new KvError(code, details, { reason, outcome, required, received, retryAfterMs });
+  const told = new KvError(code, details, factsOf(failure));
   return { status: grpcStatusOf(code), details, trailer: kvErrorToTrailer(told) };
 }
 

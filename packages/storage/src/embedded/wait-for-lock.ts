@@ -1,4 +1,4 @@
-import { isKvError, KvError } from '@kv/errors';
+import { factsOf, isKvError, KvError } from '@kv/errors';
 
 import { lockPauseMsMax } from '../limits.js';
 import type { Clock, Timers } from '../ports.js';
@@ -16,7 +16,7 @@ export async function waitingForLock<Opened>(
       return await open();
     } catch (error) {
       if (!isKvError(error)) throw error;
-      if (isDenied(error.cause))
+      if (error.code === 'invalid-argument' && isDenied(error.cause))
         throw withAdvice(error, 'To read a directory that may not be written, open with readOnly: true');
       if (error.reason !== 'directory-locked') throw error;
       const leftMs = endsAtMs - clock.monotonicMs();
@@ -29,6 +29,6 @@ export async function waitingForLock<Opened>(
   }
 }
 
-function withAdvice({ code, message, reason, cause }: KvError, advice: string): KvError {
-  return new KvError(code, `${message}. ${advice}`, { reason, cause });
+function withAdvice(error: KvError, advice: string): KvError {
+  return new KvError(error.code, `${error.message}. ${advice}`, factsOf(error));
 }
