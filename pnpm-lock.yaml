@@ -440,6 +440,9 @@ importers:
 
   apps/redis:
     dependencies:
+      '@kv/arguments':
+        specifier: workspace:*
+        version: link:../../packages/arguments
       '@kv/cli-core':
         specifier: workspace:*
         version: link:../../packages/cli-core

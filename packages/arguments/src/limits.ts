@@ -7,6 +7,9 @@ export const commitKeysMax = 1_024;
 /** The keys of one commit or transaction while a member of the cluster runs release 0.4. */
 export const commitKeysMaxBeforeUpgrade = 128;
 
+/** The largest value that nodes before release 0.9 take. A value above it is called large (rule 36). */
+export const valueBytesMaxBeforeUpgrade = 1024 * 1024;
+
 /**
  * @limit The total length of the keys that one commit or transaction writes in a cluster.
  * @remarks The commit's status lists these keys with two more bytes each, and must fit into one value.

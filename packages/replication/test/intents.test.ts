@@ -1,9 +1,10 @@
 /** What other operations make of a key that has an intent (rules 54 and 55). */
 import { describe, expect, it } from '@jest/globals';
 
+import { valueBytesMaxBeforeUpgrade } from '@kv/arguments';
+
 import { promised } from '../src/coordinator/caller.js';
 import type { ConsistencyLevel, ScanEntry } from '../src/index.js';
-import { valueBytesMaxBeforeUpgrade } from '../src/limits.js';
 import { bytes, inTime, textOf } from './model/cluster.js';
 import { type CommittingCluster, createCommittingCluster } from './model/committing-cluster.js';
 import { prefix } from './model/watching-cluster.js';

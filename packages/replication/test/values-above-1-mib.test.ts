@@ -1,10 +1,11 @@
 import { expect, it } from '@jest/globals';
+import { valueBytesMaxBeforeUpgrade } from '@kv/arguments';
 import { KvError } from '@kv/errors';
 import { timestampOf } from '@kv/hlc';
 import { encodeIntent, encodeRecord, formatLevels } from '@kv/storage';
 
 import { leadingResults } from '../src/coordinator/reads/leading-results.js';
-import { valueBytesMax, valueBytesMaxBeforeUpgrade } from '../src/limits.js';
+import { valueBytesMax } from '../src/limits.js';
 import { lacksFormatFor } from '../src/replica/large-values.js';
 import { bytes, createCluster } from './model/cluster.js';
 

@@ -1,4 +1,5 @@
 /** Parsers that turn the text of a setting into its value, wherever the text came from. */
+import { parseSize } from '@kv/arguments';
 import { type Endpoint, endpointForm, formatEndpoint, parseEndpoint, parseHost } from '@kv/streams';
 
 import { memoryDirectory } from '../options.js';
@@ -21,16 +22,8 @@ export function whole(min: number, max: number): (text: string) => Parsed<number
   };
 }
 
-/** Parses a number of bytes, which may have a unit. As in Kubernetes, `G` and `GB` are powers of 1000, and `Gi` and `GiB` powers of 1024. */
-export function bytesOf(text: string): number | undefined {
-  const [, amount, letter, binary] = /^(\d+|\d*\.\d+(?= ?[kmgt])) ?(?:([kmgt])(i)?)?b?$/i.exec(text) ?? [];
-  const power = letter === undefined ? 0 : 1 + 'kmgt'.indexOf(letter.toLowerCase());
-  const bytes = Math.round(Number(amount) * (binary === undefined ? 1000 : 1024) ** power);
-  return Number.isSafeInteger(bytes) ? bytes : undefined;
-}
-
 export function expectMemoryLimit(text: string): Parsed<number> {
-  const bytes = bytesOf(text) ?? 0;
+  const bytes = parseSize(text) ?? 0;
   return expected(
     bytes >= 2 ** 20 ? bytes : undefined,
     'a size of at least 1 MiB, such as 512MiB, 2G or 2000000000',

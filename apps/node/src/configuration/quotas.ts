@@ -1,8 +1,10 @@
+import { parseSize } from '@kv/arguments';
+
 import { StartFailure } from '../errors.js';
 import { quotasMax } from '../limits.js';
 import type { NodeOptions } from '../options.js';
 import { problemOfPrefixes } from './evict-prefixes.js';
-import { bytesOf, type Parsed } from './parsers.js';
+import type { Parsed } from './parsers.js';
 
 type QuotaEntry = readonly [prefix: string, bytesMax: unknown];
 
@@ -11,7 +13,7 @@ export function expectQuotas(text: string): Parsed<NonNullable<NodeOptions['quot
   const entries: (readonly [string, number])[] = [];
   for (const quota of text.split(',')) {
     const [, prefix, size = ''] = /^(.*)=(.*)$/s.exec(quota) ?? [];
-    const bytes = bytesOf(size);
+    const bytes = parseSize(size);
     if (prefix === undefined || bytes === undefined) {
       const expected = 'PREFIX=BYTES, such as reports:=512MiB or reports:=100000000';
       return { problem: `expected ${expected}, got ${JSON.stringify(quota)}` };

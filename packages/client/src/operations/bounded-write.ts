@@ -1,9 +1,10 @@
+import { valueBytesMaxBeforeUpgrade } from '@kv/arguments';
 import { KvError, type Outcome } from '@kv/errors';
 import type { FenceResponse, OperationResult } from '@kv/proto';
 
 import { checkedLifetimeMs, expiredTtlMs, wallClockOf } from '../arguments/lifetime.js';
 import type { Contact } from '../discovery/member.js';
-import { valueBytesMaxBeforeUpgrade, valueBytesPerWindow } from '../limits.js';
+import { valueBytesPerWindow } from '../limits.js';
 import { Fences, type Verdict } from '../retries/fences.js';
 import { roomInMs, type TimestampBounds } from '../retries/timestamp-bounds.js';
 import { type AttemptEnd, Operation } from './base-operation.js';

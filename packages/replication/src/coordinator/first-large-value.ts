@@ -2,10 +2,10 @@
  * Holds a write back until the cluster allows large values (rule 36). That cannot be undone, so it is asked for only after the request has
  * been validated. The request then begins again, with all its checks.
  */
+import { valueBytesMaxBeforeUpgrade } from '@kv/arguments';
 import { KvError } from '@kv/errors';
 
 import { errorWithOutcome } from '../errors.js';
-import { valueBytesMaxBeforeUpgrade } from '../limits.js';
 import type { RunningOperation, Submit } from './caller.js';
 import { boundedTimeoutMs, type Context } from './context.js';
 

@@ -1,3 +1,4 @@
+import { valueBytesMaxBeforeUpgrade } from '@kv/arguments';
 import {
   formatLevels,
   readIntent,
@@ -6,8 +7,6 @@ import {
   type RecordView,
   type StorageEngine,
 } from '@kv/storage';
-
-import { valueBytesMaxBeforeUpgrade } from '../limits.js';
 
 /**
  * Returns whether the records must be refused, because one has a large value while older releases still open the directory (rule 36).

@@ -1,8 +1,14 @@
-import { checkWrittenKeys, commitKeysMax, commitKeysMaxBeforeUpgrade, commitTooLarge } from '@kv/arguments';
+import {
+  checkWrittenKeys,
+  commitKeysMax,
+  commitKeysMaxBeforeUpgrade,
+  commitTooLarge,
+  valueBytesMaxBeforeUpgrade,
+} from '@kv/arguments';
 import type { Timestamp, Version } from '@kv/hlc';
 import { nameOf } from '@kv/watch';
 
-import { commitBytesMaxBeforeUpgrade, valueBytesMaxBeforeUpgrade } from '../../limits.js';
+import { requestBytesMaxBeforeUpgrade } from '../../limits.js';
 import {
   checkChange,
   checkedBounds,
@@ -87,9 +93,9 @@ export function checkAllMembersTake({ keys }: CheckedCommit, context: Context): 
 function checkBytesBeforeUpgrade(keys: readonly CommitKey[]): void {
   if (keys.some(({ write }) => (write?.value?.length ?? 0) > valueBytesMaxBeforeUpgrade)) return;
   const bytes = keys.reduce((sum, { key, write }) => sum + key.length + (write?.value?.length ?? 0), 0);
-  if (bytes <= commitBytesMaxBeforeUpgrade) return;
+  if (bytes <= requestBytesMaxBeforeUpgrade) return;
   throw commitTooLarge(
-    commitBytesMaxBeforeUpgrade,
+    requestBytesMaxBeforeUpgrade,
     `bytes until every member is known to run release 0.9 or later, but this one has ${bytes}`,
   );
 }

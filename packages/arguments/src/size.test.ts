@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 
-import { bytesOf } from './parsers.js';
+import { parseSize } from './size.js';
 import { expectQuotas } from './quotas.js';
 
 test.each([
@@ -14,13 +14,13 @@ test.each([
   ['64k', 64_000],
   ['1Ti', 2 ** 40],
 ])('the size %s has %d bytes', (text, bytes) => {
-  expect(bytesOf(text)).toBe(bytes);
+  expect(parseSize(text)).toBe(bytes);
 });
 
 test.each(['', 'G', '1.5', '1.5B', '-1G', '1e9', '1,5G', '2iB', '2GG', '2 gigs', '99999999T'])(
   '%j is no size',
   (text) => {
-    expect(bytesOf(text)).toBeUndefined();
+    expect(parseSize(text)).toBeUndefined();
   },
 );
 
