@@ -42,7 +42,7 @@ const features = { hasUpdates: true, hasTransactions: true };
     for (const node of nodes) await untilServing(cluster.todaysClient, node);
   };
 
-  /** At the fourth level a node lists one order of owners for all partitions, and below it several. */
+  /** With homes a node lists one order of owners for all partitions, and without them several. */
   const expectHomes = async (areUsed: boolean, nodes = cluster.nodes): Promise<void> => {
     for (const { id, address } of nodes) {
       const client = stage.client([address], { ...cluster.credentials, routing: false });
@@ -73,7 +73,7 @@ const features = { hasUpdates: true, hasTransactions: true };
 
   it('its clients use the nodes of today', () => useEverything(cluster.releasedClient, 'released client'));
 
-  it('the fourth level outlasts a restart of the others while one member is down', async () => {
+  it('homes outlast a restart of the others while one member is down', async () => {
     const others = todaysNodes.slice(0, -1);
     for (const node of todaysNodes.toReversed()) await node.stop();
     await serve(others);
@@ -81,7 +81,7 @@ const features = { hasUpdates: true, hasTransactions: true };
     await serve([upgraded.node]);
   });
 
-  it('a node is rolled back even after all have been upgraded, and the fourth level falls', async () => {
+  it('a node is rolled back even after all have been upgraded, and homes are turned off', async () => {
     const { nodes, credentials, todaysClient } = cluster;
     const accounts = await entriesUnder(todaysClient, 'bank/');
     await upgraded.node.stop();
@@ -95,7 +95,7 @@ const features = { hasUpdates: true, hasTransactions: true };
     );
   });
 
-  it('the fourth level rises and falls again under transactions, and none fails or ends unknown', async () => {
+  it('homes are turned on and off again under transactions, and none fails or ends unknown', async () => {
     const [older, newer] = [cluster.nodes.at(-1)!, upgraded.node];
     const clients = [cluster.releasedClient, cluster.todaysClient];
     const { unknown, notApplied } = await transferDuringUpgrade(clients, 'savings', async (transfers) => {

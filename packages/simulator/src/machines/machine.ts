@@ -27,7 +27,7 @@ import type { MachineFlags } from './machine-flags.js';
 import { textOfAnswer } from './text-of-answer.js';
 import { type PageMode, withSmallPages } from './small-pages.js';
 import { withoutReceipts } from './no-receipts.js';
-import { atThirdLevel } from './third-level.js';
+import { withoutHomes } from './without-homes.js';
 import { createTraceLogger } from './trace-logger.js';
 
 export interface MachineOptions {
@@ -470,7 +470,7 @@ export class Machine {
       bootId: `${this.id}-${this.#boots}`,
       logger: createTraceLogger(world, process.name),
       transport: this.hasOlderRelease
-        ? atThirdLevel(transport, (error) => world.caught(error))
+        ? withoutHomes(transport, (error) => world.caught(error))
         : withSmallPages(transport, this.pageMode),
       onFatal: (error: Error) => {
         this.#note(`has to stop: ${error.message}`);

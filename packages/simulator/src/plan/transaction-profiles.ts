@@ -74,7 +74,7 @@ export const transactionProfiles = {
       'staged-lost-coordinator',
     ],
   },
-  /** Members of release 0.4 are upgraded, return and join, so the fourth level rises and falls amid commits and faults. */
+  /** Members of release 0.4 are upgraded, return and join, so homes are turned on and off amid commits and faults. */
   'transactions-releases': {
     ...committing,
     faults: { network: 2 },

@@ -144,7 +144,7 @@ export class MembershipStatus {
     return this.#beginning;
   }
 
-  /** Returns whether the first level of rule 36 is reached. */
+  /** Returns whether all members know views (rule 36). */
   areRulesShared(): boolean {
     return this.rules.areViewsAllowed();
   }

@@ -136,7 +136,7 @@ describe('what a node allows during an upgrade', () => {
   });
 });
 
-describe('rule 36: the fourth level', () => {
+describe('rule 36: homes', () => {
   it('waits for every member, falls when one is rolled back, and shuts nobody out', async () => {
     const { rules, engine } = await setUp();
     await rules.hear(2, current);

@@ -10,7 +10,7 @@
  *     5      values above 1 MiB                                           the format of the store, from the first such value on
  *
  * A member of an older release would ignore promises, or serve an intent as a value. So at a level with a format its requests are refused and its replies ignored.
- * Safety does not depend on the fourth level. That level refuses nobody, and falls again when a member states a lower one.
+ * Safety does not depend on homes. Their level refuses nobody, and falls again when a member states a lower one.
  */
 import { type ErrorCode, KvError } from '@kv/errors';
 import { majorityOf, memberNumbered, type View, type ViewMember } from '@kv/membership';
@@ -32,7 +32,7 @@ export interface RulesStatement extends Release {
   readonly epoch: number;
   /** The level of the peer's data directory. It proves that every member has said that it knows this level. */
   readonly formatLevel?: number;
-  /** Whether the peer uses the fourth level. Only the answer to a probe has this field. */
+  /** Whether the peer uses homes. Only the answer to a probe has this field. */
   readonly isAtFourthLevel?: boolean | undefined;
   /** The peer's `level`. Only the answer to a probe that was sent during `isAsking` has this field. */
   readonly sharedLevel?: number | undefined;
@@ -96,7 +96,7 @@ export class SharedRules {
     this.#refused.delete(member);
     if (statement.sharedLevel !== undefined) this.#answers?.set(member, statement.sharedLevel);
     this.#ports.memory.noteStatedRules(member, rules);
-    if (statement.isAtFourthLevel === true) this.#presumeFourthLevel();
+    if (statement.isAtFourthLevel === true) this.#presumeHomes();
     return this.agree();
   }
 
@@ -217,7 +217,7 @@ export class SharedRules {
   #updateLevel(): void {
     const { memory, logger } = this.#ports;
     const hadHomes = this.#level >= ruleLevels.homes;
-    if (hadHomes) this.#presumeFourthLevel();
+    if (hadHomes) this.#presumeHomes();
     const levelOf = ({ number }: ViewMember): number => memory.statedRules(number) ?? 0;
     this.#level = Math.min(rulesKnown, ...this.#peers().map(levelOf));
     const hasHomes = this.#level >= ruleLevels.homes;
@@ -228,10 +228,10 @@ export class SharedRules {
   }
 
   /**
-   * Where the fourth level is in use, a member that this node has never heard counts as knowing it. Otherwise every join would move all
+   * Where homes are in use, a member that this node has never heard counts as knowing them. Otherwise every join would move all
    * queues twice, and a node with a new disk would choose other queues than its peers for as long as any member is down.
    */
-  #presumeFourthLevel(): void {
+  #presumeHomes(): void {
     const { memory } = this.#ports;
     for (const { number } of this.#peers())
       if (memory.statedRules(number) === undefined) memory.noteStatedRules(number, ruleLevels.homes);
@@ -239,7 +239,7 @@ export class SharedRules {
 
   #isProven(level: number): boolean {
     if ([...this.#statements.values()].some(({ formatLevel = 0 }) => formatLevel >= level)) return true;
-    // Only `allowLargeValues` begins the fifth level, so that a cluster without large values can still be rolled back.
+    // Only `allowLargeValues` turns large values on, so that a cluster without them can still be rolled back.
     if (level === ruleLevels.largeValues) return false;
     return this.#peers().every(({ number }) => this.#hasConfirmed(number, level));
   }

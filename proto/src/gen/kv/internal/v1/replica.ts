@@ -347,7 +347,7 @@ export interface PingResponse {
   areTransactionsAllowed?:
     | boolean
     | undefined;
-  /** Every member's last statement names the fourth level. The sender believes this of the members that it has never heard. */
+  /** Every member's last statement names the level of homes. The sender believes this of the members that it has never heard. */
   isAtFourthLevel?:
     | boolean
     | undefined;

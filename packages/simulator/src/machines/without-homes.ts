@@ -4,12 +4,12 @@ import type { PingRequest, PingResponse } from '@kv/proto/internal';
 const rules = 3;
 
 /**
- * Makes a node stand in for one of release 0.4. Its probes and their answers name the third level of rule 36 in both directions, so
+ * Makes a node stand in for one of release 0.4. Its probes and their answers name the level of transactions (rule 36) in both directions, so
  * neither it nor the peers that hear it use homes or the next stamp.
  *
  * @param onDefect is called if a probe shows that large values have been allowed beside this node
  */
-export function atThirdLevel(transport: NodeTransport, onDefect: (error: Error) => void): NodeTransport {
+export function withoutHomes(transport: NodeTransport, onDefect: (error: Error) => void): NodeTransport {
   return {
     listen: (endpoint, { replica, ...services }) =>
       transport.listen(endpoint, {
