@@ -183,12 +183,13 @@ test('a long pipeline is begun only as far as the limit, and then answered whole
   expect(new Set(await replies)).toEqual(new Set(['$-1']));
 });
 
-test('a client that asks for gigabytes and reads nothing is cut off, and others go on', async () => {
+test('a client that asks for a gigabyte of different replies and reads nothing is cut off, and others go on', async () => {
   const scene = await stage.scene();
   const [greedy, other] = await Promise.all([scene.connect(), scene.connect()]);
   await other.send('SET', 'large', Buffer.alloc(1_000_000));
 
-  greedy.socket.pause().write(encode(['MGET', ...Array<string>(2000).fill('large')]));
+  const reads = Array.from({ length: 1_000 }, (_, start) => encode(['GETRANGE', 'large', start, -1]));
+  greedy.socket.pause().write(Buffer.concat(reads));
 
   await until(async () => (await other.send('INFO', 'clients')).includes('connected_clients:1 '));
   expect(await other.send('STRLEN', 'large')).toBe(':1000000');

@@ -1,6 +1,7 @@
 import { afterEach, expect, jest, test } from '@jest/globals';
 import { KvError } from '@kv/client';
 
+import { optionsOf } from '../src/command-line.js';
 import { keptValueBytesMin, sliceMs } from '../src/limits.js';
 import { KeptCollections } from '../src/store/kept-collections.js';
 import { Hash } from '../src/values/collections.js';
@@ -139,7 +140,8 @@ test('waiting commands share one write, although decoding takes longer than a ti
 
 test('the copy used longest ago makes room, and a collection that cannot fit pushes out none', async () => {
   const client = stage.binary();
-  const kept = new KeptCollections({ nowMs: () => 0, monotonicMs: () => 0 }, 10 * keptValueBytesMin);
+  const clock = { nowMs: () => 0, monotonicMs: () => 0 };
+  const kept = new KeptCollections({ clock }, 10 * keptValueBytesMin);
   for (const key of 'abc') await client.put(Buffer.from(key), encode('list', [padding]));
   await client.put(Buffer.from('X'), encode('list', Array<string>(10_000).fill('')));
   const getEntry = jest.spyOn(client, 'getEntry');
@@ -147,4 +149,38 @@ test('the copy used longest ago makes room, and a collection that cannot fit pus
   for (const key of 'abacXXacb') await kept.read(client, Buffer.from(key), 60_000);
 
   expect(getEntry.mock.calls.map(([key]) => String(key)).join('')).toBe('abcXXb');
+  expect(kept.misses).toBe(2);
+});
+
+test.each([
+  ['1MiB', { bytes: 800_184, limit_bytes: 2 ** 20, misses_total: 2 }, 1],
+  ['2M', { bytes: 1_600_368, limit_bytes: 2_000_000, misses_total: 0 }, 0],
+])(
+  'with --collection-cache-size %s, two collections give the metrics %j',
+  async (size, metrics, warnings) => {
+    const { collectionCacheBytes } = optionsOf(['--collection-cache-size', size], {});
+    const scene = await stage.scene({ collectionCacheBytes, httpPort: 0 });
+    const client = await scene.connect();
+    for (const key of 'ab') await client.send('RPUSH', key, 'x'.repeat(200_000));
+
+    for (const key of 'ab') await client.send('LLEN', key);
+
+    const text = await (await fetch(`http://127.0.0.1:${scene.gateway.httpPort}/metrics`)).text();
+    for (const [name, value] of Object.entries(metrics))
+      expect(text).toContain(`kv_redis_collection_cache_${name} ${value}\n`);
+    expect(scene.warnings).toEqual(Array(warnings).fill(expect.stringContaining('--collection-cache-size')));
+  },
+);
+
+test('writes at this gateway or another cause no warning about the cache', async () => {
+  const { scene, client } = await withCopy();
+  const other = await (await stage.scene()).connect();
+
+  for (const writer of [client, client, other, client]) await writer.send('HINCRBY', 'k', 'a', 1);
+
+  expect(scene.warnings).toEqual([]);
+});
+
+test('a cache size that lacks its unit is refused', async () => {
+  await expect(stage.scene({ collectionCacheBytes: 512 })).rejects.toThrow('--collection-cache-size');
 });

@@ -15,14 +15,14 @@ async function pageOf(client: RawClient, ...words: Word[]) {
 }
 
 test.each([
-  ['SSCAN', 'SADD', 'SREM', (member: string) => [member]],
-  ['HSCAN', 'HSET', 'HDEL', (member: string) => [member, '7']],
-  ['ZSCAN', 'ZADD', 'ZREM', (member: string) => ['7', member]],
+  ['SSCAN', 100, 'SADD', 'SREM', (member: string) => [member]],
+  ['HSCAN', 1_000, 'HSET', 'HDEL', (member: string) => [member, '7']],
+  ['ZSCAN', 100, 'ZADD', 'ZREM', (member: string) => ['7', member]],
 ])(
-  '%s keeps to its COUNT and returns each member once, at alternating gateways and while members come and go',
-  async (scan, add, remove, wordsOf) => {
+  '%s with COUNT 100 returns pages of %d and each member once, at alternating gateways and while members come and go',
+  async (scan, pageSize, add, remove, wordsOf) => {
     const clients = [await connect(), await connect()];
-    const all = membersUpTo(450);
+    const all = membersUpTo(4.5 * pageSize);
     await clients[0]!.send(add, 'k', ...all.flatMap(wordsOf));
     const found: string[] = [];
     let cursor = 0;
@@ -31,7 +31,7 @@ test.each([
       const client = clients.reverse()[0]!;
       const page = await pageOf(client, scan, 'k', cursor, 'COUNT', 100);
       cursor = page.cursor;
-      if (cursor !== 0) expect(page.items).toHaveLength(100 * wordsOf('').length);
+      if (cursor !== 0) expect(page.items).toHaveLength(pageSize * wordsOf('').length);
       const members = page.items.filter((item) => item.startsWith('m'));
       found.push(...members);
       await client.pipeline([remove, 'k', ...members.slice(5)], [add, 'k', ...wordsOf(`new${cursor}`)]);
@@ -40,6 +40,15 @@ test.each([
     expect(found.sort()).toEqual(all.sort());
   },
 );
+
+test('HSCAN keeps to a larger COUNT, and to any COUNT in a script', async () => {
+  const client = await connect();
+  await client.send('HSET', 'k', ...membersUpTo(4_000));
+  const script = "return redis.call('hscan', KEYS[1], 0, 'COUNT', 10)";
+
+  expect((await pageOf(client, 'HSCAN', 'k', 0, 'COUNT', 1_500)).items).toHaveLength(3_000);
+  expect((await pageOf(client, 'EVAL', script, 1, 'k')).items).toHaveLength(20);
+});
 
 test.each([
   [unpagedMembersMax, ['COUNT', 1]],

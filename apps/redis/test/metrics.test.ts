@@ -20,6 +20,7 @@ test('the metrics count commands and errors, but no code that a script has made 
     'kv_redis_link_up 1',
     'kv_redis_connections 1',
     'kv_redis_connections_limit 7',
+    'kv_redis_collection_cache_limit_bytes 134217728',
     'kv_redis_commands_total 5',
     'kv_redis_errors_total{error="OOM"} 1',
   ]);

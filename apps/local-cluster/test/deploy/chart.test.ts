@@ -135,6 +135,12 @@ withTools('helm')('the chart (needs helm)', () => {
     }
   });
 
+  it.each(['512Mi', 2_000_000_000])('passes the collectionCacheSize %s to the gateway', async (size) => {
+    const values = `gateway=${JSON.stringify({ enabled: true, collectionCacheSize: size })}`;
+    const pod = podsIn(await render('kv', '--set-json', values)).get('Deployment/kv-redis')!;
+    expect(pod.spec.containers[0]).toMatchObject({ args: ['--collection-cache-size', String(size)] });
+  });
+
   it('passes closeInOutage to the gateway, which has no probe that could restart it', async () => {
     const values = 'gateway.enabled=true,gateway.closeInOutage=true,gateway.maxWaitMs=9000';
     const [gateway] = podsIn(await render('kv', '--set', values)).get('Deployment/kv-redis')!.spec.containers;

@@ -13,6 +13,7 @@ export interface Scope {
   readonly database: Database;
   readonly budget: TurnBudget;
   readonly randomInteger: () => number;
+  readonly isScript?: true;
 }
 
 /** @throws CommandError */

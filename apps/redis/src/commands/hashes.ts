@@ -1,3 +1,4 @@
+import { hashPageFieldsMin } from '../limits.js';
 import { CommandError } from '../resp/errors.js';
 import { bulk, ok } from '../resp/reply.js';
 import { Hash } from '../values/collections.js';
@@ -28,6 +29,7 @@ export const hashCommands: KeyCommands = {
     scanning(
       (hash) => hash.fields,
       (hash, field) => [field, hash.fields.get(field)!],
+      { countMin: hashPageFieldsMin },
     ),
   ),
   hrandfield: reading(

@@ -16,7 +16,7 @@ export function countWhere<Item>(items: readonly Item[], holds: (item: Item) => 
 export function scanning<C extends Collection>(
   membersOf: (collection: C) => ReadonlySet<string> | ReadonlyMap<string, unknown>,
   rowOf: (collection: C, member: string) => readonly string[],
-  inOrder = (collection: C): Iterable<string> => membersOf(collection).keys(),
+  { inOrder = (collection: C): Iterable<string> => membersOf(collection).keys(), countMin = 1 } = {},
 ): CollectionCommand<C> {
   const pageOf = (collection: C, cursor: number, count: number): Page => {
     const present = membersOf(collection);
@@ -31,13 +31,14 @@ export function scanning<C extends Collection>(
     } while (cursor !== 0 && members.length < count);
     return { members, cursor };
   };
-  return (words, { budget }) => {
+  return (words, { budget, isScript }) => {
     const cursor = cursorOf(words[2]);
     return (collection) => {
       // Redis validates the options only after it has found the key.
       const { glob, count = Infinity, type } = scanOptionsOf(collection.size === 0 ? [] : words.slice(3));
       if (type !== undefined) throw syntaxError();
-      const page = pageOf(collection, cursor, count);
+      // The pages of a script wait for no write, and larger ones could take it beyond its limits.
+      const page = pageOf(collection, cursor, isScript ? count : Math.max(count, countMin));
       const matches = page.members.filter((member) => glob.matches(Buffer.from(member, 'latin1'), budget));
       return [String(page.cursor), matches.flatMap((member) => rowOf(collection, member))];
     };

@@ -5,7 +5,9 @@ import { hints, type KeyStep, type Plan, planOf } from './step.js';
 
 type Look = (entry: Entry | undefined, nowMs: number) => Reply;
 
-const exists = ofEachKey((entry) => Number(entry !== undefined), sum);
+const byMetadata = { ignoresValue: true };
+
+const exists = ofEachKey((entry) => Number(entry !== undefined), sum, byMetadata);
 
 export const readCommands: KeyCommands = {
   get: ofOneKey(stringOf),
@@ -29,17 +31,19 @@ function applying(look: Look): KeyStep['apply'] {
   return (entry, nowMs) => ({ reply: look(entry, nowMs), entry });
 }
 
-function ofOneKey(look: Look): KeyCommand {
+function ofOneKey(look: Look, { ignoresValue = false } = {}): KeyCommand {
   const apply = applying(look);
   return reader(2, (words, { database }) =>
-    planOf({ key: database.keyOf(words[1]), apply, hint: hints.reads }),
+    planOf({ key: database.keyOf(words[1]), apply, hint: hints.reads, ignoresValue }),
   );
 }
 
-function ofEachKey(look: Look, combine: Plan['combine']): KeyCommand {
+function ofEachKey(look: Look, combine: Plan['combine'], { ignoresValue = false } = {}): KeyCommand {
   const apply = applying(look);
   const plan: Planner = (words, { database }) => ({
-    steps: words.slice(1).map((word) => ({ key: database.keyOf(word), apply, hint: hints.reads })),
+    steps: words
+      .slice(1)
+      .map((word) => ({ key: database.keyOf(word), apply, hint: hints.reads, ignoresValue })),
     combine,
   });
   return reader(-2, plan, keyPlaces.all);
@@ -49,7 +53,7 @@ function ofExpiry(look: (atMs: number, nowMs: number) => number): KeyCommand {
   return ofOneKey((entry, nowMs) => {
     if (entry === undefined) return -2;
     return entry.expiresAtMs === undefined ? -1 : look(entry.expiresAtMs, nowMs);
-  });
+  }, byMetadata);
 }
 
 function stringOrNull(entry: Entry | undefined): Reply {

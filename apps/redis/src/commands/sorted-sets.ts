@@ -27,7 +27,7 @@ export const sortedSetCommands: KeyCommands = {
     scanning(
       (set) => set.scores,
       (set, member) => [member, printDouble(set.scores.get(member)!)],
-      (set) => set.sorted.map(({ member }) => member),
+      { inOrder: (set) => set.sorted.map(({ member }) => member) },
     ),
   ),
   zrandmember: reading(

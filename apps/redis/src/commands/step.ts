@@ -51,8 +51,8 @@ export interface Use {
 /** What a command does to one key. */
 export interface KeyStep extends Use {
   readonly apply: (entry: Entry | undefined, nowMs: number) => Outcome;
-  /** The step deletes the key whatever it holds, so its value need not be fetched. */
-  readonly ignoresValue?: true;
+  /** The step neither reads the value nor stores it again, so the key's metadata is enough. */
+  readonly ignoresValue?: boolean;
 }
 
 export interface Outcome {

@@ -5,10 +5,14 @@ import {
   uncheckedBytesMax,
   unrationedBytesMax,
 } from '../limits.js';
+import { type HeldValues, SharedValues } from './shared-values.js';
 
 interface Holder {
-  readonly heldBytes: number;
+  /** The memory beside that of the shared values. */
+  readonly ownBytes: number;
+  readonly values: HeldValues;
   readonly isAuthenticated: boolean;
+  /** Closes the connection, and releases its values. */
   destroy(): void;
 }
 
@@ -16,6 +20,7 @@ interface Holder {
 export class MemoryGuard {
   /** True while the connections hold half of their limit. Those whose commands may wait are then not read, so that none has to be closed. */
   isTight = false;
+  readonly values = new SharedValues();
   readonly #connections: ReadonlySet<Holder>;
   /** These functions resume the connections whose large commands wait for the next ration, in the order of their arrival. */
   readonly #waiters = new Set<() => void>();
@@ -61,16 +66,21 @@ export class MemoryGuard {
    */
   check(): void {
     this.#uncheckedBytes = 0;
-    let excess = -heldBytesMax;
-    for (const { heldBytes } of this.#connections) excess += heldBytes;
-    this.isTight = excess > -heldBytesMax / 2;
-    if (excess <= 0) return;
-    const rankOf = ({ heldBytes, isAuthenticated }: Holder): number =>
-      isAuthenticated || heldBytes < unauthenticatedBytesMax / 2 ? heldBytes : Number.MAX_SAFE_INTEGER;
-    for (const connection of [...this.#connections].sort((a, b) => rankOf(b) - rankOf(a))) {
-      excess -= connection.heldBytes;
+    let ownBytes = 0;
+    for (const connection of this.#connections) ownBytes += connection.ownBytes;
+    this.isTight = ownBytes + this.values.bytes > heldBytesMax / 2;
+    const isWithinLimit = (): boolean => ownBytes + this.values.bytes <= heldBytesMax;
+    if (isWithinLimit()) return;
+    const ranked = [...this.#connections].map((connection) => ({ connection, rank: rankOf(connection) }));
+    for (const { connection } of ranked.sort((a, b) => b.rank - a.rank)) {
+      ownBytes -= connection.ownBytes;
       connection.destroy();
-      if (excess <= 0) return;
+      if (isWithinLimit()) return;
     }
   }
+}
+
+function rankOf({ ownBytes, values, isAuthenticated }: Holder): number {
+  const bytes = ownBytes + values.shareBytes;
+  return isAuthenticated || bytes < unauthenticatedBytesMax / 2 ? bytes : Number.MAX_SAFE_INTEGER;
 }

@@ -36,7 +36,7 @@ export async function openMetricsPort(
 }
 
 async function metricsOf(
-  { connectionsMax, figures, quorum, statistics, stores }: Shared,
+  { connectionsMax, figures, kept, quorum, statistics, stores }: Shared,
   listener: Listener,
 ): Promise<string> {
   const { store } = stores.own;
@@ -57,6 +57,10 @@ async function metricsOf(
     'When the certificate expires.',
     expiresAtMs && expiresAtMs / 1_000,
   );
+  gauge('collection_cache_bytes', 'The estimated memory of the decoded collections.', kept.bytes);
+  gauge('collection_cache_limit_bytes', 'The value of --collection-cache-size.', kept.bytesMax);
+  const misses = named('collection_cache_misses_total', 'The collections fetched again for lack of memory.');
+  new Counter(misses).inc(kept.misses);
   new Counter(named('commands_total', 'The commands that the gateway has begun.')).inc(statistics.commands);
   const errors = new Counter({
     ...named('errors_total', 'The error replies, by their first word.'),

@@ -2,10 +2,12 @@ import type { Epilogue, RenewableTurn } from '../commands/step.js';
 import type { Sleeper } from '../commands/turn.js';
 import {
   answerWithinMs,
+  copiedBytesMax,
   joinedKeysMax,
   operationMsMin,
   pipelinedBytesMax,
   pipelinedKeysMax,
+  referenceBytes,
   repeatedErrorBytesMax,
   waitingAfterMs,
 } from '../limits.js';
@@ -13,12 +15,13 @@ import type { Clock } from '../ports.js';
 import { type ErrorReply, isError, type Reply, sizeOf } from '../resp/reply.js';
 import { isFinal } from '../store/failures.js';
 import type { QuorumMonitor } from '../store/quorum-monitor.js';
+import { type HeldValues, longValuesIn } from './shared-values.js';
 
 export interface PipelineOwner {
   send(reply: Reply): void;
   /** Called when the pipeline's memory has grown by `bytes`. */
   onGrowth(bytes: number): void;
-  /** Returns whether a read may keep a reply of this size. */
+  /** Returns whether a read may keep a reply that needs this much more memory. */
   hasRoomFor(replyBytes: number): boolean;
   onError(reply: ErrorReply): void;
   /** Returns the reply for an error of an epilogue. */
@@ -27,6 +30,7 @@ export interface PipelineOwner {
 
 /** A slot with this time of arrival holds a message, which no command has asked for. */
 const unasked = -Infinity;
+const noValues: readonly Uint8Array[] = [];
 
 /** The commands of a connection that are in flight. They finish in any order, but their replies are sent in the order of the commands. */
 export class Pipeline {
@@ -44,17 +48,21 @@ export class Pipeline {
   conflictAtMs = -Infinity;
   readonly clock: Clock;
   readonly quorum: QuorumMonitor;
+  readonly values: HeldValues;
   #last: Slot | undefined;
   /** The first command whose steps have not ended. The epilogues of the later ones wait for it. */
   #firstWorking: Slot | undefined;
   #commands = 0;
   #keys = 0;
   #bytes = 0;
+  /** The part of `#bytes` that lies in shared values. */
+  #sharedBytes = 0;
   readonly #owner: PipelineOwner;
 
-  constructor(clock: Clock, quorum: QuorumMonitor, owner: PipelineOwner) {
+  constructor(clock: Clock, quorum: QuorumMonitor, values: HeldValues, owner: PipelineOwner) {
     this.clock = clock;
     this.quorum = quorum;
+    this.values = values;
     this.#owner = owner;
   }
 
@@ -68,9 +76,14 @@ export class Pipeline {
     return this.#keys >= pipelinedKeysMax || this.#bytes >= pipelinedBytesMax;
   }
 
-  /** The memory held by the commands, and by replies that wait for earlier replies. */
+  /** The size of the commands, and of replies that wait for earlier replies. */
   get heldBytes(): number {
     return this.#bytes;
+  }
+
+  /** The memory beside that of the shared values. */
+  get ownBytes(): number {
+    return this.#bytes - this.#sharedBytes;
   }
 
   /** If the first command waits for the cluster, this counts it and those behind it. */
@@ -99,11 +112,24 @@ export class Pipeline {
     const slot = this.begin(unasked);
     slot.reply = reply;
     this.#startEpilogues();
-    this.hold(slot, sizeOf(reply));
+    this.holdReply(slot, reply);
   }
 
-  hasRoomFor(replyBytes: number): boolean {
-    return this.#owner.hasRoomFor(replyBytes);
+  /** Counts the memory of a reply until it is sent. Returns false instead if the reply may be refused, and there is no room for it. */
+  holdReply(slot: Slot, reply: Reply, { mayRefuse } = { mayRefuse: false }): boolean {
+    const bytes = sizeOf(reply);
+    const values = bytes > copiedBytesMax ? longValuesIn(reply) : noValues;
+    const newBytes = bytes - this.values.knownBytesOf(values) + values.length * referenceBytes;
+    if (mayRefuse && !this.#owner.hasRoomFor(newBytes)) return false;
+    for (const value of values) {
+      (slot.values ??= []).push(value);
+      this.values.retain(value);
+      this.#sharedBytes += value.length;
+    }
+    slot.bytes += bytes;
+    this.#bytes += bytes;
+    this.#owner.onGrowth(newBytes);
+    return true;
   }
 
   /** Counts memory and keys for a command until its reply is sent. */
@@ -147,8 +173,16 @@ export class Pipeline {
       this.#bytes -= slot.bytes;
       this.advancedAtMs = Math.max(this.advancedAtMs, slot.settledAtMs);
       this.#owner.send(slot.reply);
+      if (slot.values !== undefined) this.#release(slot.values);
     }
     this.first?.wake();
+  }
+
+  #release(values: readonly Uint8Array[]): void {
+    for (const value of values) {
+      this.values.release(value);
+      this.#sharedBytes -= value.length;
+    }
   }
 
   #startEpilogues(): void {
@@ -173,6 +207,8 @@ export class Slot implements RenewableTurn {
   settledAtMs = -Infinity;
   keys = 0;
   bytes = 0;
+  /** The shared values of the reply. */
+  values: Uint8Array[] | undefined = undefined;
   /**
    * If this is not 0, an error is sent as an array of so many copies. phpredis takes any reply to EXEC for the head of an array, and waits
    * for one reply to each queued command.

@@ -100,13 +100,13 @@ class Run {
     this.#mayHaveWritten ||= !onlyReads;
     if (this.#isReplyUnused) this.#replies.length = 0;
     else {
-      const bytes = sizeOf(reply);
-      if (onlyReads && !slot.pipeline.hasRoomFor(bytes)) {
+      // A script finds its messages by the identity of its reply.
+      const shared = plan.messagesOf === undefined ? slot.pipeline.values.intern(reply) : reply;
+      if (!slot.pipeline.holdReply(slot, shared, { mayRefuse: onlyReads })) {
         this.fail(index, noRoom);
         return;
       }
-      this.#replies[index] = reply;
-      slot.pipeline.hold(slot, bytes);
+      this.#replies[index] = shared;
     }
     // Like a long pipeline, a large command does not time out while it makes progress.
     if (this.#isLarge && this.#failure === undefined) slot.pipeline.renew(slot);

@@ -1,10 +1,9 @@
+import { copiedBytesMax } from '../limits.js';
 import { bulk, inResp2, isArray, type Reply } from './reply.js';
 
 export type Protocol = 2 | 3;
 
 const chunkBytes = 16 * 1024;
-/** A longer value is not copied into the shared buffer, because one reply may contain the same value thousands of times. */
-const copiedBytesMax = 4 * 1024;
 
 /** Encodes replies, and collects them until they are sent together. */
 export class Writer {
@@ -14,6 +13,12 @@ export class Writer {
   #buffer = Buffer.alloc(0);
   #start = 0;
   #end = 0;
+  readonly #share: (value: Uint8Array) => Uint8Array;
+
+  /** @param share gets each value that is too long to be copied, and returns an equal one, which becomes a chunk of its own */
+  constructor(share = (value: Uint8Array) => value) {
+    this.#share = share;
+  }
 
   get heldBytes(): number {
     return this.#chunksBytes + this.#end - this.#start;
@@ -65,8 +70,7 @@ export class Writer {
     this.#line(`$${bytes.length}`);
     if (bytes.length > copiedBytesMax) {
       this.#cut();
-      // A view would keep its whole buffer in memory until the client reads.
-      this.#add(bytes.length < bytes.buffer.byteLength ? new Uint8Array(bytes) : bytes);
+      this.#add(this.#share(bytes));
     } else {
       this.#reserve(bytes.length);
       this.#buffer.set(bytes, this.#end);

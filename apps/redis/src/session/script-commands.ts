@@ -86,6 +86,7 @@ function scriptPlan(script: Script, { keys, args }: Call, session: Session): Pla
     const messages: Message[] = [];
     const inner = {
       ...scope,
+      isScript: true,
       randomInteger: randomIntegers(),
       time: times(),
       publish: collector(messages, session),

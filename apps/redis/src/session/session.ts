@@ -8,6 +8,7 @@ import { CommandError } from '../resp/errors.js';
 import type { Protocol } from '../resp/writer.js';
 import type { Statistics } from '../statistics.js';
 import { timeoutMsUntil } from '../store/job.js';
+import type { KeptCollections } from '../store/kept-collections.js';
 import type { QuorumMonitor } from '../store/quorum-monitor.js';
 import { retrying } from '../store/retries.js';
 import type { Store } from '../store/store.js';
@@ -22,6 +23,7 @@ import { Transaction } from './transaction.js';
 export interface Shared {
   readonly ports: ResolvedPorts;
   readonly stores: Stores;
+  readonly kept: KeptCollections;
   readonly quorum: QuorumMonitor;
   readonly pubsub: Pubsub;
   readonly budget: TurnBudget;

@@ -8,9 +8,9 @@
 import type { Version } from '@kv/client';
 
 import { nameOf } from '../commands/step.js';
-import { keptBytesMax, keptValueBytesMin } from '../limits.js';
+import { keptValueBytesMin, rememberedVersionsMax } from '../limits.js';
 import { LruMap } from '../lru-map.js';
-import type { Client, Clock } from '../ports.js';
+import type { Client, Clock, GatewayPorts } from '../ports.js';
 import { countItems, hasMarker } from '../values/encoding.js';
 import { bytesOf, type Entry, isSameVersion, passOnDecoding, type Value } from '../values/value.js';
 import { timeoutMsUntil } from './job.js';
@@ -30,14 +30,24 @@ interface Written {
 }
 
 export class KeptCollections {
+  /** Counts the reads that fetched an unchanged collection again, because there was no room for its copy. */
+  misses = 0;
+  readonly bytesMax: number;
   readonly #copies: LruMap<string, Copy>;
+  /** A version stays here when its copy is evicted. */
+  readonly #versions = new LruMap<string, Version>({ entriesMax: rememberedVersionsMax });
   readonly #clock: Clock;
-  readonly #bytesMax: number;
+  readonly #warn: GatewayPorts['warn'];
 
-  constructor(clock: Clock, bytesMax = keptBytesMax) {
+  constructor({ clock, warn }: Pick<GatewayPorts, 'clock' | 'warn'>, bytesMax: number) {
     this.#copies = new LruMap({ entriesMax: Infinity, bytesMax });
     this.#clock = clock;
-    this.#bytesMax = bytesMax;
+    this.#warn = warn;
+    this.bytesMax = bytesMax;
+  }
+
+  get bytes(): number {
+    return this.#copies.bytes;
   }
 
   /** Makes a strong read of any key. It fetches the value only if no current copy is kept. @throws KvError */
@@ -59,6 +69,7 @@ export class KeptCollections {
     const copy = this.#copyOf(key);
     if (copy !== undefined && isSameVersion(copy.version, entry.version))
       return { ...entry, value: copy.bytes };
+    if (isSameVersion(this.#versions.get(nameOf(key)), entry.version)) this.#noteMiss();
     // The value may be a view of a much larger message, which must not be kept with it.
     const bytes = Buffer.from(bytesOf(entry.value));
     this.#keep(key, { bytes, version: entry.version, isOwnWrite: false });
@@ -74,7 +85,9 @@ export class KeptCollections {
   }
 
   forget(key: Buffer): void {
-    if (this.#copies.size > 0) this.#copies.delete(nameOf(key));
+    if (this.#copies.size === 0) return;
+    this.#copies.delete(nameOf(key));
+    this.#versions.delete(nameOf(key));
   }
 
   #copyOf(key: Buffer): Copy | undefined {
@@ -95,10 +108,19 @@ export class KeptCollections {
     return this.#fetch(client, key, timeoutMsUntil(deadlineMs, this.#clock.monotonicMs()));
   }
 
+  #noteMiss(): void {
+    this.misses += 1;
+    this.#warn?.(
+      `the collections in use do not fit into the cache of ${this.bytesMax} bytes, so they are decoded again and all clients wait; ` +
+        'raise --collection-cache-size',
+    );
+  }
+
   #keep(key: Buffer, copy: Copy): void {
+    this.#versions.set(nameOf(key), copy.version);
     const memoryBytes = memoryBytesOf(copy.bytes);
     // A copy that cannot fit must not push out all others.
-    if (memoryBytes <= this.#bytesMax) this.#copies.set(nameOf(key), copy, memoryBytes);
+    if (memoryBytes <= this.bytesMax) this.#copies.set(nameOf(key), copy, memoryBytes);
   }
 }
 

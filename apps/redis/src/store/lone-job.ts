@@ -6,8 +6,8 @@ import { outcomeOf } from '../commands/joint.js';
 import { hints, type KeyStep } from '../commands/step.js';
 import { BusyError } from '../resp/errors.js';
 import type { Reply } from '../resp/reply.js';
-import type { Entry } from '../values/value.js';
-import { type BatchPorts, overwrite } from './batch.js';
+import { type Entry, unfetchedEntry } from '../values/value.js';
+import { type BatchPorts, ignoresValue, overwrite } from './batch.js';
 import { isOverdue, type Job, timeoutMsUntil } from './job.js';
 
 /**
@@ -45,7 +45,11 @@ export function startAlone(
     }
     onEnd(reply);
   };
-  kept.read(client, step.key, timeoutMs).then(onRead, onError);
+  if (ignoresValue(job) && client.getMetadata !== undefined)
+    client
+      .getMetadata(step.key, { timeoutMs })
+      .then((found) => onRead(found && unfetchedEntry(found)), onError);
+  else kept.read(client, step.key, timeoutMs).then(onRead, onError);
   return true;
 }
 

@@ -1,5 +1,5 @@
 /** Reads and changes an entry's value as one of Redis's types. Each function throws a CommandError for another type or a damaged value. */
-import { compareVersions, valueBytesMax, type Version } from '@kv/client';
+import { compareVersions, type EntryMetadata, valueBytesMax, type Version } from '@kv/client';
 
 import { CommandError, refusal } from '../resp/errors.js';
 import { bulk } from '../resp/reply.js';
@@ -26,8 +26,13 @@ export function bytesOf(value: Value): Uint8Array {
   return ArrayBuffer.isView(value) ? value : value.encode();
 }
 
+/** Returns the entry of a key whose value was not fetched. Nodes before release 0.9 tell no size, which then counts as 0. */
+export function unfetchedEntry({ valueBytes = 0, version, expiresAtMs }: EntryMetadata): Entry {
+  return { value: unfetchedValue(valueBytes), version, expiresAtMs };
+}
+
 /** Stands in for a value of which only the size was read. Any other use of it is a bug, and throws. */
-export function unfetchedValue(byteLength: number): Value {
+function unfetchedValue(byteLength: number): Value {
   const refuse = (): never => {
     throw new Error('the value was not fetched');
   };
