@@ -26,6 +26,6 @@ export async function redisBenchmark(port, options) {
   const words = ['-h', '127.0.0.1', '-p', port, '--csv', ...options].map(String);
   const { stdout } = await promisify(execFile)('redis-benchmark', words);
   return Object.fromEntries(
-    [...stdout.matchAll(/^"(\w+)","([\d.]+)"/gm)].map(([, test, rate]) => [test, Number(rate)]),
+    [...stdout.matchAll(/^"(\w+)[^"]*","([\d.]+)"/gm)].map(([, test, rate]) => [test, Number(rate)]),
   );
 }

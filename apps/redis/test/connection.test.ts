@@ -6,7 +6,7 @@ import { keyBytesMax, valueBytesMax } from '@kv/client';
 
 import { commandBytesMax, pipelinedKeysMax, scriptBytesMax, wordsMax } from '../src/limits.js';
 import { commandNames } from '../src/session/dispatch.js';
-import { encode, RawClient, type Word } from './raw-client.js';
+import { RawClient, type Word } from './raw-client.js';
 import { createStage, holdBack, until } from './stage.js';
 
 const stage = createStage();
@@ -181,18 +181,6 @@ test('a long pipeline is begun only as far as the limit, and then answered whole
   reads.release();
 
   expect(new Set(await replies)).toEqual(new Set(['$-1']));
-});
-
-test('a client that asks for a gigabyte of different replies and reads nothing is cut off, and others go on', async () => {
-  const scene = await stage.scene();
-  const [greedy, other] = await Promise.all([scene.connect(), scene.connect()]);
-  await other.send('SET', 'large', Buffer.alloc(1_000_000));
-
-  const reads = Array.from({ length: 1_000 }, (_, start) => encode(['GETRANGE', 'large', start, -1]));
-  greedy.socket.pause().write(Buffer.concat(reads));
-
-  await until(async () => (await other.send('INFO', 'clients')).includes('connected_clients:1 '));
-  expect(await other.send('STRLEN', 'large')).toBe(':1000000');
 });
 
 test('connections above the limit are told so', async () => {

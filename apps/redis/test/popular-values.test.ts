@@ -4,6 +4,7 @@ import { expect, jest, test } from '@jest/globals';
 
 import { SharedValues } from '../src/connection/shared-values.js';
 import { heldBytesMax } from '../src/limits.js';
+import { encode } from './raw-client.js';
 import { createStage, holdBack, until } from './stage.js';
 
 const stage = createStage();
@@ -35,6 +36,18 @@ test.each([
     expect(addHolder.mock.contexts[0]).toMatchObject({ bytes: 0 });
   },
 );
+
+test('a client that asks for a gigabyte of different replies and reads nothing is cut off, and others go on', async () => {
+  const scene = await stage.scene();
+  const [greedy, other] = await Promise.all([scene.connect(), scene.connect()]);
+  await other.send('SET', 'large', Buffer.alloc(1_000_000));
+
+  const reads = Array.from({ length: 1_000 }, (_, start) => encode(['GETRANGE', 'large', start, -1]));
+  greedy.socket.pause().write(Buffer.concat(reads));
+
+  await until(async () => (await other.send('INFO', 'clients')).includes('connected_clients:1 '));
+  expect(await other.send('STRLEN', 'large')).toBe(':1000000');
+});
 
 test('a script that returns a popular value still publishes its message', async () => {
   const scene = await stage.scene();

@@ -13,11 +13,11 @@ import { workspace } from './project-files.js';
 const read = (document: string) => readFile(join(workspace, document), 'utf8');
 const guide = await read('docs/GUIDE.md');
 
-/** The READMEs show typed values in TypeScript too. */
-const typedSectionOf = async (name: string) =>
-  `@kv/${name}: ${(await read(`packages/${name}/README.md`)).split(/^## /m).find((text) => text.startsWith('Typed values'))!}`;
+/** The embedded store's README shows typed values in TypeScript too. */
+const storageSections = (await read('packages/storage/README.md')).split(/^## /m);
+const typedSection = storageSections.find((text) => text.startsWith('Typed values'))!;
 
-const examples = [...guide.split(/^## /m), await typedSectionOf('client'), await typedSectionOf('storage')]
+const examples = [...guide.split(/^## /m), `@kv/storage: ${typedSection}`]
   .flatMap((section) =>
     typescriptBlocks(section).map((source) => ({ title: section.split('\n')[0]!, source })),
   )
