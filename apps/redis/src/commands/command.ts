@@ -13,7 +13,7 @@ export interface Scope {
   readonly database: Database;
   readonly budget: TurnBudget;
   readonly randomInteger: () => number;
-  readonly isScript?: true;
+  readonly isScript?: boolean;
 }
 
 /** @throws CommandError */
