@@ -1,5 +1,5 @@
 /** Single runs of `kv backup`, and restores of their exports. */
-import { readFile, rm, writeFile } from 'node:fs/promises';
+import { mkdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 
 import { beforeEach, describe, expect, it } from '@jest/globals';
@@ -219,6 +219,28 @@ describe('a restore', () => {
     for (const part of [...damaged, `lost       ${iso(dayMs)}`, `restorable ${iso(0)}`])
       expect(stdout).toContain(part);
   });
+
+  it.each([[[0]], [[0, 1]]])(
+    'reports a file that cannot be fetched as unreadable, and restores no older state (exports of the days %j)',
+    async (days) => {
+      store('a', '1');
+      await backUpOn(days);
+      const file = (await filesOf('export')).at(-1)!;
+      await rm(join(directory, file));
+      await mkdir(join(directory, file));
+      const verify = (...words: string[]) => runCli(source, ['backup', 'verify', directory, ...words]);
+      expect(await verify()).toMatchObject({ code: 3, stderr: '' });
+      expect(JSON.parse((await verify('--json')).stdout)).toMatchObject({
+        unreadable: [{ file }],
+        damaged: [],
+        lost: [],
+      });
+      const { code, puts, stderr } = await restore();
+      expect([code, puts]).toEqual([3, 0]);
+      expect(stderr).toContain(`${file} cannot be read`);
+      expect(stderr).not.toContain('has no');
+    },
+  );
 
   it('refuses a far smaller newest state that may be of a cluster that was made anew', async () => {
     for (let index = 0; index < 30; index += 1) store(`user:${index}`, '1');

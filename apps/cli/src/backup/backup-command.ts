@@ -5,7 +5,7 @@ import { UsageError } from '../errors.js';
 import { type ExitCode, exitCodes } from '../exit-code.js';
 import { formatTime } from '../terminal/format.js';
 import { addExport, type BackupContext, noKeys, textOfAdded } from './add-export.js';
-import { catalogOf, pointsOf } from './catalog.js';
+import { catalogOf, newestPoint } from './catalog.js';
 import { type Destination, withDestination } from './destination.js';
 import { isTimely, type Mark } from './files.js';
 import { Follower } from './follower.js';
@@ -73,7 +73,7 @@ export async function backUp(
   const cluster = new SourceCluster(context);
   await cluster.check();
   const listing = await cluster.claim(destination);
-  const newest = pointsOf(catalogOf(listing)).findLast(isTimely);
+  const newest = newestPoint(catalogOf(listing), isTimely);
   const keptSpan = new KeptSpan({ cluster, destination, io }, options.keep);
   const keeps = textOfKeep((await keptSpan.begin(listing)).keepMs);
   const backup = { ...context, cluster, destination, keptSpan };

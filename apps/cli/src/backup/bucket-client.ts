@@ -5,12 +5,13 @@ import { S3Client, type S3ServiceException } from '@aws-sdk/client-s3';
 
 import { UsageError } from '../errors.js';
 import type { CliIo } from '../io.js';
+import { withStallTimeout } from './stall-timeout.js';
 
 /** An error of the store, the library or the network. */
 export type BucketError = NodeJS.ErrnoException & Partial<S3ServiceException> & { readonly Region?: string };
 
 export interface BucketClient {
-  /** Runs a request, and runs it once more if its error shows a better region or style of address. */
+  /** Runs a request, and runs it once more if its error shows a better region or style of address, or if refused credentials were renewed. */
   run<Result>(send: (client: S3Client) => Promise<Result>): Promise<Result>;
   /** Returns whether any request has succeeded, which shows that the settings are right. */
   hasSucceeded(): boolean;
@@ -18,6 +19,9 @@ export interface BucketClient {
 }
 
 const unknownHostCodes = new Set(['ENOTFOUND', 'EAI_AGAIN', 'ERR_TLS_CERT_ALTNAME_INVALID']);
+
+/** Stores have no common code for expired or revoked credentials, but they answer with one of these statuses. */
+const refusalStatuses = new Set([400, 401, 403]);
 
 export async function openBucketClient(env: CliIo['env']): Promise<BucketClient> {
   let style = styleOf(env);
@@ -27,15 +31,32 @@ export async function openBucketClient(env: CliIo['env']): Promise<BucketClient>
   let region = env['AWS_REGION'] || env['AWS_DEFAULT_REGION'];
   region ||= await (isOtherStore ? regionOfProfile(config) : config.region().catch(explainRegion));
   let hasSucceeded = false;
-  const client = new S3Client({
-    region: () => Promise.resolve(region!),
-    forcePathStyle: style === 'path',
-    // The region and the style may still change.
-    cacheEndpoints: false,
-    // Other stores often know no newer checksums. The files have their own.
-    requestChecksumCalculation: 'WHEN_REQUIRED',
-    responseChecksumValidation: 'WHEN_REQUIRED',
-  });
+  let client = newClient();
+  let renewal: Promise<void> | undefined;
+
+  function newClient(): S3Client {
+    return new S3Client({
+      requestHandler: withStallTimeout(config.requestHandler),
+      // The library would otherwise read the files in ~/.aws only once in the life of the process.
+      credentialDefaultProvider: (options: object) =>
+        config.credentialDefaultProvider({ ...options, ignoreCache: true }),
+      region: () => Promise.resolve(region!),
+      forcePathStyle: style === 'path',
+      // The region and the style may still change.
+      cacheEndpoints: false,
+      // Other stores often know no newer checksums. The files have their own.
+      requestChecksumCalculation: 'WHEN_REQUIRED',
+      responseChecksumValidation: 'WHEN_REQUIRED',
+    });
+  }
+
+  /** A client keeps its credentials, so a new one reads them again. The old one stays if they are the same, or cannot be read just now. */
+  async function renewCredentials(): Promise<void> {
+    const fresh = newClient();
+    const [before, after] = await Promise.all([client, fresh].map(credentialsOf));
+    if (after !== undefined && after !== before) client = fresh;
+    renewal = undefined;
+  }
 
   function correctSettings({ code = '', $response, Region }: BucketError): void {
     // The library's `followRegionRedirects` would send every request twice, and fails when requests overlap.
@@ -47,18 +68,27 @@ export async function openBucketClient(env: CliIo['env']): Promise<BucketClient>
 
   return {
     async run(send) {
-      const used = { region, style };
-      const result = await send(client).catch((error: unknown) => {
+      const used = { region, style, client };
+      const result = await send(client).catch(async (error: unknown) => {
         correctSettings(error as BucketError);
-        if (region === used.region && style === used.style) throw error;
+        const isRefused = refusalStatuses.has((error as BucketError).$response?.statusCode ?? 0);
+        if (isRefused && client === used.client) await (renewal ??= renewCredentials());
+        if (region === used.region && style === used.style && client === used.client) throw error;
         return send(client);
       });
       hasSucceeded = true;
       return result;
     },
     hasSucceeded: () => hasSucceeded,
-    close: () => client.destroy(),
+    close: () => config.requestHandler.destroy?.(),
   };
+}
+
+function credentialsOf(client: S3Client): Promise<string | undefined> {
+  return client.config.credentials().then(
+    ({ accessKeyId, secretAccessKey, sessionToken }) => [accessKeyId, secretAccessKey, sessionToken].join(),
+    () => undefined,
+  );
 }
 
 /** Returns undefined for AWS and for a profile's endpoint, where the bucket's own host name is tried first. */

@@ -139,6 +139,43 @@ it.each([
   expect(Math.round(sleptMs / 60_000)).toBe(minutes);
 });
 
+it.each(['the credentials file', 'credential_process'])(
+  'repeats refused requests with the renewed credentials of %s',
+  async (source) => {
+    delete process.env['AWS_ACCESS_KEY_ID'];
+    const file = join(home, 'credentials');
+    const isProcess = source === 'credential_process';
+    const renew = (id: string) =>
+      writeFile(
+        file,
+        isProcess
+          ? `console.log('{"Version":1,"AccessKeyId":"${id}","SecretAccessKey":"made-up"}')`
+          : `[default]\naws_access_key_id=${id}\naws_secret_access_key=made-up`,
+      );
+    process.env['AWS_SHARED_CREDENTIALS_FILE'] = isProcess ? join(home, 'none') : file;
+    if (isProcess)
+      await writeFile(join(home, 'config'), `[default]\ncredential_process="${process.execPath}" "${file}"`);
+    let valid = 'first';
+    const isValid = ({ headers }: IncomingMessage) => headers.authorization!.includes(`=${valid}/`);
+    answers = [(response) => (isValid(response.req) ? ok('') : refusal(400, 'ExpiredToken'))(response)];
+    await renew(valid);
+    await withBucket(async (bucket) => {
+      await write(bucket);
+      valid = 'second';
+      await writeFile(file, '');
+      await expect(write(bucket)).rejects.toThrow('ExpiredToken');
+      await renew(valid);
+      await Promise.all([write(bucket), write(bucket)]);
+    });
+    expect(requests.filter(isValid)).toHaveLength(2);
+  },
+);
+
+it('returns no part of a listing whose later page is refused', async () => {
+  answers = [page(more + entry('b')), refusal(403, 'AccessDenied')];
+  await expect(withBucket(list)).rejects.toThrow('AccessDenied');
+});
+
 it('repeats nothing once the user has interrupted', async () => {
   answers = [refusal(503, 'SlowDown')];
   await expect(withBucket(list, AbortSignal.abort())).rejects.toThrow('SlowDown');

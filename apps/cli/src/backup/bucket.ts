@@ -13,17 +13,17 @@ import {
 import { UsageError } from '../errors.js';
 import type { CliIo } from '../io.js';
 import { type BucketError, openBucketClient } from './bucket-client.js';
-import type { Destination, Listing } from './destination.js';
+import type { Destination } from './destination.js';
+import { Listing } from './listing.js';
+import { StalledError } from './stall-timeout.js';
 
-/** A request with the library's own quick retries may take this long. A file has at most 4 MiB and one more value. */
-const requestMsMax = 60_000;
 /** A failing read is repeated for about as long as an import repeats a write to the cluster. */
 const retryingMsMax = 60_000;
 const retryDelayMsMin = 250;
 const retryDelayMsMax = 8_000;
 const transientStatuses = new Set([408, 429, 500, 502, 503, 504]);
 
-type Send<Result> = (client: S3Client, options: { readonly abortSignal: AbortSignal }) => Promise<Result>;
+type Send<Result> = (client: S3Client) => Promise<Result>;
 
 export async function bucketAt(name: string, io: CliIo): Promise<Destination> {
   const [, Bucket, path = ''] = /^s3:\/\/([\w.-]+)(?:\/+(.*?))?\/*$/is.exec(name) ?? [];
@@ -37,41 +37,40 @@ export async function bucketAt(name: string, io: CliIo): Promise<Destination> {
   /** Only reads are repeated here. A writer has to learn of an outage, in which the store may have lost earlier files. */
   async function request<Result>(kind: 'read' | 'write', file: string, send: Send<Result>): Promise<Result> {
     for (let waitedMs = 0; ;) {
-      const abortSignal = AbortSignal.timeout(requestMsMax);
       try {
-        return await bucket.run((client) => send(client, { abortSignal }));
+        return await bucket.run(send);
       } catch (cause) {
         const error = cause as BucketError;
         if (kind === 'read' && waitedMs < retryingMsMax && isTransient(error, bucket.hasSucceeded())) {
           const delayMs = Math.min(retryDelayMsMin + waitedMs, retryDelayMsMax);
-          waitedMs += abortSignal.aborted ? requestMsMax : delayMs;
+          waitedMs += cause instanceof StalledError ? retryingMsMax : delayMs;
           await io.sleep(delayMs, ended).catch(() => undefined);
           if (!ended.aborted) continue;
         }
-        const reason = abortSignal.aborted ? `no answer within ${requestMsMax} ms` : reasonOf(error);
         // The library's errors name neither the bucket nor the file.
-        throw new Error(`s3://${Bucket}/${folder}${file}: ${reason}`, { cause });
+        throw new Error(`s3://${Bucket}/${folder}${file}: ${reasonOf(error)}`, { cause });
       }
     }
   }
 
   async function list(prefix = ''): Promise<Listing> {
-    const files = new Map<string, number>();
+    const files = new Listing();
     let ContinuationToken: string | undefined;
     do {
       const input = { Bucket, Prefix: folder + prefix, Delimiter: '/', ContinuationToken };
-      const page = await request('read', prefix, async (client, options) => {
-        const answer = await client.send(new ListObjectsV2Command(input), options);
+      const page = await request('read', prefix, async (client) => {
+        const answer = await client.send(new ListObjectsV2Command(input));
         if (isWholePage(answer, input.ContinuationToken)) return answer;
         throw new Error(
           'the answer is not a complete listing; check that the endpoint serves ListObjectsV2 of S3',
         );
       });
-      for (const { Key, Size = 0 } of page.Contents ?? []) files.set(Key!.slice(folder.length), Size);
+      for (const { Key, Size = 0 } of page.Contents ?? []) {
+        // A web console makes a folder by storing an empty object under the folder's own name.
+        if (Key !== folder) files.add(Key!.slice(folder.length), Size);
+      }
       ContinuationToken = page.IsTruncated === true ? page.NextContinuationToken : undefined;
     } while (ContinuationToken !== undefined);
-    // A web console makes a folder by storing an empty object under the folder's own name.
-    files.delete('');
     return files;
   }
 
@@ -79,21 +78,21 @@ export async function bucketAt(name: string, io: CliIo): Promise<Destination> {
     name,
     list,
     read: (file) =>
-      request('read', file, async (client, options) => {
-        const { Body, ContentLength, $metadata } = await client.send(new GetObjectCommand(at(file)), options);
+      request('read', file, async (client) => {
+        const { Body, ContentLength, $metadata } = await client.send(new GetObjectCommand(at(file)));
         const bytes = Buffer.from(await Body!.transformToByteArray());
         // A proxy may drop the length, and then a broken connection looks like the end of the file.
-        const size = ContentLength ?? (await list(file)).get(file) ?? 0;
+        const size = ContentLength ?? (await list(file)).sizeOf(file) ?? 0;
         if ($metadata.httpStatusCode === 200 && bytes.length >= size) return bytes;
         throw new Error('the store sent only a part of the file');
       }),
     async write(file, Body) {
       const input = { ...at(file), ...checksumOf(Body), Body };
-      await request('write', file, (client, options) => client.send(new PutObjectCommand(input), options));
+      await request('write', file, (client) => client.send(new PutObjectCommand(input)));
     },
     async delete(file) {
-      await request('write', file, (client, options) =>
-        client.send(new DeleteObjectCommand(at(file)), options).catch(ignoreMissing),
+      await request('write', file, (client) =>
+        client.send(new DeleteObjectCommand(at(file))).catch(ignoreMissing),
       );
     },
     close() {

@@ -1,27 +1,21 @@
 /** Works out from the names of a destination's files which times can be restored. */
-import type { Listing } from './destination.js';
-import {
-  isTimely,
-  type Mark,
-  markReachMs,
-  numbered,
-  seriesOf,
-  type StoredFile,
-  storedFileOf,
-} from './files.js';
+import { isTimely, type Mark, markReachMs, numbered, seriesOf, type StoredFile } from './files.js';
 import { type Label, type Origin, type StoredLabel, storedLabelOf } from './labels.js';
+import type { Listing, SeriesListing } from './listing.js';
 
+/** Sums up a series. Its files are unpacked on demand, and callers must not hold those of all series at once. */
 export interface Series extends NonNullable<ReturnType<typeof seriesOf>> {
-  /** The names of all its files in their order, and then those of its labels. */
-  readonly names: readonly string[];
+  readonly listing: SeriesListing;
   readonly labels: readonly StoredLabel[];
   /** The origin of the cluster with which the series began. */
   readonly origin: Origin;
   readonly bytes: number;
-  /** Its files up to the first that is missing, or known to be damaged. */
-  readonly files: readonly StoredFile[];
-  /** The files after those, which no restore can use. */
-  readonly lostFiles: readonly StoredFile[];
+  /** The number of files before the first that is missing, or known to be damaged. */
+  readonly usableCount: number;
+  /** The number of files after those, which no restore can use. */
+  readonly lostCount: number;
+  /** No point of the series has an earlier `clusterMs`. */
+  readonly clusterMsMin: number;
   /** The name of the first missing file, as far as it is known. */
   readonly missing: string | undefined;
 }
@@ -40,52 +34,79 @@ export type Damage = ReadonlyMap<string, Error>;
 
 /** Returns the series, the oldest first. Other files are ignored. */
 export function catalogOf(listing: Listing, damage: Damage = new Map()): Series[] {
-  const groups = new Map<string, string[]>();
-  for (const name of [...listing.keys()].sort()) {
-    const id = seriesOf(name)?.id;
-    if (id === undefined) continue;
-    if (!groups.has(id)) groups.set(id, []);
-    groups.get(id)!.push(name);
-  }
-  return [...groups.values()]
-    .map((names) => seriesWith(names, listing, damage))
-    .sort((a, b) => a.beganMs - b.beganMs);
+  return [...listing.series.values()]
+    .map((each) => summaryOf(each, damage))
+    .sort((a, b) => a.beganMs - b.beganMs || (a.name < b.name ? -1 : 1));
 }
 
-function seriesWith(names: readonly string[], listing: Listing, damage: Damage): Series {
-  const series = seriesOf(names[0]!)!;
-  const all = names.flatMap((name) => storedFileOf(name) ?? []).sort((a, b) => a.number - b.number);
+function summaryOf(listing: SeriesListing, damage: Damage): Series {
+  const series = seriesOf(listing.firstName())!;
+  const all = listing.files();
   const hole = all.findIndex(({ number }, index) => number !== index);
-  const end = all.findIndex(({ name }, index) => index === hole || damage.has(name));
-  const labels = names.flatMap((name) => storedLabelOf(name) ?? []);
+  const end = all.findIndex((file, index) => index === hole || (damage.size > 0 && damage.has(file.name)));
+  const labels = [...listing.plain.keys()].sort().flatMap((name) => storedLabelOf(name) ?? []);
+  const clusterMsOf = ({ number, marks }: StoredFile): number =>
+    (marks?.atMs ?? Infinity) + labelAt({ series: { labels }, number }).leadMs;
   const lacksEnd = labels.some(({ keys, number }) => keys !== undefined && number >= all.length);
   const missingEnd = lacksEnd ? `export-${numbered(series.id, all.length)}_*` : undefined;
   return {
     ...series,
-    names,
+    listing,
     labels,
     origin: labels[0]?.origin ?? [],
-    bytes: names.reduce((sum, name) => sum + listing.get(name)!, 0),
-    files: end < 0 ? all : all.slice(0, end),
-    lostFiles: end < 0 ? [] : all.slice(end),
+    bytes: listing.bytes,
+    usableCount: end < 0 ? all.length : end,
+    lostCount: end < 0 ? 0 : all.length - end,
+    clusterMsMin: all.reduce((min, file) => Math.min(min, clusterMsOf(file)), Infinity),
     missing: hole < 0 ? missingEnd : `${numbered(series.name, hole)}_*`,
   };
 }
 
 /** Returns the label that holds for a file. Release 0.8 wrote no labels. */
-export function labelAt({ series, number }: Pick<RestorePoint, 'series' | 'number'>): Label {
+export function labelAt({ series, number }: { series: Pick<Series, 'labels'>; number: number }): Label {
   return series.labels.findLast((label) => label.number <= number) ?? { leadMs: 0, skewMs: 0, origin: [] };
 }
 
-/** Returns the points that can be restored, or those that are lost. The oldest comes first. */
-export function pointsOf(catalog: readonly Series[], which: 'files' | 'lostFiles' = 'files'): RestorePoint[] {
-  const pointsIn = (series: Series): RestorePoint[] =>
-    series[which].flatMap(({ number, marks }) => {
-      if (marks === undefined) return [];
-      const { leadMs } = labelAt({ series, number });
-      return { ...marks, series, number, leadMs, clusterMs: marks.atMs + leadMs };
-    });
-  return catalog.flatMap(pointsIn).sort((a, b) => a.clusterMs - b.clusterMs);
+export function filesOf(
+  { listing, usableCount, lostCount }: Series,
+  which: 'usable' | 'lost' = 'usable',
+): StoredFile[] {
+  if (which === 'usable') return listing.files().slice(0, usableCount);
+  return lostCount === 0 ? [] : listing.files().slice(usableCount);
+}
+
+/** Returns the points of a series that can be restored, or those that are lost. The oldest comes first. */
+export function pointsIn(series: Series, which: 'usable' | 'lost' = 'usable'): RestorePoint[] {
+  const points: RestorePoint[] = [];
+  for (const { number, marks } of filesOf(series, which)) {
+    if (marks === undefined) continue;
+    const { fromMs, atMs } = marks;
+    const { leadMs } = labelAt({ series, number });
+    points.push({ fromMs, atMs, series, number, leadMs, clusterMs: atMs + leadMs });
+  }
+  return points.sort((a, b) => a.clusterMs - b.clusterMs);
+}
+
+/** Yields all points that can be restored, the oldest first. Only series that overlap in time are unpacked together. */
+export function* pointsOf(catalog: readonly Series[]): Generator<RestorePoint, void> {
+  const ranks = new Map(catalog.map((series, index) => [series, index]));
+  const newestFirst = (a: RestorePoint, b: RestorePoint): number =>
+    b.clusterMs - a.clusterMs || ranks.get(b.series)! - ranks.get(a.series)! || b.number - a.number;
+  let waiting: RestorePoint[] = [];
+  for (const series of catalog.toSorted((a, b) => a.clusterMsMin - b.clusterMsMin)) {
+    while (waiting.length > 0 && waiting.at(-1)!.clusterMs < series.clusterMsMin) yield waiting.pop()!;
+    waiting = waiting.concat(pointsIn(series)).sort(newestFirst);
+  }
+  yield* waiting.reverse();
+}
+
+export function newestPoint(
+  catalog: readonly Series[],
+  matches: (point: RestorePoint) => boolean = () => true,
+): RestorePoint | undefined {
+  let newest: RestorePoint | undefined;
+  for (const point of pointsOf(catalog)) if (matches(point)) newest = point;
+  return newest;
 }
 
 /** @throws if the export of this name is not complete */
@@ -114,20 +135,25 @@ export interface Span {
 
 /** Returns the spans in which every time can be restored, in their order. */
 export function spansOf(catalog: readonly Series[]): Span[] {
+  const spans = joined(catalog.flatMap((series) => joined(pointsIn(series).filter(isTimely))));
+  return spans.map(({ fromMs, atMs }) => ({ fromMs, toMs: Math.max(fromMs, atMs) }));
+}
+
+/** Joins the marks that have no gap between them. */
+function joined(marks: readonly Mark[]): Mark[] {
   const spans: { fromMs: number; atMs: number }[] = [];
-  const points = pointsOf(catalog).filter(isTimely);
-  for (const { fromMs, atMs } of points.sort((a, b) => a.fromMs - b.fromMs)) {
+  for (const { fromMs, atMs } of marks.toSorted((a, b) => a.fromMs - b.fromMs)) {
     const last = spans.at(-1);
     if (last === undefined || fromMs > last.atMs + markReachMs) spans.push({ fromMs, atMs });
     else last.atMs = Math.max(last.atMs, atMs);
   }
-  return spans.map(({ fromMs, atMs }) => ({ fromMs, toMs: Math.max(fromMs, atMs) }));
+  return spans;
 }
 
 /** Returns the times that the series would have if none of its files were missing or damaged, and now lacks. */
 export function lostSpanOf(series: Series): Span | undefined {
-  const last = pointsOf([series], 'lostFiles').at(-1);
+  const last = pointsIn(series, 'lost').at(-1);
   if (last === undefined) return undefined;
-  const fromMs = series.kind === 'export' ? last.atMs : (pointsOf([series]).at(-1)?.atMs ?? series.beganMs);
+  const fromMs = series.kind === 'export' ? last.atMs : (pointsIn(series).at(-1)?.atMs ?? series.beganMs);
   return { fromMs, toMs: last.atMs };
 }

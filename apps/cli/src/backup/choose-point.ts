@@ -5,15 +5,18 @@ import {
   catalogOf,
   type Damage,
   exportsIn,
+  filesOf,
   lostSpanOf,
+  newestPoint,
+  pointsIn,
   pointsOf,
   type RestorePoint,
   type Series,
   spansOf,
 } from './catalog.js';
-import type { Listing } from './destination.js';
 import { DamagedFileError, markReachMs } from './files.js';
 import { isSameLead } from './labels.js';
+import type { Listing } from './listing.js';
 
 export interface Wanted {
   /** Without a time, the newest state is wanted. */
@@ -37,7 +40,8 @@ export async function readWanted<Result>(
   read: (point: RestorePoint) => Promise<Result>,
 ): Promise<Result> {
   const damage = new Map<string, Error>();
-  for (let unreadableFiles = 0; ;) {
+  const unreadable: DamagedFileError[] = [];
+  for (;;) {
     const all = catalogOf(listing, damage);
     if (new Set(all.map(({ cluster }) => cluster)).size > 1)
       throw new UnreadableInputError(
@@ -49,6 +53,9 @@ export async function readWanted<Result>(
       const causes = brokenSeries(catalog, wanted, point).map((series) => faultOf(series, damage));
       if (point !== undefined && causes.length === 0) return await read(point);
       const nearest = nearestTimes(catalog, wanted);
+      // A file that could not be fetched is no proof that the destination lacks a backup.
+      if (nearest.length === 0 && unreadable.length > 0)
+        throw new UnreadableInputError(unreadable[0]!.message, { cause: unreadable[0]!.cause });
       // Damage seldom comes alone, so these times are tried before they are advised.
       if (causes.length > 0)
         for (const atMs of nearest)
@@ -56,7 +63,7 @@ export async function readWanted<Result>(
       throw refusalOf(wanted, causes, nearest);
     } catch (error) {
       if (!(error instanceof DamagedFileError)) throw error;
-      if (error.cause !== undefined && ++unreadableFiles > unreadableFilesMax) throw error;
+      if (error.cause !== undefined && unreadable.push(error) > unreadableFilesMax) throw error;
       damage.set(error.file, error);
     }
   }
@@ -66,10 +73,11 @@ function pointFor(
   catalog: readonly Series[],
   { atMs, isConsistent, leadMs }: Wanted,
 ): RestorePoint | undefined {
-  const points = pointsOf(catalog).filter((each) => leadMs === undefined || isSameLead(each, { leadMs }));
-  if (atMs === undefined) return points.at(-1);
-  if (isConsistent) return points.sort((a, b) => a.atMs - b.atMs).findLast((each) => each.atMs <= atMs);
-  return points.findLast((each) => covers(each, atMs));
+  const hasLead = (point: RestorePoint): boolean => leadMs === undefined || isSameLead(point, { leadMs });
+  if (atMs === undefined) return newestPoint(catalog, hasLead);
+  if (!isConsistent) return newestPoint(catalog, (each) => hasLead(each) && covers(each, atMs));
+  const exports = [...pointsOf(catalog)].filter(hasLead);
+  return exports.sort((a, b) => a.atMs - b.atMs).findLast((each) => each.atMs <= atMs);
 }
 
 /** If the nodes' clocks were set back, a time may have occurred more than once. This returns a point that has it under another lead. */
@@ -78,7 +86,7 @@ export function otherOccurrence(
   atMs: number,
   own: Pick<RestorePoint, 'leadMs'>,
 ): RestorePoint | undefined {
-  return pointsOf(catalog).findLast((each) => covers(each, atMs) && !isSameLead(each, own));
+  return newestPoint(catalog, (each) => covers(each, atMs) && !isSameLead(each, own));
 }
 
 function covers(point: RestorePoint, atMs: number): boolean {
@@ -96,7 +104,7 @@ function brokenSeries(
       ? lost.clusterMs > (point?.clusterMs ?? 0)
       : lost.atMs > (point?.atMs ?? 0) && lost.atMs <= atMs;
   if (atMs === undefined || isConsistent)
-    return catalog.filter((series) => pointsOf([series], 'lostFiles').some(isBetter));
+    return catalog.filter((series) => pointsIn(series, 'lost').some(isBetter));
   if (point !== undefined) return [];
   return catalog.filter((series) => {
     const lost = lostSpanOf(series);
@@ -104,8 +112,8 @@ function brokenSeries(
   });
 }
 
-function faultOf({ lostFiles, missing }: Series, damage: Damage): string {
-  return damage.get(lostFiles[0]!.name)?.message ?? `the file ${missing} is missing`;
+function faultOf(series: Series, damage: Damage): string {
+  return damage.get(filesOf(series, 'lost')[0]!.name)?.message ?? `the file ${series.missing} is missing`;
 }
 
 function nearestTimes(catalog: readonly Series[], { atMs = Infinity }: Wanted): number[] {

@@ -38,9 +38,8 @@ it('lists the sizes of the files with a prefix, and leaves out a file that is go
     await writeFile(join(name, 'a1'), 'one');
     await writeFile(join(name, 'b1'), 'other');
     await symlink('gone', join(name, 'a2'));
-    expect(await withDestination({ name, io }, (destination) => destination.list('a'))).toEqual(
-      new Map([['a1', 3]]),
-    );
+    const listing = await withDestination({ name, io }, (destination) => destination.list('a'));
+    expect([...listing]).toEqual([['a1', 3]]);
   } finally {
     await rm(name, { recursive: true });
   }

@@ -1,5 +1,5 @@
 import { stat } from 'node:fs';
-import { mkdir, readdir, readFile, rm } from 'node:fs/promises';
+import { mkdir, opendir, readFile, rm } from 'node:fs/promises';
 import { constants } from 'node:os';
 import { join, resolve } from 'node:path';
 import { pipeline } from 'node:stream/promises';
@@ -8,15 +8,13 @@ import { promisify } from 'node:util';
 import { messageOf, UsageError } from '../errors.js';
 import { statIfThere } from '../file-locks.js';
 import type { CliIo } from '../io.js';
-
-/** Maps the name of each file to its size in bytes. */
-export type Listing = ReadonlyMap<string, number>;
+import { Listing } from './listing.js';
 
 /** A flat set of files that holds the backups of one cluster. */
 export interface Destination {
   /** The absolute path of the directory, or the URL of the bucket. */
   readonly name: string;
-  /** Returns the files whose names begin with the prefix, in any order. */
+  /** Returns the files whose names begin with the prefix. Rejects unless the listing is complete. */
   list(prefix?: string): Promise<Listing>;
   read(file: string): Promise<Buffer>;
   /** The file appears whole or not at all, and is durable when this resolves. */
@@ -115,22 +113,30 @@ function directoryAt(name: string, io: CliIo): Destination {
 
 /** A week of changes has about 60,000 files, and the `stat` of `fs/promises` is slower than this one. */
 const statOf = promisify(stat);
-const statsInFlight = 64;
+const namesPerBatch = 256;
 
 async function listDirectory(directory: string, prefix: string): Promise<Listing> {
-  const files = (await readdir(directory)).filter((file) => file.startsWith(prefix));
-  const listing = new Map(files.map((file) => [file, 0]));
-  const remaining = files.values();
-  async function addSizes(): Promise<void> {
-    for (const file of remaining) {
-      try {
-        listing.set(file, (await statOf(join(directory, file))).size);
-      } catch (error) {
-        // Another run may have deleted the file meanwhile. Any other fault is reported when the file is read.
-        if ((error as NodeJS.ErrnoException).code === 'ENOENT') listing.delete(file);
-      }
+  const listing = new Listing();
+  async function add(file: string): Promise<void> {
+    try {
+      listing.add(file, (await statOf(join(directory, file))).size);
+    } catch (error) {
+      // Another run may have deleted the file meanwhile. Any other fault is reported when the file is read.
+      if ((error as NodeJS.ErrnoException).code !== 'ENOENT') listing.add(file, 0);
     }
   }
-  await Promise.all(Array.from({ length: statsInFlight }, addSizes));
+  for await (const files of namesIn(directory, prefix)) await Promise.all(files.map(add));
+  // A directory has no order. Of two files that were stored during the first pass, that pass may have seen only the later one.
+  for await (const files of namesIn(directory, prefix))
+    await Promise.all(files.filter((file) => listing.hasSkipped(file)).map(add));
   return listing;
+}
+
+async function* namesIn(directory: string, prefix: string): AsyncGenerator<string[], void> {
+  const batch: string[] = [];
+  for await (const { name } of await opendir(directory, { bufferSize: namesPerBatch })) {
+    if (name.startsWith(prefix)) batch.push(name);
+    if (batch.length === namesPerBatch) yield batch.splice(0);
+  }
+  yield batch;
 }

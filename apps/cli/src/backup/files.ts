@@ -53,6 +53,11 @@ export function seriesOf(file: string) {
   return { name, id, kind: kind as SeriesKind | 'label', beganMs, cluster: cluster! };
 }
 
+/** Returns the `id` of `seriesOf`, without the cost of parsing the time. */
+export function seriesIdOf(file: string): string | undefined {
+  return seriesPattern.exec(file)?.[0].slice(file.indexOf('-') + 1);
+}
+
 export function storedFileOf(name: string): StoredFile | undefined {
   const [, number, fromMs, atMs] = filePattern.exec(name) ?? [];
   if (number === undefined) return undefined;
@@ -133,7 +138,7 @@ export function checksumOf(stem: string, bytes: Uint8Array): string {
   return createHash('sha256').update(stem).update(bytes).digest('hex').slice(0, 16);
 }
 
-/** A file has a wrong checksum. If there is a cause, the file could not be read at all. */
+/** A file has a wrong checksum. If there is a cause, the file could not be fetched, and may well be intact. */
 export class DamagedFileError extends UnreadableInputError {
   readonly file: string;
 
@@ -178,18 +183,20 @@ const filesAhead = 8;
 
 /** Yields each file with its `readChecked`. The next ones are fetched meanwhile, because a day of changes has thousands of small files. */
 export function* readEach<File extends Pick<StoredFile, 'name'>>(
-  files: readonly File[],
+  files: Iterable<File>,
   { destination, signal }: Reading,
 ): Generator<{ readonly file: File; readonly bytes: Promise<Buffer> }, void> {
-  const ahead: Promise<Buffer>[] = [];
-  let next = 0;
+  const ahead: { file: File; bytes: Promise<Buffer> }[] = [];
   for (const file of files) {
     signal.throwIfAborted();
-    for (; next < files.length && ahead.length < filesAhead; next += 1) {
-      ahead.push(readChecked(destination, files[next]!));
-      ahead.at(-1)!.catch(() => undefined); // The failure is thrown when the file's turn comes.
-    }
-    yield { file, bytes: ahead.shift()! };
+    const bytes = readChecked(destination, file);
+    bytes.catch(() => undefined); // The failure is thrown when the file's turn comes.
+    ahead.push({ file, bytes });
+    if (ahead.length === filesAhead) yield ahead.shift()!;
+  }
+  while (ahead.length > 0) {
+    signal.throwIfAborted();
+    yield ahead.shift()!;
   }
 }
 

@@ -2,8 +2,8 @@ import { messageOf } from '../errors.js';
 import { counted } from '../terminal/format.js';
 import type { BackupContext } from './add-export.js';
 import { catalogOf, exportsIn, labelAt, pointsOf } from './catalog.js';
-import type { Listing } from './destination.js';
 import { checksumOf, numbered, readChecked } from './files.js';
+import type { Listing } from './listing.js';
 import { duration } from './times.js';
 
 type Context = Pick<BackupContext, 'cluster' | 'destination' | 'io'>;
@@ -75,7 +75,7 @@ export class KeptSpan {
 
 /** Returns the records with the highest number. There are several if runs recorded at the same time. */
 export function newestRecordsIn(listing: Listing): { readonly name: string; readonly number: number }[] {
-  const records = [...listing.keys()].flatMap((name) => {
+  const records = [...listing.others.keys()].flatMap((name) => {
     const number = /^keep_(\d+)_[\da-f]{16}\.txt$/.exec(name)?.[1];
     return number === undefined ? [] : { name, number: Number(number) };
   });

@@ -3,7 +3,7 @@ import { isLockEntry, type Version } from '@kv/client';
 import { VersionTable } from '@kv/watch';
 
 import { isExcluded } from '../records/prefix.js';
-import { exportsIn, labelAt, pointsOf, type RestorePoint, type Series } from './catalog.js';
+import { exportsIn, filesOf, labelAt, pointsIn, type RestorePoint, type Series } from './catalog.js';
 import { DamagedFileError, isTimely, readEach, type Reading, unpacked } from './files.js';
 import { linesBackwards } from './stored-lines.js';
 
@@ -24,7 +24,7 @@ export async function* countsUpTo(point: RestorePoint, counting: Counting): Asyn
   const { series } = point;
   const present = new VersionTable();
   let keys = 0;
-  for (const { file, bytes } of readEach(series.files.slice(0, point.number + 1), counting)) {
+  for (const { file, bytes } of readEach(filesOf(series).slice(0, point.number + 1), counting)) {
     const { leadMs } = labelAt({ series, number: file.number });
     for (const line of [...linesBackwards(await unpacked(await bytes))].reverse()) {
       const mark = line.mark();
@@ -68,7 +68,7 @@ export async function fullerStates(search: Search, counting: Counting): Promise<
   const candidates = search.counts.filter(isCandidate);
   const uncounted: RestorePoint[] = [];
   for (const series of search.others.toReversed()) {
-    const points = pointsOf([series]);
+    const points = pointsIn(series);
     if ((points[0]?.clusterMs ?? Infinity) > untilMs) continue;
     const last = points.at(-1)!;
     const { keys } = labelAt(last);
@@ -79,9 +79,10 @@ export async function fullerStates(search: Search, counting: Counting): Promise<
   let best = beforeTheFall(candidates);
   let bytes = 0;
   let overheadBytes = 0;
+  let unreadable: DamagedFileError | undefined;
   for (const last of uncounted) {
     const { series } = last;
-    bytes += series.bytes + series.files.length * overheadBytes;
+    bytes += series.bytes + series.usableCount * overheadBytes;
     if (series.kind === 'changes') overheadBytes = fileOverheadBytes;
     const isPromising =
       best === undefined
@@ -92,9 +93,12 @@ export async function fullerStates(search: Search, counting: Counting): Promise<
       for await (const count of countsUpTo(last, counting)) if (isCandidate(count)) candidates.push(count);
     } catch (error) {
       if (!(error instanceof DamagedFileError)) throw error;
+      if (error.cause !== undefined) unreadable ??= error;
     }
     best = beforeTheFall(candidates);
   }
+  // The keys may be in the file that could not be fetched, so the caller must not say that no state has them.
+  if (best === undefined && search.isThorough && unreadable !== undefined) throw unreadable;
   if (best === undefined) return [];
   const [fullest] = candidates.sort((a, b) => b.keys - a.keys || b.clusterMs - a.clusterMs);
   return fullest!.keys >= 2 * best.keys ? [best, fullest!] : [best];

@@ -15,13 +15,14 @@ import {
   type Span,
   spansOf,
 } from './catalog.js';
-import { type Listing, withDestination } from './destination.js';
+import { withDestination } from './destination.js';
 import { type DamagedFileError, readEach } from './files.js';
 import { newestRecordsIn } from './kept-span.js';
+import type { Listing } from './listing.js';
 
 export function runList(context: OfflineContext, name: string): Promise<ExitCode> {
   return withDestination({ name, io: context.io }, async (destination) => {
-    const report = reportOf(await destination.list(), new Map());
+    const report = reportOf(await destination.list());
     await print(report, context);
     return report.missing.length === 0 ? exitCodes.ok : exitCodes.failed;
   });
@@ -31,41 +32,52 @@ export function runVerify(context: OfflineContext, name: string): Promise<ExitCo
   const { io, global, signal, out, err } = context;
   return withDestination({ name, io }, async (destination) => {
     const before = await destination.list();
-    const stored = catalogOf(before).flatMap(({ files, lostFiles }) => [...files, ...lostFiles]);
-    const files = [...newestRecordsIn(before), ...stored];
-    const damage = new Map<string, Error>();
+    const total = catalogOf(before).reduce(
+      (sum, { usableCount, lostCount }) => sum + usableCount + lostCount,
+      newestRecordsIn(before).length,
+    );
+    const failures = new Map<string, Error>();
     const progress = createProgress(io, { err });
     let read = 0;
     try {
-      for (const { file, bytes } of readEach(files, { destination, signal })) {
+      for (const { file, bytes } of readEach(filesIn(before), { destination, signal })) {
         await bytes.catch(async (error: unknown) => {
-          damage.set(file.name, error as DamagedFileError);
+          failures.set(file.name, error as DamagedFileError);
           // If the whole destination has failed, this listing ends the command. It is made ever more seldom.
-          if (Number.isInteger(Math.log2(damage.size))) await destination.list(file.name);
+          if (Number.isInteger(Math.log2(failures.size))) await destination.list(file.name);
         });
         read += 1;
-        progress.update({ text: `read ${read} of ${files.length} files` });
+        progress.update({ text: `read ${read} of ${total} files` });
       }
     } finally {
       progress.stop();
     }
     // A running backup may have deleted old files meanwhile.
     const after = await destination.list();
-    for (const file of damage.keys()) if (!after.has(file)) damage.delete(file);
-    const report = reportOf(new Map([...before].filter(([file]) => after.has(file))), damage);
-    const isSound = damage.size === 0 && report.missing.length === 0 && report.spans.length > 0;
+    for (const file of failures.keys()) if (after.sizeOf(file) === undefined) failures.delete(file);
+    before.removeDeleted(after);
+    const report = reportOf(before, failures);
+    const isSound = failures.size === 0 && report.missing.length === 0 && report.spans.length > 0;
     await print(report, context);
     if (isSound && !global.json) await out.line(`read ${counted(read, 'file')}, and all are intact`);
     return isSound ? exitCodes.ok : exitCodes.failed;
   });
 }
 
-function reportOf(listing: Listing, damage: Damage) {
+function* filesIn(listing: Listing): Generator<{ readonly name: string }, void> {
+  yield* newestRecordsIn(listing);
+  for (const series of catalogOf(listing)) yield* series.listing.files();
+}
+
+function reportOf(listing: Listing, failures: Damage = new Map()) {
+  // A file that could not be fetched may be intact, so its times do not count as lost.
+  const damage = new Map([...failures].filter(([, { cause }]) => cause === undefined));
+  const failed = [...failures].map(([file, { message }]) => ({ file, message }));
   const catalog = catalogOf(listing, damage);
   const timesOf = ({ fromMs, toMs }: Span) => ({ from: formatTime(fromMs), to: formatTime(toMs) });
   const spans = spansOf(catalog).map(timesOf);
   return {
-    exports: pointsOf(exportsIn(catalog)).map((point) => ({
+    exports: [...pointsOf(exportsIn(catalog))].map((point) => ({
       moment: formatTime(point.atMs),
       files: `${point.series.name}_*`,
       keys: labelAt(point).keys,
@@ -75,12 +87,13 @@ function reportOf(listing: Listing, damage: Damage) {
       .filter(({ kind }) => kind === 'changes')
       .map(({ name, beganMs, bytes }) => ({ began: formatTime(beganMs), files: `${name}_*`, bytes })),
     unfinished: exportsIn(catalog)
-      .filter(({ files, lostFiles }) => [...files, ...lostFiles].every(({ marks }) => marks === undefined))
+      .filter((series) => series.listing.files().every(({ marks }) => marks === undefined))
       .map(({ name, bytes }) => ({ files: `${name}_*`, bytes })),
     spans,
     gaps: spans.slice(1).map(({ from }, index) => ({ from: spans[index]!.to, to: from })),
     missing: missingIn(catalog),
-    damaged: [...damage].map(([file, { message }]) => ({ file, message })),
+    damaged: failed.filter(({ file }) => damage.has(file)),
+    unreadable: failed.filter(({ file }) => !damage.has(file)),
     lost: catalog.flatMap((series) => {
       const span = lostSpanOf(series);
       return span === undefined ? [] : { ...timesOf(span), files: `${series.name}_*` };
@@ -93,7 +106,7 @@ async function print(
   { global, out, err }: OfflineContext,
 ): Promise<void> {
   if (global.json) return out.line(JSON.stringify(report));
-  const { exports, bases, unfinished, spans, gaps, missing, damaged, lost } = report;
+  const { exports, bases, unfinished, spans, gaps, missing, damaged, unreadable, lost } = report;
   const lines = [
     ...exports.map(({ moment, files, keys, bytes }) => {
       const count = keys === undefined ? '' : `${counted(keys, 'key')} and `;
@@ -107,6 +120,7 @@ async function print(
     ]),
     ...missing.map((file) => `missing    ${file}`),
     ...damaged.map(({ message }) => `damaged    ${message}`),
+    ...unreadable.map(({ message }) => `unreadable ${message}`),
     ...lost.map(({ from, to, files }) => `lost       ${from} to ${to} in ${files}`),
   ];
   if (lines.length > 0) await out.line(lines.join('\n'));

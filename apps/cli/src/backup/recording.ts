@@ -82,7 +82,7 @@ export class Recording {
     const stored = this.#storedFiles;
     this.hasHadFailures = false;
     const [series] = catalogOf(await this.#context.destination.list(this.#writer.name));
-    return (series?.files.length ?? 0) >= stored;
+    return (series?.usableCount ?? 0) >= stored;
   }
 
   stop(): void {

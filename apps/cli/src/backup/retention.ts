@@ -5,7 +5,9 @@ import {
   catalogOf,
   exportsIn,
   labelAt,
+  newestPoint,
   pointOfExport,
+  pointsIn,
   pointsOf,
   type RestorePoint,
   type Series,
@@ -53,7 +55,7 @@ export async function prune(added: AddedExport, context: BackupContext): Promise
     try {
       await deleteSeries(series, context);
       pruned.deleted.push(`${series.name}_*`);
-      pruned.deletedFiles += series.names.length - series.labels.length;
+      pruned.deletedFiles += series.listing.count - series.labels.length;
     } catch (error) {
       signal.throwIfAborted();
       if (!pruned.hasFailed)
@@ -68,10 +70,10 @@ export async function prune(added: AddedExport, context: BackupContext): Promise
 }
 
 function expiredSeries(catalog: readonly Series[], end: RestorePoint, keepMs: number): Series[] {
-  const start = startOfSpan(pointsOf(catalog), end, keepMs);
+  const start = startOfSpan(() => pointsOf(catalog), end, keepMs);
   if (start === undefined) return [];
   const old = catalog.filter((series) => {
-    const points = [...pointsOf([series]), ...pointsOf([series], 'lostFiles')];
+    const points = [...pointsIn(series), ...pointsIn(series, 'lost')];
     // The nodes' clocks and the clock of the backup's machine each give an age, and the lower one counts.
     const ageMsOf = ({ atMs, number }: { readonly atMs: number; readonly number: number }): number =>
       end.atMs - atMs + Math.min(0, labelAt(end).skewMs - labelAt({ series, number }).skewMs);
@@ -81,15 +83,16 @@ function expiredSeries(catalog: readonly Series[], end: RestorePoint, keepMs: nu
     return points.every((point) => point.clusterMs <= start.clusterMs && ageMsOf(point) >= ageMsMax);
   });
   // The start of the span needs the last export before it.
-  const needed = pointsOf(exportsIn(old)).at(-1)?.series;
+  const needed = newestPoint(exportsIn(old))?.series;
   return old.filter((series) => series !== needed && series !== end.series);
 }
 
 /** Files go in the reverse order of their writing, so what a killed run leaves is a shorter series. */
 async function deleteSeries(
-  { names, labels }: Series,
+  { listing, labels }: Series,
   { destination, signal }: BackupContext,
 ): Promise<void> {
+  const names = Array.from(listing, ([name]) => name).sort();
   const closing = labels.filter(({ keys }) => keys !== undefined).map(({ name }) => name);
   const opening = labels.filter(({ keys }) => keys === undefined).map(({ name }) => name);
   const files = names.filter((name) => !closing.includes(name) && !opening.includes(name));

@@ -2,9 +2,10 @@ import { hasCode, KvError } from '@kv/errors';
 
 import type { CommandContext } from '../command.js';
 import { catalogOf, type Series } from './catalog.js';
-import type { Destination, Listing } from './destination.js';
+import type { Destination } from './destination.js';
 import { type SeriesKind, SeriesWriter } from './files.js';
 import { compareOrigins, type Label, type Origin } from './labels.js';
+import type { Listing } from './listing.js';
 
 /** The destination, or the run so far, belongs to another cluster. */
 export class ForeignClusterError extends Error {
@@ -127,7 +128,7 @@ export class SourceCluster {
     const own = claimPrefix + this.#tag;
     const listing = await destination.list();
     let foreign = this.#foreignFileIn(listing);
-    if (foreign === undefined && !listing.has(own)) {
+    if (foreign === undefined && !listing.others.has(own)) {
       await destination.write(own, Buffer.from(`${this.#id}\n`));
       foreign = this.#foreignFileIn(await destination.list(claimPrefix));
       if (foreign !== undefined) await destination.delete(own).catch(() => undefined);
@@ -139,11 +140,12 @@ export class SourceCluster {
   }
 
   #foreignFileIn(listing: Listing): string | undefined {
-    const claims = [...listing.keys()].filter((name) => /^cluster-\w+$/.test(name));
+    const claims = [...listing.others.keys()].filter((name) => /^cluster-\w+$/.test(name));
     const isForeign = ({ cluster, labels }: Series): boolean =>
       cluster !== this.#tag || labels.some(({ origin }) => compareOrigins(origin, this.#origin) === 'other');
     return (
-      claims.find((name) => name !== claimPrefix + this.#tag) ?? catalogOf(listing).find(isForeign)?.names[0]
+      claims.find((name) => name !== claimPrefix + this.#tag) ??
+      catalogOf(listing).find(isForeign)?.listing.firstName()
     );
   }
 

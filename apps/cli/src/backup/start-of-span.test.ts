@@ -10,7 +10,7 @@ function agesKept(
   isDue: (hour: number) => boolean,
   stepHoursAt: (hour: number) => number = () => 0,
 ): number[] {
-  const points = [];
+  const points: { hour: number; atMs: number; clusterMs: number }[] = [];
   const ages = [];
   let aheadHours = 0;
   for (let hour = 0; hour < 10 * weekHours; hour += 1) {
@@ -18,7 +18,7 @@ function agesKept(
     if (!isDue(hour)) continue;
     const atMs = (hour + aheadHours) * hourMs;
     points.push({ hour, atMs, clusterMs: atMs });
-    const start = startOfSpan(points, points.at(-1)!, weekHours * hourMs);
+    const start = startOfSpan(() => points, points.at(-1)!, weekHours * hourMs);
     if (start === undefined) continue;
     while (points[0] !== start) points.shift();
     ages.push(hour - points[0].hour);

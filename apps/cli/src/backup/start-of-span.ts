@@ -6,11 +6,6 @@ import type { RestorePoint } from './catalog.js';
 
 type Point = Pick<RestorePoint, 'atMs' | 'clusterMs'>;
 
-interface Pause {
-  readonly endMs: number;
-  readonly lengthMs: number;
-}
-
 /** A follower that runs leaves no pause of this length between its files, so shorter ones always count. */
 const doubtfulMsMin = 60_000;
 
@@ -19,42 +14,53 @@ const scheduleDays = 8;
 
 const dayMs = 86_400_000;
 
-/** Returns the newest of the points that is surely older than the kept span. They come in the order of their writing. */
-export function startOfSpan(points: readonly Point[], end: Point, keepMs: number): Point | undefined {
-  const earlier = points.filter(({ atMs, clusterMs }) => atMs <= end.atMs && clusterMs <= end.clusterMs);
-  const pauses = pausesBetween(earlier);
-  const usualMs = usualPauseMs(pauses);
+/**
+ * Returns the newest of the points that is surely older than the kept span.
+ *
+ * @param points yields them in the order of their writing. It is called twice, because they are too many to hold.
+ */
+export function startOfSpan(points: () => Iterable<Point>, end: Point, keepMs: number): Point | undefined {
+  if (keepMs === Infinity) return undefined;
+  const { pausesMs, longestByDay } = pausesBetween(upTo(end, points()));
+  const usualMs = usualPauseMs(longestByDay);
   let ageMs = 0;
   let longestMs = 0;
   while (ageMs - longestMs < keepMs) {
-    const pause = pauses.pop();
-    if (pause === undefined) return undefined;
-    const isDoubtful = pause.lengthMs >= doubtfulMsMin;
-    const countedMs = isDoubtful ? Math.min(pause.lengthMs, usualMs) : pause.lengthMs;
+    const pauseMs = pausesMs.pop();
+    if (pauseMs === undefined) return undefined;
+    const isDoubtful = pauseMs >= doubtfulMsMin;
+    const countedMs = isDoubtful ? Math.min(pauseMs, usualMs) : pauseMs;
     ageMs += countedMs;
     if (isDoubtful) longestMs = Math.max(longestMs, countedMs);
   }
-  return earlier[pauses.length];
+  let index = 0;
+  for (const point of upTo(end, points())) if (index++ === pausesMs.length) return point;
+  return undefined;
 }
 
-function pausesBetween(points: readonly Point[]): Pause[] {
-  const pauses: Pause[] = [];
-  for (const { atMs } of points.slice(1)) {
-    const beganMs = pauses.at(-1)?.endMs ?? points[0]!.atMs;
+function* upTo(end: Point, points: Iterable<Point>): Generator<Point, void> {
+  for (const point of points) if (point.atMs <= end.atMs && point.clusterMs <= end.clusterMs) yield point;
+}
+
+function pausesBetween(points: Iterable<Point>) {
+  const pausesMs: number[] = [];
+  const longestByDay = new Map<number, number>();
+  let beganMs: number | undefined;
+  for (const { atMs } of points) {
     // A point is no older than those before it, even if the clock was behind.
-    const endMs = Math.max(atMs, beganMs);
-    pauses.push({ endMs, lengthMs: endMs - beganMs });
+    const endMs = Math.max(atMs, beganMs ?? atMs);
+    if (beganMs !== undefined) {
+      const day = Math.floor(endMs / dayMs);
+      pausesMs.push(endMs - beganMs);
+      longestByDay.set(day, Math.max(endMs - beganMs, longestByDay.get(day) ?? 0));
+    }
+    beganMs = endMs;
   }
-  return pauses;
+  return { pausesMs, longestByDay };
 }
 
 /** Returns the length that a pause reached on more than three in four of the latest days. Runs by hand hardly change it. */
-function usualPauseMs(pauses: readonly Pause[]): number {
-  const longestByDay = new Map<number, number>();
-  for (const { endMs, lengthMs } of pauses) {
-    const day = Math.floor(endMs / dayMs);
-    longestByDay.set(day, Math.max(lengthMs, longestByDay.get(day) ?? 0));
-  }
+function usualPauseMs(longestByDay: ReadonlyMap<number, number>): number {
   const lengthsMs = [...longestByDay.values()].slice(-scheduleDays).sort((a, b) => a - b);
   return lengthsMs[Math.ceil(lengthsMs.length / 4) - 1] ?? 0;
 }

@@ -8,7 +8,7 @@ import { UnreadableInputError } from '../errors.js';
 import type { RecordLine } from '../record-line.js';
 import { kindOf } from '../records/check-records.js';
 import { counted, formatTime } from '../terminal/format.js';
-import { catalogOf, type RestorePoint, type Series } from './catalog.js';
+import { catalogOf, filesOf, type RestorePoint, type Series } from './catalog.js';
 import { otherOccurrence, readWanted, type Wanted } from './choose-point.js';
 import { type Mark, readEach, type Reading, unpacked } from './files.js';
 import { anyVersion, type Counting, countsUpTo, fullerStates, type KeyCount } from './key-counts.js';
@@ -117,7 +117,12 @@ async function* recordsOf(
   reading: Reading,
 ): ReturnType<StoredState['records']> {
   const seen = new VersionTable();
-  for (const { file, bytes } of readEach(series.files.slice(0, number + 1).reverse(), reading)) {
+  for (const { file, bytes } of readEach(
+    filesOf(series)
+      .slice(0, number + 1)
+      .reverse(),
+    reading,
+  )) {
     const text = await unpacked(await bytes);
     // An export has no line for its one mark, so that its files are ordinary exports.
     const end =

@@ -1,6 +1,7 @@
 import type { SeededRandom } from '@kv/testing';
 
 import type { Destination } from '../../../../apps/cli/src/backup/destination.js';
+import { Listing } from '../../../../apps/cli/src/backup/listing.js';
 
 export interface DestinationPorts {
   readonly random: SeededRandom;
@@ -21,7 +22,7 @@ export class FaultyDestination {
     name: 'memory',
     list: (prefix = '') => {
       const files = [...this.#files].filter(([name]) => name.startsWith(prefix));
-      return Promise.resolve(new Map(files.map(([name, { length }]) => [name, length])));
+      return Promise.resolve(new Listing(files.map(([name, { length }]) => [name, length])));
     },
     read: (name) => {
       const bytes = this.#files.get(name);

@@ -53,7 +53,7 @@ export class Weeks {
       this.#destination.failureRate = 0;
     },
     'refused deletes': async () => {
-      const exports = async () => (await this.#destination.sound.list('export')).size;
+      const exports = async () => [...(await this.#destination.sound.list('export'))].length;
       await this.#follower?.kill();
       this.#destination.refusesDeletes = true;
       const before = await exports();
