@@ -1,5 +1,13 @@
 /** Works out from the names of a destination's files which times can be restored. */
-import { isTimely, type Mark, markReachMs, numbered, seriesOf, type StoredFile } from './files.js';
+import {
+  isTimely,
+  type Mark,
+  markReachMs,
+  numbered,
+  seriesIdOf,
+  seriesOf,
+  type StoredFile,
+} from './files.js';
 import { type Label, type Origin, type StoredLabel, storedLabelOf } from './labels.js';
 import type { Listing, SeriesListing } from './listing.js';
 
@@ -14,7 +22,7 @@ export interface Series extends NonNullable<ReturnType<typeof seriesOf>> {
   readonly usableCount: number;
   /** The number of files after those, which no restore can use. */
   readonly lostCount: number;
-  /** No point of the series has an earlier `clusterMs`. */
+  /** No point of the series has an earlier `clusterMs`. It is infinite for a series without points. */
   readonly clusterMsMin: number;
   /** The name of the first missing file, as far as it is known. */
   readonly missing: string | undefined;
@@ -34,19 +42,22 @@ export type Damage = ReadonlyMap<string, Error>;
 
 /** Returns the series, the oldest first. Other files are ignored. */
 export function catalogOf(listing: Listing, damage: Damage = new Map()): Series[] {
+  const damagedIds = new Set([...damage.keys()].map(seriesIdOf));
   return [...listing.series.values()]
-    .map((each) => summaryOf(each, damage))
+    .map((each) => summaryOf(each, damagedIds.has(each.id) ? damage : undefined))
     .sort((a, b) => a.beganMs - b.beganMs || (a.name < b.name ? -1 : 1));
 }
 
-function summaryOf(listing: SeriesListing, damage: Damage): Series {
+function summaryOf(listing: SeriesListing, damage: Damage | undefined): Series {
   const series = seriesOf(listing.firstName())!;
-  const all = listing.files();
-  const hole = all.findIndex(({ number }, index) => number !== index);
-  const end = all.findIndex((file, index) => index === hole || (damage.size > 0 && damage.has(file.name)));
+  const all = listing.numbers();
+  const hole = all.findIndex((number, index) => number !== index);
+  const end = damage
+    ? listing.files().findIndex(({ name }, index) => index === hole || damage.has(name))
+    : hole;
   const labels = [...listing.plain.keys()].sort().flatMap((name) => storedLabelOf(name) ?? []);
-  const clusterMsOf = ({ number, marks }: StoredFile): number =>
-    (marks?.atMs ?? Infinity) + labelAt({ series: { labels }, number }).leadMs;
+  const firstLeadMs = labels[0]?.number === 0 ? labels[0].leadMs : 0;
+  const leadMsMin = labels.reduce((min, { leadMs }) => Math.min(min, leadMs), firstLeadMs);
   const lacksEnd = labels.some(({ keys, number }) => keys !== undefined && number >= all.length);
   const missingEnd = lacksEnd ? `export-${numbered(series.id, all.length)}_*` : undefined;
   return {
@@ -57,13 +68,13 @@ function summaryOf(listing: SeriesListing, damage: Damage): Series {
     bytes: listing.bytes,
     usableCount: end < 0 ? all.length : end,
     lostCount: end < 0 ? 0 : all.length - end,
-    clusterMsMin: all.reduce((min, file) => Math.min(min, clusterMsOf(file)), Infinity),
+    clusterMsMin: listing.atMsMin + leadMsMin,
     missing: hole < 0 ? missingEnd : `${numbered(series.name, hole)}_*`,
   };
 }
 
 /** Returns the label that holds for a file. Release 0.8 wrote no labels. */
-export function labelAt({ series, number }: { series: Pick<Series, 'labels'>; number: number }): Label {
+export function labelAt({ series, number }: Pick<RestorePoint, 'series' | 'number'>): Label {
   return series.labels.findLast((label) => label.number <= number) ?? { leadMs: 0, skewMs: 0, origin: [] };
 }
 

@@ -73,6 +73,8 @@ function expiredSeries(catalog: readonly Series[], end: RestorePoint, keepMs: nu
   const start = startOfSpan(() => pointsOf(catalog), end, keepMs);
   if (start === undefined) return [];
   const old = catalog.filter((series) => {
+    // Most series begin within the span, and need not be unpacked.
+    if (Number.isFinite(series.clusterMsMin) && series.clusterMsMin > start.clusterMs) return false;
     const points = [...pointsIn(series), ...pointsIn(series, 'lost')];
     // The nodes' clocks and the clock of the backup's machine each give an age, and the lower one counts.
     const ageMsOf = ({ atMs, number }: { readonly atMs: number; readonly number: number }): number =>
