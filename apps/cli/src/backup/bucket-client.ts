@@ -23,6 +23,9 @@ const unknownHostCodes = new Set(['ENOTFOUND', 'EAI_AGAIN', 'ERR_TLS_CERT_ALTNAM
 /** Stores have no common code for expired or revoked credentials, but they answer with one of these statuses. */
 const refusalStatuses = new Set([400, 401, 403]);
 
+/** A client passes its options on to the providers of credentials. Without this one they read the files in ~/.aws only once. */
+const credentialOptions = { ignoreCache: true };
+
 export async function openBucketClient(env: CliIo['env']): Promise<BucketClient> {
   let style = styleOf(env);
   prepareEnvironment();
@@ -37,9 +40,7 @@ export async function openBucketClient(env: CliIo['env']): Promise<BucketClient>
   function newClient(): S3Client {
     return new S3Client({
       requestHandler: withStallTimeout(config.requestHandler),
-      // The library would otherwise read the files in ~/.aws only once in the life of the process.
-      credentialDefaultProvider: (options: object) =>
-        config.credentialDefaultProvider({ ...options, ignoreCache: true }),
+      ...credentialOptions,
       region: () => Promise.resolve(region!),
       forcePathStyle: style === 'path',
       // The region and the style may still change.
