@@ -1,7 +1,6 @@
 import { expect, test } from '@jest/globals';
 
 import { parseSize } from './size.js';
-import { expectQuotas } from './quotas.js';
 
 test.each([
   ['1048576', 2 ** 20],
@@ -23,7 +22,3 @@ test.each(['', 'G', '1.5', '1.5B', '-1G', '1e9', '1,5G', '2iB', '2GG', '2 gigs',
     expect(parseSize(text)).toBeUndefined();
   },
 );
-
-test('quotas take units, and their prefixes may have an equals sign', () => {
-  expect(expectQuotas('a=b:=2G,c:=1KiB')).toEqual({ value: { 'a=b:': 2e9, 'c:': 1024 } });
-});

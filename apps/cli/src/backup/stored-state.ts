@@ -117,12 +117,8 @@ async function* recordsOf(
   reading: Reading,
 ): ReturnType<StoredState['records']> {
   const seen = new VersionTable();
-  for (const { file, bytes } of readEach(
-    filesOf(series)
-      .slice(0, number + 1)
-      .reverse(),
-    reading,
-  )) {
+  const files = filesOf(series).slice(0, number + 1);
+  for (const { file, bytes } of readEach(files.reverse(), reading)) {
     const text = await unpacked(await bytes);
     // An export has no line for its one mark, so that its files are ordinary exports.
     const end =
