@@ -41,11 +41,12 @@ test.each([
   },
 );
 
-test('HSCAN keeps to a larger COUNT, and to any COUNT in a script', async () => {
+test('a page of HSCAN grows at most tenfold, not beyond 1,000 fields, and not in a script', async () => {
   const client = await connect();
   await client.send('HSET', 'k', ...membersUpTo(4_000));
   const script = "return redis.call('hscan', KEYS[1], 0, 'COUNT', 10)";
 
+  expect((await pageOf(client, 'HSCAN', 'k', 0, 'COUNT', 10)).items).toHaveLength(200);
   expect((await pageOf(client, 'HSCAN', 'k', 0, 'COUNT', 1_500)).items).toHaveLength(3_000);
   expect((await pageOf(client, 'EVAL', script, 1, 'k')).items).toHaveLength(20);
 });

@@ -12,7 +12,7 @@ const page = 'p'.repeat(2_500_000);
 
 test.each([
   ['SET page', 'GET page', ''],
-  ['HSET page body', 'HGET page body', ''],
+  ['HSET page body', 'HGETALL page', '*2\r\n$4\r\nbody\r\n'],
   ['SET page', 'MULTI\nGET page\nEXEC', '+OK\r\n+QUEUED\r\n*1\r\n'],
 ])(
   'after %s, all replies to %j arrive behind a slow command, and are then freed',
@@ -20,7 +20,7 @@ test.each([
     const scene = await stage.scene();
     const other = await scene.connect();
     await other.send(...write.split(' '), page);
-    const addHolder = jest.spyOn(SharedValues.prototype, 'addHolder');
+    const add = jest.spyOn(SharedValues.prototype, 'add');
     stage.atEnd(() => jest.restoreAllMocks());
     const slow = holdBack(scene, ({ key }) => key === 'slow');
     const count = Math.ceil(heldBytesMax / page.length);
@@ -33,7 +33,7 @@ test.each([
 
     const reply = `${head}$${page.length}\r\n${page}\r\n`;
     expect(socket.bytesRead).toBe('$-1\r\n+OK\r\n'.length + count * reply.length);
-    expect(addHolder.mock.contexts[0]).toMatchObject({ bytes: 0 });
+    expect(add.mock.contexts[0]).toMatchObject({ bytes: 0 });
   },
 );
 

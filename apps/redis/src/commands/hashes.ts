@@ -1,4 +1,4 @@
-import { hashPageFieldsMin } from '../limits.js';
+import { hashPageFactor } from '../limits.js';
 import { CommandError } from '../resp/errors.js';
 import { bulk, ok } from '../resp/reply.js';
 import { Hash } from '../values/collections.js';
@@ -29,7 +29,7 @@ export const hashCommands: KeyCommands = {
     scanning(
       (hash) => hash.fields,
       (hash, field) => [field, hash.fields.get(field)!],
-      { countMin: hashPageFieldsMin },
+      { pageFactor: hashPageFactor },
     ),
   ),
   hrandfield: reading(

@@ -1,5 +1,10 @@
 /** What the commands of hashes, sets and sorted sets have in common: scanning the members, and picking some at random. */
-import { randomMembersMax, repeatedMembersBytesMax, unpagedMembersMax } from '../limits.js';
+import {
+  grownPageFieldsMax,
+  randomMembersMax,
+  repeatedMembersBytesMax,
+  unpagedMembersMax,
+} from '../limits.js';
 import { refusal } from '../resp/errors.js';
 import type { Reply } from '../resp/reply.js';
 import type { Collection } from '../values/collections.js';
@@ -16,7 +21,7 @@ export function countWhere<Item>(items: readonly Item[], holds: (item: Item) => 
 export function scanning<C extends Collection>(
   membersOf: (collection: C) => ReadonlySet<string> | ReadonlyMap<string, unknown>,
   rowOf: (collection: C, member: string) => readonly string[],
-  { inOrder = (collection: C): Iterable<string> => membersOf(collection).keys(), countMin = 1 } = {},
+  { inOrder = (collection: C): Iterable<string> => membersOf(collection).keys(), pageFactor = 1 } = {},
 ): CollectionCommand<C> {
   const pageOf = (collection: C, cursor: number, count: number): Page => {
     const present = membersOf(collection);
@@ -38,7 +43,8 @@ export function scanning<C extends Collection>(
       const { glob, count = Infinity, type } = scanOptionsOf(collection.size === 0 ? [] : words.slice(3));
       if (type !== undefined) throw syntaxError();
       // The pages of a script wait for no write, and larger ones could take it beyond its limits.
-      const page = pageOf(collection, cursor, isScript ? count : Math.max(count, countMin));
+      const grownCount = isScript ? count : Math.min(pageFactor * count, grownPageFieldsMax);
+      const page = pageOf(collection, cursor, Math.max(count, grownCount));
       const matches = page.members.filter((member) => glob.matches(Buffer.from(member, 'latin1'), budget));
       return [String(page.cursor), matches.flatMap((member) => rowOf(collection, member))];
     };

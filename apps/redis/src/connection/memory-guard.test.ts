@@ -24,10 +24,10 @@ function checked(ownBytes: number, ...lists: Uint8Array[][]) {
 
 const guardWith = (ownBytes: number) => checked(ownBytes, []).guard;
 
-test('the connection with values of its own is closed before the readers of a popular one', () => {
-  const popular = Array<Uint8Array>(100).fill(new Uint8Array(3_000));
+test('a connection counts each value once when the largest is chosen to be closed', () => {
+  const popular = Array<Uint8Array>(100).fill(new Uint8Array(2_000));
 
-  expect(checked(heldBytesMax - 4_000, popular, [new Uint8Array(2_000)], popular).closed).toEqual([1]);
+  expect(checked(heldBytesMax - 4_000, popular, [new Uint8Array(3_000)], popular).closed).toEqual([1]);
 });
 
 test('connections that share too much are closed until it is really freed', () => {

@@ -71,8 +71,7 @@ export class MemoryGuard {
     this.isTight = ownBytes + this.values.bytes > heldBytesMax / 2;
     const isWithinLimit = (): boolean => ownBytes + this.values.bytes <= heldBytesMax;
     if (isWithinLimit()) return;
-    const ranked = [...this.#connections].map((connection) => ({ connection, rank: rankOf(connection) }));
-    for (const { connection } of ranked.sort((a, b) => b.rank - a.rank)) {
+    for (const connection of [...this.#connections].sort((a, b) => rankOf(b) - rankOf(a))) {
       ownBytes -= connection.ownBytes;
       connection.destroy();
       if (isWithinLimit()) return;
@@ -81,6 +80,6 @@ export class MemoryGuard {
 }
 
 function rankOf({ ownBytes, values, isAuthenticated }: Holder): number {
-  const bytes = ownBytes + values.shareBytes;
+  const bytes = ownBytes + values.bytes;
   return isAuthenticated || bytes < unauthenticatedBytesMax / 2 ? bytes : Number.MAX_SAFE_INTEGER;
 }

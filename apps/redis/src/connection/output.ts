@@ -97,7 +97,7 @@ export class Output {
     if (isLast) this.#chunks.pop();
     this.#offset = isLast ? 0 : end;
     this.#chunksBytes -= piece.length;
-    if (!this.#values.has(chunk)) {
+    if (!this.#values.isShared(chunk)) {
       this.#socket.write(piece);
       return;
     }

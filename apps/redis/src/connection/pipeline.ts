@@ -119,7 +119,8 @@ export class Pipeline {
   holdReply(slot: Slot, reply: Reply, { mayRefuse } = { mayRefuse: false }): boolean {
     const bytes = sizeOf(reply);
     const values = bytes > copiedBytesMax ? longValuesIn(reply) : noValues;
-    const newBytes = bytes - this.values.knownBytesOf(values) + values.length * referenceBytes;
+    let newBytes = bytes;
+    for (const value of values) if (this.values.isShared(value)) newBytes -= value.length - referenceBytes;
     if (mayRefuse && !this.#owner.hasRoomFor(newBytes)) return false;
     for (const value of values) {
       (slot.values ??= []).push(value);

@@ -111,8 +111,8 @@ export class KeptCollections {
   #noteMiss(): void {
     this.misses += 1;
     this.#warn?.(
-      `the collections in use do not fit into the cache of ${this.bytesMax} bytes, so they are decoded again and all clients wait; ` +
-        'raise --collection-cache-size',
+      `the cache of ${this.bytesMax} bytes had no room for a collection in use (misses so far: ${this.misses}); ` +
+        'frequent misses slow all clients, so raise --collection-cache-size',
     );
   }
 
