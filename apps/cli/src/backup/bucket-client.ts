@@ -54,6 +54,8 @@ export async function openBucketClient(env: CliIo['env']): Promise<BucketClient>
   /** A client keeps its credentials, so a new one reads them again. The old one stays if they are the same, or cannot be read just now. */
   async function renewCredentials(): Promise<void> {
     const fresh = newClient();
+    // The profile may name another store by now, which must not get the rest of a series.
+    Object.assign(fresh.config, { serviceConfiguredEndpoint: config.serviceConfiguredEndpoint });
     const [before, after] = await Promise.all([client, fresh].map(credentialsOf));
     if (after !== undefined && after !== before) client = fresh;
     renewal = undefined;

@@ -171,6 +171,24 @@ it.each(['the credentials file', 'credential_process'])(
   },
 );
 
+it('stays with its store if the profile with the renewed credentials names another', async () => {
+  delete process.env['AWS_ACCESS_KEY_ID'];
+  delete process.env['AWS_ENDPOINT_URL'];
+  const writeProfile = (id: string, host: string) =>
+    writeFile(
+      join(home, 'config'),
+      `[default]\nendpoint_url=http://${host}:${port}\naws_access_key_id=${id}\naws_secret_access_key=made-up`,
+    );
+  answers = [ok(''), refusal(403, 'InvalidAccessKeyId'), ok('')];
+  await writeProfile('first', '127.0.0.1');
+  await withBucket(async (bucket) => {
+    await write(bucket);
+    await writeProfile('second', 'localhost');
+    await write(bucket);
+  });
+  expect(requests.map(({ headers }) => headers.host)).toEqual(Array(3).fill(`127.0.0.1:${port}`));
+});
+
 it('returns no part of a listing whose later page is refused', async () => {
   answers = [page(more + entry('b')), refusal(403, 'AccessDenied')];
   await expect(withBucket(list)).rejects.toThrow('AccessDenied');

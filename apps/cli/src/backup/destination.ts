@@ -8,6 +8,7 @@ import { promisify } from 'node:util';
 import { messageOf, UsageError } from '../errors.js';
 import { statIfThere } from '../file-locks.js';
 import type { CliIo } from '../io.js';
+import { catalogOf, filesOf } from './catalog.js';
 import { Listing } from './listing.js';
 
 /** A flat set of files that holds the backups of one cluster. */
@@ -118,18 +119,35 @@ const namesPerBatch = 256;
 async function listDirectory(directory: string, prefix: string): Promise<Listing> {
   const listing = new Listing();
   async function add(file: string): Promise<void> {
-    try {
-      listing.add(file, (await statOf(join(directory, file))).size);
-    } catch (error) {
-      // Another run may have deleted the file meanwhile. Any other fault is reported when the file is read.
-      if ((error as NodeJS.ErrnoException).code !== 'ENOENT') listing.add(file, 0);
-    }
+    const size = await sizeAt(join(directory, file));
+    if (size !== undefined) listing.add(file, size);
   }
   for await (const files of namesIn(directory, prefix)) await Promise.all(files.map(add));
   // A directory has no order. Of two files that were stored during the first pass, that pass may have seen only the later one.
   for await (const files of namesIn(directory, prefix))
     await Promise.all(files.filter((file) => listing.hasSkipped(file)).map(add));
+  await removeDeletedEnds(listing, directory);
   return listing;
+}
+
+/** Another run deletes a series from its end. A file that was listed just before its deletion would make earlier ones look missing. */
+export async function removeDeletedEnds(listing: Listing, directory: string): Promise<void> {
+  const deleted = new Set<string>();
+  for (const series of catalogOf(listing)) {
+    if (series.missing === undefined) continue;
+    for (const { name } of [...filesOf(series, 'lost'), ...series.labels])
+      if ((await sizeAt(join(directory, name))) === undefined) deleted.add(name);
+  }
+  if (deleted.size > 0) listing.remove((name) => deleted.has(name));
+}
+
+/** Returns undefined for a file that is gone. Any other fault is reported when the file is read. */
+async function sizeAt(path: string): Promise<number | undefined> {
+  try {
+    return (await statOf(path)).size;
+  } catch (error) {
+    return (error as NodeJS.ErrnoException).code === 'ENOENT' ? undefined : 0;
+  }
 }
 
 async function* namesIn(directory: string, prefix: string): AsyncGenerator<string[], void> {

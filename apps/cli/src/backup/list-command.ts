@@ -54,8 +54,9 @@ export function runVerify(context: OfflineContext, name: string): Promise<ExitCo
     }
     // A running backup may have deleted old files meanwhile.
     const after = await destination.list();
-    for (const file of failures.keys()) if (after.sizeOf(file) === undefined) failures.delete(file);
-    before.removeDeleted(after);
+    const isDeleted = (file: string): boolean => after.sizeOf(file) === undefined;
+    for (const file of failures.keys()) if (isDeleted(file)) failures.delete(file);
+    before.remove(isDeleted);
     const report = reportOf(before, failures);
     const isSound = failures.size === 0 && report.missing.length === 0 && report.spans.length > 0;
     await print(report, context);

@@ -1,7 +1,12 @@
+import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+
 import { expect, it } from '@jest/globals';
 import fc from 'fast-check';
 
 import { catalogOf, missingIn, pointsIn, pointsOf } from './catalog.js';
+import { removeDeletedEnds } from './destination.js';
 import { numbered } from './files.js';
 import { Listing } from './listing.js';
 
@@ -55,9 +60,16 @@ it('tells a file that the listing has skipped from one that was stored after it'
   expect([0, 1, 2, 3].filter((number) => listing.hasSkipped(nameOf(number)))).toEqual([1]);
 });
 
-it('removes the files that a later listing lacks, and adds none', () => {
-  const listing = listingOf([nameOf(0), nameOf(1), nameOf(0, 1, 1)]);
-  listing.removeDeleted(listingOf([nameOf(0), nameOf(2)]));
-  expect([...listing]).toEqual([[nameOf(0), 1]]);
-  expect(catalogOf(listing)).toHaveLength(1);
+it('reports no missing file in a series that was deleted during the listing, but does in another', async () => {
+  const directory = await mkdtemp(join(tmpdir(), 'kv-listing-'));
+  try {
+    const present = [nameOf(0), nameOf(1, 1, 1)];
+    for (const name of present) await writeFile(join(directory, name), '');
+    const listing = listingOf([...present, nameOf(2), nameOf(1, 1, 2)]);
+    await removeDeletedEnds(listing, directory);
+    expect(missingIn(catalogOf(listing))).toEqual([`${seriesName(1)}_000000_*`]);
+    expect(Array.from(listing, ([name]) => name).sort()).toEqual(present);
+  } finally {
+    await rm(directory, { recursive: true });
+  }
 });

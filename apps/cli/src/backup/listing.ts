@@ -39,10 +39,10 @@ export class Listing implements Iterable<Entry> {
     return series !== undefined && numberOf(name) <= series.numberMax && series.sizeOf(name) === undefined;
   }
 
-  /** Removes the files of each series that a later listing no longer has. */
-  removeDeleted(later: Listing): void {
+  /** Removes the matching files of each series. */
+  remove(matches: (name: string) => boolean): void {
     for (const [id, series] of [...this.series]) {
-      const remaining = [...series].filter(([name]) => later.sizeOf(name) !== undefined);
+      const remaining = [...series].filter(([name]) => !matches(name));
       if (remaining.length === series.count) continue;
       this.series.delete(id);
       for (const [name, bytes] of remaining) this.add(name, bytes);

@@ -48,5 +48,13 @@ it('continues a slow download, and ends it once it stalls', async () => {
   }
   expect(body.destroyed).toBe(false);
   jest.advanceTimersByTime(60_000);
-  await expect(body.toArray()).rejects.toThrow(StalledError);
+  await expect(body.toArray()).rejects.toMatchObject({ name: 'StalledError', code: 'ECONNRESET' });
+});
+
+it('ends an upload that is answered before its body is read', async () => {
+  const body = Object.assign(new PassThrough(), { socket: new PassThrough() });
+  const handle = jest.fn(() => Promise.resolve({ response: { body } }));
+  await withStallTimeout({ handle }).handle({ body: Buffer.alloc(1_000_000) });
+  await once(body.end().resume(), 'close');
+  expect(handle.mock.calls).toMatchObject([[{}, { abortSignal: { aborted: true } }]]);
 });

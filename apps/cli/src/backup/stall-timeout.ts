@@ -34,7 +34,8 @@ async function send(handler: Handler, request: { readonly body?: unknown }) {
   let download: IncomingMessage | undefined;
   const timer = setTimeout(() => {
     const error = new StalledError(`no answer within ${timeoutMs} ms of the last byte`);
-    download?.destroy(error);
+    // With this code a stalled download is repeated like a broken one.
+    download?.destroy(Object.assign(error, { code: 'ECONNRESET' }));
     stalled.abort(error);
   }, timeoutMs).unref();
   const onProgress = (): void => void timer.refresh();
@@ -48,6 +49,8 @@ async function send(handler: Handler, request: { readonly body?: unknown }) {
     download.once('close', () => {
       socket.off('data', onProgress);
       clearTimeout(timer);
+      // After an early refusal the rest of an upload is never sent, so its connection would stay in use.
+      if (body instanceof Readable && !body.readableEnded) stalled.abort();
     });
     return result;
   } catch (error) {
