@@ -100,7 +100,11 @@ describe('the gateway', () => {
   });
 
   it('answers TRYAGAIN to a read of more large values than it can hold, and keeps the connection', async () => {
-    await expect(redis.mgetBuffer(range(100).map(() => 'set'))).rejects.toThrow('TRYAGAIN');
+    // The values differ, because equal ones would share their memory.
+    const keys = range(40).map((_, index) => `different:${index}`);
+    for (const key of keys) await redis.set(key, Buffer.alloc(valueBytesMax, key));
+    await expect(redis.mgetBuffer(keys)).rejects.toThrow('TRYAGAIN the gateway has no memory left');
+    await redis.del(keys);
     expect(await redis.strlen('set')).toBe(valueBytesMax);
   });
 
