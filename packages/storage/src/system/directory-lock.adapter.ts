@@ -180,8 +180,16 @@ async function tryLock(contender: Contender): Promise<string | undefined> {
 
 /** Returns the owner that `LOCK` names, if there is one. @throws KvError `unavailable` unless it is dead */
 async function deadOwnerOf(contender: Contender): Promise<Owner | undefined> {
-  const present = await readOwner(join(contender.directory, lockName), contender.ports);
-  if (present !== undefined) await refuseUnlessDead(present, contender);
+  const path = join(contender.directory, lockName);
+  let present = await readOwner(path, contender.ports);
+  while (present !== undefined) {
+    const liveness = await livenessOfOwner(present, contender);
+    if (liveness === 'dead') break;
+    // The owner may have closed or been replaced meanwhile, which removes its socket. Then its successor counts.
+    const latest = await readOwner(path, contender.ports);
+    if (latest?.token === present.token) throw refusalOf(present, liveness, contender);
+    present = latest;
+  }
   return present;
 }
 
@@ -221,27 +229,22 @@ async function findRival(contender: Contender): Promise<string | undefined> {
   return undefined;
 }
 
-async function refuseUnlessDead(present: Owner, contender: Contender): Promise<void> {
-  const { directory, owner, ports } = contender;
+function refusalOf(present: Owner, liveness: 'alive' | 'unknown', { directory, owner }: Contender): KvError {
   // The main processes of two containers both have the id 1.
   const isForeign = sharesProcessIds(present, owner) === false;
   const isThisProcess = !isForeign && present.pid === owner.pid && present.startedAt === owner.startedAt;
   const holder = isThisProcess
     ? 'this process'
     : `process ${present.pid}${isForeign ? ' of another container or pid namespace' : ''}`;
-  switch (await livenessOfOwner(present, contender)) {
-    case 'dead':
-      return;
+  switch (liveness) {
     case 'alive':
-      throw directoryLocked(
+      return directoryLocked(
         isThisProcess
           ? `${directory} is already open in this process: use that store, or close it first`
           : `${directory} is in use by ${holder}`,
       );
     case 'unknown':
-      // An owner that has closed since `LOCK` was read has taken its socket with it.
-      if ((await readOwner(join(directory, lockName), ports)) === undefined) return;
-      throw directoryLocked(
+      return directoryLocked(
         `${directory} may be in use by ${holder}, which the system cannot confirm: remove ${join(directory, lockName)} if no process has the directory open`,
       );
   }

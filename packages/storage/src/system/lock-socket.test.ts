@@ -96,6 +96,19 @@ import { systemTimers } from './system-ports.adapter.js';
     expect(await readdir(directory)).toEqual([]);
   });
 
+  it('names the new owner, and does not advise removing its LOCK, if owners change before the connection', async () => {
+    let lock = await lockDirectory(directory);
+    await moveOwnerToContainer();
+    const probe = jest.fn(sockets.probe).mockImplementationOnce(async (path) => {
+      await lock.release();
+      lock = await lockDirectory(directory);
+      return sockets.probe(path);
+    });
+    await expect(lockWith({ probe })).rejects.toThrow('already open in this process');
+    await lock.release();
+    expect(await readdir(directory)).toEqual([]);
+  });
+
   it('keeps the directory for a visible, live owner whose socket seems to refuse', async () => {
     const lock = await lockDirectory(directory);
     const probe = () => Promise.resolve('refusing' as const);
