@@ -65,7 +65,14 @@ export function isRefusal(reply: Reply): reply is ErrorReply & { readonly isRefu
 export function inResp2(reply: Resp3Reply): Reply {
   if ('double' in reply) return reply.double;
   if ('pushes' in reply) return reply.pushes;
-  return 'set' in reply ? reply.set : ('map' in reply ? reply.map : reply.pairs).flat();
+  return 'set' in reply ? reply.set : flatten('map' in reply ? reply.map : reply.pairs);
+}
+
+/** The built-in `flat` is so slow that it would be the largest cost of reading a large hash. */
+export function flatten(pairs: readonly Pair[]): Reply[] {
+  const elements: Reply[] = [];
+  for (const [first, second] of pairs) elements.push(first, second);
+  return elements;
 }
 
 /** Estimates the size of the encoded reply in bytes. */

@@ -1,5 +1,5 @@
 import { copiedBytesMax } from '../limits.js';
-import { bulk, inResp2, isArray, type Reply } from './reply.js';
+import { bulk, flatten, inResp2, isArray, type Reply } from './reply.js';
 
 export type Protocol = 2 | 3;
 
@@ -40,7 +40,7 @@ export class Writer {
     else if ('double' in reply) this.#line(`,${reply.double}`);
     else if ('pairs' in reply) this.write(reply.pairs, protocol);
     else if ('set' in reply) this.#aggregate(`~${reply.set.length}`, reply.set, protocol);
-    else this.#aggregate(`%${reply.map.length}`, reply.map.flat(), protocol);
+    else this.#aggregate(`%${reply.map.length}`, flatten(reply.map), protocol);
   }
 
   /** Removes and returns the bytes of all replies that were written since the last call. */
