@@ -80,6 +80,7 @@ withTools('helm')('the chart (needs helm)', () => {
     ['settings.durability=never', /durability/],
     ['resources.limits.memroy=1Gi', /memroy/],
     ['settings.quota={a:=much}', /quota/],
+    ['gateway.collectionCacheSize=0.5', /collectionCacheSize/],
     ['jobs.podLabel.a=b', /podLabel/],
     ['replicas=2', /replicas/],
     ['image.repository=', /set image.repository/],
