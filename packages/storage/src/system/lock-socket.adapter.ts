@@ -60,7 +60,11 @@ async function probe(path: string): Promise<SocketState> {
   try {
     // Any other kind of file would refuse the connection as well.
     if (!(await lstat(path)).isSocket()) return 'missing';
-    await connectTo(path);
+    await connectTo(path).catch((error: unknown) => {
+      if (fileErrorCode(error) !== 'ECONNRESET') throw error;
+      // A dying owner resets the connections that it has not accepted, and then its socket refuses.
+      return connectTo(path);
+    });
     return 'listening';
   } catch (error) {
     if (isOutOfDescriptors(error)) throw error;

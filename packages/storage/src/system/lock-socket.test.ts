@@ -1,4 +1,5 @@
 import { cp, lstat, mkdir, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
+import { Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
@@ -107,6 +108,17 @@ import { systemTimers } from './system-ports.adapter.js';
     await expect(lockWith({ probe })).rejects.toThrow('already open in this process');
     await lock.release();
     expect(await readdir(directory)).toEqual([]);
+  });
+
+  it('shows that its owner is dead if the owner dies before it accepts the connection', async () => {
+    const path = join(directory, `LOCK.held-${token}`);
+    const close = await sockets.listen(path);
+    jest.spyOn(Socket.prototype, 'connect').mockImplementationOnce(function (this: Socket) {
+      this.connect(path);
+      close();
+      return this;
+    });
+    expect(await sockets.probe(path)).toBe('refusing');
   });
 
   it('keeps the directory for a visible, live owner whose socket seems to refuse', async () => {
