@@ -7,13 +7,13 @@ import { inFlight, range } from './in-flight.js';
 import { createStage } from './stage.js';
 import { startAgain } from './start-again.js';
 
-const stage = createStage();
+const stage = createStage({ isOnDisk: true });
 let cluster: LocalCluster;
 let clients: readonly KvClient[];
 
 beforeAll(async () => {
   cluster = await stage.cluster();
-  clients = stage.clientOfEach(cluster, { timeoutMs: 3_000 });
+  clients = stage.clientOfEach(cluster);
 });
 
 describe('log recovery', () => {
@@ -24,7 +24,8 @@ describe('log recovery', () => {
     const writing = writers.map(async (writer, i) => {
       while (!killed) {
         writer.tried += 1;
-        await clients[i % 3]!.put(writer.key, String(writer.tried)).then(
+        // The short timeout ends the puts that are in flight when the nodes die.
+        await clients[i % 3]!.put(writer.key, String(writer.tried), { timeoutMs: 3_000 }).then(
           () => (writer.acknowledged = writer.tried),
           () => undefined, // whether it was stored is unknown
         );

@@ -10,7 +10,7 @@ import { type Outcome, runNode } from './run-command.js';
 import { createStage } from './stage.js';
 import { startAgain } from './start-again.js';
 
-const stage = createStage();
+const stage = createStage({ isOnDisk: true });
 const { Promise } = globalThis;
 
 /** Refused in words, not with a stack trace, and at once. */

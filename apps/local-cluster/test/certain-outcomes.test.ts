@@ -58,9 +58,6 @@ it.each(['SIGKILL', 'SIGSTOP'])(
     const keepCounting = async (count: (typeof counts)[number]) => {
       while (!load.isOver) {
         const result = await count.act(count.done).catch(String);
-        // On a slow machine the gateway's three seconds may end first, and nothing is known about that count afterwards.
-        if (/UNKNOWN.*(no time was left|told it in time)/.test(String(result)))
-          return void (count.done = Infinity);
         if (!String(result).includes('TRYAGAIN')) expect(String(result)).toBe(String((count.done += 1)));
       }
     };

@@ -11,7 +11,7 @@ let clients: readonly KvClient[];
 
 beforeAll(async () => {
   cluster = await stage.cluster();
-  clients = stage.clientOfEach(cluster, { timeoutMs: 30_000 });
+  clients = stage.clientOfEach(cluster);
 });
 
 describe('timestamp ordering', () => {

@@ -7,7 +7,7 @@ import { eventually } from './eventually.js';
 import { startCommand } from './run-command.js';
 import { createStage } from './stage.js';
 
-const stage = createStage();
+const stage = createStage({ isOnDisk: true });
 
 /** @param fault statements that the process runs when `breakDown` is called; `files` is the prototype of its file handles */
 async function startNode({ fault = '', env = {} } = {}) {

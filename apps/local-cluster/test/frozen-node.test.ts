@@ -3,7 +3,7 @@ import { expect, it, jest } from '@jest/globals';
 import { countDuring } from './counting.js';
 import { range } from './in-flight.js';
 import { startSecuredCluster } from './secured-cluster.js';
-import { createStage } from './stage.js';
+import { ampleMs, createStage } from './stage.js';
 
 jest.setTimeout(300_000);
 
@@ -16,7 +16,7 @@ it('increments leave a process that is stopped by SIGSTOP, locks survive it, and
     stage.client(endpoints, { ...credentials, routing, timeoutMs: 600_000 }),
   );
   const keys = range(8).map((index) => `counter/${index}`);
-  const locks = await Promise.all(keys.map((key) => clients[0]!.lock(`lock/${key}`)));
+  const locks = await Promise.all(keys.map((key) => clients[0]!.lock(`lock/${key}`, { ttlMs: ampleMs })));
   const { partitions } = await clients[0]!.describe();
   const home = nodes[partitions[0]![0]! - 1]!;
 

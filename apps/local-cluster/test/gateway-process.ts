@@ -10,6 +10,9 @@ export const redisMain = join(
   'dist/main.js',
 );
 
+/** These options of Node give the commands of a gateway a minute. */
+export const longDeadline = ['--import', new URL('long-deadline.mjs', import.meta.url).href];
+
 export async function portOf(stage: Stage, started: Started, pattern: RegExp): Promise<number> {
   stage.atEnd(() => started.child.kill('SIGKILL'));
   const found = () => pattern.exec(Object.values(started.output()).join(''))?.[1];
@@ -18,9 +21,16 @@ export async function portOf(stage: Stage, started: Started, pattern: RegExp): P
   return Number(found());
 }
 
-export async function startGatewayProcess(stage: Stage, endpoints: readonly string[], flags: string[]) {
+/** Starts today's gateway with a long deadline, unless the options name another release's `main` or other options of Node. */
+export async function startGatewayProcess(
+  stage: Stage,
+  endpoints: readonly string[],
+  flags: string[],
+  { main = redisMain, execArguments = longDeadline } = {},
+) {
   const started = startCommand(process.execPath, [
-    redisMain,
+    ...execArguments,
+    main,
     '--endpoints',
     endpoints.join(),
     '--port',

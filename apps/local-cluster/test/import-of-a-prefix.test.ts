@@ -27,7 +27,7 @@ beforeAll(async () => {
   cluster = await startSecuredCluster(stage, { security });
   const as = (token: string) => ({ env: kvEnvironment(cluster.endpoints, { tls: security.tls, token }) });
   [asAda, asWriter] = [as(ada), as(writer)];
-  client = stage.client(cluster.endpoints, { ...cluster.credentials, timeoutMs: 60_000 });
+  client = stage.client(cluster.endpoints, cluster.credentials);
   await client.putMany(['a:1', 'a:2', 'b:1'].map((key) => [key, 'old']));
   backup = security.path('backup.ndjson.gz');
   await runKv(['export', '--consistent', '--gzip', backup], as(security.token));

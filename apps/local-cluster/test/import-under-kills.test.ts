@@ -10,7 +10,7 @@ import { startAgain } from './start-again.js';
 const recordCount = 10_000;
 const batchSize = 50;
 
-const stage = createStage();
+const stage = createStage({ isOnDisk: true });
 
 function record(i: number): { key: string; value: string } {
   return { key: `record/${i}`, value: `value of record ${i}, ${'x'.repeat(i % 200)}` };

@@ -12,7 +12,7 @@ import { eventually } from './eventually.js';
 import { cliMain, type Started, startCommand } from './run-command.js';
 import { createStage } from './stage.js';
 
-const stage = createStage();
+const stage = createStage({ isOnDisk: true });
 const hasTools =
   process.platform === 'linux' &&
   ['script', 'perl'].every((tool) => spawnSync(tool, ['--version']).status === 0);

@@ -40,7 +40,7 @@ describe('kv', () => {
   }
 
   async function expectRestoredFrom(source: string): Promise<void> {
-    const client = stage.client(endpoints, { timeoutMs: 60_000 });
+    const client = stage.client(endpoints);
     await client.delete('page');
     await kv(['import', source]);
     expect((await client.get('page')) === value).toBe(true);

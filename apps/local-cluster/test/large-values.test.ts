@@ -29,7 +29,7 @@ async function intactKeysIn(entries: AsyncIterable<Entry> | Iterable<Entry>): Pr
 beforeAll(async () => {
   // With one partition, a repair asks for all large values in one message.
   cluster = await stage.cluster({ extraArguments: ['--partitions', '1'] });
-  client = stage.client(cluster.endpoints, { timeoutMs: 60_000 });
+  client = stage.client(cluster.endpoints);
 });
 
 it('the first values of 8 MiB are stored while a node is down, and repair brings them to it', async () => {
@@ -58,7 +58,7 @@ it('a node without copies serves many of them at once, in gets, scans, exports a
   const newcomer = await stage.node('node4', '--join', cluster.endpoints[0]!);
   newcomer.start();
   await newcomer.waitUntilServing();
-  const through = stage.client([newcomer.address], { timeoutMs: 60_000 });
+  const through = stage.client([newcomer.address]);
   const areIntact = keys.map(async (key) => (await through.get(key)) === valueOf(key));
   expect(await Promise.all(areIntact)).not.toContain(false);
   expect(await intactKeysIn(through.scan({ prefix: 'large/' }))).toEqual(keys);
@@ -81,7 +81,7 @@ it('a large write is refused as overloaded while too many others arrive, and its
   for (const upload of uploads) upload.write(beginningOf8MiB);
   await Promise.any(uploads.map((upload) => once(upload, 'trailers')));
 
-  const own = stage.client([address], { timeoutMs: 60_000 });
+  const own = stage.client([address]);
   const retried: KvError[] = [];
   const onRetry = (event: unknown): void => void retried.push((event as { error: KvError }).error);
   subscribe('kv:client:retry', onRetry);

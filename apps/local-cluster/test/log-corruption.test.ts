@@ -12,7 +12,7 @@ import { startAgain } from './start-again.js';
 
 const keys = range(100).map((i) => `key ${i}`);
 
-const stage = createStage();
+const stage = createStage({ isOnDisk: true });
 let cluster: LocalCluster;
 let clients: readonly KvClient[];
 

@@ -2,20 +2,21 @@ import { cp, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 
 import { expect, it, jest } from '@jest/globals';
-import { KvClient } from '@kv/client';
+import type { KvClient } from '@kv/client';
 
 import type { LocalNode } from '../src/index.js';
 import { eventually } from './eventually.js';
 import { inFlight, range } from './in-flight.js';
 import { keepWritingDuring } from './keep-writing.js';
 import { runKv } from './run-command.js';
-import { createStage } from './stage.js';
+import { ampleMs, createStage } from './stage.js';
 import { startAgain } from './start-again.js';
 
 jest.setTimeout(600_000);
 
 const stage = createStage();
-const kv = ({ address }: LocalNode, ...words: string[]) => runKv(['--endpoints', address, ...words]);
+const kv = ({ address }: LocalNode, ...words: string[]) =>
+  runKv(['--endpoints', address, '--timeout-ms', String(ampleMs), ...words]);
 const listOf = (...nodes: LocalNode[]) => nodes.map(({ id, port }) => `${id}@localhost:${port}`).join();
 
 function hasMembers(client: KvClient, ...nodes: LocalNode[]) {
@@ -45,8 +46,7 @@ function hasMembers(client: KvClient, ...nodes: LocalNode[]) {
 async function threeAsTyped() {
   const first = await stage.node('node1');
   await startAgain([first]);
-  const client = new KvClient([first.address]);
-  stage.atEnd(() => client.close());
+  const client = stage.client([first.address], { routing: true });
   const acknowledged = new Map(range(3_000).map((index) => [`early/${index}`, String(index)]));
   await client.putMany(acknowledged);
   const second = await stage.node('node2', '--peers', listOf(first));
@@ -112,9 +112,7 @@ it('a first server without its disk rejoins; what it took while out of reach is 
   };
   await grow();
   // Wait until the second node knows that the change has ended. Until then, wiping the first node would lose the whole majority.
-  const ofSecond = new KvClient([second.address], { routing: false });
-  stage.atEnd(() => ofSecond.close());
-  await hasMembers(ofSecond, first, second, third);
+  await hasMembers(stage.client([second.address]), first, second, third);
   await Promise.all([second.stop(), third.stop(), wipe()]);
   await startAgain([first]);
   expect(await kv(first, 'put', 'meanwhile', 'taken')).toMatchObject({ exitCode: 0 });

@@ -7,7 +7,7 @@ import { range } from './in-flight.js';
 import { keepWritingDuring } from './keep-writing.js';
 import { firstRelease, isInHistory, loadReleased } from './released.js';
 import { runKv } from './run-command.js';
-import { createStage } from './stage.js';
+import { ampleMs, createStage } from './stage.js';
 import { startAgain } from './start-again.js';
 
 // The first run builds the release.
@@ -44,7 +44,9 @@ const stage = createStage();
       older.start();
       await Promise.all([...todays, older].map((node) => node.waitUntilServing()));
 
-      const client = new released.client.KvClient([older.address, todays[0]!.address], { timeoutMs: 20_000 });
+      const client = new released.client.KvClient([older.address, todays[0]!.address], {
+        timeoutMs: ampleMs,
+      });
       stage.atEnd(() => client.close());
       const acknowledged = new Map<string, string>();
       const operate = async (): Promise<void> => {

@@ -8,10 +8,10 @@ import { expect, it } from '@jest/globals';
 import { eventually } from './eventually.js';
 import { portOf, redisMain, startGatewayProcess } from './gateway-process.js';
 import { runKv, startCommand } from './run-command.js';
-import { createMemoryStage } from './memory-stage.js';
+import { createStage } from './stage.js';
 import { trialSecurity } from './trial-security.js';
 
-const stage = createMemoryStage();
+const stage = createStage();
 
 it('the gateway serves a renewed certificate to new clients, and keeps the old one while the files do not fit', async () => {
   const { directory, path } = await trialSecurity(stage);

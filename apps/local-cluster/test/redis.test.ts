@@ -7,14 +7,14 @@ import { Redis, type RedisOptions } from 'ioredis';
 
 import { startLocalCluster } from '../src/index.js';
 import { eventually } from './eventually.js';
-import { portOf, redisMain, startGatewayProcess } from './gateway-process.js';
+import { longDeadline, portOf, redisMain, startGatewayProcess } from './gateway-process.js';
 import { range } from './in-flight.js';
 import { untilServing } from './rolling-upgrade.js';
 import { runCommand, runKv, startCommand } from './run-command.js';
-import { createMemoryStage } from './memory-stage.js';
+import { createStage } from './stage.js';
 import { trialSecurity } from './trial-security.js';
 
-const stage = createMemoryStage();
+const stage = createStage();
 const startGateway = (endpoints: readonly string[], ...flags: string[]) =>
   startGatewayProcess(stage, endpoints, flags);
 
@@ -35,7 +35,7 @@ function replyOf<T>(command: Promise<T>): Promise<T | string> {
   return command.catch((error: unknown) => (error as Error).message.split(' ')[0]!);
 }
 
-/** Retries a command that is safe to repeat. On a slow machine any command may exceed the gateway's three seconds. */
+/** Retries a command that is safe to repeat. It is for a cluster that loses a node, and for a gateway with its usual deadline. */
 async function settled<T>(command: () => Promise<T>): Promise<T | string> {
   let reply!: T | string;
   await eventually('the command is answered', async () => {
@@ -44,6 +44,21 @@ async function settled<T>(command: () => Promise<T>): Promise<T | string> {
   });
   return reply;
 }
+
+it('waits for a frozen node beyond the usual deadline if a test has given it a long one', async () => {
+  const { nodes, endpoints } = await stage.cluster({ nodes: 1 });
+  const long = connect((await startGateway(endpoints)).port);
+  const usual = connect((await startGatewayProcess(stage, endpoints, [], { execArguments: [] })).port);
+  await long.set('key', 'value');
+
+  process.kill(nodes[0]!.pid!, 'SIGSTOP');
+  const reply = replyOf(long.get('key'));
+  expect(await replyOf(usual.get('key'))).toBe('TRYAGAIN');
+  expect(await replyOf(usual.get('key'))).toBe('TRYAGAIN');
+  process.kill(nodes[0]!.pid!, 'SIGCONT');
+
+  expect(await reply).toBe('value');
+});
 
 it('loses nothing that it acknowledged when a node is killed under a counter and a lock', async () => {
   const { nodes, endpoints } = await stage.cluster();
@@ -96,8 +111,10 @@ it('loses nothing that it acknowledged when a node is killed under a counter and
   }
   expect(await client.getMany(holdings.map((_, index) => `total:${index}`))).toEqual(holdings.map(String));
 
+  const withUsualDeadline = await startGatewayProcess(stage, endpoints, [], { execArguments: [] });
+  const redis = connect(withUsualDeadline.port);
+  await settled(() => redis.get('total:0'));
   await nodes[1]!.kill();
-  const redis = connect(gateways[0].port);
   expect(await Promise.all([replyOf(redis.get('total:0')), replyOf(redis.ping())])).toEqual([
     'TRYAGAIN',
     'PONG',
@@ -256,7 +273,7 @@ it('speaks TLS on both sides, and lets the cluster decide the rights', async () 
   const codesOf = async (...commands: string[]): Promise<unknown[]> => {
     const replies = [];
     for (const [name, ...words] of commands.map((command) => command.split(' ')))
-      replies.push(await settled(() => redis.call(name!, words)));
+      replies.push(await replyOf(redis.call(name!, words)));
     return replies;
   };
 
@@ -276,12 +293,12 @@ it('speaks TLS on both sides, and lets the cluster decide the rights', async () 
     ),
   ).toEqual(['OK', 'OK', '3', 'NOPERM', 'NOPERM']);
   expect(await codesOf('SCAN 0')).toEqual([['0', ['price:tea', 'shop:1']]]);
-  expect(
-    await settled(() => connect(open.port, { tls: { ca, cert, key }, password: token.trim() }).get('secret')),
-  ).toBe('x');
+  expect(await connect(open.port, { tls: { ca, cert, key }, password: token.trim() }).get('secret')).toBe(
+    'x',
+  );
   await expect(connect(open.port, { tls: { ca } }).ping()).rejects.toThrow();
   await expect(connect(open.port).ping()).rejects.toThrow();
-  expect(await settled(() => connect(own.port).mget('price:tea', 'shop:1'))).toEqual(['3', 'a']);
+  expect(await connect(own.port).mget('price:tea', 'shop:1')).toEqual(['3', 'a']);
 
   // Rights apply to the stored key, in every database and to each key of a commit.
   expect(await codesOf('MSET shop:1 b secret y', 'RENAME secret shop:1', 'GET shop:1', 'DBSIZE')).toEqual([
@@ -308,15 +325,15 @@ it.each([3_600_000, -3_600_000])(
   async (aheadMs) => {
     const { endpoints } = await stage.cluster({ nodes: 1 });
     const clock = `data:text/javascript,const { now } = Date; Date.now = () => now() + ${aheadMs};`;
-    const words = ['--import', clock, redisMain, '--endpoints', endpoints.join(), '--port', '0'];
-    const redis = connect(await portOf(stage, startCommand(process.execPath, words), /ready: port (\d+)/));
+    const execArguments = [...longDeadline, '--import', clock];
+    const redis = connect((await startGatewayProcess(stage, endpoints, [], { execArguments })).port);
 
-    await settled(() => redis.set('old', 'ada', 'EX', 1800));
-    await settled(() => redis.rename('old', 'new'));
+    await redis.set('old', 'ada', 'EX', 1800);
+    await redis.rename('old', 'new');
 
     const entry = await stage.client(endpoints).getEntry('new');
     expect((entry!.expiresAtMs! - Date.now()) / 1000).toBeCloseTo(1800, -3);
-    expect(await settled(() => redis.ttl('new'))).toBeCloseTo(1800, -3);
+    expect(await redis.ttl('new')).toBeCloseTo(1800, -3);
   },
 );
 
@@ -334,10 +351,11 @@ it('runs beside a local cluster with --redis-port', async () => {
     '--key-prefix',
     'redis:',
   ];
-  const started = startCommand(process.execPath, [join(import.meta.dirname, '../dist/main.js'), ...flags]);
+  const main = join(import.meta.dirname, '../dist/main.js');
+  const started = startCommand(process.execPath, [...longDeadline, main, ...flags]);
   const redis = connect(await portOf(stage, started, /redis:\/\/127\.0\.0\.1:(\d+)/));
 
-  expect(await settled(() => redis.mset(range(200).flatMap((index) => [index, 1])))).toBe('OK');
+  expect(await redis.mset(range(200).flatMap((index) => [index, 1]))).toBe('OK');
   await expect(redis.get('k'.repeat(1024))).rejects.toThrow('0 to 1016 bytes');
   started.child.kill('SIGINT');
   expect(await started.outcome).toMatchObject({ exitCode: 0 });

@@ -7,7 +7,6 @@ import { promisify } from 'node:util';
 
 import type * as client from '@kv/client';
 import type * as node from '@kv/node';
-import type * as redis from '@kv/redis';
 import type * as storage from '@kv/storage';
 import { transformFileSync } from '@swc/core';
 
@@ -31,8 +30,8 @@ export interface Released {
   readonly cluster: typeof cluster;
   /** The path of its kv command. */
   readonly cliMain: string;
-  /** Loads its Redis gateway, which the early releases lack. */
-  loadRedis(): Promise<typeof redis>;
+  /** The path of its kv-redis command, which the early releases lack. */
+  readonly redisMain: string;
 }
 
 /** Naming the repository keeps git from searching upwards, where it may find another project's. */
@@ -54,7 +53,7 @@ export async function loadReleased(commit: string): Promise<Released> {
     node: (await load(`${folder}/apps/node`)) as Released['node'],
     cluster: (await load(`${folder}/apps/local-cluster`)) as Released['cluster'],
     cliMain: `${folder}/apps/cli/dist/main.js`,
-    loadRedis: () => load(`${folder}/apps/redis`) as Promise<typeof redis>,
+    redisMain: `${folder}/apps/redis/dist/main.js`,
   };
 }
 

@@ -17,7 +17,7 @@ import { createStage } from './stage.js';
 import { expectOneMomentOfTransfers, transferDuring } from './transferring.js';
 
 const page = new URL('../../../docs/BACKUPS.md', import.meta.url);
-const stage = createStage();
+const stage = createStage({ isOnDisk: true });
 let nodes: readonly LocalNode[];
 let client: KvClient;
 let env: Record<string, string>;

@@ -1,16 +1,16 @@
 import { beforeAll, expect, it, jest } from '@jest/globals';
-import { KvClient } from '@kv/client';
+import type { KvClient } from '@kv/client';
 
 import type { LocalNode } from '../src/index.js';
 import { countDuring, failuresOf } from './counting.js';
 import { range } from './in-flight.js';
-import { createMemoryStage } from './memory-stage.js';
 import { type SecuredCluster, startSecuredCluster } from './secured-cluster.js';
+import { createStage } from './stage.js';
 import { transferDuring } from './transferring.js';
 
 jest.setTimeout(300_000);
 
-const stage = createMemoryStage();
+const stage = createStage();
 let cluster: SecuredCluster;
 let counters: KvClient[];
 
@@ -23,8 +23,7 @@ beforeAll(async () => {
 });
 
 it('no operation fails and no increment is lost or repeated while every node is restarted in turn, without a pause', async () => {
-  const client = new KvClient(cluster.endpoints, cluster.credentials);
-  stage.atEnd(() => client.close());
+  const client = stage.client(cluster.endpoints, cluster.credentials);
   // The first restart has to meet open connections, as the later ones do.
   await Promise.all([client, ...counters].map((each) => each.ready({ timeoutMs: 60_000 })));
   const load = { isOver: false, operations: 0 };

@@ -4,7 +4,7 @@ import { runScriptOf } from './page-script.js';
 import { createStage } from './stage.js';
 
 const page = new URL('../../../docs/OPERATING.md', import.meta.url);
-const stage = createStage();
+const stage = createStage({ isOnDisk: true });
 
 it('the commands of OPERATING.md make a secured cluster of three', async () => {
   expect(await runScriptOf(page, 'A secured cluster', { cwd: await stage.directory() })).toMatchObject({

@@ -32,8 +32,7 @@ beforeAll(async () => {
   backup = security.path('backup.jsonl');
   const extraFlags = ['--memory-limit=16000000', '--quota=reports:=6000000'];
   cluster = await startSecuredCluster(stage, { security, extraFlags });
-  const clientOf = (user: User) =>
-    stage.client(cluster.endpoints, { ...credentialsOf(user), timeoutMs: 60_000 });
+  const clientOf = (user: User) => stage.client(cluster.endpoints, credentialsOf(user));
   [shop, reports] = [clientOf('shop'), clientOf('reports')];
 });
 

@@ -5,13 +5,13 @@ import { expect, it, jest } from '@jest/globals';
 import type { LocalNode } from '../src/index.js';
 import { countDuring, failuresOf } from './counting.js';
 import { eventually } from './eventually.js';
-import { createMemoryStage } from './memory-stage.js';
 import { metricOf } from './metrics.js';
 import { runKv } from './run-command.js';
+import { createStage } from './stage.js';
 
 jest.setTimeout(300_000);
 
-const stage = createMemoryStage();
+const stage = createStage();
 
 it('a home with a slow disk hands its updates over, and kv doctor and the metrics name every slow disk', async () => {
   const execArguments = ['--import', new URL('slow-syncs.mjs', import.meta.url).href];

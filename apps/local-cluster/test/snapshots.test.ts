@@ -6,7 +6,7 @@ import { inFlight, range } from './in-flight.js';
 import { createStage } from './stage.js';
 import { startAgain } from './start-again.js';
 
-const stage = createStage();
+const stage = createStage({ isOnDisk: true });
 
 describe('snapshots', () => {
   it('snapshot and later log together give everything back after SIGKILL of all nodes', async () => {

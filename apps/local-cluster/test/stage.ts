@@ -1,4 +1,4 @@
-import { mkdtemp, rm } from 'node:fs/promises';
+import { mkdtemp, rm, statfs } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
@@ -14,6 +14,14 @@ const { env } = process;
 
 /** Continuous integration makes a few costly tests smaller, except in its nightly run. */
 export const isLight = env['KV_TEST_LIGHT'] === '1';
+
+/** Clients and locks get this long, so that a stalled machine fails no test. The simulator checks how soon answers come. */
+export const ampleMs = 60_000;
+
+const isKept = env['KV_TEST_KEEP'] !== undefined;
+const memoryPath = '/dev/shm';
+/** A container has only 64 MiB there by default. */
+const freeBytesMin = 2 * 1024 ** 3;
 
 /** Creates directories, nodes and clients for a test, and cleans them up whether or not it passes. */
 export interface Stage {
@@ -31,15 +39,23 @@ export interface Stage {
   atEnd(act: () => unknown): void;
 }
 
-export function createStage(): Stage {
+/**
+ * Creates a stage whose directories are in memory, if the machine has room there. Other tests can stall the disk, and a node whose disk
+ * is slow is rightly taken for sick (rule 59).
+ *
+ * @param options `isOnDisk` is for tests of disks, crashes and directory locks. It is also for tests that write a script and run it,
+ * which some machines forbid in memory.
+ */
+export function createStage({ isOnDisk = false } = {}): Stage {
   const acts: (() => unknown)[] = [];
   afterAll(async () => {
     for (const act of acts.reverse()) await act();
   });
   const stage: Stage = {
     async directory() {
-      const path = await mkdtemp(join(tmpdir(), 'kv-e2e-'));
-      acts.push(() => (env['KV_TEST_KEEP'] === undefined ? rm(path, { recursive: true }) : undefined));
+      const isInMemory = !isOnDisk && !isKept && (await hasRoomInMemory());
+      const path = await mkdtemp(join(isInMemory ? memoryPath : tmpdir(), 'kv-e2e-'));
+      if (!isKept) acts.push(() => rm(path, { recursive: true }));
       return path;
     },
     async cluster(options = {}) {
@@ -61,7 +77,7 @@ export function createStage(): Stage {
     client(endpoints, options) {
       // A test that names one node wants to talk to that node, not to the key's owner.
       const routing = endpoints.length > 1;
-      const client = new KvClient([...endpoints], { timeoutMs: 20_000, routing, ...options });
+      const client = new KvClient([...endpoints], { timeoutMs: ampleMs, routing, ...options });
       acts.push(() => client.close());
       return client;
     },
@@ -69,4 +85,9 @@ export function createStage(): Stage {
     atEnd: (act) => acts.push(act),
   };
   return stage;
+}
+
+async function hasRoomInMemory(): Promise<boolean> {
+  const { bavail, bsize } = await statfs(memoryPath).catch(() => ({ bavail: 0, bsize: 0 }));
+  return bavail * bsize >= freeBytesMin;
 }

@@ -46,7 +46,7 @@ it('a running cluster is secured node by node, and no operation fails', async ()
         nodes[index] = node;
         stage.atEnd(() => node.kill());
         node.start();
-        const own = stage.client([node.address], { tls, token, timeoutMs: 60_000 });
+        const own = stage.client([node.address], { tls, token });
         await own.ready();
         await own.put('reaches all', node.id, { consistency: 'all' });
       }

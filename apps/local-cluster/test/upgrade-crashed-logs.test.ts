@@ -15,7 +15,7 @@ import {
 } from './released.js';
 import { createStage } from './stage.js';
 
-const stage = createStage();
+const stage = createStage({ isOnDisk: true });
 const large = 'v'.repeat(600_000);
 const keys = ['a', 'b', 'c'].flatMap((run) =>
   ['large', 'larger', 'small', 'last'].map((name) => `${run}:${name}`),

@@ -4,13 +4,13 @@ import * as today from '@kv/node';
 
 import { findFreePorts } from '../src/ports.js';
 import { eventually } from './eventually.js';
-import { createMemoryStage } from './memory-stage.js';
 import { fourthRelease, isInHistory, loadReleased } from './released.js';
+import { createStage } from './stage.js';
 
 // The first run builds the release.
 jest.setTimeout(600_000);
 
-const stage = createMemoryStage();
+const stage = createStage();
 const ignore = (): void => undefined;
 const logger = { debug: ignore, info: ignore, warn: ignore, error: ignore };
 const keyBytes = Math.floor(commitKeyBytesMax / commitKeysMax);

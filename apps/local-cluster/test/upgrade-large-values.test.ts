@@ -8,7 +8,7 @@ import { createLocalNode, type LocalNode } from '../src/node-process.js';
 import { eventually } from './eventually.js';
 import { eighthRelease, isInHistory, loadReleased } from './released.js';
 import { type ReleasedCluster, startReleasedCluster, untilServing } from './rolling-upgrade.js';
-import { createMemoryStage } from './memory-stage.js';
+import { createStage } from './stage.js';
 
 // The first run builds the release.
 jest.setTimeout(600_000);
@@ -22,7 +22,7 @@ const puts = (keys: readonly string[], value: string) => ({
 (isInHistory(eighthRelease) ? describe : describe.skip)(
   'large values beside release 0.8 (needs the git history)',
   () => {
-    const stage = createMemoryStage();
+    const stage = createStage();
     let cluster: ReleasedCluster;
     let older: LocalNode;
     let upgraded: LocalNode;

@@ -22,7 +22,7 @@ jest.setTimeout(600_000);
   ['0.8', releases.eighthRelease],
   ['0.9', releases.ninthRelease],
 ])('the lock and release %s (needs the git history)', (_, commit) => {
-  const stage = createStage();
+  const stage = createStage({ isOnDisk: true });
 
   it('keep each other out of an open directory', async () => {
     const { storage } = await releases.loadReleased(commit);

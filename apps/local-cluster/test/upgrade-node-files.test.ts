@@ -14,7 +14,7 @@ import { range } from './in-flight.js';
 import { expectNodeStoreToOpen } from './released-store.js';
 import { isInHistory, loadReleased, ninthRelease, type Released } from './released.js';
 import { untilServing } from './rolling-upgrade.js';
-import { createStage } from './stage.js';
+import { ampleMs, createStage } from './stage.js';
 
 // The first run builds the release.
 jest.setTimeout(600_000);
@@ -140,7 +140,7 @@ interface Place {
     });
 
     it('get large values from the client of the release, which judges them by their version', async () => {
-      const releasedClient = new released.client.KvClient([places[0]!.address], { timeoutMs: 20_000 });
+      const releasedClient = new released.client.KvClient([places[0]!.address], { timeoutMs: ampleMs });
       stage.atEnd(() => releasedClient.close());
       await releasedClient.put('from the release', largest);
       expect((await client.get('from the release')) === largest).toBe(true);

@@ -13,8 +13,7 @@ import {
   withClients,
 } from './rolling-upgrade.js';
 import { startSecuredCluster } from './secured-cluster.js';
-import { createMemoryStage } from './memory-stage.js';
-import type { Stage } from './stage.js';
+import { createStage, type Stage } from './stage.js';
 import { transferDuringUpgrade } from './transferring.js';
 import { useEverything } from './use-everything.js';
 import { entriesUnder } from './watching.js';
@@ -28,7 +27,7 @@ const features = { hasUpdates: true, hasTransactions: true };
   ['in plain text', (stage: Stage, released: Released) => startReleasedCluster(stage, released, features)],
   ['with TLS and users', startSecured],
 ])('beside release 25cd7a15, %s (needs the git history)', (_, start) => {
-  const stage = createMemoryStage();
+  const stage = createStage();
   let cluster: ReleasedCluster;
   let upgraded: UpgradedNode;
   const todaysNodes: LocalNode[] = [];

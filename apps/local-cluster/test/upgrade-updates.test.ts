@@ -17,7 +17,7 @@ import {
   upgradeUnderLoad,
 } from './rolling-upgrade.js';
 import { runCommand, runKv } from './run-command.js';
-import { createMemoryStage } from './memory-stage.js';
+import { createStage } from './stage.js';
 import { transferDuring } from './transferring.js';
 import { useEverything } from './use-everything.js';
 import { entriesUnder, expectToHold } from './watching.js';
@@ -25,7 +25,7 @@ import { entriesUnder, expectToHold } from './watching.js';
 // The first run builds the release.
 jest.setTimeout(600_000);
 
-const stage = createMemoryStage();
+const stage = createStage();
 const keptKeys = ['kept/counter', 'kept/conditional', 'kept/touched'];
 
 (isInHistory(thirdRelease) ? describe : describe.skip)(

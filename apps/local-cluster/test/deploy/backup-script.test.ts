@@ -7,7 +7,7 @@ import { expect, it } from '@jest/globals';
 import { cliMain, runCommand } from '../run-command.js';
 import { createStage } from '../stage.js';
 
-const stage = createStage();
+const stage = createStage({ isOnDisk: true });
 
 it('keeps the newest generations, and deletes none unless a new backup is good', async () => {
   const { endpoints } = await stage.cluster({ nodes: 1 });

@@ -30,7 +30,7 @@ interface S3Module {
   >;
 }
 
-const stage = createStage();
+const stage = createStage({ isOnDisk: true });
 const destination = 's3://backups/of a/cluster';
 const metric = 'kv_backup_restorable_time_seconds';
 const restores = isLight ? 5 : 20;

@@ -15,7 +15,7 @@ import { startCommand } from '../run-command.js';
 import { createStage } from '../stage.js';
 import { readDeployFile, runTool, withTools } from './deploy-files.js';
 
-const stage = createStage();
+const stage = createStage({ isOnDisk: true });
 const chart = ['deploy/helm/kv', '--set', 'image.repository=registry.example/kv'];
 const hasIpv6 = Object.values(networkInterfaces())
   .flat()
