@@ -21,6 +21,7 @@ export const sixthRelease = '59817f99cdee1c690ebac145c1749fbc3a5cd2be';
 export const seventhRelease = 'cdd5460eafd3aa2c073bda39dc5baf28ea2ffa29';
 export const eighthRelease = 'ae752ef842bdc60f1d5915bb3b626971409dcb74';
 export const ninthRelease = '22036b846aeacea2c9d2a3c39d4c5a70424962d4';
+export const tenthRelease = '6171550fe627b46b4afbd57c6f69d1833375b0a9';
 
 export interface Released {
   readonly client: typeof client;

@@ -12,6 +12,7 @@ import {
   ninthRelease,
   seventhRelease,
   sixthRelease,
+  tenthRelease,
 } from './released.js';
 import { createStage } from './stage.js';
 
@@ -76,13 +77,19 @@ async function expectWhole(storage: typeof today, directory: string): Promise<vo
       seventhRelease,
       eighthRelease,
       ninthRelease,
+      tenthRelease,
     ])(
       'are opened whole by the release at %s',
       async (commit) => expectWhole((await loadReleased(commit)).storage, await imageOf(crashed)),
       300_000,
     );
 
-    (isInHistory(seventhRelease) ? it : it.skip).each([seventhRelease, eighthRelease, ninthRelease])(
+    (isInHistory(seventhRelease) ? it : it.skip).each([
+      seventhRelease,
+      eighthRelease,
+      ninthRelease,
+      tenthRelease,
+    ])(
       'are opened whole if the release at %s has written them',
       async (commit) => expectWhole(today, await crashedBy((await loadReleased(commit)).storage)),
       300_000,

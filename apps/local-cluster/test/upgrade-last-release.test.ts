@@ -1,4 +1,4 @@
 import { describeUpgradeFrom } from './released-upgrade.js';
-import { ninthRelease } from './released.js';
+import { tenthRelease } from './released.js';
 
-describeUpgradeFrom(ninthRelease, { isUnderFullLoad: true });
+describeUpgradeFrom(tenthRelease, { isUnderFullLoad: true });

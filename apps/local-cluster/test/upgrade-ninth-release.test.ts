@@ -1,0 +1,4 @@
+import { describeUpgradeFrom } from './released-upgrade.js';
+import { ninthRelease } from './released.js';
+
+describeUpgradeFrom(ninthRelease);
