@@ -10,6 +10,7 @@ export const longTests = [
 
   // These install the packages, or run the examples of the documents in a process each.
   'apps/workspace-checks/test/guide.test.ts',
+  'apps/workspace-checks/test/installed-bundles.test.ts',
   'apps/workspace-checks/test/installed-from-git.test.ts',
   'apps/workspace-checks/test/installed-packages.test.ts',
   'apps/workspace-checks/test/storage-examples.test.ts',

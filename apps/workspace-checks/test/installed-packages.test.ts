@@ -10,7 +10,6 @@ import { assembledFolder, copyBuiltPackages } from '../../../scripts/packages/as
 import { sdkName, sdkVersions } from '../../../scripts/packages/aws-sdk.mjs';
 import { bundledPackages } from '../../../scripts/packages/bundle.mjs';
 import { publicPackages } from '../../../scripts/packages/public-packages.mjs';
-import { packStandalone } from '../../../scripts/packages/standalone.mjs';
 import { expectBundled } from './bundles.js';
 import { javascriptBlocks, runReadmeExample, toCommonJs } from './example.js';
 import {
@@ -23,7 +22,6 @@ import {
   temporaryFolder,
 } from './installation.js';
 import { type LaterRegistry, laterVersion, startLaterRegistry } from './later-registry.js';
-import { brokenLinksBelow } from './links.js';
 import { workspace } from './project-files.js';
 
 const manifests = publicPackages();
@@ -42,13 +40,7 @@ const libraries = Object.keys(dependencies).filter((name) => !name.startsWith('@
 
 const otherSdk = `${sdkName}@${laterVersion(sdkName)}`;
 
-/** What `npm ls --json` prints. */
-interface Tree {
-  dependencies: Record<string, Tree>;
-}
-
 const cleanUps: (() => Promise<unknown>)[] = [];
-let scratch: string;
 let registry: LaterRegistry;
 let tarball: string;
 let installation: Installation;
@@ -56,7 +48,7 @@ let cluster: RunningCluster;
 let broughtAlong: string[];
 
 beforeAll(async () => {
-  scratch = await temporaryFolder();
+  const scratch = await temporaryFolder();
   cleanUps.push(() => rm(scratch, { recursive: true, force: true }));
   installation = await emptyApplication();
   cleanUps.push(() => installation.remove());
@@ -128,34 +120,6 @@ describe('the tarball beside another AWS SDK, when the registry has later releas
     // yarn 1 installs no peer dependencies, so @kv/cli has to name those of @peculiar/x509.
     expect(await application.run('node_modules/.bin/kv', ['certs', 'create', 'certs'])).toContain('ca.crt');
   }, 600_000);
-});
-
-describe('the tarball of one package in an empty folder', () => {
-  it.each([
-    { name: 'client', brings: ['long', 'nice-grpc-common', 'protobufjs', 'xxhash-wasm'] },
-    { name: 'storage', brings: ['xxhash-wasm'] },
-  ])('@kv/$name works alone, without the server’s dependencies', async ({ name, brings }) => {
-    const assembled = join(installation.folder, 'node_modules/kv', assembledFolder);
-    const tarballs = packStandalone([`@kv/${name}`], { assembled, destination: scratch });
-    const application = await emptyApplication();
-    try {
-      await application.add(tarballs.map((file) => join(scratch, file)));
-      await runReadmeExample(application, `packages/${name}`, cluster);
-      await expectBundled(application, `@kv/${name}`);
-      await application.run(process.execPath, [
-        '--no-experimental-require-module',
-        '-e',
-        `require('@kv/${name}')`,
-      ]);
-      expect(brokenLinksBelow(join(application.folder, 'node_modules/@kv', name))).toEqual([]);
-      const { dependencies } = JSON.parse(await application.run('npm', ['ls', '--all', '--json'])) as Tree;
-      expect(Object.keys(dependencies)).toEqual([`@kv/${name}`]);
-      expect(Object.keys(dependencies[`@kv/${name}`]?.dependencies ?? {})).toEqual(brings);
-      expect(application.askedOfRegistry).toEqual([]);
-    } finally {
-      await application.remove();
-    }
-  });
 });
 
 describe('an application with the tarball', () => {
