@@ -20,7 +20,7 @@ concurrency:
 jobs:
   check:
     runs-on: ubuntu-latest
-    timeout-minutes: 120
+    timeout-minutes: 180
     strategy:
       fail-fast: false
       matrix:
@@ -49,21 +49,13 @@ jobs:
           sudo systemctl stop redis-server prometheus
           redis-server --version
           promtool --version
-      - name: Restore the remembered passes
-        id: passes
-        uses: actions/cache/restore@v4
-        with:
-          path: ~/.cache/kv-ci/passes
-          key: passes-${{ matrix.node }}-run-${{ github.run_id }}-${{ github.run_attempt }}
-          restore-keys: passes-${{ matrix.node }}-run-
       - run: bash .ci/run ${{ matrix.part }}
-      # They are also saved after a failure, so that the passes which it has erased stay erased.
-      - name: Save the remembered passes
-        if: ${{ !cancelled() }}
-        uses: actions/cache/save@v4
-        with:
-          path: ~/.cache/kv-ci/passes
-          key: ${{ steps.passes.outputs.cache-primary-key }}
+      - name: The rest, before a release is published
+        if: matrix.part == 'all' && github.ref_type == 'tag'
+        run: bash .ci/run release
+      - name: The rest of the tests, before a release and in the nightly run
+        if: ${{ !cancelled() && matrix.part == 'tests' && (github.ref_type == 'tag' || github.event_name == 'schedule' || github.event_name == 'workflow_dispatch') }}
+        run: bash .ci/run release tests
 
   other-systems:
     runs-on: ${{ matrix.system }}

@@ -1,34 +1,35 @@
-/** `.ci/run` starts this script with the name of a part. The rest is loaded after the install, because it needs libraries. */
+/** `.ci/run` starts this script with its arguments. It imports no library, because it runs before the install. */
 import { randomInt } from 'node:crypto';
+import { homedir } from 'node:os';
 import { delimiter, join } from 'node:path';
 
-import { cacheFolder, Passes } from '../run/passes.mjs';
-import { build, install } from '../run/set-up.mjs';
-import { root } from '../run/workspace.mjs';
+import { setUp } from '../run/set-up.mjs';
+import { releaseChecksOf, releaseParts } from './release-parts.mjs';
+import { runs } from './runs.mjs';
+import { Steps } from './steps.mjs';
 
-const [part] = process.argv.slice(2);
-const isNightly = part === 'nightly';
-const programs = join(cacheFolder, 'programs');
+const [name, ...chosen] = process.argv.slice(2);
+const seed = name === 'nightly' ? String(randomInt(1e6, 9e8)) : undefined;
+/** This folder lies outside the clone, so that all clones on a machine share it. */
+const programs = join(process.env.XDG_CACHE_HOME || join(homedir(), '.cache'), 'kv-ci/programs');
+
+const unknown = chosen.find((word) => releaseChecksOf([word]).length === 0);
+if (unknown !== undefined) {
+  process.stderr.write(
+    `The release run has nothing called "${unknown}". Its parts are: ${releaseParts.join(', ')}.\n` +
+      'It also takes the files of scripts/ci/release-tests.mjs and their folders. Run other files with npm test or npm run test:long.\n',
+  );
+  process.exit(2);
+}
 
 Object.assign(process.env, {
-  ...(isNightly ? { KV_TEST_SEED: randomInt(1e6, 9e8) } : { KV_LINT_QUICK: '1', KV_TEST_LIGHT: '1' }),
+  ...(seed === undefined ? { KV_LINT_QUICK: '1', KV_TEST_LIGHT: '1' } : { KV_TEST_SEED: seed }),
   // `npm run gen` writes sources anew, and a rebuild would then replace files that the linter is reading.
   KV_SKIP_SETUP: '1',
   PATH: [process.env.PATH, join(programs, 'debian/usr/bin'), join(programs, 'conda/bin')].join(delimiter),
 });
 
-process.stdout.write('== install and build\n');
-await install();
-const [{ readTree }, { Memory }, { Steps }, { runPart }] = await Promise.all([
-  import('./tree.mjs'),
-  import('./memory.mjs'),
-  import('./steps.mjs'),
-  import('./parts.mjs'),
-]);
-const tree = readTree(root);
-const memory = new Memory(tree, new Passes(), { isOn: !isNightly });
-await build();
-
-const steps = new Steps(memory);
-await runPart(part, { steps, tree, inputs: memory.inputs, programs });
+const steps = new Steps();
+await steps.run('install and build', () => setUp().then(() => true));
+await runs[name]({ steps, programs, seed }, chosen);
 process.exitCode = steps.sumUp() ? 0 : 1;

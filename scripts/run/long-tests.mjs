@@ -19,8 +19,6 @@ export const longTests = [
   // These test the build tools, on copies of the project or in processes of their own.
   'apps/workspace-checks/test/installed-over-earlier.test.ts',
   'apps/workspace-checks/test/packed-pages.test.ts',
-  'apps/workspace-checks/test/packing-inputs.test.ts',
-  'apps/workspace-checks/test/remembered-passes.test.ts',
   'apps/workspace-checks/test/stale-build.test.ts',
 
   // These compare with other programs, or run their test suites.

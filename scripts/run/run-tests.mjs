@@ -3,11 +3,9 @@ import { availableParallelism, tmpdir } from 'node:os';
 import { join } from 'node:path';
 
 import { largeYoungHeap, runChild, withoutInlining } from './child.mjs';
-import { Passes } from './passes.mjs';
 import { setUpIfStale } from './set-up.mjs';
-import { testFilesOf } from './test-files.mjs';
+import { filesAt, testFilesOf } from './test-files.mjs';
 import { readResult, summarize } from './test-results.mjs';
-import { pathFromRoot } from './workspace.mjs';
 
 /** Many quick tests wait for timers and sockets, so one more worker fills the cores. A long test starts processes of its own. */
 const workersOf = { quick: availableParallelism() + 1, long: availableParallelism() };
@@ -16,13 +14,13 @@ const workersMax = 4;
 
 /**
  * Builds, runs the quick or the long tests of all packages in one pool of workers, and ends with the line `N passed, N failed`.
- * A file that fails loses the passes that `.ci/run` remembers of it. `KV_TEST_REPORT` names a file for the result as JSON.
+ * `KV_TEST_REPORT` names a file for the result as JSON.
  *
  * @param paths limits the run to these files and folders
  */
 export async function runTests(suite, paths) {
   const all = testFilesOf(suite);
-  const below = (path) => all.filter((file) => `${file}/`.startsWith(`${pathFromRoot(path)}/`));
+  const below = (path) => filesAt(path, all);
   const unknown = paths.find((path) => below(path).length === 0);
   if (unknown !== undefined) {
     process.stderr.write(
@@ -39,14 +37,8 @@ export async function runTests(suite, paths) {
   // Unless it is silent, jest ends by repeating the hundreds of paths that it was given.
   if (paths.length === 0 || report !== undefined) options.push('--silent');
   const { result, exitCode } = await runJest(files, options);
-  const { lines, passed, failed, failedFiles, whollyPassed } = summarize(files, result);
-  // Jest writes no result if it was interrupted, and that says nothing about the files.
-  if (result !== undefined) for (const file of failedFiles) new Passes().erase(file);
-  if (report !== undefined) {
-    // If jest has failed although no file has, any of them may be the cause.
-    const isExplained = exitCode === 0 || failed > 0;
-    writeFileSync(report, JSON.stringify({ passed, failed, whollyPassed: isExplained ? whollyPassed : [] }));
-  }
+  const { lines, passed, failed } = summarize(files, result);
+  if (report !== undefined) writeFileSync(report, JSON.stringify({ passed, failed }));
   process.stdout.write(`${lines.join('\n')}\n`);
   process.exitCode = failed === 0 && exitCode === 0 ? 0 : 1;
 }

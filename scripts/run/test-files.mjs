@@ -12,6 +12,10 @@ export function testFiles() {
 /** The test files of the suite 'quick' or 'long'. Each file is in exactly one of them. */
 export const testFilesOf = (suite) => testFiles().filter((file) => suiteOf(file) === suite);
 
+/** Returns those of the files that a user means by the path of a file or folder. */
+export const filesAt = (path, files) =>
+  files.filter((file) => `${file}/`.startsWith(`${pathFromRoot(path)}/`));
+
 function suiteOf(file) {
   const isIn = (paths) => paths.some((path) => file.startsWith(path));
   return isIn(longTests) && !isIn(quickExceptions) ? 'long' : 'quick';

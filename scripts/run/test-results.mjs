@@ -20,11 +20,10 @@ export function readResult(file) {
 /**
  * The lines that end a run: the slowest files, the skipped tests, the files that failed, and `N passed, N failed`.
  * A file counts as one failure if it has no result, or if it failed outside its tests, for example while it was loaded.
- * It has passed wholly if none of its tests has failed or was skipped.
  *
  * @param {string[]} files
  * @param {ReturnType<typeof readResult>} report
- * @returns {{ lines: string[], passed: number, failed: number, failedFiles: string[], whollyPassed: string[] }}
+ * @returns {{ lines: string[], passed: number, failed: number }}
  */
 export function summarize(files, report) {
   const testResults = report?.testResults ?? [];
@@ -43,11 +42,7 @@ export function summarize(files, report) {
     ),
     `${passed} passed, ${failed} failed`,
   ];
-  const failedFiles = failures.map(({ file }) => file);
-  const whollyPassed = files
-    .filter((file) => !failedFiles.includes(file))
-    .filter((file) => results.get(file).assertionResults.every(({ status }) => status === 'passed'));
-  return { lines, passed, failed, failedFiles, whollyPassed };
+  return { lines, passed, failed };
 }
 
 const withStatus = (tests, ...statuses) => tests.filter(({ status }) => statuses.includes(status));

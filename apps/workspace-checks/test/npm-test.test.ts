@@ -80,19 +80,8 @@ describe('the end of a run', () => {
     expect(linesOf(['a'], file('a', [], { status: 'failed' })).at(-1)).toBe('0 passed, 1 failed');
   });
 
-  it('takes only a file without a failed or skipped test as wholly passed', () => {
-    const testResults = [
-      file('good', [passed]),
-      file('skips', [passed, test('pending', 'a chart (needs helm)')]),
-      file('fails', [passed, failed]),
-      file('fails in afterAll', [passed], { status: 'failed' }),
-    ];
-    expect(
-      summarize(['good', 'skips', 'fails', 'fails in afterAll', 'missing'], { testResults }),
-    ).toMatchObject({
-      whollyPassed: ['good'],
-      failedFiles: ['fails', 'fails in afterAll', 'missing'],
-    });
+  it('counts a file that fails after its tests have passed as failed', () => {
+    expect(linesOf(['a'], file('a', [passed], { status: 'failed' })).at(-1)).toBe('1 passed, 1 failed');
   });
 
   it('names the slowest files first', () => {

@@ -1,0 +1,194 @@
+/** Says what each run of `.ci/run` checks, and in which order. */
+import { hash } from 'node:crypto';
+import { readFileSync, statSync } from 'node:fs';
+import { delimiter, join } from 'node:path';
+
+import { projectFiles } from '../run/project-files.mjs';
+import { testFilesOf } from '../run/test-files.mjs';
+import { root } from '../run/workspace.mjs';
+import { releaseChecksOf, releaseFiles } from './release-parts.mjs';
+
+const npm = (script, ...words) => ['npm', 'run', '-s', script, '--', ...words];
+const beside = (env) => ({ isBeside: true, env });
+
+/** Node's sockets differ even between patch releases, so they are also tested on the oldest supported one and on a recent one. */
+const oldestNode = '20.19.0';
+const recentNode = '26.10.0';
+
+/** The recent Node keeps compiled code here, which helps the tools that start many times. */
+const compileCache = join(root, 'node_modules/.cache/compiled');
+
+/** The tests of sockets and streams, each given by the start of its path. */
+const testsOfConnections = [
+  'packages/streams/',
+  'packages/client/src/transport/',
+  'apps/node/src/peers/',
+  'apps/node/src/server/',
+  'apps/node/test/grpc-messages.test.ts',
+  'apps/node/test/receive-window.test.ts',
+  'apps/redis/test/closing.test.ts',
+  'apps/redis/test/connection.test.ts',
+  'apps/local-cluster/test/tls.test.ts',
+  'apps/local-cluster/test/silent-connections.test.ts',
+];
+
+const scriptOfSuite = { quick: 'test', long: 'test:long' };
+
+/**
+ * @typedef {object} Run
+ * @property {Pick<import('./steps.mjs').Steps, 'run' | 'command' | 'tests'>} steps
+ * @property {string} programs the folder for the programs that tests need
+ * @property {string} [seed] Only the nightly run has a seed, and then the proofs run at their full size.
+ */
+
+/** @type {Record<'all' | 'release' | 'nightly' | 'tests' | 'connections', (run: Run, chosen?: string[]) => Promise<void>>} */
+export const runs = {
+  async all(run) {
+    await run.steps.tests('quick tests', npm('test'));
+    await lintAndProofs(run);
+    await longTests(run, 'long tests', isForEachChange);
+  },
+
+  async release(run, chosen = []) {
+    const checks = new Set(releaseChecksOf(chosen));
+    await proofsOfRelease(run, checks);
+    await longTests(run, 'long tests of the release run', (file) => checks.has(file));
+  },
+
+  async nightly(run) {
+    await runs.all(run);
+    await runs.release(run);
+    await nightlyChecks(run);
+  },
+
+  async tests(run) {
+    await run.steps.tests('quick tests', npm('test'));
+    await longTests(run, 'long tests', isForEachChange);
+  },
+
+  connections: (run) => connections(run, { version: process.versions.node, suites: ['quick', 'long'] }),
+};
+
+const isForEachChange = (file) => !releaseFiles.includes(file);
+
+async function lintAndProofs(run) {
+  const { steps, seed } = run;
+  const onOldest = await installNode(run, oldestNode);
+  const onRecent = await installNode(run, recentNode);
+  const fast = forTools(run, onRecent);
+
+  await Promise.all([
+    steps.command('types', npm('typecheck'), beside(fast)),
+    steps.command('format', npm('format:check'), beside(fast)),
+  ]);
+  await generatedFiles(run);
+  // The linter takes minutes, so the steps that would leave a core idle run beside it. Its low priority keeps it from delaying them.
+  const linting = steps.command('lint', ['nice', '-n', '19', ...npm('lint')], beside(fast));
+  await steps.command('protocol: lint, format, breaking changes', npm('proto:lint'));
+  const suites = seed === undefined ? ['quick'] : ['quick', 'long'];
+  if (onOldest !== undefined) await connections(run, { version: oldestNode, suites }, onOldest);
+  if (onRecent !== undefined) await connections(run, { version: recentNode, suites: ['quick'] }, onRecent);
+  await steps.command('checkers', npm('checkers'), { env: fast });
+  await linting;
+
+  const profiles = npm('sim', '--full', ...ifLight(run, '--light'));
+  await steps.command('simulator: every profile and past failure', profiles, { env: fast });
+}
+
+async function proofsOfRelease(run, checks) {
+  const fast = forTools(run, await installNode(run, recentNode));
+  const proof = async (name, words, options) => {
+    if (checks.has(name)) await run.steps.command(name, words, options);
+  };
+  await Promise.all([
+    proof('manifests', npm('packages:lint'), beside(fast)),
+    proof('fuzz', npm('fuzz', '--seed', run.seed ?? '1'), beside()),
+  ]);
+  // This many states reach each kind of damaged file, and each durability.
+  await proof('crash', npm('crash', ...ifLight(run, '--states=100000')));
+  await proof('bugs', npm('sim', '--bugs'), { env: fast });
+}
+
+const ifLight = ({ seed }, flag) => (seed === undefined ? [flag] : []);
+
+/** The recent Node is faster. Except in the nightly run, it runs the tools and the proofs that use no real sockets or files. */
+function forTools({ seed }, onRecent) {
+  return seed === undefined ? { ...onRecent, NODE_COMPILE_CACHE: compileCache } : {};
+}
+
+async function longTests({ steps, programs }, title, isChosen) {
+  const files = testFilesOf('long').filter(isChosen);
+  if (files.length === 0) return;
+  await steps.command('install of the programs that tests need', ['bash', '.ci/programs', programs]);
+  await steps.tests(title, npm('test:long', ...files));
+}
+
+function generatedFiles({ steps }) {
+  return steps.run('generated files', async ({ exec }) => {
+    const before = digestsOfFiles();
+    if (!(await exec(npm('gen')))) return false;
+    const after = digestsOfFiles();
+    const changed = Object.keys({ ...before, ...after }).filter((file) => before[file] !== after[file]);
+    for (const file of changed)
+      process.stdout.write(`npm run gen has changed ${file}. Commit what it made.\n`);
+    return changed.length === 0;
+  });
+}
+
+function digestsOfFiles() {
+  // Git also lists broken links and nested repositories.
+  const isFile = (file) => statSync(join(root, file), { throwIfNoEntry: false })?.isFile();
+  const files = projectFiles(root).filter(isFile);
+  return Object.fromEntries(files.map((file) => [file, hash('sha256', readFileSync(join(root, file)))]));
+}
+
+async function connections({ steps }, { version, suites }, env) {
+  for (const suite of suites) {
+    const files = testFilesOf(suite).filter((file) =>
+      testsOfConnections.some((path) => file.startsWith(path)),
+    );
+    const title = `${suite} tests of connections on Node ${version}`;
+    await steps.tests(title, npm(scriptOfSuite[suite], ...files), { env });
+  }
+}
+
+/**
+ * Resolves to the variables that choose this version of Node. It comes from npm, because conda-forge lacks some releases. npm has
+ * no build for some systems, where the result is undefined.
+ */
+async function installNode({ steps, programs }, version) {
+  const folder = join(programs, `node-${version}`);
+  const name = `node-${process.platform}-${process.arch}@${version}`;
+  let isInstalled;
+  await steps.run(`install of Node ${version}`, async ({ exec }) => {
+    const flags = ['--silent', '--no-save', '--ignore-scripts', '--prefer-offline'];
+    isInstalled = await exec(['npm', 'install', ...flags, '--prefix', folder, name]);
+    if (!isInstalled) process.stdout.write(`skipped: ${name} cannot be installed\n`);
+    return true;
+  });
+  const PATH = [join(folder, 'node_modules/.bin'), process.env.PATH].join(delimiter);
+  return isInstalled ? { PATH } : undefined;
+}
+
+async function nightlyChecks({ steps, seed }) {
+  await steps.command('quick tests under pauses', ['node', 'scripts/test-under-pauses.mjs']);
+  await steps.command(
+    `simulator: 1,000 fresh seeds from ${seed}`,
+    npm('sim', '--seeds', '1000', '--from', seed),
+  );
+  await steps.command('all tests of the benchmarks', [
+    'npm',
+    'run',
+    '-s',
+    '--prefix',
+    'benchmarks',
+    'test:slow',
+  ]);
+  await steps.command(
+    'the build script of each package',
+    npm('build', '--force', '--output-logs=errors-only'),
+  );
+  process.stdout.write(
+    `To replay a failed file: KV_TEST_SEED=${seed} npm test -- FILE, or the same with npm run test:long\n`,
+  );
+}
