@@ -32,4 +32,9 @@ Object.assign(process.env, {
 const steps = new Steps();
 await steps.run('install and build', () => setUp().then(() => true));
 await runs[name]({ steps, programs, seed }, chosen);
+if (seed !== undefined) {
+  process.stdout.write(
+    `To replay a failed file: KV_TEST_SEED=${seed} npm test -- FILE, or the same with npm run test:long\n`,
+  );
+}
 process.exitCode = steps.sumUp() ? 0 : 1;

@@ -46,6 +46,7 @@ export const releaseTests = {
   ],
 
   simulations: [
+    'packages/simulator/test/backups/weeks.test.ts',
     'packages/simulator/test/clock-histories/clock-histories.test.ts',
     'packages/simulator/test/failing-seed.test.ts',
     'packages/simulator/test/invariants.test.ts',
@@ -70,7 +71,6 @@ export const releaseTests = {
     'apps/local-cluster/test/large-values-in-tools.test.ts',
     'apps/local-cluster/test/restore-drill.test.ts',
     'benchmarks/test/smoke.test.ts',
-    'packages/simulator/test/backups/weeks.test.ts',
   ],
 
   upgrades: [

@@ -82,8 +82,8 @@ async function lintAndProofs(run) {
     steps.command('format', npm('format:check'), beside(fast)),
   ]);
   await generatedFiles(run);
-  // The linter takes minutes, so the steps that would leave a core idle run beside it. Its low priority keeps it from delaying them.
-  const linting = steps.command('lint', ['nice', '-n', '19', ...npm('lint')], beside(fast));
+  // The linter takes minutes, so the steps that would leave a core idle run beside it.
+  const linting = lint(run, fast);
   await steps.command('protocol: lint, format, breaking changes', npm('proto:lint'));
   const suites = seed === undefined ? ['quick'] : ['quick', 'long'];
   if (onOldest !== undefined) await connections(run, { version: oldestNode, suites }, onOldest);
@@ -93,6 +93,13 @@ async function lintAndProofs(run) {
 
   const profiles = npm('sim', '--full', ...ifLight(run, '--light'));
   await steps.command('simulator: every profile and past failure', profiles, { env: fast });
+}
+
+/** The linter has the lowest priority, so that it does not delay the tests beside it. */
+async function lint({ steps }, env) {
+  const nice = ['nice', '-n', '19'];
+  await steps.command('lint of the scripts', [...nice, ...npm('lint:root')], beside(env));
+  await steps.command('lint of the packages', [...nice, ...npm('lint:workspace')], beside(env));
 }
 
 async function proofsOfRelease(run, checks) {
@@ -187,8 +194,5 @@ async function nightlyChecks({ steps, seed }) {
   await steps.command(
     'the build script of each package',
     npm('build', '--force', '--output-logs=errors-only'),
-  );
-  process.stdout.write(
-    `To replay a failed file: KV_TEST_SEED=${seed} npm test -- FILE, or the same with npm run test:long\n`,
   );
 }

@@ -58,7 +58,7 @@ export class Steps {
     return this.run(title, ({ exec }) => exec(words), options);
   }
 
-  /** Runs a command such as `npm test`, and counts its tests. It fails if it reports no result. */
+  /** Runs a command such as `npm test`, and counts its tests. It also fails if no test has run, as when all were skipped. */
   tests(title, words, options) {
     const act = async (step) => {
       const report = this.#scratchFile();
@@ -66,7 +66,7 @@ export class Steps {
       const { passed = 0, failed = 1 } = readResult(report) ?? {};
       this.#passed += passed;
       step.failures = failed;
-      return hasSucceeded && failed === 0;
+      return hasSucceeded && failed === 0 && passed > 0;
     };
     return this.run(title, act, options);
   }

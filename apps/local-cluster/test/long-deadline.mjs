@@ -1,6 +1,6 @@
 /**
- * Loaded into a gateway with `--import`. It gives commands a minute instead of 2.8 s, so that a stalled machine fails none. It replaces
- * one export of the module of limits, which also works for the gateways of older releases.
+ * Loaded into a gateway with `--import`. It gives commands a minute instead of 2.8 s, by replacing one export of the module of limits.
+ * That also works for the gateways of older releases. A gateway that has lost all its nodes still refuses new commands at once.
  */
 import module from 'node:module';
 import { isMainThread } from 'node:worker_threads';

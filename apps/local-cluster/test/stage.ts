@@ -15,7 +15,7 @@ const { env } = process;
 /** Continuous integration makes a few costly tests smaller, except in its nightly run. */
 export const isLight = env['KV_TEST_LIGHT'] === '1';
 
-/** Clients and locks get this long, so that a stalled machine fails no test. The simulator checks how soon answers come. */
+/** This time outlasts a stall of the machine. The simulator checks how soon answers come. */
 export const ampleMs = 60_000;
 
 const isKept = env['KV_TEST_KEEP'] !== undefined;

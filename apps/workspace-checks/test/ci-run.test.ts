@@ -34,6 +34,11 @@ describe('.ci/run and .ci/run release', () => {
     expect(both.sort()).toEqual(['quick tests', ...testFilesOf('long')].sort());
   });
 
+  it('are both part of the nightly run', async () => {
+    const both = [...(await checksOf('all')), ...(await checksOf('release'))];
+    expect(await checksOf('nightly')).toEqual(expect.arrayContaining(both));
+  });
+
   it('are divided by a list that names only long test files, each once', async () => {
     expect(await checksOf('release', 'tests')).toEqual(releaseFiles.toSorted());
   });
@@ -42,7 +47,8 @@ describe('.ci/run and .ci/run release', () => {
 it('.ci/run keeps the slow checks that every change must pass', async () => {
   expect(await checksOf('all')).toEqual(
     expect.arrayContaining([
-      'lint',
+      'lint of the packages',
+      'lint of the scripts',
       'types',
       'simulator: every profile and past failure',
       'apps/local-cluster/test/all-killed.test.ts',
@@ -78,17 +84,22 @@ describe('.ci/run release', () => {
   });
 });
 
-it('a run goes on after a failed step, repeats none, and counts a test command without a result as failed', async () => {
+it('a run goes on after a failed step, repeats none, and counts a test command that ran no test as failed', async () => {
   const program = `import { Steps } from './scripts/ci/steps.mjs';
     const steps = new Steps();
     const node = (script) => [process.execPath, '-e', script];
+    const write = node('fs.writeFileSync(process.env.KV_TEST_REPORT, process.argv[1])');
+    const reporting = (passed, failed) => [...write, JSON.stringify({ passed, failed })];
     await steps.command('bad', node('console.log("tried"); process.exit(1)'));
     await steps.command('good', node('console.log("ran")'), { isBeside: true });
     await steps.tests('silent', node(''));
-    await steps.tests('tests', node('fs.writeFileSync(process.env.KV_TEST_REPORT, JSON.stringify({ passed: 4, failed: 2 }))'));
+    await steps.tests('skips', reporting(0, 0));
+    await steps.tests('tests', reporting(4, 2));
     console.log(steps.sumUp());`;
   const output = await runIn(workspace, process.execPath, ['--input-type=module', '-e', program]);
   const [steps, summary] = output.replaceAll(/ +\d+ s +/g, ' ').split('== all steps\n');
   expect(steps).toContain('== bad\ntried\nFAILED bad\n\n== good\nran\n');
-  expect(summary).toBe('FAILED bad\npassed good\nFAILED silent\nFAILED tests\n\n4 passed, 4 failed\nfalse\n');
+  expect(summary).toBe(
+    'FAILED bad\npassed good\nFAILED silent\nFAILED skips\nFAILED tests\n\n4 passed, 5 failed\nfalse\n',
+  );
 });
