@@ -449,6 +449,9 @@ importers:
       '@kv/client':
         specifier: workspace:*
         version: link:../../packages/client
+      '@kv/streams':
+        specifier: workspace:*
+        version: link:../../packages/streams
       commander:
         specifier: 'catalog:'
         version: 14.0.3

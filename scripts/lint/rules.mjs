@@ -145,7 +145,7 @@ const mayImport = {
     'testing',
   ],
   'apps/cli': ['access', 'arguments', 'errors', 'client', 'doctor', 'cli-core', 'storage', 'watch'],
-  'apps/redis': ['arguments', 'client', 'cli-core'],
+  'apps/redis': ['arguments', 'client', 'cli-core', 'streams'],
   'apps/local-cluster': ['errors', 'client', 'node', 'redis'],
 };
 

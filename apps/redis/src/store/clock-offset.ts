@@ -3,6 +3,7 @@
  * difference between the two. Writes need no correction, because the client sends the time that is left.
  */
 import { KvError, type NodeStatus } from '@kv/client';
+import { Distance } from '@kv/streams';
 
 import { checkIntervalMs, clockProbeMs, clocksAgreeMs, clockToleranceMs, outageMs } from '../limits.js';
 import type { Client, ResolvedPorts } from '../ports.js';
@@ -15,8 +16,7 @@ export class ClockOffset {
   readonly #endpoints: readonly string[];
   readonly #ports: Pick<ResolvedPorts, 'clock' | 'sleep'>;
   readonly #onStatus: ((status: NodeStatus) => void) | undefined;
-  /** The shortest round trip to each node. Load lengthens only the others, so this one shows the distance. */
-  readonly #roundTripsMs = new Map<string, number>();
+  readonly #distancesById = new Map<string, Distance>();
   /** How far the gateway's clock is ahead of the cluster's. */
   #aheadMs = 0;
   #isConfirmed = false;
@@ -62,7 +62,7 @@ export class ClockOffset {
 
   /** Returns the round trip to the farthest node that has told its time, or 0. */
   get farthestRoundTripMs(): number {
-    return Math.max(0, ...this.#roundTripsMs.values());
+    return Math.max(0, ...Array.from(this.#distancesById.values(), ({ estimateMs }) => estimateMs));
   }
 
   /** Returns whether `moved` is right for this entry without a new measurement. */
@@ -115,7 +115,8 @@ export class ClockOffset {
         this.#onStatus?.(status);
         if (!serving || byNode.has(id)) return;
         const roundTripMs = clock.monotonicMs() - askedAtMs;
-        this.#roundTripsMs.set(id, Math.min(roundTripMs, this.#roundTripsMs.get(id) ?? Infinity));
+        if (!this.#distancesById.has(id)) this.#distancesById.set(id, new Distance());
+        this.#distancesById.get(id)!.observe(roundTripMs, { isBusy: client.needsDrain });
         const aheadMs = this.#steadied(clock.nowMs() - serverTimeMs, roundTripMs);
         const other = [...byNode.values()].find((each) => Math.abs(each - aheadMs) <= clocksAgreeMs);
         if (other !== undefined) resolve({ offsets: [other, aheadMs], isConfirmed: true });

@@ -12,6 +12,8 @@ import {
   refusedBytesPerMs,
   refusedPauseMsMax,
   requestBytesWeight,
+  slowBytesPerMs,
+  slowCostPerMs,
   timestampWindowMs,
   windowBytesMax,
   windowCut,
@@ -67,6 +69,11 @@ export class Window {
   /** The number of operations that wait. */
   get waiting(): number {
     return this.#line.length;
+  }
+
+  /** Returns how long a slow machine may need for the operations in flight. */
+  get workMs(): number {
+    return this.#cost / slowCostPerMs + this.#bytes / slowBytesPerMs;
   }
 
   /** Returns the longest latency of the last seconds. It fades with time. */

@@ -17,7 +17,7 @@ export class DistanceChecks {
     this.#endpoints = endpoints;
   }
 
-  /** Called now and then while the client is in use. On a local network without zones it calls no node. */
+  /** Called now and then while the client is in use. On a local network without zones it calls only nodes whose answers are late. */
   run(members: readonly Member[], nowMs: number): void {
     const farthestMs = Math.max(...members.map(({ base }) => base.queue.roundTrip.ms ?? 0));
     const usable = members.filter(({ contact }) => contact !== undefined);
@@ -40,9 +40,11 @@ export class DistanceChecks {
     const fastestMs = Math.min(...members.map(({ base }) => base.queue.roundTrip.latestMs));
     for (const member of members) {
       const { ms = Infinity, recentMs } = member.base.queue.roundTrip;
-      member.isSlow = recentMs > Math.max(ms, fastestMs) + slowByMs;
+      // A node of the client's zone is preferred at any distance, so a longer link must not excuse it.
+      const usualMs = member.isInZone && ms < Infinity ? 0 : ms;
+      member.isSlow = recentMs > Math.max(usualMs, fastestMs) + slowByMs;
     }
-    if (preferred.some(wasLatelySlow)) return members;
+    if (preferred.some((member) => member.isSlow || wasLatelySlow(member))) return members;
     return members.filter((member) => member.isSlow || preferred.includes(member));
   }
 

@@ -34,12 +34,16 @@ export class TimedCalls {
     };
     wait();
     const beganAtMs = queue.nowMs();
+    const backlogMs = queue.backlogMs(beganAtMs);
     try {
       const response = await new Promise<T>((resolve, reject) => {
         signal.addEventListener('abort', () => reject(signal.reason as Error));
         call({ signal, timeoutMs: contactTimeoutMs }).then(resolve, reject);
       });
-      queue.roundTrip.observeCall(queue.nowMs() - beganAtMs);
+      const nowMs = queue.nowMs();
+      const callMs = nowMs - beganAtMs;
+      const isBusy = callMs < Math.max(backlogMs, queue.backlogMs(nowMs));
+      queue.roundTrip.observeCall(callMs, { isBusy });
       return response;
     } finally {
       cancel();
