@@ -1,6 +1,6 @@
 import { expect, it } from '@jest/globals';
 import { KvError } from '@kv/errors';
-import { physicalMs, type Timestamp } from '@kv/hlc';
+import { maxDriftMsDefault, physicalMs, type Timestamp } from '@kv/hlc';
 import type { PutRequest } from '@kv/proto';
 
 import { KvClient } from '../src/index.js';
@@ -18,7 +18,8 @@ it('a large put that arrives too late gets a wider bound, and its node does not 
   const [first, second] = callsOf('put').map(({ request }) =>
     physicalMs((request as PutRequest).stampNotAfter as Timestamp),
   );
-  expect(Math.floor((second! - first!) / timestampWindowMs)).toBe(2);
+  // The fake refuses at once, which also shows a gap between clocks.
+  expect(Math.floor((second! - first! - maxDriftMsDefault) / timestampWindowMs)).toBe(2);
   expect(callsOf('describe')).toHaveLength(healthChecks);
 });
 

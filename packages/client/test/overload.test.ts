@@ -6,6 +6,7 @@ import type { ManualClock } from '@kv/testing';
 
 import { KvClient } from '../src/index.js';
 import { heldCostMax, manyUnderWayFirst, windowFirst } from '../src/limits.js';
+import { NodeClock } from '../src/retries/node-clock.js';
 import { TimestampBounds } from '../src/retries/timestamp-bounds.js';
 import { HotKeys, slotOf } from '../src/routing/hot-keys.js';
 import { createFakeCluster, type Fault } from './fake-cluster.js';
@@ -259,9 +260,10 @@ it('a commit that was refused for load is sent again, and its function runs once
 
 it('an answer that was read late does not set the server time back', () => {
   const timestamps = new TimestampBounds();
-  timestamps.observe(2 ** 50, 0);
+  const clock = new NodeClock();
+  timestamps.observe(clock, 2 ** 50, 0);
   const estimate = timestamps.serverTime(600);
-  timestamps.observe(2 ** 50, 600, 0);
+  timestamps.observe(clock, 2 ** 50, 600, 0);
   expect(timestamps.serverTime(600)).toBe(estimate);
 });
 

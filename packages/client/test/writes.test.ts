@@ -193,7 +193,7 @@ describe('bounds of timestamps (rule 11)', () => {
     await expect(cluster.settle(client.put('k', 'v', { timeoutMs: 300 }))).rejects.toMatchObject({
       outcome: 'unknown',
     });
-    cluster.node('a:1').skewMs = -400;
+    cluster.node('a:1').skewMs = -450;
     const next = cluster.settle(client.put('k', 'v', { timeoutMs: 20 }));
     await expect(next).rejects.toMatchObject({ code: 'timeout', outcome: 'not-applied' });
     expect(puts(cluster)).toHaveLength(1);

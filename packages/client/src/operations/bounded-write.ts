@@ -1,10 +1,11 @@
 import { valueBytesMaxBeforeUpgrade } from '@kv/arguments';
 import { KvError, type Outcome } from '@kv/errors';
+import { maxDriftMsDefault, plusMs, type Timestamp } from '@kv/hlc';
 import type { FenceResponse, OperationResult } from '@kv/proto';
 
 import { checkedLifetimeMs, expiredTtlMs, wallClockOf } from '../arguments/lifetime.js';
 import type { Contact } from '../discovery/member.js';
-import { valueBytesPerWindow } from '../limits.js';
+import { timestampWindowMs, valueBytesPerWindow } from '../limits.js';
 import { Fences, type Verdict } from '../retries/fences.js';
 import { roomInMs, type TimestampBounds } from '../retries/timestamp-bounds.js';
 import { type AttemptEnd, Operation } from './base-operation.js';
@@ -36,12 +37,18 @@ export abstract class BoundedWrite<T, R> extends Operation<T, R> {
   /** Set while the outcome of an update is unknown. */
   #fences: Fences | undefined = undefined;
   #expiresAtMs: number | undefined = undefined;
+  /** The last attempt was refused as too late this long before its upper bound, so some clock is at least that far ahead. */
+  #provenGapMs = 0;
 
   protected abstract get timestamps(): TimestampBounds;
 
   /** The size of the largest value that the operation writes. */
   protected get valueBytes(): number {
     return 0;
+  }
+
+  protected get hasExpiryDate(): boolean {
+    return this.#expiresAtMs !== undefined;
   }
 
   /** Makes the lost answer of an update from those of its fences. */
@@ -97,8 +104,7 @@ export abstract class BoundedWrite<T, R> extends Operation<T, R> {
       return;
     }
     const nowMs = this.attempts!.ports.clock.monotonicMs();
-    // The upper bound of a large commit or value may lie further ahead than the nodes allow a ballot.
-    const waitMs = this.windows > 1 ? roomInMs(this.upper, this.timestamps.upper(Infinity, nowMs)) : 0;
+    const waitMs = roomInMs(this.upper, plusMs(this.#nodeTime(nowMs), this.#fitMs + 1));
     const timeoutMs = Math.max(1, Math.ceil(this.dueAtMs - nowMs));
     if (waitMs > 0) this.attempts!.postpone(this, waitMs, nowMs);
     else this.#fences.send(contact, timeoutMs, (verdict, atMs) => this.#fenced(verdict, atMs));
@@ -111,7 +117,7 @@ export abstract class BoundedWrite<T, R> extends Operation<T, R> {
         this.answered({ id: 0, ...this.tracedResult!(verdict.responses) }, nowMs);
         return;
       case 'not-applied':
-        this.timestamps.observe(verdict.serverTime, nowMs, this.sentAtMs);
+        this.observeTime(verdict.serverTime, nowMs);
         this.#fences = undefined;
         this.mayHaveEffect = false;
         this.failure = undefined;
@@ -123,6 +129,14 @@ export abstract class BoundedWrite<T, R> extends Operation<T, R> {
       case 'failed':
         attempts.failed(this, verdict.error, nowMs);
     }
+  }
+
+  override lost(error: KvError, nowMs: number): void {
+    // A `timeout` that comes long before the attempt's own means that no timestamp was left below the upper bound.
+    const isEarly = nowMs - this.sentAtMs < this.timeoutMs / 2;
+    const isRefused = error.code === 'timeout' && isEarly && this.upper > this.#lower;
+    this.#provenGapMs = isRefused ? roomInMs(this.upper, this.#nodeTime(nowMs)) : 0;
+    super.lost(error, nowMs);
   }
 
   override end(end: AttemptEnd): void {
@@ -165,17 +179,49 @@ export abstract class BoundedWrite<T, R> extends Operation<T, R> {
     if (writtenKeys !== undefined)
       for (const key of writtenKeys) lower = Math.max(lower, timestamps.lower(key, nowMs));
     const leftMs = this.endsAtMs + this.attempts!.overload.graceMs(this, nowMs) - nowMs;
-    const upper = timestamps.upper(leftMs, nowMs);
+    const nodeTime = this.#nodeTime(nowMs);
+    const aheadMs = this.#upperAheadMs(nodeTime, leftMs, nowMs);
+    const upper = plusMs(nodeTime, Math.min(aheadMs, this.#fitMs));
     const waitMs = roomInMs(lower, upper);
     if (waitMs > 0) return waitMs;
     const known = request.ifVersion?.timestamp ?? 0;
-    this.#above = this.isRepeatable ? lower : Math.max(lower, timestamps.present({ upper, known }, nowMs));
+    const present = this.isRepeatable ? 0 : timestamps.present({ nodeTime, upper, known }, nowMs);
+    this.#above = Math.max(lower, present);
     request.stampAbove = this.#above;
-    this.upper = this.windows > 1 ? timestamps.upper(leftMs, nowMs, this.windows) : upper;
+    this.upper = plusMs(nodeTime, aheadMs);
     request.stampNotAfter = this.upper;
     if (!this.isRepeatable) this.#operationId = request.operationId ??= this.attempts!.nextUpdateId();
     this.fillTtl(request);
     return 0;
+  }
+
+  /**
+   * Returns how far the upper bound lies ahead of the node's time. A faster clock may issue the timestamp, or may have issued the key's last
+   * version, so the bound allows for the gap. That room would let a delay move an expiry date, which therefore gets only a proven gap.
+   */
+  #upperAheadMs(nodeTime: Timestamp, leftMs: number, nowMs: number): number {
+    const windowMs = this.windows * timestampWindowMs;
+    const gapMs = this.#provenGapMs > 0 ? maxDriftMsDefault : this.timestamps.gapMs(nodeTime, nowMs);
+    const aheadMs = gapMs + Math.max(1, Math.min(windowMs, Math.floor(leftMs)));
+    return this.hasExpiryDate ? Math.min(aheadMs, this.#lagMs + this.#provenGapMs + windowMs) : aheadMs;
+  }
+
+  /** A lower bound fits this attempt's node if it lies at most this far ahead of the node's time. A later one could exceed the drift bound. */
+  get #fitMs(): number {
+    return this.#lagMs + timestampWindowMs;
+  }
+
+  /** The estimate of a node's time is behind by the way of its answers. */
+  get #lagMs(): number {
+    return Math.floor((this.contact!.queue.roundTrip.ms ?? 0) / 2);
+  }
+
+  #nodeTime(nowMs: number): Timestamp {
+    return this.timestamps.serverTime(nowMs, this.contact!.queue.nodeClock);
+  }
+
+  protected observeTime(serverTime: number, nowMs: number, { queue } = this.contact!): void {
+    this.timestamps.observe(queue.nodeClock, serverTime, nowMs, this.sentAtMs);
   }
 
   protected override abandon(): void {

@@ -66,6 +66,10 @@ export class Commit extends BoundedWrite<CommitResult<string, Version>, CommitRe
     return this.#writes.reduce((largest, { value }) => Math.max(largest, value?.length ?? 0), 0);
   }
 
+  protected override get hasExpiryDate(): boolean {
+    return this.#writes.some(({ expiresAtMs }) => expiresAtMs !== undefined);
+  }
+
   protected override get windows(): number {
     return Math.max(super.windows, Math.ceil(this.#keys / commitKeysPerWindow));
   }
@@ -95,7 +99,7 @@ export class Commit extends BoundedWrite<CommitResult<string, Version>, CommitRe
     const response = answered(commit);
     const { applied, versions, serverTime } = response;
     if (applied && versions.length !== this.#writes.length) throw noAnswer();
-    this.timestamps.observe(serverTime, nowMs, this.sentAtMs);
+    this.observeTime(serverTime, nowMs);
     if (applied)
       this.#writes.forEach(({ key }, index) => this.timestamps.acknowledge(key, versions[index]!.timestamp));
     return response;

@@ -77,10 +77,11 @@ export class Read<T> extends Operation<T, GetResponse> implements Divided {
   }
 
   /** A failed hedge is ignored, because the original read is still in flight. */
-  partOver({ result, error }: Part, nowMs: number): void {
+  partOver({ result, error, contact }: Part, nowMs: number): void {
     if (result === undefined || error !== undefined) return;
     this.#hedge = undefined;
     this.contact!.queue.withdraw(this);
+    this.contact = contact;
     this.answered(result, nowMs);
   }
 
@@ -94,7 +95,7 @@ export class Read<T> extends Operation<T, GetResponse> implements Divided {
   protected take({ get }: OperationResult, nowMs: number): GetResponse {
     const response = answered(get);
     const { hedges, timestamps } = this.#context.ports;
-    timestamps.observe(response.serverTime, nowMs, this.sentAtMs);
+    timestamps.observe(this.contact!.queue.nodeClock, response.serverTime, nowMs, this.sentAtMs);
     hedges.record(nowMs - this.beganAtMs);
     return response;
   }

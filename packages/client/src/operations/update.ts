@@ -73,7 +73,7 @@ export class Update<T, Name extends UpdateName>
   protected take(result: OperationResult, nowMs: number): ResponseOf<Name> {
     const response = answered(result[this.name]) as ResponseOf<Name>;
     const { serverTime, version } = response;
-    this.timestamps.observe(serverTime, nowMs, this.sentAtMs);
+    this.observeTime(serverTime, nowMs);
     if (version !== undefined) this.timestamps.acknowledge(this.key, version.timestamp);
     return response;
   }

@@ -103,7 +103,7 @@ export class Write<T> extends BoundedWrite<T, WriteResponse> {
   }
 
   protected override questionForTwo(second: Contact, nowMs: number): Question<WriteResponse> | undefined {
-    if (this.kind === 'ticket') return this.#ticketsOfTwo(nowMs);
+    if (this.kind === 'ticket') return this.#ticketsOfTwo(second, nowMs);
     const request = this.#request;
     if (request.ticket === undefined) return this.#withReservedVersion(second, nowMs);
     // Every attempt must store the same bytes, so the time to live stays as it was when the ticket was asked for.
@@ -112,7 +112,7 @@ export class Write<T> extends BoundedWrite<T, WriteResponse> {
     return this.#writeToTwo(request.ticket, ttlMs, second);
   }
 
-  #ticketsOfTwo(nowMs: number): Question<WriteResponse> | undefined {
+  #ticketsOfTwo(second: Contact, nowMs: number): Question<WriteResponse> | undefined {
     if (this.prepare(nowMs) > 0) return undefined;
     const { key, stampAbove, stampNotAfter } = this.ticket!;
     const message = { ticket: { key, stampAbove, stampNotAfter, replicaOnly: true } };
@@ -121,7 +121,9 @@ export class Write<T> extends BoundedWrite<T, WriteResponse> {
       compare: (one, other, atMs) => {
         const response = compareTickets(one, other);
         if (response === undefined) return undefined;
-        this.#takeTicket(response, atMs);
+        this.observeTime(one.ticket!.serverTime, atMs);
+        this.observeTime(other.ticket!.serverTime, atMs, second);
+        this.#takeTicket(response);
         return 'next-round';
       },
     };
@@ -158,6 +160,7 @@ export class Write<T> extends BoundedWrite<T, WriteResponse> {
       messages: [{ replicaWrite: first }, { replicaWrite: other }],
       compare: (one, two, nowMs) => {
         timestamps.reserve(one.replicaWrite?.reserved, nowMs);
+        this.observeTime(two.replicaWrite?.serverTime ?? 0, nowMs, second);
         const hasOwnExpiry = ttlMs !== undefined && this.#request.ticket === undefined;
         if (hasOwnExpiry && (this.#isAhead(one) || this.#isAhead(two))) return undefined;
         return compareWrites(version, one, two);
@@ -203,7 +206,9 @@ export class Write<T> extends BoundedWrite<T, WriteResponse> {
   protected take(result: OperationResult, nowMs: number): WriteResponse | undefined {
     const { timestamps } = this.#context.ports;
     if (this.kind === 'ticket') {
-      this.#takeTicket(answered(result.ticket), nowMs);
+      const response = answered(result.ticket);
+      this.observeTime(response.serverTime, nowMs);
+      this.#takeTicket(response);
       this.attempts!.send(this, this.contact!, nowMs);
       return undefined;
     }
@@ -213,8 +218,7 @@ export class Write<T> extends BoundedWrite<T, WriteResponse> {
     return response;
   }
 
-  #takeTicket({ ticket, serverTime, contended }: TicketResponse, nowMs: number): void {
-    this.timestamps.observe(serverTime, nowMs, this.sentAtMs);
+  #takeTicket({ ticket, contended }: TicketResponse): void {
     if (contended === true) this.set = new SetMessage(this.#request);
     else {
       this.#request.ticket = versionOf(ticket);
@@ -245,7 +249,7 @@ export class Write<T> extends BoundedWrite<T, WriteResponse> {
 
   protected override complete(response: WriteResponse, nowMs: number): void {
     const { timestamps } = this.#context.ports;
-    timestamps.observe(response.serverTime, nowMs, this.sentAtMs);
+    this.observeTime(response.serverTime, nowMs);
     // A write at ONE does not lift the key's lower bound, because the next coordinator may not ask the one replica that has it.
     const { consistency, ticket } = this.#request;
     const version = ticket ?? response.version;

@@ -2,6 +2,7 @@ import { describe, expect, it } from '@jest/globals';
 import { plusMs, timestampOf } from '@kv/hlc';
 
 import { reservedKeptMs, reservedVersionsMax } from '../limits.js';
+import { NodeClock } from './node-clock.js';
 import { TimestampBounds } from './timestamp-bounds.js';
 
 const now = timestampOf(Date.UTC(2026, 0, 1));
@@ -11,7 +12,7 @@ const version = (timestamp: number) => ({ timestamp, node: 65_537 });
 /** At 0 ms the servers' time is `now`. */
 function boundsNow(): TimestampBounds {
   const bounds = new TimestampBounds();
-  bounds.observe(now, 0);
+  bounds.observe(new NodeClock(), now, 0);
   return bounds;
 }
 
@@ -48,16 +49,18 @@ describe('bounds of timestamps (rule 11)', () => {
     expect(bounds.size).toBeLessThan(2_500);
   });
 
-  it('follow the node that told the time last, also if its clock is behind', () => {
-    const bounds = boundsNow();
-    expect(bounds.upper(5_000, 100)).toBe(plusMs(now, 500));
-    bounds.observe(plusMs(now, -300), 100);
-    expect(bounds.upper(5_000, 100)).toBe(plusMs(now, 100));
-    expect(bounds.upper(50, 100)).toBe(plusMs(now, -250));
+  it('follow the clock of each node, and know its gap to the fastest one', () => {
+    const bounds = new TimestampBounds();
+    const [right, slow] = [new NodeClock(), new NodeClock()];
+    bounds.observe(right, now, 0);
+    bounds.observe(slow, plusMs(now, -300), 0);
+    const times = [right, slow].map((clock) => bounds.serverTime(100, clock));
+    expect(times).toEqual([plusMs(now, 100), plusMs(now, -200)]);
+    expect(times.map((time) => bounds.gapMs(time, 100))).toEqual([0, 300]);
   });
 
   it('cannot be told before a node told its time', () => {
-    expect(() => new TimestampBounds().upper(5_000, 0)).toThrow(
+    expect(() => new TimestampBounds().serverTime(0)).toThrow(
       expect.objectContaining({ code: 'unavailable', outcome: 'not-applied' }),
     );
   });

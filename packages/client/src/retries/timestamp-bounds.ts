@@ -5,7 +5,7 @@
  * outcome. The window is narrow, because servers refuse timestamps far ahead of their clocks.
  */
 import { KvError } from '@kv/errors';
-import { isTimestamp, physicalMs, plusMs, type Timestamp } from '@kv/hlc';
+import { isTimestamp, maxDriftMsDefault, physicalMs, plusMs, type Timestamp } from '@kv/hlc';
 import type { Version } from '@kv/proto';
 import { nameOf } from '@kv/watch';
 
@@ -14,17 +14,15 @@ import {
   expiryClockMsMax,
   fastestClockKeptMs,
   fastestClockShareMax,
-  lateAnswerMs,
   reservedKeptMs,
   reservedVersionsMax,
-  timestampWindowMs,
 } from '../limits.js';
+import type { NodeClock } from './node-clock.js';
 
 /** All times in milliseconds are by the monotonic clock. */
 export class TimestampBounds {
-  /** The latest time that a server reported. It arrived at `#toldAtMs`. */
-  #serverTime: Timestamp | undefined;
-  #toldAtMs = 0;
+  /** The clock of the node that reported its time last. */
+  #latestClock: NodeClock | undefined;
   /** How far the fastest clock of a node is ahead of the monotonic clock. That node reported its time at `#fastestToldAtMs`. */
   #fastestOffsetMs = -Infinity;
   #fastestToldAtMs = -Infinity;
@@ -48,17 +46,11 @@ export class TimestampBounds {
     return this.#abandoned.size;
   }
 
-  /**
-   * Records a server's time. The latest one counts and not the highest, or the bounds would be too far ahead for a node whose
-   * clock is behind. But a late answer never sets the estimate back. It may have waited in the socket while this process was busy, and the
-   * next bounds would have passed before they are sent.
-   */
-  observe(serverTime: number, nowMs: number, askedAtMs = nowMs): void {
+  /** Records the time that the node with this clock has reported. */
+  observe(clock: NodeClock, serverTime: number, nowMs: number, askedAtMs = nowMs): void {
     if (!(serverTime > 0 && isTimestamp(serverTime))) return;
-    const isLate = nowMs - askedAtMs > lateAnswerMs && this.#serverTime !== undefined;
-    if (isLate && serverTime < this.serverTime(nowMs)) return;
-    this.#serverTime = serverTime;
-    this.#toldAtMs = nowMs;
+    if (!clock.observe(serverTime, nowMs, askedAtMs)) return;
+    this.#latestClock = clock;
     const offsetMs = serverTime / timestampsPerMs - nowMs;
     if (offsetMs < this.#fastestOffsetMs && nowMs - this.#fastestToldAtMs < fastestClockKeptMs) return;
     this.#fastestOffsetMs = offsetMs;
@@ -66,14 +58,13 @@ export class TimestampBounds {
   }
 
   /**
-   * Estimates the servers' time. The estimate is never ahead of the node that last reported it.
+   * Estimates the time of the node with this clock, or else of the node that reported its time last.
    *
    * @throws KvError with `not-applied` if no node has reported its time yet
    */
-  serverTime(nowMs: number): Timestamp {
-    if (this.#serverTime !== undefined) {
-      return plusMs(this.#serverTime, Math.max(0, Math.floor(nowMs - this.#toldAtMs)));
-    }
+  serverTime(nowMs: number, clock?: NodeClock): Timestamp {
+    const known = clock?.isKnown === true ? clock : this.#latestClock;
+    if (known !== undefined) return known.timeAt(nowMs);
     throw new KvError(
       'unavailable',
       'no node is ready for requests yet; `kv status` shows what they wait for',
@@ -85,7 +76,7 @@ export class TimestampBounds {
 
   /** Whether this machine's wall clock shows the servers' time, closely enough to set an expiry. */
   agreesWith(wallMs: number, nowMs: number): boolean {
-    if (this.#serverTime === undefined) return false;
+    if (this.#latestClock === undefined) return false;
     return Math.abs(wallMs - physicalMs(this.serverTime(nowMs))) <= expiryClockMsMax;
   }
 
@@ -100,22 +91,22 @@ export class TimestampBounds {
    * Estimates a timestamp above every version that has been issued so far. An update lies above it, so that a fence can tell the update
    * from earlier writes (protocol rule 58). A wrong estimate only makes an outcome `unknown` that could have been known.
    *
-   * @param range `upper` is the update's upper bound, and `known` is the version in its condition or 0
+   * @param range The update has room from `nodeTime` to `upper`, and `known` is the version in its condition or 0.
    */
-  present({ upper, known }: { readonly upper: number; readonly known: number }, nowMs: number): number {
+  present(
+    { nodeTime, upper, known }: Readonly<Record<'nodeTime' | 'upper' | 'known', number>>,
+    nowMs: number,
+  ): number {
     const fastestMs = Math.floor(this.#fastestOffsetMs + nowMs) + 1;
     const estimate = Math.max(fastestMs * timestampsPerMs, this.#highestWritten, known);
     // A clock that is far ahead must leave the update room below its upper bound.
-    const serverTime = this.serverTime(nowMs);
-    return Math.min(estimate, serverTime + Math.floor((upper - serverTime) * fastestClockShareMax));
+    return Math.min(estimate, nodeTime + Math.floor((upper - nodeTime) * fastestClockShareMax));
   }
 
-  /** Returns the upper bound of an attempt that is sent now. */
-  upper(leftMs: number, nowMs: number, windows = 1): Timestamp {
-    return plusMs(
-      this.serverTime(nowMs),
-      Math.max(1, Math.min(windows * timestampWindowMs, Math.floor(leftMs))),
-    );
+  /** Returns how far the fastest clock is ahead of a node's time, up to the gap that clocks may have. */
+  gapMs(nodeTime: Timestamp, nowMs: number): number {
+    const gapMs = Math.floor(this.#fastestOffsetMs + nowMs - nodeTime / timestampsPerMs);
+    return Math.max(0, Math.min(maxDriftMsDefault, gapMs));
   }
 
   /** Records that an attempt with this upper bound has an unknown outcome. */

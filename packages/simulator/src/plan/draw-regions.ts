@@ -23,6 +23,13 @@ export function drawRoundTrips(random: SeededRandom, zones: readonly string[]): 
   );
 }
 
+/** Returns the skew of each node. Half of the gaps are the widest, because only those exceed the window of a timestamp. */
+export function drawClockGap(random: SeededRandom, zones: readonly string[], gapMsMax: number): number[] {
+  const skewedZone = random.pick(zones);
+  const skewMs = random.pick([-gapMsMax, gapMsMax]) * Math.min(1, 2 * random.float());
+  return zones.map((zone) => (zone === skewedZone ? skewMs : 0));
+}
+
 /** Each zone has one client with the option `zone`, and one without. */
 export function placesOfClients(zones: readonly string[]): Pick<ClientPlan, 'zone' | 'namesZone'>[] {
   return [true, false].flatMap((namesZone) => zones.map((zone) => ({ zone, namesZone })));

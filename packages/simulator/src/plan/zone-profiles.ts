@@ -40,6 +40,19 @@ export const regions = {
   staged: ['staged-region-loss'],
 } as const satisfies Profile;
 
+/** One zone's clocks are off by as much as is allowed. Further faults of clocks would exceed that. */
+const clockGap = {
+  faults: { clock: 0, 'machine-sleep': 0, staged: 0 },
+  zones: ['xyz', 'xyz', 'xyzx', 'xyzxyz'],
+  clockGapMsMax: 450,
+  isLocal: true,
+  safetyMs: 32_000,
+  operations: 600,
+  ttlShare: 0.2,
+  lockTtlMs: 5_000,
+  workloads: [{ hasUpdates: true }, { hasTransactions: true, hasExports: true }],
+} as const satisfies Profile;
+
 /** The profiles whose nodes have zones, and fail by zones (rules 17, 38 and 39). */
 export const zoneProfiles = {
   /** Nothing is purged, because the simulator purges within two seconds, and an update whose answer is lost may then end `unknown`. */
@@ -78,4 +91,5 @@ export const zoneProfiles = {
     staged: ['staged-half-restarts', 'staged-half-restarts', 'staged-drift'],
   },
   'zones-drift': { ...zoned, ...drifting },
+  'zones-clock-gap': clockGap,
 } as const satisfies Record<string, Profile>;
