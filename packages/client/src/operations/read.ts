@@ -32,6 +32,10 @@ export class Read<T> extends Operation<T, GetResponse> implements Divided {
     this.#context = context;
   }
 
+  override get consistency(): ConsistencyLevel {
+    return this.get!.consistency;
+  }
+
   /** A read at LINEARIZABLE is the same as one at QUORUM. */
   protected override get isForTwo(): boolean {
     if (this.goesHome) return false;

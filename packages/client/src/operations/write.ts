@@ -69,6 +69,10 @@ export class Write<T> extends BoundedWrite<T, WriteResponse> {
     return ticket === undefined && this.set === undefined ? 'ticket' : 'write';
   }
 
+  override get consistency(): ConsistencyLevel {
+    return this.#request.consistency;
+  }
+
   override get isUpdate(): boolean {
     return this.set !== undefined;
   }

@@ -4,7 +4,7 @@
  * differ. A single coordinator sends everything in order.
  *
  * A read is hot if a write of its key is in flight, and a write is hot if several are. If many operations are hot, all operations
- * go to the home. Otherwise none does, because splitting a batch costs more than a few conflicts.
+ * go to the home, unless it is far. Otherwise none does, because splitting a batch costs more than a few conflicts.
  *
  * Keys are told apart by a few bits of their hashes. A collision only makes an operation seem hot.
  */
@@ -36,6 +36,10 @@ export class HotKeys {
   /** Returns whether the operation's slot has writes in flight other than the operation itself. */
   hasOtherWrites({ slot, isWrite }: { readonly slot: number; readonly isWrite: boolean }): boolean {
     return this.#writesInFlight[slot]! > (isWrite ? 1 : 0);
+  }
+
+  isBeingWritten(slot: number): boolean {
+    return this.#writesInFlight[slot]! > 0;
   }
 
   beginWrite(slot: number): void {

@@ -29,6 +29,13 @@ export class NearestOwners {
     return this.#shared(usable.filter((place) => nearest.includes(members[place]!)));
   }
 
+  /** Returns whether the round trip to one of the owners is shorter by `nearerByMs` than that to this member. */
+  isFar(place: number, owners: readonly number[]): boolean {
+    const nearerMs = (this.#members[place]!.base.queue.roundTrip.ms ?? 0) - nearerByMs;
+    if (nearerMs < 0) return false;
+    return owners.some((owner) => (this.#members[owner]!.base.queue.roundTrip.ms ?? Infinity) <= nearerMs);
+  }
+
   /** This runs for every operation, so it allocates nothing. */
   #areEquallyNear(owners: readonly number[]): boolean {
     let inZone = 0;
