@@ -5,13 +5,19 @@ import { DistanceChecks } from './distance-checks.js';
 import type { Contact, Member } from './member.js';
 import { nearestOf } from './nearness.js';
 import { RoundTrip } from './round-trip.js';
+import { StallHistory } from './stall-history.js';
 
 /** Node `a` is in the client's zone. Returns a function that lets ten seconds pass with these round trips, and names the nearest nodes. */
 function clientInZone() {
   const members = ['a', 'b', 'c'].map((endpoint) => {
     const base = { endpoint, queue: { roundTrip: new RoundTrip() } };
     base.queue.roundTrip.observeCall(1);
-    return { base, contact: base, isInZone: endpoint === 'a', isSlow: false } as unknown as Member;
+    return {
+      base,
+      contact: base,
+      isInZone: endpoint === 'a',
+      stalls: new StallHistory(),
+    } as unknown as Member;
   });
   let roundTripsMs: Record<string, number> = {};
   const status = ({ endpoint, queue }: Contact) => {

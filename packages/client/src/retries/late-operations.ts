@@ -47,12 +47,16 @@ export function failAttemptsAt(
   { contact, sickness }: { readonly contact: Contact; readonly sickness: Sickness },
   nowMs: number,
 ): void {
-  const operations: Operation[] = [];
-  for (let each = schedule.first; each !== undefined; each = each.after)
-    if (each.state === 'sent' && each.contact!.queue === contact.queue && each.isRetried)
-      operations.push(each);
-  for (const operation of operations) {
+  for (const operation of operationsAt(schedule, contact)) {
     const outcome = operation.isUnsent ? 'not-applied' : undefined;
     operation.lost(new KvError('unavailable', sickness.message, { reason: sickness.reason, outcome }), nowMs);
   }
+}
+
+/** Returns the operations that wait at this node, and may have another attempt. */
+export function operationsAt(schedule: Schedule<Operation>, { queue }: Contact): Operation[] {
+  const operations: Operation[] = [];
+  for (let each = schedule.first; each !== undefined; each = each.after)
+    if (each.state === 'sent' && each.contact!.queue === queue && each.isRetried) operations.push(each);
+  return operations;
 }

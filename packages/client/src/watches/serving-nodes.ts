@@ -14,7 +14,7 @@ import type { WatchCall } from './watch-call.js';
 
 export interface ServingNodesPorts extends TimePorts {
   readonly checks: NodeChecks;
-  readonly endpoints: Pick<EndpointPool, 'nodes' | 'member' | 'reach'>;
+  readonly endpoints: Pick<EndpointPool, 'nodes' | 'known' | 'member' | 'reach'>;
 }
 
 interface ServingNode extends Scheduled {
@@ -66,6 +66,7 @@ export class ServingNodes {
   #checkIfQuiet(node: ServingNode, nowMs: number): void {
     const isQuiet = this.#isQuiet(node, nowMs);
     this.#schedule.set(node, (isQuiet ? nowMs : node.heardAtMs) + watchQuietMsMax, nowMs);
+    this.#leaveIfSlow(node);
     if (!isQuiet) return;
     const { checks, endpoints } = this.#ports;
     void checks.check(node.contact, { probe: false }).then(() => {
@@ -75,7 +76,16 @@ export class ServingNodes {
     });
   }
 
-  /** A node that still sends pages keeps its watches, however slow it is otherwise. */
+  /** A new call would go to the endpoint `known`, so the watches leave only if that one is better. */
+  #leaveIfSlow({ contact, calls }: ServingNode): void {
+    const { endpoints } = this.#ports;
+    const { known } = endpoints;
+    if (!endpoints.member(contact.endpoint).isSlow) return;
+    if (known === undefined || endpoints.member(known.endpoint).isSlow) return;
+    for (const call of calls) call.end(new KvError('unavailable', 'the node has become slow'));
+  }
+
+  /** A sick node that still sends pages keeps its watches. */
   #leave({ queue }: Contact, { message, reason }: Sickness): void {
     const node = this.#nodes.get(queue);
     if (node === undefined || !this.#isQuiet(node, this.#ports.clock.monotonicMs())) return;

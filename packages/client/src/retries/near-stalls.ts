@@ -1,0 +1,124 @@
+/**
+ * Notices soon that a node beside the client stalls (protocol rule 59). Such a node gets all gets and puts, and is never one of two owners
+ * that are asked together, so it would hold them all up.
+ *
+ * A late operation only causes a status check, because it may wait for a disk or for another node. The node has stalled if that check is
+ * overdue while another node answers. Its gets and puts are then retried elsewhere, and repeated stalls make it slow (`member.ts`).
+ */
+import { KvError } from '@kv/errors';
+
+import type { EndpointPool } from '../discovery/endpoint-pool.js';
+import type { Contact } from '../discovery/member.js';
+import type { NodeChecks } from '../discovery/node-checks.js';
+import { nearCheckPauseMs, nearLateMs } from '../limits.js';
+import type { Operation } from '../operations/base-operation.js';
+import type { TimePorts } from '../ports.js';
+import { operationsAt } from './late-operations.js';
+import type { Overload } from './overload.js';
+import type { Schedule } from './schedule.js';
+
+export interface NearStallsPorts extends TimePorts {
+  readonly endpoints: EndpointPool;
+  readonly checks: NodeChecks;
+  readonly schedule: Schedule<Operation>;
+  readonly overload: Overload;
+}
+
+export class NearStalls {
+  readonly #ports: NearStallsPorts;
+  readonly #followed = new Set<Contact['queue']>();
+  readonly #cancels = new Set<() => void>();
+  #isClosed = false;
+
+  constructor(ports: NearStallsPorts) {
+    this.#ports = ports;
+  }
+
+  /** Called when an attempt is sent to this node. */
+  expectAnswer(contact: Contact): void {
+    if (contact.queue.isBesideClient && !this.#followed.has(contact.queue)) void this.#follow(contact);
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    for (const cancel of this.#cancels) cancel();
+  }
+
+  async #follow({ endpoint, queue }: Contact): Promise<void> {
+    this.#followed.add(queue);
+    do {
+      await this.#sleep(nearLateMs);
+      const { contact } = this.#ports.endpoints.member(endpoint);
+      if (contact !== undefined && this.#seemsStalled(contact)) await this.#examine(contact);
+    } while (queue.load > 0 && queue.isBesideClient);
+    this.#followed.delete(queue);
+  }
+
+  #seemsStalled(contact: Contact): boolean {
+    const { schedule, overload, clock } = this.#ports;
+    const nowMs = clock.monotonicMs();
+    const sinceMs = nowMs - nearLateMs - contact.queue.backlogMs(nowMs);
+    if (contact.queue.heardAtMs > sinceMs || overload.wasSeenLately(nowMs)) return false;
+    return operationsAt(schedule, contact).some(
+      ({ batch, sentAtMs, latency }) => batch !== undefined && sentAtMs + latency!.shortMs <= sinceMs,
+    );
+  }
+
+  async #examine(contact: Contact): Promise<void> {
+    const { endpoints, checks, clock } = this.#ports;
+    const { queue } = contact;
+    const { heardAtMs } = queue;
+    const isSilent = (): boolean => queue.heardAtMs === heardAtMs;
+    await checks.check(contact, { probe: false });
+    const overdueAtMs = clock.monotonicMs();
+    // After a stall of this process the timers run first, so the answer may only be unread.
+    if (isSilent()) await this.#sleep(1);
+    if (!isSilent()) return this.#sleep(nearCheckPauseMs);
+    const stalling = checks.ended(contact).then(() => clock.monotonicMs() - overdueAtMs);
+    const other = await this.#answeringInsteadOf(contact);
+    if (other !== undefined && isSilent()) this.#retryElsewhere(contact, other);
+    const stalledMs = await stalling;
+    if (other !== undefined)
+      endpoints.noteStall(contact, { stalledMs, detourMs: other.queue.roundTrip.ms ?? 0 });
+  }
+
+  async #answeringInsteadOf(contact: Contact): Promise<Contact | undefined> {
+    const { endpoints, checks, clock } = this.#ports;
+    const askedAtMs = clock.monotonicMs();
+    for (let left = endpoints.nodes.length - 1; left > 0; left -= 1) {
+      const other = endpoints.alternativeTo(contact);
+      if (other === undefined) break;
+      await checks.check(other, { probe: false });
+      if (other.queue.heardAtMs >= askedAtMs) return other;
+    }
+    return undefined;
+  }
+
+  /** Updates stay, because giving one up might end it `unknown`. */
+  #retryElsewhere(contact: Contact, other: Contact): void {
+    const { schedule, clock } = this.#ports;
+    const nowMs = clock.monotonicMs();
+    for (const operation of operationsAt(schedule, contact)) {
+      const { key, isUpdate, endsAtMs, latency } = operation;
+      const hasTime = endsAtMs - nowMs > latency!.shortMs + (other.queue.roundTrip.ms ?? 0);
+      if (key.length === 0 || isUpdate || !hasTime) continue;
+      const outcome = operation.isUnsent ? 'not-applied' : undefined;
+      operation.lost(
+        new KvError('unavailable', 'the node has stalled', { reason: 'node-silent', outcome }),
+        nowMs,
+      );
+    }
+  }
+
+  /** Never resolves once the client is closed. */
+  #sleep(ms: number): Promise<void> {
+    return new Promise((resolve) => {
+      if (this.#isClosed) return;
+      const cancel = this.#ports.timers.after(ms, () => {
+        this.#cancels.delete(cancel);
+        resolve();
+      });
+      this.#cancels.add(cancel);
+    });
+  }
+}
