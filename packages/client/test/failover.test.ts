@@ -181,6 +181,7 @@ describe('failover', () => {
   it('sends the node what time is left, half of it while another attempt may follow', async () => {
     const cluster = createFakeCluster();
     const client = clientOf(cluster);
+    await cluster.settle(client.get('k'));
     await cluster.settle(client.get('k', { timeoutMs: 1_000 }));
     expect(cluster.calls.at(-1)!.options.timeoutMs).toBe(500);
     const single = new KvClient(['a:1'], {}, cluster.ports);

@@ -97,6 +97,13 @@ describe('a read that takes long', () => {
     expect(asked()).toHaveLength(1);
   });
 
+  it('goes to a second owner after half of a short timeout, if its usual latency is not known yet', async () => {
+    const { cluster, client, asked } = await experienced({ hedging: false });
+    cluster.faults.get.push('hang');
+    await cluster.settle(client.get('k', { consistency: 'all', timeoutMs: 100 }));
+    expect(new Set(asked()).size).toBe(2);
+  });
+
   it('is nothing that ever happens to a write', async () => {
     const { cluster, client, asked } = await experienced();
     cluster.faults.put.push({ slowMs: 40 });

@@ -199,6 +199,21 @@ describe('bounds of timestamps (rule 11)', () => {
     expect(puts(cluster)).toHaveLength(1);
   });
 
+  it('allow for a faster clock, but not where a delay could then move an expiry date', async () => {
+    const cluster = createFakeCluster();
+    const client = new KvClient(['a:1'], {}, cluster.ports);
+    for (const skewMs of [450, 0]) {
+      cluster.node('a:1').skewMs = skewMs;
+      await cluster.settle(client.get('k'));
+    }
+    const serverTime = cluster.serverTime('a:1');
+    const expiresAtMs = cluster.nowMs() + 60_000;
+    await cluster.settle(Promise.all([client.put('k', 'v'), client.put('dated', 'v', { expiresAtMs })]));
+    expect(puts(cluster).map(({ stampNotAfter }) => (stampNotAfter - serverTime) / 4_096)).toEqual([
+      850, 400,
+    ]);
+  });
+
   it('keep to the rule whatever the attempts meet', async () => {
     const fault = fc.constantFrom<Fault>(undefined, lost, refused, 'hang');
     const step = fc.record({

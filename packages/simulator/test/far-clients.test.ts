@@ -1,38 +1,12 @@
-import { subscribe, unsubscribe } from 'node:diagnostics_channel';
-
 import { describe, expect, it } from '@jest/globals';
-import type { KvClient, OperationEvent } from '@kv/client';
 
-import type { ZonedSurroundings } from '../src/simulate/simulate.js';
-import { simulateZones, threeRegions } from './simulate-zones.js';
+import { endpointsOfGets, simulateZones, threeRegions, warmedUp } from './simulate-zones.js';
 
 const regions = ['x', 'y', 'z'];
 const continents = { x: { y: 150, z: 200 }, y: { z: 250 } };
 
 /** The client stands in `out`, where no node is. */
 const withOutside = { ...threeRegions, out: { x: 80, y: 100, z: 150 } };
-
-/** Lets a new client learn the ring and measure the nodes. */
-async function warmedUp(client: KvClient, { sleep }: ZonedSurroundings): Promise<KvClient> {
-  for (let round = 0; round < 5; round += 1) {
-    await client.get('first');
-    await sleep(500);
-  }
-  return client;
-}
-
-/** Returns the endpoints of 300 gets in a row, which outlast two turns of 128. */
-async function endpointsOfGets(client: KvClient): Promise<string[]> {
-  const endpoints = new Set<string>();
-  const note = (event: unknown): void => void endpoints.add((event as OperationEvent).endpoint!);
-  subscribe('kv:client:operation', note);
-  try {
-    for (let index = 0; index < 300; index += 1) await client.get(`key${index}`, { consistency: 'one' });
-  } finally {
-    unsubscribe('kv:client:operation', note);
-  }
-  return [...endpoints].sort();
-}
 
 describe('the choice of a node', () => {
   it.each([

@@ -22,7 +22,8 @@ export class Read<T> extends Operation<T, GetResponse> implements Divided {
   readonly name = 'get';
   readonly kind = 'read';
   readonly #context: ReadContext<T>;
-  #mayBeHedged = false;
+  /** Why the read is hedged when it is next due: it is slower than most, or half of its time has passed. */
+  #hedgeCause: 'slow' | 'half-time' | undefined = undefined;
   /** The hedged request, which goes to a second owner when the first is slow. */
   #hedge: Part | undefined;
 
@@ -51,27 +52,40 @@ export class Read<T> extends Operation<T, GetResponse> implements Divided {
   }
 
   protected prepare(nowMs: number): number {
-    const delayMs = this.#context.ports.hedges.delayMs();
-    this.#mayBeHedged = delayMs < this.timeoutMs;
-    if (this.#mayBeHedged) this.attempts!.hurry(this, delayMs, nowMs);
+    this.#planHedge(this.#context.ports.hedges.delayMs(), nowMs);
     return 0;
   }
 
+  /** An attempt that keeps all the time only because the latency is in doubt is hedged where it would have been retried. */
+  #planHedge(delayMs: number, nowMs: number): void {
+    const halfMs = (this.endsAtMs - nowMs) / 2;
+    const replacesRetry =
+      this.dueAtMs === this.endsAtMs &&
+      delayMs > halfMs &&
+      this.failures === 0 &&
+      this.hasTimeForTwoAttempts(this.contact!, nowMs, this.latency!.shortMs);
+    if (!replacesRetry && delayMs >= this.timeoutMs) return;
+    this.#hedgeCause = replacesRetry ? 'half-time' : 'slow';
+    this.attempts!.hurry(this, replacesRetry ? halfMs : delayMs, nowMs);
+  }
+
   override expire(nowMs: number): void {
-    if (!this.#mayBeHedged) {
+    const cause = this.#hedgeCause;
+    if (cause === undefined) {
       super.expire(nowMs);
       return;
     }
-    this.#mayBeHedged = false;
+    this.#hedgeCause = undefined;
     this.attempts!.extend(this, nowMs);
-    this.#askAnother();
+    this.#askAnother({ needsBudget: cause === 'slow' || this.isUnderLoad });
+    if (cause === 'slow' && this.#hedge === undefined) this.#planHedge(Infinity, nowMs);
   }
 
   /** Sends the read to a second owner too. The first answer wins. */
-  #askAnother(): void {
+  #askAnother({ needsBudget }: { readonly needsBudget: boolean }): void {
     const { key, contact } = this;
     const other = this.attempts!.ports.router.another(key, contact!);
-    if (other === undefined || !this.#context.ports.hedges.take()) return;
+    if (other === undefined || (needsBudget && !this.#context.ports.hedges.take())) return;
     if (channels.hedge.hasSubscribers) {
       const event: HedgeEvent = { key, from: contact!.endpoint, to: other.endpoint };
       publishEvent(channels.hedge, event, this.callContext);
@@ -91,7 +105,7 @@ export class Read<T> extends Operation<T, GetResponse> implements Divided {
 
   override end(end: AttemptEnd): void {
     super.end(end);
-    this.#mayBeHedged = false;
+    this.#hedgeCause = undefined;
     this.#hedge?.withdraw();
     this.#hedge = undefined;
   }

@@ -1,0 +1,96 @@
+import { describe, expect, it } from '@jest/globals';
+import type { KvClient } from '@kv/client';
+
+import type { ZonedSurroundings } from '../src/simulate/simulate.js';
+import { endpointsOfGets, simulateZones, threeRegions, warmedUp } from './simulate-zones.js';
+
+/** The client's zone has the node `c`. */
+function inZone<Result>(
+  act: (client: KvClient, world: ZonedSurroundings) => Promise<Result>,
+  roundTripsMs = {},
+) {
+  return simulateZones({
+    zones: ['x', 'y', 'z'],
+    roundTripsMs,
+    scenario: async (world) => act(await warmedUp(world.clientIn('z', { zone: 'z' }), world), world),
+  });
+}
+
+async function putDuringStalls(
+  client: KvClient,
+  world: ZonedSurroundings,
+  { ids = 'c', times = 5, everyMs = 300 },
+) {
+  for (let count = 0; count < times; count += 1) {
+    for (const node of world.nodes) if (ids.includes(node.id)) node.pause(200);
+    await Promise.all([client.put(`key${count}`, 'v'), world.sleep(everyMs)]);
+  }
+}
+
+describe('a client with `zone`', () => {
+  it('answers gets and puts within 200 ms of virtual time when its node freezes', async () => {
+    const waitedMs = await inZone(async (client, { nodes, nowMs }) => {
+      const beganAtMs = nowMs();
+      nodes[2]!.pause(3_000);
+      await Promise.all([client.get('one'), client.put('other', 'v')]);
+      return nowMs() - beganAtMs;
+    });
+    expect(waitedMs).toBeLessThan(200);
+  });
+
+  it('leaves its node after repeated stalls, and returns half a minute later', async () => {
+    const endpoints = await inZone(async (client, world) => {
+      await putDuringStalls(client, world, {});
+      const meanwhile = await endpointsOfGets(await warmedUp(client, world));
+      await world.sleep(30_000);
+      return [meanwhile, await endpointsOfGets(await warmedUp(client, world))];
+    });
+    expect(endpoints).toEqual([['a:1', 'b:1'], ['c:1']]);
+  });
+
+  it('moves its watch away from a node that stalls', async () => {
+    const reasons: string[] = [];
+    await inZone(async (client, world) => {
+      const follow = async () => {
+        for await (const event of client.watch({ prefix: 'key' }))
+          if (event.type === 'stale') reasons.push(event.error.message);
+      };
+      follow().catch(() => undefined);
+      await putDuringStalls(await warmedUp(client, world), world, { times: 20 });
+    });
+    expect(reasons).toEqual(['c:1: the node has become slow']);
+  });
+
+  it.each([
+    { when: 'its node stalls once', stalls: { times: 1 }, roundTripsMs: {} },
+    { when: 'all nodes stall', stalls: { ids: 'abc' }, roundTripsMs: {} },
+    { when: 'only the other nodes stall', stalls: { ids: 'ab' }, roundTripsMs: {} },
+    {
+      when: 'rare stalls cost less than another region',
+      stalls: { everyMs: 1_500 },
+      roundTripsMs: threeRegions,
+    },
+  ])('stays in its zone when $when', async ({ stalls, roundTripsMs }) => {
+    const endpoints = await inZone(async (client, world) => {
+      await putDuringStalls(client, world, stalls);
+      return endpointsOfGets(client);
+    }, roundTripsMs);
+    expect(endpoints).toEqual(['c:1']);
+  });
+
+  it.each([900_000, 2_000_000])(
+    'stays in its zone when its own values of %d bytes keep the node busy',
+    async (bytes) => {
+      const endpoints = await inZone(async (client, world) => {
+        for (let round = 0; round < 4; round += 1) {
+          world.nodes[2]!.pause(140);
+          await client.putMany(
+            Array.from({ length: 2 }, (_, index) => [`${index}`, 'v'.repeat(bytes)] as const),
+          );
+        }
+        return endpointsOfGets(client);
+      });
+      expect(endpoints).toEqual(['c:1']);
+    },
+  );
+});
