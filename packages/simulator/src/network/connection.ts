@@ -10,7 +10,7 @@
 import type { SimulatedProcess } from '../world/simulated-process.js';
 import { labels } from '../world/world.js';
 import { costsMs } from './cpu-costs.js';
-import type { Link } from './link.js';
+import type { Link, PacketOptions } from './link.js';
 import type { Listening, Network } from './network.js';
 import { unreadAnswer } from './open-calls.js';
 import { isRepeatable, isUpdateCall, streamPaths } from './rpc.js';
@@ -90,7 +90,7 @@ export class Connection {
       cancel: () => this.#cancel(call),
       wasSent: () => call.wasSent,
       tell: (message) => {
-        if (this.#running.has(call)) this.#toServer(() => call.serverSide.further(message));
+        if (this.#running.has(call)) this.#toServer(() => call.serverSide.further(message), message.length);
       },
     };
   }
@@ -254,7 +254,8 @@ export class Connection {
       }
       this.#in(peer.process, () => this.#serve(call, peer, answering));
     };
-    this.#network.send(this.#there, arrive, () => this.#dropped(call));
+    const bytes = call.outgoing.request.length;
+    this.#network.send(this.#there, arrive, { bytes, onDropped: () => this.#dropped(call) });
   }
 
   /** An update cannot be repeated, so its caller relies on learning that it was lost. */
@@ -263,8 +264,8 @@ export class Connection {
   }
 
   #serve(call: RunningCall, peer: Listening, answering: Answering): void {
-    const answer = (act: () => void): void => {
-      if (answering === 'returned') this.#fromPeer(act, () => this.#dropped(call));
+    const answer = (act: () => void, bytes = 0): void => {
+      if (answering === 'returned') this.#fromPeer(act, { bytes, onDropped: () => this.#dropped(call) });
     };
     peer.process.cpu?.spend(call.outgoing.request.length * costsMs.byte);
     peer.handle(
@@ -272,13 +273,12 @@ export class Connection {
         reply: (number, response, isLast) => {
           peer.process.cpu?.spend(response.length * costsMs.byte);
           this.#network.world.trace.word(response.length);
-          answer(() =>
-            this.#arrived(call, number, () => {
-              this.owner.cpu?.spend(response.length * costsMs.byte);
-              call.outgoing.onReply(response);
-              if (isLast) this.#finish(call);
-            }),
-          );
+          const receive = (): void => {
+            this.owner.cpu?.spend(response.length * costsMs.byte);
+            call.outgoing.onReply(response);
+            if (isLast) this.#finish(call);
+          };
+          answer(() => this.#arrived(call, number, receive), response.length);
         },
         end: (number) => answer(() => this.#arrived(call, number, () => this.#finish(call))),
         fail: (failure) =>
@@ -303,20 +303,21 @@ export class Connection {
     if (call.wasSent) this.#toServer(() => call.serverSide.signal.abort(reason));
   }
 
-  #toServer(act: () => void): void {
+  #toServer(act: () => void, bytes = 0): void {
     const peer = this.#peer;
-    this.#network.send(this.#there, () => {
+    const arrive = (): void => {
       if (peer?.process.isAlive === true) this.#in(peer.process, act);
-    });
+    };
+    this.#network.send(this.#there, arrive, { bytes });
   }
 
-  #fromPeer(act: () => void, onDropped?: () => void): void {
+  #fromPeer(act: () => void, options?: PacketOptions): void {
     const arrive = (): void =>
       this.#asOwner(() => {
         this.#heardAtMs = this.#network.world.nowMs;
         act();
       });
-    this.#network.send(this.#back, arrive, onDropped);
+    this.#network.send(this.#back, arrive, options);
   }
 
   #asOwner(act: () => void): void {

@@ -4,6 +4,8 @@ import type { SimulatedCpu } from '../world/simulated-cpu.js';
 export interface Link {
   readonly from: string;
   readonly to: string;
+  /** The zones of the two hosts, if they differ. */
+  readonly border: Border | undefined;
   /** Half of the round trip between the zones of the two hosts. */
   readonly distanceMs: number;
   /** A packet leaves once this CPU has done the work before it. */
@@ -19,9 +21,35 @@ export interface Link {
   /** Probability that a request arrives twice. */
   duplicates: number;
   /** The packets that wait for a network partition to end. */
-  held: { readonly arrive: () => void; readonly onDropped: (() => void) | undefined }[];
+  held: (PacketOptions & { readonly arrive: () => void })[];
+  /** In an ordered network, these packets are on their way, with the oldest first. */
+  readonly inFlight: (() => void)[];
+  /** In an ordered network, no new packet arrives before this time. */
+  lastArrivalMs: number;
 }
 
-export function createLink(from: string, to: string, distanceMs: number): Link {
-  return { from, to, distanceMs, cuts: new Set(), slowMs: 0, jitterMs: 0, loss: 0, duplicates: 0, held: [] };
+export interface Border {
+  readonly from: string | undefined;
+  readonly to: string | undefined;
+}
+
+export interface PacketOptions {
+  /** The size of the message, without headers. */
+  readonly bytes?: number;
+  /** Is called when a cut ends that has cost this packet. */
+  readonly onDropped?: () => void;
+}
+
+export function createLink(path: Pick<Link, 'from' | 'to' | 'border' | 'distanceMs'>): Link {
+  return {
+    ...path,
+    cuts: new Set(),
+    slowMs: 0,
+    jitterMs: 0,
+    loss: 0,
+    duplicates: 0,
+    held: [],
+    inFlight: [],
+    lastArrivalMs: 0,
+  };
 }
