@@ -93,6 +93,7 @@ async function lintAndProofs(run) {
 
   const profiles = npm('sim', '--full', ...ifLight(run, '--light'));
   await steps.command('simulator: every profile and past failure', profiles, { env: fast });
+  await steps.command('simulator: every scene', npm('sim', '--scenes'), { env: fast });
 }
 
 /** The linter has the lowest priority, so that it does not delay the tests beside it. */

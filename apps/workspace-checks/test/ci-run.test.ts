@@ -51,6 +51,7 @@ it('.ci/run keeps the slow checks that every change must pass', async () => {
       'lint of the scripts',
       'types',
       'simulator: every profile and past failure',
+      'simulator: every scene',
       'apps/local-cluster/test/all-killed.test.ts',
       'apps/local-cluster/test/certain-outcomes.test.ts',
       'apps/local-cluster/test/released-exports.test.ts',

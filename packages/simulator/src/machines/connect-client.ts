@@ -5,7 +5,7 @@ import type { DeliberateBug } from '../bugs/deliberate-bug.js';
 import { createClientTransport } from '../network/client-transport.js';
 import { SimulatedClock } from '../world/simulated-clock.js';
 import type { SimulatedCpu } from '../world/simulated-cpu.js';
-import { createSimulatedProcess } from '../world/simulated-process.js';
+import { createSimulatedProcess, type SimulatedProcess } from '../world/simulated-process.js';
 import { createSimulatedTimers } from '../world/simulated-timers.js';
 import type { World } from '../world/world.js';
 import type { SimulatedCluster } from './simulated-cluster.js';
@@ -21,17 +21,18 @@ export interface ClientMachine {
   readonly cpu?: SimulatedCpu;
   /** The zone in which the machine stands. The client is not told. */
   readonly zone?: string | undefined;
+  /** A caller that wants to pause the client brings its process. */
+  readonly process?: SimulatedProcess;
 }
 
 /** Creates a client on a machine of its own. No history records its operations. */
 export function connectClient<K extends AnyEncoding = 'utf8', V extends AnyEncoding = 'utf8'>(
-  { seed, number, cpu, zone }: ClientMachine,
+  { seed, number, cpu, zone, process = createClientProcess(number, cpu) }: ClientMachine,
   { world, network, machines, bug }: ConnectPorts,
   options: KvClientOptions<K, V> = {},
 ): KvClient<K, V> {
-  const host = `client${number + 1}`;
+  const host = process.name;
   network.place(host, zone);
-  const process = createSimulatedProcess(host, cpu);
   const clock = new SimulatedClock(world, { skewMs: 0, rate: 1 }, cpu);
   const sound = createClientTransport(host, { network, process });
   const endpoints = machines.map((machine) => machine.host);
@@ -41,4 +42,9 @@ export function connectClient<K extends AnyEncoding = 'utf8', V extends AnyEncod
     random: createSeededRandom(seed * 1_000 + 500 + number),
     clock,
   });
+}
+
+/** The name of a client's process is also its host. */
+export function createClientProcess(number: number, cpu?: SimulatedCpu): SimulatedProcess {
+  return createSimulatedProcess(`client${number + 1}`, cpu);
 }

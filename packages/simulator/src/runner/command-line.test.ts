@@ -3,7 +3,7 @@ import { expect, it } from '@jest/globals';
 import { deliberateBugs } from '../bugs/bug-table.js';
 import { pastFailures } from '../plan/pairs.js';
 import { profileNames } from '../plan/profiles.js';
-import { readCommandLine } from './command-line.js';
+import { readCommandLine, readScenesCommandLine } from './command-line.js';
 
 const read = (line: string) => readCommandLine(line.split(' '));
 
@@ -23,6 +23,13 @@ it('a light run has the past failures, and the first seed of every profile', () 
 it('--profile runs consecutive seeds of one profile, and lists the profiles if it is mistyped', () => {
   expect(read('--profile disks --from 58 --seeds 2').pairs.join(' ')).toBe('disks,58 disks,59');
   expect(() => read('--profile disk')).toThrow(/expected one of mixed, .*; got disk$/);
+});
+
+it('--only chooses scenes by a pattern or by their name, and lists the scenes if none matches', () => {
+  const only = (pattern: string) => readScenesCommandLine(['--scenes', '--only', pattern]).scenes;
+  expect(only('^healthy/(lan|six)')).toEqual(['healthy/lan', 'healthy/six']);
+  expect(only('clock+120/zones/near')).toEqual(['clock+120/zones/near']);
+  expect(() => only('helthy')).toThrow('helthy matches none of healthy/lan, ');
 });
 
 it('four quarters in a row have each deliberate bug once', () => {

@@ -5,6 +5,8 @@ import type { DeliberateBug } from '../bugs/deliberate-bug.js';
 import { firstWatchedSeed } from '../plan/draw-watchers.js';
 import { type Pair, pairsInTurn, pastFailures } from '../plan/pairs.js';
 import { type ProfileName, profileNames } from '../plan/profiles.js';
+import type { ScenesCommand } from '../scenes/run-scenes.js';
+import { sceneNames } from '../scenes/scenes.js';
 import { seedsOfFullRun } from './minimum.js';
 import { bugSeedsMax, profilesFor } from './search-bug.js';
 
@@ -36,6 +38,7 @@ export interface Command {
 
 const seedsDefault = 100;
 const anyCount = { least: 0, most: 2 ** 32 };
+const workerCounts = { least: 1, most: 64 };
 
 export const usage = `usage: npm run -s sim -- [options]
   --seeds N     the number of runs, each with a seed of its own (default ${seedsDefault})
@@ -53,6 +56,14 @@ export const usage = `usage: npm run -s sim -- [options]
   --store       with --bugs: search a new seed for each stored one that misses, and write it into src/bugs/bug-seeds.ts
   --tries N     with --bugs: seeds tried for each bug, at most (default 1, and ${bugSeedsMax} with --store)
   --list-bugs   print their names
+  --workers N   processes (default 2)
+usage: npm run -s sim -- --scenes [options]
+  --scenes      check how well an application is served, against the promises and the baseline
+  --only REGEX  only the scenes whose names match
+  --table       also print the times and failures of each kind of operation
+  --store       renew the baseline of these scenes
+  --from N      the first seed (default 1)
+  --seeds N     the seeds that make a baseline, or must agree that a figure is worse (default 3)
   --workers N   processes (default 2)
 The last line of the output is a summary as JSON.
 `;
@@ -96,7 +107,7 @@ export function readCommandLine(words: readonly string[]): Command {
     light,
     minutes: number('minutes', values.minutes),
     nodes: values.nodes === undefined ? undefined : whole('nodes', values.nodes, { least: 3, most: 9 }),
-    workers: whole('workers', values.workers, { least: 1, most: 64 }),
+    workers: whole('workers', values.workers, workerCounts),
     bug: values.bug,
     bugs: values.bugs ? bugs : undefined,
     tries: whole('tries', values.tries ?? String(values.store ? bugSeedsMax : 1), {
@@ -108,6 +119,30 @@ export function readCommandLine(words: readonly string[]): Command {
     once: values.once,
     shrink: values.shrink,
   };
+}
+
+/** @throws Error with a one-sentence message if the arguments of `sim --scenes` are invalid. */
+export function readScenesCommandLine(words: readonly string[]): ScenesCommand {
+  const { values } = parseArgs({
+    args: [...words],
+    options: {
+      scenes: { type: 'boolean' },
+      only: { type: 'string', default: '' },
+      table: { type: 'boolean', default: false },
+      store: { type: 'boolean', default: false },
+      from: { type: 'string', default: '1' },
+      seeds: { type: 'string', default: '3' },
+      workers: { type: 'string', default: '2' },
+    },
+  });
+  const { only, table, store } = values;
+  // Some names have a plus sign, so a name is also matched literally.
+  const scenes = sceneNames.filter((name) => name.includes(only) || new RegExp(only).test(name));
+  if (scenes.length === 0) throw new Error(`--only: ${only} matches none of ${sceneNames.join(', ')}`);
+  const from = whole('from', values.from, anyCount);
+  const length = whole('seeds', values.seeds, { least: 1, most: 100 });
+  const seeds = Array.from({ length }, (_, index) => from + index);
+  return { scenes, seeds, table, store, workers: whole('workers', values.workers, workerCounts) };
 }
 
 function profilesOf(values: { readonly profile?: string; readonly bug?: string }): readonly ProfileName[] {

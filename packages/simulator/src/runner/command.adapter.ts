@@ -2,8 +2,10 @@
 import { bugNamed, deliberateBugs } from '../bugs/bug-table.js';
 import { drawPlan } from '../plan/draw-plan.js';
 import type { Pair } from '../plan/pairs.js';
+import { readBaseline, writeBaseline } from '../scenes/baseline.adapter.js';
+import { runScenes, type ScenesCommand } from '../scenes/run-scenes.js';
 import { shrinkRun } from '../shrink/shrink-run.js';
-import { type Command, readCommandLine, usage } from './command-line.js';
+import { type Command, readCommandLine, readScenesCommandLine, usage } from './command-line.js';
 import { explain } from './explain.js';
 import { shortOfMinimum } from './minimum.js';
 import { createProgress } from './progress.js';
@@ -28,9 +30,9 @@ export async function runCommand(own: NodeJS.Process): Promise<void> {
     runWorker(own);
     return;
   }
-  let command: Command;
+  let command: Command | ScenesCommand;
   try {
-    command = readCommandLine(words);
+    command = words.includes('--scenes') ? readScenesCommandLine(words) : readCommandLine(words);
   } catch (error) {
     own.stderr.write(`sim: ${(error as Error).message}\n${usage}`);
     own.exitCode = exitCodes.usage;
@@ -39,13 +41,14 @@ export async function runCommand(own: NodeJS.Process): Promise<void> {
   own.exitCode = await carryOut(command, own);
 }
 
-async function carryOut(command: Command, own: NodeJS.Process): Promise<number> {
-  if (command.listBugs) {
+async function carryOut(command: Command | ScenesCommand, own: NodeJS.Process): Promise<number> {
+  if ('listBugs' in command && command.listBugs) {
     own.stdout.write(deliberateBugs.map(({ name }) => `${name}\n`).join(''));
     return exitCodes.ok;
   }
   const workers = startWorkers(command.workers);
   try {
+    if ('scenes' in command) return await checkScenes(command, { workers, own });
     return command.bugs !== undefined
       ? await runBugs(command, { workers, own })
       : await runMany(command, { workers, own });
@@ -57,6 +60,15 @@ async function carryOut(command: Command, own: NodeJS.Process): Promise<number> 
 interface Surroundings {
   readonly workers: Workers;
   readonly own: NodeJS.Process;
+}
+
+async function checkScenes(command: ScenesCommand, { workers, own }: Surroundings): Promise<number> {
+  const print = (line: string): void => void own.stdout.write(`${line}\n`);
+  const baseline = readBaseline();
+  const failed = await runScenes(command, { play: (task) => workers.play(task), baseline, print });
+  if (command.store) writeBaseline(baseline);
+  print(JSON.stringify({ scenes: command.scenes.length, failed }));
+  return failed.length > 0 ? exitCodes.failed : exitCodes.ok;
 }
 
 async function runMany(command: Command, { workers, own }: Surroundings): Promise<number> {

@@ -1,6 +1,9 @@
-/** A worker process that runs seeds. Its parent sends them over the IPC channel of `fork`. */
+/** A worker process that runs seeds and scenes. Its parent sends them over the IPC channel of `fork`. */
 import { bugNamed } from '../bugs/bug-table.js';
 import type { ProfileName } from '../plan/profiles.js';
+import { loadGateway } from '../scenes/load-gateway.adapter.js';
+import { playScene, type SceneTask } from '../scenes/play-scene.js';
+import type { SceneReport } from '../scenes/report.js';
 import { runSeed, type SeedReport } from './run-seed.js';
 
 export interface SeedTask {
@@ -14,7 +17,7 @@ export interface SeedTask {
 export type WorkerMessage =
   | { readonly kind: 'ready' }
   | { readonly kind: 'alive' }
-  | { readonly kind: 'done'; readonly report: SeedReport }
+  | { readonly kind: 'done'; readonly report: SeedReport | SceneReport }
   | { readonly kind: 'failed'; readonly reason: string };
 
 /** A simulation gives the event loop a turn every few hundred events, so only code that spins misses heartbeats. */
@@ -24,15 +27,20 @@ export const heartbeatMs = 1_000;
 export function runWorker(own: NodeJS.Process): void {
   const send = (message: WorkerMessage): void => void own.send?.(message);
   own.on('disconnect', () => own.exit(0));
-  own.on('message', (task: SeedTask) => {
-    const bug = task.bug === undefined ? undefined : bugNamed(task.bug);
-    runSeed(task.seed, { ...task, bug }).then(
+  own.on('message', (task: SeedTask | SceneTask) => {
+    runTask(task).then(
       (report) => send({ kind: 'done', report }),
       (error: unknown) => send({ kind: 'failed', reason: textOf(error) }),
     );
   });
   setInterval(() => send({ kind: 'alive' }), heartbeatMs);
   send({ kind: 'ready' });
+}
+
+async function runTask(task: SeedTask | SceneTask): Promise<SeedReport | SceneReport> {
+  if ('scene' in task) return playScene(task, await loadGateway());
+  const bug = task.bug === undefined ? undefined : bugNamed(task.bug);
+  return runSeed(task.seed, { ...task, bug });
 }
 
 function textOf(error: unknown): string {

@@ -1,5 +1,7 @@
 import { type ChildProcess, fork } from 'node:child_process';
 
+import type { SceneTask } from '../scenes/play-scene.js';
+import { reportOfLostScene, type SceneReport } from '../scenes/report.js';
 import { reportOfLostSeed, type SeedReport } from './run-seed.js';
 import { heartbeatMs, type SeedTask, type WorkerMessage } from './worker.adapter.js';
 
@@ -15,6 +17,7 @@ const execArgv = ['--always-sparkplug', '--min-semi-space-size=64', '--max-semi-
 export interface Workers {
   /** Runs a seed in the next process that is free. */
   run(task: SeedTask): Promise<SeedReport>;
+  play(task: SceneTask): Promise<SceneReport>;
   close(): void;
 }
 
@@ -29,8 +32,9 @@ export interface WorkersOptions {
 }
 
 interface Waiting {
-  readonly task: SeedTask;
-  readonly resolve: (report: SeedReport) => void;
+  readonly task: SeedTask | SceneTask;
+  readonly resolve: (report: unknown) => void;
+  readonly fail: (reason: string) => void;
   missedHeartbeats: number;
 }
 
@@ -64,8 +68,7 @@ export function startWorkers(count: number, options: WorkersOptions = {}): Worke
     busy.delete(child);
     idle.add(child);
     if (message.kind === 'done') waiting?.resolve(message.report);
-    if (message.kind === 'failed')
-      waiting?.resolve(reportOfLostSeed(waiting.task.seed, waiting.task, message.reason));
+    if (message.kind === 'failed') waiting?.fail(message.reason);
     next();
   }
 
@@ -73,10 +76,8 @@ export function startWorkers(count: number, options: WorkersOptions = {}): Worke
     for (const [child, waiting] of busy) {
       waiting.missedHeartbeats += 1;
       if (waiting.missedHeartbeats <= missedHeartbeatsMax) continue;
-      replace(
-        child,
-        `its process spins: one event has lasted ${(missedHeartbeatsMax * heartbeatMs) / 1_000} s`,
-      );
+      const seconds = (missedHeartbeatsMax * heartbeatMs) / 1_000;
+      replace(child, `its process spins: one event has lasted ${seconds} s`);
     }
   }
 
@@ -87,7 +88,7 @@ export function startWorkers(count: number, options: WorkersOptions = {}): Worke
     children.delete(child);
     child.kill('SIGKILL');
     start();
-    waiting.resolve(reportOfLostSeed(waiting.task.seed, waiting.task, reason));
+    waiting.fail(reason);
   }
 
   function next(): void {
@@ -100,12 +101,17 @@ export function startWorkers(count: number, options: WorkersOptions = {}): Worke
     }
   }
 
+  function enqueue<Report>(task: Waiting['task'], reportOfLoss: (reason: string) => Report): Promise<Report> {
+    return new Promise((resolve) => {
+      const fail = (reason: string): void => resolve(reportOfLoss(reason));
+      queue.push({ task, resolve: (report) => resolve(report as Report), fail, missedHeartbeats: 0 });
+      next();
+    });
+  }
+
   return {
-    run: (task) =>
-      new Promise((resolve) => {
-        queue.push({ task, resolve, missedHeartbeats: 0 });
-        next();
-      }),
+    run: (task) => enqueue(task, (reason) => reportOfLostSeed(task.seed, task, reason)),
+    play: (task) => enqueue(task, reportOfLostScene),
     close: () => {
       clearInterval(watchdog);
       busy.clear();

@@ -13,6 +13,7 @@ const windowMs = 100;
  */
 export class SimulatedCpu {
   readonly #world: World;
+  readonly #costFactor: number;
   readonly #waitingByPhase: ScheduledEvent[][] = [[], [], []];
   #phase = 0;
   /** The rest of the current phase, with the next event last. */
@@ -20,8 +21,9 @@ export class SimulatedCpu {
   #isLooping = false;
   #busyUntilMs = 0;
 
-  constructor(world: World) {
+  constructor(world: World, costFactor = 1) {
     this.#world = world;
+    this.#costFactor = costFactor;
   }
 
   /** An event runs at one instant of the world. The clock of its process, and the messages that it sends, are later by this time. */
@@ -30,7 +32,7 @@ export class SimulatedCpu {
   }
 
   spend(costMs: number): void {
-    this.#busyUntilMs = this.#world.nowMs + this.aheadMs + costMs;
+    this.#busyUntilMs = this.#world.nowMs + this.aheadMs + costMs * this.#costFactor;
   }
 
   /** Takes over an event that is due, and runs it in its turn. */

@@ -1,0 +1,130 @@
+import { unknown } from '@kv/client';
+
+import type { Link } from '../network/link.js';
+import type { SimulatedProcess } from '../world/simulated-process.js';
+import { rareKey, value } from './application.js';
+import { type Condition, onsetMs, type SceneParts, type Variant } from './condition.js';
+
+const everyLayout: Variant[] = ['lan', 'zones', 'regions', 'six'];
+const inZones: Variant[] = ['zones/near', 'zones/home'];
+const usual: Variant[] = [...inZones, 'regions/near'];
+const everyRole: Variant[] = [...usual, 'zones/other', 'regions/home', 'lan/home', 'six/near'];
+
+const outage = { duringMs: 4_000, hasTimeBounds: true };
+const cutId = 1;
+
+/** A healthy day, and the faults of clocks, processes, links and disks. */
+export const faultConditions: Readonly<Record<string, Condition>> = {
+  healthy: { variants: everyLayout, hasTimeBounds: true, readsNearby: true },
+
+  'clock+120': wrongClock(120, inZones),
+  'clock-120': wrongClock(-120, [...inZones, 'lan/other']),
+  'clock+450': wrongClock(450, [...usual, 'regions/home', 'lan/home']),
+  'clock-450': wrongClock(-450, [...usual, 'zones/other', 'six/near']),
+
+  killed: {
+    ...outage,
+    variants: everyRole,
+    begin: ({ node }) => node.kill(),
+    end: ({ cluster, node }) => cluster.start(node),
+  },
+  frozen: {
+    ...outage,
+    variants: everyRole,
+    begin: ({ node }) => node.pause(onsetMs + outage.duringMs),
+    end: () => undefined,
+  },
+  'rolling-restart': { variants: everyLayout, duringMs: 0, begin: restartInTurn },
+  stalls: {
+    variants: [...usual, 'lan/other'],
+    duringMs: 20_000,
+    begin: (parts) => stall(parts.node.process!, { stallMs: 200, runMs: 100 }, parts),
+  },
+  'busy-application': {
+    variants: ['zones'],
+    begin: (parts) =>
+      stall(parts.cluster.processesByClient.get(parts.client)!, { stallMs: 80, runMs: 500 }, parts),
+  },
+
+  'late-packets': {
+    variants: usual,
+    duringMs: 15_000,
+    begin({ cluster, node }) {
+      for (const link of cluster.links)
+        if (link.from === node.host || link.to === node.host) link.loss = 0.02;
+    },
+  },
+  'one-way-cut': {
+    ...outage,
+    variants: [...usual, 'lan/home', 'six/near'],
+    begin: (parts) => linksToPeers(parts).forEach((link) => link.cuts.add(cutId)),
+    end: (parts) => linksToPeers(parts).forEach((link) => parts.cluster.network.mend(link, cutId)),
+  },
+  'longer-link': { variants: ['zones', 'regions'], duringMs: 12_000, begin: lengthenLinkToHome },
+  'longer-client-links': {
+    variants: ['lan'],
+    begin: lengthenClientLinks,
+  },
+
+  'disk-40ms': slowDisk(40, inZones),
+  'disk-300ms': { ...slowDisk(300, [...usual, 'six/near']), hasTimeBounds: true },
+  'full-disk': { variants: usual, begin: ({ node }) => node.disk.trouble.failing.set('write', 'ENOSPC') },
+};
+
+function wrongClock(skewMs: number, variants: Variant[]): Condition {
+  return { variants, skewMs, duringMs: 5_000 };
+}
+
+function slowDisk(syncDelayMs: number, variants: Variant[]): Condition {
+  return { variants, begin: ({ node }) => (node.disk.trouble.syncDelayMs = syncDelayMs) };
+}
+
+async function restartInTurn({ cluster }: SceneParts): Promise<void> {
+  for (const machine of cluster.machines) {
+    await machine.stop();
+    await cluster.world.sleep(1_000);
+    await cluster.start(machine);
+    await cluster.world.sleep(1_500);
+  }
+}
+
+/** The time between two stalls varies around `runMs`, so that no periodic probe keeps step with them. */
+function stall(
+  process: SimulatedProcess,
+  { stallMs, runMs }: { readonly stallMs: number; readonly runMs: number },
+  { cluster, load }: SceneParts,
+): void {
+  const { world } = cluster;
+  const random = cluster.newRandom();
+  load.repeat(() => {
+    process.pausedUntilMs = world.nowMs + stallMs;
+    return world.sleep(stallMs + runMs * (0.4 + 1.2 * random.float()));
+  });
+}
+
+function linksToPeers({ cluster, node }: SceneParts): Link[] {
+  return cluster.machines.map(({ host }) => cluster.network.link(node.host, host));
+}
+
+/** The round trip grows by 30 ms between zones, and by 130 ms between regions. */
+function lengthenLinkToHome({ cluster }: SceneParts): void {
+  for (const link of cluster.links) {
+    const ends = [link.border?.from, link.border?.to];
+    if (ends.includes('near') && ends.includes('home')) link.slowMs = link.distanceMs > 1 ? 65 : 15;
+  }
+}
+
+/** A client that still expects the old round trip retries puts too early, and so loses their previous values. */
+async function lengthenClientLinks({ cluster, load }: SceneParts): Promise<void> {
+  const client = cluster.connect('near');
+  const random = cluster.newRandom();
+  const put = async (): Promise<void> => {
+    const { previous } = await client.put(rareKey('row', random), value);
+    if (previous === unknown && load.phase === 'during') throw new Error('the previous value is unknown');
+  };
+  await put();
+  await cluster.world.sleep(2_000);
+  for (const link of cluster.links) if (!cluster.isBetweenNodes(link)) link.slowMs = 35;
+  load.repeat(() => load.measure('put-with-previous', put));
+  await cluster.world.sleep(15_000);
+}

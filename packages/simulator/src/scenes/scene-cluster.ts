@@ -1,0 +1,139 @@
+import type { AnyEncoding, KvClient, KvClientOptions } from '@kv/client';
+import { createSeededRandom, type SeededRandom } from '@kv/testing';
+
+import { connectClient, createClientProcess } from '../machines/connect-client.js';
+import { firstPort } from '../machines/machine-flags.js';
+import { Machine } from '../machines/machine.js';
+import type { Link } from '../network/link.js';
+import { Network, type RoundTripsMs } from '../network/network.js';
+import { waitUntil } from '../runner/start-and-stop.js';
+import { SimulatedCpu } from '../world/simulated-cpu.js';
+import type { SimulatedProcess } from '../world/simulated-process.js';
+import { World } from '../world/world.js';
+
+/** The zone of the first home, a second zone, and the zone of the application. */
+export const zones = ['home', 'other', 'near'] as const;
+export type Zone = (typeof zones)[number];
+
+export interface Layout {
+  readonly nodes: number;
+  /** Whether nodes and clients get the option `zone`. */
+  readonly knowsZones: boolean;
+  readonly roundTripsMs: RoundTripsMs;
+  /** The timeout of the operations whose kind begins with `short-`. */
+  readonly shortTimeoutMs: number;
+}
+
+export interface ClusterSettings {
+  readonly partitions?: number;
+  /** Multiplies the CPU costs of the nodes. Without it, their work takes no time. */
+  readonly cpuCostFactor?: number;
+}
+
+interface SceneClusterOptions extends ClusterSettings {
+  readonly layout: Layout;
+  readonly seed: number;
+}
+
+/** A scene lasts less than a minute, unless it is stuck. */
+const timeMsMax = 300_000;
+
+/** The machines of a scene. Unlike those of a plan, they have the intervals of production, and no checker observes them. */
+export class SceneCluster {
+  readonly world = new World({ timeMsMax });
+  readonly network: Network;
+  readonly layout: Layout;
+  readonly machines: readonly Machine[];
+  readonly processesByClient = new Map<object, SimulatedProcess>();
+  readonly #options: SceneClusterOptions;
+  #generators = 0;
+
+  constructor(options: SceneClusterOptions) {
+    this.#options = options;
+    this.layout = options.layout;
+    const { nodes, roundTripsMs } = options.layout;
+    this.network = new Network(
+      { delayMs: 0.1, delayVariesMs: 0.025, roundTripsMs, isOrdered: true },
+      { world: this.world, random: this.newRandom() },
+    );
+    this.machines = Array.from({ length: nodes }, (_, index) =>
+      this.createMachine(idOf(index), zones[index % zones.length]!),
+    );
+  }
+
+  /** Each activity has its own generator, so that its draws do not depend on the timing of the others. */
+  newRandom(): SeededRandom {
+    this.#generators += 1;
+    return createSeededRandom(this.#options.seed * 1_000 + this.#generators);
+  }
+
+  /** A machine whose id is not that of a founder is a spare. */
+  createMachine(id: string, zone: Zone): Machine {
+    const { world, network, layout } = this;
+    const { partitions = 64, cpuCostFactor } = this.#options;
+    const founders = Array.from({ length: layout.nodes }, (_, index) => idOf(index));
+    const peers = founders.map((founder) => ({ id: founder, address: `${founder}:${firstPort}` }));
+    const node = {
+      id,
+      peers,
+      partitions,
+      host: id,
+      port: firstPort,
+      dataDirectory: 'data',
+      memoryBytesMax: 2 ** 30,
+      ...this.#zoneOption(zone),
+    };
+    network.place(id, zone);
+    return new Machine(
+      { id, node, others: () => peers, clock: { skewMs: 0, rate: 1 } },
+      {
+        world,
+        network,
+        random: this.newRandom(),
+        cpu: cpuCostFactor === undefined ? undefined : new SimulatedCpu(world, cpuCostFactor),
+        composition: () => ({ observer: { defect: (error) => world.caught(error) } }),
+        onAppended: () => undefined,
+        onAnswered: () => undefined,
+        disksLie: false,
+      },
+    );
+  }
+
+  /** Starts a machine, and resolves once its node serves. */
+  async start(machine: Machine): Promise<void> {
+    machine.start();
+    const isServing = await waitUntil(() => machine.isServing, { withinMs: 60_000, world: this.world });
+    if (!isServing) throw new Error(`${machine.id} does not serve a minute after its start`);
+  }
+
+  connect<K extends AnyEncoding = 'utf8', V extends AnyEncoding = 'utf8'>(
+    zone: Zone,
+    options?: KvClientOptions<K, V>,
+  ): KvClient<K, V> {
+    const number = this.processesByClient.size;
+    const process = createClientProcess(number);
+    const machine = { seed: this.#options.seed, number, zone, process };
+    const client = connectClient<K, V>(machine, this, { ...this.#zoneOption(zone), ...options });
+    this.processesByClient.set(client, process);
+    return client;
+  }
+
+  /** The links between all founders and all clients that exist now. */
+  get links(): Link[] {
+    const clients = [...this.processesByClient.values()].map(({ name }) => name);
+    const hosts = [...this.machines.map(({ host }) => host), ...clients];
+    return hosts.flatMap((from) => hosts.map((to) => this.network.link(from, to)));
+  }
+
+  isBetweenNodes({ from, to }: Link): boolean {
+    return [from, to].every((end) => this.machines.some(({ host }) => host === end));
+  }
+
+  #zoneOption(zone: Zone): { zone?: Zone } {
+    return this.layout.knowsZones ? { zone } : {};
+  }
+}
+
+function idOf(index: number): string {
+  return `n${index + 1}`;
+}

@@ -1,0 +1,43 @@
+import type { Condition, LayoutName } from './condition.js';
+import { faultConditions } from './fault-conditions.js';
+import { loadConditions } from './load-conditions.js';
+import type { Layout, Zone } from './scene-cluster.js';
+import { workConditions } from './work-conditions.js';
+
+/** One layout under one condition. Its name is `condition/layout`, or `condition/layout/zone` if it affects a node in that zone. */
+export interface Scene {
+  readonly condition: Condition;
+  readonly layout: Layout;
+  readonly zone: Zone;
+}
+
+const oneRegion: Layout = {
+  nodes: 3,
+  knowsZones: true,
+  roundTripsMs: { home: { other: 0.8, near: 0.8 }, other: { near: 0.8 } },
+  shortTimeoutMs: 100,
+};
+
+/** The network adds about 0.25 ms to each of these round trips. */
+export const layouts: Readonly<Record<LayoutName, Layout>> = {
+  lan: { ...oneRegion, knowsZones: false, roundTripsMs: {} },
+  zones: oneRegion,
+  six: { ...oneRegion, nodes: 6 },
+  regions: {
+    ...oneRegion,
+    roundTripsMs: { home: { other: 20, near: 70 }, other: { near: 90 } },
+    shortTimeoutMs: 400,
+  },
+};
+
+const conditions = { ...faultConditions, ...workConditions, ...loadConditions };
+
+export const sceneNames: readonly string[] = Object.entries(conditions).flatMap(([name, { variants }]) =>
+  variants.map((variant) => `${name}/${variant}`),
+);
+
+export function sceneNamed(name: string): Scene {
+  if (!sceneNames.includes(name)) throw new Error(`there is no scene ${name}`);
+  const [condition, layout, zone = 'near'] = name.split('/') as [string, LayoutName, Zone?];
+  return { condition: conditions[condition]!, layout: layouts[layout], zone };
+}
