@@ -41,7 +41,8 @@ export const loadConditions: Readonly<Record<string, Condition>> = {
       for (const { disk } of parts.cluster.machines) disk.trouble.syncDelayMs = slowSyncMs;
       addTightOperations(parts, slowDisksLatencyMs);
     },
-    figuresMax: noTightFailures,
+    // About one put in ten needs longer than this timeout, even if its attempt is never given up.
+    figuresMax: { ...noTightFailures, 'short-tight-put % failed': 30 },
   },
   'get-after-increment': {
     variants: ['regions'],
