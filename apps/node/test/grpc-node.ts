@@ -10,6 +10,7 @@ import {
   type NodePorts,
   type PeerConnection,
 } from '../src/index.js';
+import type { NodeComposition } from '../src/simulator-hooks.js';
 import { tickingPorts } from './ticking-ports.js';
 
 export interface GrpcNode {
@@ -21,10 +22,11 @@ export interface GrpcNode {
 export async function startGrpcNode(
   options: Partial<NodeOptions> = {},
   given: Partial<NodePorts> = {},
+  seams: NodeComposition = {},
 ): Promise<GrpcNode> {
   const logger = createRecordingLogger();
   const ports = { ...tickingPorts(logger), openFilesMax: undefined, ...given };
-  const node = await createNode({ dataDirectory: 'data', partitions: 16, port: 0, ...options }, ports);
+  const node = await createNode({ dataDirectory: 'data', partitions: 16, port: 0, ...options }, ports, seams);
   await node.serving();
   return { node, logger };
 }

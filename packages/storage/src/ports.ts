@@ -54,8 +54,13 @@ export interface FileSystem {
    * Takes the directory for this process, or rejects with an error of code `KV_LOCKED` (or a KvError `unavailable`) whose
    * message names the directory and the process that has it. A lock whose owner died is taken over. `lockTimeoutMs` waits
    * only after a KvError with the reason `directory-locked`, or after `KV_LOCKED`.
+   *
+   * A lock that changes files first passes the directory's names to `checkNames`, which throws to leave it untouched.
    */
-  lock(directory: string): Promise<DirectoryLock>;
+  lock(
+    directory: string,
+    checkNames?: (names: readonly string[]) => Promise<void> | void,
+  ): Promise<DirectoryLock>;
   /**
    * Remembers which directory the path leads to now. Without this method a store cannot notice that its directory
    * was moved or replaced.
@@ -66,10 +71,18 @@ export interface FileSystem {
    * pins its directory uses that path from then on.
    */
   realPath?: ((directory: string) => Promise<string>) | undefined;
+  /**
+   * Returns a text that changes when the file is written or replaced, but not when it is renamed, or undefined if the
+   * file is missing. Without this method and `pinDirectory`, a store cannot notice that its manifest was replaced.
+   */
+  stampOf?: ((path: string) => Promise<string | undefined>) | undefined;
 }
 
 export interface PinnedDirectory {
-  state(): Promise<DirectoryState>;
+  /** @param path defaults to the path that was pinned */
+  state(path?: string): Promise<DirectoryState>;
+  /** Returns true only if the system confirms that the directory was deleted. */
+  isDeleted?: (() => Promise<boolean>) | undefined;
   release(): void;
 }
 
@@ -130,6 +143,8 @@ export interface EnginePorts {
    * process should stop and be started again. Reads go on until then.
    */
   readonly onFatal?: ((error: Error) => void) | undefined;
+  /** Called whenever a file operation finds that the directory was moved, removed or given another manifest. */
+  readonly onDirectoryLost?: ((error: Error) => void) | undefined;
   /** Called when a sync of the log begins, so that the caller can time it. The promise settles when the sync ends. */
   readonly onSync?: ((sync: Promise<void>) => void) | undefined;
 }

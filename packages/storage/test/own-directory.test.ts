@@ -3,15 +3,12 @@ import * as fs from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 
-import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
+import { afterEach, beforeEach, describe, expect, it, jest } from '@jest/globals';
 import { createMemoryFileSystem } from '@kv/testing';
 
 import { type FileSystem, nodeFileSystem, open } from '../src/index.js';
+import { filesIn, lost, storeWith, valueIn } from './real-directory.js';
 
-const lost = {
-  code: 'internal',
-  message: expect.stringContaining('no longer the directory that was opened'),
-};
 const home = process.cwd();
 let root = '';
 let data = '';
@@ -28,31 +25,11 @@ afterEach(() => {
   fs.rmSync(root, { recursive: true });
 });
 
-function filesIn(directory: string): Record<string, string> {
-  const entries = fs.readdirSync(directory, { withFileTypes: true });
-  const contentOf = (entry: fs.Dirent): string =>
-    entry.isFile() ? fs.readFileSync(join(directory, entry.name), 'hex') : '';
-  return Object.fromEntries(entries.map((entry) => [entry.name, contentOf(entry)]));
-}
-
 /** Returns a new function for the method, as a proxy does that traces calls. */
 function forwarding(real: FileSystem, name: string | symbol): unknown {
   return function (this: unknown, ...words: unknown[]): unknown {
     return Reflect.apply(Reflect.get(real, name) as () => unknown, this, words);
   };
-}
-
-async function storeWith(directory: string, value: string) {
-  const store = await open(directory);
-  await store.put('key', value);
-  return store;
-}
-
-async function valueIn(directory: string): Promise<string | undefined> {
-  const store = await open(directory);
-  const value = store.get('key');
-  await store.close();
-  return value;
 }
 
 // Windows does not move a directory that has open files. Only Linux finds a directory that was moved.
@@ -122,6 +99,63 @@ async function valueIn(directory: string): Promise<string | undefined> {
     const store = await storeWith(data, 'value');
     fs.rmSync(data, { recursive: true });
     await expect(store.close()).resolves.toBeUndefined();
+  });
+
+  it('closes with a warning after its directory was deleted and made anew, and leaves that empty', async () => {
+    const logger = { debug: jest.fn(), info: jest.fn(), warn: jest.fn(), error: jest.fn() };
+    const store = await open(data, {}, { logger });
+    await store.put('key', 'value');
+    fs.rmSync(data, { recursive: true });
+    fs.mkdirSync(data);
+    await store.close();
+    expect(logger.warn).toHaveBeenCalledTimes(1);
+    expect(fs.readdirSync(data)).toEqual([]);
+  });
+
+  it('rejects only the write that is in flight when it closes in a deleted directory', async () => {
+    const store = await open(data);
+    fs.rmSync(data, { recursive: true });
+    fs.mkdirSync(data);
+    const written = store.put('key', 'value');
+    await store.close();
+    await expect(written).rejects.toMatchObject(lost);
+  });
+
+  it.each(['before', 'during'])(
+    'goes on if its working directory is renamed %s a file operation',
+    async (when) => {
+      const app = join(root, 'app');
+      fs.mkdirSync(app);
+      process.chdir(app);
+      const fileSystem = nodeFileSystem();
+      const store = await open('data', {}, { fileSystem });
+      if (when === 'before') fs.renameSync(app, aside);
+      else {
+        jest.spyOn(fileSystem, 'create').mockImplementationOnce((path, options) => {
+          fs.renameSync(app, aside);
+          return fileSystem.create(path, options);
+        });
+      }
+      await store.snapshot();
+      fs.mkdirSync(join(app, 'data'), { recursive: true });
+      await store.put('key', 'value');
+      await store.close();
+      expect(fs.readdirSync(join(app, 'data'))).toEqual([]);
+      expect(await valueIn(join(aside, 'data'))).toBe('value');
+    },
+  );
+
+  it('goes on if its symbolic link follows the move', async () => {
+    const link = join(root, 'link');
+    fs.mkdirSync(data);
+    fs.symlinkSync(data, link);
+    const store = await open(link);
+    fs.renameSync(data, aside);
+    fs.unlinkSync(link);
+    fs.symlinkSync(aside, link);
+    await store.put('key', 'value');
+    await store.close();
+    expect(await valueIn(aside)).toBe('value');
   });
 
   it('gives up a backup whose target is replaced, and leaves the new directory untouched', async () => {

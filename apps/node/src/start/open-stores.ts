@@ -1,8 +1,10 @@
 import { soundViewDecisions } from '@kv/membership';
 import {
+  denialDetails,
   DiskReserve,
   drawingOnReserve,
   type EngineOptions,
+  type EnginePorts,
   openEngine,
   ownDirectory,
   type Reserves,
@@ -24,6 +26,8 @@ import type { NodePorts } from '../ports.js';
 import type { Stores } from '../server/parts.js';
 import type { NodeComposition } from '../simulator-hooks.js';
 import { quotaPrefixesOf, Quotas } from '../usage/quotas.js';
+
+type DirectoryPorts = NodePorts & Pick<EnginePorts, 'onDirectoryLost'>;
 
 /** The parts of a node that keep their state in its data directory. */
 export async function openStores(
@@ -58,9 +62,15 @@ export async function openStores(
   );
   teardown.defer(() => opened.close());
   const engine = seams.engine?.(opened) ?? opened;
-  const memory = await openMemberMemory(place, { ...ports, fileSystem });
+  const explainDenial = (error: unknown): never => {
+    throw denialDetails(error) === '' ? error : dataDirectoryFailure(options.dataDirectory, error);
+  };
+  const memory = await openMemberMemory(place, { ...ports, fileSystem }).catch(explainDenial);
   teardown.defer(() => memory.close());
-  const leadFile = await openLeadFile({ directory: options.dataDirectory, names }, { fileSystem, logger });
+  const leadFile = await openLeadFile(
+    { directory: options.dataDirectory, names },
+    { fileSystem, logger },
+  ).catch(explainDenial);
   teardown.defer(() => leadFile.close());
   const self = memberNumberOf(identity);
   const viewSeams = { ...soundViewDecisions, ...seams.viewDecisions };
@@ -85,28 +95,29 @@ export async function openStores(
 }
 
 /**
- * Keeps the node with its data directory. Losing that directory is fatal, as a failed disk is: the node could store
- * no view, and its next start would not find the writes that it acknowledges.
+ * Keeps the node with its data directory. Losing that directory or its subdirectory `store` is fatal, as a failed
+ * disk is: the node could store no view, and its next start would not find the writes that it acknowledges.
  */
 function portsInDataDirectory(
   { dataDirectory }: NodeOptions,
   ports: NodePorts,
   teardown: Teardown,
-): NodePorts {
+): DirectoryPorts {
   let hasFailed = false;
   const onFatal = (error: Error): void => {
     if (hasFailed) return;
     hasFailed = true;
     ports.onFatal?.(error);
   };
-  const own = ownDirectory(ports.fileSystem, dataDirectory, (error) => {
+  const onDirectoryLost = (error: Error): void => {
     // A node that is stopping must still sync its log and free its locks.
     if (hasFailed || teardown.hasBegun) return;
     ports.logger.error({ err: error }, error.message);
     onFatal(error);
-  });
+  };
+  const own = ownDirectory(ports.fileSystem, dataDirectory, onDirectoryLost);
   teardown.defer(() => own.release());
-  return { ...ports, fileSystem: own.fileSystem, onFatal };
+  return { ...ports, fileSystem: own.fileSystem, onFatal, onDirectoryLost };
 }
 
 function reservesOf(
@@ -120,7 +131,16 @@ function reservesOf(
 
 async function openStorage(
   options: NodeOptions,
-  { fileSystem, clock, timers, bootId, logger, onFatal, syncs }: NodePorts & Pick<Stores, 'syncs'>,
+  {
+    fileSystem,
+    clock,
+    timers,
+    bootId,
+    logger,
+    onFatal,
+    onDirectoryLost,
+    syncs,
+  }: DirectoryPorts & Pick<Stores, 'syncs'>,
   place: Pick<EngineOptions, 'directory' | 'partitions' | 'retainTombstones' | 'reserves'>,
 ): Promise<StorageEngine> {
   try {
@@ -134,7 +154,16 @@ async function openStorage(
         countedPrefixes: quotaPrefixesOf(options),
         damage: 'rebuild',
       },
-      { fileSystem, clock, timers, bootId, logger, onFatal, onSync: (sync) => syncs.time(sync) },
+      {
+        fileSystem,
+        clock,
+        timers,
+        bootId,
+        logger,
+        onFatal,
+        onDirectoryLost,
+        onSync: (sync) => syncs.time(sync),
+      },
     );
   } catch (error) {
     throw dataDirectoryFailure(options.dataDirectory, error);

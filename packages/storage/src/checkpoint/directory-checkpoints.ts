@@ -6,6 +6,7 @@ import type { RecordMemory } from '../memory/record-memory.js';
 import type { Clock, Timers } from '../ports.js';
 import { releaseOldFiles } from '../recovery/old-files.js';
 import { inChain, type ManifestFile } from '../recovery/manifest.js';
+import { DirectoryLostError } from '../system/directory-lost.js';
 import { isDiskFull, isSystemError } from '../system/file-errors.js';
 import { BackgroundTurns } from './background-turns.js';
 import { CheckpointPace } from './checkpoint-pace.js';
@@ -135,6 +136,8 @@ async function replaceChain(
     // The chain that counts is still complete. But a disk that failed to sync cannot be trusted with another
     // acknowledgement.
     if (isSystemError(error) && !isDiskFull(error)) log.fail(error, 'writing a snapshot failed');
+    // The log may have begun a file before the loss. Ending that file makes the next write notice the loss too.
+    if (error instanceof DirectoryLostError) await log.rotate().catch(() => undefined);
     throw error;
   }
 }

@@ -4,6 +4,7 @@ import { storePartitions } from '../limits.js';
 import { nodeFileSystem } from '../system/node-file-system.adapter.js';
 import { readOnlyParts } from '../engine/engine-parts.js';
 import { openLocalEngine } from '../engine/open-engine.js';
+import { rethrowWithAdvice } from './open-advice.js';
 import type { EnginePorts, Timers } from '../ports.js';
 import type { KvStore } from './store.js';
 import { resolveStoreOptions, type StoreOptions } from './store-options.js';
@@ -51,7 +52,7 @@ export async function open<
     : await waitingForLock(() => openLocalEngine(engineOptions, enginePorts), resolved.lockTimeoutMs, {
         clock,
         timers: keepAliveTimers,
-      });
+      }).catch((error: unknown) => rethrowWithAdvice(error, { fileSystem, directory }));
   return new EmbeddedStore(engine, resolved, { clock, timers, keepAliveTimers });
 }
 

@@ -2,7 +2,6 @@ import { factsOf, isKvError, KvError } from '@kv/errors';
 
 import { lockPauseMsMax } from '../limits.js';
 import type { Clock, Timers } from '../ports.js';
-import { isDenied } from '../system/file-errors.js';
 
 /** Calls `open` again while another store has the directory. The timers must keep the process alive. */
 export async function waitingForLock<Opened>(
@@ -15,20 +14,13 @@ export async function waitingForLock<Opened>(
     try {
       return await open();
     } catch (error) {
-      if (!isKvError(error)) throw error;
-      if (error.code === 'invalid-argument' && isDenied(error.cause))
-        throw withAdvice(error, 'To read a directory that may not be written, open with readOnly: true');
-      if (error.reason !== 'directory-locked') throw error;
+      if (!isKvError(error) || error.reason !== 'directory-locked') throw error;
       const leftMs = endsAtMs - clock.monotonicMs();
       if (leftMs <= 0) {
         const advice = `To read beside it, open with readOnly: true. To wait for it, raise lockTimeoutMs, which is ${lockTimeoutMs}`;
-        throw withAdvice(error, advice);
+        throw new KvError(error.code, `${error.message}. ${advice}`, factsOf(error));
       }
       await new Promise<void>((resolve) => timers.after(Math.min(pauseMs, leftMs), resolve));
     }
   }
-}
-
-function withAdvice(error: KvError, advice: string): KvError {
-  return new KvError(error.code, `${error.message}. ${advice}`, factsOf(error));
 }

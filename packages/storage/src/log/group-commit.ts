@@ -7,6 +7,7 @@ import type { AppendedBatch } from '../memory/record-memory.js';
 import type { Durability } from '../options.js';
 import type { Logger, Timers } from '../ports.js';
 import type { DiskReserve } from '../reserve/disk-reserve.js';
+import { isDirectoryDeleted } from '../system/directory-lost.js';
 import { isBlocked, isDiskFull } from '../system/file-errors.js';
 import { closed, diskFull, diskFullAtClose, quietRejection } from './log-errors.js';
 import type { LogFiles } from './log-files.js';
@@ -190,6 +191,8 @@ export class GroupCommitLog implements WriteAheadLog {
         if (!failedBefore) {
           // Do not sync again after a failure, because its success could not be trusted.
           const failure = this.#status.failure() ?? blocked;
+          // The last writes have been rejected, and a deleted directory has nothing left to sync.
+          if (isDirectoryDeleted(failure?.cause)) return;
           if (failure !== undefined) throw failure;
           await this.#syncFile();
           if (this.#hasWork() || this.needsCheckpoint) throw diskFullAtClose();

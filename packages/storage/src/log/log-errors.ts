@@ -1,6 +1,7 @@
 import { KvError } from '@kv/errors';
 
-import { DirectoryLostError } from '../system/own-directory.js';
+import { denialDetails } from '../system/denied-file.adapter.js';
+import { DirectoryLostError } from '../system/directory-lost.js';
 
 export function diskFull(): KvError {
   return new KvError(
@@ -21,7 +22,7 @@ export function closed(): KvError {
 }
 
 export function failed(what: string, cause: unknown): KvError {
-  const why = cause instanceof DirectoryLostError ? `. ${cause.message}` : '';
+  const why = cause instanceof DirectoryLostError ? `. ${cause.message}` : denialDetails(cause);
   return new KvError(
     'internal',
     `${what}: no write is acknowledged until the store or node is restarted${why}`,

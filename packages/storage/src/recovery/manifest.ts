@@ -132,7 +132,8 @@ export async function readManifest(fileSystem: FileSystem, directory: string): P
 }
 
 export function parseManifest(text: string, path: string): Manifest {
-  const [first = '', second = '', ...rest] = text.split('\n');
+  // Git may have checked the file out with the line ends of Windows.
+  const [first = '', second = '', ...rest] = text.split(/\r?\n/);
   const [name, version, checksum] = first.split(' ');
   if (name !== formatName && isNearlyOurs(text)) {
     throw new KvError('corrupt', `${path} is damaged: its first line does not begin with ${formatName}`);
@@ -191,8 +192,21 @@ export interface ManifestFile {
   update(change: Partial<Manifest> | ((current: Manifest) => Partial<Manifest>)): Promise<void>;
 }
 
-export function createManifestFile(fileSystem: FileSystem, directory: string, start: Manifest): ManifestFile {
-  return new WholeManifestFile(fileSystem, directory, start);
+/** The manifests that a store may find in its directory. A write that failed may still have replaced the file. */
+export interface OwnManifests {
+  /** Adds a manifest that the store has read from `path`, or has written there. */
+  add(manifest: Manifest, path: string): Promise<void>;
+  /** Call this once the last manifest is in place. An earlier one can then only come from a restored copy. */
+  forgetEarlier(): void;
+}
+
+export function createManifestFile(
+  fileSystem: FileSystem,
+  directory: string,
+  start: Manifest,
+  own?: OwnManifests,
+): ManifestFile {
+  return new WholeManifestFile(fileSystem, directory, start, own);
 }
 
 type Change = Parameters<ManifestFile['update']>[0];
@@ -200,13 +214,15 @@ type Change = Parameters<ManifestFile['update']>[0];
 class WholeManifestFile implements ManifestFile {
   readonly #fileSystem: FileSystem;
   readonly #directory: string;
+  readonly #own: OwnManifests | undefined;
   #current: Manifest;
   #incarnation: number;
   #last: Promise<void> = Promise.resolve();
 
-  constructor(fileSystem: FileSystem, directory: string, start: Manifest) {
+  constructor(fileSystem: FileSystem, directory: string, start: Manifest, own?: OwnManifests) {
     this.#fileSystem = fileSystem;
     this.#directory = directory;
+    this.#own = own;
     this.#current = start;
     this.#incarnation = start.incarnation;
   }
@@ -230,10 +246,12 @@ class WholeManifestFile implements ManifestFile {
     const next = { ...current, ...(typeof change === 'function' ? change(current) : change) };
     const bytes = encoder.encode(formatManifest(next));
     const place = { directory: this.#directory, name: manifestName };
-    const { file } = await createWhole(this.#fileSystem, place, async (file) => {
+    const { file } = await createWhole(this.#fileSystem, place, async (file, temporaryPath) => {
       await writeFully(file, bytes, 0);
       await file.sync();
+      await this.#own?.add(next, temporaryPath);
     });
+    this.#own?.forgetEarlier();
     this.#current = next;
     this.#incarnation = next.incarnation;
     await file.close();

@@ -14,9 +14,11 @@ import type { StoredFloors } from '../purge/local-purging.js';
 import { drawingOnReserve } from '../reserve/drawing-on-reserve.js';
 import { createDirectoryCheckpoints } from '../checkpoint/directory-checkpoints.js';
 import type { Checkpoints } from '../checkpoint/checkpoints.js';
+import { DirectoryLostError } from '../system/directory-lost.js';
 import { isSystemError } from '../system/file-errors.js';
-import { DirectoryLostError, ownDirectory } from '../system/own-directory.js';
+import { ownDirectory } from '../system/own-directory.js';
 import { inChain, type ManifestFile, type PurgeFloors } from './manifest.js';
+import { guardManifest } from './manifest-guard.js';
 import { releaseOldFiles } from './old-files.js';
 import type { Tidy } from './record-walk.js';
 import { replay, type Replayed } from './replay.js';
@@ -66,12 +68,16 @@ export async function openFiles(
 ): Promise<EngineFiles> {
   const { timers, logger } = ports;
   const { directory, retainTombstones } = options;
-  const own = ownDirectory(ports.fileSystem, directory);
-  const { fileSystem } = own;
+  const own = ownDirectory(ports.fileSystem, directory, ports.onDirectoryLost);
+  const guard = guardManifest(own.fileSystem, directory, ports.onDirectoryLost);
+  const { fileSystem } = guard ?? own;
   let taken: TakenDirectory | undefined;
   let opened = false;
   try {
-    taken = await takeDirectory(drawingOnReserve(fileSystem, options.reserves.disk), options, logger);
+    taken = await takeDirectory(drawingOnReserve(fileSystem, options.reserves.disk), options, {
+      logger,
+      own: guard,
+    });
     const { lock, manifest, names } = taken;
     const files = await naming(`cannot recover ${directory}`, async () => {
       const crash = crashOfTheMachine(manifest, options, ports.bootId);

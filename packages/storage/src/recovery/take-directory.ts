@@ -3,6 +3,7 @@ import { isKvError, KvError } from '@kv/errors';
 import type { ResolvedEngineOptions } from '../options.js';
 import type { DirectoryLock, FileSystem, Logger } from '../ports.js';
 import { isDiskFull, toFileError } from '../system/file-errors.js';
+import { nodeDataAdvice, refuseNodeDirectory } from './directory-kind.js';
 import { dataFileOf, joinPath, manifestName } from './file-names.js';
 import { refuseLevelDb } from './leveldb-directory.js';
 import {
@@ -10,6 +11,7 @@ import {
   firstManifest,
   type Manifest,
   type ManifestFile,
+  type OwnManifests,
   readManifest,
 } from './manifest.js';
 import { removeTemporaries, setStraysAside } from './old-files.js';
@@ -32,12 +34,12 @@ export type DirectoryOptions = Pick<ResolvedEngineOptions, 'directory' | 'partit
 export async function takeDirectory(
   fileSystem: FileSystem,
   options: DirectoryOptions,
-  logger: Logger | undefined,
+  { logger, own }: { readonly logger: Logger | undefined; readonly own: OwnManifests | undefined },
 ): Promise<TakenDirectory> {
   const { directory } = options;
   const lock = await naming(`cannot take the data directory ${directory}`, async () => {
     await fileSystem.makeDirectory(directory);
-    return fileSystem.lock(directory);
+    return fileSystem.lock(directory, (names) => refuseNodeDirectory(directory, names));
   });
   try {
     return await naming(`cannot open the data directory ${directory}`, async () => {
@@ -45,7 +47,8 @@ export async function takeDirectory(
       const found = await readManifest(fileSystem, directory);
       if (found !== undefined) refuseOtherOptions(found, options);
       else refuseWithoutManifest(directory, names);
-      const manifest = createManifestFile(fileSystem, directory, found ?? firstManifest(options));
+      if (found !== undefined) await own?.add(found, joinPath(directory, manifestName));
+      const manifest = createManifestFile(fileSystem, directory, found ?? firstManifest(options), own);
       const place = { fileSystem, directory };
       await removeTemporaries(place, names);
       if (found === undefined) await manifest.update({});
@@ -79,7 +82,9 @@ export function refuseOtherOptions(
   if (manifest.retainTombstones !== retainTombstones) {
     throw new KvError(
       'invalid-argument',
-      `${directory} was created ${manifest.retainTombstones ? 'for replication' : 'as an embedded store'}: open it as such`,
+      manifest.retainTombstones
+        ? `${directory} was created for replication: open it as such. ${nodeDataAdvice}`
+        : `${directory} was created as an embedded store: open it as such`,
     );
   }
   if (manifest.partitions !== partitions) {
@@ -93,6 +98,7 @@ export function refuseOtherOptions(
 /** A crash while the directory was created leaves no data; data without a manifest means that the manifest was lost. */
 export function refuseWithoutManifest(directory: string, names: readonly string[]): void {
   refuseLevelDb(directory, names);
+  refuseNodeDirectory(directory, names);
   const data = names.find((name) => {
     const file = dataFileOf(name);
     return file !== undefined && file.kind !== 'temporary';

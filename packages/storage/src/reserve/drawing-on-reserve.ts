@@ -49,7 +49,8 @@ export function drawingOnReserve(
     rename: (from, to) => repeated(() => fileSystem.rename(from, to)),
     remove: (path) => fileSystem.remove(path),
     syncDirectory: (directory) => fileSystem.syncDirectory(directory),
-    lock: (directory) => repeated(() => fileSystem.lock(directory)),
+    lock: (directory, checkNames) => repeated(() => fileSystem.lock(directory, checkNames)),
     pinDirectory: fileSystem.pinDirectory?.bind(fileSystem),
+    stampOf: fileSystem.stampOf?.bind(fileSystem),
   };
 }

@@ -87,12 +87,14 @@ export async function lockDirectory(directory: string, ports = systemLockPorts()
       if (isReleased) return;
       isReleased = true;
       // The directory may have been moved, and the files at its old path are then somebody else's.
-      const place = await pinned.locate().catch(() => undefined);
-      pinned.release();
+      const place = await pinned.locate();
+      // Removing the lock takes a descriptor, and the process may have no other. But a path in /proc needs the pin.
+      if (place?.startsWith('/proc/') !== true) pinned.release();
       const isFree = place !== undefined && (await removeOwnLock(place, token, ports));
       unlock?.();
       // If `LOCK` stays, the free kernel lock shows the next process that its owner has left.
       if (isFree) await remove(kernelLockPath(place, token));
+      pinned.release();
     },
   };
 }

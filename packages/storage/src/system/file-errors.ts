@@ -1,5 +1,7 @@
 import { hasCode, KvError } from '@kv/errors';
 
+import { denialDetails } from './denied-file.adapter.js';
+
 /**
  * The operating system's code of a file error, if it has one. It avoids `instanceof`, which
  * fails between realms.
@@ -48,7 +50,9 @@ export function directoryLocked(message: string, cause?: unknown): KvError {
 export function toFileError(error: unknown, doing: string): KvError {
   const message = error instanceof Error || hasMessage(error) ? error.message : String(error);
   if (isDenied(error))
-    return new KvError('invalid-argument', `${doing}: permission denied`, { cause: error });
+    return new KvError('invalid-argument', `${doing}: permission denied${denialDetails(error)}`, {
+      cause: error,
+    });
   switch (fileErrorCode(error)) {
     case 'KV_LOCKED':
       return directoryLocked(message, error);

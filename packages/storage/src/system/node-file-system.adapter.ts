@@ -1,11 +1,11 @@
 import { constants, writev, writevSync } from 'node:fs';
-import { type FileHandle, mkdir, open, readdir, rename } from 'node:fs/promises';
+import { type FileHandle, mkdir, open, readdir, rename, stat } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
 import { performance } from 'node:perf_hooks';
 
 import { slowDiskMs, writtenAtOnceBytesMax, writtenAtOnceMsMax } from '../limits.js';
 import { lockDirectory, systemLockPorts } from './directory-lock.adapter.js';
-import { fileErrorCode } from './file-errors.js';
+import { fileErrorCode, isMissing } from './file-errors.js';
 import { GradualRemoval } from './gradual-removal.adapter.js';
 import type { FileSystem, Logger, ReadableFile, WritableFile } from '../ports.js';
 import { bytesOfParts } from './parts.js';
@@ -35,8 +35,12 @@ export function nodeFileSystem({ logger }: { readonly logger?: Logger | undefine
     rename: (from, to) => rename(from, to),
     remove: (path) => removal.remove(path),
     syncDirectory,
-    lock: (directory) => lockDirectory(directory, { ...systemLockPorts(), logger }),
+    async lock(directory, checkNames) {
+      await checkNames?.(await readdir(directory));
+      return lockDirectory(directory, { ...systemLockPorts(), logger });
+    },
     pinDirectory,
+    stampOf,
   };
   const retrying = retryingFileSystem(direct, { timers: systemTimers(), platform: process.platform, logger });
   return withRealPath(retrying);
@@ -48,6 +52,16 @@ function withRealPath(fileSystem: FileSystem): FileSystem {
     return this === fileSystem ? realPath(directory) : Promise.resolve(directory);
   }
   return Object.defineProperty(fileSystem, 'realPath', { value, configurable: true, writable: true });
+}
+
+async function stampOf(path: string): Promise<string | undefined> {
+  try {
+    const { ino, size, mtimeNs } = await stat(path, { bigint: true });
+    return `${ino} ${size} ${mtimeNs}`;
+  } catch (error) {
+    if (isMissing(error)) return undefined;
+    throw error;
+  }
 }
 
 function readable(handle: FileHandle): ReadableFile {

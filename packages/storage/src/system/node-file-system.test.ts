@@ -61,7 +61,7 @@ describe('the real file system', () => {
   it('and the fakes have the same shape', () => {
     createMemoryFileSystem() satisfies FileSystem;
     const shape: FileSystemShape = nodeFileSystem();
-    const required = Object.keys(shape).filter((name) => name !== 'pinDirectory');
+    const required = Object.keys(shape).filter((name) => name !== 'pinDirectory' && name !== 'stampOf');
     expect(Object.keys(createMemoryFileSystem())).toEqual(expect.arrayContaining(required));
   });
 

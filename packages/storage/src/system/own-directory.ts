@@ -1,6 +1,8 @@
-import { KvError } from '@kv/errors';
+import type { KvError } from '@kv/errors';
 
 import type { FileSystem, PinnedDirectory } from '../ports.js';
+import { DirectoryLostError } from './directory-lost.js';
+import { isDenied, isMissing } from './file-errors.js';
 
 export interface OwnDirectory {
   /** Its first call must be `makeDirectory` of the directory, which decides what the path means from then on. */
@@ -9,10 +11,13 @@ export interface OwnDirectory {
   release(): void;
 }
 
+type Redirect = (path: string) => string;
+
 /**
  * Keeps a store, a node or a backup with the directory that it opened. Paths in `directory` are redirected to its
  * real path, so a new working directory or a repointed symbolic link changes nothing. Each operation that takes a
- * path first checks that the real path still leads to the same directory. Writes to open files are not checked.
+ * path first checks that the real path still leads to the same directory. If only the given path does, as after a
+ * parent was renamed, it uses that one. Writes to open files are not checked.
  *
  * A file system without `realPath` gets the paths as they were given, and one without `pinDirectory` is used as it is.
  *
@@ -27,51 +32,71 @@ export function ownDirectory(
   if (pin === undefined) return { fileSystem, release: () => undefined };
   let realPath = directory;
   let pinned: PinnedDirectory | undefined;
+  const stampOf = fileSystem.stampOf?.bind(fileSystem);
 
-  function redirected(path: string): string {
-    const isInside = path === directory || path.startsWith(`${directory}/`);
-    return isInside ? realPath + path.slice(directory.length) : path;
-  }
-
-  async function checked(path: string): Promise<string> {
-    if (pinned === undefined) return path;
-    const state = await pinned.state();
-    if (state === 'in-place') return redirected(path);
-    const error = new DirectoryLostError(realPath, state === 'removed');
+  /** Returns a path that leads to the directory now. */
+  async function locate(): Promise<string> {
+    if (pinned === undefined) return directory;
+    const state = await pinned.state().catch((error: unknown) => ({ error }));
+    if (state === 'in-place') return realPath;
+    if (directory !== realPath && (await pinned.state(directory).catch(() => undefined)) === 'in-place')
+      return directory;
+    if (typeof state === 'object') throw state.error;
+    const error = new DirectoryLostError(realPath, (await pinned.isDeleted?.()) === true ? 'deleted' : state);
     onLost?.(error);
     throw error;
+  }
+
+  function redirectTo(location: string): Redirect {
+    return (path) => {
+      const isInside = path === directory || path.startsWith(`${directory}/`);
+      return isInside ? location + path.slice(directory.length) : path;
+    };
+  }
+
+  async function checked<Result>(operation: (at: Redirect) => Promise<Result>): Promise<Result> {
+    const location = await locate();
+    try {
+      return await operation(redirectTo(location));
+    } catch (error) {
+      // The path may have stopped leading to the directory just after the check.
+      const next = isMissing(error) || isDenied(error) ? await locate() : location;
+      if (next === location) throw error;
+      return operation(redirectTo(next));
+    }
+  }
+
+  /** A subdirectory is looked for wherever its parent is found. */
+  function followingParent(inner: PinnedDirectory, pinnedPath: string): PinnedDirectory {
+    return {
+      async state(path = pinnedPath) {
+        const state = await checked((at) => inner.state(at(path)));
+        // A second look tells a lost subdirectory from a parent that was renamed during the first.
+        return state === 'in-place' ? state : checked((at) => inner.state(at(path)));
+      },
+      isDeleted: inner.isDeleted?.bind(inner),
+      release: () => inner.release(),
+    };
   }
 
   return {
     fileSystem: {
       async makeDirectory(path) {
-        await fileSystem.makeDirectory(await checked(path));
+        await checked((at) => fileSystem.makeDirectory(at(path)));
         if (pinned !== undefined) return;
         realPath = (await fileSystem.realPath?.(directory)) ?? directory;
         pinned = await pin(realPath);
       },
-      list: async (path) => fileSystem.list(await checked(path)),
-      openForRead: async (path) => fileSystem.openForRead(await checked(path)),
-      create: async (path, options) => fileSystem.create(await checked(path), options),
-      rename: async (from, to) => fileSystem.rename(await checked(from), redirected(to)),
-      remove: async (path) => fileSystem.remove(await checked(path)),
-      syncDirectory: async (path) => fileSystem.syncDirectory(await checked(path)),
-      lock: async (path) => fileSystem.lock(await checked(path)),
-      pinDirectory: async (path) => pin(await checked(path)),
+      list: (path) => checked((at) => fileSystem.list(at(path))),
+      openForRead: (path) => checked((at) => fileSystem.openForRead(at(path))),
+      create: (path, options) => checked((at) => fileSystem.create(at(path), options)),
+      rename: (from, to) => checked((at) => fileSystem.rename(at(from), at(to))),
+      remove: (path) => checked((at) => fileSystem.remove(at(path))),
+      syncDirectory: (path) => checked((at) => fileSystem.syncDirectory(at(path))),
+      lock: (path, checkNames) => checked((at) => fileSystem.lock(at(path), checkNames)),
+      pinDirectory: async (path) => followingParent(await checked((at) => pin(at(path))), path),
+      stampOf: stampOf && ((path) => checked((at) => stampOf(at(path)))),
     },
     release: () => pinned?.release(),
   };
-}
-
-export class DirectoryLostError extends KvError {
-  /** Is true if the directory was deleted, and nothing has taken its place. */
-  readonly isRemoved: boolean;
-
-  constructor(realPath: string, isRemoved: boolean) {
-    super(
-      'internal',
-      `${realPath} is no longer the directory that was opened: it was ${isRemoved ? 'removed or moved' : 'moved or replaced'} while in use, so nothing is written there. Close the store or stop the node before you move its directory`,
-    );
-    this.isRemoved = isRemoved;
-  }
 }

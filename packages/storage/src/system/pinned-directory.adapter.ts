@@ -1,12 +1,13 @@
-import { closeSync, open } from 'node:fs';
+import { closeSync, fstat, open } from 'node:fs';
 import { readlink, realpath, stat } from 'node:fs/promises';
+import { resolve } from 'node:path';
 import { promisify } from 'node:util';
 
 import type { DirectoryState, PinnedDirectory } from '../ports.js';
 import { fileErrorCode } from './file-errors.js';
 
 interface SystemPinnedDirectory extends PinnedDirectory {
-  /** Returns the path at which the directory is now. Only Linux can find a directory that was moved. */
+  /** Returns a path that leads to the directory until `release`. Only Linux can find a directory that was moved. */
   locate(): Promise<string | undefined>;
 }
 
@@ -23,22 +24,50 @@ export async function pinDirectory(directory: string): Promise<SystemPinnedDirec
   // The garbage collector would close a FileHandle. Windows needs no descriptor, because NTFS does not reuse its ids.
   const isHeld = identity !== undefined && process.platform !== 'win32';
   let descriptor = isHeld ? await promisify(open)(directory, 'r') : undefined;
+  // Some file systems report no links for any directory.
+  const hadLinks = ((await linkCount()) ?? 0) > 0;
+
+  async function linkCount(): Promise<number | undefined> {
+    if (descriptor === undefined) return undefined;
+    return (await promisify(fstat)(descriptor).catch(() => undefined))?.nlink;
+  }
+
+  async function leadsHere(path: string): Promise<boolean> {
+    return identity !== undefined && (await identityAt(path).catch(() => undefined)) === identity;
+  }
 
   async function pathByDescriptor(): Promise<string | undefined> {
     if (descriptor === undefined) return undefined;
-    const path = await readlink(`/proc/self/fd/${descriptor}`).catch(() => undefined);
-    return path !== undefined && (await identityAt(path)) === identity ? path : undefined;
+    return readlink(`/proc/self/fd/${descriptor}`).catch(() => undefined);
   }
 
-  async function state(): Promise<DirectoryState> {
-    const present = await identityAt(directory);
+  async function isDeleted(): Promise<boolean> {
+    if (hadLinks && (await linkCount()) === 0) return true;
+    // An overlay file system may still report a link.
+    const path = await pathByDescriptor();
+    return path?.endsWith(' (deleted)') === true && !(await leadsHere(path));
+  }
+
+  async function state(path = directory): Promise<DirectoryState> {
+    const present = await identityAt(path);
     if (identity === undefined || present === identity) return 'in-place';
-    return present === undefined && (await pathByDescriptor()) === undefined ? 'removed' : 'displaced';
+    if (present !== undefined) return 'displaced';
+    return (await pathByDescriptor()) === undefined || (await isDeleted()) ? 'removed' : 'displaced';
+  }
+
+  async function locate(): Promise<string | undefined> {
+    if (await leadsHere(directory)) return directory;
+    // The descriptor's own link works even if the process may no longer enter the parents.
+    for (const path of [await pathByDescriptor(), `/proc/self/fd/${descriptor}`]) {
+      if (path !== undefined && (await leadsHere(path))) return path;
+    }
+    return undefined;
   }
 
   return {
     state,
-    locate: async () => ((await identityAt(directory)) === identity ? directory : pathByDescriptor()),
+    isDeleted,
+    locate,
     release() {
       if (descriptor !== undefined) closeSync(descriptor);
       descriptor = undefined;
@@ -47,8 +76,13 @@ export async function pinDirectory(directory: string): Promise<SystemPinnedDirec
 }
 
 /** Some drives of Windows have no real paths, and a process may lack access to the parents of its working directory. */
-export function realPath(directory: string): Promise<string> {
-  return realpath(directory).catch(() => directory);
+export async function realPath(directory: string): Promise<string> {
+  const real = await realpath(directory).catch(() => undefined);
+  if (real === undefined) return directory;
+  // Node's permission model judges a path by its text, so it may allow a symbolic link and deny its target.
+  const { permission } = process as Partial<NodeJS.Process>;
+  const isAllowed = ['fs.read', 'fs.write'].every((scope) => permission?.has(scope, real) !== false);
+  return isAllowed ? real : resolve(directory);
 }
 
 /** @returns undefined if the path leads nowhere */

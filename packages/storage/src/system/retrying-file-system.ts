@@ -44,6 +44,7 @@ export function retryingFileSystem(fileSystem: FileSystem, ports: RetryPorts): F
   }
 
   const pin = fileSystem.pinDirectory?.bind(fileSystem);
+  const stampOf = fileSystem.stampOf?.bind(fileSystem);
   return {
     // A second call would find the directory, and skip the sync that the first one has missed.
     makeDirectory: (path) => fileSystem.makeDirectory(path),
@@ -54,8 +55,9 @@ export function retryingFileSystem(fileSystem: FileSystem, ports: RetryPorts): F
     remove: (path) => retried(path, () => fileSystem.remove(path)),
     // Without a descriptor the directory was not opened, so no sync has failed.
     syncDirectory: (path) => retried(path, () => fileSystem.syncDirectory(path), isOutOfDescriptors),
-    lock: (path) => retried(path, () => fileSystem.lock(path), isTransientAtLock),
+    lock: (path, checkNames) => retried(path, () => fileSystem.lock(path, checkNames), isTransientAtLock),
     pinDirectory: pin && ((path) => retried(path, () => pin(path))),
+    stampOf: stampOf && ((path) => retried(path, () => stampOf(path))),
   };
 }
 

@@ -1,6 +1,12 @@
 import { isErrorCode } from '@kv/errors';
 import { movedAddresses } from '@kv/membership';
-import type { DirectoryLock, FileSystem } from '@kv/storage';
+import {
+  denialDetails,
+  type DirectoryLock,
+  type FileSystem,
+  ownerAdvice,
+  refuseStoreDirectory,
+} from '@kv/storage';
 
 import { isStartFailure, StartFailure } from '../../errors.js';
 import { memoryDirectory, type NodeOptions } from '../../options.js';
@@ -33,8 +39,8 @@ export interface DataDirectory extends Resolved {
 /**
  * Locks the directory and reads its identity. In a new directory it writes the identity before anything else.
  *
- * @throws StartFailure `data-directory` if it is in use, damaged or not writable, or belongs to another node or cluster.
- *   Errors of `findCluster` are passed on.
+ * @throws StartFailure `data-directory` if it is in use, damaged or not writable, or belongs to another node or cluster,
+ *   or to an embedded store. Errors of `findCluster` are passed on.
  */
 export async function openDataDirectory(options: NodeOptions, ports: Ports): Promise<DataDirectory> {
   const { dataDirectory: directory } = options;
@@ -42,11 +48,14 @@ export async function openDataDirectory(options: NodeOptions, ports: Ports): Pro
     const resolved = await createIdentity(options, ports);
     return { ...resolved, engineDirectory: memoryDirectory, names: [], release: () => Promise.resolve() };
   }
+  const checkNames = (names: readonly string[]): Promise<void> =>
+    refuseStoreDirectory(ports.fileSystem, directory, names);
   let lock: DirectoryLock | undefined;
   try {
     await ports.fileSystem.makeDirectory(directory);
-    lock = await ports.fileSystem.lock(directory);
+    lock = await ports.fileSystem.lock(directory, checkNames);
     const names = await ports.fileSystem.list(directory);
+    await checkNames(names);
     const resolved = await identify(options, ports, names);
     const held = lock;
     return {
@@ -126,9 +135,9 @@ async function refuseUsed(directory: string, fileSystem: FileSystem): Promise<vo
 /** Turns any error into a StartFailure whose message names the directory. */
 export function dataDirectoryFailure(directory: string, error: unknown): StartFailure {
   if (isStartFailure(error)) return error;
-  const { code, message } = error as { code?: unknown; message?: string };
+  const { code, message, cause } = error as { code?: unknown; message?: string; cause?: unknown };
   const facts = { cause: error, ...(isErrorCode(code) ? { code } : {}) };
-  const sentence = message ?? String(error);
+  const sentence = (message ?? String(error)) + denialDetails(error) + ownerAdvice(cause ?? error, directory);
   const named = sentence.includes(directory) ? sentence : `${directory}: ${sentence}`;
   return new StartFailure('data-directory', `--data-dir: cannot use the data directory: ${named}`, facts);
 }
