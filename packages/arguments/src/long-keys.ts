@@ -3,6 +3,7 @@
  * the whole, so that ranges by prefix still find it. The value then begins with a line that holds the whole key.
  */
 import { Buffer } from 'node:buffer';
+import { TextEncoder } from 'node:util';
 
 import { sha256 } from './sha256.adapter.js';
 

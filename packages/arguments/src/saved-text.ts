@@ -1,3 +1,5 @@
+import { TextDecoder } from 'node:util';
+
 import { KvError } from '@kv/errors';
 
 /**

@@ -1,4 +1,5 @@
 import { createHash } from 'node:crypto';
+import { TextDecoder, TextEncoder } from 'node:util';
 
 type Fields = Readonly<Record<string, unknown>>;
 

@@ -1,4 +1,6 @@
 /** Returns a field of a console request as bytes. */
+import { TextDecoder } from 'node:util';
+
 import { KvError } from '@kv/errors';
 
 import { unescaped } from './byte-text.js';

@@ -1,3 +1,5 @@
+import { TextDecoder } from 'node:util';
+
 import { isKvError } from '@kv/errors';
 
 import { SegmentedMemory } from '../memory/segmented-memory.js';

@@ -1,4 +1,5 @@
 import { Buffer } from 'node:buffer';
+import { TextEncoder } from 'node:util';
 
 import { isTimestamp, type Timestamp } from '@kv/hlc';
 

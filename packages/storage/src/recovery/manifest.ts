@@ -1,3 +1,5 @@
+import { TextDecoder, TextEncoder } from 'node:util';
+
 import { KvError } from '@kv/errors';
 import { isTimestamp, type Timestamp, zeroTimestamp } from '@kv/hlc';
 

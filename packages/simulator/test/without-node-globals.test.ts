@@ -1,0 +1,24 @@
+import { afterAll, beforeAll, expect, it } from '@jest/globals';
+
+/** The jsdom environment of jest lacks these globals. The packages are imported only after they are gone. */
+const names = ['TextEncoder', 'TextDecoder', 'setImmediate', 'clearImmediate', 'structuredClone'];
+const saved = Object.fromEntries(names.map((name) => [name, Reflect.get(globalThis, name) as unknown]));
+
+beforeAll(() => {
+  for (const name of names) Reflect.deleteProperty(globalThis, name);
+});
+
+afterAll(() => {
+  Object.assign(globalThis, saved);
+});
+
+it('loads and runs a test cluster without the globals that jsdom lacks', async () => {
+  const { testCluster } = await import('../src/index.js');
+  const cluster = await testCluster({ nodes: 1, time: 'ticking' });
+  try {
+    await cluster.client().put('key', 'value');
+    expect(await cluster.client().get('key')).toBe('value');
+  } finally {
+    await cluster.stop();
+  }
+}, 60_000);
