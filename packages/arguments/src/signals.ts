@@ -9,6 +9,11 @@ export function checkedSignal(signal: AbortSignal | undefined): AbortSignal | un
   throw new TypeError(`signal: an AbortSignal is needed, not ${nameOfType(signal)}`);
 }
 
+/** Works like the signal's own method, which the jsdom of jest 29 lacks. */
+export function throwIfAborted(signal: AbortSignal): void {
+  if (signal.aborted) throw signal.reason;
+}
+
 /** Adds an abort listener to a signal that may have many. */
 export function listenToMany(signal: AbortSignal, listener: () => void): void {
   allowManyListeners(signal);

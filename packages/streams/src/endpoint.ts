@@ -1,3 +1,5 @@
+import { URL } from 'node:url';
+
 /** Where a node listens or is reached. An IPv6 host is held without its brackets. */
 export interface Endpoint {
   readonly host: string;

@@ -1,4 +1,4 @@
-import { listenToMany, withCall } from '@kv/arguments';
+import { listenToMany, throwIfAborted, withCall } from '@kv/arguments';
 import { toKvError } from '@kv/errors';
 
 import type { StoredEvent, WatchEvent } from './events.js';
@@ -36,7 +36,7 @@ export function watchOf<K, V>(
     try {
       for await (const events of open(end.signal)) {
         for (const stored of events) {
-          end.signal.throwIfAborted();
+          throwIfAborted(end.signal);
           const event = decodedEvent(stored, decoders);
           if (event !== undefined) yield event;
         }

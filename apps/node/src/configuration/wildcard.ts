@@ -1,3 +1,5 @@
+import { URL } from 'node:url';
+
 import { type Endpoint, parseEndpoint } from '@kv/streams';
 
 import { StartFailure } from '../errors.js';

@@ -1,3 +1,4 @@
+import { throwIfAborted } from '@kv/arguments';
 import { KvError } from '@kv/errors';
 import { Backlog, backlogBytesMax, type StoredEvent, type WatchedCopy } from '@kv/watch';
 
@@ -67,7 +68,7 @@ export class ReadAhead {
     this.#receive().catch((error: unknown) => this.#call.end(error));
     if (lastOfListing !== undefined) yield lastOfListing;
     for (;;) {
-      ended.throwIfAborted();
+      throwIfAborted(ended);
       if (this.#backlog.isEmpty || this.#isHeldBack) {
         await new Promise<void>((resolve) => (this.#wakeReader = resolve));
         continue;
@@ -103,7 +104,7 @@ export class ReadAhead {
   async #receive(): Promise<never> {
     for (;;) {
       const page = await this.#call.next();
-      this.#call.ended.throwIfAborted();
+      throwIfAborted(this.#call.ended);
       this.#checkFreshness();
       if (page.syncedAtMs !== 0) this.#silenceMsMax = markSilenceMsMax;
       if (page.syncedAtMs !== 0 || this.#call.marksReceived === 0)

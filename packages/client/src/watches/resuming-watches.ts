@@ -1,4 +1,5 @@
 /** A watch is a series of calls. After every gap it reports `stale`, calls any node, and compares the new listing with what it knew (rule 44). */
+import { throwIfAborted } from '@kv/arguments';
 import { type ErrorCode, type KvError, toKvError } from '@kv/errors';
 import type { WatchRequest } from '@kv/proto';
 import { type CheckedWatch, type KeySelector, type StoredEvent, WatchedCopy } from '@kv/watch';
@@ -39,7 +40,7 @@ export class ResumingWatches {
     signal: AbortSignal,
   ): AsyncGenerator<Iterable<StoredEvent>, never> {
     if (this.#isClosed) throw closedError();
-    signal.throwIfAborted();
+    throwIfAborted(signal);
     const end = new AbortController();
     const onAbort = (): void => {
       this.#open.delete(end);
@@ -88,7 +89,7 @@ class WatchLoop {
   async *run(options: ReadAheadOptions): AsyncGenerator<Iterable<StoredEvent>, never> {
     for (;;) {
       const error = yield* this.#call(options);
-      this.#signal.throwIfAborted();
+      throwIfAborted(this.#signal);
       this.#refusals = this.#isRefusal(error.code) ? this.#refusals + 1 : 0;
       if (finalCodes.has(error.code) || this.#refusals === fewAttempts) throw error;
       // A watch that has only been refused has no copy that could be stale, and will probably end with this error.
@@ -158,7 +159,7 @@ class WatchLoop {
   /** The pause is random, so that the clients of a lost node do not all list at once. */
   #pause(): Promise<void> {
     const { timers, random } = this.#ports;
-    this.#signal.throwIfAborted();
+    throwIfAborted(this.#signal);
     const pauseMs = backoffMs(this.#failures, { maxMs: watchBackoffMsMax, random });
     this.#failures += 1;
     return new Promise((resolve) => {

@@ -1,3 +1,4 @@
+import { throwIfAborted } from '@kv/arguments';
 import { isKvError, KvError } from '@kv/errors';
 import type { WatchRequest, WatchResponse } from '@kv/proto';
 import type { WatchPage } from '@kv/watch';
@@ -87,7 +88,7 @@ export class WatchCall {
 
   #answer(): Promise<WatchResponse> {
     return new Promise((resolve, reject) => {
-      this.#end.signal.throwIfAborted();
+      throwIfAborted(this.#end.signal);
       this.#interrupt = reject;
       this.#answers!.next().then((result) => {
         if (result.done === true) reject(new KvError('unavailable', 'the watch was cut short'));

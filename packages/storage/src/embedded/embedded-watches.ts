@@ -1,5 +1,5 @@
 /** The watches of a store. A watch is a series of feeds: after a gap it reports `stale`, and compares a new listing with what it knew. */
-import { bytesOf, plainBytes } from '@kv/arguments';
+import { bytesOf, plainBytes, throwIfAborted } from '@kv/arguments';
 import { hasCode, KvError, toKvError } from '@kv/errors';
 import {
   type CheckedWatch,
@@ -84,7 +84,7 @@ export class EmbeddedWatches {
   ): AsyncGenerator<readonly StoredEvent[], never> {
     const copy = new WatchedCopy(known);
     for (let isStale = false, pauseMs = 0; ;) {
-      signal.throwIfAborted();
+      throwIfAborted(signal);
       this.#parts.engine.throwIfClosed();
       const feed = new WatchFeed(selector, signal, this.#parts);
       this.#feeds.add(feed);
@@ -95,7 +95,7 @@ export class EmbeddedWatches {
           yield copy.eventsOf(page);
         }
       } catch (error) {
-        signal.throwIfAborted();
+        throwIfAborted(signal);
         // A reader can catch up, a disk can have room again, and a blocked file can become free. All other
         // errors last as long as the store is open.
         const waitsForDisk = hasCode(error, 'disk-full') || hasCode(error, 'unavailable');

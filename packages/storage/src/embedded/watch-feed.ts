@@ -9,6 +9,7 @@
  * one page, and skips states. A page is held back until its content is durable. It waits for no later write,
  * or a backlog would shrink by one page for each sync.
  */
+import { throwIfAborted } from '@kv/arguments';
 import { KvError } from '@kv/errors';
 import {
   type KeyName,
@@ -70,13 +71,13 @@ export class WatchFeed {
     const { bytes, isPrefix } = this.#selector;
     try {
       if (pauseMs > 0) await this.#sleep(pauseMs);
-      this.#end.signal.throwIfAborted();
+      throwIfAborted(this.#end.signal);
       const stopListening = engine.listen(this.#selector, (key) => this.#note(key));
       this.#end.signal.addEventListener('abort', stopListening);
       if (isPrefix) yield* this.#list(bytes);
       else this.#note(nameOf(bytes));
       for (let markDueAtMs = -Infinity; ;) {
-        this.#end.signal.throwIfAborted();
+        throwIfAborted(this.#end.signal);
         const leftMs = markDueAtMs - clock.monotonicMs();
         if (leftMs <= 0) {
           beforeMark();
@@ -170,7 +171,7 @@ export class WatchFeed {
    */
   async #turn(): Promise<void> {
     await new Promise<void>((resolve) => this.#parts.timers.nextTurn(resolve));
-    this.#end.signal.throwIfAborted();
+    throwIfAborted(this.#end.signal);
   }
 
   /** Sleeps until the delay has passed or `wake` is called. */
@@ -185,7 +186,7 @@ export class WatchFeed {
     return new Promise((resolve, reject) => {
       pending.then(resolve, reject);
       this.#interrupt = reject;
-      this.#end.signal.throwIfAborted();
+      throwIfAborted(this.#end.signal);
     });
   }
 }
