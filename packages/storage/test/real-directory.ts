@@ -6,7 +6,7 @@ import { expect } from '@jest/globals';
 
 import { open } from '../src/index.js';
 
-export const lost = {
+export const lost: Record<string, unknown> = {
   code: 'internal',
   message: expect.stringContaining('no longer the directory that was opened'),
 };

@@ -131,16 +131,7 @@ function reservesOf(
 
 async function openStorage(
   options: NodeOptions,
-  {
-    fileSystem,
-    clock,
-    timers,
-    bootId,
-    logger,
-    onFatal,
-    onDirectoryLost,
-    syncs,
-  }: DirectoryPorts & Pick<Stores, 'syncs'>,
+  { syncs, ...ports }: DirectoryPorts & Pick<Stores, 'syncs'>,
   place: Pick<EngineOptions, 'directory' | 'partitions' | 'retainTombstones' | 'reserves'>,
 ): Promise<StorageEngine> {
   try {
@@ -154,16 +145,7 @@ async function openStorage(
         countedPrefixes: quotaPrefixesOf(options),
         damage: 'rebuild',
       },
-      {
-        fileSystem,
-        clock,
-        timers,
-        bootId,
-        logger,
-        onFatal,
-        onDirectoryLost,
-        onSync: (sync) => syncs.time(sync),
-      },
+      { ...ports, onSync: (sync) => syncs.time(sync) },
     );
   } catch (error) {
     throw dataDirectoryFailure(options.dataDirectory, error);
