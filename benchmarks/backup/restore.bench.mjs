@@ -2,8 +2,9 @@
  * The time of a restore from a follower's directory, divided by that of loading the same keys through the client, and the memory of
  * both commands. Each load and each restore gets three new nodes. The values have 100 bytes. The restored files are made without a
  * cluster: a base, and a day of files in which nine tenths of the keys change. With more changes a follower would begin a new base.
+ * It does so after an hour at the earliest, and `--changes-per-second` restores such an hour instead of the day.
  *
- *     node benchmarks/backup/restore.bench.mjs [--keys 1000000] [--turns 3]
+ *     node benchmarks/backup/restore.bench.mjs [--keys 1000000] [--turns 3] [--changes-per-second N]
  *
  * @quick --keys 2000 --turns 1
  */
@@ -21,17 +22,23 @@ import { fileLengthMax, SeriesWriter } from '../../apps/cli/dist/backup/files.js
 import { closedLoop, inTurns, printRatio, temporaryDirectory, until } from '../dist/harness/index.js';
 
 const { values: options } = parseArgs({
-  options: { keys: { type: 'string', default: '1000000' }, turns: { type: 'string', default: '3' } },
+  options: {
+    keys: { type: 'string', default: '1000000' },
+    turns: { type: 'string', default: '3' },
+    'changes-per-second': { type: 'string' },
+  },
 });
 const keys = Number(options.keys);
 const turns = Number(options.turns);
-if (![keys, turns].every((n) => Number.isInteger(n) && n > 0)) {
-  console.error('usage: restore.bench.mjs [--keys N] [--turns N]');
+const rate = options['changes-per-second'];
+if (![keys, turns, Number(rate ?? 1)].every((n) => Number.isInteger(n) && n > 0)) {
+  console.error('usage: restore.bench.mjs [--keys N] [--turns N] [--changes-per-second N]');
   process.exit(2);
 }
 const destination = temporaryDirectory();
 const valueOf = (number) => (Math.imul(number, 0x9e3779b1) >>> 0).toString(36).padEnd(100, String(number));
-const filesOfADay = Math.min(8_640, Math.ceil(keys / 100));
+const markCount = rate === undefined ? Math.min(8_640, Math.ceil(keys / 100)) : 360;
+const changeCount = rate === undefined ? 0.9 * keys : 3_600 * Number(rate);
 let hasFollowed = false;
 
 await writeSeries();
@@ -39,7 +46,7 @@ const times = await inTurns([() => withCluster(timeLoad), () => withCluster(time
 printRatio('restore ÷ load, time', times.toReversed(), (ms) => `${(ms / 1_000).toFixed(1)} s`);
 
 async function writeSeries() {
-  const beganMs = Date.now() - 10_000 * filesOfADay;
+  const beganMs = Date.now() - 10_000 * markCount;
   const writer = new SeriesWriter('changes', { beganMs, cluster: 'benchmark', uuid: randomUUID() });
   const store = () =>
     writer
@@ -49,9 +56,11 @@ async function writeSeries() {
     writer.add({ key: `key:${number}`, value: valueOf(number) });
     if (writer.length >= fileLengthMax) await store();
   }
-  for (let file = 1, changes = 0; file <= filesOfADay; file += 1) {
-    for (; changes < (0.9 * keys * file) / filesOfADay; changes += 1)
+  for (let file = 1, changes = 0; file <= markCount; file += 1) {
+    for (; changes < (changeCount * file) / markCount; changes += 1) {
       writer.add({ key: `key:${(changes * 7_919) % keys}`, value: valueOf(changes) });
+      if (writer.length >= fileLengthMax) await store();
+    }
     writer.marks = { atMs: beganMs + 10_000 * file, fromMs: beganMs + 10_000 * file };
     writer.add(writer.marks);
     await store();

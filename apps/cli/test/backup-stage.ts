@@ -37,7 +37,7 @@ export const clusterMs = () => source.nowMs + nodes.aheadMs + nodes.leadMs;
 export const store = (key: string, value: string) =>
   void source.entries.set(key, { value: Buffer.from(value), version, expiresAtMs: undefined });
 
-export function backUp(words: string[] = [], io = {}) {
+export function backUp(words: string[] = [], io = {}, destination = directory) {
   const connect: FakeStore['connect'] = (...given) => {
     const client = source.connect(...given);
     async function* exportNow() {
@@ -52,7 +52,7 @@ export function backUp(words: string[] = [], io = {}) {
     const ask = () => Promise.resolve(answer() as never);
     return { ...client, export: exportNow, status: ask, vitals: ask, ...changes };
   };
-  return runCli(source, ['backup', directory, ...words], { io: { createFile, connect, ...io } });
+  return runCli(source, ['backup', destination, ...words], { io: { createFile, connect, ...io } });
 }
 
 export async function restore(...words: string[]) {

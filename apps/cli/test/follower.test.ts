@@ -161,16 +161,26 @@ describe('a follower', () => {
 
   it.each([
     ['after a day', dayMs, 0],
-    ['once the changes have outgrown the base', 61_000, 5],
+    ['after an hour if the changes have outgrown the base', 3_600_000, 5],
   ])(
     'begins a new base and export %s, and follows on until that base is stored',
     async (_, afterMs, megabytes) => {
       store('a', '1');
-      const follower = follow();
+      let polls = 0;
+      const follower = follow({
+        sleep: (ms: number, signal: AbortSignal) => {
+          if (ms > 0) polls += 1;
+          return sleep(1, 0, { signal });
+        },
+      });
       await follower.mark(0);
       await until(async () => (await list())['exports']!.length === 1);
       for (let count = 0; count < megabytes; count += 1) await follower.put('a', 'x'.repeat(1_000_000));
-      source.nowMs = startMs + afterMs;
+      source.nowMs = startMs + afterMs - 1;
+      polls = 0;
+      await until(() => polls > 1);
+      expect(follower.watches).toHaveLength(1);
+      source.nowMs += 1;
       await until(() => follower.watches.length === 2);
       await follower.put('a', 'new');
       expect(follower.watches[0]!.isOver).toBe(false);

@@ -53,11 +53,15 @@ export async function addExport(context: BackupContext): Promise<AddedExport | u
   writer.marks = { atMs, fromMs: atMs };
   await cluster.check();
   await storeChecked(destination, await writer.seal(label));
-  // The destination may have lost the earlier files meanwhile.
-  pointOfExport(catalogOf(await destination.list(writer.name)), writer.name);
+  await confirmExport(destination, writer.name);
   // The export is complete without this label, so a failure is not worth another one.
   await destination.write(writer.nameOf({ ...label, keys }), Buffer.alloc(0)).catch(() => undefined);
   return { name: writer.name, exported, atMs };
+}
+
+/** Throws unless all files of the export still exist. The destination may have lost some in an outage that a repeated request has hidden. */
+export async function confirmExport(destination: Destination, name: string): Promise<void> {
+  pointOfExport(catalogOf(await destination.list(name)), name);
 }
 
 export function textOfAdded({ exported, atMs }: AddedExport, deletedFiles: number): string {

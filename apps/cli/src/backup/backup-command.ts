@@ -62,7 +62,11 @@ function runBackup(context: CommandContext<BackupOptions>, name: string): Promis
   const { io, options } = context;
   if (options.httpPort !== undefined && options.follow !== true)
     throw new UsageError('--http-port needs --follow');
-  return withDestination({ name, io, creates: true }, (destination) => backUp(context, destination));
+  // A follower has to learn of each outage, in which the store may have lost files of its base.
+  const repeatsUploads = options.follow !== true;
+  return withDestination({ name, io, creates: true, repeatsUploads }, (destination) =>
+    backUp(context, destination),
+  );
 }
 
 export async function backUp(

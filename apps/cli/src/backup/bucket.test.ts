@@ -82,13 +82,16 @@ afterEach(async () => {
 
 function withBucket<Result>(
   use: (bucket: Destination) => Promise<Result>,
-  signal = new AbortController().signal,
+  { signal = new AbortController().signal, repeatsUploads = false } = {},
 ) {
   const sleep = (delayMs: number) => {
     sleptMs += delayMs;
     return Promise.resolve();
   };
-  return withDestination({ name: 's3://backups/kv', io: { ...systemIo(signal), sleep } }, use);
+  return withDestination(
+    { name: 's3://backups/kv', io: { ...systemIo(signal), sleep }, repeatsUploads },
+    use,
+  );
 }
 
 const list = (bucket: Destination) => bucket.list();
@@ -108,6 +111,42 @@ it.each([
 ])('says how to make room after %i %s', async (status, code) => {
   answers = [refusal(status, code)];
   await expect(withBucket(write)).rejects.toThrow('s3://backups/kv is full: enlarge it');
+});
+
+it.each([400, 403, 405, 409, 412])(
+  'counts an upload that gets %i as stored if its bytes read back',
+  async (status) => {
+    answers = [refusal(status, 'Immutable'), refusal(503, 'SlowDown'), ok('hello')];
+    await expect(withBucket(write)).resolves.toBeUndefined();
+  },
+);
+
+it.each([
+  ['has other bytes', ok('jello')],
+  ['is missing', refusal(404, 'NoSuchKey')],
+])('reports the refusal of an upload whose file %s', async (_, answer) => {
+  answers = [refusal(403, 'Immutable'), answer];
+  await expect(withBucket(write)).rejects.toThrow('Immutable');
+});
+
+it.each<[string, Answer]>([
+  ['gets 503', refusal(503, 'SlowDown')],
+  ['is cut off', (response) => response.destroy()],
+])('reports an upload that %s at once, and reads the file back if it fails again', async (_, failure) => {
+  answers = [listing, failure, failure, ok('hello')];
+  await withBucket(async (bucket) => {
+    await list(bucket);
+    await expect(write(bucket)).rejects.toThrow('kv/a');
+    await write(bucket);
+  });
+  expect(requests.map(({ method }) => method)).toEqual(['GET', 'PUT', 'PUT', 'GET']);
+});
+
+it('repeats the uploads of a single run for a minute', async () => {
+  answers = [refusal(503, 'SlowDown'), refusal(500, 'InternalError'), ok(''), refusal(503, 'SlowDown')];
+  await withBucket(write, { repeatsUploads: true });
+  await expect(withBucket(write, { repeatsUploads: true })).rejects.toThrow('SlowDown');
+  expect(Math.round(sleptMs / 60_000)).toBe(1);
 });
 
 it('deletes a file that is gone, but reports a refused delete', async () => {
@@ -196,7 +235,7 @@ it('returns no part of a listing whose later page is refused', async () => {
 
 it('repeats nothing once the user has interrupted', async () => {
   answers = [refusal(503, 'SlowDown')];
-  await expect(withBucket(list, AbortSignal.abort())).rejects.toThrow('SlowDown');
+  await expect(withBucket(list, { signal: AbortSignal.abort() })).rejects.toThrow('SlowDown');
   expect(requests).toHaveLength(1);
 });
 

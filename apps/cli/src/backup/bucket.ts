@@ -17,15 +17,20 @@ import type { Destination } from './destination.js';
 import { Listing } from './listing.js';
 import { StalledError } from './stall-timeout.js';
 
-/** A failing read is repeated for about as long as an import repeats a write to the cluster. */
+/** A failing request is repeated for about as long as an import repeats a write to the cluster. */
 const retryingMsMax = 60_000;
 const retryDelayMsMin = 250;
 const retryDelayMsMax = 8_000;
 const transientStatuses = new Set([408, 429, 500, 502, 503, 504]);
 
+type Tries = 'once' | 'repeated';
 type Send<Result> = (client: S3Client) => Promise<Result>;
 
-export async function bucketAt(name: string, io: CliIo): Promise<Destination> {
+export async function bucketAt(
+  name: string,
+  io: CliIo,
+  { repeatsUploads = false } = {},
+): Promise<Destination> {
   const [, Bucket, path = ''] = /^s3:\/\/([\w.-]+)(?:\/+(.*?))?\/*$/is.exec(name) ?? [];
   if (Bucket === undefined) throw new UsageError('a bucket is given as s3://BUCKET or s3://BUCKET/PREFIX');
   const folder = path === '' ? '' : `${path}/`;
@@ -33,15 +38,15 @@ export async function bucketAt(name: string, io: CliIo): Promise<Destination> {
   const bucket = await openBucketClient(io.env);
   const closed = new AbortController();
   const ended = AbortSignal.any([io.signal, closed.signal]);
+  const failedUploads = new Set<string>();
 
-  /** Only reads are repeated here. A writer has to learn of an outage, in which the store may have lost earlier files. */
-  async function request<Result>(kind: 'read' | 'write', file: string, send: Send<Result>): Promise<Result> {
+  async function request<Result>(tries: Tries, file: string, send: Send<Result>): Promise<Result> {
     for (let waitedMs = 0; ;) {
       try {
         return await bucket.run(send);
       } catch (cause) {
         const error = cause as BucketError;
-        if (kind === 'read' && waitedMs < retryingMsMax && isTransient(error, bucket.hasSucceeded())) {
+        if (tries === 'repeated' && waitedMs < retryingMsMax && isTransient(error, bucket.hasSucceeded())) {
           const delayMs = Math.min(retryDelayMsMin + waitedMs, retryDelayMsMax);
           waitedMs += cause instanceof StalledError ? retryingMsMax : delayMs;
           await io.sleep(delayMs, ended).catch(() => undefined);
@@ -58,7 +63,7 @@ export async function bucketAt(name: string, io: CliIo): Promise<Destination> {
     let ContinuationToken: string | undefined;
     do {
       const input = { Bucket, Prefix: folder + prefix, Delimiter: '/', ContinuationToken };
-      const page = await request('read', prefix, async (client) => {
+      const page = await request('repeated', prefix, async (client) => {
         const answer = await client.send(new ListObjectsV2Command(input));
         if (isWholePage(answer, input.ContinuationToken)) return answer;
         throw new Error(
@@ -74,24 +79,44 @@ export async function bucketAt(name: string, io: CliIo): Promise<Destination> {
     return files;
   }
 
+  function download(tries: Tries, file: string): Promise<Buffer> {
+    return request(tries, file, async (client) => {
+      const { Body, ContentLength, $metadata } = await client.send(new GetObjectCommand(at(file)));
+      const bytes = Buffer.from(await Body!.transformToByteArray());
+      // A proxy may drop the length, and then a broken connection looks like the end of the file.
+      const size = ContentLength ?? (await list(file)).sizeOf(file) ?? 0;
+      if ($metadata.httpStatusCode === 200 && bytes.length >= size) return bytes;
+      throw new Error('the store sent only a part of the file');
+    });
+  }
+
+  /** A write-once bucket refuses a file that an earlier attempt has stored. Stores have no common status for that, so the bytes decide. */
+  async function write(file: string, Body: Uint8Array): Promise<void> {
+    const input = { ...at(file), ...checksumOf(Body), Body };
+    try {
+      await request(repeatsUploads ? 'repeated' : 'once', file, (client) =>
+        client.send(new PutObjectCommand(input)),
+      );
+    } catch (error) {
+      const cause = (error as Error).cause as BucketError;
+      const isRefused = !isTransient(cause, bucket.hasSucceeded());
+      // A store that refuses a large upload early may cut the connection, so a lasting failure can be a refusal too.
+      const isLasting = (repeatsUploads || failedUploads.has(file)) && !(cause instanceof StalledError);
+      failedUploads.add(file);
+      if (!isRefused && !isLasting) throw error;
+      const stored = await download(isRefused ? 'repeated' : 'once', file).catch(() => undefined);
+      if (stored?.equals(Body) !== true) throw error;
+    }
+    failedUploads.delete(file);
+  }
+
   return {
     name,
     list,
-    read: (file) =>
-      request('read', file, async (client) => {
-        const { Body, ContentLength, $metadata } = await client.send(new GetObjectCommand(at(file)));
-        const bytes = Buffer.from(await Body!.transformToByteArray());
-        // A proxy may drop the length, and then a broken connection looks like the end of the file.
-        const size = ContentLength ?? (await list(file)).sizeOf(file) ?? 0;
-        if ($metadata.httpStatusCode === 200 && bytes.length >= size) return bytes;
-        throw new Error('the store sent only a part of the file');
-      }),
-    async write(file, Body) {
-      const input = { ...at(file), ...checksumOf(Body), Body };
-      await request('write', file, (client) => client.send(new PutObjectCommand(input)));
-    },
+    read: (file) => download('repeated', file),
+    write,
     async delete(file) {
-      await request('write', file, (client) =>
+      await request('once', file, (client) =>
         client.send(new DeleteObjectCommand(at(file))).catch(ignoreMissing),
       );
     },

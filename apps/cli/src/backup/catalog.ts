@@ -10,6 +10,7 @@ import {
 } from './files.js';
 import { type Label, type Origin, type StoredLabel, storedLabelOf } from './labels.js';
 import type { Listing, SeriesListing } from './listing.js';
+import type { Pacer } from './pacer.js';
 
 /** Sums up a series. Its files are unpacked on demand, and callers must not hold those of all series at once. */
 export interface Series extends NonNullable<ReturnType<typeof seriesOf>> {
@@ -41,11 +42,29 @@ export interface RestorePoint extends Mark {
 export type Damage = ReadonlyMap<string, Error>;
 
 /** Returns the series, the oldest first. Other files are ignored. */
-export function catalogOf(listing: Listing, damage: Damage = new Map()): Series[] {
+export function catalogOf(listing: Listing, damage?: Damage): Series[] {
+  return [...seriesIn(listing, damage)].sort(oldestFirst);
+}
+
+/** Does what `catalogOf` does, without holding up a recording. */
+export async function pacedCatalogOf(listing: Listing, pacer: Pacer): Promise<Series[]> {
+  const catalog: Series[] = [];
+  for (const series of seriesIn(listing)) {
+    if (pacer.isDue) await pacer.pause();
+    catalog.push(series);
+  }
+  return catalog.sort(oldestFirst);
+}
+
+/** Yields the series in no particular order. */
+export function* seriesIn(listing: Listing, damage: Damage = new Map()): Generator<Series, void> {
   const damagedIds = new Set([...damage.keys()].map(seriesIdOf));
-  return [...listing.series.values()]
-    .map((each) => summaryOf(each, damagedIds.has(each.id) ? damage : undefined))
-    .sort((a, b) => a.beganMs - b.beganMs || (a.name < b.name ? -1 : 1));
+  for (const each of listing.series.values())
+    yield summaryOf(each, damagedIds.has(each.id) ? damage : undefined);
+}
+
+function oldestFirst(a: Series, b: Series): number {
+  return a.beganMs - b.beganMs || (a.name < b.name ? -1 : 1);
 }
 
 function summaryOf(listing: SeriesListing, damage: Damage | undefined): Series {

@@ -8,8 +8,9 @@ import { promisify } from 'node:util';
 import { messageOf, UsageError } from '../errors.js';
 import { statIfThere } from '../file-locks.js';
 import type { CliIo } from '../io.js';
-import { catalogOf, filesOf } from './catalog.js';
+import { filesOf, seriesIn } from './catalog.js';
 import { Listing } from './listing.js';
+import { Pacer } from './pacer.js';
 
 /** A flat set of files that holds the backups of one cluster. */
 export interface Destination {
@@ -23,6 +24,15 @@ export interface Destination {
   /** A file that is gone already is no error. */
   delete(file: string): Promise<void>;
   close?(): void;
+}
+
+interface Opening {
+  readonly name: string;
+  readonly io: CliIo;
+  /** Makes a missing directory. */
+  readonly creates?: boolean;
+  /** Repeats a bucket's uploads like its reads. That hides an outage, so the caller has to confirm its earlier files afterwards. */
+  readonly repeatsUploads?: boolean;
 }
 
 const urlScheme = /^([a-z][a-z\d+.-]+):\/\//i;
@@ -47,9 +57,9 @@ export async function isDestination(name: string): Promise<boolean> {
   return (await statIfThere(name))?.isDirectory() ?? isMistyped(name);
 }
 
-/** Opens a directory or a bucket, and closes it afterwards. With `creates`, a missing directory is made. */
+/** Opens a directory or a bucket, and closes it afterwards. */
 export async function withDestination<Result>(
-  { name, io, creates = false }: { readonly name: string; readonly io: CliIo; readonly creates?: boolean },
+  { name, io, creates = false, repeatsUploads = false }: Opening,
   use: (destination: Destination) => Promise<Result>,
 ): Promise<Result> {
   const scheme = urlScheme.exec(name)?.[1]?.toLowerCase();
@@ -66,12 +76,24 @@ export async function withDestination<Result>(
   const destination =
     scheme === undefined
       ? directoryAt(resolve(name), io)
-      : await (await import('./bucket.js')).bucketAt(name, io);
+      : await (await import('./bucket.js')).bucketAt(name, io, { repeatsUploads });
   try {
     return await use({ ...destination, write: (file, bytes) => writeOrAdvise(destination, file, bytes) });
   } finally {
     destination.close?.();
   }
+}
+
+/** Lists all files. An export that is stored between two pages shows only its labels, so exports that lack files are listed again. */
+export async function listAll(destination: Destination): Promise<Listing> {
+  const listing = await destination.list();
+  const lacking = new Set<string>();
+  for (const { id, kind, missing } of seriesIn(listing))
+    if (kind !== 'changes' && missing !== undefined) lacking.add(id);
+  if (lacking.size === 0) return listing;
+  const { series } = await destination.list('export-');
+  for (const id of lacking) for (const [name, bytes] of series.get(id) ?? []) listing.add(name, bytes);
+  return listing;
 }
 
 function isMistyped(name: string): boolean {
@@ -96,7 +118,7 @@ async function writeOrAdvise(destination: Destination, file: string, bytes: Uint
 function directoryAt(name: string, io: CliIo): Destination {
   return {
     name,
-    list: (prefix = '') => listDirectory(name, prefix),
+    list: (prefix = '') => listDirectory(name, prefix, new Pacer(io)),
     read: (file) => readFile(join(name, file)),
     async write(file, bytes) {
       const created = await io.createFile(join(name, file), { isSecret: true });
@@ -116,7 +138,7 @@ function directoryAt(name: string, io: CliIo): Destination {
 const statOf = promisify(stat);
 const namesPerBatch = 256;
 
-async function listDirectory(directory: string, prefix: string): Promise<Listing> {
+async function listDirectory(directory: string, prefix: string, pacer: Pacer): Promise<Listing> {
   const listing = new Listing();
   async function add(file: string): Promise<void> {
     const size = await sizeAt(join(directory, file));
@@ -126,14 +148,15 @@ async function listDirectory(directory: string, prefix: string): Promise<Listing
   // A directory has no order. Of two files that were stored during the first pass, that pass may have seen only the later one.
   for await (const files of namesIn(directory, prefix))
     await Promise.all(files.filter((file) => listing.hasSkipped(file)).map(add));
-  await removeDeletedEnds(listing, directory);
+  await removeDeletedEnds(listing, directory, pacer);
   return listing;
 }
 
 /** Another run deletes a series from its end. A file that was listed just before its deletion would make earlier ones look missing. */
-export async function removeDeletedEnds(listing: Listing, directory: string): Promise<void> {
+export async function removeDeletedEnds(listing: Listing, directory: string, pacer?: Pacer): Promise<void> {
   const deleted = new Set<string>();
-  for (const series of catalogOf(listing)) {
+  for (const series of seriesIn(listing)) {
+    if (pacer?.isDue) await pacer.pause();
     if (series.missing === undefined) continue;
     for (const { name } of [...filesOf(series, 'lost'), ...series.labels])
       if ((await sizeAt(join(directory, name))) === undefined) deleted.add(name);

@@ -3,13 +3,17 @@ import { sentenceOf } from '../errors.js';
 import { formatTime } from '../terminal/format.js';
 import { type AddedExport, addExport, type BackupContext, noKeys, textOfAdded } from './add-export.js';
 import { isTimely, type Mark } from './files.js';
+import { Pacer } from './pacer.js';
 import { Recording } from './recording.js';
 import { prune } from './retention.js';
 import { ForeignClusterError } from './source-cluster.js';
 
 const baseAgeMsMax = 24 * 3_600_000;
 
-/** Changes that outgrow a small base again and again cause no more than one export in this time. A failed export is repeated after it too. */
+/** A base that its changes have outgrown still lasts this long, because each new one costs an export and a listing of all files. */
+const baseAgeMsMin = 3_600_000;
+
+/** A failed export is repeated after this time. */
 const exportPauseMs = 60_000;
 
 /** The follower looks this often whether its files are still there, and also after the destination has failed. */
@@ -95,7 +99,7 @@ export class Follower {
           return err.line('the destination has lost files of the current base, so a new one begins');
         }
       }
-      if (sinceMs(recording.beganMs) >= (recording.hasOutgrownBase ? exportPauseMs : baseAgeMsMax)) return;
+      if (sinceMs(recording.beganMs) >= (recording.hasOutgrownBase ? baseAgeMsMin : baseAgeMsMax)) return;
       await io.sleep(pollMs, signal);
     }
   }
@@ -109,7 +113,11 @@ export class Follower {
   /** Returns whether nothing is left to try again. */
   async #prune(added: AddedExport, { isNew }: { readonly isNew: boolean }): Promise<boolean> {
     const pruned = await this.#attempt(() => prune(added, this.#context));
-    for (const files of pruned?.deleted ?? []) await this.#report(`deleted ${files}`);
+    const pacer = new Pacer(this.#context.io);
+    for (const files of pruned?.deleted ?? []) {
+      if (pacer.isDue) await pacer.pause();
+      await this.#report(`deleted ${files}`);
+    }
     if (isNew) await this.#report(textOfAdded(added, pruned?.deletedFiles ?? 0));
     for (const warning of pruned?.warnings ?? []) await this.#context.err.line(`warning: ${warning}`);
     return pruned?.hasFailed === false;

@@ -59,7 +59,7 @@ export interface Search {
  * Returns the state from before the keys began to go, if an earlier state has at least `keysMin` keys. The fullest state follows, if it has
  * twice as many again.
  *
- * Replaying a week would take too long. A large cluster cannot grow much without a new export, so the exports tell which series is worth it.
+ * Replaying a week would take too long. A cluster that grows much gets a new export within an hour, so the exports tell which series is worth it.
  */
 export async function fullerStates(search: Search, counting: Counting): Promise<KeyCount[]> {
   const untilMs = search.counts.at(-1)!.clusterMs;

@@ -15,14 +15,14 @@ import {
   type Span,
   spansOf,
 } from './catalog.js';
-import { withDestination } from './destination.js';
+import { listAll, withDestination } from './destination.js';
 import { type DamagedFileError, readEach } from './files.js';
 import { newestRecordsIn } from './kept-span.js';
 import type { Listing } from './listing.js';
 
 export function runList(context: OfflineContext, name: string): Promise<ExitCode> {
   return withDestination({ name, io: context.io }, async (destination) => {
-    const report = reportOf(await destination.list());
+    const report = reportOf(await listAll(destination));
     await print(report, context);
     return report.missing.length === 0 ? exitCodes.ok : exitCodes.failed;
   });
@@ -31,7 +31,7 @@ export function runList(context: OfflineContext, name: string): Promise<ExitCode
 export function runVerify(context: OfflineContext, name: string): Promise<ExitCode> {
   const { io, global, signal, out, err } = context;
   return withDestination({ name, io }, async (destination) => {
-    const before = await destination.list();
+    const before = await listAll(destination);
     const total = catalogOf(before).reduce(
       (sum, { usableCount, lostCount }) => sum + usableCount + lostCount,
       newestRecordsIn(before).length,

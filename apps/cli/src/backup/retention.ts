@@ -1,17 +1,17 @@
 /** Decides which backups are no longer needed, and deletes them. Whatever is in doubt stays. */
 import { sentenceOf } from '../errors.js';
-import type { AddedExport, BackupContext } from './add-export.js';
+import { type AddedExport, type BackupContext, confirmExport } from './add-export.js';
 import {
-  catalogOf,
   exportsIn,
   labelAt,
-  newestPoint,
+  pacedCatalogOf,
   pointOfExport,
   pointsIn,
   pointsOf,
   type RestorePoint,
   type Series,
 } from './catalog.js';
+import { Pacer } from './pacer.js';
 import { startOfSpan } from './start-of-span.js';
 
 export interface Pruned {
@@ -36,12 +36,15 @@ const refusedSeriesMax = 8;
 
 /** Deletes the series that no time of the kept span needs. The span ends at the added export, which is known to be good. */
 export async function prune(added: AddedExport, context: BackupContext): Promise<Pruned> {
-  const { cluster, destination, keptSpan, signal } = context;
+  const { cluster, destination, keptSpan, io, signal } = context;
   const listing = await cluster.claim(destination);
-  const catalog = catalogOf(listing);
+  const pacer = new Pacer(io);
+  const catalog = await pacedCatalogOf(listing, pacer);
   const own = pointOfExport(catalog, added.name);
   const { keepMs, problem } = await keptSpan.read(listing);
-  const expired = expiredSeries(catalog, own, keepMs);
+  const expired = await expiredSeries(catalog, own, keepMs, pacer);
+  // The claim and the record of the span may have been uploaded since the listing.
+  await confirmExport(destination, added.name);
   const pruned: Pruned = { deleted: [], deletedFiles: 0, warnings: [], hasFailed: problem !== undefined };
   if (problem !== undefined) pruned.warnings.push(problem);
   const doubtful = new Set(expired.filter((series) => series.kind !== 'label' && !cluster.owns(series)));
@@ -69,10 +72,15 @@ export async function prune(added: AddedExport, context: BackupContext): Promise
   return pruned;
 }
 
-function expiredSeries(catalog: readonly Series[], end: RestorePoint, keepMs: number): Series[] {
-  const start = startOfSpan(() => pointsOf(catalog), end, keepMs);
+async function expiredSeries(
+  catalog: readonly Series[],
+  end: RestorePoint,
+  keepMs: number,
+  pacer: Pacer,
+): Promise<Series[]> {
+  const start = await startOfSpan(() => pointsOf(catalog), end, keepMs, pacer);
   if (start === undefined) return [];
-  const old = catalog.filter((series) => {
+  const isOld = (series: Series): boolean => {
     // Most series begin within the span, and need not be unpacked.
     if (Number.isFinite(series.clusterMsMin) && series.clusterMsMin > start.clusterMs) return false;
     const points = [...pointsIn(series), ...pointsIn(series, 'lost')];
@@ -83,9 +91,18 @@ function expiredSeries(catalog: readonly Series[], end: RestorePoint, keepMs: nu
       return ageMsOf({ atMs: series.beganMs, number: 0 }) > Math.max(keepMs, unfinishedMsMax);
     const ageMsMax = keepMs + (series.kind === 'export' ? 0 : growingMsMax);
     return points.every((point) => point.clusterMs <= start.clusterMs && ageMsOf(point) >= ageMsMax);
-  });
+  };
+  const old: Series[] = [];
+  for (const series of catalog) {
+    if (pacer.isDue) await pacer.pause();
+    if (isOld(series)) old.push(series);
+  }
   // The start of the span needs the last export before it.
-  const needed = newestPoint(exportsIn(old))?.series;
+  let needed: Series | undefined;
+  for (const { series } of pointsOf(exportsIn(old))) {
+    if (pacer.isDue) await pacer.pause();
+    needed = series;
+  }
   return old.filter((series) => series !== needed && series !== end.series);
 }
 

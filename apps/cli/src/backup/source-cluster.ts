@@ -1,11 +1,12 @@
 import { hasCode, KvError } from '@kv/errors';
 
 import type { CommandContext } from '../command.js';
-import { catalogOf, type Series } from './catalog.js';
+import { type Series, seriesIn } from './catalog.js';
 import type { Destination } from './destination.js';
 import { type SeriesKind, SeriesWriter } from './files.js';
 import { compareOrigins, type Label, type Origin } from './labels.js';
 import type { Listing } from './listing.js';
+import { Pacer } from './pacer.js';
 
 /** The destination, or the run so far, belongs to another cluster. */
 export class ForeignClusterError extends Error {
@@ -127,10 +128,10 @@ export class SourceCluster {
   async claim(destination: Destination): Promise<Listing> {
     const own = claimPrefix + this.#tag;
     const listing = await destination.list();
-    let foreign = this.#foreignFileIn(listing);
+    let foreign = await this.#foreignFileIn(listing);
     if (foreign === undefined && !listing.others.has(own)) {
       await destination.write(own, Buffer.from(`${this.#id}\n`));
-      foreign = this.#foreignFileIn(await destination.list(claimPrefix));
+      foreign = await this.#foreignFileIn(await destination.list(claimPrefix));
       if (foreign !== undefined) await destination.delete(own).catch(() => undefined);
     }
     if (foreign === undefined) return listing;
@@ -139,14 +140,17 @@ export class SourceCluster {
     );
   }
 
-  #foreignFileIn(listing: Listing): string | undefined {
-    const claims = [...listing.others.keys()].filter((name) => /^cluster-\w+$/.test(name));
+  async #foreignFileIn(listing: Listing): Promise<string | undefined> {
+    for (const name of listing.others.keys())
+      if (/^cluster-\w+$/.test(name) && name !== claimPrefix + this.#tag) return name;
     const isForeign = ({ cluster, labels }: Series): boolean =>
       cluster !== this.#tag || labels.some(({ origin }) => compareOrigins(origin, this.#origin) === 'other');
-    return (
-      claims.find((name) => name !== claimPrefix + this.#tag) ??
-      catalogOf(listing).find(isForeign)?.listing.firstName()
-    );
+    const pacer = new Pacer(this.#context.io);
+    for (const series of seriesIn(listing)) {
+      if (pacer.isDue) await pacer.pause();
+      if (isForeign(series)) return series.listing.firstName();
+    }
+    return undefined;
   }
 
   beginSeries(kind: SeriesKind): SeriesWriter {

@@ -6,10 +6,10 @@ const hourMs = 3_600_000;
 const weekHours = 7 * 24;
 
 /** Backs up for ten weeks, keeps one, and returns the true age in hours of the oldest backup after each deleting. */
-function agesKept(
+async function agesKept(
   isDue: (hour: number) => boolean,
   stepHoursAt: (hour: number) => number = () => 0,
-): number[] {
+): Promise<number[]> {
   const points: { hour: number; atMs: number; clusterMs: number }[] = [];
   const ages = [];
   let aheadHours = 0;
@@ -18,7 +18,7 @@ function agesKept(
     if (!isDue(hour)) continue;
     const atMs = (hour + aheadHours) * hourMs;
     points.push({ hour, atMs, clusterMs: atMs });
-    const start = startOfSpan(() => points, points.at(-1)!, weekHours * hourMs);
+    const start = await startOfSpan(() => points, points.at(-1)!, weekHours * hourMs);
     if (start === undefined) continue;
     while (points[0] !== start) points.shift();
     ages.push(hour - points[0].hour);
@@ -29,10 +29,10 @@ function agesKept(
 
 it.each([2, 6, 24])(
   'keeps the span of runs every %i hours while the clock leaps every other day',
-  (hours) => {
+  async (hours) => {
     for (const leapHours of [3, 120, 240, 8_760]) {
       const stepHoursAt = (hour: number) => (hour % 48 === 47 ? leapHours : 0);
-      const ages = agesKept((hour) => hour % hours === 0, stepHoursAt);
+      const ages = await agesKept((hour) => hour % hours === 0, stepHoursAt);
       expect(Math.min(...ages)).toBeGreaterThanOrEqual(weekHours);
     }
   },
@@ -44,6 +44,6 @@ it.each<[string, number, (hour: number) => boolean]>([
   ['on weekdays', 12, (hour) => hour % 24 === 0 && hour % weekHours < 5 * 24],
   ['hourly and then nightly', 14, (hour) => hour < 2 * weekHours || hour % 24 === 0],
   ['in office hours', 8, (hour) => hour % 24 >= 9 && hour % 24 < 18],
-])('keeps a week of backups that run %s for at most %i days', (_, days, isDue) => {
-  expect(Math.max(...agesKept(isDue))).toBeLessThanOrEqual(days * 24);
+])('keeps a week of backups that run %s for at most %i days', async (_, days, isDue) => {
+  expect(Math.max(...(await agesKept(isDue)))).toBeLessThanOrEqual(days * 24);
 });

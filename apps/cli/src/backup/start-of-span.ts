@@ -3,6 +3,7 @@
  * clock looks just like a pause. So no pause counts for more than the schedule's usual one, and the longest does not count.
  */
 import type { RestorePoint } from './catalog.js';
+import type { Pacer } from './pacer.js';
 
 type Point = Pick<RestorePoint, 'atMs' | 'clusterMs'>;
 
@@ -19,9 +20,14 @@ const dayMs = 86_400_000;
  *
  * @param points yields them in the order of their writing. It is called twice, because they are too many to hold.
  */
-export function startOfSpan(points: () => Iterable<Point>, end: Point, keepMs: number): Point | undefined {
+export async function startOfSpan(
+  points: () => Iterable<Point>,
+  end: Point,
+  keepMs: number,
+  pacer?: Pacer,
+): Promise<Point | undefined> {
   if (keepMs === Infinity) return undefined;
-  const { pausesMs, longestByDay } = pausesBetween(upTo(end, points()));
+  const { pausesMs, longestByDay } = await pausesBetween(upTo(end, points()), pacer);
   const usualMs = usualPauseMs(longestByDay);
   let ageMs = 0;
   let longestMs = 0;
@@ -34,7 +40,10 @@ export function startOfSpan(points: () => Iterable<Point>, end: Point, keepMs: n
     if (isDoubtful) longestMs = Math.max(longestMs, countedMs);
   }
   let index = 0;
-  for (const point of upTo(end, points())) if (index++ === pausesMs.length) return point;
+  for (const point of upTo(end, points())) {
+    if (pacer?.isDue) await pacer.pause();
+    if (index++ === pausesMs.length) return point;
+  }
   return undefined;
 }
 
@@ -42,11 +51,12 @@ function* upTo(end: Point, points: Iterable<Point>): Generator<Point, void> {
   for (const point of points) if (point.atMs <= end.atMs && point.clusterMs <= end.clusterMs) yield point;
 }
 
-function pausesBetween(points: Iterable<Point>) {
+async function pausesBetween(points: Iterable<Point>, pacer: Pacer | undefined) {
   const pausesMs: number[] = [];
   const longestByDay = new Map<number, number>();
   let beganMs: number | undefined;
   for (const { atMs } of points) {
+    if (pacer?.isDue) await pacer.pause();
     // A point is no older than those before it, even if the clock was behind.
     const endMs = Math.max(atMs, beganMs ?? atMs);
     if (beganMs !== undefined) {

@@ -10,6 +10,7 @@ import { kindOf } from '../records/check-records.js';
 import { counted, formatTime } from '../terminal/format.js';
 import { catalogOf, filesOf, type RestorePoint, type Series } from './catalog.js';
 import { otherOccurrence, readWanted, type Wanted } from './choose-point.js';
+import { listAll } from './destination.js';
 import { type Mark, readEach, type Reading, unpacked } from './files.js';
 import { anyVersion, type Counting, countsUpTo, fullerStates, type KeyCount } from './key-counts.js';
 import { compareOrigins } from './labels.js';
@@ -32,7 +33,7 @@ const lackingKeysMin = 10;
  * @throws UnreadableInputError if that time cannot be restored, or if no time is given and the newest state looks like a loss of all data
  */
 export async function openState(counting: Counting, wanted: Wanted, nowMs: number): Promise<StoredState> {
-  const listing = await counting.destination.list();
+  const listing = await listAll(counting.destination);
   const isWanted = (mark: Mark | undefined): boolean =>
     mark !== undefined && mark.fromMs <= (wanted.atMs ?? Infinity);
   const { point, counts } = await readWanted(listing, wanted, async (point) => {
