@@ -1,3 +1,5 @@
+import type { ErrorReason } from '@kv/errors';
+
 import type { KeyQueues } from './key-queues.js';
 import { lateError, type TimePorts } from './waits.js';
 
@@ -53,10 +55,10 @@ export class TimeBudget {
   };
 
   /** @throws KvError `timeout`, with the message of `lateness`, if too little time is left */
-  nextStep(lateness: () => string): StepBounds {
+  nextStep(lateness: () => string, reason?: ErrorReason): StepBounds {
     const { timeoutMs, signal, stage } = this;
     const leftMs = this.endsAtMs() - this.#ports.clock.monotonicMs();
-    if (leftMs <= timeoutMs * reserveShare) throw lateError(lateness());
+    if (leftMs <= timeoutMs * reserveShare) throw lateError(lateness(), reason);
     const overtimeMs = this.#isDefault ? overtimeMsOf(timeoutMs) : 0;
     return { timeoutMs: Math.ceil(leftMs), signal, stage, spentMs: timeoutMs - leftMs, overtimeMs };
   }

@@ -37,7 +37,7 @@ export function hasLostToConflicts(
 }
 
 /** Restates the error of such a batch, because its own message would blame healthy nodes. A message that names the key is kept. */
-export function afterConflicts({ code, message, outcome }: KvError): KvError {
-  const detail = message.includes('on the key "') ? `; ${message}` : '';
+export function afterConflicts({ code, message, outcome, reason }: KvError): KvError {
+  const detail = reason === 'transaction-conflict' ? `; ${message}` : '';
   return new KvError(code, `the time ran out, because ${conflict}${detail}`, { outcome });
 }

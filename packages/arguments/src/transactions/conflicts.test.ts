@@ -19,8 +19,12 @@ test.each([
     new KvError('timeout', `no answer${doubt}`, { outcome: 'unknown' }),
     `${doubt}; the last attempt ended with: no answer`,
   ],
-  ['overload', new KvError('timeout', 'no answer; the cluster is overloaded'), ''],
-  ['the same conflicts', new KvError('timeout', lateness), ''],
+  ['overload', new KvError('timeout', 'no answer', { reason: 'cluster-overloaded' }), ''],
+  [
+    'a host with a misleading name',
+    new KvError('timeout', 'overloaded:1'),
+    '; the last attempt ended with: overloaded:1',
+  ],
 ])(
   'a step that tells of %s after a lost race names the conflict, and adds only what is news',
   (_, error, ending) => {
@@ -31,6 +35,9 @@ test.each([
     );
     conflicts.note();
 
-    expect(conflicts.explain(error, budget, () => lateness)).toMatchObject({ message: lateness + ending });
+    expect(conflicts.explain(error, budget, () => lateness, 'transaction-conflict')).toMatchObject({
+      message: lateness + ending,
+      ...(error.code === 'timeout' && { reason: 'transaction-conflict' }),
+    });
   },
 );

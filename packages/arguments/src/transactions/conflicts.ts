@@ -1,5 +1,5 @@
 /** Tells whether a call of `update` or `transaction` has run out of time because other writers kept winning. */
-import { type ErrorCode, factsOf, isKvError, KvError } from '@kv/errors';
+import { type ErrorCode, type ErrorReason, factsOf, isKvError, KvError } from '@kv/errors';
 
 import type { TimeBudget } from '../time-budget.js';
 import type { TimePorts } from '../waits.js';
@@ -32,19 +32,22 @@ export class Conflicts {
   /**
    * Gives the error of a step the message of `lateness` if conflicts have left that step too little time. Its own message follows,
    * because it may tell of an outage, unless it blames overload. The code and the outcome stay.
+   *
+   * @param reason is given to a timeout that has no reason other than overload
    */
-  explain(error: unknown, budget: TimeBudget, lateness: () => string): unknown {
+  explain(error: unknown, budget: TimeBudget, lateness: () => string, reason?: ErrorReason): unknown {
     if (!isKvError(error) || error === budget.signal?.reason || !codesOfLateness.includes(error.code))
       return error;
     const leftMs = budget.endsAtMs() - this.#clock.monotonicMs();
     if (leftMs > budget.timeoutMs * deadlineShare || !this.haveUsedUp(budget)) return error;
     const { code, outcome } = error;
     const doubt = outcome === 'unknown' ? '; whether it takes effect is unknown' : '';
-    const message = lateness();
     // An error without an outcome states none, so the doubt is not told twice.
     const own = new KvError(code, error.message).message;
-    const saysMore = code !== 'overloaded' && !own.includes('overloaded') && !own.startsWith(message);
-    const ending = saysMore ? `; the last attempt ended with: ${own}` : '';
-    return new KvError(code, message + doubt + ending, { ...factsOf(error), cause: error });
+    const blamesLoad = code === 'overloaded' || error.reason === 'cluster-overloaded';
+    const ending = blamesLoad ? '' : `; the last attempt ended with: ${own}`;
+    const facts = { ...factsOf(error), cause: error };
+    if (code === 'timeout' && (blamesLoad || error.reason === undefined)) facts.reason = reason;
+    return new KvError(code, lateness() + doubt + ending, facts);
   }
 }
