@@ -9,7 +9,7 @@ import { runCli } from './fake-io.js';
 const name = 's3://backups/kv';
 const files = new Map<string, Buffer>();
 let bucket: Destination;
-const bucketAt = jest.fn((..._: unknown[]) => Promise.resolve(bucket));
+const bucketAt = jest.fn<(...given: unknown[]) => Promise<Destination>>(() => Promise.resolve(bucket));
 jest.unstable_mockModule('../src/backup/bucket.js', () => ({ bucketAt }));
 
 const namesOf = (prefix = '') => [...files.keys()].filter((file) => file.startsWith(prefix));

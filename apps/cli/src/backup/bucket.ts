@@ -26,6 +26,12 @@ const transientStatuses = new Set([408, 429, 500, 502, 503, 504]);
 type Tries = 'once' | 'repeated';
 type Send<Result> = (client: S3Client) => Promise<Result>;
 
+interface Place {
+  readonly Bucket: string;
+  readonly folder: string;
+  readonly request: <Result>(tries: Tries, file: string, send: Send<Result>) => Promise<Result>;
+}
+
 export async function bucketAt(
   name: string,
   io: CliIo,
@@ -38,6 +44,7 @@ export async function bucketAt(
   const bucket = await openBucketClient(io.env);
   const closed = new AbortController();
   const ended = AbortSignal.any([io.signal, closed.signal]);
+  const place = { Bucket, folder, request };
   const failedUploads = new Set<string>();
 
   async function request<Result>(tries: Tries, file: string, send: Send<Result>): Promise<Result> {
@@ -58,38 +65,6 @@ export async function bucketAt(
     }
   }
 
-  async function list(prefix = ''): Promise<Listing> {
-    const files = new Listing();
-    let ContinuationToken: string | undefined;
-    do {
-      const input = { Bucket, Prefix: folder + prefix, Delimiter: '/', ContinuationToken };
-      const page = await request('repeated', prefix, async (client) => {
-        const answer = await client.send(new ListObjectsV2Command(input));
-        if (isWholePage(answer, input.ContinuationToken)) return answer;
-        throw new Error(
-          'the answer is not a complete listing; check that the endpoint serves ListObjectsV2 of S3',
-        );
-      });
-      for (const { Key, Size = 0 } of page.Contents ?? []) {
-        // A web console makes a folder by storing an empty object under the folder's own name.
-        if (Key !== folder) files.add(Key!.slice(folder.length), Size);
-      }
-      ContinuationToken = page.IsTruncated === true ? page.NextContinuationToken : undefined;
-    } while (ContinuationToken !== undefined);
-    return files;
-  }
-
-  function download(tries: Tries, file: string): Promise<Buffer> {
-    return request(tries, file, async (client) => {
-      const { Body, ContentLength, $metadata } = await client.send(new GetObjectCommand(at(file)));
-      const bytes = Buffer.from(await Body!.transformToByteArray());
-      // A proxy may drop the length, and then a broken connection looks like the end of the file.
-      const size = ContentLength ?? (await list(file)).sizeOf(file) ?? 0;
-      if ($metadata.httpStatusCode === 200 && bytes.length >= size) return bytes;
-      throw new Error('the store sent only a part of the file');
-    });
-  }
-
   /** A write-once bucket refuses a file that an earlier attempt has stored. Stores have no common status for that, so the bytes decide. */
   async function write(file: string, Body: Uint8Array): Promise<void> {
     const input = { ...at(file), ...checksumOf(Body), Body };
@@ -104,7 +79,7 @@ export async function bucketAt(
       const isLasting = (repeatsUploads || failedUploads.has(file)) && !(cause instanceof StalledError);
       failedUploads.add(file);
       if (!isRefused && !isLasting) throw error;
-      const stored = await download(isRefused ? 'repeated' : 'once', file).catch(() => undefined);
+      const stored = await download(place, isRefused ? 'repeated' : 'once', file).catch(() => undefined);
       if (stored?.equals(Body) !== true) throw error;
     }
     failedUploads.delete(file);
@@ -112,8 +87,8 @@ export async function bucketAt(
 
   return {
     name,
-    list,
-    read: (file) => download('repeated', file),
+    list: (prefix) => list(place, prefix),
+    read: (file) => download(place, 'repeated', file),
     write,
     async delete(file) {
       await request('once', file, (client) =>
@@ -125,6 +100,41 @@ export async function bucketAt(
       bucket.close();
     },
   };
+}
+
+async function list({ Bucket, folder, request }: Place, prefix = ''): Promise<Listing> {
+  const files = new Listing();
+  let ContinuationToken: string | undefined;
+  do {
+    const input = { Bucket, Prefix: folder + prefix, Delimiter: '/', ContinuationToken };
+    const page = await request('repeated', prefix, async (client) => {
+      const answer = await client.send(new ListObjectsV2Command(input));
+      if (isWholePage(answer, input.ContinuationToken)) return answer;
+      throw new Error(
+        'the answer is not a complete listing; check that the endpoint serves ListObjectsV2 of S3',
+      );
+    });
+    for (const { Key, Size = 0 } of page.Contents ?? []) {
+      // A web console makes a folder by storing an empty object under the folder's own name.
+      if (Key !== folder) files.add(Key!.slice(folder.length), Size);
+    }
+    ContinuationToken = page.IsTruncated === true ? page.NextContinuationToken : undefined;
+  } while (ContinuationToken !== undefined);
+  return files;
+}
+
+function download(place: Place, tries: Tries, file: string): Promise<Buffer> {
+  const { Bucket, folder, request } = place;
+  return request(tries, file, async (client) => {
+    const { Body, ContentLength, $metadata } = await client.send(
+      new GetObjectCommand({ Bucket, Key: folder + file }),
+    );
+    const bytes = Buffer.from(await Body!.transformToByteArray());
+    // A proxy may drop the length, and then a broken connection looks like the end of the file.
+    const size = ContentLength ?? (await list(place, file)).sizeOf(file) ?? 0;
+    if ($metadata.httpStatusCode === 200 && bytes.length >= size) return bytes;
+    throw new Error('the store sent only a part of the file');
+  });
 }
 
 function isTransient(error: BucketError, hasSucceeded: boolean): boolean {
