@@ -60,6 +60,14 @@ describe('a burst', () => {
     expect(errors[0]!.message).toContain('the cluster is overloaded');
   });
 
+  it('gives the reason cluster-overloaded to a write that times out after a refusal', async () => {
+    const { cluster, meet, burst } = await openClient();
+    meet(1, refusal);
+    meet(100, 'hang');
+    const errors = await cluster.settle(burst(1));
+    expect(errors[0]).toMatchObject({ code: 'timeout', reason: 'cluster-overloaded' });
+  });
+
   it('all but stops while the node refuses it, and does not take that node for sick', async () => {
     const { cluster, sent, meet, burst } = await openClient();
     const checks = sent('status');

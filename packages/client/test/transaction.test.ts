@@ -102,6 +102,7 @@ describe('a transaction', () => {
     await expect(settle(countBoth(client, interfere))).rejects.toMatchObject({
       code: 'timeout',
       outcome: 'not-applied',
+      reason: 'transaction-conflict',
       message: expect.stringMatching(/other writes came in between \d+ times, most often on the key "b"/),
     });
   });

@@ -2,7 +2,7 @@
  * Tells the causes of slowness apart: load on the cluster, a stall of this process's event loop, and everything else (protocol rule 65).
  * Only load makes the client give up operations unsent.
  */
-import { KvError } from '@kv/errors';
+import { type ErrorReason, KvError } from '@kv/errors';
 
 import {
   congestedMs,
@@ -84,7 +84,10 @@ export class Overload {
   }
 
   /** Returns the failure to report, and a remark that names the causes of a time-out. */
-  explain(operation: Operation, nowMs: number): { failure: KvError | undefined; remark: string } {
+  explain(
+    operation: Operation,
+    nowMs: number,
+  ): { failure: KvError | undefined; remark: string; reason?: ErrorReason } {
     const { failure, outcome, isShed, calledAtMs, bounds } = operation;
     const stalledMs = this.stalledMs(operation, nowMs);
     const ofStall =
@@ -97,7 +100,9 @@ export class Overload {
     const saysMore = outcome === 'unknown' || failure?.required !== undefined;
     const isOfLoad = ofLoad === '' ? isShed && ofStall === '' : isShed || code === 'timeout';
     if (isOfLoad && !saysMore) return { failure: overloaded, remark: ofStall };
-    return { failure, remark: code === 'timeout' || code === 'unavailable' ? ofLoad + ofStall : '' };
+    if (code !== 'timeout' && code !== 'unavailable') return { failure, remark: '' };
+    if (ofLoad === '') return { failure, remark: ofStall };
+    return { failure, remark: ofLoad + ofStall, reason: 'cluster-overloaded' };
   }
 
   /** An update may have waited for its key, and any answer may have waited for this process. Neither says anything about load. */
