@@ -27,7 +27,7 @@ export class Latency {
 
 /** Kinds are kept apart, because a put waits for disks and a get does not, and a get at ONE waits for no other node. */
 export class Latencies {
-  readonly #byName = new Map<string, Latency[]>();
+  readonly #byName = new Map<string, (Latency | undefined)[]>();
 
   of({ name, consistency }: { readonly name: string; readonly consistency: ConsistencyLevel }): Latency {
     let byLevel = this.#byName.get(name);
