@@ -47,14 +47,16 @@ function store(ids: readonly string[], { keys, valueBytes }: { keys: number; val
   }
 }
 
-/** Returns the round trips that the work takes, and the most bytes that a message found queued in front of it. */
+/** Returns the round trips that the work takes, and the longest queue that a message found in front of it. */
 async function costOf(work: () => Promise<void>) {
   const beganAtMs = clock.monotonicMs();
   cluster.network.takeLongestQueueMs();
   await work();
+  const queueMs = cluster.network.takeLongestQueueMs();
   return {
     roundTrips: (clock.monotonicMs() - beganAtMs) / roundTripMs,
-    queuedBytes: cluster.network.takeLongestQueueMs() * bytesPerMs,
+    queueMs,
+    queuedBytes: queueMs * bytesPerMs,
   };
 }
 
@@ -111,6 +113,19 @@ describe('on a long link, small partitions move side by side and leave the link 
       await until(() => engines.get('d')!.stats().keys > 0.7 * data.keys);
     });
     expect(roundTrips).toBeLessThan(60);
+  });
+});
+
+describe('on a line of 5 Mbit/s, no message queues for as long as two round trips', () => {
+  it.each([
+    ['a member catches up', catchUp],
+    ['a member rebuilds a lost disk', rebuild],
+    ['an export is read', exportAll],
+  ])('while %s', async (_, work) => {
+    await startCluster(256);
+    cluster.network.narrow(625_000);
+    const { queueMs } = await work({ keys: 1_003, valueBytes: 4_000 });
+    expect(queueMs).toBeLessThan(2 * roundTripMs);
   });
 });
 

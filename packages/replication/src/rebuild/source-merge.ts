@@ -8,12 +8,11 @@ import { physicalMs, plusMs, type Timestamp } from '@kv/hlc';
 import type { HashRange, RecordView } from '@kv/storage';
 
 import { expiryAheadMs } from '../limits.js';
-import type { ReplicaChannel } from '../messages/channel.js';
 import type { PartitionDigest, ReplyFacts } from '../messages/replies.js';
 import { evidenceOf } from '../quorum/evidence.js';
 import { incarnationOf } from '../quorum/incarnations.js';
 import { type Background, sameWords } from '../repair/background.js';
-import { differencesWith, fetchRecords } from '../repair/differences.js';
+import { differencesWith, fetchRecords, type Peer } from '../repair/differences.js';
 import type { DigestBatcher } from '../repair/digest-batcher.js';
 import { bytesIn, fetchPages, missingFrom, type Received, takeIn } from '../repair/pages.js';
 
@@ -60,7 +59,7 @@ export class SourceMerge {
     // Nobody counts on a standby's copy, and its transfer will merge again.
     const takesPromises = digest.hasPromises === true && !isStandby;
     // A suspect source answers no reads of single keys, so it is read by pages.
-    if (!areDigestsEqual && !(await (digest.suspect ? this.#byPages() : this.#byLeaves(replica))))
+    if (!areDigestsEqual && !(await (digest.suspect ? this.#byPages() : this.#byLeaves({ member, replica }))))
       return false;
     if (takesPromises && !(await this.#takePromises())) return false;
     if ((!areDigestsEqual || takesPromises) && !(await this.#isAsItBegan())) return false;
@@ -69,13 +68,13 @@ export class SourceMerge {
     return true;
   }
 
-  async #byLeaves(replica: ReplicaChannel): Promise<boolean> {
-    for await (const difference of differencesWith(this.#background, replica, this.#source.partition)) {
+  async #byLeaves(peer: Peer): Promise<boolean> {
+    for await (const difference of differencesWith(this.#background, peer, this.#source.partition)) {
       if (difference === undefined) return this.#byPages();
       if (!this.#counts(difference.reply)) return false;
       // The source may have an older record of a key that is discarded.
       const keys = [...difference.fetch, ...this.#discard(difference.send).map((key) => ({ key }))];
-      for await (const fetched of fetchRecords(this.#background, replica, keys)) {
+      for await (const fetched of fetchRecords(this.#background, peer, keys)) {
         if (fetched === undefined || !this.#takeIn(fetched, fetched.reply)) return false;
       }
     }

@@ -2,7 +2,7 @@ import { describe, expect, it } from '@jest/globals';
 import { createManualClock, createManualTimers } from '@kv/testing';
 
 import { longLinkBytesPerSecond, yieldBytesPerSecondMin, yieldFactor, yieldMsMax } from '../limits.js';
-import { longLinkMs, type PieceSize } from './link-window.js';
+import { longLinkMs, type PieceSize } from './lookahead.js';
 import { createPacer } from './pacer.js';
 
 const mebibyte = 1024 * 1024;
@@ -44,7 +44,7 @@ it('a transfer and a repair together keep one rate', async () => {
 });
 
 describe('on a long link', () => {
-  const windowBytes = longLinkBytesPerSecond / 10;
+  const lookaheadBytes = longLinkBytesPerSecond / 10;
 
   /** Runs 500 pieces that each take 100 ms, and returns the most that were in flight. */
   async function mostInFlight(
@@ -66,7 +66,7 @@ describe('on a long link', () => {
       most = Math.max(most, inFlight);
       await new Promise<void>((resolve) => timers.after(100, resolve));
       inFlight -= 1;
-      return { bytes: 0, replyBytes: piece.replyBytes, result: undefined };
+      return { bytes: 0, movedBytes: piece.replyBytes, result: undefined };
     };
     const pieces = Array.from({ length: 500 }, () => pacer.run(work, 0, piece.size));
     await timers.advanceAsync(30_000);
@@ -77,11 +77,14 @@ describe('on a long link', () => {
   it.each([
     ['known', { size: 20_000 }],
     ['learnt from the replies', { size: 'page', replyBytes: 20_000 }],
-  ] as const)('small pieces whose size is %s fill the window, and do not overfill it', async (_, piece) => {
-    const bytes = (await mostInFlight(100, piece)) * 20_000;
-    expect(bytes).toBeGreaterThan(0.8 * windowBytes);
-    expect(bytes).toBeLessThanOrEqual(windowBytes);
-  });
+  ] as const)(
+    'small pieces whose size is %s fill the lookahead, and do not overfill it',
+    async (_, piece) => {
+      const bytes = (await mostInFlight(100, piece)) * 20_000;
+      expect(bytes).toBeGreaterThan(0.8 * lookaheadBytes);
+      expect(bytes).toBeLessThanOrEqual(lookaheadBytes);
+    },
+  );
 
   it.each([
     ['large pieces', 100, { size: mebibyte }],

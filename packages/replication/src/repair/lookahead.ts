@@ -1,9 +1,8 @@
 /**
- * Lets background work fill a long link, without building a queue in front of clients' requests.
+ * Decides how many pieces one kind of background work may have begun. `LinkWindows` then decides when each of them crosses its link.
  *
- * On a local network a few pieces of work in flight keep both ends busy. On a long link they only wait, so further pieces may go while
- * all bytes in flight fit into the window. The window is what `longLinkBytesPerSecond` carries in one round trip, and the further
- * pieces leave at that rate.
+ * On a local network a few pieces keep both ends busy. On a long link they only wait, so further pieces may begin, up to the bytes that
+ * `longLinkBytesPerSecond` carries in one round trip. They begin at that rate.
  */
 import {
   forecastKeptMs,
@@ -17,7 +16,7 @@ import type { Clock, Health, Timers } from '../ports.js';
 /** The bytes of a piece of work, or its kind if only the reply tells them. */
 export type PieceSize = number | 'page' | 'promises' | 'comparison' | 'records';
 
-/** The place of one piece in the window. */
+/** The place of one piece in the lookahead. */
 export interface Reservation {
   readonly size: PieceSize;
   readonly bytes: number;
@@ -29,7 +28,7 @@ interface Replies {
   readonly latestAtMs: number;
 }
 
-/** A piece of which nothing is known fills even the largest window. */
+/** A piece of which nothing is known fills even the largest lookahead. */
 const unknownBytes = (longLinkBytesPerSecond * longLinkMsMax) / 1_000;
 
 /** Returns the round trip that background work allows for, which is 0 on a local network. */
@@ -37,7 +36,7 @@ export function longLinkMs({ longestRoundTripMs = 0 }: Pick<Health, 'longestRoun
   return Math.min(longestRoundTripMs, longLinkMsMax);
 }
 
-export class LinkWindow {
+export class Lookahead {
   readonly #roundTripMs: () => number;
   readonly #ports: { readonly clock: Clock; readonly timers: Timers };
   readonly #repliesByKind = new Map<PieceSize, Replies>();
@@ -50,8 +49,8 @@ export class LinkWindow {
   }
 
   hasRoomFor(size: PieceSize): boolean {
-    const windowBytes = (longLinkBytesPerSecond * this.#roundTripMs()) / 1_000;
-    return this.#reservedBytes + this.#bytesOf(size) <= windowBytes;
+    const bytesMax = (longLinkBytesPerSecond * this.#roundTripMs()) / 1_000;
+    return this.#reservedBytes + this.#bytesOf(size) <= bytesMax;
   }
 
   /** Counts a piece as in flight. The few that go without room count too. */
@@ -61,7 +60,7 @@ export class LinkWindow {
     return { size, bytes };
   }
 
-  /** Resolves when a further piece may leave. A whole window that left at once would queue on a narrow link. */
+  /** Resolves when a further piece may begin. */
   async spaced({ bytes }: Pick<Reservation, 'bytes'>): Promise<void> {
     const { clock, timers } = this.#ports;
     const nowMs = clock.monotonicMs();
@@ -85,15 +84,20 @@ export class LinkWindow {
     });
   }
 
+  /** Returns the likely bytes of a piece. */
+  forecast(size: PieceSize): number {
+    return this.#bytesOf(size, 0);
+  }
+
   /**
-   * Keys are dealt to partitions by their hash, so the mean of the replies so far foretells the next. One full page is added to their sum.
-   * Otherwise a few empty partitions would let hundreds of requests go at once.
+   * Keys are dealt to partitions by their hash, so the mean of the replies so far foretells the next. Without the margin on their sum,
+   * a few empty partitions would let hundreds of requests go at once.
    */
-  #bytesOf(size: PieceSize): number {
+  #bytesOf(size: PieceSize, marginBytes = scanPageBytesMax): number {
     if (typeof size === 'number') return size + pieceOverheadBytes;
     const replies = this.#recentReplies(size);
     if (replies === undefined) return unknownBytes;
-    return Math.ceil((replies.bytes + scanPageBytesMax) / replies.count) + pieceOverheadBytes;
+    return Math.ceil((replies.bytes + marginBytes) / replies.count) + pieceOverheadBytes;
   }
 
   #recentReplies(kind: PieceSize): Replies | undefined {

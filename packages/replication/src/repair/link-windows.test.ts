@@ -1,0 +1,78 @@
+import { expect, it } from '@jest/globals';
+import { createManualClock, createManualTimers } from '@kv/testing';
+
+import { LinkWindows } from './link-windows.js';
+
+const pieceBytes = 25_000;
+const callers = 16;
+
+/** Sixteen callers on each node fetch pieces without pause, over one line with a round trip of 100 ms. */
+function busyLine({ mbit, nodes = 1 }: { mbit: number; nodes?: number }) {
+  const clock = createManualClock();
+  const timers = createManualTimers(clock);
+  const pieceMs = (pieceBytes * 8) / (mbit * 1_000);
+  const line = { answerMs: 100, freeAtMs: 0 };
+  let waitsMs: number[] = [];
+  const queueMs = () => Math.max(0, line.freeAtMs - clock.monotonicMs());
+  const send = () => {
+    waitsMs.push(queueMs());
+    line.freeAtMs = clock.monotonicMs() + queueMs() + pieceMs;
+    return new Promise<void>((resolve) => timers.after(queueMs() + line.answerMs, resolve));
+  };
+  const fetchForEver = async (windows: LinkWindows) => {
+    for (;;) await windows.run(2, callOf(send));
+  };
+  for (let node = 0; node < nodes; node += 1) {
+    // Probes wait in the queue too.
+    const windows = new LinkWindows({ clock, timers, farRoundTripMs: () => 100 + queueMs() });
+    for (let caller = 0; caller < callers; caller += 1) void fetchForEver(windows);
+  }
+  const measure = async ({ afterMs, forMs }: { afterMs: number; forMs: number }) => {
+    await timers.advanceAsync(afterMs);
+    waitsMs = [];
+    await timers.advanceAsync(forMs);
+    return {
+      meanQueueMs: waitsMs.reduce((sum, ms) => sum + ms) / waitsMs.length,
+      busyShare: (waitsMs.length * pieceMs) / forMs,
+      piecesPerAnswer: (waitsMs.length * line.answerMs) / forMs,
+    };
+  };
+  return { line, measure };
+}
+
+function callOf(send: () => Promise<void>) {
+  return { send, expectedBytes: () => pieceBytes, movedBytes: () => pieceBytes };
+}
+
+it.each([
+  { mbit: 2, nodes: 1 },
+  { mbit: 10, nodes: 1 },
+  { mbit: 10, nodes: 3 },
+])('$nodes node(s) use most of a line of $mbit Mbit/s, and keep its queue short', async (options) => {
+  const { meanQueueMs, busyShare } = await busyLine(options).measure({ afterMs: 5_000, forMs: 5_000 });
+  expect(meanQueueMs).toBeLessThan(70);
+  expect(busyShare).toBeGreaterThan(0.6);
+});
+
+it('on a wide line the window opens within five round trips', async () => {
+  const { piecesPerAnswer } = await busyLine({ mbit: 100 }).measure({ afterMs: 500, forMs: 500 });
+  expect(piecesPerAnswer).toBeGreaterThan(0.9 * callers);
+});
+
+it('the window opens again when answers stay slower without a queue', async () => {
+  const { line, measure } = busyLine({ mbit: 100 });
+  await measure({ afterMs: 0, forMs: 500 });
+  line.answerMs = 400;
+  const { piecesPerAnswer } = await measure({ afterMs: 30_000, forMs: 2_000 });
+  expect(piecesPerAnswer).toBeGreaterThan(0.9 * callers);
+});
+
+it('calls that fail give up their place, and a member that hangs holds up no other', async () => {
+  const clock = createManualClock();
+  const windows = new LinkWindows({ clock, timers: createManualTimers(clock), farRoundTripMs: () => 10 });
+  const hanging = callOf(() => new Promise(() => undefined));
+  const failing = callOf(() => Promise.reject(new Error('lost')));
+  void windows.run(2, hanging);
+  const results = await Promise.allSettled([windows.run(3, failing), windows.run(3, failing)]);
+  expect(results.map(({ status }) => status)).toEqual(['rejected', 'rejected']);
+});
