@@ -47,6 +47,18 @@ describe('with members that are 250 ms away', () => {
     expect(a.coordinator.counters().failedBallots).toBeGreaterThan(0);
   });
 
+  it('an update sends its record to each owner once, before it answers', async () => {
+    const cluster = await createCluster({ health, updates: 'competing' });
+    const update = { kind: 'write', value: key, ttlMs: 0 } as const;
+    const updated = cluster.members[0]!.coordinator.update({ key, update });
+    await cluster.settle();
+    await updated;
+    const copies = () => cluster.members.reduce((sum, { arrived }) => sum + arrived.write, 0);
+    expect(copies()).toBe(3);
+    await cluster.timers.advanceAsync(100);
+    expect(copies()).toBe(3);
+  });
+
   it('a reader waits for a commit whose steps take more than four round trips', async () => {
     const stepMs = 1_100;
     const cluster = await createCommittingCluster({ stepMs, health });
