@@ -8,7 +8,7 @@ import { codeOfRefusal, type Failure, type TimestampRefusal } from './quorum/fai
 type RemarkPorts = Pick<CoordinatorPorts, 'whyNoRoom' | 'peersAhead'>;
 
 /** @param cause why the caller gave up, if it did */
-export function quorumError(failure: Failure, cause: unknown, ports: RemarkPorts = {}): KvError {
+export function quorumError(failure: Failure, cause: unknown, ports: RemarkPorts): KvError {
   const { why, code, outcome, required, received } = failure;
   const remark = remarkOn(failure, ports);
   const sentence = remark === undefined ? sentenceOf(failure) : `${sentenceOf(failure)}, and ${remark}`;

@@ -47,10 +47,16 @@ import { previousValue, recordOf } from './writes/write.js';
 
 /** Fails at the soft timeout, or at once if it would wait for a disk that is known to be slow. The client can then turn to another owner. */
 class LocalOperation<Result> implements RunningOperation, Waiting {
+  readonly #context: Context;
   readonly #outcomeOf: (answer: WriteAnswer) => Failure['outcome'];
   #caller: Caller<Result> | undefined;
 
-  constructor(caller: Caller<Result>, outcomeOf: (answer: WriteAnswer) => Failure['outcome']) {
+  constructor(
+    context: Context,
+    caller: Caller<Result>,
+    outcomeOf: (answer: WriteAnswer) => Failure['outcome'],
+  ) {
+    this.#context = context;
     this.#caller = caller;
     this.#outcomeOf = outcomeOf;
   }
@@ -59,11 +65,8 @@ class LocalOperation<Result> implements RunningOperation, Waiting {
     return this.#caller === undefined;
   }
 
-  ask(
-    context: Context,
-    options: CallOptions,
-    request: (channel: ReplicaChannel, deadlineAtMs: number) => void,
-  ): this {
+  ask(options: CallOptions, request: (channel: ReplicaChannel, deadlineAtMs: number) => void): this {
+    const context = this.#context;
     const nowMs = context.clock.monotonicMs();
     const channel = context.replica(context.placement.self);
     if (channel === undefined) this.fail('no-quorum', notSent);
@@ -86,7 +89,7 @@ class LocalOperation<Result> implements RunningOperation, Waiting {
 
   fail(why: Failure['why'], answer: WriteAnswer = perhapsSent): void {
     const failure = judgeFailure({ why, owners: 1, required: 1, received: 0, answers: [answer] });
-    this.reject(quorumError({ ...failure, outcome: this.#outcomeOf(answer) }, undefined));
+    this.reject(quorumError({ ...failure, outcome: this.#outcomeOf(answer) }, undefined, this.#context));
   }
 
   onSoftTimeout(): void {
@@ -109,8 +112,8 @@ export function readLocally(
   checkTwoAreQuorum(context, key);
   const keys = [key];
   const at = readTime(context);
-  const operation = new LocalOperation(caller, () => undefined);
-  return operation.ask(context, options, (channel, deadlineAtMs) =>
+  const operation = new LocalOperation(context, caller, () => undefined);
+  return operation.ask(options, (channel, deadlineAtMs) =>
     channel.read(
       { keys, at, wantValues: true, deadlineAtMs, isAlone: true },
       {
@@ -151,7 +154,7 @@ export function reserveLocally(
   const { decisions, seams } = context;
   if (seams.reservesOnlyForQuorum()) checkTwoAreQuorum(context, key, 'not-applied');
   checkCanWrite(context, 'one', key);
-  const operation = new LocalOperation(caller, () => 'not-applied');
+  const operation = new LocalOperation(context, caller, () => 'not-applied');
   const onDefect = (error: unknown): void => operation.reject(thrownError(error, 'not-applied'));
   const onAnswers = (member: number, answers: ReadAnswers, first: number): void => {
     const answer = answers.answerAt(first);
@@ -174,7 +177,7 @@ export function reserveLocally(
     if ('kind' in issued) onIssued(issued);
     else issued.then(onIssued, onDefect);
   };
-  return operation.ask(context, options, (channel, deadlineAtMs) =>
+  return operation.ask(options, (channel, deadlineAtMs) =>
     channel.read(
       { keys: [key], at: latestTime(context), wantValues: true, deadlineAtMs, isAlone: true },
       { onAnswers },
@@ -197,11 +200,11 @@ export function writeLocally(
   checkValueIsAllowed(context, value);
   const { decisions, deferred } = context;
   const records = context.records.encodeAll([recordOf({ key, value, ttlMs, operationId }, version)]);
-  const operation = new LocalOperation(caller, (answer) =>
+  const operation = new LocalOperation(context, caller, (answer) =>
     decisions.leftNoTrace(answer) ? 'not-applied' : 'unknown',
   );
   context.observer?.sending?.({ key, operationId, version, round: 'reserved' });
-  return operation.ask(context, options, (channel, deadlineAtMs) =>
+  return operation.ask(options, (channel, deadlineAtMs) =>
     channel.write(
       { records, count: 1, wantPrevious, expected: undefined, deadlineAtMs, isAlone: true },
       {

@@ -1,5 +1,6 @@
 import { createHybridLogicalClock, type HybridLogicalClock, versionNode } from '@kv/hlc';
 import { openEngine, type StorageEngine } from '@kv/storage';
+import type { PeersAheadPort } from '../../src/coordinator/context.js';
 import {
   createManualClock,
   createManualTimers,
@@ -72,6 +73,7 @@ export interface ClusterOptions extends Partial<CoordinatorOptions> {
   /** The default is 4. */
   readonly sharedLevel?: number;
   readonly health?: Health;
+  readonly peersAhead?: PeersAheadPort;
 }
 
 /** Real engines, clocks, replicas and coordinators in one process; only the links between them are made up. */
@@ -126,6 +128,7 @@ export async function createCluster(options: ClusterOptions = {}): Promise<Clust
         purgeFloor: () => engine.purging.floor,
         sharedLevel: () => options.sharedLevel ?? 4,
         health: options.health,
+        peersAhead: options.peersAhead,
         decisions: options.decisions,
         forwarder: options.updates === 'forwarded' ? forwarderTo(members, timers) : undefined,
       },

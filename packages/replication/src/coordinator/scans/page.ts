@@ -122,7 +122,7 @@ class PageScan extends Operation<ScanInput, ScanEffect, UnconfirmedPage> {
   }
 
   #error({ failure }: ScanEffect & { kind: 'failed' }): KvError {
-    const { required, received, cause, code, message } = quorumError(failure, this.cause);
+    const { required, received, cause, code, message } = quorumError(failure, this.cause, this.context);
     return new KvError(code, `${this.#request.what}: ${message}`, { required, received, cause });
   }
 }
