@@ -1,6 +1,5 @@
 import { createHybridLogicalClock, type HybridLogicalClock, versionNode } from '@kv/hlc';
 import { openEngine, type StorageEngine } from '@kv/storage';
-import type { PeersAheadPort } from '../../src/coordinator/context.js';
 import {
   createManualClock,
   createManualTimers,
@@ -9,6 +8,7 @@ import {
   type ManualTimers,
 } from '@kv/testing';
 
+import type { PeersAheadPort } from '../../src/coordinator/context.js';
 import {
   type Coordinator,
   type CoordinatorOptions,
