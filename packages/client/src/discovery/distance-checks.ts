@@ -7,7 +7,7 @@ import { nearerByMs } from '@kv/streams';
 import { heardMsMax, slowByMs } from '../limits.js';
 import type { EndpointPool } from './endpoint-pool.js';
 import type { Contact, Member } from './member.js';
-import { isBesideClient, nearestOf } from './nearness.js';
+import { nearestOf } from './nearness.js';
 
 export class DistanceChecks {
   readonly #endpoints: Pick<EndpointPool, 'status' | 'blame' | 'alternativeTo'>;
@@ -25,7 +25,6 @@ export class DistanceChecks {
     for (const member of members) {
       const { base, contact } = member;
       base.queue.farthestMs = farthestMs < nearerByMs ? 0 : farthestMs;
-      base.queue.isBesideClient = members.some((other) => isBesideClient(member, other));
       member.isSlow ||= member.stalls.isSlowAt(nowMs);
       if (contact === undefined) continue;
       if (base.queue.roundTrip.takeMeasurement(nowMs) || due.includes(member)) this.#check(contact);

@@ -1,4 +1,10 @@
-import { slowKeptMs, stalledMsMax, stalledShareMax, timestampWindowMs } from '../limits.js';
+import {
+  slowKeptMsFirst,
+  slowKeptMsMax,
+  stalledMsMax,
+  stalledShareMax,
+  timestampWindowMs,
+} from '../limits.js';
 
 export interface Stall {
   readonly stalledMs: number;
@@ -14,11 +20,17 @@ export class StallHistory {
 
   /** One stall cannot fill the bucket, however long it is. The more a detour would cost, the faster the bucket leaks. */
   add({ stalledMs, detourMs }: Stall, nowMs: number): void {
+    // This skips a stall that was noted already, or that began while the node was passed over.
+    if (nowMs - stalledMs < this.#notedAtMs) return;
     const toleratedShare = stalledShareMax + detourMs / timestampWindowMs;
     const keptMs = Math.max(0, this.#stalledMs - (nowMs - this.#notedAtMs) * toleratedShare);
     this.#stalledMs = Math.min(stalledMsMax, keptMs + Math.min(stalledMs, 0.75 * stalledMsMax));
     this.#notedAtMs = nowMs;
-    if (this.#stalledMs === stalledMsMax) this.#slowUntilMs = nowMs + slowKeptMs;
+    if (this.#stalledMs < stalledMsMax) return;
+    const isRelapse = nowMs - this.#slowUntilMs < slowKeptMsMax;
+    this.#slowUntilMs = nowMs + (isRelapse ? slowKeptMsMax : slowKeptMsFirst);
+    // The bucket does not leak while nobody looks at the node.
+    this.#notedAtMs = this.#slowUntilMs;
   }
 
   isSlowAt(nowMs: number): boolean {

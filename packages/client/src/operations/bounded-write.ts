@@ -104,7 +104,7 @@ export abstract class BoundedWrite<T, R> extends Operation<T, R> {
       return;
     }
     const nowMs = this.attempts!.ports.clock.monotonicMs();
-    const waitMs = roomInMs(this.upper, plusMs(this.#nodeTime(nowMs), this.#fitMs + 1));
+    const waitMs = this.#msUntilFits(this.upper, nowMs);
     const timeoutMs = Math.max(1, Math.ceil(this.dueAtMs - nowMs));
     if (waitMs > 0) this.attempts!.postpone(this, waitMs, nowMs);
     else this.#fences.send(contact, timeoutMs, (verdict, atMs) => this.#fenced(verdict, atMs));
@@ -181,8 +181,8 @@ export abstract class BoundedWrite<T, R> extends Operation<T, R> {
     const leftMs = this.endsAtMs + this.attempts!.overload.graceMs(this, nowMs) - nowMs;
     const nodeTime = this.#nodeTime(nowMs);
     const aheadMs = this.#upperAheadMs(nodeTime, leftMs, nowMs);
-    const upper = plusMs(nodeTime, Math.min(aheadMs, this.#fitMs));
-    const waitMs = roomInMs(lower, upper);
+    const upper = plusMs(nodeTime, Math.min(aheadMs, this.#lagMs + timestampWindowMs));
+    const waitMs = lower === 0 ? 0 : Math.max(roomInMs(lower, upper), this.#msUntilFits(lower, nowMs));
     if (waitMs > 0) return waitMs;
     const known = request.ifVersion?.timestamp ?? 0;
     const present = this.isRepeatable ? 0 : timestamps.present({ nodeTime, upper, known }, nowMs);
@@ -201,14 +201,16 @@ export abstract class BoundedWrite<T, R> extends Operation<T, R> {
    */
   #upperAheadMs(nodeTime: Timestamp, leftMs: number, nowMs: number): number {
     const windowMs = this.windows * timestampWindowMs;
-    const gapMs = this.#provenGapMs > 0 ? maxDriftMsDefault : this.timestamps.gapMs(nodeTime, nowMs);
+    const gapMs = this.#provenGapMs > 0 ? maxDriftMsDefault : this.timestamps.gapToFastestMs(nodeTime, nowMs);
     const aheadMs = gapMs + Math.max(1, Math.min(windowMs, Math.floor(leftMs)));
     return this.hasExpiryDate ? Math.min(aheadMs, this.#lagMs + this.#provenGapMs + windowMs) : aheadMs;
   }
 
-  /** A lower bound fits this attempt's node if it lies at most this far ahead of the node's time. A later one could exceed the drift bound. */
-  get #fitMs(): number {
-    return this.#lagMs + timestampWindowMs;
+  /** Returns when neither this attempt's node nor a replica with a slower clock will refuse a timestamp above this bound as too far ahead. */
+  #msUntilFits(bound: number, nowMs: number): number {
+    const nodeTime = plusMs(this.#nodeTime(nowMs), this.#lagMs);
+    const aheadMsMax = timestampWindowMs + 1 - this.timestamps.gapToSlowestMs(nodeTime, nowMs);
+    return roomInMs(bound, plusMs(nodeTime, aheadMsMax));
   }
 
   /** The estimate of a node's time is behind by the way of its answers. */

@@ -2,7 +2,7 @@ import type { ConsistencyLevel } from '@kv/proto';
 
 import { timestampWindowMs } from '../limits.js';
 
-/** Each latency moves an estimate by this share, unless it lies beyond it. So one outlier is forgotten within some twenty operations. */
+/** A latency within the range moves both of its ends by this share. */
 const gain = 1 / 8;
 
 /** The range in which the latencies of one kind of operation have lately been. */
@@ -10,18 +10,15 @@ export class Latency {
   shortMs = 0;
   /** It begins at the longest round trip that the store supports. */
   longMs = timestampWindowMs;
-  #isKnown = false;
+  isKnown = false;
 
+  /** The range at most doubles, so that a few slow answers of one node do not pass for the usual latency. */
   observe(latencyMs: number): void {
-    const share = this.#isKnown ? gain : 1;
-    this.#isKnown = true;
-    this.shortMs = Math.min(latencyMs, this.shortMs + (latencyMs - this.shortMs) * share);
-    this.longMs = Math.max(latencyMs, this.longMs + (latencyMs - this.longMs) * share);
-  }
-
-  /** Notes that an operation has failed, and that this time was too short for its first attempt. */
-  observeTimeout(attemptMs: number): void {
-    this.longMs = Math.max(attemptMs, this.longMs);
+    if (!this.isKnown) this.shortMs = this.longMs = latencyMs;
+    this.isKnown = true;
+    const boundedMs = Math.min(latencyMs, 2 * this.longMs + 1);
+    this.shortMs = Math.min(boundedMs, this.shortMs + (boundedMs - this.shortMs) * gain);
+    this.longMs = Math.max(boundedMs, this.longMs + (boundedMs - this.longMs) * gain);
   }
 }
 

@@ -10,7 +10,7 @@ import { KvError } from '@kv/errors';
 import type { EndpointPool } from '../discovery/endpoint-pool.js';
 import type { Contact } from '../discovery/member.js';
 import type { NodeChecks } from '../discovery/node-checks.js';
-import { nearCheckPauseMs, nearLateMs } from '../limits.js';
+import { checksAfterStall, nearCheckPauseMs, nearLateMs, stalledWriteMs } from '../limits.js';
 import type { Operation } from '../operations/base-operation.js';
 import type { TimePorts } from '../ports.js';
 import { operationsAt } from './late-operations.js';
@@ -27,6 +27,7 @@ export interface NearStallsPorts extends TimePorts {
 export class NearStalls {
   readonly #ports: NearStallsPorts;
   readonly #followed = new Set<Contact['queue']>();
+  readonly #sampled = new Set<Contact['queue']>();
   readonly #cancels = new Set<() => void>();
   #isClosed = false;
 
@@ -37,6 +38,18 @@ export class NearStalls {
   /** Called when an attempt is sent to this node. */
   expectAnswer(contact: Contact): void {
     if (contact.queue.isBesideClient && !this.#followed.has(contact.queue)) void this.#follow(contact);
+  }
+
+  /** Checks a node at which no operation could show a stall, because the client only watches there. A stall is followed by further checks. */
+  async sample({ endpoint, queue }: Contact): Promise<void> {
+    if (!queue.isBesideClient || this.#sampled.has(queue)) return;
+    const member = this.#ports.endpoints.member(endpoint);
+    this.#sampled.add(queue);
+    for (let left = 1; left > 0; left -= 1) {
+      if (member.contact === undefined || member.isSlow || queue.backlogMs(queue.nowMs()) > 0) break;
+      if (await this.#examine(member.contact)) left = checksAfterStall;
+    }
+    this.#sampled.delete(queue);
   }
 
   close(): void {
@@ -64,22 +77,28 @@ export class NearStalls {
     );
   }
 
-  async #examine(contact: Contact): Promise<void> {
+  /** Returns whether the node has stalled. */
+  async #examine(contact: Contact): Promise<boolean> {
     const { endpoints, checks, clock } = this.#ports;
-    const { queue } = contact;
+    const { queue, connection } = contact;
     const { heardAtMs } = queue;
-    const isSilent = (): boolean => queue.heardAtMs === heardAtMs;
+    const { receivedBytes } = connection;
+    const isSilent = (): boolean =>
+      queue.heardAtMs === heardAtMs && connection.receivedBytes === receivedBytes;
     await checks.check(contact, { probe: false });
     const overdueAtMs = clock.monotonicMs();
     // After a stall of this process the timers run first, so the answer may only be unread.
     if (isSilent()) await this.#sleep(1);
-    if (!isSilent()) return this.#sleep(nearCheckPauseMs);
+    if (!isSilent()) return this.#sleep(nearCheckPauseMs).then(() => false);
     const stalling = checks.ended(contact).then(() => clock.monotonicMs() - overdueAtMs);
     const other = await this.#answeringInsteadOf(contact);
-    if (other !== undefined && isSilent()) this.#retryElsewhere(contact, other);
-    const stalledMs = await stalling;
-    if (other !== undefined)
-      endpoints.noteStall(contact, { stalledMs, detourMs: other.queue.roundTrip.ms ?? 0 });
+    if (other === undefined) return stalling.then(() => false);
+    const detourMs = other.queue.roundTrip.ms ?? 0;
+    if (isSilent()) this.#retryElsewhere(contact, { detourMs, includesWrites: false });
+    await Promise.race([stalling, this.#sleep(stalledWriteMs)]);
+    if (isSilent()) this.#retryElsewhere(contact, { detourMs, includesWrites: true });
+    endpoints.noteStall(contact, { stalledMs: await stalling, detourMs });
+    return true;
   }
 
   async #answeringInsteadOf(contact: Contact): Promise<Contact | undefined> {
@@ -95,13 +114,16 @@ export class NearStalls {
   }
 
   /** Updates stay, because giving one up might end it `unknown`. */
-  #retryElsewhere(contact: Contact, other: Contact): void {
+  #retryElsewhere(
+    contact: Contact,
+    { detourMs, includesWrites }: { readonly detourMs: number; readonly includesWrites: boolean },
+  ): void {
     const { schedule, clock } = this.#ports;
     const nowMs = clock.monotonicMs();
     for (const operation of operationsAt(schedule, contact)) {
-      const { key, isUpdate, endsAtMs, latency } = operation;
-      const hasTime = endsAtMs - nowMs > latency!.shortMs + (other.queue.roundTrip.ms ?? 0);
-      if (key.length === 0 || isUpdate || !hasTime) continue;
+      const { key, isWrite, isUpdate, endsAtMs, latency } = operation;
+      const hasTime = endsAtMs - nowMs > latency!.shortMs + detourMs;
+      if (key.length === 0 || isUpdate || (isWrite && !includesWrites) || !hasTime) continue;
       const outcome = operation.isUnsent ? 'not-applied' : undefined;
       operation.lost(
         new KvError('unavailable', 'the node has stalled', { reason: 'node-silent', outcome }),

@@ -56,7 +56,7 @@ describe('bounds of timestamps (rule 11)', () => {
     bounds.observe(slow, plusMs(now, -300), 0);
     const times = [right, slow].map((clock) => bounds.serverTime(100, clock));
     expect(times).toEqual([plusMs(now, 100), plusMs(now, -200)]);
-    expect(times.map((time) => bounds.gapMs(time, 100))).toEqual([0, 300]);
+    expect(times.map((time) => bounds.gapToFastestMs(time, 100))).toEqual([0, 300]);
   });
 
   it('cannot be told before a node told its time', () => {

@@ -11,8 +11,8 @@ import { nameOf } from '@kv/watch';
 
 import {
   boundKeptMs,
+  clockKeptMs,
   expiryClockMsMax,
-  fastestClockKeptMs,
   fastestClockShareMax,
   reservedKeptMs,
   reservedVersionsMax,
@@ -26,6 +26,9 @@ export class TimestampBounds {
   /** How far the fastest clock of a node is ahead of the monotonic clock. That node reported its time at `#fastestToldAtMs`. */
   #fastestOffsetMs = -Infinity;
   #fastestToldAtMs = -Infinity;
+  /** The slowest clock is at most this far ahead of the monotonic clock. */
+  #slowestOffsetMs = Infinity;
+  #slowestToldAtMs = -Infinity;
   /** The highest version of a write of this client. It may come from a node that the client never hears from. */
   #highestWritten = 0;
   /**
@@ -51,10 +54,16 @@ export class TimestampBounds {
     if (!(serverTime > 0 && isTimestamp(serverTime))) return;
     if (!clock.observe(serverTime, nowMs, askedAtMs)) return;
     this.#latestClock = clock;
-    const offsetMs = serverTime / timestampsPerMs - nowMs;
-    if (offsetMs < this.#fastestOffsetMs && nowMs - this.#fastestToldAtMs < fastestClockKeptMs) return;
-    this.#fastestOffsetMs = offsetMs;
-    this.#fastestToldAtMs = nowMs;
+    // The node has read its clock at some time between the question and the answer.
+    const serverMs = serverTime / timestampsPerMs;
+    if (serverMs - nowMs >= this.#fastestOffsetMs || nowMs - this.#fastestToldAtMs >= clockKeptMs) {
+      this.#fastestOffsetMs = serverMs - nowMs;
+      this.#fastestToldAtMs = nowMs;
+    }
+    if (serverMs - askedAtMs <= this.#slowestOffsetMs || nowMs - this.#slowestToldAtMs >= clockKeptMs) {
+      this.#slowestOffsetMs = serverMs - askedAtMs;
+      this.#slowestToldAtMs = nowMs;
+    }
   }
 
   /**
@@ -104,8 +113,14 @@ export class TimestampBounds {
   }
 
   /** Returns how far the fastest clock is ahead of a node's time, up to the gap that clocks may have. */
-  gapMs(nodeTime: Timestamp, nowMs: number): number {
+  gapToFastestMs(nodeTime: Timestamp, nowMs: number): number {
     const gapMs = Math.floor(this.#fastestOffsetMs + nowMs - nodeTime / timestampsPerMs);
+    return Math.max(0, Math.min(maxDriftMsDefault, gapMs));
+  }
+
+  /** Returns how far a node's time is ahead of the slowest clock, up to the gap that clocks may have. */
+  gapToSlowestMs(nodeTime: Timestamp, nowMs: number): number {
+    const gapMs = Math.floor(nodeTime / timestampsPerMs - this.#slowestOffsetMs - nowMs);
     return Math.max(0, Math.min(maxDriftMsDefault, gapMs));
   }
 

@@ -9,11 +9,13 @@ import type { EndpointPool } from '../discovery/endpoint-pool.js';
 import type { NodeChecks, Sickness } from '../discovery/node-checks.js';
 import { watchQuietMsMax } from '../limits.js';
 import type { TimePorts } from '../ports.js';
+import type { NearStalls } from '../retries/near-stalls.js';
 import { Schedule, type Scheduled } from '../retries/schedule.js';
 import type { WatchCall } from './watch-call.js';
 
 export interface ServingNodesPorts extends TimePorts {
   readonly checks: NodeChecks;
+  readonly nearStalls: Pick<NearStalls, 'sample'>;
   readonly endpoints: Pick<EndpointPool, 'nodes' | 'known' | 'member' | 'reach'>;
 }
 
@@ -66,6 +68,7 @@ export class ServingNodes {
   #checkIfQuiet(node: ServingNode, nowMs: number): void {
     const isQuiet = this.#isQuiet(node, nowMs);
     this.#schedule.set(node, (isQuiet ? nowMs : node.heardAtMs) + watchQuietMsMax, nowMs);
+    if (this.#isQuiet(node.contact.queue, nowMs)) void this.#ports.nearStalls.sample(node.contact);
     this.#leaveIfSlow(node);
     if (!isQuiet) return;
     const { checks, endpoints } = this.#ports;
@@ -92,7 +95,7 @@ export class ServingNodes {
     for (const call of node.calls) call.end(new KvError('unavailable', message, { reason }));
   }
 
-  #isQuiet({ heardAtMs }: ServingNode, nowMs: number): boolean {
+  #isQuiet({ heardAtMs }: Pick<ServingNode, 'heardAtMs'>, nowMs: number): boolean {
     return nowMs >= heardAtMs + watchQuietMsMax;
   }
 }
