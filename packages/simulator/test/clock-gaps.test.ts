@@ -29,19 +29,21 @@ describe.each([{ skewsMs: [0, 0, -450] }, { skewsMs: [450, 0, 0] }, { skewsMs: [
       },
     );
 
-    it('increments take effect once although their home freezes', async () => {
+    it('increments take effect once within two seconds, although their home freezes', async () => {
       const sums = await simulateZones({
         ...{ zones, roundTripsMs: {}, skewsMs },
         scenario: async (world) => {
           const client = await warmedUp(world.clientIn('z', { zone: 'z' }), world);
-          const first = await client.increment('count');
-          world.nodes[0]!.pause(3_000);
-          const second = await client.increment('count', 1, { timeoutMs: 2_000 });
-          await world.sleep(5_000);
-          return [first, second, await client.increment('count')];
+          const increments = [];
+          for (let count = 0; count < 40; count += 1) {
+            if (count === 5) world.nodes[0]!.pause(8_000);
+            increments.push(client.increment('count', 1, { timeoutMs: 2_000 }).catch(String));
+            await world.sleep(70);
+          }
+          return Promise.all(increments);
         },
       });
-      expect(sums).toEqual([1, 2, 3]);
+      expect(new Set(sums)).toEqual(new Set(Array.from({ length: 40 }, (_, index) => index + 1)));
     });
   },
 );

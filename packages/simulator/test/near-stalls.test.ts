@@ -38,28 +38,41 @@ describe('a client with `zone`', () => {
     expect(waitedMs).toBeLessThan(200);
   });
 
-  it('leaves its node after repeated stalls, and returns half a minute later', async () => {
+  it('leaves its node after repeated stalls, and returns once they have ended', async () => {
     const endpoints = await inZone(async (client, world) => {
       await putDuringStalls(client, world, {});
       const meanwhile = await endpointsOfGets(await warmedUp(client, world));
-      await world.sleep(30_000);
+      await world.sleep(2_000);
       return [meanwhile, await endpointsOfGets(await warmedUp(client, world))];
     });
     expect(endpoints).toEqual([['a:1', 'b:1'], ['c:1']]);
   });
 
-  it('moves its watch away from a node that stalls', async () => {
-    const reasons: string[] = [];
-    await inZone(async (client, world) => {
-      const follow = async () => {
-        for await (const event of client.watch({ prefix: 'key' }))
-          if (event.type === 'stale') reasons.push(event.error.message);
-      };
-      follow().catch(() => undefined);
-      await putDuringStalls(await warmedUp(client, world), world, { times: 20 });
+  it('keeps the previous value of a put when its node pauses for 100 ms', async () => {
+    const { previous } = await inZone(async (client, { nodes }) => {
+      await client.put('key', 'old');
+      nodes[2]!.pause(100);
+      return client.put('key', 'new');
     });
-    expect(reasons).toEqual(['c:1: the node has become slow']);
+    expect(previous).toBe('old');
   });
+
+  it.each(['writes', 'only watches'])(
+    'moves its watch away from a node that stalls, if it %s',
+    async (use) => {
+      const reasons: string[] = [];
+      await inZone(async (client, world) => {
+        const follow = async () => {
+          for await (const event of client.watch({ prefix: 'key' }))
+            if (event.type === 'stale') reasons.push(event.error.message);
+        };
+        follow().catch(() => undefined);
+        const writer = use === 'writes' ? client : world.clientIn('x', { zone: 'x' });
+        await putDuringStalls(await warmedUp(writer, world), world, { times: 20 });
+      });
+      expect(reasons).toEqual(['c:1: the node has become slow']);
+    },
+  );
 
   it.each([
     { when: 'its node stalls once', stalls: { times: 1 }, roundTripsMs: {} },
