@@ -69,6 +69,14 @@ describe('the work limit', () => {
     expect(running).toHaveLength(8);
   });
 
+  it('lets no read wait longer than a commit that it refuses', () => {
+    const { send, timers, refusals } = openLimit();
+    send(9, { timeoutMs: 1_000 });
+    send(2, { isBounded: true, isCommit: true });
+    timers.advance(1.5 * boundedWaitMs);
+    expect(refusals).toHaveLength(3);
+  });
+
   it('refuses a write before its timestamp bound passes, and others after half of their time', () => {
     const { send, timers, running, refusals } = openLimit();
     send(9, { timeoutMs: 1_000 });

@@ -207,6 +207,10 @@ export class Submitted
     return Number(this.isTombstone || this.name === 'delete' || this.name === 'deleteIf');
   }
 
+  get isCommit(): boolean {
+    return this.name === 'commit';
+  }
+
   /** The bounds of a fence are those of an earlier update. */
   get isBounded(): boolean {
     return (this.commit ?? this).upperBound !== 0 && this.name !== 'fence';
