@@ -131,6 +131,7 @@ it.each([
 
 it.each<[string, Answer]>([
   ['gets 503', refusal(503, 'SlowDown')],
+  ['gets 400 RequestTimeout', refusal(400, 'RequestTimeout')],
   ['is cut off', (response) => response.destroy()],
 ])('reports an upload that %s at once, and reads the file back if it fails again', async (_, failure) => {
   answers = [listing, failure, failure, ok('hello')];

@@ -138,6 +138,8 @@ function download(place: Place, tries: Tries, file: string): Promise<Buffer> {
 }
 
 function isTransient(error: BucketError, hasSucceeded: boolean): boolean {
+  // S3 gives this error the status 400.
+  if (error.name === 'RequestTimeout') return true;
   const status = error.$metadata?.httpStatusCode;
   if (status !== undefined) return status === 200 || transientStatuses.has(status);
   // Until a request has succeeded, a wrong address or missing credentials are likelier than an outage.
