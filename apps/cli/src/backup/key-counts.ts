@@ -5,7 +5,7 @@ import { VersionTable } from '@kv/watch';
 import { isExcluded } from '../records/prefix.js';
 import { exportsIn, filesOf, labelAt, pointsIn, type RestorePoint, type Series } from './catalog.js';
 import { DamagedFileError, isTimely, readEach, type Reading, unpacked } from './files.js';
-import { linesBackwards } from './stored-lines.js';
+import { linesBackwards, type StoredLine } from './stored-lines.js';
 
 export interface KeyCount extends Omit<RestorePoint, 'number'> {
   readonly keys: number;
@@ -17,26 +17,53 @@ export interface Counting extends Reading {
 }
 
 /** With this version a VersionTable serves as a set of keys. */
-export const anyVersion = { timestamp: 0, node: 0 } as Version;
+const anyVersion = { timestamp: 0, node: 0 } as Version;
+
+/** A replay collects the keys of one state here. */
+export interface LiveKeys {
+  readonly counted: VersionTable;
+  /** Holds the locks, and the keys without the prefix. */
+  readonly uncounted: VersionTable;
+}
+
+/** Returns the lines up to the last mark of that time, the last one first. The files of an export have no marks, and count whole. */
+export function linesUntil(text: Buffer, untilMs: number): StoredLine[] {
+  const lines = [...linesBackwards(text)];
+  const index = lines.findIndex((line) => {
+    const mark = line.mark();
+    return mark !== undefined && mark.fromMs <= untilMs;
+  });
+  return index < 0 ? lines : lines.slice(index);
+}
 
 /** Replays a series up to the point, and yields the count at each mark. Locks do not count. @throws DamagedFileError */
-export async function* countsUpTo(point: RestorePoint, counting: Counting): AsyncGenerator<KeyCount, void> {
+export async function* countsUpTo(
+  point: RestorePoint,
+  counting: Counting,
+  { untilMs = Infinity, live }: { readonly untilMs?: number; readonly live?: LiveKeys | undefined } = {},
+): AsyncGenerator<KeyCount, void> {
   const { series } = point;
-  const present = new VersionTable();
+  const present = live?.counted ?? new VersionTable();
   let keys = 0;
   for (const { file, bytes } of readEach(filesOf(series).slice(0, point.number + 1), counting)) {
     const { leadMs } = labelAt({ series, number: file.number });
-    for (const line of [...linesBackwards(await unpacked(await bytes))].reverse()) {
+    const text = await unpacked(await bytes);
+    const lines = file.number === point.number ? linesUntil(text, untilMs) : [...linesBackwards(text)];
+    for (const line of lines.reverse()) {
       const mark = line.mark();
       if (mark !== undefined) {
         yield { ...mark, series, leadMs, clusterMs: mark.atMs + leadMs, keys };
         continue;
       }
       const key = line.key();
-      if (isExcluded(key, counting.prefix)) continue;
-      const record = line.record(key);
-      if (record.value === undefined || isLockEntry(record)) keys -= Number(present.delete(key));
-      else keys += Number(present.set(key, anyVersion));
+      if (line.isTombstone()) {
+        keys -= Number(present.delete(key));
+        live?.uncounted.delete(key);
+      } else if (isExcluded(key, counting.prefix)) live?.uncounted.set(key, anyVersion);
+      else if (isLockEntry(line.record(key))) {
+        keys -= Number(present.delete(key));
+        live?.uncounted.set(key, anyVersion);
+      } else keys += Number(present.set(key, anyVersion));
     }
   }
   if (series.kind === 'export') yield { ...point, keys };
@@ -45,6 +72,9 @@ export async function* countsUpTo(point: RestorePoint, counting: Counting): Asyn
 /** A restore replays earlier series up to this size. Once it has replayed one with changes, each further file counts as some bytes more. */
 const replayBytesMax = 4 * 1024 * 1024;
 const fileOverheadBytes = 16 * 1024;
+
+/** A restore also looks for a load of keys in this many bytes at the start of the newest series that outgrew its base. */
+const sampleBytesMax = 16 * 1024 * 1024;
 
 export interface Search {
   /** The counts of the restored series, up to the restored state. */
@@ -60,6 +90,7 @@ export interface Search {
  * twice as many again.
  *
  * Replaying a week would take too long. A cluster that grows much gets a new export within an hour, so the exports tell which series is worth it.
+ * Keys that came and went within that hour are in no export, but have made their series outgrow its base.
  */
 export async function fullerStates(search: Search, counting: Counting): Promise<KeyCount[]> {
   const untilMs = search.counts.at(-1)!.clusterMs;
@@ -76,6 +107,7 @@ export async function fullerStates(search: Search, counting: Counting): Promise<
     else if (isCandidate({ ...last, keys })) candidates.push({ ...last, keys });
   }
   const [largestExport] = exportsIn(uncounted.map(({ series }) => series)).sort((a, b) => b.bytes - a.bytes);
+  const outgrown = uncounted.find(({ series }) => series.bytes > replayBytesMax && hasOutgrownBase(series));
   let best = beforeTheFall(candidates);
   let bytes = 0;
   let overheadBytes = 0;
@@ -88,8 +120,10 @@ export async function fullerStates(search: Search, counting: Counting): Promise<
       best === undefined
         ? search.isThorough
         : series.beganMs <= best.atMs && best.atMs - steadyMsMin <= last.atMs;
-    if (!isPromising && bytes > replayBytesMax && series !== largestExport) continue;
+    const isWorthReplay = isPromising || bytes <= replayBytesMax || series === largestExport;
     try {
+      if (!isWorthReplay && !(last === outgrown && (await sampleHas(series, isCandidate, counting))))
+        continue;
       for await (const count of countsUpTo(last, counting)) if (isCandidate(count)) candidates.push(count);
     } catch (error) {
       if (!(error instanceof DamagedFileError)) throw error;
@@ -102,6 +136,27 @@ export async function fullerStates(search: Search, counting: Counting): Promise<
   if (best === undefined) return [];
   const [fullest] = candidates.sort((a, b) => b.keys - a.keys || b.clusterMs - a.clusterMs);
   return fullest!.keys >= 2 * best.keys ? [best, fullest!] : [best];
+}
+
+export function hasOutgrownBase(series: Series): boolean {
+  const base = filesOf(series).slice(0, pointsIn(series)[0]!.number + 1);
+  return series.bytes > 2 * base.reduce((sum, file) => sum + series.listing.sizeOf(file.name)!, 0);
+}
+
+async function sampleHas(
+  series: Series,
+  matches: (count: KeyCount) => boolean,
+  counting: Counting,
+): Promise<boolean> {
+  let bytes = 0;
+  const sample = filesOf(series).filter((file) => {
+    bytes += series.listing.sizeOf(file.name)! + fileOverheadBytes;
+    return bytes <= sampleBytesMax;
+  });
+  const end = pointsIn(series).findLast(({ number }) => number < sample.length);
+  if (end === undefined) return false;
+  for await (const count of countsUpTo(end, counting)) if (matches(count)) return true;
+  return false;
 }
 
 /** A fall of the keys began after they had been steady for this long. */

@@ -11,6 +11,7 @@ const backslash = 0x5c;
 const markStart = Buffer.from('{"atMs":');
 const keyStart = Buffer.from('{"key":"');
 const valueStart = Buffer.from('","value":"');
+const tombstoneEnd = Buffer.from('"tombstone":true}');
 
 export class StoredLine {
   readonly #text: Buffer;
@@ -31,6 +32,10 @@ export class StoredLine {
 
   key(): Uint8Array {
     return this.#plainText(keyStart, this.start) ?? parseBytes('key', this.#fields());
+  }
+
+  isTombstone(): boolean {
+    return this.#has(tombstoneEnd, this.#end - tombstoneEnd.length);
   }
 
   /** The record of a key that is gone has no value. */

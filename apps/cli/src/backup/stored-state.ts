@@ -1,7 +1,8 @@
 /**
  * Reads one state of the cluster out of a series. It goes backwards from the chosen mark, and the first line that it meets of a key decides.
- * So each key is written once and none is deleted, and the memory holds only the keys, as that of the follower does.
+ * So each key is written once and none is deleted, and the memory holds only the live keys, as that of the follower does.
  */
+import type { Version } from '@kv/client';
 import { VersionTable } from '@kv/watch';
 
 import { UnreadableInputError } from '../errors.js';
@@ -11,10 +12,18 @@ import { counted, formatTime } from '../terminal/format.js';
 import { catalogOf, filesOf, type RestorePoint, type Series } from './catalog.js';
 import { otherOccurrence, readWanted, type Wanted } from './choose-point.js';
 import { listAll } from './destination.js';
-import { type Mark, readEach, type Reading, unpacked } from './files.js';
-import { anyVersion, type Counting, countsUpTo, fullerStates, type KeyCount } from './key-counts.js';
+import { readEach, type Reading, unpacked } from './files.js';
+import {
+  type Counting,
+  countsUpTo,
+  fullerStates,
+  hasOutgrownBase,
+  type KeyCount,
+  linesUntil,
+  type LiveKeys,
+} from './key-counts.js';
 import { compareOrigins } from './labels.js';
-import { linesBackwards } from './stored-lines.js';
+import { linesBackwards, type StoredLine } from './stored-lines.js';
 
 export interface StoredState {
   readonly atMs: number;
@@ -34,15 +43,21 @@ const lackingKeysMin = 10;
  */
 export async function openState(counting: Counting, wanted: Wanted, nowMs: number): Promise<StoredState> {
   const listing = await listAll(counting.destination);
-  const isWanted = (mark: Mark | undefined): boolean =>
-    mark !== undefined && mark.fromMs <= (wanted.atMs ?? Infinity);
-  const { point, counts } = await readWanted(listing, wanted, async (point) => {
-    const all: KeyCount[] = [];
-    for await (const count of countsUpTo(point, counting)) all.push(count);
-    return { point, counts: all.slice(0, all.findLastIndex(isWanted) + 1) };
+  const untilMs = wanted.atMs ?? Infinity;
+  const { point, counts, live } = await readWanted(listing, wanted, async (point) => {
+    // With a prefix, `fullerStates` replays a whole export. Holding all keys meanwhile pays only if many may have gone.
+    const collectsKeys = counting.prefix === undefined || hasOutgrownBase(point.series);
+    const live = collectsKeys ? { counted: new VersionTable(), uncounted: new VersionTable() } : undefined;
+    const counts: KeyCount[] = [];
+    for await (const count of countsUpTo(point, counting, { untilMs, live })) counts.push(count);
+    return { point, counts, live };
   });
   const { atMs, keys } = counts.at(-1)!;
-  const records = () => recordsOf(point, isWanted, counting);
+  let passes = 0;
+  const records = () => {
+    passes += 1;
+    return recordsOf(point, { untilMs, isNewKey: newKeyFilter(live, passes) }, counting);
+  };
   const isEmpty = wanted.atMs === undefined && !wanted.isConsistent && !(await hasKeys(records(), nowMs));
   const catalog = catalogOf(listing);
   const others = catalog.filter(({ id }) => id !== point.series.id);
@@ -112,28 +127,39 @@ function warningsOfTime(
   ];
 }
 
+interface Pass {
+  readonly untilMs: number;
+  readonly isNewKey: (key: Uint8Array) => boolean;
+}
+
+/** Accepts each key once. If the live keys are known, it accepts no others, and notes the pass in their versions. */
+function newKeyFilter(live: LiveKeys | undefined, passNumber: number): Pass['isNewKey'] {
+  const version = { timestamp: passNumber, node: 0 } as Version;
+  if (live === undefined) {
+    const seen = new VersionTable();
+    return (key) => seen.set(key, version);
+  }
+  const tables = [live.counted, live.uncounted];
+  return (key) => tables.find((table) => table.has(key))?.set(key, version) === true;
+}
+
 async function* recordsOf(
   { series, number }: RestorePoint,
-  isWanted: (mark: Mark | undefined) => boolean,
+  pass: Pass,
   reading: Reading,
 ): ReturnType<StoredState['records']> {
-  const seen = new VersionTable();
   const files = filesOf(series).slice(0, number + 1);
   for (const { file, bytes } of readEach(files.reverse(), reading)) {
     const text = await unpacked(await bytes);
-    // An export has no line for its one mark, so that its files are ordinary exports.
-    const end =
-      file.number === number ? [...linesBackwards(text)].find((line) => isWanted(line.mark())) : undefined;
-    yield newestOf(text.subarray(0, end?.start), seen);
+    yield newestOf(file.number === number ? linesUntil(text, pass.untilMs) : linesBackwards(text), pass);
   }
 }
 
-function* newestOf(text: Buffer, seen: VersionTable): Generator<RecordLine, void> {
-  for (const line of linesBackwards(text)) {
+function* newestOf(lines: Iterable<StoredLine>, pass: Pass): Generator<RecordLine, void> {
+  for (const line of lines) {
     if (line.mark() !== undefined) continue;
     const key = line.key();
-    const record = seen.set(key, anyVersion) ? line.record(key) : undefined;
-    if (record?.value !== undefined) yield record;
+    if (pass.isNewKey(key) && !line.isTombstone()) yield line.record(key);
   }
 }
 
