@@ -81,7 +81,7 @@ export interface FileSystem {
 export interface PinnedDirectory {
   /** @param path defaults to the path that was pinned */
   state(path?: string): Promise<DirectoryState>;
-  /** Returns true only if the system confirms that the directory was deleted. */
+  /** Returns true only if the system confirms that the directory was deleted, and the path does not lead to another file system. */
   isDeleted?: (() => Promise<boolean>) | undefined;
   release(): void;
 }

@@ -108,9 +108,23 @@ function forwarding(real: FileSystem, name: string | symbol): unknown {
     fs.rmSync(data, { recursive: true });
     fs.mkdirSync(data);
     await store.close();
-    expect(logger.warn).toHaveBeenCalledTimes(1);
+    expect(logger.warn.mock.calls).toEqual([[expect.anything(), expect.stringContaining('are lost')]]);
     expect(fs.readdirSync(data)).toEqual([]);
   });
+
+  const hasTwoFileSystems =
+    fs.existsSync('/dev/shm') && fs.statSync('/dev/shm').dev !== fs.statSync(tmpdir()).dev;
+
+  (hasTwoFileSystems ? it : it.skip)(
+    'rejects the close once its path leads to another file system',
+    async () => {
+      const store = await storeWith(data, 'value');
+      fs.rmSync(data, { recursive: true });
+      const elsewhere = fs.mkdtempSync('/dev/shm/kv-own-');
+      fs.symlinkSync(elsewhere, data);
+      await expect(store.close().finally(() => fs.rmdirSync(elsewhere))).rejects.toMatchObject(lost);
+    },
+  );
 
   it('rejects only the write that is in flight when it closes in a deleted directory', async () => {
     const store = await open(data);
@@ -144,6 +158,16 @@ function forwarding(real: FileSystem, name: string | symbol): unknown {
       expect(await valueIn(join(aside, 'data'))).toBe('value');
     },
   );
+
+  it('is backed up to a relative path after its working directory was renamed', async () => {
+    fs.mkdirSync(join(root, 'app'));
+    process.chdir(join(root, 'app'));
+    const store = await storeWith('data', 'value');
+    fs.renameSync(process.cwd(), aside);
+    await store.backup('backups/first');
+    await store.close();
+    expect(await valueIn(join(aside, 'backups/first'))).toBe('value');
+  });
 
   it('goes on if its symbolic link follows the move', async () => {
     const link = join(root, 'link');

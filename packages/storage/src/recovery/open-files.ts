@@ -14,7 +14,7 @@ import type { StoredFloors } from '../purge/local-purging.js';
 import { drawingOnReserve } from '../reserve/drawing-on-reserve.js';
 import { createDirectoryCheckpoints } from '../checkpoint/directory-checkpoints.js';
 import type { Checkpoints } from '../checkpoint/checkpoints.js';
-import { DirectoryLostError } from '../system/directory-lost.js';
+import { DirectoryLostError, isDirectoryDeleted } from '../system/directory-lost.js';
 import { isSystemError } from '../system/file-errors.js';
 import { ownDirectory } from '../system/own-directory.js';
 import { inChain, type ManifestFile, type PurgeFloors } from './manifest.js';
@@ -135,6 +135,13 @@ async function noteEnd(logFiles: LogFiles, logger: Logger | undefined): Promise<
   } catch (error) {
     // The caller must learn that its data is no longer at the path. But tests often delete a directory before they close it.
     if (error instanceof DirectoryLostError && !error.isRemoved) throw error;
+    if (isDirectoryDeleted(error)) {
+      logger?.warn(
+        { err: error },
+        'the directory was deleted or moved to another file system: writes since then are lost',
+      );
+      return;
+    }
     // This failure loses nothing, because all writes are on stable storage.
     logger?.warn({ err: error }, 'where the log ends could not be noted: the next opening searches for it');
   }

@@ -1,6 +1,6 @@
 import { constants, writev, writevSync } from 'node:fs';
 import { type FileHandle, mkdir, open, readdir, rename, stat } from 'node:fs/promises';
-import { dirname, resolve } from 'node:path';
+import { dirname, join, resolve } from 'node:path';
 import { performance } from 'node:perf_hooks';
 
 import { slowDiskMs, writtenAtOnceBytesMax, writtenAtOnceMsMax } from '../limits.js';
@@ -25,8 +25,11 @@ export function nodeFileSystem({ logger }: { readonly logger?: Logger | undefine
       const first = await mkdir(directory, { recursive: true });
       if (first === undefined) return;
       // Each new name is durable only once the directory that holds it is synced.
+      // The synced paths stay relative, because Node remembers the old name of a renamed working directory.
+      let parent = directory;
       for (let made = resolve(directory); made.length >= resolve(first).length; made = dirname(made)) {
-        await retrying.syncDirectory(dirname(made));
+        parent = join(parent, '..');
+        await retrying.syncDirectory(parent);
       }
     },
     list: (directory) => readdir(directory),

@@ -41,18 +41,25 @@ export async function pinDirectory(directory: string): Promise<SystemPinnedDirec
     return readlink(`/proc/self/fd/${descriptor}`).catch(() => undefined);
   }
 
-  async function isDeleted(): Promise<boolean> {
+  async function isUnlinked(): Promise<boolean> {
     if (hadLinks && (await linkCount()) === 0) return true;
     // An overlay file system may still report a link.
     const path = await pathByDescriptor();
     return path?.endsWith(' (deleted)') === true && !(await leadsHere(path));
   }
 
+  async function isDeleted(): Promise<boolean> {
+    const present = await identityAt(directory).catch(() => undefined);
+    // A move to another file system unlinks the directory too.
+    const isOnOtherDevice = present !== undefined && deviceOf(present) !== deviceOf(identity);
+    return !isOnOtherDevice && isUnlinked();
+  }
+
   async function state(path = directory): Promise<DirectoryState> {
     const present = await identityAt(path);
     if (identity === undefined || present === identity) return 'in-place';
     if (present !== undefined) return 'displaced';
-    return (await pathByDescriptor()) === undefined || (await isDeleted()) ? 'removed' : 'displaced';
+    return (await pathByDescriptor()) === undefined || (await isUnlinked()) ? 'removed' : 'displaced';
   }
 
   async function locate(): Promise<string | undefined> {
@@ -83,6 +90,10 @@ export async function realPath(directory: string): Promise<string> {
   const { permission } = process as Partial<NodeJS.Process>;
   const isAllowed = ['fs.read', 'fs.write'].every((scope) => permission?.has(scope, real) !== false);
   return isAllowed ? real : resolve(directory);
+}
+
+function deviceOf(identity: string | undefined): string | undefined {
+  return identity?.split(' ')[0];
 }
 
 /** @returns undefined if the path leads nowhere */
