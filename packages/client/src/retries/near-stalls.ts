@@ -95,7 +95,7 @@ export class NearStalls {
     if (other === undefined) return stalling.then(() => false);
     const detourMs = other.queue.roundTrip.ms ?? 0;
     if (isSilent()) this.#retryElsewhere(contact, { detourMs, includesWrites: false });
-    await Promise.race([stalling, this.#sleep(stalledWriteMs)]);
+    await Promise.race([stalling, this.#sleep(stalledWriteMs + detourMs)]);
     if (isSilent()) this.#retryElsewhere(contact, { detourMs, includesWrites: true });
     endpoints.noteStall(contact, { stalledMs: await stalling, detourMs });
     return true;

@@ -63,7 +63,7 @@ it('the window opens again when answers stay slower without a queue', async () =
   const { line, measure } = busyLine({ mbit: 100 });
   await measure({ afterMs: 0, forMs: 500 });
   line.answerMs = 400;
-  const { piecesPerAnswer } = await measure({ afterMs: 30_000, forMs: 2_000 });
+  const { piecesPerAnswer } = await measure({ afterMs: 13_000, forMs: 2_000 });
   expect(piecesPerAnswer).toBeGreaterThan(0.9 * callers);
 });
 

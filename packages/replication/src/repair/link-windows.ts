@@ -133,7 +133,10 @@ class LinkWindow {
     const nowMs = this.#ports.clock.monotonicMs();
     const tookMs = nowMs - leftAtMs;
     if (leftAlone) this.#loneAnswersMs = [...this.#loneAnswersMs, tookMs].slice(-loneAnswersKept);
-    this.#baseMs = leftAlone ? Math.min(...this.#loneAnswersMs) : Math.min(this.#baseMs, tookMs);
+    const baseMs = leftAlone ? Math.min(...this.#loneAnswersMs) : Math.min(this.#baseMs, tookMs);
+    // The link has become longer, so the window has shrunk for no queue, and may double again.
+    if (baseMs > this.#baseMs * (1 + lateAnswerShare)) this.#shrunkAtMs = undefined;
+    this.#baseMs = baseMs;
     // A call that left before the window shrank still shows the old queue.
     if (leftAtMs < (this.#shrunkAtMs ?? -Infinity)) return;
     const carryingMs = (bytes * 1_000) / longLinkBytesPerSecond;
