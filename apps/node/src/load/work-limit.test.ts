@@ -69,12 +69,13 @@ describe('the work limit', () => {
     expect(running).toHaveLength(8);
   });
 
-  it('lets no read wait longer than a commit that it refuses', () => {
+  it('refuses the reads of transactions together with commits, and lets other reads wait', () => {
     const { send, timers, refusals } = openLimit();
     send(9, { timeoutMs: 1_000 });
+    send(3, { isLinearizableRead: true });
     send(2, { isBounded: true, isCommit: true });
     timers.advance(1.5 * boundedWaitMs);
-    expect(refusals).toHaveLength(3);
+    expect(refusals).toHaveLength(5);
   });
 
   it('refuses a write before its timestamp bound passes, and others after half of their time', () => {

@@ -211,6 +211,10 @@ export class Submitted
     return this.name === 'commit';
   }
 
+  get isLinearizableRead(): boolean {
+    return this.name === 'get' && this.consistency === 'linearizable';
+  }
+
   /** The bounds of a fence are those of an earlier update. */
   get isBounded(): boolean {
     return (this.commit ?? this).upperBound !== 0 && this.name !== 'fence';
