@@ -1,6 +1,6 @@
 import { KvError } from '@kv/errors';
 
-import { contactTimeoutMs } from '../limits.js';
+import { congestedMs, contactTimeoutMs, statusOverdueMs } from '../limits.js';
 import type { Timers } from '../ports.js';
 import { closedError } from '../retries/failure.js';
 import type { CallOptions } from '../transport/transport.js';
@@ -42,7 +42,8 @@ export class TimedCalls {
       });
       const nowMs = queue.nowMs();
       const callMs = nowMs - beganAtMs;
-      const isBusy = callMs < Math.max(backlogMs, queue.backlogMs(nowMs));
+      const ownDelayMs = nowMs - queue.clientBusyAtMs < congestedMs ? statusOverdueMs : 0;
+      const isBusy = callMs < ownDelayMs + Math.max(backlogMs, queue.backlogMs(nowMs));
       queue.roundTrip.observeCall(callMs, { isBusy });
       return response;
     } finally {
