@@ -194,6 +194,7 @@ describe('bounds of timestamps (rule 11)', () => {
       outcome: 'unknown',
     });
     cluster.node('a:1').skewMs = -450;
+    await cluster.settle(client.get('k'));
     const next = cluster.settle(client.put('k', 'v', { timeoutMs: 20 }));
     await expect(next).rejects.toMatchObject({ code: 'timeout', outcome: 'not-applied' });
     expect(puts(cluster)).toHaveLength(1);
