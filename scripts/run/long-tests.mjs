@@ -48,6 +48,7 @@ export const longTests = [
   'packages/storage/test/large-checkpoint.test.ts',
   'packages/storage/test/log-corruption.test.ts',
   'packages/storage/test/reader-beside-writer.test.ts',
+  'packages/storage/test/replaced-files.test.ts',
   'packages/storage/test/several-processes.test.ts',
 
   // These go through many cases of one feature.
