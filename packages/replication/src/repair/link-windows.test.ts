@@ -76,3 +76,29 @@ it('calls that fail give up their place, and a member that hangs holds up no oth
   const results = await Promise.allSettled([windows.run(3, failing), windows.run(3, failing)]);
   expect(results.map(({ status }) => status)).toEqual(['rejected', 'rejected']);
 });
+
+it('calls to a frozen member time out side by side, and the window holds again once it answers', async () => {
+  const clock = createManualClock();
+  const timers = createManualTimers(clock);
+  const windows = new LinkWindows({ clock, timers, farRoundTripMs: () => 10 });
+  let sent = 0;
+  const callTaking = (tookMs: number) =>
+    callOf(() => {
+      sent += 1;
+      return new Promise((resolve) => timers.after(tookMs, resolve));
+    });
+  const unanswered = { ...callTaking(5_000), movedBytes: () => undefined };
+  for (let caller = 0; caller < callers; caller += 1) void windows.run(2, unanswered);
+  await timers.advanceAsync(4_000);
+  expect(sent).toBe(1);
+  await timers.advanceAsync(2_000);
+  expect(sent).toBe(callers);
+
+  await timers.advanceAsync(5_000);
+  void windows.run(2, callTaking(10));
+  await timers.advanceAsync(20);
+  sent = 0;
+  for (let caller = 0; caller < callers; caller += 1) void windows.run(2, unanswered);
+  await timers.advanceAsync(1_000);
+  expect(sent).toBe(1);
+});

@@ -6,9 +6,12 @@
  *
  * An answer is late if it takes clearly longer than the base time. Any faster answer lowers that time, but only pieces that left alone
  * can raise it. So the window never takes its own queue for distance, and yet it recovers beside a slow disk or on a longer link.
+ *
+ * The window does not hold while the member is silent. Its calls would time out one window at a time, and keep the work from other members.
  */
 import {
   lateAnswerShare,
+  linkSilentMs,
   linkWindowGrowthShare,
   linkWindowKeptMs,
   linkWindowStartBytesPerSecond,
@@ -75,6 +78,8 @@ class LinkWindow {
   #loneAnswersMs: readonly number[] = [];
   #lateSinceMs: number | undefined;
   #shrunkAtMs: number | undefined;
+  #answeredAtMs = -Infinity;
+  #isSilent = false;
   #usedAtMs = Infinity;
   #freeAtMs = -Infinity;
   #cancelTimer: (() => void) | undefined;
@@ -98,6 +103,7 @@ class LinkWindow {
       const result = await send();
       const bytes = movedBytes(result);
       if (bytes !== undefined) this.#adapt(flight, bytes + pieceOverheadBytes);
+      else this.#noteUnanswered(flight);
       return result;
     } finally {
       this.#callsInFlight -= 1;
@@ -115,7 +121,7 @@ class LinkWindow {
       const bytes = this.#waiting[0]!.expectedBytes();
       const nowMs = clock.monotonicMs();
       const isAlone = this.#callsInFlight === 0;
-      if (isAlone) this.#freeAtMs = nowMs;
+      if (isAlone || this.#isSilent) this.#freeAtMs = nowMs;
       else if (this.#bytesInFlight + bytes > this.#bytesMax) return;
       // A timer cannot wait for less than a millisecond.
       if (this.#freeAtMs - nowMs > 1) {
@@ -129,8 +135,15 @@ class LinkWindow {
     }
   }
 
+  #noteUnanswered({ leftAtMs }: Flight): void {
+    const silentMs = this.#ports.clock.monotonicMs() - Math.max(leftAtMs, this.#answeredAtMs);
+    if (silentMs >= linkSilentMs) this.#isSilent = true;
+  }
+
   #adapt({ leftAtMs, leftAlone }: Flight, bytes: number): void {
     const nowMs = this.#ports.clock.monotonicMs();
+    this.#answeredAtMs = nowMs;
+    this.#isSilent = false;
     const tookMs = nowMs - leftAtMs;
     if (leftAlone) this.#loneAnswersMs = [...this.#loneAnswersMs, tookMs].slice(-loneAnswersKept);
     const baseMs = leftAlone ? Math.min(...this.#loneAnswersMs) : Math.min(this.#baseMs, tookMs);
