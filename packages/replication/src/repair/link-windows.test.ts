@@ -77,28 +77,23 @@ it('calls that fail give up their place, and a member that hangs holds up no oth
   expect(results.map(({ status }) => status)).toEqual(['rejected', 'rejected']);
 });
 
-it('calls to a frozen member time out side by side, and the window holds again once it answers', async () => {
+it.each([
+  { failure: 'timeout', tookMs: 5_000, expected: ['first', 'export'] },
+  { failure: 'thrown timeout', tookMs: 5_000, expected: ['first', 'export'] },
+  { failure: 'refusal', tookMs: 10, expected: ['first', 'repair', 'export'] },
+])('after a $failure, only these calls are sent: $expected', async ({ failure, tookMs, expected }) => {
   const clock = createManualClock();
   const timers = createManualTimers(clock);
   const windows = new LinkWindows({ clock, timers, farRoundTripMs: () => 10 });
-  let sent = 0;
-  const callTaking = (tookMs: number) =>
-    callOf(() => {
-      sent += 1;
-      return new Promise((resolve) => timers.after(tookMs, resolve));
+  const sent: string[] = [];
+  const calls = ['first', 'repair', 'export'].map((name) => {
+    const call = callOf(async () => {
+      sent.push(name);
+      await new Promise<void>((resolve) => timers.after(tookMs, resolve));
+      if (failure === 'thrown timeout') throw new Error(failure);
     });
-  const unanswered = { ...callTaking(5_000), movedBytes: () => undefined };
-  for (let caller = 0; caller < callers; caller += 1) void windows.run(2, unanswered);
-  await timers.advanceAsync(4_000);
-  expect(sent).toBe(1);
-  await timers.advanceAsync(2_000);
-  expect(sent).toBe(callers);
-
-  await timers.advanceAsync(5_000);
-  void windows.run(2, callTaking(10));
-  await timers.advanceAsync(20);
-  sent = 0;
-  for (let caller = 0; caller < callers; caller += 1) void windows.run(2, unanswered);
-  await timers.advanceAsync(1_000);
-  expect(sent).toBe(1);
+    return windows.run(2, { ...call, movedBytes: () => undefined, isDroppable: name !== 'export' });
+  });
+  await Promise.all([Promise.allSettled(calls), timers.advanceAsync(20_000)]);
+  expect(sent).toEqual(expected);
 });

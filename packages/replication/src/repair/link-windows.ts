@@ -6,9 +6,9 @@
  *
  * An answer is late if it takes clearly longer than the base time. Any faster answer lowers that time, but only pieces that left alone
  * can raise it. So the window never takes its own queue for distance, and yet it recovers beside a slow disk or on a longer link.
- *
- * The window does not hold while the member is silent. Its calls would time out one window at a time, and keep the work from other members.
  */
+import { KvError } from '@kv/errors';
+
 import {
   lateAnswerShare,
   linkSilentMs,
@@ -34,6 +34,8 @@ export interface LinkCall<Result> {
   readonly expectedBytes: () => number;
   /** Returns the bytes that were moved. It returns undefined without a proper answer, whose time then says nothing about the link. */
   readonly movedBytes: (result: Result) => number | undefined;
+  /** Whether the call may be rejected unsent when the member is silent, because its work will be tried again. */
+  readonly isDroppable?: boolean;
 }
 
 export class LinkWindows {
@@ -60,6 +62,7 @@ export class LinkWindows {
 interface WaitingCall {
   readonly expectedBytes: () => number;
   readonly start: (flight: Flight) => void;
+  readonly drop: ((error: KvError) => void) | undefined;
 }
 
 interface Flight {
@@ -70,7 +73,7 @@ interface Flight {
 
 class LinkWindow {
   readonly #ports: LinkWindowsPorts;
-  readonly #waiting: WaitingCall[] = [];
+  #waiting: WaitingCall[] = [];
   #bytesMax: number;
   #bytesInFlight = 0;
   #callsInFlight = 0;
@@ -79,7 +82,6 @@ class LinkWindow {
   #lateSinceMs: number | undefined;
   #shrunkAtMs: number | undefined;
   #answeredAtMs = -Infinity;
-  #isSilent = false;
   #usedAtMs = Infinity;
   #freeAtMs = -Infinity;
   #cancelTimer: (() => void) | undefined;
@@ -94,18 +96,23 @@ class LinkWindow {
     return this.#callsInFlight === 0 && this.#ports.clock.monotonicMs() - this.#usedAtMs > linkWindowKeptMs;
   }
 
-  async run<Result>({ send, expectedBytes, movedBytes }: LinkCall<Result>): Promise<Result> {
-    const flight = await new Promise<Flight>((start) => {
-      this.#waiting.push({ expectedBytes, start });
+  async run<Result>({
+    send,
+    expectedBytes,
+    movedBytes,
+    isDroppable = false,
+  }: LinkCall<Result>): Promise<Result> {
+    const flight = await new Promise<Flight>((start, reject) => {
+      this.#waiting.push({ expectedBytes, start, drop: isDroppable ? reject : undefined });
       this.#startWaiting();
     });
     try {
       const result = await send();
       const bytes = movedBytes(result);
       if (bytes !== undefined) this.#adapt(flight, bytes + pieceOverheadBytes);
-      else this.#noteUnanswered(flight);
       return result;
     } finally {
+      this.#dropWaitingIfSilent(flight);
       this.#callsInFlight -= 1;
       this.#bytesInFlight -= flight.bytes;
       this.#usedAtMs = this.#ports.clock.monotonicMs();
@@ -121,7 +128,7 @@ class LinkWindow {
       const bytes = this.#waiting[0]!.expectedBytes();
       const nowMs = clock.monotonicMs();
       const isAlone = this.#callsInFlight === 0;
-      if (isAlone || this.#isSilent) this.#freeAtMs = nowMs;
+      if (isAlone) this.#freeAtMs = nowMs;
       else if (this.#bytesInFlight + bytes > this.#bytesMax) return;
       // A timer cannot wait for less than a millisecond.
       if (this.#freeAtMs - nowMs > 1) {
@@ -135,15 +142,18 @@ class LinkWindow {
     }
   }
 
-  #noteUnanswered({ leftAtMs }: Flight): void {
+  /** Calls to a silent member would time out one window at a time, and meanwhile hold up the work with other members. */
+  #dropWaitingIfSilent({ leftAtMs }: Flight): void {
     const silentMs = this.#ports.clock.monotonicMs() - Math.max(leftAtMs, this.#answeredAtMs);
-    if (silentMs >= linkSilentMs) this.#isSilent = true;
+    if (silentMs < linkSilentMs) return;
+    const error = new KvError('unavailable', 'the member does not answer');
+    for (const { drop } of this.#waiting) drop?.(error);
+    this.#waiting = this.#waiting.filter(({ drop }) => drop === undefined);
   }
 
   #adapt({ leftAtMs, leftAlone }: Flight, bytes: number): void {
     const nowMs = this.#ports.clock.monotonicMs();
     this.#answeredAtMs = nowMs;
-    this.#isSilent = false;
     const tookMs = nowMs - leftAtMs;
     if (leftAlone) this.#loneAnswersMs = [...this.#loneAnswersMs, tookMs].slice(-loneAnswersKept);
     const baseMs = leftAlone ? Math.min(...this.#loneAnswersMs) : Math.min(this.#baseMs, tookMs);
