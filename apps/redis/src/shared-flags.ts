@@ -27,7 +27,7 @@ export function withClusterFlags(command: Command, tokenUse: string): Command {
       ).default(localEndpoints, 'those of kv-cluster'),
     )
     .option('--tls', 'use TLS; each --tls-* option implies it')
-    .addOption(option('--tls-ca <file>', 'authorities that sign for the nodes', 'KV_TLS_CA'))
+    .addOption(option('--tls-ca <file>', 'CAs that sign for the nodes', 'KV_TLS_CA'))
     .addOption(option('--tls-cert <file>', 'the client certificate to show to the nodes', 'KV_TLS_CERT'))
     .addOption(option('--tls-key <file>', 'its private key', 'KV_TLS_KEY'))
     .addOption(

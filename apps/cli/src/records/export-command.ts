@@ -35,13 +35,13 @@ export function addExportCommand(program: Command, act: Act): void {
   program
     .command('export')
     .description(
-      'write all keys and values of one moment as NDJSON to FILE or standard output; FILE appears only when it is complete',
+      'write a snapshot of all keys and values as NDJSON to FILE or standard output; FILE appears only when it is complete',
     )
     .argument('[FILE]')
     .option('--prefix <P>', 'export only the keys that begin with P')
     .option(...base64PrefixOption)
     .option('--gzip', 'compress the output, so that kv import can tell whether the backup is complete')
-    .option('--consistent', 'fail if the export cannot be of one moment, instead of warning')
+    .option('--consistent', 'fail if the export cannot be a snapshot, instead of warning')
     .action(act(exportTo));
 }
 

@@ -19,7 +19,7 @@ export function addCertsCommand(program: Command, act: ActOffline): void {
     .description('make TLS certificates')
     .command('create <DIR>')
     .description(
-      'make a certificate authority, certificates for nodes, clients and gateways, and a cluster secret',
+      'make a certificate authority (CA), certificates for nodes, clients and gateways, and a cluster secret',
     )
     .option('--hosts <list>', 'the host names and addresses of the nodes, in addition to loopback', hostList)
     .option('--gateway-hosts <list>', 'the same for Redis gateways', hostList)
@@ -29,7 +29,7 @@ export function addCertsCommand(program: Command, act: ActOffline): void {
       wholeNumber({ min: 1, max: 3_650 }),
       365,
     )
-    .option('--renew', 'replace the certificates in DIR, and keep its authority and secret')
+    .option('--renew', 'replace the certificates in DIR, and keep its CA and secret')
     .action(act(create));
 }
 

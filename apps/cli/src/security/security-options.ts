@@ -9,7 +9,7 @@ import { readText } from './text-files.js';
 export function addSecurityOptions(program: Command): void {
   program
     .option('--tls', 'use TLS; each --tls-* option implies it')
-    .option('--tls-ca <file>', 'the certificate authorities to trust (env KV_TLS_CA)')
+    .option('--tls-ca <file>', 'the CA certificates to trust (env KV_TLS_CA)')
     .option('--tls-cert <file>', 'the certificate of this client (env KV_TLS_CERT)')
     .option('--tls-key <file>', 'the private key of that certificate (env KV_TLS_KEY)')
     .option(

@@ -14,15 +14,15 @@ export function addUsersCommand(program: Command, act: ActOffline): void {
   users
     .command('add <FILE> <NAME>')
     .description(
-      "add a user and print its token; each right may be repeated, and the prefix '' matches every key",
+      "add a user and print its token; each permission may be repeated, and the prefix '' matches every key",
     )
     .option('--read <prefix>', 'allow get and scan on the keys with this prefix', more)
     .option('--write <prefix>', 'allow put, touch and delete on the keys with this prefix', more)
     .option('--admin <prefix>', 'allow reading, writing and explain on the keys with this prefix', more)
-    .option('--replace', 'give an existing user a new token, and only these rights')
+    .option('--replace', 'give an existing user a new token, and only these permissions')
     .action(act(add));
   users.command('remove <FILE> <NAME>').description('remove a user').action(act(remove));
-  users.command('list <FILE>').description('list the users and their rights').action(act(list));
+  users.command('list <FILE>').description('list the users and their permissions').action(act(list));
 }
 
 type AddOptions = Partial<Record<Right, readonly string[]>> & { readonly replace?: boolean };

@@ -109,15 +109,15 @@ export const settings = {
   ),
   requestTimeoutMs: setting(
     'request-timeout-ms MS',
-    'time-out of a request',
+    'timeout of a request',
     whole(1, 600_000),
     defaults.requestTimeoutMs,
   ),
   tlsCertFile: setting('tls-cert FILE', 'certificate of this node; turns TLS on', expectFile),
   tlsKeyFile: setting('tls-key FILE', 'private key of the certificate', expectFile),
-  tlsCaFile: setting('tls-ca FILE', 'authorities that sign for members and clients', expectFile),
+  tlsCaFile: setting('tls-ca FILE', 'CAs that sign for members and clients', expectFile),
   tlsClientAuth: setting('tls-client-auth BOOLEAN', 'clients need a certificate', expectBoolean, false),
-  usersFile: setting('users FILE', 'users and their rights; clients need a token', expectFile),
+  usersFile: setting('users FILE', 'users and their permissions; clients need a token', expectFile),
   clusterSecretFile: setting('cluster-secret FILE', 'secret that authenticates members', expectFile),
   transition: setting(
     'transition BOOLEAN',

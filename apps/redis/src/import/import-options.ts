@@ -66,7 +66,7 @@ function programOf(): Command {
     .option('--match <pattern>', 'copy only the keys that match this pattern of SCAN')
     .option('--key-prefix <text>', 'the --key-prefix of the gateways that will serve the keys')
     .option('--deadline-ms <ms>', 'how long a read or a write is retried', wholeNumber, 60_000)
-    .option('--source-tls-ca <file>', 'authorities that sign for the source')
+    .option('--source-tls-ca <file>', 'CAs that sign for the source')
     .option('--source-tls-cert <file>', 'the client certificate to show to the source')
     .option('--source-tls-key <file>', 'its private key')
     .option('--source-tls-server-name <name>', "the name in the source's certificate, if the URL has another")
