@@ -125,6 +125,14 @@ export async function embeddedStore(store: KvStore): Promise<void> {
   await carts.batch([{ type: 'put', key: 'a', value: 1 }]);
 }
 
+export async function untypedUpdates(client: KvClient, store: KvStore): Promise<void> {
+  is<string>()(await client.update('a', (old = '') => old));
+  is<string | undefined>()(await client.update('a', (old) => old ?? deleteKey));
+  is<string | undefined>()(await client.update('a', async () => ((await client.has('b')) ? '' : deleteKey)));
+  is<string>()(await store.update('a', (old = '') => old));
+  is<string | undefined>()(await store.update('a', (old) => old ?? deleteKey));
+}
+
 export async function genericHelper<Value>(values: TypedClient<Value>, value: Value): Promise<Value> {
   await values.put('a', value);
   return (await values.get('a')) ?? value;

@@ -24,7 +24,7 @@ import type { ExportPage } from './ranges/export.js';
 import { clear } from './ranges/clear.js';
 import { TypedClient } from './typed/typed-client.js';
 import type { Commit, CommitResult, Transaction } from './updates/transactions.js';
-import type { Change } from './updates/updater.js';
+import type { Change, ValueOrDeletion } from './updates/updater.js';
 import { ValueMethods } from './value-methods.js';
 import type { Mirror } from './watches/mirror.js';
 
@@ -105,7 +105,7 @@ export class KvClient<K extends AnyEncoding = 'utf8', V extends AnyEncoding = 'u
 
   /**
    * Atomically replaces the value with the result of `change`, and returns the new value. `change` is called again if another
-   * client has changed the key meanwhile. Returning `undefined` deletes the key.
+   * client has changed the key meanwhile. Returning `deleteKey` or `undefined` deletes the key.
    *
    * @example
    * await client.update('cart:ada', (items) => (items === undefined ? 'tea' : `${items},tea`));
@@ -115,8 +115,16 @@ export class KvClient<K extends AnyEncoding = 'utf8', V extends AnyEncoding = 'u
     change: Change<V, NonNullable<Encodable<V>>>,
     options?: UpdateOptions,
   ): Promise<Decoded<V>>;
-  update(key: Encodable<K>, change: Change<V>, options?: UpdateOptions): Promise<Decoded<V> | undefined>;
-  update(key: Encodable<K>, change: Change<V>, options: UpdateOptions = {}): Promise<Decoded<V> | undefined> {
+  update(
+    key: Encodable<K>,
+    change: Change<V, ValueOrDeletion<V>>,
+    options?: UpdateOptions,
+  ): Promise<Decoded<V> | undefined>;
+  update(
+    key: Encodable<K>,
+    change: Change<V, ValueOrDeletion<V>>,
+    options: UpdateOptions = {},
+  ): Promise<Decoded<V> | undefined> {
     return named(this.#parts.updater.update(key, change, options), { operation: 'update', key, options });
   }
 

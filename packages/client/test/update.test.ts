@@ -1,4 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
+import { deleteKey } from '@kv/arguments';
 import { ConsistencyLevel } from '@kv/proto';
 
 import { answerLost, refused, twoClients } from './two-clients.js';
@@ -15,6 +16,16 @@ describe('update', () => {
     expect(await settle(client.update('k', () => undefined))).toBeUndefined();
     expect(cluster.stored.size).toBe(0);
     expect(sent('get')[0]).toMatchObject({ consistency: ConsistencyLevel.LINEARIZABLE });
+  });
+
+  it('deletes a key if the function returns deleteKey, at once or in a promise', async () => {
+    const { cluster, client, settle } = twoClients();
+    await settle(client.put('a', '1'));
+    await settle(client.put('b', '1'));
+    expect(await settle(client.update('a', () => deleteKey))).toBeUndefined();
+    expect(await settle(client.update('b', () => Promise.resolve(deleteKey)))).toBeUndefined();
+    expect(await settle(client.update('absent', () => deleteKey))).toBeUndefined();
+    expect(cluster.stored.size).toBe(0);
   });
 
   it('stores null and other falsy values', async () => {

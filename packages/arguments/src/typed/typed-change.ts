@@ -1,6 +1,6 @@
 /** The function of a typed `update`. It deletes by a symbol, so that a forgotten `return` cannot delete the key. */
 
-/** Return this from the function of a typed `update` to delete the key. */
+/** Return this from the function of `update` to delete the key. */
 export const deleteKey: unique symbol = Symbol.for('kv.deleteKey');
 
 /** What the function of a typed `update` may return. It excludes `undefined`, even if `Input` allows it. */
@@ -12,19 +12,19 @@ export type TypedChange<Output, Next> = (current: Output | undefined) => Next | 
 /** The result of a typed `update`, which is `undefined` only if its function can return `deleteKey`. */
 export type Updated<Output, Next> = Next extends typeof deleteKey ? undefined : Output;
 
-/** Adapts the function to the untyped `update`, which deletes the key when its function returns `undefined`. */
+/** Makes the function throw instead of returning `undefined`, for which the untyped `update` would delete the key. */
 export function untypedChange<Output>(change: TypedChange<Output, unknown>): TypedChange<Output, unknown> {
   // The untyped `update` has the message for an argument that is not a function.
   if (typeof change !== 'function') return change;
   return (current) => {
     const next = change(current) as Partial<PromiseLike<unknown>> | null | undefined;
     // A synchronous function stays synchronous, because the embedded store then applies it at once.
-    return typeof next?.then === 'function' ? Promise.resolve(next).then(untypedNext) : untypedNext(next);
+    return typeof next?.then === 'function' ? Promise.resolve(next).then(checkedNext) : checkedNext(next);
   };
 }
 
-function untypedNext(next: unknown): unknown {
-  if (next !== undefined) return next === deleteKey ? undefined : next;
+function checkedNext(next: unknown): unknown {
+  if (next !== undefined) return next;
   throw new TypeError(
     'update: the function returned undefined; return the next value, or deleteKey to delete the key',
   );

@@ -45,6 +45,7 @@ import type {
   RangeOptions,
   UpdateOptions,
   ValueEntry,
+  ValueOrDeletion,
 } from './store.js';
 import { StoreCodecs } from './store-codecs.js';
 import type { Entries } from './store-entries.js';
@@ -231,7 +232,7 @@ export class EmbeddedStore<
   ): Promise<DecodedBy<ValueEncoding>>;
   update(
     key: EncodableBy<KeyEncoding>,
-    change: Change<ValueEncoding>,
+    change: Change<ValueEncoding, ValueOrDeletion<ValueEncoding>>,
     options: UpdateOptions = {},
   ): Promise<DecodedBy<ValueEncoding> | undefined> {
     return quietly(() =>

@@ -7,6 +7,7 @@ import {
   type MemoryFileSystem,
 } from '@kv/testing';
 
+import { deleteKey, isKvError } from '../index.js';
 import type { AnyEncoding } from './encodings.js';
 import { open } from './open.js';
 import type { KvStore } from './store.js';
@@ -153,6 +154,20 @@ describe('updates of the embedded store', () => {
     await Promise.all(Array.from({ length: 100 }, () => store.update('k', append)));
     expect(store.get('k')).toHaveLength(100);
     expect(store.stats().syncs - syncs).toBeLessThan(5);
+  });
+
+  it('update deletes a key if the function returns deleteKey or undefined', async () => {
+    await Promise.all(['a', 'b', 'c'].map((key) => store.put(key, '1')));
+    expect(await store.update('a', () => deleteKey)).toBeUndefined();
+    expect(await store.update('b', () => Promise.resolve(deleteKey))).toBeUndefined();
+    expect(await store.update('c', () => undefined)).toBeUndefined();
+    expect(await store.update('absent', () => deleteKey)).toBeUndefined();
+    expect([...store.keys()]).toEqual([]);
+  });
+
+  it("the package's isKvError recognises a failure of the store", async () => {
+    await store.put('k', 'no number');
+    expect(await store.increment('k').catch(isKvError)).toBe(true);
   });
 
   it('a function that writes its own key, or never returns, fails and lets the next update through', async () => {

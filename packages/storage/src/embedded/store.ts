@@ -1,4 +1,4 @@
-import type { StandardSchema, TransactionOptions } from '@kv/arguments';
+import type { deleteKey, StandardSchema, TransactionOptions } from '@kv/arguments';
 import type { Version } from '@kv/hlc';
 import type { Watch, WatchOptions } from '@kv/watch';
 
@@ -71,6 +71,9 @@ export type ConditionalResult<Value> =
 export type Change<ValueEncoding extends AnyEncoding, Next = EncodableBy<ValueEncoding> | undefined> = (
   current: DecodedBy<ValueEncoding> | undefined,
 ) => Next | PromiseLike<Next>;
+
+export type ValueOrDeletion<ValueEncoding extends AnyEncoding> =
+  EncodableBy<ValueEncoding> | typeof deleteKey | undefined;
 
 export type BatchOperation<Key, Value> =
   | ({ readonly type: 'put'; readonly key: Key; readonly value: Value } & PutOptions)
@@ -239,8 +242,8 @@ export interface KvStore<
   ): Promise<number | bigint>;
   /**
    * Atomically replaces the value with the function's result, and returns the new value. Returning
-   * `undefined` deletes the key. Updates of one key take turns. An asynchronous function is called again if
-   * another write has changed the key meanwhile.
+   * `deleteKey` or `undefined` deletes the key. Updates of one key take turns. An asynchronous function is
+   * called again if another write has changed the key meanwhile.
    *
    * @example
    * await store.update('log', (text = '') => `${text}one more line\n`);
@@ -252,7 +255,7 @@ export interface KvStore<
   ): Promise<DecodedBy<ValueEncoding>>;
   update(
     key: EncodableBy<KeyEncoding>,
-    change: Change<ValueEncoding>,
+    change: Change<ValueEncoding, ValueOrDeletion<ValueEncoding>>,
     options?: UpdateOptions,
   ): Promise<DecodedBy<ValueEncoding> | undefined>;
   /**

@@ -1,14 +1,14 @@
 /** `update`: reads a key, calls the application's function, and writes its result if the key has not changed meanwhile. */
 import type { Buffer } from 'node:buffer';
 
-import { nameOfType, notApplied } from '@kv/arguments';
+import { deleteKey, nameOfType, notApplied } from '@kv/arguments';
 import { KvError } from '@kv/errors';
 
 import type { Clock, Timers } from '../ports.js';
 import { changedExpiryOf, checkedUpdateOptions, gone, nothing } from './call-options.js';
 import type { EmbeddedUpdates } from './embedded-updates.js';
 import type { AnyEncoding, DecodedBy } from './encodings.js';
-import type { Change, UpdateOptions, ValueEntry } from './store.js';
+import type { Change, UpdateOptions, ValueEntry, ValueOrDeletion } from './store.js';
 import type { ValueCodec } from './store-codecs.js';
 
 export class Updater {
@@ -29,7 +29,7 @@ export class Updater {
   /** A synchronous function whose key is idle takes effect before this returns, like a put. */
   async update<ValueEncoding extends AnyEncoding>(
     key: Buffer,
-    change: Change<ValueEncoding>,
+    change: Change<ValueEncoding, ValueOrDeletion<ValueEncoding>>,
     given: UpdateOptions,
     codecs: ValueCodec<ValueEncoding>,
   ): Promise<DecodedBy<ValueEncoding> | undefined> {
@@ -51,12 +51,14 @@ export class Updater {
         const isPending = isPromiseLike(returned);
         const next = isPending ? await this.#within(returned, endsAtMs) : returned;
         if (next === late) break;
+        const isDeletion = next === undefined || next === deleteKey;
         // Encodings may call the application, so they run before the version is checked.
-        const value = next === undefined ? nothing : codecs.encodeValue(next);
-        const result = next === undefined ? undefined : codecs.decodeValue(value);
+        const value = isDeletion ? nothing : codecs.encodeValue(next);
+        const result = isDeletion ? undefined : codecs.decodeValue(value);
         if (this.#updates.has(key, current?.version)) {
-          const expiresAtMs =
-            next === undefined ? gone : (changedExpiryOf(options, clock) ?? current?.expiresAtMs ?? 0);
+          const expiresAtMs = isDeletion
+            ? gone
+            : (changedExpiryOf(options, clock) ?? current?.expiresAtMs ?? 0);
           durable = this.#updates.write(key, value, expiresAtMs).then(() => result);
           break;
         }
