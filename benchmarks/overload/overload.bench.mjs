@@ -82,7 +82,7 @@ async function compare() {
     );
     panels.push({
       title: `${load}s a second`,
-      inFlight,
+      places: inFlight,
       values: curves.map((curve) => curve.map(({ perSecond }) => perSecond)),
     });
   }

@@ -35,6 +35,15 @@ function compiledIn(folder: string): Benchmark[] {
     bench('overview', 'Rates and latencies of a cluster beside Redis and etcd.'),
     bench('storage', 'The embedded store beside classic-level, lmdb, SQLite and a Map.'),
     {
+      name: 'failover',
+      description:
+        'Waits, failures and lost writes while a server fails, beside etcd and Redis with Sentinel.',
+      file: join(folder, 'dist/failover/main.js'),
+      arguments: [],
+      quickArguments: ['--faults', 'killed', '--runs', '1', '--seconds', '2'],
+      needs: ['linux', 'unshare', 'redis-server', 'etcd'],
+    },
+    {
       name: 'loading',
       description: 'Imports and short commands, with the packages as they are packed.',
       file: join(folder, 'dist/loading/main.js'),

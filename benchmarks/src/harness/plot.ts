@@ -1,4 +1,4 @@
-/** Draws line plots as SVG, with both axes logarithmic. */
+/** Draws line plots as SVG, with a logarithmic vertical axis. */
 
 export interface Line {
   readonly name: string;
@@ -8,10 +8,20 @@ export interface Line {
 
 export interface Panel {
   readonly title: string;
-  readonly inFlight: readonly number[];
-  /** Each line has one value for each number in flight. */
+  /** The places on the horizontal axis, in rising order. */
+  readonly places: readonly number[];
+  /** Each line has one value for each place. */
   readonly values: readonly (readonly number[])[];
 }
+
+export interface HorizontalAxis {
+  readonly name: string;
+  readonly scale: (place: number) => number;
+  /** Without this list, every place gets a tick, and a dot on each line. */
+  readonly ticks?: readonly number[];
+}
+
+const inFlightAxis: HorizontalAxis = { name: 'operations in flight', scale: Math.log2 };
 
 /** Blue, orange and grey stay distinct for readers who cannot tell red from green. */
 export const colours = { blue: '#1668a8', orange: '#d95f0e', grey: '#555555' } as const;
@@ -25,6 +35,7 @@ export function drawPanels(
   title: string,
   lines: readonly Line[],
   rows: readonly (readonly Panel[])[],
+  axis = inFlightAxis,
 ): string {
   const topOf = (down: number): number => margins.top + down * (panelHeight + margins.down);
   const height = topOf(rows.length - 1) + panelHeight + margins.bottom;
@@ -38,6 +49,7 @@ export function drawPanels(
         right,
         top: topOf(down),
         scaled,
+        axis,
         isLowest: down === rows.length - 1,
       });
     }),
@@ -45,7 +57,7 @@ export function drawPanels(
   const legend = lines.map((line, index) => {
     const left = margins.left + 158 * index;
     const sample = [left, left + 36].map((x) => ({ x, y: 24 }));
-    return drawSeries(sample, line) + label(left + 44, 28, line.name, 'start');
+    return drawSeries(sample, line, axis) + label(left + 44, 28, line.name, 'start');
   });
   return [
     `<svg xmlns="http://www.w3.org/2000/svg" width="${width}" height="${height}" viewBox="0 0 ${width} ${height}" font-family="sans-serif" font-size="13">`,
@@ -60,18 +72,19 @@ export function drawPanels(
 interface Frame extends Record<'left' | 'right' | 'top', number> {
   /** The vertical axis encloses these values. */
   readonly scaled: readonly number[];
+  readonly axis: HorizontalAxis;
   readonly isLowest: boolean;
 }
 
 function drawPanel(
-  { title, inFlight, values }: Panel,
+  { title, places, values }: Panel,
   lines: readonly Line[],
-  { left, right, top, scaled, isLowest }: Frame,
+  { left, right, top, scaled, axis, isLowest }: Frame,
 ): string[] {
   const bottom = top + panelHeight;
-  const least = inFlight[0]!;
-  const span = Math.log(Math.max(2, inFlight.at(-1)! / least));
-  const xOf = (count: number): number => left + ((right - left) * Math.log(count / least)) / span;
+  const least = axis.scale(places[0]!);
+  const span = Math.max(1, axis.scale(places.at(-1)!) - least);
+  const xOf = (place: number): number => left + ((right - left) * (axis.scale(place) - least)) / span;
   const y = logScale(scaled, { bottom, top });
   return [
     `<text x="${round(left)}" y="${top - 14}" font-weight="bold">${title}</text>`,
@@ -79,12 +92,15 @@ function drawPanel(
       const at = round(y.at(value));
       return `<path d="M${round(left)} ${at}H${round(right)}" stroke="#ddd"/>${label(left - 8, at + 4, tickName(value), 'end')}`;
     }),
-    ...inFlight.map((count) => label(xOf(count), bottom + 18, count.toLocaleString('en'), 'middle')),
-    ...(isLowest ? [label((left + right) / 2, bottom + 38, 'operations in flight', 'middle')] : []),
+    ...(axis.ticks ?? places).map((place) =>
+      label(xOf(place), bottom + 18, place.toLocaleString('en'), 'middle'),
+    ),
+    ...(isLowest ? [label((left + right) / 2, bottom + 38, axis.name, 'middle')] : []),
     ...lines.map((line, index) =>
       drawSeries(
-        values[index]!.map((value, at) => ({ x: xOf(inFlight[at]!), y: y.at(value) })),
+        values[index]!.map((value, at) => ({ x: xOf(places[at]!), y: y.at(value) })),
         line,
+        axis,
       ),
     ),
   ];
@@ -102,9 +118,13 @@ function logScale(values: readonly number[], { bottom, top }: Record<'bottom' | 
   };
 }
 
-function drawSeries(points: readonly Record<'x' | 'y', number>[], { colour, isDashed }: Line): string {
+function drawSeries(
+  points: readonly Record<'x' | 'y', number>[],
+  { colour, isDashed }: Line,
+  { ticks }: HorizontalAxis,
+): string {
   const at = points.map(({ x, y }) => `${round(x)},${round(y)}`).join(' ');
-  const dots = points.map(
+  const dots = (ticks === undefined ? points : []).map(
     ({ x, y }) => `<circle cx="${round(x)}" cy="${round(y)}" r="2.5" fill="${colour}"/>`,
   );
   const dashes = isDashed ? ' stroke-dasharray="6 4"' : '';

@@ -31,7 +31,7 @@ export function drawPlot(rows: readonly Row[], contenders: readonly Contender[])
         .sort((a, b) => a.load.inFlight - b.load.inFlight);
       return {
         title: `${workload}: ${figure.name}`,
-        inFlight: own.map(({ load }) => load.inFlight),
+        places: own.map(({ load }) => load.inFlight),
         values: contenders.map((_, index) => own.map(({ cells }) => figure.of(cells[index]!))),
       };
     }),

@@ -114,6 +114,28 @@ export function openEtcdMember(
   };
 }
 
+/** Makes single calls to one member, each with this timeout. */
+export function openEtcdCalls(endpoint: string, timeoutMs: number) {
+  const client = new Client(endpoint, credentials.createInsecure());
+  const timed = (called: Method) => ({ ...called, deadline: Date.now() + timeoutMs });
+  const entryOf = (key: string, value: string) => ({ key: Buffer.from(key), value: Buffer.from(value) });
+  return {
+    async get(key: string) {
+      const { kvs } = await call<RangeResponse>(client, timed(range), { key: Buffer.from(key) });
+      return { value: kvs[0]?.value.toString(), revision: kvs[0]?.mod_revision ?? 0 };
+    },
+    put: (key: string, value: string) => call(client, timed(put), entryOf(key, value)),
+    /** Resolves whether or not the condition held. */
+    putIfUnchanged: (key: string, value: string, revision: unknown) =>
+      call(client, timed(txn), {
+        compare: [{ target: modRevisionTarget, key: Buffer.from(key), mod_revision: revision }],
+        success: [{ request_put: entryOf(key, value) }],
+      }),
+    leads: () => leads(client),
+    close: () => client.close(),
+  };
+}
+
 type Read = (keys: readonly Buffer[], deadline: number) => Promise<RangeResponse[]>;
 
 function transactionsOn(client: Client, read: Read, timeoutMs: number): EtcdTransactions {

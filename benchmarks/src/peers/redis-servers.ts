@@ -18,17 +18,26 @@ export async function startRedis(durability: Durability, replicas = 2): Promise<
       ...['--repl-diskless-sync-delay', '0'],
       ...(index === 0 ? [] : ['--replicaof', '127.0.0.1', String(firstPort)]),
     ],
-    isReady: async () => (await replicasOnline(firstPort)) === replicas,
+    isReady: async () => (await replicasOnline({ host: '127.0.0.1', port: firstPort })) === replicas,
   });
   return { endpoints: [`127.0.0.1:${firstPort}`], stop };
 }
 
-async function replicasOnline(port: number): Promise<number> {
-  const redis = new Redis({ host: '127.0.0.1', port, lazyConnect: true, retryStrategy: () => null });
+interface Address {
+  readonly host: string;
+  readonly port: number;
+}
+
+export async function replicasOnline(primary: Address): Promise<number> {
+  return [...(await infoOf(primary, 'replication')).matchAll(/state=online/g)].length;
+}
+
+export async function infoOf(server: Address, section: string): Promise<string> {
+  const redis = new Redis({ ...server, lazyConnect: true, retryStrategy: () => null });
   redis.on('error', () => undefined);
   try {
     await redis.connect();
-    return [...(await redis.info('replication')).matchAll(/state=online/g)].length;
+    return await redis.info(section);
   } finally {
     redis.disconnect();
   }

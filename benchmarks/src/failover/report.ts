@@ -1,0 +1,90 @@
+import { alignedTable, quantile } from '../harness/index.js';
+import { colours, drawPanels } from '../harness/plot.js';
+import { type Kind, kinds, type Sample } from './load.js';
+import type { Run } from './measure.js';
+
+const slowMs = 100;
+const plotStepMs = 100;
+const plottedSeconds = [-1, 0, 1, 2, 3, 4, 5];
+
+const lines = [
+  { name: 'kv: put', system: 'kv', kind: 'put', colour: colours.blue, isDashed: false },
+  { name: 'kv: increment', system: 'kv', kind: 'increment', colour: colours.blue, isDashed: true },
+  { name: 'etcd: put', system: 'etcd', kind: 'put', colour: colours.grey, isDashed: false },
+  { name: 'Redis with Sentinel: SET', system: 'redis', kind: 'put', colour: colours.orange, isDashed: false },
+] as const;
+
+type Columns = Readonly<Record<string, (run: Run) => number>>;
+
+/** A cell has the median of the runs, and their range if they differ. */
+export function renderTables(runs: readonly Run[]): string {
+  const byKind = (figureOf: (samples: readonly Sample[]) => number): Columns =>
+    Object.fromEntries(kinds.map((kind) => [kind, (run) => figureOf(duringFault(run, kind))]));
+  const tables: Record<string, Columns> = {
+    'longest wait in ms': byKind(longestWaitMs),
+    [`% slower than ${slowMs} ms`]: byKind(slowPercent),
+    'failed operations': byKind((samples) => samples.filter(({ failure }) => failure !== undefined).length),
+    'acknowledged writes': { missing: (run) => run.missing, 'counted twice': (run) => run.countedTwice },
+  };
+  return Object.entries(tables)
+    .map(([title, columns]) => renderTable(title, columns, runs))
+    .join('\n\n');
+}
+
+function renderTable(title: string, columns: Columns, runs: readonly Run[]): string {
+  const nameOf = ({ fault, system }: Run): string => `${fault}: ${system}`;
+  const rows = [...new Set(runs.map(nameOf))].map((name) => {
+    const own = runs.filter((run) => nameOf(run) === name);
+    return [name, ...Object.values(columns).map((figureOf) => medianAndRange(own.map(figureOf)))];
+  });
+  return alignedTable([title, ...Object.keys(columns)], rows);
+}
+
+function medianAndRange(values: readonly number[]): string {
+  const at = (share: number): string => Math.round(quantile(values, share)).toLocaleString('en');
+  return at(0) === at(1) ? at(0) : `${at(0.5)} (${at(0)}–${at(1)})`;
+}
+
+/** Draws a panel for each fault but the stalls. Each line shows the run whose longest wait is the median. */
+export function drawPlot(runs: readonly Run[]): string {
+  const drawn = lines.filter(({ system }) => runs.some((run) => run.system === system));
+  const startsMs: number[] = [];
+  for (let ms = plottedSeconds[0]! * 1_000; ms <= plottedSeconds.at(-1)! * 1_000; ms += plotStepMs)
+    startsMs.push(ms);
+  const faults = [...new Set(runs.map(({ fault }) => fault))].filter((fault) => fault !== 'stalling');
+  const panels = faults.map((fault) => ({
+    title: `${fault.replace('-', ' ')}: latency in ms`,
+    places: startsMs.map((ms) => ms / 1_000),
+    values: drawn.map(({ system, kind }) => {
+      const own = runs.filter((run) => run.system === system && run.fault === fault);
+      const samples = medianRun(own, kind).samples.filter((sample) => sample.kind === kind);
+      return startsMs.map((ms) =>
+        longestWaitMs(samples.filter(({ dueMs }) => dueMs >= ms && dueMs < ms + plotStepMs)),
+      );
+    }),
+  }));
+  const axis = {
+    name: 'seconds after the fault',
+    scale: (seconds: number) => seconds,
+    ticks: plottedSeconds,
+  };
+  return drawPanels('The latency of writes while one of three servers fails', drawn, [panels], axis);
+}
+
+function medianRun(runs: readonly Run[], kind: Kind): Run {
+  const longestOf = (run: Run): number => longestWaitMs(duringFault(run, kind));
+  return [...runs].sort((a, b) => longestOf(a) - longestOf(b))[Math.floor(runs.length / 2)]!;
+}
+
+/** The operations that were in flight when the fault began count too. */
+function duringFault({ samples }: Run, kind: Kind): Sample[] {
+  return samples.filter((sample) => sample.kind === kind && sample.dueMs + sample.waitMs >= 0);
+}
+
+function longestWaitMs(samples: readonly Sample[]): number {
+  return samples.reduce((longest, { waitMs }) => Math.max(longest, waitMs), 0);
+}
+
+function slowPercent(samples: readonly Sample[]): number {
+  return (100 * samples.filter(({ waitMs }) => waitMs > slowMs).length) / samples.length;
+}

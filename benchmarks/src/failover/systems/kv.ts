@@ -1,0 +1,60 @@
+import { join } from 'node:path';
+
+import { KvClient } from '@kv/client';
+import { Redis } from 'ioredis';
+
+import { listens, startProgram } from '../../peers/program.js';
+import { serverHosts, startOn } from '../hosts.js';
+import { clientOf } from './redis.js';
+import type { System } from './system.js';
+
+const endpoints = serverHosts.map((host) => `${host}:50051`);
+const gatewayPort = 6379;
+
+/** With zones, each host is one, and the client is in that of the node which fails. */
+export async function startKv({ hasZones }: { readonly hasZones: boolean }): Promise<System> {
+  const peers = endpoints.map((endpoint, index) => `node${index}@${endpoint}`).join();
+  const stop = await startOn(
+    serverHosts,
+    (index, directory) => [
+      ...[process.execPath, mainOf('node'), '--id', `node${index}`, '--host', serverHosts[index]!],
+      ...['--peers', peers, '--data-dir', join(directory, 'data')],
+      ...(hasZones ? ['--zone', serverHosts[index]!] : []),
+    ],
+    () => ask((client) => client.put('ready', '', { consistency: 'all' })).then(() => true),
+  );
+  return {
+    async findLeader() {
+      const { members, partitions } = await ask((client) => client.describe());
+      const home = members.find(({ number }) => partitions.every(([first]) => first === number));
+      if (home === undefined) throw new Error('kv: no node is the home of all keys');
+      return serverHosts[endpoints.indexOf(home.address)]!;
+    },
+    connect: (failingHost) => new KvClient(endpoints, hasZones ? { zone: failingHost } : {}),
+    stop,
+  };
+}
+
+/** The gateway runs beside the application, and does not fail. */
+export async function startGateway(): Promise<System> {
+  const nodes = await startKv({ hasZones: false });
+  const stopGateway = await startProgram(process.execPath, {
+    count: 1,
+    argumentsOf: () => [mainOf('redis'), '--endpoints', endpoints.join(), '--port', String(gatewayPort)],
+    isReady: () => listens(gatewayPort),
+  });
+  return {
+    findLeader: () => nodes.findLeader(),
+    connect: () => clientOf(new Redis(gatewayPort, '127.0.0.1')),
+    stop: () => stopGateway().then(() => nodes.stop()),
+  };
+}
+
+function ask<Answer>(question: (client: KvClient) => Promise<Answer>): Promise<Answer> {
+  const client = new KvClient(endpoints);
+  return question(client).finally(() => client.close());
+}
+
+function mainOf(app: 'node' | 'redis'): string {
+  return join(import.meta.dirname, `../../../../apps/${app}/dist/main.js`);
+}
