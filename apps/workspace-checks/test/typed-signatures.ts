@@ -127,9 +127,11 @@ export async function embeddedStore(store: KvStore): Promise<void> {
 
 export async function untypedUpdates(client: KvClient, store: KvStore): Promise<void> {
   is<string>()(await client.update('a', (old = '') => old));
+  await client.update('a', () => deleteKey);
   is<string | undefined>()(await client.update('a', (old) => old ?? deleteKey));
   is<string | undefined>()(await client.update('a', async () => ((await client.has('b')) ? '' : deleteKey)));
   is<string>()(await store.update('a', (old = '') => old));
+  await store.update('a', () => deleteKey);
   is<string | undefined>()(await store.update('a', (old) => old ?? deleteKey));
 }
 

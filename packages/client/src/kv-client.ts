@@ -115,9 +115,10 @@ export class KvClient<K extends AnyEncoding = 'utf8', V extends AnyEncoding = 'u
     change: Change<V, NonNullable<Encodable<V>>>,
     options?: UpdateOptions,
   ): Promise<Decoded<V>>;
+  // TypeScript widens the result of `() => deleteKey` to `symbol` while it tries the first overload.
   update(
     key: Encodable<K>,
-    change: Change<V, ValueOrDeletion<V>>,
+    change: Change<V, ValueOrDeletion<V> | symbol>,
     options?: UpdateOptions,
   ): Promise<Decoded<V> | undefined>;
   update(

@@ -253,9 +253,10 @@ export interface KvStore<
     change: Change<ValueEncoding, NonNullable<EncodableBy<ValueEncoding>>>,
     options?: UpdateOptions,
   ): Promise<DecodedBy<ValueEncoding>>;
+  // TypeScript widens the result of `() => deleteKey` to `symbol` while it tries the first overload.
   update(
     key: EncodableBy<KeyEncoding>,
-    change: Change<ValueEncoding, ValueOrDeletion<ValueEncoding>>,
+    change: Change<ValueEncoding, ValueOrDeletion<ValueEncoding> | symbol>,
     options?: UpdateOptions,
   ): Promise<DecodedBy<ValueEncoding> | undefined>;
   /**
