@@ -6,8 +6,8 @@
  */
 import { fork, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
-import { readFileSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
 
 import { Command } from 'commander';
 
@@ -44,6 +44,11 @@ const command = new Command('failover')
 const { plot, save, from, ...options } = command.opts<
   Omit<Plan, 'resultsFile'> & { plot?: string; save?: string; from?: string }
 >();
+
+for (const file of [plot, save]) {
+  if (file !== undefined && !existsSync(dirname(file)))
+    command.error(`The folder of ${file} does not exist.`);
+}
 
 const resultsFile = from ?? save ?? join(temporaryDirectory(), 'results.json');
 if (from === undefined) await measure({ ...options, resultsFile });

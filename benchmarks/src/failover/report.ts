@@ -47,17 +47,18 @@ function medianAndRange(values: readonly number[]): string {
 
 /** Draws a panel for each fault but the stalls. Each line shows the run whose longest wait is the median. */
 export function drawPlot(runs: readonly Run[]): string {
-  const drawn = lines.filter(({ system }) => runs.some((run) => run.system === system));
-  const startsMs: number[] = [];
-  for (let ms = plottedSeconds[0]! * 1_000; ms <= plottedSeconds.at(-1)! * 1_000; ms += plotStepMs)
-    startsMs.push(ms);
   const faults = [...new Set(runs.map(({ fault }) => fault))].filter((fault) => fault !== 'stalling');
+  const runsOf = (system: string, fault: string): Run[] =>
+    runs.filter((run) => run.system === system && run.fault === fault);
+  const drawn = lines.filter(({ system }) => faults.every((fault) => runsOf(system, fault).length > 0));
+  const ticks = plottedSeconds.filter((seconds) => seconds * 1_000 < runs[0]!.samples.at(-1)!.dueMs);
+  const startsMs: number[] = [];
+  for (let ms = ticks[0]! * 1_000; ms <= ticks.at(-1)! * 1_000; ms += plotStepMs) startsMs.push(ms);
   const panels = faults.map((fault) => ({
     title: `${fault.replace('-', ' ')}: latency in ms`,
     places: startsMs.map((ms) => ms / 1_000),
     values: drawn.map(({ system, kind }) => {
-      const own = runs.filter((run) => run.system === system && run.fault === fault);
-      const samples = medianRun(own, kind).samples.filter((sample) => sample.kind === kind);
+      const samples = medianRun(runsOf(system, fault), kind).samples.filter((sample) => sample.kind === kind);
       return startsMs.map((ms) =>
         longestWaitMs(samples.filter(({ dueMs }) => dueMs >= ms && dueMs < ms + plotStepMs)),
       );
@@ -66,7 +67,7 @@ export function drawPlot(runs: readonly Run[]): string {
   const axis = {
     name: 'seconds after the fault',
     scale: (seconds: number) => seconds,
-    ticks: plottedSeconds,
+    ticks,
   };
   return drawPanels('The latency of writes while one of three servers fails', drawn, [panels], axis);
 }

@@ -43,15 +43,19 @@ export async function startRedis(): Promise<System> {
   };
 }
 
-/** ioredis itself resends commands after a lost connection. This client also repeats those that a server has refused. */
+/** ioredis itself resends commands after a lost connection. This client also repeats those that were refused. */
 export function clientOf(redis: Redis): Client {
   redis.on('error', () => undefined);
-  const isRefusal = (error: unknown): boolean => /^(NOREPLICAS|READONLY|TRYAGAIN)/.test(messageOf(error));
+  // `failoverDetector` ends a client for good if it fires during a reconnection.
+  const reconnect = (): void => void redis.connect().catch(() => undefined);
+  redis.on('end', reconnect);
+  const isRefusal = (error: unknown): boolean =>
+    /^(NOREPLICAS|READONLY|TRYAGAIN|Connection is closed)/.test(messageOf(error));
   return {
     get: (key) => repeated(() => redis.get(key), isRefusal),
     put: (key, value) => repeated(() => redis.set(key, value), isRefusal),
     increment: (key) => repeated(() => redis.incr(key), isRefusal),
-    close: () => redis.disconnect(),
+    close: () => redis.off('end', reconnect).disconnect(),
   };
 }
 
@@ -69,7 +73,8 @@ function sentinelCommandOf(index: number, directory: string): string[] {
   const lines = [
     `port ${sentinels[index]!.port}`,
     `sentinel monitor ${name} ${firstPrimary.host} ${firstPrimary.port} 2`,
-    `sentinel down-after-milliseconds ${name} 1000`,
+    // Sentinels ping once a second, so at 1,000 ms they sometimes depose the new primary too.
+    `sentinel down-after-milliseconds ${name} 1200`,
     `sentinel failover-timeout ${name} 3000`,
   ];
   writeFileSync(file, lines.join('\n'));
