@@ -36,12 +36,12 @@ settings: {}
 podAntiAffinity: required
 
 zones:
-  # Spreads the pods and the copies of each key over the zones, and tells each gateway its zone. It grants the right to read Nodes, which have the zone as a label.
+  # Spreads the pods and the copies of each key over the zones, and tells each gateway its zone. It grants permission to read Nodes, which have the zone as a label.
   enabled: false
   label: topology.kubernetes.io/zone
 
 tls:
-  # A Secret with tls.crt, tls.key and ca.crt, for the nodes. Without it, the chart makes an authority and all certificates.
+  # A Secret with tls.crt, tls.key and ca.crt, for the nodes. Without it, the chart makes a CA and all certificates.
   existingSecret: ''
   # The chart's certificates last a year, and are renewed on this schedule. With '' they are renewed only by hand.
   renewalSchedule: 0 4 1 * *
