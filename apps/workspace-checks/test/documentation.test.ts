@@ -19,9 +19,9 @@ const anchorsOf = (document: string): string[] =>
       .replaceAll(' ', '-'),
   );
 
-/** Returns the cells of each row in the first table of rates. */
-const ratesIn = (text: string): string[][] =>
-  /^\| operations a second.*\n.*\n((?:\|.*\n)+)/m
+/** Returns the cells of each row in the first table with this title. */
+const rowsOfTable = (text: string, title: string): string[][] =>
+  new RegExp(`^\\| ${title}.*\n.*\n((?:\\|.*\n)+)`, 'm')
     .exec(text)![1]!
     .trim()
     .split('\n')
@@ -48,8 +48,8 @@ describe('documentation', () => {
     expect(shown.filter((name) => scripts[name] === undefined)).toEqual([]);
   });
 
-  it('takes the figures of the README from rows of BENCHMARKS', () => {
-    const rows = ratesIn(read('README.md'));
+  it.each(['operations a second', 'longest wait'])('takes "%s" in the README from BENCHMARKS', (title) => {
+    const rows = rowsOfTable(read('README.md'), title);
     expect(rows.length).toBeGreaterThan(3);
     for (const [, ...rates] of rows)
       expect(read('docs/BENCHMARKS.md')).toMatch(new RegExp(` ${rates.filter(Boolean).join(' .* ')} `));
