@@ -118,19 +118,16 @@ export function openEtcdMember(
 export function openEtcdCalls(endpoint: string, timeoutMs: number) {
   const client = new Client(endpoint, credentials.createInsecure());
   const timed = (called: Method) => ({ ...called, deadline: Date.now() + timeoutMs });
-  const entryOf = (key: string, value: string) => ({ key: Buffer.from(key), value: Buffer.from(value) });
   return {
     async get(key: string) {
       const { kvs } = await call<RangeResponse>(client, timed(range), { key: Buffer.from(key) });
       return { value: kvs[0]?.value.toString(), revision: kvs[0]?.mod_revision ?? 0 };
     },
-    put: (key: string, value: string) => call(client, timed(put), entryOf(key, value)),
+    put: (key: string, value: string) =>
+      call(client, timed(put), { key: Buffer.from(key), value: Buffer.from(value) }),
     /** Resolves whether or not the condition held. */
     putIfUnchanged: (key: string, value: string, revision: unknown) =>
-      call(client, timed(txn), {
-        compare: [{ target: modRevisionTarget, key: Buffer.from(key), mod_revision: revision }],
-        success: [{ request_put: entryOf(key, value) }],
-      }),
+      call(client, timed(txn), conditionalPutOf(key, value, revision)),
     leads: () => leads(client),
     close: () => client.close(),
   };
@@ -164,11 +161,11 @@ function transactionsOn(client: Client, read: Read, timeoutMs: number): EtcdTran
   }
   return {
     async putIfUnchanged(name, value, revision = 0) {
-      const key = Buffer.from(name);
-      const { header, succeeded } = await call<TxnResponse>(client, txn, {
-        compare: [{ target: modRevisionTarget, key, mod_revision: revision }],
-        success: [{ request_put: { key, value: Buffer.from(value) } }],
-      });
+      const { header, succeeded } = await call<TxnResponse>(
+        client,
+        txn,
+        conditionalPutOf(name, value, revision),
+      );
       if (!succeeded) throw new Error(`etcd: the condition on ${name} was refused`);
       return Number(header.revision.toString());
     },
@@ -181,6 +178,14 @@ function transactionsOn(client: Client, read: Read, timeoutMs: number): EtcdTran
     increment: (key) => add({ [key]: 1 }),
     transfer: (from, to) => add({ [from]: -1, [to]: 1 }),
     close: () => client.close(),
+  };
+}
+
+function conditionalPutOf(name: string, value: string, revision: unknown): object {
+  const key = Buffer.from(name);
+  return {
+    compare: [{ target: modRevisionTarget, key, mod_revision: revision }],
+    success: [{ request_put: { key, value: Buffer.from(value) } }],
   };
 }
 

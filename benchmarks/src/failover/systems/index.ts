@@ -1,12 +1,12 @@
 import { startEtcd } from './etcd.js';
-import { startGateway, startKv } from './kv.js';
+import { startKv, startKvWithGateway } from './kv.js';
 import { startRedis } from './redis.js';
 
 /** A peer's `program` must be on the PATH. */
 export const systems = {
   kv: { start: () => startKv({ hasZones: false }), program: undefined },
   'kv-zone': { start: () => startKv({ hasZones: true }), program: undefined },
-  gateway: { start: startGateway, program: undefined },
+  gateway: { start: startKvWithGateway, program: undefined },
   etcd: { start: startEtcd, program: 'etcd' },
   redis: { start: startRedis, program: 'redis-server' },
 };

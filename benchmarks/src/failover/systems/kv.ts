@@ -3,13 +3,14 @@ import { join } from 'node:path';
 import { KvClient } from '@kv/client';
 import { Redis } from 'ioredis';
 
-import { listens, startProgram } from '../../peers/program.js';
+import { startGateway } from '../../peers/gateway.js';
 import { serverHosts, startOn } from '../hosts.js';
 import { clientOf } from './redis.js';
 import type { System } from './system.js';
 
 const endpoints = serverHosts.map((host) => `${host}:50051`);
-const gatewayPort = 6379;
+const checkout = join(import.meta.dirname, '../../../..');
+const nodeMain = join(checkout, 'apps/node/dist/main.js');
 
 /** With zones, each host is one, and the client is in that of the node which fails. */
 export async function startKv({ hasZones }: { readonly hasZones: boolean }): Promise<System> {
@@ -17,7 +18,7 @@ export async function startKv({ hasZones }: { readonly hasZones: boolean }): Pro
   const stop = await startOn(
     serverHosts,
     (index, directory) => [
-      ...[process.execPath, mainOf('node'), '--id', `node${index}`, '--host', serverHosts[index]!],
+      ...[process.execPath, nodeMain, '--id', `node${index}`, '--host', serverHosts[index]!],
       ...['--peers', peers, '--data-dir', join(directory, 'data')],
       ...(hasZones ? ['--zone', serverHosts[index]!] : []),
     ],
@@ -36,25 +37,17 @@ export async function startKv({ hasZones }: { readonly hasZones: boolean }): Pro
 }
 
 /** The gateway runs beside the application, and does not fail. */
-export async function startGateway(): Promise<System> {
+export async function startKvWithGateway(): Promise<System> {
   const nodes = await startKv({ hasZones: false });
-  const stopGateway = await startProgram(process.execPath, {
-    count: 1,
-    argumentsOf: () => [mainOf('redis'), '--endpoints', endpoints.join(), '--port', String(gatewayPort)],
-    isReady: () => listens(gatewayPort),
-  });
+  const gateway = await startGateway(checkout, endpoints);
   return {
     findLeader: () => nodes.findLeader(),
-    connect: () => clientOf(new Redis(gatewayPort, '127.0.0.1')),
-    stop: () => stopGateway().then(() => nodes.stop()),
+    connect: () => clientOf(new Redis(gateway.port, '127.0.0.1')),
+    stop: () => gateway.stop().then(() => nodes.stop()),
   };
 }
 
 function ask<Answer>(question: (client: KvClient) => Promise<Answer>): Promise<Answer> {
   const client = new KvClient(endpoints);
   return question(client).finally(() => client.close());
-}
-
-function mainOf(app: 'node' | 'redis'): string {
-  return join(import.meta.dirname, `../../../../apps/${app}/dist/main.js`);
 }
