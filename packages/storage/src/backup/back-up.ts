@@ -6,7 +6,7 @@ import type { RecordMemory } from '../memory/record-memory.js';
 import type { FileSystem, Timers } from '../ports.js';
 import { joinPath, logName, checkpointName } from '../recovery/file-names.js';
 import { createManifestFile, firstManifest } from '../recovery/manifest.js';
-import type { SuspectMarks } from '../recovery/suspect-marks.js';
+import { marksOf, type SuspectMarks } from '../recovery/suspect-marks.js';
 import { naming } from '../recovery/take-directory.js';
 import type { FormatLevel } from '../recovery/format-level.js';
 import { writeCheckpoint } from '../checkpoint/checkpoint-writer.js';
@@ -19,7 +19,7 @@ export interface BackupTask {
   readonly directory: string;
   readonly memory: RecordMemory;
   readonly log: WriteAheadLog;
-  readonly suspects: Pick<SuspectMarks, 'partitions' | 'incarnation'>;
+  readonly suspects: Pick<SuspectMarks, 'partitions' | 'damaged' | 'incarnation'>;
   readonly level: Pick<FormatLevel, 'features'>;
   readonly retainTombstones: boolean;
   /** Is called before each slice, and throws to abort the backup. */
@@ -126,7 +126,7 @@ async function writeManifest(
     ceiling: log.ceiling,
     newestTimestamp: memory.newestTimestamp,
     incarnation: suspects.incarnation,
-    suspect: [...suspects.partitions].sort((a, b) => a - b),
+    ...marksOf({ suspect: suspects.partitions, damaged: suspects.damaged }),
     ...level.features,
   });
 }

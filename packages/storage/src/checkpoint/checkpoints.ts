@@ -16,6 +16,11 @@ export interface Checkpoints {
    */
   take(options?: { readonly inBackground?: boolean }): Promise<void>;
   /**
+   * Writes the unchanged records anew in the background, which heals files that were damaged since they were read. It spends
+   * no reserve, and a failure to write the new file leaves the log open.
+   */
+  rewrite(): Promise<void>;
+  /**
    * Aborts a checkpoint in progress unless it is nearly done, and resolves once none is running. None can be
    * taken afterwards.
    */
@@ -31,6 +36,7 @@ export function createNoCheckpoints(bytes: number): Checkpoints {
     bytesWritten: 0,
     lastAtMs: 0,
     take: () => Promise.resolve(),
+    rewrite: () => Promise.resolve(),
     stop: () => Promise.resolve(),
   };
 }

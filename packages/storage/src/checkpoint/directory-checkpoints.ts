@@ -4,6 +4,7 @@ import type { FilePlace } from '../log/log-writer.js';
 import type { WriteAheadLog } from '../log/write-ahead-log.js';
 import type { RecordMemory } from '../memory/record-memory.js';
 import type { Clock, Timers } from '../ports.js';
+import { checkpointName } from '../recovery/file-names.js';
 import { releaseOldFiles } from '../recovery/old-files.js';
 import { inChain, type ManifestFile } from '../recovery/manifest.js';
 import { DirectoryLostError } from '../system/directory-lost.js';
@@ -15,6 +16,9 @@ import type { Checkpoints } from './checkpoints.js';
 
 export interface DirectoryCheckpointsParts {
   readonly place: FilePlace;
+  readonly placeWithoutReserve: FilePlace;
+  /** Runs before each checkpoint, and rejects to prevent it. */
+  readonly beforeEach: () => Promise<void>;
   readonly clock: Clock;
   readonly timers: Timers;
   readonly memory: RecordMemory;
@@ -74,15 +78,13 @@ class DirectoryCheckpoints implements Checkpoints {
   }
 
   take({ inBackground = false } = {}): Promise<void> {
-    if (this.#running === undefined) {
-      const pace = new CheckpointPace(this.#parts.memory);
-      this.#turns = new BackgroundTurns(this.#parts, pace);
-      this.#running = this.#takeOne(this.#turns, pace).finally(() => {
-        this.#running = undefined;
-      });
-    }
+    const running = this.#running ?? this.#begin({ isRewrite: false });
     if (!inBackground) this.#turns?.hurry();
-    return this.#running;
+    return running;
+  }
+
+  rewrite(): Promise<void> {
+    return this.#running ?? this.#begin({ isRewrite: true });
   }
 
   async stop(): Promise<void> {
@@ -91,25 +93,46 @@ class DirectoryCheckpoints implements Checkpoints {
     await this.#running?.catch(() => undefined);
   }
 
-  async #takeOne(timers: BackgroundTurns, pace: CheckpointPace): Promise<void> {
+  #begin({ isRewrite }: Pick<Replacement, 'isRewrite'>): Promise<void> {
+    const pace = new CheckpointPace(this.#parts.memory);
+    this.#turns = new BackgroundTurns(this.#parts, pace);
+    this.#running = this.#takeOne({ timers: this.#turns, pace, isRewrite }).finally(() => {
+      this.#running = undefined;
+    });
+    return this.#running;
+  }
+
+  async #takeOne(replacement: Omit<Replacement, 'beforeSlice'>): Promise<void> {
     const { memory, clock } = this.#parts;
     const { appended } = memory;
     const beforeSlice = (): void => {
       if (this.#stopped) throw new KvError('closed', 'the store was closed: the snapshot is given up');
     };
-    this.#bytes = await replaceChain(this.#parts, { timers, pace, beforeSlice });
+    this.#bytes = await replaceChain(this.#parts, { ...replacement, beforeSlice });
     this.#bytesWritten += this.#bytes;
     this.#lastAtMs = clock.nowMs();
     this.#coveredUpTo = appended;
   }
 }
 
+interface Replacement extends Pick<CheckpointTask, 'timers' | 'pace' | 'beforeSlice'> {
+  readonly isRewrite: boolean;
+}
+
 /** @returns the new checkpoint's size in bytes */
 async function replaceChain(
-  { place, memory, log, manifest }: DirectoryCheckpointsParts,
-  { timers, pace, beforeSlice }: Pick<CheckpointTask, 'timers' | 'pace' | 'beforeSlice'>,
+  parts: DirectoryCheckpointsParts,
+  { timers, pace, beforeSlice, isRewrite }: Replacement,
 ): Promise<number> {
-  const { sequence, firstBatch } = await log.rotate();
+  const { memory, log, manifest } = parts;
+  const place = isRewrite ? parts.placeWithoutReserve : parts.place;
+  await parts.beforeEach();
+  const { snapshot, quarantine } = manifest.current;
+  // Without a write since the last checkpoint, the new one would get its name, and overwrite the damaged file.
+  const { sequence, firstBatch } = await log.rotate(
+    quarantine.includes(checkpointName(snapshot)) ? snapshot : 0,
+  );
+  let isFailureHarmless = isRewrite;
   try {
     const bytes = await writeCheckpoint({
       ...{ place, timers, pace, sequence, beforeSlice },
@@ -118,7 +141,10 @@ async function replaceChain(
       promises: memory.promises.size,
       liveBytes: memory.liveBytes,
       ceiling: log.ceiling,
-      beforeNaming: () => log.sync(),
+      beforeNaming: () => {
+        isFailureHarmless = false;
+        return log.sync();
+      },
     });
     await manifest.update((current) => ({
       snapshot: sequence,
@@ -135,7 +161,8 @@ async function replaceChain(
   } catch (error) {
     // The chain that counts is still complete. But a disk that failed to sync cannot be trusted with another
     // acknowledgement.
-    if (isSystemError(error) && !isDiskFull(error)) log.fail(error, 'writing a snapshot failed');
+    if (isSystemError(error) && !isDiskFull(error) && !isFailureHarmless)
+      log.fail(error, 'writing a snapshot failed');
     // The log may have begun a file before the loss. Ending that file makes the next write notice the loss too.
     if (error instanceof DirectoryLostError) await log.rotate().catch(() => undefined);
     throw error;

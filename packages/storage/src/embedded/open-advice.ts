@@ -1,16 +1,34 @@
 import { factsOf, isKvError, KvError } from '@kv/errors';
 
+import { manifestFromNames } from '../inspect/manifest-from-names.js';
 import { holdChain, type StoreDirectory } from '../recovery/held-chain.js';
+import { isReadError } from '../recovery/with-file.js';
 import { ownerAdvice } from '../system/denied-file.adapter.js';
 import { isDenied, isSystemError } from '../system/file-errors.js';
+import { shellWord } from '../system/shell-word.js';
 
-/** Throws the error of a writer's `open` again. If a permission was lacking, it adds the remedies that can work. */
+/** Throws the error of a writer's `open` again. After damage, or if a permission was lacking, it adds the remedies that can work. */
 export async function rethrowWithAdvice(error: unknown, place: StoreDirectory): Promise<never> {
-  if (!isKvError(error) || error.code !== 'invalid-argument' || !isDenied(error.cause)) throw error;
+  if (!isKvError(error)) throw error;
+  if ((error.code === 'corrupt' || isReadError(error.cause)) && (await hasRecords(place))) {
+    const advice = `To save the intact entries, run: kv storage dump ${shellWord(place.directory)}`;
+    throw new KvError(error.code, `${error.message}. ${advice}`, factsOf(error));
+  }
+  if (error.code !== 'invalid-argument' || !isDenied(error.cause)) throw error;
   let message = error.message + ownerAdvice(error.cause, place.directory);
   if (await mayRead(place))
     message += '. To read a directory that may not be written, open with readOnly: true';
   throw new KvError(error.code, message, factsOf(error));
+}
+
+async function hasRecords({ fileSystem, directory }: StoreDirectory): Promise<boolean> {
+  try {
+    return (
+      (await manifestFromNames(directory, await fileSystem.list(directory), { fileSystem })) !== undefined
+    );
+  } catch {
+    return false;
+  }
 }
 
 async function mayRead(place: StoreDirectory): Promise<boolean> {

@@ -52,7 +52,7 @@ export async function readOnlyParts(
         manifest,
         ...recoveringInto(memory, clock),
       });
-      const suspect = [...manifest.suspect, ...found.damage.partitions];
+      const suspect = new Set([...manifest.suspect, ...found.damage.partitions]);
       return { result: { memory, found, suspect }, damage: found.damage.reasons };
     }),
   );
@@ -76,7 +76,7 @@ function recoveringInto(memory: SegmentedMemory, clock: Clock): EngineMemory {
 interface Content {
   readonly memory: SegmentedMemory;
   readonly found?: Replayed;
-  readonly suspect?: readonly number[];
+  readonly suspect?: ReadonlySet<number>;
 }
 
 function volatileParts(
@@ -87,7 +87,11 @@ function volatileParts(
   const { records = 0, cutBytes = 0, checkpointBytes = 0 } = found ?? {};
   const logBytes = [...(found?.logBytes.values() ?? [])].reduce((sum, bytes) => sum + bytes, 0);
   const log = createVolatileLog(memory, logBytes);
-  const suspects = createSuspectMarks(options, undefined, suspect);
+  const suspects = createSuspectMarks(
+    options,
+    undefined,
+    suspect && { partitions: suspect, inFiles: suspect },
+  );
   const level = new FormatLevel();
   const { retainTombstones } = options;
   return {

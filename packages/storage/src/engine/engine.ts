@@ -275,6 +275,8 @@ export interface StorageEngine {
   readonly passedMs: number;
   /** Partitions that may have lost acknowledged records (protocol rules 14, 15). The marks outlive restarts. */
   readonly suspectPartitions: ReadonlySet<number>;
+  /** The suspect partitions whose files were damaged or missing. A crash damages none. */
+  readonly damagedPartitions: ReadonlySet<number>;
   /**
    * Marks the partitions as suspect at once, and resolves when the marks are durable. It
    * rejects like `durable`.

@@ -142,6 +142,7 @@ export class LocalEngine implements StorageEngine {
     this.#reserveKeeper = reserve && new ReserveKeeper({ reserve, memory, log, checkpoints, ...ports });
     this.#maintenance = new Maintenance({
       ...{ memory, cleaner, sweep, log, checkpoints, snapshotIntervalMs },
+      suspects,
       reserveKeeper: this.#reserveKeeper,
       ...ports,
     });
@@ -355,6 +356,10 @@ export class LocalEngine implements StorageEngine {
 
   get suspectPartitions(): ReadonlySet<number> {
     return this.#files.suspects.partitions;
+  }
+
+  get damagedPartitions(): ReadonlySet<number> {
+    return this.#files.suspects.damaged;
   }
 
   get incarnation(): number {

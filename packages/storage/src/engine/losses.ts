@@ -4,7 +4,7 @@ import type { Purging } from '../purge/purging.js';
 import type { EngineFiles } from '../recovery/open-files.js';
 import { toFileError } from '../system/file-errors.js';
 
-type LossesFiles = Pick<EngineFiles, 'suspects' | 'log' | 'damaged' | 'noteLoss'>;
+type LossesFiles = Pick<EngineFiles, 'suspects' | 'log' | 'damaged' | 'acceptLoss'>;
 
 interface LossesPorts {
   checkpoint(): Promise<void>;
@@ -28,7 +28,7 @@ export class Losses {
   async clear(partitions: readonly number[]): Promise<void> {
     const clear = this.#files.suspects.clear(partitions);
     // Otherwise a loss that was found on a full disk could be forgotten without ever beginning an incarnation.
-    await noting(this.#files.noteLoss?.() ?? Promise.resolve());
+    await noting(this.#files.acceptLoss?.() ?? Promise.resolve());
     await noting(this.#files.log.sync());
     // Without a checkpoint, the next opening would find the damage again and count it as another loss.
     if (this.#files.damaged) await this.#ports.checkpoint();

@@ -7,6 +7,7 @@ import {
   checkpointLogBytesMin,
   checkpointLogRatio,
   checkpointRetryMs,
+  idleIntervalsMax,
 } from '../limits.js';
 import type { WriteAheadLog } from '../log/write-ahead-log.js';
 import type { Cleaner } from '../memory/cleaner.js';
@@ -14,6 +15,7 @@ import type { ExpirySweep } from '../memory/expiry-sweep.js';
 import type { SegmentedMemory } from '../memory/segmented-memory.js';
 import type { Clock, Logger, Timers } from '../ports.js';
 import type { Checkpoints } from '../checkpoint/checkpoints.js';
+import type { SuspectMarks } from '../recovery/suspect-marks.js';
 import type { ReserveKeeper } from '../reserve/reserve-keeper.js';
 
 export interface MaintenanceParts {
@@ -22,6 +24,7 @@ export interface MaintenanceParts {
   readonly sweep: ExpirySweep;
   readonly log: WriteAheadLog;
   readonly checkpoints: Checkpoints;
+  readonly suspects: Pick<SuspectMarks, 'partitions'>;
   readonly reserveKeeper: ReserveKeeper | undefined;
   /** 0 turns periodic checkpoints off. */
   readonly snapshotIntervalMs: number;
@@ -39,6 +42,7 @@ export class Maintenance {
   #stopped = false;
   /** The time is on the monotonic clock. */
   #checkpointNotBeforeMs = -Infinity;
+  #idleIntervals = 0;
   #cancelCheckpoint: (() => void) | undefined;
   #cancelSweep: (() => void) | undefined;
   #sweeping = false;
@@ -163,7 +167,20 @@ export class Maintenance {
     if (snapshotIntervalMs === 0) return;
     this.#cancelCheckpoint = timers.after(snapshotIntervalMs, () => {
       this.#scheduleCheckpoint();
-      if (!checkpoints.covered && log.state.kind === 'open') this.#checkpointInBackground();
+      this.#idleIntervals = checkpoints.covered ? this.#idleIntervals + 1 : 0;
+      if (log.state.kind !== 'open') return;
+      if (!checkpoints.covered) this.#checkpointInBackground();
+      else if (this.#idleIntervals % idleIntervalsMax === 0) this.#rewrite();
+    });
+  }
+
+  /** Nothing else reads or writes the files of a store that is only read, so damage would show only once the memory is gone. */
+  #rewrite(): void {
+    const { checkpoints, log, suspects, logger } = this.#parts;
+    if (suspects.partitions.size > 0 || checkpoints.bytes + log.stats().logBytes === 0) return;
+    checkpoints.rewrite().catch((error: unknown) => {
+      if (!this.#stopped)
+        logger?.warn({ err: error }, 'the snapshot could not be rewritten; the old one stays');
     });
   }
 

@@ -4,12 +4,13 @@ import { isKvError } from '@kv/errors';
 
 import { SegmentedMemory } from '../memory/segmented-memory.js';
 import { viewRecord } from '../record/record.js';
-import { joinPath } from '../recovery/file-names.js';
+import { joinPath, manifestName } from '../recovery/file-names.js';
 import { type Manifest, readManifest } from '../recovery/manifest.js';
 import { readWithoutLock } from '../recovery/read-without-lock.js';
 import { replay, type Replayed } from '../recovery/replay.js';
 import { nextIncarnation } from '../recovery/suspect-marks.js';
 import { naming, refuseWithoutManifest } from '../recovery/take-directory.js';
+import { isReadError } from '../recovery/with-file.js';
 import { inspectFiles } from './inspect-file.js';
 import type {
   DirectoryInspection,
@@ -19,7 +20,8 @@ import type {
   ReadingPorts,
   RecoveryForecast,
 } from './inspection.js';
-import { liveEntries, liveRecords, loggedRecords } from './inspected-records.js';
+import { liveEntries, liveRecords, loggedRecords, recordsOfChain } from './inspected-records.js';
+import { manifestFromNames } from './manifest-from-names.js';
 
 /**
  * Reads a data directory: every checksum, and what opening it would do. It changes nothing and takes no lock. Beside a
@@ -35,8 +37,8 @@ export async function inspectDirectory(directory: string, ports: InspectPorts): 
     const found: Findings =
       refusal === undefined
         ? await findingsOf(directory, names, ports)
-        : { refusal, files: await inspectFiles(directory, { names, manifest: undefined }, ports) };
-    const { manifest, files, memory, recovery } = found;
+        : { ...(await salvageOf(directory, names, ports)), refusal };
+    const { manifest, standIn, files, memory, recovery, salvage } = found;
     return {
       directory,
       manifest: manifest === undefined ? undefined : summaryOf(manifest),
@@ -44,9 +46,13 @@ export async function inspectDirectory(directory: string, ports: InspectPorts): 
       lockedBy: names.includes('LOCK') ? await ownerOf(directory, ports) : undefined,
       files,
       recovery,
+      salvage,
       entries: () => (memory === undefined ? [] : liveEntries(memory)),
       promises: () => (memory === undefined ? [] : liveRecords(memory.promises)),
-      records: () => loggedRecords(directory, { manifest }, ports),
+      records: () =>
+        standIn === undefined
+          ? loggedRecords(directory, { manifest }, ports)
+          : recordsOfChain(directory, standIn, ports),
     };
   });
 }
@@ -63,13 +69,29 @@ async function refusalOfManifest(
     return `${directory} has no data: opening it would make a new store`;
   } catch (error) {
     if (isKvError(error)) return error.message;
+    if (isReadError(error)) return `the disk cannot read ${joinPath(directory, manifestName)}`;
     throw error;
   }
 }
 
 interface Findings extends Forecast {
   readonly manifest?: Manifest;
+  /** This takes the place of a manifest that is damaged or missing. */
+  readonly standIn?: Manifest;
+  readonly salvage?: RecoveryForecast | undefined;
   readonly files: readonly FileInspection[];
+}
+
+async function salvageOf(
+  directory: string,
+  names: readonly string[],
+  ports: ReadingPorts,
+): Promise<Findings> {
+  const files = await inspectFiles(directory, { names, manifest: undefined }, ports);
+  const standIn = await manifestFromNames(directory, names, ports);
+  if (standIn === undefined) return { files };
+  const { memory, recovery } = await forecastOf(directory, standIn, ports);
+  return memory === undefined ? { files } : { files, standIn, memory, salvage: recovery };
 }
 
 function findingsOf(

@@ -62,7 +62,7 @@ export async function* loggedRecords(
   }
 }
 
-async function* recordsOfChain(
+export async function* recordsOfChain(
   directory: string,
   manifest: Manifest,
   ports: ReadingPorts,

@@ -26,6 +26,11 @@ export interface DirectoryInspection {
   /** What opening would find; undefined if it would be refused. */
   readonly recovery: RecoveryForecast | undefined;
   /**
+   * If the manifest is damaged or missing, this is what the newest checkpoint and the logs behind it hold, going by their names.
+   * The methods below then show those files.
+   */
+  readonly salvage?: RecoveryForecast | undefined;
+  /**
    * The newest record of each key, tombstones and expired ones included, in no particular order. Iterate as often as you like. An intent
    * is resolved by this directory's status of its transaction, and statuses are left out.
    */

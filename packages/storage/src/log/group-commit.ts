@@ -131,10 +131,17 @@ export class GroupCommitLog implements WriteAheadLog {
     return persisted;
   }
 
-  rotate(): Promise<{ readonly sequence: number; readonly firstBatch: number }> {
+  rotate(above = 0): Promise<{ readonly sequence: number; readonly firstBatch: number }> {
     return this.#turns.run(async () => {
       this.#status.throwUnlessOpen();
       await this.#endFile();
+      while (this.#files.nextSequence <= above) {
+        this.#intake.take();
+        const blocked = await this.#flushBatch();
+        if (blocked !== undefined) throw blocked;
+        this.#status.throwUnlessOpen();
+        await this.#endFile();
+      }
       return { sequence: this.#files.nextSequence, firstBatch: this.#files.lastBatch + 1 };
     });
   }

@@ -33,8 +33,12 @@ export interface WriteAheadLog {
   isDurable(position: LogPosition): boolean;
   readonly ceiling: Timestamp;
   persistCeiling(ceiling: Timestamp): Promise<void>;
-  /** Ends the file: what is appended from now on goes into the file of this sequence, which is yet to be made. */
-  rotate(): Promise<{ readonly sequence: number; readonly firstBatch: number }>;
+  /**
+   * Ends the file: what is appended from now on goes into the file of this sequence, which is yet to be made.
+   *
+   * @param above the sequence must exceed this one, even if that takes an empty file
+   */
+  rotate(above?: number): Promise<{ readonly sequence: number; readonly firstBatch: number }>;
   /** Resolves once everything appended before is on stable storage, whatever the durability level. */
   sync(): Promise<void>;
   /** Forgets the files with a sequence below this one, which a checkpoint has replaced. */

@@ -44,6 +44,8 @@ export interface Manifest extends PurgeFloors, Features {
   readonly incarnation: number;
   /** Partitions that may have lost acknowledged records. */
   readonly suspect: readonly number[];
+  /** The suspect partitions whose files were damaged or missing. Releases before 0.12 leave this list as it is. */
+  readonly damaged?: readonly number[] | undefined;
   /** Files in which damage was found: set aside, not removed, once nothing depends on them. */
   readonly quarantine: readonly string[];
   /** The run that has the directory open; null after one that synced everything and closed. */
@@ -283,7 +285,7 @@ function isNearlyOurs(text: string): boolean {
 function isManifest(value: unknown): value is Manifest {
   if (typeof value !== 'object' || value === null) return false;
   const manifest = value as { readonly [Name in keyof Manifest]?: unknown };
-  const { partitions, suspect, running, closed, purgeFloor = 0, purgedBelow = [] } = manifest;
+  const { partitions, suspect, damaged = [], running, closed, purgeFloor = 0, purgedBelow = [] } = manifest;
   return (
     isPartitionCount(partitions) &&
     typeof manifest.retainTombstones === 'boolean' &&
@@ -293,8 +295,8 @@ function isManifest(value: unknown): value is Manifest {
     [manifest.ceiling, manifest.newestTimestamp, purgeFloor].every(isTime) &&
     Array.isArray(purgedBelow) &&
     purgedBelow.every(isTime) &&
-    Array.isArray(suspect) &&
-    suspect.every((partition) => isCount(partition) && partition < partitions) &&
+    isPartitionList(suspect, partitions) &&
+    isPartitionList(damaged, partitions) &&
     Array.isArray(manifest.quarantine) &&
     manifest.quarantine.every((name) => typeof name === 'string' && dataFileOf(name) !== undefined) &&
     (manifest.updates === undefined || manifest.updates === true) &&
@@ -304,6 +306,10 @@ function isManifest(value: unknown): value is Manifest {
     (running === null || isRun(running)) &&
     (closed === undefined || isClosedLog(closed))
   );
+}
+
+function isPartitionList(value: unknown, partitions: number): boolean {
+  return Array.isArray(value) && value.every((partition) => isCount(partition) && partition < partitions);
 }
 
 function isRun(value: unknown): value is Run {

@@ -1,5 +1,4 @@
 import { isKvError } from '@kv/errors';
-import { zeroTimestamp } from '@kv/hlc';
 
 import { backUp } from '../backup/back-up.js';
 import type { RecoveryReport } from '../engine/engine.js';
@@ -20,10 +19,11 @@ import { ownDirectory } from '../system/own-directory.js';
 import { inChain, type ManifestFile, type PurgeFloors } from './manifest.js';
 import { guardManifest } from './manifest-guard.js';
 import { releaseOldFiles } from './old-files.js';
+import { OpeningLoss } from './opening-loss.js';
 import type { Tidy } from './record-walk.js';
 import { replay, type Replayed } from './replay.js';
 import { FormatLevel } from './format-level.js';
-import { createSuspectMarks, nextIncarnation, type SuspectMarks } from './suspect-marks.js';
+import { createSuspectMarks, type SuspectMarks } from './suspect-marks.js';
 import { naming, takeDirectory, type TakenDirectory, unlessFull } from './take-directory.js';
 
 /** The part of an engine that is on the disk. */
@@ -36,8 +36,8 @@ export interface EngineFiles {
   readonly recovery: RecoveryReport;
   /** Is true while the next opening would still read damaged files. A checkpoint replaces them. */
   readonly damaged: boolean;
-  /** Records the loss that the opening found, if a full disk has prevented that so far. */
-  noteLoss?(): Promise<void>;
+  /** Records the loss that the opening found, if a full disk or the hope of a passing read error has put that off. */
+  acceptLoss?(): Promise<void>;
   readonly manifest: ManifestFile;
   /** See `StorageEngine.backup`. `beforeSlice` throws to give up. */
   backup(directory: string, beforeSlice: () => void): Promise<void>;
@@ -83,11 +83,10 @@ export async function openFiles(
       const crash = crashOfTheMachine(manifest, options, ports.bootId);
       into.memory.raiseNewest(manifest.current.newestTimestamp);
       const found = await replay({ fileSystem, timers, directory, manifest: manifest.current, ...into });
-      const floors = floorsAfter(found, manifest.current);
-      if (crash !== undefined) found.damage.addAll(crash);
+      if (crash !== undefined) found.damage.addCrash(crash);
       logRecovery(logger, directory, found);
       warnWithoutBootId(options, ports);
-      const loss = lossOf(manifest, found, floors);
+      const loss = new OpeningLoss(options, manifest, found);
       const onFatal = (error: Error): void => {
         // A failure during opening is reported by the opening itself.
         if (opened) ports.onFatal?.(error);
@@ -98,7 +97,8 @@ export async function openFiles(
       else await releaseOldFiles({ fileSystem, directory }, manifest.current, names).catch(unlessFull);
       await writeAgain(files.log, into.memory);
       opened = true;
-      return { ...files, floors: { ...floors, store: (change: PurgeFloors) => manifest.update(change) } };
+      const floors = { ...loss.floors, store: (change: PurgeFloors) => manifest.update(change) };
+      return { ...files, floors, loss };
     });
     const level = new FormatLevel(manifest);
     return {
@@ -115,7 +115,8 @@ export async function openFiles(
         }),
       async release({ synced }) {
         try {
-          if (synced) await noteEnd(files.logFiles, logger);
+          // The end of an unreadable log is unknown, so the next opening has to search for it.
+          if (synced && !files.loss.isUndecided) await noteEnd(files.logFiles, logger);
         } finally {
           own.release();
           await lock.release();
@@ -158,10 +159,10 @@ function assemble(
   }: {
     readonly manifest: ManifestFile;
     readonly found: Replayed;
-    readonly loss: Loss;
+    readonly loss: OpeningLoss;
     readonly into: EngineMemory;
   },
-): Pick<EngineFiles, 'log' | 'checkpoints' | 'suspects' | 'noteLoss' | 'recovery'> & {
+): Pick<EngineFiles, 'log' | 'checkpoints' | 'suspects' | 'acceptLoss' | 'recovery'> & {
   readonly logFiles: LogFiles;
 } {
   const { fileSystem, clock, timers, logger, onSync } = ports;
@@ -186,6 +187,8 @@ function assemble(
       ...place,
       fileSystem: drawingOnReserve(fileSystem, options.reserves.disk, diskReserveKeptBytes),
     },
+    placeWithoutReserve: place,
+    beforeEach: () => loss.beforeCheckpoint(),
     bytes: found.checkpointBytes,
   });
   const { records, cutBytes, damage } = found;
@@ -193,57 +196,9 @@ function assemble(
     log,
     logFiles,
     checkpoints,
-    suspects: createSuspectMarks(options, manifest, damage.partitions),
-    noteLoss: () => loss.note(),
+    suspects: createSuspectMarks(options, manifest, damage),
+    acceptLoss: () => loss.accept(),
     recovery: { records, cutBytes, damage: damage.reasons },
-  };
-}
-
-/**
- * Resets the floors of damaged partitions, because damage may have destroyed a tombstone and exposed the
- * value before it. When such a partition is rebuilt, replicas that did purge replace its old records
- * (protocol rule 18).
- */
-function floorsAfter({ damage }: Replayed, { purgeFloor, purgedBelow }: PurgeFloors): PurgeFloors {
-  const left = purgedBelow?.map((below, partition) =>
-    damage.partitions.has(partition) ? zeroTimestamp : below,
-  );
-  const isSame = left?.every((below, partition) => below === purgedBelow?.[partition]);
-  return { purgeFloor, purgedBelow: isSame === false ? left : purgedBelow };
-}
-
-interface Loss {
-  /**
-   * Records the loss durably. Later calls do nothing, because they would restore marks that
-   * have been cleared since.
-   */
-  note(): Promise<void>;
-}
-
-/**
- * Each loss begins a new incarnation (protocol rule 15), durable together with the marks and before anything else is
- * touched. Damage found again before a checkpoint took its place is no new loss.
- */
-function lossOf(
-  manifest: ManifestFile,
-  { damage, damagedFiles }: Replayed,
-  { purgedBelow }: PurgeFloors,
-): Loss {
-  const { suspect, quarantine } = manifest.current;
-  const union = new Set([...suspect, ...damage.partitions]);
-  let noted = union.size === suspect.length && purgedBelow === manifest.current.purgedBelow;
-  return {
-    async note() {
-      if (noted) return;
-      // After a full disk this comes late, and must not undo an incarnation or marks that were stored meanwhile.
-      await manifest.update((current) => ({
-        suspect: [...new Set([...current.suspect, ...union])].sort((a, b) => a - b),
-        incarnation: nextIncarnation(current.incarnation),
-        purgedBelow,
-        quarantine: [...new Set([...quarantine, ...damagedFiles])],
-      }));
-      noted = true;
-    },
   };
 }
 

@@ -1,8 +1,11 @@
+import type { Damage } from '../engine/damage.js';
 import type { Manifest, ManifestFile } from './manifest.js';
 
 /** Tracks the partitions that may have lost acknowledged records, and the incarnation of the directory. */
 export interface SuspectMarks {
   readonly partitions: ReadonlySet<number>;
+  /** The partitions that are suspect because their files were damaged or missing. */
+  readonly damaged: ReadonlySet<number>;
   readonly incarnation: number;
   /** Marks the partitions at once, and resolves when the marks are durable. */
   mark(partitions: readonly number[]): Promise<void>;
@@ -17,6 +20,23 @@ export function nextIncarnation(incarnation: number): number {
   return incarnation + 1 + (incarnation % 2);
 }
 
+/** Returns the manifest's fields for these marks. */
+export function marksOf(marks: {
+  readonly suspect: Iterable<number>;
+  readonly damaged: Iterable<number>;
+}): Pick<Manifest, 'suspect' | 'damaged'> {
+  const damaged = sorted(marks.damaged);
+  return { suspect: sorted(marks.suspect), damaged: damaged.length === 0 ? undefined : damaged };
+}
+
+/** Leaves out the partitions whose suspect marks an older release has cleared. */
+export function damagedIn({ suspect, damaged = [] }: Manifest): number[] {
+  const suspects = new Set(suspect);
+  return damaged.filter((partition) => suspects.has(partition));
+}
+
+type Found = Pick<Damage, 'partitions' | 'inFiles'>;
+
 /**
  * @param manifest is absent for an engine without files
  * @param found the partitions that recovery found damaged, whose marks may not be durable yet
@@ -24,13 +44,14 @@ export function nextIncarnation(incarnation: number): number {
 export function createSuspectMarks(
   { partitions }: { readonly partitions: number },
   manifest?: ManifestFile,
-  found: Iterable<number> = [],
+  found?: Found,
 ): SuspectMarks {
   return new ManifestMarks(partitions, manifest, found);
 }
 
 class ManifestMarks implements SuspectMarks {
   readonly partitions: Set<number>;
+  readonly damaged: Set<number>;
   readonly #count: number;
   readonly #manifest: ManifestFile | undefined;
   #volatileIncarnation = 1;
@@ -38,8 +59,9 @@ class ManifestMarks implements SuspectMarks {
   readonly #markedAt = new Map<number, number>();
   #marks = 0;
 
-  constructor(count: number, manifest: ManifestFile | undefined, found: Iterable<number>) {
-    this.partitions = new Set([...(manifest?.current.suspect ?? []), ...found]);
+  constructor(count: number, manifest: ManifestFile | undefined, found: Found | undefined) {
+    this.partitions = new Set([...(manifest?.current.suspect ?? []), ...(found?.partitions ?? [])]);
+    this.damaged = new Set([...(manifest ? damagedIn(manifest.current) : []), ...(found?.inFiles ?? [])]);
     this.#count = count;
     this.#manifest = manifest;
   }
@@ -57,11 +79,15 @@ class ManifestMarks implements SuspectMarks {
     const before = this.#marks;
     const goes = (partition: number): boolean => (this.#markedAt.get(partition) ?? 0) <= before;
     return async () => {
-      await this.#manifest?.update(({ suspect }) => {
+      await this.#manifest?.update((current) => {
         const gone = new Set(cleared.filter(goes));
-        return { suspect: suspect.filter((partition) => !gone.has(partition)) };
+        const stays = (partition: number): boolean => !gone.has(partition);
+        return marksOf({ suspect: current.suspect.filter(stays), damaged: damagedIn(current).filter(stays) });
       });
-      for (const partition of cleared.filter(goes)) this.partitions.delete(partition);
+      for (const partition of cleared.filter(goes)) {
+        this.partitions.delete(partition);
+        this.damaged.delete(partition);
+      }
     };
   }
 
@@ -80,11 +106,14 @@ class ManifestMarks implements SuspectMarks {
   }
 
   #note(change: { readonly incarnation?: number }): Promise<void> {
-    const suspect = (): Partial<Manifest> => ({ ...change, suspect: sorted(this.partitions) });
-    return this.#manifest?.update(suspect) ?? Promise.resolve();
+    const marked = (current: Manifest): Partial<Manifest> => ({
+      ...change,
+      ...marksOf({ suspect: this.partitions, damaged: damagedIn(current) }),
+    });
+    return this.#manifest?.update(marked) ?? Promise.resolve();
   }
 }
 
-function sorted(partitions: ReadonlySet<number>): number[] {
-  return [...partitions].sort((a, b) => a - b);
+function sorted(partitions: Iterable<number>): number[] {
+  return [...new Set(partitions)].sort((a, b) => a - b);
 }

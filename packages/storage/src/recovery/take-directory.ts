@@ -33,7 +33,7 @@ export type DirectoryOptions = Pick<ResolvedEngineOptions, 'directory' | 'partit
  */
 export async function takeDirectory(
   fileSystem: FileSystem,
-  options: DirectoryOptions,
+  options: DirectoryOptions & Pick<ResolvedEngineOptions, 'wasUsed'>,
   { logger, own }: { readonly logger: Logger | undefined; readonly own: OwnManifests | undefined },
 ): Promise<TakenDirectory> {
   const { directory } = options;
@@ -51,7 +51,7 @@ export async function takeDirectory(
       const manifest = createManifestFile(fileSystem, directory, found ?? firstManifest(options), own);
       const place = { fileSystem, directory };
       await removeTemporaries(place, names);
-      if (found === undefined) await manifest.update({});
+      if (found === undefined) await manifest.update(options.wasUsed ? lossOfAll(options, logger) : {});
       else await setStraysAside(place, { names, logLast: found.logLast, logger }).catch(unlessFull);
       return { lock, manifest, names };
     });
@@ -59,6 +59,16 @@ export async function takeDirectory(
     await lock.release();
     throw error;
   }
+}
+
+/** The marks come with the first manifest, so that no crash can leave a store that passes for new. */
+function lossOfAll(
+  { directory, partitions }: DirectoryOptions,
+  logger: Logger | undefined,
+): Partial<Manifest> {
+  logger?.error({ directory }, 'the directory has held a store, and all its files are missing');
+  const all = Array.from({ length: partitions }, (_, partition) => partition);
+  return { suspect: all, damaged: all };
 }
 
 /** Turns whatever goes wrong into a KvError that says what was being done. */

@@ -28,6 +28,11 @@ export function unreadableReason(error: unknown): string | undefined {
   }
 }
 
+/** Returns whether the disk failed to read a file that exists. Such an error may pass. */
+export function isReadError(error: unknown): boolean {
+  return fileErrorCode(error) === 'EIO';
+}
+
 /** Ignores an unreadable file, which is reported when its records are read. */
 export function undefinedIfUnreadable(error: unknown): undefined {
   if (unreadableReason(error) === undefined) throw error;
