@@ -53,6 +53,7 @@ export interface StatusView {
   readonly memoryBytes: number;
   readonly memoryBytesMax: number;
   readonly damagedPartitions: readonly number[];
+  readonly refused?: { readonly partitions: readonly number[] } | undefined;
   /**
    * A lower bound on how far this node's wall clock is ahead of the answering node's. It is negative if the
    * clock is behind.

@@ -117,6 +117,8 @@ function stateOf({ status, activity, disk, role, partitionsLeft = 0 }: NodeView)
       text: `${role ?? 'merging'}, ${formatCount(partitionsLeft)} partitions to go${time}`,
     };
   if (role !== undefined) return { tone: 'warn', text: role };
+  if (status.refused)
+    return { tone: 'bad', text: `${formatCount(status.refused.partitions.length)} damaged` };
   const { length } = status.damagedPartitions;
   if (length > 0) return { tone: 'warn', text: `rebuilding ${formatCount(length)}${time}` };
   const refused = activity?.recentlyRefused ?? [];

@@ -7,7 +7,11 @@ export function Summary({ overview: { nodes, partitions }, ring, samples }: Clus
   const serving = new Set(nodes.filter(({ status }) => status?.serving).map(({ number }) => number));
   const { withoutQuorum: lost, lackingCopy: short } = partitions;
   const missing = nodes.filter(({ number }) => !serving.has(number)).map(({ id }) => id);
-  const rebuilding = sum(nodes.map(({ status }) => status?.damagedPartitions.length ?? 0));
+  const rebuilding = sum(
+    nodes.map(
+      ({ status }) => (status?.damagedPartitions.length ?? 0) - (status?.refused?.partitions.length ?? 0),
+    ),
+  );
   const repaired = sum(nodes.map(({ activity }) => activity?.repairedRecords ?? 0));
   const passes = sum(nodes.map(({ activity }) => activity?.repairPasses ?? 0));
   return (

@@ -160,6 +160,18 @@ groups:
         annotations:
           summary: '{{ $labels.instance }} has been rebuilding for an hour, and {{ $value }} partitions still lack its copy. Run kv doctor.'
 
+      - alert: KvPartitionsRefused
+        expr: kv_refused_partitions > 0
+        labels: { severity: critical }
+        annotations:
+          summary: '{{ $labels.instance }} refuses {{ $value }} partitions, because their only copy is damaged. Run kv doctor.'
+
+      - alert: KvWritesMayBeLost
+        expr: kv_partitions_in_doubt > 0
+        labels: { severity: critical }
+        annotations:
+          summary: '{{ $labels.instance }} has rebuilt {{ $value }} partitions whose replicas were all damaged. Run kv doctor.'
+
       - alert: KvPurgeBlocked
         expr: max by (job, member) (kv_purge_blocked_seconds) > 3600
         labels: { severity: warning }

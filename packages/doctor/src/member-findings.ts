@@ -9,9 +9,14 @@ export function* memberFindings(
   silent: readonly Silent[],
 ): Generator<Finding> {
   const quorums = quorumsOf(cluster, nodes);
+  const refusing = nodes.filter(({ status }) => status.refused !== undefined);
+  for (const node of refusing) yield refusalFinding(node, silent);
+  const refused = new Set(refusing.flatMap(({ status }) => status.refused!.partitions));
+  const count = quorums.partitions.filter(
+    (state, index) => state !== 'present' && !refused.has(index),
+  ).length;
   // Voters that are healing are not reported, because they recover within one probe.
-  if (quorums.voters === 'lost' || quorums.partitions.some((state) => state !== 'present'))
-    yield quorumFinding(quorums, silent);
+  if (quorums.voters === 'lost' || count > 0) yield quorumFinding(quorums, count, silent);
   for (const { id, reason } of silent) {
     const what = `${id} does not answer: ${reason}`;
     if (nodes.some(({ vitals }) => vitals?.membersDown.includes(id) === false)) {
@@ -53,8 +58,20 @@ function quorumsOf(cluster: Cluster, nodes: readonly Examined[]): Quorums {
   );
 }
 
-function quorumFinding({ partitions, overall }: Quorums, silent: readonly Silent[]): Finding {
-  const count = partitions.filter((state) => state !== 'present').length;
+function refusalFinding({ status: { id, refused } }: Examined, silent: readonly Silent[]): Finding {
+  return problem(
+    `${id} holds the only copy of ${refused!.partitions.length} partitions, and it is damaged`,
+    'Their keys are refused, and so are ranges, watches and backups. If its log says that the disk cannot read a file, mend the disk and restart the node. Otherwise start every member, and then run `kv recover`, which keeps the intact keys and says what may be lost before it asks.',
+    recoveryRemedies(silent),
+  );
+}
+
+/** The starts come first, because a recovery gives up the silent members for good. */
+function recoveryRemedies(silent: readonly Silent[]): Remedy[] {
+  return [...silent.map(({ id }): Remedy => ({ action: 'start', id })), { action: 'recover' }];
+}
+
+function quorumFinding({ partitions, overall }: Quorums, count: number, silent: readonly Silent[]): Finding {
   const [what, effect] =
     count > 0
       ? [`${count} of ${partitions.length} partitions have no quorum`, 'Requests for their keys fail.']
@@ -66,13 +83,12 @@ function quorumFinding({ partitions, overall }: Quorums, silent: readonly Silent
       [{ action: 'wait' }],
     );
   }
-  const starts = silent.map(({ id }): Remedy => ({ action: 'start', id }));
   return problem(
     `${what}, as seen from here`,
     silent.length === 0
       ? `${effect} Their only copy was lost with a disk: run \`kv recover\`, which says what is gone before it asks.`
       : `${effect} Bring the missing nodes back with their disks. If they are gone for good, run \`kv recover\`, which says what may be lost before it asks.`,
-    [...starts, { action: 'recover' }],
+    recoveryRemedies(silent),
   );
 }
 

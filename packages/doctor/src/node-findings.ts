@@ -10,7 +10,7 @@ const certificateNoticeMs = 14 * 86_400_000;
 
 /** Reports the problems that show in one member's own status. */
 export function* nodeFindings({ status, vitals }: Examined): Generator<Finding> {
-  const { id, serving, damagedPartitions, leadMs = 0 } = status;
+  const { id, serving, leadMs = 0 } = status;
   if (vitals?.clockLacksVotes === true) {
     yield problem(
       `too few members have confirmed the time to ${id}`,
@@ -36,13 +36,7 @@ export function* nodeFindings({ status, vitals }: Examined): Generator<Finding> 
       'Puts are refused. Delete keys, add a node, or make room on the disk.',
     );
   }
-  if (damagedPartitions.length > 0) {
-    yield warning(
-      `${id} is rebuilding ${damagedPartitions.length} partitions`,
-      'That ends by itself. Restart no other node until then.',
-      [{ action: 'wait' }],
-    );
-  }
+  yield* damageFindings(status, vitals);
   if (leadMs > 0) {
     yield warning(
       `the time of ${id} leads its clock by ${formatDuration(leadMs)}`,
@@ -70,6 +64,28 @@ export function* nodeFindings({ status, vitals }: Examined): Generator<Finding> 
     );
   }
   yield* securityFindings(status, vitals);
+}
+
+/** The partitions that a member refuses are reported with the quorums. */
+function* damageFindings(
+  { id, damagedPartitions, refused }: NodeStatus,
+  vitals: NodeVitals | undefined,
+): Generator<Finding> {
+  const rebuilding = damagedPartitions.length - (refused?.partitions.length ?? 0);
+  if (rebuilding > 0) {
+    yield warning(
+      `${id} is rebuilding ${rebuilding} partitions`,
+      'That ends by itself. Restart no other node until then.',
+      [{ action: 'wait' }],
+    );
+  }
+  const { partitionsInDoubt = 0 } = vitals ?? {};
+  if (partitionsInDoubt > 0) {
+    yield problem(
+      `writes may be lost, because ${id} has rebuilt ${partitionsInDoubt} partitions whose replicas were all damaged`,
+      'A record that every replica has lost is gone, so older values and deleted keys can be back. Compare with a backup, and check the disks. A restart of this node ends the finding.',
+    );
+  }
 }
 
 function* sicknessFindings({ id, sick }: NodeStatus, vitals: NodeVitals | undefined): Generator<Finding> {

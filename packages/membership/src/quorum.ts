@@ -12,6 +12,8 @@ export interface Standing {
   readonly isAdmitted: boolean;
   /** The partitions for which the member's copy does not count (rule 14). */
   readonly suspects: ReadonlySet<number>;
+  /** The suspects of which the member holds the only copy, and that is damaged. Only a recovery clears them. */
+  readonly refused?: ReadonlySet<number> | undefined;
   /**
    * Is true if the member has lost no data: its suspect partitions only missed a transfer, or
    * were given away (rule 20).
@@ -62,6 +64,7 @@ export function judgeQuorums(sets: ReplicaSets, standings: Standings): Quorums {
   const areAllThere = members.every((member) => standings.has(member));
   const voters = stateOf(votesOf(sets.voters, standings), { required: majorityOf(sets.voters), areAllThere });
   const partitions = sets.owners.map((owners, partition): QuorumState => {
+    if (owners.some((owner) => standings.get(owner)?.refused?.has(partition))) return 'lost';
     const required = majorityOf({ length: copies });
     const old = stateOf(copiesOf(owners, partition, standings), { required, areAllThere });
     const next = nextOwners?.[partition] ?? owners;
@@ -100,12 +103,17 @@ export interface StandingStatus {
   readonly serving: boolean;
   readonly damagedPartitions: readonly number[];
   /** A node of an earlier release does not report this. */
-  readonly standing?: Omit<Standing, 'suspects'> | undefined;
+  readonly standing?: Omit<Standing, 'suspects' | 'refused'> | undefined;
+  readonly refused?: { readonly partitions: readonly number[] } | undefined;
 }
 
-export function standingOf({ serving, damagedPartitions, standing }: StandingStatus): Standing {
+export function standingOf({ serving, damagedPartitions, standing, refused }: StandingStatus): Standing {
   const assumed = { isAdmitted: serving, isIntact: false, hasLostDisk: false, areVotesWhole: true };
-  return { ...(standing ?? assumed), suspects: new Set(damagedPartitions) };
+  return {
+    ...(standing ?? assumed),
+    suspects: new Set(damagedPartitions),
+    refused: refused && new Set(refused.partitions),
+  };
 }
 
 /** One member's copy of a partition, or of the votes; undefined if the member does not answer. */

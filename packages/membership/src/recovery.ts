@@ -14,6 +14,8 @@ export interface Recovery {
   readonly lostPartitions: number[];
   /** Partitions whose remaining copies may all have missed an acknowledged write. */
   readonly doubtfulPartitions: number[];
+  /** The number of doubtful partitions whose only copy is damaged. */
+  readonly partitionsDamaged: number;
 }
 
 /**
@@ -47,6 +49,7 @@ export function planRecovery(view: View, heartbeats: Heartbeats, author: number)
     view: { ...view, epoch, members: survivors, layout, next, planned: undefined, isRecovery: true },
     lostPartitions: partitions.filter(isLost),
     doubtfulPartitions: partitions.filter((partition) => !isLost(partition) && !isCertain(partition)),
+    partitionsDamaged: [...heartbeats.values()].reduce((sum, { refused }) => sum + (refused?.size ?? 0), 0),
   };
 }
 
@@ -98,6 +101,10 @@ function holdersOf(view: View, partition: number, heartbeats: Heartbeats): numbe
     ...ownerLists(next)[partition]!.filter((member) => heartbeats.get(member)?.partitionsLeft === 0),
     ...[...heartbeats.keys()].filter((member) => isStandby(view, member)),
   ].filter((member) => hasCopy(member) && !owners.includes(member));
+  // A damaged only owner merges the standby's copy into its own.
+  const isRefused = owners.some((owner) => heartbeats.get(owner)?.refused?.has(partition));
+  const standby = spares.find((member) => isStandby(view, member));
+  if (isRefused && standby !== undefined) return [standby];
   return [...owners, ...spares.slice(0, Math.max(0, sourcesNeeded(layout) - owners.length))];
 }
 

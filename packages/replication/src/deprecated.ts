@@ -55,7 +55,13 @@ export function createRebuilder(
   background: OldBackground,
   digests: DigestBatcher,
 ) {
-  const counters = { partitionsRebuilt: 0, recordsMerged: 0, bytesMerged: 0, pauses: 0 };
+  const counters = {
+    partitionsRebuilt: 0,
+    partitionsInDoubt: 0,
+    recordsMerged: 0,
+    bytesMerged: 0,
+    pauses: 0,
+  };
   const added = { counters, hasLostDisk: () => false, isIntact: () => false };
   const rebuilder = new Rebuilder({ ...options, ...added }, toBackground(background), digests);
   return Object.assign(rebuilder, { counters: () => ({ ...counters }) });

@@ -70,8 +70,10 @@ export interface NodeStatus {
   readonly logBytes: number;
   /** Whether puts are refused because the disk is full. */
   readonly diskFull?: boolean;
-  /** The partitions that are not served because their stored data failed its checksum. */
+  /** The partitions that may lack records. They count in no quorum until they are rebuilt or recovered. */
   readonly damagedPartitions: readonly number[];
+  /** Those of them whose only copy is damaged, if there are any. They are refused until `kv recover`. */
+  readonly refused?: StatusResponse['refused'];
   /** The time of the node's clock, in Unix milliseconds. */
   readonly serverTimeMs: number;
   /**

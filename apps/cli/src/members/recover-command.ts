@@ -19,7 +19,7 @@ export function addRecoverCommand(program: Command, act: Act): void {
   program
     .command('recover')
     .description(
-      'restore service after a majority of nodes is lost for good; shows which data may be missing, and asks first',
+      'restore service after a majority of nodes is lost for good, or an only copy is damaged; shows which data may be missing, and asks first',
     )
     .option(
       '--from <DIR>',
@@ -37,21 +37,33 @@ async function giveUpLost(context: Context): Promise<ExitCode> {
   const { client, out, global, signal } = context;
   const plan = await client.changeMembers({ recover: true, dryRun: true }, { signal });
   await out.line(global.json ? JSON.stringify(plan) : lossesOf(plan));
-  if (!(await isAgreed(context, 'give them up for good?'))) return exitCodes.failed;
+  const question = plan.lost.length > 0 ? 'give them up for good?' : 'go on with what is left?';
+  if (!(await isAgreed(context, question))) return exitCodes.failed;
   return followChange(context, await client.changeMembers({ recover: true, remove: plan.lost }, { signal }));
 }
 
-function lossesOf({ lost, partitionsLost, partitionsInDoubt, loweredFactor }: ChangePlan): string {
-  return [
-    `members that do not answer, and must never run again: ${shown(lost.join(', ')) || 'none'}`,
-    `${counted(partitionsLost, 'partition')} without any copy: their keys are gone`,
-    `${counted(partitionsInDoubt, 'partition')} with a minority of their copies: the latest writes and deletes may be missing`,
-    ...(loweredFactor > 0
-      ? [
-          `the replication factor falls to ${loweredFactor}, for lack of memory: add nodes afterwards, and raise it with kv node factor`,
-        ]
-      : []),
-  ].join('\n');
+function lossesOf(plan: ChangePlan): string {
+  const { lost, partitionsLost, partitionsInDoubt, partitionsDamaged = 0, loweredFactor } = plan;
+  const lines = [`members that do not answer, and must never run again: ${shown(lost.join(', ')) || 'none'}`];
+  if (partitionsDamaged > 0) {
+    if (lost.length > 0) lines.push('start every member first, unless it is lost for good');
+    lines.push(
+      `${counted(partitionsDamaged, 'partition')} with a damaged only copy: intact keys stay, but a damaged key can be missing, and older values and deleted keys can return`,
+    );
+  }
+  const withMinority = partitionsInDoubt - partitionsDamaged;
+  if (partitionsDamaged === 0 || partitionsLost + withMinority > 0) {
+    lines.push(
+      `${counted(partitionsLost, 'partition')} without any copy: their keys are gone`,
+      `${counted(withMinority, 'partition')} with a minority of their copies: the latest writes and deletes may be missing`,
+    );
+  }
+  if (loweredFactor > 0) {
+    lines.push(
+      `the replication factor falls to ${loweredFactor}, for lack of memory: add nodes afterwards, and raise it with kv node factor`,
+    );
+  }
+  return lines.join('\n');
 }
 
 async function saveFrom(context: Context, directory: string): Promise<ExitCode> {

@@ -33,7 +33,11 @@ export function addDumpCommand(storage: Command, act: ActOffline): void {
     .action(
       act<DumpOptions>(async ({ io, out, err, options, signal }, directory) => {
         const found = await inspectStore(io, directory);
-        const { suspectPartitions } = forecastOf(found);
+        const { suspectPartitions } = found.salvage ?? forecastOf(found);
+        if (found.salvage !== undefined)
+          await err.line(
+            `${found.refusal}. The dump goes by the names of the files, and cannot tell whether some are missing`,
+          );
         await warnOfOwner(found, err);
         const prefix = new TextEncoder().encode(options.prefix ?? '');
         let dumped = 0;
@@ -45,7 +49,8 @@ export function addDumpCommand(storage: Command, act: ActOffline): void {
           dumped += 1;
         }
         await err.line(`dumped ${dumped}`);
-        if (suspectPartitions.length === 0) return exitCodes.ok;
+        if (suspectPartitions.length === 0)
+          return found.salvage === undefined ? exitCodes.ok : exitCodes.failed;
         await err.line(
           `${counted(suspectPartitions.length, 'partition')} may have lost records; the dump has the records that remain`,
         );

@@ -10,6 +10,9 @@ export async function inspectStore(
   directory: string,
 ): Promise<DirectoryInspection> {
   const found = await inspect(directory);
-  const isNodes = found.manifest === undefined && found.files.some(({ name }) => name === 'node.json');
+  const isNodes =
+    found.manifest === undefined &&
+    found.salvage === undefined &&
+    found.files.some(({ name }) => name === 'node.json' || name === 'view.json');
   return isNodes ? inspect(join(directory, 'store')) : found;
 }

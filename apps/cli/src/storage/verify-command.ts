@@ -42,8 +42,11 @@ function stateOf({ end, cutBytes, damage }: NonNullable<FileInspection['content'
   return end === 'short' ? `intact but for ${counted(cutBytes, 'byte')} of an unfinished batch` : 'intact';
 }
 
-function linesOf({ refusal, recovery, lockedBy }: DirectoryInspection, verdict: Verdict): string[] {
-  if (recovery === undefined) return [`${verdict}: ${refusal ?? 'it would not be opened'}`];
+function linesOf({ refusal, recovery, salvage, lockedBy }: DirectoryInspection, verdict: Verdict): string[] {
+  if (recovery === undefined) {
+    const saved = salvage === undefined ? [] : [`kv storage dump can save ${counted(salvage.keys, 'key')}`];
+    return [...saved, `${verdict}: ${refusal ?? 'it would not be opened'}`];
+  }
   const { records, keys, tombstones, promises, cutBytes, damage, suspectPartitions, incarnation } = recovery;
   const entries = `${counted(keys, 'key')} and ${counted(tombstones, 'tombstone')}`;
   const inProgress =

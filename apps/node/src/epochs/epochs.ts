@@ -16,6 +16,7 @@ import type { Timing } from '../options.js';
 import { type ChannelPorts, createMemberChannel } from '../peers/member-channel.js';
 import type { NodeComposition } from '../simulator-hooks.js';
 import { type BackgroundCounters, type BackgroundParts, createBackgroundWork } from './background-work.js';
+import { refusedPartitions } from './damaged-copies.js';
 
 /**
  * The parts of a node that belong to one view. Each view gets new ones, so nothing that was counted or merged carries over
@@ -23,6 +24,8 @@ import { type BackgroundCounters, type BackgroundParts, createBackgroundWork } f
  */
 export interface Epoch {
   readonly placement: FixedPlacement;
+  /** The partitions whose only copy is here, and is damaged. */
+  readonly refused: ReadonlySet<number>;
   readonly coordinated: CoordinatedView;
   readonly background: ReturnType<typeof createBackgroundWork>;
 }
@@ -37,7 +40,7 @@ export class Epochs {
   recoveredAtMs = -Infinity;
   #epoch = 0;
   readonly counters: BackgroundCounters = {
-    rebuild: { partitionsRebuilt: 0, recordsMerged: 0, bytesMerged: 0, pauses: 0 },
+    rebuild: { partitionsRebuilt: 0, partitionsInDoubt: 0, recordsMerged: 0, bytesMerged: 0, pauses: 0 },
     antiEntropy: { passes: 0, compared: 0, differed: 0, kept: 0, sent: 0, abandoned: 0 },
   };
   readonly headroom = new OwnersHeadroom({
@@ -61,6 +64,7 @@ export class Epochs {
     const view = {
       epoch: () => views.epoch,
       owns: (partition: number) => this.current.placement.owns(partition),
+      refused: () => this.current.refused,
       incarnations: () => membership.incarnations(),
       isAdmitted: () => membership.isAdmitted(),
     };
@@ -77,6 +81,12 @@ export class Epochs {
     this.pause = new Pause(ports);
     this.#replica = pausingReplica(replica, this.pause);
     this.current = this.#open();
+    if (this.current.refused.size > 0) {
+      logger.warn(
+        { partitions: this.current.refused.size },
+        'the only copy of these partitions is damaged, so their keys are refused: run kv doctor',
+      );
+    }
     views.listen({
       onLeaving: () => this.current.background.stop(),
       onView: ({ epoch, members, next }) => {
@@ -112,6 +122,7 @@ export class Epochs {
     if (mayHaveRecovered(this.#epoch, view)) this.recoveredAtMs = this.#ports.clock.monotonicMs();
     this.#epoch = view.epoch;
     const placement = placementOf(view, self);
+    const refused = refusedPartitions(view, placement, this.#ports.engine);
     const channels = this.#ports.peers.channels(view.epoch);
     channels.set(
       self,
@@ -126,11 +137,13 @@ export class Epochs {
       ...this.#ports,
       ...coordinated,
       isStandby: isStandby(view, self),
+      refused,
       remainderBytesMax,
       pause: this.pause,
     };
     return {
       placement,
+      refused,
       coordinated: this.#seams.coordinated?.(coordinated) ?? coordinated,
       background: createBackgroundWork(this.#timing, this.counters, parts),
     };

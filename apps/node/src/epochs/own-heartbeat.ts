@@ -6,6 +6,7 @@ import type { MembershipStatus } from '../membership/admission/membership-status
 import type { FillMonitor } from '../membership/changes/fill-monitor.js';
 import type { ViewKeeper } from '../membership/views/view-keeper.js';
 import type { NodeOptions } from '../options.js';
+import { damagedOnlyCopies } from './damaged-copies.js';
 import type { Epochs } from './epochs.js';
 
 export interface HeartbeatSources {
@@ -23,8 +24,10 @@ export function ownHeartbeat(
   { zone = '', weight = 0 }: NodeOptions,
   { engine, views, membership, epochs, fillMonitor, evictor, workLimit }: HeartbeatSources,
 ): Heartbeat {
-  const { placement, background } = epochs.current;
-  const { partitionsLeft } = background.transfer;
+  const { placement, refused, background } = epochs.current;
+  // A recovery must not end before the damaged copies are cleared, or the next view would refuse them again.
+  const uncleared = views.view.isRecovery ? damagedOnlyCopies(placement, engine).length : 0;
+  const partitionsLeft = background.transfer.partitionsLeft + uncleared;
   const { memoryUsedBytes: memoryBytes, memoryBytesMax } = engine.stats();
   const ownsNothing = !views.view.layout.members.includes(views.self);
   const isRebuilding = [...engine.suspectPartitions].some((each) => placement.owns(each) || ownsNothing);
@@ -33,6 +36,7 @@ export function ownHeartbeat(
     ...{ zone, weight, partitionsLeft, isRebuilding, memoryBytes, memoryBytesMax },
     isAdmitted: membership.isAdmitted(),
     suspects: engine.suspectPartitions,
+    refused: refused.size > 0 ? refused : undefined,
     isIntact: views.isIntact,
     // A directory that was never admitted holds nothing that was acknowledged.
     hasLostDisk: (views.state.hasLostDisk && isRebuilding) || !membership.wasAdmitted(),

@@ -3,6 +3,7 @@ import { counting, judgeQuorums, type ReplicaSets, replicaSetsOf, type Standings
 
 import { latencyBoundsMs } from '../monitoring/call-meter.js';
 import { metricsContentType } from '../monitoring/metrics.js';
+import { awaitsRebuild } from '../epochs/damaged-copies.js';
 import { isRebuilt } from '../monitoring/rebuilt.js';
 import { isSafeToRestart } from '../monitoring/safe-to-restart.js';
 import { standingsIn, type Survey } from '../monitoring/survey.js';
@@ -44,7 +45,13 @@ export function createRoutes({
     '/readyz': get('health', () => (isServing() ? text('ready') : text('not serving', 503))),
     '/rebuilt': get('health', () => {
       if (!isServing()) return text('not serving', 503);
-      return isRebuilt(parts.views, parts.heartbeat()) ? text('rebuilt') : text('waiting for data', 503);
+      const { isAdmitted, isRebuilding, refused } = parts.heartbeat();
+      // Refused partitions wait for an operator, and a Service must not drop the only node meanwhile.
+      const isWaiting =
+        refused === undefined ? isRebuilding : awaitsRebuild(parts.epochs.current, parts.engine);
+      return isRebuilt(parts.views, { isAdmitted, isRebuilding: isWaiting })
+        ? text('rebuilt')
+        : text('waiting for data', 503);
     }),
     '/safe-to-restart': get('health', async () => {
       const surveyed = await survey.take();

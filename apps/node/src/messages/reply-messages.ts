@@ -116,6 +116,7 @@ export function fromDigestReply(reply: DigestReply, header: ReplyHeader): Digest
       : {
           words: fromWords(digest.words),
           suspect: digest.suspect,
+          isDamaged: digest.isDamaged,
           purgeFloor: digest.purgedBelow,
           refusal: '',
           hasPromises: digest.hasPromises === true || undefined,
@@ -128,8 +129,8 @@ export function toDigestReply(response: DigestResponse, facts: ReplyFacts): Dige
   const digests = response.digests.map((digest): PartitionDigest => {
     if (digest.refusal !== '') return refusal(digest.refusal);
     const purgedBelow = checkedTimestamp(digest.purgeFloor);
-    const { suspect, hasPromises } = digest;
-    return { kind: 'digest', words: toWords(digest.words), suspect, purgedBelow, hasPromises };
+    const { suspect, isDamaged, hasPromises } = digest;
+    return { kind: 'digest', words: toWords(digest.words), suspect, isDamaged, purgedBelow, hasPromises };
   });
   return { ...facts, kind: 'digests', digests };
 }

@@ -33,12 +33,18 @@ export function fromHeartbeat(heartbeat: Heartbeat): wire.Heartbeat {
     headroom: heartbeat.headroom,
     eviction: heartbeat.eviction && { ...heartbeat.eviction, prefixes: [...heartbeat.eviction.prefixes] },
     suspects: bitsOf(heartbeat.suspects),
+    refused: heartbeat.refused && bitsOf(heartbeat.refused),
     votes: fromVotes(heartbeat.votes),
   };
 }
 
 export function toHeartbeat(message: wire.Heartbeat, partitions: number): Heartbeat {
-  return { ...message, suspects: suspectsOf(message, partitions), votes: toVotes(message.votes) };
+  return {
+    ...message,
+    suspects: suspectsOf(message, partitions),
+    refused: message.refused && partitionsIn(message.refused, partitions),
+    votes: toVotes(message.votes),
+  };
 }
 
 function bitsOf(partitions: ReadonlySet<number>): Buffer {
@@ -50,7 +56,10 @@ function bitsOf(partitions: ReadonlySet<number>): Buffer {
 
 /** An earlier release only says that it rebuilds some partitions, so none of them is counted. */
 function suspectsOf({ suspects, isRebuilding }: wire.Heartbeat, partitions: number): Set<number> {
-  if (suspects.length === 0 && !isRebuilding) return new Set();
-  const all = Array.from({ length: partitions }, (_, partition) => partition);
-  return new Set(suspects.length === 0 ? all : all.filter((partition) => bitAt(suspects, partition)));
+  if (suspects.length > 0) return partitionsIn(suspects, partitions);
+  return new Set(isRebuilding ? Array(partitions).keys() : []);
+}
+
+function partitionsIn(bits: Uint8Array, partitions: number): Set<number> {
+  return new Set([...Array(partitions).keys()].filter((partition) => bitAt(bits, partition)));
 }

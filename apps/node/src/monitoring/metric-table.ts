@@ -268,8 +268,16 @@ export const metricTable: Readonly<Record<string, Plain | Labelled>> = {
     'direction',
   ],
   kv_rebuilding_partitions: [
-    'The number of partitions that may lack records, and count in no quorum.',
-    (f) => f.engine.suspectPartitions,
+    'The number of partitions that may lack records, and count in no quorum until they are rebuilt.',
+    (f) => f.engine.suspectPartitions - refusedPartitions(f),
+  ],
+  kv_refused_partitions: [
+    'The number of partitions whose only copy is damaged, and that are refused until `kv recover`.',
+    refusedPartitions,
+  ],
+  kv_partitions_in_doubt: [
+    'The number of partitions that were rebuilt since the start although all their replicas were damaged.',
+    (f) => f.rebuild.partitionsInDoubt,
   ],
   kv_rebuild_bytes_total: [
     'Counts the bytes that were fetched from other owners to rebuild or take over partitions.',
@@ -348,6 +356,10 @@ export function metricTypeOf(name: string): 'counter' | 'gauge' {
 
 function quotaBytes({ status }: Figures, field: 'usedBytes' | 'bytesMax'): Record<string, number> {
   return Object.fromEntries(status.quotas?.list.map((quota) => [quota.prefix, quota[field]]) ?? []);
+}
+
+function refusedPartitions({ status }: Figures): number {
+  return status.refused?.partitions.length ?? 0;
 }
 
 function blockerSeconds(

@@ -40,6 +40,7 @@ export function vitalsOf({ parts, members, security, meter, loopDelay }: VitalsS
     repairPasses: passes,
     repairedRecords: repairsDone + writeBacks + kept + sent,
     versionClashes,
+    partitionsInDoubt: parts.epochs.counters.rebuild.partitionsInDoubt,
     origin: { directories: parts.membership.knownDirectories() },
     security: security.vitals(),
     updatesRefusal: (rules.refusalOf('updates') ?? rules.refusalOf('transactions'))?.message,

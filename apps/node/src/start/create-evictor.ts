@@ -1,6 +1,7 @@
 import { cacheBytesMaxOf } from '@kv/membership';
 import { Evictor, type EvictorPorts, type KeyUsage, travelMs } from '@kv/replication';
 
+import { awaitsRebuild } from '../epochs/damaged-copies.js';
 import type { NodeOptions } from '../options.js';
 import type { Sources } from '../server/parts.js';
 import type { NodeComposition } from '../simulator-hooks.js';
@@ -12,9 +13,11 @@ export function createEvictor(
 ): Evictor {
   const { engine, membership, clockFence, peers, health, coordinator, usage, timers, random, logger } = parts;
   const placement = () => parts.epochs.current.placement;
+  const refused = () => parts.epochs.current.refused;
   const evictorPorts: EvictorPorts = {
     ...{ engine, usage, placement, coordinator, timers, random, logger },
     clock: parts.clock,
+    refused,
     answerOf: (member) => peers.heartbeats.get(member),
     askForUsage: (member, question, timeoutMs) =>
       peers.askForUsage(member, question, timeoutMs + travelMs(health, member)),
@@ -23,7 +26,7 @@ export function createEvictor(
       membership.isAdmitted() &&
       clockFence.verdict() === 'ok' &&
       health.sickness === undefined &&
-      ![...engine.suspectPartitions].some((partition) => placement().owns(partition)),
+      !awaitsRebuild(parts.epochs.current, engine),
   };
   return new Evictor(
     { prefixes, memoryBytesMax: engine.stats().memoryBytesMax },

@@ -5,6 +5,7 @@ import {
   drawingOnReserve,
   type EngineOptions,
   type EnginePorts,
+  isReadError,
   openEngine,
   ownDirectory,
   type Reserves,
@@ -58,19 +59,22 @@ export async function openStores(
       partitions: identity.partitions,
       retainTombstones: seams.retainTombstones ?? true,
       reserves,
+      isOnlyCopy: directory.state.view.layout.copies === 1,
+      wasUsed: directory.hadStore,
     },
   );
   teardown.defer(() => opened.close());
   const engine = seams.engine?.(opened) ?? opened;
-  const explainDenial = (error: unknown): never => {
-    throw denialDetails(error) === '' ? error : dataDirectoryFailure(options.dataDirectory, error);
+  const explain = (error: unknown): never => {
+    const isOfFiles = denialDetails(error) !== '' || isReadError(error);
+    throw isOfFiles ? dataDirectoryFailure(options.dataDirectory, error) : error;
   };
-  const memory = await openMemberMemory(place, { ...ports, fileSystem }).catch(explainDenial);
+  const memory = await openMemberMemory(place, { ...ports, fileSystem }).catch(explain);
   teardown.defer(() => memory.close());
   const leadFile = await openLeadFile(
     { directory: options.dataDirectory, names },
     { fileSystem, logger },
-  ).catch(explainDenial);
+  ).catch(explain);
   teardown.defer(() => leadFile.close());
   const self = memberNumberOf(identity);
   const viewSeams = { ...soundViewDecisions, ...seams.viewDecisions };
@@ -132,7 +136,10 @@ function reservesOf(
 async function openStorage(
   options: NodeOptions,
   { syncs, ...ports }: DirectoryPorts & Pick<Stores, 'syncs'>,
-  place: Pick<EngineOptions, 'directory' | 'partitions' | 'retainTombstones' | 'reserves'>,
+  place: Pick<
+    EngineOptions,
+    'directory' | 'partitions' | 'retainTombstones' | 'reserves' | 'isOnlyCopy' | 'wasUsed'
+  >,
 ): Promise<StorageEngine> {
   try {
     return await openEngine(

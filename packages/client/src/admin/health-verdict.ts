@@ -33,6 +33,8 @@ export function verdictOf(
     if (status === undefined) return isPresumedUp(member) ? undefined : 'does not answer';
     if (!status.serving) return 'is starting or stopping, or its clock is wrong or unconfirmed';
     if (status.sick === true && level !== 'one') return 'is cut off from its peers, or its disk is slow';
+    if (status.refused?.partitions.includes(partition) === true)
+      return 'has a damaged copy, and awaits kv recover';
     return status.damagedPartitions.includes(partition) ? 'is rebuilding its data' : undefined;
   };
   const writeFault: FaultOf = (member, partition) => {

@@ -44,6 +44,8 @@ export interface EvictorPorts {
   readonly engine: Pick<StorageEngine, 'partitions' | 'readHashes' | 'keptBytes'>;
   readonly usage: KeyUsage;
   readonly placement: () => Placement;
+  /** Returns the partitions that this member refuses in the view of `placement`, where no delete succeeds. */
+  readonly refused?: (() => ReadonlySet<number>) | undefined;
   /** Returns a peer's last answer to a probe, or undefined if it does not answer. Each answer is a new object. */
   readonly answerOf: (member: number) => { readonly eviction?: EvictionReport | undefined } | undefined;
   /** Returns this member's `EvictionReport.isReady`. */
@@ -244,9 +246,10 @@ export class Evictor {
 
   #circlesOf(placement: Placement): readonly Circle[] {
     if (this.#view?.placement === placement) return this.#view.circles;
-    const { engine, random } = this.#ports;
+    const { engine, random, refused } = this.#ports;
     const lists = new Map<string, { readonly owners: readonly number[]; readonly partitions: number[] }>();
     for (let partition = 0; partition < engine.partitions; partition += 1) {
+      if (refused?.().has(partition) === true) continue;
       // While owners change, the old ones decide, because the new ones do not hold the records yet.
       const owners = placement.joint?.(partition)?.old ?? placement.owners(partition);
       const list = lists.get(owners.join()) ?? { owners, partitions: [] };

@@ -113,6 +113,8 @@ export type PartitionDigest =
       readonly words: Uint32Array;
       /** The replica may have lost records of the partition (rule 14). */
       readonly suspect: boolean;
+      /** The replica is suspect because its files were damaged. Default false. */
+      readonly isDamaged?: boolean | undefined;
       readonly purgedBelow: Timestamp;
       /** Whether the partition has promises, which `words` does not cover. Default false. */
       readonly hasPromises?: boolean | undefined;

@@ -39,7 +39,13 @@ function setUp(count: number, { failingClears = 0 } = {}) {
     },
     placement: { self: 1, owners: (partition: number) => [partition === count - 1 ? 1 : 2] },
   } as unknown as Background;
-  const counters = { partitionsRebuilt: 0, recordsMerged: 0, bytesMerged: 0, pauses: 0 };
+  const counters = {
+    partitionsRebuilt: 0,
+    partitionsInDoubt: 0,
+    recordsMerged: 0,
+    bytesMerged: 0,
+    pauses: 0,
+  };
   const rebuilding = { pauseMs: 100, counters, hasLostDisk: () => false, isIntact: () => false };
   new Dropper({ pauseMs: 100, pacer }, background).wake();
   new Rebuilder(rebuilding, background, {} as never).wake();

@@ -33,7 +33,7 @@ export class PartitionRebuild {
   readonly #background: Background;
   readonly #options: RebuildOptions;
   /** Owners that gave all they hold, and whether they may have lost records themselves. */
-  readonly #merged = new Map<number, { readonly isSuspect: boolean }>();
+  readonly #merged = new Map<number, { readonly isSuspect: boolean; readonly isDamaged: boolean }>();
   #isWhole = false;
   /** Sources are merged one after the other, because one may replace what another gave, and the second has little left to give. */
   #merging: Promise<void> = Promise.resolve();
@@ -72,6 +72,16 @@ export class PartitionRebuild {
     });
   }
 
+  /** Whether this copy and all others were damaged, so that the merge lacks what all of them have lost. */
+  get isInDoubt(): boolean {
+    const sources = [...this.#merged.values()];
+    return (
+      this.#background.engine.damagedPartitions.has(this.#partition) &&
+      sources.length > 0 &&
+      sources.every(({ isDamaged }) => isDamaged)
+    );
+  }
+
   #isEnough(others: number): boolean {
     const { decisions, replicationFactor, engine, placement } = this.#background;
     const partition = this.#partition;
@@ -104,7 +114,8 @@ export class PartitionRebuild {
     if (merge.replaces) this.#merged.clear();
     if (!(await merge.run())) return;
     for (const [other, state] of before) this.#merged.set(other, state);
-    this.#merged.set(source.member, { isSuspect: source.digest.suspect });
+    const { suspect: isSuspect, isDamaged = false } = source.digest;
+    this.#merged.set(source.member, { isSuspect, isDamaged });
   }
 
   /**

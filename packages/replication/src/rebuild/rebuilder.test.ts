@@ -31,7 +31,13 @@ function setUp(partitions: number, { failingClears = 0 } = {}) {
     engine: { suspectPartitions, clearSuspect },
     placement: { self: 1, owners: () => [1] },
   } as unknown as Background;
-  const counters = { partitionsRebuilt: 0, recordsMerged: 0, bytesMerged: 0, pauses: 0 };
+  const counters = {
+    partitionsRebuilt: 0,
+    partitionsInDoubt: 0,
+    recordsMerged: 0,
+    bytesMerged: 0,
+    pauses: 0,
+  };
   const options = { pauseMs: 100, counters, hasLostDisk: () => false, isIntact: () => false };
   const rebuilder = new Rebuilder(options, background, {} as never);
   markAll();

@@ -7,6 +7,8 @@ import { type MergeProgress, ProgressMeter } from './progress.js';
 /** Running totals since the start. */
 export interface RebuildCounters {
   partitionsRebuilt: number;
+  /** The partitions that were merged although all their replicas were damaged. */
+  partitionsInDoubt: number;
   /** The records and bytes that other owners sent for rebuilds, whether or not they were new here. */
   recordsMerged: number;
   bytesMerged: number;
@@ -61,7 +63,7 @@ export class Rebuilder {
 
   progress(): MergeProgress | undefined {
     const suspects = [...this.#background.engine.suspectPartitions];
-    return this.#meter?.progress(suspects.filter((each) => !isForeign(this.#background, each)).length);
+    return this.#meter?.progress(suspects.filter((each) => this.#isDue(each)).length);
   }
 
   /** Looks for suspect partitions. It is called at the start, and whenever partitions were marked suspect. */
@@ -70,7 +72,7 @@ export class Rebuilder {
     for (const partition of this.#background.engine.suspectPartitions) {
       if (this.#running.size >= rebuildsMax) return;
       if (this.#running.has(partition) || this.#paused.has(partition)) continue;
-      if (isForeign(this.#background, partition)) continue;
+      if (!this.#isDue(partition)) continue;
       if (!this.#rebuilt.includes(partition)) void this.#run(partition);
     }
   }
@@ -93,6 +95,10 @@ export class Rebuilder {
     this.#cancelPause?.();
   }
 
+  #isDue(partition: number): boolean {
+    return !isForeign(this.#background, partition) && this.#background.refused?.has(partition) !== true;
+  }
+
   async #run(partition: number): Promise<void> {
     const life = this.#life;
     this.#meter ??= new ProgressMeter(this.#background.clock);
@@ -101,6 +107,7 @@ export class Rebuilder {
     if (life !== this.#life || this.#stopped) return;
     this.#running.delete(partition);
     if (isWhole) {
+      if (this.#rebuilds.get(partition)?.isInDoubt === true) this.#countInDoubt(partition);
       this.#rebuilds.delete(partition);
       this.#rebuilt.push(partition);
       void this.#clear();
@@ -185,6 +192,16 @@ export class Rebuilder {
     else if (clock.monotonicMs() - this.#loggedAtMs < rebuildLogIntervalMs) return;
     this.#loggedAtMs = clock.monotonicMs();
     logger.info({ rebuilt: meter.partitionsDone, left, leftMs }, 'partitions rebuilt');
+  }
+
+  /** Only the first partition is logged, because one missing file affects all of them. */
+  #countInDoubt(partition: number): void {
+    this.#counters.partitionsInDoubt += 1;
+    if (this.#counters.partitionsInDoubt > 1) return;
+    this.#background.logger.warn(
+      { partition },
+      'writes may be lost for good, because all replicas of a partition were damaged: run kv doctor',
+    );
   }
 
   #pause(): void {

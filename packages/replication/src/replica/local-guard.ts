@@ -32,7 +32,14 @@ export class LocalGuard {
   }
 
   refusalOf(partition: number): ErrorCode | undefined {
-    return this.#ports.view.owns(partition) ? undefined : 'wrong-epoch';
+    const { view } = this.#ports;
+    if (!view.owns(partition)) return 'wrong-epoch';
+    return this.refusesAny && view.refused?.().has(partition) === true ? 'corrupt' : undefined;
+  }
+
+  /** Whether this member holds the only copy of some partition, and that copy is damaged (rule 14). */
+  get refusesAny(): boolean {
+    return (this.#ports.view.refused?.().size ?? 0) > 0;
   }
 
   /** Returns `overloaded` while the disk is so far behind that this replica appends nothing more. Repair brings it the records later. */

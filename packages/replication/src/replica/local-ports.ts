@@ -38,6 +38,8 @@ export interface LocalView {
   epoch(): number;
   /** Whether this member is an owner of the partition. */
   owns(partition: number): boolean;
+  /** Returns the partitions whose only copy is here, and is damaged (rule 14). By default there is none. */
+  refused?(): ReadonlySet<number>;
   /**
    * Returns the incarnations of the members that ever lost data, this one included. That of any other member is 1 (rule
    * 15).

@@ -88,6 +88,7 @@ export class LocalReads {
     const guard = this.#guard;
     const refusal = guard.merge(at) ?? (view.isAdmitted?.() === false ? 'unavailable' : undefined);
     if (refusal !== undefined) return guard.refuse(refusal);
+    if (guard.refusesAny) return guard.refuse('corrupt');
     try {
       const { purgeFloor } = guard;
       const suspects = new Set(engine.suspectPartitions);
@@ -152,6 +153,7 @@ export class LocalReads {
       words: engine.digest(partition),
       purgedBelow,
       suspect: guard.abstains(partition),
+      isDamaged: engine.damagedPartitions.has(partition) || undefined,
       hasPromises: engine.promises.sizeOf(partition) > 0,
     };
   }

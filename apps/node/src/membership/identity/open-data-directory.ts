@@ -1,9 +1,10 @@
-import { isErrorCode } from '@kv/errors';
+import { isErrorCode, KvError } from '@kv/errors';
 import { movedAddresses } from '@kv/membership';
 import {
   denialDetails,
   type DirectoryLock,
   type FileSystem,
+  isReadError,
   ownerAdvice,
   refuseStoreDirectory,
 } from '@kv/storage';
@@ -33,8 +34,12 @@ export interface DataDirectory extends Resolved {
   readonly engineDirectory: string;
   /** The names that the directory held when it was opened. */
   readonly names: readonly string[];
+  /** Whether a storage engine has run in the directory before. */
+  readonly hadStore: boolean;
   release(): Promise<void>;
 }
+
+type Identified = Resolved & Pick<DataDirectory, 'hadStore'>;
 
 /**
  * Locks the directory and reads its identity. In a new directory it writes the identity before anything else.
@@ -46,7 +51,13 @@ export async function openDataDirectory(options: NodeOptions, ports: Ports): Pro
   const { dataDirectory: directory } = options;
   if (directory === memoryDirectory) {
     const resolved = await createIdentity(options, ports);
-    return { ...resolved, engineDirectory: memoryDirectory, names: [], release: () => Promise.resolve() };
+    return {
+      ...resolved,
+      engineDirectory: memoryDirectory,
+      names: [],
+      hadStore: false,
+      release: () => Promise.resolve(),
+    };
   }
   const checkNames = (names: readonly string[]): Promise<void> =>
     refuseStoreDirectory(ports.fileSystem, directory, names);
@@ -70,7 +81,7 @@ export async function openDataDirectory(options: NodeOptions, ports: Ports): Pro
   }
 }
 
-async function identify(options: NodeOptions, ports: Ports, names?: readonly string[]): Promise<Resolved> {
+async function identify(options: NodeOptions, ports: Ports, names: readonly string[]): Promise<Identified> {
   const { fileSystem } = ports;
   const { dataDirectory: directory } = options;
   const stored = await readNodeFile(directory, fileSystem, names);
@@ -85,20 +96,21 @@ async function identify(options: NodeOptions, ports: Ports, names?: readonly str
       // view.json is written last. After a crash in between, the dismissal in the old one makes the next start repeat this.
       await writeNodeFile(directory, refounded.identity, fileSystem);
       await writeViewFile(directory, refounded.state, fileSystem);
-      return identify(options, ports);
+      return identify(options, ports, await fileSystem.list(directory));
     }
     const confirmed = await confirmIdentity(options, { identity: stored, stored: state }, ports);
     // A move is durable before anybody is called.
     if (confirmed.state !== state && movedAddresses(confirmed.state.view).length > 0)
       await writeViewFile(directory, confirmed.state, fileSystem);
-    return confirmed;
+    // The member's memory is first written after the engine has opened, so an interrupted first start leaves none.
+    return { ...confirmed, hadStore: names.includes(memberMemoryName) };
   }
   await refuseUsed(directory, fileSystem);
   const resolved = await createIdentity(options, ports);
   // node.json is written last, because it marks the directory as used.
   await writeViewFile(directory, resolved.state, fileSystem);
   await writeNodeFile(directory, resolved.identity, fileSystem);
-  return resolved;
+  return { ...resolved, hadStore: false };
 }
 
 /** Gives a premature founder a new identity. Its store is empty, and its files describe the cluster that it gives up. */
@@ -126,10 +138,7 @@ async function refuseUsed(directory: string, fileSystem: FileSystem): Promise<vo
     throw error;
   });
   if (!names.includes(storeManifestName)) return;
-  throw new StartFailure(
-    'data-directory',
-    `--data-dir: ${directory} holds data, but node.json, which says whose it is, is missing: restore that file, or remove the directory if its data may be lost`,
-  );
+  throw new KvError('corrupt', `${directory} holds data, but node.json, which says whose it is, is missing`);
 }
 
 /** Turns any error into a StartFailure whose message names the directory. */
@@ -138,6 +147,15 @@ export function dataDirectoryFailure(directory: string, error: unknown): StartFa
   const { code, message, cause } = error as { code?: unknown; message?: string; cause?: unknown };
   const facts = { cause: error, ...(isErrorCode(code) ? { code } : {}) };
   const sentence = (message ?? String(error)) + denialDetails(error) + ownerAdvice(cause ?? error, directory);
+  const isDamaged = code === 'corrupt' || isReadError(cause ?? error);
   const named = sentence.includes(directory) ? sentence : `${directory}: ${sentence}`;
-  return new StartFailure('data-directory', `--data-dir: cannot use the data directory: ${named}`, facts);
+  return new StartFailure(
+    'data-directory',
+    `--data-dir: cannot use the data directory: ${named}${isDamaged ? damageAdvice : ''}`,
+    facts,
+  );
 }
+
+/** A node with a damaged file may not know whether it has peers. So the advice covers both cases, and deletes nothing. */
+const damageAdvice =
+  '. If that lasts, move the directory to another path OLD, and start the node with its flags and an empty directory. Other replicas rebuild it. If it held the only copy, do what kv doctor says, and then copy the entries back: kv storage dump OLD | kv import';

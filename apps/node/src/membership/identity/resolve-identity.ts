@@ -83,7 +83,7 @@ export function refoundedIdentity(told: NodeOptions, stored: NodeIdentity): Reso
 function foundersState(options: NodeOptions, identity: NodeIdentity): ViewState {
   const { clusterId, peers, partitions, replicationFactor: copies, isGrouped } = identity;
   if (peers.length === 0 || (isGrouped === true && foundingOf(identity, clusterId) === undefined))
-    throw new KvError('corrupt', 'view.json is missing: start the node with an empty directory');
+    throw new KvError('corrupt', 'view.json is missing');
   // A small cluster has a copy on each member, and gets more as it grows.
   const wanted =
     copies < peers.length

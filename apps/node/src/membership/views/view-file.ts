@@ -53,7 +53,7 @@ export async function readViewFile(
   const { format: found, ...state } = openSealedJson(bytes) ?? {};
   if (found === format) return completed(state as unknown as ViewState);
   if (found !== undefined) throw new KvError('unimplemented', `${name} is of a newer release`);
-  throw new KvError('corrupt', `${directory}/${name} is damaged: start the node with an empty directory`);
+  throw new KvError('corrupt', `${directory}/${name} is damaged`);
 }
 
 /** Adds `moves` to the members, because an earlier release did not store it. */

@@ -56,7 +56,11 @@ export interface ChangeResponse {
   loweredFactor: number;
   /** Older releases leave out both spreads. */
   spreadBefore: Spread | undefined;
-  spreadAfter: Spread | undefined;
+  spreadAfter:
+    | Spread
+    | undefined;
+  /** How many of `partitions_in_doubt` have one copy, which is damaged. They keep their intact records. */
+  partitionsDamaged?: number | undefined;
 }
 
 /** How widely the partitions are scattered over the members. */
@@ -283,6 +287,7 @@ class ChangeResponseFields implements ChangeResponse {
   loweredFactor: ChangeResponse["loweredFactor"] = 0;
   spreadBefore: ChangeResponse["spreadBefore"] = undefined;
   spreadAfter: ChangeResponse["spreadAfter"] = undefined;
+  partitionsDamaged: ChangeResponse["partitionsDamaged"] = undefined;
 }
 
 function createBaseChangeResponse(): ChangeResponse {
@@ -327,6 +332,9 @@ export const ChangeResponse = {
     }
     if (message.spreadAfter !== undefined) {
       Spread.encode(message.spreadAfter, writer.uint32(90).fork()).ldelim();
+    }
+    if (message.partitionsDamaged !== undefined) {
+      writer.uint32(96).uint32(message.partitionsDamaged);
     }
     return writer;
   },
@@ -435,6 +443,13 @@ export const ChangeResponse = {
 
           message.spreadAfter = Spread.decode(reader, reader.uint32());
           continue;
+        case 12:
+          if (tag !== 96) {
+            break;
+          }
+
+          message.partitionsDamaged = reader.uint32();
+          continue;
       }
       if ((tag & 7) === 4 || tag === 0) {
         break;
@@ -464,6 +479,7 @@ export const ChangeResponse = {
     message.spreadAfter = (object.spreadAfter !== undefined && object.spreadAfter !== null)
       ? Spread.fromPartial(object.spreadAfter)
       : undefined;
+    message.partitionsDamaged = object.partitionsDamaged ?? undefined;
     return message;
   },
 };

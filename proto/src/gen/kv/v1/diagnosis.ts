@@ -64,7 +64,11 @@ export interface VitalsResponse {
     | boolean
     | undefined;
   /** Nodes before release 0.9 leave this out. */
-  origin?: Origin | undefined;
+  origin?:
+    | Origin
+    | undefined;
+  /** The partitions that the node has rebuilt since its start although all their replicas were damaged. They may have lost writes. */
+  partitionsInDoubt?: number | undefined;
 }
 
 /** Tells a cluster from one that was made anew with the same --peers, and so has the same id. */
@@ -192,6 +196,7 @@ class VitalsResponseFields implements VitalsResponse {
   sickness: VitalsResponse["sickness"] = undefined;
   clockLacksVotes: VitalsResponse["clockLacksVotes"] = undefined;
   origin: VitalsResponse["origin"] = undefined;
+  partitionsInDoubt: VitalsResponse["partitionsInDoubt"] = undefined;
 }
 
 function createBaseVitalsResponse(): VitalsResponse {
@@ -252,6 +257,9 @@ export const VitalsResponse = {
     }
     if (message.origin !== undefined) {
       Origin.encode(message.origin, writer.uint32(138).fork()).ldelim();
+    }
+    if (message.partitionsInDoubt !== undefined) {
+      writer.uint32(144).uint32(message.partitionsInDoubt);
     }
     return writer;
   },
@@ -392,6 +400,13 @@ export const VitalsResponse = {
 
           message.origin = Origin.decode(reader, reader.uint32());
           continue;
+        case 18:
+          if (tag !== 144) {
+            break;
+          }
+
+          message.partitionsInDoubt = reader.uint32();
+          continue;
       }
       if ((tag & 7) === 4 || tag === 0) {
         break;
@@ -427,6 +442,7 @@ export const VitalsResponse = {
     message.origin = (object.origin !== undefined && object.origin !== null)
       ? Origin.fromPartial(object.origin)
       : undefined;
+    message.partitionsInDoubt = object.partitionsInDoubt ?? undefined;
     return message;
   },
 };

@@ -380,7 +380,11 @@ export interface PartitionDigest {
   /** Refused: an error code of kv.v1.Error; empty otherwise. */
   refusal: string;
   /** The sender keeps promises of the partition. They are no part of the words. */
-  hasPromises?: boolean | undefined;
+  hasPromises?:
+    | boolean
+    | undefined;
+  /** The sender is suspect because its files were damaged. */
+  isDamaged?: boolean | undefined;
 }
 
 export interface DigestResponse {
@@ -2760,6 +2764,7 @@ class PartitionDigestFields implements PartitionDigest {
   purgeFloor: PartitionDigest["purgeFloor"] = 0;
   refusal: PartitionDigest["refusal"] = "";
   hasPromises: PartitionDigest["hasPromises"] = undefined;
+  isDamaged: PartitionDigest["isDamaged"] = undefined;
 }
 
 function createBasePartitionDigest(): PartitionDigest {
@@ -2782,6 +2787,9 @@ export const PartitionDigest = {
     }
     if (message.hasPromises !== undefined) {
       writer.uint32(40).bool(message.hasPromises);
+    }
+    if (message.isDamaged !== undefined) {
+      writer.uint32(48).bool(message.isDamaged);
     }
     return writer;
   },
@@ -2828,6 +2836,13 @@ export const PartitionDigest = {
 
           message.hasPromises = reader.bool();
           continue;
+        case 6:
+          if (tag !== 48) {
+            break;
+          }
+
+          message.isDamaged = reader.bool();
+          continue;
       }
       if ((tag & 7) === 4 || tag === 0) {
         break;
@@ -2847,6 +2862,7 @@ export const PartitionDigest = {
     message.purgeFloor = object.purgeFloor ?? 0;
     message.refusal = object.refusal ?? "";
     message.hasPromises = object.hasPromises ?? undefined;
+    message.isDamaged = object.isDamaged ?? undefined;
     return message;
   },
 };

@@ -77,7 +77,11 @@ export interface Heartbeat {
     | EvictionReport
     | undefined;
   /** Clients keep the member busy, so transfers rest. */
-  isUnderLoad?: boolean | undefined;
+  isUnderLoad?:
+    | boolean
+    | undefined;
+  /** The suspects that the member refuses until a recovery, as bits like `suspects`. Absent if there is none. */
+  refused?: Buffer | undefined;
 }
 
 /** What a member lets be evicted, and how much it needs that. */
@@ -657,6 +661,7 @@ class HeartbeatFields implements Heartbeat {
   headroom: Heartbeat["headroom"] = undefined;
   eviction: Heartbeat["eviction"] = undefined;
   isUnderLoad: Heartbeat["isUnderLoad"] = undefined;
+  refused: Heartbeat["refused"] = undefined;
 }
 
 function createBaseHeartbeat(): Heartbeat {
@@ -718,6 +723,9 @@ export const Heartbeat = {
     }
     if (message.isUnderLoad !== undefined) {
       writer.uint32(176).bool(message.isUnderLoad);
+    }
+    if (message.refused !== undefined) {
+      writer.uint32(186).bytes(message.refused);
     }
     return writer;
   },
@@ -855,6 +863,13 @@ export const Heartbeat = {
 
           message.isUnderLoad = reader.bool();
           continue;
+        case 23:
+          if (tag !== 186) {
+            break;
+          }
+
+          message.refused = reader.bytes() as Buffer;
+          continue;
       }
       if ((tag & 7) === 4 || tag === 0) {
         break;
@@ -891,6 +906,7 @@ export const Heartbeat = {
       ? EvictionReport.fromPartial(object.eviction)
       : undefined;
     message.isUnderLoad = object.isUnderLoad ?? undefined;
+    message.refused = object.refused ?? undefined;
     return message;
   },
 };
