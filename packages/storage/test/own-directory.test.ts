@@ -1,7 +1,7 @@
 /** A store on the real file system, whose path comes to mean another directory. */
 import * as fs from 'node:fs';
 import { tmpdir } from 'node:os';
-import { dirname, join } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 
 import { afterEach, beforeEach, describe, expect, it, jest } from '@jest/globals';
 import { createMemoryFileSystem } from '@kv/testing';
@@ -21,6 +21,7 @@ beforeEach(() => {
 });
 
 afterEach(() => {
+  jest.restoreAllMocks();
   process.chdir(home);
   fs.rmSync(root, { recursive: true });
 });
@@ -110,6 +111,23 @@ function forwarding(real: FileSystem, name: string | symbol): unknown {
     await store.close();
     expect(logger.warn.mock.calls).toEqual([[expect.anything(), expect.stringContaining('are lost')]]);
     expect(fs.readdirSync(data)).toEqual([]);
+  });
+
+  it('closes with a process warning after a move that copies, if it has no logger', async () => {
+    const emitWarning = jest.spyOn(process, 'emitWarning').mockImplementation(() => undefined);
+    const store = await storeWith(data, 'copied');
+    fs.cpSync(data, aside, { recursive: true, filter: (path) => !basename(path).startsWith('LOCK') });
+    fs.rmSync(data, { recursive: true });
+    fs.renameSync(aside, data);
+    await store.put('key', 'lost');
+    await store.close();
+    expect(await valueIn(data)).toBe('copied');
+    expect(emitWarning.mock.calls).toEqual([
+      [
+        expect.stringContaining('are lost'),
+        { code: 'KV_DIRECTORY_DELETED', detail: expect.stringContaining(data) },
+      ],
+    ]);
   });
 
   const hasTwoFileSystems =

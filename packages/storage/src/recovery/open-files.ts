@@ -17,6 +17,7 @@ import type { Checkpoints } from '../checkpoint/checkpoints.js';
 import { DirectoryLostError, isDirectoryDeleted } from '../system/directory-lost.js';
 import { isSystemError } from '../system/file-errors.js';
 import { ownDirectory } from '../system/own-directory.js';
+import { warnUser } from '../system/warn-user.adapter.js';
 import { inChain, type ManifestFile, type PurgeFloors } from './manifest.js';
 import { guardManifest } from './manifest-guard.js';
 import { releaseOldFiles } from './old-files.js';
@@ -136,10 +137,8 @@ async function noteEnd(logFiles: LogFiles, logger: Logger | undefined): Promise<
     // The caller must learn that its data is no longer at the path. But tests often delete a directory before they close it.
     if (error instanceof DirectoryLostError && !error.isRemoved) throw error;
     if (isDirectoryDeleted(error)) {
-      logger?.warn(
-        { err: error },
-        'the directory was deleted or moved to another file system: writes since then are lost',
-      );
+      const message = 'the directory was deleted, or moved by copying it: writes since then are lost';
+      warnUser(logger, message, { code: 'KV_DIRECTORY_DELETED', cause: error });
       return;
     }
     // This failure loses nothing, because all writes are on stable storage.

@@ -28,6 +28,7 @@ import {
 import { kernelLockPrefix } from '../recovery/file-names.js';
 import { refuseLevelDb } from '../recovery/leveldb-directory.js';
 import { pause } from './system-ports.adapter.js';
+import { warnUser } from './warn-user.adapter.js';
 
 export interface LockPorts extends ProcessPorts {
   readonly openLocked: OpenLocked | undefined;
@@ -138,9 +139,7 @@ async function listenIfPossible(
 
 function warnOfNoSocket(directory: string, failure: Error, { logger }: LockPorts): void {
   const message = `the lock of ${directory} cannot keep other containers out, because no socket can be made there: never let two containers use this directory at once, or move it to a local file system`;
-  if (logger === undefined)
-    process.emitWarning(message, { code: 'KV_LOCK_WITHOUT_SOCKET', detail: failure.message });
-  else logger.warn({ err: failure }, message);
+  warnUser(logger, message, { code: 'KV_LOCK_WITHOUT_SOCKET', cause: failure });
 }
 
 async function contend(contender: Contender): Promise<void> {

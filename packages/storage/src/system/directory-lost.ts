@@ -34,6 +34,6 @@ export class DirectoryLostError extends KvError {
   }
 }
 
-export function isDirectoryDeleted(error: unknown): boolean {
+export function isDirectoryDeleted(error: unknown): error is DirectoryLostError {
   return error instanceof DirectoryLostError && error.loss === 'deleted';
 }
