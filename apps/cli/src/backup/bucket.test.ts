@@ -132,6 +132,7 @@ it.each([
 it.each<[string, Answer]>([
   ['gets 503', refusal(503, 'SlowDown')],
   ['gets 400 RequestTimeout', refusal(400, 'RequestTimeout')],
+  ['gets 409 OperationAborted', refusal(409, 'OperationAborted')],
   ['is cut off', (response) => response.destroy()],
 ])('reports an upload that %s at once, and reads the file back if it fails again', async (_, failure) => {
   answers = [listing, failure, failure, ok('hello')];
@@ -148,6 +149,12 @@ it('repeats the uploads of a single run for a minute', async () => {
   await withBucket(write, { repeatsUploads: true });
   await expect(withBucket(write, { repeatsUploads: true })).rejects.toThrow('SlowDown');
   expect(Math.round(sleptMs / 60_000)).toBe(1);
+});
+
+it('repeats the upload of a single run that gets 409 OperationAborted', async () => {
+  answers = [refusal(409, 'OperationAborted'), ok('')];
+  await withBucket(write, { repeatsUploads: true });
+  expect(requests.map(({ method }) => method)).toEqual(['PUT', 'PUT']);
 });
 
 it('deletes a file that is gone, but reports a refused delete', async () => {

@@ -23,6 +23,9 @@ const retryDelayMsMin = 250;
 const retryDelayMsMax = 8_000;
 const transientStatuses = new Set([408, 429, 500, 502, 503, 504]);
 
+/** S3 asks for another try with these errors, although their statuses 400 and 409 otherwise mean a refusal. */
+const transientErrors = new Set(['RequestTimeout', 'OperationAborted']);
+
 type Tries = 'once' | 'repeated';
 type Send<Result> = (client: S3Client) => Promise<Result>;
 
@@ -138,8 +141,7 @@ function download(place: Place, tries: Tries, file: string): Promise<Buffer> {
 }
 
 function isTransient(error: BucketError, hasSucceeded: boolean): boolean {
-  // S3 gives this error the status 400.
-  if (error.name === 'RequestTimeout') return true;
+  if (transientErrors.has(error.name)) return true;
   const status = error.$metadata?.httpStatusCode;
   if (status !== undefined) return status === 200 || transientStatuses.has(status);
   // Until a request has succeeded, a wrong address or missing credentials are likelier than an outage.
