@@ -6,6 +6,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { describe, expect, it, jest } from '@jest/globals';
 import { KvError } from '@kv/errors';
 
+import { SeriesWriter } from '../src/backup/files.js';
 import { Follower } from '../src/backup/follower.js';
 import {
   backUp,
@@ -187,6 +188,42 @@ describe('a follower', () => {
       await follower.mark(afterMs);
       await until(async () => follower.watches[0]!.isOver && (await list())['exports']!.length === 2);
       await follower.stop();
+    },
+  );
+
+  it.each([
+    { baseMebibytes: 1, changesMebibytes: 1_024 },
+    { baseMebibytes: 2_048, changesMebibytes: 2_049 },
+  ])(
+    'ends a base of $baseMebibytes MiB within its hour at $changesMebibytes MiB of changes',
+    async ({ baseMebibytes, changesMebibytes }) => {
+      let polls = 0;
+      const follower = follow({
+        sleep: (ms: number, signal: AbortSignal) => {
+          if (ms > 0) polls += 1;
+          return sleep(1, 0, { signal });
+        },
+      });
+      // Compressing gigabytes would take too long, so the writer only reports such a length.
+      const add = jest.spyOn(SeriesWriter.prototype, 'add');
+      const putMebibytes = (count: number): Promise<void> => {
+        add.mockReturnValueOnce(count * 1024 ** 2);
+        return follower.put('a', 'large');
+      };
+      store('a', '1');
+      await putMebibytes(baseMebibytes);
+      await follower.mark(0);
+      await until(async () => (await list())['exports']!.length === 1);
+      await putMebibytes(changesMebibytes - 1);
+      polls = 0;
+      await until(() => polls > 1);
+      expect(follower.watches).toHaveLength(1);
+      await putMebibytes(1);
+      await until(() => follower.watches.length === 2);
+      add.mockRestore();
+      await follower.mark(1_000);
+      await until(() => follower.watches[0]!.isOver);
+      expect((await follower.stop()).code).toBe(0);
     },
   );
 

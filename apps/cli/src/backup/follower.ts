@@ -13,6 +13,9 @@ const baseAgeMsMax = 24 * 3_600_000;
 /** A base that its changes have outgrown still lasts this long, because each new one costs an export and a listing of all files. */
 const baseAgeMsMin = 3_600_000;
 
+/** An outgrown base ends sooner once its changes have this many characters, because a restore must read them all. */
+const changesLengthMax = 1024 ** 3;
+
 /** A failed export is repeated after this time. */
 const exportPauseMs = 60_000;
 
@@ -99,7 +102,7 @@ export class Follower {
           return err.line('the destination has lost files of the current base, so a new one begins');
         }
       }
-      if (sinceMs(recording.beganMs) >= (recording.hasOutgrownBase ? baseAgeMsMin : baseAgeMsMax)) return;
+      if (sinceMs(recording.beganMs) >= lifetimeMsOf(recording)) return;
       await io.sleep(pollMs, signal);
     }
   }
@@ -133,4 +136,9 @@ export class Follower {
       return undefined;
     }
   }
+}
+
+function lifetimeMsOf({ hasOutgrownBase, changesLength }: Recording): number {
+  if (!hasOutgrownBase) return baseAgeMsMax;
+  return changesLength < changesLengthMax ? baseAgeMsMin : 0;
 }

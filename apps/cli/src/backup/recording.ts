@@ -71,10 +71,14 @@ export class Recording {
     this.ended = this.#run();
   }
 
+  /** The characters of the changes that were recorded after the base. */
+  get changesLength(): number {
+    return this.#length - (this.#baseLength ?? this.#length);
+  }
+
   /** Whether the changes are larger than the base. A base counts as one full file at least. */
   get hasOutgrownBase(): boolean {
-    const base = this.#baseLength ?? Infinity;
-    return this.#length - base > Math.max(base, fileLengthMax);
+    return this.changesLength > Math.max(this.#baseLength ?? 0, fileLengthMax);
   }
 
   /** Returns whether the destination still lists all files that were stored. */
