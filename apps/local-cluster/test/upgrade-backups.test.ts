@@ -1,7 +1,14 @@
 import { expect, it } from '@jest/globals';
 
 import { eventually } from './eventually.js';
-import { eighthRelease, isInHistory, loadReleased, ninthRelease, tenthRelease } from './released.js';
+import {
+  eighthRelease,
+  eleventhRelease,
+  isInHistory,
+  loadReleased,
+  ninthRelease,
+  tenthRelease,
+} from './released.js';
 import { kvEnvironment, runKv, startCommand } from './run-command.js';
 import { createStage } from './stage.js';
 
@@ -18,6 +25,7 @@ const stage = createStage();
   { release: '0.8', commit: eighthRelease, keeps: 'for 7 days', keys: undefined },
   { release: '0.9', commit: ninthRelease, keeps: 'for 30 days', keys: 1 },
   { release: '0.10', commit: tenthRelease, keeps: 'for 30 days', keys: 1 },
+  { release: '0.11', commit: eleventhRelease, keeps: 'for 30 days', keys: 1 },
 ])(
   'lists and restores what kv backup of release $release has stored, and adds a backup that is kept $keeps (needs the git history)',
   async ({ commit, keeps, keys }) => {

@@ -6,6 +6,7 @@ import * as today from '@kv/storage';
 
 import {
   eighthRelease,
+  eleventhRelease,
   fifthRelease,
   isInHistory,
   loadReleased,
@@ -78,6 +79,7 @@ async function expectWhole(storage: typeof today, directory: string): Promise<vo
       eighthRelease,
       ninthRelease,
       tenthRelease,
+      eleventhRelease,
     ])(
       'are opened whole by the release at %s',
       async (commit) => expectWhole((await loadReleased(commit)).storage, await imageOf(crashed)),
@@ -89,6 +91,7 @@ async function expectWhole(storage: typeof today, directory: string): Promise<vo
       eighthRelease,
       ninthRelease,
       tenthRelease,
+      eleventhRelease,
     ])(
       'are opened whole if the release at %s has written them',
       async (commit) => expectWhole(today, await crashedBy((await loadReleased(commit)).storage)),

@@ -1,4 +1,4 @@
 import { describeUpgradeFrom } from './released-upgrade.js';
-import { tenthRelease } from './released.js';
+import { eleventhRelease } from './released.js';
 
-describeUpgradeFrom(tenthRelease, { isUnderFullLoad: true });
+describeUpgradeFrom(eleventhRelease, { isUnderFullLoad: true });

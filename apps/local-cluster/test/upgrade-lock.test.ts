@@ -22,6 +22,7 @@ jest.setTimeout(600_000);
   ['0.8', releases.eighthRelease],
   ['0.9', releases.ninthRelease],
   ['0.10', releases.tenthRelease],
+  ['0.11', releases.eleventhRelease],
 ])('the lock and release %s (needs the git history)', (_, commit) => {
   const stage = createStage({ isOnDisk: true });
 

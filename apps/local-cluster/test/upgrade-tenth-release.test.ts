@@ -1,0 +1,4 @@
+import { describeUpgradeFrom } from './released-upgrade.js';
+import { tenthRelease } from './released.js';
+
+describeUpgradeFrom(tenthRelease);
