@@ -18,7 +18,7 @@ import { nodeView } from './node-view.js';
 import { usageRoutes } from './usage-routes.js';
 
 export interface RouteSources {
-  readonly parts: Pick<NodeParts, 'identity' | 'epochs' | 'views' | 'heartbeat'>;
+  readonly parts: Pick<NodeParts, 'identity' | 'engine' | 'epochs' | 'views' | 'heartbeat'>;
   readonly services: NodeServices;
   readonly survey: Survey;
   readonly clock: Clock;
