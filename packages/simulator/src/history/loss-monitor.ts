@@ -82,6 +82,11 @@ export class LossMonitor {
     return this.#allow(view, { ...nothing, doubtfulPartitions });
   }
 
+  /** A single node that answers before it syncs may lose the latest writes of any partition with its power. */
+  onlyCopyLostPower(view: View): AllowedLoss {
+    return this.#allow(view, { ...nothing, doubtfulPartitions: [...ownerLists(view.layout).keys()] });
+  }
+
   /** Whether a write of this key that was sent at that time may be lost. */
   covers(key: string, sentMs: number): boolean {
     return this.losses.some((loss) => sentMs <= loss.atMs && loss.includes(key));

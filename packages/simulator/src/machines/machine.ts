@@ -81,6 +81,8 @@ export class Machine {
   /** Whether the node stands in for one of release 0.4. A change takes effect at its next start. */
   hasOlderRelease = false;
   mayRollBack = true;
+  /** Whether the system tells the node a boot id. A change takes effect at its next start. */
+  knowsBootId = true;
   pageMode: PageMode | undefined;
   /** A stray machine is a spare that runs as a cluster of its own. No checker observes that cluster. */
   #isStray = false;
@@ -467,7 +469,7 @@ export class Machine {
       timers,
       random,
       loopDelay: process.cpu && simulatedLoopDelay({ clock: this.clock, timers }),
-      bootId: `${this.id}-${this.#boots}`,
+      bootId: this.knowsBootId ? `${this.id}-${this.#boots}` : undefined,
       logger: createTraceLogger(world, process.name),
       transport: this.hasOlderRelease
         ? withoutHomes(transport, (error) => world.caught(error))

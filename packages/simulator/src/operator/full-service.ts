@@ -1,7 +1,7 @@
 import { isStandby } from '@kv/membership';
 
 import type { EvidenceCollector } from '../history/evidence.js';
-import { partitionOf } from '../history/partition-of.js';
+import { keyOfEachPartition } from '../history/partition-of.js';
 import type { Probe, Probes } from '../history/probes.js';
 import { inUse, type Machine } from '../machines/machine.js';
 
@@ -34,7 +34,7 @@ export async function lackOfService(
   if (astray !== undefined) return `${astray.id} looks for a member at an address where none is`;
   if (!isSettled({ machines, evidence })) return 'a change of members has not ended';
   if (!isProbed) return undefined;
-  const keys = keyOfEachPartition(partitions);
+  const keys = [...keyOfEachPartition(partitions).values()];
   for (const kind of ['put', 'get', 'delete'] as const) {
     const [failure] = await probes.run(keys.map((key): Probe => ({ kind, key, level: 'all' })));
     if (failure !== undefined) return `${kind} fails: ${failure.message}`;
@@ -56,12 +56,4 @@ export function isSettled({ machines, evidence }: Pick<ServicePorts, 'machines' 
 function textOf({ id, node, startFailures }: Machine): string {
   const failure = node === undefined ? (startFailures.at(-1) as Error | undefined) : undefined;
   return failure === undefined ? id : `${id} (${failure.message})`;
-}
-
-function keyOfEachPartition(partitions: number): string[] {
-  const keys = new Map<number, string>();
-  for (let number = 0; keys.size < partitions; number += 1) {
-    keys.set(partitionOf(`probe${number}`, partitions), `probe${number}`);
-  }
-  return [...keys.values()];
 }

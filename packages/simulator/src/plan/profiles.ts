@@ -280,6 +280,20 @@ export const profiles = {
       'staged-move',
     ],
   },
+  /** A single node finds its files damaged, is killed, and loses its power. */
+  'only-copy': {
+    faults: {},
+    nodes: [1],
+    safetyMs: 32_000,
+    operations: 600,
+    isScripted: true,
+    durabilities: ['always', 'interval', 'os'],
+    deleteShare: 0.2,
+    coldShare: 0.15,
+    scanShare: 0.02,
+    workloads: [{}, { hasUpdates: true }],
+    staged: ['staged-only-copy-damaged', 'staged-only-copy-crashed'],
+  },
   full: {
     faults: {},
     nodes: [5],

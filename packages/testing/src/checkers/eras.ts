@@ -32,10 +32,14 @@ function weakened(history: History, losses: readonly Loss[]): History {
     losses.some((loss) => beganMs <= loss.atMs && loss.includes(key));
   const weaken = <Each extends Operation | UpdateOperation | WatchedChange>(operation: Each): Each =>
     isLost(operation) ? { ...operation, level: 'one' } : operation;
-  const { operations, updates = [], locks = [], watches = [] } = history;
+  const { operations, scans = [], updates = [], locks = [], watches = [] } = history;
   return {
     ...history,
     operations: operations.map(weaken),
+    // The entries of a strong scan count as reads, and may be of any key.
+    scans: scans.map((scan) =>
+      losses.some(({ atMs }) => scan.beganMs <= atMs) ? { ...scan, level: 'one' } : scan,
+    ),
     updates: updates.map(weaken),
     locks: locks.filter((lock) => !isLost(lock)),
     watches: watches.map((watch) => ({

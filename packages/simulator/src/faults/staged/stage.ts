@@ -290,6 +290,11 @@ export class Stage {
     this.#surroundings.evidence.views.disksLost();
   }
 
+  /** Call this after a power failure of a single node that answers before it syncs, so that the checkers allow the loss. */
+  onlyCopyLostPower(): void {
+    this.#surroundings.evidence.losses.onlyCopyLostPower(this.view);
+  }
+
   async restart(machine: Machine): Promise<void> {
     machine.holdDown();
     await machine.kill();
