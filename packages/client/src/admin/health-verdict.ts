@@ -33,8 +33,10 @@ export function verdictOf(
     if (status === undefined) return isPresumedUp(member) ? undefined : 'does not answer';
     if (!status.serving) return 'is starting or stopping, or its clock is wrong or unconfirmed';
     if (status.sick === true && level !== 'one') return 'is cut off from its peers, or its disk is slow';
-    if (status.refused?.partitions.includes(partition) === true)
-      return 'has a damaged copy, and awaits kv recover';
+    const refused = status.refused?.partitions ?? [];
+    // An application that takes itself out of service over a few refused partitions would lose all the others too.
+    if (refused.includes(partition))
+      return refused.length < cluster.partitions.length ? undefined : 'is damaged';
     return status.damagedPartitions.includes(partition) ? 'is rebuilding its data' : undefined;
   };
   const writeFault: FaultOf = (member, partition) => {

@@ -77,7 +77,8 @@ class WatchLoop {
   #failures = 0;
   #refusals = 0;
   #wasAccepted = false;
-  #isStale = false;
+  /** The code of the last `stale` event, until the watch has caught up. */
+  #staleCode: ErrorCode | undefined;
 
   constructor(request: WatchRequest, signal: AbortSignal, ports: ResumingWatchesPorts) {
     this.#request = request;
@@ -93,8 +94,8 @@ class WatchLoop {
       this.#refusals = this.#isRefusal(error.code) ? this.#refusals + 1 : 0;
       if (finalCodes.has(error.code) || this.#refusals === fewAttempts) throw error;
       // A watch that has only been refused has no copy that could be stale, and will probably end with this error.
-      if (!this.#isStale && (this.#wasAccepted || this.#refusals === 0)) {
-        this.#isStale = true;
+      if (this.#isNews(error.code) && (this.#wasAccepted || this.#refusals === 0)) {
+        this.#staleCode = error.code;
         yield [{ type: 'stale', error }];
       }
       await this.#pause();
@@ -116,7 +117,7 @@ class WatchLoop {
     try {
       return yield* readAhead.events();
     } catch (error) {
-      if (readAhead.hasToldMark) this.#isStale = false;
+      if (readAhead.hasToldMark) this.#staleCode = undefined;
       // Only a third mark shows that a call is steady. Calls that fail right after their listing must not list again at full
       // speed.
       if (call.marksReceived >= 3) this.#failures = 0;
@@ -154,6 +155,11 @@ class WatchLoop {
     return (
       code === 'unimplemented' || code === 'unauthenticated' || (code === 'overloaded' && !this.#wasAccepted)
     );
+  }
+
+  /** Damage is reported even to a watch that is stale already, because only an operator can end it. */
+  #isNews(code: ErrorCode): boolean {
+    return this.#staleCode === undefined || (code === 'corrupt' && this.#staleCode !== code);
   }
 
   /** The pause is random, so that the clients of a lost node do not all list at once. */

@@ -158,4 +158,4 @@ export function dataDirectoryFailure(directory: string, error: unknown): StartFa
 
 /** A node with a damaged file may not know whether it has peers. So the advice covers both cases, and deletes nothing. */
 const damageAdvice =
-  '. If that lasts, move the directory to another path OLD, and start the node with its flags and an empty directory. Other replicas rebuild it. If it held the only copy, do what kv doctor says, and then copy the entries back: kv storage dump OLD | kv import';
+  '. If that lasts, move the directory to another path OLD, and start the node with its flags and an empty directory. Other replicas rebuild it. If it held the only copy, stop the applications first, and afterwards do what kv doctor says and copy the entries back: kv storage dump OLD | kv import';
