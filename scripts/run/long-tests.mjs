@@ -58,6 +58,7 @@ export const longTests = [
   'apps/cli/test/security-commands.test.ts',
   'apps/node/test/access-matrix.test.ts',
   'apps/node/test/console-list.test.ts',
+  'apps/node/test/damaged-files.test.ts',
   'apps/node/test/distance.test.ts',
   'apps/node/test/drift.test.ts',
   'apps/node/test/eviction.test.ts',

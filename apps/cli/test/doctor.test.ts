@@ -60,6 +60,12 @@ describe('kv doctor', () => {
   it.each<[Symptom, number, string]>([
     [{}, 0, 'nothing is wrong'],
     [{ serving: false }, 3, 'node2 does not serve'],
+    [{ partitionsInDoubt: 2 }, 3, 'writes may be lost, because node2 has rebuilt 2 partitions'],
+    [
+      { damagedPartitions: [0], refused: { partitions: [0] } },
+      3,
+      'start every member, and then run `kv recover`',
+    ],
     [{ sick: true, sickness: 'cut-off' }, 3, 'node2 is sick, because it is cut off from its peers\n'],
     [{ sick: true }, 3, 'node2 is sick, because it is cut off from its peers or its disk hangs'],
     [

@@ -143,13 +143,15 @@ describe('kv storage verify', () => {
     expect(result.stdout).toMatch(/\nrefused: .*MANIFEST/);
     const opened = open(directory);
     await expect(opened).rejects.toMatchObject({ code: 'corrupt', message: expect.stringMatching(reason) });
-    for (const command of ['dump', 'stats']) {
-      expect(await storage(command, directory)).toMatchObject({
-        code: 3,
-        stdout: '',
-        stderr: expect.stringMatching(/^kv: corrupt: .*MANIFEST/),
-      });
-    }
+    expect(await storage('stats', directory)).toMatchObject({
+      code: 3,
+      stdout: '',
+      stderr: expect.stringMatching(/^kv: corrupt: .*MANIFEST/),
+    });
+    // Damage can look like either of these, and the logs and checkpoints have format versions of their own.
+    const dump = await storage('dump', directory);
+    expect(dump).toMatchObject({ code: 3, stderr: expect.stringMatching(/MANIFEST.*names of the files/) });
+    expect(linesOf(dump)).toHaveLength(2);
     expect(await contents()).toEqual(before);
   });
 

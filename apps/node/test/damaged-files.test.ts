@@ -1,0 +1,226 @@
+/** Rule 14 for damaged files: an only copy is refused until a recovery, and replicas that were all damaged say so. */
+import { afterEach, describe, expect, it } from '@jest/globals';
+import { hashKey, partitionOfHash } from '@kv/storage';
+
+import type { NodeOptions } from '../src/index.js';
+import {
+  createInMemoryCluster,
+  type InMemoryCluster,
+  startInMemoryCluster,
+  until,
+} from './in-memory-cluster.js';
+import { sleep } from './virtual-time.js';
+
+const fast = { rebuildPauseMs: 50, probeIntervalMs: 50 };
+const context = { signal: new AbortController().signal, metadata: new Map<string, string>() };
+const keys = Array.from({ length: 100 }, (_, index) => `key ${index}`);
+const partitionOf = (key: string) => partitionOfHash(hashKey(Buffer.from(key)), 32);
+const [beside, elsewhere] = [true, false].map((isSame) =>
+  keys.filter((key) => (partitionOf(key) === partitionOf('password')) === isSame),
+) as [string[], string[]];
+const refusal = { code: 'corrupt', message: expect.stringMatching(/only copy .* is damaged.*kv recover/) };
+const noBytes = Buffer.alloc(0);
+
+let cluster: InMemoryCluster;
+let options: Partial<NodeOptions>;
+
+afterEach(() => cluster.stop());
+
+const ids = () => cluster.nodes.map(({ id }) => id);
+const coordinator = (id = 'a') => cluster.node(id).coordinator;
+const put = (key: string, value: string) =>
+  coordinator().put({
+    key: Buffer.from(key),
+    value: Buffer.from(value),
+    consistency: 'all',
+    wantPrevious: false,
+  });
+
+async function get(key: string, id = 'a') {
+  const found = await coordinator(id).get({ key: Buffer.from(key), consistency: 'quorum' });
+  return found.found ? Buffer.from(found.value).toString() : undefined;
+}
+
+async function fill(count: number, more: Partial<NodeOptions> = {}) {
+  options = { ...fast, ...more };
+  cluster = await startInMemoryCluster(count, options);
+  for (const key of keys) await put(key, key);
+  await put('password', 'the old one');
+  await put('password', 'the new one');
+}
+
+/** Stops all nodes, calls `meanwhile`, and waits until they have rebuilt what they can. */
+async function restart(meanwhile: () => unknown = () => undefined) {
+  await cluster.stop();
+  await meanwhile();
+  await Promise.all(ids().map(async (id) => (await cluster.start(id, options)).serving()));
+  await sleep(1_000);
+}
+
+function flipPassword(id: string) {
+  const disk = cluster.disk(id);
+  for (const path of disk.paths().filter((each) => each.includes('store/log-'))) {
+    const at = Buffer.from(disk.contents(path)).indexOf('the new one');
+    if (at >= 0) disk.flip(path, 8 * at);
+  }
+}
+
+const flipEverywhere = () => ids().forEach(flipPassword);
+
+async function remove(id: string, pattern: RegExp) {
+  const disk = cluster.disk(id);
+  for (const path of disk.paths()) if (pattern.test(path)) await disk.remove(path);
+}
+
+async function recover() {
+  const request = { recover: true, remove: [], replicationFactor: 0, dryRun: false, rebalance: false };
+  const plan = await cluster.node('a').change({ ...request, add: undefined });
+  await until(async () =>
+    (await Promise.all(ids().map(cluster.describe))).every(({ epoch }) => epoch > plan.epoch),
+  );
+  return plan;
+}
+
+const refusedAt = async (id: string) => (await cluster.status(id)).refused?.partitions;
+
+async function readAll(pages: AsyncIterable<unknown>, into: unknown[] = []) {
+  for await (const page of pages) into.push(page);
+}
+
+describe.each([
+  ['a single node', 1, {}],
+  ['three nodes with a replication factor of 1', 3, { replicationFactor: 1 }],
+])('a flipped bit on %s', (_, count, factor) => {
+  it('refuses one partition across restarts, until a recovery keeps its intact keys', async () => {
+    await fill(count, factor);
+    await restart(flipEverywhere);
+    await restart();
+    for (const id of ids()) await expect(get('password', id)).rejects.toMatchObject(refusal);
+    await expect(put('password', 'later')).rejects.toMatchObject({ ...refusal, outcome: 'not-applied' });
+    for (const key of elsewhere) expect(await get(key)).toBe(key);
+    await put(elsewhere[0]!, 'later');
+
+    expect(await recover()).toMatchObject({ lost: [], partitionsLost: 0, partitionsDamaged: 1 });
+    await restart();
+    expect(beside.length).toBeGreaterThan(0);
+    for (const key of beside) expect(await get(key)).toBe(key);
+    expect([await get('password'), await get(elsewhere[0]!)]).toEqual(['the old one', 'later']);
+  });
+
+  it('fails ranges, scans, exports and watches, so that none takes the keys for deleted', async () => {
+    await fill(count, factor);
+    await restart(flipEverywhere);
+    for (const id of ids()) {
+      const all = {
+        from: noBytes,
+        before: noBytes,
+        reverse: false,
+        limit: 0,
+        consistency: 'quorum',
+      } as const;
+      await expect(coordinator(id).range(all)).rejects.toMatchObject(refusal);
+      const { kv } = cluster.services(id);
+      await expect(readAll(coordinator(id).scan({ consistency: 'quorum' }))).rejects.toMatchObject(refusal);
+      await expect(readAll(kv.export({ prefix: noBytes, consistency: 0 }, context))).rejects.toMatchObject(
+        refusal,
+      );
+      const pages: { syncedAtMs: number }[] = [];
+      await expect(
+        readAll(kv.watch({ prefix: noBytes, key: noBytes }, context), pages),
+      ).rejects.toMatchObject(refusal);
+      expect(pages.filter(({ syncedAtMs }) => syncedAtMs > 0)).toEqual([]);
+    }
+  });
+});
+
+describe('a single node', () => {
+  it('evicts in its other partitions while one is refused', async () => {
+    await fill(1, { evictPrefixes: ['cache:'], memoryBytesMax: 2 * 1024 * 1024 });
+    await restart(flipEverywhere);
+    for (let index = 0; index < 400; index += 1) {
+      if (partitionOf(`cache:${index}`) !== partitionOf('password'))
+        await put(`cache:${index}`, 'x'.repeat(10_000));
+      await sleep(100);
+    }
+    expect((await cluster.status('a')).eviction!.evictedKeys).toBeGreaterThan(200);
+    expect(await refusedAt('a')).toEqual([partitionOf('password')]);
+  });
+
+  it('refuses all partitions if its store is missing', async () => {
+    await fill(1);
+    await restart(() => remove('a', /store\//));
+    await restart();
+    expect(await refusedAt('a')).toHaveLength(32);
+    await recover();
+    expect(await get('password')).toBeUndefined();
+  });
+
+  it('refuses nothing after a first start that ended before it had a store', async () => {
+    await fill(1);
+    await restart(() => remove('a', /store\/|members\.json/));
+    expect([await refusedAt('a'), await get('password')]).toEqual([undefined, undefined]);
+  });
+
+  it("gets a damaged record back from its standby's copy", async () => {
+    cluster = createInMemoryCluster(2);
+    const alone = { ...fast, peers: undefined, advertise: 'a:1' };
+    await (await cluster.start('a', alone)).serving();
+    await put('password', 'the new one');
+    await cluster.start('b', { ...fast, peers: undefined, advertise: 'b:1', join: 'a:1' });
+    await until(async () => (await cluster.status('b')).keys === 1);
+    await cluster.node('a').stop();
+    flipPassword('a');
+    await (await cluster.start('a', alone)).serving();
+    await sleep(1_000);
+    await expect(get('password')).rejects.toMatchObject(refusal);
+    await recover();
+    expect(await get('password')).toBe('the new one');
+  });
+
+  it.each(['view.json', 'node.json', 'store/MANIFEST'])(
+    'with a damaged %s does not start, and names a remedy that keeps the data',
+    async (name) => {
+      await fill(1);
+      await cluster.stop();
+      const disk = cluster.disk('a');
+      disk.flip(
+        disk.paths().find((path) => path.endsWith(name))!,
+        8 * 40,
+      );
+      await expect(cluster.start('a', options)).rejects.toThrow(
+        /is damaged.*move the directory.*kv storage dump/,
+      );
+    },
+  );
+});
+
+describe('three replicas', () => {
+  async function partitionsInDoubt() {
+    const vitals = await Promise.all(ids().map((id) => cluster.services(id).cluster.vitals({}, context)));
+    return Math.max(...vitals.map((each) => each.partitionsInDoubt!));
+  }
+
+  it('that all lost the same record serve what is left, and say that writes may be lost', async () => {
+    await fill(3);
+    await restart(flipEverywhere);
+    expect([await get('password'), await partitionsInDoubt()]).toEqual(['the old one', 1]);
+    expect(ids().flatMap((id) => cluster.logger(id).messages('warn'))).toContainEqual(
+      expect.stringContaining('writes may be lost for good'),
+    );
+  });
+
+  it('of which two are damaged report no loss', async () => {
+    await fill(3);
+    await restart(() => ['a', 'b'].forEach(flipPassword));
+    expect([await get('password'), await partitionsInDoubt()]).toEqual(['the new one', 0]);
+  });
+
+  it('that all lose their power report no loss', async () => {
+    await fill(3, { durability: 'interval' });
+    await sleep(1_000);
+    const crashed = ids().map((id) => cluster.copyDisk(id));
+    await restart(() => ids().forEach((id, index) => cluster.putDisk(id, crashed[index])));
+    expect(cluster.logger('a').messages('info')).toContain('partitions rebuilt');
+    expect([await get('password'), await partitionsInDoubt()]).toEqual(['the new one', 0]);
+  });
+});
