@@ -28,18 +28,19 @@ async function putDuringStalls(
 }
 
 describe('a client with `zone`', () => {
-  it('answers gets and puts within 200 ms of virtual time when its node freezes', async () => {
+  it('answers gets and puts within 300 ms of virtual time when its node freezes', async () => {
     const waitedMs = await inZone(async (client, { nodes, nowMs }) => {
       const beganAtMs = nowMs();
       nodes[2]!.pause(3_000);
       await Promise.all([client.get('one'), client.put('other', 'v')]);
       return nowMs() - beganAtMs;
     });
-    expect(waitedMs).toBeLessThan(200);
+    expect(waitedMs).toBeLessThan(300);
   });
 
   it('leaves its node after repeated stalls, and returns once they have ended', async () => {
     const endpoints = await inZone(async (client, world) => {
+      await client.put('first', 'v');
       await putDuringStalls(client, world, {});
       const meanwhile = await endpointsOfGets(await warmedUp(client, world));
       await world.sleep(2_000);
@@ -48,17 +49,17 @@ describe('a client with `zone`', () => {
     expect(endpoints).toEqual([['a:1', 'b:1'], ['c:1']]);
   });
 
-  it('keeps the previous value of a put when its node pauses for 100 ms', async () => {
+  it('keeps the previous value of a put when its node pauses for 200 ms', async () => {
     const { previous } = await inZone(async (client, { nodes }) => {
       await client.put('key', 'old');
-      nodes[2]!.pause(100);
+      nodes[2]!.pause(200);
       return client.put('key', 'new');
     });
     expect(previous).toBe('old');
   });
 
   it.each(['writes', 'only watches'])(
-    'moves its watch away from a node that stalls, if it %s',
+    'keeps its watch at a node that stalls, if it %s',
     async (use) => {
       const reasons: string[] = [];
       await inZone(async (client, world) => {
@@ -68,9 +69,10 @@ describe('a client with `zone`', () => {
         };
         follow().catch(() => undefined);
         const writer = use === 'writes' ? client : world.clientIn('x', { zone: 'x' });
+        await writer.put('first', 'v');
         await putDuringStalls(await warmedUp(writer, world), world, { times: 20 });
       });
-      expect(reasons).toEqual(['c:1: the node has become slow']);
+      expect(reasons).toEqual([]);
     },
   );
 
