@@ -2,10 +2,9 @@
  * Measures a cluster while it is idle, then just saturated, then under a burst, and one second after that. `judgeOverload` compares
  * the figures.
  */
-import { subscribe, unsubscribe } from 'node:diagnostics_channel';
+import type { KvClient } from '@kv/client';
 
-import type { KvClient, RetryEvent } from '@kv/client';
-
+import { holdLockAndWatch, observeHealth } from '../history/false-alarms.js';
 import { connectClient, type ConnectPorts } from '../machines/connect-client.js';
 import { costsMs } from '../network/cpu-costs.js';
 import type { OverloadPlan } from '../plan/plan.js';
@@ -21,7 +20,6 @@ const closedLoopMs = { min: 3_000, max: 6_000 };
 const recoveryMs = 1_000;
 const bystanderPauseMs = 50;
 const probeOperations = 8;
-const lookEveryMs = 10;
 
 export async function runOverload(
   seed: number,
@@ -35,7 +33,7 @@ export async function runOverload(
   await world.sleep(settleMs);
 
   // The burst comes from new clients, as after a restart of an application, which have learnt nothing from the calm phase.
-  const cpus = connectClients({ seed, count: 1 + 2 * plan.clients }, ports);
+  const cpus = connectClients({ seed, count: 1 + 2 * plan.clients, zone: plan.zone }, ports);
   const clients = [...cpus.keys()];
   await Promise.all(clients.map((client) => client.ready()));
   const bystander = clients[0]!;
@@ -100,61 +98,13 @@ export async function runOverload(
 
 /** Connects clients that each have a CPU of their own. */
 function connectClients(
-  { seed, count }: { readonly seed: number; readonly count: number },
+  { seed, count, zone }: { readonly seed: number; readonly count: number; readonly zone: string | undefined },
   ports: ConnectPorts,
 ): Map<KvClient, SimulatedCpu> {
   const cpus = new Map<KvClient, SimulatedCpu>();
   for (let number = 0; number < count; number += 1) {
     const cpu = new SimulatedCpu(ports.world);
-    cpus.set(connectClient({ seed, number, cpu }, ports), cpu);
+    cpus.set(connectClient({ seed, number, cpu, zone }, ports, zone === undefined ? {} : { zone }), cpu);
   }
   return cpus;
-}
-
-interface Observing {
-  readonly report: (incident: string) => void;
-  readonly signal: AbortSignal;
-}
-
-async function holdLockAndWatch(
-  client: KvClient,
-  { name, prefix }: { readonly name: string; readonly prefix: string },
-  { report, signal }: Observing,
-): Promise<void> {
-  const lock = await client
-    .lock(`lock of ${name}`)
-    .catch((error: unknown) => report(`${name} got no lock: ${String(error)}`));
-  lock?.signal.addEventListener('abort', () =>
-    report(`${name} lost its lock: ${String(lock.signal.reason)}`),
-  );
-  const follow = async (): Promise<void> => {
-    for await (const event of client.watch({ prefix, signal }))
-      if (event.type === 'stale') report(`the watch of ${name} went stale: ${event.error.message}`);
-  };
-  follow().catch((error: unknown) => report(`the watch of ${name} failed: ${String(error)}`));
-}
-
-/** Reports each running node that a client, a peer or the node itself takes for sick. */
-async function observeHealth(
-  { world, machines }: ConnectPorts,
-  { report, signal }: Observing,
-): Promise<void> {
-  const live = machines.filter(({ node }) => node !== undefined);
-  const onRetry = (event: unknown): void => {
-    const { endpoint, error } = event as RetryEvent;
-    const machine = live.find(({ host }) => host === endpoint);
-    if (machine !== undefined && error.reason === 'node-silent')
-      report(`a client took node ${machine.id} for silent`);
-  };
-  subscribe('kv:client:retry', onRetry);
-  signal.addEventListener('abort', () => unsubscribe('kv:client:retry', onRetry));
-  while (!signal.aborted) {
-    for (const { id, health } of live) {
-      if (health?.sickness !== undefined) report(`node ${id} took itself for sick: ${health.sickness}`);
-      for (const peer of live)
-        if (peer.id !== id && health?.isSilent(peer.member) === true)
-          report(`node ${id} took node ${peer.id} for silent`);
-    }
-    await world.sleep(lookEveryMs);
-  }
 }

@@ -29,14 +29,17 @@ export function drawOverload(
   };
   const valueBytes = hasAnyCall && 'takesAnySize' in call ? random.pick([1, 20_000, 200_000, mebibyte]) : 1;
   const calmInFlight = Math.min(call.saturating[isWide ? 1 : 0], Math.floor(calmBytesMax / valueBytes));
+  const zones = Array.from({ length: cluster.nodes }, (_, index) => `zone${index + 1}`);
+  const zone = random.float() < 0.6 ? undefined : random.pick(zones);
   return {
     ...{ seed, profile, clients: [], operations: [], watchers: [], faults: [], safetyMs: 0 },
     // Checkpoints cost no virtual time, but those of large values would take most of a run's real time.
     cluster: {
       ...cluster,
+      zones: zone === undefined ? undefined : zones,
       delayMs: isWide ? 50 : cluster.delayMs,
       snapshotIntervalMs: valueBytes > 1 ? 0 : cluster.snapshotIntervalMs,
     },
-    overload: { kind, nodesDown, valueBytes, calmInFlight, ...burst },
+    overload: { kind, nodesDown, valueBytes, calmInFlight, zone, ...burst },
   };
 }

@@ -9,6 +9,8 @@ export type LayoutName = 'lan' | 'zones' | 'regions' | 'six';
 /** A layout, with the zone of the affected node if there is one. */
 export type Variant = LayoutName | `${LayoutName}/${Zone}`;
 
+export const everyLayout: readonly LayoutName[] = ['lan', 'zones', 'regions', 'six'];
+
 /** The guarantees allow this much time until a sick node is noticed. */
 export const onsetMs = 2_500;
 
@@ -24,6 +26,8 @@ export interface Condition extends ClusterSettings {
   readonly duringMs?: number;
   /** Begins the phase `after`, in which the cluster recovers. */
   readonly end?: (parts: SceneParts) => unknown;
+  /** Whether nothing is broken, so that any alarm of a node or a client is a false one. */
+  readonly isCalm?: boolean;
   /** Whether the guaranteed times beside one sick node apply, within one region. */
   readonly hasTimeBounds?: boolean;
   /** Whether most reads at `one` must stay in the application's region. */

@@ -3,9 +3,8 @@ import { unknown } from '@kv/client';
 import type { Link } from '../network/link.js';
 import type { SimulatedProcess } from '../world/simulated-process.js';
 import { rareKey, value } from './application.js';
-import { type Condition, onsetMs, type SceneParts, type Variant } from './condition.js';
+import { type Condition, everyLayout, onsetMs, type SceneParts, type Variant } from './condition.js';
 
-const everyLayout: Variant[] = ['lan', 'zones', 'regions', 'six'];
 const inZones: Variant[] = ['zones/near', 'zones/home'];
 const usual: Variant[] = [...inZones, 'regions/near'];
 const everyRole: Variant[] = [...usual, 'zones/other', 'regions/home', 'lan/home', 'six/near'];
@@ -13,10 +12,8 @@ const everyRole: Variant[] = [...usual, 'zones/other', 'regions/home', 'lan/home
 const outage = { duringMs: 4_000, hasTimeBounds: true };
 const cutId = 1;
 
-/** A healthy day, and the faults of clocks, processes, links and disks. */
+/** The faults of clocks, processes, links and disks. */
 export const faultConditions: Readonly<Record<string, Condition>> = {
-  healthy: { variants: everyLayout, hasTimeBounds: true, readsNearby: true },
-
   'clock+120': wrongClock(120, inZones),
   'clock-120': wrongClock(-120, [...inZones, 'lan/other']),
   'clock+450': wrongClock(450, [...usual, 'regions/home', 'lan/home']),
@@ -89,7 +86,7 @@ async function restartInTurn({ cluster }: SceneParts): Promise<void> {
 }
 
 /** The time between two stalls varies around `runMs`, so that no periodic probe keeps step with them. */
-function stall(
+export function stall(
   process: SimulatedProcess,
   { stallMs, runMs }: { readonly stallMs: number; readonly runMs: number },
   { cluster, load }: SceneParts,

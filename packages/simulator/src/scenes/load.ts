@@ -1,3 +1,4 @@
+import { unknown } from '@kv/client';
 import type { SeededRandom } from '@kv/testing';
 
 import { waitUntil } from '../runner/start-and-stop.js';
@@ -15,6 +16,7 @@ export class Load {
   /** Operations that begin before the first phase are not judged. */
   phase: Phase | undefined;
   isRunning = true;
+  lostPrevious = 0;
   readonly #cluster: SceneCluster;
   #inFlight = 0;
 
@@ -50,7 +52,13 @@ export class Load {
     };
     this.samples.push(sample);
     this.#inFlight += 1;
-    sample.error = await operation().then(() => undefined, String);
+    try {
+      const result = (await operation()) as { previous?: unknown } | undefined;
+      if (result?.previous === unknown) this.lostPrevious += 1;
+      sample.error = undefined;
+    } catch (error) {
+      sample.error = String(error);
+    }
     sample.tookMs = world.nowMs - sample.beganAtMs;
     this.#inFlight -= 1;
   }

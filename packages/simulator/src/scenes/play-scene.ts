@@ -1,3 +1,4 @@
+import { holdLockAndWatch, observeHealth } from '../history/false-alarms.js';
 import { startApplication } from './application.js';
 import { type Condition, onsetMs, type SceneParts } from './condition.js';
 import { connectGateway, type StartGateway } from './gateway.js';
@@ -37,13 +38,24 @@ export function playScene({ scene, seed }: SceneTask, startGateway: StartGateway
     // The seed decides where the condition begins between two probes.
     await world.sleep(warmUpMs + 1_000 * cluster.newRandom().float());
 
+    const falseAlarms = new Set<string>();
+    const end = new AbortController();
+    if (condition.isCalm === true) {
+      const observing = { report: (alarm: string) => void falseAlarms.add(alarm), signal: end.signal };
+      await holdLockAndWatch(client, { name: 'the application', prefix: 'quiet:' }, observing);
+      void observeHealth(cluster, observing);
+    }
+
     const bytesBefore = network.uplinks.carriedBytes;
     await playPhases(condition, { cluster, node, load, client });
     await load.finish();
+    end.abort();
     return {
       rows: rowsOf(load.samples),
       bytesBetweenZones: network.uplinks.carriedBytes - bytesBefore,
       hasLostLock: heldLock.signal.aborted,
+      falseAlarms: [...falseAlarms],
+      lostPrevious: load.lostPrevious,
       defects: world.defects.map(({ message }) => message),
     };
   });

@@ -6,6 +6,10 @@ export interface SceneReport {
   readonly rows: readonly Row[];
   readonly bytesBetweenZones: number;
   readonly hasLostLock: boolean;
+  /** What nodes and clients took for a fault. Only calm scenes look for it. */
+  readonly falseAlarms: readonly string[];
+  /** Counts the writes that could not tell the previous value. */
+  readonly lostPrevious: number;
   readonly defects: readonly string[];
 }
 
@@ -59,7 +63,14 @@ function statisticsOf(samples: readonly Sample[]): Omit<Row, 'kind' | 'phase'> {
 
 /** Returns the report for a scene whose worker threw, hung or died. */
 export function reportOfLostScene(reason: string): SceneReport {
-  return { rows: [], bytesBetweenZones: 0, hasLostLock: false, defects: [reason] };
+  return {
+    rows: [],
+    bytesBetweenZones: 0,
+    hasLostLock: false,
+    falseAlarms: [],
+    lostPrevious: 0,
+    defects: [reason],
+  };
 }
 
 export function tableOf(title: string, { rows, bytesBetweenZones }: SceneReport): string {

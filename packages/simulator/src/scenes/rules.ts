@@ -20,6 +20,7 @@ export function brokenPromises(scene: Scene, report: SceneReport): string[] {
   const { isOnlyShown = false, figuresMax = {} } = scene.condition;
   if (isOnlyShown || report.defects.length > 0) return [...report.defects];
   const broken = report.hasLostLock ? ['the application lost the lock that it held'] : [];
+  broken.push(...report.falseAlarms);
   for (const row of report.rows) {
     const breach = breachOf(scene, row);
     if (breach !== undefined) broken.push(`${row.kind} ${row.phase}: ${breach}`);
@@ -46,9 +47,13 @@ function breachOf({ condition, layout }: Scene, row: Row): string | undefined {
 }
 
 /** Percentiles, onsets and recoveries vary too much between seeds, so they are no figures. */
-export function figuresOf({ condition }: Scene, { rows, bytesBetweenZones }: SceneReport): Figures {
+export function figuresOf(
+  { condition }: Scene,
+  { rows, bytesBetweenZones, lostPrevious }: SceneReport,
+): Figures {
   if (condition.isOnlyShown === true) return {};
   const figures: Record<string, number> = { 'traffic kB': Math.round(bytesBetweenZones / 1_000) };
+  if (condition.isCalm === true) figures['lost previous'] = lostPrevious;
   for (const row of rows.filter(({ kind, phase }) => phase === 'during' || kind === 'work')) {
     figures[`${row.kind} ms`] = row.meanMs;
     if (row.failed > 0) figures[row.kind + failedSuffix] = Math.ceil((100 * row.failed) / row.count);

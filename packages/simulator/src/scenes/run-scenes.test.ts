@@ -11,7 +11,14 @@ const stored = { 'traffic kB': 1, 'get ms': 20 };
 function reportOf(...samples: Partial<Sample>[]): SceneReport {
   const usual: Sample = { kind: 'get', phase: 'during', beganAtMs: 0, tookMs: 20, error: undefined };
   const rows = rowsOf(samples.map((sample) => ({ ...usual, ...sample })));
-  return { rows, bytesBetweenZones: 1_000, hasLostLock: false, defects: [] };
+  return {
+    rows,
+    bytesBetweenZones: 1_000,
+    hasLostLock: false,
+    falseAlarms: [],
+    lostPrevious: 0,
+    defects: [],
+  };
 }
 
 const getsTaking = (...timesMs: number[]) => timesMs.map((tookMs) => reportOf({ tookMs }));
@@ -76,6 +83,11 @@ describe('the check of a scene', () => {
     expect(await run([{ ...reportOf({}), hasLostLock: true }, reportOf({})])).toMatchObject(
       failure('lost the lock'),
     );
+  });
+
+  it('fails if a single seed raises a false alarm', async () => {
+    const report = { ...reportOf({}), falseAlarms: ['a watch went stale'] };
+    expect(await run([report, reportOf({})])).toMatchObject(failure('a watch went stale'));
   });
 
   it('fails if operations with a short timeout begin to fail', async () => {

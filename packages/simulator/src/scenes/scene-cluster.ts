@@ -28,6 +28,8 @@ export interface ClusterSettings {
   readonly partitions?: number;
   /** Multiplies the CPU costs of the nodes. Without it, their work takes no time. */
   readonly cpuCostFactor?: number;
+  /** Moves zones apart that are nearer than this in the layout. */
+  readonly roundTripMsMin?: number;
 }
 
 interface SceneClusterOptions extends ClusterSettings {
@@ -51,12 +53,17 @@ export class SceneCluster {
   constructor(options: SceneClusterOptions) {
     this.#options = options;
     this.layout = options.layout;
-    const { nodes, roundTripsMs } = options.layout;
+    const { layout, roundTripMsMin = 0 } = options;
+    const between = (a: Zone, b: Zone): number => Math.max(roundTripMsMin, layout.roundTripsMs[a]?.[b] ?? 0);
+    const roundTripsMs = {
+      home: { other: between('home', 'other'), near: between('home', 'near') },
+      other: { near: between('other', 'near') },
+    };
     this.network = new Network(
       { delayMs: 0.1, delayVariesMs: 0.025, roundTripsMs, isOrdered: true },
       { world: this.world, random: this.newRandom() },
     );
-    this.machines = Array.from({ length: nodes }, (_, index) =>
+    this.machines = Array.from({ length: layout.nodes }, (_, index) =>
       this.createMachine(idOf(index), zones[index % zones.length]!),
     );
   }

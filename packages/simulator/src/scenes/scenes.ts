@@ -1,3 +1,4 @@
+import { calmConditions } from './calm-conditions.js';
 import type { Condition, LayoutName } from './condition.js';
 import { faultConditions } from './fault-conditions.js';
 import { loadConditions } from './load-conditions.js';
@@ -30,7 +31,7 @@ export const layouts: Readonly<Record<LayoutName, Layout>> = {
   },
 };
 
-const conditions = { ...faultConditions, ...workConditions, ...loadConditions };
+const conditions = { ...calmConditions, ...faultConditions, ...workConditions, ...loadConditions };
 
 export const sceneNames: readonly string[] = Object.entries(conditions).flatMap(([name, { variants }]) =>
   variants.map((variant) => `${name}/${variant}`),

@@ -1,9 +1,11 @@
+import type { NodeStatus } from '@kv/client';
+
 import type { Condition, SceneParts, Variant } from './condition.js';
 
 const bulkKeys = 4_000;
 const bulkValue = 'v'.repeat(2_000);
 
-interface Work {
+export interface Work {
   readonly prepare: NonNullable<Condition['prepare']>;
   readonly run: (parts: SceneParts) => Promise<unknown>;
 }
@@ -12,12 +14,12 @@ const catchUp: Work = {
   prepare: (parts) => parts.node.kill().then(() => fill(parts)),
   run: comeBack,
 };
-const rebuild: Work = {
+export const rebuild: Work = {
   prepare: (parts) => parts.node.loseDisk({ hasSameFlags: true }).then(() => fill(parts)),
   run: comeBack,
 };
 const join: Work = { prepare: fill, run: addNode };
-const exportAll: Work = { prepare: fill, run: readExport };
+export const exportAll: Work = { prepare: fill, run: readExport };
 
 /** Background work in a cluster that holds 8 MB. */
 export const workConditions: Readonly<Record<string, Condition>> = {
@@ -31,7 +33,11 @@ export const workConditions: Readonly<Record<string, Condition>> = {
 };
 
 /** The work is measured too, because slowing it down would improve all other figures. */
-function beside({ prepare, run }: Work, variants: Variant[], mbitPerSecond = Infinity): Condition {
+export function beside(
+  { prepare, run }: Work,
+  variants: readonly Variant[],
+  mbitPerSecond = Infinity,
+): Condition {
   return {
     variants,
     partitions: 256,
@@ -52,7 +58,10 @@ async function fill({ cluster }: Pick<SceneParts, 'cluster'>): Promise<void> {
 async function comeBack({ cluster, node }: SceneParts): Promise<void> {
   await cluster.start(node);
   const observer = cluster.connect('near');
-  while ((await observer.status(node.host)).keys < bulkKeys) await cluster.world.sleep(250);
+  // With more nodes than copies, the hash decides how many keys a node owns.
+  const keysMin = cluster.layout.nodes > 3 ? bulkKeys / 3 : bulkKeys;
+  const isWhole = ({ keys, merging }: NodeStatus): boolean => keys >= keysMin && merging === undefined;
+  while (!isWhole(await observer.status(node.host))) await cluster.world.sleep(250);
 }
 
 async function addNode({ cluster }: SceneParts): Promise<void> {
