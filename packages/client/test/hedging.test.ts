@@ -68,6 +68,16 @@ describe('a read that takes long', () => {
     expect(cluster.timers.pending).toBe(0);
   });
 
+  it('is hedged although two owners have answered all earlier reads directly', async () => {
+    const { cluster, client, asked } = await experienced({ coordinating: true });
+    expect(cluster.calls.at(-1)!.method).toBe('replicaRead');
+    cluster.faults.get = ['hang'];
+    const read = client.get('k', { consistency: 'one' });
+    await cluster.timers.advanceAsync(20);
+    expect(new Set(asked()).size).toBe(2);
+    await read;
+  });
+
   it('takes the first answer also if that is the slow one, and fails as ever if the copy fails', async () => {
     const { cluster, client, asked } = await experienced();
     cluster.faults.get.push({ slowMs: 20 }, 'hang');

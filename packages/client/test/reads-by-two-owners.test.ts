@@ -209,6 +209,26 @@ describe('a client that coordinates a read', () => {
     expect(cluster.timers.pending).toBe(0);
   });
 
+  it.each([0, 1])(
+    'sends no operation to owner %d after it has not answered, until it answers a check',
+    async (place) => {
+      const { cluster, client, asked } = await routed();
+      await cluster.settle(client.get('k'));
+      const late = asked()[place]!.endpoint;
+      cluster.node(late).faults.replicaRead.push('hang');
+      cluster.node(late).faults.status.push({ slowMs: 900 });
+      const endpointsOfGets = async (): Promise<string[]> => {
+        const from = cluster.calls.length;
+        for (let round = 0; round < 400; round += 1) await client.get('k', { consistency: 'one' });
+        return askedSince(cluster, from).map(({ endpoint }) => endpoint);
+      };
+      await cluster.settle(client.get('k'));
+      expect(await cluster.settle(endpointsOfGets())).not.toContain(late);
+      await cluster.timers.advanceAsync(900);
+      expect(await cluster.settle(endpointsOfGets())).toContain(late);
+    },
+  );
+
   it('survives an owner that is gone', async () => {
     const { cluster, client, asked } = await routed();
     for (const down of members.slice(0, 3)) {
