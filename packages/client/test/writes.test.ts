@@ -119,6 +119,45 @@ describe('bounds of timestamps (rule 11)', () => {
     expect(second!.operationId).toEqual(first!.operationId);
   });
 
+  it.each([40, 100, 300, 400])('leave room for a retry within a timeout of %d ms', async (timeoutMs) => {
+    for (const fault of [lost, 'hang'] as const) {
+      const cluster = createFakeCluster();
+      const client = new KvClient(endpoints, {}, cluster.ports);
+      await cluster.settle(client.put('first', 'v'));
+      cluster.faults.put.push(fault);
+      await cluster.settle(client.put('k', 'v', { timeoutMs }));
+      const [, first, second] = puts(cluster);
+      expect(second!.stampAbove).toBe(first!.stampNotAfter);
+      expect(second!.stampNotAfter).toBeGreaterThan(second!.stampAbove);
+    }
+  });
+
+  it('leave room for a write with a short timeout, after one with a long timeout was aborted', async () => {
+    const cluster = createFakeCluster();
+    const client = new KvClient(endpoints, {}, cluster.ports);
+    await cluster.settle(client.put('first', 'v'));
+    cluster.faults.put.push('hang');
+    const controller = new AbortController();
+    const aborted = client.put('k', 'old', { signal: controller.signal }).catch(() => undefined);
+    await cluster.timers.advanceAsync(5);
+    controller.abort();
+    await aborted;
+    await cluster.settle(client.put('k', 'new', { timeoutMs: 100 }));
+    expect(puts(cluster)[2]!.stampAbove).toBe(puts(cluster)[1]!.stampNotAfter);
+  });
+
+  it('keep an attempt whose retry would have to wait beyond the deadline for a slow clock', async () => {
+    const cluster = createFakeCluster();
+    const client = new KvClient(endpoints, {}, cluster.ports);
+    for (const skewMs of [450, 0]) {
+      for (const endpoint of endpoints) cluster.node(endpoint).skewMs = skewMs;
+      await cluster.settle(client.put('first', 'v'));
+    }
+    cluster.faults.put.push({ slowMs: 250 });
+    await cluster.settle(client.put('k', 'v', { timeoutMs: 300 }));
+    expect(puts(cluster)).toHaveLength(3);
+  });
+
   it('hold the next write of the key, put or delete, above an attempt that was given up', async () => {
     const cluster = createFakeCluster();
     const client = new KvClient(['a:1'], {}, cluster.ports);

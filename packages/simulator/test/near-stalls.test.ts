@@ -38,6 +38,19 @@ describe('a client with `zone`', () => {
     expect(waitedMs).toBeLessThan(300);
   });
 
+  it.each([60, 150, 300, 400])(
+    'retries a put with a timeout of %d ms when its node freezes',
+    async (timeoutMs) => {
+      const value = await inZone(async (client, { nodes }) => {
+        await client.put('key', 'old');
+        nodes[2]!.pause(3_000);
+        await client.put('key', 'new', { timeoutMs });
+        return client.get('key');
+      });
+      expect(value).toBe('new');
+    },
+  );
+
   it('leaves its node after repeated stalls, and returns once they have ended', async () => {
     const endpoints = await inZone(async (client, world) => {
       await client.put('first', 'v');
@@ -58,23 +71,20 @@ describe('a client with `zone`', () => {
     expect(previous).toBe('old');
   });
 
-  it.each(['writes', 'only watches'])(
-    'keeps its watch at a node that stalls, if it %s',
-    async (use) => {
-      const reasons: string[] = [];
-      await inZone(async (client, world) => {
-        const follow = async () => {
-          for await (const event of client.watch({ prefix: 'key' }))
-            if (event.type === 'stale') reasons.push(event.error.message);
-        };
-        follow().catch(() => undefined);
-        const writer = use === 'writes' ? client : world.clientIn('x', { zone: 'x' });
-        await writer.put('first', 'v');
-        await putDuringStalls(await warmedUp(writer, world), world, { times: 20 });
-      });
-      expect(reasons).toEqual([]);
-    },
-  );
+  it.each(['writes', 'only watches'])('keeps its watch at a node that stalls, if it %s', async (use) => {
+    const reasons: string[] = [];
+    await inZone(async (client, world) => {
+      const follow = async () => {
+        for await (const event of client.watch({ prefix: 'key' }))
+          if (event.type === 'stale') reasons.push(event.error.message);
+      };
+      follow().catch(() => undefined);
+      const writer = use === 'writes' ? client : world.clientIn('x', { zone: 'x' });
+      await writer.put('first', 'v');
+      await putDuringStalls(await warmedUp(writer, world), world, { times: 20 });
+    });
+    expect(reasons).toEqual([]);
+  });
 
   it.each([
     { when: 'its node stalls once', stalls: { times: 1 }, roundTripsMs: {} },

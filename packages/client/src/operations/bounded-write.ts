@@ -98,6 +98,10 @@ export abstract class BoundedWrite<T, R> extends Operation<T, R> {
     return this.#fences?.doubt;
   }
 
+  protected override retryWaitMs(nowMs: number): number {
+    return this.isUnsent ? 0 : this.#msUntilFits(this.upper, nowMs);
+  }
+
   override start(contact: Contact): void {
     if (this.#fences === undefined) {
       super.start(contact);
@@ -180,7 +184,8 @@ export abstract class BoundedWrite<T, R> extends Operation<T, R> {
       for (const key of writtenKeys) lower = Math.max(lower, timestamps.lower(key, nowMs));
     const leftMs = this.endsAtMs + this.attempts!.overload.graceMs(this, nowMs) - nowMs;
     const nodeTime = this.#nodeTime(nowMs);
-    const aheadMs = this.#upperAheadMs(nodeTime, leftMs, nowMs);
+    // The lower bound may lie at the deadline or beyond it, so the time that is left counts from there.
+    const aheadMs = this.#upperAheadMs(nodeTime, leftMs + roomInMs(lower, nodeTime), nowMs);
     const upper = plusMs(nodeTime, Math.min(aheadMs, this.#lagMs + timestampWindowMs));
     const waitMs = lower === 0 ? 0 : Math.max(roomInMs(lower, upper), this.#msUntilFits(lower, nowMs));
     if (waitMs > 0) return waitMs;

@@ -99,6 +99,12 @@ export class Write<T> extends BoundedWrite<T, WriteResponse> {
     return this.#context.ports.timestamps;
   }
 
+  /** Neither a ticket nor the write with it has to lie above the attempt before. */
+  protected override retryWaitMs(nowMs: number): number {
+    const usesTicket = this.consistency === ConsistencyLevel.LINEARIZABLE && this.set === undefined;
+    return usesTicket ? 0 : super.retryWaitMs(nowMs);
+  }
+
   protected override get isForTwo(): boolean {
     const { consistency, ignoreQuota } = this.#request as Partial<PutRequest>;
     // Only a coordinator can be asked to ignore a quota.

@@ -49,7 +49,10 @@ export function failAttemptsAt(
 ): void {
   for (const operation of operationsAt(schedule, contact)) {
     const outcome = operation.isUnsent ? 'not-applied' : undefined;
-    operation.lost(new KvError('unavailable', sickness.message, { reason: sickness.reason, outcome }), nowMs);
+    operation.retryEarly(
+      new KvError('unavailable', sickness.message, { reason: sickness.reason, outcome }),
+      nowMs,
+    );
   }
 }
 

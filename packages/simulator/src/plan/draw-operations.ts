@@ -82,7 +82,9 @@ function drawMix(random: SeededRandom, profile: Profile, thinkMs: number): Mix {
     coldShare,
     scanShare,
     ttlMsMax,
-    timeoutsMs: profile.waitsLong === true ? [timeoutMsDefault] : [500, 1_500, 3_000, timeoutMsDefault],
+    timeoutsMs:
+      profile.timeoutsMs ??
+      (profile.waitsLong === true ? [timeoutMsDefault] : [500, 1_500, 3_000, timeoutMsDefault]),
     ...drawn,
     ...sharesOf(profile),
   };

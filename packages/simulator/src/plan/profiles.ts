@@ -6,7 +6,7 @@ import type { Profile } from './profile.js';
 import { quotaProfiles } from './quota-profiles.js';
 import { transactionProfiles } from './transaction-profiles.js';
 import { updateProfiles } from './update-profiles.js';
-import { drifting, regions, zoneProfiles } from './zone-profiles.js';
+import { drifting, regions, shortTimeouts, zoneProfiles } from './zone-profiles.js';
 
 const changes = [
   'staged-join',
@@ -379,6 +379,12 @@ export const profiles = {
     staged: ['staged-fast-clock-and-outage'],
   },
   regions,
+  'short-timeouts': {
+    ...shortTimeouts,
+    faults: { network: 3, 'network-duplicates': 8, 'process-pause': 8, 'client-pause': 4 },
+    isLocal: true,
+    hasWideSkews: true,
+  },
 } as const satisfies Record<string, Profile>;
 
 export type ProfileName = keyof typeof profiles;

@@ -53,6 +53,16 @@ const clockGap = {
   workloads: [{ hasUpdates: true }, { hasTransactions: true, hasExports: true }],
 } as const satisfies Profile;
 
+/** Most timeouts end within the window of a timestamp, so the bounds of retries pass their deadlines (rule 11). */
+export const shortTimeouts = {
+  timeoutsMs: [40, 100, 200, 300, 400, 5_000],
+  safetyMs: 32_000,
+  operations: 800,
+  keysMax: 4,
+  ttlShare: 0.2,
+  workloads: [{}, { hasUpdates: true }, { hasTransactions: true }],
+} as const satisfies Partial<Profile>;
+
 /** The profiles whose nodes have zones, and fail by zones (rules 17, 38 and 39). */
 export const zoneProfiles = {
   /** Nothing is purged, because the simulator purges within two seconds, and an update whose answer is lost may then end `unknown`. */
@@ -92,4 +102,9 @@ export const zoneProfiles = {
   },
   'zones-drift': { ...zoned, ...drifting },
   'zones-clock-gap': clockGap,
+  'zones-short-timeouts': {
+    ...clockGap,
+    ...shortTimeouts,
+    faults: { ...clockGap.faults, network: 2, 'process-pause': 12 },
+  },
 } as const satisfies Record<string, Profile>;
