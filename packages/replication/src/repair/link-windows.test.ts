@@ -1,5 +1,5 @@
 import { expect, it } from '@jest/globals';
-import { createManualClock, createManualTimers } from '@kv/testing';
+import { createManualClock, createManualTimers, createSeededRandom } from '@kv/testing';
 
 import { LinkWindows } from './link-windows.js';
 
@@ -7,17 +7,23 @@ const pieceBytes = 25_000;
 const callers = 16;
 
 /** Sixteen callers on each node fetch pieces without pause, over one line with a round trip of 100 ms. */
-function busyLine({ mbit, nodes = 1 }: { mbit: number; nodes?: number }) {
+function busyLine({ mbit, nodes = 1, jitterMs = 0 }: { mbit: number; nodes?: number; jitterMs?: number }) {
+  const random = createSeededRandom(1);
   const clock = createManualClock();
   const timers = createManualTimers(clock);
   const pieceMs = (pieceBytes * 8) / (mbit * 1_000);
-  const line = { answerMs: 100, freeAtMs: 0 };
+  const line = { answerMs: 100, freeAtMs: 0, jitterMs: 0 };
+  const changeJitter = () => {
+    line.jitterMs = -jitterMs * Math.log(1 - random.float());
+    timers.after(100, changeJitter);
+  };
+  changeJitter();
   let waitsMs: number[] = [];
   const queueMs = () => Math.max(0, line.freeAtMs - clock.monotonicMs());
   const send = () => {
     waitsMs.push(queueMs());
     line.freeAtMs = clock.monotonicMs() + queueMs() + pieceMs;
-    return new Promise<void>((resolve) => timers.after(queueMs() + line.answerMs, resolve));
+    return new Promise<void>((resolve) => timers.after(queueMs() + line.answerMs + line.jitterMs, resolve));
   };
   const fetchForEver = async (windows: LinkWindows) => {
     for (;;) await windows.run(2, callOf(send));
@@ -34,7 +40,7 @@ function busyLine({ mbit, nodes = 1 }: { mbit: number; nodes?: number }) {
     return {
       meanQueueMs: waitsMs.reduce((sum, ms) => sum + ms) / waitsMs.length,
       busyShare: (waitsMs.length * pieceMs) / forMs,
-      piecesPerAnswer: (waitsMs.length * line.answerMs) / forMs,
+      piecesPerAnswer: (waitsMs.length * (line.answerMs + jitterMs)) / forMs,
     };
   };
   return { line, measure };
@@ -48,7 +54,8 @@ it.each([
   { mbit: 2, nodes: 1 },
   { mbit: 10, nodes: 1 },
   { mbit: 10, nodes: 3 },
-])('$nodes node(s) use most of a line of $mbit Mbit/s, and keep its queue short', async (options) => {
+  { mbit: 10, nodes: 1, jitterMs: 20 },
+])('background work uses most of the line %j, and keeps its queue short', async (options) => {
   const { meanQueueMs, busyShare } = await busyLine(options).measure({ afterMs: 5_000, forMs: 5_000 });
   expect(meanQueueMs).toBeLessThan(70);
   expect(busyShare).toBeGreaterThan(0.6);
@@ -57,6 +64,12 @@ it.each([
 it('on a wide line the window opens within five round trips', async () => {
   const { piecesPerAnswer } = await busyLine({ mbit: 100 }).measure({ afterMs: 500, forMs: 500 });
   expect(piecesPerAnswer).toBeGreaterThan(0.9 * callers);
+});
+
+it('jitter does not close the window on a wide line', async () => {
+  const { measure } = busyLine({ mbit: 100, jitterMs: 50 });
+  const { piecesPerAnswer } = await measure({ afterMs: 5_000, forMs: 10_000 });
+  expect(piecesPerAnswer).toBeGreaterThan(0.75 * callers);
 });
 
 it('the window opens again when answers stay slower without a queue', async () => {

@@ -6,10 +6,13 @@
  *
  * An answer is late if it takes clearly longer than the base time. Any faster answer lowers that time, but only pieces that left alone
  * can raise it. So the window never takes its own queue for distance, and yet it recovers beside a slow disk or on a longer link.
+ *
+ * The window also allows for jitter. As in TCP, that is a multiple of the answers' deviation from their smoothed time.
  */
 import { KvError } from '@kv/errors';
 
 import {
+  jitterDeviations,
   lateAnswerShare,
   linkSilentMs,
   linkWindowGrowthShare,
@@ -73,6 +76,7 @@ interface Flight {
 
 class LinkWindow {
   readonly #ports: LinkWindowsPorts;
+  readonly #jitter = new Jitter();
   #waiting: WaitingCall[] = [];
   #bytesMax: number;
   #bytesInFlight = 0;
@@ -162,8 +166,9 @@ class LinkWindow {
     this.#baseMs = baseMs;
     // A call that left before the window shrank still shows the old queue.
     if (leftAtMs < (this.#shrunkAtMs ?? -Infinity)) return;
+    this.#jitter.observe(tookMs);
     const carryingMs = (bytes * 1_000) / longLinkBytesPerSecond;
-    if (tookMs <= this.#baseMs * (1 + lateAnswerShare) + carryingMs) {
+    if (tookMs <= this.#baseMs * (1 + lateAnswerShare) + carryingMs + this.#jitter.allowanceMs) {
       this.#lateSinceMs = undefined;
       this.#grow(bytes);
       return;
@@ -172,6 +177,7 @@ class LinkWindow {
     if (nowMs - this.#lateSinceMs < this.#baseMs) return;
     this.#bytesMax = Math.max(this.#bytesMax / 2, pieceOverheadBytes);
     this.#shrunkAtMs = nowMs;
+    this.#jitter.expectFasterAnswers();
     this.#lateSinceMs = undefined;
   }
 
@@ -179,5 +185,30 @@ class LinkWindow {
   #grow(bytes: number): void {
     if (this.#bytesInFlight < this.#bytesMax / 2) return;
     this.#bytesMax += this.#shrunkAtMs === undefined ? bytes : bytes * linkWindowGrowthShare;
+  }
+}
+
+/**
+ * Estimates how much the times of answers vary by chance. Jitter makes answers both faster and slower than the smoothed time, whereas a
+ * growing queue only makes them slower. So only the faster ones count, and they count twice. Otherwise a queue would excuse itself.
+ */
+class Jitter {
+  #smoothedMs: number | undefined;
+  #deviationMs = 0;
+
+  get allowanceMs(): number {
+    return jitterDeviations * this.#deviationMs;
+  }
+
+  observe(tookMs: number): void {
+    this.#smoothedMs ??= tookMs;
+    const deviationMs = 2 * Math.max(0, this.#smoothedMs - tookMs);
+    this.#deviationMs += (deviationMs - this.#deviationMs) / 16;
+    this.#smoothedMs += (tookMs - this.#smoothedMs) / 8;
+  }
+
+  /** A queue that drains after the window has shrunk is no jitter. */
+  expectFasterAnswers(): void {
+    this.#smoothedMs = undefined;
   }
 }
