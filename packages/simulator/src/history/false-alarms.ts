@@ -30,17 +30,21 @@ export async function holdLockAndWatch(
   follow().catch((error: unknown) => report(`the watch of ${name} failed: ${String(error)}`));
 }
 
-/** Reports each running node that a client, a peer or the node itself takes for sick. */
+/**
+ * Reports each running node that a client, a peer or the node itself takes for sick. A read may leave a near node that is only busy,
+ * because a client cannot tell that from a stall in time, and a second read is harmless.
+ */
 export async function observeHealth(
   { world, machines }: Pick<ConnectPorts, 'world' | 'machines'>,
   { report, signal }: Observing,
 ): Promise<void> {
   const live = machines.filter(({ node }) => node !== undefined);
   const onRetry = (event: unknown): void => {
-    const { endpoint, error } = event as RetryEvent;
+    const { kind, endpoint, error } = event as RetryEvent;
     const machine = live.find(({ host }) => host === endpoint);
-    if (machine !== undefined && error.reason === 'node-silent')
-      report(`a client took node ${machine.id} for silent`);
+    const isDetour = kind === 'read' && error.message.includes('the node has stalled');
+    if (machine !== undefined && error.reason === 'node-silent' && !isDetour)
+      report(`a client took node ${machine.id} for silent, and gave up a ${kind}`);
   };
   subscribe('kv:client:retry', onRetry);
   signal.addEventListener('abort', () => unsubscribe('kv:client:retry', onRetry));

@@ -25,6 +25,7 @@ export const pastFailures: readonly Pair[] = [
   ['overload-any-call', 39],
   ['overload-any-call', 31224],
   ['overload-any-call', 880006],
+  ['overload-node-down', 13],
   ['overload-node-down', 324],
   ['overload-node-down', 300242],
   ['overload-node-down', 600041],

@@ -1,5 +1,5 @@
 import { rareKey, value } from './application.js';
-import { type Condition, everyLayout, type SceneParts } from './condition.js';
+import { type Condition, everyLayout, onsetMs, type SceneParts } from './condition.js';
 import { stall } from './fault-conditions.js';
 import { beside, exportAll, rebuild, type Work } from './work-conditions.js';
 
@@ -15,7 +15,7 @@ const jitterChangesAfterMs = 10;
 export const calmConditions: Readonly<Record<string, Condition>> = {
   healthy: { ...calm, duringMs: 7_000, hasTimeBounds: true, readsNearby: true },
   'calm-blocked-80ms': { ...calm, begin: (parts) => blockEventLoop(parts, 80) },
-  'calm-blocked-160ms': { ...calm, begin: (parts) => blockEventLoop(parts, 160) },
+  'calm-blocked-160ms': { ...calm, duringMs: 7_000, begin: (parts) => blockEventLoop(parts, 160) },
   'calm-import': { ...busy, begin: startImport },
   'calm-burst': { ...busy, begin: sendBurst },
   'calm-4mb-values': { ...busy, begin: writeLargeValues },
@@ -32,8 +32,9 @@ function collectGarbage(parts: SceneParts): void {
   for (const { process } of parts.cluster.machines) stall(process!, { stallMs: 30, runMs: 400 }, parts);
 }
 
-/** Ten clients each keep 50 puts in flight. */
-function startImport({ cluster, load }: SceneParts): void {
+/** Ten clients each keep 50 puts in flight, for two seconds. */
+async function startImport({ cluster, load }: SceneParts): Promise<void> {
+  await cluster.world.sleep(onsetMs - 1_000);
   const random = cluster.newRandom();
   for (let count = 0; count < 10; count += 1) {
     const importer = cluster.connect('near');
