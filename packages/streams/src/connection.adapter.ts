@@ -3,11 +3,19 @@
  * reached, callers get an error with `not-applied`.
  */
 import { type ClientHttp2Session, connect } from 'node:http2';
-import type { Socket } from 'node:net';
+import { isIP, type Socket } from 'node:net';
 
 import { KvError } from '@kv/errors';
 
-import { type Credentials, dial, dialFailure, isOtherProtocol, speaksNoTls, unref } from './dial.adapter.js';
+import {
+  type Credentials,
+  dial,
+  dialBeside,
+  dialFailure,
+  isOtherProtocol,
+  speaksNoTls,
+  unref,
+} from './dial.adapter.js';
 import type { Endpoint } from './endpoint.js';
 import type { FrameSocketOptions } from './frame-socket.adapter.js';
 import { identifyPort } from './identify-port.adapter.js';
@@ -19,7 +27,10 @@ import type { SilenceDetector } from './silence-detector.js';
 export interface ConnectionLimits extends KeepAliveLimits {
   /** The receive window of each stream and of the whole connection. A small one would stall a busy stream once per round trip. */
   readonly windowBytes: number;
-  /** Callers wait at most `softTimeoutMs` for an attempt to connect. The attempt itself is given up after `attemptMs`. */
+  /**
+   * Callers wait at most `softTimeoutMs` for an attempt to connect. The attempt itself is given up `attemptMs` after the lookup of
+   * the host name, which has a limit of its own.
+   */
   readonly softTimeoutMs: number;
   readonly attemptMs: number;
   /** Whether busy streams may move their messages to a socket of their own (`frame-socket.ts`). Default true. */
@@ -69,6 +80,8 @@ export class Connection {
   /** How many streams of the current session were reset. */
   #resets = 0;
   #keepsProcessAlive = true;
+  /** Whether the soft timeout begins only after the lookup of the host name. */
+  #waitsForLookup = false;
   /** Whether anything was sent since the last keep-alive ping. */
   readonly #use = { wasUsed: false };
 
@@ -125,6 +138,16 @@ export class Connection {
   }
 
   /**
+   * Connects ahead of the first call, and waits through a slow lookup of the host name. A connection that is closed after one call
+   * would otherwise never outlast such a lookup. It does not reject, because that call reports the failure.
+   */
+  async connectAhead(): Promise<void> {
+    this.#waitsForLookup = true;
+    await this.connected({ timeoutMs: lookupMsMax + this.#limits.softTimeoutMs }).catch(() => undefined);
+    this.#waitsForLookup = false;
+  }
+
+  /**
    * Pings a peer that did not answer a call. If the ping is not answered either, later calls get a new connection, since the host
    * name may lead to another machine by now. Streams of the old connection go on until they end.
    */
@@ -166,7 +189,7 @@ export class Connection {
     const credentials = session.encrypted === true ? this.#credentials : {};
     return {
       ...sockets,
-      dial: (onread) => dial(this.#endpoint, credentials, onread),
+      dial: (onread) => dialBeside(sockets.grpcSocket, this.#endpoint, credentials, onread),
       limits: this.#limits,
       timers: this.#timers,
       onGrpcSilent: () => {
@@ -216,7 +239,7 @@ export class Connection {
 
   #connect(credentials = this.#credentials): void {
     const scheme = credentials.tls === undefined ? 'http' : 'https';
-    const { softTimeoutMs, attemptMs, windowBytes } = this.#limits;
+    const { windowBytes } = this.#limits;
     let grpcSocket!: Socket;
     const session = connect(`${scheme}://${textOf(withoutZone(this.#endpoint))}`, {
       settings: { enablePush: false, initialWindowSize: windowBytes },
@@ -248,8 +271,31 @@ export class Connection {
       if (credentials === this.#credentials) this.#opened(session);
       else void this.#fellBack(session);
     });
-    this.#after('soft', softTimeoutMs, () => this.#leaveWaiting('unreachable'));
-    this.#after('attempt', attemptMs, () => grpcSocket.destroy(new Error('it did not answer in time')));
+    this.#limitAttempt(session, grpcSocket);
+  }
+
+  /** Starts the timers of an attempt to connect. The lookup and the handshake have separate limits. */
+  #limitAttempt(session: ClientHttp2Session, socket: Socket): void {
+    const { softTimeoutMs, attemptMs } = this.#limits;
+    let isLookingUp = isIP(this.#endpoint.host) === 0;
+    const stopWaiting = (): void => {
+      if (isLookingUp) this.#failure = slowLookup;
+      if (!isLookingUp || !this.#waitsForLookup) this.#leaveWaiting('unreachable');
+    };
+    const giveUp = (): void => {
+      socket.destroy(new Error(isLookingUp ? slowLookup.reason : 'it did not answer in time'));
+    };
+    const endLookup = (): void => {
+      if (!isLookingUp || this.#session !== session) return;
+      isLookingUp = false;
+      if (this.#failure === slowLookup) this.#failure = undefined;
+      if (this.#waitsForLookup) this.#after('soft', softTimeoutMs, stopWaiting);
+      this.#after('attempt', attemptMs, giveUp);
+    };
+    this.#after('soft', softTimeoutMs, stopWaiting);
+    this.#after('attempt', isLookingUp ? lookupMsMax : attemptMs, giveUp);
+    // A replacement of `dns.lookup` that has a cache may have answered before these listeners exist.
+    socket.once('lookup', endLookup).once('connect', endLookup);
   }
 
   /** Ends a failed attempt once it is known what listens on the port, so that already the first error names it. */
@@ -358,6 +404,14 @@ export class Connection {
     return new KvError('unavailable', `${address} cannot be reached${reason}`, facts);
   }
 }
+
+/**
+ * The C library waits five seconds for a dead name server before it asks the next, and does so for each search domain. A lookup
+ * cannot be cancelled, so giving it up sooner would only queue another behind it.
+ */
+const lookupMsMax = 30_000;
+
+const slowLookup = { reason: 'the DNS lookup of its name got no answer in time; check the name servers' };
 
 /** This is half of the burst of resets that nghttp2, and so every node, allows. */
 const resetsMax = 500;

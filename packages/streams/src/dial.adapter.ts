@@ -36,6 +36,19 @@ export function dial(
   }).setNoDelay();
 }
 
+/** Opens a second socket to the address that `first` has reached. Another lookup could be slow, or lead to another machine. */
+export function dialBeside(
+  first: Socket,
+  endpoint: Endpoint,
+  credentials: Credentials,
+  onread: OnReadOpts,
+): Socket {
+  const { host, port } = endpoint;
+  const address = isIP(host) === 0 ? (first.remoteAddress ?? host) : host;
+  const serverName = credentials.serverName ?? serverNameOf(host);
+  return dial({ host: address, port }, { ...credentials, serverName }, onread);
+}
+
 /** Stops a socket from keeping the process alive. Node forgets `unref` when it goes on to the next address of a host name. */
 export function unref(socket: Socket): void {
   if (socket.connecting) socket.once('connect', () => socket.unref());
@@ -67,6 +80,8 @@ export function isOtherProtocol(error: Error | undefined): boolean {
 
 /** Explains in words why an attempt to connect failed. */
 export function dialFailure(error: Error | undefined, { tls }: Credentials): string {
+  if ((error as NodeJS.ErrnoException | undefined)?.syscall === 'getaddrinfo')
+    return `the DNS lookup of its name failed: ${error!.message}`;
   if (speaksNoTls(error)) return 'it does not speak TLS';
   if (isDistrusted(error)) return `its certificate is not trusted here: ${error!.message}`;
   if (codeOf(error).includes('NO_APPLICATION_PROTOCOL'))

@@ -27,6 +27,7 @@ const shared = { windowBytes: 2 ** 20, keepAliveMs: longMs, keepAliveTimeoutMs: 
 const stopping = new KvError('closed', 'the node is stopping', { outcome: 'not-applied' });
 const authority = makeCertificate('authority', { isAuthority: true });
 const material = materialOf(makeCertificate('either end', { issuer: authority }));
+const namedMaterial = materialOf(makeCertificate('server', { issuer: authority, hostName: 'localhost' }));
 
 export function materialOf(own?: Certificate) {
   const pem = (text?: string) => (text === undefined ? undefined : { name: 'a test', text });
@@ -41,16 +42,24 @@ export async function until(holds: () => boolean, meanwhile?: () => unknown): Pr
   }
 }
 
-export async function startEnds({ tls = false, tcpFrames = true, client = {}, server = {}, seed = 1 } = {}) {
-  const started = await startServer({ tls, limits: server });
+export async function startEnds({
+  tls = false,
+  tcpFrames = true,
+  client = {},
+  server = {},
+  seed = 1,
+  host = '127.0.0.1',
+} = {}) {
+  const started = await startServer({ host, tls, limits: server });
   const relay = await startRelay(started.port, seed);
   undo.push(() => relay.close());
-  const caller = startClient(relay.port, { tls, limits: { tcpFrames, ...client } });
+  const caller = startClient(relay.port, { host, tls, limits: { tcpFrames, ...client } });
   return { ...started, ...caller, relay, connections: relay.connections };
 }
 
 /** The server echoes the messages in their order. It takes a moment for one that contains `slow`, and skips one with `keep`. */
-export async function startServer({ tls = false, limits = {} } = {}) {
+export async function startServer({ host = '127.0.0.1', tls = false, limits = {} } = {}) {
+  const own = host === 'localhost' ? namedMaterial : material;
   const calls: ServedCall[] = [];
   const received: Buffer[] = [];
   const open = (call: ServedCall) => {
@@ -76,7 +85,7 @@ export async function startServer({ tls = false, limits = {} } = {}) {
   const server = new ServerConnections(
     {
       methods: new Map([[path, { requestBytesMax, isStream: true, open }]]),
-      tls: tls ? { material: () => material, asksForCertificate: true, acceptsPlainText: false } : undefined,
+      tls: tls ? { material: () => own, asksForCertificate: true, acceptsPlainText: false } : undefined,
       limits: { ...shared, ...table, callsMax: 8, resetsMax: 900, costPerTurnMax: 64, ...limits },
       failureOf: (error) => ({
         status: 2,
@@ -96,12 +105,12 @@ export async function startServer({ tls = false, limits = {} } = {}) {
 }
 
 /** Each call ends as its answer, or as the code and outcome of its failure. */
-function startClient(port: number, { tls = false, limits = {} }) {
+export function startClient(port: number, { host = '127.0.0.1', tls = false, limits = {} }) {
   const clock = createManualClock();
   const timers = createManualTimers(clock);
   const credentials = { tls: tls ? () => material : undefined };
   const all = { ...shared, softTimeoutMs: longMs, attemptMs: longMs, ...limits };
-  const connection = new Connection({ host: '127.0.0.1', port }, all, { timers, credentials });
+  const connection = new Connection({ host, port }, all, { timers, credentials });
   undo.push(() => connection.close());
   const sent: StreamCall[] = [];
   const answers: string[] = [];
