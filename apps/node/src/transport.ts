@@ -184,6 +184,8 @@ export type PeerConnection = {
   /** The HTTP port uses `status` and `vitals`. A founder also uses `status`, to find a peer that serves another cluster. */
   readonly status?: Call<StatusRequest, StatusResponse>;
   readonly vitals?: Call<VitalsRequest, VitalsResponse>;
+  /** Waits for the first attempt to connect, through a slow lookup of the host name. The next call reports a failure. */
+  connectAhead?(): Promise<void>;
   /** Closes the connection, and rejects the calls in flight. */
   close(): void;
 };

@@ -107,7 +107,9 @@ export class ChangeRequests {
     if (mayPostpone && this.#evictsFirst(successor, heartbeats)) first = postponed(successor);
     else this.#refuseShortage(successor);
     if (!request.dryRun) {
-      const occupant = request.add && (await occupantAt(request.add.address, transport));
+      // After a slow lookup the change would be decided when its caller has already given up.
+      const occupant =
+        request.add && (await occupantAt(request.add.address, transport, { waitsForLookup: false }));
       if (occupant !== undefined)
         throw refusal(
           `the node there ${occupant}: stop it, add it, and start it with an empty data directory`,

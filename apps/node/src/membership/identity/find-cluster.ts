@@ -89,9 +89,13 @@ export function describeAt(address: string, transport: NodeTransport): Promise<D
  *
  * @returns undefined if no node answers
  */
-export async function occupantAt(address: string, transport: NodeTransport): Promise<string | undefined> {
+export async function occupantAt(
+  address: string,
+  transport: NodeTransport,
+  options?: AskOptions,
+): Promise<string | undefined> {
   try {
-    const { clusterId } = await askAt(address, transport, { withoutSecret: true });
+    const { clusterId } = await askAt(address, transport, { ...options, withoutSecret: true });
     return `belongs to cluster ${clusterId}`;
   } catch (error) {
     const refusal = refusalIn(error);
@@ -99,13 +103,19 @@ export async function occupantAt(address: string, transport: NodeTransport): Pro
   }
 }
 
+interface AskOptions extends ConnectOptions {
+  /** Whether a slow lookup of the host name is waited for. Default true. */
+  readonly waitsForLookup?: boolean;
+}
+
 async function askAt(
   address: string,
   transport: NodeTransport,
-  options?: ConnectOptions,
+  { waitsForLookup = true, ...options }: AskOptions = {},
 ): Promise<DescribeResponse> {
   const connection = transport.connect(address, options);
   try {
+    if (waitsForLookup) await connection.connectAhead?.();
     return await connection.describe({}, { timeoutMs: connectTimeoutMs });
   } finally {
     connection.close();
@@ -166,6 +176,7 @@ async function enter(told: Told, { address: asked, cluster }: Answer, ports: Por
   ports.transport.checkCertificateNames?.(told.advertise ?? address);
   const connection = ports.transport.connect(asked);
   try {
+    await connection.connectAhead?.();
     const joined = await connection.join(
       { id, address, zone, weight, replicationFactor, memoryBytesMax, rules: rulesKnown },
       { timeoutMs: defaults.requestTimeoutMs },

@@ -50,6 +50,7 @@ export async function findServingPeer(
   const statuses = await Promise.all(
     addresses.map(async (address) => {
       const connection = transport.connect(address);
+      await connection.connectAhead?.();
       const status = await connection.status?.({}, { timeoutMs: connectTimeoutMs }).catch(() => undefined);
       connection.close();
       return status;
