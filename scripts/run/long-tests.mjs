@@ -93,6 +93,7 @@ export const longTests = [
   'packages/storage/test/model.test.ts',
   'packages/storage/test/paced-checkpoint.test.ts',
   'packages/streams/test/frame-socket.test.ts',
+  'packages/streams/test/slow-lookup.test.ts',
   'proto/src/session-reader.test.ts',
 
   // This tries each fault of a connection at each step of a stream.

@@ -257,7 +257,7 @@ export class CallStream<Call extends StreamCall> {
       if (call.deadlineAtMs > nowMs) nextAtMs = Math.min(nextAtMs, call.deadlineAtMs);
       else {
         const outcome = call.stream === undefined ? 'not-applied' : 'unknown';
-        this.#fail(call, new KvError('timeout', 'it did not answer in time', { outcome }));
+        this.#fail(call, new KvError('timeout', this.#connection.timeoutReason, { outcome }));
       }
     }
     this.#sweepBy(nextAtMs);

@@ -80,6 +80,7 @@ export class Connection {
   /** How many streams of the current session were reset. */
   #resets = 0;
   #keepsProcessAlive = true;
+  #isLookingUp = false;
   /** Whether the soft timeout begins only after the lookup of the host name. */
   #waitsForLookup = false;
   /** Whether anything was sent since the last keep-alive ping. */
@@ -107,6 +108,11 @@ export class Connection {
   get receivedBytes(): number {
     const { open } = this;
     return open === undefined ? 0 : this.#sessions.get(open)!.grpcSocket.bytesRead;
+  }
+
+  /** Explains in words why a wait for the peer would time out now. */
+  get timeoutReason(): string {
+    return this.#isLookingUp ? slowLookup.reason : 'it did not answer in time';
   }
 
   /** Returns the open session, and connects first if needed. @throws KvError with `not-applied` */
@@ -277,23 +283,23 @@ export class Connection {
   /** Starts the timers of an attempt to connect. The lookup and the handshake have separate limits. */
   #limitAttempt(session: ClientHttp2Session, socket: Socket): void {
     const { softTimeoutMs, attemptMs } = this.#limits;
-    let isLookingUp = isIP(this.#endpoint.host) === 0;
+    this.#isLookingUp = isIP(this.#endpoint.host) === 0;
     const stopWaiting = (): void => {
-      if (isLookingUp) this.#failure = slowLookup;
-      if (!isLookingUp || !this.#waitsForLookup) this.#leaveWaiting('unreachable');
+      if (this.#isLookingUp) this.#failure = slowLookup;
+      if (!this.#isLookingUp || !this.#waitsForLookup) this.#leaveWaiting('unreachable');
     };
     const giveUp = (): void => {
-      socket.destroy(new Error(isLookingUp ? slowLookup.reason : 'it did not answer in time'));
+      socket.destroy(new Error(this.timeoutReason));
     };
     const endLookup = (): void => {
-      if (!isLookingUp || this.#session !== session) return;
-      isLookingUp = false;
+      if (!this.#isLookingUp || this.#session !== session) return;
+      this.#isLookingUp = false;
       if (this.#failure === slowLookup) this.#failure = undefined;
       if (this.#waitsForLookup) this.#after('soft', softTimeoutMs, stopWaiting);
       this.#after('attempt', attemptMs, giveUp);
     };
     this.#after('soft', softTimeoutMs, stopWaiting);
-    this.#after('attempt', isLookingUp ? lookupMsMax : attemptMs, giveUp);
+    this.#after('attempt', this.#isLookingUp ? lookupMsMax : attemptMs, giveUp);
     // A replacement of `dns.lookup` that has a cache may have answered before these listeners exist.
     socket.once('lookup', endLookup).once('connect', endLookup);
   }
@@ -370,6 +376,7 @@ export class Connection {
   #leave(state: State): void {
     this.#clearTimers();
     this.#session = undefined;
+    this.#isLookingUp = false;
     this.#leaveWaiting(state);
   }
 

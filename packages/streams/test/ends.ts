@@ -153,7 +153,17 @@ export function startClient(port: number, { host = '127.0.0.1', tls = false, lim
     );
     return promise;
   };
-  return { connection, credentials, timers, asTimePasses, sent, answers, openStream, call: openStream() };
+  return {
+    connection,
+    credentials,
+    clock,
+    timers,
+    asTimePasses,
+    sent,
+    answers,
+    openStream,
+    call: openStream(),
+  };
 }
 
 export function textOf(message: Buffer): string {

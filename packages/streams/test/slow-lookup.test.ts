@@ -5,7 +5,8 @@ import { type AddressInfo, createServer, type Socket } from 'node:net';
 
 import { describe, expect, it, jest } from '@jest/globals';
 
-import { longMs, startClient, startEnds, undo, until } from './ends.js';
+import { CallStream } from '../src/call-stream.adapter.js';
+import { longMs, path, startClient, startEnds, undo, until } from './ends.js';
 
 const host = 'localhost';
 const limits = { softTimeoutMs: 1_000, attemptMs: 5_000 };
@@ -76,6 +77,22 @@ it('gives up a lookup after 30 seconds, and ignores its late answer', async () =
   timers.advance(1_000);
   expect(await failure).toMatchObject({ message: expect.stringContaining('DNS lookup') });
   expect(sockets).toHaveLength(0);
+});
+
+it('names the lookup for a call whose deadline passes during it', async () => {
+  const { connection, clock, timers } = await startMuteEnds();
+  const sizes = { messageBytesMax: 1_000, ids: 2, unsentBytesMax: Infinity };
+  const options = { ...sizes, path, connectTimeoutMs: longMs, pauses: { firstMs: 0, lastMs: 0 } };
+  const stream = new CallStream(connection, options, { clock, timers }, () => undefined);
+  const fail = jest.fn();
+  const deadlineAtMs = clock.monotonicMs() + 500;
+  const call = { id: 0, stream: undefined, deadlineAtMs, leave: () => undefined, fail };
+  stream.add(call);
+  stream.send(call);
+  timers.advance(999);
+  expect(fail.mock.calls).toMatchObject([
+    [{ code: 'timeout', message: expect.stringContaining('DNS lookup') }],
+  ]);
 });
 
 it('names a lookup that fails', async () => {
