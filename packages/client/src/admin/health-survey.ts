@@ -19,7 +19,7 @@ import { nearerByMs } from '@kv/streams';
 
 import { callerOptionNames } from '../arguments/option-names.js';
 import type { EndpointPool } from '../discovery/endpoint-pool.js';
-import type { Member } from '../discovery/member.js';
+import type { Member } from '../health/member.js';
 import { failureNoticedMs, healthTimeoutMs } from '../limits.js';
 import { type CallerOptions, checkedTimeoutMs, type ConsistencyLevel } from '../options.js';
 import type { TimePorts } from '../ports.js';

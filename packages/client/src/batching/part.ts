@@ -1,7 +1,7 @@
 import type { KvError } from '@kv/errors';
 import { kvErrorFromMessage, type Operation, type OperationResult } from '@kv/proto';
 
-import type { Contact } from '../discovery/member.js';
+import type { Contact } from '../health/member.js';
 import { QueuedRequest } from './request.js';
 
 /** An operation that sends its requests as parts. */

@@ -9,8 +9,8 @@
  */
 import { KvError } from '@kv/errors';
 
+import type { Member } from '../health/member.js';
 import type { Cluster } from './health.js';
-import type { Member } from './member.js';
 
 export interface Sightings {
   /** The endpoints that the application gave. */

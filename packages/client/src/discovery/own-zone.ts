@@ -1,8 +1,8 @@
+import type { Member } from '../health/member.js';
+import { RoundTrip } from '../health/round-trip.js';
 import { zonesNamedMs } from '../limits.js';
 import type { Clock } from '../ports.js';
 import type { Cluster } from './health.js';
-import type { Member } from './member.js';
-import { RoundTrip } from './round-trip.js';
 
 interface OwnZonePorts {
   readonly clock: Clock;

@@ -1,7 +1,7 @@
 /** Asks all nodes while none is known to answer. However many operations wait, they share one search. */
+import type { Contact, Member } from '../health/member.js';
 import { otherEndpointsWaitMs, searchPauseMs, searchStaggerMs } from '../limits.js';
 import type { TimePorts } from '../ports.js';
-import type { Contact, Member } from './member.js';
 
 export interface SearchPorts extends TimePorts {
   /** Returns the nodes to ask, in order of preference. */

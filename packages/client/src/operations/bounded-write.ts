@@ -4,7 +4,7 @@ import { maxDriftMsDefault, plusMs, type Timestamp } from '@kv/hlc';
 import type { FenceResponse, OperationResult } from '@kv/proto';
 
 import { checkedLifetimeMs, expiredTtlMs, wallClockOf } from '../arguments/lifetime.js';
-import type { Contact } from '../discovery/member.js';
+import type { Contact } from '../health/member.js';
 import { timestampWindowMs, valueBytesPerWindow } from '../limits.js';
 import { Fences, type Verdict } from '../retries/fences.js';
 import { roomInMs, type TimestampBounds } from '../retries/timestamp-bounds.js';

@@ -2,7 +2,7 @@ import { toKvError } from '@kv/errors';
 import { costOf, type ScanEntry } from '@kv/proto';
 
 import type { Window } from '../batching/window.js';
-import type { Contact } from '../discovery/member.js';
+import type { Contact } from '../health/member.js';
 import type { CallOptions } from '../transport/transport.js';
 import { type AttemptEnd, type Bounds, type Needs, Operation } from './base-operation.js';
 

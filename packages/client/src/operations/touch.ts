@@ -1,6 +1,6 @@
 import type { TouchRequest, TouchResponse } from '@kv/proto';
 
-import type { Contact } from '../discovery/member.js';
+import type { Contact } from '../health/member.js';
 import type { TimestampBounds } from '../retries/timestamp-bounds.js';
 import type { AttemptEnd, Bounds } from './base-operation.js';
 import { BoundedWrite } from './bounded-write.js';

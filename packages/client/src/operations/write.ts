@@ -16,7 +16,7 @@ import {
 } from '@kv/proto';
 
 import { wallClockOf } from '../arguments/lifetime.js';
-import type { Contact } from '../discovery/member.js';
+import type { Contact } from '../health/member.js';
 import type { TimestampBounds } from '../retries/timestamp-bounds.js';
 import type { Router } from '../routing/router.js';
 import { compareTickets, compareWrites, type Question } from '../routing/two-owners.js';

@@ -1,7 +1,7 @@
 import { KvError } from '@kv/errors';
 import type { ExportRequest, ExportResponse } from '@kv/proto';
 
-import type { Contact } from '../discovery/member.js';
+import type { Contact } from '../health/member.js';
 import type { KeyValueEntry } from '../operations/entry.js';
 import { offered } from '../operations/offered.js';
 import type { CallOptions } from '../transport/transport.js';

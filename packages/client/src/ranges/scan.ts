@@ -1,7 +1,7 @@
 import { KvError } from '@kv/errors';
 import type { ScanEntry, ScanRequest, ScanResponse } from '@kv/proto';
 
-import type { Contact } from '../discovery/member.js';
+import type { Contact } from '../health/member.js';
 import type { CallRequest } from '../operations/call.js';
 import type { CallOptions } from '../transport/transport.js';
 

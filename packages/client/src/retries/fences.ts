@@ -2,7 +2,7 @@ import type { KvError } from '@kv/errors';
 import type { FenceRequest, FenceResponse } from '@kv/proto';
 
 import { Part } from '../batching/part.js';
-import type { Contact } from '../discovery/member.js';
+import type { Contact } from '../health/member.js';
 import { operationOverheadBytes } from '../limits.js';
 import { attemptsMax } from './failure.js';
 

@@ -1,8 +1,8 @@
 import { nearerByMs } from '@kv/streams';
 
 import type { EndpointPool } from '../discovery/endpoint-pool.js';
-import type { Contact, Member } from '../discovery/member.js';
-import { nearestOf } from '../discovery/nearness.js';
+import type { Contact, Member } from '../health/member.js';
+import { nearestOf } from '../health/nearness.js';
 
 /** Narrows the owners of a replica set to the nearest of those that answer. Owners are positions among the members. */
 export class NearestOwners {

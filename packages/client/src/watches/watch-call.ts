@@ -3,7 +3,7 @@ import { isKvError, KvError } from '@kv/errors';
 import type { WatchRequest, WatchResponse } from '@kv/proto';
 import type { WatchPage } from '@kv/watch';
 
-import type { Contact } from '../discovery/member.js';
+import type { Contact } from '../health/member.js';
 import { listingSilenceMsMax, markSilenceMsMax } from '../limits.js';
 import { type Moment, momentOf } from '../moment.js';
 import { versionOf } from '../operations/entry.js';

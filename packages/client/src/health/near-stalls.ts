@@ -8,14 +8,14 @@
 import { KvError } from '@kv/errors';
 
 import type { EndpointPool } from '../discovery/endpoint-pool.js';
-import type { Contact } from '../discovery/member.js';
-import type { NodeChecks } from '../discovery/node-checks.js';
 import { nearCheckPauseMs, nearLateMs, stalledWriteMs } from '../limits.js';
 import type { Operation } from '../operations/base-operation.js';
 import type { TimePorts } from '../ports.js';
+import type { Overload } from '../retries/overload.js';
+import type { Schedule } from '../retries/schedule.js';
 import { operationsAt } from './late-operations.js';
-import type { Overload } from './overload.js';
-import type { Schedule } from './schedule.js';
+import type { Contact } from './member.js';
+import type { NodeChecks } from './node-checks.js';
 
 export interface NearStallsPorts extends TimePorts {
   readonly endpoints: EndpointPool;

@@ -1,11 +1,11 @@
 /** What becomes of operations that wait too long at a node (protocol rule 59). */
 import { KvError } from '@kv/errors';
 
-import type { Contact } from '../discovery/member.js';
-import type { NodeChecks, Sickness } from '../discovery/node-checks.js';
 import { lateOperationMs, lateUnderLoadMs } from '../limits.js';
 import type { Operation } from '../operations/base-operation.js';
-import type { Schedule } from './schedule.js';
+import type { Schedule } from '../retries/schedule.js';
+import type { Contact } from './member.js';
+import type { NodeChecks, Sickness } from './node-checks.js';
 
 /** Checks each node at which an operation is late. */
 export function checkLateNodes(schedule: Schedule<Operation>, checks: NodeChecks, nowMs: number): void {

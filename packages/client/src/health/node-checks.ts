@@ -11,11 +11,11 @@
  */
 import type { KvError } from '@kv/errors';
 
+import type { EndpointPool } from '../discovery/endpoint-pool.js';
 import { contactTimeoutMs, heardMsMax, statusOverdueMs } from '../limits.js';
 import type { TimePorts } from '../ports.js';
 import type { Stalls } from '../retries/schedule.js';
 import type { TimestampBounds } from '../retries/timestamp-bounds.js';
-import type { EndpointPool } from './endpoint-pool.js';
 import type { Contact } from './member.js';
 import { TimedCalls } from './timed-calls.js';
 

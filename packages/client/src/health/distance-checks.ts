@@ -4,8 +4,8 @@
  */
 import { nearerByMs } from '@kv/streams';
 
+import type { EndpointPool } from '../discovery/endpoint-pool.js';
 import { heardMsMax, slowByMs } from '../limits.js';
-import type { EndpointPool } from './endpoint-pool.js';
 import type { Contact, Member } from './member.js';
 import { nearestOf } from './nearness.js';
 

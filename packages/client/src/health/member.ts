@@ -1,8 +1,8 @@
 import type { KvError } from '@kv/errors';
 
 import type { RequestQueue } from '../batching/request-queue.js';
+import type { Health } from '../discovery/health.js';
 import type { ClientConnection } from '../transport/transport.js';
-import type { Health } from './health.js';
 import type { StallHistory } from './stall-history.js';
 
 /** A node that answered, and may be asked. */
