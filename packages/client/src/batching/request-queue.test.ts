@@ -3,8 +3,9 @@ import { KvError } from '@kv/errors';
 import type { Operation } from '@kv/proto';
 import { createManualClock, createManualTimers, createSeededRandom } from '@kv/testing';
 
+import { ClientState } from '../health/client-state.js';
+import { Member } from '../health/member.js';
 import type { ClientConnection, ExchangeSink } from '../transport/transport.js';
-import { RequestQueue } from './request-queue.js';
 import { QueuedRequest } from './request.js';
 
 interface Message {
@@ -29,7 +30,8 @@ function openQueue() {
       return { cancel: (index: number) => cancelled.push(index) };
     },
   } as unknown as ClientConnection;
-  const queue = new RequestQueue(connection, { clock, timers, random: createSeededRandom(1) });
+  const ports = { clock, timers, random: createSeededRandom(1), client: new ClientState() };
+  const queue = new Member('a:1', connection, ports).base.queue;
   const submit = (count: number, bytes = 100): Waiting[] => {
     const requests = Array.from({ length: count }, () => new Waiting(bytes));
     for (const request of requests) queue.add(request);

@@ -31,7 +31,7 @@ export class OwnZone {
     for (const member of members) {
       const zone = member.health && zones.get(member.health.id);
       if (zone === undefined || zone === member.zone) continue;
-      if (member.zone !== undefined && member.zone !== '') member.base.queue.roundTrip = new RoundTrip();
+      if (member.zone !== undefined && member.zone !== '') member.roundTrip = new RoundTrip();
       member.zone = zone;
       member.isInZone = zone === this.#zone;
     }

@@ -1,30 +1,31 @@
 import { expect, it } from '@jest/globals';
 import { StatusResponse } from '@kv/proto';
+import { createManualClock, createManualTimers, createSeededRandom } from '@kv/testing';
 
+import type { ClientConnection } from '../transport/transport.js';
+import { ClientState } from './client-state.js';
 import { DistanceChecks } from './distance-checks.js';
-import type { Contact, Member } from './member.js';
+import { type Contact, Member } from './member.js';
 import { nearestOf } from './nearness.js';
-import { RoundTrip } from './round-trip.js';
-import { StallHistory } from './stall-history.js';
 
 /** Node `a` is in the client's zone. Returns a function that lets ten seconds pass with these round trips, and names the nearest nodes. */
 function clientInZone() {
+  const clock = createManualClock();
+  const client = new ClientState();
+  const ports = { clock, timers: createManualTimers(clock), random: createSeededRandom(1), client };
   const members = ['a', 'b', 'c'].map((endpoint) => {
-    const base = { endpoint, queue: { roundTrip: new RoundTrip() } };
-    base.queue.roundTrip.observeCall(1);
-    return {
-      base,
-      contact: base,
-      isInZone: endpoint === 'a',
-      stalls: new StallHistory(),
-    } as unknown as Member;
+    const member = new Member(endpoint, {} as ClientConnection, ports);
+    member.isInZone = endpoint === 'a';
+    member.roundTrip.observeCall(1);
+    member.putToUse();
+    return member;
   });
   let roundTripsMs: Record<string, number> = {};
-  const status = ({ endpoint, queue }: Contact) => {
-    queue.roundTrip.observeCall(roundTripsMs[endpoint]!);
+  const status = ({ endpoint, member }: Contact) => {
+    member.roundTrip.observeCall(roundTripsMs[endpoint]!);
     return Promise.resolve(StatusResponse.create());
   };
-  const checks = new DistanceChecks({ status, blame: () => undefined, alternativeTo: () => undefined });
+  const checks = new DistanceChecks({ client, status, leave: () => false });
   let nowMs = 0;
   return (given: Record<string, number>): string[] => {
     roundTripsMs = given;

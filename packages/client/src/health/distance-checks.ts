@@ -1,5 +1,5 @@
 /**
- * Keeps a client's preference for near nodes right. Operations alone cannot do that. A node that is passed over gets none, so it never shows
+ * Keeps a client's preference for near nodes right (protocol rules 75 and 76). Operations alone cannot do that. A node that is passed over gets none, so it never shows
  * that it is near after all. And a preferred node answers reads at ONE at once, even while it is cut off from its peers.
  */
 import { nearerByMs } from '@kv/streams';
@@ -7,27 +7,28 @@ import { nearerByMs } from '@kv/streams';
 import type { EndpointPool } from '../discovery/endpoint-pool.js';
 import { heardMsMax, slowByMs } from '../limits.js';
 import type { Contact, Member } from './member.js';
-import { nearestOf } from './nearness.js';
+import { nearestByDistance } from './nearness.js';
+
+type Endpoints = Pick<EndpointPool, 'client' | 'status' | 'leave'>;
 
 export class DistanceChecks {
-  readonly #endpoints: Pick<EndpointPool, 'status' | 'blame' | 'alternativeTo'>;
+  readonly #endpoints: Endpoints;
   #roundAtMs = -Infinity;
 
-  constructor(endpoints: Pick<EndpointPool, 'status' | 'blame' | 'alternativeTo'>) {
+  constructor(endpoints: Endpoints) {
     this.#endpoints = endpoints;
   }
 
   /** Called now and then while the client is in use. On a local network without zones it calls only nodes whose answers are late. */
   run(members: readonly Member[], nowMs: number): void {
-    const farthestMs = Math.max(...members.map(({ base }) => base.queue.roundTrip.ms ?? 0));
+    const farthestMs = Math.max(...members.map(({ roundTrip }) => roundTrip.ms ?? 0));
     const usable = members.filter(({ contact }) => contact !== undefined);
     const due = this.#dueAmong(usable, nowMs);
+    this.#endpoints.client.farthestMs = farthestMs < nearerByMs ? 0 : farthestMs;
     for (const member of members) {
-      const { base, contact } = member;
-      base.queue.farthestMs = farthestMs < nearerByMs ? 0 : farthestMs;
-      member.isSlow ||= member.stalls.isSlowAt(nowMs);
+      const { roundTrip, contact } = member;
       if (contact === undefined) continue;
-      if (base.queue.roundTrip.takeMeasurement(nowMs) || due.includes(member)) this.#check(contact);
+      if (roundTrip.takeMeasurement(nowMs) || due.includes(member)) this.#check(contact);
     }
   }
 
@@ -35,33 +36,34 @@ export class DistanceChecks {
   #dueAmong(members: readonly Member[], nowMs: number): readonly Member[] {
     if (nowMs < this.#roundAtMs) return [];
     this.#roundAtMs = nowMs + heardMsMax;
-    for (const member of members) member.isSlow = false;
-    const preferred = nearestOf(members);
-    if (preferred.length === members.length) return [];
-    const fastestMs = Math.min(...members.map(({ base }) => base.queue.roundTrip.latestMs));
+    const preferred = nearestByDistance(members);
+    const prefersSome = preferred.length < members.length;
+    const fastestMs = Math.min(...members.map(({ roundTrip }) => roundTrip.latestMs));
     for (const member of members) {
-      const { ms = Infinity, recentMs } = member.base.queue.roundTrip;
+      const { ms = Infinity, recentMs } = member.roundTrip;
       // A node of the client's zone is preferred at any distance, so a longer link must not excuse it.
       const usualMs = member.isInZone && ms < Infinity ? 0 : ms;
-      member.isSlow = recentMs > Math.max(usualMs, fastestMs) + slowByMs;
+      member.hasSlowCalls = prefersSome && recentMs > Math.max(usualMs, fastestMs) + slowByMs;
+      member.stalls.review(nowMs);
     }
-    if (preferred.some((member) => member.isSlow || wasLatelySlow(member))) return members;
-    return members.filter((member) => member.isSlow || preferred.includes(member));
+    if (!prefersSome) return [];
+    if (preferred.some((member) => member.hasSlowCalls || wasLatelySlow(member))) return members;
+    return members.filter((member) => member.hasSlowCalls || preferred.includes(member));
   }
 
   #check(contact: Contact): void {
     const endpoints = this.#endpoints;
     endpoints.status(contact).then(
       ({ sick }) => {
-        if (sick === true && endpoints.alternativeTo(contact) !== undefined) endpoints.blame(contact);
-        else if (contact.queue.roundTrip.awaitsConfirmation) this.#check(contact);
+        const hasLeft = sick === true && endpoints.leave(contact);
+        if (!hasLeft && contact.member.roundTrip.awaitsConfirmation) this.#check(contact);
       },
       () => undefined, // Late operations find a silent node.
     );
   }
 }
 
-function wasLatelySlow({ base }: Member): boolean {
-  const { ms = Infinity, latestMs } = base.queue.roundTrip;
+function wasLatelySlow({ roundTrip }: Member): boolean {
+  const { ms = Infinity, latestMs } = roundTrip;
   return latestMs > ms + slowByMs;
 }

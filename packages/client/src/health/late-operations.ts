@@ -1,4 +1,4 @@
-/** What becomes of operations that wait too long at a node (protocol rule 59). */
+/** What becomes of operations that wait too long at a node (protocol rule 76). */
 import { KvError } from '@kv/errors';
 
 import { lateOperationMs, lateUnderLoadMs } from '../limits.js';

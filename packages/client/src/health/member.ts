@@ -1,52 +1,118 @@
 import type { KvError } from '@kv/errors';
 
-import type { RequestQueue } from '../batching/request-queue.js';
+import { RequestQueue, type RequestQueuePorts } from '../batching/request-queue.js';
 import type { Health } from '../discovery/health.js';
+import { contactTimeoutMs } from '../limits.js';
+import { NodeClock } from '../retries/node-clock.js';
 import type { ClientConnection } from '../transport/transport.js';
-import type { StallHistory } from './stall-history.js';
+import { RoundTrip } from './round-trip.js';
+import { StallHistory } from './stall-history.js';
 
 /** A node that answered, and may be asked. */
 export interface Contact {
   readonly endpoint: string;
   readonly connection: ClientConnection;
   readonly queue: RequestQueue;
+  readonly member: Member;
 }
 
 /**
- * An address at which a node may be reached. The verdicts on the node differ on purpose, because a mistake costs each reader something else:
+ * All that the client knows about the node at one address. The verdicts differ on purpose, because a mistake costs each reader something
+ * else. Protocol rule 76 has their triggers and effects.
  *
- *     verdict      holds                                                              decides
- *     isOverdue    while a status check is late and nothing else has arrived          where new operations go, and near gets and puts in flight
- *     isSlow       after repeated stalls, or while its status calls are all slow      whether its nearness counts
- *     sick         if it says so (`health.isSick`), or is silent for a second         whether updates in flight and watches leave it (rule 59)
- *     isSilent     from a health check that timed out until one is answered           how long a search waits for it
+ *     verdict    kept in              written by          decides
+ *     failed     a missing contact    this class          whether the node is used at all
+ *     silent     isSilent             this class          how long a search waits for it
+ *     overdue    isOverdue            NodeChecks          where new operations go
+ *     sick       nothing: it fails    NodeChecks          whether all attempts and the watches leave it
+ *     stalled    stalls               NearStalls          whether the gets and puts in flight leave it
+ *     slow       hasSlowCalls         DistanceChecks      whether its nearness counts, as repeated stalls do too
+ *
+ * All times are by the monotonic clock.
  */
-export interface Member {
+export class Member {
   /** The member's connection and queue. They are created once, because requests stay in flight after a failure. */
   readonly base: Contact;
-  /** Set while the node is known to serve the client's cluster. It is a new object after each failure. */
-  contact?: Contact | undefined;
-  /** The health check in flight, shared by all that wait for it. It never rejects. */
-  healthCheck?: Promise<void> | undefined;
-  /** The answer to its last health check, unless it failed since. */
-  health?: Health | undefined;
-  /** Keeps `health.lacksLargeValues` after a failure, for the operations that were routed here before it. */
-  lacksLargeValues?: boolean | undefined;
+  #contact: Contact | undefined = undefined;
+  #isSilent = false;
+  isOverdue = false;
+  hasSlowCalls = false;
+  readonly stalls = new StallHistory();
+
+  /** When the node last answered anything. */
+  heardAtMs = -Infinity;
+  roundTrip = new RoundTrip();
+  readonly clock = new NodeClock();
   /** The node's zone, once it has answered. It is kept after a failure. */
-  zone?: string | undefined;
+  zone: string | undefined = undefined;
   /** The node is in the client's zone. */
-  isInZone: boolean;
-  isSlow: boolean;
-  readonly stalls: StallHistory;
+  isInZone = false;
+  /** The node is in the client's zone or on its local network, and some other node is not. */
+  isBesideClient = false;
+
+  /** The health check in flight, shared by all that wait for it. It never rejects. */
+  healthCheck: Promise<void> | undefined = undefined;
+  /** The answer to its last health check, unless it failed since. */
+  health: Health | undefined = undefined;
+  /** Keeps `health.lacksLargeValues` after a failure, for the operations that were routed here before it. */
+  lacksLargeValues = false;
   /** Why its last health check failed. */
-  failure?: KvError | undefined;
-  isSilent: boolean;
-  isOverdue: boolean;
-  /** It has answered as a node of the client's cluster at some time. */
-  wasOfCluster: boolean;
-  /** The id of another cluster that answered here while the client's own was running. */
-  strayClusterId?: string | undefined;
+  failure: KvError | undefined = undefined;
   /** No background health check starts before this time. The pause grows with `failures`, the failed checks in a row. */
-  retryAtMs: number;
-  failures: number;
+  retryAtMs = -Infinity;
+  failures = 0;
+  /** It has answered as a node of the client's cluster at some time. */
+  wasOfCluster = false;
+  /** The id of another cluster that answered here while the client's own was running. */
+  strayClusterId: string | undefined = undefined;
+
+  constructor(endpoint: string, connection: ClientConnection, ports: RequestQueuePorts) {
+    this.base = { endpoint, connection, queue: new RequestQueue(connection, this, ports), member: this };
+  }
+
+  /** Set while the node is known to serve the client's cluster. It is a new object after each failure. */
+  get contact(): Contact | undefined {
+    return this.#contact;
+  }
+
+  /** The contact, if new operations may go there. */
+  get usable(): Contact | undefined {
+    return this.isOverdue ? undefined : this.#contact;
+  }
+
+  get isSilent(): boolean {
+    return this.#isSilent;
+  }
+
+  get isSlow(): boolean {
+    return this.hasSlowCalls || this.stalls.areRepeated;
+  }
+
+  healthCheckAnswered(health: Health, nowMs: number): void {
+    this.health = health;
+    this.heardAtMs = nowMs;
+    this.#isSilent = false;
+    this.lacksLargeValues = health.lacksLargeValues;
+    this.failure = undefined;
+  }
+
+  healthCheckFailed(afterMs: number): void {
+    this.#isSilent ||= afterMs > contactTimeoutMs / 2;
+    this.fail();
+  }
+
+  putToUse(): void {
+    this.#contact = { ...this.base };
+  }
+
+  fail(): void {
+    this.#contact = undefined;
+    this.health = undefined;
+  }
+
+  /** Keeps the answer to the last health check, by which the next cluster is chosen. */
+  forgetCluster(): void {
+    this.#contact = undefined;
+    this.wasOfCluster = false;
+  }
 }

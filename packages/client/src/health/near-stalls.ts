@@ -1,5 +1,5 @@
 /**
- * Notices soon that a node beside the client stalls (protocol rule 59). Such a node gets all gets and puts, and is never one of two owners
+ * Notices soon that a node beside the client stalls (protocol rule 76). Such a node gets all gets and puts, and is never one of two owners
  * that are asked together, so it would hold them all up.
  *
  * A late operation only causes a status check, because it may wait for a disk or for another node. The node has stalled if that check is
@@ -14,7 +14,7 @@ import type { TimePorts } from '../ports.js';
 import type { Overload } from '../retries/overload.js';
 import type { Schedule } from '../retries/schedule.js';
 import { operationsAt } from './late-operations.js';
-import type { Contact } from './member.js';
+import type { Contact, Member } from './member.js';
 import type { NodeChecks } from './node-checks.js';
 
 export interface NearStallsPorts extends TimePorts {
@@ -26,7 +26,7 @@ export interface NearStallsPorts extends TimePorts {
 
 export class NearStalls {
   readonly #ports: NearStallsPorts;
-  readonly #followed = new Set<Contact['queue']>();
+  readonly #followed = new Set<Member>();
   readonly #cancels = new Set<() => void>();
   #isClosed = false;
 
@@ -35,8 +35,8 @@ export class NearStalls {
   }
 
   /** Called when an attempt is sent to this node. */
-  expectAnswer(contact: Contact): void {
-    if (contact.queue.isBesideClient && !this.#followed.has(contact.queue)) void this.#follow(contact);
+  expectAnswer({ member }: Contact): void {
+    if (member.isBesideClient && !this.#followed.has(member)) void this.#follow(member);
   }
 
   close(): void {
@@ -44,21 +44,21 @@ export class NearStalls {
     for (const cancel of this.#cancels) cancel();
   }
 
-  async #follow({ endpoint, queue }: Contact): Promise<void> {
-    this.#followed.add(queue);
+  async #follow(member: Member): Promise<void> {
+    this.#followed.add(member);
     do {
       await this.#sleep(nearLateMs);
-      const { contact } = this.#ports.endpoints.member(endpoint);
+      const { contact } = member;
       if (contact !== undefined && this.#seemsStalled(contact)) await this.#examine(contact);
-    } while (queue.load > 0 && queue.isBesideClient);
-    this.#followed.delete(queue);
+    } while (member.base.queue.load > 0 && member.isBesideClient);
+    this.#followed.delete(member);
   }
 
   #seemsStalled(contact: Contact): boolean {
     const { schedule, overload, clock } = this.#ports;
     const nowMs = clock.monotonicMs();
     const sinceMs = nowMs - nearLateMs - contact.queue.backlogMs(nowMs);
-    if (contact.queue.heardAtMs > sinceMs || overload.wasSeenLately(nowMs)) return false;
+    if (contact.member.heardAtMs > sinceMs || overload.wasSeenLately(nowMs)) return false;
     return operationsAt(schedule, contact).some(
       ({ batch, sentAtMs, latency }) => batch !== undefined && sentAtMs + latency!.shortMs <= sinceMs,
     );
@@ -66,11 +66,11 @@ export class NearStalls {
 
   async #examine(contact: Contact): Promise<void> {
     const { endpoints, checks, clock } = this.#ports;
-    const { queue, connection } = contact;
-    const { heardAtMs } = queue;
+    const { member, connection } = contact;
+    const { heardAtMs } = member;
     const { receivedBytes } = connection;
     const isSilent = (): boolean =>
-      queue.heardAtMs === heardAtMs && connection.receivedBytes === receivedBytes;
+      member.heardAtMs === heardAtMs && connection.receivedBytes === receivedBytes;
     await checks.check(contact, { probe: false });
     const overdueAtMs = clock.monotonicMs();
     // After a stall of this process the timers run first, so the answer may only be unread.
@@ -79,11 +79,13 @@ export class NearStalls {
     const stalling = checks.ended(contact).then(() => clock.monotonicMs() - overdueAtMs);
     const other = await this.#answeringInsteadOf(contact);
     if (other === undefined) return checks.ended(contact);
-    const detourMs = other.queue.roundTrip.ms ?? 0;
+    const detourMs = other.member.roundTrip.ms ?? 0;
     if (isSilent()) this.#retryElsewhere(contact, { detourMs, includesWrites: false });
     await Promise.race([stalling, this.#sleep(stalledWriteMs + detourMs)]);
     if (isSilent()) this.#retryElsewhere(contact, { detourMs, includesWrites: true });
-    endpoints.noteStall(contact, { stalledMs: await stalling, detourMs });
+    const stalledMs = await stalling;
+    member.stalls.add({ stalledMs, detourMs }, clock.monotonicMs());
+    endpoints.findNearer();
   }
 
   async #answeringInsteadOf(contact: Contact): Promise<Contact | undefined> {
@@ -93,7 +95,7 @@ export class NearStalls {
       const other = endpoints.alternativeTo(contact);
       if (other === undefined) break;
       await checks.check(other, { probe: false });
-      if (other.queue.heardAtMs >= askedAtMs) return other;
+      if (other.member.heardAtMs >= askedAtMs) return other;
     }
     return undefined;
   }

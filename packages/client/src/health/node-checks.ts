@@ -1,5 +1,5 @@
 /**
- * Finds the nodes that are sick rather than dead (protocol rule 59). A frozen node keeps its connections open, and a node that is cut off
+ * Finds the nodes that are sick rather than dead (protocol rule 76). A frozen node keeps its connections open, and a node that is cut off
  * from its peers even answers. So the client asks a node for its status in three cases:
  *
  * - before it uses a node that it has not heard from for two seconds, so that no operation is handed to a node that froze meanwhile;
@@ -14,9 +14,9 @@ import type { KvError } from '@kv/errors';
 import type { EndpointPool } from '../discovery/endpoint-pool.js';
 import { contactTimeoutMs, heardMsMax, statusOverdueMs } from '../limits.js';
 import type { TimePorts } from '../ports.js';
-import type { Stalls } from '../retries/schedule.js';
+import type { LoopDelays } from '../retries/schedule.js';
 import type { TimestampBounds } from '../retries/timestamp-bounds.js';
-import type { Contact } from './member.js';
+import type { Contact, Member } from './member.js';
 import { TimedCalls } from './timed-calls.js';
 
 export interface NodeChecksPorts extends TimePorts {
@@ -46,21 +46,21 @@ export class NodeChecks {
   /** Called when a node with late operations has answered a check that began at this time. */
   onAnswer: (contact: Contact, askedAtMs: number) => void = () => undefined;
   /** These tell for how long this process's event loop has stood still. That does not count as the silence of a node. */
-  readonly stalls: Stalls[] = [];
+  readonly loopDelays: LoopDelays[] = [];
   readonly #ports: NodeChecksPorts;
   readonly #calls: TimedCalls;
-  readonly #running = new Map<Contact['queue'], Check>();
+  readonly #running = new Map<Member, Check>();
   #isClosed = false;
 
   constructor(ports: NodeChecksPorts) {
     this.#ports = ports;
-    this.#calls = new TimedCalls(ports.timers);
+    this.#calls = new TimedCalls(ports.timers, ports.endpoints.client);
   }
 
   /** Whether the node has to be checked before it gets an operation. Without another node there is nothing to gain. */
   isDue(contact: Contact, nowMs: number): boolean {
-    if (nowMs - contact.queue.heardAtMs <= heardMsMax) return false;
-    if (this.#running.get(contact.queue)?.isAwaited === false) return false;
+    if (nowMs - contact.member.heardAtMs <= heardMsMax) return false;
+    if (this.#running.get(contact.member)?.isAwaited === false) return false;
     return this.#ports.endpoints.alternativeTo(contact) !== undefined;
   }
 
@@ -70,20 +70,19 @@ export class NodeChecks {
    * @param probe makes the node probe its peers and its disk, so that a later check gets a fresh verdict
    */
   check(contact: Contact, { probe }: { readonly probe: boolean }): Promise<void> {
-    const { queue } = contact;
-    const running = this.#running.get(queue);
+    const { member } = contact;
+    const running = this.#running.get(member);
     if (running !== undefined) return running.awaited;
     const { endpoints, clock, timers } = this.#ports;
-    const member = endpoints.member(contact.endpoint);
     const beganAtMs = clock.monotonicMs();
     const ended = this.#ask(contact, { probe, beganAtMs });
     const check: Check = {
       isAwaited: true,
       ended,
       awaited: new Promise((resolve) => {
-        const cancelTimer = timers.after(statusOverdueMs + queue.roundTrip.allowanceMs, () => {
+        const cancelTimer = timers.after(statusOverdueMs + member.roundTrip.allowanceMs, () => {
           check.isAwaited = false;
-          member.isOverdue = queue.heardAtMs < beganAtMs;
+          member.isOverdue = member.heardAtMs < beganAtMs;
           resolve();
           // If the others are silent too, the fault may be this client's own, and updates in flight had better go on waiting.
           const other = member.isOverdue && probe ? endpoints.alternativeTo(contact) : undefined;
@@ -92,24 +91,24 @@ export class NodeChecks {
         void ended.then(() => {
           cancelTimer();
           member.isOverdue = false;
-          this.#running.delete(queue);
+          this.#running.delete(member);
           resolve();
         });
       }),
     };
-    this.#running.set(queue, check);
+    this.#running.set(member, check);
     return check.awaited;
   }
 
   /** Resolves once the check in flight was answered or has failed. */
-  async ended({ queue }: Contact): Promise<void> {
-    await this.#running.get(queue)?.ended;
+  async ended({ member }: Contact): Promise<void> {
+    await this.#running.get(member)?.ended;
   }
 
   /** Gives a node no new operations until it has answered a check. */
   passOver(contact: Contact): void {
     void this.check(contact, { probe: true });
-    this.#ports.endpoints.member(contact.endpoint).isOverdue = true;
+    contact.member.isOverdue = true;
   }
 
   close(): void {
@@ -122,21 +121,23 @@ export class NodeChecks {
     { probe, beganAtMs }: { readonly probe: boolean; readonly beganAtMs: number },
   ): Promise<void> {
     const { endpoints, timestamps, clock } = this.#ports;
-    const { connection, queue } = contact;
-    const stalledBeforeMs = this.stalls.map((stalls) => stalls.stalledMs(beganAtMs));
+    const { connection, queue, member } = contact;
+    const delayedBeforeMs = this.loopDelays.map((delays) => delays.delayedMs(beganAtMs));
     try {
       const { sick, serving, serverTime } = await this.#calls.run(contact, (call) =>
         connection.status({ probe }, call),
       );
-      queue.heardAtMs = clock.monotonicMs();
-      if (serving) timestamps.observe(queue.nodeClock, serverTime, queue.heardAtMs, beganAtMs);
+      member.heardAtMs = clock.monotonicMs();
+      if (serving) timestamps.observe(member.clock, serverTime, member.heardAtMs, beganAtMs);
       if (sick === true) this.#leave(contact, unwell);
       if (probe) this.onAnswer(contact, beganAtMs);
     } catch {
-      if (this.#isClosed || queue.heardAtMs > beganAtMs) return;
+      if (this.#isClosed || member.heardAtMs > beganAtMs) return;
       const nowMs = clock.monotonicMs();
-      const stalledMs = this.stalls.map((stalls, index) => stalls.stalledMs(nowMs) - stalledBeforeMs[index]!);
-      const listenedMs = nowMs - beganAtMs - Math.max(0, ...stalledMs);
+      const delayedMs = this.loopDelays.map(
+        (delays, index) => delays.delayedMs(nowMs) - delayedBeforeMs[index]!,
+      );
+      const listenedMs = nowMs - beganAtMs - Math.max(0, ...delayedMs);
       if (listenedMs > contactTimeoutMs * 0.75) this.#leave(contact, silent);
       // Copying large values has kept this process from listening, so the next check decides.
       else if (nowMs - beganAtMs > contactTimeoutMs * 0.75 && queue.carriesLargeValues(nowMs)) return;
@@ -145,9 +146,7 @@ export class NodeChecks {
   }
 
   #leave(contact: Contact, sickness: Sickness): void {
-    const { endpoints } = this.#ports;
-    if (endpoints.alternativeTo(contact) === undefined) return;
-    endpoints.blame(contact);
+    if (!this.#ports.endpoints.leave(contact)) return;
     for (const listener of this.onSick) listener(contact, sickness);
   }
 }

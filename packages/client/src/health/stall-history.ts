@@ -17,6 +17,12 @@ export class StallHistory {
   #stalledMs = 0;
   #notedAtMs = -Infinity;
   #slowUntilMs = -Infinity;
+  #areRepeated = false;
+
+  /** Holds from the stall that fills the bucket until a `review` finds its time over. */
+  get areRepeated(): boolean {
+    return this.#areRepeated;
+  }
 
   /** One stall cannot fill the bucket, however long it is. The more a detour would cost, the faster the bucket leaks. */
   add({ stalledMs, detourMs }: Stall, nowMs: number): void {
@@ -29,11 +35,12 @@ export class StallHistory {
     if (this.#stalledMs < stalledMsMax) return;
     const isRelapse = nowMs - this.#slowUntilMs < slowKeptMsMax;
     this.#slowUntilMs = nowMs + (isRelapse ? slowKeptMsMax : slowKeptMsFirst);
+    this.#areRepeated = true;
     // The bucket does not leak while nobody looks at the node.
     this.#notedAtMs = this.#slowUntilMs;
   }
 
-  isSlowAt(nowMs: number): boolean {
-    return nowMs < this.#slowUntilMs;
+  review(nowMs: number): void {
+    this.#areRepeated = nowMs < this.#slowUntilMs;
   }
 }

@@ -4,14 +4,17 @@ import { congestedMs, contactTimeoutMs, statusOverdueMs } from '../limits.js';
 import type { Timers } from '../ports.js';
 import { closedError } from '../retries/failure.js';
 import type { CallOptions } from '../transport/transport.js';
+import type { ClientState } from './client-state.js';
 import type { Contact } from './member.js';
 
 /** Calls that the client makes for itself. They must be answered soon, and end when the client is closed. */
 export class TimedCalls {
   readonly #timers: Timers;
+  readonly #client: ClientState;
   readonly #controllers = new Set<AbortController>();
 
-  constructor(timers: Timers) {
+  constructor(timers: Timers, client: ClientState) {
+    this.#client = client;
     this.#timers = timers;
   }
 
@@ -19,7 +22,10 @@ export class TimedCalls {
    * A call that waits behind large values gets more time for as long as its connection moves. So does one whose connection was only just
    * made, which takes up to three round trips.
    */
-  async run<T>({ connection, queue }: Contact, call: (options: CallOptions) => Promise<T>): Promise<T> {
+  async run<T>(
+    { connection, queue, member }: Contact,
+    call: (options: CallOptions) => Promise<T>,
+  ): Promise<T> {
     const controller = new AbortController();
     const { signal } = controller;
     this.#controllers.add(controller);
@@ -42,9 +48,9 @@ export class TimedCalls {
       });
       const nowMs = queue.nowMs();
       const callMs = nowMs - beganAtMs;
-      const ownDelayMs = nowMs - queue.clientBusyAtMs < congestedMs ? statusOverdueMs : 0;
+      const ownDelayMs = nowMs - this.#client.busyAtMs < congestedMs ? statusOverdueMs : 0;
       const isBusy = callMs < ownDelayMs + Math.max(backlogMs, queue.backlogMs(nowMs));
-      queue.roundTrip.observeCall(callMs, { isBusy });
+      member.roundTrip.observeCall(callMs, { isBusy });
       return response;
     } finally {
       cancel();

@@ -69,7 +69,7 @@ export abstract class BoundedWrite<T, R> extends Operation<T, R> {
 
   /** Whether the node of this attempt runs a release that takes no large values (protocol rule 36). */
   protected get isForOlderNode(): boolean {
-    return this.attempts!.ports.endpoints.member(this.contact!.endpoint).lacksLargeValues === true;
+    return this.contact!.member.lacksLargeValues;
   }
 
   /** @throws KvError `unimplemented`, not applied, if the value is too large for the release of this attempt's node */
@@ -220,15 +220,15 @@ export abstract class BoundedWrite<T, R> extends Operation<T, R> {
 
   /** The estimate of a node's time is behind by the way of its answers. */
   get #lagMs(): number {
-    return Math.floor((this.contact!.queue.roundTrip.ms ?? 0) / 2);
+    return Math.floor((this.contact!.member.roundTrip.ms ?? 0) / 2);
   }
 
   #nodeTime(nowMs: number): Timestamp {
-    return this.timestamps.serverTime(nowMs, this.contact!.queue.nodeClock);
+    return this.timestamps.serverTime(nowMs, this.contact!.member.clock);
   }
 
-  protected observeTime(serverTime: number, nowMs: number, { queue } = this.contact!): void {
-    this.timestamps.observe(queue.nodeClock, serverTime, nowMs, this.sentAtMs);
+  protected observeTime(serverTime: number, nowMs: number, { member } = this.contact!): void {
+    this.timestamps.observe(member.clock, serverTime, nowMs, this.sentAtMs);
   }
 
   protected override abandon(): void {

@@ -57,7 +57,7 @@ export class Touch extends BoundedWrite<boolean, TouchResponse> {
 
   #answered(response: TouchResponse, nowMs: number): void {
     const { serverTime = 0, version } = response;
-    this.contact!.queue.heardAtMs = nowMs;
+    this.contact!.member.heardAtMs = nowMs;
     this.observeTime(serverTime, nowMs);
     if (version !== undefined) this.timestamps.acknowledge(this.key, version.timestamp);
     this.complete(response, nowMs);

@@ -4,6 +4,7 @@
  */
 import { type ErrorReason, KvError } from '@kv/errors';
 
+import type { ClientState } from '../health/client-state.js';
 import {
   congestedMs,
   contactTimeoutMs,
@@ -13,15 +14,17 @@ import {
   stallGraceMsMax,
 } from '../limits.js';
 import type { Operation } from '../operations/base-operation.js';
-import type { Stalls } from './schedule.js';
+import type { LoopDelays } from './schedule.js';
 
 export class Overload {
-  readonly #stalls: Stalls;
+  readonly #loopDelays: LoopDelays;
+  readonly #client: ClientState;
   /** When the cluster last gave a sign of load: a refusal, a late answer while other operations waited for the window, or a time-out behind large values. */
   #seenAtMs = -Infinity;
 
-  constructor(stalls: Stalls) {
-    this.#stalls = stalls;
+  constructor(loopDelays: LoopDelays, client: ClientState) {
+    this.#loopDelays = loopDelays;
+    this.#client = client;
   }
 
   answered(operation: Operation, nowMs: number): void {
@@ -31,11 +34,16 @@ export class Overload {
 
   /** Notes a failed attempt, and returns whether it has failed only because its node is busy. */
   failed(operation: Operation, { code, outcome, required, retryAfterMs }: KvError, nowMs: number): boolean {
-    const queue = operation.contact?.queue;
+    const { contact } = operation;
     const hasWaitedInVain = code === 'timeout' || (code === 'overloaded' && required !== undefined);
     // Only a status check can tell whether a node has failed if its answers wait behind large values.
-    const isHeldUp = hasWaitedInVain && queue?.carriesLargeValues(nowMs) === true;
-    if (isHeldUp && required === undefined && queue.load > 1 && nowMs - queue.heardAtMs < contactTimeoutMs)
+    const isHeldUp = hasWaitedInVain && contact?.queue.carriesLargeValues(nowMs) === true;
+    if (
+      isHeldUp &&
+      required === undefined &&
+      contact.queue.load > 1 &&
+      nowMs - contact.member.heardAtMs < contactTimeoutMs
+    )
       this.#seenAtMs = nowMs;
     if (operation.place !== undefined) return isHeldUp;
     // A node that has too many connections names no `retryAfterMs`. Nor does one whose replicas have no room for a large value yet.
@@ -75,12 +83,12 @@ export class Overload {
   graceMs(operation: Operation, nowMs: number): number {
     const { isWrite, isUnderLoad, bounds } = operation;
     const overtimeMs = isWrite && isUnderLoad ? (bounds.overtimeMs ?? 0) : 0;
-    return overtimeMs + Math.min(stallGraceMsMax, this.stalledMs(operation, nowMs));
+    return overtimeMs + Math.min(stallGraceMsMax, this.loopDelayMs(operation, nowMs));
   }
 
   /** Returns how long this process's event loop has stood still since the operation began. */
-  stalledMs({ stalledBeforeMs }: Operation, nowMs: number): number {
-    return this.#stalls.stalledMs(nowMs) - stalledBeforeMs;
+  loopDelayMs({ loopDelayBeforeMs }: Operation, nowMs: number): number {
+    return this.#loopDelays.delayedMs(nowMs) - loopDelayBeforeMs;
   }
 
   /** Returns the failure to report, and a remark that names the causes of a time-out. */
@@ -89,10 +97,10 @@ export class Overload {
     nowMs: number,
   ): { failure: KvError | undefined; remark: string; reason?: ErrorReason } {
     const { failure, outcome, isShed, calledAtMs, bounds } = operation;
-    const stalledMs = this.stalledMs(operation, nowMs);
+    const loopDelayMs = this.loopDelayMs(operation, nowMs);
     const ofStall =
-      stalledMs > bounds.timeoutMs * reserveShare
-        ? `; the event loop of this process was blocked for at least ${stalledMs} ms`
+      loopDelayMs > bounds.timeoutMs * reserveShare
+        ? `; the event loop of this process was blocked for at least ${loopDelayMs} ms`
         : '';
     const ofLoad = this.remark(calledAtMs);
     const code = failure?.code ?? 'timeout';
@@ -107,10 +115,10 @@ export class Overload {
 
   /** An update may have waited for its key, and any answer may have waited for this process. Neither says anything about load. */
   #judgeLatency(operation: Operation, nowMs: number): void {
-    const { window, contact } = operation;
+    const { window } = operation;
     if (window === undefined || window.waiting === 0) return;
-    if (!window.isLate(operation, nowMs, contact?.queue.farthestMs)) return;
-    if (operation.isUpdate || this.#stalls.hasStalledSince(operation.sentAtMs, nowMs)) return;
+    if (!window.isLate(operation, nowMs, this.#client.farthestMs)) return;
+    if (operation.isUpdate || this.#loopDelays.wasDelayedSince(operation.sentAtMs, nowMs)) return;
     window.delayed(operation, nowMs);
     this.#seenAtMs = nowMs;
   }

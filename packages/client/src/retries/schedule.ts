@@ -14,14 +14,14 @@ export interface Scheduled {
 }
 
 /** What the delays of the schedule's timer tell about this process's event loop. */
-export interface Stalls {
+export interface LoopDelays {
   /** Returns the total time for which the loop has stood still while operations were in flight. */
-  stalledMs(nowMs: number): number;
-  hasStalledSince(sinceMs: number, nowMs: number): boolean;
+  delayedMs(nowMs: number): number;
+  wasDelayedSince(sinceMs: number, nowMs: number): boolean;
 }
 
-/** A stall that is long enough to make an answer late delays the timer by at least this. */
-const stallMsMin = lateAnswerMs - lateOperationMs;
+/** A standstill that is long enough to make an answer late delays the timer by at least this. */
+const loopDelayMsMin = lateAnswerMs - lateOperationMs;
 
 export interface ScheduleListener<Entry> {
   onDue(entry: Entry, nowMs: number): void;
@@ -29,7 +29,7 @@ export interface ScheduleListener<Entry> {
   onTick(nowMs: number): void;
 }
 
-export class Schedule<Entry extends Scheduled> implements Stalls {
+export class Schedule<Entry extends Scheduled> implements LoopDelays {
   readonly #listener: ScheduleListener<Entry>;
   readonly #ports: TimePorts;
   #first: Entry | undefined;
@@ -38,8 +38,8 @@ export class Schedule<Entry extends Scheduled> implements Stalls {
   #sweepAtMs = Infinity;
   #sweptAtMs = -Infinity;
   #tickAtMs = Infinity;
-  #stalledMs = 0;
-  #stalledAtMs = -Infinity;
+  #delayedMs = 0;
+  #delayedAtMs = -Infinity;
   #isDueSoon = false;
   #cancelSweep: (() => void) | undefined;
 
@@ -56,20 +56,20 @@ export class Schedule<Entry extends Scheduled> implements Stalls {
     return this.#size;
   }
 
-  stalledMs(nowMs: number): number {
-    this.#noteStall(nowMs);
-    return this.#stalledMs;
+  delayedMs(nowMs: number): number {
+    this.#noteDelay(nowMs);
+    return this.#delayedMs;
   }
 
-  hasStalledSince(sinceMs: number, nowMs: number): boolean {
-    this.#noteStall(nowMs);
-    return this.#stalledAtMs > sinceMs;
+  wasDelayedSince(sinceMs: number, nowMs: number): boolean {
+    this.#noteDelay(nowMs);
+    return this.#delayedAtMs > sinceMs;
   }
 
-  #noteStall(nowMs: number): void {
-    if (nowMs - this.#sweepAtMs < stallMsMin || nowMs <= this.#stalledAtMs) return;
-    this.#stalledMs += Math.round(nowMs) - Math.round(Math.max(this.#sweepAtMs, this.#stalledAtMs));
-    this.#stalledAtMs = nowMs;
+  #noteDelay(nowMs: number): void {
+    if (nowMs - this.#sweepAtMs < loopDelayMsMin || nowMs <= this.#delayedAtMs) return;
+    this.#delayedMs += Math.round(nowMs) - Math.round(Math.max(this.#sweepAtMs, this.#delayedAtMs));
+    this.#delayedAtMs = nowMs;
   }
 
   add(entry: Entry, nowMs: number): void {
@@ -119,7 +119,7 @@ export class Schedule<Entry extends Scheduled> implements Stalls {
 
   readonly #sweep = (): void => {
     const nowMs = this.#ports.clock.monotonicMs();
-    this.#noteStall(nowMs);
+    this.#noteDelay(nowMs);
     this.rest();
     this.#sweptAtMs = nowMs;
     if (this.#size > 0 && nowMs >= this.#tickAtMs) {

@@ -31,9 +31,9 @@ export class NearestOwners {
 
   /** Returns whether the round trip to one of the owners is shorter by `nearerByMs` than that to this member. */
   isFar(place: number, owners: readonly number[]): boolean {
-    const nearerMs = (this.#members[place]!.base.queue.roundTrip.ms ?? 0) - nearerByMs;
+    const nearerMs = (this.#members[place]!.roundTrip.ms ?? 0) - nearerByMs;
     if (nearerMs < 0) return false;
-    return owners.some((owner) => (this.#members[owner]!.base.queue.roundTrip.ms ?? Infinity) <= nearerMs);
+    return owners.some((owner) => (this.#members[owner]!.roundTrip.ms ?? Infinity) <= nearerMs);
   }
 
   /** This runs for every operation, so it allocates nothing. */
@@ -42,9 +42,9 @@ export class NearestOwners {
     let shortestMs = Infinity;
     let longestMs = 0;
     for (const place of owners) {
-      const { isInZone, isSlow, base } = this.#members[place]!;
+      const { isInZone, isSlow, roundTrip } = this.#members[place]!;
       if (isSlow) return false;
-      const { ms } = base.queue.roundTrip;
+      const { ms } = roundTrip;
       if (isInZone) inZone += 1;
       shortestMs = Math.min(shortestMs, ms ?? Infinity);
       longestMs = Math.max(longestMs, ms ?? 0);
