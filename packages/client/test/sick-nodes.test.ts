@@ -22,7 +22,7 @@ async function timedCluster() {
   return { cluster, client, asked, timed, freeze };
 }
 
-describe('a sick node (rule 59)', () => {
+describe('a sick node (rule 76)', () => {
   it('that froze while the client was idle gets no operation', async () => {
     const { cluster, client, asked, timed, freeze } = await timedCluster();
     freeze('a:1');
