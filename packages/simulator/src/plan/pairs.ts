@@ -15,6 +15,7 @@ export const pastFailures: readonly Pair[] = [
   ['lost-majority', 5052],
   ['lost-majority', 200131],
   ['lost-majority', 2157152],
+  ['overload', 12],
   ['overload', 747],
   ['overload', 610018],
   ['overload', 610067],
