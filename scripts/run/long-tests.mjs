@@ -70,6 +70,7 @@ export const longTests = [
   'apps/node/test/moves.test.ts',
   'apps/node/test/purging.test.ts',
   'apps/node/test/request-fields.test.ts',
+  'apps/node/test/slow-lookup.test.ts',
   'apps/redis/test/contention.test.ts',
   'apps/redis/test/databases.test.ts',
   'apps/redis/test/eviction.test.ts',
@@ -93,6 +94,7 @@ export const longTests = [
   'packages/storage/test/model.test.ts',
   'packages/storage/test/paced-checkpoint.test.ts',
   'packages/streams/test/frame-socket.test.ts',
+  'packages/streams/test/slow-lookup.test.ts',
   'proto/src/session-reader.test.ts',
 
   // This tries each fault of a connection at each step of a stream.

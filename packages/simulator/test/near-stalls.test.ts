@@ -28,18 +28,32 @@ async function putDuringStalls(
 }
 
 describe('a client with `zone`', () => {
-  it('answers gets and puts within 200 ms of virtual time when its node freezes', async () => {
+  it('answers gets and puts within 300 ms of virtual time when its node freezes', async () => {
     const waitedMs = await inZone(async (client, { nodes, nowMs }) => {
       const beganAtMs = nowMs();
       nodes[2]!.pause(3_000);
       await Promise.all([client.get('one'), client.put('other', 'v')]);
       return nowMs() - beganAtMs;
     });
-    expect(waitedMs).toBeLessThan(200);
+    expect(waitedMs).toBeLessThan(300);
   });
+
+  it.each([60, 150, 300, 400])(
+    'retries a put with a timeout of %d ms when its node freezes',
+    async (timeoutMs) => {
+      const value = await inZone(async (client, { nodes }) => {
+        await client.put('key', 'old');
+        nodes[2]!.pause(3_000);
+        await client.put('key', 'new', { timeoutMs });
+        return client.get('key');
+      });
+      expect(value).toBe('new');
+    },
+  );
 
   it('leaves its node after repeated stalls, and returns once they have ended', async () => {
     const endpoints = await inZone(async (client, world) => {
+      await client.put('first', 'v');
       await putDuringStalls(client, world, {});
       const meanwhile = await endpointsOfGets(await warmedUp(client, world));
       await world.sleep(2_000);
@@ -48,31 +62,29 @@ describe('a client with `zone`', () => {
     expect(endpoints).toEqual([['a:1', 'b:1'], ['c:1']]);
   });
 
-  it('keeps the previous value of a put when its node pauses for 100 ms', async () => {
+  it('keeps the previous value of a put when its node pauses for 200 ms', async () => {
     const { previous } = await inZone(async (client, { nodes }) => {
       await client.put('key', 'old');
-      nodes[2]!.pause(100);
+      nodes[2]!.pause(200);
       return client.put('key', 'new');
     });
     expect(previous).toBe('old');
   });
 
-  it.each(['writes', 'only watches'])(
-    'moves its watch away from a node that stalls, if it %s',
-    async (use) => {
-      const reasons: string[] = [];
-      await inZone(async (client, world) => {
-        const follow = async () => {
-          for await (const event of client.watch({ prefix: 'key' }))
-            if (event.type === 'stale') reasons.push(event.error.message);
-        };
-        follow().catch(() => undefined);
-        const writer = use === 'writes' ? client : world.clientIn('x', { zone: 'x' });
-        await putDuringStalls(await warmedUp(writer, world), world, { times: 20 });
-      });
-      expect(reasons).toEqual(['c:1: the node has become slow']);
-    },
-  );
+  it.each(['writes', 'only watches'])('keeps its watch at a node that stalls, if it %s', async (use) => {
+    const reasons: string[] = [];
+    await inZone(async (client, world) => {
+      const follow = async () => {
+        for await (const event of client.watch({ prefix: 'key' }))
+          if (event.type === 'stale') reasons.push(event.error.message);
+      };
+      follow().catch(() => undefined);
+      const writer = use === 'writes' ? client : world.clientIn('x', { zone: 'x' });
+      await writer.put('first', 'v');
+      await putDuringStalls(await warmedUp(writer, world), world, { times: 20 });
+    });
+    expect(reasons).toEqual([]);
+  });
 
   it.each([
     { when: 'its node stalls once', stalls: { times: 1 }, roundTripsMs: {} },

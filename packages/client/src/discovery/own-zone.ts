@@ -1,8 +1,8 @@
+import type { Member } from '../health/member.js';
+import { RoundTrip } from '../health/round-trip.js';
 import { zonesNamedMs } from '../limits.js';
 import type { Clock } from '../ports.js';
 import type { Cluster } from './health.js';
-import type { Member } from './member.js';
-import { RoundTrip } from './round-trip.js';
 
 interface OwnZonePorts {
   readonly clock: Clock;
@@ -31,7 +31,7 @@ export class OwnZone {
     for (const member of members) {
       const zone = member.health && zones.get(member.health.id);
       if (zone === undefined || zone === member.zone) continue;
-      if (member.zone !== undefined && member.zone !== '') member.base.queue.roundTrip = new RoundTrip();
+      if (member.zone !== undefined && member.zone !== '') member.roundTrip = new RoundTrip();
       member.zone = zone;
       member.isInZone = zone === this.#zone;
     }

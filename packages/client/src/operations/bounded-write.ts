@@ -4,7 +4,7 @@ import { maxDriftMsDefault, plusMs, type Timestamp } from '@kv/hlc';
 import type { FenceResponse, OperationResult } from '@kv/proto';
 
 import { checkedLifetimeMs, expiredTtlMs, wallClockOf } from '../arguments/lifetime.js';
-import type { Contact } from '../discovery/member.js';
+import type { Contact } from '../health/member.js';
 import { timestampWindowMs, valueBytesPerWindow } from '../limits.js';
 import { Fences, type Verdict } from '../retries/fences.js';
 import { roomInMs, type TimestampBounds } from '../retries/timestamp-bounds.js';
@@ -69,7 +69,7 @@ export abstract class BoundedWrite<T, R> extends Operation<T, R> {
 
   /** Whether the node of this attempt runs a release that takes no large values (protocol rule 36). */
   protected get isForOlderNode(): boolean {
-    return this.attempts!.ports.endpoints.member(this.contact!.endpoint).lacksLargeValues === true;
+    return this.contact!.member.lacksLargeValues;
   }
 
   /** @throws KvError `unimplemented`, not applied, if the value is too large for the release of this attempt's node */
@@ -96,6 +96,10 @@ export abstract class BoundedWrite<T, R> extends Operation<T, R> {
 
   override get doubt(): string | undefined {
     return this.#fences?.doubt;
+  }
+
+  protected override retryWaitMs(nowMs: number): number {
+    return this.isUnsent ? 0 : this.#msUntilFits(this.upper, nowMs);
   }
 
   override start(contact: Contact): void {
@@ -180,7 +184,8 @@ export abstract class BoundedWrite<T, R> extends Operation<T, R> {
       for (const key of writtenKeys) lower = Math.max(lower, timestamps.lower(key, nowMs));
     const leftMs = this.endsAtMs + this.attempts!.overload.graceMs(this, nowMs) - nowMs;
     const nodeTime = this.#nodeTime(nowMs);
-    const aheadMs = this.#upperAheadMs(nodeTime, leftMs, nowMs);
+    // The lower bound may lie at the deadline or beyond it, so the time that is left counts from there.
+    const aheadMs = this.#upperAheadMs(nodeTime, leftMs + roomInMs(lower, nodeTime), nowMs);
     const upper = plusMs(nodeTime, Math.min(aheadMs, this.#lagMs + timestampWindowMs));
     const waitMs = lower === 0 ? 0 : Math.max(roomInMs(lower, upper), this.#msUntilFits(lower, nowMs));
     if (waitMs > 0) return waitMs;
@@ -215,15 +220,15 @@ export abstract class BoundedWrite<T, R> extends Operation<T, R> {
 
   /** The estimate of a node's time is behind by the way of its answers. */
   get #lagMs(): number {
-    return Math.floor((this.contact!.queue.roundTrip.ms ?? 0) / 2);
+    return Math.floor((this.contact!.member.roundTrip.ms ?? 0) / 2);
   }
 
   #nodeTime(nowMs: number): Timestamp {
-    return this.timestamps.serverTime(nowMs, this.contact!.queue.nodeClock);
+    return this.timestamps.serverTime(nowMs, this.contact!.member.clock);
   }
 
-  protected observeTime(serverTime: number, nowMs: number, { queue } = this.contact!): void {
-    this.timestamps.observe(queue.nodeClock, serverTime, nowMs, this.sentAtMs);
+  protected observeTime(serverTime: number, nowMs: number, { member } = this.contact!): void {
+    this.timestamps.observe(member.clock, serverTime, nowMs, this.sentAtMs);
   }
 
   protected override abandon(): void {

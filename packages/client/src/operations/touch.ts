@@ -1,6 +1,6 @@
 import type { TouchRequest, TouchResponse } from '@kv/proto';
 
-import type { Contact } from '../discovery/member.js';
+import type { Contact } from '../health/member.js';
 import type { TimestampBounds } from '../retries/timestamp-bounds.js';
 import type { AttemptEnd, Bounds } from './base-operation.js';
 import { BoundedWrite } from './bounded-write.js';
@@ -57,7 +57,7 @@ export class Touch extends BoundedWrite<boolean, TouchResponse> {
 
   #answered(response: TouchResponse, nowMs: number): void {
     const { serverTime = 0, version } = response;
-    this.contact!.queue.heardAtMs = nowMs;
+    this.contact!.member.heardAtMs = nowMs;
     this.observeTime(serverTime, nowMs);
     if (version !== undefined) this.timestamps.acknowledge(this.key, version.timestamp);
     this.complete(response, nowMs);

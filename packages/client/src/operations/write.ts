@@ -16,7 +16,7 @@ import {
 } from '@kv/proto';
 
 import { wallClockOf } from '../arguments/lifetime.js';
-import type { Contact } from '../discovery/member.js';
+import type { Contact } from '../health/member.js';
 import type { TimestampBounds } from '../retries/timestamp-bounds.js';
 import type { Router } from '../routing/router.js';
 import { compareTickets, compareWrites, type Question } from '../routing/two-owners.js';
@@ -97,6 +97,12 @@ export class Write<T> extends BoundedWrite<T, WriteResponse> {
 
   protected get timestamps(): TimestampBounds {
     return this.#context.ports.timestamps;
+  }
+
+  /** Neither a ticket nor the write with it has to lie above the attempt before. */
+  protected override retryWaitMs(nowMs: number): number {
+    const usesTicket = this.consistency === ConsistencyLevel.LINEARIZABLE && this.set === undefined;
+    return usesTicket ? 0 : super.retryWaitMs(nowMs);
   }
 
   protected override get isForTwo(): boolean {

@@ -1,5 +1,5 @@
 /**
- * Notices soon that a node beside the client stalls (protocol rule 59). Such a node gets all gets and puts, and is never one of two owners
+ * Notices soon that a node beside the client stalls (protocol rule 76). Such a node gets all gets and puts, and is never one of two owners
  * that are asked together, so it would hold them all up.
  *
  * A late operation only causes a status check, because it may wait for a disk or for another node. The node has stalled if that check is
@@ -8,14 +8,14 @@
 import { KvError } from '@kv/errors';
 
 import type { EndpointPool } from '../discovery/endpoint-pool.js';
-import type { Contact } from '../discovery/member.js';
-import type { NodeChecks } from '../discovery/node-checks.js';
-import { checksAfterStall, nearCheckPauseMs, nearLateMs, stalledWriteMs } from '../limits.js';
+import { nearCheckPauseMs, nearLateMs, stalledWriteMs } from '../limits.js';
 import type { Operation } from '../operations/base-operation.js';
 import type { TimePorts } from '../ports.js';
+import type { Overload } from '../retries/overload.js';
+import type { Schedule } from '../retries/schedule.js';
 import { operationsAt } from './late-operations.js';
-import type { Overload } from './overload.js';
-import type { Schedule } from './schedule.js';
+import type { Contact, Member } from './member.js';
+import type { NodeChecks } from './node-checks.js';
 
 export interface NearStallsPorts extends TimePorts {
   readonly endpoints: EndpointPool;
@@ -26,8 +26,7 @@ export interface NearStallsPorts extends TimePorts {
 
 export class NearStalls {
   readonly #ports: NearStallsPorts;
-  readonly #followed = new Set<Contact['queue']>();
-  readonly #sampled = new Set<Contact['queue']>();
+  readonly #followed = new Set<Member>();
   readonly #cancels = new Set<() => void>();
   #isClosed = false;
 
@@ -36,20 +35,8 @@ export class NearStalls {
   }
 
   /** Called when an attempt is sent to this node. */
-  expectAnswer(contact: Contact): void {
-    if (contact.queue.isBesideClient && !this.#followed.has(contact.queue)) void this.#follow(contact);
-  }
-
-  /** Checks a node at which no operation could show a stall, because the client only watches there. A stall is followed by further checks. */
-  async sample({ endpoint, queue }: Contact): Promise<void> {
-    if (!queue.isBesideClient || this.#sampled.has(queue)) return;
-    const member = this.#ports.endpoints.member(endpoint);
-    this.#sampled.add(queue);
-    for (let left = 1; left > 0; left -= 1) {
-      if (member.contact === undefined || member.isSlow || queue.backlogMs(queue.nowMs()) > 0) break;
-      if (await this.#examine(member.contact)) left = checksAfterStall;
-    }
-    this.#sampled.delete(queue);
+  expectAnswer({ member }: Contact): void {
+    if (member.isBesideClient && !this.#followed.has(member)) void this.#follow(member);
   }
 
   close(): void {
@@ -57,48 +44,48 @@ export class NearStalls {
     for (const cancel of this.#cancels) cancel();
   }
 
-  async #follow({ endpoint, queue }: Contact): Promise<void> {
-    this.#followed.add(queue);
+  async #follow(member: Member): Promise<void> {
+    this.#followed.add(member);
     do {
       await this.#sleep(nearLateMs);
-      const { contact } = this.#ports.endpoints.member(endpoint);
+      const { contact } = member;
       if (contact !== undefined && this.#seemsStalled(contact)) await this.#examine(contact);
-    } while (queue.load > 0 && queue.isBesideClient);
-    this.#followed.delete(queue);
+    } while (member.base.queue.load > 0 && member.isBesideClient);
+    this.#followed.delete(member);
   }
 
   #seemsStalled(contact: Contact): boolean {
     const { schedule, overload, clock } = this.#ports;
     const nowMs = clock.monotonicMs();
     const sinceMs = nowMs - nearLateMs - contact.queue.backlogMs(nowMs);
-    if (contact.queue.heardAtMs > sinceMs || overload.wasSeenLately(nowMs)) return false;
+    if (contact.member.heardAtMs > sinceMs || overload.wasSeenLately(nowMs)) return false;
     return operationsAt(schedule, contact).some(
       ({ batch, sentAtMs, latency }) => batch !== undefined && sentAtMs + latency!.shortMs <= sinceMs,
     );
   }
 
-  /** Returns whether the node has stalled. */
-  async #examine(contact: Contact): Promise<boolean> {
+  async #examine(contact: Contact): Promise<void> {
     const { endpoints, checks, clock } = this.#ports;
-    const { queue, connection } = contact;
-    const { heardAtMs } = queue;
+    const { member, connection } = contact;
+    const { heardAtMs } = member;
     const { receivedBytes } = connection;
     const isSilent = (): boolean =>
-      queue.heardAtMs === heardAtMs && connection.receivedBytes === receivedBytes;
+      member.heardAtMs === heardAtMs && connection.receivedBytes === receivedBytes;
     await checks.check(contact, { probe: false });
     const overdueAtMs = clock.monotonicMs();
     // After a stall of this process the timers run first, so the answer may only be unread.
     if (isSilent()) await this.#sleep(1);
-    if (!isSilent()) return this.#sleep(nearCheckPauseMs).then(() => false);
+    if (!isSilent()) return this.#sleep(nearCheckPauseMs);
     const stalling = checks.ended(contact).then(() => clock.monotonicMs() - overdueAtMs);
     const other = await this.#answeringInsteadOf(contact);
-    if (other === undefined) return stalling.then(() => false);
-    const detourMs = other.queue.roundTrip.ms ?? 0;
+    if (other === undefined) return checks.ended(contact);
+    const detourMs = other.member.roundTrip.ms ?? 0;
     if (isSilent()) this.#retryElsewhere(contact, { detourMs, includesWrites: false });
     await Promise.race([stalling, this.#sleep(stalledWriteMs + detourMs)]);
     if (isSilent()) this.#retryElsewhere(contact, { detourMs, includesWrites: true });
-    endpoints.noteStall(contact, { stalledMs: await stalling, detourMs });
-    return true;
+    const stalledMs = await stalling;
+    member.stalls.add({ stalledMs, detourMs }, clock.monotonicMs());
+    endpoints.findNearer();
   }
 
   async #answeringInsteadOf(contact: Contact): Promise<Contact | undefined> {
@@ -108,7 +95,7 @@ export class NearStalls {
       const other = endpoints.alternativeTo(contact);
       if (other === undefined) break;
       await checks.check(other, { probe: false });
-      if (other.queue.heardAtMs >= askedAtMs) return other;
+      if (other.member.heardAtMs >= askedAtMs) return other;
     }
     return undefined;
   }
@@ -125,7 +112,7 @@ export class NearStalls {
       const hasTime = endsAtMs - nowMs > latency!.shortMs + detourMs;
       if (key.length === 0 || isUpdate || (isWrite && !includesWrites) || !hasTime) continue;
       const outcome = operation.isUnsent ? 'not-applied' : undefined;
-      operation.lost(
+      operation.retryEarly(
         new KvError('unavailable', 'the node has stalled', { reason: 'node-silent', outcome }),
         nowMs,
       );
