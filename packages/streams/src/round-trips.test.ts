@@ -15,6 +15,15 @@ describe('Distance', () => {
     expect(distance.roundTripMs).toBe(0);
   });
 
+  it('tells a likely distance after three round trips that jitter keeps apart', () => {
+    const distance = new Distance();
+    const likelyMs = [31, 24, 27].map((roundTripMs) => {
+      distance.observe(roundTripMs);
+      return distance.likelyMs;
+    });
+    expect([likelyMs, distance.isKnown]).toEqual([[0, 0, 24], false]);
+  });
+
   it('takes no lasting load for distance', () => {
     const distance = new Distance();
     distance.observe(1, { isBusy: true });

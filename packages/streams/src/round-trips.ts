@@ -22,6 +22,11 @@ export class Distance {
     return this.isKnown ? this.roundTripMs : Math.min(...this.#samplesMs);
   }
 
+  /** Returns `estimateMs` once there are a few round trips, and 0 before. Jitter can keep them from agreeing for a long time. */
+  get likelyMs(): number {
+    return this.isKnown || this.#samplesMs.length >= agreeingRoundTrips ? this.estimateMs : 0;
+  }
+
   /** @param options.isBusy The caller is under load. That may last, and must not make a node seem to move away. */
   observe(roundTripMs: number, { isBusy = false } = {}): void {
     if (isBusy && this.isKnown && roundTripMs >= this.roundTripMs) return;

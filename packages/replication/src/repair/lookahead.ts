@@ -31,9 +31,12 @@ interface Replies {
 /** A piece of which nothing is known fills even the largest lookahead. */
 const unknownBytes = (longLinkBytesPerSecond * longLinkMsMax) / 1_000;
 
-/** Returns the round trip that background work allows for, which is 0 on a local network. */
-export function longLinkMs({ longestRoundTripMs = 0 }: Pick<Health, 'longestRoundTripMs'>): number {
-  return Math.min(longestRoundTripMs, longLinkMsMax);
+/**
+ * Returns the round trip that background work allows for, which is 0 on a local network. It does not wait until a distance is
+ * confirmed, because a rebuild begins right after a start, and the link's window limits what a wrong guess can cost.
+ */
+export function longLinkMs(health: Pick<Health, 'longestRoundTripMs' | 'likelyLongestMs'>): number {
+  return Math.min(health.likelyLongestMs ?? health.longestRoundTripMs ?? 0, longLinkMsMax);
 }
 
 export class Lookahead {
