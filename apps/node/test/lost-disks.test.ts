@@ -161,7 +161,7 @@ describe('rule 15: a member whose disk was lost', () => {
     expect(await get(cluster.node('c'), 'key 7')).toBe('key 7');
   });
 
-  it('rule 15: a single node that found damage on a full disk serves once the disk has room', async () => {
+  it('rule 15: a single node that found damage on a full disk serves its other keys once the disk has room', async () => {
     cluster = await startInMemoryCluster(1, fast);
     for (const key of keys) await put(cluster.node('a'), key, key);
     await cluster.node('a').stop();
@@ -173,9 +173,12 @@ describe('rule 15: a member whose disk was lost', () => {
     const node = await cluster.start('a', fast);
     await sleep(1_000);
     disk.capacityBytes = Infinity;
+    // The first write records the loss, which begins an incarnation that has yet to be admitted.
+    await put(node, 'k', 'first').catch(() => undefined);
     await sleep(5_000);
     await put(node, 'k', 'v');
     expect(await get(node, 'k')).toBe('v');
+    await expect(get(node, 'key 7')).rejects.toMatchObject({ code: 'corrupt' });
   });
 });
 

@@ -163,17 +163,20 @@ describe.each([
   });
 });
 
-it('a log that was unreadable, and then comes back with a flipped bit, counts as damaged', async () => {
-  const disk = await replica();
-  const name = pathOf(disk, 'log-').slice(directory.length + 1);
-  const first = (await openOn(unreadable(disk, name), onlyCopy)).engine;
-  await storeDurably(first, { key: 'other', value: 'value', order: 10 });
-  await first.close();
-  flipIn(disk, name, whole.fresh);
-  const { engine } = await openOn(disk, onlyCopy);
-  expect(engine.damagedPartitions.size).toBe(1);
-  await engine.close();
-});
+it.each([false, true])(
+  'an unreadable log that comes back with a flipped bit is damaged (killed: %s)',
+  async (isKilled) => {
+    const disk = await replica({ isKilled });
+    const name = pathOf(disk, 'log-').slice(directory.length + 1);
+    const first = (await openOn(unreadable(disk, name), onlyCopy)).engine;
+    await storeDurably(first, { key: 'other', value: 'value', order: 10 });
+    await first.close();
+    flipIn(disk, name, whole.fresh);
+    const { engine } = await openOn(disk, onlyCopy);
+    expect(engine.damagedPartitions.size).toBe(1);
+    await engine.close();
+  },
+);
 
 describe.each<[string, (disk: MemoryFileSystem) => Promise<FileSystemShape> | FileSystemShape]>([
   ['damaged', (disk) => (flipIn(disk, 'MANIFEST', 'ceiling'), disk)],

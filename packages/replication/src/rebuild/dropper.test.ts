@@ -19,6 +19,7 @@ function setUp(count: number, { failingClears = 0 } = {}) {
   const clears: { cleared: number; dropped: number }[] = [];
   const engine = {
     suspectPartitions,
+    damagedPartitions: new Set(),
     liveBytes: 0,
     purging: { drop: (partition: number) => sleep(1).then(() => dropped.push(partition)) },
     clearSuspect: async ([...cleared]: number[]) => {

@@ -28,7 +28,7 @@ function setUp(partitions: number, { failingClears = 0 } = {}) {
   };
   const background = {
     ...{ clock, timers, decisions: soundDecisions, replicationFactor: 1, logger: createRecordingLogger() },
-    engine: { suspectPartitions, clearSuspect },
+    engine: { suspectPartitions, damagedPartitions: new Set(), clearSuspect },
     placement: { self: 1, owners: () => [1] },
   } as unknown as Background;
   const counters = {

@@ -1,7 +1,7 @@
 import type { FileSystem, ReadableFile, Timers } from '../ports.js';
 import { joinPath, logName } from './file-names.js';
 import type { Manifest } from './manifest.js';
-import { type LogEnd, syncedWhole, unknownEnd } from './log-end.js';
+import { type LogEnd, syncedWhole, unknownEnd, unreadBatches } from './log-end.js';
 import { headerOf, searchLogEnd } from './search-log-end.js';
 import { undefinedIfUnreadable, withFile } from './with-file.js';
 
@@ -24,15 +24,17 @@ export async function logEndOf(task: LogEndTask, sequence: number): Promise<LogE
     read: (file: ReadableFile, fileBytes: number) => Promise<Result>,
   ): Promise<Result | undefined> =>
     withFile(fileSystem, joinPath(directory, logName(of)), read).catch(undefinedIfUnreadable);
+  const search = async (): Promise<LogEnd> =>
+    (await reading(sequence, (file, fileBytes) => searchLogEnd(file, { fileBytes, partitions, timers }))) ??
+    unknownEnd;
   if (sequence < logLast) {
     const next = await reading(sequence + 1, headerOf);
+    if (next === undefined) return syncedWhole;
+    if (next.firstBatch - next.continuesAfter > unreadBatches) return search();
     // Later batches were or will be written again, so nothing depends on them, but they may be read.
-    return next === undefined ? syncedWhole : { lastBatch: Infinity, syncedThrough: next.continuesAfter };
+    return { lastBatch: Infinity, syncedThrough: next.continuesAfter, isRestRepeated: true };
   }
   if (closed?.log === sequence) return { lastBatch: closed.lastBatch, syncedThrough: closed.lastBatch };
   // The log was closed by a version that did not record its end.
-  if (running === null) return syncedWhole;
-  const search = (file: ReadableFile, fileBytes: number): Promise<LogEnd> =>
-    searchLogEnd(file, { fileBytes, partitions, timers });
-  return (await reading(sequence, search)) ?? unknownEnd;
+  return running === null ? syncedWhole : search();
 }

@@ -1,3 +1,6 @@
+import { logFileBytesMax } from '../limits.js';
+import { batchHeaderBytes } from '../log/frame.js';
+
 /** Says which batches of a log file count, and which of them must be there. */
 export interface LogEnd {
   /**
@@ -7,7 +10,12 @@ export interface LogEnd {
   readonly lastBatch: number;
   /** Batches up to this one were on stable storage. Infinity means all that are in the file. */
   readonly syncedThrough: number;
+  /** Is true if a later log repeats the batches after `syncedThrough`, so that damage there loses nothing. */
+  readonly isRestRepeated?: boolean;
 }
+
+/** No log has this many batches. The log after an unreadable one skips as many numbers, which shows that it could not tell that one's end. */
+export const unreadBatches = Math.ceil(logFileBytesMax / batchHeaderBytes);
 
 /** This end is used if nothing is known beyond what the file itself says. */
 export const unknownEnd: LogEnd = { lastBatch: Infinity, syncedThrough: 0 };

@@ -236,7 +236,7 @@ describe('a data directory whose node.json is missing', () => {
     for (const some of [told, { dataDirectory: 'data' }, { id: 'b', dataDirectory: 'data', join: 'h:1' }]) {
       expect(await refusal(some)).toMatchObject({
         reason: 'data-directory',
-        message: expect.stringMatching(/^--data-dir: data .*restore .*remove the directory/),
+        message: expect.stringMatching(/node\.json.* is missing.*move the directory.*kv storage dump/),
       });
     }
     await overwrite('data/node.json', whole);
