@@ -78,6 +78,14 @@ describe('a read that takes long', () => {
     await read;
   });
 
+  it('is not hedged after one of two owners was late, as with a large value on a narrow line', async () => {
+    const { cluster, client, asked } = await experienced({ coordinating: true });
+    cluster.faults.replicaRead = ['hang'];
+    cluster.faults.get = [{ slowMs: 100 }];
+    await cluster.settle(client.get('k'));
+    expect(asked()).toHaveLength(1);
+  });
+
   it('takes the first answer also if that is the slow one, and fails as ever if the copy fails', async () => {
     const { cluster, client, asked } = await experienced();
     cluster.faults.get.push({ slowMs: 20 }, 'hang');

@@ -44,7 +44,8 @@ export async function findCluster(told: Told, ports: Ports): Promise<FoundCluste
   let giveUpAtMs = clock.monotonicMs() + joinTimeoutMs;
   const said = new Set<string>();
   for (let attempt = 0; ; attempt += 1) {
-    const { answers, failures } = await askAll(addresses, ports.transport);
+    // A founder does not wait for the slowest lookup, because it gives way later if its peers turn out to have a cluster.
+    const { answers, failures } = await askAll(addresses, ports.transport, { waitsForLookup: !mayCreate });
     // Each attempt goes to another member, so that one with a full or frozen disk keeps nobody out.
     const answer = answers[attempt % answers.length];
     const refusals = failures.flatMap((failure) => refusalIn(failure) ?? []);
@@ -139,11 +140,11 @@ interface Answer {
 }
 
 /** Returns the answers that have the newest view, and why other members gave none. */
-async function askAll(addresses: readonly string[], transport: NodeTransport) {
+async function askAll(addresses: readonly string[], transport: NodeTransport, options: AskOptions) {
   const outcomes = await Promise.allSettled(
     addresses.map(async (address): Promise<Answer> => ({
       address,
-      cluster: await askAt(address, transport),
+      cluster: await askAt(address, transport, options),
     })),
   );
   const answers = outcomes.flatMap((outcome) => (outcome.status === 'fulfilled' ? outcome.value : []));
