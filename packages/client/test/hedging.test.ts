@@ -83,7 +83,8 @@ describe('a read that takes long', () => {
     cluster.faults.replicaRead = ['hang'];
     cluster.faults.get = [{ slowMs: 100 }];
     await cluster.settle(client.get('k'));
-    expect(asked()).toHaveLength(1);
+    const [late, answering] = asked();
+    expect(asked()).toEqual([late, answering, answering]);
   });
 
   it('takes the first answer also if that is the slow one, and fails as ever if the copy fails', async () => {

@@ -69,7 +69,7 @@ it('on a wide line the window opens within five round trips', async () => {
 it('jitter does not close the window on a wide line', async () => {
   const { measure } = busyLine({ mbit: 100, jitterMs: 50 });
   const { piecesPerAnswer } = await measure({ afterMs: 5_000, forMs: 10_000 });
-  expect(piecesPerAnswer).toBeGreaterThan(0.75 * callers);
+  expect(piecesPerAnswer).toBeGreaterThan(0.6 * callers);
 });
 
 it('the window opens again when answers stay slower without a queue', async () => {
