@@ -18,7 +18,7 @@ export const calmConditions: Readonly<Record<string, Condition>> = {
   'calm-blocked-160ms': { ...calm, duringMs: 7_000, begin: (parts) => blockEventLoop(parts, 160) },
   'calm-import': { ...busy, begin: startImport },
   'calm-burst': { ...busy, begin: sendBurst },
-  'calm-4mb-values': { ...busy, begin: writeLargeValues },
+  'calm-4mb-values': { ...busy, hasLargeValues: true, begin: writeLargeValues },
   'calm-pauses': { ...calm, begin: collectGarbage },
   'calm-jitter-export': withJitter(exportAll),
   'calm-jitter-rebuild': withJitter(rebuild),

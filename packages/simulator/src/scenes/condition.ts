@@ -28,6 +28,8 @@ export interface Condition extends ClusterSettings {
   readonly end?: (parts: SceneParts) => unknown;
   /** Whether nothing is broken, so that any alarm of a node or a client is a false one. */
   readonly isCalm?: boolean;
+  /** Whether values above 1 MiB are in flight. A node really stalls while it copies one. */
+  readonly hasLargeValues?: boolean;
   /** Whether the guaranteed times beside one sick node apply, within one region. */
   readonly hasTimeBounds?: boolean;
   /** Whether most reads at `one` must stay in the application's region. */

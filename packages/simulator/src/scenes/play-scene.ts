@@ -43,7 +43,7 @@ export function playScene({ scene, seed }: SceneTask, startGateway: StartGateway
     if (condition.isCalm === true) {
       const observing = { report: (alarm: string) => void falseAlarms.add(alarm), signal: end.signal };
       await holdLockAndWatch(client, { name: 'the application', prefix: 'quiet:' }, observing);
-      void observeHealth(cluster, observing);
+      void observeHealth(cluster, observing, condition);
     }
 
     const bytesBefore = network.uplinks.carriedBytes;

@@ -46,7 +46,7 @@ function breachOf({ condition, layout }: Scene, row: Row): string | undefined {
   return undefined;
 }
 
-/** Percentiles, onsets and recoveries vary too much between seeds, so they are no figures. */
+/** Percentiles, and the onsets and recoveries of faults, vary too much between seeds, so they are no figures. */
 export function figuresOf(
   { condition }: Scene,
   { rows, bytesBetweenZones, lostPrevious }: SceneReport,
@@ -54,9 +54,15 @@ export function figuresOf(
   if (condition.isOnlyShown === true) return {};
   const figures: Record<string, number> = { 'traffic kB': Math.round(bytesBetweenZones / 1_000) };
   if (condition.isCalm === true) figures['lost previous'] = lostPrevious;
-  for (const row of rows.filter(({ kind, phase }) => phase === 'during' || kind === 'work')) {
-    figures[`${row.kind} ms`] = row.meanMs;
-    if (row.failed > 0) figures[row.kind + failedSuffix] = Math.ceil((100 * row.failed) / row.count);
+  const phases = condition.isCalm === true ? ['onset', 'during'] : ['during'];
+  const counted = rows.filter(({ kind, phase }) => phases.includes(phase) || kind === 'work');
+  for (const kind of new Set(counted.map((row) => row.kind))) {
+    const sum = (of: (row: Row) => number): number =>
+      counted.reduce((total, row) => total + (row.kind === kind ? of(row) : 0), 0);
+    const count = sum((row) => row.count);
+    const failed = sum((row) => row.failed);
+    figures[`${kind} ms`] = Math.round(sum((row) => row.meanMs * row.count) / count);
+    if (failed > 0) figures[kind + failedSuffix] = Math.ceil((100 * failed) / count);
   }
   return figures;
 }
