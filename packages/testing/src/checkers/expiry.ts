@@ -1,3 +1,4 @@
+import type { Version } from './basic-types.js';
 import type { Findings } from './findings.js';
 import type { Drift, ReadOperation, WriteOperation } from './history.js';
 import type { IndexedHistory } from './indexed-history.js';
@@ -38,16 +39,21 @@ function putOf(key: KeyHistory, read: number): ExpiringPut | undefined {
     : undefined;
 }
 
-/** One clock alone may decide a read at ONE, and the lifetime of a version that no quorum has acknowledged. */
-function goesBy({ member, beganMs, endedMs }: Drift, put: ExpiringPut, read: ReadOperation): boolean {
-  const overlaps = (operation: ExpiringPut | ReadOperation): boolean =>
-    operation.beganMs <= endedMs && operation.endedMs >= beganMs;
-  if (read.level === 'one' && overlaps(read)) return true;
-  if (read.answer === undefined || !('version' in read.answer)) return false;
-  const { version } = read.answer;
+/** One clock alone may decide a read at ONE. */
+function goesBy(drift: Drift, put: ExpiringPut, read: ReadOperation): boolean {
+  if (read.level === 'one' && overlaps(drift, read)) return true;
+  return read.answer !== undefined && 'version' in read.answer && livesBy(drift, put, read.answer.version);
+}
+
+/** One clock alone may decide the lifetime of a version that no quorum has acknowledged. */
+export function livesBy(drift: Drift, put: WriteOperation, version: Version): boolean {
   const isStrong = put.level !== 'one' && put.version !== undefined && isSameVersion(put.version, version);
   // The upper half of a version's node is the member's number.
-  return !isStrong && version.node >>> 16 === member && overlaps(put);
+  return !isStrong && version.node >>> 16 === drift.member && overlaps(drift, put);
+}
+
+function overlaps({ beganMs, endedMs }: Drift, operation: WriteOperation | ReadOperation): boolean {
+  return operation.beganMs <= endedMs && operation.endedMs >= beganMs;
 }
 
 function wrongTime(

@@ -1,5 +1,7 @@
+import { livesBy } from '../expiry.js';
 import type { Findings } from '../findings.js';
 import type { Version } from '../basic-types.js';
+import type { Drift } from '../history.js';
 import type { IndexedHistory } from '../indexed-history.js';
 import { hides, isStrong, type KeyHistory } from '../key-history.js';
 import { isRuledOut } from '../updates/effects.js';
@@ -17,13 +19,17 @@ import { changesOf, selects, type WatchedChange } from './watch-history.js';
  * Judged: each `put` and each `gone`.
  */
 export function checkWatchEvents(history: IndexedHistory, findings: Findings): void {
-  const { watches = [], expiryToleranceMs = Infinity } = history.history;
+  const { watches = [], expiryToleranceMs = Infinity, drifts = [] } = history.history;
   for (const watch of watches) {
     const told = new Map<string, Told>();
     for (const change of changesOf(watch)) {
       findings.judged += 1;
       const before = told.get(change.key);
-      const reached = reachedBy(change, before, { key: history.keys.get(change.key)!, expiryToleranceMs });
+      const reached = reachedBy(change, before, {
+        key: history.keys.get(change.key)!,
+        expiryToleranceMs,
+        drifts,
+      });
       const wrong = selects(watch.keys, change.key) ? wrongChange(change, before, reached) : 'not its key';
       told.set(change.key, { change, reached });
       if (wrong === undefined) continue;
@@ -46,18 +52,23 @@ interface Told {
 interface Surroundings {
   readonly key: KeyHistory;
   readonly expiryToleranceMs: number;
+  readonly drifts: readonly Drift[];
 }
 
 function reachedBy(
   { entry, endedMs }: WatchedChange,
   before: Told | undefined,
-  { key, expiryToleranceMs }: Surroundings,
+  { key, expiryToleranceMs, drifts }: Surroundings,
 ): Version | undefined {
   if (entry !== undefined) return entry.version;
   const shown = before?.change.entry?.version;
   if (shown === undefined) return undefined;
   const hiding = key.writes.filter((write) => {
-    const livesMs = Math.max(0, (write.ttlMs ?? 0) - expiryToleranceMs);
+    const deciding = drifts.filter((drift) =>
+      write.stamps.some(({ version }) => livesBy(drift, write, version)),
+    );
+    const toleranceMs = expiryToleranceMs + Math.max(0, ...deciding.map(({ errorMs }) => errorMs));
+    const livesMs = Math.max(0, (write.ttlMs ?? 0) - toleranceMs);
     return hides(write) && !isRuledOut(write) && write.beganMs + livesMs <= endedMs;
   });
   return hiding
