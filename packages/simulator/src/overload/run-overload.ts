@@ -18,7 +18,7 @@ const calmMsMin = 1_500;
 /** A closed loop that is large enough outlasts the time-out, so that callers who have failed come again. */
 const closedLoopMs = { min: 3_000, max: 6_000 };
 /** A shorter burst would end while the windows of its new clients are still opening. */
-const burstLatenciesMin = 4;
+const burstLatenciesMin = 3;
 const recoveryMs = 1_000;
 const bystanderPauseMs = 50;
 const probeOperations = 8;
@@ -72,8 +72,8 @@ export async function runOverload(
 
     let isBursting = true;
     const inFlight = calmInFlight * plan.factor;
-    const usualMs = plan.factor > 10 ? closedLoopMs.max : closedLoopMs.min;
-    const loopMs = Math.max(usualMs, burstLatenciesMin * before.latencyMsMax);
+    const isLong = plan.factor > 10 || burstLatenciesMin * calm.latencyMsMax > closedLoopMs.min;
+    const loopMs = isLong ? closedLoopMs.max : closedLoopMs.min;
     const goesOn = plan.isClosedLoop ? until(world.nowMs + loopMs) : (begun: number) => begun < inFlight;
     const beside = sideLoad.run([bystander], {
       kind: 'mix',
