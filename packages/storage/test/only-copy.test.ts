@@ -209,7 +209,7 @@ describe('a store that is only read', () => {
       },
     );
     const pass = async (intervals: number) => {
-      for (let count = 0; count < intervals; count += 1) await timers.advance(10);
+      for (let count = 0; count < intervals; count += 1) timers.advance(10);
       for (let turns = 0; turns < 50; turns += 1) await new Promise(setImmediate);
     };
     await pass(0);

@@ -80,6 +80,8 @@ export class LocalEngine implements StorageEngine {
   readonly purging: LocalPurging;
   readonly promises: EnginePromises;
   readonly keyOrder: RangePages;
+  readonly suspectPartitions: ReadonlySet<number>;
+  readonly damagedPartitions: ReadonlySet<number>;
   readonly #files: LocalEngineFiles;
   readonly #log: WriteAheadLog;
   readonly #orders: KeyOrders;
@@ -99,6 +101,8 @@ export class LocalEngine implements StorageEngine {
     const { log, checkpoints, suspects, level } = files;
     this.partitions = memory.partitions;
     this.memory = memory;
+    this.suspectPartitions = suspects.partitions;
+    this.damagedPartitions = suspects.damaged;
     this.#files = files;
     this.#log = log;
     this.#orders = new KeyOrders(memory);
@@ -353,14 +357,6 @@ export class LocalEngine implements StorageEngine {
   }
 
   // --- losses
-
-  get suspectPartitions(): ReadonlySet<number> {
-    return this.#files.suspects.partitions;
-  }
-
-  get damagedPartitions(): ReadonlySet<number> {
-    return this.#files.suspects.damaged;
-  }
 
   get incarnation(): number {
     return this.#files.suspects.incarnation;
