@@ -1,5 +1,6 @@
 /** Rule 14 for damaged files: an only copy is refused until a recovery, and replicas that were all damaged say so. */
 import { afterEach, describe, expect, it } from '@jest/globals';
+import { ConsistencyLevel } from '@kv/proto';
 import { hashKey, partitionOfHash } from '@kv/storage';
 
 import type { NodeOptions } from '../src/index.js';
@@ -76,7 +77,7 @@ async function recover() {
   const request = { recover: true, remove: [], replicationFactor: 0, dryRun: false, rebalance: false };
   const plan = await cluster.node('a').change({ ...request, add: undefined });
   await until(async () =>
-    (await Promise.all(ids().map(cluster.describe))).every(({ epoch }) => epoch > plan.epoch),
+    (await Promise.all(ids().map((id) => cluster.describe(id)))).every(({ epoch }) => epoch > plan.epoch),
   );
   return plan;
 }
@@ -121,9 +122,9 @@ describe.each([
       await expect(coordinator(id).range(all)).rejects.toMatchObject(refusal);
       const { kv } = cluster.services(id);
       await expect(readAll(coordinator(id).scan({ consistency: 'quorum' }))).rejects.toMatchObject(refusal);
-      await expect(readAll(kv.export({ prefix: noBytes, consistency: 0 }, context))).rejects.toMatchObject(
-        refusal,
-      );
+      await expect(
+        readAll(kv.export({ prefix: noBytes, consistency: ConsistencyLevel.QUORUM }, context)),
+      ).rejects.toMatchObject(refusal);
       const pages: { syncedAtMs: number }[] = [];
       await expect(
         readAll(kv.watch({ prefix: noBytes, key: noBytes }, context), pages),

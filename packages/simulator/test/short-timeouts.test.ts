@@ -29,7 +29,8 @@ describe('a timeout of one and a half times the latency', () => {
           const timesMs = [];
           for (let count = 0; count < 11; count += 1) {
             const beganAtMs = world.nowMs();
-            await operations[name]!(client, `${beganAtMs}`, timeoutMs).catch(({ message }: Error) => {
+            await operations[name]!(client, `${beganAtMs}`, timeoutMs).catch((error: unknown) => {
+              const { message } = error as Error;
               // The first write of an idle node takes longer than usual, because it also syncs a ceiling for its timestamps.
               if (count > 0 || syncMs === 0)
                 errors.push(`${name} ${count} within ${timeoutMs} ms: ${message}`);
