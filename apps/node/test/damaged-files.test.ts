@@ -210,6 +210,18 @@ describe('three replicas', () => {
     );
   });
 
+  it('of which one is damaged serve no key while another is down', async () => {
+    await fill(3);
+    await cluster.stop();
+    flipPassword('a');
+    await Promise.all(['a', 'b'].map((id) => cluster.start(id, options)));
+    await sleep(5_000);
+    await expect(get(elsewhere[0]!, 'b')).rejects.toMatchObject({ code: 'unavailable' });
+    await cluster.start('c', options);
+    await until(() => cluster.node('a').suspectPartitions().size === 0);
+    expect(await get('password', 'b')).toBe('the new one');
+  });
+
   it('of which two are damaged report no loss', async () => {
     await fill(3);
     await restart(() => ['a', 'b'].forEach(flipPassword));

@@ -72,7 +72,7 @@ export interface NodeStatus {
   readonly diskFull?: boolean;
   /** The partitions that may lack records. They count in no quorum until they are rebuilt or recovered. */
   readonly damagedPartitions: readonly number[];
-  /** Those of them whose only copy is damaged, if there are any. They are refused until `kv recover`. */
+  /** The partitions whose only copy is damaged, if there are any. They are refused until `kv recover`. */
   readonly refused?: StatusResponse['refused'];
   /** The time of the node's clock, in Unix milliseconds. */
   readonly serverTimeMs: number;
