@@ -139,9 +139,9 @@ const mutants: readonly Mutant[] = [
   },
   {
     name: 'damage that is not noted',
-    file: 'recovery/open-files.js',
-    code: 'if (noted)\n                return;',
-    instead: 'return;',
+    file: 'recovery/opening-loss.js',
+    code: 'if (this.#isNoted || this.isUndecided)',
+    instead: 'if (true)',
     words: 'damage --job 0',
     finding: /after a crash|incarnation/,
   },
