@@ -135,7 +135,7 @@ it('a damaged view.json prevents the start, and with an empty directory the memb
   const disk = cluster.copyDisk('c');
   disk.flip('data/view.json', 200);
   cluster.putDisk('c', disk);
-  const refusal = { reason: 'data-directory', message: expect.stringContaining('with an empty directory') };
+  const refusal = { reason: 'data-directory', message: expect.stringContaining('and an empty directory') };
   await expect(cluster.start('c')).rejects.toMatchObject(refusal);
   cluster.putDisk('c');
   await start(['c']);
