@@ -184,8 +184,22 @@ export type PeerConnection = {
   /** The HTTP port uses `status` and `vitals`. A founder also uses `status`, to find a peer that serves another cluster. */
   readonly status?: Call<StatusRequest, StatusResponse>;
   readonly vitals?: Call<VitalsRequest, VitalsResponse>;
+  /** Without it, only the time-out of a probe shows that the peer cannot be reached. */
+  readonly machine?: PeerMachine;
   /** Waits for the first attempt to connect, through a slow lookup of the host name. The next call reports a failure. */
   connectAhead?(): Promise<void>;
   /** Closes the connection, and rejects the calls in flight. */
   close(): void;
 };
+
+/** The machine at the other end of a connection, as a reachability check sees it. */
+export interface PeerMachine {
+  /** A count that changes whenever anything arrives. It is undefined while the connection is not open. */
+  readonly arrivals: number | undefined;
+  /**
+   * Opens a further TCP connection, and calls back once the machine has accepted or refused it. Call it only while `arrivals` is defined.
+   *
+   * @returns a function that gives up
+   */
+  tryToConnect(onAnswer: () => void): () => void;
+}

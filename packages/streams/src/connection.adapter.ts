@@ -14,6 +14,7 @@ import {
   dialFailure,
   isOtherProtocol,
   speaksNoTls,
+  tryToConnect,
   unref,
 } from './dial.adapter.js';
 import type { Endpoint } from './endpoint.js';
@@ -108,6 +109,19 @@ export class Connection {
   get receivedBytes(): number {
     const { open } = this;
     return open === undefined ? 0 : this.#sessions.get(open)!.grpcSocket.bytesRead;
+  }
+
+  /** A count that changes whenever anything arrives, also on a frame socket. It is undefined while no session is open. */
+  get arrivals(): number | undefined {
+    const sockets = this.open && this.#sessions.get(this.open);
+    if (sockets?.grpcSocket.remoteAddress === undefined) return undefined;
+    return [...sockets.detectors].reduce((sum, { arrivals }) => sum + arrivals, this.receivedBytes);
+  }
+
+  /** Calls back if the machine of the open session answers a further TCP connection. Returns a function that gives up. */
+  tryToConnect(onAnswer: () => void): () => void {
+    const host = this.#sessions.get(this.open!)!.grpcSocket.remoteAddress!;
+    return tryToConnect({ host, port: this.#endpoint.port }, onAnswer);
   }
 
   /** Explains in words why a wait for the peer would time out now. */

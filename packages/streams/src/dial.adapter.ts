@@ -49,6 +49,22 @@ export function dialBeside(
   return dial({ host: address, port }, { ...credentials, serverName }, onread);
 }
 
+/**
+ * Opens a TCP connection, resets it at once, and calls back if the machine has accepted or refused it. An error of this machine, such as a
+ * lack of file descriptors, says nothing against the other one, and so counts as an answer too. Returns a function that gives up.
+ */
+export function tryToConnect(address: Endpoint, onAnswer: () => void): () => void {
+  const socket = connectPlain(address).unref();
+  socket.on('error', (error) => {
+    if (!codeOf(error).endsWith('UNREACH')) onAnswer();
+  });
+  socket.once('connect', () => {
+    socket.resetAndDestroy();
+    onAnswer();
+  });
+  return () => socket.destroy();
+}
+
 /** Stops a socket from keeping the process alive. Node forgets `unref` when it goes on to the next address of a host name. */
 export function unref(socket: Socket): void {
   if (socket.connecting) socket.once('connect', () => socket.unref());

@@ -32,6 +32,8 @@ interface Check {
 }
 
 export class SilenceDetector {
+  /** Counts how often anything was heard. */
+  arrivals = 0;
   readonly #ports: SilenceDetectorPorts;
   #check: Check | undefined = undefined;
 
@@ -50,6 +52,7 @@ export class SilenceDetector {
   }
 
   heard(carrier: Carrier): void {
+    this.arrivals += 1;
     const check = this.#check;
     if (check === undefined) return;
     check.answering ??= carrier;

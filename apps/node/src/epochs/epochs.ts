@@ -77,6 +77,7 @@ export class Epochs {
       usage: ports.usage,
       headroom: this.headroom,
       leaseDrain: this.leaseDrain,
+      health: ports.health,
     });
     this.pause = new Pause(ports);
     this.#replica = pausingReplica(replica, this.pause);

@@ -89,6 +89,7 @@ export function connectGrpc(
     describe: publicCall(ClusterDefinition.methods.describe, { connection, address }),
     status: publicCall(ClusterDefinition.methods.status, { connection, address }),
     vitals: publicCall(ClusterDefinition.methods.vitals, { connection, address }),
+    machine: connection,
     connectAhead: () => connection.connectAhead(),
     close: () => connection.close(),
   };

@@ -7,6 +7,7 @@ import { type Endpoint, formatEndpoint } from '@kv/streams';
 
 import { isWildcard } from '../configuration/wildcard.js';
 import { StartFailure } from '../errors.js';
+import { acceptBacklog } from '../limits.js';
 import type { Logger } from '../ports.js';
 
 /**
@@ -33,7 +34,7 @@ export async function listenOnEveryAddress<S extends Server>(
     for (const address of isIP(host) === 0 ? new Set(await resolve(host)) : [host]) {
       const server = create();
       try {
-        await once(server.listen({ host: address, port }), 'listening');
+        await once(server.listen({ host: address, port, backlog: acceptBacklog }), 'listening');
         // This happens when the process has no file descriptor left for a connection. The open connections go on.
         server.on('error', (error) => logger.warn({ err: error }, 'a connection could not be accepted'));
         servers.push(server);

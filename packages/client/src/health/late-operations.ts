@@ -1,16 +1,30 @@
 /** What becomes of operations that wait too long at a node (protocol rule 76). */
 import { KvError } from '@kv/errors';
 
-import { lateOperationMs, lateUnderLoadMs } from '../limits.js';
+import type { EndpointPool } from '../discovery/endpoint-pool.js';
+import { lateOperationMs, lateUnderLoadMs, warnedNodesMax, warningMsMax } from '../limits.js';
 import type { Operation } from '../operations/base-operation.js';
 import type { Schedule } from '../retries/schedule.js';
 import type { Contact } from './member.js';
 import type { NodeChecks, Sickness } from './node-checks.js';
 
-/** Checks each node at which an operation is late. */
-export function checkLateNodes(schedule: Schedule<Operation>, checks: NodeChecks, nowMs: number): void {
-  const contacts = new Set(lateOperations(schedule, nowMs).map(({ contact }) => contact!));
-  for (const contact of contacts) void checks.check(contact, { probe: true });
+/**
+ * Checks each node at which an operation is late. At first a few other nodes are checked too, which makes them probe their peers, so that
+ * they are ready to take over. Returns when to look again.
+ */
+export function checkLateNodes(
+  schedule: Schedule<Operation>,
+  { checks, endpoints }: { readonly checks: NodeChecks; readonly endpoints: EndpointPool },
+  nowMs: number,
+): number {
+  const oldestLateAtMs = schedule.first!.beganAtMs + lateOperationMs;
+  if (oldestLateAtMs > nowMs) return oldestLateAtMs;
+  const late = lateOperations(schedule, nowMs);
+  const isSudden = late[0]?.isUnderLoad === false && nowMs - late[0].beganAtMs < warningMsMax;
+  const warned = isSudden ? endpoints.nodes.slice(0, warnedNodesMax) : [];
+  for (const contact of new Set([...late, ...warned].map(({ contact }) => contact)))
+    if (contact !== undefined) void checks.check(contact, { probe: true });
+  return nowMs + lateOperationMs;
 }
 
 /** Takes late operations out of their windows once a check has overtaken them. They wait for another node or for their keys, and are no load. */

@@ -43,7 +43,8 @@ export class Member {
   heardAtMs = -Infinity;
   roundTrip = new RoundTrip();
   readonly clock = new NodeClock();
-  /** The node's zone, once it has answered. It is kept after a failure. */
+  /** The node's id and zone, once it has answered. They are kept after a failure. */
+  id: string | undefined = undefined;
   zone: string | undefined = undefined;
   /** The node is in the client's zone. */
   isInZone = false;
@@ -90,6 +91,7 @@ export class Member {
 
   healthCheckAnswered(health: Health, nowMs: number): void {
     this.health = health;
+    this.id = health.id;
     this.heardAtMs = nowMs;
     this.#isSilent = false;
     this.lacksLargeValues = health.lacksLargeValues;

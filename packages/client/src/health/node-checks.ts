@@ -39,6 +39,10 @@ const silent: Sickness = {
   message: `the node has not answered for ${contactTimeoutMs} ms`,
   reason: 'node-silent',
 };
+const unreachable: Sickness = {
+  message: 'the node does not answer, and another node cannot reach its machine',
+  reason: 'node-silent',
+};
 
 export class NodeChecks {
   /** These are called when a node is sick and another one is not, so that what waits at the sick one should go elsewhere. */
@@ -124,12 +128,11 @@ export class NodeChecks {
     const { connection, queue, member } = contact;
     const delayedBeforeMs = this.loopDelays.map((delays) => delays.delayedMs(beganAtMs));
     try {
-      const { sick, serving, serverTime } = await this.#calls.run(contact, (call) =>
-        connection.status({ probe }, call),
-      );
+      const status = await this.#calls.run(contact, (call) => connection.status({ probe }, call));
       member.heardAtMs = clock.monotonicMs();
-      if (serving) timestamps.observe(member.clock, serverTime, member.heardAtMs, beganAtMs);
-      if (sick === true) this.#leave(contact, unwell);
+      if (status.serving) timestamps.observe(member.clock, status.serverTime, member.heardAtMs, beganAtMs);
+      if (status.sick === true) this.#leave(contact, unwell);
+      else if (probe && status.unreachable !== undefined) this.#leaveUnreachable(status.unreachable.ids);
       if (probe) this.onAnswer(contact, beganAtMs);
     } catch {
       if (this.#isClosed || member.heardAtMs > beganAtMs) return;
@@ -143,6 +146,12 @@ export class NodeChecks {
       else if (nowMs - beganAtMs > contactTimeoutMs * 0.75 && queue.carriesLargeValues(nowMs)) return;
       endpoints.blame(contact);
     }
+  }
+
+  /** An overdue node may only be busy, unless a healthy peer has found that not even its machine answers (protocol rule 77). */
+  #leaveUnreachable(ids: readonly string[]): void {
+    for (const { id = '', isOverdue, contact, base } of this.#ports.endpoints.nodes)
+      if (isOverdue && ids.includes(id)) this.#leave(contact ?? base, unreachable);
   }
 
   #leave(contact: Contact, sickness: Sickness): void {

@@ -25,8 +25,8 @@ const loopDelayMsMin = lateAnswerMs - lateOperationMs;
 
 export interface ScheduleListener<Entry> {
   onDue(entry: Entry, nowMs: number): void;
-  /** Called every `lateOperationMs` while the schedule has entries. */
-  onTick(nowMs: number): void;
+  /** Called `lateOperationMs` after the schedule has got its first entry. Returns when to call it again. */
+  onTick(nowMs: number): number;
 }
 
 export class Schedule<Entry extends Scheduled> implements LoopDelays {
@@ -122,10 +122,7 @@ export class Schedule<Entry extends Scheduled> implements LoopDelays {
     this.#noteDelay(nowMs);
     this.rest();
     this.#sweptAtMs = nowMs;
-    if (this.#size > 0 && nowMs >= this.#tickAtMs) {
-      this.#tickAtMs = nowMs + lateOperationMs;
-      this.#listener.onTick(nowMs);
-    }
+    if (this.#size > 0 && nowMs >= this.#tickAtMs) this.#tickAtMs = this.#listener.onTick(nowMs);
     let nextMs = Infinity;
     let entry = this.#first;
     while (entry !== undefined) {

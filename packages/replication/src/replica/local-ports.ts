@@ -3,6 +3,7 @@ import type { RecordView, StorageEngine } from '@kv/storage';
 
 import type { KeyUsage } from '../eviction/key-usage.js';
 import type { Incarnation } from '../messages/replies.js';
+import type { Health } from '../ports.js';
 import type { LeaseDrain } from './lease-drain.js';
 import type { OwnersHeadroom } from './owners-headroom.js';
 
@@ -15,6 +16,7 @@ export interface LocalReplicaPorts {
   /** Is told the keys that clients read and write. Only a member that evicts has this port. */
   readonly usage?: KeyUsage | undefined;
   readonly leaseDrain?: LeaseDrain | undefined;
+  readonly health?: Health | undefined;
   readonly observer?: ReplicaObserver | undefined;
 }
 

@@ -9,7 +9,8 @@ import { compareVersions, memberOf, physicalMs, type Version } from '@kv/hlc';
 import type { RecordView } from '@kv/storage';
 
 import { serverTime } from '../coordinator/context.js';
-import { ballotLeaseMs, recentPromiseMs } from '../limits.js';
+import { travelMs } from '../coordinator/travel.js';
+import { avoidedLeaseMs, ballotLeaseMs, recentPromiseMs } from '../limits.js';
 import { isAbove } from '../quorum/newest-record.js';
 import type { LocalGuard } from './local-guard.js';
 import type { LocalReplicaPorts } from './local-ports.js';
@@ -71,7 +72,7 @@ export class LocalPromises {
   #grants({ keyHash, record }: HeldKey, promised: Version | undefined, ballot: Version): boolean {
     if (promised !== undefined && isAbove(promised, record)) {
       if (memberOf(promised.node) === memberOf(ballot.node)) this.#endLease(keyHash);
-      else if (this.#isLeased(keyHash)) return false;
+      else if (this.#isLeased(keyHash, memberOf(promised.node))) return false;
     }
     return (
       this.#ports.leaseDrain?.refuses(ballot) !== true &&
@@ -102,9 +103,16 @@ export class LocalPromises {
   }
 
   /** A clock that was set, in either direction, ends the lease. */
-  #isLeased(keyHash: number): boolean {
+  #isLeased(keyHash: number, holder: number): boolean {
+    const { health } = this.#ports;
     const beganAtMs = this.#leases.get(keyHash) ?? this.#olderLeases.get(keyHash);
-    return beganAtMs !== undefined && Math.abs(this.#nowMs() - beganAtMs) < ballotLeaseMs;
+    if (beganAtMs === undefined) return false;
+    const ageMs = Math.abs(this.#nowMs() - beganAtMs);
+    if (ageMs >= ballotLeaseMs) return false;
+    if (health?.avoided.has(holder) === true) return ageMs < avoidedLeaseMs + travelMs(health);
+    // Another member has taken over the key, so it may know more about the holder than this one does.
+    health?.probeNow();
+    return true;
   }
 
   #nowMs(): number {

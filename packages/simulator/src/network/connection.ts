@@ -54,6 +54,7 @@ export class Connection {
   #retryAtMs = 0;
   #backoffMs = backoffMsFirst;
   #heardAtMs = 0;
+  #arrivals = 0;
   #peer: Listening | undefined;
   readonly #waiting = new Set<RunningCall>();
   readonly #running = new Set<RunningCall>();
@@ -93,6 +94,23 @@ export class Connection {
         if (this.#running.has(call)) this.#toServer(() => call.serverSide.further(message), message.length);
       },
     };
+  }
+
+  get arrivals(): number | undefined {
+    return this.#state === 'ready' ? this.#arrivals : undefined;
+  }
+
+  /** A machine with power answers: it refuses if the process has ended, and accepts if that is paused or busy. */
+  tryToConnect(onAnswer: () => void): () => void {
+    let isGivenUp = false;
+    const answer = (): void => {
+      if (!isGivenUp) onAnswer();
+    };
+    const arrive = (): void => {
+      if (this.#network.isPowered(this.to)) this.#network.sendOnce(this.#back, () => this.#asOwner(answer));
+    };
+    this.#network.sendOnce(this.#there, arrive, this.owner.cpu?.aheadMs);
+    return () => (isGivenUp = true);
   }
 
   close(): void {
@@ -315,6 +333,7 @@ export class Connection {
     const arrive = (): void =>
       this.#asOwner(() => {
         this.#heardAtMs = this.#network.world.nowMs;
+        this.#arrivals += 1;
         act();
       });
     this.#network.send(this.#back, arrive, options);

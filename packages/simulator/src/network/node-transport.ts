@@ -55,7 +55,7 @@ export function createNodeTransport(host: string, ports: NodeTransportPorts): No
 }
 
 function connectPeer(connection: Connection, timers: SimulatedTimers): PeerConnection {
-  const calls: Record<string, unknown> = { close: () => connection.close() };
+  const calls: Record<string, unknown> = { machine: connection, close: () => connection.close() };
   for (const [key, method] of Object.entries(serviceMethods.replica)) {
     calls[key] = peerCall(connection, { method, path: pathOf('replica', key), timers });
   }

@@ -4,10 +4,10 @@
  * Updates that meet another transaction's intent wait here until a settle comes, and then run again ahead of those that came later. If
  * that transaction has stalled, or a waiting one is older, the queue closes it and makes the settle itself (rule 54).
  */
-import { compareVersions, physicalMs } from '@kv/hlc';
+import { compareVersions, memberOf, physicalMs } from '@kv/hlc';
 import type { TransactionId } from '@kv/storage';
 
-import { ballotPauseMsMax, batchOperationsMax, intentPatienceMs } from '../../limits.js';
+import { ballotPauseMsMax, batchOperationsMax, intentLookMs, intentPatienceMs } from '../../limits.js';
 import type { Caller, RunningOperation } from '../caller.js';
 import { allMembersKnow, serverTime } from '../context.js';
 import type { CallOptions } from '../requests.js';
@@ -94,7 +94,7 @@ export class KeyQueue {
   }
 
   #wait(updates: readonly QueuedUpdate[], id: TransactionId | undefined): void {
-    const { counters, timers, hlc } = this.#ports.newest();
+    const { counters, hlc } = this.#ports.newest();
     counters.intentWaits += updates.length;
     this.#waiting.push(...updates);
     if (id === undefined) {
@@ -103,12 +103,21 @@ export class KeyQueue {
     }
     if (this.#awaited === undefined || compareVersions(this.#awaited.id, id) !== 0) {
       const ageMs = Math.max(0, physicalMs(serverTime({ hlc })) - physicalMs(id.timestamp));
-      const cancelTimer = timers.after(Math.max(0, intentPatienceMs - ageMs), () => void this.#ask(id));
+      const cancelTimer = this.#askAfter(Math.max(0, intentPatienceMs - ageMs), id);
       this.#awaited?.cancelTimer();
       this.#awaited = { id, isClosing: false, cancelTimer };
     }
     if (updates.some(({ request: { update } }) => 'id' in update && compareVersions(update.id, id) < 0))
       this.#close();
+  }
+
+  /** Asks sooner if the coordinator is avoided meanwhile. Returns a function that cancels the wait. */
+  #askAfter(waitMs: number, id: TransactionId): () => void {
+    const { timers, health } = this.#ports.newest();
+    return timers.after(Math.min(waitMs, intentLookMs), () => {
+      if (waitMs <= intentLookMs || health?.avoided.has(memberOf(id.node)) === true) void this.#ask(id);
+      else this.#awaited!.cancelTimer = this.#askAfter(waitMs - intentLookMs, id);
+    });
   }
 
   async #ask(id: TransactionId): Promise<void> {
@@ -117,7 +126,7 @@ export class KeyQueue {
     if (awaited === undefined || awaited !== this.#awaited || awaited.isClosing) return;
     awaited.cancelTimer();
     if (patienceMs === 0) this.#close();
-    else awaited.cancelTimer = this.#ports.newest().timers.after(patienceMs, () => void this.#ask(id));
+    else awaited.cancelTimer = this.#askAfter(patienceMs, id);
   }
 
   #close(): void {
