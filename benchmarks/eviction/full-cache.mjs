@@ -9,7 +9,9 @@ export const cacheKey = (kind, number) => `cache:${kind}${String(number).padStar
 /** Starts three nodes, and puts keys until they evict. `statuses` asks the nodes that run. */
 export async function startFullCache({ limitMib, value, durability }) {
   const cluster = await startLocalCluster({
-    ...{ dataDirectory: temporaryDirectory(), basePort: 0, durability },
+    dataDirectory: temporaryDirectory(),
+    basePort: 0,
+    durability,
     evictPrefixes: ['cache:'],
     extraArguments: ['--memory-limit', String(limitMib * 2 ** 20)],
   });

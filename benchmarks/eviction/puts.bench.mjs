@@ -17,8 +17,13 @@ import { cacheKey, startFullCache } from './full-cache.mjs';
 const text = (byDefault) => ({ type: 'string', default: byDefault });
 const { values: options } = parseArgs({
   options: {
-    ...{ seconds: text('600'), 'limit-mib': text('512'), bytes: text('100'), rates: text('10000') },
-    ...{ durability: text('always'), down: { type: 'boolean' }, 'back-after': { type: 'string' } },
+    seconds: text('600'),
+    'limit-mib': text('512'),
+    bytes: text('100'),
+    rates: text('10000'),
+    durability: text('always'),
+    down: { type: 'boolean' },
+    'back-after': { type: 'string' },
   },
 });
 const [seconds, limitMib] = [Number(options.seconds), Number(options['limit-mib'])];

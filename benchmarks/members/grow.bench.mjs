@@ -14,7 +14,10 @@ if (!Number.isInteger(nodes) || nodes < 4 || !Number.isInteger(seed) || seed < 0
 }
 
 const violations = await growCluster({
-  ...{ seed, nodes, founders: 3, partitions: 1_024 },
+  seed,
+  nodes,
+  founders: 3,
+  partitions: 1_024,
   onJoined: ({ members, tookMs, partitionsHandedOver }) =>
     console.log(
       `${members} members after ${tookMs} ms; ${partitionsHandedOver} partitions changed all their owners`,

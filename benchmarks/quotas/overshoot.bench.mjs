@@ -34,7 +34,8 @@ const prefixOf = (flood, round) => `flood-${flood}-${round}:`;
 const range = (length) => Array.from({ length }, (_, index) => index);
 
 const cluster = await startLocalCluster({
-  ...{ dataDirectory: temporaryDirectory(), basePort: 0 },
+  dataDirectory: temporaryDirectory(),
+  basePort: 0,
   quotas: floods.flatMap((_, flood) =>
     range(rounds).map((round) => `${prefixOf(flood, round)}=${quotaMib * 2 ** 20}`),
   ),

@@ -16,7 +16,10 @@ import { fill, print, quantile, steadyLoad, temporaryDirectory, usageOf } from '
 const [keys = 10_000_000] = process.argv.slice(2).map(Number);
 const keysPerFill = 50_000;
 const cluster = await startLocalCluster({
-  ...{ dataDirectory: temporaryDirectory(), basePort: 0, nodes: 1, durability: 'os' },
+  dataDirectory: temporaryDirectory(),
+  basePort: 0,
+  nodes: 1,
+  durability: 'os',
   extraArguments: ['--snapshot-interval', '0'],
 });
 const [operator, other] = [new KvClient(cluster.endpoints), new KvClient(cluster.endpoints)];

@@ -35,13 +35,13 @@ const text = (byDefault) => ({ type: 'string', default: byDefault });
 const { values: options, positionals } = parseArgs({
   allowPositionals: true,
   options: {
-    ...{
-      loads: text(defaultLoads.join()),
-      durability: text('interval'),
-      nodes: text('3'),
-      turns: text('21'),
-    },
-    ...{ 'run-in-ms': text('4000'), 'ttl-ms': { type: 'string' }, control: { type: 'boolean' } },
+    loads: text(defaultLoads.join()),
+    durability: text('interval'),
+    nodes: text('3'),
+    turns: text('21'),
+    'run-in-ms': text('4000'),
+    'ttl-ms': { type: 'string' },
+    control: { type: 'boolean' },
     zone: { type: 'boolean' },
   },
 });

@@ -186,7 +186,8 @@ function store(
   return withPass(context, pass, (text, report) => {
     const read = (storeRecord: StoreRecord<number>) =>
       parseRecords(text, {
-        ...{ nowMs: io.nowMs, signal },
+        nowMs: io.nowMs,
+        signal,
         onRecord(record, { number }) {
           if (!isExcluded(record.key, prefix)) return storeRecord(record, number);
           counts.excluded = (counts.excluded ?? 0) + 1;
@@ -201,7 +202,12 @@ function store(
         warn: source.again === undefined ? report : undefined,
       });
     return importRecords(read, counts, {
-      ...{ ...options, timeoutMs: global.timeoutMs, consistency: global.consistency, client, io, signal },
+      ...options,
+      timeoutMs: global.timeoutMs,
+      consistency: global.consistency,
+      client,
+      io,
+      signal,
       // A line from a pipe may follow a lock at once, so its key is always read.
       locks: source.again && new LockSurvey(context),
       nameOf: (number) => `line ${number}`,

@@ -45,7 +45,9 @@ export interface Silent {
 
 function findingOf(severity: Finding['severity']) {
   return (what: string, advice: string, remedies?: readonly Remedy[]): Finding => ({
-    ...{ severity, what, advice },
+    severity,
+    what,
+    advice,
     ...(remedies && { remedies }),
   });
 }

@@ -52,7 +52,10 @@ function quorumsOf(cluster: Cluster, nodes: readonly Examined[]): Quorums {
     {
       members: members.map(({ number }) => number),
       voters: (voters.length > 0 ? voters : assumed).map(({ number }) => number),
-      ...{ copies: replicationFactor, owners: partitions, nextOwners: nextPartitions, isRecovery },
+      copies: replicationFactor,
+      owners: partitions,
+      nextOwners: nextPartitions,
+      isRecovery,
     },
     new Map(nodes.map(({ status }) => [numberOf(status.id), standingOf(status)])),
   );

@@ -34,7 +34,8 @@ export function askMembers(
     cluster.members.map(async (member): Promise<Answer> => {
       const { id, address } = member;
       const silent = (reason: string): Answer => ({
-        ...{ endpoint: address, member },
+        endpoint: address,
+        member,
         error: new KvError('unavailable', `${id} at ${address}: ${reason}`),
       });
       const known = answerOf(member, cluster, ofEndpoints);

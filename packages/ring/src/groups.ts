@@ -44,7 +44,8 @@ export function chooseGroups(
         const amount = room.amountFor(members);
         const staying = members.filter((member) => seed.members.includes(member)).length;
         return {
-          ...{ members, amount },
+          members,
+          amount,
           isClosing: members.every((member) => room.lackOf(member) <= amount),
           likeness: ((staying / shape.width) ** 2 * min(amount, seed.amount)) / max(amount, seed.amount),
         };

@@ -49,8 +49,12 @@ export async function runDamageJob(
   }
   const { cuts, flips, again, suspects, named } = trial;
   return {
-    ...{ states: cuts + flips, cuts, 'bits flipped': flips, 'opened once more after it': again },
-    ...{ 'suspects marked': suspects, 'within a value, exactly': named },
+    states: cuts + flips,
+    cuts,
+    'bits flipped': flips,
+    'opened once more after it': again,
+    'suspects marked': suspects,
+    'within a value, exactly': named,
   };
 }
 

@@ -124,9 +124,15 @@ async function newTexts(
   const gateway = await issue(authority, { use: 'gateway', hosts: gatewayHosts, days }, io);
   const secret = `${io.crypto.getRandomValues(Buffer.alloc(32)).toString('base64url')}\n`;
   return {
-    ...{ 'ca.crt': authority.cert, 'ca.key': authority.key, 'cluster.secret': secret },
-    ...{ 'node.crt': node.cert, 'node.key': node.key, 'client.crt': client.cert, 'client.key': client.key },
-    ...{ 'gateway.crt': gateway.cert, 'gateway.key': gateway.key },
+    'ca.crt': authority.cert,
+    'ca.key': authority.key,
+    'cluster.secret': secret,
+    'node.crt': node.cert,
+    'node.key': node.key,
+    'client.crt': client.cert,
+    'client.key': client.key,
+    'gateway.crt': gateway.cert,
+    'gateway.key': gateway.key,
   };
 }
 

@@ -18,8 +18,11 @@ export const trace: Target = {
   run(random) {
     const someVersion = () => toTracedVersion({ timestamp: random.below(6), node: 1 });
     const receipts = Array.from({ length: 9 }, () => ({
-      ...{ version: someVersion(), parent: someVersion() },
-      ...{ operationId: new Uint8Array(16), hadValue: true, sum: key },
+      version: someVersion(),
+      parent: someVersion(),
+      operationId: new Uint8Array(16),
+      hadValue: true,
+      sum: key,
     }));
     const bytes = encodeReceipts([{ key, receipts }])!;
     const ring = new ReceiptRing(7);

@@ -33,7 +33,12 @@ export function ownHeartbeat(
   const isRebuilding = [...engine.suspectPartitions].some((each) => placement.owns(each) || ownsNothing);
   const partitionsDone = engine.partitions - partitionsLeft + background.dropper.partitionsDropped;
   return {
-    ...{ zone, weight, partitionsLeft, isRebuilding, memoryBytes, memoryBytesMax },
+    zone,
+    weight,
+    partitionsLeft,
+    isRebuilding,
+    memoryBytes,
+    memoryBytesMax,
     isAdmitted: membership.isAdmitted(),
     suspects: engine.suspectPartitions,
     refused: refused.size > 0 ? refused : undefined,

@@ -110,7 +110,9 @@ function publicCall<Request, Response>(
     try {
       const session = await connection.connected({ timeoutMs });
       const answers = call(connection, session, {
-        ...{ path, messageBytesMax: replyBytesMax, signal: AbortSignal.timeout(timeoutMs) },
+        path,
+        messageBytesMax: replyBytesMax,
+        signal: AbortSignal.timeout(timeoutMs),
         request: encodeFramed(method.requestType, request),
       });
       for await (const answer of answers) return decodeDirectly(method.responseType, answer);

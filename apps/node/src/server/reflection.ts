@@ -22,7 +22,8 @@ export function reflectionMethods(): readonly (readonly [string, ServedMethod])[
   const { path, requestDeserialize, responseSerialize } = ServerReflectionService.serverReflectionInfo;
   const service = ServerReflection(readDescriptors(), [...serviceNames, HealthDefinition.fullName]);
   const method: ServedMethod = {
-    ...{ requestBytesMax: publicRequestBytesMax, isStream: true },
+    requestBytesMax: publicRequestBytesMax,
+    isStream: true,
     open: (call) => {
       let answered = Promise.resolve();
       const answer = async (message: Buffer): Promise<void> => {

@@ -20,7 +20,13 @@ export function createNodeCoordinator(
   return createCoordinator(
     { node: () => membership.node(), replicationFactor, partitions: identity.partitions, requestTimeoutMs },
     {
-      ...{ ...coordinated, clock, timers, random, hlc, decisions, observer },
+      ...coordinated,
+      clock,
+      timers,
+      random,
+      hlc,
+      decisions,
+      observer,
       onDefect: (error) => {
         parts.logger.error({ err: error }, 'an operation failed for an internal reason');
         observer?.defect?.(error);
@@ -45,7 +51,10 @@ export function createNodeCoordinator(
       peekPromise: (key) => engine.promises.get(key)?.ballot,
       purgeFloor: () => engine.purging.floor,
       timestamps: createTimestampIssuer({
-        ...{ hlc, fence: clockFence, ceilings: engine, decisions },
+        hlc,
+        fence: clockFence,
+        ceilings: engine,
+        decisions,
         isAdmitted: () => membership.isAdmitted(),
       }),
     },

@@ -15,7 +15,13 @@ export function createEvictor(
   const placement = () => parts.epochs.current.placement;
   const refused = () => parts.epochs.current.refused;
   const evictorPorts: EvictorPorts = {
-    ...{ engine, usage, placement, coordinator, timers, random, logger },
+    engine,
+    usage,
+    placement,
+    coordinator,
+    timers,
+    random,
+    logger,
     clock: parts.clock,
     refused,
     answerOf: (member) => peers.heartbeats.get(member),

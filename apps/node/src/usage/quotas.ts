@@ -24,7 +24,8 @@ export class Quotas implements QuotaPort {
 
   constructor(quotas: NonNullable<NodeOptions['quotas']>, ports: QuotasPorts) {
     this.#quotas = Object.entries(quotas).map(([prefix, bytesMax]) => ({
-      ...{ prefix, bytesMax },
+      prefix,
+      bytesMax,
       encoded: Buffer.from(prefix),
       lastRefusalAtMs: -Infinity,
     }));

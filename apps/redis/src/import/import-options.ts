@@ -127,7 +127,9 @@ function tlsOf(flags: Flags, isTls: boolean, host: string): Pick<SourceAddress, 
   const name = flags.sourceTlsServerName || host;
   return {
     tls: {
-      ...{ ca, cert, key },
+      ca,
+      cert,
+      key,
       // Hosted services route by the server name, which Node does not send by itself. TLS allows no address there.
       servername: isIP(name) === 0 ? name : undefined,
       checkServerIdentity: (_, certificate) => checkServerIdentity(name, certificate),

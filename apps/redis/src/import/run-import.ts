@@ -102,7 +102,10 @@ class Import {
       // A wrong address or token fails here once, and not for each key.
       await client.describe({ signal });
       await importRecords<Place>((store) => this.#readAll(databases, store), this.#written, {
-        ...{ client, io, signal, nameOf },
+        client,
+        io,
+        signal,
+        nameOf,
         concurrency: writesInFlight,
         deadlineMs: this.#options.deadlineMs,
         timeoutMs: timeoutMsDefault,

@@ -42,7 +42,10 @@ export async function call(method, path, { body, tolerated = [] } = {}) {
 
 async function send(method, path, body) {
   const request = https.request({
-    ...{ host: process.env.KUBERNETES_SERVICE_HOST, port: process.env.KUBERNETES_SERVICE_PORT, method, path },
+    host: process.env.KUBERNETES_SERVICE_HOST,
+    port: process.env.KUBERNETES_SERVICE_PORT,
+    method,
+    path,
     ca: accountFile('ca.crt'),
     signal: AbortSignal.timeout(10_000),
     headers: {

@@ -36,7 +36,10 @@ export function createTransactions<K extends AnyEncoding, V extends AnyEncoding>
 ): Transactions<Encodable<K>, Encodable<V>, Decoded<V>, Version> {
   const nowMs = wallClockOf(clock);
   return new Transactions({
-    ...{ waits, clock, random, timeoutMsDefault },
+    waits,
+    clock,
+    random,
+    timeoutMsDefault,
     loadRemark: (timeoutMs) => entries.loadRemark(timeoutMs),
     encodeKey: (key) => keyBytes(keys, key),
     encodeValue: (value) => valueBytes(values, value),

@@ -266,7 +266,10 @@ function heldUnreadable<K>(
 ): Held<K, never> {
   nameCall(error, { operation: 'mirror', key, options: undefined });
   return {
-    ...{ key, version, expiresAtMs, bytes },
+    key,
+    version,
+    expiresAtMs,
+    bytes,
     get value(): never {
       throw error;
     },

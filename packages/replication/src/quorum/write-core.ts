@@ -241,7 +241,9 @@ class QuorumWrite implements Core<WriteInput, WriteEffect> {
     const { owners, required, isReserved } = this.#options;
     const counts = this.#round > 1 || isReserved === true ? tellsVersion : isClean;
     const failure = judgeFailure({
-      ...{ why, owners: owners.length, required },
+      why,
+      owners: owners.length,
+      required,
       received: this.#count(counts),
       answers: [...this.#answers.values()],
     });

@@ -90,7 +90,9 @@ export class PartitionRebuild {
       !engine.suspectPartitions.has(partition);
     const sources = [...this.#merged.values()];
     return decisions.isRebuilt({
-      ...{ replicationFactor, others, writeQuorum: quorumOf(replicationFactor) },
+      replicationFactor,
+      others,
+      writeQuorum: quorumOf(replicationFactor),
       isIntact: this.#options.isIntact?.() === true,
       merged: sources.length,
       mergedUnsuspected: sources.filter(({ isSuspect }) => !isSuspect).length + (isSourceItself ? 1 : 0),

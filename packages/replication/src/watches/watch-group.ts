@@ -55,7 +55,8 @@ export class WatchGroup {
     this.#owners = owners;
     this.#ports = ports;
     this.#sources = new SourceSet({
-      ...{ sourceOf, timers },
+      sourceOf,
+      timers,
       hasQuorum: () => this.#reader.hasQuorum(),
       reconcile: () => this.#reader.reconcile(),
       onNotice: (key) => this.reads.notice(key),

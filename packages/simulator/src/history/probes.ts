@@ -37,8 +37,16 @@ export class Probes {
       probes.map((probe, index) => {
         this.#id += 1;
         return clients[index % clients.length]!.run({
-          ...{ id: this.#id, client: 0, sequence: 0, level: 'quorum', ttlMs: 0, valueBytes: 10 },
-          ...{ thinkMs: 0, timeoutMs: timeoutMsDefault, abandonMs: 0, wantPrevious: false },
+          id: this.#id,
+          client: 0,
+          sequence: 0,
+          level: 'quorum',
+          ttlMs: 0,
+          valueBytes: 10,
+          thinkMs: 0,
+          timeoutMs: timeoutMsDefault,
+          abandonMs: 0,
+          wantPrevious: false,
           ...probe,
         });
       }),

@@ -208,7 +208,10 @@ export class SimulatedClient {
     const { id, kind, key, level, ttlMs, wantPrevious } = operation;
     const value = kind === 'put' ? valueOf(operation) : undefined;
     const recorded = this.#ports.recorder.write({
-      ...{ client: this.#number, key, level, value },
+      client: this.#number,
+      key,
+      level,
+      value,
       ttlMs: kind === 'put' ? ttlMs : 0,
     });
     this.#writes += 1;

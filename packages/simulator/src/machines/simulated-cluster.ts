@@ -90,7 +90,12 @@ export function createSimulatedCluster(
   const clients = plan.clients.map((client) => createClient(endpointsOf(client, hosts), client));
   const probes = new Probes(clients, world);
   const operator = new Operator({
-    ...{ world, network, machines, evidence, probes, bug },
+    world,
+    network,
+    machines,
+    evidence,
+    probes,
+    bug,
     partitions: cluster.partitions,
     random: randomOf(3),
   });
@@ -149,7 +154,8 @@ function createMachines(
               : undefined,
         },
         {
-          ...{ world, network },
+          world,
+          network,
           random: randomOf(100 + index),
           cpu: overload && new SimulatedCpu(world),
           // The history lacks the operations of a burst, so it must lack their records too.

@@ -19,7 +19,11 @@ export const cacheProfiles = {
   /** Locks and counters lie beside the cache, one node names too wide a prefix, and nodes stay away for long. */
   cache: {
     ...cache,
-    ...{ nodes: [3], hasUpdates: true, hasMistypedPrefix: true },
-    ...{ purging: 'without-absent', stagesLong: true, staged: ['staged-long-absence'] },
+    nodes: [3],
+    hasUpdates: true,
+    hasMistypedPrefix: true,
+    purging: 'without-absent',
+    stagesLong: true,
+    staged: ['staged-long-absence'],
   },
 } as const satisfies Record<string, Profile>;

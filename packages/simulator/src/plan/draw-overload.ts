@@ -32,7 +32,13 @@ export function drawOverload(
   const zones = Array.from({ length: cluster.nodes }, (_, index) => `zone${index + 1}`);
   const zone = random.float() < 0.6 ? undefined : random.pick(zones);
   return {
-    ...{ seed, profile, clients: [], operations: [], watchers: [], faults: [], safetyMs: 0 },
+    seed,
+    profile,
+    clients: [],
+    operations: [],
+    watchers: [],
+    faults: [],
+    safetyMs: 0,
     // Checkpoints cost no virtual time, but those of large values would take most of a run's real time.
     cluster: {
       ...cluster,

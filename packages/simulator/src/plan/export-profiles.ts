@@ -14,7 +14,10 @@ export const exportProfiles = {
   /** Evictions change the keys of images, and writes need their memory. */
   'exports-cache': {
     ...cacheProfiles.cache,
-    ...{ nodes: [3, 3, 4], hasUpdates: false, hasMistypedPrefix: false, hasExports: true },
+    nodes: [3, 3, 4],
+    hasUpdates: false,
+    hasMistypedPrefix: false,
+    hasExports: true,
   },
   /** Only scripted writes and exports run. */
   'exports-races': {

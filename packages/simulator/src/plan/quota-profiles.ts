@@ -11,7 +11,9 @@ export const quotaProfiles = {
   /** Commits span keys with and without room, and transfers fill newcomers beyond their quotas. */
   'quotas-members': {
     ...underQuotas,
-    ...{ hasTransactions: true, nodes: [5], founders: 3 },
+    hasTransactions: true,
+    nodes: [5],
+    founders: 3,
     staged: ['staged-join', 'staged-leave', 'staged-replace'],
   },
 } as const satisfies Record<string, Profile>;

@@ -66,7 +66,9 @@ function planOf({ seed, founders, nodes, partitions }: GrowthOptions): Plan {
   const joins = nodes - founders;
   const safetyMs = joins * loadMsPerJoin;
   const operations = drawOperations(createSeededRandom(seed), {
-    ...{ clients: drawn.clients, safetyMs, profile: profiles.upkeep },
+    clients: drawn.clients,
+    safetyMs,
+    profile: profiles.upkeep,
     count: joins * operationsPerJoin,
   });
   const cluster = { ...drawn.cluster, founders, partitions, replicationFactor: 3 };

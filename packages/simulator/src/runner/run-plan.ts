@@ -140,7 +140,9 @@ async function perform(plan: Plan, options: RunOptions) {
     const watchers = runWatchers(plan, { ...cluster, world });
     const exports = runExports(plan, { ...cluster, world, bursts });
     const failures = await runClients(plan, {
-      ...{ clients: cluster.clients, world, bursts },
+      clients: cluster.clients,
+      world,
+      bursts,
       endMs: startedMs + plan.safetyMs,
     });
     problems.push(...failures);

@@ -45,7 +45,12 @@ export async function runSeed(seed: number, options: SeedOptions): Promise<SeedR
     quorumClustersViolating: verdict.quorum.violatingClusters,
   };
   return {
-    ...{ seed, profile: plan.profile, nodes: plan.cluster.nodes, faultsByKind, traceHash, simulatedMs },
+    seed,
+    profile: plan.profile,
+    nodes: plan.cluster.nodes,
+    faultsByKind,
+    traceHash,
+    simulatedMs,
     ...sumOfCounts([counts]),
     violationsByChecker: countByChecker(violations),
     violations: firstOfEach(violations),
@@ -56,7 +61,12 @@ export async function runSeed(seed: number, options: SeedOptions): Promise<SeedR
 export function reportOfLostSeed(seed: number, options: DrawOptions, message: string): SeedReport {
   const { profile, cluster } = drawPlan(seed, options);
   return {
-    ...{ seed, profile, nodes: cluster.nodes, faultsByKind: {}, traceHash: '', simulatedMs: 0 },
+    seed,
+    profile,
+    nodes: cluster.nodes,
+    faultsByKind: {},
+    traceHash: '',
+    simulatedMs: 0,
     ...noCounts,
     violationsByChecker: { watchdog: 1 },
     violations: [violationOf('watchdog', message)],

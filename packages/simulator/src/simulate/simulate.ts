@@ -154,7 +154,9 @@ export async function simulatePlan<Result>(
   }
   const { trace, events, nowMs } = world;
   return {
-    ...{ result, events, faultsByKind },
+    result,
+    events,
+    faultsByKind,
     traceHash: trace.hash,
     simulatedMs: nowMs,
     trace: trace.lines,

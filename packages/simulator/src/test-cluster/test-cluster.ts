@@ -213,7 +213,12 @@ class InProcessCluster implements TestCluster {
   ): InProcessNode {
     return new InProcessNode(
       {
-        ...{ id, peers, partitions, host: id, port: 1, dataDirectory: 'data' },
+        id,
+        peers,
+        partitions,
+        host: id,
+        port: 1,
+        dataDirectory: 'data',
         replicationFactor: replicationFactor ?? Math.min(3, nodes),
         snapshotIntervalMs: 0,
         memoryBytesMax: memory.memoryBytesMax ?? 256 * 1024 * 1024,

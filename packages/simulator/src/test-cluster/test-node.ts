@@ -61,7 +61,9 @@ export class InProcessNode implements TestNode {
     const process = createSimulatedProcess(this.id);
     this.#process = process;
     const transport = createNodeTransport(this.endpoint, {
-      ...{ network, process, timers },
+      network,
+      process,
+      timers,
       onAnswered: () => undefined,
     });
     const node = await createNode(this.#options, { ...this.#ports, fileSystem: this.#files, transport });

@@ -87,7 +87,11 @@ async function writeFiles(task: BackupTask, place: FilePlace): Promise<number> {
   });
   try {
     await writeCheckpoint({
-      ...{ place, timers, sequence, ceiling, beforeSlice },
+      place,
+      timers,
+      sequence,
+      ceiling,
+      beforeSlice,
       cursor: memory.liveRecords(),
       keys: memory.entries,
       promises: memory.promises.size,

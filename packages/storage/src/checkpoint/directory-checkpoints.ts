@@ -135,7 +135,11 @@ async function replaceChain(
   let isFailureHarmless = isRewrite;
   try {
     const bytes = await writeCheckpoint({
-      ...{ place, timers, pace, sequence, beforeSlice },
+      place,
+      timers,
+      pace,
+      sequence,
+      beforeSlice,
       cursor: memory.liveRecords(),
       keys: memory.entries,
       promises: memory.promises.size,

@@ -64,7 +64,9 @@ export class EmbeddedTransactions<K extends AnyEncoding, V extends AnyEncoding> 
     const waits = new Waits({ closedError: () => refusalOf('closed') }, ports);
     const keys = new KeyList();
     super({
-      ...{ waits, clock, timeoutMsDefault: updateTimeoutMsDefault },
+      waits,
+      clock,
+      timeoutMsDefault: updateTimeoutMsDefault,
       encodeKey: (key) => codecs.encodeKey(key),
       encodeValue: (value) => Buffer.from(codecs.encodeValue(value)),
       // The encoding `view` would otherwise share its bytes with later reads of the key, and with the commit.

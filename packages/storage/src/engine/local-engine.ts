@@ -110,7 +110,10 @@ export class LocalEngine implements StorageEngine {
     this.#frozenStates = new FrozenStates(memory);
     this.#changes = new KeyChanges(memory);
     this.purging = new LocalPurging({
-      ...{ memory, log, checkpoints, floors: files.floors },
+      memory,
+      log,
+      checkpoints,
+      floors: files.floors,
       betweenSlices: async () => {
         await new Promise<void>((resolve) => ports.timers.nextTurn(resolve));
         this.throwIfClosed();
@@ -125,7 +128,11 @@ export class LocalEngine implements StorageEngine {
     const sweep = new ExpirySweep(memory);
     const { memoryBytes: memoryReserveBytes, disk: reserve } = options.reserves;
     this.#capacity = new CapacityCheck({
-      ...{ memory, frozenStates: this.#frozenStates, cleaner, log, memoryBytesMax },
+      memory,
+      frozenStates: this.#frozenStates,
+      cleaner,
+      log,
+      memoryBytesMax,
       memoryReserveBytes,
       diskReserve: reserve,
       sweep: memory.retainTombstones ? undefined : sweep,
@@ -134,7 +141,9 @@ export class LocalEngine implements StorageEngine {
     const capacity = this.#capacity;
     this.#applier = new RecordApplier({ memory, capacity, refused: this.#refused, level, ...ports });
     this.promises = new EnginePromises({
-      ...{ memory, level, purging: this.purging },
+      memory,
+      level,
+      purging: this.purging,
       refusalOf: (keyHash) => this.refusalOf(keyHash),
       throwUnlessServed: (partition) => this.#check(partition),
       onAppended: (bytes) => {
@@ -145,7 +154,12 @@ export class LocalEngine implements StorageEngine {
     });
     this.#reserveKeeper = reserve && new ReserveKeeper({ reserve, memory, log, checkpoints, ...ports });
     this.#maintenance = new Maintenance({
-      ...{ memory, cleaner, sweep, log, checkpoints, snapshotIntervalMs },
+      memory,
+      cleaner,
+      sweep,
+      log,
+      checkpoints,
+      snapshotIntervalMs,
       suspects,
       reserveKeeper: this.#reserveKeeper,
       ...ports,

@@ -164,7 +164,13 @@ function recoveryOf(manifest: Manifest, memory: SegmentedMemory, found: Replayed
 function summaryOf({ suspect, running, ...manifest }: Manifest): ManifestInspection {
   const { partitions, retainTombstones, incarnation, snapshot, logFirst, logLast, ceiling } = manifest;
   return {
-    ...{ partitions, retainTombstones, incarnation, snapshot, logFirst, logLast, ceiling },
+    partitions,
+    retainTombstones,
+    incarnation,
+    snapshot,
+    logFirst,
+    logLast,
+    ceiling,
     areUpdatesAllowed: manifest.updates === true,
     suspectPartitions: suspect,
     openAt: running?.durability,

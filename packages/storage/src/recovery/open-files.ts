@@ -111,8 +111,15 @@ export async function openFiles(
       manifest,
       backup: (to, beforeSlice) =>
         backUp({
-          ...{ fileSystem: ports.fileSystem, directory: to, timers, beforeSlice, memory: into.memory },
-          ...{ log: files.log, suspects: files.suspects, level, retainTombstones },
+          fileSystem: ports.fileSystem,
+          directory: to,
+          timers,
+          beforeSlice,
+          memory: into.memory,
+          log: files.log,
+          suspects: files.suspects,
+          level,
+          retainTombstones,
         }),
       async release({ synced }) {
         try {
@@ -170,18 +177,32 @@ function assemble(
   const run = { durability, boot: ports.bootId ?? '' };
   const { lastBatch, syncedThrough: continuesAfter, logBytes: olderBytes, newestLog } = found;
   const logFiles = new LogFiles({
-    ...{ place, manifest, run, lastBatch, continuesAfter, olderBytes, newestLog },
+    place,
+    manifest,
+    run,
+    lastBatch,
+    continuesAfter,
+    olderBytes,
+    newestLog,
     beforeFirst: () => loss.note(),
   });
   const log = new GroupCommitLog(
     { ...options, ceiling: found.ceiling },
     {
-      ...{ source: memory, files: logFiles, reserve: options.reserves.disk, timers, logger },
+      source: memory,
+      files: logFiles,
+      reserve: options.reserves.disk,
+      timers,
+      logger,
       onFatal: (error) => ports.onFatal?.(error),
     },
   );
   const checkpoints = createDirectoryCheckpoints({
-    ...{ clock, timers, memory, log, manifest },
+    clock,
+    timers,
+    memory,
+    log,
+    manifest,
     place: {
       ...place,
       fileSystem: drawingOnReserve(fileSystem, options.reserves.disk, diskReserveKeptBytes),

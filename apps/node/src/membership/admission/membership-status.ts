@@ -180,7 +180,11 @@ export class MembershipStatus {
     const remembered = own?.incarnation ?? 0;
     const effects = this.#core.step({
       kind: 'judged',
-      ...{ by, shown: incarnation, verdict, remembered, confirmed },
+      by,
+      shown: incarnation,
+      verdict,
+      remembered,
+      confirmed,
     });
     if (verdict === 'outdated' && effects.length > 0) {
       this.#ports.logger.warn(

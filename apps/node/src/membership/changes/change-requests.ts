@@ -203,7 +203,10 @@ export class ChangeRequests {
       await views.adopt(recovery);
     }
     return ChangeResponse.create({
-      ...{ epoch: recovery.epoch, lost, ...losses, ...forecast(view, recovery, heartbeats) },
+      epoch: recovery.epoch,
+      lost,
+      ...losses,
+      ...forecast(view, recovery, heartbeats),
       loweredFactor: replicationFactor < view.layout.replicationFactor ? replicationFactor : 0,
       partitionsLost: losses.lostPartitions.length,
       partitionsInDoubt: losses.doubtfulPartitions.length,

@@ -29,7 +29,10 @@ export function membersOf(view: View, sight: Sight): Member[] {
     const heartbeat = sight.heartbeats.get(number);
     const role = isStandby(view, number) ? 'standby' : roleOf(view, number);
     return {
-      ...{ id, number, address: address || sight.address, zone: zone || (heartbeat?.zone ?? '') },
+      id,
+      number,
+      address: address || sight.address,
+      zone: zone || (heartbeat?.zone ?? ''),
       state: number === sight.self ? 'up' : sight.stateOf(number),
       role: role === 'active' ? undefined : role,
       partitionsLeft: view.next && heartbeat?.partitionsLeft,

@@ -60,7 +60,7 @@ export async function readViewFile(
 function completed(state: ViewState): ViewState {
   const counted = (view: View): View => ({
     ...view,
-    members: view.members.map((member) => ({ ...{ moves: 0 }, ...member })),
+    members: view.members.map((member) => ({ moves: 0, ...member })),
   });
   const { view, votes } = state;
   return {

@@ -80,7 +80,10 @@ class PageScan extends Operation<ScanInput, ScanEffect, UnconfirmedPage> {
     const { joint, ownership, isReverse, level } = this.#request;
     const owners = wellFirst(context, this.#request.owners);
     const core = createScanCore({
-      ...{ owners, joint, ownership, isReverse },
+      owners,
+      joint,
+      ownership,
+      isReverse,
       required: requiredFor(context, level),
       at: readTime(context),
       decisions: context.decisions,

@@ -53,10 +53,13 @@ function createStoreAgain(context: Context, { get, put }: Pick<Promises, 'get' |
       number: touches,
     });
     const write = {
-      ...{ key, value: read.value, wantPrevious: false },
+      key,
+      value: read.value,
+      wantPrevious: false,
       // A time to live counts from the version.
       ttlMs: ttlMs === 0 ? 0 : lifetimeFrom(version, physicalMs(serverTime(context)) + ttlMs),
-      ...({ consistency: 'linearizable', reserved: version } as const),
+      consistency: 'linearizable' as const,
+      reserved: version,
     };
     await put(write, { ...options, timeoutMs: endsAtMs - clock.monotonicMs() });
     return true;

@@ -42,7 +42,10 @@ function operationsOf(update: UpdateOperation): Operation[] {
   const writes = tries.map((tried): TriedWrite => {
     const { version, value, expiresAtMs } = tried.after;
     return {
-      ...{ ...common, update, tried, value },
+      ...common,
+      update,
+      tried,
+      value,
       kind: value === undefined ? 'delete' : 'put',
       expires: value !== undefined && expiresAtMs !== 0,
       ttlMs: ownTtlMs(update, tried),
@@ -79,7 +82,12 @@ function answerOf(state: KeyState | undefined): ReadAnswer {
 /** Converts a scan's entries to reads. Their ids are negative: -1 stands for the first scan. */
 function readsOf({ id, client, level, beganMs, endedMs, entries }: Scan): ReadOperation[] {
   return entries.map(({ key, value, version }) => ({
-    ...{ id: -1 - id, client, key, level, beganMs, endedMs },
+    id: -1 - id,
+    client,
+    key,
+    level,
+    beganMs,
+    endedMs,
     kind: 'get',
     answer: { kind: 'value', value, version },
   }));
