@@ -73,34 +73,15 @@ export async function openFiles(
   const guard = guardManifest(own.fileSystem, directory, ports.onDirectoryLost);
   const { fileSystem } = guard ?? own;
   let taken: TakenDirectory | undefined;
-  let opened = false;
   try {
     taken = await takeDirectory(drawingOnReserve(fileSystem, options.reserves.disk), options, {
       logger,
       own: guard,
     });
     const { lock, manifest, names } = taken;
-    const files = await naming(`cannot recover ${directory}`, async () => {
-      const crash = crashOfTheMachine(manifest, options, ports.bootId);
-      into.memory.raiseNewest(manifest.current.newestTimestamp);
-      const found = await replay({ fileSystem, timers, directory, manifest: manifest.current, ...into });
-      if (crash !== undefined) found.damage.addCrash(crash);
-      logRecovery(logger, directory, found);
-      warnWithoutBootId(options, ports);
-      const loss = new OpeningLoss(options, manifest, found);
-      const onFatal = (error: Error): void => {
-        // A failure during opening is reported by the opening itself.
-        if (opened) ports.onFatal?.(error);
-      };
-      const files = assemble(options, { ...ports, fileSystem, onFatal }, { manifest, found, loss, into });
-      // If the chain is damaged, keep the older files, which may make up for some of the loss.
-      if (found.damage.partitions.size > 0) await loss.note().catch(unlessFull);
-      else await releaseOldFiles({ fileSystem, directory }, manifest.current, names).catch(unlessFull);
-      await writeAgain(files.log, into.memory);
-      opened = true;
-      const floors = { ...loss.floors, store: (change: PurgeFloors) => manifest.update(change) };
-      return { ...files, floors, loss };
-    });
+    const files = await naming(`cannot recover ${directory}`, () =>
+      recover(options, { ...ports, fileSystem }, { manifest, names, into }),
+    );
     const level = new FormatLevel(manifest);
     return {
       ...files,
@@ -136,6 +117,36 @@ export async function openFiles(
     if (taken !== undefined) await taken.lock.release();
     throw error;
   }
+}
+
+/** Replays the files into the memory, and opens the log behind them. */
+async function recover(
+  options: ResolvedEngineOptions,
+  ports: EnginePorts,
+  { manifest, names, into }: Pick<TakenDirectory, 'manifest' | 'names'> & { readonly into: EngineMemory },
+) {
+  const { fileSystem, timers, logger } = ports;
+  const { directory } = options;
+  let opened = false;
+  const crash = crashOfTheMachine(manifest, options, ports.bootId);
+  into.memory.raiseNewest(manifest.current.newestTimestamp);
+  const found = await replay({ fileSystem, timers, directory, manifest: manifest.current, ...into });
+  if (crash !== undefined) found.damage.addCrash(crash);
+  logRecovery(logger, directory, found);
+  warnWithoutBootId(options, ports);
+  const loss = new OpeningLoss(options, manifest, found);
+  const onFatal = (error: Error): void => {
+    // A failure during opening is reported by the opening itself.
+    if (opened) ports.onFatal?.(error);
+  };
+  const files = assemble(options, { ...ports, onFatal }, { manifest, found, loss, into });
+  // If the chain is damaged, keep the older files, which may make up for some of the loss.
+  if (found.damage.partitions.size > 0) await loss.note().catch(unlessFull);
+  else await releaseOldFiles({ fileSystem, directory }, manifest.current, names).catch(unlessFull);
+  await writeAgain(files.log, into.memory);
+  opened = true;
+  const floors = { ...loss.floors, store: (change: PurgeFloors) => manifest.update(change) };
+  return { ...files, floors, loss };
 }
 
 async function noteEnd(logFiles: LogFiles, logger: Logger | undefined): Promise<void> {
