@@ -2,7 +2,13 @@ import js from '@eslint/js';
 import globals from 'globals';
 import tseslint from 'typescript-eslint';
 
-import { importDirection, portsOnly, realTimeInTests, timeFromPorts } from './scripts/lint/rules.mjs';
+import {
+  importDirection,
+  portsOnly,
+  realTimeInTests,
+  spreadLiteral,
+  timeFromPorts,
+} from './scripts/lint/rules.mjs';
 import { longTests } from './scripts/run/long-tests.mjs';
 
 const nodeSources = 'apps/node/src/**/*.ts';
@@ -94,6 +100,11 @@ export default tseslint.config(
       eqeqeq: 'error',
       'no-console': 'error',
     },
+  },
+  {
+    files: ['**/*.{js,mjs,cjs,ts,tsx}'],
+    ignores: ['**/*.test.*', '**/test/**'],
+    rules: { 'no-restricted-syntax': ['error', spreadLiteral] },
   },
   { files: tests, rules: { 'max-lines-per-function': 'off' } },
   process.env.KV_LINT_QUICK === '1' ? testsWithoutTypes : {},

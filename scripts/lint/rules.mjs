@@ -25,6 +25,11 @@ const properties = [
   ['process', 'env', 'Take settings as options; only apps read the environment.'],
 ].map(([object, property, message]) => ({ object, property, message }));
 
+export const spreadLiteral = {
+  selector: 'ObjectExpression > SpreadElement > ObjectExpression',
+  message: 'Write these properties in the outer literal. A spread turns off the check for excess properties.',
+};
+
 const syntax = [
   { selector: "NewExpression[callee.name='Date'][arguments.length=0]", message: clock },
   { selector: 'ImportExpression', message: 'A dynamic import hides what is imported from these rules.' },
@@ -55,7 +60,7 @@ const restrictedImports = (patterns) => ({ 'no-restricted-imports': ['error', { 
 export const portsOnly = {
   'no-restricted-globals': ['error', { checkGlobalObject: true, globals }],
   'no-restricted-properties': ['error', ...properties],
-  'no-restricted-syntax': ['error', ...syntax],
+  'no-restricted-syntax': ['error', spreadLiteral, ...syntax],
   ...restrictedImports(modules),
 };
 
@@ -71,6 +76,7 @@ export const timeFromPorts = {
   'no-restricted-properties': ['error', ...properties.filter(isAboutTime)],
   'no-restricted-syntax': [
     'error',
+    spreadLiteral,
     ...syntax.filter(isAboutTime),
     { selector: realTimerImport, message: timers },
   ],
