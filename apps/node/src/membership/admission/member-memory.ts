@@ -254,6 +254,10 @@ function decode(bytes: Uint8Array): Content | undefined {
   } = fields as unknown as Omit<Content, 'rules'> & Partial<Content>;
   // Older releases remembered no openings. The length that they stored may belong to the running process, so it says
   // nothing about earlier ones.
-  const complete = remembered.map((entry) => ({ openingId: 0, openedSequence: 0, ...entry }));
+  const complete = remembered.map((entry: Omit<Directory, 'openingId' | 'openedSequence'>) => ({
+    openingId: 0,
+    openedSequence: 0,
+    ...entry,
+  }));
   return { admitted, rules, remembered: complete, statedRules, replaced };
 }

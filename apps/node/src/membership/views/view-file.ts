@@ -1,6 +1,6 @@
 /** `view.json`: the newest view that this member knows, and its votes on the successor. Nothing of it counts before it is durable. */
 import { KvError } from '@kv/errors';
-import { noVotes, type View, type Votes } from '@kv/membership';
+import { noVotes, type View, type ViewMember, type Votes } from '@kv/membership';
 import type { FileSystem } from '@kv/storage';
 
 import { openSealedJson, sealJson } from '../../files/sealed-json.js';
@@ -60,7 +60,7 @@ export async function readViewFile(
 function completed(state: ViewState): ViewState {
   const counted = (view: View): View => ({
     ...view,
-    members: view.members.map((member) => ({ moves: 0, ...member })),
+    members: view.members.map((member: Omit<ViewMember, 'moves'>) => ({ moves: 0, ...member })),
   });
   const { view, votes } = state;
   return {
