@@ -52,22 +52,6 @@ function compiledIn(folder: string): Benchmark[] {
       needs: [],
     },
     {
-      name: 'security',
-      description: 'What TLS, users, metrics and hostile clients cost.',
-      file: join(folder, 'dist/security/main.js'),
-      arguments: [],
-      quickArguments: ['scrape'],
-      needs: ['linux'],
-    },
-    {
-      name: 'move-in',
-      description: 'A copy from Redis beside kv import of the same strings.',
-      file: join(folder, 'dist/move-in/main.js'),
-      arguments: [],
-      quickArguments: ['--keys', '5000', '--turns', '1'],
-      needs: ['redis-server'],
-    },
-    {
       name: 'size',
       description: 'Listings, restarts, rebuilds, backups and joins with many keys.',
       file: join(folder, 'dist/size/main.js'),

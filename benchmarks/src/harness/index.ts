@@ -2,7 +2,6 @@
 export { compareRates } from './compare-rates.js';
 export { importFrom } from './import-from.js';
 export { closedLoop, fill, inParallel, rateOf, steadyLoad, until } from './loops.js';
-export { metricOfEach } from './metrics.js';
 export { printMemoryAround } from './node-memory.js';
 export { alignedTable, formatSpread, megabytes, messageOf, print, printRatio, progress } from './output.js';
 export { usageOf } from './process-usage.js';

@@ -1,5 +1,3 @@
-import { once } from 'node:events';
-
 import { Client, credentials, type ServiceError } from '@grpc/grpc-js';
 import protobuf from 'protobufjs';
 
@@ -20,10 +18,6 @@ const { root } = protobuf.parse(
   message ResponseOp { RangeResponse response_range = 1; }
   message TxnRequest { repeated Compare compare = 1; repeated RequestOp success = 2; }
   message TxnResponse { ResponseHeader header = 1; bool succeeded = 2; repeated ResponseOp responses = 3; }
-  message WatchCreateRequest { bytes key = 1; }
-  message WatchRequest { WatchCreateRequest create_request = 1; }
-  message Event { KeyValue kv = 2; }
-  message WatchResponse { repeated Event events = 11; }
   message StatusRequest {}
   message StatusResponse { ResponseHeader header = 1; uint64 leader = 4; }
   message MoveLeaderRequest { uint64 target_id = 1; }
@@ -41,7 +35,6 @@ interface Method {
 const range = method('/etcdserverpb.KV/Range', 'RangeRequest', 'RangeResponse');
 const put = method('/etcdserverpb.KV/Put', 'PutRequest', 'PutResponse');
 const txn = method('/etcdserverpb.KV/Txn', 'TxnRequest', 'TxnResponse');
-const watch = method('/etcdserverpb.Watch/Watch', 'WatchRequest', 'WatchResponse');
 const status = method('/etcdserverpb.Maintenance/Status', 'StatusRequest', 'StatusResponse');
 const moveLeader = method('/etcdserverpb.Maintenance/MoveLeader', 'MoveLeaderRequest', 'MoveLeaderResponse');
 
@@ -186,30 +179,6 @@ function conditionalPutOf(name: string, value: string, revision: unknown): objec
   return {
     compare: [{ target: modRevisionTarget, key, mod_revision: revision }],
     success: [{ request_put: { key, value: Buffer.from(value) } }],
-  };
-}
-
-interface WatchResponse {
-  readonly events: readonly { readonly kv: { readonly value: Buffer } }[];
-}
-
-/** Watches one key on a connection of its own to the leader, which applies a put first. Returns a function that ends the watch. */
-export async function watchEtcd(
-  endpoints: readonly string[],
-  key: string,
-  onValue: (value: string) => void,
-): Promise<() => void> {
-  const client = await connectToLeader(endpoints);
-  const stream = client.makeBidiStreamRequest(watch.path, watch.serialize, watch.deserialize);
-  stream.write({ create_request: { key: Buffer.from(key) } });
-  // The first answer confirms the watch.
-  await once(stream, 'data');
-  stream.on('data', ({ events }: WatchResponse) => {
-    for (const { kv } of events) onValue(kv.value.toString());
-  });
-  return () => {
-    stream.on('error', () => undefined).cancel();
-    client.close();
   };
 }
 
