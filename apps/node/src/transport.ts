@@ -194,7 +194,7 @@ export type PeerConnection = {
 
 /** The machine at the other end of a connection, as a reachability check sees it. */
 export interface PeerMachine {
-  /** A count that changes whenever anything arrives. It is undefined while the connection is not open. */
+  /** A count that changes whenever anything arrives. It is undefined until the machine has been reached once. */
   readonly arrivals: number | undefined;
   /**
    * Opens a further TCP connection, and calls back once the machine has accepted or refused it. Call it only while `arrivals` is defined.

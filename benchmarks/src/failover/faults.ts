@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 
-import { cutOff, reconnect } from './hosts.js';
+import { cutOff, plugIn, reconnect, unplug } from './hosts.js';
 
 type Fault = (server: { readonly host: string; readonly pid: number }, forMs: number) => Promise<void>;
 
@@ -24,6 +24,11 @@ export const faults = {
     await cutOff(host);
     await sleep(forMs);
     await reconnect(host);
+  },
+  async 'machine-gone'({ host }, forMs) {
+    await unplug(host);
+    await sleep(forMs);
+    await plugIn(host);
   },
 } satisfies Record<string, Fault>;
 

@@ -1,4 +1,4 @@
-/** A host is a network namespace on a bridge. The application runs beside the bridge, and always reaches every host. */
+/** A host is a network namespace on a bridge. The application runs beside the bridge, and reaches every host that is plugged in. */
 import { execFile } from 'node:child_process';
 import { networkInterfaces } from 'node:os';
 import { promisify } from 'node:util';
@@ -55,6 +55,15 @@ export async function cutOff(host: string): Promise<void> {
 
 export async function reconnect(host: string): Promise<void> {
   await changeNeighbours(host, (to) => `delete ${to} dev eth0`);
+}
+
+/** The bridge drops all packets of this host, also those of the application. */
+export async function unplug(host: string): Promise<void> {
+  await ip(`link set to-${host} type bridge_slave state 0`);
+}
+
+export async function plugIn(host: string): Promise<void> {
+  await ip(`link set to-${host} type bridge_slave state 3`);
 }
 
 /** One shell makes all changes, because starting a process blocks the application for some milliseconds. */

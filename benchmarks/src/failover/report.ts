@@ -11,7 +11,8 @@ const lines = [
   { name: 'kv: put', system: 'kv', kind: 'put', colour: colours.blue, isDashed: false },
   { name: 'kv: increment', system: 'kv', kind: 'increment', colour: colours.blue, isDashed: true },
   { name: 'etcd: put', system: 'etcd', kind: 'put', colour: colours.grey, isDashed: false },
-  { name: 'Redis with Sentinel: SET', system: 'redis', kind: 'put', colour: colours.orange, isDashed: false },
+  { name: 'etcd, 250 ms: put', system: 'etcd-250', kind: 'put', colour: colours.grey, isDashed: true },
+  { name: 'Redis: SET', system: 'redis', kind: 'put', colour: colours.orange, isDashed: false },
 ] as const;
 
 type Columns = Readonly<Record<string, (run: Run) => number>>;
@@ -69,7 +70,8 @@ export function drawPlot(runs: readonly Run[]): string {
     scale: (seconds: number) => seconds,
     ticks,
   };
-  return drawPanels('The latency of writes while one of three servers fails', drawn, [panels], axis);
+  const rows = [panels.slice(0, 2), panels.slice(2)].filter((row) => row.length > 0);
+  return drawPanels('The latency of writes while one of three servers fails', drawn, rows, axis);
 }
 
 function medianRun(runs: readonly Run[], kind: Kind): Run {

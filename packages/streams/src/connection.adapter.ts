@@ -81,6 +81,8 @@ export class Connection {
   /** How many streams of the current session were reset. */
   #resets = 0;
   #keepsProcessAlive = true;
+  /** The IP address that has last accepted a connection. */
+  #reachedHost: string | undefined;
   #isLookingUp = false;
   /** Whether the soft timeout begins only after the lookup of the host name. */
   #waitsForLookup = false;
@@ -111,17 +113,16 @@ export class Connection {
     return open === undefined ? 0 : this.#sessions.get(open)!.grpcSocket.bytesRead;
   }
 
-  /** A count that changes whenever anything arrives, also on a frame socket. It is undefined while no session is open. */
+  /** A count that changes whenever anything arrives, also on a frame socket. It is undefined until a machine has been reached. */
   get arrivals(): number | undefined {
-    const sockets = this.open && this.#sessions.get(this.open);
-    if (sockets?.grpcSocket.remoteAddress === undefined) return undefined;
-    return [...sockets.detectors].reduce((sum, { arrivals }) => sum + arrivals, this.receivedBytes);
+    if (this.#reachedHost === undefined) return undefined;
+    const detectors = (this.open && this.#sessions.get(this.open)?.detectors) ?? [];
+    return [...detectors].reduce((sum, { arrivals }) => sum + arrivals, this.receivedBytes);
   }
 
-  /** Calls back if the machine of the open session answers a further TCP connection. Returns a function that gives up. */
+  /** Calls back if the machine that was reached last answers a further TCP connection. Returns a function that gives up. */
   tryToConnect(onAnswer: () => void): () => void {
-    const host = this.#sessions.get(this.open!)!.grpcSocket.remoteAddress!;
-    return tryToConnect({ host, port: this.#endpoint.port }, onAnswer);
+    return tryToConnect({ host: this.#reachedHost!, port: this.#endpoint.port }, onAnswer);
   }
 
   /** Explains in words why a wait for the peer would time out now. */
@@ -272,6 +273,7 @@ export class Connection {
     this.#resets = 0;
     if (!this.#keepsProcessAlive) unref(grpcSocket);
     this.#sessions.set(session, { grpcSocket, detectors: new Set() });
+    grpcSocket.once('connect', () => (this.#reachedHost = grpcSocket.remoteAddress ?? this.#reachedHost));
     let cause: Error | undefined;
     session.on('error', (error: Error) => {
       cause = error; // `close` follows.

@@ -11,8 +11,16 @@ const endpointOf = (host: string): string => `${host}:2379`;
 const peerUrlOf = (host: string): string => `http://${host}:2380`;
 
 /** The client calls a follower, which is its best case: it never has to leave the member that fails. */
-export async function startEtcd(): Promise<System> {
-  const stop = await startOn(serverHosts, commandOf, () => findLeader().then(() => true));
+export async function startEtcd({
+  electionTimeoutMs,
+}: {
+  readonly electionTimeoutMs: number;
+}): Promise<System> {
+  const stop = await startOn(
+    serverHosts,
+    (index, directory) => [...commandOf(index, directory), ...timingOf(electionTimeoutMs)],
+    () => findLeader().then(() => true),
+  );
   return {
     findLeader,
     connect: (failingHost) => connectTo(serverHosts.find((host) => host !== failingHost)!),
@@ -30,6 +38,11 @@ function commandOf(index: number, directory: string): string[] {
     ...['--initial-cluster', serverHosts.map((each) => `${each}=${peerUrlOf(each)}`).join()],
     ...['--pre-vote', '--logger', 'zap', '--log-level', 'error'],
   ];
+}
+
+/** The heartbeat keeps its default share of the election timeout, which is a tenth. */
+function timingOf(electionTimeoutMs: number): string[] {
+  return [`--election-timeout=${electionTimeoutMs}`, `--heartbeat-interval=${electionTimeoutMs / 10}`];
 }
 
 async function findLeader(): Promise<string> {

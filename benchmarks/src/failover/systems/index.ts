@@ -7,7 +7,8 @@ export const systems = {
   kv: { start: () => startKv({ hasZones: false }), program: undefined },
   'kv-zone': { start: () => startKv({ hasZones: true }), program: undefined },
   gateway: { start: startKvWithGateway, program: undefined },
-  etcd: { start: startEtcd, program: 'etcd' },
+  etcd: { start: () => startEtcd({ electionTimeoutMs: 1_000 }), program: 'etcd' },
+  'etcd-250': { start: () => startEtcd({ electionTimeoutMs: 250 }), program: 'etcd' },
   redis: { start: startRedis, program: 'redis-server' },
 };
 

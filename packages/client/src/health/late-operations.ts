@@ -10,13 +10,13 @@ import type { NodeChecks, Sickness } from './node-checks.js';
 
 /**
  * Checks each node at which an operation is late. At first a few other nodes are checked too, which makes them probe their peers, so that
- * they are ready to take over. Returns when to look again.
+ * they are ready to take over. If even the oldest operation is too young, it returns when that one will be late.
  */
 export function checkLateNodes(
   schedule: Schedule<Operation>,
   { checks, endpoints }: { readonly checks: NodeChecks; readonly endpoints: EndpointPool },
   nowMs: number,
-): number {
+): number | undefined {
   const oldestLateAtMs = schedule.first!.beganAtMs + lateOperationMs;
   if (oldestLateAtMs > nowMs) return oldestLateAtMs;
   const late = lateOperations(schedule, nowMs);
@@ -24,7 +24,7 @@ export function checkLateNodes(
   const warned = isSudden ? endpoints.nodes.slice(0, warnedNodesMax) : [];
   for (const contact of new Set([...late, ...warned].map(({ contact }) => contact)))
     if (contact !== undefined) void checks.check(contact, { probe: true });
-  return nowMs + lateOperationMs;
+  return undefined;
 }
 
 /** Takes late operations out of their windows once a check has overtaken them. They wait for another node or for their keys, and are no load. */

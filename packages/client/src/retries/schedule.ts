@@ -25,8 +25,8 @@ const loopDelayMsMin = lateAnswerMs - lateOperationMs;
 
 export interface ScheduleListener<Entry> {
   onDue(entry: Entry, nowMs: number): void;
-  /** Called `lateOperationMs` after the schedule has got its first entry. Returns when to call it again. */
-  onTick(nowMs: number): number;
+  /** Called every `lateOperationMs` while the schedule has entries. It may return an earlier time for the next call. */
+  onTick(nowMs: number): number | undefined;
 }
 
 export class Schedule<Entry extends Scheduled> implements LoopDelays {
@@ -122,7 +122,8 @@ export class Schedule<Entry extends Scheduled> implements LoopDelays {
     this.#noteDelay(nowMs);
     this.rest();
     this.#sweptAtMs = nowMs;
-    if (this.#size > 0 && nowMs >= this.#tickAtMs) this.#tickAtMs = this.#listener.onTick(nowMs);
+    if (this.#size > 0 && nowMs >= this.#tickAtMs)
+      this.#tickAtMs = this.#listener.onTick(nowMs) ?? nowMs + lateOperationMs;
     let nextMs = Infinity;
     let entry = this.#first;
     while (entry !== undefined) {

@@ -97,7 +97,7 @@ export class Connection {
   }
 
   get arrivals(): number | undefined {
-    return this.#state === 'ready' ? this.#arrivals : undefined;
+    return this.#peer === undefined ? undefined : this.#arrivals;
   }
 
   /** A machine with power answers: it refuses if the process has ended, and accepts if that is paused or busy. */

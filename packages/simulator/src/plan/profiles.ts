@@ -399,6 +399,17 @@ export const profiles = {
     isLocal: true,
     hasWideSkews: true,
   },
+  unreachable: { ...sick, nodes: [3, 3, 5, 6], operations: 0, staged: ['staged-unreachable-node'] },
+  'avoided-alive': {
+    faults: { staged: 0 },
+    nodes: [3, 3, 5],
+    safetyMs: 30_000,
+    isLocal: true,
+    isBound: true,
+    sequencesLeast: 2,
+    workloads: [{ hasUpdates: true }, { hasTransactions: true }],
+    staged: ['staged-avoided-alive'],
+  },
 } as const satisfies Record<string, Profile>;
 
 export type ProfileName = keyof typeof profiles;
