@@ -16,6 +16,7 @@ export const releaseTests = {
     'apps/local-cluster/test/transactions.test.ts',
     'apps/local-cluster/test/transition-orders.test.ts',
     'apps/local-cluster/test/transition.test.ts',
+    'apps/local-cluster/test/unreachable-peer.test.ts',
     'apps/local-cluster/test/watches-under-faults.test.ts',
     'apps/local-cluster/test/watches.test.ts',
     'apps/node/test/access-matrix.test.ts',

@@ -30,6 +30,8 @@ export interface Released {
   readonly node: typeof node;
   /** Starts node processes of that release. */
   readonly cluster: typeof cluster;
+  /** The path of its kv-node command. */
+  readonly nodeMain: string;
   /** The path of its kv command. */
   readonly cliMain: string;
   /** The path of its kv-redis command, which the early releases lack. */
@@ -54,6 +56,7 @@ export async function loadReleased(commit: string): Promise<Released> {
     storage: (await load(`${folder}/packages/storage`)) as Released['storage'],
     node: (await load(`${folder}/apps/node`)) as Released['node'],
     cluster: (await load(`${folder}/apps/local-cluster`)) as Released['cluster'],
+    nodeMain: `${folder}/apps/node/dist/main.js`,
     cliMain: `${folder}/apps/cli/dist/main.js`,
     redisMain: `${folder}/apps/redis/dist/main.js`,
   };

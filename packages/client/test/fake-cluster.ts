@@ -82,6 +82,8 @@ export interface FakeNode {
   up: boolean;
   serving: boolean;
   sick: boolean;
+  /** The members that the node reports as unreachable. */
+  unreachable?: { ids: string[] };
   /** The version of the software that the node reports. */
   version: string;
   /** The number of keys that the node reports. */
@@ -390,6 +392,7 @@ export function createFakeCluster(seed = 1): FakeCluster {
             id: endpoint,
             serving: node(endpoint).serving,
             sick: node(endpoint).sick,
+            unreachable: node(endpoint).unreachable,
             version: node(endpoint).version,
             keys: node(endpoint).keys,
             serverTime: serverTime(endpoint),

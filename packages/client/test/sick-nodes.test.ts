@@ -49,6 +49,27 @@ describe('a sick node (rule 76)', () => {
     },
   );
 
+  it.each([
+    { reporter: 'healthy', isSoon: true },
+    { reporter: 'sick', isSoon: false },
+  ])('is left sooner if a healthy node cannot reach its machine: %j', async ({ reporter, isSoon }) => {
+    const { cluster, client, timed, freeze } = await timedCluster();
+    freeze('a:1');
+    cluster.node('b:1').unreachable = { ids: ['a:1'] };
+    cluster.node('b:1').sick = reporter === 'sick';
+    const { result, tookMs } = await timed(client.increment('n'));
+    expect(result).toBe(1);
+    expect(tookMs < 500).toBe(isSoon);
+  });
+
+  it('is not assumed while it answers the client, although another node cannot reach it', async () => {
+    const { cluster, client, asked } = await timedCluster();
+    cluster.node('b:1').unreachable = { ids: ['a:1'] };
+    cluster.faults.increment.push({ slowMs: 800 });
+    expect(await cluster.settle(client.increment('n'))).toBe(1);
+    expect(asked()).toEqual([{ method: 'increment', endpoint: 'a:1' }]);
+  });
+
   it('that is frozen fails its attempts with the reason node-silent', async () => {
     const { cluster, client, timed, freeze } = await timedCluster();
     await cluster.settle(client.put('n', '10'));

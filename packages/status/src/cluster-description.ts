@@ -97,6 +97,8 @@ export interface NodeStatus {
   readonly changeObstacles?: StatusResponse['changeObstacles'];
   /** The round trip to each other member that answers the node's probes. Nodes before release 0.10 do not report them. */
   readonly roundTrips?: readonly Readonly<RoundTrip>[] | undefined;
+  /** The members whose machines the node cannot reach, if there are any. Nodes before release 0.12 do not report them. */
+  readonly unreachable?: StatusResponse['unreachable'];
   /** The node's `--weight`, once the members have agreed on it. Nodes before release 0.10 do not report it. */
   readonly weight?: number | undefined;
 }

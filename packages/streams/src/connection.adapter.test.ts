@@ -256,3 +256,30 @@ describe('a connection', () => {
     expect(session.destroyed).toBe(true);
   });
 });
+
+describe('the machine behind a connection', () => {
+  const answerOf = (connection: Connection) =>
+    new Promise<void>((resolve) => connection.tryToConnect(resolve));
+
+  it('has a count of arrivals once it was reached, which changes when it sends', async () => {
+    const connection = connectionTo((await serve()).port);
+    expect(connection.arrivals).toBeUndefined();
+    const session = await connection.connected(patient);
+    const before = connection.arrivals;
+    await new Promise((resolve) => session.ping(resolve));
+    expect(connection.arrivals).toBeGreaterThan(before!);
+  });
+
+  it('answers a further connection while its server listens, and after that has ended', async () => {
+    const { port, server, sessions } = await serve();
+    const connection = connectionTo(port);
+    const session = await connection.connected(patient);
+    await answerOf(connection);
+    expect(connection.open).toBe(session);
+    server.close();
+    sessions[0]!.destroy();
+    await once(session, 'close');
+    expect(connection.arrivals).toBeDefined();
+    await answerOf(connection);
+  });
+});
