@@ -7,10 +7,10 @@ import { type Channel, channel } from 'node:diagnostics_channel';
 
 import type { KvError } from '@kv/errors';
 
-/** `kv:client:operation`: an operation is over. */
+/** `kv:client:operation`: an operation is over, or the request for one page of a range. */
 export interface OperationEvent {
   readonly name: string;
-  /** The key's bytes. Do not change them. */
+  /** The key's bytes, which you must not change. For a page they are the prefix or lower bound of its range, and may be empty. */
   readonly key: Uint8Array;
   /** The endpoint of the first attempt, or `undefined` if the operation was never sent. */
   readonly endpoint: string | undefined;
@@ -59,6 +59,11 @@ export function callContext(): CallContext | undefined {
   const { operation, retry, hedge } = channels;
   const isWanted = operation.hasSubscribers || retry.hasSubscribers || hedge.hasSubscribers;
   return isWanted ? new AsyncResource('KvCall') : undefined;
+}
+
+/** Starts background work outside the context of the current call, so that its events do not join a trace that has ended. */
+export function outsideCall<T>(work: () => T): T {
+  return contextAtImport.runInAsyncScope(work);
 }
 
 /** Publishes an event in the context of its call. Sockets and timers are shared, so the current context may be that of any other call. */

@@ -53,6 +53,29 @@ it('a hedge is reported in the context of its call', async () => {
   expect(events).toEqual([{ key: 'a', request: 'a' }]);
 });
 
+it('each page of a range ends in the context of its own call', async () => {
+  const { client, settle } = twoClients();
+  const events = listen('operation');
+  await settle(Promise.all(['a', 'b'].map((prefix) => request.run(prefix, () => client.clear({ prefix })))));
+  expect(events).toEqual([
+    { key: 'a', request: 'a' },
+    { key: 'b', request: 'b' },
+  ]);
+});
+
+it('a lock is taken and released in the context of its call, and renewed outside it', async () => {
+  const { client, pass, settle } = twoClients();
+  const events = listen('operation');
+  await request.run('a', async () => {
+    const lock = await settle(client.lock('job', { ttlMs: 3000 }));
+    await pass(3000);
+    await settle(lock.release());
+  });
+  const requests = events.map((event) => event.request);
+  expect([requests.shift(), requests.pop()]).toEqual(['a', 'a']);
+  expect(new Set(requests)).toEqual(new Set([undefined]));
+});
+
 it('a connection belongs to no call', async () => {
   const { client, settle } = twoClients();
   const events = listen('connection');

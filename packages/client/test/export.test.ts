@@ -1,3 +1,5 @@
+import { subscribe, unsubscribe } from 'node:diagnostics_channel';
+
 import { expect, it } from '@jest/globals';
 import type { KVServiceImplementation } from '@kv/proto';
 import { ServerError, Status } from 'nice-grpc';
@@ -28,6 +30,19 @@ it('repeats an export until a node accepts it, for longer than the timeout of ot
   const pages = [];
   for await (const each of client.export()) pages.push(each);
   expect(pages).toMatchObject([{ momentMs: 7, entries: [{ key: 'k', value: 'v' }] }]);
+});
+
+it('publishes an event for its start and for each page', async () => {
+  const client = await clientOf(async function* () {
+    yield* await Promise.resolve([{}, { ...page, isLast: true }]);
+  });
+  const events: unknown[] = [];
+  const record = (event: unknown): void => void events.push(event);
+  subscribe('kv:client:operation', record);
+  cleanups.push(() => void unsubscribe('kv:client:operation', record));
+  await client.export({ prefix: 'k' }).next();
+  const event = { name: 'export', key: Buffer.from('k'), error: undefined };
+  expect(events).toMatchObject([event, event]);
 });
 
 it.each(['the node is gone', 'the export was cut short'])(

@@ -1,6 +1,7 @@
 import { withCall } from '@kv/arguments';
 import { isKvError, KvError, toKvError } from '@kv/errors';
 
+import { outsideCall } from '../diagnostics.js';
 import {
   backoffMsFirst,
   extensionPauseShare,
@@ -122,13 +123,10 @@ export class HeldLock implements Lock {
     if (this.#state !== 'held') return;
     // A request gets half of the remaining lease, so that a silent node leaves time to ask another.
     const shareMs = Math.max(lockRequestMsMin, Math.ceil(this.#claim.leaseLeftMs / 2));
+    const bounds = { timeoutMs: Math.min(this.#timeoutMs, shareMs), signal: undefined, isUrgent: true };
     this.#isExtending = true;
     try {
-      const holder = await this.#claim.put({
-        timeoutMs: Math.min(this.#timeoutMs, shareMs),
-        signal: undefined,
-        isUrgent: true,
-      });
+      const holder = await outsideCall(() => this.#claim.put(bounds));
       this.#failure = undefined;
       if (holder.is === 'other') {
         this.#lose(

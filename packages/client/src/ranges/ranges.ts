@@ -6,7 +6,9 @@ import { keyBytes, prefixBytes } from '../arguments/bounded-bytes.js';
 import { checkedBoolean, checkedWhole } from '../arguments/checks.js';
 import type { AnyEncoding, Decoded } from '../arguments/encoding.js';
 import { exportOptionNames, rangeOptionNames, scanOptionNames } from '../arguments/option-names.js';
+import { channels, type OperationEvent, publishEvent } from '../diagnostics.js';
 import { scanTimeoutMsDefault } from '../limits.js';
+import type { Operation } from '../operations/base-operation.js';
 import { Call } from '../operations/call.js';
 import { type KeyValueEntry, keyValueEntryOf, unreadable, valueEntryOf } from '../operations/entry.js';
 import { offered } from '../operations/offered.js';
@@ -28,6 +30,9 @@ import { type RunCall, runScan } from './scan.js';
 
 /** Runs a call, with retries. */
 type Run = <R>(call: Call<R>) => Promise<R>;
+
+/** The fields that the events of all pages of one range have in common. */
+type RangeLabel = Pick<OperationEvent, 'name' | 'key'>;
 
 /** Reads many keys of the whole cluster: ranges in key order, scans and exports. */
 export class Ranges<K extends AnyEncoding, V extends AnyEncoding> {
@@ -105,7 +110,7 @@ export class Ranges<K extends AnyEncoding, V extends AnyEncoding> {
     options: ScanOptions<K>,
     request: ScanRequest,
   ): AsyncGenerator<KeyValueEntry<Decoded<K>, Decoded<V>>, void, undefined> {
-    const runCall = this.#calls('the next page of a scan', options);
+    const runCall = this.#calls('the next page of a scan', options, { name: 'scan', key: request.prefix });
     const { keys, values } = this.#options;
     try {
       for await (const entry of runScan(request, runCall)) yield keyValueEntryOf(keys, values, entry);
@@ -119,7 +124,10 @@ export class Ranges<K extends AnyEncoding, V extends AnyEncoding> {
     const { keys, values } = this.#options;
     const { prefix = '', consistency = this.#options.consistency } = options;
     const request = { prefix: prefixBytes(prefix), consistency: levelMessageOf(consistency) };
-    const runCall = this.#calls('the next page of an export', options);
+    const runCall = this.#calls('the next page of an export', options, {
+      name: 'export',
+      key: request.prefix,
+    });
     try {
       for await (const { momentMs, entries } of runExport(request, runCall))
         yield { momentMs, entries: entries.map((entry) => keyValueEntryOf(keys, values, entry)) };
@@ -128,9 +136,23 @@ export class Ranges<K extends AnyEncoding, V extends AnyEncoding> {
     }
   }
 
-  #calls(name: string, { signal, timeoutMs = scanTimeoutMsDefault }: CallerOptions): RunCall {
+  #calls(
+    name: string,
+    { signal, timeoutMs = scanTimeoutMsDefault }: CallerOptions,
+    label: RangeLabel,
+  ): RunCall {
     const bounds = { timeoutMs: checkedTimeoutMs(timeoutMs), signal: checkedSignal(signal) };
-    return (call) => this.#run(new Call(name, call, bounds));
+    return (request) => {
+      const call = new Call(name, request, bounds);
+      const page = this.#run(call);
+      if (channels.operation.hasSubscribers) {
+        page.then(
+          () => publishPage(call, label, undefined),
+          (error: unknown) => publishPage(call, label, error),
+        );
+      }
+      return page;
+    };
   }
 
   #each<Item>(
@@ -141,7 +163,6 @@ export class Ranges<K extends AnyEncoding, V extends AnyEncoding> {
   ): AsyncIterable<Item> {
     checkNames(options, rangeOptionNames);
     const { reverse = false, limit = Infinity, consistency = this.#options.consistency } = options;
-    const runCall = this.#calls('the next page of a range', options);
     const max = Number.MAX_SAFE_INTEGER;
     const left = limit === Infinity ? limit : checkedWhole(limit, { name: 'limit', min: 0, max });
     if (consistency === 'linearizable') {
@@ -157,6 +178,8 @@ export class Ranges<K extends AnyEncoding, V extends AnyEncoding> {
       consistency: levelMessageOf(consistency),
     };
     const keys = keyBoundsOf(this.#options.keys, options);
+    const label = { name: operation, key: keys?.from ?? Buffer.alloc(0) };
+    const runCall = this.#calls('the next page of a range', options, label);
     return createEntries({
       request: keys && { ...keys, ...terms },
       limit: left,
@@ -180,6 +203,15 @@ export class Ranges<K extends AnyEncoding, V extends AnyEncoding> {
       },
     });
   }
+}
+
+/** `Attempts` publishes only operations that have a key. A call that the client refused has no event, as for any other operation. */
+function publishPage(call: Operation, { name, key }: RangeLabel, error: unknown): void {
+  const { attempts, endpoint, beganAtMs, callContext } = call;
+  if (attempts === undefined) return;
+  const durationMs = attempts.ports.clock.monotonicMs() - beganAtMs;
+  const event: OperationEvent = { name, key, endpoint, durationMs, error };
+  publishEvent(channels.operation, event, callContext);
 }
 
 const missing =

@@ -1,0 +1,67 @@
+import { subscribe, unsubscribe } from 'node:diagnostics_channel';
+
+import { afterEach, beforeEach, expect, it } from '@jest/globals';
+import { KvError } from '@kv/errors';
+
+import type { OperationEvent } from '../src/index.js';
+import { twoClients } from './two-clients.js';
+
+let events: OperationEvent[];
+const record = (event: unknown): void => void events.push(event as OperationEvent);
+
+beforeEach(() => {
+  events = [];
+  subscribe('kv:client:operation', record);
+});
+
+afterEach(() => void unsubscribe('kv:client:operation', record));
+
+const prefix = 'user:';
+
+/** The fake cluster returns these four keys in two pages. */
+function withFourKeys() {
+  const clients = twoClients();
+  for (const id of [1, 2, 3, 4]) clients.cluster.stored.set(`${prefix}${id}`, Buffer.from('v'));
+  clients.cluster.scanAnswers = () => [{ next: Buffer.from(`${prefix}3`) }, {}];
+  return clients;
+}
+
+function pageEvent(name: string, error?: unknown) {
+  const endpoint = expect.stringMatching(/^[ab]:1$/);
+  return { name, key: Buffer.from(prefix), endpoint, durationMs: expect.any(Number), error };
+}
+
+async function drain(items: AsyncIterable<unknown>): Promise<unknown[]> {
+  const all: unknown[] = [];
+  for await (const item of items) all.push(item);
+  return all;
+}
+
+it.each(['entries', 'keys', 'values', 'scan'] as const)(
+  '%s publishes an event for each page',
+  async (name) => {
+    const { client, settle } = withFourKeys();
+    await settle(drain(client[name]({ prefix })));
+    expect(events).toEqual([pageEvent(name), pageEvent(name)]);
+  },
+);
+
+it('clear publishes an event for each page, and one for each deleted key', async () => {
+  const { client, settle } = withFourKeys();
+  await settle(client.clear({ prefix }));
+  expect(events.map(({ name }) => name)).toEqual(['clear', 'clear', 'delete', 'delete', 'delete', 'delete']);
+});
+
+it('a range without bounds has an empty key', async () => {
+  const { client, settle } = twoClients();
+  await settle(drain(client.keys()));
+  expect(events).toMatchObject([{ name: 'keys', key: Buffer.alloc(0) }]);
+});
+
+it('the event of a failed page carries its error', async () => {
+  const { cluster, client, settle } = withFourKeys();
+  cluster.faults.range.push(undefined, { fail: new KvError('permission-denied', 'not for this user') });
+  const denied = expect.objectContaining({ code: 'permission-denied' });
+  await expect(settle(drain(client.entries({ prefix })))).rejects.toEqual(denied);
+  expect(events).toEqual([pageEvent('entries'), pageEvent('entries', denied)]);
+});
