@@ -20,6 +20,16 @@ describe('a test cluster', () => {
     await cluster.stop();
   });
 
+  it('closes its clients at the end of a block with await using', async () => {
+    let client;
+    {
+      await using cluster = await testCluster({ time: 'ticking' });
+      client = cluster.client();
+      await client.put('k', 'v');
+    }
+    await expect(client.get('k')).rejects.toMatchObject({ code: 'closed' });
+  });
+
   it('exports one moment', async () => {
     const cluster = await testCluster({ nodes: 3, time: 'ticking' });
     const client = cluster.client();

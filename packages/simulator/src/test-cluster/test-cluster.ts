@@ -40,7 +40,7 @@ export interface TestClusterOptions {
 /**
  * A real cluster in this process. It runs the production code, and keeps its files in memory.
  */
-export interface TestCluster {
+export interface TestCluster extends AsyncDisposable {
   readonly nodes: readonly TestNode[];
   /** The addresses of the nodes. Only clients that were created with `client()` can reach them. */
   readonly endpoints: readonly string[];
@@ -78,6 +78,7 @@ export interface TestCluster {
   cutOff(id: string): void;
   /** Reconnects a node that `cutOff` isolated. */
   heal(id: string): void;
+  /** Closes the clients and stops the nodes. `await using` calls it at the end of the block. */
   stop(): Promise<void>;
 }
 
@@ -191,6 +192,10 @@ class InProcessCluster implements TestCluster {
   async stop(): Promise<void> {
     await Promise.all(this.#clients.map((client) => client.close()));
     await Promise.all(this.nodes.map((node) => node.stop()));
+  }
+
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.stop();
   }
 
   #cut(endpoint: string, host: string): void {
