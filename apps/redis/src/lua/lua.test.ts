@@ -56,6 +56,10 @@ describe('a script', () => {
     expect(run("return redis.call('x')", { call }).reply).toEqual([[1, [2]], 2n ** 60n, null]);
   });
 
+  test("runs with Upstash's flag allow-key-locking", () => {
+    expect(run('#!lua flags=allow-key-locking\nreturn 1').reply).toBe(1);
+  });
+
   test('is checked without being run', () => {
     expect(lua.check(script("error('ran')"))).toBeUndefined();
     expect(lua.check(script('\nreturn ('))).toEqual({

@@ -2,7 +2,13 @@ import type { ErrorReply } from '../resp/reply.js';
 import { oneLine } from './replies.js';
 
 /** These flags control features that the gateway does not have. `no-writes` is not listed, because ignoring it would break its promise. */
-const ignoredFlags = new Set(['allow-oom', 'allow-stale', 'no-cluster', 'allow-cross-slot-keys']);
+const ignoredFlags = new Set([
+  'allow-oom',
+  'allow-stale',
+  'no-cluster',
+  'allow-cross-slot-keys',
+  'allow-key-locking',
+]);
 
 /** Checks a first line such as `#!lua flags=allow-oom`. The line is `undefined` if it has no end. */
 export function shebangError(line: string | undefined): ErrorReply | undefined {
