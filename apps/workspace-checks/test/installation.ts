@@ -1,13 +1,14 @@
 /** An empty folder outside the workspace, into which a user installs the project. */
 import { execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { cp, mkdtemp, realpath, rm, writeFile } from 'node:fs/promises';
+import { cp, mkdtemp, readFile, realpath, rm, writeFile } from 'node:fs/promises';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
 
+import { assembledFolder, copyBuiltPackages } from '../../../scripts/packages/assemble.mjs';
 import { sdkVersions } from '../../../scripts/packages/aws-sdk.mjs';
 import { projectFiles, workspace } from './project-files.js';
 
@@ -84,6 +85,15 @@ export async function copyAsRepository(clone: string): Promise<void> {
   await git('-C', clone, 'add', '--all');
   const author = ['-c', 'user.name=test', '-c', 'user.email=test@localhost'];
   await git('-C', clone, ...author, 'commit', '--quiet', '--message=as it is');
+}
+
+/** Makes the tarball of `npm pack` from the workspace's build. The scripts are left out, because `prepare` would build again. */
+export async function packExistingBuild(destination: string): Promise<string> {
+  const copy = join(destination, 'kv');
+  await copyBuiltPackages(join(copy, assembledFolder));
+  const manifest = JSON.parse(await readFile(join(workspace, 'package.json'), 'utf8')) as object;
+  await writeFile(join(copy, 'package.json'), JSON.stringify({ ...manifest, scripts: {} }));
+  return join(copy, (await runIn(copy, 'npm', ['pack', '--silent'])).trim());
 }
 
 export interface RunningCluster {

@@ -33,7 +33,7 @@ beforeAll(async () => {
   cleanUps.push(() => installation.remove());
   registry = await startLaterRegistry();
   cleanUps.push(() => registry.stop());
-  await installation.add([`git+file://${clone}#main`], registry.environment);
+  await installation.add(['--allow-git=root', `git+file://${clone}#main`], registry.environment);
   cluster = await startInstalledCluster(installation, await findFreePorts(6));
   cleanUps.push(() => cluster.stop());
 }, 1_200_000);

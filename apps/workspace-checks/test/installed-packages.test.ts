@@ -6,7 +6,6 @@ import { stripVTControlCharacters } from 'node:util';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { findFreePorts } from '@kv/local-cluster';
 
-import { assembledFolder, copyBuiltPackages } from '../../../scripts/packages/assemble.mjs';
 import { sdkName, sdkVersions } from '../../../scripts/packages/aws-sdk.mjs';
 import { bundledPackages } from '../../../scripts/packages/bundle.mjs';
 import { publicPackages } from '../../../scripts/packages/public-packages.mjs';
@@ -16,8 +15,8 @@ import {
   emptyApplication,
   type Installation,
   loadInstalledSdk,
+  packExistingBuild,
   type RunningCluster,
-  runIn,
   startInstalledCluster,
   temporaryFolder,
 } from './installation.js';
@@ -66,15 +65,6 @@ beforeAll(async () => {
 afterAll(async () => {
   for (const cleanUp of cleanUps.reverse()) await cleanUp();
 });
-
-/** Makes the tarball of `npm pack` from the workspace's build. The scripts are left out, because `prepare` would build again. */
-async function packExistingBuild(destination: string): Promise<string> {
-  const copy = join(destination, 'kv');
-  await copyBuiltPackages(join(copy, assembledFolder));
-  const manifest = JSON.parse(await readFile(join(workspace, 'package.json'), 'utf8')) as object;
-  await writeFile(join(copy, 'package.json'), JSON.stringify({ ...manifest, scripts: {} }));
-  return join(copy, (await runIn(copy, 'npm', ['pack', '--silent'])).trim());
-}
 
 async function runExample(file: string, source: string) {
   await writeFile(join(installation.folder, file), source);
