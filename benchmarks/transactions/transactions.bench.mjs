@@ -85,12 +85,14 @@ async function besideEtcd() {
   try {
     const etcd = await openEtcdTransactions(servers.endpoints);
     const sides = [() => transfer(client, accounts), () => etcd.transfer(...twoAccounts(accounts))];
-    await compareRates(
-      `transfers among ${accounts} accounts ÷ the same on etcd, 256 in flight, rate`,
-      sides.map((operation) => ({ operation, inFlight: 256 })),
-      turns,
-      loadedTurnMs,
-    );
+    for (const inFlight of [6, 256]) {
+      await compareRates(
+        `transfers among ${accounts} accounts ÷ the same on etcd, ${inFlight} in flight, rate`,
+        sides.map((operation) => ({ operation, inFlight })),
+        turns,
+        loadedTurnMs,
+      );
+    }
     etcd.close();
   } finally {
     await servers.stop();
