@@ -40,6 +40,7 @@ export const pastFailures: readonly Pair[] = [
   ['transactions-crashes', 1803],
   ['transactions-crashes', 400196],
   ['transactions-sick', 134],
+  ['unreachable', 6],
   ['upkeep', 100619],
   ['zones-drift', 981008],
   ['zones-drift', 982005],
