@@ -62,6 +62,17 @@ describe('a sick node (rule 76)', () => {
     expect(tookMs < 500).toBe(isSoon);
   });
 
+  it('makes the other nodes probe three times, and their silence causes no verdict', async () => {
+    const { cluster, client, asked, freeze } = await timedCluster();
+    const from = cluster.calls.length;
+    freeze('c:1');
+    cluster.faults.increment.push({ slowMs: 3_000 });
+    expect(await cluster.settle(client.increment('n'))).toBe(1);
+    const calls = cluster.calls.slice(from).filter(({ endpoint }) => endpoint === 'c:1');
+    expect(calls).toMatchObject([1, 2, 3].map(() => ({ method: 'status', request: { probe: true } })));
+    expect(asked()).toEqual([{ method: 'increment', endpoint: 'a:1' }]);
+  });
+
   it('is not assumed while it answers the client, although another node cannot reach it', async () => {
     const { cluster, client, asked } = await timedCluster();
     cluster.node('b:1').unreachable = { ids: ['a:1'] };

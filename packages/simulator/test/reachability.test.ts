@@ -5,7 +5,7 @@ import { expect, it } from '@jest/globals';
 import type { KvClient, RetryEvent } from '@kv/client';
 
 import { Load } from '../src/scenes/load.js';
-import { SceneCluster } from '../src/scenes/scene-cluster.js';
+import { type ClusterSettings, SceneCluster } from '../src/scenes/scene-cluster.js';
 import { layouts } from '../src/scenes/scenes.js';
 
 interface Day {
@@ -15,8 +15,8 @@ interface Day {
 }
 
 /** The client is in the zone of the home, which is the first machine. Returns the errors of operations, and those of their attempts. */
-function play(day: (parts: Day) => Promise<void>) {
-  const cluster = new SceneCluster({ layout: layouts.zones, seed: 1, partitions: 16 });
+function play(day: (parts: Day) => Promise<void>, settings: ClusterSettings = {}) {
+  const cluster = new SceneCluster({ layout: layouts.zones, seed: 1, partitions: 16, ...settings });
   const load = new Load(cluster);
   const retries: string[] = [];
   const onRetry = (event: unknown) => retries.push((event as RetryEvent).error.message);
@@ -92,4 +92,17 @@ it('updates that wait for a frozen home are no load on the next node, and end wi
   expect(retries.filter((message) => message.includes('overloaded'))).toEqual([]);
   expect(longestMs(/get/)).toBeLessThan(100);
   expect(longestMs(/increment|commit/)).toBeLessThan(2_000);
+});
+
+it('a burst of increments at a very slow home, which is as silent as a frozen one, ends none unknown', async () => {
+  const burst = async ({ cluster, load }: Day) => {
+    const clients = Array.from({ length: 4 }, () => cluster.connect('near'));
+    await Promise.all(clients.map((client) => client.get('page')));
+    await cluster.world.sleep(1_500);
+    for (let count = 0; count < 500; count += 1)
+      void load.measure('increment', () => clients[count % clients.length]!.increment(`count${count}`));
+  };
+  const { errors } = await play(burst, { cpuCostFactor: 3 });
+  expect(errors.length).toBeLessThan(250);
+  expect(errors.filter((message) => message.includes('unknown'))).toEqual([]);
 });

@@ -16,18 +16,15 @@ function openController() {
 it('the limit does not grow until an answer tells the delay of the home of a forwarded update', () => {
   const { controller, limitAfter } = openController();
   controller.forwarding(0);
-  expect(limitAfter(2)).toBe(384);
+  expect(limitAfter(7)).toBe(384);
   controller.heard(0);
   expect(limitAfter(1)).toBe(576);
 });
 
-it('updates for a home that does not answer hold the limit for 300 ms only, and count as no delay', () => {
+it('a forwarded update that is stuck holds the limit for a second only', () => {
   const { controller, limitAfter } = openController();
   controller.forwarding(0);
-  limitAfter(2);
-  controller.forwarding(200);
-  expect(controller.delayMsAt(200)).toBe(0);
-  expect(limitAfter(1)).toBe(576);
+  expect(limitAfter(10)).toBe(576);
 });
 
 it('the limit stays near what is used', () => {

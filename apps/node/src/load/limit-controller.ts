@@ -10,9 +10,6 @@ export interface LoadSample {
 /** After this time without a sample, the limit and the delay are out of date. */
 const quietMs = 10 * workLimitIntervalMs;
 
-/** A home that answers no update for this long is absent rather than busy, and waiting for it is no load. */
-const homeAwaitedMs = 3 * workLimitIntervalMs;
-
 /**
  * Computes the work limit from the delay of the event loops (rule 64). More work would finish no sooner: each of its messages would only
  * wait longer, until timestamp bounds pass and probes time out. Distance and slow disks delay no loop, so the limit then grows until the
@@ -21,11 +18,13 @@ const homeAwaitedMs = 3 * workLimitIntervalMs;
 export class LimitController {
   limit: number;
   readonly limitMin: number;
+  /** Nothing holds the limit down but a home that does not answer. That is no load, because the home may be frozen. */
+  isAwaitingHome = false;
   #adjustedAtMs = -Infinity;
   #delayMs = 0;
   /** The longest delay that was heard of since the last adjustment. */
   #heardDelayMs: number | undefined = undefined;
-  /** When this node began to wait for an answer to the updates that it has forwarded. */
+  /** When an update last went to another member, unless an answer has come since. */
   #forwardedAtMs = -Infinity;
 
   constructor(limitMin: number) {
@@ -47,18 +46,19 @@ export class LimitController {
   }
 
   forwarding(nowMs: number): void {
-    if (nowMs - this.#forwardedAtMs >= quietMs) this.#forwardedAtMs = nowMs;
+    this.#forwardedAtMs = nowMs;
   }
 
   adjust({ nowMs, loopDelayMs, demand }: LoadSample): void {
     const passedMs = nowMs - this.#adjustedAtMs;
     // A delay fades gradually. Otherwise the limit would grow in each pause between the rounds of one oversized batch.
     const fadedMs = this.#delayMs / 2 ** (passedMs / workLimitIntervalMs);
-    this.#delayMs = Math.max(loopDelayMs, this.#heardDelayMs ?? 0, fadedMs);
     // Until an answer tells the delay of a key's home, an idle loop here is no reason to send it more.
-    const awaitsHome = this.#heardDelayMs === undefined && nowMs - this.#forwardedAtMs < homeAwaitedMs;
+    const homeDelayMs = this.#heardDelayMs ?? (nowMs - this.#forwardedAtMs < quietMs ? loopDelayMsTarget : 0);
+    this.#delayMs = Math.max(loopDelayMs, homeDelayMs, fadedMs);
+    this.isAwaitingHome = this.#heardDelayMs === undefined && homeDelayMs > Math.max(loopDelayMs, fadedMs);
     // A limit that was not used lately says nothing about what the node can do.
-    const growthMax = Math.min(awaitsHome ? 1 : Infinity, this.limit < 2 * demand ? workGrowthMax : 0.9);
+    const growthMax = this.limit < 2 * demand ? workGrowthMax : 0.9;
     const factor = Math.max(1 / 2, Math.min(growthMax, loopDelayMsTarget / this.#delayMs));
     this.limit =
       passedMs > quietMs ? this.limitMin * workGrowthMax : Math.max(this.limitMin, this.limit * factor);

@@ -56,6 +56,23 @@ describe('the work limit', () => {
     expect(running[1]!.client).toBe(client);
   });
 
+  it('lets others pass the updates for a silent home, and refuses those only once the home proves slow', () => {
+    const { limit, send, running, refusals, timers, loop } = openLimit();
+    loop.delayMs = 0;
+    limit.forwarding();
+    send(20, { isUpdate: true, isBounded: true });
+    send(5, { cost: 1, isBounded: true });
+    timers.advance(800);
+    expect(running.map(({ isUpdate }) => isUpdate === true)).toEqual([
+      ...Array<boolean>(8).fill(true),
+      ...Array<boolean>(5).fill(false),
+    ]);
+    expect(refusals).toEqual([]);
+    limit.heard(800);
+    timers.advance(2 * boundedWaitMs);
+    expect(refusals).toHaveLength(12);
+  });
+
   it('stops counting operations that are stuck while the event loop is prompt', async () => {
     const { send, finish, running, timers, loop } = openLimit();
     loop.delayMs = 0;

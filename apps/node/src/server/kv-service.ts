@@ -35,7 +35,7 @@ export function createKvService(
         const request = { key, ttlMs, lowerBound, upperBound, reserveBytes };
         const cost = costOf('update', engine.largeRecordBytes(key));
         return await workLimit.within(
-          { cost, isBounded: Boolean(upperBound), timeoutMs, client: principal.client },
+          { cost, isUpdate: true, isBounded: Boolean(upperBound), timeoutMs, client: principal.client },
           (leftMs) => coordinator.touchEntry(request, { timeoutMs: leftMs, signal }),
         );
       } finally {

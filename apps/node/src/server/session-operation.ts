@@ -207,6 +207,10 @@ export class Submitted
     return Number(this.isTombstone || this.name === 'delete' || this.name === 'deleteIf');
   }
 
+  get isUpdate(): boolean {
+    return this.#kind.isUpdate;
+  }
+
   get isCommit(): boolean {
     return this.name === 'commit';
   }

@@ -2,15 +2,22 @@
 import { KvError } from '@kv/errors';
 
 import type { EndpointPool } from '../discovery/endpoint-pool.js';
-import { lateOperationMs, lateUnderLoadMs, warnedNodesMax, warningMsMax } from '../limits.js';
+import {
+  lateOperationMs,
+  lateUnderLoadMs,
+  warnedNodesMax,
+  warningIntervalMs,
+  warningMsMax,
+} from '../limits.js';
 import type { Operation } from '../operations/base-operation.js';
 import type { Schedule } from '../retries/schedule.js';
 import type { Contact } from './member.js';
 import type { NodeChecks, Sickness } from './node-checks.js';
 
 /**
- * Checks each node at which an operation is late. At first a few other nodes are checked too, which makes them probe their peers, so that
- * they are ready to take over. If even the oldest operation is too young, it returns when that one will be late.
+ * Checks each node at which an operation is late. At first it also warns a few other nodes, so that they are ready to take over.
+ *
+ * @returns when to look again, if that is sooner than usual
  */
 export function checkLateNodes(
   schedule: Schedule<Operation>,
@@ -20,11 +27,13 @@ export function checkLateNodes(
   const oldestLateAtMs = schedule.first!.beganAtMs + lateOperationMs;
   if (oldestLateAtMs > nowMs) return oldestLateAtMs;
   const late = lateOperations(schedule, nowMs);
+  const contacts = new Set(late.map(({ contact }) => contact!));
+  for (const contact of contacts) void checks.check(contact, { probe: true });
   const isSudden = late[0]?.isUnderLoad === false && nowMs - late[0].beganAtMs < warningMsMax;
-  const warned = isSudden ? endpoints.nodes.slice(0, warnedNodesMax) : [];
-  for (const contact of new Set([...late, ...warned].map(({ contact }) => contact)))
-    if (contact !== undefined) void checks.check(contact, { probe: true });
-  return undefined;
+  if (!isSudden) return undefined;
+  for (const { contact } of endpoints.nodes.slice(0, warnedNodesMax))
+    if (contact !== undefined && !contacts.has(contact)) checks.warn(contact);
+  return nowMs + warningIntervalMs;
 }
 
 /** Takes late operations out of their windows once a check has overtaken them. They wait for another node or for their keys, and are no load. */

@@ -94,7 +94,8 @@ export class NearStalls {
     for (let left = endpoints.nodes.length - 1; left > 0; left -= 1) {
       const other = endpoints.alternativeTo(contact);
       if (other === undefined) break;
-      await checks.check(other, { probe: false });
+      // The probes find out meanwhile whether the stalled node's machine is gone.
+      await checks.check(other, { probe: true });
       if (other.member.heardAtMs >= askedAtMs) return other;
     }
     return undefined;

@@ -10,6 +10,7 @@
  * some nodes (`distance-checks.ts`).
  */
 import type { KvError } from '@kv/errors';
+import type { StatusResponse } from '@kv/proto';
 
 import type { EndpointPool } from '../discovery/endpoint-pool.js';
 import { contactTimeoutMs, heardMsMax, statusOverdueMs } from '../limits.js';
@@ -104,6 +105,16 @@ export class NodeChecks {
     return check.awaited;
   }
 
+  /** Makes a node probe its peers, and asks which it cannot reach. Unlike a check, this leads to no verdict on that node, which may be busy. */
+  warn(contact: Contact): void {
+    this.#calls
+      .run(contact, (call) => contact.connection.status({ probe: true }, call))
+      .then(
+        (status) => this.#leaveUnreachable(status),
+        () => undefined,
+      );
+  }
+
   /** Resolves once the check in flight was answered or has failed. */
   async ended({ member }: Contact): Promise<void> {
     await this.#running.get(member)?.ended;
@@ -132,8 +143,9 @@ export class NodeChecks {
       member.heardAtMs = clock.monotonicMs();
       if (status.serving) timestamps.observe(member.clock, status.serverTime, member.heardAtMs, beganAtMs);
       if (status.sick === true) this.#leave(contact, unwell);
-      else if (probe && status.unreachable !== undefined) this.#leaveUnreachable(status.unreachable.ids);
-      if (probe) this.onAnswer(contact, beganAtMs);
+      if (!probe) return;
+      this.#leaveUnreachable(status);
+      this.onAnswer(contact, beganAtMs);
     } catch {
       if (this.#isClosed || member.heardAtMs > beganAtMs) return;
       const nowMs = clock.monotonicMs();
@@ -149,7 +161,9 @@ export class NodeChecks {
   }
 
   /** An overdue node may only be busy, unless a healthy peer has found that not even its machine answers (protocol rule 77). */
-  #leaveUnreachable(ids: readonly string[]): void {
+  #leaveUnreachable(report: StatusResponse): void {
+    if (report.sick === true || report.unreachable === undefined) return;
+    const { ids } = report.unreachable;
     for (const { id = '', isOverdue, contact, base } of this.#ports.endpoints.nodes)
       if (isOverdue && ids.includes(id)) this.#leave(contact ?? base, unreachable);
   }
