@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 
-import { cutOff, plugIn, reconnect, unplug } from './hosts.js';
+import { allHosts, applicationHost, cutOff } from './hosts.js';
 
 type Fault = (server: { readonly host: string; readonly pid: number }, forMs: number) => Promise<void>;
 
@@ -20,16 +20,8 @@ export const faults = {
       await sleep(runningMs);
     }
   },
-  async 'cut-off'({ host }, forMs) {
-    await cutOff(host);
-    await sleep(forMs);
-    await reconnect(host);
-  },
-  async 'machine-gone'({ host }, forMs) {
-    await unplug(host);
-    await sleep(forMs);
-    await plugIn(host);
-  },
+  'cut-off': ({ host }, forMs) => isolate(host, allHosts, forMs),
+  'machine-gone': ({ host }, forMs) => isolate(host, [applicationHost, ...allHosts], forMs),
 } satisfies Record<string, Fault>;
 
 export type FaultName = keyof typeof faults;
@@ -38,4 +30,10 @@ async function freeze(pid: number, forMs: number): Promise<void> {
   process.kill(pid, 'SIGSTOP');
   await sleep(forMs);
   process.kill(pid, 'SIGCONT');
+}
+
+async function isolate(host: string, others: readonly string[], forMs: number): Promise<void> {
+  const reconnect = await cutOff(host, others);
+  await sleep(forMs);
+  await reconnect();
 }

@@ -1,4 +1,4 @@
-/** A host is a network namespace on a bridge. The application runs beside the bridge, and reaches every host that is plugged in. */
+/** A host is a network namespace on a bridge. The application runs beside the bridge. */
 import { execFile } from 'node:child_process';
 import { networkInterfaces } from 'node:os';
 import { promisify } from 'node:util';
@@ -8,8 +8,10 @@ import { startProgram } from '../peers/program.js';
 /** A host's address is also the name of its namespace. */
 export const serverHosts = ['10.0.0.1', '10.0.0.2', '10.0.0.3'];
 export const sentinelHost = '10.0.0.4';
+export const allHosts = [...serverHosts, sentinelHost];
+/** This is the address of the bridge, which has no namespace of its own. */
+export const applicationHost = '10.0.0.254';
 
-const allHosts = [...serverHosts, sentinelHost];
 const unusedMacAddress = '02:00:00:00:00:00';
 const execute = promisify(execFile);
 
@@ -18,7 +20,7 @@ export async function createHosts(): Promise<void> {
     throw new Error('the hosts need a new network namespace, so run failover/main.js');
   await ip('link set lo up');
   await ip('link add name switch up type bridge');
-  await ip('address add 10.0.0.254/24 dev switch');
+  await ip(`address add ${applicationHost}/24 dev switch`);
   for (const host of allHosts) {
     await ip(`netns add ${host}`);
     await ip(`link add name to-${host} up master switch type veth peer name eth0 netns ${host}`);
@@ -48,32 +50,28 @@ export async function processOn(host: string): Promise<number> {
   return Number(ids);
 }
 
-/** Packets between this host and all others go to a wrong MAC address, so they vanish without an error. */
-export async function cutOff(host: string): Promise<void> {
-  await changeNeighbours(host, (to) => `replace ${to} dev eth0 lladdr ${unusedMacAddress}`);
-}
-
-export async function reconnect(host: string): Promise<void> {
-  await changeNeighbours(host, (to) => `delete ${to} dev eth0`);
-}
-
-/** The bridge drops all packets of this host, also those of the application. */
-export async function unplug(host: string): Promise<void> {
-  await ip(`link set to-${host} type bridge_slave state 0`);
-}
-
-export async function plugIn(host: string): Promise<void> {
-  await ip(`link set to-${host} type bridge_slave state 3`);
+/** Packets between this host and the others go to a wrong MAC address, so they vanish without an error. Returns a function that mends that. */
+export async function cutOff(host: string, others: readonly string[]): Promise<() => Promise<void>> {
+  const pairs = others
+    .filter((other) => other !== host)
+    .flatMap((other) => [
+      { from: host, to: other },
+      { from: other, to: host },
+    ]);
+  await changeNeighbours(pairs, (entry) => `replace ${entry} lladdr ${unusedMacAddress}`);
+  return () => changeNeighbours(pairs, (entry) => `delete ${entry}`);
 }
 
 /** One shell makes all changes, because starting a process blocks the application for some milliseconds. */
-async function changeNeighbours(host: string, changeOf: (to: string) => string): Promise<void> {
-  const commands = allHosts
-    .filter((other) => other !== host)
-    .flatMap((other) => [
-      `ip -netns ${host} neighbour ${changeOf(other)}`,
-      `ip -netns ${other} neighbour ${changeOf(host)}`,
-    ]);
+async function changeNeighbours(
+  pairs: readonly Record<'from' | 'to', string>[],
+  changeOf: (entry: string) => string,
+): Promise<void> {
+  const commands = pairs.map(({ from, to }) =>
+    from === applicationHost
+      ? `ip neighbour ${changeOf(`${to} dev switch`)}`
+      : `ip -netns ${from} neighbour ${changeOf(`${to} dev eth0`)}`,
+  );
   await execute('sh', ['-c', commands.join(' && ')]);
 }
 
