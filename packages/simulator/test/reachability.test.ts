@@ -5,7 +5,7 @@ import { expect, it } from '@jest/globals';
 import type { KvClient, RetryEvent } from '@kv/client';
 
 import { Load } from '../src/scenes/load.js';
-import { type ClusterSettings, SceneCluster } from '../src/scenes/scene-cluster.js';
+import { type ClusterSettings, type Layout, SceneCluster } from '../src/scenes/scene-cluster.js';
 import { layouts } from '../src/scenes/scenes.js';
 
 interface Day {
@@ -15,7 +15,7 @@ interface Day {
 }
 
 /** The client is in the zone of the home, which is the first machine. Returns the errors of operations, and those of their attempts. */
-function play(day: (parts: Day) => Promise<void>, settings: ClusterSettings = {}) {
+function play(day: (parts: Day) => Promise<void>, settings: ClusterSettings & { layout?: Layout } = {}) {
   const cluster = new SceneCluster({ layout: layouts.zones, seed: 1, partitions: 16, ...settings });
   const load = new Load(cluster);
   const retries: string[] = [];
@@ -57,6 +57,18 @@ it.each<[string, (day: Day) => void]>([
     }
   });
   expect(unreachable).toHaveLength(0);
+});
+
+it('among six nodes, those that share no data with a machine that is gone soon avoid it too', async () => {
+  const day = async ({ cluster, client, load }: Day) => {
+    const [gone, ...others] = cluster.machines;
+    load.add('increment', 100, (random) => client.increment(`count${random.below(50)}`));
+    await cluster.world.sleep(3_500);
+    for (const link of cluster.links) if ([link.from, link.to].includes(gone!.host)) link.cuts.add(1);
+    await cluster.world.sleep(300);
+    expect(others.filter(({ health }) => !health!.avoided.has(gone!.member))).toHaveLength(0);
+  };
+  expect((await play(day, { layout: layouts.six })).errors).toEqual([]);
 });
 
 it('a cut of 300 ms causes a failover, and fails no increment of a counter that is reset at LINEARIZABLE', async () => {

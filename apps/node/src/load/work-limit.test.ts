@@ -73,6 +73,17 @@ describe('the work limit', () => {
     expect(refusals).toHaveLength(12);
   });
 
+  it('keeps room for the extension of a lock while stuck operations have passed the updates for a silent home', () => {
+    const { limit, send, running, timers, loop } = openLimit();
+    loop.delayMs = 0;
+    limit.forwarding();
+    send(20, { isUpdate: true });
+    send(1_000, { cost: 1 });
+    timers.advance(300);
+    send(1, { cost: 5, isUpdate: true, isUrgent: true });
+    expect(running.at(-1)!.isUrgent).toBe(true);
+  });
+
   it('stops counting operations that are stuck while the event loop is prompt', async () => {
     const { send, finish, running, timers, loop } = openLimit();
     loop.delayMs = 0;
