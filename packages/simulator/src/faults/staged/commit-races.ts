@@ -135,10 +135,14 @@ async function renewIntent(race: Race): Promise<void> {
   const { stage, rival, keys, via } = race;
   const checks = [lastPut(stage, keys[0])];
   const settles = stage.holdSteps('settle');
+  // The rival avoids the home, and so would ask for the transaction's fate before its status is deleted.
+  const close = stage.holdSteps('close');
   await commitBoth(race);
   const update = via(rival, { kind: 'commit', commit: { checks, written: [keys[0]] } });
   await stage.sleep(stepsMs);
   settles.release();
+  await stage.sleep(stepsMs);
+  close.release();
   await update;
 }
 
