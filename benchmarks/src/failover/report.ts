@@ -11,7 +11,7 @@ const lines = [
   { name: 'kv: put', system: 'kv', kind: 'put', colour: colours.blue, isDashed: false },
   { name: 'kv: increment', system: 'kv', kind: 'increment', colour: colours.blue, isDashed: true },
   { name: 'etcd: put', system: 'etcd', kind: 'put', colour: colours.grey, isDashed: false },
-  { name: 'etcd, 250 ms: put', system: 'etcd-250', kind: 'put', colour: colours.grey, isDashed: true },
+  { name: 'etcd, 250 ms', system: 'etcd-250', kind: 'put', colour: colours.grey, isDashed: true },
   { name: 'Redis: SET', system: 'redis', kind: 'put', colour: colours.orange, isDashed: false },
 ] as const;
 
