@@ -124,6 +124,7 @@ export const longTests = [
   'packages/simulator/test/large-clusters.test.ts',
   'packages/simulator/test/quotas-under-faults.test.ts',
   'packages/simulator/test/quotas.test.ts',
+  'packages/simulator/test/reachability.test.ts',
   'packages/simulator/test/round-trips.test.ts',
   'packages/simulator/test/same-modules.test.ts',
   'packages/simulator/test/scenarios.test.ts',

@@ -62,7 +62,7 @@ export const bugSeeds: Readonly<Record<string, Pair>> = {
   'newcomers-decide': ['newcomers', 22],
   'newer-is-stored-alone': ['hot-key', 3],
   'newer-record-ends-promise': ['transactions-rivals', 1],
-  'next-stamp-judges-expiry': ['transactions-rivals', 1],
+  'next-stamp-judges-expiry': ['transactions-rivals', 2],
   'next-stamp-leaves-gap': ['transactions-rivals', 1],
   'no-confirmation': ['transactions-rivals', 1],
   'no-notice-of-a-repair': ['watch-races', 1],
