@@ -72,7 +72,8 @@ export class MessageStream {
         ':path': path,
         te: 'trailers',
         // This asks the peer to interleave the answers of all streams (RFC 9218). Otherwise newer versions of Node serve the
-        // oldest stream first, and a small answer waits for all large ones that are queued there.
+        // oldest stream first, and a small answer waits for all large ones that are queued there. Even so, a probe can wait behind a
+        // few large requests until their streams have moved to frame sockets.
         priority: 'i',
         'content-type': 'application/grpc+proto',
       },
