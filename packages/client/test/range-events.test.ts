@@ -65,3 +65,18 @@ it('the event of a failed page carries its error', async () => {
   await expect(settle(drain(client.entries({ prefix })))).rejects.toEqual(denied);
   expect(events).toEqual([pageEvent('entries'), pageEvent('entries', denied)]);
 });
+
+it.each([
+  { leaves: false, pages: 4 },
+  { leaves: true, pages: 2 },
+])('a prefetched page has an event only while the loop goes on: %j', async ({ leaves, pages }) => {
+  const { cluster, client, settle } = withFourKeys();
+  cluster.rangeEntriesMax = 1;
+  if (leaves) cluster.faults.range.push(undefined, undefined, 'hang');
+  const read = async () => {
+    for await (const key of client.keys({ prefix })) if (leaves && key === `${prefix}2`) break;
+  };
+  await settle(read());
+  await settle(client.close());
+  expect(events).toEqual(Array.from({ length: pages }, () => pageEvent('keys')));
+});

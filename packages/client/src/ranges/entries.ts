@@ -10,7 +10,7 @@ export interface EntriesOf<Item> {
   /** The most entries to return, or `Infinity` for all. */
   readonly limit: number;
   /** Fetches one page, with retries. Rejects once the client is closed. */
-  readonly ask: (request: RangeRequest) => Promise<RangeResponse>;
+  readonly ask: (request: RangeRequest, isWanted?: () => boolean) => Promise<RangeResponse>;
   /** Turns an entry into what the caller gets. @throws KvError */
   readonly item: (entry: ScanEntry) => Item;
   readonly call: FailedCall;
@@ -97,7 +97,7 @@ class EntryIterator<Item> implements AsyncIterableIterator<Item, undefined> {
     this.#request = this.#left > 0 ? restOf(request, answer, this.#left) : undefined;
     // Prefetching starts with the second page: a caller that wants a second will probably want a third.
     if (this.#request === undefined || this.#answers === 1) return;
-    this.#ahead = this.#of.ask(this.#request);
+    this.#ahead = this.#of.ask(this.#request, () => this.#request !== undefined);
     this.#ahead.catch(() => undefined);
     // The request is sent at the end of the turn, and the caller's loop might never yield to the event loop.
     await new Promise<void>((resolve) => this.#of.timers.nextTurn(resolve));

@@ -142,14 +142,14 @@ export class Ranges<K extends AnyEncoding, V extends AnyEncoding> {
     label: RangeLabel,
   ): RunCall {
     const bounds = { timeoutMs: checkedTimeoutMs(timeoutMs), signal: checkedSignal(signal) };
-    return (request) => {
+    return (request, isWanted) => {
       const call = new Call(name, request, bounds);
       const page = this.#run(call);
       if (channels.operation.hasSubscribers) {
-        page.then(
-          () => publishPage(call, label, undefined),
-          (error: unknown) => publishPage(call, label, error),
-        );
+        const publish = (error: unknown): void => {
+          if (isWanted?.() !== false) publishPage(call, label, error);
+        };
+        page.then(() => publish(undefined), publish);
       }
       return page;
     };
@@ -185,11 +185,14 @@ export class Ranges<K extends AnyEncoding, V extends AnyEncoding> {
       limit: left,
       call: { operation, options },
       timers: this.#timers,
-      ask: (request) =>
-        runCall({
-          send: ({ connection }, call) => offered(connection.range?.(request, call), missing),
-          entriesOf: (page) => page.entries,
-        }),
+      ask: (request, isWanted) =>
+        runCall(
+          {
+            send: ({ connection }, call) => offered(connection.range?.(request, call), missing),
+            entriesOf: (page) => page.entries,
+          },
+          isWanted,
+        ),
       item: (entry) => {
         try {
           return decode(entry);

@@ -5,8 +5,11 @@ import type { Contact } from '../health/member.js';
 import type { CallRequest } from '../operations/call.js';
 import type { CallOptions } from '../transport/transport.js';
 
-/** Runs a call with retries, under the caller's signal and time limit. Rejects once the client is closed. */
-export type RunCall = <R>(call: CallRequest<R>) => Promise<R>;
+/**
+ * Runs a call with retries, under the caller's signal and time limit. Rejects once the client is closed. A call that is no longer wanted
+ * when it ends publishes no event, because its caller never sees the answer or the error.
+ */
+export type RunCall = <R>(call: CallRequest<R>, isWanted?: () => boolean) => Promise<R>;
 
 interface OpenStream {
   readonly contact: Contact;
