@@ -29,6 +29,8 @@ beforeAll(async () => {
   await runIn(scratch, 'npm', ['install', '--no-audit', '--prefer-offline', '--prefix', tools, ...packages]);
   withNpm12 = {
     PATH: [join(tools, 'node_modules/.bin'), process.env['PATH']].join(delimiter),
+    // npm looks for this file beside its Node, and would miss the machine's registry, proxy and certificates.
+    npm_config_globalconfig: (await runIn(scratch, 'npm', ['config', 'get', 'globalconfig'])).trim(),
     npm_config_prefer_offline: 'true',
     npm_config_audit: 'false',
   };
