@@ -151,6 +151,11 @@ it('keeps the sum of transfers by MULTI and by script through two gateways while
       );
       if (typeof reply === 'string') expect(['TRYAGAIN', 'UNKNOWN']).toContain(reply);
       else if (reply !== null) state.done[worker]! += 1;
+      // Those that use WATCH could lose every race against rivals that never pause.
+      await eventually(
+        'the others catch up',
+        () => state.isOver || state.done[worker]! < Math.min(...state.done) + 10,
+      );
     }
   };
   const sums = new Set<number>();
