@@ -151,7 +151,7 @@ it('keeps the sum of transfers by MULTI and by script through two gateways while
       );
       if (typeof reply === 'string') expect(['TRYAGAIN', 'UNKNOWN']).toContain(reply);
       else if (reply !== null) state.done[worker]! += 1;
-      // Those that use WATCH could lose every race against rivals that never pause.
+      // A worker that is far ahead pauses, because the workers that use WATCH could otherwise lose every race.
       await eventually(
         'the others catch up',
         () => state.isOver || state.done[worker]! < Math.min(...state.done) + 10,
