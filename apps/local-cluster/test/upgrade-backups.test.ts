@@ -8,6 +8,7 @@ import {
   loadReleased,
   ninthRelease,
   tenthRelease,
+  twelfthRelease,
 } from './released.js';
 import { kvEnvironment, runKv, startCommand } from './run-command.js';
 import { createStage } from './stage.js';
@@ -26,6 +27,7 @@ const stage = createStage();
   { release: '0.9', commit: ninthRelease, keeps: 'for 30 days', keys: 1 },
   { release: '0.10', commit: tenthRelease, keeps: 'for 30 days', keys: 1 },
   { release: '0.11', commit: eleventhRelease, keeps: 'for 30 days', keys: 1 },
+  { release: '0.12', commit: twelfthRelease, keeps: 'for 30 days', keys: 1 },
 ])(
   'lists and restores what kv backup of release $release has stored, and adds a backup that is kept $keeps (needs the git history)',
   async ({ commit, keeps, keys }) => {

@@ -14,6 +14,7 @@ import {
   seventhRelease,
   sixthRelease,
   tenthRelease,
+  twelfthRelease,
 } from './released.js';
 import { createStage } from './stage.js';
 
@@ -80,6 +81,7 @@ async function expectWhole(storage: typeof today, directory: string): Promise<vo
       ninthRelease,
       tenthRelease,
       eleventhRelease,
+      twelfthRelease,
     ])(
       'are opened whole by the release at %s',
       async (commit) => expectWhole((await loadReleased(commit)).storage, await imageOf(crashed)),
@@ -92,6 +94,7 @@ async function expectWhole(storage: typeof today, directory: string): Promise<vo
       ninthRelease,
       tenthRelease,
       eleventhRelease,
+      twelfthRelease,
     ])(
       'are opened whole if the release at %s has written them',
       async (commit) => expectWhole(today, await crashedBy((await loadReleased(commit)).storage)),

@@ -1,4 +1,4 @@
 import { describeUpgradeFrom } from './released-upgrade.js';
-import { eleventhRelease } from './released.js';
+import { twelfthRelease } from './released.js';
 
-describeUpgradeFrom(eleventhRelease, { isUnderFullLoad: true });
+describeUpgradeFrom(twelfthRelease, { isUnderFullLoad: true });

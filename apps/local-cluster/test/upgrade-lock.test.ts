@@ -23,6 +23,7 @@ jest.setTimeout(600_000);
   ['0.9', releases.ninthRelease],
   ['0.10', releases.tenthRelease],
   ['0.11', releases.eleventhRelease],
+  ['0.12', releases.twelfthRelease],
 ])('the lock and release %s (needs the git history)', (_, commit) => {
   const stage = createStage({ isOnDisk: true });
 

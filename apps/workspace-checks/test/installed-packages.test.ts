@@ -71,7 +71,7 @@ async function runExample(file: string, source: string) {
   return installation.run(process.execPath, [file], { KV_ENDPOINTS: cluster.endpoints, JOBS: '1' });
 }
 
-describe('npm install kv-0.12.0.tgz in an empty folder', () => {
+describe('npm install kv-0.13.0.tgz in an empty folder', () => {
   it('gives the client and the commands, and asks no registry for a package of the project', async () => {
     await runReadmeExample(installation, 'packages/client', cluster);
     expect(await readdir(join(installation.folder, 'node_modules/.bin'))).toEqual(

@@ -1,0 +1,4 @@
+import { describeUpgradeFrom } from './released-upgrade.js';
+import { eleventhRelease } from './released.js';
+
+describeUpgradeFrom(eleventhRelease);
