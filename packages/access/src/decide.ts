@@ -27,6 +27,7 @@ export const actions = {
   health: 'nothing',
   describe: 'identity',
   status: 'identity',
+  check: 'identity',
   vitals: 'identity',
   reflection: 'identity',
   metrics: 'identity',

@@ -17,10 +17,12 @@ import {
   sessionOperationsMax,
   sessionPartOperationsMax,
 } from '../limits.js';
+import { encodeDescription } from '../messages/description.js';
 import { pathOf } from '../messages/method-path.js';
 import type { Logger } from '../ports.js';
 import type { Gate } from '../security/gate.js';
-import type { NodeServices } from '../transport.js';
+import type { ClusterService, NodeServices } from '../transport.js';
+import { answeredStream } from './answered-stream.js';
 import { guarded, type NodeMethod } from './guarded-method.js';
 import { LinkSession } from './link-session.js';
 import { reflectionMethods } from './reflection.js';
@@ -28,7 +30,7 @@ import type { ServedMethod } from '@kv/streams';
 import { method, runOperation } from './single-call.js';
 import { streamedSession } from './streamed-session.js';
 
-const clusterCallNames = Object.keys(ClusterDefinition.methods) as (keyof typeof ClusterDefinition.methods)[];
+const clusterCallNames = Object.keys(ClusterDefinition.methods) as (keyof ClusterService)[];
 
 /** Every method of the node, by path, such as `/kv.v1.KV/Session`. */
 export function servedMethods(
@@ -57,9 +59,8 @@ export function servedMethods(
     }),
     [pathOf(KVDefinition, KVDefinition.methods.session), 'session', { ...client, partsOf }],
     ...clusterCallNames.map((name) => {
-      const call = ClusterDefinition.methods[name];
-      const served = { ...method(call, cluster[name]), isAnsweredWhenFull: name === 'describe' };
-      return [pathOf(ClusterDefinition, call), name, served] as const;
+      const path = pathOf(ClusterDefinition, ClusterDefinition.methods[name]);
+      return [path, name, clusterMethod(name, cluster)] as const;
     }),
     [pathOf(ReplicaDefinition, ReplicaDefinition.methods.link), 'link', { ...link, isSelfLimiting: true }],
     [pathOf(HealthDefinition, check), 'health', { ...method(check, health.check as never), ...small }],
@@ -67,4 +68,11 @@ export function servedMethods(
     ...reflectionMethods().map(([path, reflection]) => [path, 'reflection', reflection] as const),
   ];
   return new Map(methods.map(([path, action, each]) => [path, guarded(each, action, gate)]));
+}
+
+function clusterMethod(name: keyof ClusterService, cluster: ClusterService): NodeMethod {
+  const call = ClusterDefinition.methods[name];
+  if (name === 'check') return answeredStream(call, cluster.check);
+  if (name !== 'describe') return method(call, cluster[name]);
+  return { ...method(call, cluster.describe, encodeDescription), isAnsweredWhenFull: true };
 }

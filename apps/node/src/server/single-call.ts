@@ -19,10 +19,13 @@ import type { NodeMethod } from './guarded-method.js';
 type Encoder = Parameters<typeof encodeDirectly>[0];
 
 /** The parts of a generated method definition that are needed here. */
-interface Method {
+export interface Method {
   readonly requestType: { decode(bytes: Uint8Array): unknown };
   readonly responseType: object;
 }
+
+/** All calls share this reason, because making an error with a stack trace is a large part of a small call. */
+const callIsOver = new DOMException('This operation was aborted', 'AbortError');
 
 /** Runs one operation in a session of its own. */
 export function runOperation<Name extends SessionOperationName>(
@@ -53,6 +56,7 @@ export function runOperation<Name extends SessionOperationName>(
 export function method(
   { requestType, responseType }: Method,
   handler: (request: never, context: CallContext) => Promise<unknown> | AsyncIterable<unknown>,
+  encode: (response: never) => Buffer = (response) => encoded(responseType, response),
 ): NodeMethod {
   return {
     requestBytesMax: publicRequestBytesMax,
@@ -60,7 +64,7 @@ export function method(
       const gone = new AbortController();
       let request: Buffer | undefined;
       let wake = (): void => undefined;
-      const send = (message: unknown): void => call.send(encodeDirectly(responseType as Encoder, message));
+      const send = (message: unknown): void => call.send(encode(message as never));
       const answer = async (bytes: Buffer): Promise<void> => {
         const context = { principal, signal: gone.signal, metadata: call.metadata };
         const answers = handler(decoded(requestType, bytes) as never, context);
@@ -85,12 +89,16 @@ export function method(
         },
         onSent: () => wake(),
         onClosed: () => {
-          gone.abort();
+          gone.abort(callIsOver);
           wake();
         },
       };
     },
   };
+}
+
+export function encoded(type: Method['responseType'], message: unknown): Buffer {
+  return encodeDirectly(type as Encoder, message);
 }
 
 /** @throws KvError `invalid-argument`, not applied */

@@ -43,7 +43,7 @@ export function failureOf(error: unknown, call: Parameters<typeof toldError>[1])
 }
 
 const { get } = KVDefinition.methods;
-const { describe, status, vitals, explain, usage, top } = ClusterDefinition.methods;
+const { describe, status, check, vitals, explain, usage, top } = ClusterDefinition.methods;
 
 /** The reads of a session report their errors under this path, as if each were a call of its own. */
 export const readPath = pathOf(KVDefinition, get);
@@ -56,6 +56,7 @@ const readPaths: ReadonlySet<string> = new Set([
   pathOf(ClusterDefinition, top),
   pathOf(ClusterDefinition, describe),
   pathOf(ClusterDefinition, status),
+  pathOf(ClusterDefinition, check),
 ]);
 
 /** An outcome says what became of a write: a failed read has none. */
