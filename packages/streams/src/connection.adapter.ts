@@ -21,6 +21,7 @@ import type { Endpoint } from './endpoint.js';
 import type { FrameSocketOptions } from './frame-socket.adapter.js';
 import { identifyPort } from './identify-port.adapter.js';
 import { destroySession, type KeepAliveLimits, keepSessionAlive } from './keep-alive.adapter.js';
+import { OldestAttempt } from './oldest-attempt.adapter.js';
 import type { Timers } from './ports.js';
 import { refusesStrangers } from './refuses-strangers.adapter.js';
 import type { SilenceDetector } from './silence-detector.js';
@@ -34,6 +35,8 @@ export interface ConnectionLimits extends KeepAliveLimits {
    */
   readonly softTimeoutMs: number;
   readonly attemptMs: number;
+  /** If set, the oldest attempt that TCP has connected waits this much longer, beside the later ones. */
+  readonly oldestAttemptMs?: number;
   /** Whether busy streams may move their messages to a socket of their own (`frame-socket.ts`). Default true. */
   readonly tcpFrames?: boolean | undefined;
   /**
@@ -65,6 +68,7 @@ export class Connection {
   readonly #limits: ConnectionLimits;
   readonly #timers: Timers;
   readonly #credentials: Credentials;
+  readonly #oldest: OldestAttempt;
   #state: State = 'idle';
   #session: ClientHttp2Session | undefined;
   /** All sessions, including abandoned ones whose last streams have not ended yet. */
@@ -99,6 +103,7 @@ export class Connection {
     // Release 0.1 called the soft timeout `patienceMs`.
     this.#limits = 'softTimeoutMs' in limits ? limits : { ...limits, softTimeoutMs: limits.patienceMs };
     this.#timers = timers;
+    this.#oldest = new OldestAttempt(limits.oldestAttemptMs, timers);
   }
 
   /** The open session, or `undefined` if there is none at the moment. */
@@ -250,6 +255,7 @@ export class Connection {
   /** Closes the connection, and ends all its streams. */
   close(): void {
     this.#leave('closed');
+    this.#oldest.giveUp();
     for (const [session, { grpcSocket }] of this.#sessions) destroySession(session, grpcSocket);
   }
 
@@ -290,6 +296,7 @@ export class Connection {
     session.on('goaway', () => this.#lost(session));
     // Only the peer's settings prove that it is alive. The operating system also accepts connections for a process that hangs.
     session.once('remoteSettings', () => {
+      if (this.#oldest.take(session)) this.#returnTo(session, grpcSocket);
       if (credentials === this.#credentials) this.#opened(session);
       else void this.#fellBack(session);
     });
@@ -305,7 +312,11 @@ export class Connection {
       if (!this.#isLookingUp || !this.#waitsForLookup) this.#leaveWaiting('unreachable');
     };
     const giveUp = (): void => {
-      socket.destroy(new Error(this.timeoutReason));
+      const cause = new Error(this.timeoutReason);
+      if (this.#oldest.keep(session, socket)) {
+        this.#failure = { reason: cause.message, cause };
+        this.#lost(session);
+      } else socket.destroy(cause);
     };
     const endLookup = (): void => {
       if (!this.#isLookingUp || this.#session !== session) return;
@@ -318,6 +329,14 @@ export class Connection {
     this.#after('attempt', this.#isLookingUp ? lookupMsMax : attemptMs, giveUp);
     // A replacement of `dns.lookup` that has a cache may have answered before these listeners exist.
     socket.once('lookup', endLookup).once('connect', endLookup);
+  }
+
+  /** Gives up the current attempt for the oldest one, which the peer has answered after all. */
+  #returnTo(session: ClientHttp2Session, socket: Socket): void {
+    if (this.#session !== undefined) this.#sessions.get(this.#session)?.grpcSocket.destroy();
+    this.#session = session;
+    this.#isLookingUp = false;
+    if (this.#keepsProcessAlive) socket.ref();
   }
 
   /** Ends a failed attempt once it is known what listens on the port, so that already the first error names it. */
@@ -359,6 +378,7 @@ export class Connection {
   #opened(session: ClientHttp2Session): void {
     if (this.#session !== session || session.destroyed) return;
     this.#clearTimers();
+    this.#oldest.giveUp();
     this.#state = 'open';
     this.#identified = undefined;
     session.setLocalWindowSize(this.#limits.windowBytes);

@@ -102,10 +102,16 @@ export function dialFailure(error: Error | undefined, { tls }: Credentials): str
   if (isDistrusted(error)) return `its certificate is not trusted here: ${error!.message}`;
   if (codeOf(error).includes('NO_APPLICATION_PROTOCOL'))
     return "it is an HTTPS server without HTTP/2, such as a node's console; use a node's gRPC port";
-  const reason = error?.message ?? 'it closed the connection';
+  const reason = error === undefined ? 'it closed the connection' : messageOf(error);
   return isOtherProtocol(error) && tls === undefined
     ? `${reason} (does it need TLS, or is it a forwarded port without a node behind it?)`
     : reason;
+}
+
+/** If all addresses of a host name fail, Node reports an `AggregateError` without a message of its own. */
+function messageOf(error: Error): string {
+  const { errors = [error] } = error as { errors?: readonly Error[] };
+  return errors.map(({ message }) => message).join(', ');
 }
 
 function codeOf(error: unknown): string {
