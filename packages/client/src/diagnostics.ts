@@ -39,6 +39,7 @@ export interface HedgeEvent {
 export interface ConnectionEvent {
   readonly endpoint: string;
   readonly state: 'up' | 'down';
+  /** Why the client has stopped using the endpoint. It is `undefined` for `up`. */
   readonly error: unknown;
 }
 

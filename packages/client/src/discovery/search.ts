@@ -60,9 +60,10 @@ export class Search {
   /** Without this head start the node that has just failed an operation might answer first, again and again. */
   async #askPreferredFirst(members: readonly Member[], terms: SearchTerms): Promise<void> {
     const preferred = members[0]!;
-    if (!preferred.isSilent) await Promise.race([this.#ports.check(preferred), this.#sleep(searchStaggerMs)]);
+    if (!preferred.hasTimedOut)
+      await Promise.race([this.#ports.check(preferred), this.#sleep(searchStaggerMs)]);
     // If the preferred node's check has failed already, it is not asked again.
-    const isOver = !preferred.isSilent && preferred.healthCheck === undefined;
+    const isOver = !preferred.hasTimedOut && preferred.healthCheck === undefined;
     if (preferred.contact === undefined) await this.#askAll(isOver ? members.slice(1) : members, terms);
   }
 
@@ -71,7 +72,7 @@ export class Search {
     const checks = members.map((member) => {
       // The node may have passed a background check meanwhile.
       const check = member.contact === undefined ? this.#ports.check(member) : Promise.resolve();
-      return member.isSilent ? Promise.race([check, this.#sleep(searchStaggerMs)]) : check;
+      return member.hasTimedOut ? Promise.race([check, this.#sleep(searchStaggerMs)]) : check;
     });
     const all = Promise.all(checks);
     const firstUsable = new Promise<void>((resolve) => {

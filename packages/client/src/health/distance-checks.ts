@@ -8,8 +8,9 @@ import type { EndpointPool } from '../discovery/endpoint-pool.js';
 import { heardMsMax, slowByMs } from '../limits.js';
 import type { Contact, Member } from './member.js';
 import { nearestByDistance } from './nearness.js';
+import { errorOf, unwell } from './sickness.js';
 
-type Endpoints = Pick<EndpointPool, 'client' | 'status' | 'leave'>;
+type Endpoints = Pick<EndpointPool, 'client' | 'check' | 'leave'>;
 
 export class DistanceChecks {
   readonly #endpoints: Endpoints;
@@ -53,9 +54,9 @@ export class DistanceChecks {
 
   #check(contact: Contact): void {
     const endpoints = this.#endpoints;
-    endpoints.status(contact).then(
+    endpoints.check(contact).then(
       ({ sick }) => {
-        const hasLeft = sick === true && endpoints.leave(contact);
+        const hasLeft = sick === true && endpoints.leave(contact, errorOf(unwell));
         if (!hasLeft && contact.member.roundTrip.awaitsConfirmation) this.#check(contact);
       },
       () => undefined, // Late operations find a silent node.

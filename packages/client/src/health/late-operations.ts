@@ -1,6 +1,4 @@
 /** What becomes of operations that wait too long at a node (protocol rule 76). */
-import { KvError } from '@kv/errors';
-
 import type { EndpointPool } from '../discovery/endpoint-pool.js';
 import {
   lateOperationMs,
@@ -12,7 +10,8 @@ import {
 import type { Operation } from '../operations/base-operation.js';
 import type { Schedule } from '../retries/schedule.js';
 import type { Contact } from './member.js';
-import type { NodeChecks, Sickness } from './node-checks.js';
+import type { NodeChecks } from './node-checks.js';
+import { errorOf, type Sickness } from './sickness.js';
 
 /**
  * Checks each node at which an operation is late. At first it also warns a few other nodes, so that they are ready to take over.
@@ -72,10 +71,7 @@ export function failAttemptsAt(
 ): void {
   for (const operation of operationsAt(schedule, contact)) {
     const outcome = operation.isUnsent ? 'not-applied' : undefined;
-    operation.retryEarly(
-      new KvError('unavailable', sickness.message, { reason: sickness.reason, outcome }),
-      nowMs,
-    );
+    operation.retryEarly(errorOf(sickness, outcome), nowMs);
   }
 }
 

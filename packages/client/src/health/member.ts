@@ -22,7 +22,7 @@ export interface Contact {
  *
  *     verdict    kept in              written by          decides
  *     failed     a missing contact    this class          whether the node is used at all
- *     silent     isSilent             this class          how long a search waits for it
+ *     timed out  hasTimedOut          this class          how long a search waits for it
  *     overdue    isOverdue            NodeChecks          where new operations go
  *     sick       nothing: it fails    NodeChecks          whether all attempts and the watches leave it
  *     stalled    stalls               NearStalls          whether the gets and puts in flight leave it
@@ -34,13 +34,15 @@ export class Member {
   /** The member's connection and queue. They are created once, because requests stay in flight after a failure. */
   readonly base: Contact;
   #contact: Contact | undefined = undefined;
-  #isSilent = false;
+  #hasTimedOut = false;
   isOverdue = false;
   hasSlowCalls = false;
   readonly stalls = new StallHistory();
 
   /** When the node last answered anything. */
   heardAtMs = -Infinity;
+  /** A get has skipped the check that was due, and its answer tells neither the node's clock nor whether the node is sick. */
+  isCheckOwed = false;
   roundTrip = new RoundTrip();
   readonly clock = new NodeClock();
   /** The node's id and zone, once it has answered. They are kept after a failure. */
@@ -81,8 +83,8 @@ export class Member {
     return this.isOverdue ? undefined : this.#contact;
   }
 
-  get isSilent(): boolean {
-    return this.#isSilent;
+  get hasTimedOut(): boolean {
+    return this.#hasTimedOut;
   }
 
   get isSlow(): boolean {
@@ -93,13 +95,14 @@ export class Member {
     this.health = health;
     this.id = health.id;
     this.heardAtMs = nowMs;
-    this.#isSilent = false;
+    this.isCheckOwed = false;
+    this.#hasTimedOut = false;
     this.lacksLargeValues = health.lacksLargeValues;
     this.failure = undefined;
   }
 
   healthCheckFailed(afterMs: number): void {
-    this.#isSilent ||= afterMs > contactTimeoutMs / 2;
+    this.#hasTimedOut ||= afterMs > contactTimeoutMs / 2;
     this.fail();
   }
 

@@ -2,7 +2,7 @@
  * Notices soon that a node beside the client stalls (protocol rule 76). Such a node gets all gets and puts, and is never one of two owners
  * that are asked together, so it would hold them all up.
  *
- * A late operation only causes a status check, because it may wait for a disk or for another node. The node has stalled if that check is
+ * A late operation only causes a check, because it may wait for a disk or for another node. The node has stalled if that check is
  * overdue while another node answers. Its gets and puts are then retried elsewhere, and repeated stalls make it slow (`member.ts`).
  */
 import { KvError } from '@kv/errors';
@@ -69,20 +69,20 @@ export class NearStalls {
     const { member, connection } = contact;
     const { heardAtMs } = member;
     const { receivedBytes } = connection;
-    const isSilent = (): boolean =>
+    const isUnanswered = (): boolean =>
       member.heardAtMs === heardAtMs && connection.receivedBytes === receivedBytes;
     await checks.check(contact, { probe: false });
     const overdueAtMs = clock.monotonicMs();
     // After a stall of this process the timers run first, so the answer may only be unread.
-    if (isSilent()) await this.#sleep(1);
-    if (!isSilent()) return this.#sleep(nearCheckPauseMs);
+    if (isUnanswered()) await this.#sleep(1);
+    if (!isUnanswered()) return this.#sleep(nearCheckPauseMs);
     const stalling = checks.ended(contact).then(() => clock.monotonicMs() - overdueAtMs);
     const other = await this.#answeringInsteadOf(contact);
     if (other === undefined) return checks.ended(contact);
     const detourMs = other.member.roundTrip.ms ?? 0;
-    if (isSilent()) this.#retryElsewhere(contact, { detourMs, includesWrites: false });
+    if (isUnanswered()) this.#retryElsewhere(contact, { detourMs, includesWrites: false });
     await Promise.race([stalling, this.#sleep(stalledWriteMs + detourMs)]);
-    if (isSilent()) this.#retryElsewhere(contact, { detourMs, includesWrites: true });
+    if (isUnanswered()) this.#retryElsewhere(contact, { detourMs, includesWrites: true });
     const stalledMs = await stalling;
     member.stalls.add({ stalledMs, detourMs }, clock.monotonicMs());
     endpoints.findNearer();

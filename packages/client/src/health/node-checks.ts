@@ -1,16 +1,16 @@
 /**
  * Finds the nodes that are sick rather than dead (protocol rule 76). A frozen node keeps its connections open, and a node that is cut off
- * from its peers even answers. So the client asks a node for its status in three cases:
+ * from its peers even answers. So the client checks a node in three cases:
  *
- * - before it uses a node that it has not heard from for two seconds, so that no operation is handed to a node that froze meanwhile;
+ * - before it uses a node that it has not heard from for two seconds, so that no operation is handed to a node that froze meanwhile. A get
+ *   that goes to two owners skips this check, because its own timer covers a frozen node;
  * - while operations at that node are late, so that they can go elsewhere long before their deadlines;
  * - while the watches at that node are quiet (`serving-nodes.ts`).
  *
  * Without watches, an idle client sends nothing, and a busy client of a healthy cluster sends nothing but its operations, unless it prefers
  * some nodes (`distance-checks.ts`).
  */
-import type { KvError } from '@kv/errors';
-import type { StatusResponse } from '@kv/proto';
+import type { CheckResponse } from '@kv/proto';
 
 import type { EndpointPool } from '../discovery/endpoint-pool.js';
 import { contactTimeoutMs, heardMsMax, statusOverdueMs } from '../limits.js';
@@ -18,6 +18,7 @@ import type { TimePorts } from '../ports.js';
 import type { LoopDelays } from '../retries/schedule.js';
 import type { TimestampBounds } from '../retries/timestamp-bounds.js';
 import type { Contact, Member } from './member.js';
+import { errorOf, type Sickness, silent, unreachable, unwell } from './sickness.js';
 import { TimedCalls } from './timed-calls.js';
 
 export interface NodeChecksPorts extends TimePorts {
@@ -31,19 +32,6 @@ interface Check {
   readonly awaited: Promise<void>;
   readonly ended: Promise<void>;
 }
-
-/** Describes the errors of the calls that are taken away from a sick node. */
-export type Sickness = Pick<KvError, 'message' | 'reason'>;
-
-const unwell: Sickness = { message: 'the node is cut off from its peers, or its disk is slow or hangs' };
-const silent: Sickness = {
-  message: `the node has not answered for ${contactTimeoutMs} ms`,
-  reason: 'node-silent',
-};
-const unreachable: Sickness = {
-  message: 'the node does not answer, and another node cannot reach its machine',
-  reason: 'node-silent',
-};
 
 export class NodeChecks {
   /** These are called when a node is sick and another one is not, so that what waits at the sick one should go elsewhere. */
@@ -64,9 +52,23 @@ export class NodeChecks {
 
   /** Whether the node has to be checked before it gets an operation. Without another node there is nothing to gain. */
   isDue(contact: Contact, nowMs: number): boolean {
-    if (nowMs - contact.member.heardAtMs <= heardMsMax) return false;
+    if (this.wasHeard(contact, nowMs) && !contact.member.isCheckOwed) return false;
     if (this.#running.get(contact.member)?.isAwaited === false) return false;
     return this.#ports.endpoints.alternativeTo(contact) !== undefined;
+  }
+
+  /** Whether the node has answered anything lately, so that it is hardly frozen. */
+  wasHeard({ member }: Contact, nowMs: number): boolean {
+    return nowMs - member.heardAtMs <= heardMsMax;
+  }
+
+  /** Notes that a get goes to this node without a check. If one was due, it stays due for other operations. */
+  skip(contact: Contact, nowMs: number): void {
+    if (!this.wasHeard(contact, nowMs)) contact.member.isCheckOwed = true;
+  }
+
+  isInFlight({ member }: Contact): boolean {
+    return this.#running.has(member);
   }
 
   /**
@@ -96,6 +98,7 @@ export class NodeChecks {
         void ended.then(() => {
           cancelTimer();
           member.isOverdue = false;
+          member.isCheckOwed = false;
           this.#running.delete(member);
           resolve();
         });
@@ -107,12 +110,10 @@ export class NodeChecks {
 
   /** Makes a node probe its peers, and asks which it cannot reach. Unlike a check, this leads to no verdict on that node, which may be busy. */
   warn(contact: Contact): void {
-    this.#calls
-      .run(contact, (call) => contact.connection.status({ probe: true }, call))
-      .then(
-        (status) => this.#leaveUnreachable(status),
-        () => undefined,
-      );
+    this.#calls.check(contact, { probe: true }).then(
+      (status) => this.#leaveUnreachable(status),
+      () => undefined,
+    );
   }
 
   /** Resolves once the check in flight was answered or has failed. */
@@ -136,17 +137,17 @@ export class NodeChecks {
     { probe, beganAtMs }: { readonly probe: boolean; readonly beganAtMs: number },
   ): Promise<void> {
     const { endpoints, timestamps, clock } = this.#ports;
-    const { connection, queue, member } = contact;
+    const { queue, member } = contact;
     const delayedBeforeMs = this.loopDelays.map((delays) => delays.delayedMs(beganAtMs));
     try {
-      const status = await this.#calls.run(contact, (call) => connection.status({ probe }, call));
+      const status = await this.#calls.check(contact, { probe });
       member.heardAtMs = clock.monotonicMs();
       if (status.serving) timestamps.observe(member.clock, status.serverTime, member.heardAtMs, beganAtMs);
       if (status.sick === true) this.#leave(contact, unwell);
       if (!probe) return;
       this.#leaveUnreachable(status);
       this.onAnswer(contact, beganAtMs);
-    } catch {
+    } catch (error) {
       if (this.#isClosed || member.heardAtMs > beganAtMs) return;
       const nowMs = clock.monotonicMs();
       const delayedMs = this.loopDelays.map(
@@ -156,12 +157,12 @@ export class NodeChecks {
       if (listenedMs > contactTimeoutMs * 0.75) this.#leave(contact, silent);
       // Copying large values has kept this process from listening, so the next check decides.
       else if (nowMs - beganAtMs > contactTimeoutMs * 0.75 && queue.carriesLargeValues(nowMs)) return;
-      endpoints.blame(contact);
+      endpoints.blame(contact, error);
     }
   }
 
   /** An overdue node may only be busy, unless a healthy peer has found that not even its machine answers (protocol rule 77). */
-  #leaveUnreachable(report: StatusResponse): void {
+  #leaveUnreachable(report: CheckResponse): void {
     if (report.sick === true || report.unreachable === undefined) return;
     const { ids } = report.unreachable;
     for (const { id = '', isOverdue, contact, base } of this.#ports.endpoints.nodes)
@@ -169,7 +170,7 @@ export class NodeChecks {
   }
 
   #leave(contact: Contact, sickness: Sickness): void {
-    if (!this.#ports.endpoints.leave(contact)) return;
+    if (!this.#ports.endpoints.leave(contact, errorOf(sickness))) return;
     for (const listener of this.onSick) listener(contact, sickness);
   }
 }

@@ -1,4 +1,5 @@
 import { KvError } from '@kv/errors';
+import type { CheckRequest, CheckResponse } from '@kv/proto';
 
 import { congestedMs, contactTimeoutMs, statusOverdueMs } from '../limits.js';
 import type { Timers } from '../ports.js';
@@ -16,6 +17,11 @@ export class TimedCalls {
   constructor(timers: Timers, client: ClientState) {
     this.#client = client;
     this.#timers = timers;
+  }
+
+  check(contact: Contact, request: CheckRequest): Promise<CheckResponse> {
+    const { connection } = contact;
+    return this.run(contact, (call) => connection.check?.(request, call) ?? connection.status(request, call));
   }
 
   /**

@@ -1,6 +1,6 @@
 /**
- * The gRPC transport, with one connection to each node. Batches of operations share one stream, and everything else is a call of
- * its own.
+ * The gRPC transport, with one connection to each node. Batches of operations share one stream, checks share another, and everything
+ * else is a call of its own.
  *
  * It speaks HTTP/2 directly. An operation takes a few microseconds, so a gRPC library would be most of the cost. For the
  * same reason a busy stream moves to a TCP or TLS connection of its own, unless `tcpFrames` is off.
@@ -11,6 +11,8 @@ import { KvError } from '@kv/errors';
 import {
   ChangeRequest,
   ChangeResponse,
+  type CheckRequest,
+  type CheckResponse,
   ClusterDefinition,
   decodeDirectly,
   DescribeRequest,
@@ -49,11 +51,13 @@ import {
   keepAliveMs,
   keepAliveTimeoutMs,
   messageBytesReceivedMax,
+  oldestConnectAttemptMs,
   ordinaryMessageBytesMax,
   sessionWindowBytes,
 } from '../limits.js';
 import type { KvClientOptions, SecurityOptions } from '../options.js';
 import type { TimePorts } from '../ports.js';
+import { CheckStream } from './check-stream.adapter.js';
 import { credentialsOf } from './credentials.adapter.js';
 import { FreezeDetector } from './freeze-detector.js';
 import { GrpcSession } from './grpc-session.adapter.js';
@@ -64,6 +68,7 @@ const connectionLimits: ConnectionLimits = {
   windowBytes: sessionWindowBytes,
   softTimeoutMs: connectSoftTimeoutMs,
   attemptMs: connectAttemptMs,
+  oldestAttemptMs: oldestConnectAttemptMs,
   keepAliveMs,
   keepAliveTimeoutMs,
 };
@@ -95,7 +100,7 @@ const methods = {
   explain: [`/${ClusterDefinition.fullName}/Explain`, ExplainRequest, ExplainResponse],
   usage: [`/${ClusterDefinition.fullName}/Usage`, UsageRequest, UsageResponse],
   top: [`/${ClusterDefinition.fullName}/Top`, TopRequest, TopResponse],
-} as const satisfies Record<OwnCallName | keyof typeof ClusterDefinition.methods, unknown>;
+} as const satisfies Record<OwnCallName | Exclude<keyof typeof ClusterDefinition.methods, 'check'>, unknown>;
 
 type Method<Request, Response> = readonly [
   path: string,
@@ -117,6 +122,8 @@ class GrpcConnection implements ClientConnection {
   #onLargeAnswer: (() => void) | undefined;
   /** The HTTP/2 session of the latest call. */
   #latest: ClientHttp2Session | undefined;
+  /** The checks on that session. */
+  #checks: CheckStream | undefined;
 
   constructor(endpoint: string, limits: ConnectionLimits, credentials: Credentials, ports: TimePorts) {
     const { timers } = ports;
@@ -162,14 +169,12 @@ class GrpcConnection implements ClientConnection {
     return this.#unary(methods.describe, request, options);
   }
 
-  /** The client judges a node by this call, so the frame socket, which carries the operations, has to answer too. */
-  async status(request: StatusRequest, options: CallOptions): Promise<StatusResponse> {
-    const [response, isSound] = await Promise.all([
-      this.#unary(methods.status, request, options),
-      this.#connection.check(),
-    ]);
-    if (!isSound) throw new KvError('unavailable', 'a connection to the node fell silent');
-    return response;
+  status(request: StatusRequest, options: CallOptions): Promise<StatusResponse> {
+    return this.#withPings(this.#unary(methods.status, request, options));
+  }
+
+  check(request: CheckRequest, options: CallOptions): Promise<CheckResponse> {
+    return this.#withPings(this.#check(request, options));
   }
 
   vitals(request: VitalsRequest, options: CallOptions): Promise<VitalsResponse> {
@@ -245,6 +250,8 @@ class GrpcConnection implements ClientConnection {
     if (session === this.#latest) return;
     if (this.#latest !== undefined) this.#onDisconnect?.();
     this.#latest = session;
+    this.#checks?.finish();
+    this.#checks = new CheckStream(this.#connection, session);
     this.#freezes.start();
     const lost = (): void => {
       if (this.#latest !== session) return;
@@ -252,6 +259,24 @@ class GrpcConnection implements ClientConnection {
       this.#onDisconnect?.();
     };
     session.once('goaway', lost).once('close', lost);
+  }
+
+  /** The client judges a node by such a call, so the frame socket, which carries the operations, has to answer too. */
+  async #withPings<Response>(call: Promise<Response>): Promise<Response> {
+    const [response, isSound] = await Promise.all([call, this.#connection.check()]);
+    if (!isSound) throw new KvError('unavailable', 'a connection to the node fell silent');
+    return response;
+  }
+
+  async #check(request: CheckRequest, options: CallOptions): Promise<CheckResponse> {
+    const { signal } = options;
+    this.#noteLossOf(await this.#connection.connected({ timeoutMs: connectSoftTimeoutMs }));
+    const probe = (): void => this.#connection.probe();
+    signal.addEventListener('abort', probe);
+    const response = await this.#checks!.ask(request).finally(() =>
+      signal.removeEventListener('abort', probe),
+    );
+    return response ?? this.#unary(methods.status, request, options);
   }
 
   async #unary<Request, Response>(

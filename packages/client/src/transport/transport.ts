@@ -2,6 +2,8 @@ import type { KvError } from '@kv/errors';
 import type {
   ChangeRequest,
   ChangeResponse,
+  CheckRequest,
+  CheckResponse,
   DescribeRequest,
   DescribeResponse,
   ExplainRequest,
@@ -83,6 +85,8 @@ export interface ClientConnection {
   scan(request: ScanRequest, options: CallOptions): AsyncIterable<ScanResponse>;
   describe(request: DescribeRequest, options: CallOptions): Promise<DescribeResponse>;
   status(request: StatusRequest, options: CallOptions): Promise<StatusResponse>;
+  /** Asks for the part of the status by which the client chooses nodes. Without this call the client uses `status`. */
+  check?(request: CheckRequest, options: CallOptions): Promise<CheckResponse>;
   /**
    * Sets the listener for a lost connection. A transport that reconnects by itself should call it, so that the client checks which
    * cluster answers at the address now.

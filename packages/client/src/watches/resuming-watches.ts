@@ -121,7 +121,7 @@ class WatchLoop {
       // Only a third mark shows that a call is steady. Calls that fail right after their listing must not list again at full
       // speed.
       if (call.marksReceived >= 3) this.#failures = 0;
-      if (!this.#signal.aborted) this.#ports.endpoints.blame(call.contact);
+      if (!this.#signal.aborted) this.#ports.endpoints.blame(call.contact, error);
       return failedAt(call.contact, error);
     } finally {
       call.end();
