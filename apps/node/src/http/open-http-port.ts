@@ -74,6 +74,7 @@ async function figuresOf(
     antiEntropy: parts.epochs.counters.antiEntropy,
     rebuild: parts.epochs.counters.rebuild,
     members: members(),
+    peerStates: parts.peerStates,
     view: parts.views.view,
     inFlight: shedder.load(),
     connections: listener.connections,

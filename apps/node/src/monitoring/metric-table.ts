@@ -5,6 +5,7 @@ import type { VitalsResponse, StatusResponse } from '@kv/proto';
 import type { AntiEntropyCounters, Coordinator, Images, Pause, RebuildCounters } from '@kv/replication';
 import type { EngineStats } from '@kv/storage';
 
+import type { PeerStates } from '../membership/liveness/peer-state.js';
 import type { Member } from '../membership/views/members.js';
 import type { Listener } from '../transport.js';
 import type { Durations } from './call-meter.js';
@@ -21,6 +22,7 @@ export interface Figures {
   readonly antiEntropy: AntiEntropyCounters;
   readonly rebuild: RebuildCounters;
   readonly members: readonly Member[];
+  readonly peerStates: PeerStates;
   readonly view: View;
   readonly inFlight: { readonly requests: number; readonly bytes: number };
   readonly connections: Listener['connections'];
@@ -85,6 +87,11 @@ export const metricTable: Readonly<Record<string, Plain | Labelled>> = {
   kv_member_up: [
     '1 for each member that answers the probes of this node, otherwise 0.',
     (f) => Object.fromEntries(f.members.map(({ id, state }) => [id, Number(state === 'up')])),
+    'member',
+  ],
+  kv_failovers_total: [
+    'Counts how often this node has left a member that was unreachable, frozen or sick, however briefly.',
+    (f) => Object.fromEntries(f.members.map(({ id, number }) => [id, f.peerStates.of(number).failovers])),
     'member',
   ],
   kv_unreachable_partitions: [
