@@ -42,6 +42,7 @@ export const availabilityBugs: readonly DeliberateBug[] = [
     composition: () => ({}),
     clientTransport: changingConnections((sound) => ({
       status: async (request, options) => ({ ...(await sound.status(request, options)), sick: false }),
+      check: async (request, options) => ({ ...(await sound.check!(request, options)), sick: false }),
     })),
   },
   {

@@ -8,7 +8,7 @@ import { clientFailure } from './client-failure.js';
 import { Connection } from './connection.js';
 import { ReaderWindow } from './flow-control.js';
 import type { Network } from './network.js';
-import type { Method } from './rpc.js';
+import { hasManyAnswers, type Method } from './rpc.js';
 import { pathOf, serviceMethods } from './serve.js';
 import { sessionBatches, type Ways } from './session-batches.js';
 
@@ -33,6 +33,7 @@ export function createClientTransport(host: string, ports: ClientTransportPorts)
         ...callNames.filter((name) => !isSessionOperation(name)).map((name) => ['kv', name] as const),
         ['cluster', 'describe'],
         ['cluster', 'status'],
+        ['cluster', 'check'],
         ['cluster', 'vitals'],
         ['cluster', 'explain'],
         ['cluster', 'change'],
@@ -41,7 +42,7 @@ export function createClientTransport(host: string, ports: ClientTransportPorts)
       ] as const) {
         const method = serviceMethods[service][key]!;
         const call: SimulatedCall = { ...ways, method, path: pathOf(service, key) };
-        calls[key] = method.responseStream ? streamCall(call) : unaryCall(call);
+        calls[key] = hasManyAnswers(method) ? streamCall(call) : unaryCall(call);
       }
       return calls as unknown as ClientConnection;
     },

@@ -9,6 +9,7 @@
  */
 import type { SimulatedProcess } from '../world/simulated-process.js';
 import { labels } from '../world/world.js';
+import type { QueuedConnection } from './accept-queue.js';
 import { costsMs } from './cpu-costs.js';
 import type { Link, PacketOptions } from './link.js';
 import type { Listening, Network } from './network.js';
@@ -56,6 +57,7 @@ export class Connection {
   #heardAtMs = 0;
   #arrivals = 0;
   #peer: Listening | undefined;
+  #queued: QueuedConnection | undefined;
   readonly #waiting = new Set<RunningCall>();
   readonly #running = new Set<RunningCall>();
 
@@ -173,19 +175,21 @@ export class Connection {
       if (!this.#network.isPowered(this.to)) return;
       // Connecting to a paused process succeeds, because its operating system does the handshake.
       const peer = this.#network.listeningOn(this.to);
+      const queued = peer?.acceptQueue?.add();
       this.#network.send(this.#back, () =>
         this.#asOwner(() => {
           if (!isCurrent()) return;
           cancelTimer();
           if (peer === undefined) this.#connectFailed('connection refused');
-          else this.#connected(peer);
+          else this.#connected(peer, queued);
         }),
       );
     });
   }
 
-  #connected(peer: Listening): void {
+  #connected(peer: Listening, queued: QueuedConnection | undefined): void {
     this.#state = 'ready';
+    this.#queued = queued;
     this.#peer = peer;
     this.#back.senderCpu = peer.process.cpu;
     this.#backoffMs = backoffMsFirst;
@@ -255,6 +259,7 @@ export class Connection {
 
   #deliver(call: RunningCall, answering: Answering): void {
     const peer = this.#peer;
+    const queued = this.#queued;
     const arrive = (): void => {
       if (!this.#network.isPowered(this.to)) return;
       if (peer !== undefined && peer.state !== 'serving') {
@@ -270,7 +275,10 @@ export class Connection {
         this.#fromPeer(() => this.#peer === peer && this.break('reset by peer'));
         return;
       }
-      this.#in(peer.process, () => this.#serve(call, peer, answering));
+      const serve = (): void => this.#in(peer.process, () => this.#serve(call, peer, answering));
+      // A real client sends nothing before the node has accepted, so a call that it gives up meanwhile costs the node nothing.
+      if (queued?.isAccepted === false) queued.onAccepted.push(() => this.#running.has(call) && serve());
+      else serve();
     };
     const bytes = call.outgoing.request.length;
     this.#network.send(this.#there, arrive, { bytes, onDropped: () => this.#dropped(call) });

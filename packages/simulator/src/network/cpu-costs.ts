@@ -16,6 +16,11 @@ export const costsMs = {
   record: 0.2,
   ballot: 1.2,
   page: 4,
+  /** `benchmarks/crowd/calls.bench.mjs` measures these four beside a get that one node answers alone. */
+  check: 0.15,
+  status: 1.2,
+  describe: 1.3,
+  connection: 1.5,
   /** The sender and the receiver each pay this for every byte of a message. */
   byte: 2e-5,
   /** A client pays this to begin an operation, for each attempt, and for each result. */
@@ -35,6 +40,17 @@ export function requestCostMs(path: string, request: unknown): number {
       costMs += ballots === undefined ? costsMs.read : costsMs.ballot;
   }
   return costMs;
+}
+
+const clusterCallCostsMs: Readonly<Record<string, number>> = {
+  'cluster.Check': costsMs.check,
+  'cluster.Status': costsMs.status,
+  'cluster.Describe': costsMs.describe,
+};
+
+/** Returns what a node pays to answer a request outside a session. */
+export function servingCostMs(path: string, request: unknown): number {
+  return requestCostMs(path, request) + (clusterCallCostsMs[path] ?? 0);
 }
 
 export function resultsCostMs(results: readonly OperationResult[]): number {

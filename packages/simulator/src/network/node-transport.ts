@@ -3,6 +3,7 @@ import { ReplicaUnreachable } from '@kv/replication';
 
 import type { SimulatedProcess } from '../world/simulated-process.js';
 import type { SimulatedTimers } from '../world/simulated-timers.js';
+import { AcceptQueue } from './accept-queue.js';
 import { asBuffer } from './bytes.js';
 import { Connection } from './connection.js';
 import { costsMs, requestCostMs } from './cpu-costs.js';
@@ -34,6 +35,7 @@ export function createNodeTransport(host: string, ports: NodeTransportPorts): No
         host,
         process,
         handle: (call) => handle(calls.watched(call)),
+        acceptQueue: process.cpu && new AcceptQueue(process.cpu, timers),
         state: 'serving',
       };
       const close = network.listen(listening);

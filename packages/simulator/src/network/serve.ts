@@ -3,9 +3,9 @@ import { replicaMethods } from '@kv/proto/internal';
 import type { NodeServices } from '@kv/node';
 
 import { asBuffer } from './bytes.js';
-import { costsMs, requestCostMs } from './cpu-costs.js';
+import { costsMs, servingCostMs } from './cpu-costs.js';
 import { SenderWindow } from './flow-control.js';
-import { failureAnswerOf, type Handler, type IncomingCall, type Method } from './rpc.js';
+import { failureAnswerOf, type Handler, hasManyAnswers, type IncomingCall, type Method } from './rpc.js';
 import { type ServePorts, serveSession, sessionPath } from './serve-session.js';
 
 type Methods = Readonly<Record<string, Method>>;
@@ -88,9 +88,9 @@ interface Service extends ServePorts {
 async function answer(call: IncomingCall, { method, handler, onAnswered, cpu }: Service): Promise<void> {
   try {
     const request = method.requestType.decode(asBuffer(call.request));
-    cpu?.spend(requestCostMs(call.method, request));
+    cpu?.spend(servingCostMs(call.method, request));
     const result = handler(request, new Context(call));
-    if (!method.responseStream) {
+    if (!hasManyAnswers(method)) {
       const response = await result;
       onAnswered({ method: call.method, request, response });
       cpu?.spend(costsMs.message);

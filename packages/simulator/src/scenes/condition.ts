@@ -34,6 +34,8 @@ export interface Condition extends ClusterSettings {
   readonly hasTimeBounds?: boolean;
   /** Whether most reads at `one` must stay in the application's region. */
   readonly readsNearby?: boolean;
+  /** Whether the medians of the phase `during` must be those of the phase `before`, which `begin` then has to play. */
+  readonly recovers?: boolean;
   /** No seed may exceed these figures, whatever the baseline says. */
   readonly figuresMax?: Readonly<Record<string, number>>;
   /** Whether only a defect fails the scene. */

@@ -76,7 +76,7 @@ function slowDisk(syncDelayMs: number, variants: Variant[]): Condition {
   return { variants, begin: ({ node }) => (node.disk.trouble.syncDelayMs = syncDelayMs) };
 }
 
-async function restartInTurn({ cluster }: SceneParts): Promise<void> {
+export async function restartInTurn({ cluster }: SceneParts): Promise<void> {
   for (const machine of cluster.machines) {
     await machine.stop();
     await cluster.world.sleep(1_000);

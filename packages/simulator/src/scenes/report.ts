@@ -1,4 +1,4 @@
-const phases = ['onset', 'during', 'after'] as const;
+const phases = ['before', 'onset', 'during', 'after'] as const;
 export type Phase = (typeof phases)[number];
 
 /** The result of one scene with one seed. It is plain data, because it is sent between processes. */

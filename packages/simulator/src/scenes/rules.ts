@@ -25,6 +25,7 @@ export function brokenPromises(scene: Scene, report: SceneReport): string[] {
     const breach = breachOf(scene, row);
     if (breach !== undefined) broken.push(`${row.kind} ${row.phase}: ${breach}`);
   }
+  if (scene.condition.recovers === true) broken.push(...lastingDelays(report.rows));
   const figures = figuresOf(scene, report);
   for (const [name, most] of Object.entries(figuresMax)) {
     const figure = figureNamed(name, figures);
@@ -44,6 +45,14 @@ function breachOf({ condition, layout }: Scene, row: Row): string | undefined {
   if (condition.readsNearby === true && kind === 'get-one' && medianMs > nearbyMsMax)
     return `the median is ${medianMs} ms, instead of at most ${nearbyMsMax}`;
   return undefined;
+}
+
+function lastingDelays(rows: readonly Row[]): string[] {
+  const [before, during] = ['before', 'during'].map(
+    (phase) => rows.find((row) => row.kind === 'crowd' && row.phase === phase)?.medianMs,
+  );
+  if (before !== undefined && during !== undefined && during <= 2 * before + 1) return [];
+  return [`the crowd's median is ${during ?? 'missing'} ms, and was ${before ?? 'missing'} ms before`];
 }
 
 /** Percentiles, and the onsets and recoveries of faults, vary too much between seeds, so they are no figures. */

@@ -1,5 +1,6 @@
 import { calmConditions } from './calm-conditions.js';
 import type { Condition, LayoutName } from './condition.js';
+import { crowdConditions } from './crowd-conditions.js';
 import { faultConditions } from './fault-conditions.js';
 import { loadConditions } from './load-conditions.js';
 import type { Layout, Zone } from './scene-cluster.js';
@@ -31,7 +32,13 @@ export const layouts: Readonly<Record<LayoutName, Layout>> = {
   },
 };
 
-const conditions = { ...calmConditions, ...faultConditions, ...workConditions, ...loadConditions };
+const conditions = {
+  ...calmConditions,
+  ...faultConditions,
+  ...workConditions,
+  ...loadConditions,
+  ...crowdConditions,
+};
 
 export const sceneNames: readonly string[] = Object.entries(conditions).flatMap(([name, { variants }]) =>
   variants.map((variant) => `${name}/${variant}`),

@@ -1,0 +1,81 @@
+import type { KvClient } from '@kv/client';
+
+import { rareKey, value } from './application.js';
+import { type Condition, onsetMs, type SceneParts } from './condition.js';
+import { restartInTurn } from './fault-conditions.js';
+
+interface Crowd {
+  readonly clients: number;
+  /** Each client begins this many operations a second. */
+  readonly perSecond: number;
+}
+
+/** A client of the quiet crowd has seldom heard from a node within the last two seconds. */
+const active: Crowd = { clients: 150, perSecond: 3 };
+const quiet: Crowd = { clients: 400, perSecond: 0.3 };
+
+/** A crowd connects within this time, unless it starts at once. */
+const arrivalMs = 4_000;
+const recoveryMs = 3_000;
+
+type Disturbance = (parts: SceneParts, crowd: Crowd) => unknown;
+
+const disturbances: Readonly<Record<string, Disturbance>> = {
+  calm: () => undefined,
+  pause({ cluster, node }) {
+    node.pause(300);
+    return cluster.world.sleep(300);
+  },
+  async killed({ cluster, node }) {
+    await node.kill();
+    await cluster.world.sleep(onsetMs);
+    await cluster.start(node);
+  },
+  'rolling-restart': restartInTurn,
+  async start(parts, crowd) {
+    const clients = Array.from({ length: crowd.clients }, () => connect(parts, crowd));
+    await Promise.all(clients.map((client) => parts.load.measure('crowd-first', () => client.get('row:0'))));
+  },
+};
+
+/** Hundreds of processes, each with a client of its own, use a cluster that has most of its CPU time to spare. */
+export const crowdConditions: Readonly<Record<string, Condition>> = Object.fromEntries(
+  Object.entries(disturbances).flatMap(([name, disturb]) => [
+    [`crowd-${name}`, crowdCondition(active, disturb)],
+    [`crowd-quiet-${name}`, crowdCondition(quiet, disturb)],
+  ]),
+);
+
+/** The phase `onset` holds the disturbance and the recovery from it, so `during` shows whether that recovery is complete. */
+function crowdCondition(crowd: Crowd, disturb: Disturbance): Condition {
+  return {
+    variants: ['lan/home'],
+    cpuCostFactor: 1,
+    duringMs: 2_000,
+    recovers: true,
+    async begin(parts) {
+      const { cluster, load } = parts;
+      for (const { disk } of cluster.machines) disk.trouble.syncDelayMs = 2;
+      for (let count = 0; count < crowd.clients; count += 1) {
+        connect(parts, crowd);
+        await cluster.world.sleep(arrivalMs / crowd.clients);
+      }
+      await cluster.world.sleep(recoveryMs);
+      load.phase = 'before';
+      await cluster.world.sleep(2_000);
+      load.phase = 'onset';
+      await disturb(parts, crowd);
+      await cluster.world.sleep(recoveryMs);
+    },
+  };
+}
+
+function connect({ cluster, load }: SceneParts, { perSecond }: Crowd): KvClient {
+  const client = cluster.connect('near');
+  load.add('crowd', perSecond, (random) => {
+    const draw = random.float();
+    if (draw < 0.05) return client.increment(rareKey('count', random));
+    return draw < 0.2 ? client.put(rareKey('row', random), value) : client.get(rareKey('row', random));
+  });
+  return client;
+}
