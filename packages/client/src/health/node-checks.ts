@@ -75,12 +75,16 @@ export class NodeChecks {
    * Resolves once the node has answered, has failed, or is overdue. An overdue node gets no operations until it answers. Never rejects.
    *
    * @param probe makes the node probe its peers and its disk, so that a later check gets a fresh verdict
+   * @param roundBeganAtMs is set if this check follows an overdue one, and tells when the first of them began
    */
-  check(contact: Contact, { probe }: { readonly probe: boolean }): Promise<void> {
+  check(
+    contact: Contact,
+    { probe, roundBeganAtMs }: { readonly probe: boolean; readonly roundBeganAtMs?: number },
+  ): Promise<void> {
     const { member } = contact;
     const running = this.#running.get(member);
     if (running !== undefined) return running.awaited;
-    const { endpoints, clock, timers } = this.#ports;
+    const { clock, timers } = this.#ports;
     const beganAtMs = clock.monotonicMs();
     const ended = this.#ask(contact, { probe, beganAtMs });
     const check: Check = {
@@ -91,9 +95,7 @@ export class NodeChecks {
           check.isAwaited = false;
           member.isOverdue = member.heardAtMs < beganAtMs;
           resolve();
-          // If the others are silent too, the fault may be this client's own, and updates in flight had better go on waiting.
-          const other = member.isOverdue && probe ? endpoints.alternativeTo(contact) : undefined;
-          if (other !== undefined) void this.check(other, { probe });
+          if (member.isOverdue && probe) this.#checkAnother(contact, { beganAtMs, roundBeganAtMs });
         });
         void ended.then(() => {
           cancelTimer();
@@ -130,6 +132,19 @@ export class NodeChecks {
   close(): void {
     this.#isClosed = true;
     this.#calls.close();
+  }
+
+  /**
+   * If the others are overdue too, the fault may be this client's own, and updates in flight had better go on waiting. The round ends at a
+   * node that has answered since it began. Otherwise nodes that are all a little slow would be checked in a circle, and stay slow.
+   */
+  #checkAnother(
+    overdue: Contact,
+    { beganAtMs, roundBeganAtMs }: { readonly beganAtMs: number; readonly roundBeganAtMs: number | undefined },
+  ): void {
+    const other = this.#ports.endpoints.alternativeTo(overdue);
+    if (other === undefined || other.member.heardAtMs > (roundBeganAtMs ?? Infinity)) return;
+    void this.check(other, { probe: true, roundBeganAtMs: roundBeganAtMs ?? beganAtMs });
   }
 
   async #ask(
