@@ -7,8 +7,9 @@ import { type Channel, channel } from 'node:diagnostics_channel';
 
 import type { KvError } from '@kv/errors';
 
-/** `kv:client:operation`: an operation is over, or the request for one page of a range. */
+/** `kv:client:operation`: an operation is over, or the request for one page of a range, or an entry of a range could not be decoded. */
 export interface OperationEvent {
+  /** Releases may add names. */
   readonly name: string;
   /** The key's bytes, which you must not change. For a page they are the prefix or lower bound of its range, and may be empty. */
   readonly key: Uint8Array;

@@ -45,6 +45,25 @@ it('publishes an event for its start and for each page', async () => {
   expect(events).toMatchObject([event, event]);
 });
 
+it('publishes the error of a value that does not fit', async () => {
+  const { endpoint } = await serve({
+    async *export() {
+      yield* await Promise.resolve([{}, { ...page, isLast: true }]);
+    },
+  });
+  const client = new KvClient([endpoint], { valueEncoding: 'json' }, tickingPorts);
+  const events: unknown[] = [];
+  const record = (event: unknown): void => void events.push(event);
+  subscribe('kv:client:operation', record);
+  cleanups.push(
+    () => client.close(),
+    () => void unsubscribe('kv:client:operation', record),
+  );
+  const misfit = { code: 'invalid-argument' };
+  await expect(client.export().next()).rejects.toMatchObject(misfit);
+  expect(events.at(-1)).toMatchObject({ name: 'export', error: misfit });
+});
+
 it.each(['the node is gone', 'the export was cut short'])(
   'never resumes at another moment after %s',
   async (message) => {

@@ -1,9 +1,10 @@
+import { AsyncLocalStorage } from 'node:async_hooks';
 import { subscribe, unsubscribe } from 'node:diagnostics_channel';
 
 import { afterEach, beforeEach, expect, it } from '@jest/globals';
 import { KvError } from '@kv/errors';
 
-import type { OperationEvent } from '../src/index.js';
+import { KvClient, type OperationEvent } from '../src/index.js';
 import { twoClients } from './two-clients.js';
 
 let events: OperationEvent[];
@@ -56,6 +57,54 @@ it('a range without bounds has an empty key', async () => {
   const { client, settle } = twoClients();
   await settle(drain(client.keys()));
   expect(events).toMatchObject([{ name: 'keys', key: Buffer.alloc(0) }]);
+});
+
+it.each([
+  [{ gt: 'user:1' }, 'user:1'],
+  [{ gt: 'user:1\0' }, 'user:1\0'],
+  [{ gte: 'user:1' }, 'user:1'],
+  [{ prefix, gt: 'user:1' }, 'user:1'],
+  [{ prefix, gt: prefix }, prefix],
+  [{ prefix, gt: 'a' }, prefix],
+])('the event of the range %j has the key %j', async (range, key) => {
+  const { client, settle } = twoClients();
+  await settle(drain(client.keys(range)));
+  expect(events.map((event) => event.key)).toEqual([Buffer.from(key)]);
+});
+
+it.each([
+  ['entries', {}],
+  ['values', {}],
+  ['scan', {}],
+  ['scan', { ordered: true }],
+] as const)('%s with %j publishes the error of a value that does not fit', async (name, options) => {
+  const { cluster, client, settle } = withFourKeys();
+  const version = { timestamp: cluster.serverTime(), node: 1 };
+  cluster.scanAnswers = () => [
+    { entries: [{ key: Buffer.from(prefix), value: Buffer.from('v'), version, expiresAtMs: 0 }] },
+  ];
+  const error = await settle(drain(client.typed()[name]({ prefix, ...options }))).catch(
+    (why: unknown) => why,
+  );
+  expect(error).toMatchObject({ code: 'invalid-argument' });
+  expect(events).toEqual([
+    pageEvent(name),
+    { ...pageEvent(name, error), endpoint: undefined, durationMs: 0 },
+  ]);
+});
+
+it('keys publishes the error of a key that does not fit, in the context of its call', async () => {
+  const { cluster, settle } = withFourKeys();
+  const client = new KvClient('a:1', { keyEncoding: 'json' }, cluster.ports);
+  const request = new AsyncLocalStorage<string>();
+  const contexts: unknown[] = [];
+  const noteContext = (): void => void contexts.push(request.getStore());
+  subscribe('kv:client:operation', noteContext);
+  const error = await settle(request.run('mine', () => drain(client.keys()))).catch((why: unknown) => why);
+  unsubscribe('kv:client:operation', noteContext);
+  expect(error).toMatchObject({ code: 'invalid-argument' });
+  expect(events.map((event) => event.error)).toEqual([undefined, error]);
+  expect(contexts).toEqual(['mine', 'mine']);
 });
 
 it('the event of a failed page carries its error', async () => {
