@@ -37,6 +37,8 @@ export interface Scene {
   drained?: Promise<void> | undefined;
   /** The gateway's watches report only the events for which this returns true. */
   hears?: (event: WatchEvent<Uint8Array, Uint8Array>) => boolean;
+  /** The gateway's watches report this error in place of each event while it is set. */
+  staleness?: KvError | undefined;
   /** The gateway's checks of the quorum fail while this is set. */
   lacksQuorum?: boolean;
   /** Counts the gateway's open watches. */
@@ -129,7 +131,7 @@ function countingClock() {
 function intercepted(
   client: Client,
   token: string | undefined,
-  scene: Pick<Scene, 'drained' | 'hears' | 'lacksQuorum' | 'watches'>,
+  scene: Pick<Scene, 'drained' | 'hears' | 'lacksQuorum' | 'staleness' | 'watches'>,
   intercept: Interceptor,
 ): Client {
   const wrap = (method: Call['method']) => [
@@ -159,7 +161,10 @@ function intercepted(
     watch: async function* (options: Parameters<Client['watch']>[0]) {
       scene.watches += 1;
       try {
-        for await (const event of client.watch(options)) if (scene.hears?.(event) !== false) yield event;
+        for await (const real of client.watch(options)) {
+          const event = scene.staleness ? ({ type: 'stale', error: scene.staleness } as const) : real;
+          if (scene.hears?.(event) !== false) yield event;
+        }
       } finally {
         scene.watches -= 1;
       }

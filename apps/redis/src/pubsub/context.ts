@@ -10,4 +10,6 @@ export interface Context extends ResolvedPorts {
   readonly offset: ClockOffset;
   /** True if messages wait while the cluster's memory or disks are full, as they do through an outage. */
   readonly waitsForRoom: boolean;
+  /** Logs a warning even if `warn` would drop it, because another was logged a moment ago. */
+  readonly log: ResolvedPorts['warn'];
 }

@@ -18,6 +18,7 @@ import { bulk, type Pushes } from '../resp/reply.js';
 import { isOverdue } from '../store/job.js';
 import type { Census } from './census.js';
 import type { Context } from './context.js';
+import type { DamageLog } from './damage-log.js';
 import { itemsOf } from './hidden-keys.js';
 import { Assembler } from './parts.js';
 import { Registration } from './registration.js';
@@ -38,12 +39,14 @@ export interface FeedOptions {
   /** The number of the last batch that this gateway has begun to write. The feed delivers all later ones. */
   readonly lastNumber: number;
   readonly census: Census;
+  readonly damage: DamageLog;
   readonly onEnd: (cleanup: Promise<void>) => void;
 }
 
 export class Feed {
   readonly #context: Context;
   readonly #census: Census;
+  readonly #damage: DamageLog;
   readonly #onEnd: FeedOptions['onEnd'];
   readonly #registration: Registration;
   readonly #sequencer: Sequencer;
@@ -64,9 +67,10 @@ export class Feed {
   /** The monotonic time at which the last subscription ended. */
   #usedAtMs: number;
 
-  constructor(client: Client, context: Context, { owner, lastNumber, census, onEnd }: FeedOptions) {
+  constructor(client: Client, context: Context, { owner, lastNumber, census, damage, onEnd }: FeedOptions) {
     this.#context = context;
     this.#census = census;
+    this.#damage = damage;
     this.#onEnd = onEnd;
     this.#sequencer = new Sequencer({ gateway: context.gateway, number: lastNumber });
     this.#beganAtMs = context.clock.monotonicMs();
@@ -163,6 +167,7 @@ export class Feed {
   async #follow(client: Client): Promise<void> {
     const prefix = this.#context.keys.batches;
     for await (const event of client.watch({ prefix, signal: this.#end.signal })) {
+      this.#damage.note(event);
       if (event.type === 'synced') await this.#deliverAll(this.#onMark(event.atMs));
       else if (event.type === 'put') await this.#deliverAll(this.#batchesDueAfter(event));
     }

@@ -16,6 +16,7 @@ import { CommandError, refusal } from '../resp/errors.js';
 import { asBytes, type ErrorReply } from '../resp/reply.js';
 import { Census } from './census.js';
 import type { Context } from './context.js';
+import { DamageLog } from './damage-log.js';
 import { Feed } from './feed.js';
 import { Publisher } from './publisher.js';
 import { RemoteCounts } from './remote-counts.js';
@@ -25,6 +26,7 @@ export class Pubsub {
   readonly census = new Census();
   readonly #context: Context;
   readonly #publisher: Publisher;
+  readonly #damage: DamageLog;
   readonly #feeds = new Map<Client, Feed>();
   readonly #remoteCounts = new WeakMap<Client, RemoteCounts>();
   /** Says for each user whether the cluster has allowed the last write of a hidden key. */
@@ -37,6 +39,7 @@ export class Pubsub {
 
   constructor(context: Context) {
     this.#context = context;
+    this.#damage = new DamageLog(context.log);
     this.#publisher = new Publisher(context, {
       onDenied: (client) => this.#mayWrite.set(client, false),
       onAcknowledged: () => this.#feeds.forEach((feed) => feed.noteAcknowledgement()),
@@ -138,6 +141,7 @@ export class Pubsub {
       owner: `${this.#context.gateway}/${++this.#feedsEver}`,
       lastNumber: this.#publisher.lastNumber,
       census: this.census,
+      damage: this.#damage,
       onEnd: (cleanup) => {
         this.#feeds.delete(client);
         this.#cleanups.add(cleanup);

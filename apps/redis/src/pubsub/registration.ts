@@ -101,10 +101,10 @@ export class Registration {
     this.#writing = undefined;
   }
 
-  /** A client does not subscribe again after an error, so a full disk counts as an outage. */
+  /** A client does not subscribe again after an error, so a full disk and a damaged partition count as an outage. */
   #mayPass(error: KvError): boolean {
     if (error.code === 'memory-full') return this.#context.waitsForRoom;
-    return isPassing(error) || error.code === 'disk-full';
+    return isPassing(error) || error.code === 'disk-full' || error.code === 'corrupt';
   }
 
   /** The index and the pages are written side by side. A reader that finds an older page than the index lists fetches it again next time. */
