@@ -1,4 +1,4 @@
-import { cp, mkdtemp, readdir, readFile, rm, truncate, writeFile } from 'node:fs/promises';
+import { cp, mkdtemp, readdir, readFile, rename, rm, truncate, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
@@ -129,30 +129,47 @@ describe('kv storage verify', () => {
     expect(result.stdout).toMatch(/^log-\d+\.kv .* damaged: it was cut short/m);
   });
 
-  it.each([
-    ['another program', 'MANIFEST-000001\n', /is not|no manifest|another program|not a/],
-    ['a newer version', undefined, /format version 99|version 99/],
-  ])('refuses a directory of %s as opening does, and leaves it alone', async (_, manifest, reason) => {
-    await filled();
+  async function raiseVersion(): Promise<void> {
     const path = join(directory, 'MANIFEST');
-    const newer = (await readFile(path, 'utf8')).replace(/^(\S+) \d+ /, '$1 99 ');
-    await writeFile(path, manifest ?? newer);
+    await writeFile(path, (await readFile(path, 'utf8')).replace(/^(\S+) \d+ /, '$1 99 '));
+  }
+
+  async function keepOnlyForeignManifest(): Promise<void> {
+    for (const name of await readdir(directory)) await rm(join(directory, name));
+    await writeFile(join(directory, 'MANIFEST'), 'MANIFEST-000001\n');
+  }
+
+  it.each([
+    ['another program', keepOnlyForeignManifest],
+    ['format version 99', raiseVersion],
+  ])('refuses a directory of %s as opening does, and leaves it alone', async (reason, change) => {
+    await filled();
+    await change();
     const before = await contents();
     const result = await storage('verify', directory);
     expect(result).toMatchObject({ code: 3, stderr: '' });
     expect(result.stdout).toMatch(/\nrefused: .*MANIFEST/);
+    expect(result.stdout).not.toContain('kv storage dump');
     const opened = open(directory);
     await expect(opened).rejects.toMatchObject({ code: 'corrupt', message: expect.stringMatching(reason) });
-    expect(await storage('stats', directory)).toMatchObject({
-      code: 3,
-      stdout: '',
-      stderr: expect.stringMatching(/^kv: corrupt: .*MANIFEST/),
-    });
-    // Damage can look like either of these, and the logs and checkpoints have format versions of their own.
+    for (const command of ['stats', 'dump']) {
+      expect(await storage(command, directory)).toMatchObject({
+        code: 3,
+        stdout: '',
+        stderr: expect.stringMatching(/^kv: corrupt: .*MANIFEST/),
+      });
+    }
+    expect(await contents()).toEqual(before);
+  });
+
+  it('offers a dump once a MANIFEST of an unknown version is moved away', async () => {
+    await filled();
+    await raiseVersion();
+    await rename(join(directory, 'MANIFEST'), join(folder, 'MANIFEST'));
+    expect((await storage('verify', directory)).stdout).toContain('kv storage dump can save');
     const dump = await storage('dump', directory);
     expect(dump).toMatchObject({ code: 3, stderr: expect.stringMatching(/MANIFEST.*names of the files/) });
     expect(linesOf(dump)).toHaveLength(2);
-    expect(await contents()).toEqual(before);
   });
 
   it('says which process has the directory', async () => {

@@ -135,9 +135,18 @@ async function startWithEngine(dataDirectory: string) {
     fs.writeFileSync(join(data, 'MANIFEST-000002'), '');
     await expect(start(data)).rejects.toMatchObject({
       reason: 'data-directory',
-      message: expect.stringContaining('LevelDB'),
+      message: expect.stringMatching(/LevelDB.*@kv\/level shows$/),
     });
     expect(namesIn(data)).toEqual(['MANIFEST-000002']);
+  });
+
+  it.each([
+    ['of another program', 'mine', /belongs to another program$/],
+    ['that is empty', '', /remove it if none has$/],
+  ])('refuses a LOCK %s without the advice to start anew', async (_, content, message) => {
+    fs.mkdirSync(data);
+    fs.writeFileSync(join(data, 'LOCK'), content);
+    await expect(start(data)).rejects.toThrow(message);
   });
 
   it('starts again beside the files of a LevelDB database', async () => {

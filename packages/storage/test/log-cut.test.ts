@@ -140,12 +140,12 @@ describe('log recovery', () => {
     }
   });
 
-  it('a file that is not ours, or newer, is named and left alone', async () => {
+  it('a manifest that is damaged, or newer, is named and left alone', async () => {
     const { fileSystem } = await fiveBatches();
     const ours = Buffer.from(fileSystem.contents(manifest)).toString();
     const cases: [string, string, string][] = [
-      [manifest, 'MANIFEST-000002\n', 'another program'],
-      [manifest, '', 'another program'],
+      [manifest, 'MANIFEST-000002\n', 'is damaged'],
+      [manifest, '', 'is damaged'],
       [manifest, ours.replace('kv-storage 3', 'kv-storage 7'), 'format version 7'],
       [manifest, ours.replace('"partitions":8', '"partitions":4'), 'checksum'],
       [manifest, ours.slice(0, -10), 'checksum'],

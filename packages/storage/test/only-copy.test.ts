@@ -12,6 +12,8 @@ import {
 import { open } from '../src/embedded/open.js';
 import { inspectDirectory } from '../src/inspect/inspect-directory.js';
 import { idleIntervalsMax } from '../src/limits.js';
+import { fileHeaderBytes } from '../src/log/frame.js';
+import { xxh32 } from '../src/record/xxh32.js';
 import { formatManifest, parseManifest } from '../src/recovery/manifest.js';
 import { DiskReserve } from '../src/reserve/disk-reserve.js';
 import { openEngine } from '../src/engine/open-engine.js';
@@ -180,6 +182,7 @@ it.each([false, true])(
 
 describe.each<[string, (disk: MemoryFileSystem) => Promise<FileSystemShape> | FileSystemShape]>([
   ['damaged', (disk) => (flipIn(disk, 'MANIFEST', 'ceiling'), disk)],
+  ['zeroed', (disk) => (disk.replace(pathOf(disk, 'MANIFEST'), new Uint8Array(300)), disk)],
   ['missing', (disk) => disk.remove(pathOf(disk, 'MANIFEST')).then(() => disk)],
   ['unreadable', (disk) => unreadable(disk, 'MANIFEST')],
 ])('with a manifest that is %s', (_, damage) => {
@@ -192,6 +195,49 @@ describe.each<[string, (disk: MemoryFileSystem) => Promise<FileSystemShape> | Fi
     expect([found.recovery, found.salvage?.damage]).toEqual([undefined, []]);
   });
 });
+
+it('open gives the reason file-damaged for a damaged manifest', async () => {
+  const fileSystem = await embedded();
+  flipIn(fileSystem, 'MANIFEST', 'ceiling');
+  await expect(open(directory, {}, { fileSystem })).rejects.toMatchObject({ reason: 'file-damaged' });
+});
+
+describe.each<[string, (disk: MemoryFileSystem) => unknown, RegExp]>([
+  ['a newer manifest', (disk) => raiseManifest(disk), /use the program that wrote it$/],
+  ['a newer log', (disk) => raiseHeader(disk, 'log-'), /use the program that wrote it$/],
+  ['a newer checkpoint', (disk) => raiseHeader(disk, 'snapshot-'), /use the program that wrote it$/],
+  ["another program's manifest", (disk) => leaveForeignManifest(disk), /belongs to another program$/],
+])('a directory with %s', (_, change, message) => {
+  it('is refused without the advice for damage, and an inspection neither salvages it nor finds damage', async () => {
+    const fileSystem = await embedded();
+    await change(fileSystem);
+    const error = await open(directory, {}, { fileSystem }).catch((why: unknown) => why);
+    expect(error).toMatchObject({ code: 'corrupt', message: expect.stringMatching(message) });
+    expect(error).not.toHaveProperty('reason');
+    const found = await inspectDirectory(directory, { fileSystem, timers: systemTimers() });
+    expect(found).toMatchObject({ refusal: expect.stringMatching(message), salvage: undefined });
+    expect([...found.entries()]).toEqual([]);
+    expect(found.files.flatMap(({ content }) => content?.damage ?? [])).toEqual([]);
+  });
+});
+
+function raiseManifest(disk: MemoryFileSystem) {
+  const path = pathOf(disk, 'MANIFEST');
+  disk.replace(path, bytesOf(textOf(disk.contents(path)).replace('kv-storage 3', 'kv-storage 9')));
+}
+
+function raiseHeader(disk: MemoryFileSystem, start: string) {
+  const path = pathOf(disk, start);
+  const bytes = Buffer.from(disk.contents(path));
+  bytes.writeUInt32LE(9, 8);
+  bytes.writeUInt32LE(xxh32(bytes, 4, fileHeaderBytes), 0);
+  disk.replace(path, bytes);
+}
+
+async function leaveForeignManifest(disk: MemoryFileSystem) {
+  disk.replace(pathOf(disk, 'MANIFEST'), bytesOf('include README'));
+  for (const path of disk.paths()) if (path.endsWith('.kv')) await disk.remove(path);
+}
 
 describe('a store that is only read', () => {
   async function idle(reserve?: (disk: MemoryFileSystem) => DiskReserve) {

@@ -1,8 +1,8 @@
 import { factsOf, isKvError, KvError } from '@kv/errors';
 
 import { manifestFromNames } from '../inspect/manifest-from-names.js';
+import { isDamage } from '../recovery/damaged-file.js';
 import { holdChain, type StoreDirectory } from '../recovery/held-chain.js';
-import { isReadError } from '../recovery/with-file.js';
 import { ownerAdvice } from '../system/denied-file.adapter.js';
 import { isDenied, isSystemError } from '../system/file-errors.js';
 import { shellWord } from '../system/shell-word.js';
@@ -10,7 +10,7 @@ import { shellWord } from '../system/shell-word.js';
 /** Throws the error of a writer's `open` again. After damage, or if a permission was lacking, it adds the remedies that can work. */
 export async function rethrowWithAdvice(error: unknown, place: StoreDirectory): Promise<never> {
   if (!isKvError(error)) throw error;
-  if ((error.code === 'corrupt' || isReadError(error.cause)) && (await hasRecords(place))) {
+  if (isDamage(error) && (await hasRecords(place))) {
     const advice = `To save the intact entries, run: kv storage dump ${shellWord(place.directory)}`;
     throw new KvError(error.code, `${error.message}. ${advice}`, factsOf(error));
   }

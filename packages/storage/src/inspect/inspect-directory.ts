@@ -4,6 +4,7 @@ import { isKvError } from '@kv/errors';
 
 import { SegmentedMemory } from '../memory/segmented-memory.js';
 import { viewRecord } from '../record/record.js';
+import { isDamage } from '../recovery/damaged-file.js';
 import { joinPath, manifestName } from '../recovery/file-names.js';
 import { type Manifest, readManifest } from '../recovery/manifest.js';
 import { readWithoutLock } from '../recovery/read-without-lock.js';
@@ -34,10 +35,11 @@ export async function inspectDirectory(directory: string, ports: InspectPorts): 
   return naming(`cannot inspect ${directory}`, async () => {
     const names = await ports.fileSystem.list(directory);
     const refusal = await refusalOfManifest(directory, names, ports);
+    const inspectRefused = refusal?.isDamage === true ? salvageOf : listingOf;
     const found: Findings =
       refusal === undefined
         ? await findingsOf(directory, names, ports)
-        : { ...(await salvageOf(directory, names, ports)), refusal };
+        : { ...(await inspectRefused(directory, names, ports)), refusal: refusal.message };
     const { manifest, standIn, files, memory, recovery, salvage } = found;
     return {
       directory,
@@ -57,19 +59,25 @@ export async function inspectDirectory(directory: string, ports: InspectPorts): 
   });
 }
 
+interface Refusal {
+  readonly message: string;
+  readonly isDamage: boolean;
+}
+
 async function refusalOfManifest(
   directory: string,
   names: readonly string[],
   { fileSystem }: InspectPorts,
-): Promise<string | undefined> {
+): Promise<Refusal | undefined> {
   try {
     const manifest = await readManifest(fileSystem, directory);
     if (manifest !== undefined) return undefined;
     refuseWithoutManifest(directory, names);
-    return `${directory} has no data: opening it would make a new store`;
+    return { message: `${directory} has no data: opening it would make a new store`, isDamage: false };
   } catch (error) {
-    if (isKvError(error)) return error.message;
-    if (isReadError(error)) return `the disk cannot read ${joinPath(directory, manifestName)}`;
+    if (isKvError(error)) return { message: error.message, isDamage: isDamage(error) };
+    if (isReadError(error))
+      return { message: `the disk cannot read ${joinPath(directory, manifestName)}`, isDamage: true };
     throw error;
   }
 }
@@ -92,6 +100,16 @@ async function salvageOf(
   if (standIn === undefined) return { files };
   const { memory, recovery } = await forecastOf(directory, standIn, ports);
   return memory === undefined ? { files } : { files, standIn, memory, salvage: recovery };
+}
+
+/** Lists the files without a verdict on their contents, because this release could misread those of a newer one. */
+async function listingOf(
+  directory: string,
+  names: readonly string[],
+  ports: ReadingPorts,
+): Promise<Findings> {
+  const files = await inspectFiles(directory, { names, manifest: undefined }, ports);
+  return { files: files.map((file) => ({ ...file, content: undefined })) };
 }
 
 function findingsOf(

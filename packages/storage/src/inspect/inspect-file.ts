@@ -81,8 +81,8 @@ async function inspectFile(
       const walk = new FileWalk({ memory: scratchMemory(), timers });
       const { wholeBytes, end } = await walk.walk(file, { fileBytes, partitions, logEnd }, look);
       await walk.finish();
+      if (end.kind === 'other-format') return { bytes: fileBytes, content: undefined };
       if (end.kind === 'damaged') look.reasons.push(end.reason);
-      if (end.kind === 'other-format') look.reasons.push(`it has format version ${end.version}`);
       const cutBytes = end.kind === 'complete' ? 0 : fileBytes - wholeBytes;
       return { bytes: fileBytes, content: look.content(cutBytes, end.kind) };
     });
@@ -128,7 +128,7 @@ class Look {
     this.reasons.push(reason);
   }
 
-  content(cutBytes: number, end: 'complete' | 'short' | 'damaged' | 'other-format'): FileContent {
+  content(cutBytes: number, end: FileContent['end']): FileContent {
     return {
       batches: this.#batches,
       firstBatch: this.#first,
@@ -137,7 +137,7 @@ class Look {
       tombstones: this.#tombstones,
       promises: this.#promises,
       recordBytes: this.#bytes,
-      end: end === 'other-format' ? 'damaged' : end,
+      end,
       cutBytes,
       damage: this.reasons,
     };

@@ -86,7 +86,7 @@ export interface FileInspection {
   readonly name: string;
   readonly role: FileRole;
   readonly bytes: number;
-  /** Only logs and checkpoints have content, whether they count or not. */
+  /** Only logs and checkpoints have content, whether they count or not. Those of an unknown format have none. */
   readonly content: FileContent | undefined;
 }
 

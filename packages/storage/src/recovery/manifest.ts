@@ -4,6 +4,7 @@ import { KvError } from '@kv/errors';
 import { isTimestamp, type Timestamp, zeroTimestamp } from '@kv/hlc';
 
 import { isMissing } from '../system/file-errors.js';
+import { damagedFile } from './damaged-file.js';
 import { dataFileOf, joinPath, manifestName } from './file-names.js';
 import { isPartitionCount } from '../limits.js';
 import type { Durability } from '../options.js';
@@ -115,15 +116,20 @@ export function firstManifest({
 }
 
 /**
+ * @param wasUsed says that the directory is known to have held a store
  * @returns undefined if the directory has no manifest
  * @throws KvError `corrupt` if the file is damaged, or of another program or a newer version; it names the file
  */
-export async function readManifest(fileSystem: FileSystem, directory: string): Promise<Manifest | undefined> {
+export async function readManifest(
+  fileSystem: FileSystem,
+  directory: string,
+  { wasUsed = false } = {},
+): Promise<Manifest | undefined> {
   const path = joinPath(directory, manifestName);
   let text: string;
   try {
     text = await withFile(fileSystem, path, async (file, size) => {
-      if (size > manifestBytesMax) throw notOurs(path);
+      if (size > manifestBytesMax) return '';
       const bytes = new Uint8Array(size);
       await readFully(file, bytes, 0);
       return decoder.decode(bytes);
@@ -132,19 +138,21 @@ export async function readManifest(fileSystem: FileSystem, directory: string): P
     if (isMissing(error)) return undefined;
     throw error;
   }
+  // Damage can leave zeros or junk, so the files beside the manifest also tell whose directory this is.
+  const isOurs = wasUsed || isNearlyOurs(text) || (await fileSystem.list(directory)).some(dataFileOf);
+  if (!isOurs) throw notOurs(path);
   return parseManifest(text, path);
 }
 
 export function parseManifest(text: string, path: string): Manifest {
   // Git may have checked the file out with the line ends of Windows.
   const [first = '', second = '', ...rest] = text.split(/\r?\n/);
-  const [name, version, checksum] = first.split(' ');
-  if (name !== formatName && isNearlyOurs(text)) {
-    throw new KvError('corrupt', `${path} is damaged: its first line does not begin with ${formatName}`);
+  const [name, version = '', checksum] = first.split(' ');
+  if (name !== formatName) {
+    throw damagedFile(`${path} is damaged: its first line does not begin with ${formatName}`);
   }
-  if (name !== formatName || version === undefined) throw notOurs(path);
   if (!/^[1-9]\d{0,8}$/.test(version)) {
-    throw new KvError('corrupt', `${path} is damaged: its format version is not a number`);
+    throw damagedFile(`${path} is damaged: its format version is not a number`);
   }
   const known = Object.values(formatVersions);
   if (!known.includes(Number(version))) {
@@ -154,12 +162,12 @@ export function parseManifest(text: string, path: string): Manifest {
     );
   }
   if (checksumOf(second) !== checksum || rest.join('') !== '') {
-    throw new KvError('corrupt', `${path} is damaged: its checksum does not match`);
+    throw damagedFile(`${path} is damaged: its checksum does not match`);
   }
   const manifest: unknown = JSON.parse(second);
-  if (!isManifest(manifest)) throw new KvError('corrupt', `${path} has fields out of range`);
+  if (!isManifest(manifest)) throw damagedFile(`${path} has fields out of range`);
   if (Number(version) !== formatVersionOf(manifest)) {
-    throw new KvError('corrupt', `${path} is damaged: format version ${version} does not match its fields`);
+    throw damagedFile(`${path} is damaged: format version ${version} does not match its fields`);
   }
   return manifest;
 }

@@ -3,6 +3,7 @@ import { isKvError, KvError } from '@kv/errors';
 import type { ResolvedEngineOptions } from '../options.js';
 import type { DirectoryLock, FileSystem, Logger } from '../ports.js';
 import { isDiskFull, toFileError } from '../system/file-errors.js';
+import { damagedFile } from './damaged-file.js';
 import { nodeDataAdvice, refuseNodeDirectory } from './directory-kind.js';
 import { dataFileOf, joinPath, manifestName } from './file-names.js';
 import { refuseLevelDb } from './leveldb-directory.js';
@@ -44,7 +45,7 @@ export async function takeDirectory(
   try {
     return await naming(`cannot open the data directory ${directory}`, async () => {
       const names = await fileSystem.list(directory);
-      const found = await readManifest(fileSystem, directory);
+      const found = await readManifest(fileSystem, directory, options);
       if (found !== undefined) refuseOtherOptions(found, options);
       else refuseWithoutManifest(directory, names);
       if (found !== undefined) await own?.add(found, joinPath(directory, manifestName));
@@ -114,8 +115,7 @@ export function refuseWithoutManifest(directory: string, names: readonly string[
     return file !== undefined && file.kind !== 'temporary';
   });
   if (data === undefined) return;
-  throw new KvError(
-    'corrupt',
+  throw damagedFile(
     `${joinPath(directory, data)} is there, but ${joinPath(directory, manifestName)} is missing`,
   );
 }

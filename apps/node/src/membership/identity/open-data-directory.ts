@@ -1,10 +1,11 @@
-import { isErrorCode, KvError } from '@kv/errors';
+import { isErrorCode } from '@kv/errors';
 import { movedAddresses } from '@kv/membership';
 import {
+  damagedFile,
   denialDetails,
   type DirectoryLock,
   type FileSystem,
-  isReadError,
+  isDamage,
   ownerAdvice,
   refuseStoreDirectory,
 } from '@kv/storage';
@@ -138,7 +139,7 @@ async function refuseUsed(directory: string, fileSystem: FileSystem): Promise<vo
     throw error;
   });
   if (!names.includes(storeManifestName)) return;
-  throw new KvError('corrupt', `${directory} holds data, but node.json, which says whose it is, is missing`);
+  throw damagedFile(`${directory} holds data, but node.json, which says whose it is, is missing`);
 }
 
 /** Turns any error into a StartFailure whose message names the directory. */
@@ -147,11 +148,10 @@ export function dataDirectoryFailure(directory: string, error: unknown): StartFa
   const { code, message, cause } = error as { code?: unknown; message?: string; cause?: unknown };
   const facts = { cause: error, ...(isErrorCode(code) ? { code } : {}) };
   const sentence = (message ?? String(error)) + denialDetails(error) + ownerAdvice(cause ?? error, directory);
-  const isDamaged = code === 'corrupt' || isReadError(cause ?? error);
   const named = sentence.includes(directory) ? sentence : `${directory}: ${sentence}`;
   return new StartFailure(
     'data-directory',
-    `--data-dir: cannot use the data directory: ${named}${isDamaged ? damageAdvice : ''}`,
+    `--data-dir: cannot use the data directory: ${named}${isDamage(error) ? damageAdvice : ''}`,
     facts,
   );
 }

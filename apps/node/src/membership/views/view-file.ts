@@ -1,7 +1,7 @@
 /** `view.json`: the newest view that this member knows, and its votes on the successor. Nothing of it counts before it is durable. */
 import { KvError } from '@kv/errors';
 import { noVotes, type View, type ViewMember, type Votes } from '@kv/membership';
-import type { FileSystem } from '@kv/storage';
+import { damagedFile, type FileSystem } from '@kv/storage';
 
 import { openSealedJson, sealJson } from '../../files/sealed-json.js';
 import { readWholeFile, writeWholeFile } from '../../files/whole-file.js';
@@ -53,7 +53,7 @@ export async function readViewFile(
   const { format: found, ...state } = openSealedJson(bytes) ?? {};
   if (found === format) return completed(state as unknown as ViewState);
   if (found !== undefined) throw new KvError('unimplemented', `${name} is of a newer release`);
-  throw new KvError('corrupt', `${directory}/${name} is damaged`);
+  throw damagedFile(`${directory}/${name} is damaged`);
 }
 
 /** Adds `moves` to the members, because an earlier release did not store it. */
