@@ -1,6 +1,6 @@
 /** Rule 14 for damaged files: an only copy is refused until a recovery, and replicas that were all damaged say so. */
 import { afterEach, describe, expect, it } from '@jest/globals';
-import { ConsistencyLevel } from '@kv/proto';
+import { ChangeRequest, ConsistencyLevel } from '@kv/proto';
 import { hashKey, partitionOfHash } from '@kv/storage';
 
 import type { NodeOptions } from '../src/index.js';
@@ -73,9 +73,10 @@ async function remove(id: string, pattern: RegExp) {
   for (const path of disk.paths()) if (pattern.test(path)) await disk.remove(path);
 }
 
+const change = (request: Partial<ChangeRequest>) => cluster.node('a').change(ChangeRequest.create(request));
+
 async function recover() {
-  const request = { recover: true, remove: [], replicationFactor: 0, dryRun: false, rebalance: false };
-  const plan = await cluster.node('a').change({ ...request, add: undefined });
+  const plan = await change({ recover: true });
   await until(async () =>
     (await Promise.all(ids().map((id) => cluster.describe(id)))).every(({ epoch }) => epoch > plan.epoch),
   );
@@ -134,7 +135,84 @@ describe.each([
   });
 });
 
+it('changes of members name the refused partition that stops them, and work after a recovery', async () => {
+  await fill(3, { replicationFactor: 1 });
+  await restart(flipEverywhere);
+  const requests = [{ replicationFactor: 2 }, ...ids().map((id) => ({ remove: [id] }))];
+  for (const request of requests.flatMap((each) => [each, { ...each, dryRun: true }])) {
+    await expect(change(request)).rejects.toMatchObject({
+      code: 'unavailable',
+      outcome: 'not-applied',
+      message: expect.stringMatching(/because [abc] holds the only copy .* damaged.*kv recover/),
+    });
+  }
+  await recover();
+  await change({ replicationFactor: 2 });
+});
+
 describe('a single node', () => {
+  it("refuses every key if a crash leaves old blocks in the log's end, until a recovery", async () => {
+    await fill(1);
+    const crashed = cluster.copyDisk('a');
+    const log = crashed.paths().findLast((path) => path.includes('store/log-'))!;
+    crashed.replace(log, Buffer.concat([crashed.contents(log), Buffer.alloc(4_096, 'an old block')]));
+    await restart(() => cluster.putDisk('a', crashed));
+    expect(await refusedAt('a')).toHaveLength(32);
+    await recover();
+    expect(await get('password')).toBe('the new one');
+  });
+
+  it('has every key once its missing store replaces the new one', async () => {
+    await fill(1);
+    const saved = new Map<string, Uint8Array>();
+    await restart(() => {
+      const disk = cluster.disk('a');
+      for (const path of disk.paths()) if (path.includes('store/')) saved.set(path, disk.contents(path));
+      return remove('a', /store\//);
+    });
+    await restart(async () => {
+      await remove('a', /store\//);
+      for (const [path, bytes] of saved) {
+        await (await cluster.disk('a').create(path)).close();
+        cluster.disk('a').replace(path, bytes);
+      }
+    });
+    expect([await refusedAt('a'), await get('password')]).toEqual([undefined, 'the new one']);
+  });
+
+  it('names the refused partition that keeps a newcomer from taking a second copy', async () => {
+    await fill(1, { peers: undefined, advertise: 'a:1' });
+    await restart(flipEverywhere);
+    await expect(change({ replicationFactor: 2 })).rejects.toThrow('add members first');
+    await change({ add: { id: 'b', address: 'b:1', zone: '', weight: 1 } });
+    await expect(change({ replicationFactor: 2 })).rejects.toMatchObject({
+      code: 'invalid-argument',
+      message: expect.stringContaining('because a holds the only copy'),
+    });
+  });
+
+  it('with a zeroed MANIFEST and no log names the remedy for damage', async () => {
+    await fill(1);
+    await cluster.stop();
+    await remove('a', /store\/log-/);
+    const disk = cluster.disk('a');
+    disk.replace(
+      disk.paths().find((each) => each.endsWith('store/MANIFEST'))!,
+      new Uint8Array(300),
+    );
+    await expect(cluster.start('a', options)).rejects.toThrow(/is damaged.*move the directory/);
+  });
+
+  it('with a MANIFEST of a newer release does not start, and gives no advice for damage', async () => {
+    await fill(1);
+    await cluster.stop();
+    const disk = cluster.disk('a');
+    const path = disk.paths().find((each) => each.endsWith('store/MANIFEST'))!;
+    const text = Buffer.from(disk.contents(path)).toString();
+    disk.replace(path, Buffer.from(text.replace(/ \d+/, ' 900')));
+    await expect(cluster.start('a', options)).rejects.toThrow(/900.*use the program that wrote it$/);
+  });
+
   it('evicts in its other partitions while one is refused', async () => {
     await fill(1, { evictPrefixes: ['cache:'], memoryBytesMax: 2 * 1024 * 1024 });
     await restart(flipEverywhere);

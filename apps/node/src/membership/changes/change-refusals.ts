@@ -1,6 +1,14 @@
 /** Why a change of the members cannot be made, and what the operator can do about it. */
 import { KvError } from '@kv/errors';
-import { memberNumbered, type QuorumState, type Shortage, type View } from '@kv/membership';
+import {
+  type Heartbeats,
+  judgeQuorums,
+  memberNumbered,
+  replicaSetsOf,
+  type QuorumState,
+  type Shortage,
+  type View,
+} from '@kv/membership';
 
 const mebibyte = 1024 * 1024;
 
@@ -22,9 +30,17 @@ const withoutQuorum: Readonly<Record<QuorumState, string>> = {
   lost: 'some partitions have no quorum: bring back the members that are down, or run kv recover if they are gone for good',
 };
 
-/** @param state the current state of the quorums */
-export function noQuorum(state: QuorumState): KvError {
-  return notNow(withoutQuorum[state]);
+/** Says why some partitions have no quorum, or would have none. */
+export function noQuorum(view: View, heartbeats: Heartbeats): KvError {
+  const { overall } = judgeQuorums(replicaSetsOf(view), heartbeats);
+  return notNow(damageMessage(view, heartbeats) ?? withoutQuorum[overall]);
+}
+
+/** Names a member that refuses a partition, if there is one. No partition can move then, even while every member runs. */
+export function damageMessage({ members }: View, heartbeats: Heartbeats): string | undefined {
+  const refusing = members.find(({ number }) => heartbeats.get(number)?.refused !== undefined);
+  if (refusing === undefined) return undefined;
+  return `the members cannot change, because ${refusing.id} holds the only copy of some partitions, and it is damaged: run kv doctor, which says how to use kv recover, and then ask again`;
 }
 
 export function shortageMessage(view: View, { member, bytesNeeded, bytesMax }: Shortage): string {

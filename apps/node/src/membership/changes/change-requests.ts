@@ -42,7 +42,14 @@ import type { MembershipStatus } from '../admission/membership-status.js';
 import { occupantAt } from '../identity/find-cluster.js';
 import type { PeerCalls } from '../peer-calls.js';
 import type { ViewKeeper } from '../views/view-keeper.js';
-import { noQuorum, notMember, notNow, shortageMessage, transitShortageMessage } from './change-refusals.js';
+import {
+  damageMessage,
+  noQuorum,
+  notMember,
+  notNow,
+  shortageMessage,
+  transitShortageMessage,
+} from './change-refusals.js';
 import { checkedNewcomer } from './check-newcomer.js';
 import type { ViewChanger } from './view-changer.js';
 
@@ -162,7 +169,7 @@ export class ChangeRequests {
       return withinRoom(without(view, remove, replicationFactor || undefined), heartbeats);
     if (replicationFactor > replicationFactorMax)
       throw refusal(`expected a replication factor from 1 to ${replicationFactorMax}`);
-    return withinRoom(withFactor(view, replicationFactor, readinessOf(heartbeats)), heartbeats);
+    return withinRoom(checkedFactor(view, replicationFactor, heartbeats), heartbeats);
   }
 
   #withNewcomer(view: View, told: NonNullable<ChangeRequest['add']>, replacedId?: string): View {
@@ -244,8 +251,9 @@ export class ChangeRequests {
     if (changer.unstoredView() !== undefined)
       throw notNow('this member cannot store the newest view: give its disk room, or ask another member');
     if (decisions.isStable(views.view)) return views.view;
-    if (judgeQuorums(replicaSetsOf(views.view), changer.heartbeats()).overall === 'lost')
-      throw noQuorum('lost');
+    const heartbeats = changer.heartbeats();
+    if (judgeQuorums(replicaSetsOf(views.view), heartbeats).overall === 'lost')
+      throw noQuorum(views.view, heartbeats);
     throw notNow('another change is under way: wait for its end, which kv status --watch shows');
   }
 
@@ -257,6 +265,17 @@ export class ChangeRequests {
     const message =
       'no majority of the voters agreed: they are down, or another change was asked for at the same time; look at kv ring, and ask again';
     throw new KvError('unavailable', message, { outcome: 'unknown' });
+  }
+}
+
+/** @throws KvError `invalid-argument` if too few members are ready for that many copies */
+function checkedFactor(view: View, replicationFactor: number, heartbeats: Heartbeats): View {
+  try {
+    return withFactor(view, replicationFactor, readinessOf(heartbeats));
+  } catch (error) {
+    // A newcomer cannot copy a refused partition, and so never gets ready. Adding further members would not help.
+    const damage = damageMessage(view, heartbeats);
+    throw damage === undefined || view.members.length < replicationFactor ? error : refusal(damage);
   }
 }
 
@@ -284,8 +303,7 @@ function beginning(
   { heartbeats, mayPostpone }: { readonly heartbeats: Heartbeats; readonly mayPostpone: boolean },
 ): View {
   if (canBegin(successor, heartbeats)) return successor;
-  if (!canBeginAfterDrops(successor, heartbeats))
-    throw noQuorum(judgeQuorums(replicaSetsOf(view), heartbeats).overall);
+  if (!canBeginAfterDrops(successor, heartbeats)) throw noQuorum(view, heartbeats);
   if (mayPostpone) return postponed(successor);
   throw notNow(
     'members still drop the partitions that this change gives back to them: ask again in a minute',
