@@ -102,9 +102,11 @@ it('a backup from before the damage restores the key into a new directory', asyn
   ]);
 });
 
-it('a dump brings all keys of a directory with a damaged MANIFEST into a new one', async () => {
+it('a dump brings all keys of a directory with a damaged MANIFEST into a new cluster, which needs a new destination', async () => {
   const { node, client } = await filledNode();
   await client.close();
+  const destination = await stage.directory();
+  expect(await kv(node, 'backup', destination)).toMatchObject({ exitCode: 0 });
   await stopAndFlip(node, 'MANIFEST', 'ceiling');
   const old = await moveAway(node);
   await startAgain([node]);
@@ -115,6 +117,7 @@ it('a dump brings all keys of a directory with a damaged MANIFEST into a new one
     'the new one',
     'intact',
   ]);
+  expect((await kv(node, 'backup', destination)).stderr).toContain('another cluster');
 });
 
 (isInHistory(eleventhRelease) ? it : it.skip)(
