@@ -1,5 +1,5 @@
 import { expect, it } from '@jest/globals';
-import { StatusResponse } from '@kv/proto';
+import { CheckResponse } from '@kv/proto';
 import { createManualClock, createManualTimers, createSeededRandom } from '@kv/testing';
 
 import type { ClientConnection } from '../transport/transport.js';
@@ -21,11 +21,11 @@ function clientInZone() {
     return member;
   });
   let roundTripsMs: Record<string, number> = {};
-  const status = ({ endpoint, member }: Contact) => {
+  const check = ({ endpoint, member }: Contact) => {
     member.roundTrip.observeCall(roundTripsMs[endpoint]!);
-    return Promise.resolve(StatusResponse.create());
+    return Promise.resolve(CheckResponse.create());
   };
-  const checks = new DistanceChecks({ client, status, leave: () => false });
+  const checks = new DistanceChecks({ client, check, leave: () => false });
   let nowMs = 0;
   return (given: Record<string, number>): string[] => {
     roundTripsMs = given;

@@ -36,3 +36,10 @@ it('measures a near node again only if all its answers of two seconds were late'
   roundTrip.observe(70);
   expect([roundTrip.takeMeasurement(1_000), roundTrip.takeMeasurement(2_000)]).toEqual([false, true]);
 });
+
+it('does not measure a node for five seconds after it has said that it gets too many checks', () => {
+  const roundTrip = new RoundTrip();
+  roundTrip.observeCall(70);
+  roundTrip.rest(0);
+  expect([roundTrip.takeMeasurement(4_999), roundTrip.takeMeasurement(5_000)]).toEqual([false, true]);
+});

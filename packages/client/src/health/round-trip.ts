@@ -1,10 +1,10 @@
 import { agreesWithShortest, Distance, nearerByMs } from '@kv/streams';
 
-import { heardMsMax, remeasureMsFirst, remeasureMsMax, slowCallsInARow } from '../limits.js';
+import { crowdedRestMs, heardMsMax, remeasureMsFirst, remeasureMsMax, slowCallsInARow } from '../limits.js';
 
 /**
  * Estimates the network's round trip to one node, and decides when to measure it again. The answer to an operation also takes the time of
- * other nodes and of disks. So it can only lower the estimate, or give a reason for a status call, which alone can raise it.
+ * other nodes and of disks. So it can only lower the estimate, or give a reason for a check, which alone can raise it.
  */
 export class RoundTrip {
   readonly #distance = new Distance();
@@ -16,6 +16,7 @@ export class RoundTrip {
   #periodEndsAtMs = -Infinity;
   #pauseMs = remeasureMsFirst;
   #remeasureAtMs = -Infinity;
+  #restsUntilMs = -Infinity;
 
   /** It is undefined while it is not known. One fast answer shows that a node is near, but slow ones have to agree. */
   get ms(): number | undefined {
@@ -63,8 +64,14 @@ export class RoundTrip {
     this.#seemsLonger = seemsLonger;
   }
 
+  /** Puts measurements off. A crowd of clients that each measure a busy node would keep it busy, and so keep measuring. */
+  rest(nowMs: number): void {
+    this.#restsUntilMs = nowMs + crowdedRestMs;
+  }
+
   /** Returns whether to measure the node now. One that seems far may only have been busy, so it is measured after growing pauses. */
   takeMeasurement(nowMs: number): boolean {
+    if (nowMs < this.#restsUntilMs) return false;
     if (!this.#isFar && !this.#seemsLonger) return this.#endsLatePeriod(nowMs);
     if (nowMs < this.#remeasureAtMs) return false;
     this.#remeasureAtMs = nowMs + this.#pauseMs;

@@ -19,9 +19,14 @@ export class TimedCalls {
     this.#timers = timers;
   }
 
-  check(contact: Contact, request: CheckRequest): Promise<CheckResponse> {
-    const { connection } = contact;
-    return this.run(contact, (call) => connection.check?.(request, call) ?? connection.status(request, call));
+  async check(contact: Contact, request: CheckRequest): Promise<CheckResponse> {
+    const { connection, member, queue } = contact;
+    const response = await this.run<CheckResponse>(
+      contact,
+      (call) => connection.check?.(request, call) ?? connection.status(request, call),
+    );
+    if (response.crowded === true) member.roundTrip.rest(queue.nowMs());
+    return response;
   }
 
   /**
