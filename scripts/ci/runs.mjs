@@ -93,7 +93,9 @@ async function lintAndProofs(run) {
 
   const profiles = npm('sim', '--full', ...ifLight(run, '--light'));
   await steps.command('simulator: every profile and past failure', profiles, { env: fast });
-  await steps.command('simulator: every scene', npm('sim', '--scenes'), { env: fast });
+  // The scenes with crowds take ten times as long as the others, so all but one belong to the release run.
+  const scenes = npm('sim', '--scenes', '--only', '^(?!crowd-)|^crowd-busy-pause');
+  await steps.command('simulator: the scenes', scenes, { env: fast });
 }
 
 /** The linter has the lowest priority, so that it does not delay the tests beside it. */
@@ -115,6 +117,7 @@ async function proofsOfRelease(run, checks) {
   // This many states reach each kind of damaged file, and each durability.
   await proof('crash', npm('crash', ...ifLight(run, '--states=100000')));
   await proof('bugs', npm('sim', '--bugs'), { env: fast });
+  await proof('crowds', npm('sim', '--scenes', '--only', '^crowd-'), { env: fast });
 }
 
 const ifLight = ({ seed }, flag) => (seed === undefined ? [flag] : []);

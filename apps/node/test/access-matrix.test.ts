@@ -50,6 +50,7 @@ const methods: Record<string, Need> = {
   '/kv.v1.KV/Session': 'identity',
   '/kv.v1.Cluster/Describe': 'identity',
   '/kv.v1.Cluster/Status': 'identity',
+  '/kv.v1.Cluster/Check': 'identity',
   '/kv.v1.Cluster/Vitals': 'identity',
   '/kv.v1.Cluster/Usage': 'read',
   '/kv.v1.Cluster/Top': 'read',

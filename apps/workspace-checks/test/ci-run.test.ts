@@ -26,7 +26,9 @@ describe('.ci/run and .ci/run release', () => {
     const both = [...(await checksOf('all')), ...(await checksOf('release'))].sort();
     expect(both.filter(isFile)).toEqual(testFilesOf('long').sort());
     expect(both).toEqual([...new Set(both)]);
-    expect(both).toEqual(expect.arrayContaining(['quick tests', 'manifests', 'fuzz', 'crash', 'bugs']));
+    expect(both).toEqual(
+      expect.arrayContaining(['quick tests', 'manifests', 'fuzz', 'crash', 'bugs', 'crowds']),
+    );
   });
 
   it('start every long test file between them when only the tests are asked for', async () => {
@@ -51,7 +53,7 @@ it('.ci/run keeps the slow checks that every change must pass', async () => {
       'lint of the scripts',
       'types',
       'simulator: every profile and past failure',
-      'simulator: every scene',
+      'simulator: the scenes',
       'apps/local-cluster/test/all-killed.test.ts',
       'apps/local-cluster/test/certain-outcomes.test.ts',
       'apps/local-cluster/test/released-exports.test.ts',

@@ -106,6 +106,17 @@ describe('a connection', () => {
     expect(await connection.connected(patient)).toBeDefined();
   });
 
+  it('names the failure of each address of a host name', async () => {
+    const port = await freePort();
+    const { lookup } = dns;
+    undo.push(() => (dns.lookup = lookup));
+    const addresses = ['127.0.0.1', secondLoopback].map((address) => ({ address, family: isIP(address) }));
+    dns.lookup = ((_name, _options, done) => done(null, addresses as never, 4)) as typeof lookup;
+    await expect(connectionTo(port, {}, 'peer.test').connected(patient)).rejects.toThrow(
+      `cannot be reached: connect ECONNREFUSED 127.0.0.1:${port}, connect ECONNREFUSED ${secondLoopback}:${port}`,
+    );
+  });
+
   it('with pauses tries by itself, and tells everybody at once meanwhile', async () => {
     const port = await freePort();
     const connection = connectionTo(port, { redialPauses: { firstMs: 30, lastMs: 60 } });

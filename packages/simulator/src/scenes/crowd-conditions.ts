@@ -10,41 +10,52 @@ interface Crowd {
   readonly perSecond: number;
 }
 
+/** A process of the crowd gets a new client when it is started again. */
+interface ApplicationProcess {
+  client: KvClient;
+}
+
 /** A client of the quiet crowd has seldom heard from a node within the last two seconds. */
 const active: Crowd = { clients: 150, perSecond: 3 };
 const quiet: Crowd = { clients: 400, perSecond: 0.3 };
 
-/** A crowd connects within this time, unless it starts at once. */
+/** The crowd connects within this time at first. */
 const arrivalMs = 4_000;
 const recoveryMs = 3_000;
 
-type Disturbance = (parts: SceneParts, crowd: Crowd) => unknown;
+type Disturbance = (parts: SceneParts, processes: readonly ApplicationProcess[]) => unknown;
 
 const disturbances: Readonly<Record<string, Disturbance>> = {
   calm: () => undefined,
-  pause({ cluster, node }) {
-    node.pause(300);
-    return cluster.world.sleep(300);
-  },
+  pause,
   async killed({ cluster, node }) {
     await node.kill();
     await cluster.world.sleep(onsetMs);
     await cluster.start(node);
   },
   'rolling-restart': restartInTurn,
-  async start(parts, crowd) {
-    const clients = Array.from({ length: crowd.clients }, () => connect(parts, crowd));
-    await Promise.all(clients.map((client) => parts.load.measure('crowd-first', () => client.get('row:0'))));
+  start({ cluster, load }, processes) {
+    for (const process of processes) process.client = cluster.connect('near');
+    return Promise.all(processes.map(({ client }) => load.measure('crowd-first', () => client.get('row:0'))));
   },
 };
 
 /** Hundreds of processes, each with a client of its own, use a cluster that has most of its CPU time to spare. */
-export const crowdConditions: Readonly<Record<string, Condition>> = Object.fromEntries(
-  Object.entries(disturbances).flatMap(([name, disturb]) => [
-    [`crowd-${name}`, crowdCondition(active, disturb)],
-    [`crowd-quiet-${name}`, crowdCondition(quiet, disturb)],
-  ]),
-);
+export const crowdConditions: Readonly<Record<string, Condition>> = {
+  ...Object.fromEntries(
+    Object.entries(disturbances).flatMap(([name, disturb]) => [
+      [`crowd-${name}`, crowdCondition(active, disturb)],
+      [`crowd-quiet-${name}`, crowdCondition(quiet, disturb)],
+    ]),
+  ),
+  // With half of their time in use, the nodes have little room for the checks that a pause causes.
+  'crowd-busy-pause': { ...crowdCondition(active, pause), cpuCostFactor: 2 },
+};
+
+function pause({ cluster, node }: SceneParts): Promise<void> {
+  node.pause(300);
+  return cluster.world.sleep(300);
+}
 
 /** The phase `onset` holds the disturbance and the recovery from it, so `during` shows whether that recovery is complete. */
 function crowdCondition(crowd: Crowd, disturb: Disturbance): Condition {
@@ -56,26 +67,28 @@ function crowdCondition(crowd: Crowd, disturb: Disturbance): Condition {
     async begin(parts) {
       const { cluster, load } = parts;
       for (const { disk } of cluster.machines) disk.trouble.syncDelayMs = 2;
-      for (let count = 0; count < crowd.clients; count += 1) {
-        connect(parts, crowd);
+      const processes: ApplicationProcess[] = [];
+      while (processes.length < crowd.clients) {
+        processes.push(startProcess(parts, crowd));
         await cluster.world.sleep(arrivalMs / crowd.clients);
       }
       await cluster.world.sleep(recoveryMs);
       load.phase = 'before';
       await cluster.world.sleep(2_000);
       load.phase = 'onset';
-      await disturb(parts, crowd);
+      await disturb(parts, processes);
       await cluster.world.sleep(recoveryMs);
     },
   };
 }
 
-function connect({ cluster, load }: SceneParts, { perSecond }: Crowd): KvClient {
-  const client = cluster.connect('near');
+function startProcess({ cluster, load }: SceneParts, { perSecond }: Crowd): ApplicationProcess {
+  const process = { client: cluster.connect('near') };
   load.add('crowd', perSecond, (random) => {
+    const { client } = process;
     const draw = random.float();
     if (draw < 0.05) return client.increment(rareKey('count', random));
     return draw < 0.2 ? client.put(rareKey('row', random), value) : client.get(rareKey('row', random));
   });
-  return client;
+  return process;
 }

@@ -31,6 +31,8 @@ export const faultConditions: Readonly<Record<string, Condition>> = {
     begin: ({ node }) => node.pause(onsetMs + outage.duringMs),
     end: () => undefined,
   },
+  'frozen-while-idle': whileIdle(({ node }) => node.pause(60_000)),
+  'cut-while-idle': whileIdle((parts) => linksToPeers(parts).forEach((link) => link.cuts.add(cutId))),
   'rolling-restart': { variants: everyLayout, duringMs: 0, begin: restartInTurn },
   stalls: {
     variants: [...usual, 'lan/other'],
@@ -70,6 +72,29 @@ export const faultConditions: Readonly<Record<string, Condition>> = {
 
 function wrongClock(skewMs: number, variants: Variant[]): Condition {
   return { variants, skewMs, duringMs: 5_000 };
+}
+
+/** Clients with each kind of setting sleep through the fault. Then each reads a key that has changed meanwhile, and writes it. */
+function whileIdle(inflict: (parts: SceneParts) => void): Condition {
+  const settings = [{}, { consistency: 'one' }, { routing: false }, { coordinating: false }] as const;
+  return {
+    variants: ['lan/home', 'zones/near'],
+    hasTimeBounds: true,
+    duringMs: 1_000,
+    async begin(parts) {
+      const { cluster, load } = parts;
+      const clients = Array.from({ length: 24 }, (_, index) => cluster.connect('near', settings[index % 4]));
+      for (let round = 0; round < 3; round += 1) await Promise.all(clients.map((each) => each.get('idle')));
+      inflict(parts);
+      await cluster.world.sleep(onsetMs);
+      await parts.client.put('idle', value);
+      load.phase = 'during';
+      for (const client of clients) {
+        await load.measure('idle-get', () => client.get('idle'));
+        await load.measure('idle-put', () => client.put('idle', value));
+      }
+    },
+  };
 }
 
 function slowDisk(syncDelayMs: number, variants: Variant[]): Condition {
