@@ -39,7 +39,7 @@ describe('checks', () => {
     let streams = 0;
     const check = await serveChecks(async function* (requests) {
       if (streams++ === 0) throw new ServerError(Status.UNAVAILABLE, 'the proxy is restarting');
-      for await (const { probe } of requests) yield CheckResponse.create({ serving: probe });
+      for await (const { probe } of requests) yield CheckResponse.create({ serving: probe === true });
     });
     await expect(check()).rejects.toMatchObject({ code: 'unavailable' });
     expect(await check({ probe: true })).toMatchObject({ serving: true });
