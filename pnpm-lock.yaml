@@ -42,7 +42,7 @@ overrides:
   '@keyv/test-suite>sqlite3': '-'
   '@keyv/test-suite>vitest': '-'
 
-pnpmfileChecksum: sha256-mcA4zAHaRd+MrBKqv7PzEd2Tb7oGs32t3H2Ms0ygcPI=
+pnpmfileChecksum: sha256-kg7Fa5E8nGgbCejKc+Jgfh2468Ho1flQxsS49rVjU2w=
 
 importers:
 

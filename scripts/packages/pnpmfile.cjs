@@ -1,11 +1,19 @@
 /**
- * The root's `file:` dependencies are for applications that install it, and name folders that exist only once it is packed.
- * pnpm refuses a `file:` folder that is missing, so the workspace is installed without them.
+ * The root's package.json is written for an install from the git URL. This hook adapts it to the workspace, which pnpm installs.
+ *
+ * The `file:` dependencies name folders that exist only once the project is packed. pnpm refuses a missing folder, so they are left out.
+ *
+ * npm fetches all `devDependencies` for a git URL, so they name only what the build needs. The tools for tests and checks are listed
+ * in `workspaceTools`, and are added here.
  */
 function readPackage(manifest) {
   if (manifest.name !== 'kv') return manifest;
   const others = Object.entries(manifest.dependencies).filter(([, version]) => !version.startsWith('file:'));
-  return { ...manifest, dependencies: Object.fromEntries(others) };
+  return {
+    ...manifest,
+    dependencies: Object.fromEntries(others),
+    devDependencies: { ...manifest.devDependencies, ...manifest.workspaceTools },
+  };
 }
 
 module.exports = { hooks: { readPackage } };
