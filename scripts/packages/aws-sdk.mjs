@@ -3,13 +3,16 @@
  * copy of the SDK, and does not name it as a dependency. Nothing less holds for yarn 1, which resolves those ranges anew in spite
  * of exact versions beside them, `bundleDependencies` or a shrinkwrap file.
  */
-import { cpSync, existsSync, readFileSync, realpathSync } from 'node:fs';
+import { cpSync, existsSync, realpathSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 
-import { root } from '../run/workspace.mjs';
+import { readManifest, root } from '../run/workspace.mjs';
 
 export const sdkName = '@aws-sdk/client-s3';
+
+/** Node loads only the SDK's CommonJS. Its ES modules and types are over 3,000 files, which npm is slow to pack and unpack. */
+const unusedFolder = /\bdist-(es|types)\b/;
 
 /**
  * Copies the SDK into a packed package, if that package depends on it.
@@ -20,10 +23,16 @@ export const sdkName = '@aws-sdk/client-s3';
 export function packSdk(manifest, target) {
   if (manifest.dependencies?.[sdkName] === undefined) return;
   for (const [name, { folder }] of sdkPackages()) {
-    const filter = (path) => path !== join(folder, 'node_modules');
-    cpSync(folder, join(target, 'dist/node_modules', name), { recursive: true, filter });
+    const copy = join(target, 'dist/node_modules', name);
+    const filter = (path) => path !== join(folder, 'node_modules') && !unusedFolder.test(basename(path));
+    cpSync(folder, copy, { recursive: true, filter });
+    writeFileSync(join(copy, 'package.json'), JSON.stringify(readManifest(folder), withoutUnusedPaths, 2));
   }
 }
+
+/** A bundler would follow these paths of a manifest, and miss the files. */
+const withoutUnusedPaths = (_, value) =>
+  typeof value === 'string' && unusedFolder.test(value) ? undefined : value;
 
 /**
  * The versions of the SDK and of all its dependencies that code in this folder loads. In the workspace they are the lock file's.
@@ -39,7 +48,7 @@ export function sdkPackages(from = join(root, 'apps/cli')) {
   const found = new Map();
   const visit = (name, dependent) => {
     const folder = installedFolder(name, dependent);
-    const { version, dependencies = {} } = JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8'));
+    const { version, dependencies = {} } = readManifest(folder);
     if (found.get(name)?.version === version) return;
     if (found.has(name)) throw new Error(`The AWS SDK needs two versions of ${name}. Run pnpm dedupe.`);
     found.set(name, { folder, version });

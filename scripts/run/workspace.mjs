@@ -25,7 +25,7 @@ export function filesBelow(folder) {
     );
 }
 
-function readManifest(folder) {
+export function readManifest(folder) {
   return JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8'));
 }
 
