@@ -42,7 +42,7 @@ overrides:
   '@keyv/test-suite>sqlite3': '-'
   '@keyv/test-suite>vitest': '-'
 
-pnpmfileChecksum: sha256-kg7Fa5E8nGgbCejKc+Jgfh2468Ho1flQxsS49rVjU2w=
+pnpmfileChecksum: sha256-DYyqSudskBP879j3eNjznSrnvn95IPvLiNzZqgLOM2o=
 
 importers:
 

@@ -1,5 +1,5 @@
 import { cpSync, existsSync, mkdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { dirname, join, normalize } from 'node:path';
 
 import { compile, install } from '../run/set-up.mjs';
 import { root, rootManifest } from '../run/workspace.mjs';
@@ -31,7 +31,7 @@ export async function assemble() {
 export async function copyBuiltPackages(destination) {
   for (const { folder, manifest } of publicPackages()) {
     const target = join(destination, manifest.name);
-    for (const path of await packedFiles(folder, manifest)) cpSync(join(folder, path), join(target, path));
+    copyPackedFiles({ folder, manifest }, target);
     await packBundle(manifest, target);
     packPages(folder, target);
     packSdk(manifest, target);
@@ -44,12 +44,20 @@ const hasTools = () =>
   Object.keys(rootManifest.devDependencies).every((name) => existsSync(join(root, 'node_modules', name)));
 
 /**
- * The files that npm would pack of a package. `npm pack --dry-run` gives the same list, but first reads the whole tree of
- * dependencies for each package, which takes longer than the build. The library is loaded late, because a fresh clone lacks it.
+ * Copies the files that npm would pack of a package. npm's own library takes ten seconds to list them for all packages. An exclusion
+ * in `files` may have wildcards only at its start.
+ *
+ * @param {import('./public-packages.mjs').Package} source
+ * @param {string} target
  */
-async function packedFiles(folder, manifest) {
-  const { default: packlist } = await import('npm-packlist');
-  return packlist({ path: folder, package: manifest, isProjectRoot: true, edgesOut: new Map() });
+export function copyPackedFiles({ folder, manifest }, target) {
+  const included = manifest.files.filter((entry) => !entry.startsWith('!'));
+  const excluded = manifest.files.filter((entry) => entry.startsWith('!'));
+  const endings = excluded.map((entry) => normalize(entry.replace(/^![*/]*/, '')));
+  const filter = (path) => !endings.some((ending) => path.endsWith(ending));
+  for (const entry of ['package.json', 'README.md', ...included]) {
+    cpSync(join(folder, entry), join(target, entry), { recursive: true, filter });
+  }
 }
 
 /** Drops the scripts and dependencies. The root names all dependencies, and `workspace:` means nothing to npm. */

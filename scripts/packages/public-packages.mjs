@@ -2,7 +2,7 @@ import { catalogVersion, workspacePackages } from '../run/workspace.mjs';
 import { sdkName } from './aws-sdk.mjs';
 
 /**
- * @typedef {{ name: string, version: string, main?: string, exports?: Record<string, { import?: string }>, bin?: Record<string, string>, dependencies?: Record<string, string> }} Manifest
+ * @typedef {{ name: string, version: string, files: string[], main?: string, exports?: Record<string, { import?: string }>, bin?: Record<string, string>, dependencies?: Record<string, string> }} Manifest
  * @typedef {{ folder: string, manifest: Manifest }} Package
  */
 
