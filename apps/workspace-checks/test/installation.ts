@@ -1,6 +1,7 @@
 /** An empty folder outside the workspace, into which a user installs the project. */
 import { execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
+import { readdirSync, statSync } from 'node:fs';
 import { cp, mkdtemp, readFile, realpath, rm, writeFile } from 'node:fs/promises';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
@@ -27,6 +28,12 @@ export interface Installation {
 
 export const temporaryFolder = async (): Promise<string> =>
   realpath(await mkdtemp(join(tmpdir(), 'kv-installed-')));
+
+/** Returns the sorted paths of all files below a folder, relative to it. */
+export const filesBelow = (folder: string): string[] =>
+  readdirSync(folder, { recursive: true, encoding: 'utf8' })
+    .filter((path) => statSync(join(folder, path)).isFile())
+    .sort();
 
 /**
  * Creates an application without dependencies. Its registry for `@kv` is an empty server on loopback, so that no test can fetch somebody
@@ -79,12 +86,17 @@ export async function loadInstalledSdk({ folder }: Installation): Promise<Record
 
 /** Copies the project's current files, including uncommitted ones, into a new git repository. */
 export async function copyAsRepository(clone: string): Promise<void> {
-  const git = async (...words: string[]): Promise<string> => (await execute('git', words)).stdout;
   for (const file of projectFiles()) await cp(join(workspace, file), join(clone, file));
-  await git('init', '--quiet', '--initial-branch=main', clone);
-  await git('-C', clone, 'add', '--all');
+  await commitAll(clone);
+}
+
+/** Makes a git repository of a folder, with one commit. */
+export async function commitAll(folder: string): Promise<void> {
+  const git = (...words: string[]) => execute('git', ['-C', folder, ...words]);
+  await git('init', '--quiet', '--initial-branch=main');
+  await git('add', '--all');
   const author = ['-c', 'user.name=test', '-c', 'user.email=test@localhost'];
-  await git('-C', clone, ...author, 'commit', '--quiet', '--message=as it is');
+  await git(...author, 'commit', '--quiet', '--message=as it is');
 }
 
 /** Makes the tarball of `npm pack` from the workspace's build. The scripts are left out, because `prepare` would build again. */
@@ -134,9 +146,9 @@ export async function startInstalledCluster(
   };
 }
 
-/** Returns the environment without the variables that a package manager adds for its own scripts. */
+/** Returns the environment without the variables that a package manager adds for its own scripts, and without credentials for AWS. */
 function environmentOfAUser(): NodeJS.ProcessEnv {
   return Object.fromEntries(
-    Object.entries(process.env).filter(([name]) => !/^npm_|^NODE_(?!EXTRA_CA_CERTS)/i.test(name)),
+    Object.entries(process.env).filter(([name]) => !/^npm_|^AWS_|^NODE_(?!EXTRA_CA_CERTS)/i.test(name)),
   );
 }

@@ -1,21 +1,24 @@
-import { existsSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { copyFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { findFreePorts } from '@kv/local-cluster';
 
+import { assembledFolder, copyBuiltPackages } from '../../../scripts/packages/assemble.mjs';
 import { sdkVersions } from '../../../scripts/packages/aws-sdk.mjs';
 import { expectBundled } from './bundles.js';
 import {
   copyAsRepository,
   emptyApplication,
+  filesBelow,
   type Installation,
   loadInstalledSdk,
   type RunningCluster,
   startInstalledCluster,
   temporaryFolder,
 } from './installation.js';
+import { expectBackupToBucket } from './installed-backup.js';
 import { type LaterRegistry, startLaterRegistry } from './later-registry.js';
 import { brokenLinksBelow } from './links.js';
 import { workspace } from './project-files.js';
@@ -33,7 +36,7 @@ beforeAll(async () => {
   cleanUps.push(() => installation.remove());
   registry = await startLaterRegistry();
   cleanUps.push(() => registry.stop());
-  await installation.add(['--allow-git=root', `git+file://${clone}#main`], registry.environment);
+  await installation.add(['--allow-git=all', `git+file://${clone}#main`], registry.environment);
   cluster = await startInstalledCluster(installation, await findFreePorts(6));
   cleanUps.push(() => cluster.stop());
 }, 1_200_000);
@@ -107,6 +110,22 @@ describe('an install from git+file:///path/to/clone', () => {
     expect(await loadInstalledSdk(installation)).toEqual(sdkVersions());
   });
 
+  it('gives a kv that backs up to a bucket and restores from it', () =>
+    expectBackupToBucket(installation, cluster, 'environment'));
+
+  it('gives the code and the types that the workspace builds, although a later compiler has built them', async () => {
+    const built = await temporaryFolder();
+    cleanUps.push(() => rm(built, { recursive: true, force: true }));
+    await copyBuiltPackages(built);
+    const installed = join(installation.folder, 'node_modules/kv', assembledFolder);
+    const files = filesBelow(built);
+    expect(filesBelow(installed)).toEqual(files);
+    const differing = files.filter(
+      (file) => essenceOf(join(installed, file)) !== essenceOf(join(built, file)),
+    );
+    expect(differing).toEqual([]);
+  });
+
   it('gives packages whose pages have no broken link', () => {
     expect(brokenLinksBelow(join(installation.folder, 'node_modules/kv/dist'))).toEqual([]);
   });
@@ -116,3 +135,12 @@ describe('an install from git+file:///path/to/clone', () => {
     expect(existsSync(join(installation.folder, 'kv-data', 'node1'))).toBe(true);
   });
 });
+
+/** Returns the part of a file on which the two compilers must agree. */
+function essenceOf(file: string): unknown {
+  // They spell inferred types differently. A type that a compiler cannot find becomes `any`.
+  if (file.endsWith('.d.ts')) return /[:<|] ?any\b/.test(readFileSync(file, 'utf8'));
+  // Only one of them keeps redundant parentheses.
+  if (file.endsWith('.js')) return readFileSync(file, 'utf8').replaceAll(/[()]/g, '');
+  return undefined;
+}

@@ -6,6 +6,7 @@ import { stripVTControlCharacters } from 'node:util';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { findFreePorts } from '@kv/local-cluster';
 
+import { copyPackedFiles } from '../../../scripts/packages/assemble.mjs';
 import { sdkName, sdkVersions } from '../../../scripts/packages/aws-sdk.mjs';
 import { bundledPackages } from '../../../scripts/packages/bundle.mjs';
 import { publicPackages } from '../../../scripts/packages/public-packages.mjs';
@@ -13,13 +14,16 @@ import { expectBundled } from './bundles.js';
 import { javascriptBlocks, runReadmeExample, toCommonJs } from './example.js';
 import {
   emptyApplication,
+  filesBelow,
   type Installation,
   loadInstalledSdk,
   packExistingBuild,
+  runIn,
   type RunningCluster,
   startInstalledCluster,
   temporaryFolder,
 } from './installation.js';
+import { credentialSources, expectBackupToBucket } from './installed-backup.js';
 import { type LaterRegistry, laterVersion, startLaterRegistry } from './later-registry.js';
 import { workspace } from './project-files.js';
 
@@ -71,6 +75,19 @@ async function runExample(file: string, source: string) {
   return installation.run(process.execPath, [file], { KV_ENDPOINTS: cluster.endpoints, JOBS: '1' });
 }
 
+it('the tarball takes those files of each package that npm would pack', async () => {
+  const copies = await temporaryFolder();
+  cleanUps.push(() => rm(copies, { recursive: true, force: true }));
+  const script = `const manifest = require('./package.json');
+    require('npm-packlist')({ path: process.cwd(), package: manifest, isProjectRoot: true, edgesOut: new Map() })
+      .then((files) => console.log(JSON.stringify(files.sort())));`;
+  for (const each of manifests) {
+    const copy = join(copies, each.manifest.name);
+    copyPackedFiles(each, copy);
+    expect(filesBelow(copy)).toEqual(JSON.parse(await runIn(each.folder, process.execPath, ['-e', script])));
+  }
+}, 600_000);
+
 describe('npm install kv-0.13.0.tgz in an empty folder', () => {
   it('gives the client and the commands, and asks no registry for a package of the project', async () => {
     await runReadmeExample(installation, 'packages/client', cluster);
@@ -118,6 +135,11 @@ describe('an application with the tarball', () => {
   });
 
   it.each(['@kv/storage', '@kv/client'])('gives %s as a bundle', (name) => expectBundled(installation, name));
+
+  it.each(credentialSources)(
+    'backs up to a bucket and restores from it, with credentials from: %s',
+    (source) => expectBackupToBucket(installation, cluster, source),
+  );
 
   it('gives bundles whose entry points export the same names as the unbundled CommonJS', async () => {
     const entries = bundledPackages().flatMap(({ manifest }) =>
