@@ -81,7 +81,7 @@ jobs:
         working-directory: ${{ runner.temp }}
         run: |
           mkdir application && cd application && npm init -y
-          npm install --allow-git=root "git+$(node -p 'url.pathToFileURL(process.env.GITHUB_WORKSPACE).href')#$GITHUB_SHA"
+          npm install --allow-git=all "git+$(node -p 'url.pathToFileURL(process.env.GITHUB_WORKSPACE).href')#$GITHUB_SHA"
           node_modules/.bin/kv --version
 
   deploy:

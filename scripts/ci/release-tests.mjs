@@ -44,7 +44,7 @@ export const releaseTests = {
     'apps/workspace-checks/test/guide.test.ts',
     'apps/workspace-checks/test/installed-from-git.test.ts',
     'apps/workspace-checks/test/installed-packages.test.ts',
-    'apps/workspace-checks/test/installed-with-npm-12.test.ts',
+    'apps/workspace-checks/test/installed-with-each-npm.test.ts',
   ],
 
   simulations: [

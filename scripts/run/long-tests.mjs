@@ -13,7 +13,7 @@ export const longTests = [
   'apps/workspace-checks/test/installed-bundles.test.ts',
   'apps/workspace-checks/test/installed-from-git.test.ts',
   'apps/workspace-checks/test/installed-packages.test.ts',
-  'apps/workspace-checks/test/installed-with-npm-12.test.ts',
+  'apps/workspace-checks/test/installed-with-each-npm.test.ts',
   'apps/workspace-checks/test/storage-examples.test.ts',
   'examples/applications.test.mjs',
 
