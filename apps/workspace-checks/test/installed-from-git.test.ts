@@ -139,7 +139,7 @@ describe('an install from git+file:///path/to/clone', () => {
 /** Returns the part of a file on which the two compilers must agree. */
 function essenceOf(file: string): unknown {
   // They spell inferred types differently. A type that a compiler cannot find becomes `any`.
-  if (file.endsWith('.d.ts')) return /[:<|] ?any\b/.test(readFileSync(file, 'utf8'));
+  if (file.endsWith('.d.ts')) return readFileSync(file, 'utf8').match(/\bany\b/g)?.length;
   // Only one of them keeps redundant parentheses.
   if (file.endsWith('.js')) return readFileSync(file, 'utf8').replaceAll(/[()]/g, '');
   return undefined;
