@@ -41,6 +41,7 @@ describe('the HTTP port', () => {
         'kv_purged_records_total 0',
         'kv_queued_requests 0',
         'kv_member_up{member="node1"} 1',
+        'kv_failovers_total{member="node1"} 0',
         'kv_unreachable_partitions 0',
       ]),
     );
