@@ -28,7 +28,10 @@ export function answeredStream(
         },
         onSent: () => call.resume(),
         onEnd: () => call.end(),
-        drain: () => Promise.resolve(call.fail(new KvError('closed', 'the node is stopping'))),
+        drain: () => {
+          call.fail(new KvError('closed', 'the node is stopping'));
+          return Promise.resolve();
+        },
       };
     },
   };
