@@ -1,9 +1,12 @@
 import { subscribe, unsubscribe } from 'node:diagnostics_channel';
 
 import { describe, expect, it } from '@jest/globals';
+import { KvError } from '@kv/errors';
 
-import type { ConnectionEvent, KvClientOptions } from '../src/index.js';
-import { members, routed } from './routed-client.js';
+import { type ConnectionEvent, KvClient, type KvClientOptions } from '../src/index.js';
+import { backoffMsFirst } from '../src/limits.js';
+import { createFakeCluster } from './fake-cluster.js';
+import { members, ringOf, routed } from './routed-client.js';
 
 const owners = members.slice(0, 3);
 
@@ -46,12 +49,12 @@ describe('after an idle time (rule 76)', () => {
     expect(result[1]).toBe('w');
   });
 
-  it.each<KvClientOptions>([{ consistency: 'one' }, { coordinating: false }])(
+  it.each<KvClientOptions>([{ consistency: 'one' }, { coordinating: false }, { timeoutMs: 99 }])(
     'a get with %j waits for a check',
     async (options) => {
       const { client, run } = await idle(options);
       const { methods } = await run(() => client.get('k'));
-      expect(methods).toEqual(['status', 'get']);
+      expect([methods[0], methods.at(-1)]).toEqual(['status', 'get']);
     },
   );
 
@@ -61,6 +64,16 @@ describe('after an idle time (rule 76)', () => {
     const { result, tookMs } = await run(() => client.get('k'));
     expect(result).toBe('v');
     expect(tookMs).toBeLessThanOrEqual(100);
+  });
+
+  it('a get is retried without a pause if two owners disagree and the first turns out to be sick', async () => {
+    const { cluster, client, run } = await idle();
+    for (const [index, owner] of owners.entries())
+      cluster.node(owner).shows = () => ({ member: index + 1, identity: Buffer.from(owner) });
+    cluster.faults.get.push({ fail: new KvError('unavailable', 'this node is cut off') });
+    const { result, methods, tookMs } = await run(() => client.get('k'));
+    expect([result, methods.filter((method) => method === 'get')]).toEqual(['v', ['get', 'get']]);
+    expect(tookMs).toBeLessThan(backoffMsFirst / 2);
   });
 
   it.each(owners)('none of many gets is sent to the frozen node %s as its coordinator', async (frozen) => {
@@ -77,6 +90,28 @@ describe('after an idle time (rule 76)', () => {
     expect(result).toBe('v');
     expect(tookMs).toBeLessThan(150);
   });
+});
+
+it.each([
+  { endpoint: 'a:1', way: 'on its stream', isStreamUsed: true },
+  { endpoint: 'proxy:1', way: 'by its status', isStreamUsed: false },
+])('the node at $endpoint is checked $way', async ({ endpoint, isStreamUsed }) => {
+  const cluster = createFakeCluster();
+  cluster.describeResponse = ringOf(3);
+  let streamedChecks = 0;
+  const connect = (address: string) => {
+    const connection = cluster.ports.transport!.connect(address);
+    connection.check = (request, call) => {
+      streamedChecks += 1;
+      return connection.status(request, call);
+    };
+    return connection;
+  };
+  const client = new KvClient(endpoint, { routing: false }, { ...cluster.ports, transport: { connect } });
+  cluster.faults.get.push({ slowMs: 200 });
+  await cluster.settle(client.get('k'));
+  expect(cluster.calls.filter(({ method }) => method === 'status').length).toBeGreaterThan(1);
+  expect(streamedChecks > 0).toBe(isStreamUsed);
 });
 
 it('nodes that are all a little slow are not checked in a circle', async () => {

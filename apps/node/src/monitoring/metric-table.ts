@@ -90,7 +90,7 @@ export const metricTable: Readonly<Record<string, Plain | Labelled>> = {
     'member',
   ],
   kv_failovers_total: [
-    'Counts how often this node has left a member that was unreachable, frozen or sick, however briefly.',
+    'Counts how often this node has left a member that was stopped, unreachable, frozen or sick.',
     (f) => Object.fromEntries(f.members.map(({ id, number }) => [id, f.peerStates.of(number).failovers])),
     'member',
   ],

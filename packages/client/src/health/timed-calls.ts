@@ -19,11 +19,12 @@ export class TimedCalls {
     this.#timers = timers;
   }
 
+  /** An address that no member has may be a proxy, where an open stream of checks would hold a further connection to a node. */
   async check(contact: Contact, request: CheckRequest): Promise<CheckResponse> {
-    const { connection, member, queue } = contact;
-    const response = await this.run<CheckResponse>(
-      contact,
-      (call) => connection.check?.(request, call) ?? connection.status(request, call),
+    const { endpoint, connection, member, queue } = contact;
+    const isDirect = member.health?.cluster.addresses.includes(endpoint) === true;
+    const response = await this.run<CheckResponse>(contact, (call) =>
+      isDirect && connection.check ? connection.check(request, call) : connection.status(request, call),
     );
     if (response.crowded === true) member.roundTrip.rest(queue.nowMs());
     return response;
