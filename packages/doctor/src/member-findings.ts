@@ -64,7 +64,7 @@ function quorumsOf(cluster: Cluster, nodes: readonly Examined[]): Quorums {
 function refusalFinding({ status: { id, refused } }: Examined, silent: readonly Silent[]): Finding {
   return problem(
     `${id} holds the only copy of ${refused!.partitions.length} partitions, and it is damaged`,
-    'Their keys are refused, and so are ranges, watches and backups. If its log says that the disk cannot read a file, mend the disk and restart the node. Otherwise start every member, and then run `kv recover`, which keeps the intact keys and says what may be lost before it asks.',
+    'Their keys are refused, and so are ranges, watches and backups. No member can join or leave. If its log says that the disk cannot read a file, mend the disk and restart the node. Otherwise start every member, and then run `kv recover`, which keeps the intact keys and says what may be lost before it asks.',
     recoveryRemedies(silent),
   );
 }

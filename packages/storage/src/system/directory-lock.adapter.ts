@@ -301,7 +301,7 @@ async function readOwner(path: string, ports: LockPorts): Promise<Owner | undefi
     'corrupt',
     isRestOfOurs(text)
       ? `${path} is damaged and does not say which process has the directory: remove it if none has`
-      : `${path} is not a lock of this store: the directory belongs to another program`,
+      : `${path} is not a lock of this store: the directory belongs to another program. If it does hold a store, and no process has that open, remove the file`,
   );
 }
 
