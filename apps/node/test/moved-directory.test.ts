@@ -141,7 +141,7 @@ async function startWithEngine(dataDirectory: string) {
   });
 
   it.each([
-    ['of another program', 'mine', /belongs to another program$/],
+    ['of another program', 'mine', /belongs to another program.*remove the file$/],
     ['that is empty', '', /remove it if none has$/],
   ])('refuses a LOCK %s without the advice to start anew', async (_, content, message) => {
     fs.mkdirSync(data);
