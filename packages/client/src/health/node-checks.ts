@@ -140,7 +140,10 @@ export class NodeChecks {
    */
   #checkAnother(
     overdue: Contact,
-    { beganAtMs, roundBeganAtMs }: { readonly beganAtMs: number; readonly roundBeganAtMs: number | undefined },
+    {
+      beganAtMs,
+      roundBeganAtMs,
+    }: { readonly beganAtMs: number; readonly roundBeganAtMs: number | undefined },
   ): void {
     const other = this.#ports.endpoints.alternativeTo(overdue);
     if (other === undefined || other.member.heardAtMs > (roundBeganAtMs ?? Infinity)) return;
