@@ -55,9 +55,9 @@ export class DistanceChecks {
   #check(contact: Contact): void {
     const endpoints = this.#endpoints;
     endpoints.check(contact).then(
-      ({ sick }) => {
+      ({ sick, crowded }) => {
         const hasLeft = sick === true && endpoints.leave(contact, errorOf(unwell));
-        if (!hasLeft && contact.member.roundTrip.awaitsConfirmation) this.#check(contact);
+        if (!hasLeft && crowded !== true && contact.member.roundTrip.awaitsConfirmation) this.#check(contact);
       },
       () => undefined, // Late operations find a silent node.
     );

@@ -43,6 +43,7 @@ export class NodeChecks {
   readonly #ports: NodeChecksPorts;
   readonly #calls: TimedCalls;
   readonly #running = new Map<Member, Check>();
+  readonly #warned = new Set<Member>();
   #isClosed = false;
 
   constructor(ports: NodeChecksPorts) {
@@ -112,10 +113,17 @@ export class NodeChecks {
 
   /** Makes a node probe its peers, and asks which it cannot reach. Unlike a check, this leads to no verdict on that node, which may be busy. */
   warn(contact: Contact): void {
-    this.#calls.check(contact, { probe: true }).then(
-      (status) => this.#leaveUnreachable(status),
-      () => undefined,
-    );
+    const { member } = contact;
+    // A node that has not answered the last warning would not answer another one sooner.
+    if (this.#warned.has(member)) return;
+    this.#warned.add(member);
+    void this.#calls
+      .check(contact, { probe: true })
+      .then(
+        (status) => this.#leaveUnreachable(status),
+        () => undefined,
+      )
+      .finally(() => this.#warned.delete(member));
   }
 
   /** Resolves once the check in flight was answered or has failed. */
