@@ -62,14 +62,16 @@ describe('a sick node (rule 76)', () => {
     expect(tookMs < 500).toBe(isSoon);
   });
 
-  it('makes the other nodes probe three times, and their silence causes no verdict', async () => {
+  it('makes the other nodes probe three times, or once if they are silent, which causes no verdict', async () => {
     const { cluster, client, asked, freeze } = await timedCluster();
     const from = cluster.calls.length;
     freeze('c:1');
     cluster.faults.increment.push({ slowMs: 3_000 });
     expect(await cluster.settle(client.increment('n'))).toBe(1);
-    const calls = cluster.calls.slice(from).filter(({ endpoint }) => endpoint === 'c:1');
-    expect(calls).toMatchObject([1, 2, 3].map(() => ({ method: 'status', request: { probe: true } })));
+    const callsAt = (node: string) => cluster.calls.slice(from).filter(({ endpoint }) => endpoint === node);
+    const warning = { method: 'status', request: { probe: true } };
+    expect(callsAt('b:1')).toMatchObject([warning, warning, warning]);
+    expect(callsAt('c:1')).toMatchObject([warning]);
     expect(asked()).toEqual([{ method: 'increment', endpoint: 'a:1' }]);
   });
 
