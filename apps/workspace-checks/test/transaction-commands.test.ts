@@ -136,21 +136,22 @@ describe('after a coordinator has died between its prepares', () => {
       if ((await client.explain(`${prefix}${index}`)).replicas[0]!.member === id) return `${prefix}${index}`;
   }
 
-  /** Kills the coordinator while it waits for the other node, and returns whether it had prepared its own keys by then. */
-  async function abandonCommit(ownKeys: string[], waitMs: number): Promise<boolean> {
+  /** Kills the coordinator after it has prepared its own keys, and before it gives up on the other node. */
+  async function abandonCommit(ownKeys: string[]): Promise<void> {
     const writes = [...ownKeys, await keyOwnedBy('b', 'other')].map((key) => put(key, 'never committed'));
     const [coordinator, writer] = [cluster.nodes[0]!, cluster.client()];
-    await writer.getMany(writes.map(({ key }) => key));
+    // A client fetches the ring during its second operation. Without the ring it might send the commit to the other node.
+    for (const { key } of writes) await writer.get(key);
     cluster.cutOff('b');
     const commit = writer.commit({ writes }).catch(() => undefined);
-    await ticking.sleep(waitMs);
+    await ticking.sleep(50);
     coordinator.kill();
     await Promise.all([writer.close(), commit]);
     await coordinator.start();
     cluster.heal('b');
     await coordinator.serving();
     const explanations = await Promise.all(ownKeys.map((key) => client.explain(key)));
-    return explanations.every(({ replicas }) => replicas[0]!.state === 'intent');
+    expect(explanations.map(({ replicas }) => replicas[0]!.state)).toEqual(ownKeys.map(() => 'intent'));
   }
 
   beforeAll(async () => {
@@ -161,7 +162,7 @@ describe('after a coordinator has died between its prepares', () => {
     }
     keysOnNode = (await client.status(cluster.endpoints[0]!)).keys;
     const ownKeys = [...keys.values()].flatMap(({ old, added }) => [old, added]);
-    for (let waitMs = 50; !(await abandonCommit(ownKeys, waitMs));) waitMs += 50;
+    await abandonCommit(ownKeys);
   });
 
   it('kv explain shows the intent until a read has ended its transaction', async () => {
