@@ -180,6 +180,7 @@ const defaults = {
   ttlMs: 0,
   omitPrevious: false,
   omitValue: false,
+  recordBytesMax: 0,
   tombstone: false,
   leads: false,
   replicaOnly: false,
@@ -210,6 +211,7 @@ function flat({ id, timeoutMs, ...requests }: Operation): OperationFields {
   return plain({
     ...defaults,
     ...asked,
+    recordBytesMax: requests.replicaRead?.recordBytesMax ?? 0,
     urgent,
     replicaOnly,
     ignoreQuota,
@@ -234,6 +236,7 @@ function plain({ id, timeoutMs, request, ...asked }: OperationFields): Operation
     ttlMs: asked.ttlMs,
     omitPrevious: asked.omitPrevious,
     omitValue: asked.omitValue,
+    recordBytesMax: asked.recordBytesMax,
     tombstone: asked.tombstone,
     leads: asked.leads,
     replicaOnly: asked.replicaOnly,

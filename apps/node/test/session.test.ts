@@ -112,6 +112,21 @@ describe('a session over gRPC', () => {
     expect(none!.serverTime).toBeGreaterThan(put!.put!.version!.timestamp);
   });
 
+  it('leaves out the value of a record above the limit of a read, and tells its size', async () => {
+    const { send, next } = openSession();
+    const [key, value] = [bytes('a'), Buffer.alloc(1_000)];
+    send({ operations: [{ id: 1, put: { key, value } }] });
+    await next(1);
+    send({
+      operations: [500, 2_000, 0].map((recordBytesMax, id) => ({ id, replicaRead: { key, recordBytesMax } })),
+    });
+    expect((await next(3)).map(({ replicaRead }) => replicaRead)).toMatchObject([
+      { value: bytes(''), valueBytes: 1_000 },
+      { value, valueBytes: undefined },
+      { value, valueBytes: undefined },
+    ]);
+  });
+
   it('stores in its own copy, as a version that it reserved', async () => {
     const { send, next } = openSession();
     const key = bytes('a');

@@ -156,12 +156,13 @@ export function createFakeCluster(seed = 1): FakeCluster {
     const known = nodes.get(endpoint);
     if (known !== undefined) return known;
     const member = nodes.size + 1;
-    const shows = ({ key, omitValue }: ReplicaReadRequest) => {
+    const shows = ({ key, omitValue, recordBytesMax = Infinity }: ReplicaReadRequest) => {
       const name = key.toString('latin1');
       const value = stored.get(name);
       if (value === undefined) return { member };
       const identity = Buffer.from(`${name}=${Buffer.from(value).toString('latin1')}`);
       const version = { timestamp: newest.get(name) ?? serverTime(endpoint), node: 65_536 };
+      if (value.length > recordBytesMax) return { member, identity, version, valueBytes: value.length };
       return omitValue ? { member, identity } : { member, identity, version, value: Buffer.from(value) };
     };
     const stores = (request: ReplicaWriteRequest) => ({

@@ -36,6 +36,37 @@ describe('after an idle time (rule 76)', () => {
     });
   });
 
+  it.each([0, 1])(
+    'a large value comes from a coordinator, without a check, if owner %i answers last',
+    async (last) => {
+      const { cluster, client, run } = await idle();
+      const result = 'v'.repeat(20_000);
+      cluster.stored.set('k', Buffer.from(result));
+      cluster.faults.replicaRead.push(...[0, 1].map((owner) => ({ slowMs: owner === last ? 2 : 1 })));
+      expect(await run(() => client.get('k'))).toMatchObject({
+        result,
+        methods: ['replicaRead', 'replicaRead', 'get'],
+      });
+      expect(await run(() => client.get('k'))).toMatchObject({
+        result,
+        methods: ['replicaRead', 'replicaRead'],
+      });
+    },
+  );
+
+  it.each([
+    ['0.9.0', 'status'],
+    ['0.12.0', 'status'],
+    ['0.13.0', 'replicaRead'],
+  ])('a get at nodes of release %s begins with %s', async (version, method) => {
+    const { cluster, run } = await idle();
+    for (const owner of owners) cluster.node(owner).version = version;
+    const client = new KvClient(owners, {}, cluster.ports);
+    for (let round = 0; round < 3; round += 1) await run(() => client.get('k'));
+    await cluster.timers.advanceAsync(3_000);
+    expect((await run(() => client.get('k'))).methods[0]).toBe(method);
+  });
+
   it('the first write after such a get waits for a check, and the second does not', async () => {
     const { client, run } = await idle();
     await run(() => client.get('k'));

@@ -43,6 +43,7 @@ export interface OperationFields {
   readonly reserve: boolean;
   readonly ignoreQuota: boolean;
   readonly replicaOnly: boolean;
+  readonly recordBytesMax: number;
   readonly tombstone: boolean;
   readonly leads: boolean;
   readonly twin: number;
@@ -100,6 +101,7 @@ class OperationReader implements OperationFields {
   reserve: boolean = false;
   ignoreQuota: boolean = false;
   replicaOnly: boolean = false;
+  recordBytesMax: number = 0;
   tombstone: boolean = false;
   leads: boolean = false;
   twin: number = 0;
@@ -189,6 +191,7 @@ class OperationReader implements OperationFields {
     this.reserve = false;
     this.ignoreQuota = false;
     this.replicaOnly = false;
+    this.recordBytesMax = 0;
     this.tombstone = false;
     this.leads = false;
     this.twin = 0;
@@ -345,6 +348,9 @@ class OperationReader implements OperationFields {
           break;
         case 16:
           this.omitValue = wire.bool();
+          break;
+        case 24:
+          this.recordBytesMax = wire.uint32();
           break;
         default:
           wire.skip(tag);

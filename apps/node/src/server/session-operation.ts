@@ -132,7 +132,7 @@ export class Submitted
   readonly ttlMs: number;
   readonly consistency: ConsistencyLevel;
   readonly wantPrevious: boolean;
-  readonly omitsValue: boolean;
+  omitsValue: boolean;
   readonly ignoreQuota: boolean;
   readonly operationId: Uint8Array;
   readonly lowerBound: number;
@@ -144,6 +144,7 @@ export class Submitted
   readonly update: Update | undefined;
   commit: CommitRequest | undefined = undefined;
   readonly #reserves: boolean;
+  readonly #recordBytesMax: number;
   readonly #kind: OperationKind;
   readonly #host: OperationHost;
   /** The bytes that the load shedder counts for this operation. They are 0 before it begins, and after it has ended. */
@@ -185,6 +186,7 @@ export class Submitted
     this.secondReplica = fields.twin;
     this.update = kind.updateOf?.(fields);
     this.#reserves = fields.reserve;
+    this.#recordBytesMax = fields.recordBytesMax;
     this.#kind = kind;
     this.#host = host;
   }
@@ -284,7 +286,9 @@ export class Submitted
 
   resolve(result: unknown): void {
     this.#giveBack();
-    const valueBytes = this.omitsValue ? 0 : (this.#kind.valueBytes?.(result as never) ?? 0);
+    const foundBytes = this.#kind.valueBytes?.(result as never) ?? 0;
+    if (this.#recordBytesMax > 0 && foundBytes > this.#recordBytesMax) this.omitsValue = true;
+    const valueBytes = this.omitsValue ? 0 : foundBytes;
     const { client } = this;
     if (client !== undefined && this.#isUnforeseen())
       client.unforeseenBytes = ((client.unforeseenBytes ?? 0) + valueBytes) >> 1;

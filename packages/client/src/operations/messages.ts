@@ -26,6 +26,7 @@ export class ReplicaReadMessage implements ReplicaReadRequest {
   constructor(
     readonly key: Buffer,
     readonly omitValue: boolean,
+    readonly recordBytesMax?: number,
   ) {}
 }
 

@@ -19,6 +19,13 @@ export const calmConditions: Readonly<Record<string, Condition>> = {
   'calm-import': { ...busy, begin: startImport },
   'calm-burst': { ...busy, begin: sendBurst },
   'calm-4mb-values': { ...busy, hasLargeValues: true, begin: writeLargeValues },
+  // One transfer of the value takes 80 ms.
+  'calm-idle-download': {
+    ...calm,
+    variants: ['lan'],
+    figuresMax: { 'idle-get ms': 120 },
+    begin: downloadNowAndThen,
+  },
   'calm-pauses': { ...calm, begin: collectGarbage },
   'calm-jitter-export': withJitter(exportAll),
   'calm-jitter-rebuild': withJitter(rebuild),
@@ -56,6 +63,18 @@ function writeLargeValues({ cluster, load }: SceneParts): void {
   load.repeat(async () => {
     await load.measure('large-put', () => client.put('image', image));
     await cluster.world.sleep(500);
+  });
+}
+
+/** A client outside the nodes' zones, on a line of 20 Mbit/s, reads 200 kB after each idle time. */
+async function downloadNowAndThen({ cluster, client, load }: SceneParts): Promise<void> {
+  const reader = cluster.connect('office');
+  cluster.network.uplinks.limit('office', 20);
+  await client.put('catalogue', 'v'.repeat(200_000));
+  for (let round = 0; round < 3; round += 1) await reader.has('catalogue');
+  load.repeat(async () => {
+    await cluster.world.sleep(onsetMs);
+    await load.measure('idle-get', () => reader.get('catalogue'));
   });
 }
 

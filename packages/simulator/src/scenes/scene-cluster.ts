@@ -113,8 +113,9 @@ export class SceneCluster {
     if (!isServing) throw new Error(`${machine.id} does not serve a minute after its start`);
   }
 
+  /** @param zone No node stands in `office`. */
   connect<K extends AnyEncoding = 'utf8', V extends AnyEncoding = 'utf8'>(
-    zone: Zone,
+    zone: Zone | 'office',
     options?: KvClientOptions<K, V>,
   ): KvClient<K, V> {
     const number = this.processesByClient.size;
@@ -136,7 +137,7 @@ export class SceneCluster {
     return [from, to].every((end) => this.machines.some(({ host }) => host === end));
   }
 
-  #zoneOption(zone: Zone): { zone?: Zone } {
+  #zoneOption(zone: string): { zone?: string } {
     return this.layout.knowsZones ? { zone } : {};
   }
 }

@@ -356,6 +356,8 @@ export interface ReplicaReadRequest {
   key: Buffer;
   /** The response leaves out the value. A node before release 0.9 then leaves out the version too. */
   omitValue: boolean;
+  /** If the stored record is larger, the response is that of omit_value; 0 = no limit. A node before release 0.13 ignores this. */
+  recordBytesMax?: number | undefined;
 }
 
 export interface ReplicaReadResponse {
@@ -3033,6 +3035,7 @@ export const FenceResponse = {
 class ReplicaReadRequestFields implements ReplicaReadRequest {
   key: ReplicaReadRequest["key"] = noBytes;
   omitValue: ReplicaReadRequest["omitValue"] = false;
+  recordBytesMax: ReplicaReadRequest["recordBytesMax"] = undefined;
 }
 
 function createBaseReplicaReadRequest(): ReplicaReadRequest {
@@ -3046,6 +3049,9 @@ export const ReplicaReadRequest = {
     }
     if (message.omitValue !== false) {
       writer.uint32(16).bool(message.omitValue);
+    }
+    if (message.recordBytesMax !== undefined) {
+      writer.uint32(24).uint32(message.recordBytesMax);
     }
     return writer;
   },
@@ -3071,6 +3077,13 @@ export const ReplicaReadRequest = {
 
           message.omitValue = reader.bool();
           continue;
+        case 3:
+          if (tag !== 24) {
+            break;
+          }
+
+          message.recordBytesMax = reader.uint32();
+          continue;
       }
       if ((tag & 7) === 4 || tag === 0) {
         break;
@@ -3087,6 +3100,7 @@ export const ReplicaReadRequest = {
     const message = createBaseReplicaReadRequest();
     message.key = object.key ?? noBytes;
     message.omitValue = object.omitValue ?? false;
+    message.recordBytesMax = object.recordBytesMax ?? undefined;
     return message;
   },
 };
