@@ -50,11 +50,30 @@ export const crowdConditions: Readonly<Record<string, Condition>> = {
   ),
   // With half of their time in use, the nodes have little room for the checks that a pause causes.
   'crowd-busy-pause': { ...crowdCondition(active, pause), cpuCostFactor: 2 },
+  // A read from another region takes at least 70 ms.
+  'crowd-finds-near-node': {
+    variants: ['regions'],
+    cpuCostFactor: 0.3,
+    duringMs: 2_000,
+    figuresMax: { 'crowd ms': 15 },
+    begin: startWithoutZone,
+  },
 };
 
 function pause({ cluster, node }: SceneParts): Promise<void> {
   node.pause(300);
   return cluster.world.sleep(300);
+}
+
+/** Within a second 300 clients start, which have to measure the nodes to find the one in their region. */
+async function startWithoutZone({ cluster, load }: SceneParts): Promise<void> {
+  const clients = 300;
+  for (let count = 0; count < clients; count += 1) {
+    const client = cluster.connect('near', { zone: undefined });
+    load.add('crowd', 1, (random) => client.get(rareKey('row', random), { consistency: 'one' }));
+    await cluster.world.sleep(1_000 / clients);
+  }
+  await cluster.world.sleep(recoveryMs);
 }
 
 /** The phase `onset` holds the disturbance and the recovery from it, so `during` shows whether that recovery is complete. */
