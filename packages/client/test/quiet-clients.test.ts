@@ -36,21 +36,35 @@ describe('after an idle time (rule 76)', () => {
     });
   });
 
-  it.each([0, 1])(
-    'a large value comes from a coordinator, without a check, if owner %i answers last',
-    async (last) => {
+  it('a large value comes from a coordinator at once, also after a small get, and then from two owners', async () => {
+    const { cluster, client, run } = await idle();
+    const result = 'v'.repeat(20_000);
+    cluster.stored.set('large', Buffer.from(result));
+    await run(() => client.get('k'));
+    cluster.faults.replicaRead.push(undefined, 'hang');
+    expect(await run(() => client.get('large'))).toMatchObject({
+      result,
+      methods: ['replicaRead', 'replicaRead', 'status', 'get'],
+      tookMs: 0,
+    });
+    expect(await run(() => client.get('large'))).toMatchObject({
+      result,
+      methods: ['replicaRead', 'replicaRead'],
+    });
+  });
+
+  it.each([
+    [1, 0],
+    [4, 4],
+  ])(
+    'of %i values of 5 kB that are read together, %i come from a coordinator',
+    async (length, coordinated) => {
       const { cluster, client, run } = await idle();
-      const result = 'v'.repeat(20_000);
-      cluster.stored.set('k', Buffer.from(result));
-      cluster.faults.replicaRead.push(...[0, 1].map((owner) => ({ slowMs: owner === last ? 2 : 1 })));
-      expect(await run(() => client.get('k'))).toMatchObject({
-        result,
-        methods: ['replicaRead', 'replicaRead', 'get'],
-      });
-      expect(await run(() => client.get('k'))).toMatchObject({
-        result,
-        methods: ['replicaRead', 'replicaRead'],
-      });
+      const keys = Array.from({ length }, (_, index) => `k${index}`);
+      for (const key of keys) cluster.stored.set(key, Buffer.alloc(5_000, key));
+      const { result, methods } = await run(() => client.getMany(keys));
+      expect(result).toEqual(keys.map((key) => key.repeat(2_500)));
+      expect(methods.filter((method) => method === 'get')).toHaveLength(coordinated);
     },
   );
 
@@ -78,6 +92,14 @@ describe('after an idle time (rule 76)', () => {
     const { client, run } = await idle();
     const { result } = await run(() => Promise.all([client.put('k', 'w'), client.get('k')]));
     expect(result[1]).toBe('w');
+  });
+
+  it('a get that has waited for one check does not skip that of a second owner', async () => {
+    const { client, run } = await idle();
+    const { methods } = await run(() =>
+      Promise.all([client.get('k', { consistency: 'one' }), client.get('k')]),
+    );
+    expect(methods.filter((method) => method !== 'status')).toEqual(['get', 'get']);
   });
 
   it.each<KvClientOptions>([{ consistency: 'one' }, { coordinating: false }, { timeoutMs: 99 }])(
