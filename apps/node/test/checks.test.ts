@@ -9,15 +9,13 @@ import { channelTo, clientsOf, startGrpcNode } from './grpc-node.js';
 let node: Node;
 let channel: Channel;
 let frozenAtMs: number | undefined;
-let loopDelayMs: number;
 beforeEach(async () => {
-  loopDelayMs = 0;
   frozenAtMs = undefined;
   const clock = {
     nowMs: () => ticking.clock.nowMs(),
     monotonicMs: () => frozenAtMs ?? ticking.clock.monotonicMs(),
   };
-  ({ node } = await startGrpcNode({}, { clock, loopDelay: { currentMs: () => loopDelayMs } }));
+  ({ node } = await startGrpcNode({}, { clock }));
   channel = channelTo(node);
 });
 afterEach(async () => {
@@ -40,18 +38,14 @@ describe('the call Check', () => {
     expect(answers[0]!.serverTime).toBeGreaterThanOrEqual(serverTime);
   });
 
-  it('says that the node is crowded only while it is busy and gets over twenty checks in a moment', async () => {
+  it('says that the node is crowded after twenty checks in a moment, and not later', async () => {
     const crowdedOf = async (count: number) => {
       const flags = [];
       for await (const { crowded } of clientsOf(channel).cluster.check(requests(count))) flags.push(crowded);
       return flags;
     };
     frozenAtMs = ticking.clock.monotonicMs();
-    loopDelayMs = 5;
     expect((await crowdedOf(21)).indexOf(true)).toBe(20);
-    loopDelayMs = 4;
-    expect(await crowdedOf(1)).toEqual([undefined]);
-    loopDelayMs = 5;
     frozenAtMs = undefined;
     await ticking.sleep(200);
     expect(await crowdedOf(1)).toEqual([undefined]);

@@ -2,17 +2,15 @@
 import type { HybridLogicalClock } from '@kv/hlc';
 import type { CheckRequest, CheckResponse } from '@kv/proto';
 import type { Health } from '@kv/replication';
-import { nearerByMs } from '@kv/streams';
 
 import { crowdedChecks, crowdedWindowMs } from '../limits.js';
 import type { PeerStates } from '../membership/liveness/peer-state.js';
 import type { ViewKeeper } from '../membership/views/view-keeper.js';
-import type { Clock, LoopDelay } from '../ports.js';
+import type { Clock } from '../ports.js';
 
 export interface CheckPorts {
   readonly hlc: HybridLogicalClock;
   readonly clock: Clock;
-  readonly loopDelay?: LoopDelay | undefined;
   readonly views: ViewKeeper;
   readonly health: Health;
   readonly peerStates: PeerStates;
@@ -24,10 +22,8 @@ export interface CheckPorts {
 }
 
 export function createCheck(ports: CheckPorts): (request: CheckRequest) => CheckResponse {
-  const { hlc, clock, loopDelay, views, health, isServing } = ports;
+  const { hlc, clock, views, health, isServing } = ports;
   const countCheck = recentCounter(clock);
-  // A shorter delay does not pass for distance, so it causes no further measurements. New clients need theirs to find the nearest node.
-  const isBusy = (): boolean => (loopDelay?.currentMs() ?? 0) >= nearerByMs;
   return ({ probe }) => {
     if (probe === true) health.probeNow();
     return {
@@ -36,7 +32,7 @@ export function createCheck(ports: CheckPorts): (request: CheckRequest) => Check
       sick: health.sickness !== undefined,
       serverTime: hlc.wallTime(),
       unreachable: unreachableOf(ports),
-      crowded: (countCheck() > crowdedChecks && isBusy()) || undefined,
+      crowded: countCheck() > crowdedChecks || undefined,
     };
   };
 }

@@ -49,7 +49,7 @@ export function createServices(options: NodeOptions, ports: NodePorts, sources: 
   const cluster = {
     ...createClusterService(
       { identity, durability, version: softwareVersion() },
-      { ...parts, changes, clock, loopDelay, members, isServing, vitals, explain, audit },
+      { ...parts, changes, clock, members, isServing, vitals, explain, audit },
     ),
     ...createUsageService({ ...parts, sampler, members, timers }),
   };

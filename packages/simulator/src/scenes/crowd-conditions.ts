@@ -73,7 +73,8 @@ async function startWithoutZone({ cluster, load }: SceneParts): Promise<void> {
     load.add('crowd', 1, (random) => client.get(rareKey('row', random), { consistency: 'one' }));
     await cluster.world.sleep(1_000 / clients);
   }
-  await cluster.world.sleep(recoveryMs);
+  // The nodes have asked the crowd to put off its measurements for five seconds.
+  await cluster.world.sleep(5_000 + recoveryMs);
 }
 
 /** The phase `onset` holds the disturbance and the recovery from it, so `during` shows whether that recovery is complete. */
