@@ -41,7 +41,7 @@ export const transactionProfiles = {
   'transactions-leftovers': {
     ...racing,
     scanShare: 0,
-    staged: ['staged-lost-coordinator', 'staged-lost-decisions'],
+    staged: ['staged-lost-coordinator', 'staged-lost-decisions', 'staged-stranded-intent'],
   },
   /** Only scripted commits run. Nothing is purged, because a purge floor would make their late steps take ballots. */
   'transactions-rivals': {

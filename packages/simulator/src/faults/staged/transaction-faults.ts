@@ -64,6 +64,20 @@ export async function loseCoordinator(stage: Stage): Promise<Undo> {
   return stage.end;
 }
 
+/** Rule 56: a commit fails, and so does the settle of its first intent. Nobody reads that key afterwards. */
+export async function strandIntent(stage: Stage): Promise<Undo> {
+  const key = `serial-${Math.round(stage.nowMs)}`;
+  const steps = [stage.holdSteps('prepare', twinOf(key)), stage.holdSteps('settle', key)];
+  const commit = { checks: [], written: [key, twinOf(key)] };
+  const committing = stage.probes.run([{ kind: 'commit', key, commit, abandonMs: 100 }]);
+  for (const step of steps) {
+    await stage.sleep(200);
+    step.fail();
+  }
+  await committing;
+  return stage.end;
+}
+
 /** Rule 52: transactions are decided, but their coordinators do not learn that. */
 export async function loseDecisions(stage: Stage): Promise<Undo> {
   stage.loseAnswers('decide');
