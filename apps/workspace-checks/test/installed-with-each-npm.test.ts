@@ -104,15 +104,15 @@ describe('npm 12', () => {
 /** Installs a version of npm, and returns the variables that make commands use it. */
 async function fetchNpm(version: keyof typeof toolsByNpm): Promise<Environment> {
   const tools = join(scratch, `npm-${version}`);
-  const packages = [`npm@${version}`, ...toolsByNpm[version]];
-  await runIn(scratch, 'npm', ['install', '--no-audit', '--prefer-offline', '--prefix', tools, ...packages]);
   const environment = {
     PATH: [join(tools, 'node_modules/.bin'), process.env['PATH']].join(delimiter),
-    // npm looks for this file beside its Node, and would miss the machine's registry, proxy and certificates.
+    // npm looks for this file beside its Node, or below `--prefix`, and would miss the machine's registry, proxy and certificates.
     npm_config_globalconfig: (await runIn(scratch, 'npm', ['config', 'get', 'globalconfig'])).trim(),
     npm_config_prefer_offline: 'true',
     npm_config_audit: 'false',
   };
+  const packages = [`npm@${version}`, ...toolsByNpm[version]];
+  await runIn(scratch, 'npm', ['install', '--prefix', tools, ...packages], environment);
   expect(await runIn(scratch, 'npm', ['--version'], environment)).toBe(`${version}\n`);
   return environment;
 }
