@@ -80,7 +80,13 @@ const bugs: [string, RegExp, (client: Client) => void][] = [
 ];
 
 test.each(bugs)('the checks catch a planted bug: %s', async (_, violation, plant) => {
-  expect((await runGateways(3, plant)).violations).toContainEqual(expect.stringMatching(violation));
+  // Any change of timing decides anew which seeds have the race that a bug needs.
+  const violations: string[] = [];
+  for (const seed of [3, 4, 5, 1, 2]) {
+    violations.push(...(await runGateways(seed, plant)).violations);
+    if (violations.length > 0) break;
+  }
+  expect(violations).toContainEqual(expect.stringMatching(violation));
 });
 
 test('the checks catch a planted bug: a kept collection counts as current without a new read of its version', async () => {
