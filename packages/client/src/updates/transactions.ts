@@ -41,9 +41,7 @@ export function createTransactions<K extends AnyEncoding, V extends AnyEncoding>
     random,
     timeoutMsDefault,
     loadRemark: (timeoutMs) => entries.loadRemark(timeoutMs),
-    encodeKey: (key) => keyBytes(keys, key),
-    encodeValue: (value) => valueBytes(values, value),
-    decodeValue: (bytes) => values.decode(bytes, 'value'),
+    ...transactionCodecs({ keys, values }),
     expiryOf: (lifetime) => {
       const ttlMs = checkedLifetimeMs(lifetime, nowMs);
       return ttlMs === undefined || ttlMs === 0
@@ -60,4 +58,15 @@ export function createTransactions<K extends AnyEncoding, V extends AnyEncoding>
     read: (key, bounds) => entries.read(key, bounds),
     commit: (commit, bounds) => entries.commit(commit, bounds),
   });
+}
+
+export function transactionCodecs<K extends AnyEncoding, V extends AnyEncoding>({
+  keys,
+  values,
+}: Pick<ResolvedOptions<K, V>, 'keys' | 'values'>) {
+  return {
+    encodeKey: (key: Encodable<K>): Buffer => keyBytes(keys, key),
+    encodeValue: (value: Encodable<V>): Buffer => valueBytes(values, value),
+    decodeValue: (bytes: Uint8Array): Decoded<V> => values.decode(bytes, 'value'),
+  };
 }

@@ -20,7 +20,7 @@ import type { Clock, TimePorts } from '../ports.js';
  * Once it has ended, every read throws the reason: it was closed, it has outgrown `bytesMax`, or the right to read has gone.
  */
 export interface Mirror<Key, K, V> extends Iterable<[key: K, value: V]>, Disposable {
-  /** Returns the value of a key, or `undefined`. Pass the whole key, including its prefix. */
+  /** Returns the value of a key, or `undefined`. Pass the key as for the client's or namespace's `get`, including the mirrored prefix. */
   get(key: Key): V | undefined;
   getEntry(key: Key): ValueEntry<V> | undefined;
   has(key: Key): boolean;
