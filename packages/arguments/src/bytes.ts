@@ -5,7 +5,7 @@ import { isUint8Array } from 'node:util/types';
 import { KvError } from '@kv/errors';
 
 /** Names what is being encoded, for error messages. */
-export type Subject = 'key' | 'value' | 'prefix';
+export type Subject = 'key' | 'value' | 'prefix' | 'gt' | 'gte' | 'lt' | 'lte' | 'after';
 
 /** Also recognizes a Uint8Array of another realm (`vm`, jsdom, jest), for which `instanceof` fails. */
 export function isBytes(value: unknown): value is Uint8Array {

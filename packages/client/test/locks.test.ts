@@ -126,14 +126,21 @@ describe('a lock', () => {
     expect(cluster.stored.size).toBe(0);
   });
 
+  it('says at its time-out that another client holds it', async () => {
+    const { client, other, settle } = twoClients();
+    await settle(other.lock('l'));
+    await expect(settle(client.lock('l', { timeoutMs: 200 }))).rejects.toThrow('found it held by another');
+  });
+
   it('is waited for through an outage, until the time-out, and no longer than the client is open', async () => {
     const { cluster, client, other, pass, settle } = twoClients({ timeoutMs: 100 });
     await settle(other.put('l', 'theirs'));
     await expect(settle(client.lock('l', { timeoutMs: 200 }))).rejects.toMatchObject({
       code: 'timeout',
       reason: 'lock-not-acquired',
-      message: expect.stringContaining('found it held by another'),
+      message: expect.stringContaining('its key holds ordinary data, and not a lock'),
     });
+    expect(await settle(client.tryLock('l'))).toBeUndefined();
     cluster.faults.putIf.push(undefined, ...many(refused));
     const waiters = Promise.allSettled([client.lock('l'), client.lock('l')]);
     await pass(2_000);

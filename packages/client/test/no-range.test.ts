@@ -62,3 +62,13 @@ it('putMany keeps inherited options for an entry with its own expiry', async () 
   await cluster.settle(client.putMany([{ key: 'k', value: 'v', ttlMs: 5 }], options));
   expect(cluster.calls.at(-1)!.request).toMatchObject({ consistency: ConsistencyLevel.ALL, ttlMs: 5 });
 });
+
+it.each(['prefix', 'gt', 'gte', 'lt', 'lte'])('a range names the option %s if it is null', (name) => {
+  expect(() => filled().client.keys({ [name]: null })).toThrow(new RegExp(`^${name}: .* not null`));
+});
+
+it('a scan names the option after if it is null', async () => {
+  const { client } = filled();
+  expect(() => client.scan({ after: null as never })).toThrow(/^after: /);
+  await expect(client.scan({ after: null as never, ordered: true }).next()).rejects.toThrow(/^after: /);
+});

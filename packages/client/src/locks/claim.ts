@@ -10,7 +10,7 @@ import { elapsedMs, longAgo, type Moment, momentOf } from '../moment.js';
 import type { Bounds } from '../operations/base-operation.js';
 import type { Clock, Random } from '../ports.js';
 import type { StoredEntries } from '../updates/stored-entries.js';
-import { newLockValue } from './lock-value.js';
+import { isLockEntry, newLockValue } from './lock-value.js';
 
 export interface ClaimPorts {
   readonly entries: StoredEntries;
@@ -35,6 +35,8 @@ export class Claim {
   readonly leaseMs: number;
   /** The version of the entry with this claim's value, as last seen. It is undefined if there is no such entry. */
   version: Version | undefined;
+  /** Whether the entry that was last in the way is not a lock. */
+  isBlockedByData = false;
   readonly #terms: ClaimTerms;
   readonly #value: Buffer;
   readonly #ports: ClaimPorts;
@@ -101,6 +103,7 @@ export class Claim {
     }
     this.version = undefined;
     if (current === undefined) return { is: 'other', expiresInMs: 0 };
+    this.isBlockedByData = !isLockEntry(current);
     const expiresInMs = (current.expiresAtMs || Infinity) - physicalMs(serverTime as Timestamp);
     return { is: 'other', expiresInMs };
   }

@@ -14,3 +14,9 @@ it.each([[/^tmp:/], [[]], [new Set(['tmp:1'])], [new Map()], [new Date(0)], [Pro
     await store.close();
   },
 );
+
+it.each(['prefix', 'gt', 'gte', 'lt', 'lte'])('a store names the option %s if it is null', async (name) => {
+  const store = await open(':memory:');
+  await expect(store.clear({ [name]: null })).rejects.toThrow(new RegExp(`^${name}: .* not null`));
+  await store.close();
+});

@@ -67,11 +67,11 @@ export class RangeReader<KeyEncoding extends AnyEncoding, ValueEncoding extends 
   #scanOf({ prefix, gt, gte, lt, lte, reverse }: RangeOptions<EncodableBy<KeyEncoding>>): ScanOptions {
     const { codecs } = this.#parts;
     return {
-      prefix: codecs.encodeBound(prefix),
-      after: codecs.encodeBound(gt),
-      from: codecs.encodeBound(gte),
-      before: codecs.encodeBound(lt),
-      through: codecs.encodeBound(lte),
+      prefix: codecs.encodeBound(prefix, 'prefix'),
+      after: codecs.encodeBound(gt, 'gt'),
+      from: codecs.encodeBound(gte, 'gte'),
+      before: codecs.encodeBound(lt, 'lt'),
+      through: codecs.encodeBound(lte, 'lte'),
       reverse,
     };
   }

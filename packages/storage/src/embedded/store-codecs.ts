@@ -1,6 +1,6 @@
 import { Buffer } from 'node:buffer';
 
-import { bytesOf } from '@kv/arguments';
+import { bytesOf, type Subject } from '@kv/arguments';
 
 import type { ReadableMemory } from '../memory/readable-memory.js';
 import type { AnyEncoding, DecodedBy, EncodableBy, StoreCodec } from './encodings.js';
@@ -60,8 +60,8 @@ export class StoreCodecs<KeyEncoding extends AnyEncoding, ValueEncoding extends 
   }
 
   /** Returns a copy of an encoded range bound. It may have any length, because it is never stored. */
-  encodeBound(key: EncodableBy<KeyEncoding> | undefined): Uint8Array | undefined {
-    return key === undefined ? undefined : new Uint8Array(bytesOf(this.#keys.plain(key, 'key'), 'key'));
+  encodeBound(key: EncodableBy<KeyEncoding> | undefined, name: Subject): Uint8Array | undefined {
+    return key === undefined ? undefined : new Uint8Array(bytesOf(this.#keys.plain(key, name), name));
   }
 
   encodeValue(value: EncodableBy<ValueEncoding>): Uint8Array {
