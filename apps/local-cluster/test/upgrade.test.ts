@@ -36,6 +36,7 @@ const stage = createStage();
     it('clients of today use its nodes', async () => {
       const client = cluster.todaysClient;
       await useEverything(client, 'client of today');
+      await useEverything(client.namespace('tenant', 1), 'client of today');
       // The old nodes lack these operations, and the error says that a newer release is needed.
       const needed = { code: 'unimplemented', message: expect.stringContaining('newer release') };
       await expect(orderedKeys(client, '')).rejects.toMatchObject(needed);

@@ -1,10 +1,10 @@
 import { expect } from '@jest/globals';
-import type { KvClient } from '@kv/client';
+import type { Namespace } from '@kv/client';
 
 import { inFlight, range } from './in-flight.js';
 
 /** Every operation that all releases have, one at a time and many at once: clients send them in different ways. */
-export async function useEverything(client: KvClient, prefix: string): Promise<void> {
+export async function useEverything(client: Namespace, prefix: string): Promise<void> {
   for (const width of [1, 100]) {
     const keys = range(width === 1 ? 150 : 300).map((index) => `${prefix}/${width}/${index}`);
     await inFlight(width, keys, (key) => client.put(key, 'first', { ttlMs: 3_600_000 }));
@@ -25,14 +25,14 @@ export async function useEverything(client: KvClient, prefix: string): Promise<v
   }
 }
 
-export async function scannedKeys(client: KvClient, prefix: string): Promise<string[]> {
+export async function scannedKeys(client: Namespace, prefix: string): Promise<string[]> {
   const keys = [];
   for await (const { key } of client.scan({ prefix })) keys.push(key);
   return keys.sort();
 }
 
 /** Lists keys in order, which the first release cannot do. */
-export async function orderedKeys(client: KvClient, prefix: string): Promise<string[]> {
+export async function orderedKeys(client: Namespace, prefix: string): Promise<string[]> {
   const keys = [];
   for await (const key of client.keys({ prefix })) keys.push(key);
   return keys;

@@ -3,6 +3,7 @@ import {
   deleteKey,
   type KvClient,
   type KvError,
+  type Namespace,
   type Transaction,
   type TypedClient,
   type unknown,
@@ -90,6 +91,22 @@ export async function transactions(client: KvClient<'utf8', 'binary'>): Promise<
     totals.in(tx).put('b', cart);
   });
   is<number | undefined>()(await carts.transaction((tx) => totals.in(tx).get('b')));
+}
+
+export async function namespaces(
+  client: KvClient<'utf8', 'binary'>,
+  id?: string,
+): Promise<Namespace<'utf8', 'binary'>> {
+  const tenant = client.namespace('tenant', 7);
+  is<Namespace<'utf8', 'binary'>>()(tenant.namespace('project'));
+  is<TypedClient<Cart>>()(tenant.typed<Cart>());
+  is<Uint8Array | undefined>()(await tenant.typed<Cart>().transaction((tx) => tenant.in(tx).get('a')));
+
+  // @ts-expect-error The id may be missing.
+  client.namespace('tenant', id);
+  // @ts-expect-error Only the client owns the connections.
+  await Promise.resolve(tenant.close);
+  return client;
 }
 
 export async function schemas(client: KvClient): Promise<void> {
