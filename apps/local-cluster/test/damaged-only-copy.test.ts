@@ -1,4 +1,4 @@
-/** Follows "A damaged only copy" of docs/OPERATING.md on a real node. */
+/** Follows "A damaged only copy" of docs/TROUBLESHOOTING.md on a real node. */
 import { mkdir, readdir, readFile, rename, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 

@@ -1,4 +1,4 @@
-/** What docs/OPERATING.md promises of health, clocks, disks, backups and Kubernetes, on nodes within this process. */
+/** What the manual promises of health, clocks, disks, backups and Kubernetes, on nodes within this process. */
 import { afterEach, describe, expect, it, jest } from '@jest/globals';
 import { createMemoryFileSystem, type MemoryFileSystem } from '@kv/testing';
 

@@ -64,3 +64,8 @@ it('each alert is in MONITORING.md with its severity, and has a case for promtoo
   const tested = found(readDeployFile('prometheus/alerts.test.yaml'), /(?<=- alertname: )\w+/g);
   expect(tested.sort()).toEqual(rules.map(({ alert }) => alert).sort());
 });
+
+it('the first table of TROUBLESHOOTING.md has a remedy for each alert', () => {
+  const [table] = readDeployFile('../docs/TROUBLESHOOTING.md').split('\n## ');
+  expect(found(table!, /\bKv\w+/g).sort()).toEqual(rules.map(({ alert }) => alert).sort());
+});
