@@ -112,7 +112,7 @@ const features = { hasUpdates: true, hasTransactions: true };
   });
 });
 
-/** With TLS the release loses operations on frame sockets, so its nodes and its client turn them off, as UPGRADING.md says. */
+/** With TLS the release loses operations on frame sockets, so its nodes and its client turn them off, as OLD-RELEASES.md says. */
 async function startSecured(stage: Stage, released: Released): Promise<ReleasedCluster> {
   const cluster = await startSecuredCluster(stage, {
     createNode: (options) =>

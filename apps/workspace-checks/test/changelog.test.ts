@@ -8,11 +8,11 @@ import { workspace } from './project-files.js';
 const read = (file: string): string => readFileSync(join(workspace, file), 'utf8');
 const changelog = read('CHANGELOG.md');
 
-it('the changelog has a section with the commit of each release in the compatibility tests, newest first', () => {
+it('the changelog names the commit of each release in the compatibility tests, newest first', () => {
   const releases = read('apps/local-cluster/test/released.ts').matchAll(/Release = '([\da-f]{8})/g);
   const tested = [...releases].map(([, commit]) => commit);
-  const sections = changelog.matchAll(/^## [\d.]+\n\nCommit `([\da-f]+)`/gm);
-  const listed = [...sections].map(([, commit]) => commit);
+  const commits = changelog.matchAll(/^(?:Commit|\|.*\|) `([\da-f]+)`/gm);
+  const listed = [...commits].map(([, commit]) => commit);
   expect(tested).not.toEqual([]);
   expect(listed).toEqual(tested.reverse());
 });
