@@ -8,6 +8,7 @@ import {
 } from '@kv/cli-core';
 import type { Command } from 'commander';
 
+import { isDestination } from './backup/open-destination.js';
 import {
   type Act,
   type ActOffline,
@@ -15,7 +16,6 @@ import {
   type OfflineContext,
   wholeNumber,
 } from './command.js';
-import { isDestination } from './backup/destination.js';
 import { restore, restoreDry, type RestoreOptions } from './backup/restore.js';
 import { messageOf, sentenceOf, UnreadableInputError, UsageError } from './errors.js';
 import { type ExitCode, exitCodes } from './exit-code.js';

@@ -4,8 +4,9 @@ import { kindOf } from '../records/check-records.js';
 import { ExportSource } from '../records/export-source.js';
 import { formatTime } from '../terminal/format.js';
 import { catalogOf, pointOfExport } from './catalog.js';
+import { storeChecked } from './checked-files.js';
 import type { Destination } from './destination.js';
-import { fileLengthMax, storeChecked } from './files.js';
+import { fileLengthMax } from './files.js';
 import type { KeptSpan } from './kept-span.js';
 import type { SourceCluster } from './source-cluster.js';
 

@@ -6,12 +6,13 @@ import { type ExitCode, exitCodes } from '../exit-code.js';
 import { formatTime } from '../terminal/format.js';
 import { addExport, type BackupContext, noKeys, textOfAdded } from './add-export.js';
 import { catalogOf, newestPoint } from './catalog.js';
-import { type Destination, withDestination } from './destination.js';
+import type { Destination } from './destination.js';
 import { isTimely, type Mark } from './files.js';
 import { Follower } from './follower.js';
 import { keepMsOf, KeptSpan, textOfKeep } from './kept-span.js';
 import { runList, runVerify } from './list-command.js';
 import { serveMetrics } from './metrics-port.js';
+import { withDestination } from './open-destination.js';
 import { prune } from './retention.js';
 import { SourceCluster } from './source-cluster.js';
 

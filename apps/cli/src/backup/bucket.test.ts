@@ -11,7 +11,8 @@ import { afterEach, beforeEach, expect, it, jest } from '@jest/globals';
 import { systemIo } from '../system-io.js';
 // Loading the library here keeps that time out of the first test.
 import './bucket.js';
-import { type Destination, withDestination } from './destination.js';
+import type { Destination } from './destination.js';
+import { withDestination } from './open-destination.js';
 
 type Answer = (response: ServerResponse) => void;
 

@@ -14,7 +14,8 @@ import {
   type Series,
   spansOf,
 } from './catalog.js';
-import { DamagedFileError, markReachMs } from './files.js';
+import { DamagedFileError } from './checked-files.js';
+import { markReachMs } from './files.js';
 import { isSameLead } from './labels.js';
 import type { Listing } from './listing.js';
 

@@ -1,12 +1,19 @@
 import { messageOf } from '../errors.js';
+import type { CliIo } from '../io.js';
 import { counted } from '../terminal/format.js';
-import type { BackupContext } from './add-export.js';
 import { catalogOf, exportsIn, labelAt, pointsOf } from './catalog.js';
-import { checksumOf, numbered, readChecked } from './files.js';
+import { readChecked } from './checked-files.js';
+import type { Destination } from './destination.js';
+import { checksumOf, numbered } from './files.js';
 import type { Listing } from './listing.js';
+import type { SourceCluster } from './source-cluster.js';
 import { duration } from './times.js';
 
-type Context = Pick<BackupContext, 'cluster' | 'destination' | 'io'>;
+interface Context {
+  readonly cluster: SourceCluster;
+  readonly destination: Destination;
+  readonly io: CliIo;
+}
 
 export interface Keeping {
   /** It is infinite for `--keep forever`, and while the record cannot be read. */

@@ -15,10 +15,11 @@ import {
   type Span,
   spansOf,
 } from './catalog.js';
-import { listAll, withDestination } from './destination.js';
-import { type DamagedFileError, readEach } from './files.js';
+import { type DamagedFileError, readEach } from './checked-files.js';
+import { listAll } from './destination.js';
 import { newestRecordsIn } from './kept-span.js';
 import type { Listing } from './listing.js';
+import { withDestination } from './open-destination.js';
 
 export function runList(context: OfflineContext, name: string): Promise<ExitCode> {
   return withDestination({ name, io: context.io }, async (destination) => {

@@ -6,9 +6,9 @@ import { expect, it } from '@jest/globals';
 import fc from 'fast-check';
 
 import { catalogOf, missingIn, pointsIn, pointsOf } from './catalog.js';
-import { removeDeletedEnds } from './destination.js';
 import { numbered } from './files.js';
 import { Listing } from './listing.js';
+import { removeDeletedEnds } from './open-destination.js';
 
 const seriesName = (series: number) => `changes-20270101T000000Z-cluster1-0000000${series}`;
 const nameOf = (number: number, atMs = 1_800_000_000_000, series = 0) =>

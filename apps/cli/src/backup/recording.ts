@@ -9,6 +9,7 @@ import { sentenceOf } from '../errors.js';
 import { bytesField, recordFields } from '../record-line.js';
 import type { BackupContext } from './add-export.js';
 import { catalogOf } from './catalog.js';
+import { storeChecked } from './checked-files.js';
 import {
   fileLengthMax,
   isTimely,
@@ -16,7 +17,6 @@ import {
   markReachMs,
   type SealedFile,
   type SeriesWriter,
-  storeChecked,
 } from './files.js';
 import type { Label } from './labels.js';
 

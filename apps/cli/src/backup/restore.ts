@@ -15,7 +15,7 @@ import type { CommandContext, OfflineContext } from '../command.js';
 import { sentenceOf } from '../errors.js';
 import { type ExitCode, exitCodes } from '../exit-code.js';
 import { formatTime } from '../terminal/format.js';
-import { withDestination } from './destination.js';
+import { withDestination } from './open-destination.js';
 import { openState, type StoredState } from './stored-state.js';
 import { timeMsOf } from './times.js';
 

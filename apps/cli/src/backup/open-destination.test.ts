@@ -5,7 +5,7 @@ import { join, resolve } from 'node:path';
 import { expect, it } from '@jest/globals';
 
 import { systemIo } from '../system-io.js';
-import { isDestination, withDestination } from './destination.js';
+import { isDestination, withDestination } from './open-destination.js';
 
 const io = systemIo(new AbortController().signal);
 const placeOf = (name: string) =>
