@@ -8,19 +8,7 @@ import { checkedServerTls, KvError } from '@kv/client';
 
 import { handshakeMs, lingerMs } from '../limits.js';
 import type { ListenTls, ResolvedOptions } from '../options.js';
-import type { ResolvedPorts, Timers } from '../ports.js';
-
-export interface Listener {
-  readonly port: number;
-  /** All open sockets, including those that are still in their TLS handshake. */
-  readonly sockets: ReadonlySet<Socket>;
-  /** Returns when the certificate expires that the next client would get, in Unix milliseconds. A listener without TLS lacks this. */
-  readonly certificateExpiresAtMs?: (() => number) | undefined;
-  /** Stops accepting connections. */
-  close(): void;
-  /** Accepts connections again after `close`, at the same address. Only `closeInOutage` needs it. */
-  reopen?(): Promise<unknown>;
-}
+import type { Listener, ResolvedPorts, Timers } from '../ports.js';
 
 /**
  * Sockets may be half-open, because a client may close its side after its last command and still wait for the replies. Keep-alive detects

@@ -5,8 +5,9 @@ import { Counter, Gauge, Registry } from 'prom-client';
 
 import { handshakeMs } from '../limits.js';
 import type { ResolvedOptions } from '../options.js';
+import type { Listener } from '../ports.js';
 import type { Shared } from '../session/session.js';
-import { type Listener, listenOn } from './listener.js';
+import { listenOn } from './listener.js';
 
 const scrapersMax = 64;
 

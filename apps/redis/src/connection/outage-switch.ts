@@ -1,5 +1,5 @@
+import type { Listener } from '../ports.js';
 import type { Connection } from './connection.js';
-import type { Listener } from './listener.js';
 
 /** Makes the gateway look like a Redis that is away, for as long as the cluster has no quorum. */
 export class OutageSwitch {

@@ -8,8 +8,9 @@ import { expiryMsMax, importPipelineBytesMax } from '../limits.js';
 import { encode, encodeString, type TypeName } from '../values/encoding.js';
 import { Refusal, type SourceCommand } from './connection.js';
 import { KeySizer } from './key-sizer.js';
+import { tooLarge } from './room.js';
 import type { Source } from './source.js';
-import { askAbout, type SourceKey, storedItems, tooLarge } from './source-key.js';
+import { askAbout, type SourceKey, storedItems } from './source-key.js';
 
 const reads: Readonly<Record<string, (name: Buffer) => SourceCommand>> = {
   string: (name) => ['get', name],

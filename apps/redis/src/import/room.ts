@@ -6,7 +6,8 @@ import { formatBytes } from '@kv/cli-core';
 import { valueBytesMax } from '@kv/client';
 
 import { importFreeBytesMin, importPipelineBytesMax } from '../limits.js';
-import { tooLarge } from './source-key.js';
+
+export const tooLarge = `its value would have more than ${valueBytesMax} bytes`;
 
 /** The source also needs memory for the connection, and 24 KiB of statistics for each kind of command that it runs for the first time. */
 const reserveBytes = 256 * 1024;

@@ -1,5 +1,3 @@
-import { valueBytesMax } from '@kv/client';
-
 import { parseDouble } from '../commands/floats.js';
 import { Refusal } from './connection.js';
 import type { Requests, Source } from './source.js';
@@ -15,8 +13,6 @@ export interface SourceKey {
   /** Says why the key cannot move. */
   problem: string | undefined;
 }
-
-export const tooLarge = `its value would have more than ${valueBytesMax} bytes`;
 
 /** Sends a command for each key that has no problem yet. A refusal becomes the key's problem. */
 export function askAbout(

@@ -7,7 +7,8 @@ import { isArray, isRefusal, nullArray, type Reply } from '../resp/reply.js';
 import { beyondCommit, TooManyKeys } from '../store/failures.js';
 import type { Action, Alone } from './command.js';
 import type { Session } from './session.js';
-import { haveChanged, isUnchanged, type Watched } from './watches.js';
+import type { Watched } from './transaction.js';
+import { haveChanged, isUnchanged } from './watches.js';
 
 /**
  * Joins the steps of an MSET or a transaction into one, which runs only if no watched key has changed. With `--allow-non-atomic` they run

@@ -7,7 +7,8 @@ import { atomically } from './atomic.js';
 import { type Action, type Alone, nowOrLater } from './command.js';
 import { publishing } from './publish-commands.js';
 import type { Session } from './session.js';
-import { versionsOf, type Watched } from './watches.js';
+import type { Watched } from './transaction.js';
+import { versionsOf } from './watches.js';
 
 export function multi(_: Words, { transaction }: Session): Plan {
   if (transaction.isOpen) throw new CommandError('ERR MULTI calls can not be nested');

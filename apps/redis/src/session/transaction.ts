@@ -5,7 +5,12 @@ import { nameOf, type Plan } from '../commands/step.js';
 import { commandBytesMax, queuedCommandsMax, wordOverheadBytes } from '../limits.js';
 import { refusal } from '../resp/errors.js';
 import { bulk } from '../resp/reply.js';
-import type { Watched } from './watches.js';
+
+/** A watched key with the version that WATCH read. The version is `undefined` if the key was absent. */
+export interface Watched {
+  readonly key: Buffer;
+  readonly version: Version | undefined;
+}
 
 /** What EXEC carries out. */
 export interface Queued {

@@ -4,12 +4,7 @@ import type { Turn } from '../commands/turn.js';
 import { pipelinedKeysMax } from '../limits.js';
 import { type Entry, isSameVersion } from '../values/value.js';
 import type { Session } from './session.js';
-
-/** A watched key with the version that WATCH read. The version is `undefined` if the key was absent. */
-export interface Watched {
-  readonly key: Buffer;
-  readonly version: Version | undefined;
-}
+import type { Watched } from './transaction.js';
 
 export async function haveChanged(
   watched: readonly Watched[],
