@@ -2,15 +2,21 @@
  * Keeps a client's preference for near nodes right (protocol rules 75 and 76). Operations alone cannot do that. A node that is passed over gets none, so it never shows
  * that it is near after all. And a preferred node answers reads at ONE at once, even while it is cut off from its peers.
  */
+import type { KvError } from '@kv/errors';
+import type { CheckResponse } from '@kv/proto';
 import { nearerByMs } from '@kv/streams';
 
-import type { EndpointPool } from '../discovery/endpoint-pool.js';
 import { heardMsMax, slowByMs } from '../limits.js';
+import type { ClientState } from './client-state.js';
 import type { Contact, Member } from './member.js';
 import { nearestByDistance } from './nearness.js';
 import { errorOf, unwell } from './sickness.js';
 
-type Endpoints = Pick<EndpointPool, 'client' | 'check' | 'leave'>;
+interface Endpoints {
+  readonly client: ClientState;
+  check(contact: Contact): Promise<CheckResponse>;
+  leave(contact: Contact, cause: KvError): boolean;
+}
 
 export class DistanceChecks {
   readonly #endpoints: Endpoints;
