@@ -2,8 +2,9 @@ import { describe, expect, it, jest } from '@jest/globals';
 import { createMemoryFileSystem } from '@kv/testing';
 import fc from 'fast-check';
 
-import type { ScanOptions, StorageEngine } from '../src/engine/engine.js';
+import type { StorageEngine } from '../src/engine/engine.js';
 import { KeyOrder } from '../src/memory/key-order/key-order.js';
+import type { ScanOptions } from '../src/memory/key-order/key-range.js';
 import { readRecords } from '../src/record/record.js';
 import { bytesOf, openOn, recordOf, textOf } from './engine-harness.js';
 

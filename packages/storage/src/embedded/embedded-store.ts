@@ -11,8 +11,10 @@ import type { Clock, Timers } from '../ports.js';
 import { tombstoneFlag } from '../record/record-layout.js';
 import { Appender, deletion, type Mutation } from './appender.js';
 import {
+  type BatchOperation,
   checkOperation,
   conditionOfDelete,
+  type DeleteIfOptions,
   expiryOf,
   expiryOfIncrement,
   expiryOfPut,
@@ -20,6 +22,10 @@ import {
   gone,
   listOf,
   nothing,
+  type PutIfOptions,
+  type PutOptions,
+  type RangeOptions,
+  type UpdateOptions,
 } from './call-options.js';
 import {
   type Commit,
@@ -27,32 +33,19 @@ import {
   EmbeddedTransactions,
   type Transaction,
 } from './embedded-transactions.js';
-import { EmbeddedUpdates } from './embedded-updates.js';
+import { type ConditionalResult, EmbeddedUpdates } from './embedded-updates.js';
 import { EmbeddedView } from './embedded-view.js';
 import { EmbeddedWatches, type WatchPorts } from './embedded-watches.js';
 import type { AnyEncoding, DecodedBy, EncodableBy } from './encodings.js';
 import { RangeReader } from './range-reader.js';
 import { quiet, quietly, quietRejection } from './refusals.js';
-import type {
-  BatchOperation,
-  Change,
-  ConditionalResult,
-  DeleteIfOptions,
-  KvStore,
-  KvView,
-  PutIfOptions,
-  PutOptions,
-  RangeOptions,
-  UpdateOptions,
-  ValueEntry,
-  ValueOrDeletion,
-} from './store.js';
+import type { KvStore, KvView } from './store.js';
 import { StoreCodecs } from './store-codecs.js';
 import type { Entries } from './store-entries.js';
 import type { ResolvedStoreOptions } from './store-options.js';
-import { entryAt, valueBytesAt } from './stored-entry.js';
+import { entryAt, valueBytesAt, type ValueEntry } from './stored-entry.js';
 import { type TypedParts, TypedStore, type ValueEncoder } from './typed-store.js';
-import { Updater } from './updater.js';
+import { type Change, Updater, type ValueOrDeletion } from './updater.js';
 
 type Conditional<ValueEncoding extends AnyEncoding> = Promise<ConditionalResult<DecodedBy<ValueEncoding>>>;
 

@@ -5,9 +5,16 @@ import type { Version } from '@kv/hlc';
 import type { LocalEngine } from '../engine/local-engine.js';
 import type { AnyEncoding, DecodedBy } from './encodings.js';
 import { refusalOf } from './refusals.js';
-import type { ConditionalResult, ValueEntry } from './store.js';
 import type { ValueCodec, ValueDecoder } from './store-codecs.js';
-import { entryAt, valueBytesAt, versionAt } from './stored-entry.js';
+import { entryAt, valueBytesAt, type ValueEntry, versionAt } from './stored-entry.js';
+
+/**
+ * `previous` is the value that was replaced, and `current` is the entry that failed the condition. Both are
+ * undefined for an absent key.
+ */
+export type ConditionalResult<Value> =
+  | { readonly applied: true; readonly version: Version; readonly previous: Value | undefined }
+  | { readonly applied: false; readonly current: ValueEntry<Value> | undefined };
 
 /** The store's internal access to an encoded key. */
 export interface KeyAccess {

@@ -2,8 +2,9 @@ import { afterEach, beforeEach, describe, expect, it, jest } from '@jest/globals
 import { createManualClock, createMemoryFileSystem, type ManualClock } from '@kv/testing';
 import fc from 'fast-check';
 
+import type { RangeOptions } from './call-options.js';
 import { open } from './open.js';
-import type { KvStore, KvView, RangeOptions } from './store.js';
+import type { KvStore, KvView } from './store.js';
 
 // Many small cases: on a busy machine they take longer than the default allows.
 jest.setTimeout(60_000);

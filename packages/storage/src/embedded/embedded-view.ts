@@ -3,13 +3,13 @@ import { KvError } from '@kv/errors';
 import type { LocalEngine } from '../engine/local-engine.js';
 import type { Found, FrozenState } from '../memory/frozen-state.js';
 import type { Clock, Timers } from '../ports.js';
-import { listOf } from './call-options.js';
+import { listOf, type RangeOptions } from './call-options.js';
 import type { AnyEncoding, DecodedBy, EncodableBy } from './encodings.js';
 import { RangeReader } from './range-reader.js';
-import type { KvView, RangeOptions, ValueEntry } from './store.js';
+import type { KvView } from './store.js';
 import type { StoreCodecs } from './store-codecs.js';
 import type { Entries } from './store-entries.js';
-import { entryAt } from './stored-entry.js';
+import { entryAt, type ValueEntry } from './stored-entry.js';
 
 /** A frozen state of the engine with encodings and a clock. */
 export class EmbeddedView<

@@ -1,11 +1,10 @@
-import type { ScanOptions } from '../engine/engine.js';
+import type { ScanOptions } from '../memory/key-order/key-range.js';
 import type { KeyView } from '../memory/key-order/key-view.js';
 import { integer } from '../options.js';
 import type { Clock, Timers } from '../ports.js';
 import type { RecordView } from '../record/record.js';
-import { checkRange } from './call-options.js';
+import { checkRange, type RangeOptions } from './call-options.js';
 import type { AnyEncoding, DecodedBy, EncodableBy } from './encodings.js';
-import type { RangeOptions } from './store.js';
 import type { StoreCodecs } from './store-codecs.js';
 import { createEntries, type Entries } from './store-entries.js';
 

@@ -4,8 +4,15 @@ import type { ReadableMemory } from '../memory/readable-memory.js';
 import { stampAt } from '../memory/records/record-words.js';
 import { wordOf } from '../memory/records/segment.js';
 import type { AnyEncoding, DecodedBy } from './encodings.js';
-import type { ValueEntry } from './store.js';
 import type { ValueDecoder } from './store-codecs.js';
+
+export interface ValueEntry<Value> {
+  readonly value: Value;
+  /** Every write of the key, including a touch, gives it a greater version. */
+  readonly version: Version;
+  /** The expiry time in Unix milliseconds, or undefined if the key never expires. */
+  readonly expiresAtMs: number | undefined;
+}
 
 export function entryAt<ValueEncoding extends AnyEncoding>(
   memory: ReadableMemory,

@@ -19,25 +19,27 @@ import type { Version } from '@kv/hlc';
 import type { Watch, WatchOptions } from '@kv/watch';
 
 import type { Clock } from '../ports.js';
-import { conditionOfDelete, expiryOfPut, gone, listOf, nothing } from './call-options.js';
+import {
+  type BatchOperation,
+  conditionOfDelete,
+  type DeleteIfOptions,
+  expiryOfPut,
+  gone,
+  listOf,
+  nothing,
+  type PutIfOptions,
+  type PutOptions,
+  type RangeOptions,
+  type UpdateOptions,
+} from './call-options.js';
 import type { EmbeddedUpdates, Write } from './embedded-updates.js';
 import type { EmbeddedWatches } from './embedded-watches.js';
 import type { AnyEncoding, DecodedBy, EncodableBy } from './encodings.js';
 import type { RangeReader } from './range-reader.js';
 import { quiet } from './refusals.js';
-import type {
-  BatchOperation,
-  DeleteIfOptions,
-  KvStore,
-  PutIfOptions,
-  PutOptions,
-  RangeOptions,
-  UpdateOptions,
-  ValueEntry,
-} from './store.js';
 import type { StoreCodecs } from './store-codecs.js';
 import type { Entries } from './store-entries.js';
-import { valueBytesAt } from './stored-entry.js';
+import { valueBytesAt, type ValueEntry } from './stored-entry.js';
 import type { Updater } from './updater.js';
 
 /** The part of a transaction that reads and writes the values of one typed store. */
@@ -61,7 +63,14 @@ export interface ValueEncoder<Key, Value> {
 /** A typed store has its own codecs, and shares all other parts with its store. */
 export interface TypedParts<K extends AnyEncoding> {
   readonly codecs: StoreCodecs<K, 'json'>;
-  readonly store: Pick<KvStore<K, 'json'>, 'has' | 'keys' | 'transaction'>;
+  readonly store: {
+    has(key: EncodableBy<K>): boolean;
+    keys(range?: RangeOptions<EncodableBy<K>>): Entries<DecodedBy<K>>;
+    transaction<Result>(
+      act: (tx: TypedTransaction<unknown, unknown, K>) => Result | PromiseLike<Result>,
+      options?: TransactionOptions,
+    ): Promise<Result>;
+  };
   readonly clock: Clock;
   readonly updates: EmbeddedUpdates;
   readonly updater: Updater;

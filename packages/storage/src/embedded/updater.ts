@@ -5,11 +5,22 @@ import { deleteKey, nameOfType, notApplied } from '@kv/arguments';
 import { KvError } from '@kv/errors';
 
 import type { Clock, Timers } from '../ports.js';
-import { changedExpiryOf, checkedUpdateOptions, gone, nothing } from './call-options.js';
+import { changedExpiryOf, checkedUpdateOptions, gone, nothing, type UpdateOptions } from './call-options.js';
 import type { EmbeddedUpdates } from './embedded-updates.js';
-import type { AnyEncoding, DecodedBy } from './encodings.js';
-import type { Change, UpdateOptions, ValueEntry, ValueOrDeletion } from './store.js';
+import type { AnyEncoding, DecodedBy, EncodableBy } from './encodings.js';
 import type { ValueCodec } from './store-codecs.js';
+import type { ValueEntry } from './stored-entry.js';
+
+/**
+ * Computes a key's next value. It receives `undefined` for an absent key, and returns `undefined` to delete
+ * the key.
+ */
+export type Change<ValueEncoding extends AnyEncoding, Next = EncodableBy<ValueEncoding> | undefined> = (
+  current: DecodedBy<ValueEncoding> | undefined,
+) => Next | PromiseLike<Next>;
+
+export type ValueOrDeletion<ValueEncoding extends AnyEncoding> =
+  EncodableBy<ValueEncoding> | typeof deleteKey | undefined;
 
 export class Updater {
   readonly #updates: EmbeddedUpdates;

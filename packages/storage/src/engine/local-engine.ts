@@ -13,7 +13,7 @@ import type { HashRange } from '../memory/index/hash-range.js';
 import { locationsIn } from '../memory/index/locations-in.js';
 import { KeyChanges, type KeyListener } from '../memory/key-changes.js';
 import { KeyOrders } from '../memory/key-order/key-orders.js';
-import { KeyRange } from '../memory/key-order/key-range.js';
+import { KeyRange, type ScanOptions } from '../memory/key-order/key-range.js';
 import { KeyView } from '../memory/key-order/key-view.js';
 import { walkValues } from '../memory/prefix-memory.js';
 import { wordOf } from '../memory/records/segment.js';
@@ -42,7 +42,6 @@ import type {
   RangePage,
   RangePageBounds,
   RefusalCode,
-  ScanOptions,
   StorageEngine,
 } from './engine.js';
 import type { LogPosition, StoredRecord } from '../log/log-position.js';

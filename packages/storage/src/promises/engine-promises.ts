@@ -1,12 +1,12 @@
 import type { ErrorCode } from '@kv/errors';
 import { isTimestamp, type Version } from '@kv/hlc';
 
-import type { RefusalCode, ScanOptions } from '../engine/engine.js';
+import type { RefusalCode } from '../engine/engine.js';
 import type { StoredRecord } from '../log/log-position.js';
 import { scanKeys } from '../engine/scan-keys.js';
 import { keyBytesFormatMax } from '../limits.js';
 import { allHashes, hashesOfPartition } from '../memory/index/hash-range.js';
-import { KeyRange } from '../memory/key-order/key-range.js';
+import { KeyRange, type ScanOptions } from '../memory/key-order/key-range.js';
 import type { PromiseMemory } from '../memory/promise-memory.js';
 import { keyAt, stampAt } from '../memory/records/record-words.js';
 import { wordOf } from '../memory/records/segment.js';

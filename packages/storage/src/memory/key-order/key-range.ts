@@ -1,6 +1,20 @@
-import type { ScanOptions } from '../../engine/engine.js';
 import { compareBytes } from '../../record/compare-bytes.js';
 import type { OrderedKeys } from './ordered-keys.js';
+
+export interface ScanOptions {
+  /** Selects the keys that begin with these bytes. */
+  readonly prefix?: Uint8Array | undefined;
+  /** Selects the keys above this one. */
+  readonly after?: Uint8Array | undefined;
+  /** Selects this key and those above it. */
+  readonly from?: Uint8Array | undefined;
+  /** Selects the keys below this one. */
+  readonly before?: Uint8Array | undefined;
+  /** Selects this key and those below it. */
+  readonly through?: Uint8Array | undefined;
+  /** Iterates from the last key to the first. Default false. */
+  readonly reverse?: boolean | undefined;
+}
 
 /** Where a range begins or ends; the key itself belongs to it unless `open`. */
 interface Bound {

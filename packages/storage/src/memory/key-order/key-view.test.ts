@@ -1,12 +1,11 @@
 import { describe, expect, it } from '@jest/globals';
 import fc from 'fast-check';
 
-import type { ScanOptions } from '../../engine/engine.js';
 import { compareBytes } from '../../record/compare-bytes.js';
 import { Cleaner } from '../cleaner.js';
 import { KeyArena } from './key-arena.js';
 import { KeyOrders } from './key-orders.js';
-import { KeyRange } from './key-range.js';
+import { KeyRange, type ScanOptions } from './key-range.js';
 import { KeyView } from './key-view.js';
 import { FrozenStates } from '../frozen-states.js';
 import { OrderedKeys } from './ordered-keys.js';
