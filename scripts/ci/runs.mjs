@@ -101,6 +101,7 @@ async function lintAndProofs(run) {
 /** The linter has the lowest priority, so that it does not delay the tests beside it. */
 async function lint({ steps }, env) {
   const nice = ['nice', '-n', '19'];
+  await steps.command('import cycles', [...nice, ...npm('lint:cycles')], beside(env));
   await steps.command('lint of the scripts', [...nice, ...npm('lint:root')], beside(env));
   await steps.command('lint of the packages', [...nice, ...npm('lint:workspace')], beside(env));
 }

@@ -17,7 +17,7 @@ const unusedFolder = /\bdist-(es|types)\b/;
 /**
  * Copies the SDK into a packed package, if that package depends on it.
  *
- * @param {import('./public-packages.mjs').Manifest} manifest
+ * @param {{ dependencies?: Record<string, string> }} manifest
  * @param {string} target the folder that holds its packed files
  */
 export function packSdk(manifest, target) {

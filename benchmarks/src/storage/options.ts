@@ -1,8 +1,18 @@
 import { Command, InvalidArgumentError } from 'commander';
 
 import { listOf, wholeNumber } from '../harness/arguments.js';
-import { type PartName, partNames } from './plan.js';
 import { type SystemName, systemNames } from './systems/system.js';
+
+export const partNames = [
+  'primitives',
+  'strings',
+  'writers',
+  'recovery',
+  'slices',
+  'amplification',
+  'large',
+] as const;
+export type PartName = (typeof partNames)[number];
 
 export interface StorageOptions {
   readonly only: readonly PartName[];

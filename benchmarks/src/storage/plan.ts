@@ -1,18 +1,7 @@
-import type { StorageOptions } from './options.js';
+import type { PartName, StorageOptions } from './options.js';
 import { type SystemName, systemNames } from './systems/system.js';
 import type { Task } from './task.js';
 import type { StorageFunctions } from './worker.js';
-
-export const partNames = [
-  'primitives',
-  'strings',
-  'writers',
-  'recovery',
-  'slices',
-  'amplification',
-  'large',
-] as const;
-export type PartName = (typeof partNames)[number];
 
 /** One table of the report. Its systems run the same task in turn. */
 export interface Step {
