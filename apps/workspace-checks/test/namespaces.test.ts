@@ -24,11 +24,16 @@ const first = async <Item>(items: AsyncIterable<Item>): Promise<unknown> =>
 describe('a namespace', () => {
   it('has a colon after each name in its prefix', () => {
     expect(client.prefix).toBe('');
+    expect(client.namespace('tenant').typed().prefix).toBe('tenant:');
     expect(client.namespace('tenant', 0).namespace('a/b', -7).prefix).toBe('tenant:0:a/b:-7:');
   });
 
   it.each([undefined, null, '', 'a:b'])('refuses the name %p, and shows how to escape an id', (id) => {
     expect(() => client.namespace('tenant', id as never)).toThrow('encodeURIComponent(id)');
+  });
+
+  it('does not advise to escape an object, which would give all tenants one name', () => {
+    expect(() => client.namespace('tenant', { id: 1 } as never)).toThrow(/not object$/);
   });
 
   it.each([1.5, NaN, 2 ** 53])('refuses the number %p as a name', (id) => {
@@ -130,6 +135,12 @@ describe('a client with members of its own', () => {
     const long = 'k'.repeat(3000);
     await new KvKeyv(client).set(long, 'v');
     expect(await new KvKeyv(own).get(long)).toBe('v');
+  });
+
+  it('runs adapters behind a Proxy that takes each property for a method', async () => {
+    const proxy = new Proxy(client, { get: (target, name) => target[name as 'get'].bind(target) });
+    await new KvKeyv(proxy).set('k', 'v');
+    expect(await new KvKeyv(client).get('k')).toBe('v');
   });
 
   it('is bypassed by its namespaces', async () => {

@@ -44,7 +44,7 @@ export async function readsAndWritesOfClient(client: KvClient): Promise<void> {
   await carts.put('a', { items: [] });
   // @ts-expect-error The value has another type.
   await carts.putMany([['a', 'text']]);
-  // @ts-expect-error A typed client has no prefix, so `clear` would delete the keys of other types too.
+  // @ts-expect-error A typed client may share its prefix, so `clear` could delete the keys of other types too.
   await Promise.resolve(carts.clear);
 }
 

@@ -1,4 +1,4 @@
-import { type CustomEncoding, refuseConditions } from '@kv/arguments';
+import { type CustomEncoding, namespacePrefix, refuseConditions } from '@kv/arguments';
 import type { KvError } from '@kv/errors';
 import type { Watch, WatchOptions } from '@kv/watch';
 
@@ -30,17 +30,39 @@ import type {
 } from './options.js';
 import type { Attempts } from './retries/attempts.js';
 
-/** The methods that the client and a typed client share. Reads return `Output`, and writes take `Input`. */
+/** The methods that the client, namespaces and typed clients share. Reads return `Output`, and writes take `Input`. */
 export abstract class ValueMethods<K extends AnyEncoding, Output, Input> {
+  /** The stored keys begin with this text. Use it in permissions, quotas and `kv`. It is empty without a namespace. */
+  declare readonly prefix: string;
   /** An encoding has one type for both directions, so the methods that write cast their `Input` to it. */
   readonly #parts: ClientParts<K, CustomEncoding<Output>>;
   readonly #operations: OperationFactory<K, CustomEncoding<Output>>;
   readonly #attempts: Attempts;
 
+  static {
+    // A subclass may have its own `prefix`. A field here would hide its method, and TypeScript would refuse its field over a declared getter.
+    Object.defineProperty(this.prototype, 'prefix', {
+      configurable: true,
+      get: () => '',
+      set(value: unknown) {
+        Object.defineProperty(this, 'prefix', {
+          value,
+          writable: true,
+          enumerable: true,
+          configurable: true,
+        });
+      },
+    });
+  }
+
   protected constructor(parts: unknown) {
     this.#parts = parts as ClientParts<K, CustomEncoding<Output>>;
     this.#operations = this.#parts.operations;
     this.#attempts = this.#parts.attempts;
+    const prefix = this.#parts.options.keys.prefix?.toString();
+    if (prefix === undefined) return;
+    Object.defineProperty(this, 'prefix', { value: prefix, enumerable: true });
+    Object.defineProperty(this, namespacePrefix, { value: prefix });
   }
 
   /**
