@@ -21,7 +21,10 @@ const path = /\/(replication\/dist\/(?:coordinator|replica)\/.*|storage\/dist\/e
 const afterwards = /deferred-replication|comparisons|rate-limiter|onSpared/;
 
 const isLight = process.env['KV_TEST_LIGHT'] === '1';
-const bugs = deliberateBugs.filter((_, index) => !isLight || index % 4 === 0);
+/** A wrapper can divert operations to another path by accident. A bug that only replaces text has none. */
+const bugs = deliberateBugs
+  .filter((bug) => bug.replacements === undefined || Object.keys(bug.composition()).length > 0)
+  .filter((_, index) => !isLight || index % 4 === 0);
 
 const session = new Session();
 

@@ -5,6 +5,7 @@ import type { NodeComposition } from '@kv/node';
 import type { Announcement } from '../history/loss-monitor.js';
 import type { ProfileName } from '../plan/profiles.js';
 import type { RunCheckerName } from '../runner/run-violation.js';
+import type { Replacement } from './seams.js';
 
 /** A plausible mistake that is planted on purpose, to prove that a checker finds it. */
 export interface DeliberateBug {
@@ -19,6 +20,8 @@ export interface DeliberateBug {
   readonly profile?: ProfileName;
   /** Is called for each start of a node, so that a bug can keep state. */
   readonly composition: () => NodeComposition;
+  /** With replacements, the run takes place in a changed copy of the build. */
+  readonly replacements?: readonly Replacement[] | undefined;
   /** Wraps the transport of each client. */
   readonly clientTransport?: (transport: ClientTransport) => ClientTransport;
   /** Makes every disk report syncs that it did not do. */

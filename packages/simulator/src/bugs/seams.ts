@@ -1,12 +1,25 @@
 /**
- * The places where a bug can be planted: a coordinator's decisions, a node's engine or local replica, and a
- * client's connections. Everything else is production code.
+ * The places where a bug can be planted: the text of the build, a coordinator's decisions, a node's engine or
+ * local replica, and a client's connections.
  */
 import type { ClientConnection, ClientTransport } from '@kv/client';
 import type { ViewDecisions } from '@kv/membership';
 import type { NodeComposition } from '@kv/node';
 import { createLocalReplica, type Decisions, type LocalReplicaPorts, type Replica } from '@kv/replication';
 import type { StorageEngine } from '@kv/storage';
+
+export interface Replacement {
+  /** The name of a package, followed by a path in its `dist`. */
+  readonly file: `${'membership' | 'node' | 'replication'}/${string}.js`;
+  /** This text must occur exactly once in the compiled file. */
+  readonly code: string;
+  readonly instead: string;
+}
+
+/** Replaces text in a copy of the build, and composes the nodes as usual. */
+export function replacing(...replacements: Replacement[]) {
+  return { composition: (): NodeComposition => ({}), replacements };
+}
 
 /** Overrides some of the node's decisions. */
 export function deciding(decisions: Partial<Decisions>): () => NodeComposition {

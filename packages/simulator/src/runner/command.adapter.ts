@@ -1,5 +1,6 @@
 /** The command `sim`. Only this file handles its arguments, output and exit code. */
 import { bugNamed, deliberateBugs } from '../bugs/bug-table.js';
+import { changedFiles } from '../bugs/planted-build.adapter.js';
 import { drawPlan } from '../plan/draw-plan.js';
 import type { Pair } from '../plan/pairs.js';
 import { readBaseline, writeBaseline } from '../scenes/baseline.adapter.js';
@@ -46,6 +47,7 @@ async function carryOut(command: Command | ScenesCommand, own: NodeJS.Process): 
     own.stdout.write(deliberateBugs.map(({ name }) => `${name}\n`).join(''));
     return exitCodes.ok;
   }
+  if ('bugs' in command && !canPlantBugs(command, own)) return exitCodes.failed;
   const workers = startWorkers(command.workers);
   try {
     if ('scenes' in command) return await checkScenes(command, { workers, own });
@@ -54,6 +56,18 @@ async function carryOut(command: Command | ScenesCommand, own: NodeJS.Process): 
       : await runMany(command, { workers, own });
   } finally {
     workers.close();
+  }
+}
+
+/** Reports a stale replacement before any run, because in a worker it would look like a seed that misses its bug. */
+function canPlantBugs(command: Command, own: NodeJS.Process): boolean {
+  const bugs = command.bugs ?? deliberateBugs.filter(({ name }) => name === command.bug);
+  try {
+    for (const bug of bugs) changedFiles(bug);
+    return true;
+  } catch (error) {
+    own.stderr.write(`sim: ${(error as Error).message}\n`);
+    return false;
   }
 }
 
