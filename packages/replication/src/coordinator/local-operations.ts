@@ -151,8 +151,8 @@ export function reserveLocally(
   caller: Caller<ReplicaTicketResult>,
 ): RunningOperation {
   const { key } = request;
-  const { decisions, seams } = context;
-  if (seams.reservesOnlyForQuorum()) checkTwoAreQuorum(context, key, 'not-applied');
+  const { decisions } = context;
+  checkTwoAreQuorum(context, key, 'not-applied');
   checkCanWrite(context, 'one', key);
   const operation = new LocalOperation(context, caller, () => 'not-applied');
   const onDefect = (error: unknown): void => operation.reject(thrownError(error, 'not-applied'));
@@ -173,7 +173,7 @@ export function reserveLocally(
           replica: { member, incarnations: withEpoch(context, answers.incarnations) },
         });
     };
-    const issued = issueTimestamp(context, request, seams.reservesAbove(highestTold(answer)));
+    const issued = issueTimestamp(context, request, highestTold(answer));
     if ('kind' in issued) onIssued(issued);
     else issued.then(onIssued, onDefect);
   };
@@ -270,8 +270,7 @@ function previousOf(
   context: Context,
 ): Pick<ReplicaWriteResult, 'previous' | 'previousVersion'> {
   if (!wantPrevious) return { previous: { kind: 'not-asked' }, previousVersion: undefined };
-  const { seams } = context;
-  const previous = previousRecord({ version, operationId, quorum: [{ last: answer }], seams });
+  const previous = previousRecord({ version, operationId, quorum: [{ last: answer }] });
   const isTold = previous.kind !== 'unknown' && answer.kind === 'stored';
   const isGone = previous.kind === 'value' && isExpired(previous.record, physicalMs(latestTime(context)));
   if (previous.kind === 'value' && !isGone && isOutlived(context, [previous.record], 0))

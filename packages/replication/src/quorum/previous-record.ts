@@ -2,7 +2,6 @@ import { compareVersions, physicalMs, type Version } from '@kv/hlc';
 import { isExpired, type RecordView } from '@kv/storage';
 
 import { tellsVersion, type WriteAnswer } from '../messages/replies.js';
-import type { Seams } from './seams.js';
 
 /** What the acknowledging quorum held before this write (rule 13). */
 export type PreviousRecord =
@@ -22,7 +21,6 @@ export interface PreviousEvidence {
     readonly last: WriteAnswer;
     readonly first?: WriteAnswer | undefined;
   }[];
-  readonly seams: Pick<Seams, 'isOwnRecord'>;
 }
 
 /**
@@ -67,7 +65,7 @@ class Search {
       } else {
         this.#blind(this.#evidence.version);
       }
-    } else if (!this.#evidence.seams.isOwnRecord(this.#isOurs(record))) {
+    } else if (!this.#isOurs(record)) {
       if (this.#newest === undefined || compareVersions(record.stamp, this.#newest.stamp) > 0) {
         this.#newest = record;
       }

@@ -4,32 +4,15 @@
  */
 import type { Timestamp, Version } from '@kv/hlc';
 
-import type { FenceResult } from '../coordinator/updates/fences.js';
 import type { UpdateRequest, UpdateResult } from '../coordinator/updates/update.js';
 
 export interface Seams {
-  /** Rule 3: for which round an answer to round `answered` counts. */
-  readonly countedRound: (answered: number, current: number) => number;
-  /** Rule 4: whether this event ends a write, so that it gets no further timestamp. */
-  readonly endsWrite: (end: 'deadline' | 'client-gone') => boolean;
   /** Returns how many owners must reply before a read is answered, which is the R of its level. */
   readonly readReplies: (required: number) => number;
   /** Returns how many owners must reply for a page of a scan. */
   readonly pageReplies: (required: number) => number;
   /** Rule 8: whether another owner counts as showing the record that is about to be returned. */
   readonly isShownToo: (isSame: boolean) => boolean;
-  /** Rule 10: a ticket lies above the largest timestamp that a quorum showed. */
-  readonly reservesAbove: (seen: Timestamp | undefined) => Timestamp | undefined;
-  /** Rule 10: a write is stored with its ticket as the version, however often it comes. */
-  readonly keepsReserved: () => boolean;
-  /** Rule 73: what has become of a ticket that has expired, given the answer of its fence. */
-  readonly fateOfReserved: (fenced: FenceResult) => FenceResult;
-  /** Rule 11: the latest timestamp that the attempt may get. */
-  readonly upperBound: (bound: Timestamp | undefined) => Timestamp | undefined;
-  /** Rule 11: what the attempt's timestamp must be above. */
-  readonly lowerBound: (bound: Timestamp | undefined) => Timestamp | undefined;
-  /** Rule 13: a record of this very operation is no previous value. */
-  readonly isOwnRecord: (isOwn: boolean) => boolean;
   /**
    * Rule 14: the life of the rebuilder, which is its count of restarts, that a write to clear suspect marks belongs to. The
    * default is `now`.
@@ -47,10 +30,6 @@ export interface Seams {
   readonly merges: (owner: { readonly isOld: boolean }) => boolean;
   /** Rule 35: whether a proof does without this owner. */
   readonly purgesWithout: (owner: { readonly isLeftOut: boolean; readonly isAway: boolean }) => boolean;
-  /** Rule 25: turns a version that was issued for one write into the reserved version that the client gets. */
-  readonly versionReserved: (issued: Version) => Version;
-  /** Rule 69: whether an owner issues tickets only where two owners are a quorum. */
-  readonly reservesOnlyForQuorum: () => boolean;
   /** Rule 26: the version of the entry that an update makes. */
   readonly updateVersion: (stamps: { readonly version: Version; readonly ballot: Version }) => Version;
   /** Rule 27: whether the last state of a ballot is written. */
@@ -69,25 +48,15 @@ export interface Seams {
 }
 
 export const soundSeams: Seams = {
-  countedRound: (answered) => answered,
-  endsWrite: () => true,
   readReplies: (required) => required,
   pageReplies: (required) => required,
   isShownToo: (isSame) => isSame,
-  reservesAbove: (seen) => seen,
-  keepsReserved: () => true,
-  fateOfReserved: (fenced) => fenced,
-  upperBound: (bound) => bound,
-  lowerBound: (bound) => bound,
-  isOwnRecord: (isOwn) => isOwn,
   asksExpiredAgain: () => true,
   trustsReplyTime: ({ isWithinDrift }) => isWithinDrift,
   evidenceFloor: ({ shown }) => shown,
   isReportedToo: (isSame) => isSame,
   merges: () => true,
   purgesWithout: ({ isLeftOut }) => isLeftOut,
-  versionReserved: (issued) => issued,
-  reservesOnlyForQuorum: () => true,
   updateVersion: ({ version }) => version,
   writesState: () => true,
   remembersTry: () => true,

@@ -28,7 +28,6 @@ import { type Decisions, soundDecisions, type WriteVerdict } from './decisions.j
 import { Incarnations } from './incarnations.js';
 import { previousRecord, type PreviousRecord } from './previous-record.js';
 import { type Failure, judgeFailure, type TimestampRefusal } from './failure.js';
-import type { Seams } from './seams.js';
 
 /** The round is 1 or 2. Only a bug that the simulator plants counts higher. */
 export type WriteRound = number;
@@ -91,7 +90,6 @@ const outdated: WriteAnswer = { kind: 'unreachable', sent: true };
 class QuorumWrite implements Core<WriteInput, WriteEffect> {
   readonly #options: WriteCoreOptions;
   readonly #decisions: Decisions;
-  readonly #seams: Seams;
   readonly #incarnations: Incarnations;
   #phase: Phase = 'new';
   #round: WriteRound = 1;
@@ -106,7 +104,6 @@ class QuorumWrite implements Core<WriteInput, WriteEffect> {
   constructor(options: WriteCoreOptions) {
     this.#options = options;
     this.#decisions = options.decisions ?? soundDecisions;
-    this.#seams = this.#decisions;
     this.#incarnations = new Incarnations(this.#decisions);
     this.#version = options.version;
   }
@@ -127,7 +124,7 @@ class QuorumWrite implements Core<WriteInput, WriteEffect> {
         return this.#fail(input.reason);
       case 'deadline':
       case 'client-gone':
-        return this.#seams.endsWrite(input.kind) ? this.#fail(input.kind) : nothing;
+        return this.#fail(input.kind);
     }
   }
 
@@ -140,7 +137,7 @@ class QuorumWrite implements Core<WriteInput, WriteEffect> {
   }
 
   #onAnswer(from: number, answered: WriteRound, answer: WriteAnswer): readonly WriteEffect[] {
-    const isCurrent = this.#seams.countedRound(answered, this.#round) === this.#round;
+    const isCurrent = answered === this.#round;
     const answers = isCurrent ? this.#answers : this.#earlier;
     if (answers === undefined) return nothing;
     // Only one reply of each owner counts in a round, even if messages are duplicated (rule 3). Replies of other members are
@@ -232,7 +229,6 @@ class QuorumWrite implements Core<WriteInput, WriteEffect> {
       firstVersion: this.#earlierVersion,
       operationId,
       quorum: quorum.map(([member, last]) => ({ last, first: this.#earlier?.get(member) })),
-      seams: this.#seams,
     });
     return [{ kind: 'acknowledged', version, previous }];
   }

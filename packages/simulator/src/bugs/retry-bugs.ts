@@ -1,9 +1,26 @@
 import type { DeliberateBug } from './deliberate-bug.js';
 import { skipping } from './changed-records.js';
-import { deciding, keeping } from './seams.js';
+import { keeping, type Replacement, replacing } from './seams.js';
 
 /** Two checkers catch this bug: one write exists in several versions, and none knows what came before it. */
-const versionsAnew = deciding({ keepsReserved: () => false });
+const versionsAnew = replacing({
+  file: 'replication/coordinator/writes/write.js',
+  code: 'this.#execute(this.version);',
+  instead: 'this.#issue(undefined);',
+});
+
+export const noUpperBound: readonly Replacement[] = [
+  {
+    file: 'replication/coordinator/context.js',
+    code: 'notAfter: upperBound',
+    instead: 'notAfter: undefined',
+  },
+  {
+    file: 'replication/coordinator/updates/timestamps.js',
+    code: 'bound < ballot.timestamp',
+    instead: 'false',
+  },
+];
 
 /** Bugs in retries, tickets and their bounds. */
 export const retryBugs: readonly DeliberateBug[] = [
@@ -13,7 +30,7 @@ export const retryBugs: readonly DeliberateBug[] = [
     rule: '11',
     checker: 'later-wins',
     profile: 'impatient',
-    composition: deciding({ upperBound: () => undefined }),
+    ...replacing(...noUpperBound),
   },
   {
     name: 'lower-bound-ignored',
@@ -21,7 +38,11 @@ export const retryBugs: readonly DeliberateBug[] = [
     rule: '11',
     checker: 'later-wins',
     profile: 'impatient',
-    composition: deciding({ lowerBound: () => undefined }),
+    ...replacing({
+      file: 'replication/coordinator/context.js',
+      code: 'timestamps.issue({ above,',
+      instead: 'timestamps.issue({ above: met,',
+    }),
   },
   {
     name: 'known-id-is-ack',
@@ -41,7 +62,7 @@ export const retryBugs: readonly DeliberateBug[] = [
     rule: '10',
     checker: 'once',
     profile: 'tickets',
-    composition: versionsAnew,
+    ...versionsAnew,
   },
   {
     name: 'linearizable-is-quorum',
@@ -49,7 +70,7 @@ export const retryBugs: readonly DeliberateBug[] = [
     rule: '10',
     checker: 'linearizable',
     profile: 'tickets',
-    composition: versionsAnew,
+    ...versionsAnew,
   },
   {
     name: 'reserved-below-what-was-seen',
@@ -57,6 +78,17 @@ export const retryBugs: readonly DeliberateBug[] = [
     rule: '10',
     checker: 'later-wins',
     profile: 'tickets',
-    composition: deciding({ reservesAbove: () => undefined }),
+    ...replacing(
+      {
+        file: 'replication/coordinator/writes/ticket-query.js',
+        code: 'this.#issue(read.version?.timestamp)',
+        instead: 'this.#issue(undefined)',
+      },
+      {
+        file: 'replication/coordinator/local-operations.js',
+        code: 'request, highestTold(answer))',
+        instead: 'request, undefined)',
+      },
+    ),
   },
 ];

@@ -2,7 +2,7 @@ import type { ClientTransport } from '@kv/client';
 import type { Operation, OperationResult, TicketResponse } from '@kv/proto';
 
 import type { DeliberateBug } from './deliberate-bug.js';
-import { changed, changingConnections, deciding } from './seams.js';
+import { changed, changingConnections, deciding, replacing } from './seams.js';
 
 const lowTicket = { rule: '69', checker: 'later-wins', profile: 'tickets-races' } as const;
 
@@ -35,7 +35,11 @@ export const ticketBugs: readonly DeliberateBug[] = [
     ...lowTicket,
     name: 'minority-reserves',
     breaks: 'an owner gives a client a ticket although two owners are no quorum of the key',
-    composition: deciding({ reservesOnlyForQuorum: () => false }),
+    ...replacing({
+      file: 'replication/coordinator/local-operations.js',
+      code: "checkTwoAreQuorum(context, key, 'not-applied');\n    checkCanWrite(context, 'one', key);\n    const operation",
+      instead: "checkCanWrite(context, 'one', key); const operation",
+    }),
   },
   {
     name: 'ticket-dropped-after-two-owners',
@@ -61,9 +65,11 @@ export const ticketBugs: readonly DeliberateBug[] = [
     name: 'void-ticket-acknowledged',
     breaks: 'a write is acknowledged although an update has passed over its ticket',
     checker: 'compare-and-set',
-    composition: deciding({
-      fateOfReserved: (fenced) =>
-        fenced.outcome === 'not-applied' ? { outcome: 'applied', receipt: {} as never } : fenced,
+    ...replacing({
+      file: 'replication/coordinator/writes/expired-ticket.js',
+      code: 'this.#fenced(result)',
+      instead:
+        "this.#fenced(result.outcome === 'not-applied' ? { outcome: 'applied', receipt: {} } : result)",
     }),
   },
   {
@@ -71,7 +77,11 @@ export const ticketBugs: readonly DeliberateBug[] = [
     name: 'expired-ticket-written-again',
     breaks: 'a write gets a second version although its ticket may have taken effect',
     checker: 'compare-and-set',
-    composition: deciding({ fateOfReserved: () => ({ outcome: 'not-applied' }) }),
+    ...replacing({
+      file: 'replication/coordinator/writes/expired-ticket.js',
+      code: 'this.#fenced(result)',
+      instead: "this.#fenced({ outcome: 'not-applied' })",
+    }),
   },
 ];
 

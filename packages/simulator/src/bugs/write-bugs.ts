@@ -1,8 +1,7 @@
-import type { Version } from '@kv/hlc';
-
 import type { DeliberateBug } from './deliberate-bug.js';
 import { skipping } from './changed-records.js';
-import { deciding, keeping } from './seams.js';
+import { noUpperBound } from './retry-bugs.js';
+import { deciding, keeping, replacing } from './seams.js';
 
 /** This is the most drift that the clocks' options allow. */
 const anHourMs = 3_600_000;
@@ -40,7 +39,11 @@ export const writeBugs: readonly DeliberateBug[] = [
     rule: '3',
     checker: 'durable',
     profile: 'hot-key',
-    composition: deciding({ countedRound: (_answered, current) => current }),
+    ...replacing({
+      file: 'replication/quorum/write-core.js',
+      code: 'answered === this.#round',
+      instead: 'true',
+    }),
   },
   {
     name: 'quorum-minus-one',
@@ -71,10 +74,11 @@ export const writeBugs: readonly DeliberateBug[] = [
     rule: '25',
     checker: 'no-phantom',
     profile: 'hot-key',
-    composition: () => {
-      let kept: Version | undefined;
-      return { decisions: { versionReserved: (issued) => (kept ??= issued) } };
-    },
+    ...replacing({
+      file: 'replication/coordinator/context.js',
+      code: 'return versionOf(context, issued.timestamp);',
+      instead: 'return (context.timestamps.kept ??= versionOf(context, issued.timestamp));',
+    }),
   },
   {
     name: 'second-round-after-the-end',
@@ -82,7 +86,19 @@ export const writeBugs: readonly DeliberateBug[] = [
     rule: '4',
     checker: 'later-wins',
     profile: 'impatient',
-    composition: deciding({ endsWrite: () => false, upperBound: () => undefined }),
+    ...replacing(
+      {
+        file: 'replication/quorum/write-core.js',
+        code: 'return this.#fail(input.kind);',
+        instead: 'return nothing;',
+      },
+      {
+        file: 'replication/coordinator/writes/write.js',
+        code: 'isTooLate = this.isLate()',
+        instead: 'isTooLate = false',
+      },
+      ...noUpperBound,
+    ),
   },
   {
     name: 'own-timestamp-unchecked',
@@ -121,6 +137,10 @@ export const writeBugs: readonly DeliberateBug[] = [
     rule: '13',
     checker: 'previous',
     profile: 'hot-key',
-    composition: deciding({ isOwnRecord: () => false }),
+    ...replacing({
+      file: 'replication/quorum/previous-record.js',
+      code: '!this.#isOurs(record)',
+      instead: 'true',
+    }),
   },
 ];

@@ -122,9 +122,8 @@ export class WriteBatch extends Batch<Write, WriteAnswer, WriteAnswers> {
   #previousOf({ request, version, expected }: Write): PreviousValue {
     const last: WriteAnswer = { kind: 'stored', previous: expected, ...noFacts };
     const { operationId } = request;
-    const { seams } = this.context;
     const quorum = [{ last }];
-    return previousValue(previousRecord({ version: version!, operationId, quorum, seams }));
+    return previousValue(previousRecord({ version: version!, operationId, quorum }));
   }
 
   protected override answerTo(write: Write, answers: WriteAnswers, index: number): WriteAnswer {

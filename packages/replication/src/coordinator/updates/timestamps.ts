@@ -42,7 +42,7 @@ export async function timestampUpdates(
   if (updates.every((update) => update.isOver)) return undefined;
   const ballot = steps.at(-1)?.version ?? (await bareBallot(context, above));
   for (const { caller } of steps) {
-    const bound = context.seams.upperBound(caller.request.upperBound as Timestamp | undefined);
+    const bound = caller.request.upperBound;
     if (bound !== undefined && bound < ballot.timestamp)
       caller.leave(untimedError('upper-bound', context.hlc));
   }

@@ -36,7 +36,7 @@ export class ExpiredTicket extends Operation<never, never, WriteResult> {
       { key: write.key, lowerBound: timestamp - 1, upperBound: timestamp, reserved: version },
       { timeoutMs: this.timeLeftMs() },
       {
-        resolve: (result) => this.#fenced(context.seams.fateOfReserved(result)),
+        resolve: (result) => this.#fenced(result),
         reject: (error) => this.reject(error),
       },
     );

@@ -42,7 +42,8 @@ export class TicketQuery extends Operation<never, never, TicketResult> {
         // The write may have a lifetime, which a slow clock would shorten. Only the queue can tell before it stores anything (rule 17).
         const isDisputed = clockDisputeFor(this.context, request.key) !== undefined;
         if (isDisputed && offersUpdates(this.context)) this.#isContended = true;
-        this.#issue(this.context.seams.reservesAbove(read.version?.timestamp));
+        // A ticket lies above the largest timestamp that a quorum showed (rule 10).
+        this.#issue(read.version?.timestamp);
       },
       reject: (error) =>
         this.reject(

@@ -65,8 +65,9 @@ export class Write extends Operation<WriteInput, WriteEffect, WriteResult> {
   // Prepare
 
   start(): void {
-    if (this.version !== undefined && this.context.seams.keepsReserved()) this.#execute(this.version);
-    else if (this.version === undefined && this.request.consistency === 'linearizable') this.#reserve();
+    // A write is stored with its ticket as the version, however often it comes (rule 10).
+    if (this.version !== undefined) this.#execute(this.version);
+    else if (this.request.consistency === 'linearizable') this.#reserve();
     else this.#issue(undefined);
   }
 
@@ -107,7 +108,7 @@ export class Write extends Operation<WriteInput, WriteEffect, WriteResult> {
    * Ends the write if its deadline has passed, even if the timer is late. A write gets no timestamp after its deadline (rule 4).
    */
   #isTooLate(): boolean {
-    const isTooLate = this.isLate() && this.context.seams.endsWrite('deadline');
+    const isTooLate = this.isLate();
     if (isTooLate) this.onDeadline();
     return isTooLate;
   }
