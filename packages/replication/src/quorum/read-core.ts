@@ -27,7 +27,6 @@ import { incarnationOf, Incarnations, type Telling } from './incarnations.js';
 import { compareHeld, isAbove, newestRecord, versionsClash } from './newest-record.js';
 import { type Failure, judgeFailure } from './failure.js';
 import { holds, isSilent, type ReadOwner, replied, silentOwner } from './read-owner.js';
-import type { Seams } from './seams.js';
 
 /** With `not-found`, `version` is that of the key's tombstone or expired record. It is undefined if no replica has one. */
 export type ReadResult =
@@ -122,7 +121,6 @@ const nothing: readonly ReadEffect[] = [];
 class QuorumRead implements Core<ReadInput, ReadEffect> {
   readonly #options: ReadCoreOptions;
   readonly #decisions: Decisions;
-  readonly #seams: Seams;
   readonly #incarnations: Incarnations;
   #owners: ReadOwner[] = [];
   #isOver = false;
@@ -136,7 +134,6 @@ class QuorumRead implements Core<ReadInput, ReadEffect> {
   constructor(options: ReadCoreOptions) {
     this.#options = options;
     this.#decisions = options.decisions ?? soundDecisions;
-    this.#seams = this.#decisions;
     this.#incarnations = new Incarnations(this.#decisions);
     this.#at = options.at;
     this.#valueFrom = options.valueFrom;
@@ -313,16 +310,13 @@ class QuorumRead implements Core<ReadInput, ReadEffect> {
   /** Returns the evidence of the owner that showed the record in the newest purge round (rule 9). */
   #evidenceOf(record: RecordView): Evidence {
     let best: Evidence | undefined;
-    let highest = zeroTimestamp;
     for (const { member, answer } of this.#owners) {
       if (answer === undefined || answer.kind === 'unreachable') continue;
-      if (answer.purgeFloor > highest) highest = answer.purgeFloor;
       const held = heldBy(answer);
       if (held === undefined || compareHeld(held, record) !== 0) continue;
       if (best === undefined || answer.purgeFloor > best.purgeFloor) best = evidenceOf(member, answer);
     }
-    const { purgeFloor: shown, sources } = best!;
-    return { purgeFloor: this.#seams.evidenceFloor({ shown, highest }), sources };
+    return best!;
   }
 
   #newest(): RecordHead | undefined {
@@ -351,7 +345,7 @@ class QuorumRead implements Core<ReadInput, ReadEffect> {
    * stays expired.
    */
   #expiredElsewhere(newest: RecordHead): boolean {
-    if (newest.expiresAtMs === 0 || !this.#seams.asksExpiredAgain()) return false;
+    if (newest.expiresAtMs === 0) return false;
     if (isExpired(newest, physicalMs(this.#at))) return false;
     let latest = this.#at;
     for (const { answer } of this.#owners) {

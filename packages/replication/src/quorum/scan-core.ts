@@ -24,7 +24,6 @@ import { Incarnations } from './incarnations.js';
 import { inOrder, type MergedPages, mergePages, type PageReply } from './merge-pages.js';
 import type { Ownership, Suspects } from './ownership.js';
 import { type Failure, judgeFailure } from './failure.js';
-import type { Seams } from './seams.js';
 
 export type ScanAnswer = ScanReply | { readonly kind: 'unreachable' };
 
@@ -86,9 +85,7 @@ const unusable: ScanAnswer = { kind: 'unreachable' };
 class PageScan implements Core<ScanInput, ScanEffect> {
   readonly #options: ScanCoreOptions;
   readonly #decisions: Decisions;
-  readonly #seams: Seams;
   readonly #incarnations: Incarnations;
-  readonly #required: number;
   readonly #answers = new Map<number, ScanAnswer>();
   #asked = 0;
   #round = 0;
@@ -98,10 +95,8 @@ class PageScan implements Core<ScanInput, ScanEffect> {
   constructor(options: ScanCoreOptions) {
     this.#options = options;
     this.#decisions = options.decisions ?? soundDecisions;
-    this.#seams = this.#decisions;
     this.#incarnations = new Incarnations(this.#decisions);
     this.#at = options.at;
-    this.#required = this.#seams.pageReplies(options.required);
   }
 
   step(input: ScanInput): readonly ScanEffect[] {
@@ -154,10 +149,10 @@ class PageScan implements Core<ScanInput, ScanEffect> {
   }
 
   #isQuorum(members: ReadonlyMap<number, Suspects>): boolean {
-    const { ownership, joint } = this.#options;
+    const { ownership, joint, required } = this.#options;
     return ownership === undefined
-      ? countOwners([...members.keys()], joint) >= this.#required
-      : ownership.isCoveredBy(members, this.#required);
+      ? countOwners([...members.keys()], joint) >= required
+      : ownership.isCoveredBy(members, required);
   }
 
   #onAnswer(from: number, round: number, answer: ScanAnswer): readonly ScanEffect[] {
@@ -210,7 +205,7 @@ class PageScan implements Core<ScanInput, ScanEffect> {
     for (const page of pages.values()) if (page.hlcTime > latest) latest = page.hlcTime;
     const atMs = physicalMs(this.#at);
     const latestMs = physicalMs(latest);
-    if (latestMs === atMs || !this.#seams.asksExpiredAgain()) return false;
+    if (latestMs === atMs) return false;
     if (!records.some((record) => isExpired(record, latestMs) && !isExpired(record, atMs))) return false;
     this.#at = latest;
     return true;
@@ -225,10 +220,10 @@ class PageScan implements Core<ScanInput, ScanEffect> {
   #fail(why: Failure['why']): readonly ScanEffect[] {
     this.#concluded = true;
     const answers = [...this.#answers.values()];
-    const owners = this.#options.owners.length;
+    const { owners, required } = this.#options;
     // For a range, many members may have answered, and yet too few owners of some partition.
-    const received = Math.min(this.#pages().size, this.#required - 1);
-    const failure = judgeFailure({ why, owners, required: this.#required, received, answers });
+    const received = Math.min(this.#pages().size, required - 1);
+    const failure = judgeFailure({ why, owners: owners.length, required, received, answers });
     return [{ kind: 'failed', failure }];
   }
 }

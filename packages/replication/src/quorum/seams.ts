@@ -2,28 +2,16 @@
  * The places that exist only so that the simulator can plant a bug. In production a seam decides nothing: it hands on what its caller has found
  * out, or returns true. Seams travel in the same object as the decisions, but are always called as `seams.name(…)`.
  */
-import type { Timestamp, Version } from '@kv/hlc';
+import type { Version } from '@kv/hlc';
 
 import type { UpdateRequest, UpdateResult } from '../coordinator/updates/update.js';
 
 export interface Seams {
-  /** Returns how many owners must reply before a read is answered, which is the R of its level. */
-  readonly readReplies: (required: number) => number;
-  /** Returns how many owners must reply for a page of a scan. */
-  readonly pageReplies: (required: number) => number;
-  /** Rule 8: whether another owner counts as showing the record that is about to be returned. */
-  readonly isShownToo: (isSame: boolean) => boolean;
   /**
    * Rule 14: the life of the rebuilder, which is its count of restarts, that a write to clear suspect marks belongs to. The
    * default is `now`.
    */
   readonly lifeOfClearing?: (lives: { readonly atFirstWrite: number; readonly now: number }) => number;
-  /** Rule 16: whether a read is repeated at a replica's time if the record has expired by that time, but not by the reader's. */
-  readonly asksExpiredAgain: () => boolean;
-  /** Rule 16: whether records may expire by the time of a reply. */
-  readonly trustsReplyTime: (time: { readonly isWithinDrift: boolean }) => boolean;
-  /** Rule 9: a write-back names the floor of the reply that showed the record, not the highest floor of all replies. */
-  readonly evidenceFloor: (floors: { readonly shown: Timestamp; readonly highest: Timestamp }) => Timestamp;
   /** Rule 18: whether another owner counts as reporting the same digest. */
   readonly isReportedToo: (isSame: boolean) => boolean;
   /** Rule 20: whether a new owner of a partition merges it. */
@@ -48,12 +36,6 @@ export interface Seams {
 }
 
 export const soundSeams: Seams = {
-  readReplies: (required) => required,
-  pageReplies: (required) => required,
-  isShownToo: (isSame) => isSame,
-  asksExpiredAgain: () => true,
-  trustsReplyTime: ({ isWithinDrift }) => isWithinDrift,
-  evidenceFloor: ({ shown }) => shown,
   isReportedToo: (isSame) => isSame,
   merges: () => true,
   purgesWithout: ({ isLeftOut }) => isLeftOut,

@@ -2,7 +2,7 @@ import type { LeadDecisions } from '@kv/hlc';
 import type { NodeComposition } from '@kv/node';
 
 import type { DeliberateBug } from './deliberate-bug.js';
-import { deciding } from './seams.js';
+import { replacing } from './seams.js';
 
 /**
  * Each of these bugs omits one clause of the rules that let a cluster continue when wrong clocks are
@@ -40,7 +40,11 @@ export const clockBugs: readonly DeliberateBug[] = [
     rule: '16',
     checker: 'expiry',
     profile: 'drift',
-    composition: deciding({ trustsReplyTime: () => true }),
+    ...replacing({
+      file: 'replication/coordinator/reads/replica-time.js',
+      code: 'hlc.admits(hlcTime)',
+      instead: 'true',
+    }),
   },
 ];
 

@@ -3,7 +3,7 @@ import type { NodeComposition } from '@kv/node';
 import type { Purging } from '@kv/storage';
 
 import type { DeliberateBug } from './deliberate-bug.js';
-import { answering, changed, deciding, replicaOver, storing } from './seams.js';
+import { answering, changed, deciding, replacing, replicaOver, storing } from './seams.js';
 
 /** Overrides parts of the engine's purging. */
 function purgingSo(change: (sound: Purging) => Partial<Purging>): () => NodeComposition {
@@ -75,7 +75,12 @@ export const purgeBugs: readonly DeliberateBug[] = [
     rule: '9',
     checker: 'resurrection',
     profile: 'late-for-purge',
-    composition: deciding({ evidenceFloor: ({ highest }) => highest }),
+    ...replacing({
+      file: 'replication/quorum/read-core.js',
+      code: 'return best;',
+      instead: `const floors = this.#owners.map(({ answer }) => answer?.purgeFloor ?? 0);
+        return { ...best, purgeFloor: Math.max(...floors) };`,
+    }),
   },
   {
     name: 'absent-owner-counts',

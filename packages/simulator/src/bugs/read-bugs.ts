@@ -3,7 +3,7 @@ import type { RecordView, StoredRecord } from '@kv/storage';
 
 import { keepingInstead, nowhere, rewritten } from './changed-records.js';
 import type { DeliberateBug } from './deliberate-bug.js';
-import { answering, changed, deciding, keeping, storing } from './seams.js';
+import { answering, changed, deciding, keeping, replacing, storing } from './seams.js';
 
 /** This is far more than clocks differ. */
 const farMs = 3_000;
@@ -31,7 +31,18 @@ export const readBugs: readonly DeliberateBug[] = [
     rule: 'scans',
     checker: 'scans',
     profile: 'lost-disks',
-    composition: deciding({ pageReplies: () => 1 }),
+    ...replacing(
+      {
+        file: 'replication/quorum/scan-core.js',
+        code: 'joint) >= required',
+        instead: 'joint) >= 1',
+      },
+      {
+        file: 'replication/quorum/scan-core.js',
+        code: 'isCoveredBy(members, required)',
+        instead: 'isCoveredBy(members, 1)',
+      },
+    ),
   },
   {
     name: 'expires-too-early',
@@ -62,14 +73,22 @@ export const readBugs: readonly DeliberateBug[] = [
     breaks: 'a read is answered by one replica fewer than its level asks for',
     rule: '8',
     checker: 'visible',
-    composition: deciding({ readReplies: (required) => Math.max(1, required - 1) }),
+    ...replacing({
+      file: 'replication/coordinator/reads/read.js',
+      code: 'requiredFor(this.context, read.level)',
+      instead: 'Math.max(1, requiredFor(this.context, read.level) - 1)',
+    }),
   },
   {
     name: 'agreement-assumed',
     breaks: 'a read returns what the local replica holds, whatever the others show',
     rule: '8',
     checker: 'visible',
-    composition: deciding({ isShownToo: () => true }),
+    ...replacing({
+      file: 'replication/coordinator/batching/read-batch.js',
+      code: '!shows(heard, index, record)',
+      instead: 'false',
+    }),
   },
   {
     name: 'records-told-apart-by-key',
@@ -100,13 +119,22 @@ export const readBugs: readonly DeliberateBug[] = [
     rule: '16',
     checker: 'monotonic',
     profile: 'expiry',
-    composition: () => ({
-      decisions: { asksExpiredAgain: () => false },
-      ...answering((_ports, sound) => ({
-        readBatch: (batch) => sound.readBatch({ ...batch, at: zeroTimestamp }),
-        scanPartition: (operation) => sound.scanPartition({ ...operation, at: zeroTimestamp }),
-      }))(),
-    }),
+    replacements: [
+      {
+        file: 'replication/quorum/read-core.js',
+        code: 'newest.expiresAtMs === 0',
+        instead: 'true',
+      },
+      {
+        file: 'replication/quorum/scan-core.js',
+        code: 'latestMs === atMs',
+        instead: 'true',
+      },
+    ],
+    composition: answering((_ports, sound) => ({
+      readBatch: (batch) => sound.readBatch({ ...batch, at: zeroTimestamp }),
+      scanPartition: (operation) => sound.scanPartition({ ...operation, at: zeroTimestamp }),
+    })),
   },
   {
     name: 'expired-record-hidden',

@@ -76,12 +76,11 @@ export class ReadBatch extends Batch<Read, ReadAnswer, ReadAnswers> {
     const record = whole.answers.recordAt(whole.first + index);
     if (record === undefined ? !whole.answers.isAbsent(whole.first + index) : !this.#isResult(record, read))
       return false;
-    const { seams } = this.context;
     for (const heard of this.heard) {
       const promise = heard.answers.promiseAt?.(heard.first + index);
       if (promise !== undefined && (read.wantsVersion || isAbove(promise, record))) return false;
       if (heard === whole || heard.answers.isNone) continue;
-      if (!seams.isShownToo(shows(heard, index, record))) return false;
+      if (!shows(heard, index, record)) return false;
     }
     return true;
   }

@@ -28,10 +28,9 @@ export function pageWithinDrift(context: Context, page: ScanReply): ScanReply {
   return withOwnTime(context, { ...page, records }, records);
 }
 
-function isTrusted(context: Context, { hlcTime }: ReplyFacts): boolean {
-  const { hlc, seams } = context;
+function isTrusted({ hlc }: Context, { hlcTime }: ReplyFacts): boolean {
   try {
-    return seams.trustsReplyTime({ isWithinDrift: hlc.admits(hlcTime) });
+    return hlc.admits(hlcTime);
   } catch {
     // This member's own clock is outside the range of timestamps.
     return false;
