@@ -1,14 +1,13 @@
 import { describe, expect, it } from '@jest/globals';
 
 import { at } from '../../test/model/core-harness.js';
-import { soundSeams } from '../quorum/seams.js';
 import { isProven, isValid, memberToLeaveOut, type Report, witnessesAmong } from './proof.js';
 
 const report = (change: Partial<Report> = {}): Report => ({
   ...{ floor: at(5), incarnations: [], suspects: new Set(), absent: [] },
   ...{ below: Uint32Array.of(1, 2), newerKeys: Uint32Array.of(3), ...change },
 });
-const proves = (...reports: (Report | undefined)[]) => isProven(0, reports, { owners: 3, seams: soundSeams });
+const proves = (...reports: (Report | undefined)[]) => isProven(0, reports, { owners: 3 });
 
 describe('the proof of a purge round', () => {
   it('rule 18: needs the same digest of every owner, and none that is suspect', () => {

@@ -3,7 +3,6 @@ import type { Timestamp } from '@kv/hlc';
 import type { RoundDigests } from '@kv/storage';
 
 import type { Incarnation } from '../messages/replies.js';
-import type { Seams } from '../quorum/seams.js';
 import { incarnationOf } from '../quorum/incarnations.js';
 import type { Knowledge } from '../quorum/evidence.js';
 
@@ -43,7 +42,7 @@ export function witnessesAmong(
 export function isProven(
   partition: number,
   reports: readonly (Report | undefined)[],
-  { owners, seams }: { readonly owners: number; readonly seams: Pick<Seams, 'isReportedToo'> },
+  { owners }: { readonly owners: number },
 ): boolean {
   const [first] = reports;
   if (first === undefined) return false;
@@ -52,10 +51,7 @@ export function isProven(
     below[2 * partition + 1] === first.below[2 * partition + 1] &&
     // With only two reports, a newer record on one owner may hide an acknowledged one whose only other copy is on the absent owner.
     (reports.length === owners || newerKeys[partition] === first.newerKeys[partition]);
-  return reports.every(
-    (report) =>
-      report !== undefined && !report.suspects.has(partition) && seams.isReportedToo(isSame(report)),
-  );
+  return reports.every((report) => report !== undefined && !report.suspects.has(partition) && isSame(report));
 }
 
 /**

@@ -240,12 +240,12 @@ export class Purger {
   // Purge
 
   #purge(floor: Timestamp, reports: ReadonlyMap<number, Report>): Promise<void> {
-    const { engine, placement, decisions: seams, observer } = this.#ports;
+    const { engine, placement, observer } = this.#ports;
     for (const partition of this.#owned) {
       const witnesses = this.#witnessesOf(partition);
       const given = witnesses.map((member) => reports.get(member));
       const owners = placement.owners(partition).length;
-      if (engine.suspectPartitions.has(partition) || !isProven(partition, given, { owners, seams })) continue;
+      if (engine.suspectPartitions.has(partition) || !isProven(partition, given, { owners })) continue;
       observer?.proved?.({ partition, floor, witnesses });
       engine.purging.purge(partition, floor);
     }
@@ -266,13 +266,8 @@ export class Purger {
   }
 
   #witnessesOf(partition: number): readonly number[] {
-    const { placement, membership, decisions: seams } = this.#ports;
-    return witnessesAmong(placement.owners(partition), (member) =>
-      seams.purgesWithout({
-        isLeftOut: membership.isLeftOut(member),
-        isAway: this.#attendance.isAway(member),
-      }),
-    );
+    const { placement, membership } = this.#ports;
+    return witnessesAmong(placement.owners(partition), (member) => membership.isLeftOut(member));
   }
 
   /** A clock outside the range of timestamps gives 0, so that no floor lies in its past. */

@@ -7,17 +7,6 @@ import type { Version } from '@kv/hlc';
 import type { UpdateRequest, UpdateResult } from '../coordinator/updates/update.js';
 
 export interface Seams {
-  /**
-   * Rule 14: the life of the rebuilder, which is its count of restarts, that a write to clear suspect marks belongs to. The
-   * default is `now`.
-   */
-  readonly lifeOfClearing?: (lives: { readonly atFirstWrite: number; readonly now: number }) => number;
-  /** Rule 18: whether another owner counts as reporting the same digest. */
-  readonly isReportedToo: (isSame: boolean) => boolean;
-  /** Rule 20: whether a new owner of a partition merges it. */
-  readonly merges: (owner: { readonly isOld: boolean }) => boolean;
-  /** Rule 35: whether a proof does without this owner. */
-  readonly purgesWithout: (owner: { readonly isLeftOut: boolean; readonly isAway: boolean }) => boolean;
   /** Rule 26: the version of the entry that an update makes. */
   readonly updateVersion: (stamps: { readonly version: Version; readonly ballot: Version }) => Version;
   /** Rule 27: whether the last state of a ballot is written. */
@@ -36,9 +25,6 @@ export interface Seams {
 }
 
 export const soundSeams: Seams = {
-  isReportedToo: (isSame) => isSame,
-  merges: () => true,
-  purgesWithout: ({ isLeftOut }) => isLeftOut,
   updateVersion: ({ version }) => version,
   writesState: () => true,
   remembersTry: () => true,

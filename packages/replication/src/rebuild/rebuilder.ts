@@ -147,10 +147,9 @@ export class Rebuilder {
     this.#clearing = true;
     // Waiting here lets the partitions that finish in the same turn share the write.
     await Promise.resolve();
-    const { decisions: seams, timers } = this.#background;
-    const atFirstWrite = this.#life;
+    const { timers } = this.#background;
     while (this.#rebuilt.length > 0 && !this.#stopped) {
-      const life = seams.lifeOfClearing?.({ atFirstWrite, now: this.#life }) ?? this.#life;
+      const life = this.#life;
       const done = [...this.#rebuilt];
       if (!(await this.#clearMarks(done))) {
         // Partitions that were merged since a restart go too, because `wake` skips them and no later write would clear them.

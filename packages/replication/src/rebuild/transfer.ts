@@ -27,16 +27,14 @@ export class Transfer {
   #cancelTimer: () => void = () => undefined;
 
   constructor(options: TransferOptions, background: Background) {
-    const { placement, decisions: seams, isStandby } = background;
+    const { placement, isStandby } = background;
     const { self } = placement;
     this.#options = options;
     this.#background = background;
+    // Every new owner merges a partition, even if it was an owner before (rule 20).
     this.#partitions = partitionsWhere(background, (partition) => {
       const joint = placement.joint?.(partition);
-      return (
-        isStandby ||
-        (joint?.next.includes(self) === true && seams.merges({ isOld: joint.old.includes(self) }))
-      );
+      return isStandby || joint?.next.includes(self) === true;
     });
   }
 

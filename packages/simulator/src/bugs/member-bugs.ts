@@ -2,7 +2,7 @@ import type { NodeComposition } from '@kv/node';
 import type { JointOwners } from '@kv/replication';
 
 import type { DeliberateBug } from './deliberate-bug.js';
-import { deciding, viewing } from './seams.js';
+import { deciding, replacing, viewing } from './seams.js';
 
 /** Makes coordinators use only one half of a joint view. */
 function countingOnly(half: keyof JointOwners): () => NodeComposition {
@@ -50,7 +50,11 @@ export const memberBugs: readonly DeliberateBug[] = [
     rule: '20',
     checker: 'transfer',
     profile: 'growth',
-    composition: deciding({ merges: ({ isOld }) => !isOld }),
+    ...replacing({
+      file: 'replication/rebuild/transfer.js',
+      code: 'joint?.next.includes(self) === true',
+      instead: 'joint?.next.includes(self) === true && !joint.old.includes(self)',
+    }),
   },
   {
     name: 'newcomer-not-merged',
@@ -58,7 +62,11 @@ export const memberBugs: readonly DeliberateBug[] = [
     rule: '20',
     checker: 'visible',
     profile: 'growth',
-    composition: deciding({ merges: ({ isOld }) => isOld }),
+    ...replacing({
+      file: 'replication/rebuild/transfer.js',
+      code: 'joint?.next.includes(self) === true',
+      instead: 'joint?.next.includes(self) === true && joint.old.includes(self)',
+    }),
   },
   {
     name: 'change-never-given-up',

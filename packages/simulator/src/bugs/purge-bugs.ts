@@ -3,7 +3,7 @@ import type { NodeComposition } from '@kv/node';
 import type { Purging } from '@kv/storage';
 
 import type { DeliberateBug } from './deliberate-bug.js';
-import { answering, changed, deciding, replacing, replicaOver, storing } from './seams.js';
+import { answering, changed, replacing, replicaOver, storing } from './seams.js';
 
 /** Overrides parts of the engine's purging. */
 function purgingSo(change: (sound: Purging) => Partial<Purging>): () => NodeComposition {
@@ -18,7 +18,11 @@ export const purgeBugs: readonly DeliberateBug[] = [
     rule: '18',
     checker: 'resurrection',
     profile: 'deletes',
-    composition: deciding({ isReportedToo: () => true }),
+    ...replacing({
+      file: 'replication/purge/proof.js',
+      code: 'isSame(report)',
+      instead: 'true',
+    }),
   },
   {
     name: 'digest-after-promise',
@@ -88,7 +92,11 @@ export const purgeBugs: readonly DeliberateBug[] = [
     rule: '35',
     checker: 'visible',
     profile: 'deletes',
-    composition: deciding({ purgesWithout: ({ isAway }) => isAway }),
+    ...replacing({
+      file: 'replication/purge/purger.js',
+      code: '(partition), (member) => membership.isLeftOut(member)',
+      instead: '(partition), (member) => this.#attendance.isAway(member)',
+    }),
   },
   {
     name: 'rebuild-keeps-purged',

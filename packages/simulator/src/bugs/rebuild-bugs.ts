@@ -2,7 +2,7 @@ import type { LocalReplicaPorts, Replica } from '@kv/replication';
 import type { RecordView, StorageEngine } from '@kv/storage';
 
 import type { DeliberateBug } from './deliberate-bug.js';
-import { answering, deciding, replicaOver, storing } from './seams.js';
+import { answering, deciding, replacing, replicaOver, storing } from './seams.js';
 
 /** Creates a replica that ignores that it lost data. */
 const unsuspecting = (ports: LocalReplicaPorts): Replica =>
@@ -78,7 +78,18 @@ export const rebuildBugs: readonly DeliberateBug[] = [
     rule: '14',
     checker: 'convergent',
     profile: 'loss-in-rebuild',
-    composition: deciding({ lifeOfClearing: ({ atFirstWrite }) => atFirstWrite }),
+    ...replacing(
+      {
+        file: 'replication/rebuild/rebuilder.js',
+        code: 'while (this.#rebuilt.length > 0',
+        instead: 'const firstLife = this.#life; while (this.#rebuilt.length > 0',
+      },
+      {
+        file: 'replication/rebuild/rebuilder.js',
+        code: 'if (life !== this.#life)',
+        instead: 'if (firstLife !== this.#life)',
+      },
+    ),
   },
   {
     name: 'old-incarnation-counted',

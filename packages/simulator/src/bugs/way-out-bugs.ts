@@ -1,7 +1,7 @@
 import type { Remedy } from '@kv/doctor';
 
 import type { DeliberateBug } from './deliberate-bug.js';
-import { deciding, storing } from './seams.js';
+import { replacing, storing } from './seams.js';
 
 const soundNodes = { composition: () => ({}) };
 
@@ -59,7 +59,11 @@ export const wayOutBugs: readonly DeliberateBug[] = [
     rule: '20',
     checker: 'way-out',
     profile: 'lost-majority',
-    composition: deciding({ merges: () => false }),
+    ...replacing({
+      file: 'replication/rebuild/transfer.js',
+      code: 'joint?.next.includes(self) === true',
+      instead: 'false',
+    }),
   },
   {
     name: 'no-room-for-repairs',
