@@ -15,7 +15,7 @@ const source = projectFiles()
 it('a seam for planted bugs is called through `seams`, and never passes for a decision', () => {
   const declarations = source.match(/interface \w*Seams \{.*?^\}/gms)!.join('\n');
   const names = [...declarations.matchAll(/^ {2}(?:readonly )?(\w+)/gm)].map(([, name]) => name!);
-  expect(names).toEqual(expect.arrayContaining(['keepsReserved', 'goesBack', 'remembered']));
+  expect(names).toEqual(expect.arrayContaining(['goesBack', 'remembered']));
   expect(names.filter((name) => !new RegExp(`[sS]eams\\.${name}`).test(source))).toEqual([]);
   expect(names.filter((name) => source.includes(`decisions.${name}`))).toEqual([]);
 });

@@ -7,9 +7,13 @@ import { headOf, type RecordView } from '@kv/storage';
 
 import { settlesAlone, withoutPromises } from '../coordinator/updates/next-stamp.js';
 import { receiptsOf } from '../coordinator/updates/receipt.js';
-import { applyUpdate, waitsForIntent } from '../coordinator/updates/update.js';
+import {
+  applyUpdate,
+  type UpdateRequest,
+  type UpdateResult,
+  waitsForIntent,
+} from '../coordinator/updates/update.js';
 import { heldNothing, isClean, isShown, type ReadAnswer, type WriteAnswer } from '../messages/replies.js';
-import { type Seams, soundSeams } from './seams.js';
 
 /** The counts of the answers in one round of a write. */
 export interface WriteTally {
@@ -30,7 +34,7 @@ export interface WriteTally {
 /** `next-round` asks for another round, with a timestamp above the largest version reported. */
 export type WriteVerdict = 'acknowledged' | 'next-round' | 'no-quorum' | 'wait';
 
-export interface Decisions extends Seams {
+export interface Decisions {
   /** Throws unless the invariant holds, which fails the operation as `internal`. A planted bug turns it off, to reach the checkers. */
   readonly assert: (holds: boolean, invariant: string) => void;
 
@@ -75,6 +79,12 @@ export interface Decisions extends Seams {
   readonly settlesAlone: typeof settlesAlone;
   /** Rule 66: the receipts of a ballot's changes. */
   readonly receiptsOf: typeof receiptsOf;
+
+  /** Rules 50 to 53: submits a step of a transaction, once. Tests and simulated faults wrap this to delay or lose steps. */
+  readonly runStep: (
+    step: UpdateRequest,
+    submit: (step: UpdateRequest) => Promise<UpdateResult>,
+  ) => Promise<UpdateResult>;
 }
 
 /** Counts the owners from which a suspect replica has merged a whole partition. */
@@ -94,8 +104,6 @@ export interface RebuildTally {
 
 /** The decisions that the protocol prescribes. */
 export const soundDecisions: Decisions = {
-  ...soundSeams,
-
   assert(holds, invariant) {
     if (!holds) throw new Error(`broken invariant: ${invariant}`);
   },
@@ -132,4 +140,5 @@ export const soundDecisions: Decisions = {
   withoutPromises,
   settlesAlone,
   receiptsOf,
+  runStep: (step, submit) => submit(step),
 };

@@ -10,7 +10,7 @@ import { isStatusKey } from '@kv/storage';
 
 import type { DeliberateBug } from './deliberate-bug.js';
 import { hidingPromise } from './promise-bugs.js';
-import { deciding, keeping } from './seams.js';
+import { deciding, keeping, replacing } from './seams.js';
 import { applying, running, unchanged } from './transaction-bugs.js';
 
 const { applyUpdate, withoutPromises } = soundDecisions;
@@ -142,7 +142,12 @@ export const commitBugs: readonly DeliberateBug[] = [
     breaks:
       'a coordinator forgets the decision that it has sent, and drops the intents of a committed transaction',
     ...rivals,
-    composition: deciding({ remembersTry: ({ node }) => incarnationOf(node) % 2 === 1 }),
+    // A decision takes the next stamp, whose `node` is even.
+    ...replacing({
+      file: 'replication/coordinator/updates/update-batch.js',
+      code: 'this.#tries.add(run);',
+      instead: 'if (ballot.node % 2 === 1) this.#tries.add(run);',
+    }),
   },
   {
     name: 'own-copy-refuses-commit',

@@ -1,5 +1,5 @@
 import type { DeliberateBug } from './deliberate-bug.js';
-import { deciding } from './seams.js';
+import { deciding, replacing } from './seams.js';
 
 /** Bugs in the coordination of updates. */
 export const updateBugs: readonly DeliberateBug[] = [
@@ -10,7 +10,11 @@ export const updateBugs: readonly DeliberateBug[] = [
     rule: '26',
     checker: 'no-phantom',
     profile: 'updates-calm',
-    composition: deciding({ updateVersion: ({ ballot }) => ballot }),
+    ...replacing({
+      file: 'replication/coordinator/updates/update-batch.js',
+      code: 'runUpdatesUpTo(ballot, base, awaited,',
+      instead: 'runUpdatesUpTo(ballot, base, awaited.map(({ caller }) => ({ caller, version: ballot })),',
+    }),
   },
   {
     name: 'expiry-by-the-ballot',
@@ -27,7 +31,15 @@ export const updateBugs: readonly DeliberateBug[] = [
     rule: '27',
     checker: 'compare-and-set',
     profile: 'updates-races',
-    composition: deciding({ writesState: ({ isChanged }) => isChanged }),
+    ...replacing({
+      file: 'replication/coordinator/updates/update-batch.js',
+      code: 'async #accept(proposal, run, asked) {',
+      instead: `async #accept(proposal, run, asked) {
+        if (run.changes.length === 0) {
+          for (const update of this.#updates) this.#answer(update, run);
+          return true;
+        }`,
+    }),
   },
   {
     name: 'read-after-a-try',
@@ -43,7 +55,11 @@ export const updateBugs: readonly DeliberateBug[] = [
     rule: '31',
     checker: 'compare-and-set',
     profile: 'updates-races',
-    composition: deciding({ runsAgain: () => true }),
+    ...replacing({
+      file: 'replication/coordinator/updates/update-batch.js',
+      code: "fate === 'in-doubt'",
+      instead: 'false',
+    }),
   },
   {
     name: 'unknown-update-forwarded-again',
@@ -51,6 +67,10 @@ export const updateBugs: readonly DeliberateBug[] = [
     rule: '31',
     checker: 'counters',
     profile: 'updates-races',
-    composition: deciding({ forwardsAgain: () => true }),
+    ...replacing({
+      file: 'replication/coordinator/updates/forwarding.js',
+      code: 'isTraceless && isOfThatMember(error)',
+      instead: 'isOfThatMember(error)',
+    }),
   },
 ];
