@@ -12,10 +12,10 @@ const source = projectFiles()
   .map((file) => readFileSync(join(workspace, file), 'utf8'))
   .join('\n');
 
-it('a seam for planted bugs is called through `seams`, and never passes for a decision', () => {
+it('only the two released seams of @kv/hlc exist, and neither passes for a decision', () => {
   const declarations = source.match(/interface \w*Seams \{.*?^\}/gms)!.join('\n');
   const names = [...declarations.matchAll(/^ {2}(?:readonly )?(\w+)/gm)].map(([, name]) => name!);
-  expect(names).toEqual(expect.arrayContaining(['goesBack', 'remembered']));
+  expect(names.toSorted()).toEqual(['mayTakeOver', 'remembered']);
   expect(names.filter((name) => !new RegExp(`[sS]eams\\.${name}`).test(source))).toEqual([]);
   expect(names.filter((name) => source.includes(`decisions.${name}`))).toEqual([]);
 });

@@ -3,7 +3,6 @@
  * or give it up.
  */
 import { crowdedCachesOf, growingMembers, type Shortage, shortagesOf, withinRoom } from './capacity.js';
-import type { ViewDecisions } from './decisions.js';
 import type { Heartbeat, Heartbeats } from './heartbeat.js';
 import { hasQuorums, type Layout, ownerLists } from './layout.js';
 import { mergedVotes } from './paxos.js';
@@ -16,7 +15,6 @@ export interface PlannerOptions {
   readonly noQuorumMs: number;
   /** The planner stops waiting for new owners that make no progress for this long. */
   readonly noProgressMs: number;
-  readonly decisions: Pick<ViewDecisions, 'goesBack'>;
 }
 
 /** Plans the successor of one view. All times come from a monotonic clock. */
@@ -95,7 +93,7 @@ export class Planner {
 
   #ending(next: Layout, heartbeats: Heartbeats, nowMs: number): View | undefined {
     const view = this.#view;
-    const { noQuorumMs, decisions: seams } = this.#options;
+    const { noQuorumMs } = this.#options;
     const counts = (member: number): boolean => heartbeats.get(member)?.isAdmitted === true;
     const hasMerged = (member: number): boolean =>
       counts(member) && heartbeats.get(member)?.partitionsLeft === 0;
@@ -110,7 +108,7 @@ export class Planner {
     if (behind.length === 0 || (isStalled && mayLeaveBehind && hasQuorums(next, hasMerged)))
       return finalView(view, behind);
     const isOverdue = isStalled || nowMs - this.#quorumAtMs > noQuorumMs;
-    return !view.isRecovery && seams.goesBack(isOverdue) ? viewBack(view) : undefined;
+    return !view.isRecovery && isOverdue ? viewBack(view) : undefined;
   }
 
   #isStalled(nowMs: number): boolean {

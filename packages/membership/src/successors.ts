@@ -19,7 +19,7 @@ export function firstView(founders: readonly Newcomer[], options: FirstLayoutOpt
 }
 
 /** Adds a member that owns nothing yet. It is given partitions once it is ready. */
-export function withNewcomer(view: View, newcomer: Newcomer, number = view.nextNumber): View {
+export function withNewcomer(view: View, newcomer: Newcomer): View {
   const { id, address } = newcomer;
   if (memberNamed(view, id) !== undefined) throw refusal(`${id} is a member already: choose another id`);
   const other = view.members.find((member) => member.address === address);
@@ -28,6 +28,7 @@ export function withNewcomer(view: View, newcomer: Newcomer, number = view.nextN
       `${address} is the address of ${other.id}: choose another, or start the node as ${other.id} to take its place`,
     );
   }
+  const number = view.nextNumber;
   if (number > memberNumberMax)
     throw refusal(`the cluster has used all ${memberNumberMax} member numbers, and never reuses one`);
   return following(view, { members: [...view.members, memberOf(newcomer, number)], nextNumber: number + 1 });

@@ -1,4 +1,3 @@
-import { soundViewDecisions } from '../src/decisions.js';
 import type { Heartbeat } from '../src/heartbeat.js';
 import { noVotes } from '../src/paxos.js';
 import { Planner } from '../src/planner.js';
@@ -11,8 +10,7 @@ export const founded = (ids: string, replicationFactor = 3) =>
     { partitions: 64, replicationFactor },
   );
 export const joined = (view: View, id: string, more = {}) => withNewcomer(view, { id, address: id, ...more });
-export const plannerOf = (view: View) =>
-  new Planner(view, { noQuorumMs: 5, noProgressMs: 60, decisions: soundViewDecisions }, 0);
+export const plannerOf = (view: View) => new Planner(view, { noQuorumMs: 5, noProgressMs: 60 }, 0);
 
 export const allPartitions = new Set(Array.from({ length: 64 }, (_, partition) => partition));
 /** The state of a member that missed a transfer. */

@@ -74,7 +74,11 @@ export const memberBugs: readonly DeliberateBug[] = [
     rule: '20',
     checker: 'available',
     profile: 'newcomers',
-    composition: viewing({ goesBack: () => false }),
+    ...replacing({
+      file: 'membership/planner.js',
+      code: '!view.isRecovery && isOverdue',
+      instead: 'false',
+    }),
   },
   {
     name: 'two-changes-at-once',
@@ -90,7 +94,11 @@ export const memberBugs: readonly DeliberateBug[] = [
     rule: '21',
     checker: 'views',
     profile: 'members',
-    composition: viewing({ isStored: ({ next }) => next === undefined }),
+    ...replacing({
+      file: 'node/start/open-stores.js',
+      code: 'await writeViewFile(',
+      instead: 'if (state.view.next === undefined) await writeViewFile(',
+    }),
   },
   {
     name: 'newcomers-decide',
@@ -114,8 +122,10 @@ export const memberBugs: readonly DeliberateBug[] = [
     rule: '39',
     checker: 'views',
     profile: 'members',
-    composition: viewing({
-      numberGiven: ({ members }) => 1 + Math.max(...members.map(({ number }) => number)),
+    ...replacing({
+      file: 'membership/successors.js',
+      code: 'number = view.nextNumber;',
+      instead: 'number = 1 + Math.max(...view.members.map((member) => member.number));',
     }),
   },
 ];

@@ -180,8 +180,7 @@ export class ChangeRequests {
     if (replacedId !== undefined && !view.layout.members.includes(replaces))
       throw refusal(`${replacedId} owns nothing: remove it, and add the other`);
     const newcomer = { ...checkedNewcomer(told, address), replaces };
-    const seams = this.#ports.decisions;
-    return withNewcomer({ ...view, members }, newcomer, seams.numberGiven(view));
+    return withNewcomer({ ...view, members }, newcomer);
   }
 
   async #recover({ remove, dryRun }: ChangeRequest): Promise<ChangeResponse> {

@@ -233,7 +233,7 @@ export class ViewChanger {
 
   #plannerOf(view: View): Planner {
     const { changeNoQuorumMs: noQuorumMs, changeNoProgressMs: noProgressMs } = this.#timing;
-    const { decisions, clock } = this.#ports;
-    return new Planner(view, { noQuorumMs, noProgressMs, decisions }, clock.monotonicMs());
+    const { clock } = this.#ports;
+    return new Planner(view, { noQuorumMs, noProgressMs }, clock.monotonicMs());
   }
 }
