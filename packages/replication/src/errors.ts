@@ -1,11 +1,14 @@
 import { factsOf, KvError, legacyWords, type Outcome, toKvError } from '@kv/errors';
 
-import type { CoordinatorPorts } from './coordinator/context.js';
 import type { UpdateRequest } from './coordinator/updates/update.js';
 import { refusedReadRetryMs } from './limits.js';
 import { codeOfRefusal, type Failure, type TimestampRefusal } from './quorum/failure.js';
 
-type RemarkPorts = Pick<CoordinatorPorts, 'whyNoRoom' | 'peersAhead'>;
+/** These ports of a coordinator explain why a quorum has failed. */
+interface RemarkPorts {
+  readonly whyNoRoom?: (() => string | undefined) | undefined;
+  readonly peersAhead?: { gapToSlowestPeer(): ClockGap | undefined } | undefined;
+}
 
 /** @param cause why the caller gave up, if it did */
 export function quorumError(failure: Failure, cause: unknown, ports: RemarkPorts): KvError {

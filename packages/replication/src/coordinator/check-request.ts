@@ -10,14 +10,14 @@ import type { ConsistencyLevel } from '../quorum/consistency-level.js';
 import type { TimestampRange } from './context.js';
 import type {
   DeleteRequest,
+  FenceRequest,
   PutRequest,
   RangeRequest,
   ReplicaWriteRequest,
-  TicketRequest,
   ScanRequest,
+  TicketRequest,
   TouchRequest,
 } from './requests.js';
-import type { FenceRequest } from './updates/fences.js';
 import { unlessZeros } from './updates/receipt.js';
 import type { Change, UpdateRequest } from './updates/update.js';
 

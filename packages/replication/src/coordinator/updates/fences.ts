@@ -15,24 +15,9 @@ import { nameOf } from '@kv/watch';
 import { batchOperationsMax, traceGatherMs } from '../../limits.js';
 import type { Caller, RunningOperation } from '../caller.js';
 import { boundedTimeoutMs, type Context, partitionOfKey, reportDefect, serverTime } from '../context.js';
-import type { CallOptions } from '../requests.js';
+import type { CallOptions, FenceRequest, FenceResult } from '../requests.js';
 import { decodeReceipts, idHashAt, type Receipt, viewOf } from './receipt.js';
 import type { TraceReply, TraceRequest } from './receipt-ring.js';
-
-/** Names an attempt by its key, the bounds of its timestamp and its id. */
-export interface FenceRequest {
-  readonly key: Uint8Array;
-  readonly lowerBound: number;
-  readonly upperBound: number;
-  readonly operationId?: Uint8Array | undefined;
-  /** An attempt with a ticket leaves no receipt, and is recognised by that version in place of an id (rule 73). */
-  readonly reserved?: Version | undefined;
-}
-
-export type FenceResult =
-  | { readonly outcome: 'applied'; readonly receipt: Pick<Receipt, 'version' | 'hadValue' | 'sum'> }
-  | { readonly outcome: 'not-applied' }
-  | { readonly outcome: 'unknown'; readonly reason: string };
 
 interface Trace {
   readonly attempt: FenceRequest;

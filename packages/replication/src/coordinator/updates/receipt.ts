@@ -8,8 +8,7 @@ import type { Timestamp, Version } from '@kv/hlc';
 import { hashKey } from '@kv/storage';
 
 import { operationIdBytes } from '../../limits.js';
-import type { Run } from './run-updates.js';
-import type { UpdateRequest } from './update.js';
+import type { AppliedStep, UpdateRequest } from './update.js';
 
 export interface Receipt {
   readonly version: Version;
@@ -23,7 +22,7 @@ export interface Receipt {
 export const receiptBytes = 65;
 export const receiptOffsets = { parent: 12, keyHash: 24, operationId: 28, hadValue: 44, sum: 45 } as const;
 
-export function receiptsOf(changes: Run<{ readonly request: UpdateRequest }>['changes']): Receipt[] {
+export function receiptsOf(changes: readonly AppliedStep<{ readonly request: UpdateRequest }>[]): Receipt[] {
   const receipts: Receipt[] = [];
   for (const { caller, version, before, after } of changes) {
     const operationId = idOf(caller.request);

@@ -3,13 +3,15 @@ import { type KvError, toKvError } from '@kv/errors';
 import { compareVersions, type Version } from '@kv/hlc';
 
 import type { Decisions } from '../../quorum/decisions.js';
-import { type KeyState, traitsOf, type Update, type UpdateRequest, type UpdateResult } from './update.js';
-
-export interface Step<Caller> {
-  readonly caller: Caller;
-  /** The version that the new entry gets, if the update makes one. */
-  readonly version: Version;
-}
+import {
+  type AppliedStep,
+  type KeyState,
+  type Step,
+  traitsOf,
+  type Update,
+  type UpdateRequest,
+  type UpdateResult,
+} from './update.js';
 
 export interface Run<Caller> {
   /** The state after the last update. */
@@ -17,7 +19,7 @@ export interface Run<Caller> {
   /** An update that fails has changed nothing. One that `waits` has met the intent of `state` (rule 54). */
   readonly results: ReadonlyMap<Caller, UpdateResult | KvError | 'waits'>;
   /** The steps that changed the state, in order. */
-  readonly changes: readonly (Step<Caller> & { readonly before: KeyState; readonly after: KeyState })[];
+  readonly changes: readonly AppliedStep<Caller>[];
 }
 
 type Functions = Pick<Decisions, 'applyUpdate' | 'waitsForIntent'>;

@@ -219,3 +219,16 @@ function withIntent(
 function isOpen(id: TransactionId, { value, version }: KeyState): boolean {
   return value === undefined && compareVersions(version, id) < 0;
 }
+
+/** One update of a batch. */
+export interface Step<Caller> {
+  readonly caller: Caller;
+  /** The version that the new entry gets, if the update makes one. */
+  readonly version: Version;
+}
+
+/** A step that has changed the state of its key. */
+export interface AppliedStep<Caller> extends Step<Caller> {
+  readonly before: KeyState;
+  readonly after: KeyState;
+}

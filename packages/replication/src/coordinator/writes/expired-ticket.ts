@@ -10,8 +10,7 @@ import type { Caller, RunningOperation } from '../caller.js';
 import type { CheckedWrite } from '../check-request.js';
 import { type Context, serverTime } from '../context.js';
 import { Operation } from '../operation.js';
-import type { CallOptions, WriteResult } from '../requests.js';
-import type { FenceResult } from '../updates/fences.js';
+import type { CallOptions, FenceResult, WriteResult } from '../requests.js';
 import { queueWrite } from '../updates/plain-operations.js';
 
 export class ExpiredTicket extends Operation<never, never, WriteResult> {
