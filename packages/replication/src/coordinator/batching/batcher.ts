@@ -1,9 +1,9 @@
 import { batchBytesMax, batchOperationsMax, recordsReturnedMax } from '../../limits.js';
 import { type Context, partitionOfKey, requiredFor } from '../context.js';
 import type { Comparisons } from '../reads/comparisons.js';
-import type { Read } from '../reads/read.js';
+import type { Read, ReadBatcher } from '../reads/read.js';
 import type { Round } from '../updates/round.js';
-import type { Write } from '../writes/write.js';
+import type { Write, WriteBatcher } from '../writes/write.js';
 import { ReadBatch } from './read-batch.js';
 import type { ReplicaSet } from './replica-set.js';
 import { RoundBatch } from './round-batch.js';
@@ -31,7 +31,7 @@ interface Flushing {
 }
 
 /** Gathers the operations that are submitted in one turn into batches. A session submits all operations of a message in one turn. */
-export class Batcher {
+export class Batcher implements ReadBatcher, WriteBatcher {
   readonly context: Context;
   /**
    * The batcher of the next view that this member adopted. It takes over the operations that replicas refuse because of their epoch.

@@ -2,12 +2,11 @@ import { plusMs, type Timestamp } from '@kv/hlc';
 
 import { thrownError, untimedError } from '../../errors.js';
 import { ticketGapTimestamps, ticketHeadStartMs } from '../../limits.js';
-import type { Batcher } from '../batching/batcher.js';
 import type { Caller } from '../caller.js';
 import type { CheckedTicketRequest } from '../check-request.js';
 import { clockDisputeFor, issueTimestamp, offersUpdates, serverTime, versionOf } from '../context.js';
 import { Operation } from '../operation.js';
-import { Read } from '../reads/read.js';
+import { Read, type ReadBatcher } from '../reads/read.js';
 import type { CallOptions, TicketResult } from '../requests.js';
 import { countRefusal, type TimestampResult } from './timestamp-issuer.js';
 
@@ -27,7 +26,7 @@ export class TicketQuery extends Operation<never, never, TicketResult> {
   #isContended: true | undefined = undefined;
 
   constructor(
-    batcher: Batcher,
+    batcher: ReadBatcher,
     request: CheckedTicketRequest,
     options: CallOptions,
     caller: Caller<TicketResult>,

@@ -26,7 +26,6 @@ import { isOfEndedEpoch, notSent, tellsVersion, type WriteAnswer } from '../../m
 import type { Failure } from '../../quorum/failure.js';
 import type { PreviousRecord } from '../../quorum/previous-record.js';
 import { createWriteCore, type WriteEffect, type WriteInput } from '../../quorum/write-core.js';
-import type { Batcher } from '../batching/batcher.js';
 import { type Caller, started } from '../caller.js';
 import type { CheckedWrite } from '../check-request.js';
 import {
@@ -40,11 +39,18 @@ import {
   versionOf,
 } from '../context.js';
 import { Operation } from '../operation.js';
+import type { ReadBatcher } from '../reads/read.js';
 import type { CallOptions, PreviousValue, TicketResult, WriteResult } from '../requests.js';
 import { queueWrite } from '../updates/plain-operations.js';
 import { ExpiredTicket } from './expired-ticket.js';
 import { TicketQuery } from './ticket-query.js';
 import { countRefusal, type TimestampResult } from './timestamp-issuer.js';
+
+/** Gathers the writes of one view into batches, and the reads that their tickets need. */
+export interface WriteBatcher extends ReadBatcher {
+  readonly successor: WriteBatcher | undefined;
+  write(write: Write): void;
+}
 
 export class Write extends Operation<WriteInput, WriteEffect, WriteResult> {
   readonly request: CheckedWrite;
@@ -52,10 +58,15 @@ export class Write extends Operation<WriteInput, WriteEffect, WriteResult> {
   version: Version | undefined;
   /** The record that the write is expected to replace, if its caller wants the previous value. */
   expected: RecordView | undefined = undefined;
-  readonly #batcher: Batcher;
+  readonly #batcher: WriteBatcher;
   #ticketQuery: TicketQuery | undefined = undefined;
 
-  constructor(batcher: Batcher, request: CheckedWrite, options: CallOptions, caller: Caller<WriteResult>) {
+  constructor(
+    batcher: WriteBatcher,
+    request: CheckedWrite,
+    options: CallOptions,
+    caller: Caller<WriteResult>,
+  ) {
     super(batcher.context, options, caller);
     this.#batcher = batcher;
     this.request = request;
@@ -187,7 +198,7 @@ export class Write extends Operation<WriteInput, WriteEffect, WriteResult> {
    * Repeats the write in a new epoch with the same version, so that it takes effect once. A failure is `unknown`, because owners
    * of the old epoch may hold the record.
    */
-  #again(batcher: Batcher, options: CallOptions, caller: Caller<WriteResult>): Write {
+  #again(batcher: WriteBatcher, options: CallOptions, caller: Caller<WriteResult>): Write {
     const write = new Write(batcher, this.request, options, {
       resolve: (result) => caller.resolve(result),
       reject: (error) => caller.reject(uncertainError(error)),
