@@ -1,11 +1,18 @@
 import { isKvError } from '@kv/errors';
+import type { Version } from '@kv/hlc';
 import type { NodeComposition } from '@kv/node';
 import type { EvictorPorts } from '@kv/replication';
-import type { HistoryRecorder } from '@kv/testing/checkers';
+import type { HistoryRecorder, RecordedWrite } from '@kv/testing/checkers';
 
 import { latin1 } from '../disk/record-scan.js';
 import { evictPrefixes } from '../plan/draw-cache.js';
-import type { EvidenceCollector } from './evidence.js';
+import type { MonitorPorts } from './monitor-ports.js';
+
+/** Lets the other checkers follow an eviction as they follow a client's delete. */
+interface EvictionEvidence extends Pick<MonitorPorts, 'object'> {
+  requested(operationId: Uint8Array, write: RecordedWrite): void;
+  acknowledgedAtQuorum(write: { key: Buffer; operationId: Buffer; version: Version }): void;
+}
 
 /** Each eviction is recorded with a client of its own, because nothing orders it after the one before. */
 const firstClient = 1_000;
@@ -17,11 +24,11 @@ const firstClient = 1_000;
 export class EvictionMonitor {
   /** The number of evictions that were acknowledged. */
   evictions = 0;
-  readonly #evidence: EvidenceCollector;
+  readonly #evidence: EvictionEvidence;
   readonly #recorder: HistoryRecorder;
   #begun = 0;
 
-  constructor(evidence: EvidenceCollector, recorder: HistoryRecorder) {
+  constructor(evidence: EvictionEvidence, recorder: HistoryRecorder) {
     this.#evidence = evidence;
     this.#recorder = recorder;
   }

@@ -1,4 +1,4 @@
-import type { SimulatedCpu } from '../world/simulated-cpu.js';
+import type { Cpu } from '../world/simulated-process.js';
 import type { SimulatedTimers } from '../world/simulated-timers.js';
 import { costsMs } from './cpu-costs.js';
 
@@ -9,11 +9,11 @@ export interface QueuedConnection {
 
 /** Holds the connections that the operating system has made for a node. Node accepts one in each turn of its event loop. */
 export class AcceptQueue {
-  readonly #cpu: SimulatedCpu;
+  readonly #cpu: Cpu;
   readonly #timers: SimulatedTimers;
   readonly #waiting: QueuedConnection[] = [];
 
-  constructor(cpu: SimulatedCpu, timers: SimulatedTimers) {
+  constructor(cpu: Cpu, timers: SimulatedTimers) {
     this.#cpu = cpu;
     this.#timers = timers;
   }

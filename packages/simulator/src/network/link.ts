@@ -1,4 +1,4 @@
-import type { SimulatedCpu } from '../world/simulated-cpu.js';
+import type { Cpu } from '../world/simulated-process.js';
 
 /** One direction of the path between two hosts, with its current faults. */
 export interface Link {
@@ -9,7 +9,7 @@ export interface Link {
   /** Half of the round trip between the zones of the two hosts. */
   readonly distanceMs: number;
   /** A packet leaves once this CPU has done the work before it. */
-  senderCpu?: SimulatedCpu | undefined;
+  senderCpu?: Cpu | undefined;
   /** The ids of the network partitions that cut this link. Nothing passes while there is one. */
   readonly cuts: Set<number>;
   /** Extra latency for every packet. */

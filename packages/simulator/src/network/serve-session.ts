@@ -8,7 +8,7 @@ import {
   SessionResponse,
 } from '@kv/proto';
 
-import type { SimulatedCpu } from '../world/simulated-cpu.js';
+import type { Cpu } from '../world/simulated-process.js';
 import { asBuffer } from './bytes.js';
 import { costsMs, resultsCostMs } from './cpu-costs.js';
 import { type Answered, failureAnswerOf, type IncomingCall, operationPath } from './rpc.js';
@@ -36,7 +36,7 @@ export function responseOf(
 }
 
 export interface ServePorts {
-  readonly cpu: SimulatedCpu | undefined;
+  readonly cpu: Cpu | undefined;
   readonly onAnswered: (answered: Answered) => void;
 }
 

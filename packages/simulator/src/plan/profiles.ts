@@ -1,7 +1,7 @@
 import type { FaultKind } from '../faults/fault-kinds.js';
 import { cacheProfiles } from './cache-profiles.js';
 import { exportProfiles } from './export-profiles.js';
-import { largeValueProfiles } from './large-values.js';
+import { largeValueProfiles } from './large-value-profiles.js';
 import type { Profile } from './profile.js';
 import { quotaProfiles } from './quota-profiles.js';
 import { transactionProfiles } from './transaction-profiles.js';

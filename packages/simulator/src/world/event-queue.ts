@@ -1,19 +1,4 @@
-import type { SimulatedProcess } from './simulated-process.js';
-
-/** Something that will happen at a moment of virtual time. */
-export interface ScheduledEvent {
-  readonly atMs: number;
-  /** Breaks ties: among events at the same time, the one that was scheduled first runs first. */
-  readonly order: number;
-  /**
-   * The process that owns the event. The event is dropped if it has ended, and delayed while it is paused.
-   */
-  readonly process: SimulatedProcess | undefined;
-  /** The kind of event, which goes into the trace's hash. */
-  readonly label: number;
-  /** The callback is cleared when the event is cancelled or has run. */
-  callback: (() => void) | undefined;
-}
+import type { ScheduledEvent } from './simulated-process.js';
 
 /** A binary heap of events, sorted by `atMs` and then by `order`. */
 export class EventQueue {

@@ -1,6 +1,6 @@
 import type { LoopDelay, NodePorts } from '@kv/node';
 
-import type { ScheduledEvent } from './event-queue.js';
+import type { Cpu, ScheduledEvent } from './simulated-process.js';
 import { labels, type World } from './world.js';
 
 /** These equal the intervals of the node's `systemLoopDelay`. */
@@ -8,10 +8,10 @@ const sampleMs = 10;
 const windowMs = 100;
 
 /**
- * The one thread of a process whose work takes virtual time. Events that become due while it is busy wait, and then run in the phases
+ * Events that become due while this CPU is busy wait, and then run in the phases
  * of Node's event loop: timers, then I/O, then immediates.
  */
-export class SimulatedCpu {
+export class SimulatedCpu implements Cpu {
   readonly #world: World;
   readonly #costFactor: number;
   readonly #waitingByPhase: ScheduledEvent[][] = [[], [], []];
@@ -26,7 +26,6 @@ export class SimulatedCpu {
     this.#costFactor = costFactor;
   }
 
-  /** An event runs at one instant of the world. The clock of its process, and the messages that it sends, are later by this time. */
   get aheadMs(): number {
     return Math.max(0, this.#busyUntilMs - this.#world.nowMs);
   }
@@ -35,7 +34,6 @@ export class SimulatedCpu {
     this.#busyUntilMs = this.#world.nowMs + this.aheadMs + costMs * this.#costFactor;
   }
 
-  /** Takes over an event that is due, and runs it in its turn. */
   enqueue(event: ScheduledEvent): void {
     const phase = event.label === labels.timer ? 0 : event.label === labels.turn ? 2 : 1;
     this.#waitingByPhase[phase]!.push(event);

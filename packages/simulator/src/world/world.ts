@@ -6,8 +6,8 @@
  * what is random is drawn from seeded generators. Code under test that touches the real world breaks that promise, hence
  * the traps (traps.adapter.ts), and the check by a second run.
  */
-import { EventQueue, type ScheduledEvent } from './event-queue.js';
-import type { SimulatedProcess } from './simulated-process.js';
+import { EventQueue } from './event-queue.js';
+import type { ScheduledEvent, SimulatedProcess } from './simulated-process.js';
 import { Trace } from './trace.js';
 import { onUnhandledRejection, runSteps } from './turns.adapter.js';
 import { setTraps } from './traps.adapter.js';

@@ -1,0 +1,30 @@
+import type { Profile } from './profile.js';
+
+const mebibyte = 1024 * 1024;
+
+/** The runs are short, because every large value is copied and checksummed many times. */
+const large = {
+  largeShare: 0.15,
+  operations: 300,
+  safetyMs: 20_000,
+  keysMax: 4,
+  getShare: 0.4,
+  scanShare: 0.03,
+  memoryBytesMax: 512 * mebibyte,
+} as const;
+
+export const largeValueProfiles = {
+  /** Commits replace large values, so their intents are large too. */
+  'large-values': { ...large, faults: {}, nodes: [3, 4, 5], hasTransactions: true },
+  /** Large values are written while the members are upgraded. The first may be stored only after the last upgrade. */
+  'large-values-upgrade': {
+    ...large,
+    faults: { network: 2 },
+    nodes: [3],
+    operations: 400,
+    safetyMs: 45_000,
+    hasUpdates: true,
+    hasOlderRelease: true,
+    staged: ['staged-other-release'],
+  },
+} as const satisfies Record<string, Profile>;
