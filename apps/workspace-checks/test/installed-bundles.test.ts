@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
 import { type LocalCluster, startLocalCluster } from '@kv/local-cluster';
 
+import { bugSeeds } from '../../../packages/simulator/src/bugs/bug-seeds.js';
 import { assembledFolder, copyBuiltPackages } from '../../../scripts/packages/assemble.mjs';
 import { packStandalone } from '../../../scripts/packages/standalone.mjs';
 import { expectBundled } from './bundles.js';
@@ -54,6 +55,25 @@ describe('the tarball of one package in an empty folder', () => {
       expect(Object.keys(dependencies)).toEqual([`@kv/${name}`]);
       expect(Object.keys(dependencies[`@kv/${name}`]?.dependencies ?? {})).toEqual(brings);
       expect(application.askedOfRegistry).toEqual([]);
+    } finally {
+      await application.remove();
+    }
+  });
+
+  it('@kv/simulator plants a bug that replaces text, and catches it', async () => {
+    const tarballs = packStandalone(['@kv/simulator'], { assembled, destination: scratch });
+    const application = await emptyApplication();
+    const [profile, seed] = bugSeeds['late-ack-counted']!;
+    const program = `
+      import { bugNamed, runSeed } from '@kv/simulator';
+      const bug = bugNamed('late-ack-counted');
+      const report = await runSeed(${seed}, { bug, profile: '${profile}', twice: false });
+      console.log(bug.replacements.length > 0, report.violationsByChecker[bug.checker] > 0);`;
+    try {
+      await application.add(tarballs.map((file) => join(scratch, file)));
+      expect(await application.run(process.execPath, ['--input-type=module', '-e', program])).toBe(
+        'true true\n',
+      );
     } finally {
       await application.remove();
     }

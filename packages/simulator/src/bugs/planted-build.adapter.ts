@@ -64,7 +64,7 @@ function copyPackage(name: string, target: string, changed: ReadonlyMap<string, 
   const dependencies = new Set<string>();
   writeFileSync(withParent(join(target, 'package.json')), readFileSync(join(folder, 'package.json')));
   for (const file of readdirSync(join(folder, 'dist'), { recursive: true, encoding: 'utf8' })) {
-    if (!file.endsWith('.js') || file.startsWith('cjs')) continue;
+    if (!file.endsWith('.js') || /^(cjs|node_modules)/.test(file)) continue;
     const path = join(folder, 'dist', file);
     const text = changed.get(path) ?? readFileSync(path, 'utf8');
     for (const [, dependency] of text.matchAll(importOfPackage)) dependencies.add(dependency!);
@@ -84,8 +84,9 @@ function folderOf(name: string): string {
   return name === '@kv/simulator' ? simulator : installedFolder(name, simulator);
 }
 
+/** The search begins in `dist`, where the tarball of a single package keeps the packages that it needs. */
 function installedFolder(name: string, importerFolder: string): string {
-  const searched = createRequire(join(importerFolder, 'package.json')).resolve.paths(name) ?? [];
+  const searched = createRequire(join(importerFolder, 'dist/index.js')).resolve.paths(name) ?? [];
   const folder = searched.map((modules) => join(modules, name)).find((path) => existsSync(path));
   if (folder === undefined) throw new Error(`cannot plant a bug: ${importerFolder} does not find ${name}`);
   return realpathSync(folder);
