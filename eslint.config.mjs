@@ -117,6 +117,23 @@ export default tseslint.config(
   { files: ['apps/redis/src/**/*.ts'], ignores: edges, rules: timeFromPorts },
   ...importDirection,
   {
+    files: ['apps/console/web/**/*.{ts,tsx}'],
+    rules: {
+      'no-restricted-imports': [
+        'error',
+        {
+          patterns: [
+            {
+              regex: '^\\./.*\\.js$',
+              message:
+                'Write .ts or .tsx, because the lint of import cycles does not follow .js to a .tsx file.',
+            },
+          ],
+        },
+      ],
+    },
+  },
+  {
     // In an app, `importDirection` replaces the ban on modules. The simulator runs this app, so a second rule restores the ban.
     files: [nodeSources],
     ignores: edges,

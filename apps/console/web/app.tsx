@@ -1,16 +1,16 @@
 import { useLayoutEffect, useState } from 'preact/hooks';
 
 import type { KeyText } from '../src/api.js';
-import { Chart, type Line } from './chart.js';
-import { Findings } from './findings.js';
-import { formatTime } from './format.js';
-import { KeyList } from './key-list.js';
-import { KeyPanel } from './key-panel.js';
-import { NodeTable } from './node-table.js';
-import { RingPanel } from './ring-panel.js';
-import { Summary } from './summary.js';
-import { TopPanel, UsagePanel } from './usage-panels.js';
-import { useCluster } from './use-cluster.js';
+import { Chart, type Line } from './chart.tsx';
+import { Findings } from './findings.tsx';
+import { formatTime } from './format.ts';
+import { KeyList } from './key-list.tsx';
+import { KeyPanel } from './key-panel.tsx';
+import { NodeTable } from './node-table.tsx';
+import { RingPanel } from './ring-panel.tsx';
+import { Summary } from './summary.tsx';
+import { TopPanel, UsagePanel } from './usage-panels.tsx';
+import { useCluster } from './use-cluster.ts';
 
 export function App() {
   const { cluster, failure } = useCluster();

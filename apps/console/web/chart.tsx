@@ -1,8 +1,8 @@
 import { useEffect, useRef, useState } from 'preact/hooks';
 import uPlot from 'uplot';
 
-import { formatCompact } from './format.js';
-import type { Sample } from './rates.js';
+import { formatCompact } from './format.ts';
+import type { Sample } from './rates.ts';
 
 export type Line = readonly [name: Exclude<keyof Sample, 'atMs'>, color: string];
 

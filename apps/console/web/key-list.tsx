@@ -1,8 +1,8 @@
 import { useRef, useState } from 'preact/hooks';
 
 import type { ListRequest } from '../src/api.js';
-import { KeyTable, type KeyTableProps } from './key-table.js';
-import { type Listing, useListing } from './use-listing.js';
+import { KeyTable, type KeyTableProps } from './key-table.tsx';
+import { type Listing, useListing } from './use-listing.ts';
 
 type KeyListProps = Omit<KeyTableProps, 'rows'>;
 

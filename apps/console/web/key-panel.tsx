@@ -1,8 +1,8 @@
 import { useEffect, useRef, useState } from 'preact/hooks';
 
 import type { Explanation, KeyText, ValueView } from '../src/api.js';
-import { KeyResult, type Lookup } from './key-result.js';
-import { request } from './request.js';
+import { KeyResult, type Lookup } from './key-result.tsx';
+import { request } from './request.ts';
 
 interface KeyPanelProps {
   /** The key that was chosen in the list. Each click makes a new object. */

@@ -1,5 +1,5 @@
 import type { Explanation, ValueView } from '../src/api.js';
-import { formatBytes, formatTime } from './format.js';
+import { formatBytes, formatTime } from './format.ts';
 
 export interface Lookup {
   readonly key: string;

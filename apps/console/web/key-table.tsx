@@ -1,5 +1,5 @@
 import type { KeyRow, KeyText } from '../src/api.js';
-import { formatBytes, formatDuration, formatTime } from './format.js';
+import { formatBytes, formatDuration, formatTime } from './format.ts';
 
 export interface KeyTableProps {
   readonly rows: readonly KeyRow[];

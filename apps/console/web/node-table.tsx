@@ -1,8 +1,8 @@
 import { useMemo } from 'preact/hooks';
 
 import type { NodeView, StatusView } from '../src/api.js';
-import { colorOf, formatBytes, formatCount, formatDuration } from './format.js';
-import type { Cluster } from './use-cluster.js';
+import { colorOf, formatBytes, formatCount, formatDuration } from './format.ts';
+import type { Cluster } from './use-cluster.ts';
 
 export function NodeTable({ overview, ring }: Cluster) {
   const owned = useMemo(() => {

@@ -1,7 +1,7 @@
 import { expect, it } from '@jest/globals';
 
 import type { NodeView, Overview } from '../src/api.js';
-import { hitRateOf, type Sample, sampleBetween, sum } from './rates.js';
+import { hitRateOf, type Sample, sampleBetween, sum } from './rates.ts';
 
 const node = (id: string, uptimeMs: number, latencies: readonly number[]) =>
   ({ id, status: { uptimeMs }, activity: { reads: sum(latencies), writes: 0, latencies } }) as NodeView;

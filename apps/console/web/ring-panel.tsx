@@ -1,9 +1,9 @@
 import { useMemo, useState } from 'preact/hooks';
 
-import { formatCount } from './format.js';
-import { fillOf, NodeName } from './node-table.js';
-import { innerRadius, outerRadius, pathsByMember, point, turnAt } from './ring-geometry.js';
-import type { Cluster } from './use-cluster.js';
+import { formatCount } from './format.ts';
+import { fillOf, NodeName } from './node-table.tsx';
+import { innerRadius, outerRadius, pathsByMember, point, turnAt } from './ring-geometry.ts';
+import type { Cluster } from './use-cluster.ts';
 
 interface RingProps extends Cluster {
   readonly partition: number;

@@ -1,7 +1,7 @@
 import type { Overview } from '../src/api.js';
-import { formatBytes, formatCount, formatDuration } from './format.js';
-import { hitRateOf, sum } from './rates.js';
-import type { Cluster } from './use-cluster.js';
+import { formatBytes, formatCount, formatDuration } from './format.ts';
+import { hitRateOf, sum } from './rates.ts';
+import type { Cluster } from './use-cluster.ts';
 
 export function Summary({ overview: { nodes, partitions }, ring, samples }: Cluster) {
   const serving = new Set(nodes.filter(({ status }) => status?.serving).map(({ number }) => number));

@@ -2,8 +2,8 @@ import type { ComponentChildren } from 'preact';
 import { useRef, useState } from 'preact/hooks';
 
 import type { KeyText, Ranking, TopView, UsageView } from '../src/api.js';
-import { formatBytes, formatCount } from './format.js';
-import { request } from './request.js';
+import { formatBytes, formatCount } from './format.ts';
+import { request } from './request.ts';
 
 export function UsagePanel() {
   return (

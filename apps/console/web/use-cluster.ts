@@ -1,8 +1,8 @@
 import { useEffect, useState } from 'preact/hooks';
 
 import type { Overview, Ring } from '../src/api.js';
-import { type Sample, sampleBetween } from './rates.js';
-import { request } from './request.js';
+import { type Sample, sampleBetween } from './rates.ts';
+import { request } from './request.ts';
 
 export interface Cluster {
   readonly overview: Overview;

@@ -1,7 +1,7 @@
 import { useEffect, useState } from 'preact/hooks';
 
 import type { Failure, KeyPage, ListLine, ListRequest } from '../src/api.js';
-import { noAnswer, send, sentenceOf, timeoutMs } from './request.js';
+import { noAnswer, send, sentenceOf, timeoutMs } from './request.ts';
 
 export interface Listing {
   /** The latest page that arrived. It stays while the node is asked again. */
