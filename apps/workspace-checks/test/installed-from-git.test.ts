@@ -14,6 +14,7 @@ import {
   filesBelow,
   type Installation,
   loadInstalledSdk,
+  runIn,
   type RunningCluster,
   startInstalledCluster,
   temporaryFolder,
@@ -124,6 +125,15 @@ describe('an install from git+file:///path/to/clone', () => {
       (file) => essenceOf(join(installed, file)) !== essenceOf(join(built, file)),
     );
     expect(differing).toEqual([]);
+  });
+
+  it('gives a build that every replacement of a deliberate bug matches', async () => {
+    const bugs = join(installation.folder, 'node_modules/kv', assembledFolder, '@kv/simulator/dist/bugs');
+    const program = `
+      import { deliberateBugs } from './bug-table.js';
+      import { changedFiles } from './planted-build.adapter.js';
+      console.log(deliberateBugs.map(changedFiles).some((files) => files.size > 0));`;
+    expect(await runIn(bugs, process.execPath, ['--input-type=module', '-e', program])).toBe('true\n');
   });
 
   it('gives packages whose pages have no broken link', () => {
