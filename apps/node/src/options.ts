@@ -4,6 +4,7 @@ import { type ConnectionTableLimits, portDefault } from '@kv/streams';
 import type { Peer } from './configuration/peer-list.js';
 import { StartFailure } from './errors.js';
 import {
+  clientAllowanceBytes,
   clientRequestsMaxDefault,
   connectionBytesMax,
   connectionsMaxDefault,
@@ -190,6 +191,7 @@ export function connectionLimitsOf(options: Partial<NodeOptions>): ConnectionTab
     handshakeMs: options.handshakeTimeoutMs ?? defaults.handshakeTimeoutMs,
     idleMs: options.idleTimeoutMs ?? defaults.idleTimeoutMs,
     heldBytesMax: connectionBytesMax,
+    allowanceBytes: clientAllowanceBytes,
   };
 }
 

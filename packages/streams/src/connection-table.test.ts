@@ -3,10 +3,10 @@ import { createManualClock, createManualTimers } from '@kv/testing';
 
 import { ConnectionTable } from './connection-table.js';
 
-function setUp() {
+function setUp({ allowanceBytes = 0 } = {}) {
   const timers = createManualTimers(createManualClock());
   const table = new ConnectionTable(
-    { connectionsMax: 3, handshakeMs: 10, idleMs: 100, heldBytesMax: 1_000 },
+    { connectionsMax: 3, handshakeMs: 10, idleMs: 100, heldBytesMax: 1_000, allowanceBytes },
     { timers },
   );
   const dropped: string[] = [];
@@ -28,7 +28,7 @@ describe('connections to a server', () => {
     expect(dropped.at(-1)).toBe('busy: idle');
   });
 
-  it('make way for a newcomer only while they have not proven themselves', () => {
+  it('are dropped for a newcomer only until their caller is admitted', () => {
     const { dropped, add } = setUp();
     add('user').proven();
     add('stranger');
@@ -36,7 +36,7 @@ describe('connections to a server', () => {
     expect(dropped).toEqual(['stranger: connections']);
   });
 
-  it('let members in, and no further client, while clients have all places', () => {
+  it('are admitted for members, and refused for clients, once connectionsMax is reached', () => {
     const { table, dropped, add } = setUp();
     const [first] = [1, 2, 3].map(() => add('client')).filter((client) => client.proven());
     const late = add('late');
@@ -47,7 +47,7 @@ describe('connections to a server', () => {
     expect(late.proven()).toBe(true);
   });
 
-  it('give up their place when their caller is no longer let in, unless another call is open', () => {
+  it('stop counting towards connectionsMax when their caller is refused, unless another call is open', () => {
     const { add } = setUp();
     const [removed, shared] = [1, 2, 3].map(() => add('client')).filter((client) => client.proven());
     shared!.callBegan();
@@ -57,7 +57,7 @@ describe('connections to a server', () => {
     expect(add('late').proven()).toBe(true);
   });
 
-  it('lose strangers and then the one that holds most when memory runs short, whoever asked for the last byte', () => {
+  it('are dropped when memory runs out: unauthenticated ones first, and then the one that holds most', () => {
     const { table, dropped, add } = setUp();
     const [modest, hoarder] = [add('modest'), add('hoarder')];
     for (const user of [modest, hoarder]) user.proven();
@@ -68,5 +68,24 @@ describe('connections to a server', () => {
     hoarder.closed();
     expect(dropped).toEqual(['stranger: memory', 'hoarder: memory']);
     expect([table.size, table.heldBytes]).toEqual([1, 20]);
+  });
+
+  it('have an allowance of memory only while they count towards connectionsMax', () => {
+    const { table, add } = setUp({ allowanceBytes: 100 });
+    const connection = add('client');
+    const steps = [
+      () => connection.hold(130),
+      () => connection.proven(),
+      () => connection.hold(-50),
+      () => connection.disproven(),
+      () => connection.proven(),
+      () => connection.provenMember(),
+      () => connection.closed(),
+    ];
+    const counted = steps.map((step) => {
+      step();
+      return table.heldBytes;
+    });
+    expect(counted).toEqual([130, 30, 0, 80, 0, 80, 0]);
   });
 });

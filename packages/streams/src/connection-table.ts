@@ -13,6 +13,8 @@ export interface ConnectionTableLimits {
    * most.
    */
   readonly heldBytesMax: number;
+  /** The memory of each admitted client that does not count towards `heldBytesMax`, since `connectionsMax` bounds it. */
+  readonly allowanceBytes?: number;
 }
 
 export type DropReason = 'connections' | 'handshake' | 'idle' | 'memory';
@@ -44,6 +46,8 @@ export interface ConnectionEntry {
 
 interface Row {
   heldBytes: number;
+  /** The part of `heldBytes` that counts towards the limit. */
+  countedBytes: number;
   wasRefused: boolean;
   cancelTimer: () => void;
   readonly drop: (reason: DropReason) => void;
@@ -85,6 +89,7 @@ export class ConnectionTable {
     return this.#rows.size;
   }
 
+  /** The memory that counts towards `heldBytesMax`. */
   get heldBytes(): number {
     return this.#heldBytes;
   }
@@ -93,7 +98,7 @@ export class ConnectionTable {
   add(drop: Row['drop']): ConnectionEntry {
     const { connectionsMax, handshakeMs, idleMs } = this.#limits;
     const rows = this.#rows;
-    const row: Row = { heldBytes: 0, wasRefused: false, cancelTimer: () => undefined, drop };
+    const row: Row = { heldBytes: 0, countedBytes: 0, wasRefused: false, cancelTimer: () => undefined, drop };
     rows.add(row);
     this.#unproven.add(row);
     this.#dropAfter(row, handshakeMs, 'handshake');
@@ -114,10 +119,12 @@ export class ConnectionTable {
       proven: () => this.#place(row),
       provenMember: () => {
         this.#unproven.delete(row);
-        this.#clients.delete(row);
+        if (this.#clients.delete(row)) this.#recount(row);
       },
       disproven: () => {
-        if (calls === 0 && this.#clients.delete(row)) this.#unproven.add(row);
+        if (calls > 0 || !this.#clients.delete(row)) return;
+        this.#unproven.add(row);
+        this.#recount(row);
       },
       callBegan: () => count(1),
       callEnded: () => count(-1),
@@ -137,13 +144,21 @@ export class ConnectionTable {
     }
     this.#unproven.delete(row);
     this.#clients.add(row);
+    this.#recount(row);
     return true;
   }
 
   #hold(row: Row, bytes: number): void {
     if (!this.#rows.has(row)) return;
     row.heldBytes += bytes;
-    this.#heldBytes += bytes;
+    this.#recount(row);
+  }
+
+  #recount(row: Row): void {
+    const allowanceBytes = this.#clients.has(row) ? (this.#limits.allowanceBytes ?? 0) : 0;
+    const countedBytes = Math.max(0, row.heldBytes - allowanceBytes);
+    this.#heldBytes += countedBytes - row.countedBytes;
+    row.countedBytes = countedBytes;
     while (this.#heldBytes > this.#limits.heldBytesMax) this.#drop(this.#hoarder(), 'memory');
   }
 
@@ -171,7 +186,7 @@ export class ConnectionTable {
     if (!this.#rows.delete(row)) return;
     this.#unproven.delete(row);
     this.#clients.delete(row);
-    this.#heldBytes -= row.heldBytes;
+    this.#heldBytes -= row.countedBytes;
     row.cancelTimer();
   }
 }

@@ -126,7 +126,7 @@ export const metricTable: Readonly<Record<string, Plain | Labelled>> = {
     (f) => f.frameSockets,
   ],
   kv_connection_bytes: [
-    'The memory that connections hold for streams, unfinished requests and unread replies.',
+    'The memory that connections hold for streams, unfinished requests and unread replies, as it counts towards its limit.',
     (f) => f.connections?.heldBytes,
   ],
   kv_connections_dropped_total: [
