@@ -75,7 +75,7 @@ async function freePort(): Promise<number> {
 }
 
 describe('a connection', () => {
-  it('is made when it is first wanted, once for all', async () => {
+  it('is opened on first use, and shared by all callers', async () => {
     const { port, sessions } = await serve();
     const connection = connectionTo(port);
     expect(connection.open).toBeUndefined();
@@ -86,7 +86,7 @@ describe('a connection', () => {
     expect(sessions).toHaveLength(1);
   });
 
-  it('goes by name and by an address with a zone, too', async () => {
+  it('accepts a host name, and an IPv6 address with a zone', async () => {
     const { port } = await serve();
     expect(await connectionTo(port, {}, 'localhost').connected(patient)).toBeDefined();
     // No such zone: what matters is that it is a failure like any other.
@@ -96,7 +96,7 @@ describe('a connection', () => {
     });
   });
 
-  it('says that nothing was sent where nobody listens, and tries again when it is wanted', async () => {
+  it('fails as not-applied if nobody listens, and dials again on the next call', async () => {
     const port = await freePort();
     const connection = connectionTo(port);
     const refused = { code: 'unavailable', outcome: 'not-applied' };
@@ -117,7 +117,7 @@ describe('a connection', () => {
     );
   });
 
-  it('with pauses tries by itself, and tells everybody at once meanwhile', async () => {
+  it('redials in the background with redialPauses, and fails callers at once meanwhile', async () => {
     const port = await freePort();
     const connection = connectionTo(port, { redialPauses: { firstMs: 30, lastMs: 60 } });
     await expect(connection.connected(patient)).rejects.toThrow('ECONNREFUSED');
@@ -137,7 +137,7 @@ describe('a connection', () => {
     expect(await connection.connected(patient)).not.toBe(first);
   });
 
-  it('is left when the other end says so, while its streams go on', async () => {
+  it('is replaced after a GOAWAY, while its streams go on', async () => {
     const { port, sessions, server } = await serve();
     const connection = connectionTo(port);
     const first = await connection.connected(patient);
@@ -155,7 +155,7 @@ describe('a connection', () => {
     expect([first.destroyed, second.destroyed]).toEqual([true, true]);
   });
 
-  it('waits no longer than its soft timeout for who accepts and says nothing, but goes on trying', async () => {
+  it('fails callers after softTimeoutMs if the peer accepts and is silent, and keeps the attempt', async () => {
     const { port, sockets } = await mute(Buffer.alloc(0));
     const connection = connectionTo(port, { softTimeoutMs: 30 });
     await expect(connection.connected(patient)).rejects.toMatchObject({ outcome: 'not-applied' });
@@ -165,7 +165,7 @@ describe('a connection', () => {
     while (connection.open === undefined) await pause(2);
   });
 
-  it('gives such an attempt up at last', async () => {
+  it('gives up an unanswered attempt after attemptMs', async () => {
     const { port, sockets } = await mute(Buffer.alloc(0));
     const connection = connectionTo(port, { softTimeoutMs: 10, attemptMs: 30 });
     await expect(connection.connected(patient)).rejects.toMatchObject({ outcome: 'not-applied' });
@@ -174,7 +174,7 @@ describe('a connection', () => {
     expect(sockets).toHaveLength(2);
   });
 
-  it('is given up where the other end shows no sign of life', async () => {
+  it('is closed if the peer answers no keep-alive ping', async () => {
     const { port } = await mute(settings);
     const connection = connectionTo(port, { keepAliveMs: 10, keepAliveTimeoutMs: 30 });
     const session = await connection.connected(patient);
@@ -182,7 +182,7 @@ describe('a connection', () => {
     expect(connection.open).toBeUndefined();
   });
 
-  it('asks for no sign of life while it is unused, if it is told so', async () => {
+  it('sends no keep-alive ping while it is unused, with restsWhileUnused', async () => {
     const { port, sessions } = await serve();
     const connection = connectionTo(port, { keepAliveMs: 1, restsWhileUnused: true });
     await connection.connected(patient);
@@ -194,7 +194,7 @@ describe('a connection', () => {
     await once(sessions[0]!, 'ping');
   });
 
-  it('stays where the other end answers', async () => {
+  it('stays open while the peer answers keep-alive pings', async () => {
     const { port } = await serve();
     const connection = connectionTo(port, { keepAliveMs: 1, keepAliveTimeoutMs: 4_000 });
     const session = await connection.connected(patient);
@@ -214,22 +214,22 @@ describe('a connection', () => {
     const connection = connectionTo(port, { softTimeoutMs: 30 }, 'peer.test');
     const silent = await connection.connected(patient);
     address = secondLoopback;
-    connection.probe();
+    connection.ping();
     while (connection.open !== undefined) await pause(2);
     expect(await connection.connected(patient)).not.toBe(silent);
     expect(elsewhere.sessions).toHaveLength(1);
   });
 
-  it('that answers stays, though a call on it was not answered', async () => {
+  it('stays open after an unanswered call if the peer answers the ping', async () => {
     const { port } = await serve();
     const connection = connectionTo(port, { softTimeoutMs: 1_000 });
     const session = await connection.connected(patient);
-    connection.probe();
+    connection.ping();
     await pause(1_100);
     expect(connection.open).toBe(session);
   });
 
-  it('that was closed is told as closed, also to those who wait for it', async () => {
+  it('fails waiting and later callers with `closed` once it is closed', async () => {
     const { port } = await mute(Buffer.alloc(0));
     const connection = connectionTo(port);
     const waiting = connection.connected(patient);

@@ -50,7 +50,7 @@ export interface ConnectionLimits extends KeepAliveLimits {
 type State = 'idle' | 'connecting' | 'open' | 'unreachable' | 'closed';
 
 /** At most one timer of each kind is pending. */
-type TimerKind = 'soft' | 'attempt' | 'redial' | 'steady' | 'probe' | 'identify';
+type TimerKind = 'soft' | 'attempt' | 'redial' | 'steady' | 'ping' | 'identify';
 
 interface SessionSockets {
   readonly grpcSocket: Socket;
@@ -177,12 +177,12 @@ export class Connection {
    * Pings a peer that did not answer a call. If the ping is not answered either, later calls get a new connection, since the host
    * name may lead to another machine by now. Streams of the old connection go on until they end.
    */
-  probe(): void {
+  ping(): void {
     const session = this.open;
-    if (session === undefined || this.#cancels.has('probe')) return;
-    this.#after('probe', this.#limits.softTimeoutMs, () => this.#renew());
+    if (session === undefined || this.#cancels.has('ping')) return;
+    this.#after('ping', this.#limits.softTimeoutMs, () => this.#renew());
     session.ping(() => {
-      if (this.#session === session) this.#cancel('probe');
+      if (this.#session === session) this.#cancel('ping');
     });
   }
 
@@ -190,10 +190,10 @@ export class Connection {
    * Pings both connections of each stream that has a frame socket, and gives up a connection that is silent by itself. Resolves to
    * false if that happens to the open session. It stays pending while the peer answers on neither connection.
    */
-  async check(): Promise<boolean> {
+  async pingFrameSockets(): Promise<boolean> {
     const awaited = [...this.#sessions].flatMap(([session, { detectors }]) => {
-      const checks = [...detectors].map((detector) => detector.check());
-      return session === this.#session ? checks : [];
+      const results = [...detectors].map((detector) => detector.detect());
+      return session === this.#session ? results : [];
     });
     return !(await Promise.all(awaited)).includes(false);
   }

@@ -29,11 +29,11 @@ export interface FrameSocketHandler {
 }
 
 /**
- * A stream checks its connections `busyCheckMs` after it has sent this many messages, since answers on the socket say nothing about
+ * A stream pings its connections `busyPingMs` after it has sent this many messages, since answers on the socket say nothing about
  * gRPC. With fewer messages the pings would be a large share of a node's work.
  */
-const busyCheckMessages = 16;
-const busyCheckMs = 1_000;
+const busyPingMessages = 16;
+const busyPingMs = 1_000;
 
 /** The caller's end of a frame socket (`frame-socket.ts`). */
 export class FrameSocket {
@@ -47,7 +47,7 @@ export class FrameSocket {
   readonly #detector: SilenceDetector;
   /** What has arrived before the node's last answer on gRPC. It is undefined once the node has changed over. */
   #early: Buffer[] | undefined = [];
-  #uncheckedMessages = 0;
+  #messagesSincePing = 0;
   #cancelTimer: () => void;
 
   constructor(token: string, call: Duplex, options: FrameSocketOptions, handler: FrameSocketHandler) {
@@ -81,12 +81,12 @@ export class FrameSocket {
   send(frame: Buffer): void {
     this.socket.write(frame);
     this.wasUsed = true;
-    this.#uncheckedMessages += 1;
-    if (this.#uncheckedMessages !== busyCheckMessages) return;
-    this.#cancelTimer = this.#options.timers.after(busyCheckMs, () => {
-      // A check that joins the one in flight sends no ping, which would have reset the count.
-      this.#uncheckedMessages = 0;
-      void this.#detector.check();
+    this.#messagesSincePing += 1;
+    if (this.#messagesSincePing !== busyPingMessages) return;
+    this.#cancelTimer = this.#options.timers.after(busyPingMs, () => {
+      // A detection that joins the one in flight sends no ping, which would have reset the count.
+      this.#messagesSincePing = 0;
+      void this.#detector.detect();
     });
   }
 
@@ -118,14 +118,14 @@ export class FrameSocket {
     this.receivedBytes = emptyFrame.length;
     this.#call.once('end', () => this.#detector.heard('grpc')).write(emptyFrame);
     detectors.add(this.#detector);
-    const ping = (onPong: () => void): void => void this.#detector.check().then(onPong);
+    const ping = (onPong: () => void): void => void this.#detector.detect().then(onPong);
     keepAlive(this.socket, { ping, destroy: () => this.socket.destroy(), use: this, limits }, timers);
   }
 
   /** The ping on the call also keeps a service mesh from ending it as idle. */
   #ping(): void {
     this.#cancelTimer();
-    this.#uncheckedMessages = 0;
+    this.#messagesSincePing = 0;
     if (this.socket.writable) this.socket.write(emptyFrame);
     // After its status the call owes nothing more, but the socket may still owe answers.
     if (this.#call.readableEnded) this.#detector.heard('grpc');

@@ -1,8 +1,8 @@
 /**
  * Finds out whether one of a stream's two connections has fallen silent, as when a firewall has forgotten it (protocol rule 76).
  *
- * A check pings both. One is silent if nothing arrives on it while the other answers several pings in a row. The verdict counts round
- * trips and not only time, so a node or a caller that is busy or frozen keeps its connections. If both are silent, the check stays
+ * A detection pings both. One is silent if nothing arrives on it while the other answers several pings in a row. The verdict counts round
+ * trips and not only time, so a node or a caller that is busy or frozen keeps its connections. If both are silent, the detection stays
  * open: that is a sick node, which the callers' own time-outs judge.
  */
 import type { Timers } from './ports.js';
@@ -22,7 +22,7 @@ export interface SilenceDetectorPorts {
 const pingPauseMs = 250;
 const repeatedPingsMax = 3;
 
-interface Check {
+interface Detection {
   readonly result: Promise<boolean>;
   readonly resolve: (isSound: boolean) => void;
   answering?: Carrier;
@@ -35,57 +35,57 @@ export class SilenceDetector {
   /** Counts how often anything was heard. */
   arrivals = 0;
   readonly #ports: SilenceDetectorPorts;
-  #check: Check | undefined = undefined;
+  #detection: Detection | undefined = undefined;
 
   constructor(ports: SilenceDetectorPorts) {
     this.#ports = ports;
   }
 
-  /** Begins a check, or joins the one in flight. Resolves to false if a connection is silent. */
-  check(): Promise<boolean> {
-    if (this.#check !== undefined) return this.#check.result;
-    let resolve!: Check['resolve'];
+  /** Begins a detection, or joins the one in flight. Resolves to false if a connection is silent. */
+  detect(): Promise<boolean> {
+    if (this.#detection !== undefined) return this.#detection.result;
+    let resolve!: Detection['resolve'];
     const result = new Promise<boolean>((settle) => (resolve = settle));
-    this.#check = { result, resolve, repeatedPings: 0, grpcBytes: this.#ports.grpcBytes() };
+    this.#detection = { result, resolve, repeatedPings: 0, grpcBytes: this.#ports.grpcBytes() };
     this.#ports.ping();
     return result;
   }
 
   heard(carrier: Carrier): void {
     this.arrivals += 1;
-    const check = this.#check;
-    if (check === undefined) return;
-    check.answering ??= carrier;
-    if (carrier !== check.answering) this.#settle(true);
-    else if (check.cancelPause === undefined) this.#endRound(check);
+    const detection = this.#detection;
+    if (detection === undefined) return;
+    detection.answering ??= carrier;
+    if (carrier !== detection.answering) this.#settle(true);
+    else if (detection.cancelPause === undefined) this.#endRound(detection);
   }
 
-  /** Ends the check in flight without blaming a connection. */
+  /** Ends the detection in flight without blaming a connection. */
   close(): void {
     this.#settle(true);
   }
 
-  #endRound(check: Check): void {
-    const missing = check.answering === 'grpc' ? 'socket' : 'grpc';
+  #endRound(detection: Detection): void {
+    const missing = detection.answering === 'grpc' ? 'socket' : 'grpc';
     const grpcBytes = this.#ports.grpcBytes();
     // On a slow network the pong may wait behind the answers of other calls, such as the pages of a scan.
-    const isBusy = missing === 'grpc' && grpcBytes > check.grpcBytes;
-    check.grpcBytes = grpcBytes;
-    if (!isBusy) check.repeatedPings += 1;
-    if (check.repeatedPings > repeatedPingsMax) {
+    const isBusy = missing === 'grpc' && grpcBytes > detection.grpcBytes;
+    detection.grpcBytes = grpcBytes;
+    if (!isBusy) detection.repeatedPings += 1;
+    if (detection.repeatedPings > repeatedPingsMax) {
       this.#settle(false);
       this.#ports.onSilent(missing);
       return;
     }
-    check.cancelPause = this.#ports.timers.after(pingPauseMs, () => {
-      check.cancelPause = undefined;
+    detection.cancelPause = this.#ports.timers.after(pingPauseMs, () => {
+      detection.cancelPause = undefined;
       this.#ports.ping();
     });
   }
 
   #settle(isSound: boolean): void {
-    this.#check?.cancelPause?.();
-    this.#check?.resolve(isSound);
-    this.#check = undefined;
+    this.#detection?.cancelPause?.();
+    this.#detection?.resolve(isSound);
+    this.#detection = undefined;
   }
 }

@@ -178,10 +178,10 @@ describe.each([
     },
   );
 
-  it('is still checked while it is busy, after both have stalled for seconds', async () => {
+  it('is still pinged while it is busy, after both have stalled for seconds', async () => {
     const { call, connection, connections, timers, asTimePasses } = await setUp({ tls });
     for (const { answers } of connections) answers.from.pause();
-    const stalled = [connection.check(), ...Array.from({ length: 50 }, () => call('stalled'))];
+    const stalled = [connection.pingFrameSockets(), ...Array.from({ length: 50 }, () => call('stalled'))];
     await timers.advanceAsync(2_000);
     for (const { answers } of connections) answers.from.resume();
     await Promise.all(stalled);
@@ -194,7 +194,8 @@ describe.each([
     const { call, calls, connection, asTimePasses } = await setUp({ tls });
     calls[0]!.pause();
     const results = Array.from({ length: 8 }, () => call('x'.repeat(500_000)));
-    for (let round = 0; round < 5; round += 1) expect(await asTimePasses(connection.check())).toBe(true);
+    for (let round = 0; round < 5; round += 1)
+      expect(await asTimePasses(connection.pingFrameSockets())).toBe(true);
     calls[0]!.resume();
     expect(new Set((await Promise.all(results)).map(({ length }) => length))).toEqual(new Set([500_000]));
   });
@@ -211,7 +212,7 @@ describe.each([
     const checks = [];
     for (let round = 0; round < 40; round += 1) {
       await until(() => from.read(16_384) !== null);
-      checks.push(connection.check());
+      checks.push(connection.pingFrameSockets());
       await ticking.sleep(2);
       timers.advance(125);
     }
@@ -224,7 +225,7 @@ describe.each([
     const { connections, connection, timers } = await setUp({ tls });
     const [grpc, frames] = connections.map(({ answers }) => answers.from) as [Socket, Socket];
     frames.pause();
-    const check = connection.check();
+    const check = connection.pingFrameSockets();
     await once(grpc, 'data');
     grpc.pause();
     for (let round = 0; round < 10; round += 1) await ticking.sleep(2).then(() => timers.advance(1_000));

@@ -69,7 +69,7 @@ export function connectGrpc(
     readRange: callOn(cluster, 'readRange'),
     ping(request, options) {
       // The probe travels on one link, and the frame socket of any other may have fallen silent.
-      void connection.check();
+      void connection.pingFrameSockets();
       return ping(request, options);
     },
     digest: callOn(cluster, 'digest'),

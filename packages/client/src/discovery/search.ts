@@ -6,7 +6,7 @@ import type { TimePorts } from '../ports.js';
 export interface SearchPorts extends TimePorts {
   /** Returns the nodes to ask, in order of preference. */
   readonly candidates: () => readonly Member[];
-  readonly check: (member: Member) => Promise<void>;
+  readonly checkHealth: (member: Member) => Promise<void>;
   /** Called when the search has stopped waiting for answers. @throws KvError if no node can be used */
   readonly conclude: (beganAtMs: number) => Contact;
 }
@@ -61,23 +61,23 @@ export class Search {
   async #askPreferredFirst(members: readonly Member[], terms: SearchTerms): Promise<void> {
     const preferred = members[0]!;
     if (!preferred.hasTimedOut)
-      await Promise.race([this.#ports.check(preferred), this.#sleep(searchStaggerMs)]);
-    // If the preferred node's check has failed already, it is not asked again.
+      await Promise.race([this.#ports.checkHealth(preferred), this.#sleep(searchStaggerMs)]);
+    // If the preferred node's health check has failed already, it is not asked again.
     const isOver = !preferred.hasTimedOut && preferred.healthCheck === undefined;
     if (preferred.contact === undefined) await this.#askAll(isOver ? members.slice(1) : members, terms);
   }
 
-  /** Resolves once a node can be used, or the wait for the others is not worth it. Their checks go on. */
+  /** Resolves once a node can be used, or the wait for the others is not worth it. Their health checks go on. */
   async #askAll(members: readonly Member[], { compares, timeoutMs }: SearchTerms): Promise<void> {
-    const checks = members.map((member) => {
-      // The node may have passed a background check meanwhile.
-      const check = member.contact === undefined ? this.#ports.check(member) : Promise.resolve();
-      return member.hasTimedOut ? Promise.race([check, this.#sleep(searchStaggerMs)]) : check;
+    const healthChecks = members.map((member) => {
+      // The node may have passed a health check in the background meanwhile.
+      const healthCheck = member.contact === undefined ? this.#ports.checkHealth(member) : Promise.resolve();
+      return member.hasTimedOut ? Promise.race([healthCheck, this.#sleep(searchStaggerMs)]) : healthCheck;
     });
-    const all = Promise.all(checks);
+    const all = Promise.all(healthChecks);
     const firstUsable = new Promise<void>((resolve) => {
       for (const [index, member] of members.entries()) {
-        void checks[index]!.then(() => {
+        void healthChecks[index]!.then(() => {
           if (compares ? member.health?.isServing === true : member.contact !== undefined) resolve();
         });
       }

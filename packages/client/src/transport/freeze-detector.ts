@@ -20,13 +20,13 @@ export class FreezeDetector {
     this.#cancelTimer();
     this.#ranAt = momentOf(this.#ports.clock);
     this.#cancelTimer = this.#ports.timers.after(freezeCheckMs, () => {
-      this.check();
+      this.detect();
       if (this.#ranAt !== undefined) this.start();
     });
   }
 
   /** Reads the clocks now. After a thaw, the application may run before any timer does. */
-  check(): void {
+  detect(): void {
     if (this.#ranAt === undefined || elapsedMs(this.#ranAt, this.#ports.clock) < frozenMsMin) return;
     this.stop();
     this.#onThaw();

@@ -210,7 +210,7 @@ class GrpcConnection implements ClientConnection {
   }
 
   renewIfThawed(): void {
-    this.#freezes.check();
+    this.#freezes.detect();
   }
 
   unref(): void {
@@ -263,7 +263,7 @@ class GrpcConnection implements ClientConnection {
 
   /** The client judges a node by such a call, so the frame socket, which carries the operations, has to answer too. */
   async #withPings<Response>(call: Promise<Response>): Promise<Response> {
-    const [response, isSound] = await Promise.all([call, this.#connection.check()]);
+    const [response, isSound] = await Promise.all([call, this.#connection.pingFrameSockets()]);
     if (!isSound) throw new KvError('unavailable', 'a connection to the node fell silent');
     return response;
   }
@@ -271,10 +271,10 @@ class GrpcConnection implements ClientConnection {
   async #check(request: CheckRequest, options: CallOptions): Promise<CheckResponse> {
     const { signal } = options;
     this.#noteLossOf(await this.#connection.connected({ timeoutMs: connectSoftTimeoutMs }));
-    const probe = (): void => this.#connection.probe();
-    signal.addEventListener('abort', probe);
+    const ping = (): void => this.#connection.ping();
+    signal.addEventListener('abort', ping);
     const response = await this.#checks!.ask(request).finally(() =>
-      signal.removeEventListener('abort', probe),
+      signal.removeEventListener('abort', ping),
     );
     return response ?? this.#unary(methods.status, request, options);
   }
@@ -289,7 +289,7 @@ class GrpcConnection implements ClientConnection {
       // Read the call to its end. Leaving sooner would reset its stream, and peers close a connection with too many resets.
       for await (const response of this.#call(method, request, options)) answer ??= response;
     } catch (error) {
-      if (options.signal.aborted) this.#connection.probe();
+      if (options.signal.aborted) this.#connection.ping();
       if (answer === undefined) throw error;
     }
     if (answer === undefined) throw new KvError('internal', 'the node answered nothing; is it a kv node?');
