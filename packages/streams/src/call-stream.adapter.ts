@@ -57,6 +57,7 @@ export class CallStream<Call extends StreamCall> {
   /** The calls that are not sent yet, in order. */
   #waiting: Call[] = [];
   #isOpening = false;
+  #isFinished = false;
   #lastId = 0;
   /** How many streams in a row have ended without any answer. */
   #failures = 0;
@@ -111,6 +112,12 @@ export class CallStream<Call extends StreamCall> {
     if (this.#stream?.isOpen === true) this.#stream.send(frame);
   }
 
+  /** Ends the stream once the waiting calls are sent. They and the calls in flight are still answered. */
+  finish(): void {
+    this.#isFinished = true;
+    if (this.#waiting.length === 0) this.#stream?.finish();
+  }
+
   /** Call this after the connection was closed. Waiting and later calls then fail with `closed`. */
   close(): void {
     this.#stream = undefined;
@@ -142,6 +149,7 @@ export class CallStream<Call extends StreamCall> {
       if (this.#calls.get(call.id) === call) this.#leave(call, this.#stream, nowMs);
     }
     this.#waiting = this.#waiting.slice(sent);
+    if (this.#isFinished) this.finish();
     if (this.#waiting.length > 0 && this.#stream?.isOpen !== true) void this.#open();
   }
 

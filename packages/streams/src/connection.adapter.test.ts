@@ -165,9 +165,10 @@ describe('a connection', () => {
     while (connection.open === undefined) await pause(2);
   });
 
-  it('gives up an unanswered attempt after attemptMs', async () => {
+  it('gives up an unanswered attempt after attemptMs, which can be lowered', async () => {
     const { port, sockets } = await mute(Buffer.alloc(0));
-    const connection = connectionTo(port, { softTimeoutMs: 10, attemptMs: 30 });
+    const connection = connectionTo(port, { softTimeoutMs: 10, attemptMs: 600_000 });
+    connection.limitAttempts(30);
     await expect(connection.connected(patient)).rejects.toMatchObject({ outcome: 'not-applied' });
     while (!sockets[0]!.destroyed) await pause(2);
     await expect(connection.connected(patient)).rejects.toMatchObject({ outcome: 'not-applied' });

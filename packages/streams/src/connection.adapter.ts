@@ -65,7 +65,7 @@ interface Waiter {
 
 export class Connection {
   readonly #endpoint: Endpoint;
-  readonly #limits: ConnectionLimits;
+  #limits: ConnectionLimits;
   readonly #timers: Timers;
   readonly #credentials: Credentials;
   readonly #oldest: OldestAttempt;
@@ -223,6 +223,11 @@ export class Connection {
         this.#timers.after(lastAnswersMs, () => destroySession(session, sockets.grpcSocket));
       },
     };
+  }
+
+  /** Changes `attemptMs` for later attempts to connect. */
+  limitAttempts(attemptMs: number): void {
+    this.#limits = { ...this.#limits, attemptMs };
   }
 
   /** Records that a message is sent, for `restsWhileUnused`. */

@@ -40,6 +40,8 @@ export interface MessageStreamOptions {
 }
 
 export class MessageStream {
+  /** The bytes of answers that have arrived, including parts of messages. */
+  receivedBytes = 0;
   readonly #session: ClientHttp2Session;
   readonly #stream: ClientHttp2Stream;
   readonly #options: MessageStreamOptions;
@@ -169,6 +171,7 @@ export class MessageStream {
     });
     return (chunk) => {
       if (this.#isOver) return;
+      this.receivedBytes += chunk.length;
       try {
         reader.push(chunk);
         if (reader.reservedBytes > 0) this.#options.onArriving?.(reader.reservedBytes);

@@ -1,12 +1,14 @@
 import type { KvError } from '@kv/errors';
 
 import { RequestQueue, type RequestQueuePorts } from '../batching/request-queue.js';
-import type { Health } from '../discovery/health.js';
-import { contactTimeoutMs } from '../limits.js';
+import type { Cluster, Health } from '../discovery/health.js';
+import { connectAttemptMs, contactTimeoutMs } from '../limits.js';
+import type { Timers } from '../ports.js';
 import { NodeClock } from '../retries/node-clock.js';
 import type { ClientConnection } from '../transport/transport.js';
 import { RoundTrip } from './round-trip.js';
 import { StallHistory } from './stall-history.js';
+import { StreamMonitor } from './stream-monitor.js';
 
 /** A node that answered, and may be asked. */
 export interface Contact {
@@ -14,6 +16,11 @@ export interface Contact {
   readonly connection: ClientConnection;
   readonly queue: RequestQueue;
   readonly member: Member;
+}
+
+export interface MemberPorts extends RequestQueuePorts {
+  /** These timers do not keep the process alive. The default is `timers`. */
+  readonly backgroundTimers?: Timers;
 }
 
 /**
@@ -38,6 +45,7 @@ export class Member {
   isOverdue = false;
   hasSlowCalls = false;
   readonly stalls = new StallHistory();
+  readonly streamMonitor: StreamMonitor;
 
   /** When the node last answered anything. */
   heardAtMs = -Infinity;
@@ -69,7 +77,9 @@ export class Member {
   /** The id of another cluster that answered here while the client's own was running. */
   strayClusterId: string | undefined = undefined;
 
-  constructor(endpoint: string, connection: ClientConnection, ports: RequestQueuePorts) {
+  constructor(endpoint: string, connection: ClientConnection, ports: MemberPorts) {
+    const { clock, backgroundTimers: timers = ports.timers } = ports;
+    this.streamMonitor = new StreamMonitor(connection, this, { clock, timers });
     this.base = { endpoint, connection, queue: new RequestQueue(connection, this, ports), member: this };
   }
 
@@ -99,6 +109,15 @@ export class Member {
     this.#hasTimedOut = false;
     this.lacksLargeValues = health.lacksLargeValues;
     this.failure = undefined;
+  }
+
+  /** Prepares for a proxy if no member has this address. A connection takes up to three times as long as a health check. */
+  allowForProxy({ addresses }: Cluster, healthCheckMs: number): void {
+    const { endpoint, connection } = this.base;
+    const mayBeProxy = !addresses.includes(endpoint);
+    this.streamMonitor.isOn = mayBeProxy && connection.pingStream !== undefined;
+    const timeoutMs = mayBeProxy ? contactTimeoutMs + 3 * healthCheckMs : Infinity;
+    connection.limitConnectAttempts?.(Math.min(timeoutMs, connectAttemptMs));
   }
 
   healthCheckFailed(afterMs: number): void {

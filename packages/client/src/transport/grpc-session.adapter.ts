@@ -37,6 +37,11 @@ const streamOptions = {
   pauses: { firstMs: sessionBackoffMs, lastMs: sessionBackoffMs },
 };
 
+export interface SessionExchange extends Exchange {
+  /** The stream that the batch was sent on, or `undefined` while it is unsent. */
+  readonly stream: MessageStream | undefined;
+}
+
 export class GrpcSession {
   readonly #stream: CallStream<Batch>;
   #cancelled: number[] = [];
@@ -46,7 +51,7 @@ export class GrpcSession {
     this.#stream = new CallStream(connection, options, ports, (message) => this.#receive(message));
   }
 
-  exchange(operations: readonly Operation[], sink: ExchangeSink): Exchange {
+  exchange(operations: readonly Operation[], sink: ExchangeSink): SessionExchange {
     const batch = new Batch(operations, sink, this);
     this.#stream.add(batch);
     this.#stream.send(batch);
@@ -59,6 +64,11 @@ export class GrpcSession {
     this.#cancelled.push(idOf(batch, index));
     // One signal may abort a thousand operations, so cancellations are sent together.
     if (this.#cancelled.length === 1) ports.timers.nextTurn(() => this.#tellCancelled());
+  }
+
+  /** Ends the stream once its batches are answered. No further batch may be sent. */
+  finish(): void {
+    this.#stream.finish();
   }
 
   /** Call this after the session's connection was closed. */
@@ -90,7 +100,7 @@ export class GrpcSession {
 }
 
 /** Operations that travel as one message, with the sink that gets their results. */
-class Batch implements Exchange, StreamCall {
+class Batch implements SessionExchange, StreamCall {
   id = 0;
   stream: MessageStream | undefined = undefined;
   readonly deadlineAtMs = Infinity;

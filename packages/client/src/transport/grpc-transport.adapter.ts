@@ -61,8 +61,9 @@ import { CheckStream } from './check-stream.adapter.js';
 import { credentialsOf } from './credentials.adapter.js';
 import { FreezeDetector } from './freeze-detector.js';
 import { GrpcSession } from './grpc-session.adapter.js';
+import { GrpcStreamPing } from './stream-ping.adapter.js';
 import { systemClock, systemTimers } from './system.adapter.js';
-import type { CallOptions, ClientConnection, ClientTransport } from './transport.js';
+import type { CallOptions, ClientConnection, ClientTransport, StreamPing } from './transport.js';
 
 const connectionLimits: ConnectionLimits = {
   windowBytes: sessionWindowBytes,
@@ -110,7 +111,7 @@ type Method<Request, Response> = readonly [
 
 class GrpcConnection implements ClientConnection {
   readonly #connection: Connection;
-  readonly #session: GrpcSession;
+  #session: GrpcSession;
   readonly #connect: () => Connection;
   /**
    * How many watches each connection carries. All connections but the first carry only watches, and close with their last one.
@@ -203,6 +204,21 @@ class GrpcConnection implements ClientConnection {
 
   onLargeAnswer(listener: () => void): void {
     this.#onLargeAnswer = listener;
+  }
+
+  pingStream(): StreamPing {
+    return new GrpcStreamPing(this.#session, {
+      createSpare: () => {
+        // Behind a TCP proxy the whole connection is silent. The ping then gives the next spare another one.
+        this.#connection.ping();
+        return new GrpcSession(this.#connection, this.#onArriving);
+      },
+      adopt: (spare) => (this.#session = spare),
+    });
+  }
+
+  limitConnectAttempts(timeoutMs: number): void {
+    this.#connection.limitAttempts(timeoutMs);
   }
 
   get receivedBytes(): number {

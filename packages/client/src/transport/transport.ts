@@ -64,6 +64,18 @@ export interface Exchange {
   cancel(index: number): void;
 }
 
+/** A question to the stream that carries the batches, which its node answers at once. */
+export interface StreamPing {
+  /** Whether anything has arrived on that stream since the ping, or the stream has ended. */
+  readonly isAnswered: boolean;
+  /** Opens a spare stream, and closes the previous one. Calls back once a node has answered on it, but not from within this method. */
+  openSpare(onAnswer: () => void): void;
+  /** Sends later batches on the spare stream. Closes the pinged stream, whose batches fail with an `unknown` outcome. */
+  changeOver(): void;
+  /** Withdraws the ping, and closes the spare stream unless it has taken over. */
+  close(): void;
+}
+
 /** The connection to one node. Its calls may fail only with a `KvError`. */
 export interface ClientConnection {
   /**
@@ -94,6 +106,10 @@ export interface ClientConnection {
   onDisconnect?(listener: () => void): void;
   /** Sets the listener for each part that arrives of an answer with a large value, even if its operation was given up. */
   onLargeAnswer?(listener: () => void): void;
+  /** The client calls this only at an address that may be a proxy. Without it, the client never replaces a silent stream. */
+  pingStream?(): StreamPing;
+  /** Gives up each later attempt to connect after this time. Through a proxy, the next attempt may reach another node. */
+  limitConnectAttempts?(timeoutMs: number): void;
   /** A count that grows while the node sends or takes anything on the connection that carries `status`. */
   readonly receivedBytes?: number;
   /** Called before operations begin. If the process was frozen, it gives up the connection and reports that to `onDisconnect`. */

@@ -18,7 +18,8 @@ import type {
   SerialRead,
 } from '@kv/testing/checkers';
 
-import { createClientTransport } from '../network/client-transport.js';
+import { type ClientTransportPorts, createClientTransport } from '../network/client-transport.js';
+import { createProxyTransport, proxyAddress } from '../network/grpc-proxy.js';
 import type { Network } from '../network/network.js';
 import { accounts, serialKeys } from '../plan/draw-transactions.js';
 import {
@@ -91,21 +92,24 @@ export class SimulatedClient {
     this.process = createSimulatedProcess(this.host);
     this.clock = new SimulatedClock(world, plan);
     this.#timers = createSimulatedTimers(world, this);
-    const sound = createClientTransport(this.host, {
+    const transportPorts: ClientTransportPorts = {
       network,
       process: this.process,
       onRequest: (method, request) => this.#onRequest(method, request),
       onResponse: (method, response, request) => this.#onResponse(method, response, request),
-    });
-    const { misledTo, isCoordinating = number % 2 === 0 } = plan;
+    };
+    const { misledTo, isProxied = false, isCoordinating = number % 2 === 0 } = plan;
+    const sound = isProxied
+      ? createProxyTransport(this.host, endpoints, transportPorts)
+      : createClientTransport(this.host, transportPorts);
     const reaching = misledTo === undefined ? sound : { connect: () => sound.connect(misledTo) };
     const transport = ports.changeTransport?.(reaching) ?? reaching;
     const clientPorts = { transport, clock: this.clock, timers: this.#timers, random: ports.random };
     // A client that is bound to one node must not route to the others that it learns of.
-    const routes = plan.endpoint === undefined;
+    const routes = plan.endpoint === undefined && !isProxied;
     const zone = plan.namesZone === true ? { zone: plan.zone! } : {};
     const options = { routing: routes, hedging: routes, coordinating: isCoordinating, ...zone };
-    this.#client = new KvClient(endpoints, options, clientPorts);
+    this.#client = new KvClient(isProxied ? proxyAddress : endpoints, options, clientPorts);
     const sleep = (delayMs: number): Promise<void> => this.sleep(delayMs);
     this.#updates = new ClientUpdates(number, { ...ports, client: this.#client, sleep });
     this.#transactions = new ClientTransactions(this.host, { ...ports, client: this.#client });

@@ -3,6 +3,7 @@ import { createSeededRandom } from '@kv/testing';
 
 import type { DeliberateBug } from '../bugs/deliberate-bug.js';
 import { createClientTransport } from '../network/client-transport.js';
+import { createProxyTransport, proxyAddress } from '../network/grpc-proxy.js';
 import { SimulatedClock } from '../world/simulated-clock.js';
 import type { SimulatedCpu } from '../world/simulated-cpu.js';
 import { createSimulatedProcess, type SimulatedProcess } from '../world/simulated-process.js';
@@ -23,20 +24,24 @@ export interface ClientMachine {
   readonly zone?: string | undefined;
   /** A caller that wants to pause the client brings its process. */
   readonly process?: SimulatedProcess;
+  /** Whether the client reaches the nodes only through a proxy that speaks gRPC. */
+  readonly isProxied?: boolean;
 }
 
 /** Creates a client on a machine of its own. No history records its operations. */
 export function connectClient<K extends AnyEncoding = 'utf8', V extends AnyEncoding = 'utf8'>(
-  { seed, number, cpu, zone, process = createClientProcess(number, cpu) }: ClientMachine,
+  { seed, number, cpu, zone, isProxied = false, process = createClientProcess(number, cpu) }: ClientMachine,
   { world, network, machines, bug }: ConnectPorts,
   options: KvClientOptions<K, V> = {},
 ): KvClient<K, V> {
   const host = process.name;
   network.place(host, zone);
   const clock = new SimulatedClock(world, { skewMs: 0, rate: 1 }, cpu);
-  const sound = createClientTransport(host, { network, process });
   const endpoints = machines.map((machine) => machine.host);
-  return new KvClient<K, V>(endpoints, options, {
+  const sound = isProxied
+    ? createProxyTransport(host, endpoints, { network, process })
+    : createClientTransport(host, { network, process });
+  return new KvClient<K, V>(isProxied ? proxyAddress : endpoints, options, {
     transport: bug?.clientTransport?.(sound) ?? sound,
     timers: createSimulatedTimers(world, { process, clock }),
     random: createSeededRandom(seed * 1_000 + 500 + number),

@@ -15,14 +15,17 @@ import { sessionBatches, type Ways } from './session-batches.js';
 export interface ClientTransportPorts extends Omit<Ways, 'connection'> {
   readonly network: Network;
   readonly process: SimulatedProcess;
+  /** Whether a connection breaks once its node has long been silent. The default is true. */
+  readonly hasKeepAlive?: boolean;
 }
 
 /** Fits the client's transport port. `host` is a name for the machine that the client runs on. */
 export function createClientTransport(host: string, ports: ClientTransportPorts): ClientTransport {
-  const { network, process, onRequest, onResponse } = ports;
+  const { network, process, onRequest, onResponse, hasKeepAlive = true } = ports;
   return {
     connect: (to) => {
       const connection = new Connection({ from: host, to, owner: process }, network);
+      if (!hasKeepAlive) connection.silenceMsMax = Infinity;
       const ways = { connection, onRequest, onResponse };
       const calls: Record<string, unknown> = {
         exchange: sessionBatches(ways),

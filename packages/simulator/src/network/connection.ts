@@ -23,7 +23,7 @@ export type { OutgoingCall };
 const connectTimeoutMs = 1_000;
 const backoffMsFirst = 100;
 const backoffMsMax = 1_000;
-const silenceMsMax = 8_000;
+const silenceMsMaxDefault = 8_000;
 /** A request whose answer was lost may arrive again within this time. */
 const lateCopyMs = 3_000;
 
@@ -44,6 +44,7 @@ export class Connection {
   readonly owner: SimulatedProcess;
   /** Is called when an established connection is lost, whether or not a call is in flight. */
   onDisconnect: (() => void) | undefined;
+  silenceMsMax = silenceMsMaxDefault;
   readonly #principal = { identity: () => trusted, client: { requestsUnderWay: 0, bytesUnderWay: 0 } };
   readonly #network: Network;
   /** `#there` leads to the server, and `#back` leads from it. */
@@ -78,7 +79,7 @@ export class Connection {
   call(outgoing: OutgoingCall): OwnCall {
     const call = new RunningCall(outgoing, this.#principal);
     const { nowMs } = this.#network.world;
-    if (this.#state === 'ready' && this.#running.size > 0 && nowMs - this.#heardAtMs > silenceMsMax) {
+    if (this.#state === 'ready' && this.#running.size > 0 && nowMs - this.#heardAtMs > this.silenceMsMax) {
       this.break('no sign of life');
     }
     if (this.#state === 'closed') this.later(() => call.fail({ kind: 'not-sent', reason: 'closed' }));

@@ -54,6 +54,13 @@ export const updateProfiles = {
   },
   /** Clients route their requests, and all kinds of faults strike. */
   'updates-crashes': { ...updating, faults: { process: 2, power: 3, disk: 2 }, hasWideSkews: true },
+  /** Streams fall silent behind a proxy, and are replaced while updates are in flight (rule 78). */
+  'updates-proxy': {
+    ...updating,
+    faults: { ...soundClocks, 'process-pause': 20, network: 2 },
+    isProxied: true,
+    waitsLong: true,
+  },
   'updates-purging': {
     ...updating,
     faults: { ...soundClocks, network: 2 },

@@ -1,9 +1,11 @@
-import { unknown } from '@kv/client';
+import { type KvClient, unknown } from '@kv/client';
 
+import { proxyAddress } from '../network/grpc-proxy.js';
 import type { Link } from '../network/link.js';
 import type { SimulatedProcess } from '../world/simulated-process.js';
 import { rareKey, value } from './application.js';
 import { type Condition, everyLayout, onsetMs, type SceneParts, type Variant } from './condition.js';
+import type { Load } from './load.js';
 
 const inZones: Variant[] = ['zones/near', 'zones/home'];
 const usual: Variant[] = [...inZones, 'regions/near'];
@@ -33,6 +35,8 @@ export const faultConditions: Readonly<Record<string, Condition>> = {
   },
   'frozen-while-idle': whileIdle(({ node }) => node.pause(60_000)),
   'cut-while-idle': whileIdle((parts) => linksToPeers(parts).forEach((link) => link.cuts.add(cutId))),
+  'frozen-behind-proxy': behindProxy(({ node }) => node.pause(60_000)),
+  'gone-behind-proxy': behindProxy(({ cluster }) => cluster.network.cutOff('home', cutId)),
   'rolling-restart': { variants: everyLayout, duringMs: 0, begin: restartInTurn },
   stalls: {
     variants: [...usual, 'lan/other'],
@@ -95,6 +99,39 @@ function whileIdle(inflict: (parts: SceneParts) => void): Condition {
       }
     },
   };
+}
+
+/** Some clients keep busy through a proxy, and some have a short timeout. Operations with the default timeout must not fail. */
+function behindProxy(inflict: (parts: SceneParts) => void): Condition {
+  return {
+    variants: ['zones/home'],
+    duringMs: 3_000,
+    figuresMax: { 'short-proxied-get % failed': 0 },
+    async begin(parts) {
+      const { cluster, load } = parts;
+      for (let index = 0; index < 6; index += 1) {
+        const client = cluster.connect('near', { routing: false }, { isProxied: true });
+        await client.ready();
+        // Each further call moves the client's stream on to the next node.
+        for (let call = 0; call < index; call += 1) await client.status(proxyAddress);
+        if (index < 3) keepCounting(client, `proxied:${index}`, load);
+        else load.add('short-proxied-get', 2, () => client.get('row', { timeoutMs: 500 }));
+      }
+      await cluster.world.sleep(2_000);
+      inflict(parts);
+      await cluster.world.sleep(6_000);
+    },
+  };
+}
+
+function keepCounting(client: KvClient, key: string, load: Load): void {
+  const counts = new Set<number>();
+  load.add('proxied-get', 5, () => client.get(key));
+  load.add('proxied-increment', 5, async () => {
+    const count = await client.increment(key);
+    if (counts.has(count)) throw new Error(`two increments have returned ${count}`);
+    counts.add(count);
+  });
 }
 
 function slowDisk(syncDelayMs: number, variants: Variant[]): Condition {

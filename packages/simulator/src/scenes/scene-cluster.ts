@@ -117,10 +117,11 @@ export class SceneCluster {
   connect<K extends AnyEncoding = 'utf8', V extends AnyEncoding = 'utf8'>(
     zone: Zone | 'office',
     options?: KvClientOptions<K, V>,
+    { isProxied = false } = {},
   ): KvClient<K, V> {
     const number = this.processesByClient.size;
     const process = createClientProcess(number);
-    const machine = { seed: this.#options.seed, number, zone, process };
+    const machine = { seed: this.#options.seed, number, zone, process, isProxied };
     const client = connectClient<K, V>(machine, this, { ...this.#zoneOption(zone), ...options });
     this.processesByClient.set(client, process);
     return client;
