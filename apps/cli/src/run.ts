@@ -1,4 +1,4 @@
-import { createOutput } from '@kv/cli-core';
+import { createOutput, refuseSecondSelectors } from '@kv/cli-core';
 import { resolveEndpoints } from '@kv/client';
 import { Command, CommanderError } from 'commander';
 
@@ -143,5 +143,6 @@ function programOf(
   addSecurityOptions(program);
   for (const add of commands) add(program, act, actOffline);
   for (const add of [addCertsCommand, addUsersCommand, addStorageCommand]) add(program, actOffline);
+  refuseSecondSelectors(program);
   return program;
 }

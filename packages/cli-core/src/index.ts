@@ -19,3 +19,6 @@ export { BrokenPipeError, sentenceOf } from './errors.js';
 export { createOutput, escapedLines, type Output } from './output.js';
 export { createProgress } from './progress.js';
 export { formatTable } from './table.js';
+
+// This checks a command line.
+export { refuseSecondSelectors } from './key-selectors.js';

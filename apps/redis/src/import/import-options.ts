@@ -1,6 +1,7 @@
 import { isIP } from 'node:net';
 import { checkServerIdentity } from 'node:tls';
 
+import { refuseSecondSelectors } from '@kv/cli-core';
 import { KvError, resolveEndpoints } from '@kv/client';
 import { Command } from 'commander';
 import type { RedisOptions } from 'ioredis';
@@ -39,9 +40,9 @@ Exit codes: 0 complete, 1 stopped early, 2 wrong usage, 3 keys were left out.`;
 
 /** @throws CommanderError after printing help or a usage error; KvError `invalid-argument` */
 export function importOptionsOf(words: readonly string[], env: NodeJS.ProcessEnv) {
-  const command = withClusterFlags(programOf(), 'of a user who may read and write the keys').parse(words, {
-    from: 'user',
-  });
+  const command = withClusterFlags(programOf(), 'of a user who may read and write the keys');
+  refuseSecondSelectors(command);
+  command.parse(words, { from: 'user' });
   const flags = command.opts<Flags>();
   const { match, keyPrefix, deadlineMs, dryRun } = flags;
   checkKeyPrefix(keyPrefix);
