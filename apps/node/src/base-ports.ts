@@ -1,3 +1,4 @@
+import type { UsersParser } from '@kv/access';
 import type { Clock, FileSystem, Logger, Timers } from '@kv/storage';
 
 export type { Clock, Logger, Timers };
@@ -9,6 +10,8 @@ export interface BasePorts {
   readonly timers: Timers;
   readonly random: Random;
   readonly logger: Logger;
+  /** Without this port the users file is parsed on the event loop. */
+  readonly createUsersParser?: (() => UsersParser) | undefined;
 }
 
 /** Measures the recent delay of the event loop. It may be read for every request. */

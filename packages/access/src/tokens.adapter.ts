@@ -5,7 +5,13 @@
  */
 import { createHash, createHmac, timingSafeEqual } from 'node:crypto';
 
-import type { User, Users } from './users-file.js';
+import { Grants } from './grants.js';
+import type { UserEntry, Users } from './users-file.js';
+
+export interface User extends UserEntry {
+  readonly kind: 'user';
+  readonly grants: Grants;
+}
 
 /** @param randomBytes a cryptographically secure source */
 export function createToken(
@@ -18,10 +24,10 @@ export function createToken(
 
 /** Finds the token's user. It does the same work for an unknown name, so timing reveals no names. */
 export function userOfToken(users: Users, token: string): User | undefined {
-  const user = users.get(token.slice(0, token.lastIndexOf('.')));
-  const hash = user?.hash ?? hashOfNobody;
+  const entry = users.get(token.slice(0, token.lastIndexOf('.')));
+  const hash = entry?.hash ?? hashOfNobody;
   const [, salt = ''] = hash.split(':');
-  return isSameSecret(hashOf(token, salt), hash) ? user : undefined;
+  return isSameSecret(hashOf(token, salt), hash) && entry !== undefined ? userOf(entry) : undefined;
 }
 
 /** Compares in constant time. Hashing first gives both strings the same length. */
@@ -35,6 +41,15 @@ export function digestOf(users: Users): string {
     JSON.stringify([name, hash, read.toSorted(), write.toSorted(), admin.toSorted()]),
   );
   return sha256(lines.sort().join('\n')).toString('hex', 0, 6);
+}
+
+const usersByEntry = new WeakMap<UserEntry, User>();
+
+/** Prepares a user's grants at its first call, because doing that for thousands of users at once would hold up requests. */
+function userOf(entry: UserEntry): User {
+  const user = usersByEntry.get(entry) ?? { kind: 'user', ...entry, grants: new Grants(entry) };
+  usersByEntry.set(entry, user);
+  return user;
 }
 
 const hashOfNobody = `hmac-sha256:${'-'.repeat(22)}:${'-'.repeat(43)}`;

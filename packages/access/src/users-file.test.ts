@@ -1,5 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 
+import { usersFileBytesMax } from './limits.js';
 import { createToken, digestOf, userOfToken } from './tokens.adapter.js';
 import { parseUsers, withoutUser, withUser } from './users-file.js';
 
@@ -16,7 +17,7 @@ describe('the users file', () => {
     expect(parseUsers(file(withoutUser(file(text), 'a.b'))).size).toBe(0);
   });
 
-  it('stays JSON if it was, with the digest of the same users in YAML', () => {
+  it('stays JSON after a change, and has the same digest as YAML with the same users', () => {
     const json = withUser(file('{"users": {}}'), entry);
     const digest = (text: string) => digestOf(parseUsers(file(text)));
     expect(JSON.parse(json)).toEqual({ users: { 'a.b': { hash, read: entry.read } } });
@@ -24,7 +25,7 @@ describe('the users file', () => {
     expect(digest(json)).not.toBe(digest(withUser(file(''), { ...entry, admin: [''] })));
   });
 
-  it('knows a user by the whole token only', () => {
+  it('accepts only the exact token of a user', () => {
     const users = parseUsers(file(withUser(file(''), entry)));
     expect(userOfToken(users, token)?.name).toBe('a.b');
     for (const wrong of ['', 'a.b', 'a.b.', token.slice(0, -1), `${token}x`, `a.b.${hash}`, `c${token}`]) {
@@ -35,7 +36,12 @@ describe('the users file', () => {
   const user = `users:\n  a:\n    hash: ${hash}\n`;
   it.each([
     ['', 'expected "users:"'],
-    [`${user}  a: {}`, 'unique at line 4'],
+    [`${user}  a: {}`, 'Map keys must be unique at line 4, column 3'],
+    [`${user}  "a": {}`, 'unique at line 4'],
+    [`${user}    read: []\n    read: [""]`, 'unique at line 5, column 5'],
+    [`${user}users: {}`, 'unique at line 4, column 1'],
+    ['{"users": {"a": {}, "a": {}}}', 'unique at line 1, column 21'],
+    [`${user}    read: *later\n    write: &later []`, 'Unresolved alias at line 4'],
     [`${user}    reed: []`, 'got "reed"'],
     [`${user}    read:\n      - cart:`, 'prefixes in quotes'],
     [`${user}    read:\n      -`, 'prefixes in quotes'],
@@ -43,7 +49,50 @@ describe('the users file', () => {
     [`${user}    read: [007]`, 'prefixes in quotes'],
     ['users:\n  a: { hash: hunter2 }', 'expected a hash'],
     ['users:\n  __proto__: {}', 'expected a name'],
-  ])('refuses %j', (text, problem) => {
+  ])('is refused if its text is %j', (text, problem) => {
     expect(() => parseUsers(file(text))).toThrow(problem);
+  });
+});
+
+describe('removing a user', () => {
+  const namesIn = (text: string) => [...parseUsers(file(text)).keys()];
+
+  it('keeps the prefixes that other users share with it by an anchor', () => {
+    const user = (name: string, read: string) => `  ${name}:\n    hash: ${hash}\n    read: ${read}\n`;
+    const text = `users:\n${user('a', '&shared ["x:"]')}${user('b', '*shared')}${user('c', '*shared')}`;
+    const users = [...parseUsers(file(withoutUser(file(text), 'a'))).values()];
+    expect(users).toMatchObject([
+      { name: 'b', read: ['x:'] },
+      { name: 'c', read: ['x:'] },
+    ]);
+  });
+
+  // The usual layout puts a space after each comma, so it is longer than these.
+  const read = Array.from({ length: 300 }, (_, index) => `${index}`);
+  const fields = (name: string, padding: string) => ({
+    hash,
+    read: name === 'big' ? [...read, padding] : [],
+  });
+  const names = ['first', 'big', 'last'];
+  const layouts = {
+    JSON: (padding: string) =>
+      JSON.stringify({ users: Object.fromEntries(names.map((name) => [name, fields(name, padding)])) }),
+    YAML: (padding: string) => {
+      const user = (name: string) =>
+        `  # ${name}\n  ${name}:\n    hash: ${hash}\n    read: ${JSON.stringify(fields(name, padding).read)}\n`;
+      return `users:\n${names.map(user).join('')}`;
+    },
+  };
+
+  describe.each(['JSON', 'YAML'] as const)('from a full file of compact %s', (format) => {
+    const layout = layouts[format];
+    const full = layout('x'.repeat(usersFileBytesMax - layout('').length));
+
+    it.each(['first', 'last'])('keeps the file within the limit if the user is the %s one', (name) => {
+      const text = withoutUser(file(full), name);
+      expect(text.length).toBeLessThan(usersFileBytesMax);
+      expect(namesIn(text)).toEqual(names.filter((other) => other !== name));
+      if (format === 'JSON') expect(JSON.parse(text)).toHaveProperty('users.big');
+    });
   });
 });

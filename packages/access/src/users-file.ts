@@ -8,25 +8,21 @@
  *         write: ["cart:"]
  */
 import { KvError } from '@kv/errors';
-import type { Document, YAMLMap } from 'yaml';
+import type { Document, Node, Pair, Scalar, YAMLMap } from 'yaml';
 
-import { Grants, type Right, rights } from './grants.js';
-import { parseYaml } from './yaml.adapter.js';
+import { type Right, rights } from './grants.js';
+import { usersFileBytesMax } from './limits.js';
+import { moveAnchorsOutOf, parseYaml } from './yaml.adapter.js';
 
 export interface UserEntry extends Readonly<Record<Right, readonly string[]>> {
   readonly name: string;
   readonly hash: string;
 }
 
-export interface User extends UserEntry {
-  readonly kind: 'user';
-  readonly grants: Grants;
-}
+/** Maps each user's name to its entry. This is plain data, so that one thread can send it to another. */
+export type Users = ReadonlyMap<string, UserEntry>;
 
-/** Maps each user's name to the user. */
-export type Users = ReadonlyMap<string, User>;
-
-interface UsersFile {
+export interface UsersFile {
   /** The file's name, for error messages. */
   readonly name: string;
   readonly text: string;
@@ -38,16 +34,18 @@ interface UsersFile {
  */
 export function parseUsers(file: UsersFile): Users {
   try {
-    const content: unknown = documentOf(file).toJS({ mapAsMap: true });
-    const users: unknown = content instanceof Map && content.size === 1 ? content.get('users') : undefined;
-    if (!(users instanceof Map))
-      throw new Error('expected "users:" and the users under it, as `kv users add` writes it');
-    return new Map(
-      [...(users as Map<string, unknown>)].map(([name, fields]) => [name, userOf(name, fields)]),
-    );
+    return usersOf(documentOf(file).toJS({ mapAsMap: true }));
   } catch (cause) {
     throw new KvError('invalid-argument', `${file.name}: ${(cause as Error).message}`, { cause });
   }
+}
+
+/** Checks the content of a users file, in which every object is a Map. */
+export function usersOf(content: unknown): Users {
+  const users: unknown = content instanceof Map && content.size === 1 ? content.get('users') : undefined;
+  if (!(users instanceof Map))
+    throw new Error('expected "users:" and the users under it, as `kv users add` writes it');
+  return new Map([...(users as Map<string, unknown>)].map(([name, fields]) => [name, userOf(name, fields)]));
 }
 
 /**
@@ -67,10 +65,27 @@ export function withUser(file: UsersFile, user: UserEntry): string {
   return checkedText(document, file);
 }
 
+/** Returns the file's text without this user, who must be in it. */
 export function withoutUser(file: UsersFile, name: string): string {
   const document = documentOf(file);
-  document.deleteIn(['users', name]);
-  return checkedText(document, file);
+  const users = document.get('users') as YAMLMap<Scalar, Node>;
+  const entry = users.items.find(({ key }) => key.value === name)!;
+  const hasMovedAnchors = moveAnchorsOutOf(entry.value!, document);
+  users.delete(name);
+  const text = checkedText(document, file);
+  if (Buffer.byteLength(text) <= usersFileBytesMax || hasMovedAnchors) return text;
+  // The usual layout can be longer than the file's own. Nodes would then refuse the file, and the user would keep its access.
+  const shorter = cutOut(entry, file.text);
+  parseUsers({ name: file.name, text: shorter });
+  return shorter;
+}
+
+/** Removes an entry and its comma from the text, and leaves the rest as it is. */
+function cutOut({ key, value }: Pair<Scalar, Node>, text: string): string {
+  const before = text.slice(0, key.range![0]);
+  const after = text.slice(value!.range![2]).replace(/^\s*,?\s*/, '');
+  const isLast = after === '' || after.startsWith('}');
+  return (isLast ? before.replace(/,\s*$| +$/, '') : before) + after;
 }
 
 function documentOf({ text }: UsersFile): Document {
@@ -86,7 +101,7 @@ function checkedText(document: Document, { name, text: before }: UsersFile): str
   return text;
 }
 
-function userOf(name: string, given: unknown): User {
+function userOf(name: string, given: unknown): UserEntry {
   const wrong = (problem: string): Error => new Error(`user ${JSON.stringify(name)}: expected ${problem}`);
   if (!/^[A-Za-z0-9][\w.@-]{0,63}$/.test(name)) throw wrong('a name of 1 to 64 letters, digits and . _ @ -');
   const fields = given instanceof Map ? (given as Map<string, unknown>) : new Map<string, unknown>();
@@ -101,6 +116,5 @@ function userOf(name: string, given: unknown): User {
     if (Array.isArray(list) && list.every((prefix) => typeof prefix === 'string')) return list;
     throw wrong(`a list of prefixes in quotes, such as ${right}: ["cart:"]`);
   };
-  const granted = { read: prefixes('read'), write: prefixes('write'), admin: prefixes('admin') };
-  return { kind: 'user', name, hash, ...granted, grants: new Grants(granted) };
+  return { name, hash, read: prefixes('read'), write: prefixes('write'), admin: prefixes('admin') };
 }

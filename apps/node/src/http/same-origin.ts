@@ -1,7 +1,8 @@
 /** Keeps other web pages from using the port through the browser of somebody who can reach it. */
 import { isIP } from 'node:net';
 
-import { isLoopback } from '../configuration/wildcard.js';
+import { isLoopback } from '@kv/access';
+
 import type { HttpRequest, Route } from './http.js';
 
 /**

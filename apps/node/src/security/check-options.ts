@@ -1,4 +1,5 @@
-import { isLoopback } from '../configuration/wildcard.js';
+import { isLoopback } from '@kv/access';
+
 import { StartFailure } from '../errors.js';
 import { defaults, type NodeOptions, type SecurityOptions } from '../options.js';
 import type { Logger } from '../base-ports.js';

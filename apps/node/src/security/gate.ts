@@ -63,6 +63,11 @@ export class Gate {
     return { principal, leave: () => void (this.unprovenCalls -= 1) };
   }
 
+  /** Ends the open calls whose user is gone, or has lost the right. */
+  checkOpenCalls(): void {
+    for (const check of this.#checks) check();
+  }
+
   /**
    * Ends the call when its user loses the right, and returns a function that stops checking. An idle session or an unread
    * watch asks for no right, and would otherwise keep its place for ever.
@@ -92,7 +97,7 @@ export class Gate {
   #checkLater(): void {
     this.#cancelChecks ??= this.#timers.after(reloadIntervalMs, () => {
       this.#cancelChecks = undefined;
-      for (const check of this.#checks) check();
+      this.checkOpenCalls();
       if (this.#checks.size > 0) this.#checkLater();
     });
   }

@@ -6,7 +6,7 @@ import { savedText } from '@kv/arguments';
 
 import { mayBeSecret } from '../configuration/may-be-secret.js';
 import { StartFailure, unreadableFileReason } from '../errors.js';
-import { reloadIntervalMs, reloadedFileBytesMax } from '../limits.js';
+import { reloadIntervalMs } from '../limits.js';
 import type { BasePorts } from '../base-ports.js';
 
 export interface TextFile {
@@ -20,26 +20,32 @@ export interface Reloaded<T> {
   readonly current: T;
   /** The flags of the files while these cannot be used. Otherwise the list is empty. */
   readonly stale: readonly string[];
+  /** Is called after `current` has changed. */
+  onChange?: () => void;
   stop(): void;
 }
 
-/** @param current the value in use, or undefined at the start */
-export type Parse<T> = (files: readonly TextFile[], current: T | undefined) => T | Promise<T>;
+export interface Reading<T> {
+  /** The paths by flag. These files change together, as a certificate and its key do. */
+  readonly paths: Readonly<Record<string, string | undefined>>;
+  readonly fileBytesMax: number;
+  /**
+   * @param files the files that have a path, in the same order
+   * @param current the value in use, or undefined at the start
+   */
+  readonly parse: (files: readonly TextFile[], current: T | undefined) => T | Promise<T>;
+}
 
 type Ports = Pick<BasePorts, 'fileSystem' | 'timers' | 'logger'>;
 
-/**
- * @param paths the paths by flag. These files change together, as a certificate and its key do.
- * @param parse gets the files that have a path, in the same order
- * @throws StartFailure `usage` or `system` if the files cannot be used at the start
- */
+/** @throws StartFailure `usage` or `system` if the files cannot be used at the start */
 export async function keepLoaded<T>(
-  paths: Readonly<Record<string, string | undefined>>,
-  parse: Parse<T>,
+  { paths, fileBytesMax, parse }: Reading<T>,
   ports: Ports,
 ): Promise<Reloaded<T>> {
   const flags = Object.keys(paths).filter((flag) => paths[flag] !== undefined);
-  const readAll = () => Promise.all(flags.map((flag) => readText({ flag, path: paths[flag]! }, ports)));
+  const readAll = () =>
+    Promise.all(flags.map((flag) => readText({ flag, path: paths[flag]!, fileBytesMax }, ports)));
   let used: readonly TextFile[];
   let current: T;
   try {
@@ -59,6 +65,7 @@ export async function keepLoaded<T>(
         reloaded.current = await parse(files, reloaded.current);
         used = files;
         ports.logger.info({ flags }, 'files were read again');
+        reloaded.onChange?.();
       }
       problem = undefined;
     } catch (error) {
@@ -79,15 +86,19 @@ export async function keepLoaded<T>(
     isStopped = true;
     cancel();
   };
-  const reloaded = { current, stale: [] as readonly string[], stop };
+  const reloaded: { -readonly [Name in keyof Reloaded<T>]: Reloaded<T>[Name] } = { current, stale: [], stop };
   return reloaded;
 }
 
 async function readText(
-  { flag, path }: Readonly<Record<'flag' | 'path', string>>,
+  {
+    flag,
+    path,
+    fileBytesMax,
+  }: { readonly flag: string; readonly path: string; readonly fileBytesMax: number },
   ports: Ports,
 ): Promise<TextFile> {
-  const bytes = await readBytes(path, ports).catch((error: unknown) => {
+  const bytes = await readBytes(path, fileBytesMax, ports).catch((error: unknown) => {
     const { code, message } = error as NodeJS.ErrnoException;
     const file = mayBeSecret(flag, path) ? 'the file that it names' : path;
     throw new StartFailure(
@@ -99,11 +110,11 @@ async function readText(
   return { name, text: savedText(bytes, name) };
 }
 
-async function readBytes(path: string, { fileSystem }: Ports): Promise<Uint8Array> {
+async function readBytes(path: string, bytesMax: number, { fileSystem }: Ports): Promise<Uint8Array> {
   const file = await fileSystem.openForRead(path);
   try {
     const size = await file.size();
-    if (size > reloadedFileBytesMax) throw new Error(`it has more than ${reloadedFileBytesMax} bytes`);
+    if (size > bytesMax) throw new Error(`it has more than ${bytesMax} bytes`);
     const bytes = new Uint8Array(size);
     for (let filled = 0; filled < size;) {
       const count = await file.read(bytes.subarray(filled), filled);

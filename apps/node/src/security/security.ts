@@ -1,14 +1,13 @@
 /** A node's certificates, users and cluster secret, as their files have them now. */
-import { digestOf, parseUsers } from '@kv/access';
+import { BlockingUsersParser, isLoopback, usersFileBytesMax, type UsersParser } from '@kv/access';
 import type { SecurityVitals } from '@kv/proto';
 import { ReplicaDefinition } from '@kv/proto/internal';
 import type { Credentials, ServerTls } from '@kv/streams';
 
 import type { BasePorts } from '../base-ports.js';
 import type { Teardown } from '../common/teardown.js';
-import { isLoopback } from '../configuration/wildcard.js';
 import { StartFailure } from '../errors.js';
-import { clusterSecretLengthMin } from '../limits.js';
+import { clusterSecretLengthMin, reloadedFileBytesMax } from '../limits.js';
 import { pathOf } from '../messages/method-path.js';
 import { defaults, type NodeOptions } from '../options.js';
 import { checkSecurityOptions } from './check-options.js';
@@ -22,7 +21,7 @@ import {
   proofRefusal,
   trustRefusal,
 } from './node-tls.js';
-import { keepLoaded, type Parse, type Reloaded, type TextFile } from './reloaded-files.js';
+import { keepLoaded, type Reading, type Reloaded, type TextFile } from './reloaded-files.js';
 
 export interface Security {
   readonly isOn: boolean;
@@ -61,6 +60,7 @@ export async function openSecurity(
     clusterSecrets: secrets,
   };
   const gate = new Gate({ policy, isInTransition }, ports);
+  if (users !== undefined) users.onChange = () => gate.checkOpenCalls();
   // Client certificates are never checked against the public authorities, because those sign for anybody.
   const asksForCertificate = options.tlsCaFile !== undefined;
   const checkFitsCluster = (): void =>
@@ -105,33 +105,39 @@ async function loadAll(
   { teardown, ...ports }: BasePorts & { readonly teardown: Teardown },
   checkNewTls: (next: NodeTls, current: NodeTls) => void,
 ) {
-  async function load<T>(
-    paths: Record<string, string | undefined>,
-    parse: Parse<T>,
-  ): Promise<Reloaded<T> | undefined> {
-    if (Object.values(paths).every((path) => path === undefined)) return undefined;
-    const reloaded = await keepLoaded(paths, parse, ports);
+  async function load<T>(reading: Reading<T>): Promise<Reloaded<T> | undefined> {
+    if (Object.values(reading.paths).every((path) => path === undefined)) return undefined;
+    const reloaded = await keepLoaded(reading, ports);
     teardown.defer(() => reloaded.stop());
     return reloaded;
   }
+  const usersParser: UsersParser = ports.createUsersParser?.() ?? new BlockingUsersParser();
+  if (options.usersFile !== undefined) teardown.defer(() => usersParser.close?.());
   return {
-    tls: await load<NodeTls>(
-      { '--tls-cert': options.tlsCertFile, '--tls-key': options.tlsKeyFile, '--tls-ca': options.tlsCaFile },
-      async ([cert, key, ca], current) => {
+    tls: await load<NodeTls>({
+      paths: {
+        '--tls-cert': options.tlsCertFile,
+        '--tls-key': options.tlsKeyFile,
+        '--tls-ca': options.tlsCaFile,
+      },
+      fileBytesMax: reloadedFileBytesMax,
+      parse: async ([cert, key, ca], current) => {
         const next = await nodeTlsOf({ cert, key, ca }, ports.clock.nowMs());
         if (current !== undefined) checkNewTls(next, current);
         return next;
       },
-    ),
-    users: await load({ '--users': options.usersFile }, ([file]) => usersOf(file!)),
-    secrets: await load({ '--cluster-secret': options.clusterSecretFile }, ([file]) => parseSecrets(file!)),
+    }),
+    users: await load({
+      paths: { '--users': options.usersFile },
+      fileBytesMax: usersFileBytesMax,
+      parse: ([file]) => usersParser.parse(file!),
+    }),
+    secrets: await load({
+      paths: { '--cluster-secret': options.clusterSecretFile },
+      fileBytesMax: reloadedFileBytesMax,
+      parse: ([file]) => parseSecrets(file!),
+    }),
   };
-}
-
-/** The digest is made here once, and not for each scrape. */
-function usersOf(file: TextFile) {
-  const byName = parseUsers(file);
-  return { byName, digest: digestOf(byName) };
 }
 
 function parseSecrets({ name, text }: TextFile): readonly string[] {

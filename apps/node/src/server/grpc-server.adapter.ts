@@ -1,3 +1,6 @@
+import type { AddressInfo } from 'node:net';
+
+import { isLoopback } from '@kv/access';
 import { type Endpoint, ServerConnections } from '@kv/streams';
 import { HealthState } from 'nice-grpc-server-health';
 
@@ -57,6 +60,7 @@ export async function listenGrpc(
   return {
     port,
     host: reachableHost(endpoint.host),
+    isOnLoopbackOnly: servers.every((server) => isLoopback((server.address() as AddressInfo).address)),
     connections: connections.table,
     frameSockets: () => connections.frameSockets,
     setServing,

@@ -3,9 +3,9 @@ import { once } from 'node:events';
 import { type AddressInfo, isIP, type Server } from 'node:net';
 import { networkInterfaces } from 'node:os';
 
+import { isWildcard } from '@kv/access';
 import { type Endpoint, formatEndpoint } from '@kv/streams';
 
-import { isWildcard } from '../configuration/wildcard.js';
 import { StartFailure } from '../errors.js';
 import { acceptBacklog } from '../limits.js';
 import type { Logger } from '../ports.js';
@@ -67,7 +67,8 @@ function reasonOf({ code, message }: NodeJS.ErrnoException, flags: Record<'host'
     return `Windows has reserved the port, choose a ${flags.port} that "netsh interface ipv4 show excludedportrange protocol=tcp" does not list`;
   }
   if (code === 'EACCES') return `this user may not use the port, choose a ${flags.port} above 1023`;
-  if (code === 'EADDRNOTAVAIL') return `the ${flags.host} is no address of this machine`;
+  if (code === 'EADDRNOTAVAIL')
+    return `the ${flags.host} is no address of this machine; behind NAT or a proxy, use ${flags.host} 0.0.0.0, or :: for IPv6`;
   return `${message}; check ${flags.host} and ${flags.port}`;
 }
 

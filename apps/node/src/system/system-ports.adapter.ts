@@ -1,3 +1,4 @@
+import { ThreadedUsersParser } from '@kv/access';
 import { nodeFileSystem, systemBootId, systemClock, systemTimers } from '@kv/storage';
 
 import { systemHttp } from '../http/http-server.adapter.js';
@@ -18,6 +19,7 @@ export function systemPorts({ logger }: { readonly logger: Logger }): NodePorts 
     random: systemRandom(),
     loopDelay: systemLoopDelay(),
     logger,
+    createUsersParser: () => new ThreadedUsersParser(),
     bootId: systemBootId(),
     openFilesMax: systemOpenFilesMax(),
     http: systemHttp({ timers, logger }),

@@ -1,3 +1,4 @@
+import { isLoopback, isWildcard } from '@kv/access';
 import { type Newcomer, refusal } from '@kv/membership';
 import type { ChangeRequest } from '@kv/proto';
 import { parseEndpoint } from '@kv/streams';
@@ -9,7 +10,6 @@ import {
   expectZone,
   type Parsed,
 } from '../../configuration/parsers.js';
-import { isLoopback, isWildcard } from '../../configuration/wildcard.js';
 
 /**
  * Checks a newcomer's settings in the way that its own flags would be checked.
