@@ -19,7 +19,7 @@ import { join } from 'node:path';
 import { Writable } from 'node:stream';
 
 import { afterAll, afterEach, describe, expect, it, jest } from '@jest/globals';
-import { parseUsers, userOfToken } from '@kv/access';
+import { parseUsers, userOfToken, usersFileBytesMax } from '@kv/access';
 
 import { systemIo } from '../src/index.js';
 import { FakeStore, runCli } from './fake-io.js';
@@ -69,7 +69,7 @@ it('kv certs create writes every form of an address as it is meant, and refuses 
   }
 });
 
-it('kv users adds, replaces, lists and removes, in a file that Windows saved', async () => {
+it('kv users adds, replaces, lists and removes users in a file that Windows saved as UTF-16', async () => {
   const path = join(directory, 'users.yaml');
   writeFileSync(path, '\ufeff# ours\r\n', 'utf16le');
   const userOf = ({ stdout }: { stdout: string }) =>
@@ -132,7 +132,47 @@ describe('kv users', () => {
     });
   });
 
-  it('keeps the mode and the owner', async () => {
+  /** Makes a file with the users a, b and c, which a comment with two-byte characters fills to this size. */
+  async function fileOfSize(bytes: number): Promise<string> {
+    const path = join(newDirectory(), 'users.yaml');
+    for (const name of ['a', 'b', 'c']) await kv('users', 'add', path, name);
+    const head = `# ${'é'.repeat(1_000)}`;
+    const users = `\n${readFileSync(path, 'utf8')}`;
+    writeFileSync(path, head + 'x'.repeat(bytes - Buffer.byteLength(head + users)) + users);
+    return path;
+  }
+
+  it.each(['d', 'a --replace --read x'])(
+    'refuses "add %s" if the file would pass its limit',
+    async (words) => {
+      const path = await fileOfSize(usersFileBytesMax);
+      const before = readFileSync(path);
+      expect(await kv('users', 'add', path, ...words.split(' '))).toMatchObject({
+        code: 2,
+        stdout: '',
+        stderr: expect.stringContaining('nodes refuse a users file of more than 1048576 bytes'),
+      });
+      expect(readFileSync(path).equals(before)).toBe(true);
+    },
+  );
+
+  it('replaces a token in a file that is exactly at its limit', async () => {
+    const path = await fileOfSize(usersFileBytesMax);
+    expect(await kv('users', 'add', path, 'a', '--replace')).toMatchObject({ code: 0 });
+    expect(statSync(path).size).toBe(usersFileBytesMax);
+  });
+
+  it('removes users from a file that is too large, and warns until it is small enough', async () => {
+    const path = await fileOfSize(usersFileBytesMax + 150);
+    expect(await kv('users', 'remove', path, 'a')).toMatchObject({
+      code: 0,
+      stderr: expect.stringContaining('a keeps its access'),
+    });
+    expect(await kv('users', 'remove', path, 'b')).toMatchObject({ code: 0, stderr: '' });
+    expect(namesIn(path)).toEqual(['c']);
+  });
+
+  it("keeps the file's mode and owner", async () => {
     const path = join(newDirectory(), 'users.yaml');
     await kv('users', 'add', path, 'a');
     chmodSync(path, 0o640);
@@ -227,7 +267,20 @@ describe('kv certs create', () => {
     expect(readdirSync(at())).not.toContain('gateway.crt');
   });
 
-  it('lets one of several commands at once make the directory', async () => {
+  it.each(['--hosts', '--gateway-hosts'])(
+    'writes nothing if %s makes a certificate too large for TLS',
+    async (flag) => {
+      const certs = newDirectory();
+      const hosts = Array.from({ length: 420 }, (_, index) => `${'long.'.repeat(48)}h${index}`);
+      expect(await kv('certs', 'create', certs, flag, hosts.join())).toMatchObject({
+        code: 2,
+        stderr: expect.stringContaining(`${flag}: the certificate and its CA would have`),
+      });
+      expect(readdirSync(certs)).toEqual([]);
+    },
+  );
+
+  it('lets only one of several simultaneous commands create the certificates', async () => {
     const home = join(newDirectory(), 'new');
     const results = await Promise.all([1, 2, 3].map(() => kv('certs', 'create', home)));
     expect(results.map(({ code }) => code).sort()).toEqual([0, 2, 2]);
@@ -243,7 +296,7 @@ describe('kv certs create', () => {
       'is no authority',
       (at) => ['crt', 'key'].forEach((kind) => copyFileSync(at(`node.${kind}`), at(`ca.${kind}`))),
     ],
-  ])('renews nothing, and says: %s', expectNoRenewal);
+  ])('refuses to renew with the error: %s', expectNoRenewal);
 
   itOnUnix('renews nothing if one file is a link to another (needs symbolic links)', () =>
     expectNoRenewal('one would overwrite the other', (at) => {
@@ -275,7 +328,7 @@ describe('kv certs create', () => {
     expect(contentOf(at())).toEqual(before);
   });
 
-  it('renews under the authority of its key, where ca.crt holds two', async () => {
+  it('renews under the authority that matches ca.key if ca.crt holds two', async () => {
     const [at, next] = await Promise.all([created(), created()]);
     appendFileSync(at('ca.crt'), readFileSync(next('ca.crt')));
     copyFileSync(next('ca.key'), at('ca.key'));
@@ -283,7 +336,7 @@ describe('kv certs create', () => {
     expect(certificateAt(at('node.crt')).checkIssued(certificateAt(next('ca.crt')))).toBe(true);
   });
 
-  it('renews no further than the authority lives', async () => {
+  it('lets renewed certificates expire no later than their authority', async () => {
     const at = await created();
     const { validTo } = certificateAt(at('ca.crt'));
     const renewAt = (nowMs: number) =>

@@ -11,7 +11,7 @@ import { type ExitCode, exitCodes } from '../exit-code.js';
 import { formatTime } from '../terminal/format.js';
 import type { CliIo } from '../io.js';
 import { editing, readText, writeTexts } from './text-files.js';
-import { checkedAuthority, dayMs, hostsOf, isOwnGateway } from './renewal.js';
+import { type CertifiedKey, checkedAuthority, dayMs, hostsOf, isOwnGateway } from './renewal.js';
 
 export function addCertsCommand(program: Command, act: ActOffline): void {
   program
@@ -122,6 +122,8 @@ async function newTexts(
   const node = await issue(authority, { use: 'node', hosts, days }, io);
   const client = await issue(authority, { use: 'client', hosts: [], days }, io);
   const gateway = await issue(authority, { use: 'gateway', hosts: gatewayHosts, days }, io);
+  refuseTooLarge('--hosts', [node, authority]);
+  refuseTooLarge('--gateway-hosts', [gateway, authority]);
   const secret = `${io.crypto.getRandomValues(Buffer.alloc(32)).toString('base64url')}\n`;
   return {
     'ca.crt': authority.cert,
@@ -134,6 +136,17 @@ async function newTexts(
     'gateway.crt': gateway.cert,
     'gateway.key': gateway.key,
   };
+}
+
+/** OpenSSL refuses a handshake message with more than 100 KiB of certificates, and that message needs a few bytes itself. */
+const chainBytesMax = 100 * 1024 - 16;
+
+function refuseTooLarge(flag: string, chain: readonly CertifiedKey[]): void {
+  const bytes = chain.reduce((sum, { cert }) => sum + new X509Certificate(cert).raw.length, 0);
+  if (bytes <= chainBytesMax) return;
+  throw new UsageError(
+    `${flag}: the certificate and its CA would have ${bytes} bytes, and TLS clients refuse more than ${chainBytesMax}; name fewer hosts, or use a wildcard such as *.kv.example`,
+  );
 }
 
 async function oldText(io: CliIo, directory: string, name: FileName): Promise<string> {

@@ -1,4 +1,13 @@
-import { createToken, parseUsers, type Right, rights, type Users, withoutUser, withUser } from '@kv/access';
+import {
+  createToken,
+  parseUsers,
+  type Right,
+  rights,
+  type Users,
+  usersFileBytesMax,
+  withoutUser,
+  withUser,
+} from '@kv/access';
 import { formatTable } from '@kv/cli-core';
 import type { Command } from 'commander';
 
@@ -40,9 +49,13 @@ async function add(
     if (!isBlank && parseUsers(file).has(name) && !replace) {
       throw new UsageError(`${path} has a user ${name} already; --replace gives it a new token`);
     }
-    await writeTexts(io, [
-      { path, text: withUser(file, { name, hash, read, write, admin }), isSecret: true },
-    ]);
+    const text = withUser(file, { name, hash, read, write, admin });
+    const excess = excessOf(text);
+    if (excess !== undefined)
+      throw new UsageError(
+        `${path} was not changed, because it would have ${excess}: remove users or prefixes first`,
+      );
+    await writeTexts(io, [{ path, text, isSecret: true }]);
   });
   try {
     await out.line(global.json ? JSON.stringify({ name, token }) : token);
@@ -64,15 +77,31 @@ async function remove(context: OfflineContext, path: string, name: string): Prom
   const { io, err } = context;
   // This comes first, because no lock can be taken in a directory that does not exist.
   await existing(context, path);
-  const isRemoved = await editing(io, [path], async () => {
+  const written = await editing(io, [path], async () => {
     const { text, users } = await existing(context, path);
-    if (!users.has(name)) return false;
-    await writeTexts(io, [{ path, text: withoutUser({ name: path, text }, name), isSecret: true }]);
-    return true;
+    if (!users.has(name)) return undefined;
+    const rest = withoutUser({ name: path, text }, name);
+    await writeTexts(io, [{ path, text: rest, isSecret: true }]);
+    return rest;
   });
-  if (isRemoved) return exitCodes.ok;
-  await err.line(`${path} has no user ${JSON.stringify(name)}`);
-  return exitCodes.notFound;
+  if (written === undefined) {
+    await err.line(`${path} has no user ${JSON.stringify(name)}`);
+    return exitCodes.notFound;
+  }
+  const excess = excessOf(written);
+  if (excess !== undefined) {
+    await err.line(
+      `${name} was removed, but ${path} still has ${excess}. Until you remove more, running nodes keep their old users, so ${name} keeps its access, and stopped nodes do not start.`,
+    );
+  }
+  return exitCodes.ok;
+}
+
+/** Describes the size of a users file that is too large for the nodes, and returns undefined for any other. */
+function excessOf(text: string): string | undefined {
+  const bytes = Buffer.byteLength(text);
+  if (bytes <= usersFileBytesMax) return undefined;
+  return `${bytes} bytes, and nodes refuse a users file of more than ${usersFileBytesMax} bytes`;
 }
 
 async function list(context: OfflineContext, path: string): Promise<ExitCode> {
