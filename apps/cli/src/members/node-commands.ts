@@ -9,6 +9,7 @@ import { type ExitCode, exitCodes } from '../exit-code.js';
 import { counted, formatBytes, shown } from '../terminal/format.js';
 import { followChange } from './follow-change.js';
 import { spreadLines } from './format-spread.js';
+import { startAdvice } from './start-advice.js';
 
 interface ChangeOptions {
   readonly zone?: string;
@@ -94,11 +95,7 @@ async function run(context: Context, change: MemberChange): Promise<ExitCode> {
   if (change.dryRun === true || isBalanced) return exitCodes.ok;
   if (change.add === undefined) return options.wait === false ? exitCodes.ok : followChange(context, plan);
   const { members } = await client.describe({ signal });
-  const member =
-    members.find(({ state, role }) => state === 'up' && role === undefined)?.address ?? 'HOST:PORT';
-  await err.line(
-    `now start it at ${change.add.address}, with an empty data directory: kv-node --id ${change.add.id} --join ${shown(member)}`,
-  );
+  for (const line of startAdvice({ ...change, add: change.add }, members)) await err.line(line);
   return exitCodes.ok;
 }
 
