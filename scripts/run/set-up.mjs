@@ -3,7 +3,7 @@ import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 
 import { buildStamp, builtFolders, isBuilt, noteBuilt } from './build-stamp.mjs';
-import { largeYoungHeap, runChild } from './child.mjs';
+import { runChild } from './child.mjs';
 import { finishCommonJs } from './finish-commonjs.mjs';
 import { root, rootManifest, workspacePackages } from './workspace.mjs';
 
@@ -15,7 +15,7 @@ export class SetUpFailed extends Error {
 }
 
 const stampFile = join(root, 'node_modules', '.kv-setup');
-const tsc = [largeYoungHeap, 'node_modules/typescript/lib/tsc.js'];
+const tsc = 'node_modules/@typescript/native/bin/tsc';
 
 /**
  * Installs and builds, unless the build is current. `KV_SKIP_SETUP=1` asks to use the build as it is: a rebuild would replace
@@ -60,7 +60,7 @@ export async function compile(folders) {
   const run = (...args) => setUpStep(process.execPath, args, 'the build failed');
   const commonJs = filesIn(folders, 'tsconfig.cjs.json');
   const modules = [...filesIn(folders, 'tsconfig.build.json'), ...filesIn(folders, 'crash/tsconfig.json')];
-  await run(...tsc, '-b', '--noCheck', ...modules, ...commonJs);
+  await run(tsc, '-b', '--noCheck', ...modules, ...commonJs);
   for (const config of filesIn(folders, 'vite.config.mjs')) {
     await run('node_modules/vite/bin/vite.js', 'build', '--logLevel=warn', '--config', config);
   }
@@ -76,7 +76,7 @@ export async function checkTypes(packages) {
   const unknown = packages.find((folder) => !existsSync(join(folder, 'package.json')));
   if (unknown !== undefined) throw new SetUpFailed(`There is no package in "${unknown}".`, 2);
   await setUpIfStale();
-  const run = (...args) => setUpStep(process.execPath, [...tsc, ...args], 'the type check failed');
+  const run = (...args) => setUpStep(process.execPath, [tsc, ...args], 'the type check failed');
   const folders = packages.length > 0 ? packages : workspacePackages().map(({ folder }) => folder);
   // Without --force, the compiler would skip a package of which only a dependency has changed.
   await run('-b', '--force', root, ...filesIn(folders, 'tsconfig.json'));
@@ -109,7 +109,7 @@ function isInstalled(stamp) {
   return (
     existsSync(stampFile) &&
     readFileSync(stampFile, 'utf8') === stamp &&
-    existsSync(join(root, 'node_modules', 'typescript')) &&
+    existsSync(join(root, tsc)) &&
     workspacePackages().every(
       ({ folder, manifest }) =>
         Object.keys({ ...manifest.dependencies, ...manifest.devDependencies }).length === 0 ||

@@ -51,7 +51,7 @@ describe('the examples of docs/GUIDE.md', () => {
     await symlink(join(workspace, 'examples/node_modules'), join(folder, 'node_modules'), 'junction');
     for (const { name, source } of examples) await writeFile(join(folder, `${name}.mts`), source);
     await writeFile(join(folder, 'tsconfig.json'), JSON.stringify({ compilerOptions, include: ['*.mts'] }));
-    return node([join(workspace, 'node_modules/typescript/bin/tsc')]).then(
+    return node([join(workspace, 'node_modules/@typescript/native/bin/tsc')]).then(
       () => '',
       (error: unknown) => `${String(error)}${(error as { stdout: string }).stdout}`,
     );
