@@ -40,6 +40,5 @@ catalog:
   nice-grpc-common: 2.0.4
   prom-client: 15.1.3
   protobufjs: 7.6.6
-  typescript: 6.0.3
   xxhash-wasm: 1.1.0
   yaml: 2.9.1

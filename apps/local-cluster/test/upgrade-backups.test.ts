@@ -8,6 +8,7 @@ import {
   loadReleased,
   ninthRelease,
   tenthRelease,
+  thirteenthRelease,
   twelfthRelease,
 } from './released.js';
 import { kvEnvironment, runKv, startCommand } from './run-command.js';
@@ -28,6 +29,7 @@ const stage = createStage();
   { release: '0.10', commit: tenthRelease, keeps: 'for 30 days', keys: 1 },
   { release: '0.11', commit: eleventhRelease, keeps: 'for 30 days', keys: 1 },
   { release: '0.12', commit: twelfthRelease, keeps: 'for 30 days', keys: 1 },
+  { release: '0.13', commit: thirteenthRelease, keeps: 'for 30 days', keys: 1 },
 ])(
   'lists and restores what kv backup of release $release has stored, and adds a backup that is kept $keeps (needs the git history)',
   async ({ commit, keeps, keys }) => {

@@ -14,6 +14,7 @@ import {
   seventhRelease,
   sixthRelease,
   tenthRelease,
+  thirteenthRelease,
   twelfthRelease,
 } from './released.js';
 import { createStage } from './stage.js';
@@ -52,7 +53,7 @@ async function expectWhole(storage: typeof today, directory: string): Promise<vo
 }
 
 (process.platform === 'linux' ? describe : describe.skip)(
-  'logs that three crashes have left with zeros ahead',
+  'logs that end in preallocated zeros after three crashes',
   () => {
     let crashed: string;
 
@@ -60,7 +61,7 @@ async function expectWhole(storage: typeof today, directory: string): Promise<vo
       crashed = await crashedBy(today);
     });
 
-    it('are intact, and nothing is cut', async () => {
+    it('are reported as intact, and recovery cuts no bytes', async () => {
       const logs = (await readdir(crashed)).filter((name) => name.includes('log'));
       expect(logs).toHaveLength(3);
       for (const name of logs)
@@ -82,8 +83,9 @@ async function expectWhole(storage: typeof today, directory: string): Promise<vo
       tenthRelease,
       eleventhRelease,
       twelfthRelease,
+      thirteenthRelease,
     ])(
-      'are opened whole by the release at %s',
+      'open with all keys in the release of commit %s',
       async (commit) => expectWhole((await loadReleased(commit)).storage, await imageOf(crashed)),
       300_000,
     );
@@ -95,8 +97,9 @@ async function expectWhole(storage: typeof today, directory: string): Promise<vo
       tenthRelease,
       eleventhRelease,
       twelfthRelease,
+      thirteenthRelease,
     ])(
-      'are opened whole if the release at %s has written them',
+      'open with all keys if the release of commit %s wrote them',
       async (commit) => expectWhole(today, await crashedBy((await loadReleased(commit)).storage)),
       300_000,
     );

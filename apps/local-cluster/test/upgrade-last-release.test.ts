@@ -1,4 +1,4 @@
 import { describeUpgradeFrom } from './released-upgrade.js';
-import { twelfthRelease } from './released.js';
+import { thirteenthRelease } from './released.js';
 
-describeUpgradeFrom(twelfthRelease, { isUnderFullLoad: true });
+describeUpgradeFrom(thirteenthRelease, { isUnderFullLoad: true });

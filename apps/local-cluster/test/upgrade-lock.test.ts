@@ -24,10 +24,11 @@ jest.setTimeout(600_000);
   ['0.10', releases.tenthRelease],
   ['0.11', releases.eleventhRelease],
   ['0.12', releases.twelfthRelease],
-])('the lock and release %s (needs the git history)', (_, commit) => {
+  ['0.13', releases.thirteenthRelease],
+])('the directory lock, shared with release %s (needs the git history)', (_, commit) => {
   const stage = createStage({ isOnDisk: true });
 
-  it('keep each other out of an open directory', async () => {
+  it("the release and today's code each refuse a directory that the other has open", async () => {
     const { storage } = await releases.loadReleased(commit);
     const directory = await stage.directory();
     const older = await storage.open(directory);
@@ -38,7 +39,7 @@ jest.setTimeout(600_000);
     await newer.close();
   });
 
-  it("the release opens a killed process's directory, and today's code then clears what is left", async () => {
+  it("the release opens a killed process's directory, and today's code then removes the lock files", async () => {
     const { storage } = await releases.loadReleased(commit);
     const directory = await stage.directory();
     const program = `const store = await (await import('@kv/storage')).open(process.argv[1]);
