@@ -47,7 +47,7 @@ afterAll(async () => {
 });
 
 describe('an install from git+file:///path/to/clone', () => {
-  it('gives commands that work as the cluster prints them', async () => {
+  it('runs the commands that kv-cluster prints', async () => {
     const outputs: string[] = [];
     for (const command of cluster.commands) outputs.push(await installation.run('sh', ['-c', command]));
     expect(outputs).toEqual([expect.anything(), 'hello\n', expect.stringContaining('node3')]);
@@ -114,20 +114,20 @@ describe('an install from git+file:///path/to/clone', () => {
   it('gives a kv that backs up to a bucket and restores from it', () =>
     expectBackupToBucket(installation, cluster, 'environment'));
 
-  it('gives the code and the types that the workspace builds, although a later compiler has built them', async () => {
+  it('gives the same code and declarations as the workspace has built and tested', async () => {
     const built = await temporaryFolder();
     cleanUps.push(() => rm(built, { recursive: true, force: true }));
     await copyBuiltPackages(built);
     const installed = join(installation.folder, 'node_modules/kv', assembledFolder);
     const files = filesBelow(built);
     expect(filesBelow(installed)).toEqual(files);
-    const differing = files.filter(
-      (file) => essenceOf(join(installed, file)) !== essenceOf(join(built, file)),
-    );
+    const differing = files
+      .filter((file) => /\.(js|d\.ts)$/.test(file))
+      .filter((file) => !readFileSync(join(installed, file)).equals(readFileSync(join(built, file))));
     expect(differing).toEqual([]);
   });
 
-  it('gives a build that every replacement of a deliberate bug matches', async () => {
+  it('gives a build in which each planted bug finds the text that it replaces', async () => {
     const bugs = join(installation.folder, 'node_modules/kv', assembledFolder, '@kv/simulator/dist/bugs');
     const program = `
       import { deliberateBugs } from './bug-table.js';
@@ -145,12 +145,3 @@ describe('an install from git+file:///path/to/clone', () => {
     expect(existsSync(join(installation.folder, 'kv-data', 'node1'))).toBe(true);
   });
 });
-
-/** Returns the part of a file on which the two compilers must agree. */
-function essenceOf(file: string): unknown {
-  // They spell inferred types differently. A type that a compiler cannot find becomes `any`.
-  if (file.endsWith('.d.ts')) return readFileSync(file, 'utf8').match(/\bany\b/g)?.length;
-  // Only one of them keeps redundant parentheses.
-  if (file.endsWith('.js')) return readFileSync(file, 'utf8').replaceAll(/[()]/g, '');
-  return undefined;
-}

@@ -70,12 +70,17 @@ afterAll(async () => {
   for (const cleanUp of cleanUps.reverse()) await cleanUp();
 });
 
+function entryPointsOf({ name, exports }: (typeof manifests)[number]['manifest']): string[] {
+  const paths = Object.keys(exports ?? {}).filter((path) => !/\.\w+$|\*/.test(path));
+  return paths.map((path) => name + path.slice(1));
+}
+
 async function runExample(file: string, source: string) {
   await writeFile(join(installation.folder, file), source);
   return installation.run(process.execPath, [file], { KV_ENDPOINTS: cluster.endpoints, JOBS: '1' });
 }
 
-it('the tarball takes those files of each package that npm would pack', async () => {
+it('the tarball holds the same files of each package as npm would pack', async () => {
   const copies = await temporaryFolder();
   cleanUps.push(() => rm(copies, { recursive: true, force: true }));
   const script = `const manifest = require('./package.json');
@@ -129,8 +134,48 @@ describe('the tarball beside another AWS SDK, when the registry has later releas
   }, 600_000);
 });
 
+describe('the declarations of the tarball', () => {
+  /** These files give standard types more arguments than TypeScript 5.0 knows, so that version needs `skipLibCheck`. */
+  const tooNewForVersion5 = [
+    'proto/dist/replica-methods.d.ts',
+    'storage/dist/embedded/call-options.d.ts',
+    'storage/dist/memory/records/key-words.d.ts',
+    'watch/dist/watch.d.ts',
+  ];
+
+  beforeAll(async () => {
+    const exportAll = (names: string[]) =>
+      names.map((name, index) => `export * as package${index} from '${name}';`).join('\n');
+    const importable = manifests.flatMap(({ manifest }) => entryPointsOf(manifest));
+    await writeFile(join(installation.folder, 'all.mts'), exportAll(importable));
+    await writeFile(join(installation.folder, 'all.cts'), exportAll(requirable));
+    await installation.add(['@types/node@20.19.43', '@types/express-session@1.19.0'], registry.environment);
+  }, 600_000);
+
+  it.each([
+    { version: '5.0.4', expected: tooNewForVersion5 },
+    { version: '5.9.3', expected: [] },
+    { version: '6.0.3', expected: [] },
+  ])(
+    'have no errors with TypeScript $version, except in files that are known to be too new',
+    async ({ version, expected }) => {
+      await installation.add([`typescript@${version}`], registry.environment);
+      const errors = await installation
+        .run('node_modules/.bin/tsc', [
+          ...['--noEmit', '--strict', '--module', 'node16', '--target', 'es2022'],
+          ...['--types', 'node', 'all.mts', 'all.cts'],
+        ])
+        .catch((error: unknown) => (error as { stdout: string }).stdout || String(error));
+      const lines = errors.match(/^\S.*/gm) ?? [];
+      const files = lines.map((line) => /@kv\/(\S+?)\(/.exec(line)?.[1] ?? line);
+      expect([...new Set(files)]).toEqual(expected);
+    },
+    600_000,
+  );
+});
+
 describe('an application with the tarball', () => {
-  it('leaves the libraries that adapters are for to the application', () => {
+  it('does not install the libraries that the adapters plug into', () => {
     expect(broughtAlong).toEqual([]);
   });
 
@@ -142,9 +187,7 @@ describe('an application with the tarball', () => {
   );
 
   it('gives bundles whose entry points export the same names as the unbundled CommonJS', async () => {
-    const entries = bundledPackages().flatMap(({ manifest }) =>
-      Object.keys(manifest.exports ?? {}).map((path) => manifest.name + path.slice(1)),
-    );
+    const entries = bundledPackages().flatMap(({ manifest }) => entryPointsOf(manifest));
     const script = `${JSON.stringify(entries)}.map((entry) => Object.keys(require(entry)).sort()).join('\\n')`;
     expect(await installation.run(process.execPath, ['-p', script])).toBe(
       await installation.run(process.execPath, ['--no-experimental-require-module', '-p', script]),
@@ -173,7 +216,7 @@ describe('an application with the tarball', () => {
     },
   );
 
-  it('gives packages that jest as it comes can require', async () => {
+  it('gives packages that jest can require without configuration', async () => {
     const test = `test('loads', () => { for (const name of ${JSON.stringify(requirable)}) require(name); });`;
     await writeFile(join(installation.folder, 'application.test.js'), test);
     await installation.run(process.execPath, [join(workspace, 'node_modules/jest/bin/jest.js')]);

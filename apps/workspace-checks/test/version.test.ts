@@ -1,4 +1,4 @@
-import { execFileSync } from 'node:child_process';
+import { execFileSync, execSync } from 'node:child_process';
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
@@ -13,12 +13,12 @@ it('every package has the version of the root; if not, run: npm run gen', () => 
   expect(new Set(workspacePackages().map(({ manifest }) => versionOf(manifest)))).toEqual(new Set([version]));
 });
 
-it.each(['cli', 'node', 'redis'])('the command of apps/%s prints it', (app) => {
+it.each(['cli', 'node', 'redis'])('the command of apps/%s prints the version of the root', (app) => {
   const main = join(root, 'apps', app, 'dist/main.js');
   expect(execFileSync(process.execPath, [main, '--version'], { encoding: 'utf8' })).toContain(version);
 });
 
-it('the tarballs and images in the documents and the deploy files are named after it', () => {
+it('the tarballs and images in the documents and the deploy files are named after the version of the root', () => {
   const files = ['docs', 'docs/internals', 'deploy'].flatMap((folder) =>
     readdirSync(join(root, folder), { withFileTypes: true })
       .filter((entry) => entry.isFile())
@@ -28,4 +28,10 @@ it('the tarballs and images in the documents and the deploy files are named afte
     ...readFileSync(file, 'utf8').matchAll(/\bkv[a-z-]*[-:](\d+\.\d+\.\d+)\b/g),
   ]);
   expect(new Set(named.map((match) => match[1]))).toEqual(new Set([version]));
+});
+
+it('the command tsc is the compiler of a git install, although two versions of TypeScript provide it', () => {
+  const printed = execSync(`"${join(root, 'node_modules/.bin/tsc')}" --version`, { encoding: 'utf8' });
+  const installed = printed.trim().replace('Version ', 'npm:typescript@');
+  expect(rootManifest).toMatchObject({ devDependencies: { '@typescript/native': installed } });
 });
