@@ -70,16 +70,30 @@ describe('npm 12', () => {
     2 * installMsMax,
   );
 
-  it('accepts the approval of the build that INSTALLING shows', async () => {
+  it(
+    "with ignore-scripts=true, installs the tarball that the README's command packs",
+    async () => {
+      const ignoringScripts = { ...withNpm12, npm_config_ignore_scripts: 'true' };
+      const command = await quote('README.md', /npm pack [^`]*--ignore-scripts=false/);
+      const tarball = (await runIn(clone, 'sh', ['-c', command], ignoringScripts)).trim().split('\n').at(-1)!;
+      const application = await newApplication();
+      await application.add([join(clone, tarball)], ignoringScripts);
+      await expectWorking(application, ignoringScripts);
+    },
+    installMsMax,
+  );
+
+  it('accepts the approval of the build that INSTALLING shows, also for an install of a tag', async () => {
     // An approval depends only on the URL, so a repository with nothing to build will do.
     const repository = await newApplication();
     const scripts = { prepare: 'node --version' };
     const manifest = { name: 'kv', version: '1.0.0', scripts };
     await writeFile(join(repository.folder, 'package.json'), JSON.stringify(manifest));
     await commitAll(repository.folder);
+    await repository.run('git', ['tag', 'v1.0.0']);
 
     const application = await newApplication();
-    const words = ['--strict-allow-scripts', '--allow-git=all', `git+file://${repository.folder}`];
+    const words = ['--strict-allow-scripts', '--allow-git=all', `git+file://${repository.folder}#v1.0.0`];
     await expect(application.add(words, withNpm12)).rejects.toThrow('ESTRICTALLOWSCRIPTS');
     const approval = await quote('docs/INSTALLING.md', /"allowScripts": \{.*?\}/);
     const approving = `{ ${approval.replace('/path/to/clone', repository.folder)} }`;
@@ -136,7 +150,11 @@ async function quote(page: string, pattern: RegExp): Promise<string> {
 }
 
 async function expectWorking(application: Installation, environment: Environment): Promise<void> {
-  expect(await application.run('node_modules/.bin/kv', ['--version'], environment)).toMatch(/\d+\.\d+\.\d+/);
+  const version = await application.run('node_modules/.bin/kv', ['--version'], environment);
+  expect(version).toMatch(/\d+\.\d+\.\d+/);
+  // If npm took the option for itself, it would print its own version.
+  const npx = await quote('docs/INSTALLING.md', /npx --no [^`]*kv/);
+  expect(await application.run('sh', ['-c', `${npx} --version`], environment)).toBe(version);
   const program = "import('@kv/client').then(({ KvClient }) => console.log(typeof KvClient))";
   expect(await application.run('node', ['--eval', program], environment)).toBe('function\n');
   expect(application.askedOfRegistry).toEqual([]);
