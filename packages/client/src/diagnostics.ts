@@ -49,6 +49,8 @@ export const channels = {
   retry: channel('kv:client:retry'),
   hedge: channel('kv:client:hedge'),
   connection: channel('kv:client:connection'),
+  /** Carries the error of a forbidden transition, so that the simulator fails its run. It is not part of the public API. */
+  defect: channel('kv:client:defect'),
 };
 
 /** The asynchronous context of a call, which holds the stores of every `AsyncLocalStorage`. */

@@ -57,8 +57,8 @@ function lateOperations(schedule: Schedule<Operation>, atMs: number): Operation[
   return late;
 }
 
-function isLate({ place, state, window, sentAtMs, isUnderLoad }: Operation, nowMs: number): boolean {
-  if (place !== undefined || state !== 'sent') return false;
+function isLate({ state, isAtNode, window, sentAtMs, isUnderLoad }: Operation, nowMs: number): boolean {
+  if (!isAtNode || state === 'waiting') return false;
   const usualMs = isUnderLoad ? Infinity : 2 * (window?.slowestMs(nowMs) ?? 0);
   return nowMs - sentAtMs >= Math.min(lateUnderLoadMs, usualMs);
 }
@@ -79,6 +79,6 @@ export function failAttemptsAt(
 export function operationsAt(schedule: Schedule<Operation>, { queue }: Contact): Operation[] {
   const operations: Operation[] = [];
   for (let each = schedule.first; each !== undefined; each = each.after)
-    if (each.state === 'sent' && each.contact!.queue === queue && each.isRetried) operations.push(each);
+    if (each.isAtNode && each.contact!.queue === queue && each.isRetried) operations.push(each);
   return operations;
 }

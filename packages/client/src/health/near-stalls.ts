@@ -60,7 +60,7 @@ export class NearStalls {
     const sinceMs = nowMs - nearLateMs - contact.queue.backlogMs(nowMs);
     if (contact.member.heardAtMs > sinceMs || overload.wasSeenLately(nowMs)) return false;
     return operationsAt(schedule, contact).some(
-      ({ batch, sentAtMs, latency }) => batch !== undefined && sentAtMs + latency!.shortMs <= sinceMs,
+      ({ batch, sentAtMs, latency }) => batch !== undefined && sentAtMs + latency.shortMs <= sinceMs,
     );
   }
 
@@ -110,7 +110,7 @@ export class NearStalls {
     const nowMs = clock.monotonicMs();
     for (const operation of operationsAt(schedule, contact)) {
       const { key, isWrite, isUpdate, endsAtMs, latency } = operation;
-      const hasTime = endsAtMs - nowMs > latency!.shortMs + detourMs;
+      const hasTime = endsAtMs - nowMs > latency.shortMs + detourMs;
       if (key.length === 0 || isUpdate || (isWrite && !includesWrites) || !hasTime) continue;
       const outcome = operation.isUnsent ? 'not-applied' : undefined;
       operation.retryEarly(

@@ -7,7 +7,7 @@ import { physicalMs, type Timestamp, type Version } from '@kv/hlc';
 
 import { leaseMarginMs } from '../limits.js';
 import { elapsedMs, longAgo, type Moment, momentOf } from '../moment.js';
-import type { Bounds } from '../operations/base-operation.js';
+import type { Bounds } from '../operations/operation-traits.js';
 import type { Clock, Random } from '../ports.js';
 import type { StoredEntries } from '../updates/stored-entries.js';
 import { isLockEntry, newLockValue } from './lock-value.js';

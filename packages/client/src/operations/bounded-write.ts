@@ -6,9 +6,10 @@ import type { FenceResponse, OperationResult } from '@kv/proto';
 import { checkedLifetimeMs, expiredTtlMs, wallClockOf } from '../arguments/lifetime.js';
 import type { Contact } from '../health/member.js';
 import { timestampWindowMs, valueBytesPerWindow } from '../limits.js';
+import type { AttemptEnd } from '../retries/attempt-state.js';
 import { Fences, type Verdict } from '../retries/fences.js';
 import { roomInMs, type TimestampBounds } from '../retries/timestamp-bounds.js';
-import { type AttemptEnd, Operation } from './base-operation.js';
+import { Operation } from './base-operation.js';
 
 /** The part of a request that says which timestamps its version may have. */
 interface BoundedRequest {
@@ -102,20 +103,20 @@ export abstract class BoundedWrite<T, R> extends Operation<T, R> {
     return this.isUnsent ? 0 : this.#msUntilFits(this.upper, nowMs);
   }
 
-  override start(contact: Contact): void {
+  protected override start(contact: Contact): void {
     if (this.#fences === undefined) {
       super.start(contact);
       return;
     }
-    const nowMs = this.attempts!.ports.clock.monotonicMs();
+    const nowMs = this.ports.clock.monotonicMs();
     const waitMs = this.#msUntilFits(this.upper, nowMs);
     const timeoutMs = Math.max(1, Math.ceil(this.dueAtMs - nowMs));
-    if (waitMs > 0) this.attempts!.postpone(this, waitMs, nowMs);
-    else this.#fences.send(contact, timeoutMs, (verdict, atMs) => this.#fenced(verdict, atMs));
+    if (waitMs > 0) this.postpone(waitMs, nowMs);
+    else if (this.sendFences())
+      this.#fences.send(contact, timeoutMs, (verdict, atMs) => this.#fenced(verdict, atMs));
   }
 
   #fenced(verdict: Verdict, nowMs: number): void {
-    const attempts = this.attempts!;
     switch (verdict.kind) {
       case 'applied':
         this.answered({ id: 0, ...this.tracedResult!(verdict.responses) }, nowMs);
@@ -124,14 +125,13 @@ export abstract class BoundedWrite<T, R> extends Operation<T, R> {
         this.observeTime(verdict.serverTime, nowMs);
         this.#fences = undefined;
         this.mayHaveEffect = false;
-        this.failure = undefined;
-        attempts.send(this, this.contact!, nowMs);
+        if (this.repeat(nowMs)) this.send(nowMs);
         return;
       case 'unknown':
-        attempts.stop(this, nowMs);
+        this.stop(nowMs);
         return;
       case 'failed':
-        attempts.failed(this, verdict.error, nowMs);
+        this.retryOrStop(verdict.error, nowMs);
     }
   }
 
@@ -143,7 +143,7 @@ export abstract class BoundedWrite<T, R> extends Operation<T, R> {
     super.lost(error, nowMs);
   }
 
-  override end(end: AttemptEnd): void {
+  protected override end(end: AttemptEnd): void {
     super.end(end);
     this.#fences?.withdraw();
   }
@@ -168,7 +168,7 @@ export abstract class BoundedWrite<T, R> extends Operation<T, R> {
   }
 
   protected ttlMsUntil(expiresAtMs: number): number {
-    return checkedLifetimeMs({ expiresAtMs }, wallClockOf(this.attempts!.ports.clock)) ?? expiredTtlMs;
+    return checkedLifetimeMs({ expiresAtMs }, wallClockOf(this.ports.clock)) ?? expiredTtlMs;
   }
 
   /**
@@ -182,7 +182,7 @@ export abstract class BoundedWrite<T, R> extends Operation<T, R> {
     let lower = Math.max(this.#lower, timestamps.lower(this.key, nowMs));
     if (writtenKeys !== undefined)
       for (const key of writtenKeys) lower = Math.max(lower, timestamps.lower(key, nowMs));
-    const leftMs = this.endsAtMs + this.attempts!.overload.graceMs(this, nowMs) - nowMs;
+    const leftMs = this.endsAtMs + this.ports.overload.graceMs(this, nowMs) - nowMs;
     const nodeTime = this.#nodeTime(nowMs);
     // The lower bound may lie at the deadline or beyond it, so the time that is left counts from there.
     const aheadMs = this.#upperAheadMs(nodeTime, leftMs + roomInMs(lower, nodeTime), nowMs);
@@ -195,7 +195,7 @@ export abstract class BoundedWrite<T, R> extends Operation<T, R> {
     request.stampAbove = this.#above;
     this.upper = plusMs(nodeTime, aheadMs);
     request.stampNotAfter = this.upper;
-    if (!this.isRepeatable) this.#operationId = request.operationId ??= this.attempts!.nextUpdateId();
+    if (!this.isRepeatable) this.#operationId = request.operationId ??= this.ports.nextUpdateId();
     this.fillTtl(request);
     return 0;
   }
@@ -238,7 +238,7 @@ export abstract class BoundedWrite<T, R> extends Operation<T, R> {
     if (!this.isRepeatable) this.#fences = new Fences(keys, attempt);
     this.mayHaveEffect = true;
     this.#lower = Math.max(this.#lower, this.upper);
-    const nowMs = this.attempts!.ports.clock.monotonicMs();
+    const nowMs = this.ports.clock.monotonicMs();
     for (const key of keys) this.timestamps.abandon(key, this.upper, nowMs);
   }
 }

@@ -3,8 +3,10 @@ import { costOf, type ScanEntry } from '@kv/proto';
 
 import type { Window } from '../batching/window.js';
 import type { Contact } from '../health/member.js';
+import type { AttemptEnd } from '../retries/attempt-state.js';
 import type { CallOptions } from '../transport/transport.js';
-import { type AttemptEnd, type Bounds, type Needs, Operation } from './base-operation.js';
+import { Operation } from './base-operation.js';
+import type { Bounds, Needs } from './operation-traits.js';
 
 const noKey = Buffer.alloc(0);
 
@@ -23,6 +25,7 @@ export class Call<R> extends Operation<R, R> {
   readonly name: string;
   readonly kind = 'read';
   readonly #send: CallRequest<R>['send'];
+  readonly #first: Contact | undefined;
   readonly #isRetried: boolean;
   readonly #needs: Needs | undefined;
   readonly #entriesOf: CallRequest<R>['entriesOf'];
@@ -36,10 +39,14 @@ export class Call<R> extends Operation<R, R> {
     super(noKey, 0, bounds);
     this.name = name;
     this.#send = send;
-    this.first = first;
+    this.#first = first;
     this.#isRetried = isRetried;
     this.#needs = needs;
     this.#entriesOf = entriesOf;
+  }
+
+  override get firstContact(): Contact | undefined {
+    return this.#first;
   }
 
   override get isRetried(): boolean {
@@ -63,15 +70,16 @@ export class Call<R> extends Operation<R, R> {
     return costOf(this.#entriesOf === undefined ? 'read' : 'listing', bytes);
   }
 
-  override start(contact: Contact): void {
-    const timeoutMs = this.dueAtMs - this.attempts!.ports.clock.monotonicMs();
+  protected override start(contact: Contact): void {
+    if (!this.askCoordinator()) return;
+    const timeoutMs = this.dueAtMs - this.ports.clock.monotonicMs();
     this.#call.start(
       (signal) => this.#send(contact, { signal, timeoutMs }),
       (response, nowMs) => this.complete(response, nowMs),
     );
   }
 
-  override end(end: AttemptEnd): void {
+  protected override end(end: AttemptEnd): void {
     this.#call.end(end);
   }
 
@@ -106,7 +114,7 @@ export class UnaryCall {
   start<R>(send: (signal: AbortSignal) => Promise<R>, answered: (response: R, nowMs: number) => void): void {
     const controller = new AbortController();
     this.#controller = controller;
-    const { clock } = this.#operation.attempts!.ports;
+    const { clock } = this.#operation.ports;
     send(controller.signal).then(
       (response) => {
         if (this.#controller === controller) answered(response, clock.monotonicMs());

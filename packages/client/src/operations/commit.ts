@@ -18,9 +18,9 @@ import {
 
 import { commitBytesMax, commitBytesMaxBeforeUpgrade, commitKeysPerWindow } from '../limits.js';
 import type { TimestampBounds } from '../retries/timestamp-bounds.js';
-import type { Bounds } from './base-operation.js';
 import { BoundedWrite } from './bounded-write.js';
 import { answered, noAnswer, versionOf } from './entry.js';
+import type { Bounds } from './operation-traits.js';
 import { orNeedsUpgrade } from './update.js';
 
 /** Checks and writes on several keys. After an unknown outcome each written key is fenced (protocol rule 68). */

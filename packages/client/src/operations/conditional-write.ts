@@ -3,7 +3,8 @@ import type { PutIfResponse } from '@kv/proto';
 
 import { expiredTtlMs } from '../arguments/lifetime.js';
 import type { TimestampBounds } from '../retries/timestamp-bounds.js';
-import type { Bounds, Operation } from './base-operation.js';
+import type { Operation } from './base-operation.js';
+import type { Bounds } from './operation-traits.js';
 import { Update } from './update.js';
 
 /** A conditional put or delete, checked and encoded. */

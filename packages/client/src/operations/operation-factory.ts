@@ -46,7 +46,7 @@ import {
 import type { Clock, Random } from '../ports.js';
 import type { TimestampBounds } from '../retries/timestamp-bounds.js';
 import { compareMetadata } from '../routing/two-owners.js';
-import type { Bounds, Operation } from './base-operation.js';
+import type { Operation } from './base-operation.js';
 import { type ConditionalWrite, conditionalWrite } from './conditional-write.js';
 import {
   type ConditionalResult,
@@ -62,6 +62,7 @@ import {
 } from './entry.js';
 import { DeleteMessage, GetMessage, PutMessage } from './messages.js';
 import { createOperationIds } from './operation-ids.js';
+import type { Bounds } from './operation-traits.js';
 import { decodePrevious, decodeReplaced, unknown } from './previous.js';
 import { Read, type ReadContext } from './read.js';
 import { Touch } from './touch.js';

@@ -1,11 +1,12 @@
 import type { TouchRequest, TouchResponse } from '@kv/proto';
 
 import type { Contact } from '../health/member.js';
+import type { AttemptEnd } from '../retries/attempt-state.js';
 import type { TimestampBounds } from '../retries/timestamp-bounds.js';
-import type { AttemptEnd, Bounds } from './base-operation.js';
 import { BoundedWrite } from './bounded-write.js';
 import { UnaryCall } from './call.js';
 import { offered } from './offered.js';
+import type { Bounds } from './operation-traits.js';
 
 /** The only update that may be repeated. It travels in a call of its own, since sessions of released nodes do not know it. */
 export class Touch extends BoundedWrite<boolean, TouchResponse> {
@@ -29,8 +30,8 @@ export class Touch extends BoundedWrite<boolean, TouchResponse> {
     return !this.#call.isInFlight;
   }
 
-  override start({ connection }: Contact): void {
-    if (!this.leaves(this.attempts!.ports.clock.monotonicMs())) return;
+  protected override start({ connection }: Contact): void {
+    if (!this.leaves(this.ports.clock.monotonicMs())) return;
     const { timeoutMs } = this;
     this.#call.start(
       (signal) => offered(connection.touch?.({ ...this.#request }, { signal, timeoutMs }), noTouch),
@@ -38,7 +39,7 @@ export class Touch extends BoundedWrite<boolean, TouchResponse> {
     );
   }
 
-  override end(end: AttemptEnd): void {
+  protected override end(end: AttemptEnd): void {
     super.end(end);
     this.#call.end(end);
   }

@@ -9,9 +9,9 @@ import type {
 } from '@kv/proto';
 
 import type { TimestampBounds } from '../retries/timestamp-bounds.js';
-import type { Bounds } from './base-operation.js';
 import { BoundedWrite } from './bounded-write.js';
 import { answered } from './entry.js';
+import type { Bounds } from './operation-traits.js';
 
 /** The updates of one key that travel in a session. `Write` sends `set`. */
 export type UpdateName = Exclude<AnyUpdateName & SessionOperationName, 'set' | 'commit'>;

@@ -20,10 +20,10 @@ import type { Contact } from '../health/member.js';
 import type { TimestampBounds } from '../retries/timestamp-bounds.js';
 import type { Router } from '../routing/router.js';
 import { compareTickets, compareWrites, type Question } from '../routing/two-owners.js';
-import type { Bounds } from './base-operation.js';
 import { BoundedWrite } from './bounded-write.js';
 import { answered, versionOf } from './entry.js';
 import { ReplicaWriteMessage, SetMessage } from './messages.js';
+import type { Bounds } from './operation-traits.js';
 
 /** The request of a put or a delete. Its timestamp bounds and its ticket are filled in later. */
 export type WriteRequest = PutRequest | DeleteRequest;
@@ -181,7 +181,7 @@ export class Write<T> extends BoundedWrite<T, WriteResponse> {
   /** If an owner's time is far ahead, this machine's clocks may have stood still, and have shortened the lifetime (rule 17). */
   #isAhead({ replicaWrite }: OperationResult): boolean {
     const serverMs = physicalMs((replicaWrite?.serverTime ?? 0) as Timestamp);
-    return serverMs - wallClockOf(this.attempts!.ports.clock)() > maxDriftMsDefault;
+    return serverMs - wallClockOf(this.ports.clock)() > maxDriftMsDefault;
   }
 
   /**
@@ -193,7 +193,7 @@ export class Write<T> extends BoundedWrite<T, WriteResponse> {
     const ttlMs = 'ttlMs' in this.#request ? this.#request.ttlMs : 0;
     if (ttlMs === 0) return 0;
     const { timestamps, router } = this.#context.ports;
-    const wallMs = Math.floor(wallClockOf(this.attempts!.ports.clock)());
+    const wallMs = Math.floor(wallClockOf(this.ports.clock)());
     return router.takesExpiringWrites && timestamps.agreesWith(wallMs, nowMs) ? wallMs + ttlMs : undefined;
   }
 
@@ -219,7 +219,7 @@ export class Write<T> extends BoundedWrite<T, WriteResponse> {
       const response = answered(result.ticket);
       this.observeTime(response.serverTime, nowMs);
       this.#takeTicket(response);
-      this.attempts!.send(this, this.contact!, nowMs);
+      if (this.nextRound(nowMs)) this.send(nowMs);
       return undefined;
     }
     if (this.set !== undefined) return answered(result.set);
@@ -248,7 +248,7 @@ export class Write<T> extends BoundedWrite<T, WriteResponse> {
     this.delete = undefined;
     this.#request.ticket = undefined;
     this.set = new SetMessage(this.#request);
-    this.attempts!.send(this, this.contact!, nowMs);
+    if (this.nextRound(nowMs)) this.send(nowMs);
   }
 
   protected override tracedResult([fence]: readonly FenceResponse[]): Pick<OperationResult, 'set'> {

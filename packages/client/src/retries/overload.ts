@@ -4,7 +4,9 @@
  */
 import { type ErrorReason, KvError } from '@kv/errors';
 
+import type { Window, Windowed } from '../batching/window.js';
 import type { ClientState } from '../health/client-state.js';
+import type { Contact } from '../health/member.js';
 import {
   congestedMs,
   contactTimeoutMs,
@@ -13,8 +15,19 @@ import {
   reserveShare,
   stallGraceMsMax,
 } from '../limits.js';
-import type { Operation } from '../operations/base-operation.js';
+import type { OperationTraits } from '../operations/operation-traits.js';
 import type { LoopDelays } from './schedule.js';
+
+/** What `Overload` needs to know about an operation and its current attempt. */
+interface Attempt extends OperationTraits, Omit<Windowed, 'gain'> {
+  readonly contact: Contact | undefined;
+  readonly window: Window | undefined;
+  readonly hasWaited: boolean;
+  readonly isUnderLoad: boolean;
+  readonly calledAtMs: number;
+  readonly loopDelayBeforeMs: number;
+  readonly failure: KvError | undefined;
+}
 
 export class Overload {
   readonly #loopDelays: LoopDelays;
@@ -27,13 +40,13 @@ export class Overload {
     this.#client = client;
   }
 
-  answered(operation: Operation, nowMs: number): void {
+  answered(operation: Attempt, nowMs: number): void {
     this.#judgeLatency(operation, nowMs);
     operation.window?.answered(operation, nowMs);
   }
 
   /** Notes a failed attempt, and returns whether it has failed only because its node is busy. */
-  failed(operation: Operation, { code, outcome, required, retryAfterMs }: KvError, nowMs: number): boolean {
+  failed(operation: Attempt, { code, outcome, required, retryAfterMs }: KvError, nowMs: number): boolean {
     const { contact } = operation;
     const hasWaitedInVain = code === 'timeout' || (code === 'overloaded' && required !== undefined);
     // Only a status check can tell whether a node has failed if its answers wait behind large values.
@@ -69,7 +82,7 @@ export class Overload {
   }
 
   /** Returns whether load has left the operation so little time that it might end `unknown` if it were sent. */
-  sheds(operation: Operation, nowMs: number): boolean {
+  sheds(operation: Attempt, nowMs: number): boolean {
     const { bounds, window, endsAtMs, isUnderLoad, hasWaited } = operation;
     if (!isUnderLoad && !hasWaited) return false;
     const leftMs = endsAtMs - nowMs;
@@ -80,23 +93,24 @@ export class Overload {
   }
 
   /** Returns how long an attempt in flight may outlast the deadline: for the stalls of this process, and for its overtime under load. */
-  graceMs(operation: Operation, nowMs: number): number {
+  graceMs(operation: Attempt, nowMs: number): number {
     const { isWrite, isUnderLoad, bounds } = operation;
     const overtimeMs = isWrite && isUnderLoad ? (bounds.overtimeMs ?? 0) : 0;
     return overtimeMs + Math.min(stallGraceMsMax, this.loopDelayMs(operation, nowMs));
   }
 
   /** Returns how long this process's event loop has stood still since the operation began. */
-  loopDelayMs({ loopDelayBeforeMs }: Operation, nowMs: number): number {
+  loopDelayMs({ loopDelayBeforeMs }: Attempt, nowMs: number): number {
     return this.#loopDelays.delayedMs(nowMs) - loopDelayBeforeMs;
   }
 
   /** Returns the failure to report, and a remark that names the causes of a time-out. */
   explain(
-    operation: Operation,
+    operation: Attempt,
+    isShed: boolean,
     nowMs: number,
   ): { failure: KvError | undefined; remark: string; reason?: ErrorReason } {
-    const { failure, outcome, isShed, calledAtMs, bounds } = operation;
+    const { failure, outcome, calledAtMs, bounds } = operation;
     const loopDelayMs = this.loopDelayMs(operation, nowMs);
     const ofStall =
       loopDelayMs > bounds.timeoutMs * reserveShare
@@ -114,7 +128,7 @@ export class Overload {
   }
 
   /** An update may have waited for its key, and any answer may have waited for this process. Neither says anything about load. */
-  #judgeLatency(operation: Operation, nowMs: number): void {
+  #judgeLatency(operation: Attempt, nowMs: number): void {
     const { window } = operation;
     if (window === undefined || window.waiting === 0) return;
     if (!window.isLate(operation, nowMs, this.#client.farthestMs)) return;

@@ -2,7 +2,7 @@ import type { CommitResult, EncodedCommit } from '@kv/arguments';
 import type { Version } from '@kv/hlc';
 import { ConsistencyLevel, type Entry, type GetResponse, type PutIfResponse } from '@kv/proto';
 
-import type { Bounds, Operation } from '../operations/base-operation.js';
+import type { Operation } from '../operations/base-operation.js';
 import { Commit } from '../operations/commit.js';
 import {
   type ConditionalContext,
@@ -11,6 +11,7 @@ import {
 } from '../operations/conditional-write.js';
 import { versionOf } from '../operations/entry.js';
 import { GetMessage } from '../operations/messages.js';
+import type { Bounds } from '../operations/operation-traits.js';
 import { Read, type ReadContext } from '../operations/read.js';
 import type { Attempts } from '../retries/attempts.js';
 

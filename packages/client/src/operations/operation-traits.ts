@@ -1,0 +1,119 @@
+import type { StepBounds } from '@kv/arguments';
+import type { Outcome } from '@kv/errors';
+import { commitKeyCost, ConsistencyLevel, costOf } from '@kv/proto';
+
+import { QueuedRequest } from '../batching/request.js';
+import type { Window } from '../batching/window.js';
+import type { Contact } from '../health/member.js';
+import { attemptMsMin, firstReadGain, operationOverheadBytes } from '../limits.js';
+
+/** The time limit and the abort signal of a whole operation. */
+export interface Bounds extends StepBounds {
+  /** An urgent operation does not wait in a window. */
+  readonly isUrgent?: boolean;
+}
+
+/**
+ * What an operation does while no node can be used. With `patience` it waits until its deadline, even in a known outage. With
+ * `any-cluster` it asks an endpoint of any cluster, since tools have to describe what they find.
+ */
+export type Needs = 'patience' | 'any-cluster';
+
+/** The properties by which routing, windows and retries tell the kinds of operations apart. The defaults are those of a read. */
+export abstract class OperationTraits extends QueuedRequest {
+  // These fields are only declared for the same reason as those of `QueuedRequest`.
+  declare readonly key: Buffer;
+  declare readonly bounds: Bounds;
+
+  constructor(key: Buffer, valueBytes: number, bounds: Bounds) {
+    super(operationOverheadBytes + key.length + valueBytes);
+    this.key = key;
+    this.bounds = bounds;
+  }
+
+  /** The name in error messages and diagnostics, such as `get`, `put` or `delete`. */
+  abstract readonly name: string;
+  /** The kind of attempt that `RetryEvent` reports. */
+  abstract readonly kind: 'read' | 'ticket' | 'write';
+
+  /** The outcome of all attempts so far (protocol rule 12). It is undefined for an operation that writes nothing. */
+  get outcome(): Outcome | undefined {
+    return undefined;
+  }
+
+  get isWrite(): boolean {
+    return false;
+  }
+
+  /** The level of a get, a put or a delete. */
+  get consistency(): ConsistencyLevel {
+    return ConsistencyLevel.UNSPECIFIED;
+  }
+
+  /** Whether it writes a value above 1 MiB. */
+  get hasLargeValue(): boolean {
+    return false;
+  }
+
+  get isUpdate(): boolean {
+    return false;
+  }
+
+  /** Any other node would forward an update to the key's home, and also a read of `transaction` or `update` that meets a rival's write. */
+  get goesHome(): boolean {
+    return this.isUpdate || this.bounds.stage !== undefined;
+  }
+
+  /** Whether it may be sent again, without a fence, after an attempt whose outcome is unknown (protocol rule 31). */
+  get isRepeatable(): boolean {
+    return true;
+  }
+
+  /** Whether another attempt may follow those so far. */
+  get isRetried(): boolean {
+    return true;
+  }
+
+  /** Says why the outcome of its last attempt is not known, while fences have to find it out (protocol rule 58). */
+  get doubt(): string | undefined {
+    return undefined;
+  }
+
+  get needs(): Needs | undefined {
+    return undefined;
+  }
+
+  /** Whether this kind of operation may go to two owners directly. */
+  protected get isForTwo(): boolean {
+    return false;
+  }
+
+  /** The node that gets the first attempt, whether or not it owns the key. By default the router chooses. */
+  get firstContact(): Contact | undefined {
+    return undefined;
+  }
+
+  /** No attempt is sent with less time left than this. */
+  get attemptMsMin(): number {
+    return Math.min(attemptMsMin, this.bounds.timeoutMs / 10);
+  }
+
+  get gain(): number {
+    return this.bounds.stage === 'first' ? firstReadGain : 1;
+  }
+
+  /** A first read also pays for its key in the commit that will follow. */
+  costWith(bytes: number): number {
+    if (this.isUpdate) return costOf('update', bytes);
+    return costOf('read', bytes) + (this.bounds.stage === 'first' ? commitKeyCost : 0);
+  }
+
+  /**
+   * Returns the window for the next attempt, if it needs one. An open outcome must be settled without delay. The first reads of a transaction
+   * wait with the updates, or a burst would spend the cluster's time on reads whose commits can never follow.
+   */
+  windowAt({ queue }: Contact): Window | undefined {
+    if (this.bounds.isUrgent === true || this.outcome === 'unknown') return undefined;
+    return this.isUpdate || this.bounds.stage === 'first' ? queue.updateWindow : queue.plainWindow;
+  }
+}
