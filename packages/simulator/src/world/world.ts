@@ -6,6 +6,8 @@
  * what is random is drawn from seeded generators. Code under test that touches the real world breaks that promise, hence
  * the traps (traps.adapter.ts), and the check by a second run.
  */
+import { subscribe, unsubscribe } from 'node:diagnostics_channel';
+
 import { EventQueue } from './event-queue.js';
 import type { ScheduledEvent, SimulatedProcess } from './simulated-process.js';
 import { Trace } from './trace.js';
@@ -15,6 +17,9 @@ import { EndlessRun, type RunBounds, Watchdog } from './watchdog.js';
 
 /** Kinds of events, for the trace's hash. */
 export const labels = { timer: 1, turn: 2, packet: 3, disk: 4, fault: 5, client: 6, world: 7 } as const;
+
+/** A client publishes the error of each forbidden transition here. It throws nothing, and only fails that one operation. */
+const clientDefects = 'kv:client:defect';
 
 export interface WorldOptions extends Partial<RunBounds> {
   /** Keeps the trace as readable lines, in addition to its hash. */
@@ -95,6 +100,8 @@ export class World {
     const stopListening = onUnhandledRejection((reason) =>
       this.#defect('unhandled-rejection', describe(reason)),
     );
+    const onClientDefect = (error: unknown): void => this.caught(error);
+    subscribe(clientDefects, onClientDefect);
     try {
       this.after(0, { label: labels.world }, () => {
         main().then(
@@ -108,6 +115,7 @@ export class World {
         return true;
       });
     } finally {
+      unsubscribe(clientDefects, onClientDefect);
       stopListening();
       removeTraps();
     }
@@ -154,7 +162,7 @@ export class World {
     }
   }
 
-  /** Fails the run for an unexpected exception, even if its node has survived it. */
+  /** Fails the run for an unexpected exception, even if its node or client has survived it. */
   caught(error: unknown): void {
     this.#defect('exception', describe(error));
   }
