@@ -37,7 +37,7 @@ describe('a deadline', () => {
 });
 
 describe('a signal', () => {
-  it('that aborted before is told at once; nothing is sent', async () => {
+  it('that has already aborted rejects the operation at once, and nothing is sent', async () => {
     const cluster = createFakeCluster();
     const client = new KvClient(['a:1'], {}, cluster.ports);
     await expect(client.get('k', { signal: AbortSignal.abort() })).rejects.toMatchObject({
@@ -46,18 +46,22 @@ describe('a signal', () => {
     expect(cluster.calls.filter(({ method }) => method === 'get')).toEqual([]);
   });
 
-  it.each(['put', 'status', 'get'] as const)('ends a %s under way with its own reason', async (method) => {
-    const { cluster, client } = hanging(method);
-    const controller = new AbortController();
-    const reason = new Error('changed my mind');
-    const pending = method === 'get' ? client.get('k', controller) : client.put('k', 'v', controller);
-    await cluster.timers.advanceAsync(20);
-    controller.abort(reason);
-    await expect(pending).rejects.toBe(reason);
-    expect(cluster.timers.pending).toBeLessThanOrEqual(method === 'status' ? 1 : 0);
-  });
+  it.each(['put', 'status', 'get'] as const)(
+    'rejects with its reason while a %s call hangs',
+    async (method) => {
+      const { cluster, client } = hanging(method);
+      const controller = new AbortController();
+      const reason = new Error('changed my mind');
+      const pending = method === 'get' ? client.get('k', controller) : client.put('k', 'v', controller);
+      await cluster.timers.advanceAsync(20);
+      controller.abort(reason);
+      await expect(pending).rejects.toBe(reason);
+      // A health check goes on, with one timer for its timeout and one for repeating its call.
+      expect(cluster.timers.pending).toBeLessThanOrEqual(method === 'status' ? 2 : 0);
+    },
+  );
 
-  it('aborts the call below', async () => {
+  it('cancels the call to the node', async () => {
     const { cluster, client } = hanging('put');
     const controller = new AbortController();
     const pending = client.put('k', 'v', { signal: controller.signal });
@@ -78,7 +82,7 @@ describe('a signal', () => {
     await expect(pending).rejects.toMatchObject({ name: 'AbortError' });
   });
 
-  it('may be shared by many operations: node is told not to take them for a leak', async () => {
+  it('may be shared by many operations without a warning about a leak of listeners', async () => {
     const cluster = createFakeCluster();
     const { signal } = new AbortController();
     await cluster.settle(new KvClient(['a:1'], {}, cluster.ports).get('k', { signal }));
@@ -107,7 +111,7 @@ describe('a signal', () => {
 });
 
 describe('close', () => {
-  it('ends what is under way with the code closed and its outcome', async () => {
+  it('rejects running operations with the code closed and their outcome', async () => {
     const { cluster, client } = hanging('put');
     const sent = client.put('k', 'v');
     const read = client.get('k');
@@ -127,7 +131,7 @@ describe('close', () => {
     await expect(pending).rejects.toMatchObject({ code: 'closed', outcome: 'not-applied' });
   });
 
-  it('refuses whatever comes later, and can be repeated', async () => {
+  it('refuses later operations, and can be called again', async () => {
     const cluster = createFakeCluster();
     const client = new KvClient(['a:1'], {}, cluster.ports);
     await client.close();
@@ -139,7 +143,7 @@ describe('close', () => {
     expect(cluster.calls).toEqual([]);
   });
 
-  it('is what the end of an `await using` block does', async () => {
+  it('is called at the end of an `await using` block', async () => {
     const cluster = createFakeCluster();
     const client = new KvClient(['a:1'], {}, cluster.ports);
     await cluster.settle(client.get('k'));
