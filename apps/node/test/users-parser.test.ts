@@ -1,3 +1,5 @@
+import { execFileSync } from 'node:child_process';
+
 import { afterAll, describe, expect, it } from '@jest/globals';
 import { BlockingUsersParser, createToken, ThreadedUsersParser, withUser } from '@kv/access';
 import {
@@ -35,9 +37,29 @@ describe('the parser in a worker thread', () => {
     await expect(parser.parse(wrong)).rejects.toBe(error);
     expect((await parser.parse(file)).byName.size).toBe(1);
   });
+
+  const permission = process.allowedNodeEnvironmentFlags.has('--permission')
+    ? '--permission'
+    : '--experimental-permission';
+  const preload = "import { isMainThread } from 'node:worker_threads'; if (!isMainThread) process.exit(1);";
+  it.each([
+    ['a preload that ends other threads', `--import=data:text/javascript,${encodeURIComponent(preload)}`],
+    ['a permission model without threads', `${permission} --allow-fs-read=*`],
+  ])('works if NODE_OPTIONS has %s', (_, options) => {
+    const program = `
+      import { ThreadedUsersParser } from '@kv/access';
+      const parser = new ThreadedUsersParser();
+      console.log(...(await parser.parse(${JSON.stringify(file)})).byName.keys());
+      await parser.close();`;
+    const output = execFileSync(process.execPath, ['--input-type=module', '--no-warnings', '-e', program], {
+      cwd: new URL('..', import.meta.url),
+      env: { NODE_OPTIONS: options },
+    });
+    expect(String(output)).toBe('a\n');
+  });
 });
 
-it("a node admits calls while it parses changed users, and then ends a removed user's calls at once", async () => {
+it("a node admits calls while it parses changed users, and then ends a removed user's calls and keeps the others' identity", async () => {
   const fileSystem = createMemoryFileSystem();
   await fileSystem.makeDirectory('/etc');
   writeUsers(fileSystem, { stays: { admin: [''] }, goes: { admin: [''] } });
@@ -70,8 +92,11 @@ it("a node admits calls while it parses changed users, and then ends a removed u
   writeUsers(fileSystem, { stays: { admin: [''] } });
   timers.advance(1_000);
   const finishParsing = await parsing;
-  expect(enter('stays').principal.identity()).toMatchObject({ name: 'stays' });
+  const { principal } = enter('stays');
+  const identity = principal.identity();
+  expect(identity).toMatchObject({ name: 'stays' });
   finishParsing();
   expect(await ended).toMatchObject({ code: 'unauthenticated' });
+  expect(principal.identity()).toBe(identity);
   await teardown.run();
 });

@@ -3,7 +3,14 @@ export { type Action, actions, type Identity, memberUnit, refusalOf } from './de
 export { Grants, type Right, rights, startsWith } from './grants.js';
 
 // Users and their secrets.
-export { createToken, digestOf, isSameSecret, type User, userOfToken } from './tokens.adapter.js';
+export {
+  createToken,
+  digestOf,
+  isSameSecret,
+  isUnchangedUser,
+  type User,
+  userOfToken,
+} from './tokens.adapter.js';
 export { parseUsers, type UserEntry, type Users, withoutUser, withUser } from './users-file.js';
 export { usersFileBytesMax } from './limits.js';
 export { BlockingUsersParser, type UsersParser } from './users-parser.js';

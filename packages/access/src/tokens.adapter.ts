@@ -5,6 +5,7 @@
  */
 import { createHash, createHmac, timingSafeEqual } from 'node:crypto';
 
+import type { Identity } from './decide.js';
 import { Grants } from './grants.js';
 import type { UserEntry, Users } from './users-file.js';
 
@@ -30,6 +31,15 @@ export function userOfToken(users: Users, token: string): User | undefined {
   return isSameSecret(hashOf(token, salt), hash) && entry !== undefined ? userOf(entry) : undefined;
 }
 
+/** Returns true if the caller is a user whose token and rights are the same in `users`. That costs less than to hash its token again. */
+export function isUnchangedUser(who: Identity | User, users: Users): boolean {
+  if (!('hash' in who)) return false;
+  const entry = users.get(who.name);
+  if (entry === undefined) return false;
+  if (!usersByEntry.has(entry) && lineOf(entry) === lineOf(who)) usersByEntry.set(entry, who);
+  return usersByEntry.get(entry) === who;
+}
+
 /** Compares in constant time. Hashing first gives both strings the same length. */
 export function isSameSecret(one: string, other: string): boolean {
   return timingSafeEqual(sha256(one), sha256(other));
@@ -37,10 +47,12 @@ export function isSameSecret(one: string, other: string): boolean {
 
 /** The digest is the same for files with the same users, tokens and rights, whatever their layout. */
 export function digestOf(users: Users): string {
-  const lines = [...users.values()].map(({ name, hash, read, write, admin }) =>
-    JSON.stringify([name, hash, read.toSorted(), write.toSorted(), admin.toSorted()]),
-  );
+  const lines = [...users.values()].map(lineOf);
   return sha256(lines.sort().join('\n')).toString('hex', 0, 6);
+}
+
+function lineOf({ name, hash, read, write, admin }: UserEntry): string {
+  return JSON.stringify([name, hash, read.toSorted(), write.toSorted(), admin.toSorted()]);
 }
 
 const usersByEntry = new WeakMap<UserEntry, User>();

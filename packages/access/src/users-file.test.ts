@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 
 import { usersFileBytesMax } from './limits.js';
-import { createToken, digestOf, userOfToken } from './tokens.adapter.js';
+import { createToken, digestOf, isUnchangedUser, userOfToken } from './tokens.adapter.js';
 import { parseUsers, withoutUser, withUser } from './users-file.js';
 
 const file = (text: string) => ({ name: 'users.yaml', text });
@@ -23,6 +23,21 @@ describe('the users file', () => {
     expect(JSON.parse(json)).toEqual({ users: { 'a.b': { hash, read: entry.read } } });
     expect(digest(json)).toBe(digest(withUser(file(''), entry)));
     expect(digest(json)).not.toBe(digest(withUser(file(''), { ...entry, admin: [''] })));
+  });
+
+  it('keeps a user only while its token and its rights are the same', () => {
+    const usersWith = (change: object) => parseUsers(file(withUser(file(''), { ...entry, ...change })));
+    const user = userOfToken(usersWith({}), token)!;
+    const otherHash = createToken('a.b', (count) => Buffer.alloc(count)).hash;
+    expect(isUnchangedUser(user, usersWith({}))).toBe(true);
+    for (const change of [
+      { name: 'c' },
+      { hash: otherHash },
+      { read: [] },
+      { write: ['x'] },
+      { admin: ['x'] },
+    ])
+      expect(isUnchangedUser(user, usersWith(change))).toBe(false);
   });
 
   it('accepts only the exact token of a user', () => {
@@ -65,6 +80,11 @@ describe('removing a user', () => {
       { name: 'b', read: ['x:'] },
       { name: 'c', read: ['x:'] },
     ]);
+  });
+
+  it('can be the only user of a file that its comments keep above the limit', () => {
+    const text = `# ${'x'.repeat(usersFileBytesMax)}\nusers:\n  a:\n    hash: ${hash}\n`;
+    expect(parseUsers(file(withoutUser(file(text), 'a'))).size).toBe(0);
   });
 
   // The usual layout puts a space after each comma, so it is longer than these.

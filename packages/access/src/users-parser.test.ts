@@ -40,11 +40,14 @@ it.each([
   expect(outcomeOf(() => parser.parse(file(text)).byName)).toEqual(outcomeOf(() => parseUsers(file(text))));
 });
 
-it('a node parses only the entries that have changed', () => {
-  const parser = new BlockingUsersParser();
-  const before = parser.parse(file(`users:\n${user('a')}${user('b')}${user('c')}`)).byName;
-  const after = parser.parse(file(`users:\n${user('a')}${user('c', '["y:"]')}`)).byName;
-  expect([...after.keys()]).toEqual(['a', 'c']);
-  expect(after.get('a')).toBe(before.get('a'));
-  expect(after.get('c')?.read).toEqual(['y:']);
-});
+it.each(['users:', 'users: ', 'users: # ours'])(
+  'under "%s", a node parses only the changed entries',
+  (head) => {
+    const parser = new BlockingUsersParser();
+    const before = parser.parse(file(`${head}\n${user('a')}${user('b')}${user('c')}`)).byName;
+    const after = parser.parse(file(`${head}\n${user('a')}${user('c', '["y:"]')}`)).byName;
+    expect([...after.keys()]).toEqual(['a', 'c']);
+    expect(after.get('a')).toBe(before.get('a'));
+    expect(after.get('c')?.read).toEqual(['y:']);
+  },
+);

@@ -51,8 +51,20 @@ export class BlockingUsersParser implements UsersParser {
   }
 }
 
+/** The result of parsing as plain data, which one thread can send to another. */
+export type Answer = { readonly users: ParsedUsers } | { readonly problem: string };
+
+export function answerOf(parser: BlockingUsersParser, file: UsersFile): Answer {
+  try {
+    return { users: parser.parse(file) };
+  } catch (error) {
+    return { problem: (error as Error).message };
+  }
+}
+
 /** Matches `users:` with the comments around it, and captures the indentation of the first name. */
-const headPattern = /^(?: *(?:#[^\n]*)?\n|---\n)*users:\n(?: *(?:#[^\n]*)?\n)*(?=( +)[\w"'])/;
+const headPattern =
+  /^(?: *(?:#[^\n]*)?\n|---\n)*users:(?: +(?:#[^\n]*)?)?\n(?: *(?:#[^\n]*)?\n)*(?=( +)[\w"'])/;
 
 /** Splits the lines under `users:` before each name. It returns nothing unless all other lines at the margin are comments. */
 function entriesOf(text: string): string[] {

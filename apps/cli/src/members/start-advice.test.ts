@@ -16,7 +16,7 @@ function adviceFor(address: string, addresses: readonly string[], remove: string
 
 it.each([
   ['10.0.0.4:7000', '10.0.0.1:7000', '--host 10.0.0.4 --join 10.0.0.1:7000', '0.0.0.0'],
-  ['kv4.example', 'kv1.example:50051', '--host kv4.example --join kv1.example:50051', '0.0.0.0'],
+  ['localhost:7004', 'localhost:7001', '--host localhost --join localhost:7001', '0.0.0.0'],
   ['[fd00::4]:7000', '[fd00::1]:7000', '--host fd00::4 --join "[fd00::1]:7000"', '::'],
   ['fd00::4', '[fd00::1]:50051', '--host fd00::4 --join "[fd00::1]:50051"', '::'],
   ['127.0.0.1:7004', '127.0.0.1:7001', '--host 127.0.0.1 --join 127.0.0.1:7001', '0.0.0.0'],
@@ -24,8 +24,13 @@ it.each([
   expect(adviceFor(address, [member]).split('\n')).toEqual([
     expect.stringContaining(`: kv-node --id new ${flags}`),
     expect.stringContaining('--tls-*, --users and --cluster-secret'),
+    expect.stringContaining('its certificate must name'),
     expect.stringContaining(`behind NAT or a proxy, use --host ${wildcard} instead`),
   ]);
+});
+
+it('the command for a host name listens on all addresses, since the name may be loopback on its own machine', () => {
+  expect(adviceFor('db4', ['db1:50051'])).toContain('kv-node --id new --host 0.0.0.0 --join db1:50051');
 });
 
 it('the command joins through the replaced member only if no other one runs', () => {

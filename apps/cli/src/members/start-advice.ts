@@ -17,12 +17,16 @@ export function startAdvice(
   const reachable = running.filter((member) => !unreachable.includes(member));
   const lasting = reachable.filter((member) => staying.includes(member) && member.role === undefined);
   const contact = (lasting[0] ?? reachable[0] ?? running[0])?.address ?? 'HOST:PORT';
-  // A wildcard would work behind NAT too, but would open the node on every network of its machine.
-  const command = `kv-node --id ${add.id} --host ${host} --join ${shellWord(contact)}`;
+  // A wildcard opens the node on every network of its machine. A name needs it, because Debian resolves a machine's own name to loopback.
+  const isName = !isLoopback(host) && !/^[\d.]+$|:/.test(host);
+  const command = `kv-node --id ${add.id} --host ${isName ? '0.0.0.0' : host} --join ${shellWord(contact)}`;
   const lines = [
     `now start it at ${address}, with an empty data directory: ${command}`,
     'Add the flags that the other nodes have for TLS and users: --tls-*, --users and --cluster-secret.',
-    `If that machine does not have ${host} itself, as behind NAT or a proxy, use --host ${host.includes(':') ? '::' : '0.0.0.0'} instead.`,
+    `With TLS, its certificate must name ${host}. \`kv certs create DIR --renew --hosts LIST\` makes one from the same CA.`,
+    isName
+      ? `If ${host} has only an IPv6 address, use --host :: instead.`
+      : `If that machine does not have ${host} itself, as behind NAT or a proxy, use --host ${host.includes(':') ? '::' : '0.0.0.0'} instead.`,
   ];
   if (unreachable.length > 0) {
     const ids = shown(unreachable.map(({ id }) => id).join(', '));

@@ -1,4 +1,4 @@
-import { type Action, refusalOf } from '@kv/access';
+import { type Action, isUnchangedUser, refusalOf } from '@kv/access';
 import { KvError } from '@kv/errors';
 import type { RemoteEnd } from '@kv/streams';
 
@@ -112,11 +112,11 @@ export class Gate {
     return {
       client,
       address: proof.remote.address,
-      // The token is hashed again only after the users have changed, not for each operation.
+      // The token is hashed again only after its user has changed, not for each operation.
       identity: () => {
         if (users !== policy.users?.current) {
-          identity = identifyNow();
-          users = policy.users?.current;
+          users = policy.users!.current;
+          if (!isUnchangedUser(identity, users.byName)) identity = identifyNow();
         }
         return identity;
       },
