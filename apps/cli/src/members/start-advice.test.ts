@@ -24,7 +24,7 @@ it.each([
   expect(adviceFor(address, [member]).split('\n')).toEqual([
     expect.stringContaining(`: kv-node --id new ${flags}`),
     expect.stringContaining('--tls-*, --users and --cluster-secret'),
-    expect.stringContaining('its certificate must name'),
+    expect.stringMatching(/its certificate must name .* LIST needs all their hosts/),
     expect.stringContaining(`behind NAT or a proxy, use --host ${wildcard} instead`),
   ]);
 });

@@ -23,7 +23,7 @@ export function startAdvice(
   const lines = [
     `now start it at ${address}, with an empty data directory: ${command}`,
     'Add the flags that the other nodes have for TLS and users: --tls-*, --users and --cluster-secret.',
-    `With TLS, its certificate must name ${host}. \`kv certs create DIR --renew --hosts LIST\` makes one from the same CA.`,
+    `With TLS, its certificate must name ${host}. \`kv certs create DIR --renew --hosts LIST\` replaces the nodes' certificate, so LIST needs all their hosts.`,
     isName
       ? `If ${host} has only an IPv6 address, use --host :: instead.`
       : `If that machine does not have ${host} itself, as behind NAT or a proxy, use --host ${host.includes(':') ? '::' : '0.0.0.0'} instead.`,
