@@ -9,6 +9,8 @@ export interface OverloadFigures {
   readonly burst: LoadFigures;
   /** The bystander is a client with one operation in flight during the burst. */
   readonly bystander: LoadFigures;
+  /** The time that each node needs to read the operations that a crowd sends before it has learnt of the load. */
+  readonly firstWindowsMs: number;
   readonly reruns: number;
   readonly wrongKeys: readonly string[];
   /** Describes the locks that were lost, the watches that went stale, and the running nodes that were taken for sick. */
@@ -43,7 +45,7 @@ export function judgeOverload(figures: OverloadFigures): string[] {
 
   const perSecondMin = rateShareMin * calm.perSecond;
   const lateMs = 1_000 * burst.succeeded * (1 / burst.perSecond - 1 / perSecondMin);
-  if (burst.succeeded === 0 || lateMs > startMs) {
+  if (burst.succeeded === 0 || lateMs > startMs + figures.firstWindowsMs) {
     const rateOf = ({ perSecond, inFlight }: LoadFigures): string =>
       `${perSecond.toFixed(1)} a second with ${inFlight} in flight`;
     messages.push(`the rate fell from ${rateOf(calm)} to ${rateOf(burst)}`);

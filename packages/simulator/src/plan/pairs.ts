@@ -30,6 +30,7 @@ export const pastFailures: readonly Pair[] = [
   ['overload-node-down', 13],
   ['overload-node-down', 324],
   ['overload-node-down', 339],
+  ['overload-node-down', 343],
   ['overload-node-down', 300242],
   ['overload-node-down', 600041],
   ['overload-node-down', 630243],
