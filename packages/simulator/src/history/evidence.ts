@@ -74,6 +74,7 @@ const problemsMax = 20;
  */
 export class EvidenceCollector {
   readonly drifts: Drift[] = [];
+  readonly clockDisputes: Pick<Drift, 'beganMs' | 'endedMs'>[] = [];
   readonly #options: EvidenceOptions;
   readonly #recorder: HistoryRecorder;
   readonly #world: World;

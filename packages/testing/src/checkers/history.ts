@@ -180,6 +180,8 @@ export interface History {
    */
   readonly expiryToleranceMs?: number | undefined;
   readonly drifts?: readonly Drift[] | undefined;
+  /** The spans, in order, in which no majority of the clocks agreed. Owners drop no expired value meanwhile (protocol rule 16). */
+  readonly clockDisputes?: readonly Pick<Drift, 'beganMs' | 'endedMs'>[] | undefined;
 }
 
 /** A span in which a member's clock was off by up to `errorMs`, perhaps without that member knowing it yet. */

@@ -84,6 +84,7 @@ export async function fastClockAndOutage(stage: Stage): Promise<Undo> {
   fast.clock.mislead(aheadMs);
   if (gapMs > 1_000 || stage.chance(0.3)) await stage.sleep(noticeMs);
   const start = await holdDown([absent], (machine) => machine.kill());
+  const outageBeganMs = stage.nowMs;
   await stage.sleep(noticeMs);
   const stallMs = stage.between(1_500, 6_000);
   for (const stalled of [right, fast]) {
@@ -101,6 +102,7 @@ export async function fastClockAndOutage(stage: Stage): Promise<Undo> {
 
   fast.clock.mislead(-aheadMs);
   await stage.sleep(noticeMs);
+  stage.disputedSince(outageBeganMs);
   await storeBySlowClocks(stage, { slow: [right], rate: 0.01, keys, start });
   return stage.end;
 }
@@ -129,6 +131,7 @@ async function storeBySlowClocks(stage: Stage, { slow, rate, keys, start }: Slow
   if (!(await soon(stage, () => allServe(stage, stage.members))))
     stage.object('available', 'a member does not serve after slow clocks were corrected');
   stage.drifted(slow, { beganMs, errorMs: lostMs });
+  if (start !== undefined) stage.disputedSince(beganMs);
   await nearlyExpired;
   await stage.probes.run(keys.map((key) => ({ kind: 'get', key })));
 }

@@ -256,6 +256,11 @@ export class Stage {
       this.#surroundings.evidence.drifts.push({ ...drift, member, endedMs: this.nowMs });
   }
 
+  /** Tells the checkers that no majority of the clocks has agreed from this time until now. */
+  disputedSince(beganMs: number): void {
+    this.#surroundings.evidence.clockDisputes.push({ beganMs, endedMs: this.nowMs });
+  }
+
   mayLoseData(machine: Machine): boolean {
     return this.#surroundings.mayLoseData(machine);
   }

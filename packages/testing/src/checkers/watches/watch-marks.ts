@@ -1,7 +1,7 @@
 import { describeOperation } from '../describe-operation.js';
 import type { Findings } from '../findings.js';
 import { Floor } from '../floor.js';
-import type { Operation } from '../history.js';
+import type { History, Operation } from '../history.js';
 import type { IndexedHistory } from '../indexed-history.js';
 import type { KeyHistory } from '../key-history.js';
 import { compareVersions, isSameVersion } from '../version-order.js';
@@ -14,21 +14,22 @@ const expiryLateMsMax = 3_000;
 /**
  * *Watch marks*: at each `synced` the copy is at least as new as every strong write that was acknowledged, and every version that a
  * strong read told, before the time that the mark names. The copy lacks such a key only if a delete or an expiring put may hide it. It
- * holds no entry that expired more than three seconds before that time, but for the tolerance that the history names.
+ * holds no entry that expired more than three seconds before that time, but for the tolerance and the disputes of clocks that the history names.
  *
  * Judged: at each mark, each selected key of which something was known by then.
  */
 export function checkWatchMarks(history: IndexedHistory, findings: Findings): void {
-  const { watches = [], expiryToleranceMs = Infinity } = history.history;
+  const { watches = [], expiryToleranceMs = Infinity, clockDisputes } = history.history;
   for (const watch of watches) {
     for (const key of history.keys.values())
-      if (selects(watch.keys, key.key)) checkKey(watch, { key, expiryToleranceMs }, findings);
+      if (selects(watch.keys, key.key)) checkKey(watch, { key, expiryToleranceMs, clockDisputes }, findings);
   }
 }
 
 interface Surroundings {
   readonly key: KeyHistory;
   readonly expiryToleranceMs: number;
+  readonly clockDisputes: History['clockDisputes'];
 }
 
 interface Objection {
@@ -72,12 +73,17 @@ function missed({ entry, mark }: Copy, known: Floor, key: KeyHistory): Objection
   return isCurrent ? undefined : { why: 'the mark vouches for a stale copy', operation: known.operation! };
 }
 
-function outlived({ entry, mark }: Copy, { key, expiryToleranceMs }: Surroundings): Objection | undefined {
+function outlived(
+  { entry, mark }: Copy,
+  { key, expiryToleranceMs, clockDisputes = [] }: Surroundings,
+): Objection | undefined {
   const put = entry && key.writerOf(entry.version);
   // A version that was not acknowledged may have been stamped at any time since.
   if (put?.version === undefined || !isSameVersion(put.version, entry!.version)) return undefined;
   const { ttlMs = 0, endedMs } = put;
-  if (ttlMs === 0 || mark.vouchedMs <= endedMs + ttlMs + expiryToleranceMs + expiryLateMsMax)
-    return undefined;
+  let dueMs = endedMs + ttlMs + expiryToleranceMs + expiryLateMsMax;
+  for (const dispute of clockDisputes)
+    if (dispute.beganMs < dueMs) dueMs = Math.max(dueMs, dispute.endedMs + expiryLateMsMax);
+  if (ttlMs === 0 || mark.vouchedMs <= dueMs) return undefined;
   return { why: `the copy still holds an entry that lived for ${ttlMs} ms`, operation: put };
 }
