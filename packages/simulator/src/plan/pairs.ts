@@ -12,6 +12,7 @@ export const pastFailures: readonly Pair[] = [
   ['drift-outage', 421],
   ['drift-outage', 431],
   ['drift-outage', 436],
+  ['drift-outage', 442],
   ['exports', 319],
   ['loss-in-rebuild', 20070],
   ['lost-majority', 2396],

@@ -25,7 +25,7 @@ import type { UpdateOperation } from './update-history.js';
  * Judged: each answered update, and each version that took effect on a key with updates.
  */
 export function checkCompareAndSet(history: IndexedHistory, findings: Findings): void {
-  const { updates = [], purges = false, expiryToleranceMs } = history.history;
+  const { updates = [], purges = false, expiryToleranceMs, drifts = [] } = history.history;
   for (const update of updates) checkAnswer(update, findings);
   for (const name of new Set(updates.map(({ key }) => key))) {
     const key = history.keys.get(name);
@@ -36,7 +36,7 @@ export function checkCompareAndSet(history: IndexedHistory, findings: Findings):
     effects.forEach(({ write }, index) => {
       if (isTried(write)) checkEffect(write, { key, purges, previous: effects[index - 1] }, findings);
     });
-    checkRealTime(key, { effects, expiryToleranceMs }, findings);
+    checkRealTime(key, { effects, expiryToleranceMs, drifts }, findings);
   }
 }
 

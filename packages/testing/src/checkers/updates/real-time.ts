@@ -5,9 +5,10 @@
  * "Not found" often does not tell its version. It gets the lowest place that it can have: every rule here is a lower bound, so
  * if any choice fits, that one does.
  */
+import { livesBy } from '../expiry.js';
 import type { Findings } from '../findings.js';
 import { versionRead } from '../floor.js';
-import type { Operation, ReadOperation, WriteOperation } from '../history.js';
+import type { Drift, Operation, ReadOperation, WriteOperation } from '../history.js';
 import type { Version } from '../basic-types.js';
 import { hides, isStrong, isWrite, type KeyHistory } from '../key-history.js';
 import { sweep } from '../sweep.js';
@@ -18,6 +19,7 @@ import { isTried } from './plain-operations.js';
 export interface RegisterFacts {
   readonly effects: readonly Stamped[];
   readonly expiryToleranceMs: number | undefined;
+  readonly drifts: readonly Drift[];
 }
 
 /** The place before the first write. */
@@ -55,8 +57,9 @@ class Places {
    */
   readonly #skipped = new Map<number, WriteOperation>();
   readonly #toleranceMs: number;
+  readonly #drifts: readonly Drift[];
 
-  constructor({ writes }: KeyHistory, { effects, expiryToleranceMs = Infinity }: RegisterFacts) {
+  constructor({ writes }: KeyHistory, { effects, expiryToleranceMs = Infinity, drifts }: RegisterFacts) {
     this.#stamps = writes
       .flatMap((write) =>
         write.stamps.filter(({ disowned }) => !disowned).map(({ version }) => ({ version, write })),
@@ -65,6 +68,7 @@ class Places {
     this.#ranks = new Map(this.#stamps.map(({ version }, rank) => [textOfVersion(version), rank]));
     this.#effects = new Map(effects.map(({ write, version }) => [write, version]));
     this.#toleranceMs = expiryToleranceMs;
+    this.#drifts = drifts;
     for (const { write, version } of effects) {
       const before = isTried(write) ? write.tried.before : undefined;
       const from = before && this.#of(before.version, { isGone: before.value === undefined });
@@ -95,13 +99,15 @@ class Places {
     if (least === initial) return initial;
     for (let rank = Math.floor(least / 2); rank < this.#stamps.length; rank += 1) {
       const place = 2 * rank + 1;
-      if (!this.#skipped.has(place) && this.#mayHide(this.#stamps[rank]!.write, read)) return place;
+      if (!this.#skipped.has(place) && this.#mayHide(this.#stamps[rank]!, read)) return place;
     }
     return initial;
   }
 
-  #mayHide(write: WriteOperation, { endedMs }: ReadOperation): boolean {
-    const livesMs = Math.max(0, (write.ttlMs ?? 0) - this.#toleranceMs);
+  #mayHide({ write, version }: Stamped, { endedMs }: ReadOperation): boolean {
+    const deciding = this.#drifts.filter((drift) => livesBy(drift, write, version));
+    const toleranceMs = this.#toleranceMs + Math.max(0, ...deciding.map(({ errorMs }) => errorMs));
+    const livesMs = Math.max(0, (write.ttlMs ?? 0) - toleranceMs);
     return hides(write) && !isRuledOut(write) && write.beganMs + livesMs <= endedMs;
   }
 
