@@ -52,6 +52,16 @@ export function livesBy(drift: Drift, put: WriteOperation, version: Version): bo
   return !isStrong && version.node >>> 16 === drift.member && overlaps(drift, put);
 }
 
+/** Returns the earliest time at which a write may have expired, if these drifts may have decided its lifetime. */
+export function earliestExpiryMs(
+  write: WriteOperation,
+  toleranceMs: number,
+  deciding: readonly Drift[],
+): number {
+  const earlyMs = toleranceMs + Math.max(0, ...deciding.map(({ errorMs }) => errorMs));
+  return write.beganMs + Math.max(0, (write.ttlMs ?? 0) - earlyMs);
+}
+
 function overlaps({ beganMs, endedMs }: Drift, operation: WriteOperation | ReadOperation): boolean {
   return operation.beganMs <= endedMs && operation.endedMs >= beganMs;
 }

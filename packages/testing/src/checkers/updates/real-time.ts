@@ -5,7 +5,7 @@
  * "Not found" often does not tell its version. It gets the lowest place that it can have: every rule here is a lower bound, so
  * if any choice fits, that one does.
  */
-import { livesBy } from '../expiry.js';
+import { earliestExpiryMs, livesBy } from '../expiry.js';
 import type { Findings } from '../findings.js';
 import { versionRead } from '../floor.js';
 import type { Drift, Operation, ReadOperation, WriteOperation } from '../history.js';
@@ -106,9 +106,9 @@ class Places {
 
   #mayHide({ write, version }: Stamped, { endedMs }: ReadOperation): boolean {
     const deciding = this.#drifts.filter((drift) => livesBy(drift, write, version));
-    const toleranceMs = this.#toleranceMs + Math.max(0, ...deciding.map(({ errorMs }) => errorMs));
-    const livesMs = Math.max(0, (write.ttlMs ?? 0) - toleranceMs);
-    return hides(write) && !isRuledOut(write) && write.beganMs + livesMs <= endedMs;
+    return (
+      hides(write) && !isRuledOut(write) && earliestExpiryMs(write, this.#toleranceMs, deciding) <= endedMs
+    );
   }
 
   #of(version: Version, { isGone }: { readonly isGone: boolean }): number | undefined {

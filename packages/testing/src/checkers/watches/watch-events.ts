@@ -1,4 +1,4 @@
-import { livesBy } from '../expiry.js';
+import { earliestExpiryMs, livesBy } from '../expiry.js';
 import type { Findings } from '../findings.js';
 import type { Version } from '../basic-types.js';
 import type { Drift } from '../history.js';
@@ -67,9 +67,9 @@ function reachedBy(
     const deciding = drifts.filter((drift) =>
       write.stamps.some(({ version }) => livesBy(drift, write, version)),
     );
-    const toleranceMs = expiryToleranceMs + Math.max(0, ...deciding.map(({ errorMs }) => errorMs));
-    const livesMs = Math.max(0, (write.ttlMs ?? 0) - toleranceMs);
-    return hides(write) && !isRuledOut(write) && write.beganMs + livesMs <= endedMs;
+    return (
+      hides(write) && !isRuledOut(write) && earliestExpiryMs(write, expiryToleranceMs, deciding) <= endedMs
+    );
   });
   return hiding
     .flatMap(({ stamps }) => stamps)
