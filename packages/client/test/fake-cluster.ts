@@ -65,11 +65,13 @@ export interface RecordedCall {
   readonly method: Method;
   readonly request: object;
   readonly options: CallOptions;
+  /** The node's time when the call was made. */
+  readonly serverTime: number;
 }
 
 /** What a call does instead of succeeding; consumed one per call of its method, `undefined` lets one pass. */
 export type Fault =
-  | { readonly fail: KvError }
+  | { readonly fail: KvError; readonly afterMs?: number }
   /** Takes effect, and then fails. */
   | { readonly failAfter: KvError }
   /** Succeeds after this delay. */
@@ -90,6 +92,8 @@ export interface FakeNode {
   keys: number;
   /** Tells all clients that their connection to it is lost. */
   disconnect(): void;
+  /** Tells all clients that a part of an answer has arrived. */
+  sendPart(messageBytes: number, arrivedBytes: number): void;
   /** How far its clock is off, in milliseconds. */
   skewMs: number;
   /** Overrides the node's answer to a replica read. By default it answers from the shared map, under its own member number. */
@@ -149,6 +153,7 @@ export function createFakeCluster(seed = 1): FakeCluster {
   let reserved = 0;
   const closed: string[] = [];
   const disconnectListeners: [endpoint: string, listener: () => void][] = [];
+  const partListeners: [endpoint: string, listener: FakeNode['sendPart']][] = [];
   let writesTogether = 0;
   let writesTogetherMax = 0;
 
@@ -156,14 +161,14 @@ export function createFakeCluster(seed = 1): FakeCluster {
     const known = nodes.get(endpoint);
     if (known !== undefined) return known;
     const member = nodes.size + 1;
-    const shows = ({ key, omitValue, recordBytesMax = Infinity }: ReplicaReadRequest) => {
+    const shows = ({ key, omitValue }: ReplicaReadRequest) => {
       const name = key.toString('latin1');
       const value = stored.get(name);
       if (value === undefined) return { member };
       const identity = Buffer.from(`${name}=${Buffer.from(value).toString('latin1')}`);
       const version = { timestamp: newest.get(name) ?? serverTime(endpoint), node: 65_536 };
-      if (value.length > recordBytesMax) return { member, identity, version, valueBytes: value.length };
-      return omitValue ? { member, identity } : { member, identity, version, value: Buffer.from(value) };
+      if (omitValue) return { member, identity, valueBytes: value.length };
+      return { member, identity, version, value: Buffer.from(value) };
     };
     const stores = (request: ReplicaWriteRequest) => ({
       member,
@@ -180,6 +185,9 @@ export function createFakeCluster(seed = 1): FakeCluster {
       version: '',
       keys: 0,
       disconnect,
+      sendPart(...part) {
+        for (const [at, listener] of partListeners) if (at === endpoint) listener(...part);
+      },
       skewMs: 0,
       shows,
       stores,
@@ -191,6 +199,8 @@ export function createFakeCluster(seed = 1): FakeCluster {
   }
   const serverTime = (endpoint?: string): number =>
     plusMs(timestampOf(clock.nowMs()), endpoint === undefined ? 0 : node(endpoint).skewMs);
+
+  const sleep = (ms: number) => new Promise<void>((resolve) => void timers.after(ms, resolve));
 
   async function call<R>(recorded: RecordedCall, effect: () => R): Promise<R> {
     const { endpoint, method, options } = recorded;
@@ -204,9 +214,12 @@ export function createFakeCluster(seed = 1): FakeCluster {
       await Promise.resolve();
       const fault = (cluster.faults[method].length > 0 ? cluster : node(endpoint)).faults[method].shift();
       if (fault === 'hang') return await hang(options.signal);
-      if (fault !== undefined && 'fail' in fault) throw fault.fail;
+      if (fault !== undefined && 'fail' in fault) {
+        if (fault.afterMs !== undefined) await sleep(fault.afterMs);
+        throw fault.fail;
+      }
       if (fault !== undefined && 'slowMs' in fault) {
-        await new Promise<void>((resolve) => void timers.after(fault.slowMs, resolve));
+        await sleep(fault.slowMs);
         return effect();
       }
       const result = effect();
@@ -308,12 +321,14 @@ export function createFakeCluster(seed = 1): FakeCluster {
       method,
       request,
       options,
+      serverTime: serverTime(endpoint),
     });
     const answers = {
       get: (request: GetRequest) => {
         const entry = entryOf(request.key);
         return GetResponse.fromPartial({
           ...entry,
+          ...(request.omitValue && { value: undefined, valueBytes: entry?.value.length }),
           found: entry !== undefined,
           serverTime: serverTime(endpoint),
         });
@@ -412,6 +427,7 @@ export function createFakeCluster(seed = 1): FakeCluster {
         }
       },
       onDisconnect: (listener) => void disconnectListeners.push([endpoint, listener]),
+      onAnswerPart: (listener) => void partListeners.push([endpoint, listener]),
       close: () => void closed.push(endpoint),
     };
   }

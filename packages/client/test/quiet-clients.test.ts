@@ -36,49 +36,14 @@ describe('after an idle time (rule 76)', () => {
     });
   });
 
-  it('a large value comes from a coordinator at once, also after a small get, and then from two owners', async () => {
+  it('a get of a large value goes to two owners without a check', async () => {
     const { cluster, client, run } = await idle();
     const result = 'v'.repeat(20_000);
     cluster.stored.set('large', Buffer.from(result));
-    await run(() => client.get('k'));
-    cluster.faults.replicaRead.push(undefined, 'hang');
-    expect(await run(() => client.get('large'))).toMatchObject({
-      result,
-      methods: ['replicaRead', 'replicaRead', 'status', 'get'],
-      tookMs: 0,
-    });
     expect(await run(() => client.get('large'))).toMatchObject({
       result,
       methods: ['replicaRead', 'replicaRead'],
     });
-  });
-
-  it.each([
-    [1, 0],
-    [4, 4],
-  ])(
-    'of %i values of 5 kB that are read together, %i come from a coordinator',
-    async (length, coordinated) => {
-      const { cluster, client, run } = await idle();
-      const keys = Array.from({ length }, (_, index) => `k${index}`);
-      for (const key of keys) cluster.stored.set(key, Buffer.alloc(5_000, key));
-      const { result, methods } = await run(() => client.getMany(keys));
-      expect(result).toEqual(keys.map((key) => key.repeat(2_500)));
-      expect(methods.filter((method) => method === 'get')).toHaveLength(coordinated);
-    },
-  );
-
-  it.each([
-    ['0.9.0', 'status'],
-    ['0.12.0', 'status'],
-    ['0.13.0', 'replicaRead'],
-  ])('a get at nodes of release %s begins with %s', async (version, method) => {
-    const { cluster, run } = await idle();
-    for (const owner of owners) cluster.node(owner).version = version;
-    const client = new KvClient(owners, {}, cluster.ports);
-    for (let round = 0; round < 3; round += 1) await run(() => client.get('k'));
-    await cluster.timers.advanceAsync(3_000);
-    expect((await run(() => client.get('k'))).methods[0]).toBe(method);
   });
 
   it('the first write after such a get waits for a check, and the second does not', async () => {

@@ -81,6 +81,11 @@ export class CallStream<Call extends StreamCall> {
     this.#onMessage = onMessage;
   }
 
+  /** Whether calls travel on the gRPC connection, rather than on a frame socket. */
+  get sharesConnection(): boolean {
+    return this.#stream?.sharesConnection === true;
+  }
+
   get(id: number): Call | undefined {
     return this.#calls.get(id);
   }

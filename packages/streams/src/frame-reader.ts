@@ -44,6 +44,11 @@ export class FrameReader {
     return this.#message?.length ?? 0;
   }
 
+  /** The bytes of an incomplete message that have arrived. */
+  get arrivedBytes(): number {
+    return this.#message === undefined ? 0 : this.#messageFilled;
+  }
+
   /** @throws UnreadableFrame if a message cannot be read or is larger than `bytesMax`. The stream is unusable after that. */
   push(chunk: Buffer): void {
     for (let at = 0; at < chunk.length;) at += this.pushSome(chunk, at);

@@ -35,8 +35,8 @@ export interface MessageStreamOptions {
   readonly headers?: Readonly<Record<string, string>> | undefined;
   /** If set, a busy stream moves its messages to a frame socket, provided that the peer offers one. */
   readonly frames?: FrameSocketOptions | undefined;
-  /** Called with the whole size of a message, each time that a further part of it arrives. */
-  readonly onArriving?: ((messageBytes: number) => void) | undefined;
+  /** Called for each part of a message that arrives in several, the last one included. */
+  readonly onArriving?: ((messageBytes: number, arrivedBytes: number) => void) | undefined;
 }
 
 export class MessageStream {
@@ -94,6 +94,11 @@ export class MessageStream {
   /** Whether the peer never began the stream, as when it crossed a GOAWAY (RFC 9113, section 8.7). */
   get wasRefused(): boolean {
     return this.#stream.rstCode === constants.NGHTTP2_REFUSED_STREAM;
+  }
+
+  /** Whether messages travel on the gRPC connection, where other calls may have to wait behind them. */
+  get sharesConnection(): boolean {
+    return this.#carrier === this.#stream;
   }
 
   /** The bytes of sent messages that the network has not taken yet. */
@@ -161,10 +166,13 @@ export class MessageStream {
 
   /** Returns a function that takes the bytes of one carrier. After the change-over an empty message is not an answer. */
   #newReader(onEmptyMessage?: () => void): (chunk: Buffer) => void {
+    let hasParts = false;
     const reader = new FrameReader({
       bytesMax: this.#options.messageBytesMax,
       onMessage: (message) => {
         if (this.#isOver) return;
+        if (hasParts) this.#options.onArriving?.(message.length, message.length);
+        hasParts = false;
         if (message.length > 0 || this.#carrier === this.#stream) this.#handler.onMessage(message);
         else onEmptyMessage?.();
       },
@@ -174,7 +182,8 @@ export class MessageStream {
       this.receivedBytes += chunk.length;
       try {
         reader.push(chunk);
-        if (reader.reservedBytes > 0) this.#options.onArriving?.(reader.reservedBytes);
+        hasParts = reader.reservedBytes > 0;
+        if (hasParts) this.#options.onArriving?.(reader.reservedBytes, reader.arrivedBytes);
       } catch (cause) {
         const status = cause instanceof UnreadableFrame ? cause.status : internalStatus;
         this.close({ status, details: `an answer cannot be read: ${String(cause)}`, cause });

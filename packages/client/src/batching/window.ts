@@ -4,10 +4,12 @@
  *
  * A full window doubles with each round trip until the node refuses work or answers late. It then shrinks, and grows only slowly for a
  * while. If the node refuses even a single operation, as it does when very many clients share it, the window leaves pauses.
+ * A line that is too slow for the bounds of the writes in flight narrows the window below its first size.
  */
 import {
   congestedMs,
   lateAnswerMs,
+  narrowGrowthMs,
   overloadedRetryMs,
   refusedBytesPerMs,
   refusedPauseMsMax,
@@ -53,6 +55,9 @@ export class Window {
   /** The cost by which recent answers exceed refusals, up to one window. */
   #answeredCost = 0;
   #shrunkAtMs = -Infinity;
+  #narrowedAtMs = -Infinity;
+  /** The latency that a narrow window aims at. It is 0 while the window is not narrow. */
+  #targetMs = 0;
   #heardAtMs = -Infinity;
   /** It begins at the longest round trip that the store supports, because the first answers may all be late. */
   #fastestMs = timestampWindowMs;
@@ -69,6 +74,16 @@ export class Window {
   /** The number of operations that wait. */
   get waiting(): number {
     return this.#line.length;
+  }
+
+  /** The bytes of the requests in flight, and of their expected answers. */
+  get bytes(): number {
+    return this.#bytes;
+  }
+
+  /** Whether a slow line keeps the window below its first size. */
+  get isNarrow(): boolean {
+    return this.#targetMs > 0;
   }
 
   /** Returns how long a slow machine may need for the operations in flight. */
@@ -100,7 +115,7 @@ export class Window {
     // What the node could do some time ago says nothing about the next burst.
     if (this.#cost === 0 && nowMs - this.#heardAtMs > congestedMs) {
       this.#size = windowFirst;
-      this.#pauseMs = 0;
+      this.#pauseMs = this.#targetMs = 0;
     }
     this.#count(operation);
     return true;
@@ -139,6 +154,18 @@ export class Window {
     this.#shrink(operation, Math.min(this.#size, windowFirst), nowMs);
   }
 
+  /** Notes an attempt that has travelled too long for its bound, before it leaves. The window shrinks to what the line carries in `targetMs`. */
+  narrow(operation: Windowed, targetMs: number, nowMs: number): void {
+    const { sentAtMs, countedBytes } = operation;
+    this.#heardAtMs = nowMs;
+    // A lone write gains nothing by a narrow window, and would hold up small operations.
+    const isAlone = this.waiting === 0 && this.#bytes < 1.5 * countedBytes;
+    if (isAlone || sentAtMs < this.#narrowedAtMs) return;
+    this.#narrowedAtMs = nowMs;
+    this.#size = Math.max(1, Math.min(this.#size, (this.#cost * targetMs) / (nowMs - sentAtMs)));
+    this.#targetMs = this.#size < windowFirst ? targetMs : 0;
+  }
+
   /** Notes an attempt that the node has not run because of its load, before it leaves. */
   refused(operation: Windowed, nowMs: number): void {
     this.#measure(operation, nowMs);
@@ -172,10 +199,16 @@ export class Window {
   }
 
   #grow(operation: Windowed, nowMs: number): void {
-    const { sentAtMs } = operation;
     if (this.waiting === 0 && this.#size >= windowFirst) return;
-    const gain = nowMs - this.#shrunkAtMs < congestedMs ? Math.min(1, (nowMs - sentAtMs) / congestedMs) : 1;
+    const gain = Math.min(1, this.#gain(nowMs - operation.sentAtMs, nowMs));
     this.#size = Math.min(windowMax, this.#size + provenCost(operation) * gain);
+    if (this.#size >= windowFirst) this.#targetMs = 0;
+  }
+
+  /** Returns the share by which the window grows in a round trip with this latency. */
+  #gain(latencyMs: number, nowMs: number): number {
+    if (this.isNarrow) return Math.max(this.#targetMs / latencyMs - 1, latencyMs / narrowGrowthMs);
+    return nowMs - this.#shrunkAtMs < congestedMs ? latencyMs / congestedMs : 1;
   }
 
   /** Operations that were in flight together meet the same queue, so they cut the window only once. */

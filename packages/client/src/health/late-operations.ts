@@ -8,6 +8,7 @@ import {
   warningMsMax,
 } from '../limits.js';
 import type { Operation } from '../operations/base-operation.js';
+import { mayBeUploading } from '../retries/attempt-timing.js';
 import type { Schedule } from '../retries/schedule.js';
 import type { Contact } from './member.js';
 import type { NodeChecks } from './node-checks.js';
@@ -35,14 +36,20 @@ export function checkLateNodes(
   return nowMs + warningIntervalMs;
 }
 
-/** Takes late operations out of their windows once a check has overtaken them. They wait for another node or for their keys, and are no load. */
+/**
+ * Takes late operations out of their windows once a check has overtaken them. They wait for another node or for their keys, and are no load.
+ * But a check also overtakes what waits for a slow line.
+ */
 export function overtakeAttemptsAt(
   schedule: Schedule<Operation>,
   { contact, askedAtMs }: { readonly contact: Contact; readonly askedAtMs: number },
   nowMs: number,
 ): void {
+  const { queue } = contact;
+  if (queue.download.isLong && queue.download.isMoving(nowMs)) return;
   for (const operation of lateOperations(schedule, askedAtMs))
-    if (operation.contact!.queue === contact.queue) operation.window?.overtaken(operation, nowMs);
+    if (operation.contact!.queue === queue && !mayBeUploading(operation, nowMs))
+      operation.window?.overtaken(operation, nowMs);
 }
 
 /** The schedule lists the oldest operation first. */

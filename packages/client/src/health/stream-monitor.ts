@@ -3,13 +3,10 @@
  * them to other nodes. So the stream itself is pinged, and while it does not answer, spare streams are tried until one reaches a node.
  */
 import type { SentBatch } from '../batching/request.js';
-import { contactTimeoutMs } from '../limits.js';
+import { contactTimeoutMs, slowestLineBytesPerMs } from '../limits.js';
 import type { TimePorts } from '../ports.js';
 import type { ClientConnection, StreamPing } from '../transport/transport.js';
 import type { RoundTrip } from './round-trip.js';
-
-/** A message may still be on its way for as long as it would take at 256 kbit/s. Buffers and proxies hide how far an upload has come. */
-const slowestBytesPerMs = 32;
 
 /** A node that thaws answers both streams at about the same time. The old stream then stays, so that its updates need no fence. */
 const changeOverDelayMs = 50;
@@ -95,7 +92,7 @@ export class StreamMonitor {
     const ahead = [...this.#awaited];
     const pingedAtMs = clock.monotonicMs();
     const mayBeTravelling = (batch: SentBatch): boolean =>
-      this.#awaited.has(batch) && clock.monotonicMs() - pingedAtMs < batch.bytes / slowestBytesPerMs;
+      this.#awaited.has(batch) && clock.monotonicMs() - pingedAtMs < batch.bytes / slowestLineBytesPerMs;
     do await this.#sleep(this.#waitMs);
     while (!ping.isAnswered && ahead.some(mayBeTravelling));
   }

@@ -5,7 +5,13 @@ import type { FenceResponse, OperationResult } from '@kv/proto';
 
 import { checkedLifetimeMs, expiredTtlMs, wallClockOf } from '../arguments/lifetime.js';
 import type { Contact } from '../health/member.js';
-import { timestampWindowMs, valueBytesPerWindow } from '../limits.js';
+import {
+  fewAttempts,
+  slowestLineBytesPerMs,
+  timestampWindowMs,
+  transferWindowMsMax,
+  valueBytesPerWindow,
+} from '../limits.js';
 import type { AttemptEnd } from '../retries/attempt-state.js';
 import { Fences, type Verdict } from '../retries/fences.js';
 import { roomInMs, type TimestampBounds } from '../retries/timestamp-bounds.js';
@@ -40,6 +46,7 @@ export abstract class BoundedWrite<T, R> extends Operation<T, R> {
   #expiresAtMs: number | undefined = undefined;
   /** The last attempt was refused as too late this long before its upper bound, so some clock is at least that far ahead. */
   #provenGapMs = 0;
+  #transferMs = 0;
 
   protected abstract get timestamps(): TimestampBounds;
 
@@ -66,6 +73,19 @@ export abstract class BoundedWrite<T, R> extends Operation<T, R> {
    */
   protected get windows(): number {
     return this.failures === 0 ? 1 : Math.max(1, Math.ceil(this.valueBytes / valueBytesPerWindow));
+  }
+
+  /** The time that the nodes get for the timestamps of an attempt. A pause of a node must not pass for the transfer of a small value. */
+  get #windowMs(): number {
+    const transferMs = Math.min(this.#transferMs, Math.floor(this.bytes / slowestLineBytesPerMs));
+    return Math.max(
+      this.windows * timestampWindowMs,
+      Math.min(timestampWindowMs + transferMs, transferWindowMsMax),
+    );
+  }
+
+  override get transferMs(): number {
+    return this.#transferMs;
   }
 
   /** Whether the node of this attempt runs a release that takes no large values (protocol rule 36). */
@@ -140,6 +160,10 @@ export abstract class BoundedWrite<T, R> extends Operation<T, R> {
     const isEarly = nowMs - this.sentAtMs < this.timeoutMs / 2;
     const isRefused = error.code === 'timeout' && isEarly && this.upper > this.#lower;
     this.#provenGapMs = isRefused ? roomInMs(this.upper, this.#nodeTime(nowMs)) : 0;
+    if (this.ports.overload.showsSlowLine(this, error, nowMs)) {
+      this.#transferMs = Math.ceil(nowMs - this.sentAtMs);
+      if (this.isBulk && this.failures < fewAttempts) this.excuseTransfer(nowMs);
+    }
     super.lost(error, nowMs);
   }
 
@@ -205,7 +229,7 @@ export abstract class BoundedWrite<T, R> extends Operation<T, R> {
    * version, so the bound allows for the gap. That room would let a delay move an expiry date, which therefore gets only a proven gap.
    */
   #upperAheadMs(nodeTime: Timestamp, leftMs: number, nowMs: number): number {
-    const windowMs = this.windows * timestampWindowMs;
+    const windowMs = this.#windowMs;
     const gapMs = this.#provenGapMs > 0 ? maxDriftMsDefault : this.timestamps.gapToFastestMs(nodeTime, nowMs);
     const aheadMs = gapMs + Math.max(1, Math.min(windowMs, Math.floor(leftMs)));
     return this.hasExpiryDate ? Math.min(aheadMs, this.#lagMs + this.#provenGapMs + windowMs) : aheadMs;

@@ -2,7 +2,13 @@ import { type FailedCall, nameCall, nameOfType, traceToCaller } from '@kv/argume
 import { isKvError, type KvError } from '@kv/errors';
 
 import { callContext } from '../diagnostics.js';
-import { manyBytesMax, manyUnderWayFirst, manyUnderWayMax, manyUnderWayMin } from '../limits.js';
+import {
+  manyBytesMax,
+  manyUnderWayFirst,
+  manyUnderWayMax,
+  manyUnderWayMin,
+  timeoutMsDefault,
+} from '../limits.js';
 import type { Attempts } from '../retries/attempts.js';
 import type { Operation, Waiter } from './base-operation.js';
 import { whenAwaited } from './caller.js';
@@ -157,6 +163,8 @@ class ManyOperations<Item, T> implements Waiter<T> {
     try {
       if (this.#ports.keyOf !== undefined) this.#results[place] = this.#ports.keyOf(step.value);
       const operation = this.#ports.operationOf(step.value);
+      operation.isBulk =
+        operation.bounds.timeoutMs === timeoutMsDefault && this.#ports.options?.timeoutMs === undefined;
       this.#ports.attempts.begin(operation, this, place);
       this.#bytes[place] = operation.bytes;
       this.#bytesUnderWay += operation.bytes;

@@ -26,7 +26,6 @@ export class ReplicaReadMessage implements ReplicaReadRequest {
   constructor(
     readonly key: Buffer,
     readonly omitValue: boolean,
-    readonly recordBytesMax?: number,
   ) {}
 }
 

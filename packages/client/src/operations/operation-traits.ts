@@ -5,7 +5,7 @@ import { commitKeyCost, ConsistencyLevel, costOf } from '@kv/proto';
 import { QueuedRequest } from '../batching/request.js';
 import type { Window } from '../batching/window.js';
 import type { Contact } from '../health/member.js';
-import { attemptMsMin, firstReadGain, operationOverheadBytes } from '../limits.js';
+import { attemptMsMin, bulkyBytesMin, firstReadGain, operationOverheadBytes } from '../limits.js';
 
 /** The time limit and the abort signal of a whole operation. */
 export interface Bounds extends StepBounds {
@@ -24,11 +24,14 @@ export abstract class OperationTraits extends QueuedRequest {
   // These fields are only declared for the same reason as those of `QueuedRequest`.
   declare readonly key: Buffer;
   declare readonly bounds: Bounds;
+  /** Whether it is part of a call such as `getMany` that has the default timeout, so that it may wait for a slow line. */
+  declare isBulk: boolean;
 
   constructor(key: Buffer, valueBytes: number, bounds: Bounds) {
     super(operationOverheadBytes + key.length + valueBytes);
     this.key = key;
     this.bounds = bounds;
+    this.isBulk = false;
   }
 
   /** The name in error messages and diagnostics, such as `get`, `put` or `delete`. */
@@ -53,6 +56,16 @@ export abstract class OperationTraits extends QueuedRequest {
   /** Whether it writes a value above 1 MiB. */
   get hasLargeValue(): boolean {
     return false;
+  }
+
+  /** Whether its request is so large that a slow line may explain a delay. */
+  get isBulky(): boolean {
+    return this.bytes >= bulkyBytesMin;
+  }
+
+  /** How long the last attempt travelled that came too late for its bound, or 0. */
+  get transferMs(): number {
+    return 0;
   }
 
   get isUpdate(): boolean {

@@ -48,11 +48,13 @@ export const transitions = {
   assign: { from: [...routable, 'seeking'], to: 'assigned' },
   enterWindow: { from: ['assigned'], to: 'assigned' },
   wait: { from: ['assigned'], to: 'waiting' },
+  excuseWait: { from: ['waiting'], to: 'waiting' },
   release: { from: ['waiting'], to: 'assigned' },
   dequeue: { from: ['assigned'], to: 'assigned' },
   askTwoOwners: { from: ['assigned'], to: 'at-two-owners' },
   askCoordinator: { from: ['assigned'], to: 'at-coordinator' },
   sendFences: { from: ['assigned'], to: 'fencing' },
+  excuseTransfer: { from: ['at-coordinator'], to: 'at-coordinator' },
   followHedge: { from: ['at-coordinator'], to: 'at-coordinator' },
   nextRound: { from: ['at-coordinator', 'at-two-owners'], to: 'assigned' },
   fallBack: { from: ['at-two-owners'], to: 'assigned' },
@@ -87,7 +89,7 @@ export type AttemptEnd = 'answered' | 'given-up' | KvError;
 export abstract class AttemptState<R = unknown> extends OperationTraits implements PairOwner<R> {
   #state: State = 'new';
 
-  // `begin` sets these fields once.
+  // `begin` sets these fields, and only a slow line moves the deadline.
   #ports: AttemptPorts | undefined = undefined;
   #latency: Latency | undefined = undefined;
   #beganAtMs = 0;
@@ -186,6 +188,18 @@ export abstract class AttemptState<R = unknown> extends OperationTraits implemen
     if (!this.#move(transitions.wait)) return;
     this.#hasWaited = true;
     this.ports.backPressure.hold(this);
+  }
+
+  /** A bulk operation has waited for a slow line. That moves its deadline, as if its call had begun it later. */
+  protected excuseWait(nowMs: number): void {
+    if (!this.#move(transitions.excuseWait)) return;
+    this.#endsAtMs += nowMs - this.#sentAtMs;
+    this.#sentAtMs = nowMs;
+  }
+
+  /** An early attempt of a bulk write has found out how slow the line is. That moves its deadline too. */
+  protected excuseTransfer(nowMs: number): void {
+    if (this.#move(transitions.excuseTransfer)) this.#endsAtMs += nowMs - this.#sentAtMs;
   }
 
   /** The window has room now. */

@@ -1,6 +1,6 @@
 /** Decides how much time an attempt gets, so that a silent node leaves some for another. All times are by the monotonic clock. */
 import type { Contact } from '../health/member.js';
-import { attemptLatencies, twoOwnersTimeoutMs } from '../limits.js';
+import { attemptLatencies, contactTimeoutMs, twoOwnersTimeoutMs } from '../limits.js';
 import type { AttemptState } from './attempt-state.js';
 
 /**
@@ -47,5 +47,19 @@ export function isDelayExcused(operation: AttemptState, nowMs: number): boolean 
   const isWaiting = state === 'waiting' || queue.isWaiting(operation);
   const isAnswering = nowMs - member.heardAtMs < bounds.timeoutMs / 4;
   const wasDeaf = ports.overload.loopDelayMs(operation, nowMs) > (nowMs - beganAtMs) / 2;
-  return (isWaiting && isAnswering) || isUnderLoad || queue.carriesLargeValues(nowMs) || wasDeaf;
+  const isInLine = isWaiting || mayBeUploading(operation, nowMs);
+  return (isInLine && isAnswering) || isUnderLoad || queue.carriesLargeValues(nowMs) || wasDeaf;
+}
+
+/** Returns whether the request may not have reached its node yet, because it and those beside it have many bytes. */
+export function mayBeUploading(operation: AttemptState, nowMs: number): boolean {
+  const { isBulky, contact, window, bytes, sentAtMs } = operation;
+  return isBulky && contact!.queue.mayBeUploading(sentAtMs, window?.bytes ?? bytes, nowMs);
+}
+
+/** Returns whether this is a bulk operation that waits in its window while a slow line carries those before it. */
+export function waitsForLine({ isBulk, state, window, contact }: AttemptState, nowMs: number): boolean {
+  if (!isBulk || state !== 'waiting') return false;
+  const { download } = contact!.queue;
+  return window!.isNarrow || (download.isLong && nowMs - download.grewAtMs < contactTimeoutMs);
 }

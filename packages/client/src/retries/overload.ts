@@ -10,16 +10,20 @@ import type { Contact } from '../health/member.js';
 import {
   congestedMs,
   contactTimeoutMs,
+  lateAnswerMs,
   overloadedRetryMs,
   reserveLatencies,
   reserveShare,
   stallGraceMsMax,
+  timestampWindowMs,
 } from '../limits.js';
 import type { OperationTraits } from '../operations/operation-traits.js';
+import type { State } from './attempt-state.js';
 import type { LoopDelays } from './schedule.js';
 
 /** What `Overload` needs to know about an operation and its current attempt. */
 interface Attempt extends OperationTraits, Omit<Windowed, 'gain'> {
+  readonly state: State;
   readonly contact: Contact | undefined;
   readonly window: Window | undefined;
   readonly hasWaited: boolean;
@@ -34,6 +38,7 @@ export class Overload {
   readonly #client: ClientState;
   /** When the cluster last gave a sign of load: a refusal, a late answer while other operations waited for the window, or a time-out behind large values. */
   #seenAtMs = -Infinity;
+  #refusedAtMs = -Infinity;
 
   constructor(loopDelays: LoopDelays, client: ClientState) {
     this.#loopDelays = loopDelays;
@@ -46,7 +51,8 @@ export class Overload {
   }
 
   /** Notes a failed attempt, and returns whether it has failed only because its node is busy. */
-  failed(operation: Attempt, { code, outcome, required, retryAfterMs }: KvError, nowMs: number): boolean {
+  failed(operation: Attempt, error: KvError, nowMs: number): boolean {
+    const { code, required, retryAfterMs } = error;
     const { contact } = operation;
     const hasWaitedInVain = code === 'timeout' || (code === 'overloaded' && required !== undefined);
     // Only a status check can tell whether a node has failed if its answers wait behind large values.
@@ -63,12 +69,21 @@ export class Overload {
     const isCrowdedOut = operation.hasLargeValue && required !== undefined;
     if (code === 'overloaded' && (retryAfterMs !== undefined || isCrowdedOut)) {
       operation.window?.refused(operation, nowMs);
-      this.#seenAtMs = nowMs;
+      this.#seenAtMs = this.#refusedAtMs = nowMs;
       return true;
     }
-    const hasMissedItsBound = code === 'timeout' && outcome === 'not-applied' && required === undefined;
-    if (hasMissedItsBound) this.#judgeLatency(operation, nowMs);
-    return isHeldUp || (hasMissedItsBound && (operation.isUnderLoad || operation.hasLargeValue));
+    if (!hasMissedItsBound(error)) return isHeldUp;
+    const isLineSlow = this.showsSlowLine(operation, error, nowMs);
+    if (isLineSlow) operation.window?.narrow(operation, this.#client.farthestMs + lateAnswerMs, nowMs);
+    this.#judgeLatency(operation, nowMs);
+    return isHeldUp || isLineSlow || operation.isUnderLoad || operation.hasLargeValue;
+  }
+
+  /** Returns whether a node has answered that the attempt came too late, and neither load nor this process explains that. */
+  showsSlowLine({ isBulky, state, sentAtMs }: Attempt, error: KvError, nowMs: number): boolean {
+    if (!isBulky || state !== 'at-coordinator' || !hasMissedItsBound(error)) return false;
+    if (nowMs - sentAtMs < timestampWindowMs || nowMs - this.#refusedAtMs < congestedMs) return false;
+    return !this.#loopDelays.wasDelayedSince(sentAtMs, nowMs);
   }
 
   /** Returns whether the cluster has given a sign of load since shortly before this time. */
@@ -136,6 +151,10 @@ export class Overload {
     window.delayed(operation, nowMs);
     this.#seenAtMs = nowMs;
   }
+}
+
+function hasMissedItsBound({ code, outcome, required }: KvError): boolean {
+  return code === 'timeout' && outcome === 'not-applied' && required === undefined;
 }
 
 const overloaded = new KvError(

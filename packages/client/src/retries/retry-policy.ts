@@ -6,7 +6,13 @@ import { untraced } from '@kv/arguments';
 import { factsOf, KvError } from '@kv/errors';
 
 import type { Contact } from '../health/member.js';
-import { backoffMsMax, contactTimeoutMs, overloadedRetryMs, refusedPauseMsMax } from '../limits.js';
+import {
+  backoffMsMax,
+  contactTimeoutMs,
+  overloadedRetryMs,
+  refusedPauseMsMax,
+  heavyBytesMin,
+} from '../limits.js';
 import type { AttemptState } from './attempt-state.js';
 import { backoffMs } from './backoff.js';
 import { attemptsMax, failedAt } from './failure.js';
@@ -100,7 +106,17 @@ export function finalError(operation: AttemptState, wasShed: boolean, nowMs: num
   const { failure, remark, reason } = ports.overload.explain(operation, wasShed, nowMs);
   const last = failure ?? new KvError('timeout', `${name} took longer than ${bounds.timeoutMs} ms`);
   const doubt = operation.doubt === undefined ? '' : `; the outcome is unknown: ${operation.doubt}`;
-  const text = `${last.message}${remark}${doubt}${failures > 1 ? ` (${failures} attempts)` : ''}`;
+  const ofLine = remarkOnLine(operation, last);
+  const text = `${last.message}${remark}${ofLine}${doubt}${failures > 1 ? ` (${failures} attempts)` : ''}`;
   const facts = { ...factsOf(last), reason: last.reason ?? reason, outcome, cause: last.cause ?? failure };
   return untraced(() => new KvError(last.code, text, facts));
+}
+
+/** Only an answer that the attempt came too late proves a slow line. A large request that got no answer at all may have met one too. */
+function remarkOnLine({ transferMs, bytes }: AttemptState, { code, reason, required }: KvError): string {
+  if (transferMs > 0) return `; the line to the nodes is slow: ${bytes} bytes took ${transferMs} ms`;
+  const isUnanswered = (code === 'timeout' && required === undefined) || reason === 'node-silent';
+  return isUnanswered && bytes >= heavyBytesMin
+    ? `; a slow line may not carry its ${bytes} bytes in time`
+    : '';
 }

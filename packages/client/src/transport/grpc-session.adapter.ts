@@ -18,6 +18,8 @@ import {
   messageBytesReceivedMax,
   operationsPerBatchMax,
   sessionBackoffMs,
+  transferWindowMsMax,
+  uploadBytesMin,
 } from '../limits.js';
 import { systemClock, systemTimers } from './system.adapter.js';
 import type { Exchange, ExchangeSink } from './transport.js';
@@ -45,8 +47,11 @@ export interface SessionExchange extends Exchange {
 export class GrpcSession {
   readonly #stream: CallStream<Batch>;
   #cancelled: number[] = [];
+  /** When a large batch was last sent on the gRPC connection. It stands still until the next answer, so that a dead connection shows. */
+  #uploadAtMs = -Infinity;
+  #isAnsweredSinceUpload = true;
 
-  constructor(connection: Connection, onArriving: (messageBytes: number) => void) {
+  constructor(connection: Connection, onArriving: (messageBytes: number, arrivedBytes: number) => void) {
     const options = { ...streamOptions, onArriving };
     this.#stream = new CallStream(connection, options, ports, (message) => this.#receive(message));
   }
@@ -56,6 +61,17 @@ export class GrpcSession {
     this.#stream.add(batch);
     this.#stream.send(batch);
     return batch;
+  }
+
+  /** Whether a large batch may fill the gRPC connection. One that takes longer than the widest bound of a write is lost anyway. */
+  get isUploading(): boolean {
+    return ports.clock.monotonicMs() - this.#uploadAtMs < transferWindowMsMax;
+  }
+
+  noteUpload(): void {
+    if (!this.#isAnsweredSinceUpload || !this.#stream.sharesConnection) return;
+    this.#uploadAtMs = ports.clock.monotonicMs();
+    this.#isAnsweredSinceUpload = false;
   }
 
   cancelled(batch: Batch, index: number): void {
@@ -78,6 +94,7 @@ export class GrpcSession {
 
   #receive(message: Buffer): void {
     const { results } = decodeDirectly(SessionResponse, message);
+    this.#isAnsweredSinceUpload = true;
     let batch: Batch | undefined;
     for (const result of results) {
       const batchId = result.id >>> indexBits;
@@ -125,7 +142,9 @@ class Batch implements SessionExchange, StreamCall {
     for (let index = 0; index < all.length; index += 1) all[index]!.id = idOf(this, index);
     const operations =
       this.remaining === all.length ? all : all.filter((_, index) => this.#isSettled[index] === 0);
-    return encodeFramed(SessionRequest, { operations: operations as Operation[], cancelled: [] });
+    const frame = encodeFramed(SessionRequest, { operations: operations as Operation[], cancelled: [] });
+    if (frame.length >= uploadBytesMin) this.#session.noteUpload();
+    return frame;
   }
 
   answer(index: number, result: OperationResult): void {

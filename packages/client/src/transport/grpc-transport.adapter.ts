@@ -54,9 +54,10 @@ import {
   oldestConnectAttemptMs,
   ordinaryMessageBytesMax,
   sessionWindowBytes,
+  sideCheckMs,
 } from '../limits.js';
 import type { KvClientOptions, SecurityOptions } from '../options.js';
-import type { TimePorts } from '../ports.js';
+import type { TimePorts, Timers } from '../ports.js';
 import { CheckStream } from './check-stream.adapter.js';
 import { credentialsOf } from './credentials.adapter.js';
 import { FreezeDetector } from './freeze-detector.js';
@@ -117,10 +118,14 @@ class GrpcConnection implements ClientConnection {
    * How many watches each connection carries. All connections but the first carry only watches, and close with their last one.
    */
   readonly #watches = new Map<Connection, number>();
+  /** It carries only the checks that would wait behind an upload. */
+  #sideConnection: Connection | undefined;
+  readonly #timers: Timers;
   readonly #freezes: FreezeDetector;
   #keepsProcessAlive = true;
   #onDisconnect: (() => void) | undefined;
   #onLargeAnswer: (() => void) | undefined;
+  #onAnswerPart: ((messageBytes: number, arrivedBytes: number) => void) | undefined;
   /** The HTTP/2 session of the latest call. */
   #latest: ClientHttp2Session | undefined;
   /** The checks on that session. */
@@ -128,10 +133,11 @@ class GrpcConnection implements ClientConnection {
 
   constructor(endpoint: string, limits: ConnectionLimits, credentials: Credentials, ports: TimePorts) {
     const { timers } = ports;
+    this.#timers = timers;
     this.#connect = () => new Connection(hostAndPort(endpoint), limits, { timers, credentials });
     this.#connection = this.#connect();
     this.#watches.set(this.#connection, 0);
-    this.#session = new GrpcSession(this.#connection, this.#onArriving);
+    this.#session = new GrpcSession(this.#connection, this.#onResultsArriving);
     this.#freezes = new FreezeDetector(() => this.#renew(), ports);
   }
 
@@ -175,7 +181,8 @@ class GrpcConnection implements ClientConnection {
   }
 
   check(request: CheckRequest, options: CallOptions): Promise<CheckResponse> {
-    return this.#withPings(this.#check(request, options));
+    const answer = this.#withPings(this.#check(request, options));
+    return this.#session.isUploading ? this.#orFromSide(answer, request, options) : answer;
   }
 
   vitals(request: VitalsRequest, options: CallOptions): Promise<VitalsResponse> {
@@ -206,12 +213,16 @@ class GrpcConnection implements ClientConnection {
     this.#onLargeAnswer = listener;
   }
 
+  onAnswerPart(listener: (messageBytes: number, arrivedBytes: number) => void): void {
+    this.#onAnswerPart = listener;
+  }
+
   pingStream(): StreamPing {
     return new GrpcStreamPing(this.#session, {
       createSpare: () => {
         // Behind a TCP proxy the whole connection is silent. The ping then gives the next spare another one.
         this.#connection.ping();
-        return new GrpcSession(this.#connection, this.#onArriving);
+        return new GrpcSession(this.#connection, this.#onResultsArriving);
       },
       adopt: (spare) => (this.#session = spare),
     });
@@ -236,6 +247,7 @@ class GrpcConnection implements ClientConnection {
 
   close(): void {
     for (const connection of this.#watches.keys()) connection.close();
+    this.#sideConnection?.close();
     this.#session.close();
     this.#freezes.stop();
   }
@@ -244,10 +256,16 @@ class GrpcConnection implements ClientConnection {
     if (messageBytes > ordinaryMessageBytesMax) this.#onLargeAnswer?.();
   };
 
+  readonly #onResultsArriving = (messageBytes: number, arrivedBytes: number): void => {
+    this.#onArriving(messageBytes);
+    this.#onAnswerPart?.(messageBytes, arrivedBytes);
+  };
+
   /** A frozen process sends no pings, so a NAT may have forgotten its connections. An update that is sent on one would end `unknown`. */
   #renew(): void {
     this.#latest = undefined;
     for (const connection of this.#watches.keys()) connection.renew();
+    this.#sideConnection?.renew();
     this.#onDisconnect?.();
   }
 
@@ -295,17 +313,35 @@ class GrpcConnection implements ClientConnection {
     return response ?? this.#unary(methods.status, request, options);
   }
 
+  /** On a slow line a check waits behind an upload in the buffers of the operating system. That is no silence of the node. */
+  #orFromSide(
+    answer: Promise<CheckResponse>,
+    request: CheckRequest,
+    options: CallOptions,
+  ): Promise<CheckResponse> {
+    return new Promise((resolve, reject) => {
+      const cancel = this.#timers.after(sideCheckMs, () => {
+        if (options.signal.aborted) return;
+        this.#sideConnection ??= this.#connect();
+        this.#sideConnection.unref();
+        this.#unary(methods.status, request, options, this.#sideConnection).then(resolve, () => undefined);
+      });
+      void answer.then(resolve, reject).finally(cancel);
+    });
+  }
+
   async #unary<Request, Response>(
     method: Method<Request, Response>,
     request: Request,
     options: CallOptions,
+    connection = this.#connection,
   ): Promise<Response> {
     let answer: Response | undefined;
     try {
       // Read the call to its end. Leaving sooner would reset its stream, and peers close a connection with too many resets.
-      for await (const response of this.#call(method, request, options)) answer ??= response;
+      for await (const response of this.#call(method, request, options, connection)) answer ??= response;
     } catch (error) {
-      if (options.signal.aborted) this.#connection.ping();
+      if (options.signal.aborted) connection.ping();
       if (answer === undefined) throw error;
     }
     if (answer === undefined) throw new KvError('internal', 'the node answered nothing; is it a kv node?');

@@ -106,6 +106,8 @@ export interface ClientConnection {
   onDisconnect?(listener: () => void): void;
   /** Sets the listener for each part that arrives of an answer with a large value, even if its operation was given up. */
   onLargeAnswer?(listener: () => void): void;
+  /** Sets the listener for each part, the last one included, of a message with results that arrives in several parts. */
+  onAnswerPart?(listener: (messageBytes: number, arrivedBytes: number) => void): void;
   /** The client calls this only at an address that may be a proxy. Without it, the client never replaces a silent stream. */
   pingStream?(): StreamPing;
   /** Gives up each later attempt to connect after this time. Through a proxy, the next attempt may reach another node. */
