@@ -52,6 +52,7 @@ export function createSimulatedCluster(
   const { cluster, seed } = plan;
   const randomOf = (stream: number): SeededRandom => createSeededRandom(seed * 1_000 + stream);
   const network = new Network(cluster, { world, random: randomOf(1) });
+  if (cluster.lineMbits !== undefined) network.shareLine('office', cluster.lineMbits);
   const recorder = createHistoryRecorder(
     { purges: cluster.purging !== 'never' },
     { clock: { nowMs: () => world.nowMs } },

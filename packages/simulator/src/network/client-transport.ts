@@ -30,6 +30,7 @@ export function createClientTransport(host: string, ports: ClientTransportPorts)
       const calls: Record<string, unknown> = {
         exchange: sessionBatches(ways),
         onDisconnect: (listener: () => void) => (connection.onDisconnect = listener),
+        onAnswerPart: (listener: Connection['onAnswerPart']) => (connection.onAnswerPart = listener),
         close: () => connection.close(),
       };
       for (const [service, key] of [

@@ -16,6 +16,7 @@ import type { Listening, Network } from './network.js';
 import { unreadAnswer } from './open-calls.js';
 import { isRepeatable, isUpdateCall, streamPaths } from './rpc.js';
 import { type Answering, Delivery, type OutgoingCall, RunningCall } from './running-call.js';
+import { sessionPath } from './serve-session.js';
 
 export type { OutgoingCall };
 
@@ -44,6 +45,8 @@ export class Connection {
   readonly owner: SimulatedProcess;
   /** Is called when an established connection is lost, whether or not a call is in flight. */
   onDisconnect: (() => void) | undefined;
+  /** Is called for each part of an answer to a batch that arrives in several, even if its call was cancelled. */
+  onAnswerPart: ((messageBytes: number, arrivedBytes: number) => void) | undefined;
   silenceMsMax = silenceMsMaxDefault;
   readonly #principal = { identity: () => trusted, client: { requestsUnderWay: 0, bytesUnderWay: 0 } };
   readonly #network: Network;
@@ -94,7 +97,8 @@ export class Connection {
       cancel: () => this.#cancel(call),
       wasSent: () => call.wasSent,
       tell: (message) => {
-        if (this.#running.has(call)) this.#toServer(() => call.serverSide.further(message), message.length);
+        if (this.#running.has(call))
+          this.#toServer(call, () => call.serverSide.further(message), message.length);
       },
     };
   }
@@ -282,7 +286,11 @@ export class Connection {
       else serve();
     };
     const bytes = call.outgoing.request.length;
-    this.#network.send(this.#there, arrive, { bytes, onDropped: () => this.#dropped(call) });
+    this.#network.send(this.#there, arrive, this.#packetOf(call, bytes));
+  }
+
+  #packetOf(call: RunningCall, bytes: number): PacketOptions {
+    return { bytes, isBatch: isBatch(call), onDropped: () => this.#dropped(call) };
   }
 
   /** An update cannot be repeated, so its caller relies on learning that it was lost. */
@@ -292,7 +300,7 @@ export class Connection {
 
   #serve(call: RunningCall, peer: Listening, answering: Answering): void {
     const answer = (act: () => void, bytes = 0): void => {
-      if (answering === 'returned') this.#fromPeer(act, { bytes, onDropped: () => this.#dropped(call) });
+      if (answering === 'returned') this.#answer(call, act, bytes);
     };
     peer.process.cpu?.spend(call.outgoing.request.length * costsMs.byte);
     peer.handle(
@@ -316,6 +324,21 @@ export class Connection {
     );
   }
 
+  #answer(call: RunningCall, act: () => void, bytes: number): void {
+    let hasParts = false;
+    const tell = (arrivedBytes: number): void => {
+      hasParts = true;
+      this.#heardAtMs = this.#network.world.nowMs;
+      this.onAnswerPart?.(bytes, arrivedBytes);
+    };
+    const onPart = (arrivedBytes: number): void => this.#asOwner(() => tell(arrivedBytes));
+    const arrive = (): void => {
+      if (hasParts) tell(bytes);
+      act();
+    };
+    this.#fromPeer(arrive, { ...this.#packetOf(call, bytes), onPart: isBatch(call) ? onPart : undefined });
+  }
+
   #arrived(call: RunningCall, number: number, act: () => void): void {
     call.arrived(number, act, (next) => this.later(next));
   }
@@ -327,15 +350,15 @@ export class Connection {
   }
 
   #tellServer(call: RunningCall, reason: string): void {
-    if (call.wasSent) this.#toServer(() => call.serverSide.signal.abort(reason));
+    if (call.wasSent) this.#toServer(call, () => call.serverSide.signal.abort(reason));
   }
 
-  #toServer(act: () => void, bytes = 0): void {
+  #toServer(call: RunningCall, act: () => void, bytes = 0): void {
     const peer = this.#peer;
     const arrive = (): void => {
       if (peer?.process.isAlive === true) this.#in(peer.process, act);
     };
-    this.#network.send(this.#there, arrive, { bytes });
+    this.#network.send(this.#there, arrive, { bytes, isBatch: isBatch(call) });
   }
 
   #fromPeer(act: () => void, options?: PacketOptions): void {
@@ -364,6 +387,10 @@ export class Connection {
   later(act: () => void): void {
     this.#network.world.after(0, { process: this.owner, label: labels.packet }, act);
   }
+}
+
+function isBatch({ outgoing }: RunningCall): boolean {
+  return outgoing.method === sessionPath;
 }
 
 function hasUpdates({ outgoing }: RunningCall): boolean {

@@ -36,6 +36,10 @@ export interface Border {
 export interface PacketOptions {
   /** The size of the message, without headers. */
   readonly bytes?: number;
+  /** On a shared line, the stream of batches takes turns with the other calls. */
+  readonly isBatch?: boolean;
+  /** Is called on a shared line when a part of the message arrives that is not its last. */
+  readonly onPart?: ((arrivedBytes: number) => void) | undefined;
   /** Is called when a cut ends that has cost this packet. */
   readonly onDropped?: () => void;
 }

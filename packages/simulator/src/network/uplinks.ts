@@ -1,7 +1,7 @@
 import type { Border } from './link.js';
 
 /** The headers of IP, TCP and HTTP/2 add about this much to a message. */
-const headerBytes = 80;
+export const headerBytes = 80;
 
 interface Uplink {
   readonly bytesPerMs: number;

@@ -27,4 +27,13 @@ export const largeValueProfiles = {
     hasOlderRelease: true,
     staged: ['staged-other-release'],
   },
+  /** Values travel for longer than their first bounds, so attempts with wider bounds are given up while nodes pause (rules 11 and 79). */
+  'slow-line': {
+    ...large,
+    faults: { 'process-pause': 8, network: 2 },
+    nodes: [3],
+    lineMbits: 10,
+    operations: 200,
+    workloads: [{}, { hasUpdates: true }],
+  },
 } as const satisfies Record<string, Profile>;

@@ -10,11 +10,12 @@ export const largeValueBytesMin = 1024 * 1024 + 1;
 export function withLargeValues(
   random: SeededRandom,
   operations: PlannedOperation[],
-  { largeShare }: Profile,
+  { largeShare, lineMbits }: Profile,
 ): PlannedOperation[] {
   if (largeShare === undefined) return operations;
   return operations.map((operation) => {
     if (random.float() >= largeShare) return operation;
+    if (lineMbits !== undefined) return { ...operation, valueBytes: random.below(largeValueBytesMin) };
     return {
       ...operation,
       valueBytes: random.float() < 0.1 ? valueBytesMax : largeValueBytesMin + random.below(1_000),

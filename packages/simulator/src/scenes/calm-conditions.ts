@@ -69,7 +69,7 @@ function writeLargeValues({ cluster, load }: SceneParts): void {
 /** A client outside the nodes' zones, on a line of 20 Mbit/s, reads 200 kB after each idle time. */
 async function downloadNowAndThen({ cluster, client, load }: SceneParts): Promise<void> {
   const reader = cluster.connect('office');
-  cluster.network.uplinks.limit('office', 20);
+  cluster.network.shareLine('office', 20);
   await client.put('catalogue', 'v'.repeat(200_000));
   for (let round = 0; round < 3; round += 1) await reader.has('catalogue');
   load.repeat(async () => {

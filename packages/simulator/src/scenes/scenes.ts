@@ -4,6 +4,7 @@ import { crowdConditions } from './crowd-conditions.js';
 import { faultConditions } from './fault-conditions.js';
 import { loadConditions } from './load-conditions.js';
 import type { Layout, Zone } from './scene-cluster.js';
+import { slowLineConditions } from './slow-line-conditions.js';
 import { workConditions } from './work-conditions.js';
 
 /** One layout under one condition. Its name is `condition/layout`, or `condition/layout/zone` if it affects a node in that zone. */
@@ -36,6 +37,7 @@ const conditions = {
   ...calmConditions,
   ...faultConditions,
   ...workConditions,
+  ...slowLineConditions,
   ...loadConditions,
   ...crowdConditions,
 };

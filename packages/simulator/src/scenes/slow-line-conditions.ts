@@ -1,0 +1,102 @@
+import type { KvClient, KvClientOptions } from '@kv/client';
+
+import { value } from './application.js';
+import type { Condition, SceneParts } from './condition.js';
+
+/** `count` values of `bytes` each cross a line of `mbits` a second. */
+interface Transfer {
+  readonly mbits: number;
+  readonly bytes: number;
+  readonly count?: number;
+}
+
+type BulkCall = (client: KvClient, entries: [string, string][]) => Promise<unknown[]>;
+
+const getAll: BulkCall = (client, entries) => client.getMany(entries.map(([key]) => key));
+const putAll: BulkCall = (client, entries) => client.putMany(entries, { previous: false });
+
+/** A client in an office reaches healthy nodes over a slow line. */
+export const slowLineConditions: Readonly<Record<string, Condition>> = {
+  'slow-get': downloads({ mbits: 20, bytes: 1_000_000 }),
+  'slow-get-hedged': downloads({ mbits: 20, bytes: 1_000_000 }, { coordinating: false }),
+  'slow-get-8mb': downloads({ mbits: 20, bytes: 8_000_000 }),
+  'slow-get-many': bulk({ mbits: 10, bytes: 20_000, count: 600 }, getAll),
+  'slow-get-many-500kb': bulk({ mbits: 20, bytes: 500_000, count: 40 }, getAll),
+  'slow-put-many': bulk({ mbits: 10, bytes: 20_000, count: 600 }, putAll),
+  'slow-put-many-100kb': bulk({ mbits: 5, bytes: 100_000, count: 100 }, putAll),
+  // The first attempt comes too late, so the value is sent twice.
+  'slow-put': { variants: ['lan'], figuresMax: { 'large-put ms': 1_250 }, begin: upload },
+  'slow-put-frozen': {
+    variants: ['lan/home', 'lan/other', 'lan/near'],
+    figuresMax: { 'large-put ms': 2_000 },
+    async begin(parts) {
+      await upload(parts);
+      await parts.cluster.world.sleep(2_000 + 1_200 * parts.cluster.newRandom().float());
+      parts.node.pause(60_000);
+    },
+  },
+};
+
+/** A large value is read now and then, and small ones all the time. */
+function downloads(transfer: Transfer, options?: KvClientOptions): Condition {
+  return {
+    variants: ['lan'],
+    figuresMax: { 'large-get ms': 1.1 * lineMsOf(transfer), 'small-get ms': 10 },
+    async begin(parts) {
+      const { cluster, client, load } = parts;
+      await client.put('catalogue', 'v'.repeat(transfer.bytes));
+      const reader = await connectOffice(parts, transfer, options);
+      load.add('small-get', 50, () => reader.get('small'));
+      load.repeat(async () => {
+        await cluster.world.sleep(1_000);
+        await load.measure('large-get', () => reader.get('catalogue'));
+      });
+    },
+  };
+}
+
+function bulk(transfer: Transfer, call: BulkCall): Condition {
+  return {
+    variants: ['lan'],
+    duringMs: 1_000,
+    figuresMax: { 'work ms': 1.5 * lineMsOf(transfer) },
+    async begin(parts) {
+      const stored = 'v'.repeat(transfer.bytes);
+      const entryOf = (_: unknown, index: number): [string, string] => [`bulk:${index}`, stored];
+      const entries = Array.from({ length: transfer.count! }, entryOf);
+      if (call === getAll) await putAll(parts.cluster.connect('near'), entries);
+      const client = await connectOffice(parts, transfer);
+      await parts.load.measure('work', async () => {
+        const errors = (await call(client, entries)).filter((result) => result instanceof Error);
+        if (errors.length > 0) throw new Error(`${errors.length} keys failed: ${errors[0]!.message}`);
+      });
+    },
+  };
+}
+
+/** Each put of 700 kB travels for 560 ms, and a small put of its key follows. */
+async function upload(parts: SceneParts): Promise<void> {
+  const writer = await connectOffice(parts, { mbits: 10, bytes: 700_000 });
+  const image = 'v'.repeat(700_000);
+  parts.load.repeat(async () => {
+    await parts.load.measure('large-put', () => writer.put('image', image, { previous: false }));
+    await parts.load.measure('small-put', () => writer.put('image', value, { previous: false }));
+  });
+}
+
+/** The client has read only small values so far, so it knows nothing of its line. */
+async function connectOffice(
+  { cluster }: SceneParts,
+  { mbits }: Transfer,
+  options?: KvClientOptions,
+): Promise<KvClient> {
+  cluster.network.shareLine('office', mbits);
+  const client = cluster.connect('office', options);
+  await client.put('small', value);
+  for (let count = 0; count < 300; count += 1) await client.get('small');
+  return client;
+}
+
+function lineMsOf({ mbits, bytes, count = 1 }: Transfer): number {
+  return (count * bytes * 8) / mbits / 1_000;
+}
