@@ -4,7 +4,8 @@ import type { DeleteRequest, PutRequest, TicketRequest } from '@kv/proto';
 import fc from 'fast-check';
 
 import { KvClient } from '../src/index.js';
-import { createFakeCluster, type FakeCluster, type Fault } from './fake-cluster.js';
+import { createFakeCluster, type FakeCluster } from './fake-cluster.js';
+import type { Fault } from './fake-node.js';
 
 const endpoints = ['a:1', 'b:1', 'c:1'];
 const linearizable = { consistency: 'linearizable' } as const;

@@ -9,7 +9,8 @@ import { heldCostMax, manyUnderWayFirst, windowFirst } from '../src/limits.js';
 import { NodeClock } from '../src/retries/node-clock.js';
 import { TimestampBounds } from '../src/retries/timestamp-bounds.js';
 import { HotKeys, slotOf } from '../src/routing/hot-keys.js';
-import { createFakeCluster, type Fault } from './fake-cluster.js';
+import { createFakeCluster } from './fake-cluster.js';
+import type { Fault } from './fake-node.js';
 
 const firstIncrements = Math.ceil(windowFirst / costOf('update', 0));
 const refusal = { fail: new KvError('overloaded', 'busy', { outcome: 'not-applied', retryAfterMs: 100 }) };

@@ -72,7 +72,9 @@ describe('the bound of a put that is sent again (rule 11)', () => {
   async function upload(valueBytes: number, tookMs: number, errors: KvError[]) {
     const { cluster, client } = await routed({ coordinating: false, timeoutMs: 20_000 });
     cluster.faults.put.push(...errors.map((fail) => ({ fail, afterMs: tookMs })));
-    const result = await cluster.settle(client.put('k', 'v'.repeat(valueBytes)).catch((error) => error));
+    const result = await cluster.settle(
+      client.put('k', 'v'.repeat(valueBytes)).catch((error: unknown) => error),
+    );
     const puts = cluster.calls.filter(({ method }) => method === 'put');
     const windowsMs = puts.map(({ request, serverTime }) =>
       Math.round(((request as PutRequest).stampNotAfter - serverTime) / 4_096),

@@ -3,7 +3,7 @@ import { KvError } from '@kv/errors';
 import type { PutRequest, TicketRequest, TicketResponse } from '@kv/proto';
 
 import { twoOwnersOperationsMax } from '../src/limits.js';
-import type { Fault } from './fake-cluster.js';
+import type { Fault } from './fake-node.js';
 import { leavingAllToNodes, members, methodsOf, ringOf, routed, type World } from './routed-client.js';
 
 const linearizable = { consistency: 'linearizable' } as const;

@@ -20,7 +20,7 @@ import {
   twoOwnersOperationsMax,
   twoOwnersTimeoutMs,
 } from '../src/limits.js';
-import type { Fault } from './fake-cluster.js';
+import type { Fault } from './fake-node.js';
 import {
   askedSince,
   leavingAllToNodes,

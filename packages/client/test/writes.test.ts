@@ -5,7 +5,8 @@ import type { PutRequest } from '@kv/proto';
 import fc from 'fast-check';
 
 import { KvClient, unknown } from '../src/index.js';
-import { createFakeCluster, type FakeCluster, type Fault } from './fake-cluster.js';
+import { createFakeCluster, type FakeCluster } from './fake-cluster.js';
+import type { Fault } from './fake-node.js';
 
 const endpoints = ['a:1', 'b:1', 'c:1'];
 const lost = { failAfter: new KvError('unavailable', 'connection dropped') };

@@ -3,13 +3,8 @@
  * a value is not fetched twice. All times are by the monotonic clock.
  */
 import type { RoundTrip } from '../health/round-trip.js';
-import {
-  awaitedMessageValues,
-  contactTimeoutMs,
-  copiedBytesPerMs,
-  heldUpMs,
-  twoOwnersTimeoutMs,
-} from '../limits.js';
+import { contactTimeoutMs, twoOwnersTimeoutMs } from '../limits.js';
+import { awaitedMessageValues, copiedBytesPerMs, heldUpMs } from '../slow-line-limits.js';
 
 /** The rate of a message is judged after this many pauses, because TCP begins slowly. */
 const slowStartPauses = 4;

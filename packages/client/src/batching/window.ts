@@ -9,7 +9,6 @@
 import {
   congestedMs,
   lateAnswerMs,
-  narrowGrowthMs,
   overloadedRetryMs,
   refusedBytesPerMs,
   refusedPauseMsMax,
@@ -22,6 +21,7 @@ import {
   windowFirst,
   windowMax,
 } from '../limits.js';
+import { narrowGrowthMs } from '../slow-line-limits.js';
 import type { SystemPorts } from '../ports.js';
 import { type Placed, WaitingLine } from './waiting-line.js';
 

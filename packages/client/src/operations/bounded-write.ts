@@ -5,13 +5,8 @@ import type { FenceResponse, OperationResult } from '@kv/proto';
 
 import { checkedLifetimeMs, expiredTtlMs, wallClockOf } from '../arguments/lifetime.js';
 import type { Contact } from '../health/member.js';
-import {
-  fewAttempts,
-  slowestLineBytesPerMs,
-  timestampWindowMs,
-  transferWindowMsMax,
-  valueBytesPerWindow,
-} from '../limits.js';
+import { fewAttempts, timestampWindowMs, valueBytesPerWindow } from '../limits.js';
+import { slowestLineBytesPerMs, transferWindowMsMax } from '../slow-line-limits.js';
 import type { AttemptEnd } from '../retries/attempt-state.js';
 import { Fences, type Verdict } from '../retries/fences.js';
 import { roomInMs, type TimestampBounds } from '../retries/timestamp-bounds.js';

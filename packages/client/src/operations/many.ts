@@ -9,6 +9,7 @@ import {
   manyUnderWayMin,
   timeoutMsDefault,
 } from '../limits.js';
+import type { CallerOptions } from '../options.js';
 import type { Attempts } from '../retries/attempts.js';
 import type { Operation, Waiter } from './base-operation.js';
 import { whenAwaited } from './caller.js';
@@ -16,7 +17,8 @@ import { whenAwaited } from './caller.js';
 /** Any iterable or async iterable, such as an array, a Map, a Set or a generator. */
 export type Many<Item> = Iterable<Item> | AsyncIterable<Item>;
 
-export interface ManyPorts<Item, T> extends Omit<FailedCall, 'key'> {
+export interface ManyPorts<Item, T> extends Omit<FailedCall, 'key' | 'options'> {
+  readonly options: CallerOptions | undefined;
   readonly attempts: Attempts;
   readonly operationOf: (item: Item) => Operation<T>;
   /** Returns the key that an item's error names. By default that is the item itself. */

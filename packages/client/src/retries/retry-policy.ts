@@ -6,13 +6,8 @@ import { untraced } from '@kv/arguments';
 import { factsOf, KvError } from '@kv/errors';
 
 import type { Contact } from '../health/member.js';
-import {
-  backoffMsMax,
-  contactTimeoutMs,
-  overloadedRetryMs,
-  refusedPauseMsMax,
-  heavyBytesMin,
-} from '../limits.js';
+import { backoffMsMax, contactTimeoutMs, overloadedRetryMs, refusedPauseMsMax } from '../limits.js';
+import { heavyBytesMin } from '../slow-line-limits.js';
 import type { AttemptState } from './attempt-state.js';
 import { backoffMs } from './backoff.js';
 import { attemptsMax, failedAt } from './failure.js';

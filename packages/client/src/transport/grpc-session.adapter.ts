@@ -18,9 +18,8 @@ import {
   messageBytesReceivedMax,
   operationsPerBatchMax,
   sessionBackoffMs,
-  transferWindowMsMax,
-  uploadBytesMin,
 } from '../limits.js';
+import { transferWindowMsMax, uploadBytesMin } from '../slow-line-limits.js';
 import { systemClock, systemTimers } from './system.adapter.js';
 import type { Exchange, ExchangeSink } from './transport.js';
 

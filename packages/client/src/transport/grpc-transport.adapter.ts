@@ -54,8 +54,8 @@ import {
   oldestConnectAttemptMs,
   ordinaryMessageBytesMax,
   sessionWindowBytes,
-  sideCheckMs,
 } from '../limits.js';
+import { sideCheckMs } from '../slow-line-limits.js';
 import type { KvClientOptions, SecurityOptions } from '../options.js';
 import type { TimePorts, Timers } from '../ports.js';
 import { CheckStream } from './check-stream.adapter.js';
