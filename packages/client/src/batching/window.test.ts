@@ -27,6 +27,32 @@ describe('a refusal cuts a little used window to one and a half times the cost i
   });
 });
 
+it('a refusal takes back the growth that an overtaken read has caused', () => {
+  const roomAfterRefusals = (isWrite: boolean): number => {
+    const window = createWindow();
+    const offered = offer(window, 200, { isWrite });
+    const attempts = offered.filter(({ place }) => place === undefined);
+    for (const attempt of attempts) window.overtaken(attempt, nowMs);
+    for (const attempt of attempts.slice(0, 26)) window.refused(attempt, nowMs);
+    for (const attempt of offered) window.leave(attempt);
+    return send(window, 200).length;
+  };
+  expect([roomAfterRefusals(false), roomAfterRefusals(true)]).toEqual([39, 78]);
+});
+
+describe('a write that has travelled for 800 ms', () => {
+  it.each([
+    ['narrows the window to what the line carries in 200 ms', 40, 10],
+    ['leaves the window as it is if it was alone', 1, 52],
+  ])('%s', (_, inFlight, room) => {
+    const window = createWindow();
+    const attempts = offer(window, inFlight, { bytes: 2_000 });
+    window.narrow(attempts[0]!, 200, 800);
+    for (const attempt of attempts) window.leave(attempt);
+    expect(send(window, 200)).toHaveLength(room);
+  });
+});
+
 function createWindow(): Window {
   const clock = createManualClock();
   return new Window({ clock, timers: createManualTimers(clock), random: createSeededRandom(1) });
@@ -34,11 +60,17 @@ function createWindow(): Window {
 
 /** Offers this many updates to the window, and returns those that may be sent at once. */
 function send(window: Window, count: number): Windowed[] {
+  return offer(window, count).filter(({ place }) => place === undefined);
+}
+
+function offer(window: Window, count: number, traits: Partial<Windowed> = {}): Windowed[] {
   const updates = Array.from({ length: count }, () => ({
-    ...{ bytes: 0, answerBytes: 0, countedCost: 0, countedBytes: 0 },
+    ...{ isWrite: true, bytes: 0, answerBytes: 0, countedCost: 0, countedBytes: 0 },
     ...{ sentAtMs: 0, endsAtMs: 5_000, place: undefined },
     costWith: () => 5,
     released: () => undefined,
+    ...traits,
   }));
-  return updates.filter((update) => window.enter(update, false, nowMs));
+  for (const update of updates) window.enter(update, false, nowMs);
+  return updates;
 }

@@ -27,6 +27,7 @@ import { type Placed, WaitingLine } from './waiting-line.js';
 
 export interface Windowed extends Placed {
   readonly bytes: number;
+  readonly isWrite?: boolean;
   /** The cost and the bytes that the window counts for the attempt. Both are 0 unless it is in flight and has not been overtaken. */
   countedCost: number;
   countedBytes: number;
@@ -45,8 +46,8 @@ export interface Windowed extends Placed {
 export class Window {
   readonly #ports: SystemPorts;
   readonly #line = new WaitingLine<Windowed>();
-  /** The costs of the overtaken attempts that are still in flight. They take no room in the window. */
-  readonly #overtakenCosts = new Map<Windowed, number>();
+  /** The overtaken attempts that are still in flight, and how much each has widened the window. They take no room in it. */
+  readonly #overtaken = new Map<Windowed, { readonly cost: number; readonly growth: number }>();
   #size = windowFirst;
   #cost = 0;
   #bytes = 0;
@@ -123,7 +124,7 @@ export class Window {
 
   leave(operation: Windowed): void {
     if (operation.place !== undefined) this.#line.remove(operation);
-    if (this.#overtakenCosts.size > 0) this.#overtakenCosts.delete(operation);
+    if (this.#overtaken.size > 0) this.#overtaken.delete(operation);
     this.#cost -= operation.countedCost;
     this.#bytes -= operation.countedBytes;
     operation.countedCost = operation.countedBytes = 0;
@@ -143,10 +144,12 @@ export class Window {
 
   /** Stops counting an attempt that the node has neither refused nor answered, although it has answered a later call. */
   overtaken(operation: Windowed, nowMs: number): void {
-    const cost = this.#overtakenCosts.get(operation) ?? operation.countedCost;
+    if (this.#overtaken.has(operation)) return;
+    const cost = operation.countedCost;
+    const sizeBefore = this.#size;
     this.#grow(operation, nowMs);
     this.leave(operation);
-    this.#overtakenCosts.set(operation, cost);
+    this.#overtaken.set(operation, { cost, growth: this.#size - sizeBefore });
   }
 
   /** Notes a late attempt, before it leaves. A node may be slow for other reasons than load, so the window keeps its first size. */
@@ -174,9 +177,12 @@ export class Window {
       const pauseMs = Math.min(congestedMs, this.#pauseMs + operation.bytes / refusedBytesPerMs);
       this.#opensAtMs = nowMs + pauseMs * (0.5 + this.#ports.random.float() / 2);
     }
+    // An overtaken read that is refused was load after all, so the window takes back its growth. For writes that would slow down a lone client.
+    const overtaken = operation.isWrite === true ? undefined : this.#overtaken.get(operation);
+    const { cost, growth } = overtaken ?? { cost: operation.countedCost, growth: 0 };
     // A window whose operations are mostly answered is only a little too large, and the usual cut is enough.
-    this.#answeredCost = Math.max(0, this.#answeredCost - operation.countedCost);
-    if (this.#answeredCost === 0) this.#size = Math.max(1, this.#size - operation.countedCost / 2);
+    this.#answeredCost = Math.max(0, this.#answeredCost - cost);
+    if (this.#answeredCost === 0) this.#size = Math.max(1, this.#size - cost / 2 - growth);
     this.#shrink(operation, 1, nowMs);
   }
 
@@ -217,7 +223,7 @@ export class Window {
     this.#shrunkAtMs = nowMs;
     // Overtaken attempts count here. Otherwise one refusal among them would close a window that only seems unused.
     let costInFlight = this.#cost;
-    for (const cost of this.#overtakenCosts.values()) costInFlight += cost;
+    for (const { cost } of this.#overtaken.values()) costInFlight += cost;
     this.#size = Math.max(sizeMin, Math.min(this.#size, 2 * costInFlight) * windowCut);
   }
 

@@ -22,7 +22,7 @@ import type { State } from './attempt-state.js';
 import type { LoopDelays } from './schedule.js';
 
 /** What `Overload` needs to know about an operation and its current attempt. */
-interface Attempt extends OperationTraits, Omit<Windowed, 'gain'> {
+interface Attempt extends OperationTraits, Omit<Windowed, 'gain' | 'isWrite'> {
   readonly state: State;
   readonly contact: Contact | undefined;
   readonly window: Window | undefined;
