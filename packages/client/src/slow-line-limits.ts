@@ -13,8 +13,12 @@ export const heavyBytesMin = 256 * 1024;
 /** Once a message has been arriving from a node for this long, new operations prefer other owners. */
 export const heldUpMs = 5;
 
-/** A slow line may explain the delay of a request from this size on. For smaller ones the cost of their work matters more. */
-export const bulkyBytesMin = 1024;
+/** A slow line may explain a delay once this many bytes are in flight to a node, or a single request has `lateRequestBytesMin`. */
+export const lineFillingBytesMin = 32 * 1024;
+export const lateRequestBytesMin = 1024;
+
+/** TCP needs about this many round trips to carry the first megabyte of a connection. */
+export const slowStartRoundTrips = 8;
 
 /** A request may be on its way for as long as it would take at 256 kbit/s. Buffers and proxies hide how far an upload has come. */
 export const slowestLineBytesPerMs = 32;

@@ -10,12 +10,12 @@ import { awaitedMessageValues, copiedBytesPerMs, heldUpMs } from '../slow-line-l
 const slowStartPauses = 4;
 
 export class Download {
-  /** When the latest part arrived. */
-  grewAtMs = -Infinity;
   readonly #member: { readonly roundTrip: RoundTrip };
   #messageBytes = 0;
   #arrivedBytes = 0;
   #beganAtMs = -Infinity;
+  #grewAtMs = -Infinity;
+  #longAtMs = -Infinity;
   /** The longest recent gap between two parts of a message. */
   #gapMs = 0;
 
@@ -24,22 +24,27 @@ export class Download {
   }
 
   grew(messageBytes: number, arrivedBytes: number, nowMs: number): void {
-    const gapMs = nowMs - this.grewAtMs;
+    const gapMs = nowMs - this.#grewAtMs;
     if (gapMs > contactTimeoutMs) this.#gapMs = 0;
     if (messageBytes !== this.#messageBytes || arrivedBytes < this.#arrivedBytes) this.#beganAtMs = nowMs;
     else if (gapMs <= contactTimeoutMs) this.#gapMs = Math.max(gapMs, this.#gapMs * (31 / 32));
     this.#messageBytes = messageBytes;
     this.#arrivedBytes = arrivedBytes;
-    this.grewAtMs = nowMs;
+    this.#grewAtMs = nowMs;
+    if (this.isLong) this.#longAtMs = nowMs;
   }
 
   isMoving(nowMs: number): boolean {
     return nowMs < this.#movesUntilMs;
   }
 
+  wasLongLately(nowMs: number): boolean {
+    return nowMs - this.#longAtMs < contactTimeoutMs;
+  }
+
   /** Whether the latest message has taken so long that it holds up others. */
   get isLong(): boolean {
-    return this.grewAtMs - this.#beganAtMs >= heldUpMs;
+    return this.#grewAtMs - this.#beganAtMs >= heldUpMs;
   }
 
   /**
@@ -54,14 +59,14 @@ export class Download {
     const slowStartMs = Math.min(slowStartPauses * this.#pauseMs, (endsAtMs - this.#beganAtMs) / 4);
     if (ageMs > slowStartMs && nowMs + restMs > endsAtMs) return 0;
     // A node that freezes in the middle of the message has to leave time for another one.
-    return Math.min(this.#movesUntilMs, (this.grewAtMs + endsAtMs) / 2);
+    return Math.min(this.#movesUntilMs, (this.#grewAtMs + endsAtMs) / 2);
   }
 
   /** The next message may follow a complete one without a break, and show only with its first part. */
   get #movesUntilMs(): number {
     const isComplete = this.#arrivedBytes === this.#messageBytes;
-    const tookMs = isComplete && this.#messageBytes > 0 ? this.grewAtMs - this.#beganAtMs : Infinity;
-    return this.grewAtMs + Math.min(this.#pauseMs, tookMs);
+    const tookMs = isComplete && this.#messageBytes > 0 ? this.#grewAtMs - this.#beganAtMs : Infinity;
+    return this.#grewAtMs + Math.min(this.#pauseMs, tookMs);
   }
 
   /** A longer pause between two parts counts as silence. */

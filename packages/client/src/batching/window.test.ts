@@ -40,17 +40,12 @@ it('a refusal takes back the growth that an overtaken read has caused', () => {
   expect([roomAfterRefusals(false), roomAfterRefusals(true)]).toEqual([39, 78]);
 });
 
-describe('a write that has travelled for 800 ms', () => {
-  it.each([
-    ['narrows the window to what the line carries in 200 ms', 40, 10],
-    ['leaves the window as it is if it was alone', 1, 52],
-  ])('%s', (_, inFlight, room) => {
-    const window = createWindow();
-    const attempts = offer(window, inFlight, { bytes: 2_000 });
-    window.narrow(attempts[0]!, 200, 800);
-    for (const attempt of attempts) window.leave(attempt);
-    expect(send(window, 200)).toHaveLength(room);
-  });
+it('a write that has travelled for 800 ms narrows the window to what the line carries in 200 ms', () => {
+  const window = createWindow();
+  const attempts = offer(window, 40);
+  window.narrow(attempts[0]!, 200, 800);
+  for (const attempt of attempts) window.leave(attempt);
+  expect(send(window, 200)).toHaveLength(10);
 });
 
 function createWindow(): Window {

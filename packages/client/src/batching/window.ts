@@ -87,6 +87,10 @@ export class Window {
     return this.#targetMs > 0;
   }
 
+  get isOverfull(): boolean {
+    return this.isNarrow && this.#cost > 1.5 * this.#size;
+  }
+
   /** Returns how long a slow machine may need for the operations in flight. */
   get workMs(): number {
     return this.#cost / slowCostPerMs + this.#bytes / slowBytesPerMs;
@@ -158,12 +162,9 @@ export class Window {
   }
 
   /** Notes an attempt that has travelled too long for its bound, before it leaves. The window shrinks to what the line carries in `targetMs`. */
-  narrow(operation: Windowed, targetMs: number, nowMs: number): void {
-    const { sentAtMs, countedBytes } = operation;
+  narrow({ sentAtMs }: Windowed, targetMs: number, nowMs: number): void {
     this.#heardAtMs = nowMs;
-    // A lone write gains nothing by a narrow window, and would hold up small operations.
-    const isAlone = this.waiting === 0 && this.#bytes < 1.5 * countedBytes;
-    if (isAlone || sentAtMs < this.#narrowedAtMs) return;
+    if (sentAtMs < this.#narrowedAtMs) return;
     this.#narrowedAtMs = nowMs;
     this.#size = Math.max(1, Math.min(this.#size, (this.#cost * targetMs) / (nowMs - sentAtMs)));
     this.#targetMs = this.#size < windowFirst ? targetMs : 0;

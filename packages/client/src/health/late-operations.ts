@@ -29,6 +29,11 @@ export function checkLateNodes(
   const late = lateOperations(schedule, nowMs);
   const contacts = new Set(late.map(({ contact }) => contact!));
   for (const contact of contacts) void checks.check(contact, { probe: true });
+  for (const operation of late) {
+    const contact = operation.contact!;
+    if (mayBeUploading(operation, nowMs))
+      contact.queue.confirm((askedAtMs) => checks.onAnswer(contact, askedAtMs));
+  }
   const isSudden = late[0]?.isUnderLoad === false && nowMs - late[0].beganAtMs < warningMsMax;
   if (!isSudden) return undefined;
   for (const { contact } of endpoints.nodes.slice(0, warnedNodesMax))

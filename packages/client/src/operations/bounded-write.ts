@@ -5,7 +5,7 @@ import type { FenceResponse, OperationResult } from '@kv/proto';
 
 import { checkedLifetimeMs, expiredTtlMs, wallClockOf } from '../arguments/lifetime.js';
 import type { Contact } from '../health/member.js';
-import { fewAttempts, timestampWindowMs, valueBytesPerWindow } from '../limits.js';
+import { timestampWindowMs, valueBytesPerWindow } from '../limits.js';
 import { slowestLineBytesPerMs, transferWindowMsMax } from '../slow-line-limits.js';
 import type { AttemptEnd } from '../retries/attempt-state.js';
 import { Fences, type Verdict } from '../retries/fences.js';
@@ -157,7 +157,7 @@ export abstract class BoundedWrite<T, R> extends Operation<T, R> {
     this.#provenGapMs = isRefused ? roomInMs(this.upper, this.#nodeTime(nowMs)) : 0;
     if (this.ports.overload.showsSlowLine(this, error, nowMs)) {
       this.#transferMs = Math.ceil(nowMs - this.sentAtMs);
-      if (this.isBulk && this.failures < fewAttempts) this.excuseTransfer(nowMs);
+      if (this.isBulk) this.excuseTransfer(nowMs);
     }
     super.lost(error, nowMs);
   }

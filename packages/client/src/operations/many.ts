@@ -9,7 +9,6 @@ import {
   manyUnderWayMin,
   timeoutMsDefault,
 } from '../limits.js';
-import type { CallerOptions } from '../options.js';
 import type { Attempts } from '../retries/attempts.js';
 import type { Operation, Waiter } from './base-operation.js';
 import { whenAwaited } from './caller.js';
@@ -17,8 +16,7 @@ import { whenAwaited } from './caller.js';
 /** Any iterable or async iterable, such as an array, a Map, a Set or a generator. */
 export type Many<Item> = Iterable<Item> | AsyncIterable<Item>;
 
-export interface ManyPorts<Item, T> extends Omit<FailedCall, 'key' | 'options'> {
-  readonly options: CallerOptions | undefined;
+export interface ManyPorts<Item, T> extends Omit<FailedCall, 'key'> {
   readonly attempts: Attempts;
   readonly operationOf: (item: Item) => Operation<T>;
   /** Returns the key that an item's error names. By default that is the item itself. */
@@ -130,9 +128,10 @@ class ManyOperations<Item, T> implements Waiter<T> {
 
   /** Half of the client's bounds is left to other operations. */
   #isWithinBounds(): boolean {
-    const { load, options, ended } = this.#ports.attempts;
+    const { load, options, ended, overload } = this.#ports.attempts;
     const bytesMax = Math.min(manyBytesMax, options.bytesMax / 2);
     return (
+      !overload.isLineFull &&
       this.#underWay < Math.min(manyUnderWayMax, manyUnderWayFirst * (1 + ended)) &&
       load.operations < options.operationsMax / 2 &&
       // A call with small values continues even while other calls have large ones in flight.
@@ -165,8 +164,7 @@ class ManyOperations<Item, T> implements Waiter<T> {
     try {
       if (this.#ports.keyOf !== undefined) this.#results[place] = this.#ports.keyOf(step.value);
       const operation = this.#ports.operationOf(step.value);
-      operation.isBulk =
-        operation.bounds.timeoutMs === timeoutMsDefault && this.#ports.options?.timeoutMs === undefined;
+      operation.isBulk = operation.bounds.timeoutMs >= timeoutMsDefault;
       this.#ports.attempts.begin(operation, this, place);
       this.#bytes[place] = operation.bytes;
       this.#bytesUnderWay += operation.bytes;

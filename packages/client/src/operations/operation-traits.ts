@@ -6,7 +6,6 @@ import { QueuedRequest } from '../batching/request.js';
 import type { Window } from '../batching/window.js';
 import type { Contact } from '../health/member.js';
 import { attemptMsMin, firstReadGain, operationOverheadBytes } from '../limits.js';
-import { bulkyBytesMin } from '../slow-line-limits.js';
 
 /** The time limit and the abort signal of a whole operation. */
 export interface Bounds extends StepBounds {
@@ -25,7 +24,7 @@ export abstract class OperationTraits extends QueuedRequest {
   // These fields are only declared for the same reason as those of `QueuedRequest`.
   declare readonly key: Buffer;
   declare readonly bounds: Bounds;
-  /** Whether it is part of a call such as `getMany` that has the default timeout, so that it may wait for a slow line. */
+  /** Whether it is part of a call such as `getMany` that has at least the default timeout, so that it may wait for a slow line. */
   declare isBulk: boolean;
 
   constructor(key: Buffer, valueBytes: number, bounds: Bounds) {
@@ -57,11 +56,6 @@ export abstract class OperationTraits extends QueuedRequest {
   /** Whether it writes a value above 1 MiB. */
   get hasLargeValue(): boolean {
     return false;
-  }
-
-  /** Whether its request is so large that a slow line may explain a delay. */
-  get isBulky(): boolean {
-    return this.bytes >= bulkyBytesMin;
   }
 
   /** How long the last attempt travelled that came too late for its bound, or 0. */

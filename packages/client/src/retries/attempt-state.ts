@@ -15,7 +15,7 @@ import type { KvError } from '@kv/errors';
 import type { Place } from '../batching/waiting-line.js';
 import type { Window } from '../batching/window.js';
 import type { Contact } from '../health/member.js';
-import { attemptLatencies } from '../limits.js';
+import { attemptLatencies, fewAttempts } from '../limits.js';
 import { type Bounds, OperationTraits } from '../operations/operation-traits.js';
 import { Pair, type PairOwner, type PairVerdict, type Question } from '../routing/two-owners.js';
 import type { AttemptPorts } from './attempt-ports.js';
@@ -197,9 +197,10 @@ export abstract class AttemptState<R = unknown> extends OperationTraits implemen
     this.#sentAtMs = nowMs;
   }
 
-  /** An early attempt of a bulk write has found out how slow the line is. That moves its deadline too. */
+  /** A slow line carries this bulk operation, or has delayed it. Its time begins again, unless several attempts have failed already. */
   protected excuseTransfer(nowMs: number): void {
-    if (this.#move(transitions.excuseTransfer)) this.#endsAtMs += nowMs - this.#sentAtMs;
+    if (this.#move(transitions.excuseTransfer) && this.#failures < fewAttempts)
+      this.#endsAtMs = nowMs + this.bounds.timeoutMs;
   }
 
   /** The window has room now. */

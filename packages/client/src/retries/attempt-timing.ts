@@ -1,6 +1,7 @@
 /** Decides how much time an attempt gets, so that a silent node leaves some for another. All times are by the monotonic clock. */
 import type { Contact } from '../health/member.js';
-import { attemptLatencies, contactTimeoutMs, twoOwnersTimeoutMs } from '../limits.js';
+import { attemptLatencies, timestampWindowMs, twoOwnersTimeoutMs } from '../limits.js';
+import { lineFillingBytesMin, slowestLineBytesPerMs, slowStartRoundTrips } from '../slow-line-limits.js';
 import type { AttemptState } from './attempt-state.js';
 
 /**
@@ -51,15 +52,26 @@ export function isDelayExcused(operation: AttemptState, nowMs: number): boolean 
   return (isInLine && isAnswering) || isUnderLoad || queue.carriesLargeValues(nowMs) || wasDeaf;
 }
 
-/** Returns whether the request may not have reached its node yet, because it and those beside it have many bytes. */
+/** Returns whether a write may not have reached its node yet, because it and those beside it fill a slow line. */
 export function mayBeUploading(operation: AttemptState, nowMs: number): boolean {
-  const { isBulky, contact, window, bytes, sentAtMs } = operation;
-  return isBulky && contact!.queue.mayBeUploading(sentAtMs, window?.bytes ?? bytes, nowMs);
+  const { isWrite, contact, window, bytes, sentAtMs } = operation;
+  if (!isWrite || !fillsLine(operation, nowMs) || !contact!.queue.isUnconfirmed(sentAtMs)) return false;
+  return nowMs - sentAtMs < (window?.bytes ?? bytes) / slowestLineBytesPerMs;
+}
+
+/** Returns whether the bytes in flight may explain the attempt's delay. On a long line a short delay may only be TCP's slow start. */
+export function fillsLine(
+  { contact, window, bytes, sentAtMs }: Pick<AttemptState, 'contact' | 'window' | 'bytes' | 'sentAtMs'>,
+  nowMs: number,
+): boolean {
+  if (window?.isNarrow === true) return true;
+  const slowStartMs = slowStartRoundTrips * (contact!.member.roundTrip.allowanceMs / 2);
+  const isStarting = slowStartMs > timestampWindowMs && nowMs - sentAtMs < slowStartMs;
+  return (window?.bytes ?? bytes) >= lineFillingBytesMin && !isStarting;
 }
 
 /** Returns whether this is a bulk operation that waits in its window while a slow line carries those before it. */
 export function waitsForLine({ isBulk, state, window, contact }: AttemptState, nowMs: number): boolean {
   if (!isBulk || state !== 'waiting') return false;
-  const { download } = contact!.queue;
-  return window!.isNarrow || (download.isLong && nowMs - download.grewAtMs < contactTimeoutMs);
+  return window!.isNarrow || contact!.queue.download.wasLongLately(nowMs);
 }

@@ -18,7 +18,9 @@ import {
   timestampWindowMs,
 } from '../limits.js';
 import type { OperationTraits } from '../operations/operation-traits.js';
+import { lateRequestBytesMin } from '../slow-line-limits.js';
 import type { State } from './attempt-state.js';
+import { fillsLine } from './attempt-timing.js';
 import type { LoopDelays } from './schedule.js';
 
 /** What `Overload` needs to know about an operation and its current attempt. */
@@ -39,6 +41,7 @@ export class Overload {
   /** When the cluster last gave a sign of load: a refusal, a late answer while other operations waited for the window, or a time-out behind large values. */
   #seenAtMs = -Infinity;
   #refusedAtMs = -Infinity;
+  readonly #narrowed = new Set<Window>();
 
   constructor(loopDelays: LoopDelays, client: ClientState) {
     this.#loopDelays = loopDelays;
@@ -74,16 +77,27 @@ export class Overload {
     }
     if (!hasMissedItsBound(error)) return isHeldUp;
     const isLineSlow = this.showsSlowLine(operation, error, nowMs);
-    if (isLineSlow) operation.window?.narrow(operation, this.#client.farthestMs + lateAnswerMs, nowMs);
+    if (isLineSlow && fillsLine(operation, nowMs)) this.#narrow(operation, nowMs);
     this.#judgeLatency(operation, nowMs);
     return isHeldUp || isLineSlow || operation.isUnderLoad || operation.hasLargeValue;
   }
 
   /** Returns whether a node has answered that the attempt came too late, and neither load nor this process explains that. */
-  showsSlowLine({ isBulky, state, sentAtMs }: Attempt, error: KvError, nowMs: number): boolean {
-    if (!isBulky || state !== 'at-coordinator' || !hasMissedItsBound(error)) return false;
+  showsSlowLine(operation: Attempt, error: KvError, nowMs: number): boolean {
+    const { state, bytes, sentAtMs } = operation;
+    if (state !== 'at-coordinator' || !hasMissedItsBound(error)) return false;
+    if (bytes < lateRequestBytesMin && !fillsLine(operation, nowMs)) return false;
     if (nowMs - sentAtMs < timestampWindowMs || nowMs - this.#refusedAtMs < congestedMs) return false;
-    return !this.#loopDelays.wasDelayedSince(sentAtMs, nowMs);
+    return this.loopDelayMs(operation, nowMs) < (nowMs - operation.calledAtMs) / 2;
+  }
+
+  /** Whether a single write takes more than a narrow window allows. All nodes share the line, so bulk calls then send one at a time. */
+  get isLineFull(): boolean {
+    for (const window of this.#narrowed) {
+      if (window.isOverfull) return true;
+      if (!window.isNarrow) this.#narrowed.delete(window);
+    }
+    return false;
   }
 
   /** Returns whether the cluster has given a sign of load since shortly before this time. */
@@ -140,6 +154,15 @@ export class Overload {
     if (code !== 'timeout' && code !== 'unavailable') return { failure, remark: '' };
     if (ofLoad === '') return { failure, remark: ofStall };
     return { failure, remark: ofLoad + ofStall, reason: 'cluster-overloaded' };
+  }
+
+  /** A lone write gains nothing by a narrow window, and would hold up small operations. */
+  #narrow(operation: Attempt, nowMs: number): void {
+    const { window, contact, countedBytes, isBulk } = operation;
+    if (window === undefined || (!isBulk && window.waiting === 0 && window.bytes < 1.5 * countedBytes))
+      return;
+    window.narrow(operation, contact!.member.roundTrip.allowanceMs / 2 + lateAnswerMs, nowMs);
+    this.#narrowed.add(window);
   }
 
   /** An update may have waited for its key, and any answer may have waited for this process. Neither says anything about load. */

@@ -62,7 +62,7 @@ import { CheckStream } from './check-stream.adapter.js';
 import { credentialsOf } from './credentials.adapter.js';
 import { FreezeDetector } from './freeze-detector.js';
 import { GrpcSession } from './grpc-session.adapter.js';
-import { GrpcStreamPing } from './stream-ping.adapter.js';
+import { GrpcStreamPing, ping as pingSession } from './stream-ping.adapter.js';
 import { systemClock, systemTimers } from './system.adapter.js';
 import type { CallOptions, ClientConnection, ClientTransport, StreamPing } from './transport.js';
 
@@ -215,6 +215,10 @@ class GrpcConnection implements ClientConnection {
 
   onAnswerPart(listener: (messageBytes: number, arrivedBytes: number) => void): void {
     this.#onAnswerPart = listener;
+  }
+
+  pingBehindBatches(onEnd: (isAnswered: boolean) => void): void {
+    pingSession(this.#session, { onResult: () => onEnd(true), onFailure: () => onEnd(false) });
   }
 
   pingStream(): StreamPing {

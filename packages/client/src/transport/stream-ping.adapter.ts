@@ -62,7 +62,7 @@ export class GrpcStreamPing implements StreamPing {
   }
 }
 
-function ping(session: GrpcSession, { onResult = ignore, onFailure = ignore }): SessionExchange {
+export function ping(session: GrpcSession, { onResult = ignore, onFailure = ignore }): SessionExchange {
   return session.exchange([Operation.create()], { onResult, onResultsEnd: ignore, onFailure });
 }
 

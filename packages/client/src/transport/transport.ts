@@ -108,6 +108,8 @@ export interface ClientConnection {
   onLargeAnswer?(listener: () => void): void;
   /** Sets the listener for each part, the last one included, of a message with results that arrives in several parts. */
   onAnswerPart?(listener: (messageBytes: number, arrivedBytes: number) => void): void;
+  /** Calls back once the node has read all batches so far, or their stream has ended, but not from within this method. */
+  pingBehindBatches?(onEnd: (isAnswered: boolean) => void): void;
   /** The client calls this only at an address that may be a proxy. Without it, the client never replaces a silent stream. */
   pingStream?(): StreamPing;
   /** Gives up each later attempt to connect after this time. Through a proxy, the next attempt may reach another node. */

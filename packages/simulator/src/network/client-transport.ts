@@ -31,6 +31,7 @@ export function createClientTransport(host: string, ports: ClientTransportPorts)
         exchange: sessionBatches(ways),
         onDisconnect: (listener: () => void) => (connection.onDisconnect = listener),
         onAnswerPart: (listener: Connection['onAnswerPart']) => (connection.onAnswerPart = listener),
+        pingBehindBatches: (onEnd: (isAnswered: boolean) => void) => pingBehindBatches(connection, onEnd),
         close: () => connection.close(),
       };
       for (const [service, key] of [
@@ -51,6 +52,19 @@ export function createClientTransport(host: string, ports: ClientTransportPorts)
       return calls as unknown as ClientConnection;
     },
   };
+}
+
+/** A check stands in for the empty operation, which the simulator's observers could not name. */
+function pingBehindBatches(connection: Connection, onEnd: (isAnswered: boolean) => void): void {
+  connection.call({
+    method: pathOf('cluster', 'check'),
+    request: new Uint8Array(),
+    metadata: new Map(),
+    followsBatches: true,
+    onReply: () => onEnd(true),
+    onEnd: () => undefined,
+    onFailure: () => onEnd(false),
+  });
 }
 
 interface SimulatedCall extends Ways {

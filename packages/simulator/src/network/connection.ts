@@ -390,7 +390,7 @@ export class Connection {
 }
 
 function isBatch({ outgoing }: RunningCall): boolean {
-  return outgoing.method === sessionPath;
+  return outgoing.followsBatches ?? outgoing.method === sessionPath;
 }
 
 function hasUpdates({ outgoing }: RunningCall): boolean {

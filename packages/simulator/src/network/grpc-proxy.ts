@@ -36,7 +36,7 @@ function connectProxy(nodes: readonly ClientConnection[]): ClientConnection {
   const currentStream = (): Stream => (stream?.isOpen === true ? stream : (stream = new Stream(nextNode())));
   const forward = (name: string) => (request: unknown, options: CallOptions) =>
     (nextNode()[name as 'status'] as (...args: unknown[]) => unknown)(request, options);
-  const names = Object.keys(nodes[0]!).filter((name) => !name.startsWith('on'));
+  const names = Object.keys(nodes[0]!).filter((name) => !/^(on|ping)/.test(name));
   return {
     ...(Object.fromEntries(names.map((name) => [name, forward(name)])) as unknown as ClientConnection),
     exchange: (operations, sink) => currentStream().exchange(operations, sink),

@@ -7,6 +7,8 @@ export interface OutgoingCall {
   readonly metadata: ReadonlyMap<string, string>;
   /** Whether the call is a session batch that contains an update. */
   readonly hasUpdates?: boolean;
+  /** Whether the call travels in order with the session's batches, although it is none. */
+  readonly followsBatches?: boolean;
   onReply(response: Uint8Array): void;
   onEnd(): void;
   onFailure(failure: CallFailure): void;

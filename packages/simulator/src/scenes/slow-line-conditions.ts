@@ -23,6 +23,7 @@ export const slowLineConditions: Readonly<Record<string, Condition>> = {
   'slow-get-many': bulk({ mbits: 10, bytes: 20_000, count: 600 }, getAll),
   'slow-get-many-500kb': bulk({ mbits: 20, bytes: 500_000, count: 40 }, getAll),
   'slow-put-many': bulk({ mbits: 10, bytes: 20_000, count: 600 }, putAll),
+  'slow-put-many-900b': bulk({ mbits: 5, bytes: 900, count: 4_000 }, putAll),
   'slow-put-many-100kb': bulk({ mbits: 5, bytes: 100_000, count: 100 }, putAll),
   // The first attempt comes too late, so the value is sent twice.
   'slow-put': { variants: ['lan'], figuresMax: { 'large-put ms': 1_250 }, begin: upload },
