@@ -30,5 +30,8 @@ export const sideCheckMs = 100;
 /** A window that a slow line has narrowed doubles about once in this time while its answers are late, since a slow disk may be the cause. */
 export const narrowGrowthMs = 8_000;
 
+/** An unused window stays narrow for this long, since the other nodes may have the turn meanwhile. */
+export const narrowKeptMs = 30_000;
+
 /** No slow line gets a wider bound than the largest value. */
 export const transferWindowMsMax = (valueBytesMax / valueBytesPerWindow) * timestampWindowMs;

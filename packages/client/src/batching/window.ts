@@ -21,7 +21,7 @@ import {
   windowFirst,
   windowMax,
 } from '../limits.js';
-import { narrowGrowthMs } from '../slow-line-limits.js';
+import { narrowGrowthMs, narrowKeptMs } from '../slow-line-limits.js';
 import type { SystemPorts } from '../ports.js';
 import { type Placed, WaitingLine } from './waiting-line.js';
 
@@ -118,7 +118,7 @@ export class Window {
       return false;
     }
     // What the node could do some time ago says nothing about the next burst.
-    if (this.#cost === 0 && nowMs - this.#heardAtMs > congestedMs) {
+    if (this.#cost === 0 && nowMs - this.#heardAtMs > (this.isNarrow ? narrowKeptMs : congestedMs)) {
       this.#size = windowFirst;
       this.#pauseMs = this.#targetMs = 0;
     }
@@ -208,7 +208,8 @@ export class Window {
   #grow(operation: Windowed, nowMs: number): void {
     if (this.waiting === 0 && this.#size >= windowFirst) return;
     const gain = Math.min(1, this.#gain(nowMs - operation.sentAtMs, nowMs));
-    this.#size = Math.min(windowMax, this.#size + provenCost(operation) * gain);
+    const cost = this.isNarrow ? Math.min(this.#size, provenCost(operation)) : provenCost(operation);
+    this.#size = Math.min(windowMax, this.#size + cost * gain);
     if (this.#size >= windowFirst) this.#targetMs = 0;
   }
 
