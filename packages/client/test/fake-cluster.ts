@@ -125,6 +125,7 @@ export function createFakeCluster(seed = 1): FakeCluster {
       sendPart(...part) {
         for (const [at, listener] of partListeners) if (at === endpoint) listener(...part);
       },
+      uploadMs: 0,
       skewMs: 0,
       shows,
       stores,
@@ -365,6 +366,7 @@ export function createFakeCluster(seed = 1): FakeCluster {
       },
       onDisconnect: (listener) => void disconnectListeners.push([endpoint, listener]),
       onAnswerPart: (listener) => void partListeners.push([endpoint, listener]),
+      pingBehindBatches: (onEnd) => void sleep(node(endpoint).uploadMs).then(() => onEnd(true)),
       close: () => void closed.push(endpoint),
     };
   }

@@ -64,6 +64,8 @@ export interface FakeNode {
   disconnect(): void;
   /** Tells all clients that a part of an answer has arrived. */
   sendPart(messageBytes: number, arrivedBytes: number): void;
+  /** How long a ping takes that travels behind the batches. */
+  uploadMs: number;
   /** How far its clock is off, in milliseconds. */
   skewMs: number;
   /** Overrides the node's answer to a replica read. By default it answers from the shared map, under its own member number. */

@@ -3,7 +3,7 @@ import { KvError } from '@kv/errors';
 import type { GetRequest, PutRequest } from '@kv/proto';
 
 import type { KvClientOptions } from '../src/index.js';
-import { routed } from './routed-client.js';
+import { members, routed } from './routed-client.js';
 
 const mebibyte = 2 ** 20;
 const tooLate = new KvError('timeout', 'too late', { outcome: 'not-applied' });
@@ -107,4 +107,23 @@ describe('the bound of a put that is sent again (rule 11)', () => {
       message: expect.stringMatching(/the line to the nodes is slow: \d+ bytes took 4000 ms/),
     });
   });
+});
+
+it.each([
+  ['are all sent if they wait for a slow disk', 0, false],
+  ['stay in their windows while they wait for a slow line', 1_000, true],
+])('late puts of 20 kB %s', async (_, uploadMs, areHeld) => {
+  const { cluster, client } = await routed({ coordinating: false });
+  for (const member of members) cluster.node(member).uploadMs = uploadMs;
+  await cluster.timers.advanceAsync(10);
+  cluster.faults.put.push(...Array.from({ length: 100 }, () => ({ slowMs: 1_000 })));
+  const puts = Array.from({ length: 100 }, (_, index) => client.put(`k${index}`, 'v'.repeat(20_000)));
+  await cluster.timers.advanceAsync(900);
+  const sent = members.map(
+    (member) =>
+      cluster.calls.filter(({ endpoint, method }) => endpoint === member && method === 'put').length,
+  );
+  if (areHeld) expect(Math.max(...sent)).toBe(13);
+  else expect(cluster.writesTogetherMax).toBe(100);
+  await cluster.settle(Promise.all(puts));
 });
