@@ -125,5 +125,5 @@ it.each([
   );
   if (areHeld) expect(Math.max(...sent)).toBe(13);
   else expect(cluster.writesTogetherMax).toBe(100);
-  await cluster.settle(Promise.all(puts));
+  await cluster.settle(Promise.allSettled(puts));
 });
