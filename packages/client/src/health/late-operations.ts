@@ -31,7 +31,8 @@ export function checkLateNodes(
   for (const contact of contacts) void checks.check(contact, { probe: true });
   for (const operation of late) {
     const contact = operation.contact!;
-    if (mayBeUploading(operation, nowMs))
+    const holdsUpOthers = (operation.window?.waiting ?? 0) > 0;
+    if (holdsUpOthers && mayBeUploading(operation, nowMs))
       contact.queue.confirm((askedAtMs) => checks.onAnswer(contact, askedAtMs));
   }
   const isSudden = late[0]?.isUnderLoad === false && nowMs - late[0].beganAtMs < warningMsMax;

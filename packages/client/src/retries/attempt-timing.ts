@@ -54,8 +54,9 @@ export function isDelayExcused(operation: AttemptState, nowMs: number): boolean 
 
 /** Returns whether a write may not have reached its node yet, because it and those beside it fill a slow line. */
 export function mayBeUploading(operation: AttemptState, nowMs: number): boolean {
-  const { isWrite, contact, window, bytes, sentAtMs } = operation;
-  if (!isWrite || !fillsLine(operation, nowMs) || !contact!.queue.isUnconfirmed(sentAtMs)) return false;
+  const { isWrite, contact, window, bytes, sentAtMs, ports } = operation;
+  if (!isWrite || ports.overload.wasRefusedLately(nowMs)) return false;
+  if (!fillsLine(operation, nowMs) || !contact!.queue.isUnconfirmed(sentAtMs)) return false;
   return nowMs - sentAtMs < (window?.bytes ?? bytes) / slowestLineBytesPerMs;
 }
 

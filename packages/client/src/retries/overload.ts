@@ -87,7 +87,7 @@ export class Overload {
     const { state, bytes, sentAtMs } = operation;
     if (state !== 'at-coordinator' || !hasMissedItsBound(error)) return false;
     if (bytes < lateRequestBytesMin && !fillsLine(operation, nowMs)) return false;
-    if (nowMs - sentAtMs < timestampWindowMs || nowMs - this.#refusedAtMs < congestedMs) return false;
+    if (nowMs - sentAtMs < timestampWindowMs || this.wasRefusedLately(nowMs)) return false;
     return this.loopDelayMs(operation, nowMs) < (nowMs - operation.calledAtMs) / 2;
   }
 
@@ -103,6 +103,11 @@ export class Overload {
   /** Returns whether the cluster has given a sign of load since shortly before this time. */
   wasSeenLately(atMs: number): boolean {
     return atMs - this.#seenAtMs < congestedMs;
+  }
+
+  /** A refusal shows that load causes the delays, and not the line. */
+  wasRefusedLately(nowMs: number): boolean {
+    return nowMs - this.#refusedAtMs < congestedMs;
   }
 
   /** Returns a remark for the message of a failure that load may have caused, or an empty string. */
