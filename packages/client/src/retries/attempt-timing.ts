@@ -62,9 +62,17 @@ export function mayBeUploading(operation: AttemptState, nowMs: number): boolean 
 
 /** Returns whether the bytes in flight may explain the attempt's delay. On a long line a short delay may only be TCP's slow start. */
 export function fillsLine(
-  { contact, window, bytes, sentAtMs }: Pick<AttemptState, 'contact' | 'window' | 'bytes' | 'sentAtMs'>,
+  {
+    contact,
+    window,
+    bytes,
+    bounds,
+    sentAtMs,
+  }: Pick<AttemptState, 'contact' | 'window' | 'bytes' | 'bounds' | 'sentAtMs'>,
   nowMs: number,
 ): boolean {
+  // The reads of `transaction` and `update` already pace their writes (protocol rule 65).
+  if (bounds.stage !== undefined) return false;
   if (window?.isNarrow === true) return true;
   const slowStartMs = slowStartRoundTrips * (contact!.member.roundTrip.allowanceMs / 2);
   const isStarting = slowStartMs > timestampWindowMs && nowMs - sentAtMs < slowStartMs;
