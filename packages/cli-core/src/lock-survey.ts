@@ -1,4 +1,4 @@
-import type { ClusterDescription } from '@kv/client';
+import type { ClusterDescription, ClusterMember } from '@kv/client';
 import { askMembers } from '@kv/doctor';
 import { hashKey, partitionOfHash } from '@kv/storage';
 
@@ -9,55 +9,103 @@ interface SurveyContext {
   readonly signal: AbortSignal;
 }
 
-/** A survey counts for this long after it began. So this is the most by which it can be older than a read of the key. */
-const surveyAgeMsMax = 250;
+/** What one member has said about its partitions. */
+interface Report {
+  readonly askedAtMs: number;
+  readonly locked: ReadonlySet<number>;
+  /** These partitions may lack records, so they may lack a lock too. */
+  readonly damaged: ReadonlySet<number>;
+}
+
+/** A report counts for this long after it was asked for. So this is the most by which it can be older than a read of the key. */
+const reportAgeMsMax = 250;
 const surveyIntervalMs = 100;
 
-/** The members are listed anew after this time. A survey that failed is not repeated sooner. */
+/** The members are listed anew after this time, and a list counts for twice as long. A member that fails is not asked again sooner. */
 const describeIntervalMs = 2_000;
 
 /** Reading this many keys takes less time than connecting to all members. */
-const keysBeforeSurvey = 4_096;
+const keysBeforeSurveyDefault = 4_096;
 
 /**
- * Keeps asking all members which partitions have locks, so that an import need not read the keys of the others. Without a recent answer
- * from every member, any key may be a lock.
+ * Keeps asking each member which partitions have locks, so that an import need not read the keys of the others. A held lock lies on a majority of
+ * its owners, so recent reports of a majority rule it out, as a read would. No member waits for another, since one may be frozen.
  */
 export class LockSurvey {
   readonly #context: SurveyContext;
-  #described: { readonly cluster: ClusterDescription; readonly atMs: number } | undefined;
-  #found = { atMs: -Infinity, partitions: 1, locked: new Set<number>() };
-  #nextAtMs = 0;
-  #keys = 0;
+  #keysBeforeSurvey: number;
+  #described: { readonly cluster: ClusterDescription; readonly askedAtMs: number } | undefined;
+  #describeAtMs = 0;
+  #surveyAtMs = 0;
+  /** Both maps go by the members' numbers. A member that has not answered yet is not asked again. */
+  readonly #reports = new Map<number, Report>();
+  readonly #askAtMs = new Map<number, number>();
 
-  constructor(context: SurveyContext) {
+  constructor(context: SurveyContext, keysBeforeSurvey = keysBeforeSurveyDefault) {
     this.#context = context;
+    this.#keysBeforeSurvey = keysBeforeSurvey;
   }
 
   mayBeLock(key: Uint8Array, nowMs: number): boolean {
-    this.#keys += 1;
-    if (this.#keys > keysBeforeSurvey && nowMs >= this.#nextAtMs) void this.#renew(nowMs);
-    const { atMs, partitions, locked } = this.#found;
-    if (Math.abs(nowMs - atMs) > surveyAgeMsMax) return true;
-    return locked.size > 0 && locked.has(partitionOfHash(hashKey(key), partitions));
+    if (this.#keysBeforeSurvey > 0) this.#keysBeforeSurvey -= 1;
+    else if (nowMs >= this.#surveyAtMs) this.#survey(nowMs);
+    if (!isRecent(this.#described, nowMs, 2 * describeIntervalMs)) return true;
+    const { partitions, nextPartitions } = this.#described.cluster;
+    const partition = partitionOfHash(hashKey(key), partitions.length);
+    if (!this.#ruleOutLock(partitions[partition]!, partition, nowMs)) return true;
+    // A change of members may have ended since it was described.
+    return nextPartitions !== undefined && !this.#ruleOutLock(nextPartitions[partition]!, partition, nowMs);
   }
 
-  async #renew(atMs: number): Promise<void> {
-    this.#nextAtMs = Infinity;
-    const isComplete = await this.#survey(atMs).catch(() => false);
-    this.#nextAtMs = atMs + (isComplete ? surveyIntervalMs : describeIntervalMs);
-  }
-
-  async #survey(atMs: number): Promise<boolean> {
-    if (this.#described === undefined || atMs - this.#described.atMs >= describeIntervalMs)
-      this.#described = { cluster: await this.#context.client.describe(), atMs };
-    const { cluster } = this.#described;
-    const locked = new Set<number>();
-    for (const answer of await askMembers(cluster, [], this.#context)) {
-      if ('error' in answer || answer.status.locks === undefined) return false;
-      for (const partition of answer.status.locks.partitions) locked.add(partition);
+  #ruleOutLock(owners: readonly number[], partition: number, nowMs: number): boolean {
+    let witnesses = 0;
+    for (const owner of owners) {
+      const report = this.#reports.get(owner);
+      if (!isRecent(report, nowMs, reportAgeMsMax)) continue;
+      if (report.locked.has(partition)) return false;
+      if (!report.damaged.has(partition)) witnesses += 1;
     }
-    this.#found = { atMs, partitions: cluster.partitions.length, locked };
-    return true;
+    return 2 * witnesses > owners.length;
   }
+
+  #survey(nowMs: number): void {
+    this.#surveyAtMs = nowMs + surveyIntervalMs;
+    if (nowMs >= this.#describeAtMs) void this.#describe(nowMs);
+    this.#askAll(nowMs);
+  }
+
+  async #describe(askedAtMs: number): Promise<void> {
+    this.#describeAtMs = askedAtMs + describeIntervalMs;
+    const cluster = await this.#context.client.describe().catch(() => undefined);
+    if (cluster === undefined || cluster.epoch < (this.#described?.cluster.epoch ?? 0)) return;
+    this.#described = { cluster, askedAtMs };
+    this.#askAll(askedAtMs);
+  }
+
+  #askAll(nowMs: number): void {
+    if (this.#described === undefined) return;
+    const { cluster } = this.#described;
+    for (const member of cluster.members)
+      if (nowMs >= (this.#askAtMs.get(member.number) ?? 0)) void this.#ask(member, cluster, nowMs);
+  }
+
+  async #ask(member: ClusterMember, cluster: ClusterDescription, askedAtMs: number): Promise<void> {
+    this.#askAtMs.set(member.number, Infinity);
+    const answer = (await askMembers({ ...cluster, members: [member] }, [], this.#context))[0]!;
+    const status = 'status' in answer ? answer.status : undefined;
+    const counts = status?.locks !== undefined && status.standing?.isAdmitted !== false;
+    this.#askAtMs.set(member.number, askedAtMs + (counts ? surveyIntervalMs : describeIntervalMs));
+    if (!counts) return;
+    const locked = new Set(status.locks.partitions);
+    this.#reports.set(member.number, { askedAtMs, locked, damaged: new Set(status.damagedPartitions) });
+  }
+}
+
+/** The clock may have been set back, so an answer from the future is not recent either. */
+function isRecent<Answer extends { readonly askedAtMs: number }>(
+  answer: Answer | undefined,
+  nowMs: number,
+  ageMsMax: number,
+): answer is Answer {
+  return answer !== undefined && Math.abs(nowMs - answer.askedAtMs) <= ageMsMax;
 }
