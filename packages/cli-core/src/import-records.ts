@@ -2,23 +2,12 @@ import { setMaxListeners } from 'node:events';
 
 import { type ConsistencyLevel, isLockEntry } from '@kv/client';
 import { hasCode, isKvError, KvError } from '@kv/errors';
+import { hashKey } from '@kv/storage';
 
-import { createInFlight } from './in-flight.js';
+import { createInFlight, type Flight } from './in-flight.js';
 import type { LockSurvey } from './lock-survey.js';
-import type { ImportClient, ImportIo } from './ports.js';
-
-/** The record in one line of NDJSON. */
-export interface RecordLine {
-  readonly key: Uint8Array;
-  /** The value is undefined if the key was deleted. */
-  readonly value: Uint8Array | undefined;
-  /** The expiry in Unix milliseconds, or undefined if the value never expires. */
-  readonly expiresAtMs: number | undefined;
-  /** The names of the line's fields that an import does not know. */
-  readonly ignoredFields?: readonly string[];
-}
-
-export type StoredRecord = RecordLine & { readonly value: Uint8Array };
+import type { ImportClient, ImportIo, RecordLine } from './ports.js';
+import { createGroups } from './record-groups.js';
 
 export interface ImportCounts {
   imported: number;
@@ -71,6 +60,11 @@ interface WritePorts {
   readonly locks: LockSurvey | undefined;
 }
 
+interface Write<Place> extends Flight {
+  readonly record: RecordLine;
+  readonly place: Place;
+}
+
 /** `held` means that the record was skipped, because its key is a lock that somebody holds. */
 type Outcome = 'imported' | 'skipped' | 'held' | 'present';
 
@@ -86,9 +80,20 @@ export async function importRecords<Place>(
   counts: ImportCounts,
   ports: ImportPorts<Place>,
 ): Promise<void> {
-  const { client, signal } = ports;
-  const inFlight = createInFlight(ports.concurrency, client);
+  const { client, io, signal } = ports;
   const cluster: Cluster = { answers: 0, isAway: false };
+  const storeAlone = (write: Write<Place>, beganAtMs: number): void =>
+    void importRecord(write, beganAtMs, counts, cluster, ports).then(() => inFlight.end(write));
+  // A record that its group has not stored goes on alone, where it is retried and reported.
+  const joinGroup = createGroups<Write<Place>>(ports, (write, isStored, beganAtMs) => {
+    if (!isStored) return storeAlone(write, beganAtMs);
+    counts.imported += 1;
+    noteAnswer(cluster);
+    inFlight.end(write);
+  });
+  const inFlight = createInFlight<Write<Place>>(ports.concurrency, client, (write) => {
+    if (!joinGroup(write)) storeAlone(write, io.nowMs());
+  });
   // Closing ends all writes at once. Giving each write the signal would be slow, because a signal searches its list of listeners.
   const endWrites = (): void => void client.close();
   signal.addEventListener('abort', endWrites);
@@ -98,7 +103,7 @@ export async function importRecords<Place>(
     await read((record, place) => {
       refuseAbsence(cluster, place, ports);
       const bytes = record.key.length + (record.value?.length ?? 0);
-      return inFlight.start(record.key, bytes, () => importRecord(place, record, counts, cluster, ports));
+      return inFlight.start({ record, place, bytes, hash: hashKey(record.key) | 0 });
     });
   } finally {
     await inFlight.drained();
@@ -113,6 +118,11 @@ interface Cluster {
   answers: number;
   /** Whether a record was retried until its deadline while the cluster answered no other record either. */
   isAway: boolean;
+}
+
+function noteAnswer(cluster: Cluster): void {
+  cluster.answers += 1;
+  cluster.isAway = false;
 }
 
 /**
@@ -132,19 +142,18 @@ function refuseAbsence<Place>(
 }
 
 async function importRecord<Place>(
-  place: Place,
-  record: RecordLine,
+  { record, place }: Write<Place>,
+  beganAtMs: number,
   counts: ImportCounts,
   cluster: Cluster,
   ports: ImportPorts<Place>,
 ): Promise<void> {
   const answersBefore = cluster.answers;
   try {
-    const outcome = await stored(record, ports);
+    const outcome = await stored(record, beganAtMs + ports.deadlineMs, ports);
     const name = outcome === 'held' ? 'skipped' : outcome;
     counts[name] = (counts[name] ?? 0) + 1;
-    cluster.answers += 1;
-    cluster.isAway = false;
+    noteAnswer(cluster);
     if (outcome === 'held') await ports.onHeld(place).catch(() => undefined);
   } catch (error) {
     if (ports.signal.aborted) return; // The interruption is reported once, not for each record.
@@ -159,11 +168,10 @@ async function importRecord<Place>(
  * Retries the write until it succeeds, fails for good, or its deadline passes. Repeating it is safe, because key and value stay the
  * same.
  */
-async function stored(record: RecordLine, ports: WritePorts): Promise<Outcome> {
-  const { client, io, signal, deadlineMs, locks } = ports;
+async function stored(record: RecordLine, endsAtMs: number, ports: WritePorts): Promise<Outcome> {
+  const { client, io, signal, locks } = ports;
   const { key, value, expiresAtMs } = record;
   if (isLockEntry(record)) return 'skipped';
-  const endsAtMs = io.nowMs() + deadlineMs;
   for (let pauseMs = pauseMsFirst; ; pauseMs = Math.min(pauseMsMax, pauseMs * 2)) {
     const nowMs = io.nowMs();
     if ((expiresAtMs ?? Infinity) <= nowMs) return 'skipped';

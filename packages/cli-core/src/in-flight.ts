@@ -1,11 +1,17 @@
-import { hashKey } from '@kv/storage';
-
 import type { ImportClient } from './ports.js';
 
+export interface Flight {
+  /** The hash of the key. */
+  readonly hash: number;
+  readonly bytes: number;
+}
+
 /** Limits the writes in flight by number, by bytes and by the client's back pressure, and runs the writes of one key in their order. */
-export interface InFlight {
-  /** Returns a promise if the write cannot begin at once. Wait for that before you start another. The write must not reject. */
-  start(key: Uint8Array, bytes: number, write: () => Promise<void>): Promise<void> | undefined;
+export interface InFlight<Write> {
+  /** Returns a promise if the write cannot begin at once. Wait for that before you start another. */
+  start(write: Write): Promise<void> | undefined;
+  /** Call this once for each write that has begun, when it is over. */
+  end(write: Write): void;
   /** Resolves once all writes have ended. */
   drained(): Promise<void>;
 }
@@ -13,7 +19,11 @@ export interface InFlight {
 /** No write begins while this many bytes are in flight. With the largest value on top, that is below the 24 MiB that a node takes from one connection. */
 const bytesMax = 8 * 1024 * 1024;
 
-export function createInFlight(max: number, client: Pick<ImportClient, 'needsDrain' | 'drained'>): InFlight {
+export function createInFlight<Write extends Flight>(
+  max: number,
+  client: Pick<ImportClient, 'needsDrain' | 'drained'>,
+  run: (write: Write) => void,
+): InFlight<Write> {
   const hashes = new Set<number>();
   let bytesInFlight = 0;
   let wake: (() => void) | undefined;
@@ -33,24 +43,24 @@ export function createInFlight(max: number, client: Pick<ImportClient, 'needsDra
     if (client.needsDrain === true) await client.drained?.();
   }
 
-  function begin(hash: number, bytes: number, write: () => Promise<void>): void {
-    hashes.add(hash);
-    bytesInFlight += bytes;
-    void write().then(() => {
+  function begin(write: Write): void {
+    hashes.add(write.hash);
+    bytesInFlight += write.bytes;
+    run(write);
+  }
+
+  return {
+    start(write) {
+      if (isBlocked(write.hash) || client.needsDrain === true)
+        return room(write.hash).then(() => begin(write));
+      begin(write);
+      return undefined;
+    },
+    end({ hash, bytes }) {
       hashes.delete(hash);
       bytesInFlight -= bytes;
       wake?.();
       wake = undefined;
-    });
-  }
-
-  return {
-    start(key, bytes, write) {
-      const hash = hashKey(key) | 0;
-      if (isBlocked(hash) || client.needsDrain === true)
-        return room(hash).then(() => begin(hash, bytes, write));
-      begin(hash, bytes, write);
-      return undefined;
     },
     async drained() {
       while (hashes.size > 0) await nextEnd();

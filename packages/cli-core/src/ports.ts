@@ -4,6 +4,19 @@ import type { KvClient, KvClientOptions } from '@kv/client';
 
 type BinaryClient = KvClient<'binary', 'binary'>;
 
+/** The record in one line of NDJSON. */
+export interface RecordLine {
+  readonly key: Uint8Array;
+  /** The value is undefined if the key was deleted. */
+  readonly value: Uint8Array | undefined;
+  /** The expiry in Unix milliseconds, or undefined if the value never expires. */
+  readonly expiresAtMs: number | undefined;
+  /** The names of the line's fields that an import does not know. */
+  readonly ignoredFields?: readonly string[];
+}
+
+export type StoredRecord = RecordLine & { readonly value: Uint8Array };
+
 /** The methods of the client that an import uses. Keys and values are bytes. */
 export type ImportClient = Pick<
   BinaryClient,
