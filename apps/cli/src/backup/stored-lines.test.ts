@@ -27,7 +27,9 @@ it('reads any keys and values as they were written', () => {
           : recordFields({ key, value, expiresAtMs }),
       );
       const file = Buffer.from(lines.map((line) => `${JSON.stringify(line)}\n`).join(''));
-      const read = [...linesBackwards(file)].map((line) => line.mark() ?? line.record(line.key()));
+      const read = [...linesBackwards(file)].map(
+        (line) => line.mark() ?? { ...line.record(), key: line.key() },
+      );
       expect(read.reverse()).toEqual(
         records.map((each) => ({ ...each, expiresAtMs: each.value && each.expiresAtMs })),
       );

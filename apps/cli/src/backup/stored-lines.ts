@@ -3,6 +3,7 @@
  * later ones, and most texts have no escapes. So a line is parsed as JSON only where that is needed, which halves the cost of reading.
  */
 import { parseBytes, type RecordLine } from '../record-line.js';
+import { UsualLineReader } from '../records/usual-line.js';
 import type { Mark } from './files.js';
 
 const lineFeed = 0x0a;
@@ -10,8 +11,9 @@ const quote = 0x22;
 const backslash = 0x5c;
 const markStart = Buffer.from('{"atMs":');
 const keyStart = Buffer.from('{"key":"');
-const valueStart = Buffer.from('","value":"');
 const tombstoneEnd = Buffer.from('"tombstone":true}');
+
+const reader = new UsualLineReader();
 
 export class StoredLine {
   readonly #text: Buffer;
@@ -31,7 +33,7 @@ export class StoredLine {
   }
 
   key(): Uint8Array {
-    return this.#plainText(keyStart, this.start) ?? parseBytes('key', this.#fields());
+    return this.#plainKey() ?? parseBytes('key', this.#fields());
   }
 
   isTombstone(): boolean {
@@ -39,12 +41,11 @@ export class StoredLine {
   }
 
   /** The record of a key that is gone has no value. */
-  record(key: Uint8Array): RecordLine {
-    const value = this.#plainText(valueStart, this.start + keyStart.length + key.length);
-    // Only the closing quote and brace follow the value of a line without an expiry.
-    if (value?.length === this.#end - this.start - keyStart.length - key.length - valueStart.length - 2)
-      return { key, value, expiresAtMs: undefined };
+  record(): RecordLine {
+    const usual = reader.read(this.#text, this.start, this.#end);
+    if (usual !== undefined) return usual;
     const fields = this.#fields();
+    const key = parseBytes('key', fields);
     if (fields['tombstone'] === true) return { key, value: undefined, expiresAtMs: undefined };
     return {
       key,
@@ -63,11 +64,11 @@ export class StoredLine {
     return true;
   }
 
-  /** Returns the string that follows the opening at this offset, unless it has an escape. */
-  #plainText(opening: Buffer, at: number): Buffer | undefined {
-    if (!this.#has(opening, at)) return undefined;
+  /** Returns the key, unless it has an escape or is in base64. */
+  #plainKey(): Buffer | undefined {
+    if (!this.#has(keyStart, this.start)) return undefined;
     const text = this.#text;
-    const start = at + opening.length;
+    const start = this.start + keyStart.length;
     let end = start;
     while (text[end] !== quote && text[end] !== backslash) end += 1;
     return text[end] === quote ? text.subarray(start, end) : undefined;

@@ -1,3 +1,5 @@
+import type { RecordLine } from '../record-line.js';
+
 /** One line of input, without its line ending. */
 export interface Line {
   /** Lines are numbered from 1. */
@@ -6,6 +8,8 @@ export interface Line {
   readonly bytes: Uint8Array | undefined;
   /** Set if the input ends within this line. */
   readonly isCut?: true;
+  /** Set if the line is a usual one of an export, which needs no further parsing. */
+  readonly record?: RecordLine;
 }
 
 const lineFeed = 0x0a;

@@ -45,7 +45,7 @@ export async function parseRecords(
       signal.throwIfAborted();
       let record: RecordLine;
       try {
-        record = recordOf(line, nowMs());
+        record = recordOf(line, nowMs);
       } catch (error) {
         await onInvalid(error, line);
         invalid += 1;
@@ -72,9 +72,9 @@ function ignoredFieldWarning(name: string): string {
 }
 
 /** Parses a line. It also applies the client's limits, because a dry run has no client. */
-function recordOf({ bytes }: Line, nowMs: number): RecordLine {
+function recordOf({ bytes, record: usual }: Line, nowMs: () => number): RecordLine {
   if (bytes === undefined) throw new KvError('invalid-argument', `longer than ${lineBytesMax} bytes`);
-  const record = parseRecordLine(bytes, nowMs);
+  const record = usual ?? parseRecordLine(bytes, nowMs());
   if (record.key.length === 0) throw new KvError('invalid-argument', 'the key is empty');
   refuseLonger('key', record.key, keyBytesMax);
   if (record.value !== undefined) refuseLonger('value', record.value, valueBytesMax);

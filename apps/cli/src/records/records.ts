@@ -1,6 +1,7 @@
 import { close, JsonObjects, open } from './json-objects.js';
 import { type Line, readLines } from './lines.js';
 import { peek } from './peek.js';
+import { UsualLineReader } from './usual-line.js';
 import { utf8Of } from './utf8.js';
 
 /**
@@ -36,8 +37,12 @@ export async function* readRecords(
 }
 
 function* objectsOfEach(lines: readonly Line[], bytesMax: number): Generator<Line, void, undefined> {
+  const reader = new UsualLineReader();
   for (const line of lines) {
-    if (isOneObject(line)) yield line;
+    const { number, bytes } = line;
+    const record = bytes && reader.read(bytes);
+    if (record !== undefined) yield { number, bytes, record };
+    else if (isOneObject(line)) yield line;
     else yield* objectsOf(line, bytesMax);
   }
 }
