@@ -106,3 +106,12 @@ export function wholeNumber({ min, max = Number.MAX_SAFE_INTEGER }: { min: numbe
 }
 
 export const base64Option = ['--base64', 'KEY and VALUE are given, and printed, as base64'] as const;
+
+export const progressOption = [
+  '--progress',
+  'without a terminal, print the progress every ten seconds',
+] as const;
+
+export interface ProgressOptions {
+  readonly progress?: boolean;
+}

@@ -14,13 +14,16 @@ import {
   type ActOffline,
   type CommandContext,
   type OfflineContext,
+  progressOption,
   wholeNumber,
 } from './command.js';
 import { restore, restoreDry, type RestoreOptions } from './backup/restore.js';
-import { messageOf, sentenceOf, UnreadableInputError, UsageError } from './errors.js';
+import { messageOf, UnreadableInputError, UsageError } from './errors.js';
 import { type ExitCode, exitCodes } from './exit-code.js';
 import { redisAdvice } from './records/archives.js';
 import { checkRecords, type CheckCounts, linesChecked } from './records/check-records.js';
+import { FailureLines } from './records/failure-lines.js';
+import { warnOfMemory } from './records/memory-warnings.js';
 import { parseRecords } from './records/parse-records.js';
 import { withPass } from './records/pass.js';
 import {
@@ -31,6 +34,7 @@ import {
   prefixOf,
   type PrefixOptions,
 } from './records/prefix.js';
+import { SizeSample } from './records/size-sample.js';
 import { type Source, withSource } from './records/source.js';
 
 interface ImportOptions extends PrefixOptions, RestoreOptions {
@@ -72,6 +76,7 @@ export function addImportCommand(program: Command, act: Act, actOffline: ActOffl
     )
     .option('--consistent', 'restore the last export up to that time, which has every transaction whole')
     .option('--dry-run', 'only check the input; needs no cluster')
+    .option(...progressOption)
     .option(
       '--concurrency <N>',
       'the most writes in flight; fewer are used while the cluster is slow',
@@ -142,7 +147,7 @@ async function runImport(context: CommandContext<ImportOptions>, path?: string):
   return withSource(context, { path, spoolsGzip: true }, async (source) => {
     const counts = countsFor({ imported: 0, failed: 0, invalid: 0, skipped: 0 }, { ...options, prefix });
     try {
-      if (source.again !== undefined) await checkFirst(source, counts, context);
+      if (source.again !== undefined) await checkFirst(source, counts, { ...context, prefix });
       await store(source, counts, { ...context, prefix });
     } finally {
       // The counts are printed also after an interruption or an unreadable input, since some records may be stored.
@@ -158,11 +163,14 @@ async function runImport(context: CommandContext<ImportOptions>, path?: string):
   });
 }
 
-/** Checks the whole input before the first write, and throws if nothing may be written. */
-async function checkFirst(source: Source, counts: Counts, context: OfflineContext): Promise<void> {
+type Context = CommandContext<ImportOptions> & { readonly prefix: Uint8Array | undefined };
+
+/** Checks the whole input before the first write. It throws if nothing may be written, and warns if the input will not fit. */
+async function checkFirst(source: Source, counts: Counts, context: Context): Promise<void> {
   const checked: CheckCounts = { valid: 0, expired: 0, locks: 0, invalid: 0, excluded: 0 };
+  const sizes = new SizeSample();
   try {
-    await checkRecords(source, checked, context);
+    await checkRecords(source, checked, context, sizes);
     // Only gzip is refused for an invalid line, because scripts rely on the valid lines of plain text being stored.
     if (source.isGzip && checked.invalid > 0)
       throw new UnreadableInputError('the gzip data holds invalid lines');
@@ -172,15 +180,18 @@ async function checkFirst(source: Source, counts: Counts, context: OfflineContex
   } finally {
     counts.invalid = checked.invalid;
   }
+  await warnOfMemory(sizes, context);
 }
 
-function store(
-  source: Source,
-  counts: Counts,
-  context: CommandContext<ImportOptions> & { readonly prefix: Uint8Array | undefined },
-): Promise<void> {
+function store(source: Source, counts: Counts, context: Context): Promise<void> {
   const { client, io, options, global, signal, prefix } = context;
-  const pass = { ...source, chunks: source.again ?? source.chunks, describe: () => textOfCounts(counts) };
+  const pass = {
+    ...source,
+    chunks: source.again ?? source.chunks,
+    phase: 'importing',
+    describe: () => textOfCounts(counts),
+  };
+  const failures = new FailureLines(context);
   // The check has reported and counted its invalid lines. Any further ones come from a file that has changed since.
   let reported = counts.invalid;
   return withPass(context, pass, (text, report) => {
@@ -212,7 +223,7 @@ function store(
       locks: source.again && new LockSurvey(context),
       nameOf: (number) => `line ${number}`,
       onHeld: (number) => report(`line ${number}: skipped: its key is a lock that somebody holds`),
-      onFailed: (error, number) => report(`line ${number}: failed: ${sentenceOf(error)}`),
+      onFailed: (error, number) => failures.add(`line ${number}`, error, report),
     });
-  });
+  }).finally(() => failures.printCounts());
 }

@@ -3,13 +3,12 @@ export {
   countsFor,
   type ImportCounts,
   importRecords,
-  type RecordLine,
-  type StoredRecord,
   type StoreRecord,
   textOfCounts,
 } from './import-records.js';
 export { LockSurvey } from './lock-survey.js';
-export type { ImportIo } from './ports.js';
+export type { ImportIo, RecordLine, StoredRecord } from './ports.js';
+export { memoryBytesOf } from './record-memory.js';
 export { systemImportIo } from './system-io.adapter.js';
 
 // These write to a terminal. The other commands of the CLI use them too.
@@ -17,7 +16,7 @@ export { formatBytes, messageOf } from '@kv/doctor';
 export { base64Of, printable, textOf } from './bytes.js';
 export { BrokenPipeError, sentenceOf } from './errors.js';
 export { createOutput, escapedLines, type Output } from './output.js';
-export { createProgress } from './progress.js';
+export { createProgress, type Progress } from './progress.js';
 export { formatTable } from './table.js';
 
 // This checks a command line.

@@ -4,22 +4,24 @@ import {
   createProgress,
   importRecords,
   LockSurvey,
+  type Progress,
   type StoreRecord,
   textOfCounts,
 } from '@kv/cli-core';
 
 import { kindOf } from '../records/check-records.js';
+import { FailureLines } from '../records/failure-lines.js';
+import { warnOfMemory } from '../records/memory-warnings.js';
 import { isExcluded, matchesNothing, noMatch } from '../records/prefix.js';
 import { printable } from '../bytes.js';
-import type { CommandContext, OfflineContext } from '../command.js';
-import { sentenceOf } from '../errors.js';
+import type { CommandContext, OfflineContext, ProgressOptions } from '../command.js';
 import { type ExitCode, exitCodes } from '../exit-code.js';
 import { formatTime } from '../terminal/format.js';
 import { withDestination } from './open-destination.js';
 import { openState, type StoredState } from './stored-state.js';
 import { timeMsOf } from './times.js';
 
-export interface RestoreOptions {
+export interface RestoreOptions extends ProgressOptions {
   readonly at?: string;
   readonly leadMs?: number;
   readonly consistent?: boolean;
@@ -33,12 +35,20 @@ interface Selection {
   readonly prefix: Uint8Array | undefined;
 }
 
+/** A file can hold more records than a slow line carries in many seconds, so the progress is also updated within it. */
+const recordsPerUpdate = 1_024;
+
 export function restore(context: CommandContext<RestoreOptions>, selection: Selection): Promise<ExitCode> {
-  const { client, io, options, global, signal, err } = context;
+  const { client, io, options, global, signal } = context;
   const { prefix } = selection;
   const counts = countsFor({ imported: 0, failed: 0, skipped: 0 }, { ...options, prefix });
   return withState(context, { ...selection, counts }, async (state) => {
-    const progress = createProgress(io, { err });
+    await warnOfMemory(state.sizes, context);
+    const progress = beginPhase('importing', context);
+    const failures = new FailureLines(context);
+    let done = 0;
+    const update = (): void => progress.update({ done, total: state.keys, text: textOfCounts(counts) });
+    update();
     const read = async (store: StoreRecord<Uint8Array>): Promise<void> => {
       for await (const records of state.records()) {
         for (const record of records) {
@@ -49,8 +59,10 @@ export function restore(context: CommandContext<RestoreOptions>, selection: Sele
           }
           const storing = store(record, record.key);
           if (storing !== undefined) await storing;
+          done += 1;
+          if (done % recordsPerUpdate === 0) update();
         }
-        progress.update({ text: textOfCounts(counts) });
+        update();
       }
     };
     const nameOf = (key: Uint8Array): string => `key ${printable(key)}`;
@@ -64,8 +76,11 @@ export function restore(context: CommandContext<RestoreOptions>, selection: Sele
       nameOf,
       locks: new LockSurvey(context),
       onHeld: (key) => progress.report(`${nameOf(key)}: skipped: it is a lock that somebody holds`),
-      onFailed: (error, key) => progress.report(`${nameOf(key)}: failed: ${sentenceOf(error)}`),
-    }).finally(() => progress.stop());
+      onFailed: (error, key) => failures.add(nameOf(key), error, (line) => progress.report(line)),
+    }).finally(() => {
+      progress.stop();
+      return failures.printCounts();
+    });
     return counts.failed === 0 ? exitCodes.ok : exitCodes.failed;
   });
 }
@@ -75,23 +90,44 @@ export function restoreDry(context: OfflineContext<RestoreOptions>, selection: S
   const counts = { valid: 0, expired: 0, locks: 0, ...(selection.prefix && { excluded: 0 }) };
   return withState(context, { ...selection, counts }, async (state) => {
     const nowMs = context.io.nowMs();
-    for await (const records of state.records()) {
-      for (const record of records) counts[kindOf(record, nowMs, selection.prefix)] += 1;
+    const progress = beginPhase('counting', context);
+    try {
+      for await (const records of state.records()) {
+        for (const record of records) counts[kindOf(record, nowMs, selection.prefix)] += 1;
+        progress.update({
+          done: counts.valid + counts.expired,
+          total: state.keys,
+          text: textOfCounts(counts),
+        });
+      }
+    } finally {
+      progress.stop();
     }
     return exitCodes.ok;
   });
 }
 
+function beginPhase(phase: string, { io, err, options }: OfflineContext<ProgressOptions>): Progress {
+  return createProgress(io, { err, phase, printsLines: options.progress });
+}
+
 /** Prints the time of the state before it is used, and the counts afterwards. They are printed after a failure too, since keys may be stored. */
 function withState(
-  { io, options, global, signal, out, err }: OfflineContext<RestoreOptions>,
+  context: OfflineContext<RestoreOptions>,
   { name, prefix, counts }: Selection & { readonly counts: { readonly excluded?: number } },
   use: (state: StoredState) => Promise<ExitCode>,
 ): Promise<ExitCode> {
+  const { io, options, global, signal, out, err } = context;
   const atMs = options.at === undefined ? undefined : timeMsOf(options.at, io.nowMs());
   const wanted = { atMs, leadMs: options.leadMs, isConsistent: options.consistent === true };
   return withDestination({ name, io }, async (destination) => {
-    const state = await openState({ destination, signal, prefix }, wanted, io.nowMs());
+    const opening = {
+      destination,
+      signal,
+      prefix,
+      beginPhase: (phase: string) => beginPhase(phase, context),
+    };
+    const state = await openState(opening, wanted, io.nowMs());
     const { warnings } = state;
     const time = formatTime(state.atMs);
     if (!global.json) await out.line(`state of ${time}`);

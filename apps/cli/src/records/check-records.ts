@@ -1,11 +1,12 @@
 import { isLockEntry } from '@kv/client';
 
-import type { OfflineContext } from '../command.js';
+import type { OfflineContext, ProgressOptions } from '../command.js';
 import { messageOf, UnreadableInputError } from '../errors.js';
 import type { RecordLine } from '../record-line.js';
 import { parseRecords } from './parse-records.js';
 import { withPass } from './pass.js';
 import { isExcluded } from './prefix.js';
+import type { SizeSample } from './size-sample.js';
 import type { Source } from './source.js';
 
 export interface CheckCounts {
@@ -37,24 +38,27 @@ export function linesChecked({ valid, expired, locks, invalid, excluded }: Check
 }
 
 /**
- * Reads the whole input, writes nothing, and reports each invalid line. It updates `counts` as it goes.
+ * Reads the whole input, writes nothing, and reports each invalid line. It updates `counts` and `sizes` as it goes.
  *
  * @throws UnreadableInputError if the input is cut short, is damaged, or is not a list of records
  */
 export function checkRecords(
   source: Source,
   counts: CheckCounts,
-  context: Pick<OfflineContext, 'io' | 'err' | 'signal'> & { readonly prefix?: Uint8Array | undefined },
+  context: OfflineContext<ProgressOptions> & { readonly prefix: Uint8Array | undefined },
+  sizes?: SizeSample,
 ): Promise<void> {
   const { io, signal, prefix } = context;
-  const describe = (): string => `checked ${linesChecked(counts)}`;
-  return withPass(context, { ...source, describe }, (text, report) =>
+  const describe = (): string => `${linesChecked(counts)} lines`;
+  return withPass(context, { ...source, phase: 'checking', describe }, (text, report) =>
     parseRecords(text, {
       nowMs: io.nowMs,
       signal,
       warn: report,
       onRecord(record) {
-        counts[kindOf(record, io.nowMs(), prefix)] += 1;
+        const kind = kindOf(record, io.nowMs(), prefix);
+        counts[kind] += 1;
+        if (kind === 'valid') sizes?.set(record);
       },
       async onInvalid(error, { number, isCut }) {
         counts.invalid += 1;

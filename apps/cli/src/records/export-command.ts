@@ -3,15 +3,16 @@ import { pipeline } from 'node:stream/promises';
 import { createProgress, escapedLines } from '@kv/cli-core';
 import type { Command } from 'commander';
 
-import type { Act, CommandContext } from '../command.js';
+import { type Act, type CommandContext, progressOption, type ProgressOptions } from '../command.js';
 import { messageOf, UsageError } from '../errors.js';
 import { type ExitCode, exitCodes } from '../exit-code.js';
 import { recordFields } from '../record-line.js';
 import { ExportSource } from './export-source.js';
 import { gzipped } from './gzip.js';
+import { memberStatuses } from './member-statuses.js';
 import { base64PrefixOption, prefixOf, type PrefixOptions } from './prefix.js';
 
-interface ExportOptions extends PrefixOptions {
+interface ExportOptions extends PrefixOptions, ProgressOptions {
   readonly gzip?: boolean;
   readonly consistent?: boolean;
 }
@@ -42,6 +43,7 @@ export function addExportCommand(program: Command, act: Act): void {
     .option(...base64PrefixOption)
     .option('--gzip', 'compress the output, so that kv import can tell whether the backup is complete')
     .option('--consistent', 'fail if the export cannot be a snapshot, instead of warning')
+    .option(...progressOption)
     .action(act(exportTo));
 }
 
@@ -63,12 +65,14 @@ async function exportToStream(name: 'stdout' | 'stderr', context: Context): Prom
     );
   }
   const target = name === 'stdout' ? out : err;
-  const summary = await exportRecords(context, async (chunks) => {
+  // After 2>&1 both streams lead into the backup.
+  const isShared = !isTerminal && io.isSameFile?.(io.stdout, io.stderr) === true;
+  const progress = options.progress === true && name === 'stdout' && !isShared;
+  const summary = await exportRecords({ ...context, options: { ...options, progress } }, async (chunks) => {
     for await (const chunk of chunks) await target.write(chunk);
     await target.flushed();
   });
-  // After 2>&1 both streams lead into the backup.
-  if (!isTerminal && io.isSameFile?.(io.stdout, io.stderr) === true) return exitCodes.ok;
+  if (isShared) return exitCodes.ok;
   if (name === 'stdout') {
     await err.line(`${remarkOf(summary)}\nexported ${summary.exported}`);
   } else {
@@ -108,15 +112,26 @@ async function exportToFile(path: string, context: Context): Promise<ExitCode> {
 }
 
 async function exportRecords(
-  { client, io, err, options, signal }: Context,
+  context: Context,
   write: (chunks: AsyncIterable<Uint8Array>) => Promise<void>,
 ): Promise<Summary> {
+  const { client, io, err, options, signal } = context;
   const source = new ExportSource(
     { prefix: prefixOf(options), isConsistent: options.consistent === true },
     { client, io, signal },
   );
-  const progress = createProgress(io, { err });
+  const progress = createProgress(io, { err, phase: 'exporting', printsLines: options.progress });
+  const beganAtMs = io.nowMs();
   let exported = 0;
+  let keys: number | undefined;
+  if (options.prefix === undefined && (options.progress === true || io.stderr.isTTY === true))
+    void keysOfCluster(context).then((count) => (keys = count));
+  function update(): void {
+    const rate = Math.round((1_000 * exported) / Math.max(1, io.nowMs() - beganAtMs));
+    // An export without a moment may be that of a user who can read only some keys.
+    const total = source.moment instanceof Date ? keys : undefined;
+    progress.update({ done: exported, total, text: `${exported} keys, ${rate} a second` });
+  }
   async function* chunks(): AsyncGenerator<Uint8Array, void, undefined> {
     let lines = '';
     for await (const entries of source.pages()) {
@@ -124,7 +139,7 @@ async function exportRecords(
         lines += `${JSON.stringify(recordFields(entry))}\n`;
         exported += 1;
         if (lines.length < chunkLength) continue;
-        progress.update({ text: `${exported} exported` });
+        update();
         yield Buffer.from(escapedLines(lines));
         lines = '';
       }
@@ -138,4 +153,16 @@ async function exportRecords(
   }
   if (source.moment instanceof Date) return { exported, moment: source.moment.toISOString() };
   return { exported, warning: `this export is not of one moment: ${messageOf(source.moment)}` };
+}
+
+/** Estimates the number of keys from the members that answer, each of which counts those of its partitions. */
+async function keysOfCluster(context: Context): Promise<number | undefined> {
+  let keys = 0;
+  let copies = 0;
+  for (const { status, owns } of await memberStatuses(context)) {
+    if (status.damagedPartitions.length > 0) continue;
+    keys += status.keys;
+    copies += owns.filter(Boolean).length / owns.length;
+  }
+  return copies === 0 ? undefined : keys / copies;
 }

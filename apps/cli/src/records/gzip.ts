@@ -10,9 +10,12 @@ import { type Chunks, peek } from './peek.js';
 
 const magic = Buffer.from([0x1f, 0x8b]);
 
+/** With the default buffers, reading and compressing would take turns instead of running side by side. */
+const gzipOptions = { chunkSize: 256 * 1024, highWaterMark: 1024 * 1024 };
+
 /** Compresses the chunks. If reading them fails, the output stops without a trailer. */
 export async function* gzipped(chunks: Chunks): AsyncGenerator<Uint8Array, void, undefined> {
-  const gzip = createGzip();
+  const gzip = createGzip(gzipOptions);
   // The header goes first. Otherwise an export that fails at once would leave nothing, which is a whole plain export of no records.
   gzip.flush();
   let hasBegun = false;

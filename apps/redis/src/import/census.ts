@@ -1,8 +1,6 @@
-import { formatBytes, formatTable, type StoredRecord } from '@kv/cli-core';
+import { formatBytes, formatTable, memoryBytesOf, type StoredRecord } from '@kv/cli-core';
 
-/** These follow how a node counts its memory. A test compares the result with a node's own figure. */
-const recordBytes = { fixed: 32, expiry: 8, alignment: 8 };
-const usedPerLiveByte = 1.4;
+/** A node's index takes up to this much for each key. */
 const indexBytesPerKey = 32;
 
 /** Adds up the keys of a dry run. */
@@ -18,13 +16,9 @@ export class Census {
       sums.leftOut += 1;
       return;
     }
-    const bytes = record.key.length + record.value.length;
     sums.keys += 1;
-    sums.bytes += bytes;
-    const { fixed, expiry, alignment } = recordBytes;
-    const storedBytes =
-      fixed + (record.expiresAtMs === undefined ? 0 : expiry) + Math.ceil(bytes / alignment) * alignment;
-    this.#memoryBytes += usedPerLiveByte * storedBytes + indexBytesPerKey;
+    sums.bytes += record.key.length + record.value.length;
+    this.#memoryBytes += memoryBytesOf(record) + indexBytesPerKey;
   }
 
   report(): string {
