@@ -1019,6 +1019,9 @@ importers:
       '@kv/cli':
         specifier: workspace:*
         version: link:../../apps/cli
+      '@kv/cli-core':
+        specifier: workspace:*
+        version: link:../cli-core
       fast-check:
         specifier: 'catalog:'
         version: 4.10.2

@@ -146,6 +146,7 @@ const mayImport = {
     'replication',
     'proto',
     'client',
+    'cli-core',
     'node',
     'doctor',
     'testing',

@@ -42,6 +42,8 @@ export const bugSeeds: Readonly<Record<string, Pair>> = {
   'fence-passes-intent': ['outcomes', 6],
   'filling-up-not-noticed': ['full', 49],
   'gap-means-not-applied': ['outcomes-releases', 1],
+  'group-not-abandoned': ['imports', 7],
+  'group-without-upper-bound': ['imports', 1],
   'id-is-the-version': ['transactions-races', 1],
   'image-without-pause': ['exports-races', 1],
   'intents-not-swept': ['transactions-leftovers', 118],

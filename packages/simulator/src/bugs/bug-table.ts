@@ -5,6 +5,7 @@ import type { DeliberateBug } from './deliberate-bug.js';
 import { durabilityBugs } from './durability-bugs.js';
 import { evictionBugs } from './eviction-bugs.js';
 import { exportBugs } from './export-bugs.js';
+import { importBugs } from './import-bugs.js';
 import { memberBugs } from './member-bugs.js';
 import { promiseBugs } from './promise-bugs.js';
 import { purgeBugs } from './purge-bugs.js';
@@ -44,6 +45,7 @@ export const deliberateBugs: readonly DeliberateBug[] = [
   ...exportBugs,
   ...ticketBugs,
   ...zoneBugs,
+  ...importBugs,
 ];
 
 export function bugNamed(name: string): DeliberateBug | undefined {

@@ -9,7 +9,7 @@ import type { Drift, HistoryRecorder, RecordedWrite, SerialOperation, Version } 
 import { hex, latin1, type FoundRecord } from '../disk/record-scan.js';
 import type { Machine } from '../machines/machine.js';
 import type { Answered } from '../network/rpc.js';
-import { isOfTransactions, keyUseOf } from '../plan/plan.js';
+import { importedPrefix, isOfTransactions, keyUseOf } from '../plan/plan.js';
 import type { RunCheckerName, RunViolation } from '../runner/run-violation.js';
 import { epochMs } from '../world/simulated-clock.js';
 import type { World } from '../world/world.js';
@@ -302,11 +302,12 @@ export class EvidenceCollector {
   }
 }
 
-/** The history leaves out locks, all that belongs to transactions, and the tombstones that stand for no record. */
+/** The history leaves out locks, all that belongs to transactions or imports, and the tombstones that stand for no record. */
 export function isOfHistory({ key, version }: { readonly key: string; readonly version: Version }): boolean {
   return (
     keyUseOf(key) !== 'lock' &&
     !isOfTransactions(key) &&
+    !key.startsWith(importedPrefix) &&
     key.length !== statusKeyBytes &&
     !standsForNothing(version)
   );

@@ -158,7 +158,7 @@ function createMachines(
           world,
           network,
           random: randomOf(100 + index),
-          cpu: overload && new SimulatedCpu(world),
+          cpu: overload !== undefined || cluster.hasCpus === true ? new SimulatedCpu(world) : undefined,
           // The history lacks the operations of a burst, so it must lack their records too.
           onAppended: overload === undefined ? evidence.appended : () => undefined,
           onAnswered: evidence.answered,

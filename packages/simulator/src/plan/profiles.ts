@@ -410,6 +410,18 @@ export const profiles = {
     workloads: [{ hasUpdates: true }, { hasTransactions: true }],
     staged: ['staged-avoided-alive'],
   },
+  imports: {
+    faults: { network: 3, 'process-pause': 4, 'client-pause': 4, clock: 0, staged: 0 },
+    nodes: [5, 6],
+    spares: 2,
+    operations: 300,
+    scanShare: 0,
+    safetyMs: 24_000,
+    isLocal: true,
+    hasWideSkews: true,
+    hasImports: true,
+    workloads: [{}, { staged: changes }, { hasCpus: true }, { staged: changes }],
+  },
 } as const satisfies Record<string, Profile>;
 
 export type ProfileName = keyof typeof profiles;
