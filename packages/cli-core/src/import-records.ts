@@ -60,9 +60,18 @@ interface WritePorts {
   readonly locks: LockSurvey | undefined;
 }
 
-interface Write<Place> extends Flight {
-  readonly record: RecordLine;
-  readonly place: Place;
+/** This is a class, because V8 would allocate a literal in the old generation once it has seen many of them in flight. */
+class Write<Place> implements Flight {
+  readonly hash: number;
+  readonly bytes: number;
+
+  constructor(
+    readonly record: RecordLine,
+    readonly place: Place,
+  ) {
+    this.hash = hashKey(record.key) | 0;
+    this.bytes = record.key.length + (record.value?.length ?? 0);
+  }
 }
 
 /** `held` means that the record was skipped, because its key is a lock that somebody holds. */
@@ -102,8 +111,7 @@ export async function importRecords<Place>(
   try {
     await read((record, place) => {
       refuseAbsence(cluster, place, ports);
-      const bytes = record.key.length + (record.value?.length ?? 0);
-      return inFlight.start({ record, place, bytes, hash: hashKey(record.key) | 0 });
+      return inFlight.start(new Write(record, place));
     });
   } finally {
     await inFlight.drained();

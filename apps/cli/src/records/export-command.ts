@@ -30,7 +30,7 @@ type Context = CommandContext<ExportOptions>;
  * Lines are written in chunks of about this many characters, because each write to a file or to gzip is handed to another
  * thread.
  */
-const chunkLength = 64 * 1024;
+const chunkLength = 256 * 1024;
 
 export function addExportCommand(program: Command, act: Act): void {
   program

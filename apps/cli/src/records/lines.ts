@@ -1,4 +1,5 @@
 import type { RecordLine } from '../record-line.js';
+import { UsualLineReader } from './usual-line.js';
 
 /** One line of input, without its line ending. */
 export interface Line {
@@ -8,18 +9,22 @@ export interface Line {
   readonly bytes: Uint8Array | undefined;
   /** Set if the input ends within this line. */
   readonly isCut?: true;
-  /** Set if the line is a usual one of an export, which needs no further parsing. */
+  /** A usual line of an export has its record in place of its bytes. */
   readonly record?: RecordLine;
 }
 
 const lineFeed = 0x0a;
 const carriageReturn = 0x0d;
 
-/** Splits bytes at line ends, and yields the lines that end in each chunk. Blank lines are counted and left out. */
+/**
+ * Splits bytes at line ends, and yields the lines that end in each chunk. Blank lines are counted and left out. The lines are made on demand,
+ * which spares the garbage collector, so take all those of a chunk before you ask for the next.
+ */
 export async function* readLines(
   chunks: AsyncIterable<Uint8Array>,
   { lineBytesMax }: { readonly lineBytesMax: number },
-): AsyncGenerator<Line[], void, undefined> {
+): AsyncGenerator<Iterable<Line>, void, undefined> {
+  const reader = new UsualLineReader();
   let number = 1;
   let parts: Uint8Array[] = [];
   let length = 0;
@@ -40,19 +45,19 @@ export async function* readLines(
     length = 0;
     return bytes?.length === 0 ? undefined : line;
   }
-
-  for await (const chunk of chunks) {
-    const lines: Line[] = [];
+  function* linesOf(chunk: Uint8Array): Generator<Line, void, undefined> {
     let from = 0;
     for (let end = chunk.indexOf(lineFeed); end !== -1; end = chunk.indexOf(lineFeed, from)) {
-      take(chunk.subarray(from, end));
+      const record = length === 0 && end - from <= lineBytesMax ? reader.read(chunk, from, end) : undefined;
+      if (record === undefined) take(chunk.subarray(from, end));
       from = end + 1;
-      const line = finish();
-      if (line !== undefined) lines.push(line);
+      const line = record === undefined ? finish() : { number: number++, bytes: undefined, record };
+      if (line !== undefined) yield line;
     }
     if (from < chunk.length) take(chunk.subarray(from));
-    yield lines;
   }
+
+  for await (const chunk of chunks) yield linesOf(chunk);
   const last = finish();
   if (last !== undefined) yield [{ ...last, isCut: true }];
 }

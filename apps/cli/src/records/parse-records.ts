@@ -73,8 +73,8 @@ function ignoredFieldWarning(name: string): string {
 
 /** Parses a line. It also applies the client's limits, because a dry run has no client. */
 function recordOf({ bytes, record: usual }: Line, nowMs: () => number): RecordLine {
-  if (bytes === undefined) throw new KvError('invalid-argument', `longer than ${lineBytesMax} bytes`);
-  const record = usual ?? parseRecordLine(bytes, nowMs());
+  const record = usual ?? (bytes && parseRecordLine(bytes, nowMs()));
+  if (record === undefined) throw new KvError('invalid-argument', `longer than ${lineBytesMax} bytes`);
   if (record.key.length === 0) throw new KvError('invalid-argument', 'the key is empty');
   refuseLonger('key', record.key, keyBytesMax);
   if (record.value !== undefined) refuseLonger('value', record.value, valueBytesMax);

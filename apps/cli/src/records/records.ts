@@ -1,7 +1,6 @@
 import { close, JsonObjects, open } from './json-objects.js';
 import { type Line, readLines } from './lines.js';
 import { peek } from './peek.js';
-import { UsualLineReader } from './usual-line.js';
 import { utf8Of } from './utf8.js';
 
 /**
@@ -36,13 +35,9 @@ export async function* readRecords(
   objects.end();
 }
 
-function* objectsOfEach(lines: readonly Line[], bytesMax: number): Generator<Line, void, undefined> {
-  const reader = new UsualLineReader();
+function* objectsOfEach(lines: Iterable<Line>, bytesMax: number): Generator<Line, void, undefined> {
   for (const line of lines) {
-    const { number, bytes } = line;
-    const record = bytes && reader.read(bytes);
-    if (record !== undefined) yield { number, bytes, record };
-    else if (isOneObject(line)) yield line;
+    if (line.record !== undefined || isOneObject(line)) yield line;
     else yield* objectsOf(line, bytesMax);
   }
 }

@@ -43,9 +43,9 @@ export class UsualLineReader {
     const key = this.#string(text, end);
     const value = key && this.#value(text, end);
     if (key === undefined || value === undefined) return undefined;
-    if (this.#at === end - 2) return { key, value, expiresAtMs: undefined };
+    if (this.#at === end - 2) return new UsualRecord(key, value, undefined);
     const expiresAtMs = this.#expiry(text, end - 1);
-    return expiresAtMs === undefined ? undefined : { key, value, expiresAtMs };
+    return expiresAtMs === undefined ? undefined : new UsualRecord(key, value, expiresAtMs);
   }
 
   #skip(text: Uint8Array, part: Uint8Array): boolean {
@@ -98,4 +98,13 @@ export class UsualLineReader {
     // JSON allows no leading zero.
     return expiresAtMs < 10 ** (expiryDigits - 1) ? undefined : expiresAtMs;
   }
+}
+
+/** This is a class, because V8 would allocate a literal in the old generation once it has seen many of them wait for their writes. */
+class UsualRecord implements RecordLine {
+  constructor(
+    readonly key: Uint8Array,
+    readonly value: Uint8Array,
+    readonly expiresAtMs: number | undefined,
+  ) {}
 }
