@@ -39,6 +39,7 @@ export const longTests = [
   'apps/node/test/ways-out.test.ts',
   'apps/redis/test/large-commands.test.ts',
   'apps/redis/test/overload.test.ts',
+  'apps/workspace-checks/test/large-import.test.ts',
   'apps/workspace-checks/test/large-values-in-adapters.test.ts',
   'packages/ring/src/claim-groups.test.ts',
   'packages/ring/test/changes.test.ts',
