@@ -95,10 +95,11 @@ export async function importRecords<Place>(
     void importRecord(write, beganAtMs, counts, cluster, ports).then(() => inFlight.end(write));
   // A record that its group has not stored goes on alone, where it is retried and reported.
   const joinGroup = createGroups<Write<Place>>(ports, (write, isStored, beganAtMs) => {
-    if (!isStored) return storeAlone(write, beganAtMs);
-    counts.imported += 1;
-    noteAnswer(cluster);
-    inFlight.end(write);
+    if (isStored) {
+      counts.imported += 1;
+      noteAnswer(cluster);
+      inFlight.end(write);
+    } else storeAlone(write, beganAtMs);
   });
   const inFlight = createInFlight<Write<Place>>(ports.concurrency, client, (write) => {
     if (!joinGroup(write)) storeAlone(write, io.nowMs());

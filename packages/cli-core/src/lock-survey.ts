@@ -24,8 +24,8 @@ const surveyIntervalMs = 100;
 /** The members are listed anew after this time, and a list counts for twice as long. A member that fails is not asked again sooner. */
 const describeIntervalMs = 2_000;
 
-/** Reading this many keys takes less time than connecting to all members. */
-const keysBeforeSurveyDefault = 4_096;
+/** The survey begins after this many questions, because reading so few keys takes less time than connecting to all members. */
+const questionsBeforeSurveyDefault = 4_096;
 
 /**
  * Keeps asking each member which partitions have locks, so that an import need not read the keys of the others. A held lock lies on a majority of
@@ -33,7 +33,7 @@ const keysBeforeSurveyDefault = 4_096;
  */
 export class LockSurvey {
   readonly #context: SurveyContext;
-  #keysBeforeSurvey: number;
+  #questionsBeforeSurvey: number;
   #described: { readonly cluster: ClusterDescription; readonly askedAtMs: number } | undefined;
   #describeAtMs = 0;
   #surveyAtMs = 0;
@@ -41,13 +41,13 @@ export class LockSurvey {
   readonly #reports = new Map<number, Report>();
   readonly #askAtMs = new Map<number, number>();
 
-  constructor(context: SurveyContext, keysBeforeSurvey = keysBeforeSurveyDefault) {
+  constructor(context: SurveyContext, questionsBeforeSurvey = questionsBeforeSurveyDefault) {
     this.#context = context;
-    this.#keysBeforeSurvey = keysBeforeSurvey;
+    this.#questionsBeforeSurvey = questionsBeforeSurvey;
   }
 
   mayBeLock(key: Uint8Array, nowMs: number): boolean {
-    if (this.#keysBeforeSurvey > 0) this.#keysBeforeSurvey -= 1;
+    if (this.#questionsBeforeSurvey > 0) this.#questionsBeforeSurvey -= 1;
     else if (nowMs >= this.#surveyAtMs) this.#survey(nowMs);
     if (!isRecent(this.#described, nowMs, 2 * describeIntervalMs)) return true;
     const { partitions, nextPartitions } = this.#described.cluster;

@@ -200,6 +200,7 @@ export class Weeks {
       destination: this.#destination.sound,
       signal: new AbortController().signal,
       prefix: undefined,
+      beginPhase: () => ({ update: () => undefined, report: () => Promise.resolve(), stop: () => undefined }),
     };
     return openState(reading, { atMs, isConsistent: false }, this.#trueClock.nowMs());
   }
