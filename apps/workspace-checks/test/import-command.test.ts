@@ -11,7 +11,7 @@ const file = Buffer.from(keys.map((key) => JSON.stringify({ key, value: 'v' })).
 
 it.each([
   ['reads few keys once all members have named their locks', false],
-  ['reads every key while a member is down', true],
+  ['reads few keys while a member is down', true],
 ])('kv import leaves a lock to its holder, and %s', async (_title, isOneDown) => {
   const cluster = await testCluster({ nodes: isOneDown ? 3 : 1, partitions: 64, time: 'ticking' });
   if (isOneDown) await cluster.nodes[2]!.stop();
@@ -28,6 +28,5 @@ it.each([
   });
   await cluster.stop();
   expect(await text(stdout.end())).toBe('imported 7000, failed 0, invalid 0, skipped 1\n');
-  if (isOneDown) expect(reads).toHaveBeenCalledTimes(keys.length);
-  else expect(reads.mock.calls.length).toBeLessThan(5_500);
+  expect(reads.mock.calls.length).toBeLessThan(5_500);
 });
