@@ -79,7 +79,7 @@ export function addImportCommand(program: Command, act: Act, actOffline: ActOffl
     .option(...progressOption)
     .option(
       '--concurrency <N>',
-      'the most writes in flight; fewer are used while the cluster is slow',
+      'the most writes in flight; fewer are used while more would only queue',
       wholeNumber({ min: 1, max: 10_000 }),
       1_024,
     )

@@ -94,15 +94,15 @@ export async function importRecords<Place>(
   const storeAlone = (write: Write<Place>, beganAtMs: number): void =>
     void importRecord(write, beganAtMs, counts, cluster, ports).then(() => inFlight.end(write));
   // A record that its group has not stored goes on alone, where it is retried and reported.
-  const joinGroup = createGroups<Write<Place>>(ports, (write, isStored, beganAtMs) => {
+  const groups = createGroups<Write<Place>>(ports, (write, isStored, beganAtMs) => {
     if (isStored) {
       counts.imported += 1;
       noteAnswer(cluster);
       inFlight.end(write);
     } else storeAlone(write, beganAtMs);
   });
-  const inFlight = createInFlight<Write<Place>>(ports.concurrency, client, (write) => {
-    if (!joinGroup(write)) storeAlone(write, io.nowMs());
+  const inFlight = createInFlight<Write<Place>>(groups, client, (write) => {
+    if (!groups.join(write)) storeAlone(write, io.nowMs());
   });
   // Closing ends all writes at once. Giving each write the signal would be slow, because a signal searches its list of listeners.
   const endWrites = (): void => void client.close();

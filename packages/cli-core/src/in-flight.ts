@@ -20,7 +20,7 @@ export interface InFlight<Write> {
 const bytesMax = 8 * 1024 * 1024;
 
 export function createInFlight<Write extends Flight>(
-  max: number,
+  limit: { readonly concurrency: number },
   client: Pick<ImportClient, 'needsDrain' | 'drained'>,
   run: (write: Write) => void,
 ): InFlight<Write> {
@@ -36,7 +36,7 @@ export function createInFlight<Write extends Flight>(
 
   /** If two lines have the same key, the later one has to win, so it waits for the earlier one. */
   const isBlocked = (hash: number): boolean =>
-    hashes.size >= max || bytesInFlight >= bytesMax || hashes.has(hash);
+    hashes.size >= limit.concurrency || bytesInFlight >= bytesMax || hashes.has(hash);
 
   async function room(hash: number): Promise<void> {
     while (isBlocked(hash)) await nextEnd();

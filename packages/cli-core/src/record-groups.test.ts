@@ -1,4 +1,6 @@
 /** An import whose client takes groups. */
+import { setImmediate } from 'node:timers/promises';
+
 import { describe, expect, it } from '@jest/globals';
 import { KvError } from '@kv/errors';
 
@@ -78,6 +80,29 @@ describe('an import in groups', () => {
   it('keeps to its concurrency', async () => {
     const records = ['a', 'b', 'c'].map((key) => recordOf(key));
     expect((await importAll(records, { concurrency: 2 })).calls).toEqual(['group a,b', 'group c']);
+  });
+
+  it.each([
+    ['half its concurrency at a cluster that answers quickly', 1, 512],
+    ['its whole concurrency at a distant cluster', 50, 1_024],
+  ])('uses %s', async (_, latencyMs, expected) => {
+    let [nowMs, inFlight, stored, laterInFlightMax] = [startMs, 0, 0, 0];
+    const putInGroups = async (group: readonly StoredRecord[]) => {
+      const answeredAtMs = nowMs + latencyMs;
+      inFlight += group.length;
+      if (stored >= 1_024) laterInFlightMax = Math.max(laterInFlightMax, inFlight);
+      await setImmediate();
+      nowMs = Math.max(nowMs, answeredAtMs);
+      inFlight -= group.length;
+      stored += group.length;
+      return group.map(() => true);
+    };
+    const records = Array.from({ length: 4_096 }, (_, index) => recordOf(`k${index}`));
+    await importAll(records, {
+      client: { [Symbol.for('kv.putInGroups')]: putInGroups } as never,
+      io: { nowMs: () => nowMs, sleep: () => Promise.resolve() },
+    });
+    expect(laterInFlightMax).toBe(expected);
   });
 
   it('retries a record alone that its group has not stored, and reports it within the deadline', async () => {

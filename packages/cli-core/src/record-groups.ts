@@ -14,11 +14,27 @@ interface GroupPorts {
   readonly client: object;
   readonly io: Pick<ImportIo, 'nowMs'>;
   readonly consistency: ConsistencyLevel;
+  readonly concurrency: number;
   readonly timeoutMs: number;
   readonly deadlineMs: number;
   readonly ifAbsent?: boolean;
   readonly locks: LockSurvey | undefined;
 }
+
+export interface Groups<Write> {
+  /** Takes a write into a group, or returns `false` if the write has to go alone. */
+  join(write: Write): boolean;
+  /** The most writes that should be in flight now. */
+  concurrency: number;
+}
+
+/**
+ * A cluster that has lately stored a group within `quickGroupMs` is kept busy by this many writes. More would mostly lengthen its queues, in
+ * which other clients wait too. So it gets half of a higher concurrency.
+ */
+const quickConcurrency = 512;
+const quickGroupMs = 8;
+const quickKeptMs = 5_000;
 
 /** This many records fill one group of the client. */
 const recordsMax = 128;
@@ -26,22 +42,21 @@ const recordsMax = 128;
 /** The cost of a larger record lies in its bytes, so it gains nothing from a group. */
 const recordBytesMax = 4_096;
 
-/**
- * Returns a function that takes a write into a group, or returns `false` if the write has to go alone.
- *
- * @param onEnd Is called for each write that was taken, with the time at which its group began.
- */
+/** @param onEnd Is called for each write that was taken, with the time at which its group began. */
 export function createGroups<Write extends { readonly record: RecordLine; readonly bytes: number }>(
-  { client, io, consistency, timeoutMs, deadlineMs, ifAbsent, locks }: GroupPorts,
+  { client, io, consistency, concurrency, timeoutMs, deadlineMs, ifAbsent, locks }: GroupPorts,
   onEnd: (write: Write, isStored: boolean, beganAtMs: number) => void,
-): (write: Write) => boolean {
+): Groups<Write> {
   const putInGroups = (client as Partial<Record<symbol, PutInGroups>>)[Symbol.for('kv.putInGroups')];
-  if (putInGroups === undefined || locks === undefined || ifAbsent === true) return () => false;
-  if (consistency !== 'quorum' && consistency !== 'all') return () => false;
+  const none = { join: () => false, concurrency };
+  if (putInGroups === undefined || locks === undefined || ifAbsent === true) return none;
+  if (consistency !== 'quorum' && consistency !== 'all') return none;
   // A record that its group has not stored needs time for an attempt of its own, whose error is the one to report.
   const options = { consistency, timeoutMs: Math.min(timeoutMs, Math.ceil(deadlineMs / 2)) };
   let gathered: Write[] = [];
   let gatheredAtMs = 0;
+  let quickAtMs = -Infinity;
+  const reduced = Math.max(Math.min(concurrency, quickConcurrency), Math.ceil(concurrency / 2));
 
   const send = async (): Promise<void> => {
     const writes = gathered;
@@ -50,10 +65,13 @@ export function createGroups<Write extends { readonly record: RecordLine; readon
     gathered = [];
     const records = writes.map(({ record }) => record as StoredRecord);
     const areStored = await putInGroups(records, options);
+    const nowMs = io.nowMs();
+    if (nowMs - beganAtMs <= quickGroupMs) quickAtMs = nowMs;
+    groups.concurrency = nowMs - quickAtMs < quickKeptMs ? reduced : concurrency;
     writes.forEach((write, index) => onEnd(write, areStored[index]!, beganAtMs));
   };
 
-  return (write) => {
+  const join = (write: Write): boolean => {
     const { record, bytes } = write;
     if (record.value === undefined || bytes > recordBytesMax || isLockEntry(record)) return false;
     if (gathered.length === 0) gatheredAtMs = io.nowMs();
@@ -65,4 +83,6 @@ export function createGroups<Write extends { readonly record: RecordLine; readon
     else if (gathered.length === 1) void Promise.resolve().then(send);
     return true;
   };
+  const groups = { join, concurrency };
+  return groups;
 }
