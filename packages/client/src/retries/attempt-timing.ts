@@ -1,8 +1,9 @@
 /** Decides how much time an attempt gets, so that a silent node leaves some for another. All times are by the monotonic clock. */
 import type { Contact } from '../health/member.js';
-import { attemptLatencies, timestampWindowMs, twoOwnersTimeoutMs } from '../limits.js';
-import { lineFillingBytesMin, slowestLineBytesPerMs, slowStartRoundTrips } from '../slow-line-limits.js';
+import { attemptLatencies, twoOwnersTimeoutMs } from '../limits.js';
+import { slowestLineBytesPerMs } from '../slow-line-limits.js';
 import type { AttemptState } from './attempt-state.js';
+import { fillsLine } from './fills-line.js';
 
 /**
  * Sets when the attempt expires. It gets half of the remaining time. It gets all that is left in the last quarter, and if a half would
@@ -58,25 +59,6 @@ export function mayBeUploading(operation: AttemptState, nowMs: number): boolean 
   if (!isWrite || ports.overload.wasRefusedLately(nowMs)) return false;
   if (!fillsLine(operation, nowMs) || !contact!.queue.isUnconfirmed(sentAtMs)) return false;
   return nowMs - sentAtMs < (window?.bytes ?? bytes) / slowestLineBytesPerMs;
-}
-
-/** Returns whether the bytes in flight may explain the attempt's delay. On a long line a short delay may only be TCP's slow start. */
-export function fillsLine(
-  {
-    contact,
-    window,
-    bytes,
-    bounds,
-    sentAtMs,
-  }: Pick<AttemptState, 'contact' | 'window' | 'bytes' | 'bounds' | 'sentAtMs'>,
-  nowMs: number,
-): boolean {
-  // The reads of `transaction` and `update` already pace their writes (protocol rule 65).
-  if (bounds.stage !== undefined) return false;
-  if (window?.isNarrow === true) return true;
-  const slowStartMs = slowStartRoundTrips * (contact!.member.roundTrip.allowanceMs / 2);
-  const isStarting = slowStartMs > timestampWindowMs && nowMs - sentAtMs < slowStartMs;
-  return (window?.bytes ?? bytes) >= lineFillingBytesMin && !isStarting;
 }
 
 /** Returns whether this is a bulk operation that waits in its window while a slow line carries those before it. */

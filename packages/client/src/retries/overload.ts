@@ -19,13 +19,12 @@ import {
 } from '../limits.js';
 import type { OperationTraits } from '../operations/operation-traits.js';
 import { lateRequestBytesMin } from '../slow-line-limits.js';
-import type { State } from './attempt-state.js';
-import { fillsLine } from './attempt-timing.js';
+import { fillsLine } from './fills-line.js';
 import type { LoopDelays } from './schedule.js';
 
 /** What `Overload` needs to know about an operation and its current attempt. */
 interface Attempt extends OperationTraits, Omit<Windowed, 'gain' | 'isWrite'> {
-  readonly state: State;
+  readonly state: string;
   readonly contact: Contact | undefined;
   readonly window: Window | undefined;
   readonly hasWaited: boolean;
