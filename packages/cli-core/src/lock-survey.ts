@@ -21,6 +21,9 @@ interface Report {
 const reportAgeMsMax = 250;
 const surveyIntervalMs = 100;
 
+/** A distant member is asked again before it has answered, or its reports would be too old for much of the time. */
+const questionsInFlightMax = 3;
+
 /** The members are listed anew after this time, and a list counts for twice as long. A member that fails is not asked again sooner. */
 const describeIntervalMs = 2_000;
 
@@ -37,9 +40,9 @@ export class LockSurvey {
   #described: { readonly cluster: ClusterDescription; readonly askedAtMs: number } | undefined;
   #describeAtMs = 0;
   #surveyAtMs = 0;
-  /** Both maps go by the members' numbers. A member that has not answered yet is not asked again. */
+  /** These maps go by the members' numbers. */
   readonly #reports = new Map<number, Report>();
-  readonly #askAtMs = new Map<number, number>();
+  readonly #questions = new Map<number, { inFlight: number; askAtMs: number }>();
 
   constructor(context: SurveyContext, questionsBeforeSurvey = questionsBeforeSurveyDefault) {
     this.#context = context;
@@ -85,17 +88,21 @@ export class LockSurvey {
   #askAll(nowMs: number): void {
     if (this.#described === undefined) return;
     const { cluster } = this.#described;
-    for (const member of cluster.members)
-      if (nowMs >= (this.#askAtMs.get(member.number) ?? 0)) void this.#ask(member, cluster, nowMs);
+    for (const member of cluster.members) void this.#ask(member, cluster, nowMs);
   }
 
   async #ask(member: ClusterMember, cluster: ClusterDescription, askedAtMs: number): Promise<void> {
-    this.#askAtMs.set(member.number, Infinity);
+    const questions = this.#questions.get(member.number) ?? { inFlight: 0, askAtMs: 0 };
+    if (askedAtMs < questions.askAtMs || questions.inFlight === questionsInFlightMax) return;
+    this.#questions.set(member.number, questions);
+    questions.inFlight += 1;
+    questions.askAtMs = askedAtMs + surveyIntervalMs;
     const answer = (await askMembers({ ...cluster, members: [member] }, [], this.#context))[0]!;
     const status = 'status' in answer ? answer.status : undefined;
     const counts = status?.locks !== undefined && status.standing?.isAdmitted !== false;
-    this.#askAtMs.set(member.number, askedAtMs + (counts ? surveyIntervalMs : describeIntervalMs));
-    if (!counts) return;
+    questions.inFlight -= 1;
+    if (!counts) questions.askAtMs = askedAtMs + describeIntervalMs;
+    if (!counts || askedAtMs < (this.#reports.get(member.number)?.askedAtMs ?? 0)) return;
     const locked = new Set(status.locks.partitions);
     this.#reports.set(member.number, { askedAtMs, locked, damaged: new Set(status.damagedPartitions) });
   }

@@ -1,5 +1,6 @@
 import type { ClusterMember, NodeStatus } from '@kv/client';
 import { askMembers } from '@kv/doctor';
+import { KvError } from '@kv/errors';
 
 import type { CommandContext } from '../command.js';
 
@@ -11,17 +12,27 @@ export interface MemberStatus {
 }
 
 /** A frozen member must not hold the command up for long. */
-const statusTimeoutMs = 1_000;
+const timeoutMs = 1_000;
+
+/** Once one member has answered, the others get this long. */
+const stragglerMs = 200;
 
 /** Returns the statuses of the members that answer. They serve only estimates, so it never rejects. */
 export async function memberStatuses({
   client,
+  io,
   signal,
-}: Pick<CommandContext, 'client' | 'signal'>): Promise<MemberStatus[]> {
-  const cluster = await client.describe({ signal }).catch(() => undefined);
+}: Pick<CommandContext, 'client' | 'io' | 'signal'>): Promise<MemberStatus[]> {
+  const cluster = await client.describe({ signal, timeoutMs }).catch(() => undefined);
   if (cluster === undefined) return [];
-  const status = (endpoint: string) => client.status(endpoint, { signal, timeoutMs: statusTimeoutMs });
-  const answers = await askMembers(cluster, [], { client: { status }, signal });
+  const asking = new AbortController();
+  const stop = (): void => asking.abort(new KvError('timeout', 'other members have answered sooner'));
+  const status = async (endpoint: string): Promise<NodeStatus> => {
+    const answer = await client.status(endpoint, { signal: asking.signal, timeoutMs });
+    io.sleep(stragglerMs, asking.signal).then(stop, stop);
+    return answer;
+  };
+  const answers = await askMembers(cluster, [], { client: { status }, signal }).finally(stop);
   const partitions = cluster.nextPartitions ?? cluster.partitions;
   return answers.flatMap((answer) => {
     if ('error' in answer) return [];

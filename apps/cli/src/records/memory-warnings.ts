@@ -24,7 +24,7 @@ interface Need {
 
 export async function warnOfMemory(
   sample: SizeSample,
-  context: Pick<CommandContext, 'client' | 'signal' | 'err'>,
+  context: Pick<CommandContext, 'client' | 'io' | 'signal' | 'err'>,
 ): Promise<void> {
   const keys = sample.keys();
   if (sumOf(keys) < inputBytesMin) return;

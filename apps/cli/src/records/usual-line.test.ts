@@ -53,9 +53,9 @@ describe('the reader of usual lines', () => {
     expect(new UsualLineReader().read(Buffer.from(text))).toBeUndefined();
   });
 
-  it('leaves earlier records as they were, whatever the sizes of later ones', () => {
+  it('leaves earlier records as they were, however many follow', () => {
     const reader = new UsualLineReader();
-    const values = [10, 9_000, 9_000, 40_000, 10].map((length, index) => `${index}"`.repeat(length / 2));
+    const values = Array.from({ length: 100 }, (_, index) => `${index}"`.repeat(2 * index));
     const records = values.map((value) => reader.read(Buffer.from(JSON.stringify({ key: 'k', value }))));
     expect(records.map((record) => record?.value?.toString())).toEqual(values);
   });

@@ -26,6 +26,9 @@ for (const letter of '"\\/bfnrt')
 /** Keys and values are copied into slabs of this size. As views, a few records could keep much of the input in memory. */
 const slabBytes = 16 * 1024;
 
+/** `JSON.parse` reads a longer line faster than a loop over its bytes does. */
+const lineBytesMax = 1024;
+
 export class UsualLineReader {
   #slab = Buffer.alloc(0);
   #used = 0;
@@ -35,9 +38,10 @@ export class UsualLineReader {
   /** Returns the record between these offsets, which leave out the line's ending, or `undefined` if the line is not a usual one. */
   read(text: Uint8Array, start = 0, end = text.length): RecordLine | undefined {
     this.#at = start;
+    if (end - start > lineBytesMax) return undefined;
     if (text[end - 1] !== closingBrace || !this.#skip(text, keyStart)) return undefined;
     if (this.#used + end - start > this.#slab.length) {
-      this.#slab = Buffer.allocUnsafeSlow(Math.max(slabBytes, end - start));
+      this.#slab = Buffer.allocUnsafeSlow(slabBytes);
       this.#used = 0;
     }
     const key = this.#string(text, end);
