@@ -3,14 +3,12 @@
  * later ones, and most texts have no escapes. So a line is parsed as JSON only where that is needed, which halves the cost of reading.
  */
 import { parseBytes, type RecordLine } from '../record-line.js';
+import { backslash, hasAt, keyStart, quote } from '../records/line-bytes.js';
 import { UsualLineReader } from '../records/usual-line.js';
 import type { Mark } from './files.js';
 
 const lineFeed = 0x0a;
-const quote = 0x22;
-const backslash = 0x5c;
 const markStart = Buffer.from('{"atMs":');
-const keyStart = Buffer.from('{"key":"');
 const tombstoneEnd = Buffer.from('"tombstone":true}');
 
 const reader = new UsualLineReader();
@@ -29,7 +27,7 @@ export class StoredLine {
 
   /** Returns undefined for the line of a key. */
   mark(): Mark | undefined {
-    return this.#has(markStart, this.start) ? (this.#fields() as unknown as Mark) : undefined;
+    return hasAt(this.#text, markStart, this.start) ? (this.#fields() as unknown as Mark) : undefined;
   }
 
   key(): Uint8Array {
@@ -37,7 +35,7 @@ export class StoredLine {
   }
 
   isTombstone(): boolean {
-    return this.#has(tombstoneEnd, this.#end - tombstoneEnd.length);
+    return hasAt(this.#text, tombstoneEnd, this.#end - tombstoneEnd.length);
   }
 
   /** The record of a key that is gone has no value. */
@@ -58,15 +56,9 @@ export class StoredLine {
     return JSON.parse(this.#text.toString('utf8', this.start, this.#end)) as Record<string, unknown>;
   }
 
-  #has(part: Buffer, at: number): boolean {
-    for (let index = 0; index < part.length; index += 1)
-      if (this.#text[at + index] !== part[index]) return false;
-    return true;
-  }
-
   /** Returns the key, unless it has an escape or is in base64. */
   #plainKey(): Buffer | undefined {
-    if (!this.#has(keyStart, this.start)) return undefined;
+    if (!hasAt(this.#text, keyStart, this.start)) return undefined;
     const text = this.#text;
     const start = this.start + keyStart.length;
     let end = start;

@@ -6,11 +6,9 @@ import { isUtf8 } from 'node:buffer';
 
 import { bytesOfBase64 } from '../bytes.js';
 import type { RecordLine } from '../record-line.js';
+import { backslash, hasAt, keyStart, quote } from './line-bytes.js';
 
-const quote = 0x22;
-const backslash = 0x5c;
 const closingBrace = 0x7d;
-const keyStart = Buffer.from('{"key":"');
 const valueStart = Buffer.from('","value":"');
 const base64Start = Buffer.from('","valueBase64":"');
 const expiryStart = Buffer.from('","expiresAtMs":');
@@ -53,8 +51,7 @@ export class UsualLineReader {
   }
 
   #skip(text: Uint8Array, part: Uint8Array): boolean {
-    const at = this.#at;
-    for (let index = 0; index < part.length; index += 1) if (text[at + index] !== part[index]) return false;
+    if (!hasAt(text, part, this.#at)) return false;
     this.#at += part.length;
     return true;
   }
