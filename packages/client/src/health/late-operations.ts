@@ -52,7 +52,7 @@ export function overtakeAttemptsAt(
   nowMs: number,
 ): void {
   const { queue } = contact;
-  if (queue.download.isLong && queue.download.isMoving(nowMs)) return;
+  if (queue.isHeldUp) return;
   for (const operation of lateOperations(schedule, askedAtMs))
     if (operation.contact!.queue === queue && !mayBeUploading(operation, nowMs))
       operation.window?.overtaken(operation, nowMs);
