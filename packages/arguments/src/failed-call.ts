@@ -5,6 +5,8 @@ export interface FailedCall {
   /** The name of the method. */
   readonly operation: string;
   readonly key?: unknown;
+  /** The prefix of the call's namespace. It is absent or empty for a call on all keys. */
+  readonly prefix?: string | undefined;
   /** The caller's options, which may be unchecked. */
   readonly options: { readonly signal?: AbortSignal | undefined } | null | undefined;
 }
@@ -16,13 +18,14 @@ export function withCall(error: unknown, call: FailedCall): unknown {
 }
 
 /**
- * Gives a KvError the fields `operation` and `key`, unless an inner call has done so. Returns false for any other error, and for the
+ * Gives a KvError the fields `operation`, `key` and `prefix`, unless an inner call has done so. Returns false for any other error, and for the
  * reason of a signal, which must stay as it is because many calls share it.
  */
-export function nameCall(error: unknown, { operation, key, options }: FailedCall): error is KvError {
+export function nameCall(error: unknown, { operation, key, prefix, options }: FailedCall): error is KvError {
   if (!isKvError(error) || error === options?.signal?.reason || !Object.isExtensible(error)) return false;
-  if (error.operation === undefined)
-    Object.assign(error, key === undefined ? { operation } : { operation, key });
+  if (error.operation !== undefined) return true;
+  Object.assign(error, key === undefined ? { operation } : { operation, key });
+  if (prefix) Object.defineProperty(error, 'prefix', { value: prefix, writable: true, configurable: true });
   return true;
 }
 

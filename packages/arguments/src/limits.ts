@@ -1,4 +1,10 @@
 /**
+ * @limit The longest prefix of a namespace.
+ * @remarks It leaves room for the key, and for the hash by which adapters store long keys.
+ */
+export const namespacePrefixBytesMax = 256;
+
+/**
  * @limit The different keys that one commit or transaction reads, checks and writes, in a cluster and in an embedded store.
  * @remarks All these keys are blocked while the commit is in flight.
  */

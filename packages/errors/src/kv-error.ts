@@ -33,6 +33,11 @@ export class KvError extends Error {
   declare readonly operation?: string;
   /** The key of the failed call, as its caller gave it. Let your logger redact this field if keys are secret. */
   declare readonly key?: unknown;
+  /**
+   * The prefix of the namespace that `key` belongs to, or on which the call was made. A prefix can hold a secret, so loggers do not
+   * see this field unless you pass it to them: it is not enumerable.
+   */
+  declare readonly prefix?: string;
 
   /**
    * @param message a sentence for a person: what is wrong, and what to do about it. It may quote keys, files and other
