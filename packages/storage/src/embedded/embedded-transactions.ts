@@ -24,7 +24,7 @@ import { type Appender, deletion, type Mutation } from './appender.js';
 import { changedExpiryOf, gone } from './call-options.js';
 import type { EmbeddedUpdates } from './embedded-updates.js';
 import type { AnyEncoding, DecodedBy, EncodableBy } from './encodings.js';
-import { refusalOf } from './refusals.js';
+import { refusalOf, rethrowCopy } from './refusals.js';
 import type { StoreCodecs } from './store-codecs.js';
 
 /** What the function of `transaction` reads and writes with. */
@@ -67,10 +67,7 @@ export class EmbeddedTransactions<K extends AnyEncoding, V extends AnyEncoding> 
       waits,
       clock,
       timeoutMsDefault: updateTimeoutMsDefault,
-      encodeKey: (key) => codecs.encodeKey(key),
-      encodeValue: (value) => Buffer.from(codecs.encodeValue(value)),
-      // The encoding `view` would otherwise share its bytes with later reads of the key, and with the commit.
-      decodeValue: (bytes) => codecs.decodeValue(new Uint8Array(bytes)),
+      ...transactionCodecs(codecs),
       expiryOf: (lifetime) => {
         const expiresAtMs = changedExpiryOf(lifetime, clock) ?? 0;
         return expiresAtMs === gone ? undefined : expiresAtMs;
@@ -90,6 +87,16 @@ export class EmbeddedTransactions<K extends AnyEncoding, V extends AnyEncoding> 
     });
     this.close = () => waits.close();
   }
+}
+
+export function transactionCodecs<K extends AnyEncoding, V extends AnyEncoding>(codecs: StoreCodecs<K, V>) {
+  return {
+    prefix: codecs.prefix,
+    encodeKey: (key: EncodableBy<K>): Buffer => codecs.encodeKey(key),
+    encodeValue: (value: EncodableBy<V>): Buffer => Buffer.from(codecs.encodeValue(value)),
+    // The encoding `view` would otherwise share its bytes with later reads of the key, and with the commit.
+    decodeValue: (bytes: Uint8Array): DecodedBy<V> => codecs.decodeValue(new Uint8Array(bytes)),
+  };
 }
 
 async function apply<K extends AnyEncoding, V extends AnyEncoding>(
@@ -116,6 +123,6 @@ async function apply<K extends AnyEncoding, V extends AnyEncoding>(
   };
   keys.clear();
   appender.appendAll([...writes.values()].map(mutationOf), keys, (version) => versions.push(version));
-  await engine.written();
+  await engine.written().catch(rethrowCopy);
   return { applied: true, versions };
 }

@@ -4,7 +4,7 @@ import type { Version } from '@kv/hlc';
 
 import type { LocalEngine } from '../engine/local-engine.js';
 import type { AnyEncoding, DecodedBy } from './encodings.js';
-import { refusalOf } from './refusals.js';
+import { refusalOf, rethrowCopy } from './refusals.js';
 import type { ValueCodec, ValueDecoder } from './store-codecs.js';
 import { entryAt, valueBytesAt, type ValueEntry, versionAt } from './stored-entry.js';
 
@@ -76,7 +76,11 @@ export class EmbeddedUpdates {
   /** Applies the write at once, and resolves when it is durable. */
   async write(key: Uint8Array, value: Uint8Array, expiresAtMs: number): Promise<Version> {
     const version = this.#keys.append(key, value, expiresAtMs);
-    await this.#engine.written();
+    try {
+      await this.#engine.written();
+    } catch (error) {
+      rethrowCopy(error);
+    }
     return version;
   }
 

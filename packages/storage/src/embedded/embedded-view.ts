@@ -2,12 +2,13 @@ import { KvError } from '@kv/errors';
 
 import type { LocalEngine } from '../engine/local-engine.js';
 import type { Found, FrozenState } from '../memory/frozen-state.js';
+import type { ReadableMemory } from '../memory/readable-memory.js';
 import type { Clock, Timers } from '../ports.js';
 import { listOf, type RangeOptions } from './call-options.js';
 import type { AnyEncoding, DecodedBy, EncodableBy } from './encodings.js';
 import { RangeReader } from './range-reader.js';
 import type { KvView } from './store.js';
-import type { StoreCodecs } from './store-codecs.js';
+import type { StoreCodecs, ValueDecoder } from './store-codecs.js';
 import type { Entries } from './store-entries.js';
 import { entryAt, type ValueEntry } from './stored-entry.js';
 
@@ -40,21 +41,19 @@ export class EmbeddedView<
   }
 
   get(key: EncodableBy<KeyEncoding>): DecodedBy<ValueEncoding> | undefined {
-    const found = this.#find(key);
-    return found === undefined ? undefined : this.#codecs.decodeValueAt(found.memory, found.location);
+    return this.#read('get', key, valueAt<ValueEncoding>);
   }
 
   getEntry(key: EncodableBy<KeyEncoding>): ValueEntry<DecodedBy<ValueEncoding>> | undefined {
-    const found = this.#find(key);
-    return found === undefined ? undefined : entryAt(found.memory, found.location, this.#codecs);
+    return this.#read('getEntry', key, entryAt<ValueEncoding>);
   }
 
   getMany(keys: Iterable<EncodableBy<KeyEncoding>>): (DecodedBy<ValueEncoding> | undefined)[] {
-    return listOf(keys, 'keys').map((key) => this.get(key));
+    return listOf(keys, 'keys').map((key) => this.#read('getMany', key, valueAt<ValueEncoding>));
   }
 
   has(key: EncodableBy<KeyEncoding>): boolean {
-    return this.#find(key) !== undefined;
+    return this.#read('has', key, () => true) ?? false;
   }
 
   entries(
@@ -80,6 +79,20 @@ export class EmbeddedView<
     this.close();
   }
 
+  /** Returns undefined for an absent key. */
+  #read<Result>(
+    operation: string,
+    key: EncodableBy<KeyEncoding>,
+    resultAt: (memory: ReadableMemory, location: number, codecs: ValueDecoder<ValueEncoding>) => Result,
+  ): Result | undefined {
+    try {
+      const found = this.#find(key);
+      return found === undefined ? undefined : resultAt(found.memory, found.location, this.#codecs);
+    } catch (error) {
+      throw this.#codecs.named(error, operation, key);
+    }
+  }
+
   #find(key: EncodableBy<KeyEncoding>): Found | undefined {
     this.#codecs.loadKey(key, this.#engine.memory);
     const found = this.#engine.findLoadedAt(this.#opened());
@@ -92,4 +105,12 @@ export class EmbeddedView<
     if (this.#state === undefined) throw new KvError('closed', 'the view was closed');
     return this.#state;
   }
+}
+
+function valueAt<ValueEncoding extends AnyEncoding>(
+  memory: ReadableMemory,
+  location: number,
+  codecs: ValueDecoder<ValueEncoding>,
+): DecodedBy<ValueEncoding> {
+  return codecs.decodeValueAt(memory, location);
 }

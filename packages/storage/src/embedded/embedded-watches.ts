@@ -1,5 +1,5 @@
 /** The watches of a store. A watch is a series of feeds: after a gap it reports `stale`, and compares a new listing with what it knew. */
-import { bytesOf, plainBytes, throwIfAborted } from '@kv/arguments';
+import { throwIfAborted } from '@kv/arguments';
 import { hasCode, KvError, toKvError } from '@kv/errors';
 import {
   type CheckedWatch,
@@ -59,7 +59,7 @@ export class EmbeddedWatches {
     if (this.#readOnly) throw readOnlyRefusal();
     const checked = checkedWatch(options, {
       key: (key) => codecs.encodeKey(key),
-      prefix: (prefix) => new Uint8Array(bytesOf(plainBytes(prefix, 'prefix'), 'prefix')),
+      prefix: (prefix) => codecs.encodePrefix(prefix),
     });
     return watchOf(
       (signal) => this.#follow(checked, signal),

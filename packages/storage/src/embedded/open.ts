@@ -8,6 +8,7 @@ import { rethrowWithAdvice } from './open-advice.js';
 import type { EnginePorts, Timers } from '../ports.js';
 import type { KvStore } from './store.js';
 import { resolveStoreOptions, type StoreOptions } from './store-options.js';
+import { StoreParts } from './store-parts.js';
 import { systemBootId } from '../system/boot-id.adapter.js';
 import { systemClock, systemTimers } from '../system/system-ports.adapter.js';
 import { waitingForLock } from './wait-for-lock.js';
@@ -53,7 +54,7 @@ export async function open<
         clock,
         timers: keepAliveTimers,
       }).catch((error: unknown) => rethrowWithAdvice(error, { fileSystem, directory }));
-  return new EmbeddedStore(engine, resolved, { clock, timers, keepAliveTimers });
+  return new EmbeddedStore(new StoreParts(engine, resolved, { clock, timers, keepAliveTimers }));
 }
 
 /** A reader never grows, so it needs neither checkpoints nor sweeps. Their timers would keep it in memory until it is closed. */

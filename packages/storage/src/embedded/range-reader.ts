@@ -28,32 +28,42 @@ export class RangeReader<KeyEncoding extends AnyEncoding, ValueEncoding extends 
     range: RangeOptions<EncodableBy<KeyEncoding>> = {},
   ): Entries<[key: DecodedBy<KeyEncoding>, value: DecodedBy<ValueEncoding>]> {
     const { codecs } = this.#parts;
-    return this.each(range, ({ key, value }) => [codecs.decodeKey(key), codecs.decodeValue(value)]);
+    return this.#each('entries', range, ({ key, value }) => [
+      codecs.decodeKey(key),
+      codecs.decodeValue(value),
+    ]);
   }
 
   keys(range: RangeOptions<EncodableBy<KeyEncoding>> = {}): Entries<DecodedBy<KeyEncoding>> {
-    return this.each(range, ({ key }) => this.#parts.codecs.decodeKey(key));
+    return this.#each('keys', range, ({ key }) => this.#parts.codecs.decodeKey(key));
   }
 
   values(range: RangeOptions<EncodableBy<KeyEncoding>> = {}): Entries<DecodedBy<ValueEncoding>> {
-    return this.each(range, ({ value }) => this.#parts.codecs.decodeValue(value));
+    return this.#each('values', range, ({ value }) => this.#parts.codecs.decodeValue(value));
   }
 
   /** Yields copies of the encoded keys. */
   storedKeys(range: RangeOptions<EncodableBy<KeyEncoding>>): Entries<Uint8Array> {
-    return this.each(range, ({ key }) => new Uint8Array(key));
+    return this.#each('clear', range, ({ key }) => new Uint8Array(key));
   }
 
-  each<Item>(
+  #each<Item>(
+    operation: string,
     range: RangeOptions<EncodableBy<KeyEncoding>>,
     item: (record: RecordView) => Item,
   ): Entries<Item> {
-    const { open, clock, timers } = this.#parts;
+    const { codecs, open, clock, timers } = this.#parts;
     const { limit } = checkRange(range);
     const scan = this.#scanOf(range);
     return createEntries({
       open: () => open(scan),
-      item,
+      item: (record) => {
+        try {
+          return item(record);
+        } catch (error) {
+          throw codecs.named(error, operation, this.#readableKey(record.key));
+        }
+      },
       limit:
         limit === undefined || limit === Infinity
           ? Infinity
@@ -63,10 +73,20 @@ export class RangeReader<KeyEncoding extends AnyEncoding, ValueEncoding extends 
     });
   }
 
+  /** Returns undefined if the key itself does not fit its encoding. */
+  #readableKey(key: Uint8Array): unknown {
+    try {
+      return this.#parts.codecs.decodeKey(key);
+    } catch {
+      return undefined;
+    }
+  }
+
   #scanOf({ prefix, gt, gte, lt, lte, reverse }: RangeOptions<EncodableBy<KeyEncoding>>): ScanOptions {
     const { codecs } = this.#parts;
     return {
-      prefix: codecs.encodeBound(prefix, 'prefix'),
+      prefix:
+        codecs.encodeBound(prefix, 'prefix') ?? (codecs.prefix === '' ? undefined : codecs.encodePrefix('')),
       after: codecs.encodeBound(gt, 'gt'),
       from: codecs.encodeBound(gte, 'gte'),
       before: codecs.encodeBound(lt, 'lt'),

@@ -1,11 +1,11 @@
-import { KvError } from '@kv/errors';
+import { factsOf, isKvError, KvError } from '@kv/errors';
 
 import type { RefusalCode } from '../engine/engine.js';
 
-export function refuseLonger(role: 'key' | 'value', bytes: Uint8Array, bytesMax: number): never {
+export function refuseLonger(role: 'key' | 'value', bytes: Uint8Array, bytesMax: number, remark = ''): never {
   throw new KvError(
     'invalid-argument',
-    `a ${role} of ${bytes.length} bytes exceeds ${role}BytesMax ${bytesMax}`,
+    `a ${role} of ${bytes.length} bytes${remark} exceeds ${role}BytesMax ${bytesMax}`,
     { outcome: 'not-applied' },
   );
 }
@@ -13,21 +13,14 @@ export function refuseLonger(role: 'key' | 'value', bytes: Uint8Array, bytesMax:
 /** Returns a rejected promise that causes no unhandled rejection if the caller ignores it. */
 export function quietRejection(error: unknown): Promise<never> {
   // eslint-disable-next-line @typescript-eslint/prefer-promise-reject-errors -- what was thrown, as it was
-  return quiet(Promise.reject(error));
+  const rejected = Promise.reject(error);
+  rejected.catch(() => undefined);
+  return rejected;
 }
 
-export function quiet<Result>(promise: Promise<Result>): Promise<Result> {
-  promise.catch(() => undefined);
-  return promise;
-}
-
-/** Works like `quiet`, and also turns an error that `begin` throws into a rejection. */
-export function quietly<Result>(begin: () => Promise<Result>): Promise<Result> {
-  try {
-    return quiet(begin());
-  } catch (error) {
-    return quietRejection(error);
-  }
+/** All writes of one sync get the same error from the log. A call that adds its key to that error needs a copy. */
+export function rethrowCopy(error: unknown): never {
+  throw isKvError(error) ? new KvError(error.code, error.message, factsOf(error)) : error;
 }
 
 export function refusalOf(code: RefusalCode): KvError {

@@ -1,10 +1,10 @@
 import { Buffer } from 'node:buffer';
 
-import { bytesOf, type Subject } from '@kv/arguments';
+import { bytesOf, type FailedCall, nameCall, plainBytes, type Subject } from '@kv/arguments';
 
 import type { ReadableMemory } from '../memory/readable-memory.js';
 import type { AnyEncoding, DecodedBy, EncodableBy, StoreCodec } from './encodings.js';
-import { refuseLonger } from './refusals.js';
+import { quietRejection, refuseLonger } from './refusals.js';
 import type { ResolvedStoreOptions } from './store-options.js';
 
 export type ValueCodec<ValueEncoding extends AnyEncoding> = Pick<
@@ -17,8 +17,11 @@ export type ValueDecoder<ValueEncoding extends AnyEncoding> = Pick<
   'decodeValueAt'
 >;
 
-/** Encodes and decodes a store's keys and values, and enforces their size limits. */
+/** Encodes and decodes the keys and values of a store or namespace, enforces their size limits, and names keys in errors. */
 export class StoreCodecs<KeyEncoding extends AnyEncoding, ValueEncoding extends AnyEncoding> {
+  /** Encoding puts this before each key, and decoding removes it. It is empty without a namespace. */
+  readonly prefix: string;
+  readonly #prefixBytes: Uint8Array;
   readonly #keys: StoreCodec<KeyEncoding>;
   readonly #values: StoreCodec<ValueEncoding>;
   /** Is true if decoded values point into the store's memory. */
@@ -26,13 +29,18 @@ export class StoreCodecs<KeyEncoding extends AnyEncoding, ValueEncoding extends 
   readonly #keyBytesMax: number;
   readonly #valueBytesMax: number;
 
-  constructor({
-    keys,
-    values,
-    valuesAreViews,
-    keyBytesMax,
-    valueBytesMax,
-  }: ResolvedStoreOptions<KeyEncoding, ValueEncoding>) {
+  constructor(
+    {
+      keys,
+      values,
+      valuesAreViews,
+      keyBytesMax,
+      valueBytesMax,
+    }: ResolvedStoreOptions<KeyEncoding, ValueEncoding>,
+    prefix: string,
+  ) {
+    this.prefix = prefix;
+    this.#prefixBytes = bytesOf(prefix, 'prefix');
     this.#keys = keys;
     this.#values = values;
     this.#valuesAreViews = valuesAreViews;
@@ -45,23 +53,25 @@ export class StoreCodecs<KeyEncoding extends AnyEncoding, ValueEncoding extends 
    * encoding may call the application, which may use the store and load another key.
    */
   loadKey(key: EncodableBy<KeyEncoding>, { key: into }: ReadableMemory): void {
-    const plain = this.#keys.plain(key, 'key');
+    const plain = this.#prefixed(this.#keys.plain(key, 'key'));
     if (typeof plain === 'string' && plain.length <= this.#keyBytesMax && into.loadText(plain)) return;
-    const bytes = bytesOf(plain, 'key');
-    if (bytes.length > this.#keyBytesMax) refuseLonger('key', bytes, this.#keyBytesMax);
-    into.load(bytes);
+    into.load(this.#keyBytes(plain));
   }
 
   /** Returns a copy of the encoded key, for a call that needs it more than once. */
   encodeKey(key: EncodableBy<KeyEncoding>): Buffer {
-    const bytes = bytesOf(this.#keys.plain(key, 'key'), 'key');
-    if (bytes.length > this.#keyBytesMax) refuseLonger('key', bytes, this.#keyBytesMax);
-    return Buffer.from(bytes);
+    return Buffer.from(this.#keyBytes(this.#prefixed(this.#keys.plain(key, 'key'))));
   }
 
   /** Returns a copy of an encoded range bound. It may have any length, because it is never stored. */
   encodeBound(key: EncodableBy<KeyEncoding> | undefined, name: Subject): Uint8Array | undefined {
-    return key === undefined ? undefined : new Uint8Array(bytesOf(this.#keys.plain(key, name), name));
+    if (key === undefined) return undefined;
+    return new Uint8Array(bytesOf(this.#prefixed(this.#keys.plain(key, name)), name));
+  }
+
+  /** Returns a copy of a prefix that is text or bytes, whatever the key encoding. The empty one selects the whole namespace. */
+  encodePrefix(prefix: Uint8Array | string): Uint8Array {
+    return new Uint8Array(bytesOf(this.#prefixed(plainBytes(prefix, 'prefix')), 'prefix'));
   }
 
   encodeValue(value: EncodableBy<ValueEncoding>): Uint8Array {
@@ -75,7 +85,7 @@ export class StoreCodecs<KeyEncoding extends AnyEncoding, ValueEncoding extends 
   }
 
   decodeKey(key: Uint8Array): DecodedBy<KeyEncoding> {
-    return this.#keys.decode(key, 0, key.length, 'key');
+    return this.#keys.decode(key, this.#prefixBytes.length, key.length, 'key');
   }
 
   decodeValue(value: Uint8Array): DecodedBy<ValueEncoding> {
@@ -88,5 +98,41 @@ export class StoreCodecs<KeyEncoding extends AnyEncoding, ValueEncoding extends 
     const start = memory.valueStartAt(location);
     const end = start + memory.valueBytesAt(location);
     return this.#values.decode(memory.bytesAt(location), start, end, 'value');
+  }
+
+  /** Returns the error of a call with the call's name, key and prefix. */
+  named(error: unknown, operation: string, key?: unknown, options?: FailedCall['options']): unknown {
+    nameCall(error, { operation, key, prefix: this.prefix, options });
+    return error;
+  }
+
+  /** Begins a write, and names its error. A write never throws, and causes no unhandled rejection if the caller ignores it. */
+  writing<Result>(
+    operation: string,
+    key: unknown,
+    begin: () => Promise<Result>,
+    options?: FailedCall['options'],
+  ): Promise<Result> {
+    let result: Promise<Result>;
+    try {
+      result = begin();
+    } catch (error) {
+      result = quietRejection(error);
+    }
+    // This is the promise's first handler, so the error has its name before the caller sees it.
+    result.catch((error: unknown) => this.named(error, operation, key, options));
+    return result;
+  }
+
+  #prefixed(plain: Uint8Array | string): Uint8Array | string {
+    if (this.#prefixBytes.length === 0) return plain;
+    return typeof plain === 'string' ? this.prefix + plain : Buffer.concat([this.#prefixBytes, plain]);
+  }
+
+  #keyBytes(plain: Uint8Array | string): Uint8Array {
+    const bytes = bytesOf(plain, 'key');
+    if (bytes.length <= this.#keyBytesMax) return bytes;
+    const remark = this.prefix === '' ? '' : ' with the prefix of its namespace';
+    return refuseLonger('key', bytes, this.#keyBytesMax, remark);
   }
 }

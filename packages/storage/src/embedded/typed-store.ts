@@ -1,11 +1,8 @@
-import { Buffer } from 'node:buffer';
-
 import {
   beforeWrite,
   type Condition,
   conditionOf,
   decodeReplaced,
-  nameCall,
   type NextValue,
   type Previous,
   type Transaction,
@@ -18,7 +15,6 @@ import {
 import type { Version } from '@kv/hlc';
 import type { Watch, WatchOptions } from '@kv/watch';
 
-import type { Clock } from '../ports.js';
 import {
   type BatchOperation,
   conditionOfDelete,
@@ -32,15 +28,13 @@ import {
   type RangeOptions,
   type UpdateOptions,
 } from './call-options.js';
-import type { EmbeddedUpdates, Write } from './embedded-updates.js';
-import type { EmbeddedWatches } from './embedded-watches.js';
+import { transactionCodecs } from './embedded-transactions.js';
+import type { Write } from './embedded-updates.js';
 import type { AnyEncoding, DecodedBy, EncodableBy } from './encodings.js';
-import type { RangeReader } from './range-reader.js';
-import { quiet } from './refusals.js';
 import type { StoreCodecs } from './store-codecs.js';
 import type { Entries } from './store-entries.js';
+import type { StoreParts } from './store-parts.js';
 import { valueBytesAt, type ValueEntry } from './stored-entry.js';
-import type { Updater } from './updater.js';
 
 /** The part of a transaction that reads and writes the values of one typed store. */
 export type TypedTransaction<Output, Input = Output, K extends AnyEncoding = 'utf8'> = Transaction<
@@ -55,9 +49,9 @@ export type TypedResult<Output> =
   | { readonly applied: true; readonly version: Version; readonly previous: Previous<Output> }
   | { readonly applied: false; readonly current: ValueEntry<Output> | undefined };
 
-/** Encodes the values of a batch. The key is only for errors. */
-export interface ValueEncoder<Key, Value> {
-  encodeValue(value: Value, key: Key): Uint8Array;
+/** Encodes the values of a batch. */
+export interface ValueEncoder<Value> {
+  encodeValue(value: Value): Uint8Array;
 }
 
 /** A typed store has its own codecs, and shares all other parts with its store. */
@@ -71,27 +65,26 @@ export interface TypedParts<K extends AnyEncoding> {
       options?: TransactionOptions,
     ): Promise<Result>;
   };
-  readonly clock: Clock;
-  readonly updates: EmbeddedUpdates;
-  readonly updater: Updater;
-  readonly ranges: Pick<RangeReader<K, AnyEncoding>, 'each'>;
-  readonly watches: EmbeddedWatches;
+  readonly shared: StoreParts<K, AnyEncoding>;
   readonly batch: (
     operations: Iterable<BatchOperation<EncodableBy<K>, unknown>>,
-    encoder: ValueEncoder<EncodableBy<K>, unknown>,
+    encoder: ValueEncoder<unknown>,
   ) => Promise<void>;
 }
 
 /**
  * A store whose values are JSON of one type. Reads return `Output`, and writes take `Input`. The two differ only for a schema with
- * defaults or transforms. The methods work like those of the store, on all its keys. A `KvError` has the key in its field `key`.
+ * defaults or transforms. The methods work like those of the store, on the keys of the store or namespace that made it. A `KvError` has the key in its field `key`.
  */
 export class TypedStore<Output, Input = Output, K extends AnyEncoding = 'utf8'> {
+  /** The stored keys begin with this text. It is empty without a namespace. */
+  readonly prefix: string;
   readonly #parts: TypedParts<K>;
 
   /** Applications call `store.typed()` instead. */
   constructor(parts: unknown) {
     this.#parts = parts as TypedParts<K>;
+    this.prefix = this.#parts.codecs.prefix;
   }
 
   /** Returns the value, or `undefined` if the key is absent. It throws if the value does not fit the schema. */
@@ -119,17 +112,17 @@ export class TypedStore<Output, Input = Output, K extends AnyEncoding = 'utf8'> 
   /** Stores the value, unless it does not fit the schema. */
   put(key: EncodableBy<K>, value: Input, options?: PutOptions): Promise<void>;
   put(key: EncodableBy<K>, value: Input, options: PutOptions = {}): Promise<unknown> {
-    const { codecs, updates, clock } = this.#parts;
-    return writing('put', key, async () => {
+    const { codecs, shared } = this.#parts;
+    return codecs.writing('put', key, async () => {
       const write = { key: codecs.encodeKey(key), value: codecs.encodeValue(value) };
-      const expiresAtMs = expiryOfPut(options, clock);
+      const expiresAtMs = expiryOfPut(options, shared.ports.clock);
       const condition = conditionOf(options);
       if (condition !== undefined || 'ifAbsent' in options)
         return this.#writeIf(
           { ...write, expiresAtMs: condition?.keepTtl ? undefined : expiresAtMs },
           condition,
         );
-      await updates.write(write.key, write.value, expiresAtMs);
+      await shared.updates.write(write.key, write.value, expiresAtMs);
       return undefined;
     });
   }
@@ -139,12 +132,12 @@ export class TypedStore<Output, Input = Output, K extends AnyEncoding = 'utf8'> 
   /** Removes the key, even if its value does not fit the schema. */
   delete(key: EncodableBy<K>): Promise<void>;
   delete(key: EncodableBy<K>, options: object = {}): Promise<unknown> {
-    const { codecs, updates } = this.#parts;
-    return writing('delete', key, async () => {
+    const { codecs, shared } = this.#parts;
+    return codecs.writing('delete', key, async () => {
       const condition = conditionOfDelete(options);
       const write = { key: codecs.encodeKey(key), value: nothing, expiresAtMs: gone };
       if (condition !== undefined) return this.#writeIf(write, condition);
-      await updates.write(write.key, nothing, gone);
+      await shared.updates.write(write.key, nothing, gone);
       return undefined;
     });
   }
@@ -161,10 +154,10 @@ export class TypedStore<Output, Input = Output, K extends AnyEncoding = 'utf8'> 
     change: TypedChange<Output, Next>,
     options: UpdateOptions = {},
   ): Promise<Updated<Output, Next>> {
-    const { codecs, updater } = this.#parts;
+    const { codecs, shared } = this.#parts;
     const untyped = untypedChange(change) as TypedChange<unknown, unknown>;
-    const updated = writing('update', key, () =>
-      updater.update<'json'>(codecs.encodeKey(key), untyped, options, codecs),
+    const updated = codecs.writing('update', key, () =>
+      shared.updater.update<'json'>(codecs.encodeKey(key), untyped, options, codecs),
     );
     return updated as Promise<Updated<Output, Next>>;
   }
@@ -172,9 +165,7 @@ export class TypedStore<Output, Input = Output, K extends AnyEncoding = 'utf8'> 
   /** Applies all operations or none. If one value does not fit the schema, nothing is written. */
   batch(operations: Iterable<BatchOperation<EncodableBy<K>, Input>>): Promise<void> {
     const { codecs, batch } = this.#parts;
-    return batch(operations, {
-      encodeValue: (value, key) => naming('batch', key, () => codecs.encodeValue(value)),
-    });
+    return batch(operations, codecs);
   }
 
   /** Runs a transaction whose `tx` has the type of this typed store. Other typed stores join it with `in`. */
@@ -190,7 +181,7 @@ export class TypedStore<Output, Input = Output, K extends AnyEncoding = 'utf8'> 
   }
 
   /**
-   * Returns the methods of a running transaction with the type of this typed store.
+   * Returns the methods of a running transaction with the type and the namespace of this typed store.
    *
    * @example
    * await store.transaction(async (tx) => {
@@ -199,16 +190,18 @@ export class TypedStore<Output, Input = Output, K extends AnyEncoding = 'utf8'> 
    * });
    */
   in(tx: TypedTransaction<unknown, never, K>): TypedTransaction<Output, Input, K> {
-    const { codecs } = this.#parts;
-    return typedTransaction(tx, {
-      encodeValue: (value: Input) => Buffer.from(codecs.encodeValue(value)),
-      decodeValue: (bytes) => this.#decode(bytes),
-    });
+    const { codecs, shared } = this.#parts;
+    const { prefix, encodeKey, encodeValue } = transactionCodecs(codecs);
+    const values = { encodeValue, decodeValue: (bytes: Uint8Array) => this.#decode(bytes) };
+    // Without a namespace, a typed store only lends its type, and may do so to the transaction of any store or client.
+    if (prefix === '') return typedTransaction(tx, values);
+    return shared.transactions.join(tx, { ...values, prefix, encodeKey });
   }
 
   /** Iterates over the `[key, value]` pairs of a range, in key order. Give a `prefix` under which all values have this type. */
   entries(range: RangeOptions<EncodableBy<K>> = {}): Entries<[key: DecodedBy<K>, value: Output]> {
-    return this.#parts.ranges.each(range, (record) => this.#pairOf('entries', record));
+    const { codecs, shared } = this.#parts;
+    return shared.rangesOf(codecs).entries(range) as Entries<[DecodedBy<K>, Output]>;
   }
 
   /** Iterates over the keys of a range in order, without checking their values. */
@@ -218,24 +211,28 @@ export class TypedStore<Output, Input = Output, K extends AnyEncoding = 'utf8'> 
 
   /** Iterates over the values of a range, in the order of their keys. */
   values(range: RangeOptions<EncodableBy<K>> = {}): Entries<Output> {
-    return this.#parts.ranges.each(range, (record) => this.#pairOf('values', record)[1]);
+    const { codecs, shared } = this.#parts;
+    return shared.rangesOf(codecs).values(range) as Entries<Output>;
   }
 
   /** Watches a key or a prefix. The `put` of a value that does not fit the schema has an `error`. */
   watch(options: WatchOptions<EncodableBy<K>>): Watch<DecodedBy<K>, Output> {
-    const { watches, codecs } = this.#parts;
-    return watches.watch(options, codecs) as Watch<DecodedBy<K>, Output>;
+    const { codecs, shared } = this.#parts;
+    return shared.watches.watch(options, codecs) as Watch<DecodedBy<K>, Output>;
   }
 
   #read(operation: string, key: EncodableBy<K>): ValueEntry<Output> | undefined {
-    const { codecs, updates } = this.#parts;
-    const entry = naming(operation, key, () => updates.read<'json'>(codecs.encodeKey(key), codecs));
-    return entry as ValueEntry<Output> | undefined;
+    const { codecs, shared } = this.#parts;
+    try {
+      return shared.updates.read<'json'>(codecs.encodeKey(key), codecs) as ValueEntry<Output> | undefined;
+    } catch (error) {
+      throw codecs.named(error, operation, key);
+    }
   }
 
   /** The value in the way is decoded after the write, so that a value which does not fit can still be replaced. */
   async #writeIf(write: Write, condition: Condition | undefined): Promise<TypedResult<Output>> {
-    const result = await this.#parts.updates.writeIf<'binary'>(write, condition, {
+    const result = await this.#parts.shared.updates.writeIf<'binary'>(write, condition, {
       decodeValueAt: (memory, location) => new Uint8Array(valueBytesAt(memory, location)),
     });
     const decode = (bytes: Uint8Array): Output => this.#decode(bytes);
@@ -248,34 +245,7 @@ export class TypedStore<Output, Input = Output, K extends AnyEncoding = 'utf8'> 
     };
   }
 
-  #pairOf(operation: string, record: { key: Uint8Array; value: Uint8Array }): [DecodedBy<K>, Output] {
-    const key = this.#parts.codecs.decodeKey(record.key);
-    return [key, naming(operation, key, () => this.#decode(record.value))];
-  }
-
   #decode(bytes: Uint8Array): Output {
     return this.#parts.codecs.decodeValue(bytes) as Output;
   }
-}
-
-function naming<Result>(operation: string, key: unknown, act: () => Result): Result {
-  try {
-    return act();
-  } catch (error) {
-    nameCall(error, { operation, key, options: undefined });
-    throw error;
-  }
-}
-
-/** Like the store's own writes, this causes no unhandled rejection if the caller ignores it. */
-function writing<Result>(operation: string, key: unknown, begin: () => Promise<Result>): Promise<Result> {
-  const run = async (): Promise<Result> => {
-    try {
-      return await begin();
-    } catch (error) {
-      nameCall(error, { operation, key, options: undefined });
-      throw error;
-    }
-  };
-  return quiet(run());
 }
