@@ -132,6 +132,16 @@ describe('kv delete', () => {
     });
   });
 
+  it.each([
+    ['tenant:10:', ['tenant:100:plan', 'tenant:109:plan']],
+    ['tenant:10', []],
+  ])('--prefix %s leaves %p of the tenants 10, 100 and 109', async (prefix, left) => {
+    const store = new FakeStore();
+    for (const id of [10, 100, 109]) await runCli(store, ['put', `tenant:${id}:plan`, 'v']);
+    await runCli(store, ['delete', '--prefix', prefix]);
+    expect([...store.entries.keys()]).toEqual(left);
+  });
+
   it('--prefix: removes what begins so, and says how many', async () => {
     const store = new FakeStore();
     for (const key of ['a1', 'a2', 'b1']) await runCli(store, ['put', key, 'v']);

@@ -25,6 +25,21 @@ const examples = [...guide.split(/^## /m), `@kv/storage: ${typedSection}`]
 
 const needOnlyClient = examples.filter(({ source }) => !/ from '(?!node:|@kv\/client')/.test(source));
 
+/** The store's README names the methods and options that only the client has. Examples without them must run on both. */
+const differences = storageSections.find((text) => text.startsWith('Embedded or client?'))!;
+const lackedRow = /^\| methods that the other lacks.*\|(.*)\|$/m.exec(differences)![1]!;
+const lacked = [...lackedRow.matchAll(/`(\w+)`/g)].map((match) => `\\.${match[1]}\\(`);
+const onlyOnClient = new RegExp([...lacked, 'consistency:'].join('|'));
+const embeddedExamples = examples
+  .filter(({ source }) => source.includes('new KvClient(') && !onlyOnClient.test(source))
+  .map(({ title, name, source }) => ({
+    title,
+    name: `${name}-embedded`,
+    source: source
+      .replace(/KvClient(.*) from '@kv\/client'/, "open$1 from '@kv/storage'")
+      .replace(/new KvClient\(.*\)/, "await open(':memory:')"),
+  }));
+
 const compilerOptions = {
   ...{ target: 'es2022', module: 'nodenext', skipLibCheck: true },
   ...{ types: ['node'], typeRoots: [join(workspace, 'node_modules/@types')] },
@@ -49,7 +64,8 @@ describe('the examples of docs/GUIDE.md', () => {
   async function compile(): Promise<string> {
     // The libraries that the guide imports are installed in examples/.
     await symlink(join(workspace, 'examples/node_modules'), join(folder, 'node_modules'), 'junction');
-    for (const { name, source } of examples) await writeFile(join(folder, `${name}.mts`), source);
+    for (const { name, source } of [...examples, ...embeddedExamples])
+      await writeFile(join(folder, `${name}.mts`), source);
     await writeFile(join(folder, 'tsconfig.json'), JSON.stringify({ compilerOptions, include: ['*.mts'] }));
     return node([join(workspace, 'node_modules/@typescript/native/bin/tsc')]).then(
       () => '',
@@ -74,12 +90,18 @@ describe('the examples of docs/GUIDE.md', () => {
   it('are TypeScript that compiles strictly against the built packages', () => {
     expect(javascriptBlocks(guide)).toEqual([]);
     expect(examples.length).toBeGreaterThan(10);
+    expect(embeddedExamples.length).toBeGreaterThan(7);
     expect(compilerErrors).toBe('');
   });
 
   it.each(examples)('$title: runs, and ends by itself', async ({ name, source }) => {
     expect(source).toMatch(/^\s*assert\./m);
     await node([`${name}.mjs`], { KV_ENDPOINTS: cluster.endpoints.join() });
+  });
+
+  it.each(embeddedExamples)('$title: runs on an embedded store too', async ({ name, source }) => {
+    expect(source).not.toContain('@kv/client');
+    await node([`${name}.mjs`]);
   });
 
   it.each(needOnlyClient)('$title: runs under simulate too', async ({ name }) => {

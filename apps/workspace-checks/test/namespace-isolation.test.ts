@@ -1,9 +1,10 @@
-/** Makes the same random calls on a namespace in one cluster, and with hand-made prefixes on the client of another. */
+/** Makes the same random calls on a namespace of one cluster or embedded store, and with hand-made prefixes on another. */
 import { subscribe, unsubscribe } from 'node:diagnostics_channel';
 
-import { afterAll, beforeAll, expect, it } from '@jest/globals';
+import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { isKvError, type KvClient, type Namespace, type OperationEvent, type Transaction } from '@kv/client';
-import { testCluster, type TestCluster } from '@kv/simulator';
+import { testCluster } from '@kv/simulator';
+import { type Namespace as StoreNamespace, open } from '@kv/storage';
 import fc from 'fast-check';
 
 const prefix = 'größe:1:';
@@ -41,7 +42,7 @@ const calls: Record<string, (side: Side, input: Input) => unknown> = {
     flag ? store.put(key, value, { ifAbsent: true }) : store.put(key, value),
   touch: ({ store }, { key, flag }) => store.touch(key, flag ? { expiresAtMs: 1e12 } : { ttlMs: 3_600_000 }),
   delete: async ({ store }, { key, flag }) => {
-    const entry = await store.getMetadata(key);
+    const entry = await store.getEntry(key);
     return entry && flag ? store.delete(key, { ifVersion: entry.version }) : store.delete(key);
   },
   getMany: ({ store }, { key, other }) => store.getMany([key, other]),
@@ -58,7 +59,9 @@ const calls: Record<string, (side: Side, input: Input) => unknown> = {
   values: ({ store }, { range, flag }) => all(store.values({ ...range, reverse: flag })),
   clear: ({ store }, { range }) => store.clear(range),
   watch: async ({ store }, { key, other, range, flag }) => {
-    const { version } = await store.delete(other);
+    await store.put(other, '1');
+    const { version } = (await store.getEntry(other))!;
+    await store.delete(other);
     const watched = flag ? { key } : { prefix: range.prefix ?? '' };
     const events = [];
     for await (const event of store.watch({ ...watched, known: [[other, version]] })) {
@@ -85,57 +88,84 @@ const calls: Record<string, (side: Side, input: Input) => unknown> = {
   },
   transaction: ({ store }, input) => store.transaction((tx) => useAll(tx, input)),
   in: ({ client, store }, input) => client.namespace('x').transaction((tx) => useAll(store.in(tx), input)),
+  batch: ({ store }, { key, other, value }) =>
+    embedded(store).batch([
+      { type: 'put', key, value },
+      { type: 'delete', key: other },
+    ]),
+  view: async ({ store }, { key, other, range }) => {
+    const view = embedded(store).view();
+    await store.delete(key);
+    const reads = [view.get(key), view.has(key), view.getEntry(other), view.getMany([key, other])];
+    const listed = [...view.entries(range)].map(([key, value]) => ({ key, value }));
+    view.close();
+    return { reads, listed };
+  },
   typed: ({ store }, { key }) => store.typed().get(key),
   namespace: ({ store, byHand }) =>
     byHand === '' ? store.namespace('x').clear() : store.clear({ prefix: `${byHand}x:` }),
   prefix: ({ store, byHand }) => byHand + store.prefix,
 };
 
-let clusters: TestCluster[];
-let sides: Side[];
-beforeAll(async () => {
-  clusters = await Promise.all([1, 2].map(() => testCluster({ nodes: 1, time: 'ticking' })));
-  const [first, second] = clusters.map((cluster) => cluster.client()) as [KvClient, KvClient];
-  sides = [
-    { client: first, store: first.namespace('größe', 1), byHand: '' },
-    { client: second, store: second, byHand: prefix },
-  ];
-  for (const { client } of sides) await client.putMany(neighbours.map((key) => [key, '"foreign"']));
-});
-afterAll(() => Promise.all(clusters.map((cluster) => cluster.stop())));
+/** The embedded store stands in for a client here, and the calls above await its reads. */
+const roots = {
+  async 'a cluster'() {
+    const cluster = await testCluster({ nodes: 1, time: 'ticking' });
+    return { client: cluster.client(), stop: () => cluster.stop() };
+  },
+  async 'an embedded store'() {
+    const store = await open(':memory:');
+    return { client: store as unknown as KvClient, stop: () => store.close() };
+  },
+};
 
-it.each([
-  ['a namespace', (store: Namespace) => store],
-  ['a typed client of a namespace', (store: Namespace) => store.typed() as unknown as Namespace],
-])('every method of %s acts as with hand-made prefixes, and reaches no other key', async (_, viewOf) => {
-  const views = sides.map((side) => ({ ...side, store: viewOf(side.store) }));
-  const [real, model] = views as [Side, Side];
-  // The methods come from the object itself, so a new one fails here until it has a call above.
-  const methods = membersOf(real.store);
-  expect(Object.keys(calls)).toEqual(expect.arrayContaining(methods));
-  const neighbourEntries = () => Promise.all(neighbours.map((key) => real.client.getEntry(key)));
-  const before = await neighbourEntries();
+describe.each(Object.entries(roots))('in %s', (_, start) => {
+  let started: { client: KvClient; stop: () => Promise<void> }[];
+  let sides: Side[];
+  beforeAll(async () => {
+    started = await Promise.all([start(), start()]);
+    const [first, second] = started.map(({ client }) => client) as [KvClient, KvClient];
+    sides = [
+      { client: first, store: first.namespace('größe', 1), byHand: '' },
+      { client: second, store: second, byHand: prefix },
+    ];
+    for (const { client } of sides) await Promise.all(neighbours.map((key) => client.put(key, '"foreign"')));
+  });
+  afterAll(() => Promise.all(started.map(({ stop }) => stop())));
 
-  const anyOrder = fc.shuffledSubarray(methods, { minLength: methods.length });
-  const anyInputs = fc.array(anyInput, { minLength: methods.length, maxLength: methods.length });
-  const property = fc.asyncProperty(
-    fc.subarray(keys),
-    anyOrder,
-    anyInputs,
-    async (present, order, inputs) => {
-      for (const { client } of sides) {
-        await client.clear({ prefix });
-        await client.putMany(present.map((key) => [prefix + key, '7']));
-      }
-      for (const [index, method] of order.entries()) {
-        const found = await outcomeOf(real, method, inputs[index]!);
-        expect(found).toEqual(await outcomeOf(model, method, inputs[index]!));
-        expect(found.keysOutside).toEqual([]);
-      }
-      expect(await neighbourEntries()).toEqual(before);
-    },
-  );
-  await fc.assert(property, { numRuns: 25, endOnFailure: true });
+  it.each([
+    ['a namespace', (store: Namespace) => store],
+    ['a typed client or store of a namespace', (store: Namespace) => store.typed() as unknown as Namespace],
+  ])('every method of %s acts as with hand-made prefixes, and reaches no other key', async (_, viewOf) => {
+    const views = sides.map((side) => ({ ...side, store: viewOf(side.store) }));
+    const [real, model] = views as [Side, Side];
+    // The methods come from the object itself, so a new one fails here until it has a call above.
+    const methods = membersOf(real.store);
+    expect(Object.keys(calls)).toEqual(expect.arrayContaining(methods));
+    const neighbourEntries = () => Promise.all(neighbours.map((key) => real.client.getEntry(key)));
+    const before = await neighbourEntries();
+
+    const anyOrder = fc.shuffledSubarray(methods, { minLength: methods.length });
+    const anyInputs = fc.array(anyInput, { minLength: methods.length, maxLength: methods.length });
+    const property = fc.asyncProperty(
+      fc.subarray(keys),
+      anyOrder,
+      anyInputs,
+      async (present, order, inputs) => {
+        for (const { client } of sides) {
+          await client.clear({ prefix });
+          await Promise.all(present.map((key) => client.put(prefix + key, '7')));
+        }
+        for (const [index, method] of order.entries()) {
+          const found = await outcomeOf(real, method, inputs[index]!);
+          expect(found).toEqual(await outcomeOf(model, method, inputs[index]!));
+          expect(found.keysOutside).toEqual([]);
+        }
+        expect(await neighbourEntries()).toEqual(before);
+      },
+    );
+    await fc.assert(property, { numRuns: 25, endOnFailure: true });
+  });
 });
 
 /** Returns the call's result or error, the keys outside the prefix that it has named to the cluster, and all that is stored afterwards. */
@@ -155,7 +185,8 @@ async function outcomeOf(side: Side, method: string, input: Input) {
   } finally {
     unsubscribe('kv:client:operation', note);
   }
-  const stored = await all(side.client.scan({ ordered: true }));
+  const storedKeys = await all(side.client.keys());
+  const stored = await Promise.all(storedKeys.map(async (key) => [key, await side.client.getEntry(key)]));
   return { method, keysOutside, result: comparable(result, side.byHand), stored: comparable(stored, '') };
 }
 
@@ -167,7 +198,7 @@ function prefixed(input: Input, byHand: string): Input {
   return { ...input, key: byHand + input.key, other: byHand + input.other, range };
 }
 
-/** Cuts the hand-made prefix from keys, and leaves out the times, which differ between the clusters. */
+/** Cuts the hand-made prefix from keys, and leaves out the times, which differ between the sides. */
 function comparable(result: unknown, byHand: string): string {
   return JSON.stringify(result, function (this: Record<string, unknown>, name, value: unknown) {
     const original = this[name];
@@ -183,6 +214,10 @@ async function useAll(tx: Transaction, { key, other, value }: Input) {
   tx.put(key, value);
   tx.delete(other);
   return [...found, await tx.get(key)];
+}
+
+function embedded(store: Namespace): StoreNamespace {
+  return store as unknown as StoreNamespace;
 }
 
 function membersOf(object: object): string[] {

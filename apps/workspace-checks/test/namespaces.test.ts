@@ -151,22 +151,25 @@ describe('a client with members of its own', () => {
 });
 
 describe('adapters', () => {
-  it.each([5, 1008, 1009, 1016, 3000])(
-    'store a key of %i bytes in a namespace as with their option prefix',
-    async (length) => {
-      const space = client.namespace('größe');
+  const lengths = [5, 1008, 1009, 1016, 3000];
+  it.each(lengths.flatMap((length) => [[length, 'client'] as const, [length, 'store'] as const]))(
+    'store a key of %i bytes in a namespace of a %s as with their option prefix',
+    async (length, kind) => {
+      const root = kind === 'client' ? client : await open(':memory:');
+      const space = root.namespace('größe');
       const key = 'k'.repeat(length);
       await kvDriver(space).setItem(key, 'item', {});
-      expect(await kvDriver(client, { prefix: 'größe:storage:' }).getItem(key)).toBe('item');
+      expect(await kvDriver(root, { prefix: 'größe:storage:' }).getItem(key)).toBe('item');
       expect(await kvDriver(space).getKeys('')).toEqual([key]);
 
       await new KvKeyv(space).set(key, 'cached');
-      expect(await new KvKeyv(client, { prefix: 'größe:cache:' }).get(key)).toBe('cached');
+      expect(await new KvKeyv(root, { prefix: 'größe:cache:' }).get(key)).toBe('cached');
 
       const inside = new KvSessionStore(space);
-      const outside = new KvSessionStore(client, { prefix: 'größe:session:' });
+      const outside = new KvSessionStore(root, { prefix: 'größe:session:' });
       await promisify(inside.set.bind(inside))(key, { cookie: { originalMaxAge: null } });
       expect(await promisify(outside.get.bind(outside))(key)).toHaveProperty('cookie');
+      await root.close();
     },
   );
 

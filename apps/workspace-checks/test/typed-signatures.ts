@@ -8,7 +8,7 @@ import {
   type TypedClient,
   type unknown,
 } from '@kv/client';
-import type { KvStore } from '@kv/storage';
+import type { KvStore, Namespace as StoreNamespace, TypedStore } from '@kv/storage';
 import { type } from 'arktype';
 import * as v from 'valibot';
 import { z } from 'zod';
@@ -107,6 +107,27 @@ export async function namespaces(
   // @ts-expect-error Only the client owns the connections.
   await Promise.resolve(tenant.close);
   return client;
+}
+
+export async function namespacesOfStore(store: KvStore): Promise<StoreNamespace> {
+  const tenant = store.namespace('tenant', 7);
+  is<StoreNamespace>()(tenant.namespace('project'));
+  is<TypedStore<Cart>>()(tenant.typed<Cart>());
+  is<string | undefined>()(await tenant.typed<Cart>().transaction((tx) => tenant.in(tx).get('a')));
+
+  // @ts-expect-error Only the store owns the files.
+  await Promise.resolve(tenant.close);
+  return store;
+}
+
+export async function clientOrStore(either: KvClient | KvStore): Promise<void> {
+  for (const keys of [either, either.namespace('tenant', 7).namespace('project')]) {
+    is<string>()(keys.prefix);
+    await keys.put('a', 'b');
+    is<string | undefined>()(await keys.get('a'));
+    is<Cart | undefined>()(await keys.typed<Cart>().get('a'));
+    is<string | undefined>()(await keys.transaction((tx) => keys.in(tx).get('a')));
+  }
 }
 
 export async function schemas(client: KvClient): Promise<void> {

@@ -33,6 +33,14 @@ describe('a store that is opened with readOnly', () => {
     await writer.put('b', '2', { ttlMs: 1_000 });
   });
 
+  it('has namespaces, which read and refuse to write', async () => {
+    await writer.namespace('n').put('k', 'v');
+    const space = (await read()).namespace('n');
+    expect([...space.entries()]).toEqual([['k', 'v']]);
+    for (const write of [space.put('k', 'w'), space.clear(), space.typed().put('k', 1)])
+      await expect(write).rejects.toThrow('readOnly');
+  });
+
   it('only reads files, and reports their sizes', async () => {
     const before = fileSystem.operations.length;
     const reader = await read();

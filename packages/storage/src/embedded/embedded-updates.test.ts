@@ -77,6 +77,19 @@ describe('updates of the embedded store', () => {
     await expect(store.put('lost', '2', { ifAbsent: true })).rejects.toMatchObject(refused('disk-full'));
   });
 
+  it('writes that share a failed sync each get an error with their own key and prefix', async () => {
+    fileSystem.capacityBytes = 0;
+    const writes = [1, 2].map((id) => store.namespace(id).increment(`k${id}`));
+    const errors = await Promise.all(
+      [...writes, store.put('k', 'v')].map((write) => write.catch((error) => error)),
+    );
+    expect(errors.map(({ code, prefix, key }) => [code, prefix, key])).toEqual([
+      ['disk-full', '1:', 'k1'],
+      ['disk-full', '2:', 'k2'],
+      ['disk-full', undefined, undefined],
+    ]);
+  });
+
   it('a version does not return when the key is deleted and the store is opened again at the same time', async () => {
     await store.put('k', 'old');
     const ifVersion = store.getEntry('k')!.version;

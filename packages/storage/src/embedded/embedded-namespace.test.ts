@@ -1,0 +1,94 @@
+/** namespace-isolation.test.ts in apps/workspace-checks compares each method with hand-made prefixes. */
+import { describe, expect, it } from '@jest/globals';
+
+import { open } from './open.js';
+
+describe('a namespace of an embedded store', () => {
+  it('has the prefix of a client, and refuses the same names', async () => {
+    const store = await open(':memory:');
+    expect(store.prefix).toBe('');
+    expect(store.namespace('tenant', 0).namespace('a/b', -7).typed().prefix).toBe('tenant:0:a/b:-7:');
+    for (const name of [undefined, '', 'a:b', 1.5, '\ud800', 'p'.repeat(256)])
+      expect(() => store.namespace(name as never)).toThrow(/^namespace: |surrogate/);
+  });
+
+  it('lacks the methods about the whole store', async () => {
+    const space = (await open(':memory:')).namespace('n');
+    expect(
+      ['backup', 'snapshot', 'stats', 'unref', 'close', Symbol.asyncDispose].filter((name) => name in space),
+    ).toEqual([]);
+  });
+
+  it.each(['n', 'é'])('counts the prefix %p towards keyBytesMax', async (name) => {
+    const space = (await open(':memory:', { keyBytesMax: 10 })).namespace(name);
+    const longest = 'k'.repeat(10 - Buffer.byteLength(space.prefix));
+    await space.put(longest, 'v');
+    await expect(space.put(`${longest}k`, 'v')).rejects.toThrow(
+      'a key of 11 bytes with the prefix of its namespace exceeds keyBytesMax 10',
+    );
+  });
+
+  it.each([
+    ['binary', Uint8Array.of(0xff, 0xff)],
+    ['view', Uint8Array.of(0xff, 0xff)],
+    ['json', ['a', 1]],
+    [{ name: 'integer', encode: String, decode: Number }, 7],
+  ] as const)('lists, watches and clears keys of the encoding %p', async (keyEncoding, key) => {
+    const store = await open<'json'>(':memory:', { keyEncoding: keyEncoding as never });
+    const space = store.namespace('n');
+    await store.namespace('n;').put(key, 'foreign');
+    await space.put(key, 'v');
+    expect([...space.entries({ reverse: true })]).toEqual([[key, 'v']]);
+    expect((await space.watch({ prefix: '' }).next()).value).toMatchObject({ key, value: 'v' });
+    expect(await space.clear()).toBe(1);
+    expect(store.stats().keys).toBe(1);
+    await store.close();
+  });
+
+  it("shares the store's queues, versions and watches, and ends with the store", async () => {
+    const store = await open(':memory:');
+    const space = () => store.namespace('n');
+    let runs = 0;
+    const count = () => Promise.resolve(String((runs += 1)));
+    await Promise.all(Array.from({ length: 20 }, () => space().update('count', count)));
+    expect(runs).toBe(20);
+    expect(space().getEntry('count')).toEqual(store.getEntry('n:count'));
+
+    const watch = space().watch({ key: 'absent' });
+    await watch.next();
+    await store.close();
+    await expect(watch.next()).rejects.toMatchObject({ code: 'closed' });
+    expect(() => space().get('count')).toThrow('closed');
+  });
+
+  it('has views that show the same state as those of its neighbours', async () => {
+    const store = await open(':memory:');
+    const [a, b] = [store.namespace('a'), store.namespace('b')];
+    await a.put('k', 'old');
+    const views = [a.view(), b.view()];
+    await a.transaction((tx) => {
+      tx.delete('k');
+      b.in(tx).put('k', 'new');
+    });
+    expect(views.map((view) => [...view.entries()])).toEqual([[['k', 'old']], []]);
+  });
+});
+
+describe('in(tx) of an embedded store', () => {
+  it('uses the keys of its receiver, whichever namespace has begun the transaction', async () => {
+    const store = await open(':memory:');
+    await store.namespace('a').transaction((tx) => {
+      tx.put('k', '1');
+      store.namespace('b').typed().in(tx).put('k', 2);
+      store.typed().in(tx).put('k', 3);
+      store.in(tx).put('root', '4');
+    });
+    expect(store.getMany(['a:k', 'b:k', 'k', 'root'])).toEqual(['1', '2', '3', '4']);
+  });
+
+  it('refuses a namespace of another store, typed or not', async () => {
+    const [store, other] = [await open(':memory:'), await open(':memory:')];
+    for (const foreign of [other, other.namespace('n'), other.namespace('n').typed()])
+      await expect(store.transaction((tx) => foreign.in(tx))).rejects.toThrow('another client or store');
+  });
+});
