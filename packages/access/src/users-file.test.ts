@@ -17,6 +17,16 @@ describe('the users file', () => {
     expect(parseUsers(file(withoutUser(file(text), 'a.b'))).size).toBe(0);
   });
 
+  it('holds a user for each of 4,000 tenants, with the rights that the guide advises', () => {
+    const users = Array.from({ length: 4_000 }, (_, id) => {
+      const prefixes = `['tenant:${id}:', 'cache:tenant:${id}:']`;
+      return `  tenant-${id}:\n    hash: ${hash}\n    read: ${prefixes}\n    write: ${prefixes}\n`;
+    });
+    const text = `users:\n${users.join('')}`;
+    expect(text.length).toBeLessThan(usersFileBytesMax);
+    expect(parseUsers(file(text)).size).toBe(4_000);
+  });
+
   it('stays JSON after a change, and has the same digest as YAML with the same users', () => {
     const json = withUser(file('{"users": {}}'), entry);
     const digest = (text: string) => digestOf(parseUsers(file(text)));
