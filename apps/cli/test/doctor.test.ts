@@ -177,6 +177,14 @@ describe('kv doctor', () => {
     );
   });
 
+  it('says how large a prefix can be if memory is short and none stands out', async () => {
+    const store = clusterWith({ memoryBytes: 85 });
+    const total = { name: Buffer.alloc(0), keys: 1, bytes: 80, bytesWithoutExpiry: 0 };
+    store.usage = { total, prefixes: [], unlistedBytesMax: 2, keys: [], quotas: [], missingMembers: [] };
+    const { stdout } = await runCli(store, ['doctor', '--endpoints', 'a:1']);
+    expect(stdout).toContain('stands out: each takes at most about 2 B of 80 B');
+  });
+
   it('says why a member does not answer', async () => {
     const store = clusterWith({});
     store.statuses['b:1'] = new KvError('unavailable', 'refused');

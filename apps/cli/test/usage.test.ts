@@ -41,6 +41,14 @@ it('kv usage prints keys as text, and says that it is a sample and who is missin
   ]);
 });
 
+it('kv usage says how large the prefixes can be that it does not list', async () => {
+  const store = storeWithUsage();
+  store.usage = { ...store.usage!, unlistedBytesMax: 2_048 };
+  expect((await runCli(store, ['usage'])).stdout).toContain(
+    '50 %\n\nEach prefix outside this list takes at most about 2.0 KiB.\n\nKEY',
+  );
+});
+
 it('kv usage --json gives a name as text, or as base64 if it is not UTF-8', async () => {
   expect(JSON.parse((await runCli(storeWithUsage(), ['usage', '--json'])).stdout)).toMatchObject({
     prefixes: [{ name: 'a\n\x1b[2J:', keys: 10 }],

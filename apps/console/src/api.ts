@@ -174,6 +174,7 @@ export interface Ranking<Figures> {
 export interface UsageView extends Ranking<
   Readonly<Record<'keys' | 'bytes' | 'bytesWithoutExpiry', number>>
 > {
+  readonly unlistedBytesMax?: number | undefined;
   readonly sampledKeys?: number | undefined;
   readonly quotas: readonly {
     readonly prefix: string;

@@ -12,7 +12,7 @@ export function UsagePanel() {
       route="usage"
       hint="Shows the largest prefixes and keys that you may read."
     >
-      {({ total, prefixes, keys, quotas, sampledKeys }) => (
+      {({ total, prefixes, unlistedBytesMax, keys, quotas, sampledKeys }) => (
         <>
           <Figures
             titles={['Prefix', 'Keys', 'Memory', 'No expiry']}
@@ -23,6 +23,11 @@ export function UsagePanel() {
               percentOf(row.bytesWithoutExpiry, row.bytes),
             ])}
           />
+          {unlistedBytesMax !== undefined && (
+            <p class="muted">
+              Each prefix outside this list takes at most about {formatBytes(unlistedBytesMax)}.
+            </p>
+          )}
           <Figures
             titles={['Key', 'Memory']}
             rows={keys.map((row) => [nameOf(row), formatBytes(row.bytes)])}

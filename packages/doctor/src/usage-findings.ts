@@ -7,9 +7,20 @@ import { formatBytes, formatShare } from './format.js';
 
 const namedPrefixesMax = 5;
 
-/** Names the largest prefixes. It reports nothing if no key has a prefix. */
-export function* largestPrefixFindings({ total, prefixes }: UsageResponse): Generator<Finding> {
-  if (prefixes.length === 0) return;
+/** Names the largest prefixes, or says that none stands out. It reports nothing if no key has a prefix. */
+export function* largestPrefixFindings({
+  total,
+  prefixes,
+  unlistedBytesMax,
+}: UsageResponse): Generator<Finding> {
+  if (prefixes.length === 0) {
+    if (unlistedBytesMax === undefined) return;
+    yield warning(
+      `no prefix that you may read stands out: each takes at most about ${formatBytes(unlistedBytesMax)} of ${formatBytes(total!.bytes)}`,
+      'See kv usage for the largest keys.',
+    );
+    return;
+  }
   const named = prefixes
     .toSorted((a, b) => b.bytes - a.bytes)
     .slice(0, namedPrefixesMax)

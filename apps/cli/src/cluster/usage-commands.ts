@@ -63,7 +63,8 @@ function prefixOf({ prefix = '', base64 = false }: PrefixOptions): Uint8Array {
   return bytesOfArgument(prefix, { name: '--prefix', base64 });
 }
 
-function formatUsage({ total, prefixes, keys, quotas, sampledKeys, missingMembers }: ClusterUsage): string {
+function formatUsage(usage: ClusterUsage): string {
+  const { total, prefixes, unlistedBytesMax, keys, quotas, sampledKeys, missingMembers } = usage;
   return sections(
     table(
       ['PREFIX', 'KEYS', 'MEMORY', 'SHARE', 'NO EXPIRY'],
@@ -75,6 +76,9 @@ function formatUsage({ total, prefixes, keys, quotas, sampledKeys, missingMember
         formatShare(row.bytesWithoutExpiry, row.bytes),
       ]),
     ),
+    unlistedBytesMax === undefined
+      ? ''
+      : `Each prefix outside this list takes at most about ${formatBytes(unlistedBytesMax)}.`,
     table(
       ['KEY', 'MEMORY', 'EXPIRES'],
       keys.map((row) => [nameOf(row), formatBytes(row.bytes), row.bytesWithoutExpiry === 0 ? 'yes' : 'no']),

@@ -21,7 +21,13 @@ import { userNameOf } from '../security/identify.js';
 import { localPrincipal } from '../security/principal.js';
 import { narrowed } from '../security/readable-keys.js';
 import type { ClusterService } from '../transport.js';
-import { groupOf, type KeyGroup, largestGroups, largestPrefixes } from '../usage/key-groups.js';
+import {
+  groupOf,
+  type KeyGroup,
+  largestKeys,
+  largestPrefixes,
+  unlistedSizeMax,
+} from '../usage/key-groups.js';
 import { KeySample } from '../usage/key-sample.js';
 import type { SampleQuestion, Sampler } from '../usage/sampler.js';
 import type { NodeParts } from './parts.js';
@@ -47,7 +53,8 @@ export function createUsageService(ports: UsageServicePorts): UsageService {
       const whole = groupOf(nameOf(prefix), sample.estimates());
       return {
         total: memoryUseOf(whole),
-        prefixes: largestPrefixes(whole).map(memoryUseOf),
+        prefixes: largestPrefixes(whole, sample.threshold).map(memoryUseOf),
+        unlistedBytesMax: unlistedSizeMax(whole, sample.threshold),
         keys: sample.largest.map((item) => memoryUseOf(groupOf(item.key, [{ ...item, weight: 1 }]))),
         sampledKeys: sample.sampled,
         quotas: fullestQuotas(answers, prefixes),
@@ -72,7 +79,7 @@ export function createUsageService(ports: UsageServicePorts): UsageService {
       return {
         total: trafficOf(whole),
         prefixes: largestPrefixes(whole).map(trafficOf),
-        keys: largestGroups(whole.members, (key) => key).map(trafficOf),
+        keys: largestKeys(whole).map(trafficOf),
         sampledOperations: sample.sampled,
         users: busiestUsers(answers).filter(({ name }) => readsAll || name === userNameOf(who)),
         missingMembers,

@@ -2,7 +2,7 @@ import { describe, expect, it } from '@jest/globals';
 import { createSeededRandom } from '@kv/testing';
 
 import { sampleBytesMax } from '../limits.js';
-import { groupOf, largestGroups, largestPrefixes } from './key-groups.js';
+import { groupOf, largestKeys, largestPrefixes } from './key-groups.js';
 import { type Item, KeySample } from './key-sample.js';
 
 const random = createSeededRandom(1);
@@ -22,7 +22,8 @@ function sampleOf(all: readonly Item[], largestMax = 10): KeySample {
   return sample;
 }
 
-const prefixesOf = (sample: KeySample, prefix = '') => largestPrefixes(groupOf(prefix, sample.estimates()));
+const prefixesOf = (sample: KeySample, prefix = '') =>
+  largestPrefixes(groupOf(prefix, sample.estimates()), sample.threshold);
 const near = (value: number) => (seen: number) => Math.abs(seen / value - 1) < 0.1;
 
 describe('a sample of keys', () => {
@@ -75,7 +76,7 @@ describe('a sample of keys', () => {
 
   it('calls no key hot that is in the sample only by chance', () => {
     const operations = [...items(100_000, 1, (index) => `cold${index}`), ...items(2_000, 1, () => 'hot')];
-    expect(largestGroups(sampleOf(operations, 0).estimates(), (key) => key)).toMatchObject([{ name: 'hot' }]);
+    expect(largestKeys(groupOf('', sampleOf(operations, 0).estimates()))).toMatchObject([{ name: 'hot' }]);
   });
 });
 

@@ -47,6 +47,11 @@ export class KeySample {
     return this.#threshold === 0 ? undefined : this.#items.size;
   }
 
+  /** The size that a small item of the sample stands for. It is 0 while the sample has all that were offered. */
+  get threshold(): number {
+    return this.#threshold;
+  }
+
   /** Returns false if `add` would ignore the item. */
   wants(size: number, draw: number): boolean {
     return this.#keeps(size, draw) || size > this.#largeAbove;

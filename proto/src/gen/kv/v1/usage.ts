@@ -21,7 +21,10 @@ export interface UsageResponse {
   total:
     | MemoryUse
     | undefined;
-  /** The largest prefixes that end in ":" or "/", the largest first. Each is followed by the largest within it. */
+  /**
+   * The largest prefixes that end in ":" or "/", the largest first. Each is followed by the largest within it.
+   * A prefix is left out if it may be among the largest only by the luck of the sample.
+   */
   prefixes: MemoryUse[];
   /** The largest keys. They are found among all keys, and not in the sample. */
   keys: MemoryUse[];
@@ -33,6 +36,11 @@ export interface UsageResponse {
   quotas: MemberQuota[];
   /** Ids of the members that did not answer, or whose release cannot. */
   missingMembers: string[];
+  /**
+   * A prefix outside those in `prefixes` almost surely takes no more than this.
+   * Absent if the figures are exact, if the sample has at most ten outermost prefixes, or if the node is older than 0.14.
+   */
+  unlistedBytesMax?: number | undefined;
 }
 
 export interface MemoryUse {
@@ -151,6 +159,7 @@ class UsageResponseFields implements UsageResponse {
   sampledKeys: UsageResponse["sampledKeys"] = undefined;
   quotas: UsageResponse["quotas"] = [];
   missingMembers: UsageResponse["missingMembers"] = [];
+  unlistedBytesMax: UsageResponse["unlistedBytesMax"] = undefined;
 }
 
 function createBaseUsageResponse(): UsageResponse {
@@ -176,6 +185,9 @@ export const UsageResponse = {
     }
     for (const v of message.missingMembers) {
       writer.uint32(50).string(v!);
+    }
+    if (message.unlistedBytesMax !== undefined) {
+      writer.uint32(56).uint64(message.unlistedBytesMax);
     }
     return writer;
   },
@@ -229,6 +241,13 @@ export const UsageResponse = {
 
           message.missingMembers.push(reader.string());
           continue;
+        case 7:
+          if (tag !== 56) {
+            break;
+          }
+
+          message.unlistedBytesMax = longToNumber(reader.uint64() as Long);
+          continue;
       }
       if ((tag & 7) === 4 || tag === 0) {
         break;
@@ -251,6 +270,7 @@ export const UsageResponse = {
     message.sampledKeys = object.sampledKeys ?? undefined;
     message.quotas = object.quotas?.map((e) => MemberQuota.fromPartial(e)) || [];
     message.missingMembers = object.missingMembers?.map((e) => e) || [];
+    message.unlistedBytesMax = object.unlistedBytesMax ?? undefined;
     return message;
   },
 };
