@@ -53,6 +53,12 @@ describe('writing a run into docs/BENCHMARKS.md', () => {
     expect(text).toContain('Node v20, redis-server 7.0.15, etcd 3.4.23.');
   });
 
+  it('lists the latency of one client only for a single operation in flight', async () => {
+    const text = await written(overviewOf(100));
+    expect(text).toContain('| get, 1 in flight | 0.41 / 12 |');
+    expect(text).not.toContain('| get, 64 in flight | 0.41 / 12 |');
+  });
+
   it('draws the plot that the page shows', async () => {
     const [, path] = /!\[.*\]\((.*)\)/.exec(await written(overviewOf(100)))!;
     const plot = await readFile(join(folder, path!), 'utf8');

@@ -24,8 +24,8 @@ export async function writePage(page: string, overview: Overview): Promise<void>
   let text = await readFile(page, 'utf8');
   for (const part of pageParts) {
     if (!(part in overview.parts)) continue;
-    const plot = part === 'throughput' ? `![${plotTitle}](${plotPath})\n\n` : '';
-    text = withPlaceFilled(text, part, plot + renderTables(overview, part));
+    const content = part === 'throughput' ? renderThroughput(overview) : renderTables(overview, part);
+    text = withPlaceFilled(text, part, content);
     text = withPlaceFilled(text, 'machine', renderMachine(overview));
   }
   await writePlot(join(dirname(page), plotPath), overview);
@@ -37,6 +37,12 @@ export async function writePlot(path: string, overview: Overview): Promise<void>
   if (rows === undefined) return;
   await mkdir(dirname(path), { recursive: true });
   await writeFile(path, drawPlot(rows, overview.contenders));
+}
+
+/** The plot shows the latency at every load, so the table has only that of a single operation. */
+function renderThroughput(overview: Overview): string {
+  const tables = renderTables(overview, 'throughput', ({ inFlight }) => inFlight === 1);
+  return `![${plotTitle}](${plotPath})\n\n${tables}`;
 }
 
 function withPlaceFilled(text: string, name: string, content: string): string {

@@ -4,20 +4,29 @@ import type { OverviewPart } from './options.js';
 import { medianOf, type Overview, type Row } from './overview.js';
 
 /** Renders the rates and the latencies of a measured part, and says how far its rounds lay apart. */
-export function renderTables({ contenders, parts, date }: Overview, part: OverviewPart): string {
+export function renderTables(
+  { contenders, parts, date }: Overview,
+  part: OverviewPart,
+  showsLatency: (load: Load) => boolean = () => true,
+): string {
   const rows = parts[part]!;
   const roundCount = rows[0]!.cells[0]!.length;
-  const table = (title: string, cellOf: (rounds: readonly LoadFigures[]) => string): string =>
+  const table = (
+    title: string,
+    shown: readonly Row[],
+    cellOf: (rounds: readonly LoadFigures[]) => string,
+  ): string =>
     alignedTable(
       [title, ...contenders.map(({ name }) => name)],
-      rows.map(({ load, cells }) => [nameOf(part, load), ...cells.map(cellOf)]),
+      shown.map(({ load, cells }) => [nameOf(part, load), ...cells.map(cellOf)]),
     );
   const rate = (rounds: readonly LoadFigures[]): string => rounded(medianOf(rounds, 'opsPerSecond'), 3);
   const latency = (rounds: readonly LoadFigures[]): string =>
     (['p50Us', 'p99Us'] as const).map((name) => rounded(medianOf(rounds, name) / 1_000, 2)).join(' / ');
+  const latencyRows = rows.filter(({ load }) => showsLatency(load));
   return [
-    table('operations a second', rate),
-    table('latency, p50 / p99 in ms', latency),
+    table('operations a second', rows, rate),
+    table('latency, p50 / p99 in ms', latencyRows, latency),
     `Measured on ${date}. ${roundCount === 1 ? 'Each figure is of a single round.' : noiseOf(rows, roundCount)}`,
   ].join('\n\n');
 }
