@@ -17,6 +17,7 @@ describe('errors on the wire', () => {
       required: 2,
       received: 1,
       retryAfterMs: 20,
+      place: 'writes[3]',
     });
     const back = kvErrorFromFailure({
       status: grpcStatusOf(code),
@@ -31,6 +32,7 @@ describe('errors on the wire', () => {
       required: 2,
       received: 1,
       retryAfterMs: 20,
+      place: 'writes[3]',
     });
   });
 

@@ -59,6 +59,7 @@ export function kvErrorToMessage({
   required,
   received,
   retryAfterMs,
+  place,
   message,
 }: KvError): ErrorMessage {
   return {
@@ -68,6 +69,7 @@ export function kvErrorToMessage({
     required: required ?? 0,
     received: received ?? 0,
     retryAfterMs: retryAfterMs ?? 0,
+    place,
     message,
   };
 }
@@ -103,7 +105,7 @@ function receivedError(code: ErrorCode, message: string, facts: KvErrorFacts): K
   return new KvError(code, message, { ...facts, reason: reasonOf({ code, message, reason: facts.reason }) });
 }
 
-function factsOf({ reason, outcome, required, received, retryAfterMs }: ErrorMessage): KvErrorFacts {
+function factsOf({ reason, outcome, required, received, retryAfterMs, place }: ErrorMessage): KvErrorFacts {
   return {
     reason,
     outcome: outcomeFromMessage(outcome),
@@ -111,6 +113,8 @@ function factsOf({ reason, outcome, required, received, retryAfterMs }: ErrorMes
     required: required === 0 ? undefined : required,
     received: required === 0 ? undefined : received,
     retryAfterMs: retryAfterMs === 0 ? undefined : retryAfterMs,
+    // Some decoders give an empty text for an absent field.
+    place: place === '' ? undefined : place,
   };
 }
 

@@ -39,7 +39,7 @@ export function exitCodeOf(error: unknown): ExitCode {
 }
 
 /** Formats an error as the object that `--json` prints. */
-export function errorObjectOf(error: unknown): object {
+export function errorObjectOf(error: unknown): { readonly error: object } {
   if (!isKvError(error)) return { error: { message: messageOf(error) } };
   const { code, reason, message, outcome, required, received, retryAfterMs } = error;
   return {

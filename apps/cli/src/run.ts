@@ -7,7 +7,8 @@ import { addCommitCommand } from './keys/commit-command.js';
 import { addDeleteCommand } from './keys/delete-command.js';
 import { addBackupCommand } from './backup/backup-command.js';
 import { addDoctorCommand } from './doctor/doctor-command.js';
-import { errorObjectOf, exitCodeOf, sentenceOf } from './errors.js';
+import { errorLineOf } from './error-line.js';
+import { exitCodeOf } from './errors.js';
 import { type ExitCode, exitCodes } from './exit-code.js';
 import { addExplainCommand } from './cluster/explain-command.js';
 import { addExportCommand } from './records/export-command.js';
@@ -109,9 +110,7 @@ export async function run(argv: readonly string[], io: CliIo): Promise<ExitCode>
     const failed = exitCodeOf(error);
     if (failed !== exitCodes.ok) {
       const isJson = program.opts<{ json?: boolean }>().json === true;
-      await err
-        .line(isJson ? JSON.stringify(errorObjectOf(error)) : `kv: ${sentenceOf(error)}`)
-        .catch(() => undefined);
+      await err.line(errorLineOf(error, { isJson })).catch(() => undefined);
     }
     return failed;
   } finally {

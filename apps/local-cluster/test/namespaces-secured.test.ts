@@ -28,3 +28,32 @@ it('a user with permissions on one prefix can do everything in that namespace, a
   await expect(foreign.get('a')).rejects.toMatchObject({ code: 'permission-denied', key: 'a' });
   await expect(foreign.clear()).rejects.toMatchObject({ code: 'permission-denied' });
 });
+
+it('an error about a missing permission names the one key that lacks it', async () => {
+  const security = await trialSecurity(stage);
+  const permissions = ['--read', 'tenant:', '--write', 'tenant:1:'];
+  const added = await runKv(['users', 'add', security.path('users.yaml'), 'one', ...permissions]);
+  const { endpoints, credentials } = await startSecuredCluster(stage, { security });
+  const client = stage.client(endpoints, { ...credentials, token: added.stdout });
+  const [own, foreign] = [client.namespace('tenant', 1), client.namespace('tenant', 2)];
+  const denied = { code: 'permission-denied', outcome: 'not-applied' };
+
+  const transaction = own.transaction((tx) => {
+    tx.put('a', 'new');
+    foreign.in(tx).put('b', 'new');
+  });
+  await expect(transaction).rejects.toMatchObject({ ...denied, prefix: 'tenant:2:', key: 'b' });
+  await expect(transaction).rejects.toThrow(/^writes\[1\]: \S+ user one has no write right on this key$/);
+
+  const checks = ['tenant:1:a', 'other'].map((key) => ({ key, ifAbsent: true as const }));
+  await expect(client.commit({ checks })).rejects.toMatchObject({
+    ...denied,
+    key: 'other',
+    place: 'checks[1]',
+  });
+
+  await own.put('a', 'old');
+  await stage.client(endpoints, credentials).put('tenant:2:b', 'old');
+  const clearing = client.namespace('tenant').clear();
+  await expect(clearing).rejects.toMatchObject({ code: 'permission-denied', prefix: 'tenant:', key: '2:b' });
+});

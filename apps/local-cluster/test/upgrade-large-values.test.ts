@@ -40,10 +40,15 @@ const puts = (keys: readonly string[], value: string) => ({
         () => through.put('large', largest, { consistency: 'linearizable' }),
         () => through.update('large', () => `${largestBefore}v`),
         () => through.commit(puts(['large', 'other'], `${largestBefore}v`)),
+        () =>
+          through.commit({
+            writes: [...puts(['a'], 'small').writes, ...puts(['large'], `${largestBefore}v`).writes],
+          }),
       ])
         await expect(write()).rejects.toMatchObject({
           code: 'unimplemented',
           outcome: 'not-applied',
+          key: 'large',
           message: expect.stringContaining(`an older release runs on ${culprit}`),
         });
       expect(await through.commit(puts(['a', 'b', 'c'], largestBefore)).catch(isCommitTooLarge)).toBe(true);

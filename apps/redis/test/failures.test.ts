@@ -1,9 +1,16 @@
 import { expect, test } from '@jest/globals';
+import { KvError } from '@kv/client';
 
 import { answerWithinMs, checkIntervalMs, outageMs } from '../src/limits.js';
+import { failureReply } from '../src/store/failures.js';
 import { codeOf, createStage, errorOfExec, holdBack, refuse, refusing, until } from './stage.js';
 
 const stage = createStage();
+
+test('a reply does not tell the place in a commit, which the caller has never seen', () => {
+  const error = new KvError('permission-denied', 'writes[3]: the cause', { place: 'writes[3]' });
+  expect(failureReply(error, { mayWrite: true })).toEqual({ error: 'NOPERM the cause' });
+});
 
 test.each([
   ['unavailable', 'not-applied', '-TRYAGAIN the cause'],

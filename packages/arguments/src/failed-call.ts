@@ -17,16 +17,38 @@ export function withCall(error: unknown, call: FailedCall): unknown {
   return error;
 }
 
+/** Runs a synchronous step of a call, and names the call in its error. */
+export function namingCall<Result>(call: FailedCall, step: () => Result): Result {
+  try {
+    return step();
+  } catch (error) {
+    nameCall(error, call);
+    throw error;
+  }
+}
+
 /**
  * Gives a KvError the fields `operation`, `key` and `prefix`, unless an inner call has done so. Returns false for any other error, and for the
  * reason of a signal, which must stay as it is because many calls share it.
  */
-export function nameCall(error: unknown, { operation, key, prefix, options }: FailedCall): error is KvError {
-  if (!isKvError(error) || error === options?.signal?.reason || !Object.isExtensible(error)) return false;
+export function nameCall(error: unknown, call: FailedCall): error is KvError {
+  if (!isKvError(error) || error === call.options?.signal?.reason || !Object.isExtensible(error))
+    return false;
   if (error.operation !== undefined) return true;
-  Object.assign(error, key === undefined ? { operation } : { operation, key });
-  if (prefix) Object.defineProperty(error, 'prefix', { value: prefix, writable: true, configurable: true });
+  const { key, prefix } = error.key === undefined ? call : error;
+  Object.assign(error, { operation: call.operation });
+  withKey(error, { key, prefix });
   return true;
+}
+
+/**
+ * Says which of a call's many keys an error is about. `nameCall` keeps both fields, because the key may belong to another namespace than the
+ * call. The error must not be shared with other calls.
+ */
+export function withKey(error: KvError, { key, prefix }: Pick<FailedCall, 'key' | 'prefix'>): KvError {
+  if (key !== undefined) Object.assign(error, { key });
+  if (prefix) Object.defineProperty(error, 'prefix', { value: prefix, writable: true, configurable: true });
+  return error;
 }
 
 /**

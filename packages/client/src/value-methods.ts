@@ -1,4 +1,4 @@
-import { type CustomEncoding, namespacePrefix, refuseConditions } from '@kv/arguments';
+import { type CustomEncoding, namespacePrefix, namingCall, refuseConditions } from '@kv/arguments';
 import type { KvError } from '@kv/errors';
 import type { Watch, WatchOptions } from '@kv/watch';
 
@@ -28,7 +28,6 @@ import type {
   Unconditional,
   WriteOptions,
 } from './options.js';
-import type { Attempts } from './retries/attempts.js';
 
 /** The methods that the client, namespaces and typed clients share. Reads return `Output`, and writes take `Input`. */
 export abstract class ValueMethods<K extends AnyEncoding, Output, Input> {
@@ -37,7 +36,6 @@ export abstract class ValueMethods<K extends AnyEncoding, Output, Input> {
   /** An encoding has one type for both directions, so the methods that write cast their `Input` to it. */
   readonly #parts: ClientParts<K, CustomEncoding<Output>>;
   readonly #operations: OperationFactory<K, CustomEncoding<Output>>;
-  readonly #attempts: Attempts;
 
   static {
     // A subclass may have its own `prefix`. A field here would hide its method, and TypeScript would refuse its field over a declared getter.
@@ -58,8 +56,7 @@ export abstract class ValueMethods<K extends AnyEncoding, Output, Input> {
   protected constructor(parts: unknown) {
     this.#parts = parts as ClientParts<K, CustomEncoding<Output>>;
     this.#operations = this.#parts.operations;
-    this.#attempts = this.#parts.attempts;
-    const prefix = this.#parts.options.keys.prefix?.toString();
+    const { prefix } = this.#parts;
     if (prefix === undefined) return;
     Object.defineProperty(this, 'prefix', { value: prefix, enumerable: true });
     Object.defineProperty(this, namespacePrefix, { value: prefix });
@@ -72,12 +69,12 @@ export abstract class ValueMethods<K extends AnyEncoding, Output, Input> {
    * const theme = (await client.get('config:theme')) ?? 'light';
    */
   get(key: Encodable<K>, options: ReadOptions = defaultOptions): Promise<Output | undefined> {
-    return runOne(this.#attempts, 'get', key, options, () => this.#operations.get(key, options));
+    return runOne(this.#parts, 'get', key, options, () => this.#operations.get(key, options));
   }
 
   /** Returns whether the key exists, without fetching its value. */
   has(key: Encodable<K>, options: ReadOptions = defaultOptions): Promise<boolean> {
-    return runOne(this.#attempts, 'has', key, options, () => this.#operations.has(key, options));
+    return runOne(this.#parts, 'has', key, options, () => this.#operations.has(key, options));
   }
 
   /** Returns the value with its version and expiry, or `undefined` if the key does not exist. */
@@ -85,14 +82,12 @@ export abstract class ValueMethods<K extends AnyEncoding, Output, Input> {
     key: Encodable<K>,
     options: ReadOptions = defaultOptions,
   ): Promise<ValueEntry<Output> | undefined> {
-    return runOne(this.#attempts, 'getEntry', key, options, () => this.#operations.getEntry(key, options));
+    return runOne(this.#parts, 'getEntry', key, options, () => this.#operations.getEntry(key, options));
   }
 
   /** Returns the version, expiry and size without fetching the value, or `undefined` if the key does not exist. */
   getMetadata(key: Encodable<K>, options: ReadOptions = defaultOptions): Promise<EntryMetadata | undefined> {
-    return runOne(this.#attempts, 'getMetadata', key, options, () =>
-      this.#operations.getMetadata(key, options),
-    );
+    return runOne(this.#parts, 'getMetadata', key, options, () => this.#operations.getMetadata(key, options));
   }
 
   /**
@@ -115,9 +110,7 @@ export abstract class ValueMethods<K extends AnyEncoding, Output, Input> {
     value: Input,
     options: PutOptions = defaultOptions,
   ): Promise<ConditionalResult<Output>> {
-    return runOne(this.#attempts, 'put', key, options, () =>
-      this.#operations.put(key, value as never, options),
-    );
+    return runOne(this.#parts, 'put', key, options, () => this.#operations.put(key, value as never, options));
   }
 
   /**
@@ -128,7 +121,7 @@ export abstract class ValueMethods<K extends AnyEncoding, Output, Input> {
    * const exists = await client.touch('session:42', { ttlMs: 60_000 });
    */
   touch(key: Encodable<K>, options: TouchOptions = {}): Promise<boolean> {
-    return named(this.#touch(key, options), { operation: 'touch', key, options });
+    return named(this.#touch(key, options), { operation: 'touch', key, prefix: this.#parts.prefix, options });
   }
 
   /** Deletes the key only if it has a given version. A failed condition is not an error, so check `applied`. */
@@ -141,7 +134,7 @@ export abstract class ValueMethods<K extends AnyEncoding, Output, Input> {
    */
   delete(key: Encodable<K>, options?: WriteOptions & Unconditional): Promise<WriteResult<Output>>;
   delete(key: Encodable<K>, options: WriteOptions = defaultOptions): Promise<ConditionalResult<Output>> {
-    return runOne(this.#attempts, 'delete', key, options, () => this.#operations.delete(key, options));
+    return runOne(this.#parts, 'delete', key, options, () => this.#operations.delete(key, options));
   }
 
   /**
@@ -155,8 +148,9 @@ export abstract class ValueMethods<K extends AnyEncoding, Output, Input> {
     keys: Many<Encodable<K>>,
     options: ReadOptions = defaultOptions,
   ): Promise<(Output | KvError | undefined)[]> {
+    const { attempts, prefix } = this.#parts;
     const operationOf = (key: Encodable<K>) => this.#operations.get(key, options);
-    return runMany(keys, { operation: 'getMany', options, attempts: this.#attempts, operationOf });
+    return runMany(keys, { operation: 'getMany', prefix, options, attempts, operationOf });
   }
 
   /**
@@ -171,11 +165,13 @@ export abstract class ValueMethods<K extends AnyEncoding, Output, Input> {
     entries: Many<PutEntry<Encodable<K>, Input>>,
     options: PutOptions = defaultOptions,
   ): Promise<(WriteResult<Output> | KvError)[]> {
-    refuseConditions(options, 'putMany');
+    const { attempts, prefix } = this.#parts;
+    this.#naming('putMany', () => refuseConditions(options, 'putMany'));
     return runMany(entries, {
       operation: 'putMany',
+      prefix,
       options,
-      attempts: this.#attempts,
+      attempts,
       operationOf: (entry) => this.#operations.putEntry(entry as never, options) as PlainWrite<Output>,
       keyOf: keyOfEntry,
     });
@@ -186,9 +182,10 @@ export abstract class ValueMethods<K extends AnyEncoding, Output, Input> {
     keys: Many<Encodable<K>>,
     options: WriteOptions = defaultOptions,
   ): Promise<(WriteResult<Output> | KvError)[]> {
-    refuseConditions(options, 'deleteMany');
+    const { attempts, prefix } = this.#parts;
+    this.#naming('deleteMany', () => refuseConditions(options, 'deleteMany'));
     const operationOf = (key: Encodable<K>) => this.#operations.delete(key, options) as PlainWrite<Output>;
-    return runMany(keys, { operation: 'deleteMany', options, attempts: this.#attempts, operationOf });
+    return runMany(keys, { operation: 'deleteMany', prefix, options, attempts, operationOf });
   }
 
   /**
@@ -200,7 +197,7 @@ export abstract class ValueMethods<K extends AnyEncoding, Output, Input> {
    * for await (const { key, expiresAtMs } of client.scan({ prefix: 'session:' })) console.log(key, expiresAtMs);
    */
   scan(options: ScanOptions<K> = {}): AsyncGenerator<KeyValueEntry<Decoded<K>, Output>, void, undefined> {
-    return this.#parts.ranges.scan(options);
+    return this.#naming('scan', () => this.#parts.ranges.scan(options));
   }
 
   /**
@@ -211,17 +208,17 @@ export abstract class ValueMethods<K extends AnyEncoding, Output, Input> {
    * for await (const [key, value] of client.entries({ prefix: 'color:', limit: 10 })) console.log(key, value);
    */
   entries(options: RangeOptions<K> = {}): AsyncIterable<[key: Decoded<K>, value: Output]> {
-    return this.#parts.ranges.entries(options);
+    return this.#naming('entries', () => this.#parts.ranges.entries(options));
   }
 
   /** Iterates over the keys of a range in order, without fetching their values. */
   keys(options: RangeOptions<K> = {}): AsyncIterable<Decoded<K>> {
-    return this.#parts.ranges.keys(options);
+    return this.#naming('keys', () => this.#parts.ranges.keys(options));
   }
 
   /** Iterates over the values of a range, in the order of their keys. */
   values(options: RangeOptions<K> = {}): AsyncIterable<Output> {
-    return this.#parts.ranges.values(options);
+    return this.#naming('values', () => this.#parts.ranges.values(options));
   }
 
   /**
@@ -237,7 +234,12 @@ export abstract class ValueMethods<K extends AnyEncoding, Output, Input> {
    * }
    */
   watch(options: WatchOptions<Encodable<K>>): Watch<Decoded<K>, Output> {
-    return this.#parts.encodedWatches.watch(options);
+    return this.#naming('watch', () => this.#parts.encodedWatches.watch(options));
+  }
+
+  /** Names the call in the error of a check that comes before any operation. */
+  #naming<Result>(operation: string, step: () => Result): Result {
+    return namingCall({ operation, prefix: this.#parts.prefix, options: undefined }, step);
   }
 
   async #touch(key: Encodable<K>, options: TouchOptions): Promise<boolean> {
@@ -250,7 +252,7 @@ export abstract class ValueMethods<K extends AnyEncoding, Output, Input> {
 
   #begin<R>(operation: Operation<R>): Promise<R> {
     return new Promise((resolve, reject) => {
-      this.#attempts.begin(operation, { resolve, reject });
+      this.#parts.attempts.begin(operation, { resolve, reject });
     });
   }
 }

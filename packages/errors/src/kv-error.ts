@@ -17,6 +17,8 @@ export interface KvErrorFacts {
   readonly received?: number | undefined;
   /** The caller should wait at least this many milliseconds before it retries. */
   readonly retryAfterMs?: number | undefined;
+  /** The check or write of a commit that has failed, as in `writes[3]`. */
+  readonly place?: string | undefined;
   readonly cause?: unknown;
 }
 
@@ -29,15 +31,22 @@ export class KvError extends Error {
   readonly retryAfterMs: number | undefined;
   /** Names the cause where the code has several that programs must tell apart. Most errors have none. */
   declare readonly reason?: ErrorReason | undefined;
+  /** The check or write of a commit that has failed, as in `writes[3]`. */
+  declare readonly place?: string | undefined;
   /** The method of the client that failed, such as `get`. */
   declare readonly operation?: string;
-  /** The key of the failed call, as its caller gave it. Let your logger redact this field if keys are secret. */
+  /** The key that has failed, as the caller gave it. Let your logger redact this field if keys are secret. */
   declare readonly key?: unknown;
   /**
    * The prefix of the namespace that `key` belongs to, or on which the call was made. A prefix can hold a secret, so loggers do not
-   * see this field unless you pass it to them: it is not enumerable.
+   * see this field unless you pass it to them: it is not enumerable. It is empty without a namespace.
    */
   declare readonly prefix?: string;
+
+  static {
+    // With this default, `error.prefix + error.key` is the stored key outside namespaces too.
+    Object.defineProperty(this.prototype, 'prefix', { value: '', writable: true, configurable: true });
+  }
 
   /**
    * @param message a sentence for a person: what is wrong, and what to do about it. It may quote keys, files and other
@@ -55,12 +64,14 @@ export class KvError extends Error {
     this.received = facts.received;
     this.retryAfterMs = facts.retryAfterMs;
     if (facts.reason !== undefined) this.reason = facts.reason;
+    if (facts.place !== undefined) this.place = facts.place;
   }
 }
 
 /** Returns the facts of an error, for a new error that restates it. */
-export function factsOf({ reason, outcome, required, received, retryAfterMs, cause }: KvError): KvErrorFacts {
-  return { reason, outcome, required, received, retryAfterMs, cause };
+export function factsOf(error: KvError): KvErrorFacts {
+  const { reason, outcome, required, received, retryAfterMs, place, cause } = error;
+  return { reason, outcome, required, received, retryAfterMs, place, cause };
 }
 
 /** The words with which nodes of every release state an outcome in a message. */

@@ -1,4 +1,4 @@
-import { listenToMany, throwIfAborted, withCall } from '@kv/arguments';
+import { listenToMany, nameCall, throwIfAborted, withCall } from '@kv/arguments';
 import { toKvError } from '@kv/errors';
 
 import type { StoredEvent, WatchEvent } from './events.js';
@@ -13,6 +13,8 @@ export interface Watch<K, V> extends AsyncIterableIterator<WatchEvent<K, V>, und
 export interface EventDecoders<K, V> {
   readonly key: (bytes: Uint8Array) => K;
   readonly value: (bytes: Uint8Array) => V;
+  /** The prefix of the namespace, which `key` removes. Errors name it. */
+  readonly prefix?: string | undefined;
 }
 
 /**
@@ -42,7 +44,8 @@ export function watchOf<K, V>(
         }
       }
     } catch (error) {
-      if (!hasLeft) throw withCall(error, { operation: 'watch', options: { signal } });
+      if (!hasLeft)
+        throw withCall(error, { operation: 'watch', prefix: decoders.prefix, options: { signal } });
     } finally {
       signal?.removeEventListener('abort', onAbort);
     }
@@ -68,11 +71,16 @@ export function watchOf<K, V>(
  * Decodes an event. One bad entry must not end a watch, or any writer could end the watches of all readers. So a value that does
  * not fit its encoding is reported as an error. A key that does not fit is left out, because the reader could not name it in any
  * other call either.
+ *
+ * @param operation names the method in the `error` of the event
  */
 export function decodedEvent<K, V>(
   event: StoredEvent,
   decoders: EventDecoders<K, V>,
+  operation = 'watch',
 ): WatchEvent<K, V> | undefined {
+  if (event.type === 'stale')
+    nameCall(event.error, { operation, prefix: decoders.prefix, options: undefined });
   if (event.type === 'synced' || event.type === 'stale') return event;
   let key: K;
   try {
@@ -84,7 +92,9 @@ export function decodedEvent<K, V>(
   const { version, expiresAtMs } = event;
   try {
     return { type: 'put', key, value: decoders.value(event.value), version, expiresAtMs };
-  } catch (error) {
-    return { type: 'put', key, value: undefined, version, expiresAtMs, error: toKvError(error) };
+  } catch (thrown) {
+    const error = toKvError(thrown);
+    nameCall(error, { operation, key, prefix: decoders.prefix, options: undefined });
+    return { type: 'put', key, value: undefined, version, expiresAtMs, error };
   }
 }

@@ -1,5 +1,5 @@
 /** Converts a client's commit and its result from and to the wire. */
-import { commitKeysMax, commitTooLarge } from '@kv/arguments';
+import { commitKeysMax, commitTooLarge, mapPlaces } from '@kv/arguments';
 import {
   type CommitCheck,
   CommitRequest as CommitMessage,
@@ -22,11 +22,11 @@ export function toCommitRequest(bytes: Uint8Array, principal: Principal): Commit
   if (Math.max(checks.length, writes.length) > commitKeysMax) throw commitTooLarge(commitKeysMax, 'keys');
   const who = principal.identity();
   // A check needs the right to read, because its failure says something about the key (rule 57).
-  for (const { key } of checks) authorize(who, 'get', key);
-  for (const { key } of writes) authorize(who, 'put', key);
+  mapPlaces('checks', checks, ({ key }) => authorize(who, 'get', key));
+  mapPlaces('writes', writes, ({ key }) => authorize(who, 'put', key));
   return {
-    checks: checks.map(toCheck),
-    writes: writes.map(toWrite),
+    checks: mapPlaces('checks', checks, toCheck),
+    writes: mapPlaces('writes', writes, toWrite),
     operationId,
     lowerBound: stampAbove,
     upperBound: stampNotAfter,

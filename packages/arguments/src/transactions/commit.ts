@@ -1,11 +1,12 @@
 /** The argument and the result of `commit`. The client and the embedded store read them alike. */
-import { isKvError, KvError } from '@kv/errors';
+import { isKvError, type KvError } from '@kv/errors';
 
 import { nameOfType } from '../bytes.js';
 import { conditionOf, type VersionFields } from '../conditions.js';
 import { commitKeysMax } from '../limits.js';
-import { refused } from '../not-applied.js';
+import { beforeWrite, notApplied, refused } from '../not-applied.js';
 import { checkNames, namesOf } from '../option-names.js';
+import { errorOfItem, type GivenKey, placeOf } from './places.js';
 import { commitTooLarge } from './too-large.js';
 
 /** The key must have this version, or be absent, deleted or expired. */
@@ -41,13 +42,13 @@ export type CommitResult<Key, Version> =
 /** A key's bytes as a string, for maps. */
 export type KeyName = string;
 
-export interface EncodedCheck {
+export interface EncodedCheck extends GivenKey {
   readonly key: Buffer;
   /** The version is undefined if the key must be absent. */
   readonly ifVersion: VersionFields | undefined;
 }
 
-export interface EncodedWrite extends WriteLifetime {
+export interface EncodedWrite extends WriteLifetime, GivenKey {
   readonly key: Buffer;
   /** The value is undefined for a delete. */
   readonly value: Buffer | undefined;
@@ -59,6 +60,8 @@ export interface EncodedCommit {
 }
 
 export interface Encoders<Key, Value> {
+  /** The prefix that `encodeKey` adds. Errors name it. */
+  readonly prefix?: string | undefined;
   /** Both return bytes of their own, and throw if a limit is exceeded. */
   encodeKey(key: Key): Buffer;
   encodeValue(value: Value): Buffer;
@@ -72,26 +75,25 @@ const checkFields = new Set(['key', ...conditionNames]);
 export const lifetimeNames = namesOf<WriteLifetime>({ ttlMs: true, expiresAtMs: true, keepTtl: true });
 const writeFields = new Set(['type', 'key', 'value', ...lifetimeNames]);
 
-/** Checks and encodes a commit. `given` has the caller's form of each checked key. */
+/** Checks and encodes a commit. Its errors are `not-applied`. */
 export function encodeCommit<Key, Value>(
   commit: Commit<Key, Value>,
   encoders: Encoders<Key, Value>,
-): EncodedCommit & { readonly given: ReadonlyMap<KeyName, Key> } {
-  checkNames(commit, commitNames);
+): EncodedCommit {
+  beforeWrite(() => checkNames(commit, commitNames));
+  const { prefix } = encoders;
   const keys = new CommitKeys();
   const checks = new Map<KeyName, EncodedCheck>();
   const writes = new Map<KeyName, EncodedWrite>();
-  const given = new Map<KeyName, Key>();
-  forEachItem(commit.checks, 'checks', (check) => {
+  forEachItem(commit.checks, { list: 'checks', prefix }, (check) => {
     const condition = conditionOf(checkNames(check, checkFields));
     if (condition === undefined) throw refused('a check needs ifVersion or ifAbsent: true');
     const key = encoders.encodeKey(check.key);
     const name = keys.add(key);
     if (checks.has(name)) throw refused('a commit has at most one check of each key');
-    checks.set(name, { key, ifVersion: condition.ifVersion });
-    given.set(name, check.key);
+    checks.set(name, { key, ifVersion: condition.ifVersion, givenKey: check.key, prefix });
   });
-  forEachItem(commit.writes, 'writes', (item) => {
+  forEachItem(commit.writes, { list: 'writes', prefix }, (item) => {
     refuseOptions(item, conditionNames, 'a write takes no condition; add it to the checks');
     if (item.type === 'delete') refuseOptions(item, lifetimeNames, 'a delete takes no expiry');
     const write = encodeWrite(checkNames(item, writeFields), encoders);
@@ -99,15 +101,17 @@ export function encodeCommit<Key, Value>(
     if (writes.has(name)) throw refused('a commit has at most one write of each key');
     writes.set(name, write);
   });
-  return { checks, writes, given };
+  return { checks, writes };
 }
 
 export function encodeWrite<Key, Value>(
   write: CommitWrite<Key, Value>,
   encoders: Encoders<Key, Value>,
 ): EncodedWrite {
-  const key = encoders.encodeKey(write.key);
-  if (write.type === 'delete') return { key, value: undefined };
+  const givenKey = write.key;
+  const { prefix } = encoders;
+  const key = encoders.encodeKey(givenKey);
+  if (write.type === 'delete') return { key, value: undefined, givenKey, prefix };
   if ((write.type as string) !== 'put') throw refused("type: a write of a commit is 'put' or 'delete'");
   const { ttlMs, expiresAtMs, keepTtl = false } = write;
   if (typeof keepTtl !== 'boolean')
@@ -116,8 +120,8 @@ export function encodeWrite<Key, Value>(
     throw refused('keepTtl, ttlMs and expiresAtMs: give only one of them');
   const value = encoders.encodeValue(write.value);
   return encoders.expiryOf(write) === undefined
-    ? { key, value: undefined }
-    : { key, value, ttlMs, expiresAtMs, keepTtl };
+    ? { key, value: undefined, givenKey, prefix }
+    : { key, value, ttlMs, expiresAtMs, keepTtl, givenKey, prefix };
 }
 
 /** Counts the different keys of a commit. */
@@ -144,28 +148,28 @@ export function refuseOptions(options: unknown, names: Iterable<string>, reason:
   }
 }
 
-/** An error names the place of its item, as in `writes[3]`. */
-function forEachItem<Item>(
+/** An error names the key of its item, and its place, as in `writes[3]`. */
+function forEachItem<Item extends { readonly key: unknown }>(
   items: Iterable<Item> | undefined = [],
-  name: string,
+  { list, prefix }: { readonly list: keyof EncodedCommit; readonly prefix: string | undefined },
   take: (item: Item) => void,
 ): void {
   if (!isObject(items) || !(Symbol.iterator in items))
-    throw new TypeError(`${name}: an array is needed, not ${nameOfType(items)}`);
+    throw new TypeError(`${list}: an array is needed, not ${nameOfType(items)}`);
   let index = 0;
   for (const item of items) {
-    if (!isObject(item)) throw new TypeError(`${name}: each must be an object, not ${nameOfType(item)}`);
+    if (!isObject(item)) throw new TypeError(`${list}: each must be an object, not ${nameOfType(item)}`);
     try {
       take(item);
     } catch (error) {
-      throw errorAt(`${name}[${index}]`, error);
+      throw errorAt(placeOf(list, index), error, { givenKey: item.key, prefix });
     }
     index += 1;
   }
 }
 
-function errorAt(place: string, error: unknown): unknown {
-  if (isKvError(error)) return new KvError(error.code, `${place}: ${error.message}`, error);
+function errorAt(place: string, error: unknown, item: GivenKey): unknown {
+  if (isKvError(error)) return errorOfItem(notApplied(error) as KvError, place, item);
   return error instanceof TypeError ? new TypeError(`${place}: ${error.message}`, { cause: error }) : error;
 }
 

@@ -46,7 +46,7 @@ export class Conflicts {
     const own = new KvError(code, error.message).message;
     const blamesLoad = code === 'overloaded' || error.reason === 'cluster-overloaded';
     const ending = blamesLoad ? '' : `; the last attempt ended with: ${own}`;
-    const facts = { ...factsOf(error), cause: error };
+    const facts = { ...factsOf(error), place: undefined, cause: error };
     if (code === 'timeout' && (blamesLoad || error.reason === undefined)) facts.reason = reason;
     return new KvError(code, lateness() + doubt + ending, facts);
   }

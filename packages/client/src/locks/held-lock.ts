@@ -1,4 +1,4 @@
-import { withCall } from '@kv/arguments';
+import { nameCall, withCall } from '@kv/arguments';
 import { isKvError, KvError, toKvError } from '@kv/errors';
 
 import { outsideCall } from '../diagnostics.js';
@@ -26,6 +26,15 @@ export interface Lock extends AsyncDisposable {
   cancel(): Promise<void>;
 }
 
+interface HeldLockTerms {
+  /** The key as the caller gave it. */
+  readonly name: unknown;
+  /** The prefix of the caller's namespace. */
+  readonly prefix: string | undefined;
+  /** The time limit of each request. */
+  readonly timeoutMs: number;
+}
+
 export interface HeldLockPorts {
   readonly timers: Timers;
   /** Called once, when the lock was lost or its release has ended. */
@@ -35,6 +44,7 @@ export interface HeldLockPorts {
 export class HeldLock implements Lock {
   readonly token: number;
   readonly #name: unknown;
+  readonly #prefix: string | undefined;
   readonly #claim: Claim;
   readonly #timeoutMs: number;
   readonly #ports: HeldLockPorts;
@@ -47,14 +57,10 @@ export class HeldLock implements Lock {
   #cancelExtension = (): void => undefined;
   #cancelLeaseCheck = (): void => undefined;
 
-  /** `name` is the key as the caller gave it, and `timeoutMs` is the time limit of each request. */
-  constructor(
-    claim: Claim,
-    { name, timeoutMs }: { readonly name: unknown; readonly timeoutMs: number },
-    ports: HeldLockPorts,
-  ) {
+  constructor(claim: Claim, { name, prefix, timeoutMs }: HeldLockTerms, ports: HeldLockPorts) {
     this.token = claim.version!.timestamp;
     this.#name = name;
+    this.#prefix = prefix;
     this.#claim = claim;
     this.#timeoutMs = timeoutMs;
     this.#ports = ports;
@@ -149,6 +155,7 @@ export class HeldLock implements Lock {
     if (this.#state !== 'held') return;
     this.#stop('lost');
     this.#ports.onEnd(this);
+    nameCall(reason, { operation: 'lock', key: this.#name, prefix: this.#prefix, options: undefined });
     this.#controller.abort(reason);
   }
 
@@ -165,7 +172,12 @@ export class HeldLock implements Lock {
     try {
       await this.#remove();
     } catch (error) {
-      throw withCall(error, { operation: 'release', key: this.#name, options: undefined });
+      throw withCall(error, {
+        operation: 'release',
+        key: this.#name,
+        prefix: this.#prefix,
+        options: undefined,
+      });
     } finally {
       this.#ports.onEnd(this);
     }

@@ -50,6 +50,11 @@ export abstract class BoundedWrite<T, R> extends Operation<T, R> {
     return 0;
   }
 
+  /** Only a commit has several values, and says which of them is above 1 MiB. */
+  protected get placeOfLargeValue(): string | undefined {
+    return undefined;
+  }
+
   protected get hasExpiryDate(): boolean {
     return this.#expiresAtMs !== undefined;
   }
@@ -94,7 +99,7 @@ export abstract class BoundedWrite<T, R> extends Operation<T, R> {
     throw new KvError(
       'unimplemented',
       'values above 1 MiB wait until every member is upgraded: an older release runs on this node',
-      { outcome: 'not-applied' },
+      { outcome: 'not-applied', place: this.placeOfLargeValue },
     );
   }
 

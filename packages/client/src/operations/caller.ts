@@ -6,13 +6,13 @@ import type { Operation, Waiter } from './base-operation.js';
 
 /** Runs a call that is a single operation. If `create` throws, the returned promise rejects. */
 export function runOne<T>(
-  attempts: Attempts,
+  { attempts, prefix }: { readonly attempts: Attempts; readonly prefix: string | undefined },
   name: string,
   key: unknown,
   options: FailedCall['options'],
   create: () => Operation<T>,
 ): Promise<T> {
-  const caller = new Caller<T>(name, key, options);
+  const caller = new Caller<T>(name, key, prefix, options);
   try {
     attempts.begin(create(), caller);
   } catch (error) {
@@ -43,6 +43,7 @@ class Caller<T> implements Waiter<T>, FailedCall {
   constructor(
     readonly operation: string,
     readonly key: unknown,
+    readonly prefix: string | undefined,
     readonly options: FailedCall['options'],
   ) {
     lastResolve = undefined;

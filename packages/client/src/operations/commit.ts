@@ -4,6 +4,8 @@ import {
   commitTooLarge,
   type EncodedCommit,
   type EncodedWrite,
+  placeOf,
+  valueBytesMaxBeforeUpgrade,
 } from '@kv/arguments';
 import type { KvError } from '@kv/errors';
 import type { Version } from '@kv/hlc';
@@ -64,6 +66,13 @@ export class Commit extends BoundedWrite<CommitResult<string, Version>, CommitRe
 
   protected override get valueBytes(): number {
     return this.#writes.reduce((largest, { value }) => Math.max(largest, value?.length ?? 0), 0);
+  }
+
+  protected override get placeOfLargeValue(): string {
+    return placeOf(
+      'writes',
+      this.#writes.findIndex(({ value }) => (value?.length ?? 0) > valueBytesMaxBeforeUpgrade),
+    );
   }
 
   protected override get hasExpiryDate(): boolean {

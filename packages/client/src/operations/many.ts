@@ -179,10 +179,11 @@ class ManyOperations<Item, T> implements Waiter<T> {
   };
 
   readonly reject = (reason: unknown, place: number): void => {
-    const { operation, options } = this.#ports;
+    const { operation, prefix, options } = this.#ports;
     // A signal's reason rejects the whole call even if it is a KvError, as that of a lost lock is.
     if (!isKvError(reason) || reason === options?.signal?.reason) this.#fail(reason);
-    else if (nameCall(reason, { operation, key: this.#results[place], options })) this.#errors.push(reason);
+    else if (nameCall(reason, { operation, key: this.#results[place], prefix, options }))
+      this.#errors.push(reason);
     this.#settle(reason as KvError, place);
   };
 

@@ -1,7 +1,7 @@
-import { checkNames, refuseConditions } from '@kv/arguments';
+import { checkNames, refuseConditions, withKey } from '@kv/arguments';
 import { factsOf, isKvError, KvError } from '@kv/errors';
 
-import type { AnyEncoding } from '../arguments/encoding.js';
+import { type AnyEncoding, type Codec, keyFieldsOf } from '../arguments/encoding.js';
 import { clearOptionNames } from '../arguments/option-names.js';
 import type { ClientParts } from '../assemble.js';
 import { clearedAtOnce } from '../limits.js';
@@ -22,24 +22,28 @@ export async function clear<K extends AnyEncoding, V extends AnyEncoding>(
   const keys = ranges.storedKeys({ prefix, gt, gte, lt, lte, signal, timeoutMs, consistency: level });
   const deletion = { consistency, signal, timeoutMs, previous: false };
   const operationOf = (key: Buffer) => operations.deleteStored(key, deletion);
-  return deleteAll(keys, (some) => runMany(some, { operation: 'clear', options, attempts, operationOf }));
+  return deleteAll(keys, defaults.keys, (some) =>
+    runMany(some, { operation: 'clear', options, attempts, operationOf }),
+  );
 }
 
 /**
  * Deletes the keys in batches as they arrive, so that memory does not grow with their number.
  *
  * @returns how many keys were deleted
- * @throws KvError of the first failed delete, with the number of deleted keys in its message
+ * @throws KvError of the first failed delete, with its key, and with the number of deleted keys in its message
  */
-async function deleteAll(
+async function deleteAll<K extends AnyEncoding>(
   keys: AsyncIterable<Buffer>,
+  codec: Codec<K>,
   deleteMany: (keys: readonly Buffer[]) => Promise<readonly unknown[]>,
 ): Promise<number> {
   let cleared = 0;
   let some: Buffer[] = [];
   const deleteSome = async (): Promise<void> => {
-    const results = await deleteMany(some);
+    const sent = some;
     some = [];
+    const results = await deleteMany(sent);
     const failure = results.find(isKvError);
     cleared += results.filter((result) => !isKvError(result)).length;
     if (failure === undefined) return;
@@ -48,7 +52,8 @@ async function deleteAll(
     const isUntouched = cleared === 0 && results.every((each) => (each as KvError).outcome === 'not-applied');
     const outcome = isUntouched ? 'not-applied' : 'unknown';
     const facts = { ...factsOf(failure), outcome } as const;
-    throw new KvError(code, `${cleared} keys were deleted, then: ${message}`, facts);
+    const error = new KvError(code, `${cleared} keys were deleted, then: ${message}`, facts);
+    throw withKey(error, keyFieldsOf(codec, sent[results.indexOf(failure)]!));
   };
   for await (const key of keys) {
     some.push(key);

@@ -65,6 +65,7 @@ export function transactionCodecs<K extends AnyEncoding, V extends AnyEncoding>(
   values,
 }: Pick<ResolvedOptions<K, V>, 'keys' | 'values'>) {
   return {
+    prefix: keys.prefixText,
     encodeKey: (key: Encodable<K>): Buffer => keyBytes(keys, key),
     encodeValue: (value: Encodable<V>): Buffer => valueBytes(values, value),
     decodeValue: (bytes: Uint8Array): Decoded<V> => values.decode(bytes, 'value'),

@@ -188,6 +188,7 @@ class WatchedMirror<Key, K, V> implements Mirror<Key, K, V> {
     this.#hasEnded = true;
     this.#isStale = true;
     this.#held.clear();
+    nameCall(reason, { operation: 'mirror', prefix: this.#options.decoders.prefix, options: this.#options });
     this.#end.abort(reason);
     this.#onEnd(reason);
     // A deliberate end needs no event, and a listener that reads the mirror would throw in the middle of a shutdown.
@@ -203,7 +204,7 @@ class WatchedMirror<Key, K, V> implements Mirror<Key, K, V> {
   }
 
   #apply(stored: StoredEvent): void {
-    const event = decodedEvent(stored, this.#options.decoders);
+    const event = decodedEvent(stored, this.#options.decoders, 'mirror');
     if (event === undefined) return;
     if (stored.type === 'put' || stored.type === 'gone') {
       const name = this.#options.nameOfStored(stored.key);
@@ -264,7 +265,6 @@ function heldUnreadable<K>(
   { key, version, expiresAtMs, error }: UnreadableEvent<K>,
   bytes: number,
 ): Held<K, never> {
-  nameCall(error, { operation: 'mirror', key, options: undefined });
   return {
     key,
     version,

@@ -2,7 +2,7 @@
  * Holds a write back until the cluster allows large values (rule 36). That cannot be undone, so it is asked for only after the request has
  * been validated. The request then begins again, with all its checks.
  */
-import { valueBytesMaxBeforeUpgrade } from '@kv/arguments';
+import { placeOf, valueBytesMaxBeforeUpgrade, withPlace } from '@kv/arguments';
 import { KvError } from '@kv/errors';
 
 import { errorWithOutcome } from '../errors.js';
@@ -12,22 +12,29 @@ import { boundedTimeoutMs, type Context } from './context.js';
 /** Interrupts the checks of a request that has to wait. No caller sees this error. */
 export class FirstLargeValue extends Error {
   readonly context: Context;
+  /** The place of the value, if the request is a commit. */
+  readonly place: string | undefined;
 
-  constructor(context: Context) {
+  constructor(context: Context, place: string | undefined) {
     super('the cluster does not allow large values yet');
     this.context = context;
+    this.place = place;
   }
 }
 
-/** @throws FirstLargeValue if the value is large, and this member does not know yet that such values are allowed */
-export function checkValueIsAllowed(context: Context, value: Uint8Array | undefined): void {
+/**
+ * @param index the position of the value among the writes of a commit
+ * @throws FirstLargeValue if the value is large, and this member does not know yet that such values are allowed
+ */
+export function checkValueIsAllowed(context: Context, value: Uint8Array | undefined, index?: number): void {
   if (value === undefined || value.length <= valueBytesMaxBeforeUpgrade) return;
-  if (context.largeValues?.areAllowed() === false) throw new FirstLargeValue(context);
+  if (context.largeValues?.areAllowed() === false)
+    throw new FirstLargeValue(context, index === undefined ? undefined : placeOf('writes', index));
 }
 
 /** Makes an operation begin once large values are allowed. Every failure before that is `not-applied`. */
 export function onceAllowed<Request, Result>(
-  context: Context,
+  { context, place }: FirstLargeValue,
   begin: Submit<Request, Result>,
 ): Submit<Request, Result> {
   return (request, options, caller) => {
@@ -43,7 +50,7 @@ export function onceAllowed<Request, Result>(
       act();
     };
     const fail = (error: unknown): void =>
-      endWait(() => caller.reject(errorWithOutcome(error, 'not-applied')));
+      endWait(() => caller.reject(errorWithOutcome(withPlace(error, place), 'not-applied')));
     const run = (): void => {
       const leftMs = Math.floor(endsAtMs - clock.monotonicMs());
       running = begin(request, { client: options.client, timeoutMs: leftMs }, caller);

@@ -3,6 +3,8 @@ import {
   commitKeysMax,
   commitKeysMaxBeforeUpgrade,
   commitTooLarge,
+  mapPlaces,
+  placeOf,
   valueBytesMaxBeforeUpgrade,
 } from '@kv/arguments';
 import type { Timestamp, Version } from '@kv/hlc';
@@ -45,6 +47,8 @@ export interface CommitKey {
   readonly key: Uint8Array;
   readonly condition: Condition | undefined;
   readonly write: CommitWrite | undefined;
+  /** The position of the key among the writes of the request, or among its checks if it is not written. */
+  readonly index: number;
 }
 
 export interface CheckedCommit extends TimestampRange, Pick<CommitRequest, 'operationId'> {
@@ -55,27 +59,36 @@ export interface CheckedCommit extends TimestampRange, Pick<CommitRequest, 'oper
 /** @throws KvError `invalid-argument`, not applied */
 export function checkCommit(request: CommitRequest): CheckedCommit {
   const keys = new Map<string, CommitKey>();
-  const add = (key: Uint8Array, part: Partial<CommitKey>, twice: 'write' | 'condition'): void => {
+  const add = (
+    key: Uint8Array,
+    index: number,
+    part: Partial<CommitKey>,
+    twice: 'write' | 'condition',
+  ): void => {
     checkKey(key, 'not-applied');
     const name = nameOf(key);
-    const known = keys.get(name) ?? { key, condition: undefined, write: undefined };
+    const known = keys.get(name) ?? { key, condition: undefined, write: undefined, index };
     if (known[twice] !== undefined)
       throw refused(`a commit has at most one ${twice === 'write' ? 'write' : 'check'} of each key`);
     keys.set(name, { ...known, ...part });
     if (keys.size > commitKeysMax) throw commitTooLarge(commitKeysMax, 'keys');
   };
-  for (const { key, value, ttlMs } of request.writes) {
+  mapPlaces('writes', request.writes, ({ key, value, ttlMs }, index) => {
     checkChange({ value, ttlMs });
-    add(key, { write: { value, ttlMs } }, 'write');
-  }
-  for (const { key, condition } of request.checks) {
+    add(key, index, { write: { value, ttlMs } }, 'write');
+  });
+  mapPlaces('checks', request.checks, ({ key, condition }, index) => {
     if (condition !== 'absent') checkVersion(condition, 'expected version');
-    add(key, { condition }, 'condition');
-  }
+    add(key, index, { condition }, 'condition');
+  });
   if (keys.size === 0) throw refused('a commit needs a check or a write');
   checkWrittenKeys(request.writes);
   const operationId = checkedOperationId(request.operationId);
   return { keys: [...keys.values()], operationId, ...checkedBounds(request) };
+}
+
+export function placeOfKey({ write, index }: CommitKey): string {
+  return placeOf(write === undefined ? 'checks' : 'writes', index);
 }
 
 /** Members of older releases refuse a large commit, so all others do too. Otherwise its success would depend on the node that gets it. */

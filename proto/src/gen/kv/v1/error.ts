@@ -36,7 +36,14 @@ export interface Error {
    * Tells apart the causes that share a code, such as commit-too-large. The README of @kv/errors lists them. Ignore a reason
    * that you do not know. Nodes before release 0.9 send none.
    */
-  reason?: string | undefined;
+  reason?:
+    | string
+    | undefined;
+  /**
+   * The check or write of a CommitRequest that has failed, as in `checks[0]` or `writes[3]`. If several have failed, it is one of
+   * them. It is absent if the error concerns the whole request. Nodes before release 0.14 send none.
+   */
+  place?: string | undefined;
 }
 
 class ErrorFields implements Error {
@@ -47,6 +54,7 @@ class ErrorFields implements Error {
   retryAfterMs: Error["retryAfterMs"] = 0;
   message: Error["message"] = "";
   reason: Error["reason"] = undefined;
+  place: Error["place"] = undefined;
 }
 
 function createBaseError(): Error {
@@ -75,6 +83,9 @@ export const Error = {
     }
     if (message.reason !== undefined) {
       writer.uint32(58).string(message.reason);
+    }
+    if (message.place !== undefined) {
+      writer.uint32(66).string(message.place);
     }
     return writer;
   },
@@ -135,6 +146,13 @@ export const Error = {
 
           message.reason = reader.string();
           continue;
+        case 8:
+          if (tag !== 66) {
+            break;
+          }
+
+          message.place = reader.string();
+          continue;
       }
       if ((tag & 7) === 4 || tag === 0) {
         break;
@@ -156,6 +174,7 @@ export const Error = {
     message.retryAfterMs = object.retryAfterMs ?? 0;
     message.message = object.message ?? "";
     message.reason = object.reason ?? undefined;
+    message.place = object.place ?? undefined;
     return message;
   },
 };
