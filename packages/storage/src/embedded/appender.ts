@@ -1,3 +1,4 @@
+import { placeOf, withPlace } from '@kv/arguments';
 import { KvError } from '@kv/errors';
 import { maxTimestamp, physicalMs, type Timestamp, timestampOf, type Version, zeroTimestamp } from '@kv/hlc';
 
@@ -95,6 +96,7 @@ export class Appender {
     refuseTooLong(bytes);
     for (let index = 0; index < mutations.length; index += 1) {
       const refusal = this.#engine.refusalOf(keys.hashOf(index));
+      if (refusal === 'corrupt') throw withPlace(refusalOf(refusal), placeOf('writes', index));
       if (refusal !== undefined) throw refusalOf(refusal);
     }
     // Deletes must get through: they are how memory is freed.

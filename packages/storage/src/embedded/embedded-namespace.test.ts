@@ -2,6 +2,7 @@
 import { describe, expect, it } from '@jest/globals';
 
 import { open } from './open.js';
+import type { Namespace } from './store.js';
 
 describe('a namespace of an embedded store', () => {
   it('has the prefix of a client, and refuses the same names', async () => {
@@ -90,5 +91,57 @@ describe('in(tx) of an embedded store', () => {
     const [store, other] = [await open(':memory:'), await open(':memory:')];
     for (const foreign of [other, other.namespace('n'), other.namespace('n').typed()])
       await expect(store.transaction((tx) => foreign.in(tx))).rejects.toThrow('another client or store');
+  });
+});
+
+describe('an error of an embedded namespace', () => {
+  const long = 'k'.repeat(2_000);
+  const decode = (bytes: Buffer) => {
+    if (bytes.length === 0) throw new Error('empty');
+    return String(bytes);
+  };
+  const put = (key: string) => ({ type: 'put', key, value: 'v' }) as const;
+
+  async function throwErrorOfEvent(space: Namespace) {
+    for await (const event of space.watch({ key: 'bad' })) if (event.type === 'put') throw event.error!;
+  }
+
+  it.each<[string, string, (space: Namespace) => unknown]>([
+    ['get', 'bad', (space) => space.get('bad')],
+    ['get', 'bad', (space) => space.view().get('bad')],
+    ['get', 'text', (space) => space.typed().get('text')],
+    ['getEntry', 'bad', (space) => space.getEntry('bad')],
+    ['getMany', 'bad', (space) => space.getMany(['text', 'bad', 'absent'])],
+    ['has', 'long', (space) => space.has(long)],
+    ['getMany', 'long', (space) => space.getMany(['text', long, 'absent'])],
+    ['put', 'long', (space) => space.put(long, 'v')],
+    ['put', 'bad', (space) => space.put('bad', 'v', { ifAbsent: true })],
+    ['delete', 'long', (space) => space.delete(long)],
+    ['touch', 'long', (space) => space.touch(long)],
+    ['increment', 'text', (space) => space.increment('text')],
+    ['update', 'bad', (space) => space.update('bad', () => 'v')],
+    ['batch', 'long', (space) => space.batch([put('a'), put(long), put('b')])],
+    ['commit', 'long', (space) => space.commit({ writes: [put('a'), put(long)] })],
+    ['tx.get', 'bad', (space) => space.transaction((tx) => tx.get('bad'))],
+    ['entries', 'bad', (space) => [...space.entries()]],
+    ['values', 'bad', (space) => [...space.typed().values()]],
+    ['watch', 'bad', throwErrorOfEvent],
+  ])(
+    'of %s names the %s key and the prefix, and has neither in its message',
+    async (operation, name, call) => {
+      const store = await open(':memory:', { valueEncoding: { name: 'picky', encode: String, decode } });
+      await store.batch([{ ...put('secret:bad'), value: '' }, put('secret:text')]);
+      const run = async () => call(store.namespace('secret') as never);
+      const error = (await run().catch((thrown) => thrown)) as Error;
+      await store.close();
+      expect(error).toMatchObject({ operation, key: name === 'long' ? long : name, prefix: 'secret:' });
+      expect(Object.keys(error)).not.toContain('prefix');
+      expect(error.message).not.toMatch(/secret|kkk/);
+    },
+  );
+
+  it('begins its message with the place of the write that has failed a batch', async () => {
+    const space = (await open(':memory:')).namespace('n');
+    await expect(space.batch([put('a'), put(long)])).rejects.toThrow(/^writes\[1\]: a key of 2002 bytes/);
   });
 });

@@ -1,6 +1,7 @@
 import {
   type Condition,
   conditionOf,
+  mapPlaces,
   namespacePrefix,
   prefixOfNames,
   type StandardSchema,
@@ -44,7 +45,7 @@ import type { ConditionalResult, EmbeddedUpdates, Write } from './embedded-updat
 import { EmbeddedView } from './embedded-view.js';
 import type { AnyEncoding, DecodedBy, EncodableBy } from './encodings.js';
 import type { RangeReader } from './range-reader.js';
-import { quietRejection, rethrowCopy } from './refusals.js';
+import { quietRejection, rethrowCopy, withKeyOfWrite } from './refusals.js';
 import type { KvView, Namespace } from './store.js';
 import { StoreCodecs } from './store-codecs.js';
 import type { Entries } from './store-entries.js';
@@ -126,19 +127,28 @@ export class EmbeddedNamespace<
   getMany(asked: Iterable<EncodableBy<KeyEncoding>>): (DecodedBy<ValueEncoding> | undefined)[] {
     const keys = listOf(asked, 'keys');
     const values: (DecodedBy<ValueEncoding> | undefined)[] = [];
-    this.#parts.withKeyList((list) => {
-      for (let start = 0; start < keys.length; start += fetchedAhead) {
-        const count = Math.min(fetchedAhead, keys.length - start);
-        list.clear();
-        for (let index = 0; index < count; index += 1) this.#memory.ahead.text(keys[start + index]);
-        for (let index = 0; index < count; index += 1) this.#list(keys[start + index]!, list);
-        this.#appender.fetchAhead(list, 0, count);
-        for (let index = 0; index < count; index += 1) {
-          list.restore(index, this.#memory.key);
-          values.push(this.#valueOfLoaded());
+    let current: unknown;
+    try {
+      this.#parts.withKeyList((list) => {
+        for (let start = 0; start < keys.length; start += fetchedAhead) {
+          const count = Math.min(fetchedAhead, keys.length - start);
+          list.clear();
+          for (let index = 0; index < count; index += 1) this.#memory.ahead.text(keys[start + index]);
+          for (let index = 0; index < count; index += 1) {
+            current = keys[start + index];
+            this.#list(keys[start + index]!, list);
+          }
+          this.#appender.fetchAhead(list, 0, count);
+          for (let index = 0; index < count; index += 1) {
+            current = keys[start + index];
+            list.restore(index, this.#memory.key);
+            values.push(this.#valueOfLoaded());
+          }
         }
-      }
-    });
+      });
+    } catch (error) {
+      throw this.#codecs.named(error, 'getMany', current);
+    }
     return values;
   }
 
@@ -260,8 +270,8 @@ export class EmbeddedNamespace<
     commit: Commit<KeyEncoding, ValueEncoding>,
     options: TransactionOptions = {},
   ): Promise<CommitResult<KeyEncoding>> {
-    const { encodeKey } = transactionCodecs(this.#codecs);
-    const run = () => this.#parts.transactions.commit(commit, options, encodeKey);
+    const { encodeKey, prefix } = transactionCodecs(this.#codecs);
+    const run = () => this.#parts.transactions.commit(commit, options, encodeKey, prefix);
     return this.#codecs.writing('commit', undefined, run, options);
   }
 
@@ -331,12 +341,13 @@ export class EmbeddedNamespace<
     given: Iterable<BatchOperation<EncodableBy<KeyEncoding>, Value>>,
     encoder: ValueEncoder<Value>,
   ): Promise<void> {
+    let operations: readonly BatchOperation<EncodableBy<KeyEncoding>, Value>[] = [];
     try {
-      const operations = listOf(given, 'batch');
+      operations = listOf(given, 'batch');
       if (operations.length === 0) return Promise.resolve();
       this.#parts.withKeyList((keys) => {
         // Everything is checked before anything is done.
-        const mutations = operations.map((operation, index) => {
+        const mutations = mapPlaces('writes', operations, (operation, index) => {
           if (index % fetchedAhead === 0) {
             const end = Math.min(index + fetchedAhead, operations.length);
             for (let next = index; next < end; next += 1) this.#memory.ahead.text(operations[next]!.key);
@@ -346,7 +357,9 @@ export class EmbeddedNamespace<
         this.#appender.appendAll(mutations, keys);
       });
     } catch (error) {
-      return quietRejection(this.#codecs.named(error, 'batch'));
+      return quietRejection(
+        this.#codecs.named(withKeyOfWrite(error, operations, this.#codecs.prefix), 'batch'),
+      );
     }
     return this.#engine.written();
   }

@@ -7,6 +7,7 @@ import {
   type CommitResult as AnyCommitResult,
   type EncodedCommit,
   type EncodedWrite,
+  mapPlaces,
   namesOf,
   type Transaction as AnyTransaction,
   type TransactionOptions,
@@ -104,9 +105,10 @@ async function apply<K extends AnyEncoding, V extends AnyEncoding>(
   { engine, updates, appender, clock, keys }: Parts<K, V> & { readonly clock: Clock; readonly keys: KeyList },
 ): Promise<AnyCommitResult<string, Version>> {
   if (writes.size > 0) appender.throwIfReadOnly();
-  const failedKeys = [...checks]
-    .filter(([, { key, ifVersion }]) => !updates.has(key, ifVersion))
-    .map(([name]) => name);
+  const holds = mapPlaces('checks', [...checks.values()], ({ key, ifVersion }) =>
+    updates.has(key, ifVersion),
+  );
+  const failedKeys = [...checks.keys()].filter((_, index) => !holds[index]);
   const versions: Version[] = [];
   if (failedKeys.length > 0 || writes.size === 0) {
     // The caller acts on what the checks have found, so a crash must not undo that.
@@ -122,7 +124,9 @@ async function apply<K extends AnyEncoding, V extends AnyEncoding>(
     return value === undefined || expiresAtMs === gone ? deletion : { value, expiresAtMs, flags: 0 };
   };
   keys.clear();
-  appender.appendAll([...writes.values()].map(mutationOf), keys, (version) => versions.push(version));
+  appender.appendAll(mapPlaces('writes', [...writes.values()], mutationOf), keys, (version) =>
+    versions.push(version),
+  );
   await engine.written().catch(rethrowCopy);
   return { applied: true, versions };
 }

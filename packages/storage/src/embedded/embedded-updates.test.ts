@@ -86,8 +86,22 @@ describe('updates of the embedded store', () => {
     expect(errors.map(({ code, prefix, key }) => [code, prefix, key])).toEqual([
       ['disk-full', '1:', 'k1'],
       ['disk-full', '2:', 'k2'],
-      ['disk-full', undefined, undefined],
+      ['disk-full', '', undefined],
     ]);
+  });
+
+  it('a batch or commit names the key that is in a damaged partition', async () => {
+    await store.put('n:k', 'v');
+    await store.snapshot();
+    await store.close();
+    for (const path of fileSystem.paths()) if (path.includes('snap')) await fileSystem.remove(path);
+    const space = (await afterCrash()).namespace('n');
+    const writes = [{ type: 'put', key: 'k', value: 'w' }] as const;
+    const named = { code: 'corrupt', prefix: 'n:', key: 'k' };
+    await expect(space.batch(writes)).rejects.toMatchObject({ ...named, place: 'writes[0]' });
+    await expect(space.commit({ writes })).rejects.toMatchObject({ ...named, place: 'writes[0]' });
+    const checks = [{ key: 'k', ifAbsent: true }] as const;
+    await expect(space.commit({ checks })).rejects.toMatchObject({ ...named, place: 'checks[0]' });
   });
 
   it('a version does not return when the key is deleted and the store is opened again at the same time', async () => {

@@ -15,7 +15,7 @@ import type { LocalEngine } from '../engine/local-engine.js';
 import { watchMarkIntervalMs } from '../limits.js';
 import type { Clock, Timers } from '../ports.js';
 import type { AnyEncoding, DecodedBy, EncodableBy } from './encodings.js';
-import { readOnlyRefusal } from './refusals.js';
+import { copyOfError, readOnlyRefusal } from './refusals.js';
 import type { StoreCodecs } from './store-codecs.js';
 import { WatchFeed, type WatchFeedParts } from './watch-feed.js';
 
@@ -63,7 +63,11 @@ export class EmbeddedWatches {
     });
     return watchOf(
       (signal) => this.#follow(checked, signal),
-      { key: (bytes) => codecs.decodeKey(bytes), value: (bytes) => codecs.decodeValue(bytes) },
+      {
+        key: (bytes) => codecs.decodeKey(bytes),
+        value: (bytes) => codecs.decodeValue(bytes),
+        prefix: codecs.prefix,
+      },
       checked.signal,
     );
   }
@@ -94,8 +98,9 @@ export class EmbeddedWatches {
           if (page.syncedAtMs !== 0) isStale = false;
           yield copy.eventsOf(page);
         }
-      } catch (error) {
+      } catch (thrown) {
         throwIfAborted(signal);
+        const error = copyOfError(thrown);
         // A reader can catch up, a disk can have room again, and a blocked file can become free. All other
         // errors last as long as the store is open.
         const waitsForDisk = hasCode(error, 'disk-full') || hasCode(error, 'unavailable');

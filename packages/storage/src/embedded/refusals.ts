@@ -1,3 +1,4 @@
+import { errorOfItem, placeOf } from '@kv/arguments';
 import { factsOf, isKvError, KvError } from '@kv/errors';
 
 import type { RefusalCode } from '../engine/engine.js';
@@ -18,9 +19,24 @@ export function quietRejection(error: unknown): Promise<never> {
   return rejected;
 }
 
-/** All writes of one sync get the same error from the log. A call that adds its key to that error needs a copy. */
+/** All who wait for one sync get the same error from the log. A call that adds its name and key to that error needs a copy. */
+export function copyOfError(error: unknown): unknown {
+  return isKvError(error) ? new KvError(error.code, error.message, factsOf(error)) : error;
+}
+
 export function rethrowCopy(error: unknown): never {
-  throw isKvError(error) ? new KvError(error.code, error.message, factsOf(error)) : error;
+  throw copyOfError(error);
+}
+
+/** Returns an error that names the key at its place in a batch. An error about the whole batch is returned as it is. */
+export function withKeyOfWrite(
+  error: unknown,
+  writes: readonly { readonly key: unknown }[],
+  prefix: string,
+): unknown {
+  if (!isKvError(error) || error.place === undefined) return error;
+  const write = writes.find((_, index) => placeOf('writes', index) === error.place);
+  return errorOfItem(error, error.place, { givenKey: write?.key, prefix });
 }
 
 export function refusalOf(code: RefusalCode): KvError {
