@@ -72,6 +72,14 @@ describe('an import in groups', () => {
     expect(counts).toEqual({ imported: 5, failed: 0, skipped: 2 });
   });
 
+  it('skips a record that has expired since its group began', async () => {
+    let nowMs = startMs;
+    const io = { nowMs: () => (nowMs += 1), sleep: () => Promise.resolve() };
+    const records = [recordOf('a'), recordOf('expired', { expiresAtMs: startMs + 2 })];
+    const { calls, counts } = await importAll(records, { io });
+    expect([calls, counts.skipped]).toEqual([['group a'], 1]);
+  });
+
   it('sends a later line of a key only after the group with the earlier one', async () => {
     const { calls } = await importAll(['a', 'b', 'a', 'c'].map((key) => recordOf(key)));
     expect(calls).toEqual(['group a,b', 'group a', 'group c']);

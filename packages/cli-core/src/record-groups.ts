@@ -74,9 +74,10 @@ export function createGroups<Write extends { readonly record: RecordLine; readon
   const join = (write: Write): boolean => {
     const { record, bytes } = write;
     if (record.value === undefined || bytes > recordBytesMax || isLockEntry(record)) return false;
+    // An expired record would replace a live value, so the time at which the group began is too old to judge it.
+    if (record.expiresAtMs !== undefined && record.expiresAtMs <= io.nowMs()) return false;
     if (gathered.length === 0) gatheredAtMs = io.nowMs();
-    if ((record.expiresAtMs ?? Infinity) <= gatheredAtMs || locks.mayBeLock(record.key, gatheredAtMs))
-      return false;
+    if (locks.mayBeLock(record.key, gatheredAtMs)) return false;
     gathered.push(write);
     if (gathered.length === recordsMax) void send();
     // A group that is not full leaves as soon as the reader of the input waits.
