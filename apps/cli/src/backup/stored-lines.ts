@@ -3,8 +3,8 @@
  * later ones, and most texts have no escapes. So a line is parsed as JSON only where that is needed, which halves the cost of reading.
  */
 import { parseBytes, type RecordLine } from '../record-line.js';
-import { backslash, hasAt, keyStart, quote } from '../records/line-bytes.js';
-import { UsualLineReader } from '../records/usual-line.js';
+import { backslash, hasAt, keyStart, quote, valueStart } from '../records/line-bytes.js';
+import { UsualLineReader, UsualRecord } from '../records/usual-line.js';
 import type { Mark } from './files.js';
 
 const lineFeed = 0x0a;
@@ -40,7 +40,7 @@ export class StoredLine {
 
   /** The record of a key that is gone has no value. */
   record(): RecordLine {
-    const usual = reader.read(this.#text, this.start, this.#end);
+    const usual = this.#plainRecord() ?? reader.read(this.#text, this.start, this.#end);
     if (usual !== undefined) return usual;
     const fields = this.#fields();
     const key = parseBytes('key', fields);
@@ -54,6 +54,19 @@ export class StoredLine {
 
   #fields(): Record<string, unknown> {
     return JSON.parse(this.#text.toString('utf8', this.start, this.#end)) as Record<string, unknown>;
+  }
+
+  /** Returns views of the key and the value, unless the line has an escape, base64 or an expiry. */
+  #plainRecord(): RecordLine | undefined {
+    const key = this.#plainKey();
+    if (key === undefined) return undefined;
+    const keyEnd = this.start + keyStart.length + key.length;
+    if (!hasAt(this.#text, valueStart, keyEnd)) return undefined;
+    // Only the closing quote and brace follow the value of a line without an expiry.
+    const start = keyEnd + valueStart.length;
+    if (this.#text.indexOf(quote, start) !== this.#end - 2) return undefined;
+    const value = this.#text.subarray(start, this.#end - 2);
+    return value.includes(backslash) ? undefined : new UsualRecord(key, value, undefined);
   }
 
   /** Returns the key, unless it has an escape or is in base64. */

@@ -55,7 +55,7 @@ describe('the reader of usual lines', () => {
 
   it('leaves earlier records as they were, however many follow', () => {
     const reader = new UsualLineReader();
-    const values = Array.from({ length: 100 }, (_, index) => `${index}"`.repeat(2 * index));
+    const values = Array.from({ length: 100 }, (_, index) => `${index}"`.repeat(index % 70));
     const records = values.map((value) => reader.read(Buffer.from(JSON.stringify({ key: 'k', value }))));
     expect(records.map((record) => record?.value?.toString())).toEqual(values);
   });

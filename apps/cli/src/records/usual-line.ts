@@ -1,15 +1,14 @@
 /**
- * Reads the lines that an export usually writes, several times as fast as `JSON.parse`, because it makes no strings. It declines every other
+ * Reads the lines that an export usually writes, up to twice as fast as `JSON.parse`, because it makes no strings. It declines every other
  * line, which `record-line.ts` then judges. So it only has to agree with that file on the lines that it takes.
  */
 import { isUtf8 } from 'node:buffer';
 
 import { bytesOfBase64 } from '../bytes.js';
 import type { RecordLine } from '../record-line.js';
-import { backslash, hasAt, keyStart, quote } from './line-bytes.js';
+import { backslash, hasAt, keyStart, quote, valueStart } from './line-bytes.js';
 
 const closingBrace = 0x7d;
-const valueStart = Buffer.from('","value":"');
 const base64Start = Buffer.from('","valueBase64":"');
 const expiryStart = Buffer.from('","expiresAtMs":');
 
@@ -25,7 +24,7 @@ for (const letter of '"\\/bfnrt')
 const slabBytes = 16 * 1024;
 
 /** `JSON.parse` reads a longer line faster than a loop over its bytes does. */
-const lineBytesMax = 1024;
+const lineBytesMax = 320;
 
 export class UsualLineReader {
   #slab = Buffer.alloc(0);
@@ -102,7 +101,7 @@ export class UsualLineReader {
 }
 
 /** This is a class, because V8 would allocate a literal in the old generation once it has seen many of them wait for their writes. */
-class UsualRecord implements RecordLine {
+export class UsualRecord implements RecordLine {
   constructor(
     readonly key: Uint8Array,
     readonly value: Uint8Array,
