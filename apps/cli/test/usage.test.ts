@@ -45,7 +45,7 @@ it('kv usage says how large the prefixes can be that it does not list', async ()
   const store = storeWithUsage();
   store.usage = { ...store.usage!, unlistedBytesMax: 2_048 };
   expect((await runCli(store, ['usage'])).stdout).toContain(
-    '50 %\n\nEach prefix outside this list takes at most about 2.0 KiB.\n\nKEY',
+    '50 %\n\nEach prefix that is not listed takes at most about 2.0 KiB.\n\nKEY',
   );
 });
 

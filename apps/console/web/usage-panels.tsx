@@ -25,7 +25,7 @@ export function UsagePanel() {
           />
           {unlistedBytesMax !== undefined && (
             <p class="muted">
-              Each prefix outside this list takes at most about {formatBytes(unlistedBytesMax)}.
+              Each prefix that is not listed takes at most about {formatBytes(unlistedBytesMax)}.
             </p>
           )}
           <Figures

@@ -78,7 +78,7 @@ function formatUsage(usage: ClusterUsage): string {
     ),
     unlistedBytesMax === undefined
       ? ''
-      : `Each prefix outside this list takes at most about ${formatBytes(unlistedBytesMax)}.`,
+      : `Each prefix that is not listed takes at most about ${formatBytes(unlistedBytesMax)}.`,
     table(
       ['KEY', 'MEMORY', 'EXPIRES'],
       keys.map((row) => [nameOf(row), formatBytes(row.bytes), row.bytesWithoutExpiry === 0 ? 'yes' : 'no']),

@@ -51,10 +51,11 @@ export function createUsageService(ports: UsageServicePorts): UsageService {
       const sample = new KeySample({ largestMax: listedNamesMax });
       const { answers, missingMembers } = await gather({ prefixes, durationMs: 0 }, sample, signal);
       const whole = groupOf(nameOf(prefix), sample.estimates());
+      const listed = largestPrefixes(whole, sample.threshold);
       return {
         total: memoryUseOf(whole),
-        prefixes: largestPrefixes(whole, sample.threshold).map(memoryUseOf),
-        unlistedBytesMax: unlistedSizeMax(whole, sample.threshold),
+        prefixes: listed.map(memoryUseOf),
+        unlistedBytesMax: unlistedSizeMax(whole, listed, sample.threshold),
         keys: sample.largest.map((item) => memoryUseOf(groupOf(item.key, [{ ...item, weight: 1 }]))),
         sampledKeys: sample.sampled,
         quotas: fullestQuotas(answers, prefixes),

@@ -13,13 +13,14 @@ const tenantsOf = (count: number, keysOf: (rank: number) => number): Tenant[] =>
   Array.from({ length: count }, (_, index) => ({ keys: Math.ceil(keysOf(index + 1)), keySize: 100 }));
 
 /** Samples the tenants' keys, and compares the list with their true sizes. A tenant's id is its index. */
-function usageOf(tenants: readonly Tenant[], seed: number) {
+function usageOf(tenants: readonly Tenant[], seed: number, outer = '') {
   const random = createSeededRandom(seed);
   const sample = new KeySample({ largestMax: 10 });
   tenants.forEach(({ keys, keySize: size }, id) => {
     for (let index = 0; index < keys; index += 1) {
       const draw = random.uint32();
-      if (sample.wants(size, draw)) sample.add({ key: `${id}:doc${index}`, size, draw, isMarked: false });
+      if (sample.wants(size, draw))
+        sample.add({ key: `${outer}${id}:doc${index}`, size, draw, isMarked: false });
     }
   });
   const whole = groupOf('', sample.estimates());
@@ -30,7 +31,7 @@ function usageOf(tenants: readonly Tenant[], seed: number) {
     ids,
     errorFactors: listed.map(({ size }, row) => Math.max(size / sizes[ids[row]!]!, sizes[ids[row]!]! / size)),
     largestUnlisted: sizes.reduce((max, size, id) => (ids.includes(id) ? max : Math.max(max, size)), 0),
-    bound: unlistedSizeMax(whole, sample.threshold),
+    bound: unlistedSizeMax(whole, listed, sample.threshold),
     total: whole.size,
   };
 }
@@ -63,6 +64,12 @@ describe.each([1, 2])('the list of prefixes, with seed %d', (seed) => {
     ['some values just below the threshold', { keys: 30, keySize: 2_000 }],
   ])('shows only the tenant among 2,000 that is large by %s', (_, large) => {
     expect(usageOf([...crowd, large], seed).ids).toEqual([2_000]);
+  });
+
+  it('bounds the tenants within a listed prefix too', () => {
+    const { bound } = usageOf([...crowd, { keys: 3_000, keySize: 100 }], seed, 'tenant:');
+    expect(bound).toBeGreaterThanOrEqual(300_000);
+    expect(bound).toBeLessThan(600_000);
   });
 
   it('shows a small prefix if the list has room for all', () => {

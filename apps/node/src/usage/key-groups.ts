@@ -53,15 +53,19 @@ export function largestPrefixes(whole: KeyGroup, threshold = 0): KeyGroup[] {
 }
 
 /**
- * Returns how large a prefix can be that lies outside those of `largestPrefixes`.
- * It returns undefined if the sample is exact, or has no more prefixes than a list holds.
+ * Returns how large a prefix can be that `largestPrefixes` has left out, at any depth. It returns undefined if the sample is
+ * exact, or has no other prefix.
  */
-export function unlistedSizeMax(whole: KeyGroup, threshold: number): number | undefined {
-  const ranked = rankedPrefixes(whole);
-  if (threshold === 0 || ranked.length <= listedNamesMax) return undefined;
-  const listed = listedOf(ranked, threshold);
-  const unlisted = ranked.filter((group) => !listed.includes(group));
-  return Math.ceil(Math.max(...unlisted.map((group) => sizeRangeOf(group, threshold).max)));
+export function unlistedSizeMax(
+  whole: KeyGroup,
+  listed: readonly KeyGroup[],
+  threshold: number,
+): number | undefined {
+  if (threshold === 0) return undefined;
+  const names = new Set(listed.map(({ name }) => name));
+  const unlisted = [whole, ...listed].flatMap(rankedPrefixes).filter(({ name }) => !names.has(name));
+  if (unlisted.length === 0) return undefined;
+  return Math.ceil(unlisted.reduce((max, group) => Math.max(max, sizeRangeOf(group, threshold).max), 0));
 }
 
 export function largestKeys({ members }: KeyGroup): KeyGroup[] {
