@@ -6,7 +6,7 @@ import { conditionOf, type VersionFields } from '../conditions.js';
 import { commitKeysMax } from '../limits.js';
 import { beforeWrite, notApplied, refused } from '../not-applied.js';
 import { checkNames, namesOf } from '../option-names.js';
-import { errorOfItem, type GivenKey, placeOf } from './places.js';
+import { errorOfItem, type GivenKey, placeOf, typeErrorAt } from './places.js';
 import { commitTooLarge } from './too-large.js';
 
 /** The key must have this version, or be absent, deleted or expired. */
@@ -170,7 +170,7 @@ function forEachItem<Item extends { readonly key: unknown }>(
 
 function errorAt(place: string, error: unknown, item: GivenKey): unknown {
   if (isKvError(error)) return errorOfItem(notApplied(error) as KvError, place, item);
-  return error instanceof TypeError ? new TypeError(`${place}: ${error.message}`, { cause: error }) : error;
+  return typeErrorAt(place, error) ?? error;
 }
 
 function isObject(value: unknown): boolean {

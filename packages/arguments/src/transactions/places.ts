@@ -35,9 +35,17 @@ export function mapPlaces<Item, Result>(
     try {
       return take(item, index);
     } catch (error) {
-      throw withPlace(error, placeOf(list, index));
+      const place = placeOf(list, index);
+      throw typeErrorAt(place, error) ?? withPlace(error, place);
     }
   });
+}
+
+/** A TypeError has no fields, so only its message gets the place. Returns undefined for any other error. */
+export function typeErrorAt(place: string, error: unknown): TypeError | undefined {
+  return error instanceof TypeError
+    ? new TypeError(`${place}: ${error.message}`, { cause: error })
+    : undefined;
 }
 
 /** Returns an error that names the key at its place. An error without a place in this commit is returned as it is. */

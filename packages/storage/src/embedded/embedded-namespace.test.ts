@@ -140,8 +140,31 @@ describe('an error of an embedded namespace', () => {
     },
   );
 
+  it.each<[string, (space: Namespace) => unknown]>([
+    ['namespace', (space) => space.namespace('a:b')],
+    ['keys', (space) => space.keys({ limit: -1 })],
+    ['entries', (space) => [...space.entries()]],
+    ['view', (space) => space.view()],
+    ['watch', (space) => space.watch({} as never)],
+    ['clear', (space) => space.clear()],
+    ['batch', (space) => space.batch([put('a')])],
+    ['transaction', (space) => space.transaction(() => undefined)],
+  ])('of %s has the prefix if it concerns no key', async (operation, call) => {
+    const store = await open(':memory:');
+    await store.close();
+    const run = async () => call(store.namespace('n'));
+    await expect(run()).rejects.toMatchObject({ operation, prefix: 'n:' });
+  });
+
+  it('has the bytes of a key that a range cannot decode', async () => {
+    const space = (await open(':memory:', { keyEncoding: 'json' })).namespace('n');
+    await space.namespace('inner').put(1, 'v');
+    expect(() => [...space.keys()]).toThrow(expect.objectContaining({ key: Buffer.from('inner:1') }));
+  });
+
   it('begins its message with the place of the write that has failed a batch', async () => {
     const space = (await open(':memory:')).namespace('n');
     await expect(space.batch([put('a'), put(long)])).rejects.toThrow(/^writes\[1\]: a key of 2002 bytes/);
+    await expect(space.batch([put('a'), put(7 as never)])).rejects.toThrow(/^writes\[1\]: key: a string/);
   });
 });

@@ -85,7 +85,10 @@ export class EmbeddedNamespace<
   }
 
   namespace(name: string | number, ...more: (string | number)[]): Namespace<KeyEncoding, ValueEncoding> {
-    return new EmbeddedNamespace(this.#parts, prefixOfNames(this.#codecs.prefix, [name, ...more]));
+    return this.#codecs.naming(
+      'namespace',
+      () => new EmbeddedNamespace(this.#parts, prefixOfNames(this.#codecs.prefix, [name, ...more])),
+    );
   }
 
   in(tx: TypedTransaction<unknown, never, KeyEncoding>): Transaction<KeyEncoding, ValueEncoding> {
@@ -294,7 +297,7 @@ export class EmbeddedNamespace<
   }
 
   view(): KvView<KeyEncoding, ValueEncoding> {
-    return new EmbeddedView(this.#engine, this.#codecs, this.#parts.ports);
+    return this.#codecs.naming('view', () => new EmbeddedView(this.#engine, this.#codecs, this.#parts.ports));
   }
 
   watch(

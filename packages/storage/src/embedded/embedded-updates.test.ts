@@ -95,7 +95,7 @@ describe('updates of the embedded store', () => {
     await store.snapshot();
     await store.close();
     for (const path of fileSystem.paths()) if (path.includes('snap')) await fileSystem.remove(path);
-    const space = (await opened()).namespace('n');
+    const space = (await opened({}, fileSystem)).namespace('n');
     const writes = [{ type: 'put', key: 'k', value: 'w' }] as const;
     const named = { code: 'corrupt', prefix: 'n:', key: 'k' };
     await expect(space.batch(writes)).rejects.toMatchObject({ ...named, place: 'writes[0]' });

@@ -56,10 +56,12 @@ export class EmbeddedWatches {
     options: WatchOptions<EncodableBy<KeyEncoding>>,
     codecs: StoreCodecs<KeyEncoding, ValueEncoding>,
   ): Watch<DecodedBy<KeyEncoding>, DecodedBy<ValueEncoding>> {
-    if (this.#readOnly) throw readOnlyRefusal();
-    const checked = checkedWatch(options, {
-      key: (key) => codecs.encodeKey(key),
-      prefix: (prefix) => codecs.encodePrefix(prefix),
+    const checked = codecs.naming('watch', () => {
+      if (this.#readOnly) throw readOnlyRefusal();
+      return checkedWatch(options, {
+        key: (key) => codecs.encodeKey(key),
+        prefix: (prefix) => codecs.encodePrefix(prefix),
+      });
     });
     return watchOf(
       (signal) => this.#follow(checked, signal),

@@ -53,33 +53,26 @@ export class RangeReader<KeyEncoding extends AnyEncoding, ValueEncoding extends 
     item: (record: RecordView) => Item,
   ): Entries<Item> {
     const { codecs, open, clock, timers } = this.#parts;
-    const { limit } = checkRange(range);
-    const scan = this.#scanOf(range);
-    return createEntries({
-      open: () => open(scan),
-      item: (record) => {
-        try {
-          return item(record);
-        } catch (error) {
-          throw codecs.named(error, operation, this.#readableKey(record.key));
-        }
-      },
-      limit:
-        limit === undefined || limit === Infinity
-          ? Infinity
-          : integer('limit', limit, { min: 0, max: Number.MAX_SAFE_INTEGER }),
-      clock,
-      timers,
+    return codecs.naming(operation, () => {
+      const { limit } = checkRange(range);
+      const scan = this.#scanOf(range);
+      return createEntries({
+        open: () => codecs.naming(operation, () => open(scan)),
+        item: (record) => {
+          try {
+            return item(record);
+          } catch (error) {
+            throw codecs.named(error, operation, codecs.keyForError(record.key));
+          }
+        },
+        limit:
+          limit === undefined || limit === Infinity
+            ? Infinity
+            : integer('limit', limit, { min: 0, max: Number.MAX_SAFE_INTEGER }),
+        clock,
+        timers,
+      });
     });
-  }
-
-  /** Returns undefined if the key itself does not fit its encoding. */
-  #readableKey(key: Uint8Array): unknown {
-    try {
-      return this.#parts.codecs.decodeKey(key);
-    } catch {
-      return undefined;
-    }
   }
 
   #scanOf({ prefix, gt, gte, lt, lte, reverse }: RangeOptions<EncodableBy<KeyEncoding>>): ScanOptions {

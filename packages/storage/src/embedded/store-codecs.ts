@@ -1,8 +1,9 @@
 import { Buffer } from 'node:buffer';
 
-import { bytesOf, type FailedCall, nameCall, plainBytes, type Subject } from '@kv/arguments';
+import { bytesOf, type FailedCall, nameCall, namingCall, plainBytes, type Subject } from '@kv/arguments';
 
 import type { ReadableMemory } from '../memory/readable-memory.js';
+import { nothing } from './call-options.js';
 import type { AnyEncoding, DecodedBy, EncodableBy, StoreCodec } from './encodings.js';
 import { quietRejection, refuseLonger } from './refusals.js';
 import type { ResolvedStoreOptions } from './store-options.js';
@@ -40,7 +41,7 @@ export class StoreCodecs<KeyEncoding extends AnyEncoding, ValueEncoding extends 
     prefix: string,
   ) {
     this.prefix = prefix;
-    this.#prefixBytes = bytesOf(prefix, 'prefix');
+    this.#prefixBytes = prefix === '' ? nothing : bytesOf(prefix, 'prefix');
     this.#keys = keys;
     this.#values = values;
     this.#valuesAreViews = valuesAreViews;
@@ -88,6 +89,15 @@ export class StoreCodecs<KeyEncoding extends AnyEncoding, ValueEncoding extends 
     return this.#keys.decode(key, this.#prefixBytes.length, key.length, 'key');
   }
 
+  /** Returns a stored key for an error. One that does not fit the encoding is given as bytes. */
+  keyForError(key: Uint8Array): unknown {
+    try {
+      return this.decodeKey(key);
+    } catch {
+      return Buffer.from(key.subarray(this.#prefixBytes.length));
+    }
+  }
+
   decodeValue(value: Uint8Array): DecodedBy<ValueEncoding> {
     return this.#values.decode(value, 0, value.length, 'value');
   }
@@ -104,6 +114,11 @@ export class StoreCodecs<KeyEncoding extends AnyEncoding, ValueEncoding extends 
   named(error: unknown, operation: string, key?: unknown, options?: FailedCall['options']): unknown {
     nameCall(error, { operation, key, prefix: this.prefix, options });
     return error;
+  }
+
+  /** Runs a synchronous call that has no key, and names its error. */
+  naming<Result>(operation: string, call: () => Result): Result {
+    return namingCall({ operation, prefix: this.prefix, options: undefined }, call);
   }
 
   /** Begins a write, and names its error. A write never throws, and causes no unhandled rejection if the caller ignores it. */
