@@ -72,6 +72,12 @@ describe.each([1, 2])('the list of prefixes, with seed %d', (seed) => {
     expect(bound).toBeLessThan(600_000);
   });
 
+  it('bounds no prefixes that are too deep to be listed', () => {
+    expect(
+      usageOf([{ keys: 50_000, keySize: 100 }], seed, 'cache:https://example.com/api/').bound,
+    ).toBeUndefined();
+  });
+
   it('shows a small prefix if the list has room for all', () => {
     const { ids, bound } = usageOf(
       tenantsOf(4, (rank) => 100_000 / 6 ** (rank - 1)),

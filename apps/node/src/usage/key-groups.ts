@@ -18,6 +18,8 @@ const innerShareMin = 0.05;
 
 const depthMax = 5;
 
+const separators = /[:/]/;
+
 /** Fewer members than this may be in the sample by chance, and their weights say nothing about their group. */
 const sampledMembersMin = 3;
 
@@ -53,7 +55,7 @@ export function largestPrefixes(whole: KeyGroup, threshold = 0): KeyGroup[] {
 }
 
 /**
- * Returns how large a prefix can be that `largestPrefixes` has left out, at any depth. It returns undefined if the sample is
+ * Returns how large a prefix can be that `largestPrefixes` has left out, at any depth that it lists. It returns undefined if the sample is
  * exact, or has no other prefix.
  */
 export function unlistedSizeMax(
@@ -63,7 +65,9 @@ export function unlistedSizeMax(
 ): number | undefined {
   if (threshold === 0) return undefined;
   const names = new Set(listed.map(({ name }) => name));
-  const unlisted = [whole, ...listed].flatMap(rankedPrefixes).filter(({ name }) => !names.has(name));
+  const depthOf = ({ name }: KeyGroup): number => name.slice(whole.name.length).split(separators).length - 1;
+  const outer = [whole, ...listed].filter((group) => depthOf(group) < depthMax);
+  const unlisted = outer.flatMap(rankedPrefixes).filter(({ name }) => !names.has(name));
   if (unlisted.length === 0) return undefined;
   return Math.ceil(unlisted.reduce((max, group) => Math.max(max, sizeRangeOf(group, threshold).max), 0));
 }
@@ -125,6 +129,6 @@ function rankedGroups(
 }
 
 function nextPrefix(key: KeyName, from: number): KeyName | undefined {
-  const separator = key.slice(from).search(/[:/]/);
+  const separator = key.slice(from).search(separators);
   return separator < 0 ? undefined : key.slice(0, from + separator + 1);
 }

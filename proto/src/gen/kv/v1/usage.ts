@@ -37,7 +37,7 @@ export interface UsageResponse {
   /** Ids of the members that did not answer, or whose release cannot. */
   missingMembers: string[];
   /**
-   * A prefix that is not in `prefixes`, even within one that is, almost surely takes no more than this.
+   * A prefix of the first five levels that is not in `prefixes` almost surely takes no more than this.
    * Absent if the figures are exact, if the sample has no other prefix, or if the node is older than 0.14.
    */
   unlistedBytesMax?: number | undefined;
