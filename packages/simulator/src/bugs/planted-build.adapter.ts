@@ -18,7 +18,7 @@ import { fileURLToPath, pathToFileURL } from 'node:url';
 import type { DeliberateBug } from './deliberate-bug.js';
 
 /** The simulator is copied too, because it shares classes of errors with its nodes. */
-const copiedPackages = ['@kv/simulator', '@kv/client', '@kv/node', '@kv/replication', '@kv/membership'];
+const copiedPackages = ['@kv/simulator', '@kv/node', '@kv/replication', '@kv/membership'];
 
 const importOfPackage = /^(?:import|export) .* from '((?:@[\w-]+\/)?[\w-]+)[/']/gm;
 
