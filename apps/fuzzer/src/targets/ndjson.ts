@@ -65,11 +65,30 @@ export const ndjsonFile: Target = {
   },
 };
 
+/** The reader parses a usual line itself unless a cut divides it, so lines are compared by what they mean. */
+function meaningOf(bytes: Uint8Array | undefined): unknown {
+  try {
+    return bytes && fieldsOf(parseRecordLine(bytes, nowMs));
+  } catch {
+    return Buffer.from(bytes!);
+  }
+}
+
+function fieldsOf({
+  key,
+  value,
+  expiresAtMs,
+  ignoredFields = [],
+}: ReturnType<typeof parseRecordLine>): unknown {
+  return [Buffer.from(key), value && Buffer.from(value), expiresAtMs, ignoredFields];
+}
+
 async function split(chunks: readonly Buffer[]): Promise<{ records: unknown[]; problem?: string }> {
   const records: unknown[] = [];
   try {
     for await (const group of readImport(Readable.from(chunks), { bytesMax: 80 }))
-      for (const each of group) records.push(each);
+      for (const { number, isCut, bytes, record } of group)
+        records.push({ number, isCut, meaning: record === undefined ? meaningOf(bytes) : fieldsOf(record) });
     return { records };
   } catch (error) {
     if (error instanceof UnreadableInputError) return { records, problem: error.message };
