@@ -1,8 +1,10 @@
 import {
   countsFor,
+  finishedRecords,
   type ImportCounts,
   importRecords,
   LockSurvey,
+  type ProgressState,
   type StoreRecord,
   textOfCounts,
 } from '@kv/cli-core';
@@ -147,8 +149,8 @@ async function runImport(context: CommandContext<ImportOptions>, path?: string):
   return withSource(context, { path, spoolsGzip: true }, async (source) => {
     const counts = countsFor({ imported: 0, failed: 0, invalid: 0, skipped: 0 }, { ...options, prefix });
     try {
-      if (source.again !== undefined) await checkFirst(source, counts, { ...context, prefix });
-      await store(source, counts, { ...context, prefix });
+      const checked = source.again && (await checkFirst(source, counts, { ...context, prefix }));
+      await store(source, { counts, checked }, { ...context, prefix });
     } finally {
       // The counts are printed also after an interruption or an unreadable input, since some records may be stored.
       await out.line(global.json ? JSON.stringify(counts) : textOfCounts(counts));
@@ -166,7 +168,7 @@ async function runImport(context: CommandContext<ImportOptions>, path?: string):
 type Context = CommandContext<ImportOptions> & { readonly prefix: Uint8Array | undefined };
 
 /** Checks the whole input before the first write. It throws if nothing may be written, and warns if the input will not fit. */
-async function checkFirst(source: Source, counts: Counts, context: Context): Promise<void> {
+async function checkFirst(source: Source, counts: Counts, context: Context): Promise<CheckCounts> {
   const checked: CheckCounts = { valid: 0, expired: 0, locks: 0, invalid: 0, excluded: 0 };
   const sizes = new SizeSample();
   try {
@@ -181,15 +183,34 @@ async function checkFirst(source: Source, counts: Counts, context: Context): Pro
     counts.invalid = checked.invalid;
   }
   await warnOfMemory(sizes, context);
+  return checked;
 }
 
-function store(source: Source, counts: Counts, context: Context): Promise<void> {
+interface Tally {
+  readonly counts: Counts;
+  /** The counts of the whole input, if it was checked first. */
+  readonly checked: CheckCounts | undefined;
+}
+
+function progressOf({ counts, checked }: Tally): ProgressState {
+  const text = textOfCounts(counts);
+  if (checked === undefined) return { text };
+  const finished = finishedRecords(counts);
+  const selected = checked.valid + checked.expired + checked.locks;
+  // With a prefix, either the selected records or the other lines may lag, and the import waits for both.
+  const shareOfSelected = selected === 0 ? 1 : finished / selected;
+  const total = selected + checked.excluded;
+  return { text, total, done: Math.min(shareOfSelected * total, finished + (counts.excluded ?? 0)) };
+}
+
+function store(source: Source, tally: Tally, context: Context): Promise<void> {
+  const { counts } = tally;
   const { client, io, options, global, signal, prefix } = context;
   const pass = {
     ...source,
     chunks: source.again ?? source.chunks,
     phase: 'importing',
-    describe: () => textOfCounts(counts),
+    state: () => progressOf(tally),
   };
   const failures = new FailureLines(context);
   // The check has reported and counted its invalid lines. Any further ones come from a file that has changed since.

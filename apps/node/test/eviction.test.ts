@@ -139,11 +139,25 @@ it('lets other keys use the whole limit, and then says that nothing is left to e
   await until(async () => (await cluster.status('a')).eviction?.isExhausted === true);
   await expect(put(keysOf('more:', 100))).rejects.toMatchObject({
     code: 'memory-full',
+    reason: 'eviction-exhausted',
     message: expect.stringContaining('nothing is left to evict'),
   });
   expect(await present(keysOf('cache:', 100))).toEqual([]);
   expect((await cluster.status('a')).eviction?.doPrefixesDiffer).toBe(false);
   expect(await present(keysOf('session:', 300))).toHaveLength(300);
+});
+
+it.each([0, 280])('tells a burst beside %i other keys that eviction is behind', async (sessions) => {
+  await start();
+  await put(keysOf('session:', sessions));
+  await sleep(20_000);
+  const putCached = (key: string) =>
+    cluster.node('a').coordinator.put({ ...request(key), value, wantPrevious: false });
+  const outcomes = await Promise.allSettled(keysOf('cache:', 400).map(putCached));
+  const reasons = outcomes.flatMap((outcome) => (outcome.status === 'rejected' ? outcome.reason.reason : []));
+  expect(new Set(reasons)).toEqual(new Set(['eviction-behind']));
+  await sleep(10_000);
+  await putCached('cache:later');
 });
 
 it('evicts nothing while one owner lacks the flag', async () => {

@@ -9,6 +9,7 @@ import { afterEach, beforeEach, describe, expect, it, jest } from '@jest/globals
 import { type CliIo, run, systemIo } from '@kv/cli';
 import { KvClient } from '@kv/client';
 import { testCluster, type TestCluster, type TestClusterOptions } from '@kv/simulator';
+import xterm from '@xterm/headless';
 
 const mebibyte = 1024 * 1024;
 
@@ -59,6 +60,24 @@ async function kv(words: string[], { isTTY = false, ...io }: Partial<CliIo> & { 
   return { code, stdout: out.trim(), stderr: err.trim() };
 }
 
+/** Returns the rows that a command leaves on a narrow terminal, without the time of an export. */
+async function screenOf(words: string[], isTTY: boolean): Promise<string[]> {
+  const terminal = new xterm.Terminal({
+    cols: 60,
+    scrollback: 9_999,
+    convertEol: true,
+    allowProposedApi: true,
+  });
+  const stream = Object.assign(new PassThrough(), { isTTY, columns: terminal.cols });
+  const sent = readText(stream);
+  await kv(words, { stdout: stream, stderr: stream });
+  stream.end();
+  const text = (await sent).replace(/moment \S+/, 'moment');
+  await new Promise<void>((resolve) => terminal.write(text, resolve));
+  const { active } = terminal.buffer;
+  return Array.from({ length: active.length }, (_, row) => active.getLine(row)!.translateToString(true));
+}
+
 /** Returns a directory with a backup of the file. */
 async function backupOf(path: string): Promise<string> {
   const destination = join(directory, 'backups');
@@ -99,6 +118,23 @@ describe('a large import', () => {
     expect(await kv(['import', path], { connect, signal: interruption.signal })).toMatchObject({ code: 3 });
     expect(await kv(['import', path])).toMatchObject({ code: 0 });
     expect((await cluster.client().status(cluster.endpoints[0]!)).keys).toBe(5_000);
+  });
+});
+
+describe('an import into a smaller cache', () => {
+  it.each([1, 3])('stores every key that must stay on %i nodes', async (nodes) => {
+    await start({ nodes, memoryBytesMax: 2 * mebibyte, evictPrefixes: ['page:'] });
+    const path = await fileOf(600, (index) =>
+      index % 6 === 0
+        ? { key: `user:${index}`, value: 'v' }
+        : { key: `page:${index}`, value: 'x'.repeat(10_000) },
+    );
+    const sleep = (delayMs: number) => new Promise<void>((resolve) => cluster.timers.after(delayMs, resolve));
+    expect(await kv(['import', path], { sleep })).toMatchObject({
+      code: 0,
+      stdout: 'imported 600, failed 0, invalid 0, skipped 0',
+    });
+    expect((await kv(['export', '--prefix', 'user:'])).stdout.split('\n')).toHaveLength(100);
   });
 });
 
@@ -162,6 +198,35 @@ describe('the progress', () => {
     ])
       expect(stderr).toMatch(/checking \d+ %.*importing \d+ %/s);
     expect((await kv(['import', source], { sleep })).stderr).toBe('');
+  });
+
+  it('counts the records that are finished, and not the bytes that were read ahead', async () => {
+    await start({ nodes: 1 });
+    const path = await fileOf(200, (index) => ({ key: `key:${index}`, value: 'v' }));
+    const { stderr } = await kv(['import', path, '--progress', '--concurrency', '1'], { sleep });
+    const lines = [...stderr.matchAll(/^importing (\d+) %.*imported (\d+)/gm)];
+    expect(lines.length).toBeGreaterThan(2);
+    for (const [, percent, imported] of lines)
+      expect(Math.abs(+percent! - +imported! / 2)).toBeLessThanOrEqual(1);
+  });
+
+  it.each([
+    ['a check', (path: string) => ['import', '--dry-run', path]],
+    ['an import', (path: string) => ['import', path]],
+    ['an export', () => ['export']],
+  ])('leaves the screen as %s without a bar would', async (_, wordsOf) => {
+    const lines = [{ key: 'a', value: '1', encoding: 'base64' }, { key: 'b' }, { key: 'c' }];
+    const path = await fileOf(lines.length, (index) => lines[index]!);
+    const screens: string[][] = [];
+    for (const isTTY of [true, false]) {
+      if (!isTTY) await cluster.stop();
+      await start({ nodes: 1 });
+      await cluster.client().put('long', 'x'.repeat(100));
+      screens.push(await screenOf(wordsOf(path), isTTY));
+    }
+    const [withBar, without] = screens as [string[], string[]];
+    expect(without.filter((row) => row.length === 60).length).toBeGreaterThan(0);
+    expect(withBar).toEqual(without);
   });
 
   it('of an export has a rate, and a share unless a prefix hides the total', async () => {

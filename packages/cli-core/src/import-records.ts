@@ -4,6 +4,7 @@ import { type ConsistencyLevel, isLockEntry } from '@kv/client';
 import { hasCode, isKvError, KvError } from '@kv/errors';
 import { hashKey } from '@kv/storage';
 
+import { EvictionWait } from './eviction-wait.js';
 import { createInFlight, type Flight } from './in-flight.js';
 import type { LockSurvey } from './lock-survey.js';
 import type { ImportClient, ImportIo, RecordLine } from './ports.js';
@@ -17,6 +18,10 @@ export interface ImportCounts {
   skipped: number;
   /** Records that `ifAbsent` did not store, because their key exists. */
   present?: number;
+}
+
+export function finishedRecords({ imported, failed, skipped, present = 0 }: ImportCounts): number {
+  return imported + failed + skipped + present;
 }
 
 export function textOfCounts(counts: object): string {
@@ -45,7 +50,7 @@ export interface ImportPorts<Place> extends WritePorts {
 
 interface WritePorts {
   /** The client is closed when the signal aborts. */
-  readonly client: Pick<ImportClient, 'getEntry' | 'put' | 'delete' | 'close' | 'needsDrain' | 'drained'>;
+  readonly client: ImportClient;
   readonly io: Pick<ImportIo, 'nowMs' | 'sleep'>;
   readonly signal: AbortSignal;
   readonly concurrency: number;
@@ -80,6 +85,9 @@ type Outcome = 'imported' | 'skipped' | 'held' | 'present';
 const pauseMsFirst = 50;
 const pauseMsMax = 2_000;
 
+/** The whole import stands still while a record waits for eviction, so that record is tried more often. */
+const pauseForRoomMsMax = 400;
+
 /**
  * Stores every record that `read` hands over, even if others fail. Rejects if `read` does, if the cluster is unreachable, or with the
  * signal's reason. It updates `counts` as it goes.
@@ -90,7 +98,8 @@ export async function importRecords<Place>(
   ports: ImportPorts<Place>,
 ): Promise<void> {
   const { client, io, signal } = ports;
-  const cluster: Cluster = { answers: 0, isAway: false };
+  const eviction = new EvictionWait<RecordLine>(ports);
+  const cluster: Cluster = { answers: 0, isAway: false, eviction };
   const storeAlone = (write: Write<Place>, beganAtMs: number): void =>
     void importRecord(write, beganAtMs, counts, cluster, ports).then(() => inFlight.end(write));
   // A record that its group has not stored goes on alone, where it is retried and reported.
@@ -112,7 +121,8 @@ export async function importRecords<Place>(
   try {
     await read((record, place) => {
       refuseAbsence(cluster, place, ports);
-      return inFlight.start(new Write(record, place));
+      const write = new Write(record, place);
+      return eviction.over?.then(() => inFlight.start(write)) ?? inFlight.start(write);
     });
   } finally {
     await inFlight.drained();
@@ -127,6 +137,7 @@ interface Cluster {
   answers: number;
   /** Whether a record was retried until its deadline while the cluster answered no other record either. */
   isAway: boolean;
+  readonly eviction: EvictionWait<RecordLine>;
 }
 
 function noteAnswer(cluster: Cluster): void {
@@ -159,12 +170,14 @@ async function importRecord<Place>(
 ): Promise<void> {
   const answersBefore = cluster.answers;
   try {
-    const outcome = await stored(record, beganAtMs + ports.deadlineMs, ports);
+    const outcome = await stored(record, beganAtMs + ports.deadlineMs, cluster, ports);
+    cluster.eviction.end(record, outcome === 'imported');
     const name = outcome === 'held' ? 'skipped' : outcome;
     counts[name] = (counts[name] ?? 0) + 1;
     noteAnswer(cluster);
     if (outcome === 'held') await ports.onHeld(place).catch(() => undefined);
   } catch (error) {
+    cluster.eviction.end(record, false);
     if (ports.signal.aborted) return; // The interruption is reported once, not for each record.
     if (!mayRetry(error)) cluster.answers += 1;
     cluster.isAway = cluster.answers === answersBefore;
@@ -177,7 +190,12 @@ async function importRecord<Place>(
  * Retries the write until it succeeds, fails for good, or its deadline passes. Repeating it is safe, because key and value stay the
  * same.
  */
-async function stored(record: RecordLine, endsAtMs: number, ports: WritePorts): Promise<Outcome> {
+async function stored(
+  record: RecordLine,
+  endsAtMs: number,
+  { eviction }: Cluster,
+  ports: WritePorts,
+): Promise<Outcome> {
   const { client, io, signal, locks } = ports;
   const { key, value, expiresAtMs } = record;
   if (isLockEntry(record)) return 'skipped';
@@ -195,8 +213,11 @@ async function stored(record: RecordLine, endsAtMs: number, ports: WritePorts): 
       else await client.put(key, value, { previous: false, timeoutMs, expiresAtMs, ignoreQuota: true });
       return 'imported';
     } catch (error) {
+      if (signal.aborted) throw error;
+      const waitsForRoom = await eviction.admits(record, error);
+      if (waitsForRoom) pauseMs = Math.min(pauseMs, pauseForRoomMsMax);
       const waitMs = isKvError(error) ? Math.max(pauseMs, error.retryAfterMs ?? 0) : pauseMs;
-      if (signal.aborted || !mayRetry(error) || io.nowMs() + waitMs >= endsAtMs) throw error;
+      if (!(waitsForRoom || mayRetry(error)) || io.nowMs() + waitMs >= endsAtMs) throw error;
       await io.sleep(waitMs, signal);
     }
   }
@@ -245,7 +266,7 @@ function mayRetry(error: unknown): boolean {
   switch (error.code) {
     case 'invalid-argument':
     case 'unimplemented':
-    case 'memory-full': // A retry would find no more room, and would hold up the other records.
+    case 'memory-full': // A retry finds no more room, unless eviction makes some.
     case 'closed':
     case 'unauthenticated':
     case 'permission-denied':

@@ -1,12 +1,14 @@
 // These store the records.
 export {
   countsFor,
+  finishedRecords,
   type ImportCounts,
   importRecords,
   type StoreRecord,
   textOfCounts,
 } from './import-records.js';
 export { LockSurvey } from './lock-survey.js';
+export { type MemberStatus, memberStatuses } from './member-statuses.js';
 export type { ImportIo, RecordLine, StoredRecord } from './ports.js';
 export { memoryBytesOf } from './record-memory.js';
 export { systemImportIo } from './system-io.adapter.js';
@@ -16,7 +18,7 @@ export { formatBytes, messageOf } from '@kv/doctor';
 export { base64Of, printable, textOf } from './bytes.js';
 export { BrokenPipeError, sentenceOf } from './errors.js';
 export { createOutput, escapedLines, type Output } from './output.js';
-export { createProgress, type Progress } from './progress.js';
+export { createProgress, type Progress, type ProgressState } from './progress.js';
 export { formatTable } from './table.js';
 
 // This checks a command line.

@@ -4,9 +4,13 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 import { describe, expect, it } from '@jest/globals';
 
 import { createOutput } from './output.js';
-import { createProgress, type ProgressOptions } from './progress.js';
+import { createProgress, type ProgressOptions, type ProgressState } from './progress.js';
 
-function progressOn({ isTTY }: { isTTY: boolean }, options: Omit<ProgressOptions, 'err'>) {
+function progressOn(
+  { isTTY }: { isTTY: boolean },
+  options: Omit<ProgressOptions, 'err' | 'state'>,
+  state: ProgressState,
+) {
   const stderr = Object.assign(new PassThrough(), { isTTY, columns: 80 });
   let nowMs = 0;
   let sleeper: { untilMs: number; wake: () => void } | undefined;
@@ -14,7 +18,7 @@ function progressOn({ isTTY }: { isTTY: boolean }, options: Omit<ProgressOptions
     new Promise<void>((wake) => (sleeper = { untilMs: nowMs + delayMs, wake }));
   const progress = createProgress(
     { stderr, nowMs: () => nowMs, sleep },
-    { err: createOutput(stderr), ...options },
+    { err: createOutput(stderr), ...options, state: () => state },
   );
   const pass = async (delayMs: number): Promise<void> => {
     nowMs += delayMs;
@@ -26,16 +30,22 @@ function progressOn({ isTTY }: { isTTY: boolean }, options: Omit<ProgressOptions
 
 describe('the progress of a phase', () => {
   it('shows the name, the share and the time left on a terminal', async () => {
-    const { progress, pass, shown } = progressOn({ isTTY: true }, { phase: 'importing' });
+    const { progress, pass, shown } = progressOn(
+      { isTTY: true },
+      { phase: 'importing' },
+      { done: 1, total: 4, text: 'imported 7' },
+    );
     await pass(30_000);
-    progress.update({ done: 1, total: 4, text: 'imported 7' });
     progress.stop();
     expect(shown()).toContain('██░░░░░░░░ importing 25 %, 1m 30s left: imported 7');
   });
 
   it('prints a line every ten seconds if asked to, even while nothing advances, until it is stopped', async () => {
-    const { progress, pass, shown } = progressOn({ isTTY: false }, { phase: 'checking', printsLines: true });
-    progress.update({ done: 1, total: 2, text: '5 lines' });
+    const { progress, pass, shown } = progressOn(
+      { isTTY: false },
+      { phase: 'checking', printsLines: true },
+      { done: 1, total: 2, text: '5 lines' },
+    );
     await pass(9_999);
     expect(shown()).toBe('');
     await pass(1);
@@ -46,15 +56,21 @@ describe('the progress of a phase', () => {
   });
 
   it('has no share and no time left without a total', async () => {
-    const { progress, pass, shown } = progressOn({ isTTY: false }, { phase: 'importing', printsLines: true });
-    progress.update({ done: 1, text: 'imported 7' });
+    const { pass, shown } = progressOn(
+      { isTTY: false },
+      { phase: 'importing', printsLines: true },
+      { done: 1, text: 'imported 7' },
+    );
     await pass(10_000);
     expect(shown()).toBe('importing: imported 7\n');
   });
 
   it('prints nothing without a terminal unless asked to', async () => {
-    const { progress, pass, shown } = progressOn({ isTTY: false }, { phase: 'importing' });
-    progress.update({ done: 1, total: 2, text: 'imported 7' });
+    const { pass, shown } = progressOn(
+      { isTTY: false },
+      { phase: 'importing' },
+      { done: 1, total: 2, text: 'imported 7' },
+    );
     await pass(10_000);
     expect(shown()).toBe('');
   });

@@ -6,14 +6,13 @@ import type { ImportIo } from './ports.js';
 
 /** Shows the progress of one phase of a command on standard error. */
 export interface Progress {
-  /** With a total, the share and the time that is left are shown too. `done` has the total's unit. */
-  update(state: ProgressState): void;
   /** Prints a line above the bar. */
   report(line: string): Promise<void>;
   stop(): void;
 }
 
-interface ProgressState {
+/** With a total, the share and the time that is left are shown too. `done` has the total's unit. */
+export interface ProgressState {
   readonly text: string;
   readonly done?: number;
   readonly total?: number | undefined;
@@ -25,6 +24,8 @@ export interface ProgressOptions {
   readonly phase?: string;
   /** Without a terminal, the progress is shown only if this is set. */
   readonly printsLines?: boolean | undefined;
+  /** Is called whenever the progress is shown, so that no line is older than the work. */
+  readonly state: () => ProgressState;
 }
 
 const lineIntervalMs = 10_000;
@@ -34,26 +35,27 @@ const estimateAfterMs = 1_000;
 
 const barLength = 10;
 
+const saveCursor = '\u001b7';
+
 export function createProgress(
   io: Pick<ImportIo, 'stderr' | 'nowMs' | 'sleep'>,
-  { err, phase, printsLines = false }: ProgressOptions,
+  { err, phase, printsLines = false, state }: ProgressOptions,
 ): Progress {
   const beganAtMs = io.nowMs();
-  let state: ProgressState = { text: '' };
-  const line = (): string => lineOf(phase, state, io.nowMs() - beganAtMs);
+  const line = (): string => lineOf(phase, state(), io.nowMs() - beganAtMs);
   if (io.stderr.isTTY !== true) {
     const stopped = new AbortController();
     // Only `stop` ends the lines. They also end if nobody reads them, which must not end the command.
     if (printsLines) printLines(line, { io, err, signal: stopped.signal }).catch(() => undefined);
-    return {
-      update: (next) => (state = next),
-      report: (text) => err.line(text),
-      stop: () => stopped.abort(),
-    };
+    return { report: (text) => err.line(text), stop: () => stopped.abort() };
   }
   const bar = new SingleBar({
     stream: io.stderr,
-    format: () => barOf(state) + line(),
+    // Some terminals begin a new row as soon as the last column is written.
+    format: (_, { maxWidth }) => (barOf(state()) + line()).slice(0, maxWidth - 1),
+    // By default the library turns the terminal's wrapping off, which cuts long messages off too.
+    linewrap: true,
+    forceRedraw: true,
     clearOnComplete: true,
     hideCursor: true,
     fps: 5,
@@ -62,16 +64,17 @@ export function createProgress(
   });
   bar.start(1, 0);
   return {
-    update(next) {
-      state = next;
-      bar.update(0);
-    },
     // The bar occupies the current line, so that line is erased first. The bar then redraws itself below.
     report: async (text) => {
       // Both writes begin in the same turn, or the bar could redraw itself between them.
       await Promise.all([err.erase('line'), err.line(text)]);
     },
-    stop: () => bar.stop(),
+    stop() {
+      // The library returns to the saved cursor. If that were the row where the bar began, later output
+      // would overwrite the messages since then.
+      io.stderr.write(saveCursor);
+      bar.stop();
+    },
   };
 }
 

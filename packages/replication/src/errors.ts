@@ -1,23 +1,30 @@
-import { factsOf, KvError, legacyWords, type Outcome, toKvError } from '@kv/errors';
+import { type ErrorReason, factsOf, KvError, legacyWords, type Outcome, toKvError } from '@kv/errors';
 
 import type { UpdateRequest } from './coordinator/updates/update.js';
 import { refusedReadRetryMs } from './limits.js';
 import { codeOfRefusal, type Failure, type TimestampRefusal } from './quorum/failure.js';
 
+/** Says why eviction has made no room for a put. The remark is part of a sentence. */
+export interface NoRoom {
+  readonly reason: ErrorReason;
+  readonly remark: string;
+}
+
 /** These ports of a coordinator explain why a quorum has failed. */
 interface RemarkPorts {
-  readonly whyNoRoom?: (() => string | undefined) | undefined;
+  readonly whyNoRoom?: (() => NoRoom | undefined) | undefined;
   readonly peersAhead?: { gapToSlowestPeer(): ClockGap | undefined } | undefined;
 }
 
 /** @param cause why the caller gave up, if it did */
 export function quorumError(failure: Failure, cause: unknown, ports: RemarkPorts): KvError {
   const { why, code, outcome, required, received } = failure;
-  const remark = remarkOn(failure, ports);
+  const noRoom = code === 'memory-full' ? ports.whyNoRoom?.() : undefined;
+  const remark = noRoom?.remark ?? remarkOnClocks(failure, ports);
   const sentence = remark === undefined ? sentenceOf(failure) : `${sentenceOf(failure)}, and ${remark}`;
   const fate = outcome === undefined ? '' : `; ${fates[outcome]}`;
   return new KvError(code, `${sentence}${fate}`, {
-    reason: isTicketTooOld(failure) ? 'ticket-expired' : undefined,
+    reason: isTicketTooOld(failure) ? 'ticket-expired' : noRoom?.reason,
     outcome,
     required,
     received,
@@ -26,8 +33,7 @@ export function quorumError(failure: Failure, cause: unknown, ports: RemarkPorts
   });
 }
 
-function remarkOn({ code }: Failure, { whyNoRoom, peersAhead }: RemarkPorts): string | undefined {
-  if (code === 'memory-full') return whyNoRoom?.();
+function remarkOnClocks({ code }: Failure, { peersAhead }: RemarkPorts): string | undefined {
   const gap = code === 'clock-drift' ? peersAhead?.gapToSlowestPeer() : undefined;
   return gap && sentenceOfGap(gap);
 }

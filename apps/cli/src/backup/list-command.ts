@@ -38,8 +38,8 @@ export function runVerify(context: OfflineContext, name: string): Promise<ExitCo
       newestRecordsIn(before).length,
     );
     const failures = new Map<string, Error>();
-    const progress = createProgress(io, { err });
     let read = 0;
+    const progress = createProgress(io, { err, state: () => ({ text: `read ${read} of ${total} files` }) });
     try {
       for (const { file, bytes } of readEach(filesIn(before), { destination, signal })) {
         await bytes.catch(async (error: unknown) => {
@@ -48,7 +48,6 @@ export function runVerify(context: OfflineContext, name: string): Promise<ExitCo
           if (Number.isInteger(Math.log2(failures.size))) await destination.list(file.name);
         });
         read += 1;
-        progress.update({ text: `read ${read} of ${total} files` });
       }
     } finally {
       progress.stop();

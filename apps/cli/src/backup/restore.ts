@@ -2,9 +2,11 @@
 import {
   countsFor,
   createProgress,
+  finishedRecords,
   importRecords,
   LockSurvey,
   type Progress,
+  type ProgressState,
   type StoreRecord,
   textOfCounts,
 } from '@kv/cli-core';
@@ -35,20 +37,18 @@ interface Selection {
   readonly prefix: Uint8Array | undefined;
 }
 
-/** A file can hold more records than a slow line carries in many seconds, so the progress is also updated within it. */
-const recordsPerUpdate = 1_024;
-
 export function restore(context: CommandContext<RestoreOptions>, selection: Selection): Promise<ExitCode> {
   const { client, io, options, global, signal } = context;
   const { prefix } = selection;
   const counts = countsFor({ imported: 0, failed: 0, skipped: 0 }, { ...options, prefix });
   return withState(context, { ...selection, counts }, async (state) => {
     await warnOfMemory(state.sizes, context);
-    const progress = beginPhase('importing', context);
+    const progress = beginPhase('importing', context, () => ({
+      done: finishedRecords(counts),
+      total: state.keys,
+      text: textOfCounts(counts),
+    }));
     const failures = new FailureLines(context);
-    let done = 0;
-    const update = (): void => progress.update({ done, total: state.keys, text: textOfCounts(counts) });
-    update();
     const read = async (store: StoreRecord<Uint8Array>): Promise<void> => {
       for await (const records of state.records()) {
         for (const record of records) {
@@ -59,10 +59,7 @@ export function restore(context: CommandContext<RestoreOptions>, selection: Sele
           }
           const storing = store(record, record.key);
           if (storing !== undefined) await storing;
-          done += 1;
-          if (done % recordsPerUpdate === 0) update();
         }
-        update();
       }
     };
     const nameOf = (key: Uint8Array): string => `key ${printable(key)}`;
@@ -90,15 +87,14 @@ export function restoreDry(context: OfflineContext<RestoreOptions>, selection: S
   const counts = { valid: 0, expired: 0, locks: 0, ...(selection.prefix && { excluded: 0 }) };
   return withState(context, { ...selection, counts }, async (state) => {
     const nowMs = context.io.nowMs();
-    const progress = beginPhase('counting', context);
+    const progress = beginPhase('counting', context, () => ({
+      done: counts.valid + counts.expired,
+      total: state.keys,
+      text: textOfCounts(counts),
+    }));
     try {
       for await (const records of state.records()) {
         for (const record of records) counts[kindOf(record, nowMs, selection.prefix)] += 1;
-        progress.update({
-          done: counts.valid + counts.expired,
-          total: state.keys,
-          text: textOfCounts(counts),
-        });
       }
     } finally {
       progress.stop();
@@ -107,8 +103,12 @@ export function restoreDry(context: OfflineContext<RestoreOptions>, selection: S
   });
 }
 
-function beginPhase(phase: string, { io, err, options }: OfflineContext<ProgressOptions>): Progress {
-  return createProgress(io, { err, phase, printsLines: options.progress });
+function beginPhase(
+  phase: string,
+  { io, err, options }: OfflineContext<ProgressOptions>,
+  state: () => ProgressState,
+): Progress {
+  return createProgress(io, { err, phase, printsLines: options.progress, state });
 }
 
 /** Prints the time of the state before it is used, and the counts afterwards. They are printed after a failure too, since keys may be stored. */
@@ -125,7 +125,7 @@ function withState(
       destination,
       signal,
       prefix,
-      beginPhase: (phase: string) => beginPhase(phase, context),
+      beginPhase: (phase: string, state: () => ProgressState) => beginPhase(phase, context, state),
     };
     const state = await openState(opening, wanted, io.nowMs());
     const { warnings } = state;

@@ -49,8 +49,8 @@ export function checkRecords(
   sizes?: SizeSample,
 ): Promise<void> {
   const { io, signal, prefix } = context;
-  const describe = (): string => `${linesChecked(counts)} lines`;
-  return withPass(context, { ...source, phase: 'checking', describe }, (text, report) =>
+  const state = (done: number) => ({ done, total: source.bytes, text: `${linesChecked(counts)} lines` });
+  return withPass(context, { ...source, phase: 'checking', state }, (text, report) =>
     parseRecords(text, {
       nowMs: io.nowMs,
       signal,

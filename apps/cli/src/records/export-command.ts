@@ -1,6 +1,6 @@
 import { pipeline } from 'node:stream/promises';
 
-import { createProgress, escapedLines } from '@kv/cli-core';
+import { createProgress, escapedLines, memberStatuses, type ProgressState } from '@kv/cli-core';
 import type { Command } from 'commander';
 
 import { type Act, type CommandContext, progressOption, type ProgressOptions } from '../command.js';
@@ -9,7 +9,6 @@ import { type ExitCode, exitCodes } from '../exit-code.js';
 import { recordFields } from '../record-line.js';
 import { ExportSource } from './export-source.js';
 import { gzipped } from './gzip.js';
-import { memberStatuses } from './member-statuses.js';
 import { base64PrefixOption, prefixOf, type PrefixOptions } from './prefix.js';
 
 interface ExportOptions extends PrefixOptions, ProgressOptions {
@@ -67,8 +66,9 @@ async function exportToStream(name: 'stdout' | 'stderr', context: Context): Prom
   const target = name === 'stdout' ? out : err;
   // After 2>&1 both streams lead into the backup.
   const isShared = !isTerminal && io.isSameFile?.(io.stdout, io.stderr) === true;
-  const progress = options.progress === true && name === 'stdout' && !isShared;
-  const summary = await exportRecords({ ...context, options: { ...options, progress } }, async (chunks) => {
+  // The progress must not mingle with the records, whether in a backup or on the screen.
+  const showsProgress = name === 'stdout' && !isShared && !(isTerminal && io.stderr.isTTY === true);
+  const summary = await exportRecords({ ...context, showsProgress }, async (chunks) => {
     for await (const chunk of chunks) await target.write(chunk);
     await target.flushed();
   });
@@ -96,7 +96,9 @@ async function exportToFile(path: string, context: Context): Promise<ExitCode> {
   try {
     // The pipeline waits until the file is synced and closed, so the file gets its name only when a crash cannot lose its
     // bytes.
-    const summary = await exportRecords(context, (chunks) => pipeline(chunks, file.stream));
+    const summary = await exportRecords({ ...context, showsProgress: true }, (chunks) =>
+      pipeline(chunks, file.stream),
+    );
     await file.commit();
     await err.line(remarkOf(summary));
     await out.line(lineOf(summary, context));
@@ -112,25 +114,28 @@ async function exportToFile(path: string, context: Context): Promise<ExitCode> {
 }
 
 async function exportRecords(
-  context: Context,
+  context: Context & { readonly showsProgress: boolean },
   write: (chunks: AsyncIterable<Uint8Array>) => Promise<void>,
 ): Promise<Summary> {
-  const { client, io, err, options, signal } = context;
+  const { client, io, err, options, signal, showsProgress } = context;
   const source = new ExportSource(
     { prefix: prefixOf(options), isConsistent: options.consistent === true },
     { client, io, signal },
   );
-  const progress = createProgress(io, { err, phase: 'exporting', printsLines: options.progress });
   const beganAtMs = io.nowMs();
   let exported = 0;
   let keys: number | undefined;
-  if (options.prefix === undefined && (options.progress === true || io.stderr.isTTY === true))
+  const progress =
+    showsProgress && (options.progress === true || io.stderr.isTTY === true)
+      ? createProgress(io, { err, phase: 'exporting', printsLines: true, state })
+      : undefined;
+  if (progress !== undefined && options.prefix === undefined)
     void keysOfCluster(context).then((count) => (keys = count));
-  function update(): void {
+  function state(): ProgressState {
     const rate = Math.round((1_000 * exported) / Math.max(1, io.nowMs() - beganAtMs));
     // An export without a moment may be that of a user who can read only some keys.
     const total = source.moment instanceof Date ? keys : undefined;
-    progress.update({ done: exported, total, text: `${exported} keys, ${rate} a second` });
+    return { done: exported, total, text: `${exported} keys, ${rate} a second` };
   }
   async function* chunks(): AsyncGenerator<Uint8Array, void, undefined> {
     let lines = '';
@@ -139,7 +144,6 @@ async function exportRecords(
         lines += `${JSON.stringify(recordFields(entry))}\n`;
         exported += 1;
         if (lines.length < chunkLength) continue;
-        update();
         yield Buffer.from(escapedLines(lines));
         lines = '';
       }
@@ -149,7 +153,7 @@ async function exportRecords(
   try {
     await write(options.gzip === true ? gzipped(chunks()) : chunks());
   } finally {
-    progress.stop();
+    progress?.stop();
   }
   if (source.moment instanceof Date) return { exported, moment: source.moment.toISOString() };
   return { exported, warning: `this export is not of one moment: ${messageOf(source.moment)}` };

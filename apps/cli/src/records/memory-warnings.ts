@@ -1,10 +1,10 @@
 /** Tells the operator before the first write that an input will not fit into the nodes. It is an estimate, so the import goes on. */
 import { startsWith } from '@kv/access';
+import { type MemberStatus, memberStatuses } from '@kv/cli-core';
 import { hashKey, partitionOfHash } from '@kv/storage';
 
 import type { CommandContext } from '../command.js';
 import { formatBytes } from '../terminal/format.js';
-import { type MemberStatus, memberStatuses } from './member-statuses.js';
 import type { SampledKey, SizeSample } from './size-sample.js';
 
 /** A smaller input fits into every node that is meant for use, so the nodes are not asked. */

@@ -1,26 +1,25 @@
-import { createProgress } from '@kv/cli-core';
+import { createProgress, type ProgressState } from '@kv/cli-core';
 
 import type { OfflineContext, ProgressOptions } from '../command.js';
 import { gunzipped } from './gzip.js';
 import type { Source } from './source.js';
 
 /** One reading of an input, from its first byte to its last. */
-export interface Pass extends Pick<Source, 'isGzip' | 'bytes' | 'chunks'> {
+export interface Pass extends Pick<Source, 'isGzip' | 'chunks'> {
   readonly phase: string;
-  /** Returns the text beside the progress bar. */
-  readonly describe: () => string;
+  /** Is given the bytes that were read so far, which may be far ahead of the work on their records. */
+  readonly state: (bytesRead: number) => ProgressState;
 }
 
 /** Gives `read` the uncompressed text, and a way to print a line above the progress bar. An interruption ends the text. */
 export async function withPass(
   { io, err, options, signal }: OfflineContext<ProgressOptions>,
-  { isGzip, bytes, chunks, phase, describe }: Pass,
+  { isGzip, chunks, phase, state }: Pass,
   read: (text: AsyncIterable<Uint8Array>, report: (line: string) => Promise<void>) => Promise<void>,
 ): Promise<void> {
-  const progress = createProgress(io, { err, phase, printsLines: options.progress });
   let bytesRead = 0;
-  const update = (): void => progress.update({ done: bytesRead, total: bytes, text: describe() });
-  update();
+  const printsLines = options.progress;
+  const progress = createProgress(io, { err, phase, printsLines, state: () => state(bytesRead) });
   async function* counted(): AsyncGenerator<Uint8Array, void, undefined> {
     for await (const chunk of chunks) {
       bytesRead += chunk.length;
@@ -31,7 +30,6 @@ export async function withPass(
     for await (const chunk of isGzip ? gunzipped(counted()) : counted()) {
       signal.throwIfAborted();
       yield chunk;
-      update();
     }
   }
   try {

@@ -1,5 +1,11 @@
 import { costOf } from '@kv/proto';
-import { type Coordinator, createCoordinator, createTimestampIssuer, type Decisions } from '@kv/replication';
+import {
+  type Coordinator,
+  createCoordinator,
+  createTimestampIssuer,
+  type Decisions,
+  type NoRoom,
+} from '@kv/replication';
 
 import { defaults, type NodeOptions } from '../options.js';
 import type { Sources } from '../server/parts.js';
@@ -8,7 +14,7 @@ import type { NodeComposition } from '../simulator-hooks.js';
 type CoordinatorSources = Sources<'peers' | 'health' | 'epochs' | 'workLimit'> &
   Pick<NodeComposition, 'observer'> & {
     readonly decisions: Decisions;
-    readonly whyNoRoom: () => string | undefined;
+    readonly whyNoRoom: () => NoRoom | undefined;
   };
 
 export function createNodeCoordinator(

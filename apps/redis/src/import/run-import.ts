@@ -48,12 +48,16 @@ class Import {
   readonly #written: ImportCounts = { imported: 0, failed: 0, skipped: 0 };
   #read = 0;
   #leftOut = 0;
+  #database = 0;
   #shownAtMs: number;
 
   constructor(options: ImportOptions, io: ImportIo) {
     this.#options = options;
     this.#io = io;
-    this.#progress = createProgress(io, { err: createOutput(io.stderr) });
+    this.#progress = createProgress(io, {
+      err: createOutput(io.stderr),
+      state: () => ({ text: this.#progressText }),
+    });
     this.#source = new Source(options.source, {
       ...io,
       deadlineMs: options.deadlineMs,
@@ -122,10 +126,11 @@ class Import {
   async #readAll(databases: readonly number[], store: StoreRecord<Place>): Promise<void> {
     const reader = new KeyReader(this.#source, this.#io.nowMs);
     for (const index of databases) {
+      this.#database = index;
       const database = new Database(index, this.#options.keyPrefix);
       for await (const names of scanDatabase(this.#source, index, this.#options.match)) {
         for await (const keys of reader.read(names)) await this.#storeGroup(keys, database, store);
-        await this.#showProgress(index);
+        await this.#printProgress();
       }
     }
     await this.#source.check();
@@ -153,12 +158,15 @@ class Import {
     return this.#report(`${nameOf(place)}: left out: ${problem}`);
   }
 
-  async #showProgress(database: number): Promise<void> {
-    const text = `at database ${database}: read ${this.#read}, imported ${this.#written.imported}, left out ${this.#leftOut}`;
-    this.#progress.update({ text });
+  get #progressText(): string {
+    const counts = `read ${this.#read}, imported ${this.#written.imported}, left out ${this.#leftOut}`;
+    return `at database ${this.#database}: ${counts}`;
+  }
+
+  async #printProgress(): Promise<void> {
     if (this.#io.stderr.isTTY === true || this.#io.nowMs() - this.#shownAtMs < progressLineMs) return;
     this.#shownAtMs = this.#io.nowMs();
-    await this.#report(text);
+    await this.#report(this.#progressText);
   }
 
   /** The copy goes on when nobody reads standard error any more. */

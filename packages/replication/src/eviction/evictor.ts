@@ -17,11 +17,13 @@
 import { hashesOfPartition, type StorageEngine } from '@kv/storage';
 
 import type { Coordinator } from '../coordinator/coordinator.js';
+import type { NoRoom } from '../errors.js';
 import {
   evictionIdleMs,
   evictionIntervalMs,
   evictionRecordsMax,
   evictionRestMs,
+  pinnedShareFull,
   usageTimeoutMs,
 } from '../limits.js';
 import type { Clock, Placement, Random, Timers } from '../ports.js';
@@ -87,6 +89,8 @@ export class Evictor {
   readonly #keptBytesAt = new WeakMap<EvictionReport, number>();
   /** The peers that have left their last question about usage unanswered. */
   readonly #silent = new Set<number>();
+  /** The refused puts of one turn share a sample, because it takes some milliseconds. */
+  #pinnedShareInTurn: number | undefined;
   #cancelTimer: () => void = () => undefined;
   #isStopped = false;
 
@@ -134,12 +138,16 @@ export class Evictor {
     return bytes === 0 ? 1 : pinnedBytes / bytes;
   }
 
-  /** Returns why a put may have found no room, as part of a sentence. */
-  whyNoRoom(): string {
-    if (this.doPrefixesDiffer) return 'nothing is left to evict, and the owners differ in --evict-prefix';
-    return this.isExhausted
-      ? 'nothing is left to evict'
-      : 'eviction or the purging of evicted keys has not kept up (see kv doctor)';
+  /** Returns why a put may have found no room. */
+  whyNoRoom(): NoRoom {
+    const reason = 'eviction-exhausted';
+    if (this.doPrefixesDiffer)
+      return { reason, remark: 'nothing is left to evict, and the owners differ in --evict-prefix' };
+    // Eviction that cannot reach its threshold still frees the cached keys that have come since its last lap.
+    if (this.isExhausted && (this.#pinnedShareInTurn ??= this.pinnedShare([])) >= pinnedShareFull)
+      return { reason, remark: 'nothing is left to evict' };
+    const remark = 'eviction or the purging of evicted keys has not kept up (see kv doctor)';
+    return { reason: 'eviction-behind', remark };
   }
 
   #turnAfter(delayMs: number): void {
@@ -157,6 +165,7 @@ export class Evictor {
 
   /** @returns the pause before the next turn */
   async #turn(): Promise<number> {
+    this.#pinnedShareInTurn = undefined;
     const moves = this.#moveHands();
     const askedAtMs = this.#ports.clock.monotonicMs();
     const victims = await this.#victimsOf(moves.filter((moved) => moved.hasSeenEvictable));

@@ -2,7 +2,13 @@ import type { ClusterMember, NodeStatus } from '@kv/client';
 import { askMembers } from '@kv/doctor';
 import { KvError } from '@kv/errors';
 
-import type { CommandContext } from '../command.js';
+import type { ImportClient, ImportIo } from './ports.js';
+
+export interface StatusPorts {
+  readonly client: Pick<ImportClient, 'describe' | 'status'>;
+  readonly io: Pick<ImportIo, 'sleep'>;
+  readonly signal: AbortSignal;
+}
 
 export interface MemberStatus {
   readonly member: ClusterMember;
@@ -18,11 +24,7 @@ const timeoutMs = 1_000;
 const stragglerMs = 200;
 
 /** Returns the statuses of the members that answer. They serve only estimates, so it never rejects. */
-export async function memberStatuses({
-  client,
-  io,
-  signal,
-}: Pick<CommandContext, 'client' | 'io' | 'signal'>): Promise<MemberStatus[]> {
+export async function memberStatuses({ client, io, signal }: StatusPorts): Promise<MemberStatus[]> {
   const cluster = await client.describe({ signal, timeoutMs }).catch(() => undefined);
   if (cluster === undefined) return [];
   const asking = new AbortController();

@@ -1,0 +1,73 @@
+import { isKvError } from '@kv/errors';
+
+import { memberStatuses, type StatusPorts } from './member-statuses.js';
+import type { ImportIo } from './ports.js';
+
+/** A round of purging takes some seconds. If no room has come after this long, purging is probably blocked. */
+const evictionWaitMsMax = 30_000;
+
+/** The statuses of the nodes count for this long. */
+const statusIntervalMs = 1_000;
+
+type WaitPorts = StatusPorts & { readonly io: Pick<ImportIo, 'nowMs'> };
+
+/**
+ * Slows an import down to the pace of eviction. While a refused write waits for room, no new write begins,
+ * because the new one would take that room.
+ */
+export class EvictionWait<Write> {
+  /** Is set while writes wait for room, and resolves when the last of them has ended. */
+  over: Promise<void> | undefined;
+  readonly #ports: WaitPorts;
+  readonly #waiting = new Set<Write>();
+  #resume = (): void => undefined;
+  /** The time of the first refusal since a waiting write has last found room. */
+  #stalledAtMs: number | undefined;
+  #hasGivenUp = false;
+  #statuses: { askedAtMs: number; areEvicting: Promise<boolean> } | undefined;
+
+  constructor(ports: WaitPorts) {
+    this.#ports = ports;
+  }
+
+  /** Returns whether the write shall be tried again, because eviction is about to make room for it. */
+  async admits(write: Write, error: unknown): Promise<boolean> {
+    if (!isKvError(error) || error.code !== 'memory-full' || this.#hasGivenUp) return false;
+    const isBehind =
+      error.reason === undefined ? await this.#areOlderNodesEvicting() : error.reason === 'eviction-behind';
+    if (!isBehind) return false;
+    const nowMs = this.#ports.io.nowMs();
+    this.#stalledAtMs ??= nowMs;
+    this.#hasGivenUp ||= nowMs - this.#stalledAtMs >= evictionWaitMsMax;
+    if (this.#hasGivenUp) return false;
+    this.#waiting.add(write);
+    this.over ??= new Promise((resolve) => (this.#resume = resolve));
+    return true;
+  }
+
+  /** Call this for each write that has gone alone, when it is over. */
+  end(write: Write, isStored: boolean): void {
+    if (!this.#waiting.delete(write)) return;
+    if (isStored) this.#stalledAtMs = undefined;
+    if (this.#waiting.size > 0) return;
+    this.over = undefined;
+    this.#resume();
+  }
+
+  /** Nodes before 0.15 send no reason. Only the first question is waited for, because a node may be frozen. */
+  #areOlderNodesEvicting(): Promise<boolean> {
+    const nowMs = this.#ports.io.nowMs();
+    const statuses = (this.#statuses ??= { askedAtMs: nowMs, areEvicting: this.#askNodes() });
+    if (nowMs - statuses.askedAtMs >= statusIntervalMs) {
+      statuses.askedAtMs = nowMs;
+      const answer = this.#askNodes();
+      void answer.then(() => (statuses.areEvicting = answer));
+    }
+    return statuses.areEvicting;
+  }
+
+  async #askNodes(): Promise<boolean> {
+    const evictions = (await memberStatuses(this.#ports)).flatMap(({ status }) => status.eviction ?? []);
+    return evictions.length > 0 && !evictions.some(({ isExhausted }) => isExhausted);
+  }
+}
