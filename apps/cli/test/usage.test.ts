@@ -41,13 +41,17 @@ it('kv usage prints keys as text, and says that it is a sample and who is missin
   ]);
 });
 
-it('kv usage says how large the prefixes can be that it does not list', async () => {
-  const store = storeWithUsage();
-  store.usage = { ...store.usage!, unlistedBytesMax: 2_048 };
-  expect((await runCli(store, ['usage'])).stdout).toContain(
-    '50 %\n\nEach prefix that is not listed takes at most about 2.0 KiB.\n\nKEY',
-  );
-});
+it.each([
+  [1_024, 'Each other prefix of the first level takes at most about 1.0 KiB.'],
+  [undefined, 'Each other prefix, even within a listed one, takes at most about 2.0 KiB.'],
+])(
+  'kv usage says how large the other prefixes can be, with %s bytes at the first level',
+  async (bytes, text) => {
+    const store = storeWithUsage();
+    store.usage = { ...store.usage!, unlistedBytesMax: 2_048, firstLevelUnlistedBytesMax: bytes };
+    expect((await runCli(store, ['usage'])).stdout).toContain(`50 %\n\n${text}\n\nKEY`);
+  },
+);
 
 it('kv usage --json gives a name as text, or as base64 if it is not UTF-8', async () => {
   expect(JSON.parse((await runCli(storeWithUsage(), ['usage', '--json'])).stdout)).toMatchObject({

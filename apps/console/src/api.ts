@@ -175,6 +175,7 @@ export interface UsageView extends Ranking<
   Readonly<Record<'keys' | 'bytes' | 'bytesWithoutExpiry', number>>
 > {
   readonly unlistedBytesMax?: number | undefined;
+  readonly firstLevelUnlistedBytesMax?: number | undefined;
   readonly sampledKeys?: number | undefined;
   readonly quotas: readonly {
     readonly prefix: string;

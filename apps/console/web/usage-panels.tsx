@@ -12,7 +12,7 @@ export function UsagePanel() {
       route="usage"
       hint="Shows the largest prefixes and keys that you may read."
     >
-      {({ total, prefixes, unlistedBytesMax, keys, quotas, sampledKeys }) => (
+      {({ total, prefixes, keys, quotas, sampledKeys, ...bounds }) => (
         <>
           <Figures
             titles={['Prefix', 'Keys', 'Memory', 'No expiry']}
@@ -23,11 +23,7 @@ export function UsagePanel() {
               percentOf(row.bytesWithoutExpiry, row.bytes),
             ])}
           />
-          {unlistedBytesMax !== undefined && (
-            <p class="muted">
-              Each prefix that is not listed takes at most about {formatBytes(unlistedBytesMax)}.
-            </p>
-          )}
+          <Unlisted {...bounds} />
           <Figures
             titles={['Key', 'Memory']}
             rows={keys.map((row) => [nameOf(row), formatBytes(row.bytes)])}
@@ -179,3 +175,17 @@ const nameOf = ({ key }: KeyText): string => key || '(all)';
 const rateOf = (perSecond: number): string => formatCount(Math.round(perSecond));
 const percentOf = (part: number, whole: number): string =>
   `${Math.round((100 * part) / Math.max(1, whole))} %`;
+
+function Unlisted({
+  firstLevelUnlistedBytesMax: firstLevel,
+  unlistedBytesMax,
+}: Pick<UsageView, 'firstLevelUnlistedBytesMax' | 'unlistedBytesMax'>) {
+  const bytesMax = firstLevel ?? unlistedBytesMax;
+  if (bytesMax === undefined) return null;
+  const which = firstLevel === undefined ? ', even within a listed one,' : ' of the first level';
+  return (
+    <p class="muted">
+      Each other prefix{which} takes at most about {formatBytes(bytesMax)}.
+    </p>
+  );
+}

@@ -12,6 +12,7 @@ export function* largestPrefixFindings({
   total,
   prefixes,
   unlistedBytesMax,
+  firstLevelUnlistedBytesMax,
 }: UsageResponse): Generator<Finding> {
   if (prefixes.length === 0) {
     if (unlistedBytesMax === undefined) return;
@@ -21,17 +22,19 @@ export function* largestPrefixFindings({
     );
     return;
   }
-  const named = prefixes
-    .toSorted((a, b) => b.bytes - a.bytes)
+  const ranked = prefixes.toSorted((a, b) => b.bytes - a.bytes);
+  const named = ranked
     .slice(0, namedPrefixesMax)
     .map(
       ({ name, bytes }) =>
         `${formatPrefix(name)} (${formatBytes(bytes)}, ${formatShare(bytes, total!.bytes)})`,
     );
-  yield warning(
-    `the largest prefixes that you may read are ${named.join(', ')}`,
-    'See kv usage. With --quota, one prefix cannot take the memory of the others.',
-  );
+  let text = `the largest prefixes that you may read are ${named.join(', ')}`;
+  if (firstLevelUnlistedBytesMax !== undefined) {
+    const bytesMax = Math.max(firstLevelUnlistedBytesMax, ranked[namedPrefixesMax]?.bytes ?? 0);
+    text += `; each other prefix of the first level takes at most about ${formatBytes(bytesMax)}`;
+  }
+  yield warning(text, 'See kv usage. With --quota, one prefix cannot take the memory of the others.');
 }
 
 function formatPrefix(prefix: Uint8Array): string {

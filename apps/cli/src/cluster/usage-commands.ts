@@ -63,8 +63,15 @@ function prefixOf({ prefix = '', base64 = false }: PrefixOptions): Uint8Array {
   return bytesOfArgument(prefix, { name: '--prefix', base64 });
 }
 
+function sentenceOfUnlisted({ firstLevelUnlistedBytesMax, unlistedBytesMax }: ClusterUsage): string {
+  if (firstLevelUnlistedBytesMax !== undefined)
+    return `Each other prefix of the first level takes at most about ${formatBytes(firstLevelUnlistedBytesMax)}.`;
+  if (unlistedBytesMax === undefined) return '';
+  return `Each other prefix, even within a listed one, takes at most about ${formatBytes(unlistedBytesMax)}.`;
+}
+
 function formatUsage(usage: ClusterUsage): string {
-  const { total, prefixes, unlistedBytesMax, keys, quotas, sampledKeys, missingMembers } = usage;
+  const { total, prefixes, keys, quotas, sampledKeys, missingMembers } = usage;
   return sections(
     table(
       ['PREFIX', 'KEYS', 'MEMORY', 'SHARE', 'NO EXPIRY'],
@@ -76,9 +83,7 @@ function formatUsage(usage: ClusterUsage): string {
         formatShare(row.bytesWithoutExpiry, row.bytes),
       ]),
     ),
-    unlistedBytesMax === undefined
-      ? ''
-      : `Each prefix that is not listed takes at most about ${formatBytes(unlistedBytesMax)}.`,
+    sentenceOfUnlisted(usage),
     table(
       ['KEY', 'MEMORY', 'EXPIRES'],
       keys.map((row) => [nameOf(row), formatBytes(row.bytes), row.bytesWithoutExpiry === 0 ? 'yes' : 'no']),

@@ -51,11 +51,13 @@ export function createUsageService(ports: UsageServicePorts): UsageService {
       const sample = new KeySample({ largestMax: listedNamesMax });
       const { answers, missingMembers } = await gather({ prefixes, durationMs: 0 }, sample, signal);
       const whole = groupOf(nameOf(prefix), sample.estimates());
-      const listed = largestPrefixes(whole, sample.threshold);
+      const { threshold } = sample;
+      const listed = largestPrefixes(whole, threshold);
       return {
         total: memoryUseOf(whole),
         prefixes: listed.map(memoryUseOf),
-        unlistedBytesMax: unlistedSizeMax(whole, listed, sample.threshold),
+        unlistedBytesMax: unlistedSizeMax(whole, listed, { threshold }),
+        firstLevelUnlistedBytesMax: unlistedSizeMax(whole, listed, { threshold, depth: 1 }),
         keys: sample.largest.map((item) => memoryUseOf(groupOf(item.key, [{ ...item, weight: 1 }]))),
         sampledKeys: sample.sampled,
         quotas: fullestQuotas(answers, prefixes),

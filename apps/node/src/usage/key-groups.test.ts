@@ -13,14 +13,14 @@ const tenantsOf = (count: number, keysOf: (rank: number) => number): Tenant[] =>
   Array.from({ length: count }, (_, index) => ({ keys: Math.ceil(keysOf(index + 1)), keySize: 100 }));
 
 /** Samples the tenants' keys, and compares the list with their true sizes. A tenant's id is its index. */
-function usageOf(tenants: readonly Tenant[], seed: number, outer = '') {
+function usageOf(tenants: readonly Tenant[], seed: number, { outer = '', inner = '' } = {}) {
   const random = createSeededRandom(seed);
   const sample = new KeySample({ largestMax: 10 });
   tenants.forEach(({ keys, keySize: size }, id) => {
     for (let index = 0; index < keys; index += 1) {
       const draw = random.uint32();
       if (sample.wants(size, draw))
-        sample.add({ key: `${outer}${id}:doc${index}`, size, draw, isMarked: false });
+        sample.add({ key: `${outer}${id}:${inner}doc${index}`, size, draw, isMarked: false });
     }
   });
   const whole = groupOf('', sample.estimates());
@@ -31,7 +31,8 @@ function usageOf(tenants: readonly Tenant[], seed: number, outer = '') {
     ids,
     errorFactors: listed.map(({ size }, row) => Math.max(size / sizes[ids[row]!]!, sizes[ids[row]!]! / size)),
     largestUnlisted: sizes.reduce((max, size, id) => (ids.includes(id) ? max : Math.max(max, size)), 0),
-    bound: unlistedSizeMax(whole, listed, sample.threshold),
+    bound: unlistedSizeMax(whole, listed, { threshold: sample.threshold }),
+    firstLevelBound: unlistedSizeMax(whole, listed, { threshold: sample.threshold, depth: 1 }),
     total: whole.size,
   };
 }
@@ -67,14 +68,22 @@ describe.each([1, 2])('the list of prefixes, with seed %d', (seed) => {
   });
 
   it('bounds the tenants within a listed prefix too', () => {
-    const { bound } = usageOf([...crowd, { keys: 3_000, keySize: 100 }], seed, 'tenant:');
+    const { bound } = usageOf([...crowd, { keys: 3_000, keySize: 100 }], seed, { outer: 'tenant:' });
     expect(bound).toBeGreaterThanOrEqual(300_000);
     expect(bound).toBeLessThan(600_000);
   });
 
+  it('bounds the other tenants below the large one, whatever prefixes that one has within', () => {
+    const usage = usageOf([...crowd, { keys: 3_000, keySize: 100 }], seed, { inner: 'item:' });
+    expect(usage.ids).toEqual([2_000]);
+    expect(usage.firstLevelBound).toBeGreaterThanOrEqual(usage.largestUnlisted);
+    expect(usage.firstLevelBound).toBeLessThan(300_000);
+    expect(usage.bound).toBeGreaterThanOrEqual(300_000);
+  });
+
   it('bounds no prefixes that are too deep to be listed', () => {
     expect(
-      usageOf([{ keys: 50_000, keySize: 100 }], seed, 'cache:https://example.com/api/').bound,
+      usageOf([{ keys: 50_000, keySize: 100 }], seed, { outer: 'cache:https://example.com/api/' }).bound,
     ).toBeUndefined();
   });
 

@@ -55,18 +55,18 @@ export function largestPrefixes(whole: KeyGroup, threshold = 0): KeyGroup[] {
 }
 
 /**
- * Returns how large a prefix can be that `largestPrefixes` has left out, at any depth that it lists. It returns undefined if the sample is
- * exact, or has no other prefix.
+ * Returns how large a prefix can be that `largestPrefixes` has left out, down to this depth. It returns
+ * undefined if the sample is exact, or has no other prefix there.
  */
 export function unlistedSizeMax(
   whole: KeyGroup,
   listed: readonly KeyGroup[],
-  threshold: number,
+  { threshold, depth = depthMax }: { readonly threshold: number; readonly depth?: number },
 ): number | undefined {
   if (threshold === 0) return undefined;
   const names = new Set(listed.map(({ name }) => name));
   const depthOf = ({ name }: KeyGroup): number => name.slice(whole.name.length).split(separators).length - 1;
-  const outer = [whole, ...listed].filter((group) => depthOf(group) < depthMax);
+  const outer = [whole, ...listed].filter((group) => depthOf(group) < depth);
   const unlisted = outer.flatMap(rankedPrefixes).filter(({ name }) => !names.has(name));
   if (unlisted.length === 0) return undefined;
   return Math.ceil(unlisted.reduce((max, group) => Math.max(max, sizeRangeOf(group, threshold).max), 0));

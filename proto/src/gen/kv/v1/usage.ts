@@ -40,7 +40,14 @@ export interface UsageResponse {
    * A prefix of the first five levels that is not in `prefixes` almost surely takes no more than this.
    * Absent if the figures are exact, if the sample has no other prefix, or if the node is older than 0.14.
    */
-  unlistedBytesMax?: number | undefined;
+  unlistedBytesMax?:
+    | number
+    | undefined;
+  /**
+   * The same bound for the first level alone, which lies directly under the prefix of the request.
+   * Absent if the figures are exact, if that level has no other prefix, or if the node is older than 0.15.
+   */
+  firstLevelUnlistedBytesMax?: number | undefined;
 }
 
 export interface MemoryUse {
@@ -160,6 +167,7 @@ class UsageResponseFields implements UsageResponse {
   quotas: UsageResponse["quotas"] = [];
   missingMembers: UsageResponse["missingMembers"] = [];
   unlistedBytesMax: UsageResponse["unlistedBytesMax"] = undefined;
+  firstLevelUnlistedBytesMax: UsageResponse["firstLevelUnlistedBytesMax"] = undefined;
 }
 
 function createBaseUsageResponse(): UsageResponse {
@@ -188,6 +196,9 @@ export const UsageResponse = {
     }
     if (message.unlistedBytesMax !== undefined) {
       writer.uint32(56).uint64(message.unlistedBytesMax);
+    }
+    if (message.firstLevelUnlistedBytesMax !== undefined) {
+      writer.uint32(64).uint64(message.firstLevelUnlistedBytesMax);
     }
     return writer;
   },
@@ -248,6 +259,13 @@ export const UsageResponse = {
 
           message.unlistedBytesMax = longToNumber(reader.uint64() as Long);
           continue;
+        case 8:
+          if (tag !== 64) {
+            break;
+          }
+
+          message.firstLevelUnlistedBytesMax = longToNumber(reader.uint64() as Long);
+          continue;
       }
       if ((tag & 7) === 4 || tag === 0) {
         break;
@@ -271,6 +289,7 @@ export const UsageResponse = {
     message.quotas = object.quotas?.map((e) => MemberQuota.fromPartial(e)) || [];
     message.missingMembers = object.missingMembers?.map((e) => e) || [];
     message.unlistedBytesMax = object.unlistedBytesMax ?? undefined;
+    message.firstLevelUnlistedBytesMax = object.firstLevelUnlistedBytesMax ?? undefined;
     return message;
   },
 };
