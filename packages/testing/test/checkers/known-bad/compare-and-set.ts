@@ -1,4 +1,4 @@
-import { read, v, write } from '../story.js';
+import { read, type Told, v, write } from '../story.js';
 import { add, mixed, putIf, refused, tried, update } from '../update-story.js';
 import type { KnownBad } from './known-bad.js';
 
@@ -173,6 +173,23 @@ export const compareAndSet: readonly KnownBad[] = [
         read(4, 5, 'untold'),
         update(3, 20, { request: add(1), tries: [tried(['1', 5], ['2', 15])] }),
       ]),
+  },
+  {
+    name: "an unacknowledged put expires earlier than its node's drifting clock explains",
+    rejectedBy: ['compare-and-set'],
+    tell: (isBad) => ({
+      ...mixed([
+        first,
+        update(2, 3, { request: putIf('b', 'absent'), told: refused(['1', 5]) }),
+        {
+          ...write(10, 20, { value: 'a', stamps: [15], outcome: 'unknown', expires: true }),
+          ttlMs: 1_000,
+        } as Told,
+        read(30, isBad ? 609 : 610, 'untold'),
+      ]),
+      expiryToleranceMs: 100,
+      drifts: [{ member: 0, beganMs: 0, endedMs: 50, errorMs: 300 }],
+    }),
   },
   {
     name: 'a strong scan lists a try that never takes effect',

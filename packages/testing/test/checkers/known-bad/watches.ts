@@ -85,6 +85,22 @@ export const watches: readonly KnownBad[] = [
     tell: (isBad) => watched([expiring], [put(15, 'a', 5), synced(isBad ? 3_111 : 3_109, 3_200)]),
   },
   {
+    name: 'an expired entry stays in the copy after the clocks agree again',
+    rejectedBy: ['watch-marks'],
+    tell: (isBad) => ({
+      ...watched([expiring], [put(15, 'a', 5), synced(isBad ? 8_001 : 8_000, 8_100)]),
+      clockDisputes: [{ beganMs: 50, endedMs: 5_000 }],
+    }),
+  },
+  {
+    name: 'an expired entry stays in the copy until the clocks begin to disagree',
+    rejectedBy: ['watch-marks'],
+    tell: (isBad) => ({
+      ...watched([expiring], [put(15, 'a', 5), synced(4_000, 4_100)]),
+      clockDisputes: [{ beganMs: isBad ? 3_110 : 3_109, endedMs: 5_000 }],
+    }),
+  },
+  {
     name: 'a watch stays stale',
     rejectedBy: ['watch-converges'],
     tell: (isBad) =>
