@@ -1,4 +1,7 @@
+import { once } from 'node:events';
+
 import { describe, expect, it } from '@jest/globals';
+import { physicalMs, type Timestamp } from '@kv/hlc';
 import type { ManualClock } from '@kv/testing';
 
 import { isLockEntry } from '../src/index.js';
@@ -87,6 +90,35 @@ describe('a lock', () => {
     await settle(lock.release());
     expect(lock.signal.aborted).toBe(false);
     expect(cluster.stored.size).toBe(0);
+  });
+
+  it.each([
+    ['a lost answer', [answerLost], 0],
+    ['a lost answer and a lost request', [answerLost, requestLost], 0],
+    ['a lost request and a lost answer', [requestLost, answerLost], 0],
+    ['a refusal and a lost answer', [refused, answerLost], 1],
+  ])('counts its lease from the first extension that may be stored, after %s', async (_, faults, first) => {
+    const { cluster, client, other, settle } = twoClients();
+    const { signal } = await settle(client.lock('l', { ttlMs: 10_000 }));
+    const acquiredAtMs = cluster.nowMs();
+    // One request finds the new version, and no later one gets through.
+    cluster.faults.putIf.push(...faults, undefined, ...many(refused));
+    await settle(once(signal, 'abort'));
+    const { serverTime } = cluster.calls.filter(({ method }) => method === 'putIf')[1 + first]!;
+    const extendedAtMs = physicalMs(serverTime as Timestamp);
+    expect(cluster.nowMs() - acquiredAtMs).toBeGreaterThan(11_000);
+    expect(cluster.nowMs() - extendedAtMs).toBeLessThan(9_002);
+    expect((await settle(other.getEntry('l')))!.expiresAtMs! - cluster.nowMs()).toBeGreaterThanOrEqual(1_000);
+  });
+
+  it('gains no time from a lost request, although somebody has stored its value again', async () => {
+    const { cluster, client, other, settle } = twoClients();
+    const { signal } = await settle(client.lock('l', { ttlMs: 10_000 }));
+    const acquiredAtMs = cluster.nowMs();
+    await settle(other.put('l', (await settle(other.get('l')))!, { ttlMs: 10_000 }));
+    cluster.faults.putIf.push(requestLost, undefined, ...many(refused));
+    await settle(once(signal, 'abort'));
+    expect(cluster.nowMs() - acquiredAtMs).toBeLessThan(9_100);
   });
 
   it('is kept while one node does not answer an extension', async () => {

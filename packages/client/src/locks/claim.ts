@@ -42,6 +42,8 @@ export class Claim {
   readonly #ports: ClaimPorts;
   /** When the first acquiring request with an unknown outcome was sent. */
   #doubtSince: Moment | undefined;
+  /** When the first extension of `version` with an unknown outcome was sent. */
+  #extensionDoubtSince: Moment | undefined;
   #leaseBegan = longAgo;
   /** When the caller got the lock, by the monotonic clock. */
   #grantedAtMs: number | undefined;
@@ -90,22 +92,36 @@ export class Claim {
     const ifVersion = this.version;
     const write = { key: this.key, value: this.#value, ttlMs, ifVersion, keepTtl: false };
     const result = await entries.write(write, bounds).catch((error: unknown) => {
-      if (ifVersion === undefined && mayHaveApplied(error)) this.#doubtSince ??= sentAt;
+      if (!mayHaveApplied(error)) throw error;
+      if (ifVersion === undefined) this.#doubtSince ??= sentAt;
+      else this.#extensionDoubtSince ??= sentAt;
       throw error;
     });
     if (result.applied) return this.#hold(result.version, sentAt);
     const { current, serverTime } = result;
+    const expiresInMs = current ? (current.expiresAtMs || Infinity) - physicalMs(serverTime as Timestamp) : 0;
     if (current?.value.equals(this.#value) === true) {
       // Any of the requests may have written the value, so the lease is the shortest that one of them gave.
-      const doubted = this.#doubtSince ?? longAgo;
-      const known = this.#leaseBegan;
-      return this.#hold(current.version, doubted.monotonicMs > known.monotonicMs ? doubted : known);
+      const doubted = later(this.#doubtSince ?? longAgo, this.#extensionProvenBy(expiresInMs, sentAt));
+      return this.#hold(current.version, later(doubted, this.#leaseBegan));
     }
     this.version = undefined;
-    if (current === undefined) return { is: 'other', expiresInMs: 0 };
-    this.isBlockedByData = !isLockEntry(current);
-    const expiresInMs = (current.expiresAtMs || Infinity) - physicalMs(serverTime as Timestamp);
+    if (current !== undefined) this.isBlockedByData = !isLockEntry(current);
     return { is: 'other', expiresInMs };
+  }
+
+  /**
+   * Returns when the lease began, if a new version of this claim's value was found after unknown extensions.
+   * Somebody else may have written that version, as a `touch` does, so its expiry must bear the lease out.
+   */
+  #extensionProvenBy(expiresInMs: number, askedAt: Moment): Moment {
+    const since = this.#extensionDoubtSince;
+    if (since === undefined) return longAgo;
+    const ageMs = this.#terms.ttlMs - expiresInMs;
+    return {
+      monotonicMs: Math.min(since.monotonicMs, askedAt.monotonicMs - ageMs),
+      wallMs: Math.min(since.wallMs, askedAt.wallMs - ageMs),
+    };
   }
 
   /**
@@ -133,8 +149,13 @@ export class Claim {
   #hold(version: Version, leaseBegan: Moment): Holder {
     this.version = version;
     this.#leaseBegan = leaseBegan;
+    this.#extensionDoubtSince = undefined;
     return { is: 'own' };
   }
+}
+
+function later(one: Moment, other: Moment): Moment {
+  return one.monotonicMs > other.monotonicMs ? one : other;
 }
 
 /** Returns whether a failed write may have taken effect. The reason of a caller's signal says nothing about the outcome. */
