@@ -5,7 +5,7 @@ import { costOf } from '@kv/proto';
 import type { ManualClock } from '@kv/testing';
 
 import { KvClient } from '../src/index.js';
-import { heldCostMax, manyUnderWayFirst, windowFirst } from '../src/limits.js';
+import { heldCostMax, manyUnderWayFirst, windowFirst } from '../src/limits/load.js';
 import { NodeClock } from '../src/retries/node-clock.js';
 import { TimestampBounds } from '../src/retries/timestamp-bounds.js';
 import { HotKeys, slotOf } from '../src/routing/hot-keys.js';

@@ -4,7 +4,7 @@ import { describe, expect, it } from '@jest/globals';
 import { KvError } from '@kv/errors';
 
 import { type ConnectionEvent, KvClient, type KvClientOptions } from '../src/index.js';
-import { backoffMsFirst } from '../src/limits.js';
+import { backoffMsFirst } from '../src/limits/retries.js';
 import { createFakeCluster } from './fake-cluster.js';
 import { members, ringOf, routed } from './routed-client.js';
 

@@ -7,7 +7,7 @@ import {
   breakerRestMs,
   twoOwnersOperationsMax,
   twoOwnersTimeoutMs,
-} from '../src/limits.js';
+} from '../src/limits/routing.js';
 import { askedSince, leavingAllToNodes, members, methodsOf, routed, type World } from './routed-client.js';
 
 /** Sets the answers to the next replica reads, in order. The last answer is repeated. */

@@ -10,7 +10,7 @@ import {
   ringAgeMsMax,
   ringLookOperations,
   ringRefreshMs,
-} from '../src/limits.js';
+} from '../src/limits/routing.js';
 import { createFakeCluster, type FakeCluster } from './fake-cluster.js';
 
 const members = ['a:1', 'b:1', 'c:1', 'd:1'];

@@ -2,7 +2,7 @@ import { describe, expect, it } from '@jest/globals';
 import { KvError } from '@kv/errors';
 import type { PutRequest, TicketRequest, TicketResponse } from '@kv/proto';
 
-import { twoOwnersOperationsMax } from '../src/limits.js';
+import { twoOwnersOperationsMax } from '../src/limits/routing.js';
 import type { Fault } from './fake-node.js';
 import { leavingAllToNodes, members, methodsOf, ringOf, routed, type World } from './routed-client.js';
 

@@ -5,7 +5,8 @@ import type { ManualClock } from '@kv/testing';
 import { backlogBytesMax } from '@kv/watch';
 
 import type { Watch, WatchEvent } from '../src/index.js';
-import { contactTimeoutMs, listingSilenceMsMax, markSilenceMsMax, watchQuietMsMax } from '../src/limits.js';
+import { listingSilenceMsMax, markSilenceMsMax, watchQuietMsMax } from '../src/limits.js';
+import { contactTimeoutMs } from '../src/limits/health.js';
 import { watchingClient } from './fake-watches.js';
 import { twoClients } from './two-clients.js';
 

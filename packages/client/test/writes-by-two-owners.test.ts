@@ -19,7 +19,7 @@ import {
   twoOwnersBytesMax,
   twoOwnersOperationsMax,
   twoOwnersTimeoutMs,
-} from '../src/limits.js';
+} from '../src/limits/routing.js';
 import type { Fault } from './fake-node.js';
 import {
   askedSince,

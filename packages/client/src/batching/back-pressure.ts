@@ -1,4 +1,4 @@
-import { heldCostMax, waitPressureMsMax } from '../limits.js';
+import { heldCostMax, waitPressureMsMax } from '../limits/load.js';
 import type { TimePorts } from '../ports.js';
 import type { Windowed } from './window.js';
 

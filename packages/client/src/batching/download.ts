@@ -3,8 +3,9 @@
  * a value is not fetched twice. All times are by the monotonic clock.
  */
 import type { RoundTrip } from '../health/round-trip.js';
-import { contactTimeoutMs, twoOwnersTimeoutMs } from '../limits.js';
-import { awaitedMessageValues, copiedBytesPerMs, heldUpMs } from '../slow-line-limits.js';
+import { contactTimeoutMs } from '../limits/health.js';
+import { twoOwnersTimeoutMs } from '../limits/routing.js';
+import { awaitedMessageValues, copiedBytesPerMs, heldUpMs } from '../limits/slow-lines.js';
 
 /** The rate of a message is judged after this many pauses, because TCP begins slowly. */
 const slowStartPauses = 4;

@@ -6,6 +6,8 @@
  * while. If the node refuses even a single operation, as it does when very many clients share it, the window leaves pauses.
  * A line that is too slow for the bounds of the writes in flight narrows the window below its first size.
  */
+import { timestampWindowMs } from '../limits.js';
+import { slowBytesPerMs, slowCostPerMs } from '../limits/health.js';
 import {
   congestedMs,
   lateAnswerMs,
@@ -13,15 +15,12 @@ import {
   refusedBytesPerMs,
   refusedPauseMsMax,
   requestBytesWeight,
-  slowBytesPerMs,
-  slowCostPerMs,
-  timestampWindowMs,
   windowBytesMax,
   windowCut,
   windowFirst,
   windowMax,
-} from '../limits.js';
-import { narrowGrowthMs, narrowKeptMs } from '../slow-line-limits.js';
+} from '../limits/load.js';
+import { narrowGrowthMs, narrowKeptMs } from '../limits/slow-lines.js';
 import type { SystemPorts } from '../ports.js';
 import { type Placed, WaitingLine } from './waiting-line.js';
 

@@ -1,4 +1,4 @@
-import { loneEndpointOutageMs, outageMs } from '../limits.js';
+import { loneEndpointOutageMs, outageMs } from '../limits/health.js';
 
 /**
  * Tracks since when no node can be reached. Operations wait through a short outage, which may be a restart. In a long one they fail

@@ -1,6 +1,6 @@
 import type { Member } from '../health/member.js';
 import { RoundTrip } from '../health/round-trip.js';
-import { zonesNamedMs } from '../limits.js';
+import { zonesNamedMs } from '../limits/routing.js';
 import type { Clock } from '../ports.js';
 import type { Cluster } from './health.js';
 

@@ -1,6 +1,6 @@
 /** Asks all nodes while none is known to answer. However many operations wait, they share one search. */
 import type { Contact, Member } from '../health/member.js';
-import { otherEndpointsWaitMs, searchPauseMs, searchStaggerMs } from '../limits.js';
+import { otherEndpointsWaitMs, searchPauseMs, searchStaggerMs } from '../limits/health.js';
 import type { TimePorts } from '../ports.js';
 
 export interface SearchPorts extends TimePorts {

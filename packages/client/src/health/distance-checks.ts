@@ -6,7 +6,7 @@ import type { KvError } from '@kv/errors';
 import type { CheckResponse } from '@kv/proto';
 import { nearerByMs } from '@kv/streams';
 
-import { heardMsMax, slowByMs } from '../limits.js';
+import { heardMsMax, slowByMs } from '../limits/health.js';
 import type { ClientState } from './client-state.js';
 import type { Contact, Member } from './member.js';
 import { nearestByDistance } from './nearness.js';

@@ -6,7 +6,7 @@ import {
   warnedNodesMax,
   warningIntervalMs,
   warningMsMax,
-} from '../limits.js';
+} from '../limits/health.js';
 import type { Operation } from '../operations/base-operation.js';
 import { mayBeUploading } from '../retries/attempt-timing.js';
 import type { Schedule } from '../retries/schedule.js';

@@ -2,7 +2,8 @@ import type { KvError } from '@kv/errors';
 
 import { RequestQueue, type RequestQueuePorts } from '../batching/request-queue.js';
 import type { Cluster, Health } from '../discovery/health.js';
-import { connectAttemptMs, contactTimeoutMs } from '../limits.js';
+import { connectAttemptMs } from '../limits/connections.js';
+import { contactTimeoutMs } from '../limits/health.js';
 import type { Timers } from '../ports.js';
 import { NodeClock } from '../retries/node-clock.js';
 import type { ClientConnection } from '../transport/transport.js';

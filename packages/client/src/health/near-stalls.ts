@@ -8,7 +8,7 @@
 import { KvError } from '@kv/errors';
 
 import type { EndpointPool } from '../discovery/endpoint-pool.js';
-import { nearCheckPauseMs, nearLateMs, stalledWriteMs } from '../limits.js';
+import { nearCheckPauseMs, nearLateMs, stalledWriteMs } from '../limits/health.js';
 import type { Operation } from '../operations/base-operation.js';
 import type { TimePorts } from '../ports.js';
 import type { Overload } from '../retries/overload.js';

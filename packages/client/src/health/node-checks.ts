@@ -13,7 +13,7 @@
 import type { CheckResponse } from '@kv/proto';
 
 import type { EndpointPool } from '../discovery/endpoint-pool.js';
-import { contactTimeoutMs, heardMsMax, statusOverdueMs } from '../limits.js';
+import { contactTimeoutMs, heardMsMax, statusOverdueMs } from '../limits/health.js';
 import type { TimePorts } from '../ports.js';
 import type { LoopDelays } from '../retries/schedule.js';
 import type { TimestampBounds } from '../retries/timestamp-bounds.js';

@@ -1,6 +1,12 @@
 import { agreesWithShortest, Distance, nearerByMs } from '@kv/streams';
 
-import { crowdedRestMs, heardMsMax, remeasureMsFirst, remeasureMsMax, slowCallsInARow } from '../limits.js';
+import {
+  crowdedRestMs,
+  heardMsMax,
+  remeasureMsFirst,
+  remeasureMsMax,
+  slowCallsInARow,
+} from '../limits/health.js';
 
 /**
  * Estimates the network's round trip to one node, and decides when to measure it again. The answer to an operation also takes the time of

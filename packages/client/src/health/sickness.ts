@@ -1,7 +1,7 @@
 /** The reasons for which a client takes a node for sick (protocol rule 76). */
 import { KvError, type Outcome } from '@kv/errors';
 
-import { contactTimeoutMs } from '../limits.js';
+import { contactTimeoutMs } from '../limits/health.js';
 
 export type Sickness = Pick<KvError, 'message' | 'reason'>;
 

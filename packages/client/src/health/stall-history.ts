@@ -1,10 +1,5 @@
-import {
-  slowKeptMsFirst,
-  slowKeptMsMax,
-  stalledMsMax,
-  stalledShareMax,
-  timestampWindowMs,
-} from '../limits.js';
+import { timestampWindowMs } from '../limits.js';
+import { slowKeptMsFirst, slowKeptMsMax, stalledMsMax, stalledShareMax } from '../limits/health.js';
 
 export interface Stall {
   readonly stalledMs: number;

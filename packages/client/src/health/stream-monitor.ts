@@ -3,8 +3,8 @@
  * them to other nodes. So the stream itself is pinged, and while it does not answer, spare streams are tried until one reaches a node.
  */
 import type { SentBatch } from '../batching/request.js';
-import { contactTimeoutMs } from '../limits.js';
-import { slowestLineBytesPerMs } from '../slow-line-limits.js';
+import { contactTimeoutMs } from '../limits/health.js';
+import { slowestLineBytesPerMs } from '../limits/slow-lines.js';
 import type { TimePorts } from '../ports.js';
 import type { ClientConnection, StreamPing } from '../transport/transport.js';
 import type { RoundTrip } from './round-trip.js';

@@ -1,7 +1,8 @@
 import { KvError } from '@kv/errors';
 import type { CheckRequest, CheckResponse } from '@kv/proto';
 
-import { congestedMs, contactTimeoutMs, statusOverdueMs } from '../limits.js';
+import { contactTimeoutMs, statusOverdueMs } from '../limits/health.js';
+import { congestedMs } from '../limits/load.js';
 import type { Timers } from '../ports.js';
 import { closedError } from '../retries/failure.js';
 import type { CallOptions } from '../transport/transport.js';

@@ -3,13 +3,13 @@ import { isKvError, KvError, toKvError } from '@kv/errors';
 
 import { outsideCall } from '../diagnostics.js';
 import {
-  backoffMsFirst,
   extensionPauseShare,
   extensionsPerLease,
   leaseCheckMs,
   lockRequestMsMin,
   lockRequestsMax,
 } from '../limits.js';
+import { backoffMsFirst } from '../limits/retries.js';
 import type { Timers } from '../ports.js';
 import { closedError } from '../retries/failure.js';
 import { type Claim, mayHaveApplied } from './claim.js';

@@ -5,8 +5,9 @@ import type { FenceResponse, OperationResult } from '@kv/proto';
 
 import { checkedLifetimeMs, expiredTtlMs, wallClockOf } from '../arguments/lifetime.js';
 import type { Contact } from '../health/member.js';
-import { timestampWindowMs, valueBytesPerWindow } from '../limits.js';
-import { slowestLineBytesPerMs, transferWindowMsMax } from '../slow-line-limits.js';
+import { timestampWindowMs } from '../limits.js';
+import { valueBytesPerWindow } from '../limits/retries.js';
+import { slowestLineBytesPerMs, transferWindowMsMax } from '../limits/slow-lines.js';
 import type { AttemptEnd } from '../retries/attempt-state.js';
 import { Fences, type Verdict } from '../retries/fences.js';
 import { roomInMs, type TimestampBounds } from '../retries/timestamp-bounds.js';

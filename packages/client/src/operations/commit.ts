@@ -18,7 +18,8 @@ import {
   type OperationResult,
 } from '@kv/proto';
 
-import { commitBytesMax, commitBytesMaxBeforeUpgrade, commitKeysPerWindow } from '../limits.js';
+import { commitBytesMax, commitBytesMaxBeforeUpgrade } from '../limits.js';
+import { commitKeysPerWindow } from '../limits/retries.js';
 import type { TimestampBounds } from '../retries/timestamp-bounds.js';
 import { BoundedWrite } from './bounded-write.js';
 import { answered, noAnswer, versionOf } from './entry.js';

@@ -2,13 +2,8 @@ import { type FailedCall, nameCall, nameOfType, traceToCaller } from '@kv/argume
 import { isKvError, type KvError } from '@kv/errors';
 
 import { callContext } from '../diagnostics.js';
-import {
-  manyBytesMax,
-  manyUnderWayFirst,
-  manyUnderWayMax,
-  manyUnderWayMin,
-  timeoutMsDefault,
-} from '../limits.js';
+import { timeoutMsDefault } from '../limits.js';
+import { manyBytesMax, manyUnderWayFirst, manyUnderWayMax, manyUnderWayMin } from '../limits/load.js';
 import type { Attempts } from '../retries/attempts.js';
 import type { Operation, Waiter } from './base-operation.js';
 import { whenAwaited } from './caller.js';

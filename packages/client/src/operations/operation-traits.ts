@@ -5,7 +5,8 @@ import { commitKeyCost, ConsistencyLevel, costOf } from '@kv/proto';
 import { QueuedRequest } from '../batching/request.js';
 import type { Window } from '../batching/window.js';
 import type { Contact } from '../health/member.js';
-import { attemptMsMin, firstReadGain, operationOverheadBytes } from '../limits.js';
+import { firstReadGain, operationOverheadBytes } from '../limits/load.js';
+import { attemptMsMin } from '../limits/retries.js';
 
 /** The time limit and the abort signal of a whole operation. */
 export interface Bounds extends StepBounds {

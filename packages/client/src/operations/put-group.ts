@@ -8,7 +8,7 @@ import { type ConsistencyLevel, costOf, kvErrorFromMessage, type OperationResult
 
 import { QueuedRequest } from '../batching/request.js';
 import type { Contact } from '../health/member.js';
-import { operationOverheadBytes } from '../limits.js';
+import { operationOverheadBytes } from '../limits/load.js';
 import type { AttemptEnd } from '../retries/attempt-state.js';
 import { outcomeOf } from '../retries/failure.js';
 import type { TimestampBounds } from '../retries/timestamp-bounds.js';

@@ -3,7 +3,7 @@
  * may. So it is no method of the client, but a hidden property under a symbol, and may change with any release.
  */
 import { asBuffer } from '../arguments/encoding.js';
-import { groupBytesMax, groupPutsMax } from '../limits.js';
+import { groupBytesMax, groupPutsMax } from '../limits/load.js';
 import { type ConsistencyLevel, levelMessageOf } from '../options.js';
 import type { Attempts } from '../retries/attempts.js';
 import type { TimestampBounds } from '../retries/timestamp-bounds.js';

@@ -15,7 +15,7 @@ import type { KvError } from '@kv/errors';
 import type { Place } from '../batching/waiting-line.js';
 import type { Window } from '../batching/window.js';
 import type { Contact } from '../health/member.js';
-import { attemptLatencies, fewAttempts } from '../limits.js';
+import { attemptLatencies, fewAttempts } from '../limits/retries.js';
 import { type Bounds, OperationTraits } from '../operations/operation-traits.js';
 import { Pair, type PairOwner, type PairVerdict, type Question } from '../routing/two-owners.js';
 import type { AttemptPorts } from './attempt-ports.js';

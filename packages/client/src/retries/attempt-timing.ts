@@ -1,7 +1,8 @@
 /** Decides how much time an attempt gets, so that a silent node leaves some for another. All times are by the monotonic clock. */
 import type { Contact } from '../health/member.js';
-import { attemptLatencies, twoOwnersTimeoutMs } from '../limits.js';
-import { slowestLineBytesPerMs } from '../slow-line-limits.js';
+import { attemptLatencies } from '../limits/retries.js';
+import { twoOwnersTimeoutMs } from '../limits/routing.js';
+import { slowestLineBytesPerMs } from '../limits/slow-lines.js';
 import type { AttemptState } from './attempt-state.js';
 import { fillsLine } from './fills-line.js';
 

@@ -1,4 +1,4 @@
-import { backoffMsFirst } from '../limits.js';
+import { backoffMsFirst } from '../limits/retries.js';
 import type { Random } from '../ports.js';
 
 /**

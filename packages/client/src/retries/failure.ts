@@ -1,7 +1,7 @@
 import { untraced } from '@kv/arguments';
 import { type ErrorCode, factsOf, KvError, type Outcome, toKvError } from '@kv/errors';
 
-import { fewAttempts } from '../limits.js';
+import { fewAttempts } from '../limits/retries.js';
 
 /**
  * Returns how many attempts may fail with this error. Transient errors have no limit, since another node or a later moment may do

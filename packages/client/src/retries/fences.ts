@@ -3,7 +3,7 @@ import type { FenceRequest, FenceResponse } from '@kv/proto';
 
 import { Part } from '../batching/part.js';
 import type { Contact } from '../health/member.js';
-import { operationOverheadBytes } from '../limits.js';
+import { operationOverheadBytes } from '../limits/load.js';
 import { attemptsMax } from './failure.js';
 
 export type Verdict =

@@ -1,8 +1,8 @@
 import type { Window } from '../batching/window.js';
 import type { Contact } from '../health/member.js';
 import { timestampWindowMs } from '../limits.js';
+import { lineFillingBytesMin, slowStartRoundTrips } from '../limits/slow-lines.js';
 import type { OperationTraits } from '../operations/operation-traits.js';
-import { lineFillingBytesMin, slowStartRoundTrips } from '../slow-line-limits.js';
 
 interface Attempt extends Pick<OperationTraits, 'bytes' | 'bounds'> {
   readonly contact: Contact | undefined;

@@ -1,6 +1,6 @@
 import { plusMs, type Timestamp } from '@kv/hlc';
 
-import { lateAnswerMs } from '../limits.js';
+import { lateAnswerMs } from '../limits/load.js';
 
 /** Estimates one node's wall clock from the times that the node reports. All times in milliseconds are by the monotonic clock. */
 export class NodeClock {

@@ -7,18 +7,18 @@ import { type ErrorReason, KvError } from '@kv/errors';
 import type { Window, Windowed } from '../batching/window.js';
 import type { ClientState } from '../health/client-state.js';
 import type { Contact } from '../health/member.js';
+import { timestampWindowMs } from '../limits.js';
+import { contactTimeoutMs } from '../limits/health.js';
 import {
   congestedMs,
-  contactTimeoutMs,
   lateAnswerMs,
   overloadedRetryMs,
   reserveLatencies,
   reserveShare,
-  stallGraceMsMax,
-  timestampWindowMs,
-} from '../limits.js';
+} from '../limits/load.js';
+import { stallGraceMsMax } from '../limits/retries.js';
+import { lateRequestBytesMin } from '../limits/slow-lines.js';
 import type { OperationTraits } from '../operations/operation-traits.js';
-import { lateRequestBytesMin } from '../slow-line-limits.js';
 import { fillsLine } from './fills-line.js';
 import type { LoopDelays } from './schedule.js';
 

@@ -6,8 +6,10 @@ import { untraced } from '@kv/arguments';
 import { factsOf, KvError } from '@kv/errors';
 
 import type { Contact } from '../health/member.js';
-import { backoffMsMax, contactTimeoutMs, overloadedRetryMs, refusedPauseMsMax } from '../limits.js';
-import { heavyBytesMin } from '../slow-line-limits.js';
+import { contactTimeoutMs } from '../limits/health.js';
+import { overloadedRetryMs, refusedPauseMsMax } from '../limits/load.js';
+import { backoffMsMax } from '../limits/retries.js';
+import { heavyBytesMin } from '../limits/slow-lines.js';
 import type { AttemptState } from './attempt-state.js';
 import { backoffMs } from './backoff.js';
 import { attemptsMax, failedAt } from './failure.js';

@@ -2,7 +2,10 @@
  * Holds all operations in flight, with one timer for the earliest that is due. When operations have similar time limits, the
  * timer is set only now and then, and not once for each.
  */
-import { idleTimerMsMax, lateAnswerMs, lateOperationMs, sweepMsMax, sweepMsMin } from '../limits.js';
+import { lateOperationMs } from '../limits/health.js';
+import { lateAnswerMs } from '../limits/load.js';
+import { sweepMsMax, sweepMsMin } from '../limits/retries.js';
+import { idleTimerMsMax } from '../limits/routing.js';
 import type { TimePorts } from '../ports.js';
 
 export interface Scheduled {

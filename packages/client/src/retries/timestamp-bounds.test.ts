@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import { plusMs, timestampOf } from '@kv/hlc';
 
-import { reservedKeptMs, reservedVersionsMax } from '../limits.js';
+import { reservedKeptMs, reservedVersionsMax } from '../limits/routing.js';
 import { NodeClock } from './node-clock.js';
 import { TimestampBounds } from './timestamp-bounds.js';
 

@@ -9,14 +9,8 @@ import { isTimestamp, maxDriftMsDefault, physicalMs, plusMs, type Timestamp } fr
 import type { Version } from '@kv/proto';
 import { nameOf } from '@kv/watch';
 
-import {
-  boundKeptMs,
-  clockKeptMs,
-  expiryClockMsMax,
-  fastestClockShareMax,
-  reservedKeptMs,
-  reservedVersionsMax,
-} from '../limits.js';
+import { boundKeptMs, clockKeptMs, fastestClockShareMax } from '../limits/retries.js';
+import { expiryClockMsMax, reservedKeptMs, reservedVersionsMax } from '../limits/routing.js';
 import type { NodeClock } from './node-clock.js';
 
 /** All times in milliseconds are by the monotonic clock. */

@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 
-import { breakerFailuresMax, breakerRestMs, breakerSample } from '../limits.js';
+import { breakerFailuresMax, breakerRestMs, breakerSample } from '../limits/routing.js';
 import { CircuitBreaker } from './circuit-breaker.js';
 
 function use(breaker: CircuitBreaker, { attempts, failures }: { attempts: number; failures: number }): void {

@@ -1,4 +1,4 @@
-import { breakerFailuresMax, breakerRestMs, breakerSample } from '../limits.js';
+import { breakerFailuresMax, breakerRestMs, breakerSample } from '../limits/routing.js';
 
 /** Turns an optimistic path off for a while when it fails too often. */
 export class CircuitBreaker {

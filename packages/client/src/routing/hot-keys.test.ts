@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 
-import { hotKeyWrites, hotSampleOperations } from '../limits.js';
+import { hotKeyWrites, hotSampleOperations } from '../limits/routing.js';
 import { HotKeys, slotOf } from './hot-keys.js';
 
 const written = slotOf(0xffff_ffff);

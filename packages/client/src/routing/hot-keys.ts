@@ -8,7 +8,13 @@
  *
  * Keys are told apart by a few bits of their hashes. A collision only makes an operation seem hot.
  */
-import { hotKeySlots, hotKeyWrites, hotSampleOperations, hotShareMax, hotShareMin } from '../limits.js';
+import {
+  hotKeySlots,
+  hotKeyWrites,
+  hotSampleOperations,
+  hotShareMax,
+  hotShareMin,
+} from '../limits/routing.js';
 
 export class HotKeys {
   readonly #writesInFlight = new Uint32Array(hotKeySlots);

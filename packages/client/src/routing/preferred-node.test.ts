@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import { createManualClock, createManualTimers } from '@kv/testing';
 
-import { quietPreferredTurns } from '../limits.js';
+import { quietPreferredTurns } from '../limits/routing.js';
 import { PreferredNode, shareOf } from './preferred-node.js';
 
 function favour(members: number) {

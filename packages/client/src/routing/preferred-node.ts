@@ -12,12 +12,8 @@
  * Only a burst is split: when the coordinator has a full message already, or when the batch alone is more than one owner's share of
  * everything in flight, as in a cluster with a single replica set. Otherwise the client would wait idly for one node.
  */
-import {
-  groupOperations,
-  operationsPerBatchMax,
-  preferredOperations,
-  quietPreferredTurns,
-} from '../limits.js';
+import { operationsPerBatchMax } from '../limits/load.js';
+import { groupOperations, preferredOperations, quietPreferredTurns } from '../limits/routing.js';
 import type { Timers } from '../ports.js';
 
 export interface PreferredNodeOptions {

@@ -13,7 +13,7 @@ import {
 } from '@kv/proto';
 import { type Connection, MessageStream } from '@kv/streams';
 
-import { ordinaryMessageBytesMax } from '../limits.js';
+import { ordinaryMessageBytesMax } from '../limits/slow-lines.js';
 
 interface Waiter {
   resolve(response: CheckResponse | undefined): void;

@@ -1,4 +1,4 @@
-import { freezeCheckMs, frozenMsMin } from '../limits.js';
+import { freezeCheckMs, frozenMsMin } from '../limits/connections.js';
 import { elapsedMs, type Moment, momentOf } from '../moment.js';
 import type { TimePorts } from '../ports.js';
 

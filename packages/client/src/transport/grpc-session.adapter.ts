@@ -13,13 +13,9 @@ import {
 } from '@kv/proto';
 import { CallStream, type Connection, type MessageStream, type StreamCall } from '@kv/streams';
 
-import {
-  connectSoftTimeoutMs,
-  messageBytesReceivedMax,
-  operationsPerBatchMax,
-  sessionBackoffMs,
-} from '../limits.js';
-import { transferWindowMsMax, uploadBytesMin } from '../slow-line-limits.js';
+import { connectSoftTimeoutMs, messageBytesReceivedMax, sessionBackoffMs } from '../limits/connections.js';
+import { operationsPerBatchMax } from '../limits/load.js';
+import { transferWindowMsMax, uploadBytesMin } from '../limits/slow-lines.js';
 import { systemClock, systemTimers } from './system.adapter.js';
 import type { Exchange, ExchangeSink } from './transport.js';
 

@@ -44,18 +44,17 @@ import {
 import { call, Connection, type ConnectionLimits, type Credentials } from '@kv/streams';
 
 import { hostAndPort } from '../discovery/parse-endpoints.js';
+import { connectionWatchesMax } from '../limits.js';
 import {
   connectAttemptMs,
-  connectionWatchesMax,
   connectSoftTimeoutMs,
   keepAliveMs,
   keepAliveTimeoutMs,
   messageBytesReceivedMax,
   oldestConnectAttemptMs,
-  ordinaryMessageBytesMax,
   sessionWindowBytes,
-} from '../limits.js';
-import { sideCheckMs } from '../slow-line-limits.js';
+} from '../limits/connections.js';
+import { ordinaryMessageBytesMax, sideCheckMs } from '../limits/slow-lines.js';
 import type { KvClientOptions, SecurityOptions } from '../options.js';
 import type { TimePorts, Timers } from '../ports.js';
 import { CheckStream } from './check-stream.adapter.js';

@@ -6,7 +6,8 @@ import { type CheckedWatch, type KeySelector, type StoredEvent, WatchedCopy } fr
 
 import { asBuffer } from '../arguments/encoding.js';
 import type { EndpointPool } from '../discovery/endpoint-pool.js';
-import { fewAttempts, markSilenceMsMax, watchBackoffMsMax } from '../limits.js';
+import { markSilenceMsMax, watchBackoffMsMax } from '../limits.js';
+import { fewAttempts } from '../limits/retries.js';
 import { Call, type CallRequest } from '../operations/call.js';
 import type { SystemPorts } from '../ports.js';
 import type { Attempts } from '../retries/attempts.js';

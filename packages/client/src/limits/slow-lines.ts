@@ -1,5 +1,13 @@
 /** The limits by which the client tells a slow line from a silent node (protocol rule 79). */
-import { timestampWindowMs, valueBytesMax, valueBytesPerWindow } from './limits.js';
+import { timeoutMsDefault, timestampWindowMs, valueBytesMax } from '../limits.js';
+import { congestedMs } from './load.js';
+import { valueBytesPerWindow } from './retries.js';
+
+/** Only a value above 1 MiB makes a node's message larger than this. */
+export const ordinaryMessageBytesMax = 3 * 1024 * 1024;
+
+/** A large value may hold up its connection for this long after it was sent or received, which outlasts an operation's default timeout. */
+export const largeTransferMs = timeoutMsDefault + congestedMs;
 
 /** A get waits for an arriving message of up to this many times its own value. Behind a larger one it is fetched again, which adds few bytes. */
 export const awaitedMessageValues = 16;
