@@ -180,8 +180,10 @@ export abstract class BoundedWrite<T, R> extends Operation<T, R> {
   }
 
   /**
-   * Gives an attempt that leaves now the time that is left until the date of `expiringAt`. Nodes count that time from the attempt's
-   * timestamp, and refuse the attempt once its upper bound has passed. So no delay moves the expiry by more than `timestampWindowMs`.
+   * Gives an attempt that leaves now the time that is left until the date of `expiringAt`. Nodes count that
+   * time from the attempt's timestamp, and refuse the attempt once its upper bound has passed. So no delay
+   * moves the expiry by more than the attempt's window. That is `timestampWindowMs`, except for a large
+   * commit, or a write that is sent again with a large value or over a slow line.
    *
    * @returns whether there is such a date
    */
