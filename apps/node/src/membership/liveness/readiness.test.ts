@@ -1,12 +1,14 @@
 import { describe, expect, it } from '@jest/globals';
 import { createManualClock, createManualTimers, createRecordingLogger } from '@kv/testing';
 
-import { lookAgainMsMax, reachedByPeersMs } from '../../limits.js';
+import { allQuorumsWaitMs, lookAgainMsMax, reachedByPeersMs } from '../../limits.js';
 import { PeerStates } from './peer-state.js';
 import { Readiness, type ReadinessOptions, type ReadinessPorts } from './readiness.js';
 
-/** Member 1. Peers 2 and 3 are there if `answering` has them. */
-function start({ readyInMs = 0, members = [1], answering = [2, 3] }) {
+type Start = { readyInMs?: number } & Partial<Record<'members' | 'owners' | 'answering', number[]>>;
+
+/** Starts member 1. A peer is there if `answering` has it. Every three `owners` form a replica set. */
+function start({ readyInMs = 0, members = [1], owners = members, answering = [2, 3] }: Start) {
   const clock = createManualClock();
   const timers = createManualTimers(clock);
   const readyAtMs = clock.monotonicMs() + readyInMs;
@@ -22,7 +24,7 @@ function start({ readyInMs = 0, members = [1], answering = [2, 3] }) {
       self: 1,
       isMember: true,
       listen: () => undefined,
-      view: { layout: { owners: members, copies: members.length, voters: members } },
+      view: { layout: { owners, copies: Math.min(3, members.length), voters: members } },
     },
     peers: {
       probed: () =>
@@ -33,6 +35,7 @@ function start({ readyInMs = 0, members = [1], answering = [2, 3] }) {
         })),
     },
     peerStates: new PeerStates(),
+    engine: { logSequence: 0 },
     hlc: { readyInMs: () => Math.max(0, readyAtMs - clock.monotonicMs()) },
     clockFence: { sample: () => undefined, verdict: () => 'ok' },
     membership: { isAdmitted: () => true },
@@ -108,5 +111,37 @@ describe('a member that comes back while another one is to be stopped next', () 
     expect(told).toEqual([]);
     await timers.advanceAsync(1);
     expect(told).toEqual([true]);
+  });
+});
+
+describe('a member of a cluster with two replica sets', () => {
+  const members = [1, 2, 3, 4, 5, 6];
+
+  async function reach(answering: number[], layout: Start = { members }) {
+    const started = start({ ...layout, answering });
+    await started.timers.advanceAsync(10);
+    for (const peer of answering) started.readiness.reachedBy(peer);
+    return started;
+  }
+
+  it('serves at once if both have a quorum', async () => {
+    expect((await reach([2, 4, 5])).told).toEqual([true]);
+  });
+
+  it('serves after a wait if only its own has a quorum', async () => {
+    const { timers, told } = await reach([2, 4]);
+    await timers.advanceAsync(allQuorumsWaitMs - 11);
+    expect(told).toEqual([]);
+    await timers.advanceAsync(1);
+    expect(told).toEqual([true]);
+  });
+
+  it.each([
+    ['its own has no quorum', [4, 5, 6], { members }],
+    ['it owns nothing, and one has no quorum', [2, 3, 4, 5], { members, owners: [2, 3, 4, 5, 6, 7] }],
+  ])('keeps waiting if %s', async (_, answering, layout) => {
+    const { timers, told } = await reach(answering, layout);
+    await timers.advanceAsync(3 * allQuorumsWaitMs);
+    expect(told).toEqual([]);
   });
 });

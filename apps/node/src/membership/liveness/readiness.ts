@@ -2,8 +2,8 @@ import { KvError } from '@kv/errors';
 import type { ClockFence, HybridLogicalClock } from '@kv/hlc';
 import { majorityOf, ownerLists } from '@kv/membership';
 
-import { lookAgainMsMax, reachedByPeersMs } from '../../limits.js';
-import type { Logger, Timers } from '../../ports.js';
+import { allQuorumsWaitMs, lookAgainMsMax, reachedByPeersMs } from '../../limits.js';
+import type { Logger, NodePorts, Timers } from '../../ports.js';
 import type { ViewKeeper } from '../views/view-keeper.js';
 import { Probe, type ProbedPeer, type ProbeTiming } from './probe.js';
 import { ProbeList, type ProbeListPorts } from './probe-list.js';
@@ -16,6 +16,7 @@ export interface ReadinessPorts extends ProbeListPorts {
   readonly clockFence: ClockFence;
   /** Tells whether this member counts in quorums. */
   readonly membership: { isAdmitted(): boolean };
+  readonly clock: NodePorts['clock'];
   readonly timers: Timers;
   readonly logger: Logger;
 }
@@ -28,6 +29,9 @@ export interface ReadinessOptions extends ProbeTiming {
  * Decides whether this node should be sent requests. It serves once it and a quorum of every partition's owners reach each
  * other, its peers know its data directory, and its clock may issue versions. It then serves until it stops. Losing a quorum
  * later does not change that, because the other nodes would be no better off. Requests then fail by themselves, and say why.
+ *
+ * After `allQuorumsWaitMs`, the quorums of its own partitions suffice. Otherwise two dead owners of one
+ * replica set would keep every restarted node from serving the keys of all other sets.
  *
  * A rolling restart stops the next node as soon as this one serves. So this node waits a moment for all running peers, not
  * only for a quorum: the remaining ones must reach it without the one that stops.
@@ -44,6 +48,7 @@ export class Readiness {
   readonly #awaited: Set<number>;
   #cancelWait: (() => void) | undefined;
   #hasWaited = false;
+  #startedAtMs = 0;
   /** Whether the health service says SERVING. */
   #isAnnounced = false;
   #settle: { resolve(): void; reject(error: unknown): void } | undefined;
@@ -82,6 +87,7 @@ export class Readiness {
   /** Begins to probe peers, and calls `tell` whenever the answer of the health service should change. */
   start(tell: (serving: boolean) => void): void {
     this.#tell = tell;
+    this.#startedAtMs = this.#ports.clock.monotonicMs();
     this.#sampleClock();
     this.#ports.views.listen({ onView: () => this.#follow() });
     this.#follow();
@@ -116,12 +122,19 @@ export class Readiness {
     this.#look();
   }
 
-  #hasQuorums(): boolean {
+  /** Returns how long it takes until the quorums that this node reaches now suffice, or Infinity. */
+  #quorumsSufficeInMs(): number {
     const { self, view, isMember } = this.#ports.views;
+    if (!isMember) return Infinity;
     const isConnected = (member: number): boolean =>
       member === self || this.#ports.peerStates.of(member).isConnected;
-    const lists = [...new Set(ownerLists(view.layout))];
-    return isMember && lists.every((owners) => owners.filter(isConnected).length >= majorityOf(owners));
+    const hasQuorum = (owners: readonly number[]): boolean =>
+      owners.filter(isConnected).length >= majorityOf(owners);
+    const all = [...new Set(ownerLists(view.layout))];
+    if (all.every(hasQuorum)) return 0;
+    const own = all.filter((owners) => owners.includes(self));
+    if (own.length === 0 || !own.every(hasQuorum)) return Infinity;
+    return this.#startedAtMs + allQuorumsWaitMs - this.#ports.clock.monotonicMs();
   }
 
   #heard(member: number): void {
@@ -133,10 +146,12 @@ export class Readiness {
   }
 
   #look(): void {
-    if (this.#state !== 'starting' || !this.#hasQuorums() || !this.#ports.membership.isAdmitted()) return;
-    const readyInMs = this.#ports.hlc.readyInMs();
+    if (this.#state !== 'starting' || !this.#ports.membership.isAdmitted()) return;
+    const quorumsInMs = this.#quorumsSufficeInMs();
+    if (quorumsInMs === Infinity) return;
+    // Writes would be refused until the clock has passed what may have been issued before the restart.
+    const readyInMs = Math.max(quorumsInMs, this.#ports.hlc.readyInMs());
     if (readyInMs > 0) {
-      // The clock has not passed what may have been issued before the restart: writes would be refused.
       this.#lookAgainIn(readyInMs);
       return;
     }
