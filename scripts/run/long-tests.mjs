@@ -72,6 +72,7 @@ export const longTests = [
   'apps/node/test/moves.test.ts',
   'apps/node/test/purging.test.ts',
   'apps/node/test/request-fields.test.ts',
+  'apps/node/test/silent-owners.test.ts',
   'apps/node/test/slow-lookup.test.ts',
   'apps/redis/test/contention.test.ts',
   'apps/redis/test/databases.test.ts',

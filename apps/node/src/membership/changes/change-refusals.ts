@@ -48,6 +48,17 @@ export function shortageMessage(view: View, { member, bytesNeeded, bytesMax }: S
   return `${id} needs about ${told(bytesNeeded)} of memory for its partitions, and its limit is ${told(bytesMax)}: raise its --memory-limit, or delete keys`;
 }
 
+/** @param isGuessed whether the limit is that of another member */
+export function silentShortageMessage(view: View, shortage: Shortage, isGuessed: boolean): string {
+  const { id } = memberNumbered(view, shortage.member)!;
+  const limit = isGuessed ? 'the smallest limit of the owners that answer is' : 'its last known limit is';
+  return (
+    `${id} does not answer, and would need about ${told(shortage.bytesNeeded)} of memory for its ` +
+    `partitions, while ${limit} ${told(shortage.bytesMax)}: use kv node replace instead, start ${id} with ` +
+    `enough memory, delete keys, or remove ${id} in the same command if it is gone for good`
+  );
+}
+
 export function transitShortageMessage(view: View, { member, bytesNeeded, bytesMax }: Shortage): string {
   const { id } = memberNumbered(view, member)!;
   return `${id} needs about ${told(bytesNeeded)} of memory while it holds both its old and its new partitions, and its limit is ${told(bytesMax)}: raise its --memory-limit, add members, or delete keys`;

@@ -19,6 +19,7 @@ import {
   refusal,
   replicaSetsOf,
   roleOf,
+  type Shortage,
   shortagesOf,
   transitShortagesOf,
   type View,
@@ -51,6 +52,7 @@ import {
   transitShortageMessage,
 } from './change-refusals.js';
 import { checkedNewcomer } from './check-newcomer.js';
+import { refuseSilentShortage } from './silent-shortage.js';
 import type { ViewChanger } from './view-changer.js';
 
 export interface ChangePorts {
@@ -111,8 +113,10 @@ export class ChangeRequests {
     // A member of an older release would not begin a change that was postponed.
     const mayPostpone = membership.rules.olderMembers('updates').length === 0;
     let first = beginning(view, successor, { heartbeats, mayPostpone });
-    if (mayPostpone && this.#evictsFirst(successor, heartbeats)) first = postponed(successor);
+    const shrinking = mayPostpone ? this.#cachesToShrink(successor, heartbeats) : [];
+    if (shrinking.length > 0) first = postponed(successor);
     else this.#refuseShortage(successor);
+    if (request.remove.length > 0) refuseSilentShortage({ view, successor, shrinking }, changer);
     if (!request.dryRun) {
       // After a slow lookup the change would be decided when its caller has already given up.
       const occupant =
@@ -219,14 +223,14 @@ export class ChangeRequests {
     });
   }
 
-  /** Returns whether the change needs room that eviction can make (rule 60). Otherwise a cache would be emptied in vain. */
-  #evictsFirst({ next }: View, heartbeats: Heartbeats): boolean {
+  /** Lists the crowded caches, if eviction can make room in all (rule 60). Otherwise it would be in vain. */
+  #cachesToShrink({ next }: View, heartbeats: Heartbeats): Shortage[] {
     const { views, evictor } = this.#ports;
-    if (next === undefined || evictor === undefined) return false;
+    if (next === undefined || evictor === undefined) return [];
     const crowded = crowdedCachesOf({ view: views.view, next }, heartbeats);
-    if (crowded.length === 0) return false;
+    if (crowded.length === 0) return [];
     const share = evictor.pinnedShare([...heartbeats.values()].map((each) => each.eviction?.prefixes ?? []));
-    return crowded.every(({ bytesNeeded, bytesMax }) => bytesNeeded * share <= bytesMax);
+    return crowded.every(({ bytesNeeded, bytesMax }) => bytesNeeded * share <= bytesMax) ? crowded : [];
   }
 
   /** @param limits the memory limit of a newcomer, which is used instead of a limit from a heartbeat */

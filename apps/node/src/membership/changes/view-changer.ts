@@ -47,6 +47,7 @@ export class ViewChanger {
   readonly #ports: ViewChangerPorts;
   readonly #obstacles: ObstacleMonitor;
   readonly #learner: ViewLearner;
+  readonly #lastMemoryLimits = new Map<number, number>();
   #onDismissed: (dismissal: Dismissal) => void = () => undefined;
   #planner: Planner;
   #highestBallot = 0;
@@ -95,6 +96,11 @@ export class ViewChanger {
   heartbeats(): Heartbeats {
     const { peers, views } = this.#ports;
     return new Map([...peers.heartbeats, [views.self, this.#ports.heartbeat()]]);
+  }
+
+  /** Returns the memory limit that a member last reported to this process, even if it is down now. */
+  lastMemoryLimitOf(member: number): number | undefined {
+    return this.#lastMemoryLimits.get(member);
   }
 
   obstacles(): ChangeObstacles {
@@ -186,6 +192,7 @@ export class ViewChanger {
     await this.#noteRebuilt();
     const { view } = views;
     const heartbeats = this.heartbeats();
+    for (const [member, { memoryBytesMax }] of heartbeats) this.#lastMemoryLimits.set(member, memoryBytesMax);
     const due = this.#planner.step(heartbeats, clock.monotonicMs());
     this.#obstacles.planned(this.#planner.shortages);
     const isProposer = proposerOf(view, heartbeats) === views.self;
