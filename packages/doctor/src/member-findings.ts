@@ -29,9 +29,11 @@ export function* memberFindings(
     const start = 'Start it again; if its disk is lost, with an empty directory.';
     if (quorums.overall === 'lost') yield problem(what, start, [{ action: 'start', id }]);
     else {
-      const ways = waysWithout(cluster, id);
+      const zone = cluster.members.find((member) => member.id === id)?.zone ?? '';
+      const ways = waysWithout(cluster, id, zone);
+      const newcomer = zone === '' ? 'ID@HOST:PORT' : `ID@HOST:PORT --zone ${zone}`;
       const commands = ways.map(
-        (way) => `\`kv node ${way} ${id}${way === 'replace' ? ' ID@HOST:PORT' : ''}\``,
+        (way) => `\`kv node ${way} ${id}${way === 'replace' ? ` ${newcomer}` : ''}\``,
       );
       yield problem(
         what,
@@ -95,9 +97,18 @@ function quorumFinding({ partitions, overall }: Quorums, count: number, silent: 
   );
 }
 
-/** A member can be removed only if enough others remain for all copies, and replaced only if it owns partitions. */
-function waysWithout({ members, replicationFactor }: Cluster, id: string): ('remove' | 'replace')[] {
+/**
+ * A member can be removed only if enough others remain for all copies, and replaced only if it owns
+ * partitions. In a zone, replacing comes first, because a removal may leave all its data to the rest of
+ * that zone.
+ */
+function waysWithout(
+  { members, replicationFactor }: Cluster,
+  id: string,
+  zone: string,
+): ('remove' | 'replace')[] {
   const owners = members.filter(({ role }) => role === undefined || role === 'leaving');
   if (!owners.some((member) => member.id === id)) return ['remove'];
-  return owners.length > replicationFactor ? ['remove', 'replace'] : ['replace'];
+  if (owners.length <= replicationFactor) return ['replace'];
+  return zone === '' ? ['remove', 'replace'] : ['replace', 'remove'];
 }
