@@ -11,7 +11,7 @@ let cluster: InMemoryCluster;
 afterEach(() => cluster.stop());
 
 it.each(['xxyz', 'xxxyz', 'xxyyzz'])(
-  'members in the zones %s serve, restart and change without zone x',
+  'members in the zones %s serve, restart, take their first large value and change without zone x',
   async (letters) => {
     cluster = createInMemoryCluster(7);
     const members = letters.split('').map((zone, index) => ({ id: 'abcdef'[index]!, zone }));
@@ -35,6 +35,7 @@ it.each(['xxyz', 'xxxyz', 'xxyyzz'])(
 
     const write = { ttlMs: 0, consistency: 'quorum', wantPrevious: false } as const;
     await Promise.all(keys.map((key) => node.coordinator.put({ key, value: key, ...write })));
+    await node.coordinator.put({ key: keys[0]!, value: Buffer.alloc(2_000_000), ...write });
     await node.change(ChangeRequest.create({ add: { id: 'g', address: 'g:1', zone: 'w', weight: 1 } }));
     expect(views.get(last.id)!.members.map(({ id }) => id)).toContain('g');
   },

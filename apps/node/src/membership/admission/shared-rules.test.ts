@@ -225,6 +225,21 @@ describe('rule 36: the first large value', () => {
     expect(rules.olderMemberRefusal(3, withoutLargeValues)).toBeUndefined();
   });
 
+  it.each([
+    ['is allowed by a majority of the voters that is no majority of the members', [2], true],
+    ['is refused by a majority of the members whose voters may have missed a rollback', [4, 5], false],
+  ])('%s', async (_, answering, isAllowed) => {
+    const { rules, state } = await setUp();
+    const view = viewOf(['a', 'b', 'c', 'd', 'e']);
+    state.view = { ...view, layout: { ...view.layout, voters: [1, 2, 3] } };
+    for (const member of [2, 3, 4, 5]) await rules.hear(member, current);
+    const probeAll = async (): Promise<void> => {
+      for (const member of answering) await rules.hear(member, agreeing);
+    };
+    await rules.allowLargeValues(probeAll).catch(() => undefined);
+    expect(rules.areLargeValuesAllowed).toBe(isAllowed);
+  });
+
   it('is refused beside a member that has never been heard', async () => {
     const { rules } = await setUp();
     const allowing = rules.allowLargeValues(() => rules.hear(2, { ...agreeing, isAtFourthLevel: true }));
