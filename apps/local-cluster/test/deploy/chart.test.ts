@@ -104,6 +104,19 @@ withTools('helm')('the chart (needs helm)', () => {
     );
   });
 
+  it('spreads the nodes only over the zones that are up, also on Kubernetes 1.27', async () => {
+    const pods = podsIn(await render('kv', ...everything, '--kube-version', '1.27.0'));
+    expect(pods.get('StatefulSet/kv')!.spec).toHaveProperty('topologySpreadConstraints', [
+      {
+        topologyKey: 'topology.kubernetes.io/zone',
+        maxSkew: 1,
+        nodeTaintsPolicy: 'Honor',
+        whenUnsatisfiable: 'DoNotSchedule',
+        labelSelector: expect.anything(),
+      },
+    ]);
+  });
+
   it('gives every pod the common values, and the gateways and Jobs their own', async () => {
     const values = join(await stage.directory(), 'values.yaml');
     const tolerations = [{ operator: 'Exists' }];
