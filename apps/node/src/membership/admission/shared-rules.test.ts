@@ -227,7 +227,8 @@ describe('rule 36: the first large value', () => {
 
   it.each([
     ['is allowed by a majority of the voters that is no majority of the members', [2], true],
-    ['is refused by a majority of the members whose voters may have missed a rollback', [4, 5], false],
+    ['is allowed by a majority of the members that is no majority of the voters', [4, 5], true],
+    ['is refused by a minority of both', [4], false],
   ])('%s', async (_, answering, isAllowed) => {
     const { rules, state } = await setUp();
     const view = viewOf(['a', 'b', 'c', 'd', 'e']);

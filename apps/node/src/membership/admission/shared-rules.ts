@@ -184,17 +184,18 @@ export class SharedRules {
 
   /**
    * Returns the peers that may not know large values. Silent ones count as knowing them if a majority of the
-   * voters has answered, and nobody has last heard otherwise. So the loss of a node or a zone does not keep
-   * the first large value out. A member that was rolled back serves only after a majority of the voters has
-   * heard it (rule 37), so one of the answers would tell.
+   * voters or of the members has answered, and nobody has last heard otherwise. So the loss of a node or a
+   * zone does not keep the first large value out. A member that was rolled back unheard is refused later.
    */
   #doubtfulPeers(answers: ReadonlyMap<number, number>): ViewMember[] {
     const level = ruleLevels.largeValues;
     const peers = this.#peers();
     const levels = [this.#level, ...peers.flatMap(({ number }) => answers.get(number) ?? [])];
-    const { voters } = this.#options.view().layout;
-    const answering = voters.filter((voter) => voter === this.#options.self || answers.has(voter));
-    const isMajority = answering.length >= majorityOf(voters);
+    const { self, view } = this.#options;
+    const hasMajority = (group: readonly number[]): boolean =>
+      group.filter((member) => member === self || answers.has(member)).length >= majorityOf(group);
+    const isMajority =
+      hasMajority(view().layout.voters) || hasMajority(view().members.map(({ number }) => number));
     const areSilentKnown = isMajority && Math.min(...levels) >= level;
     return peers.filter(({ number }) =>
       answers.has(number)
