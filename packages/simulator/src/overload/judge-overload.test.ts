@@ -8,18 +8,25 @@ const calm: LoadFigures = { inFlight: 10, succeeded: 99, failures: [], perSecond
 const burst: LoadFigures = { ...calm, inFlight: 263, succeeded: 262, failures: [refusal], perSecond: 70 };
 const sound: OverloadFigures = {
   ...{ before: calm, calm, burst, bystander: calm, after: { ...calm, latencyMsMax: 40 } },
-  ...{ firstWindowsMs: 0, reruns: 0, wrongKeys: [], incidents: [] },
+  ...{ clients: 1, reruns: 0, wrongKeys: [], incidents: [] },
 };
 
 it('accepts a cluster that refuses the excess, and just keeps every bound', () => {
   expect(judgeOverload(sound)).toEqual([]);
 });
 
-it('allows for the time in which the nodes read the first windows of a crowd, and for no more', () => {
-  const slow = { ...sound, burst: { ...burst, perSecond: 60 } };
-  expect(judgeOverload({ ...slow, firstWindowsMs: 430 })).toEqual([]);
-  expect(judgeOverload({ ...slow, firstWindowsMs: 420 })).toEqual([expect.stringContaining('the rate fell')]);
-});
+it.each([
+  [100, 60_000, 45, 0],
+  [100, 60_000, 43, 1],
+  [20, 60_000, 60, 1],
+  [100, 20_000, 60, 1],
+])(
+  'finds for %i clients with %i in flight at %i %% of the rate %i faults',
+  (clients, inFlight, perSecond, faults) => {
+    const messages = judgeOverload({ ...sound, clients, burst: { ...burst, inFlight, perSecond } });
+    expect(messages).toEqual(Array(faults).fill(expect.stringContaining('the rate fell')));
+  },
+);
 
 it.each<[string, Partial<OverloadFigures>]>([
   [

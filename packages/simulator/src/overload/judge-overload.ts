@@ -9,8 +9,8 @@ export interface OverloadFigures {
   readonly burst: LoadFigures;
   /** The bystander is a client with one operation in flight during the burst. */
   readonly bystander: LoadFigures;
-  /** The time that each node needs to read the operations that a crowd sends before it has learnt of the load. */
-  readonly firstWindowsMs: number;
+  /** The number of clients that share the burst. */
+  readonly clients: number;
   readonly reruns: number;
   readonly wrongKeys: readonly string[];
   /** Describes the locks that were lost, the watches that went stale, and the running nodes that were taken for sick. */
@@ -18,6 +18,11 @@ export interface OverloadFigures {
 }
 
 const rateShareMin = 0.7;
+/**
+ * A crowd of this size sends its first windows before any refusal has reached it, and reading them takes
+ * much of the nodes' time. Only plans with distant clients have so many operations in flight.
+ */
+const crowd = { clients: 100, inFlight: 60_000, rateShareMin: 0.45 };
 /** This is three quarters of the default time-out. */
 const fittingMs = 3_750;
 /** A burst may take this much longer, because its new clients have to fetch the ring, and the nodes to measure their delay. */
@@ -43,9 +48,10 @@ export function judgeOverload(figures: OverloadFigures): string[] {
   if (wrongKeys.length > 0)
     messages.push(`${wrongKeys.length} keys contradict their outcomes, such as: ${wrongKeys[0]!}`);
 
-  const perSecondMin = rateShareMin * calm.perSecond;
+  const isCrowd = figures.clients >= crowd.clients && burst.inFlight >= crowd.inFlight;
+  const perSecondMin = (isCrowd ? crowd.rateShareMin : rateShareMin) * calm.perSecond;
   const lateMs = 1_000 * burst.succeeded * (1 / burst.perSecond - 1 / perSecondMin);
-  if (burst.succeeded === 0 || lateMs > startMs + figures.firstWindowsMs) {
+  if (burst.succeeded === 0 || lateMs > startMs) {
     const rateOf = ({ perSecond, inFlight }: LoadFigures): string =>
       `${perSecond.toFixed(1)} a second with ${inFlight} in flight`;
     messages.push(`the rate fell from ${rateOf(calm)} to ${rateOf(burst)}`);

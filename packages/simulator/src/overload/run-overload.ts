@@ -19,8 +19,6 @@ const calmMsMin = 1_500;
 const closedLoopMs = { min: 3_000, max: 6_000 };
 /** A shorter burst would end while the windows of its new clients are still opening. */
 const burstLatenciesMin = 3;
-/** A new client sends up to this many operations to a node before the first refusal: its first window, and a doubled one. */
-const firstOperationsMax = 3 * 256;
 const recoveryMs = 1_000;
 const bystanderPauseMs = 50;
 const probeOperations = 8;
@@ -94,18 +92,12 @@ export async function runOverload(
       .wrongKeys(bystander)
       .catch((error: unknown) => [`no key can be read: ${String(error)}`]);
     const phases = { before, calm, burst, bystander: await beside, after };
-    const firstWindowsMs = firstWindowsMsOf(plan, machines.length);
     const reruns = load.reruns + sideLoad.reruns;
-    return { ...phases, firstWindowsMs, wrongKeys, reruns, incidents: [...incidents] };
+    return { ...phases, clients: plan.clients, wrongKeys, reruns, incidents: [...incidents] };
   } finally {
     end.abort();
     await Promise.all(clients.map((client) => client.close()));
   }
-}
-
-function firstWindowsMsOf({ calmInFlight, factor, clients, nodesDown }: OverloadPlan, nodes: number): number {
-  const operationsAtNode = (calmInFlight * factor) / (nodes - nodesDown);
-  return Math.min(operationsAtNode, clients * firstOperationsMax) * costsMs.decoding;
 }
 
 /** Connects clients that each have a CPU of their own. */
