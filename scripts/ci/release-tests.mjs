@@ -88,6 +88,7 @@ export const releaseTests = {
     'apps/local-cluster/test/upgrade-stored-data.test.ts',
     'apps/local-cluster/test/upgrade-tenth-release.test.ts',
     'apps/local-cluster/test/upgrade-eleventh-release.test.ts',
+    'apps/local-cluster/test/upgrade-thirteenth-release.test.ts',
     'apps/local-cluster/test/upgrade-transactions.test.ts',
     'apps/local-cluster/test/upgrade-twelfth-release.test.ts',
     'apps/local-cluster/test/upgrade-updates.test.ts',

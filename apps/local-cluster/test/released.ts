@@ -25,6 +25,7 @@ export const tenthRelease = '6171550fe627b46b4afbd57c6f69d1833375b0a9';
 export const eleventhRelease = 'b9b9772567f59ebde35f7e626ea45d3531f15510';
 export const twelfthRelease = '91b130c50e968659f00ee7951fa3cbff8824d2d0';
 export const thirteenthRelease = '02eacfd37b63fac4b7f5689d5438896bd6e264ca';
+export const fourteenthRelease = 'a555d635fefbde4588b1fe4f1bccd4c651582eb2';
 
 export interface Released {
   readonly client: typeof client;

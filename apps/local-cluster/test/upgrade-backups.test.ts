@@ -4,6 +4,7 @@ import { eventually } from './eventually.js';
 import {
   eighthRelease,
   eleventhRelease,
+  fourteenthRelease,
   isInHistory,
   loadReleased,
   ninthRelease,
@@ -30,6 +31,7 @@ const stage = createStage();
   { release: '0.11', commit: eleventhRelease, keeps: 'for 30 days', keys: 1 },
   { release: '0.12', commit: twelfthRelease, keeps: 'for 30 days', keys: 1 },
   { release: '0.13', commit: thirteenthRelease, keeps: 'for 30 days', keys: 1 },
+  { release: '0.14', commit: fourteenthRelease, keeps: 'for 30 days', keys: 1 },
 ])(
   'lists and restores what kv backup of release $release has stored, and adds a backup that is kept $keeps (needs the git history)',
   async ({ commit, keeps, keys }) => {

@@ -8,6 +8,7 @@ import {
   eighthRelease,
   eleventhRelease,
   fifthRelease,
+  fourteenthRelease,
   isInHistory,
   loadReleased,
   ninthRelease,
@@ -84,6 +85,7 @@ async function expectWhole(storage: typeof today, directory: string): Promise<vo
       eleventhRelease,
       twelfthRelease,
       thirteenthRelease,
+      fourteenthRelease,
     ])(
       'open with all keys in the release of commit %s',
       async (commit) => expectWhole((await loadReleased(commit)).storage, await imageOf(crashed)),
@@ -98,6 +100,7 @@ async function expectWhole(storage: typeof today, directory: string): Promise<vo
       eleventhRelease,
       twelfthRelease,
       thirteenthRelease,
+      fourteenthRelease,
     ])(
       'open with all keys if the release of commit %s wrote them',
       async (commit) => expectWhole(today, await crashedBy((await loadReleased(commit)).storage)),

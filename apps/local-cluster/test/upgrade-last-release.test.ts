@@ -1,4 +1,4 @@
 import { describeUpgradeFrom } from './released-upgrade.js';
-import { thirteenthRelease } from './released.js';
+import { fourteenthRelease } from './released.js';
 
-describeUpgradeFrom(thirteenthRelease, { isUnderFullLoad: true });
+describeUpgradeFrom(fourteenthRelease, { isUnderFullLoad: true });

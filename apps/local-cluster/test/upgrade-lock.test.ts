@@ -25,6 +25,7 @@ jest.setTimeout(600_000);
   ['0.11', releases.eleventhRelease],
   ['0.12', releases.twelfthRelease],
   ['0.13', releases.thirteenthRelease],
+  ['0.14', releases.fourteenthRelease],
 ])('the directory lock, shared with release %s (needs the git history)', (_, commit) => {
   const stage = createStage({ isOnDisk: true });
 

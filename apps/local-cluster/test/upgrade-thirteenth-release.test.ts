@@ -1,0 +1,4 @@
+import { describeUpgradeFrom } from './released-upgrade.js';
+import { thirteenthRelease } from './released.js';
+
+describeUpgradeFrom(thirteenthRelease);
