@@ -7,7 +7,7 @@ import { expect, it, jest } from '@jest/globals';
 import type { LocalNode } from '../src/index.js';
 import { findFreePorts } from '../src/ports.js';
 import { eventually } from './eventually.js';
-import { eleventhRelease, isInHistory, loadReleased } from './released.js';
+import { isInHistory, loadReleased, releases } from './released.js';
 import { runKv, startCommand } from './run-command.js';
 import { ampleMs, createStage } from './stage.js';
 import { startAgain } from './start-again.js';
@@ -120,10 +120,10 @@ it('a dump brings all keys of a directory with a damaged MANIFEST into a new clu
   expect((await kv(node, 'backup', destination)).stderr).toContain('another cluster');
 });
 
-(isInHistory(eleventhRelease) ? it : it.skip)(
+(isInHistory(releases['0.11']) ? it : it.skip)(
   'release 0.11 opens a directory with a refused partition (needs the git history)',
   async () => {
-    const nodeMain = join((await loadReleased(eleventhRelease)).cliMain, '../../../node/dist/main.js');
+    const nodeMain = join((await loadReleased(releases['0.11'])).cliMain, '../../../node/dist/main.js');
     const { node, client } = await filledNode();
     await stopAndFlip(node, 'log-', 'the new one');
     await startAgain([node]);

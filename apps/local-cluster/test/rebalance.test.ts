@@ -5,7 +5,7 @@ import { findFreePorts } from '../src/ports.js';
 import { eventually } from './eventually.js';
 import { range } from './in-flight.js';
 import { keepWritingDuring } from './keep-writing.js';
-import { firstRelease, isInHistory, loadReleased } from './released.js';
+import { isInHistory, loadReleased, releases } from './released.js';
 import { runKv } from './run-command.js';
 import { ampleMs, createStage } from './stage.js';
 import { startAgain } from './start-again.js';
@@ -15,11 +15,11 @@ jest.setTimeout(600_000);
 
 const stage = createStage();
 
-(isInHistory(firstRelease) ? describe : describe.skip)(
-  'beside release 0ac66ff (needs the git history)',
+(isInHistory(releases['0.1']) ? describe : describe.skip)(
+  'beside release 0.1 (needs the git history)',
   () => {
     it('founders of both releases form one cluster, which is upgraded and rebalanced under load', async () => {
-      const released = await loadReleased(firstRelease);
+      const released = await loadReleased(releases['0.1']);
       const basePort = await findFreePorts(5);
       const places = range(5).map((index) => ({ id: `node${index + 1}`, port: basePort + index }));
       const peers = places.map(({ id, port }) => `${id}@127.0.0.1:${port}`).join();

@@ -7,7 +7,7 @@ import { join, posix } from 'node:path';
 import { describe, expect, it } from '@jest/globals';
 import type * as typescript from 'typescript';
 
-import * as released from './released.js';
+import { isInHistory, releasesSince } from './released.js';
 import { runCommand } from './run-command.js';
 import { createStage } from './stage.js';
 
@@ -27,12 +27,9 @@ const git = (...words: string[]): string => execFileSync('git', words, { cwd: ro
 const readToday: Read = (path) => readFileSync(join(root, path), 'utf8');
 const stage = createStage();
 
-/** Every commit that `released.ts` exports is a release. */
-const releases = Object.values(released).filter((value) => typeof value === 'string');
-
-for (const commit of releases) {
-  (released.isInHistory(commit) ? describe : describe.skip)(
-    `code for release ${commit.slice(0, 7)} (needs the git history)`,
+for (const { version, commit } of releasesSince('0.1')) {
+  (isInHistory(commit) ? describe : describe.skip)(
+    `code for release ${version} (needs the git history)`,
     () => {
       const readThen: Read = (path) => git('show', `${commit}:${path}`);
 
@@ -45,7 +42,7 @@ for (const commit of releases) {
         expect(folders.flatMap((folder) => lostExports(folder, readThen))).toEqual([]);
       });
 
-      if (commit !== released.firstRelease) return;
+      if (version !== '0.1') return;
 
       it.each(['replication', 'streams'])('runs as the README of @kv/%s showed it', async (name) => {
         const [, input = ''] = /^```js\n(.*?)^```/ms.exec(readThen(`packages/${name}/README.md`)) ?? [];

@@ -12,20 +12,25 @@ import { transformFileSync } from '@swc/core';
 
 import type * as cluster from '../src/index.js';
 
-export const firstRelease = '0ac66fff7b5db5713b5404956f0ab1ef4ffe2a07';
-export const secondRelease = '046aa7eac8860cf13c155a2d3f1f9c05ebc36903';
-export const thirdRelease = 'a324f2ac09d5d4e5830cf4097c2dfe6e26958177';
-export const fourthRelease = '25cd7a15cad02a8a97fca1454b25da7cc2ca7fcf';
-export const fifthRelease = 'b67470b38086eedc91aae189c18da9d8b14da07a';
-export const sixthRelease = '59817f99cdee1c690ebac145c1749fbc3a5cd2be';
-export const seventhRelease = 'cdd5460eafd3aa2c073bda39dc5baf28ea2ffa29';
-export const eighthRelease = 'ae752ef842bdc60f1d5915bb3b626971409dcb74';
-export const ninthRelease = '22036b846aeacea2c9d2a3c39d4c5a70424962d4';
-export const tenthRelease = '6171550fe627b46b4afbd57c6f69d1833375b0a9';
-export const eleventhRelease = 'b9b9772567f59ebde35f7e626ea45d3531f15510';
-export const twelfthRelease = '91b130c50e968659f00ee7951fa3cbff8824d2d0';
-export const thirteenthRelease = '02eacfd37b63fac4b7f5689d5438896bd6e264ca';
-export const fourteenthRelease = 'a555d635fefbde4588b1fe4f1bccd4c651582eb2';
+/** The commit of each release, by its version, oldest first. */
+export const releases = {
+  '0.1': '0ac66fff7b5db5713b5404956f0ab1ef4ffe2a07',
+  '0.2': '046aa7eac8860cf13c155a2d3f1f9c05ebc36903',
+  '0.3': 'a324f2ac09d5d4e5830cf4097c2dfe6e26958177',
+  '0.4': '25cd7a15cad02a8a97fca1454b25da7cc2ca7fcf',
+  '0.5': 'b67470b38086eedc91aae189c18da9d8b14da07a',
+  '0.6': '59817f99cdee1c690ebac145c1749fbc3a5cd2be',
+  '0.7': 'cdd5460eafd3aa2c073bda39dc5baf28ea2ffa29',
+  '0.8': 'ae752ef842bdc60f1d5915bb3b626971409dcb74',
+  '0.9': '22036b846aeacea2c9d2a3c39d4c5a70424962d4',
+  '0.10': '6171550fe627b46b4afbd57c6f69d1833375b0a9',
+  '0.11': 'b9b9772567f59ebde35f7e626ea45d3531f15510',
+  '0.12': '91b130c50e968659f00ee7951fa3cbff8824d2d0',
+  '0.13': '02eacfd37b63fac4b7f5689d5438896bd6e264ca',
+  '0.14': 'a555d635fefbde4588b1fe4f1bccd4c651582eb2',
+} as const;
+
+export type Version = keyof typeof releases;
 
 export interface Released {
   readonly client: typeof client;
@@ -39,6 +44,12 @@ export interface Released {
   readonly cliMain: string;
   /** The path of its kv-redis command, which the early releases lack. */
   readonly redisMain: string;
+}
+
+/** Returns this release and all later ones, so that a table of tests covers a new release without an edit. */
+export function releasesSince(first: Version): { version: string; commit: string }[] {
+  const all = Object.entries(releases).map(([version, commit]) => ({ version, commit }));
+  return all.slice(all.findIndex(({ version }) => version === first));
 }
 
 /** Naming the repository keeps git from searching upwards, where it may find another project's. */

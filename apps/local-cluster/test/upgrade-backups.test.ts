@@ -1,17 +1,7 @@
 import { expect, it } from '@jest/globals';
 
 import { eventually } from './eventually.js';
-import {
-  eighthRelease,
-  eleventhRelease,
-  fourteenthRelease,
-  isInHistory,
-  loadReleased,
-  ninthRelease,
-  tenthRelease,
-  thirteenthRelease,
-  twelfthRelease,
-} from './released.js';
+import { isInHistory, loadReleased, releases, releasesSince } from './released.js';
 import { kvEnvironment, runKv, startCommand } from './run-command.js';
 import { createStage } from './stage.js';
 
@@ -24,16 +14,11 @@ interface Listing {
 const stage = createStage();
 
 // Only a label tells the number of keys. Release 0.8 stored neither labels nor the span of --keep.
-(isInHistory(eighthRelease) ? it : it.skip).each([
-  { release: '0.8', commit: eighthRelease, keeps: 'for 7 days', keys: undefined },
-  { release: '0.9', commit: ninthRelease, keeps: 'for 30 days', keys: 1 },
-  { release: '0.10', commit: tenthRelease, keeps: 'for 30 days', keys: 1 },
-  { release: '0.11', commit: eleventhRelease, keeps: 'for 30 days', keys: 1 },
-  { release: '0.12', commit: twelfthRelease, keeps: 'for 30 days', keys: 1 },
-  { release: '0.13', commit: thirteenthRelease, keeps: 'for 30 days', keys: 1 },
-  { release: '0.14', commit: fourteenthRelease, keeps: 'for 30 days', keys: 1 },
+(isInHistory(releases['0.8']) ? it : it.skip).each([
+  { version: '0.8', commit: releases['0.8'], keeps: 'for 7 days', keys: undefined },
+  ...releasesSince('0.9').map((release) => ({ ...release, keeps: 'for 30 days', keys: 1 })),
 ])(
-  'lists and restores what kv backup of release $release has stored, and adds a backup that is kept $keeps (needs the git history)',
+  'lists and restores what kv backup of release $version has stored, and adds a backup that is kept $keeps (needs the git history)',
   async ({ commit, keeps, keys }) => {
     const { cliMain } = await loadReleased(commit);
     const { endpoints } = await stage.cluster();

@@ -4,20 +4,7 @@ import { join } from 'node:path';
 import { beforeAll, describe, expect, it } from '@jest/globals';
 import * as today from '@kv/storage';
 
-import {
-  eighthRelease,
-  eleventhRelease,
-  fifthRelease,
-  fourteenthRelease,
-  isInHistory,
-  loadReleased,
-  ninthRelease,
-  seventhRelease,
-  sixthRelease,
-  tenthRelease,
-  thirteenthRelease,
-  twelfthRelease,
-} from './released.js';
+import { isInHistory, loadReleased, releases, releasesSince } from './released.js';
 import { createStage } from './stage.js';
 
 const stage = createStage({ isOnDisk: true });
@@ -75,35 +62,15 @@ async function expectWhole(storage: typeof today, directory: string): Promise<vo
       expect(recovery).toMatchObject({ keys: keys.length, cutBytes: 0, damage: [] });
     });
 
-    (isInHistory(fifthRelease) ? it : it.skip).each([
-      fifthRelease,
-      sixthRelease,
-      seventhRelease,
-      eighthRelease,
-      ninthRelease,
-      tenthRelease,
-      eleventhRelease,
-      twelfthRelease,
-      thirteenthRelease,
-      fourteenthRelease,
-    ])(
-      'open with all keys in the release of commit %s',
-      async (commit) => expectWhole((await loadReleased(commit)).storage, await imageOf(crashed)),
+    (isInHistory(releases['0.5']) ? it : it.skip).each(releasesSince('0.5'))(
+      'open with all keys in release $version',
+      async ({ commit }) => expectWhole((await loadReleased(commit)).storage, await imageOf(crashed)),
       300_000,
     );
 
-    (isInHistory(seventhRelease) ? it : it.skip).each([
-      seventhRelease,
-      eighthRelease,
-      ninthRelease,
-      tenthRelease,
-      eleventhRelease,
-      twelfthRelease,
-      thirteenthRelease,
-      fourteenthRelease,
-    ])(
-      'open with all keys if the release of commit %s wrote them',
-      async (commit) => expectWhole(today, await crashedBy((await loadReleased(commit)).storage)),
+    (isInHistory(releases['0.7']) ? it : it.skip).each(releasesSince('0.7'))(
+      'open with all keys if release $version wrote them',
+      async ({ commit }) => expectWhole(today, await crashedBy((await loadReleased(commit)).storage)),
       300_000,
     );
   },

@@ -1,12 +1,12 @@
 import { expect, it } from '@jest/globals';
 
 import { eventually } from './eventually.js';
-import { firstRelease, isInHistory, loadReleased, sixthRelease } from './released.js';
+import { isInHistory, loadReleased, releases } from './released.js';
 import { createStage } from './stage.js';
 
 const stage = createStage();
 
-(isInHistory(firstRelease) ? it : it.skip).each([firstRelease, sixthRelease])(
+(isInHistory(releases['0.1']) ? it : it.skip).each([releases['0.1'], releases['0.6']])(
   'health follows the quorum of a cluster of the release at %s',
   async (commit) => {
     const released = await loadReleased(commit);

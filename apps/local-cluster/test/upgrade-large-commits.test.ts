@@ -4,7 +4,7 @@ import * as today from '@kv/node';
 
 import { findFreePorts } from '../src/ports.js';
 import { eventually } from './eventually.js';
-import { fourthRelease, isInHistory, loadReleased } from './released.js';
+import { isInHistory, loadReleased, releases } from './released.js';
 import { createStage } from './stage.js';
 
 // The first run builds the release.
@@ -26,9 +26,9 @@ async function start(release: typeof today, options: today.NodeOptions, composit
   return { node, client: stage.client([node.address]) };
 }
 
-(isInHistory(fourthRelease) ? describe : describe.skip)('a node of 25cd7a15 (needs the git history)', () => {
+(isInHistory(releases['0.4']) ? describe : describe.skip)('a node of 0.4 (needs the git history)', () => {
   it('keeps the limit of its cluster at 128 keys, and both releases refuse more as too large', async () => {
-    const released = await loadReleased(fourthRelease);
+    const released = await loadReleased(releases['0.4']);
     const port = await findFreePorts(2);
     const peers = ['old', 'new'].map((id, index) => ({ id, address: `127.0.0.1:${port + index}` }));
     const refusals = await Promise.all(
@@ -44,7 +44,7 @@ async function start(release: typeof today, options: today.NodeOptions, composit
   });
 
   it('finishes the largest commit, which a node of today has decided and not settled', async () => {
-    const released = await loadReleased(fourthRelease);
+    const released = await loadReleased(releases['0.4']);
     const options = { port: await findFreePorts(1), dataDirectory: await stage.directory() };
     const first = await start(
       today,

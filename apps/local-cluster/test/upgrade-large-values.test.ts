@@ -6,7 +6,7 @@ import { open } from '@kv/storage';
 
 import { createLocalNode, type LocalNode } from '../src/node-process.js';
 import { eventually } from './eventually.js';
-import { eighthRelease, isInHistory, loadReleased } from './released.js';
+import { isInHistory, loadReleased, releases } from './released.js';
 import { type ReleasedCluster, startReleasedCluster, untilServing } from './rolling-upgrade.js';
 import { createStage } from './stage.js';
 
@@ -19,7 +19,7 @@ const puts = (keys: readonly string[], value: string) => ({
   writes: keys.map((key) => ({ type: 'put', key, value }) as const),
 });
 
-(isInHistory(eighthRelease) ? describe : describe.skip)(
+(isInHistory(releases['0.8']) ? describe : describe.skip)(
   'large values beside release 0.8 (needs the git history)',
   () => {
     const stage = createStage();
@@ -65,7 +65,7 @@ const puts = (keys: readonly string[], value: string) => ({
     }
 
     beforeAll(async () => {
-      cluster = await startReleasedCluster(stage, await loadReleased(eighthRelease));
+      cluster = await startReleasedCluster(stage, await loadReleased(releases['0.8']));
       for (const node of cluster.nodes) {
         const after = createLocalNode({ ...node, arguments: cluster.flags });
         stage.atEnd(() => after.kill());

@@ -1,4 +1,3 @@
 import { describeUpgradeFrom } from './released-upgrade.js';
-import { fourteenthRelease } from './released.js';
 
-describeUpgradeFrom(fourteenthRelease, { isUnderFullLoad: true });
+describeUpgradeFrom('0.14', { isUnderFullLoad: true });

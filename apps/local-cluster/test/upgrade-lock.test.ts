@@ -5,32 +5,19 @@ import { readdir } from 'node:fs/promises';
 import { describe, expect, it, jest } from '@jest/globals';
 import { open } from '@kv/storage';
 
-import * as releases from './released.js';
+import { isInHistory, loadReleased, releases, releasesSince } from './released.js';
 import { createStage } from './stage.js';
 
 // The first run builds the release.
 jest.setTimeout(600_000);
 
-(releases.isInHistory(releases.firstRelease) ? describe : describe.skip).each([
-  ['0.1', releases.firstRelease],
-  ['0.2', releases.secondRelease],
-  ['0.3', releases.thirdRelease],
-  ['0.4', releases.fourthRelease],
-  ['0.5', releases.fifthRelease],
-  ['0.6', releases.sixthRelease],
-  ['0.7', releases.seventhRelease],
-  ['0.8', releases.eighthRelease],
-  ['0.9', releases.ninthRelease],
-  ['0.10', releases.tenthRelease],
-  ['0.11', releases.eleventhRelease],
-  ['0.12', releases.twelfthRelease],
-  ['0.13', releases.thirteenthRelease],
-  ['0.14', releases.fourteenthRelease],
-])('the directory lock, shared with release %s (needs the git history)', (_, commit) => {
+const describeEach = (isInHistory(releases['0.1']) ? describe : describe.skip).each(releasesSince('0.1'));
+
+describeEach('the directory lock, shared with release $version (needs the git history)', ({ commit }) => {
   const stage = createStage({ isOnDisk: true });
 
   it("the release and today's code each refuse a directory that the other has open", async () => {
-    const { storage } = await releases.loadReleased(commit);
+    const { storage } = await loadReleased(commit);
     const directory = await stage.directory();
     const older = await storage.open(directory);
     await expect(open(directory)).rejects.toMatchObject({ code: 'unavailable' });
@@ -41,7 +28,7 @@ jest.setTimeout(600_000);
   });
 
   it("the release opens a killed process's directory, and today's code then removes the lock files", async () => {
-    const { storage } = await releases.loadReleased(commit);
+    const { storage } = await loadReleased(commit);
     const directory = await stage.directory();
     const program = `const store = await (await import('@kv/storage')).open(process.argv[1]);
       await store.put('key', 'value');

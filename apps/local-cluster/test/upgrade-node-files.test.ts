@@ -12,7 +12,7 @@ import { findFreePorts } from '../src/ports.js';
 import { eventually } from './eventually.js';
 import { range } from './in-flight.js';
 import { expectNodeStoreToOpen } from './released-store.js';
-import { isInHistory, loadReleased, ninthRelease, type Released } from './released.js';
+import { isInHistory, loadReleased, type Released, releases } from './released.js';
 import { untilServing } from './rolling-upgrade.js';
 import { ampleMs, createStage } from './stage.js';
 
@@ -29,7 +29,7 @@ interface Place {
   readonly dataDirectory: string;
 }
 
-(isInHistory(ninthRelease) ? describe : describe.skip)(
+(isInHistory(releases['0.9']) ? describe : describe.skip)(
   'nodes of today on the files that release 0.9 has added (needs the git history)',
   () => {
     const stage = createStage();
@@ -99,7 +99,7 @@ interface Place {
     }
 
     beforeAll(async () => {
-      released = await loadReleased(ninthRelease);
+      released = await loadReleased(releases['0.9']);
       const basePort = await findFreePorts(3);
       const directory = await stage.directory();
       places = range(3).map((index) => ({

@@ -2,7 +2,7 @@ import { expect, it } from '@jest/globals';
 
 import { createLocalNode } from '../src/node-process.js';
 import { range } from './in-flight.js';
-import { isInHistory, loadReleased, sixthRelease } from './released.js';
+import { isInHistory, loadReleased, releases } from './released.js';
 import { startReleasedCluster } from './rolling-upgrade.js';
 import { runKv } from './run-command.js';
 import { createStage } from './stage.js';
@@ -10,12 +10,12 @@ import { startAgain } from './start-again.js';
 
 const stage = createStage();
 
-(isInHistory(sixthRelease) ? it : it.skip)(
+(isInHistory(releases['0.6']) ? it : it.skip)(
   'beside nodes of release 0.6, a node applies its quota and shows the usage, and the doctor names the difference',
   async () => {
     const { nodes, flags, releasedClient } = await startReleasedCluster(
       stage,
-      await loadReleased(sixthRelease),
+      await loadReleased(releases['0.6']),
     );
     await releasedClient.putMany(
       range(20).map((index) => [`team:${index}`, 'v'.repeat(100)]),

@@ -11,7 +11,7 @@ import { findFreePorts } from '../src/ports.js';
 import { eventually } from './eventually.js';
 import { range } from './in-flight.js';
 import { expectReleaseRefused } from './older-nodes.js';
-import { isInHistory, loadReleased, type Released, secondRelease } from './released.js';
+import { isInHistory, loadReleased, type Released, releases } from './released.js';
 import { expectEmbeddedStoreToOpen } from './released-store.js';
 import {
   jsonFileOf,
@@ -37,8 +37,8 @@ const stage = createStage();
 const keysOf = (prefix: string): string[] => range(10).map((index) => `${prefix}/${index}`);
 const entriesOf = (prefix: string) => keysOf(prefix).map((key) => [key, key] as const);
 
-(isInHistory(secondRelease) ? describe : describe.skip)(
-  'beside release 046aa7e, with TLS, users and a secret (needs the git history)',
+(isInHistory(releases['0.2']) ? describe : describe.skip)(
+  'beside release 0.2, with TLS, users and a secret (needs the git history)',
   () => {
     let released: Released;
     let cluster: ReleasedCluster;
@@ -46,7 +46,7 @@ const entriesOf = (prefix: string) => keysOf(prefix).map((key) => [key, key] as 
     let readerToken: string;
 
     beforeAll(async () => {
-      released = await loadReleased(secondRelease);
+      released = await loadReleased(releases['0.2']);
       const { options, flags, credentials, ...tokens } = await createSecurity(released);
       readerToken = tokens.readerToken;
       const basePort = await findFreePorts(3);

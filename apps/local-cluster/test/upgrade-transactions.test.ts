@@ -2,7 +2,7 @@ import { beforeAll, describe, expect, it, jest } from '@jest/globals';
 
 import type { LocalNode } from '../src/index.js';
 import { eventually } from './eventually.js';
-import { fourthRelease, isInHistory, loadReleased, type Released } from './released.js';
+import { isInHistory, loadReleased, type Released, releases } from './released.js';
 import {
   jsonFileOf,
   type ReleasedCluster,
@@ -23,17 +23,17 @@ jest.setTimeout(600_000);
 
 const features = { hasUpdates: true, hasTransactions: true };
 
-(isInHistory(fourthRelease) ? describe : describe.skip).each([
+(isInHistory(releases['0.4']) ? describe : describe.skip).each([
   ['in plain text', (stage: Stage, released: Released) => startReleasedCluster(stage, released, features)],
   ['with TLS and users', startSecured],
-])('beside release 25cd7a15, %s (needs the git history)', (_, start) => {
+])('beside release 0.4, %s (needs the git history)', (_, start) => {
   const stage = createStage();
   let cluster: ReleasedCluster;
   let upgraded: UpgradedNode;
   const todaysNodes: LocalNode[] = [];
 
   beforeAll(async () => {
-    cluster = await start(stage, await loadReleased(fourthRelease));
+    cluster = await start(stage, await loadReleased(releases['0.4']));
   });
 
   const serve = async (nodes: readonly LocalNode[]): Promise<void> => {

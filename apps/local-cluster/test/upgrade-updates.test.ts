@@ -7,7 +7,7 @@ import { countDuring, failuresOf } from './counting.js';
 import { range } from './in-flight.js';
 import { lockDuring } from './locking.js';
 import { expectReleaseRefused } from './older-nodes.js';
-import { isInHistory, loadReleased, type Released, thirdRelease } from './released.js';
+import { isInHistory, loadReleased, type Released, releases } from './released.js';
 import { expectEmbeddedStoreToOpen, expectNodeStoreToOpen } from './released-store.js';
 import {
   type ReleasedCluster,
@@ -28,8 +28,8 @@ jest.setTimeout(600_000);
 const stage = createStage();
 const keptKeys = ['kept/counter', 'kept/conditional', 'kept/touched'];
 
-(isInHistory(thirdRelease) ? describe : describe.skip)(
-  'beside release a324f2ac, with updates, locks and watches (needs the git history)',
+(isInHistory(releases['0.3']) ? describe : describe.skip)(
+  'beside release 0.3, with updates, locks and watches (needs the git history)',
   () => {
     let released: Released;
     let cluster: ReleasedCluster;
@@ -37,7 +37,7 @@ const keptKeys = ['kept/counter', 'kept/conditional', 'kept/touched'];
     let upgraded: UpgradedNode;
 
     beforeAll(async () => {
-      released = await loadReleased(thirdRelease);
+      released = await loadReleased(releases['0.3']);
       cluster = await startReleasedCluster(stage, released, { hasUpdates: true });
     });
 

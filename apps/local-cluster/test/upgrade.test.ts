@@ -1,7 +1,7 @@
 import { beforeAll, describe, expect, it, jest } from '@jest/globals';
 
 import { expectReleaseRefused } from './older-nodes.js';
-import { firstRelease, isInHistory, loadReleased, type Released } from './released.js';
+import { isInHistory, loadReleased, type Released, releases } from './released.js';
 import { expectEmbeddedStoreToOpen } from './released-store.js';
 import {
   ordered,
@@ -21,15 +21,15 @@ jest.setTimeout(600_000);
 
 const stage = createStage();
 
-(isInHistory(firstRelease) ? describe : describe.skip)(
-  'beside release 0ac66ff (needs the git history)',
+(isInHistory(releases['0.1']) ? describe : describe.skip)(
+  'beside release 0.1 (needs the git history)',
   () => {
     let released: Released;
     let cluster: ReleasedCluster;
     let upgraded: UpgradedNode;
 
     beforeAll(async () => {
-      released = await loadReleased(firstRelease);
+      released = await loadReleased(releases['0.1']);
       cluster = await startReleasedCluster(stage, released);
     });
 

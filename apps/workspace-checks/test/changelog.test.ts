@@ -9,7 +9,7 @@ const read = (file: string): string => readFileSync(join(workspace, file), 'utf8
 const changelog = read('CHANGELOG.md');
 
 it('the changelog names the commit of each release in the compatibility tests, newest first', () => {
-  const releases = read('apps/local-cluster/test/released.ts').matchAll(/Release = '([\da-f]{8})/g);
+  const releases = read('apps/local-cluster/test/released.ts').matchAll(/^ +'[\d.]+': '([\da-f]{8})/gm);
   const tested = [...releases].map(([, commit]) => commit);
   const commits = changelog.matchAll(/^(?:Commit|\|.*\|) `([\da-f]+)`/gm);
   const listed = [...commits].map(([, commit]) => commit);

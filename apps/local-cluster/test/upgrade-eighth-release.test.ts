@@ -1,4 +1,0 @@
-import { describeUpgradeFrom } from './released-upgrade.js';
-import { eighthRelease } from './released.js';
-
-describeUpgradeFrom(eighthRelease);

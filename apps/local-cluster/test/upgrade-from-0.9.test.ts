@@ -1,0 +1,3 @@
+import { describeUpgradeFrom } from './released-upgrade.js';
+
+describeUpgradeFrom('0.9');

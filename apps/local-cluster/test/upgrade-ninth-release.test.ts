@@ -1,4 +1,0 @@
-import { describeUpgradeFrom } from './released-upgrade.js';
-import { ninthRelease } from './released.js';
-
-describeUpgradeFrom(ninthRelease);

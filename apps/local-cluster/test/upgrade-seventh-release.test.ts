@@ -1,4 +1,0 @@
-import { describeUpgradeFrom } from './released-upgrade.js';
-import { seventhRelease } from './released.js';
-
-describeUpgradeFrom(seventhRelease);

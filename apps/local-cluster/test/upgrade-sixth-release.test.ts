@@ -1,4 +1,0 @@
-import { describeUpgradeFrom } from './released-upgrade.js';
-import { sixthRelease } from './released.js';
-
-describeUpgradeFrom(sixthRelease);

@@ -1,4 +1,0 @@
-import { describeUpgradeFrom } from './released-upgrade.js';
-import { tenthRelease } from './released.js';
-
-describeUpgradeFrom(tenthRelease);

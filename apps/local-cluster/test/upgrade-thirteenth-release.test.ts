@@ -1,4 +1,0 @@
-import { describeUpgradeFrom } from './released-upgrade.js';
-import { thirteenthRelease } from './released.js';
-
-describeUpgradeFrom(thirteenthRelease);

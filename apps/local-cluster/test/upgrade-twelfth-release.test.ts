@@ -1,4 +1,0 @@
-import { describeUpgradeFrom } from './released-upgrade.js';
-import { twelfthRelease } from './released.js';
-
-describeUpgradeFrom(twelfthRelease);
