@@ -12,6 +12,7 @@ const [name, ...chosen] = process.argv.slice(2);
 const seed = name === 'nightly' ? String(randomInt(1e6, 9e8)) : undefined;
 /** This folder lies outside the clone, so that all clones on a machine share it. */
 const programs = join(process.env.XDG_CACHE_HOME || join(homedir(), '.cache'), 'kv-ci/programs');
+const programFolders = ['debian/usr/bin', 'debian/usr/sbin', 'conda/bin'].map((path) => join(programs, path));
 
 const unknown = chosen.find((word) => releaseChecksOf([word]).length === 0);
 if (unknown !== undefined) {
@@ -26,7 +27,7 @@ Object.assign(process.env, {
   ...(seed === undefined ? { KV_LINT_QUICK: '1', KV_TEST_LIGHT: '1' } : { KV_TEST_SEED: seed }),
   // `npm run gen` writes sources anew, and a rebuild would then replace files that the linter is reading.
   KV_SKIP_SETUP: '1',
-  PATH: [process.env.PATH, join(programs, 'debian/usr/bin'), join(programs, 'conda/bin')].join(delimiter),
+  PATH: [process.env.PATH, ...programFolders].join(delimiter),
 });
 
 const steps = new Steps();

@@ -9,6 +9,7 @@ export const releaseTests = {
     'apps/local-cluster/test/large-values.test.ts',
     'apps/local-cluster/test/lost-majority.test.ts',
     'apps/local-cluster/test/members.test.ts',
+    'apps/local-cluster/test/proxies.test.ts',
     'apps/local-cluster/test/rolling-restart.test.ts',
     'apps/local-cluster/test/shared-cluster.test.ts',
     'apps/local-cluster/test/silent-connections.test.ts',
