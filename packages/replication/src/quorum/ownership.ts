@@ -15,22 +15,28 @@ export class Ownership {
   readonly members: readonly number[];
   readonly #placement: Placement;
   readonly #partitions: number;
-  /** Caches whether a set of members without suspect partitions covers all partitions. */
-  readonly #covering = new Map<string, boolean>();
+  readonly #partitionCounts = new Map<number, number>();
+  /** One partition of each replica set, which stands for the others. It is found on first use. */
+  #representatives: readonly number[] | undefined;
 
   constructor(placement: Placement, partitions: number) {
     this.#placement = placement;
     this.#partitions = partitions;
-    const members = new Set<number>();
+    const counts = this.#partitionCounts;
     for (let partition = 0; partition < partitions; partition += 1) {
-      for (const member of placement.owners(partition)) members.add(member);
+      for (const member of placement.owners(partition)) counts.set(member, (counts.get(member) ?? 0) + 1);
     }
     const { self } = placement;
-    const sorted = [...members].sort((a, b) => a - b);
+    const sorted = [...counts.keys()].sort((a, b) => a - b);
     this.members = [
       ...sorted.filter((member) => member >= self),
       ...sorted.filter((member) => member < self),
     ];
+  }
+
+  /** Returns the share of the partitions that the member owns, from 0 to 1. */
+  shareOf(member: number): number {
+    return (this.#partitionCounts.get(member) ?? 0) / this.#partitions;
   }
 
   /** Returns whether this member's page counts for the key: the member owns its partition, and is not suspect in it. */
@@ -41,25 +47,26 @@ export class Ownership {
 
   /** Returns whether these members include `required` owners of every partition, not counting suspect ones. */
   isCoveredBy(members: ReadonlyMap<number, Suspects>, required: number): boolean {
-    for (const suspects of members.values()) {
-      if (suspects.length > 0) return this.#isCovered(members, required);
-    }
-    const key = `${required}:${[...members.keys()].join()}`;
-    let isCovered = this.#covering.get(key);
-    if (isCovered === undefined) {
-      isCovered = this.#isCovered(members, required);
-      this.#covering.set(key, isCovered);
-    }
-    return isCovered;
+    const hasQuorum = (partition: number, counts: (owner: number) => boolean): boolean => {
+      const owners = this.#placement.owners(partition).filter(counts);
+      return countOwners(owners, this.#placement.joint?.(partition)) >= required;
+    };
+    const isPresent = (owner: number): boolean => members.has(owner);
+    this.#representatives ??= this.#findRepresentatives();
+    if (!this.#representatives.every((partition) => hasQuorum(partition, isPresent))) return false;
+    return [...members.values()].every((suspects) =>
+      suspects.every((partition) =>
+        hasQuorum(partition, (owner) => members.get(owner)?.includes(partition) === false),
+      ),
+    );
   }
 
-  #isCovered(members: ReadonlyMap<number, Suspects>, required: number): boolean {
+  #findRepresentatives(): number[] {
+    const byReplicaSet = new Map<string, number>();
     for (let partition = 0; partition < this.#partitions; partition += 1) {
-      const told = this.#placement
-        .owners(partition)
-        .filter((owner) => members.get(owner)?.includes(partition) === false);
-      if (countOwners(told, this.#placement.joint?.(partition)) < required) return false;
+      const { old, next } = this.#placement.joint?.(partition) ?? { old: this.#placement.owners(partition) };
+      byReplicaSet.set(`${old.toSorted().join()}>${next?.toSorted().join() ?? ''}`, partition);
     }
-    return true;
+    return [...byReplicaSet.values()];
   }
 }

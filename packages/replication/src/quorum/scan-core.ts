@@ -49,6 +49,8 @@ export interface ScanCoreOptions {
 export type ScanInput =
   | { readonly kind: 'start' }
   | { readonly kind: 'answer'; readonly from: number; readonly round: number; readonly answer: ScanAnswer }
+  /** Probes have shown that this member is silent or sick. Others are asked in its place, but its page still counts. */
+  | { readonly kind: 'sick'; readonly member: number }
   | OperationEvent;
 
 export type ScanEffect =
@@ -87,6 +89,9 @@ class PageScan implements Core<ScanInput, ScanEffect> {
   readonly #decisions: Decisions;
   readonly #incarnations: Incarnations;
   readonly #answers = new Map<number, ScanAnswer>();
+  readonly #sick = new Set<number>();
+  /** The members in the order of asking. The first `#asked` of them have been asked in this round. */
+  #order: readonly number[];
   #asked = 0;
   #round = 0;
   #at: Timestamp;
@@ -94,6 +99,7 @@ class PageScan implements Core<ScanInput, ScanEffect> {
 
   constructor(options: ScanCoreOptions) {
     this.#options = options;
+    this.#order = options.owners;
     this.#decisions = options.decisions ?? soundDecisions;
     this.#incarnations = new Incarnations(this.#decisions);
     this.#at = options.at;
@@ -109,7 +115,10 @@ class PageScan implements Core<ScanInput, ScanEffect> {
       case 'answer':
         return this.#onAnswer(input.from, input.round, input.answer);
       case 'soft-timeout':
-        return this.#ask(1); // One more owner is asked in place of the one that hangs.
+        return this.#hedge();
+      case 'sick':
+        this.#sick.add(input.member);
+        return this.#askQuorum();
       case 'deadline':
       case 'client-gone':
         return this.#fail(input.kind);
@@ -120,21 +129,21 @@ class PageScan implements Core<ScanInput, ScanEffect> {
     if (this.#round === readRoundsMax) return this.#fail('rounds');
     this.#round += 1;
     this.#asked = 0;
+    // The soft timeout comes only once, so a later round must not wait for a member that the last one did without.
+    const pages = this.#pages();
+    this.#order = this.#order.toSorted((a, b) => Number(pages.has(b)) - Number(pages.has(a)));
     this.#answers.clear();
     return this.#askQuorum();
   }
 
   /** Asks just enough further owners to make a quorum with those that have answered or still may. */
   #askQuorum(): readonly ScanEffect[] {
-    const { owners } = this.#options;
-    const hopeful = new Map<number, Suspects>();
-    for (const member of owners.slice(0, this.#asked)) {
-      const answer = this.#answers.get(member);
-      if (answer === undefined) hopeful.set(member, none);
-      else if (isPage(answer)) hopeful.set(member, answer.suspects ?? none);
+    const hopeful = this.#replied();
+    for (const member of this.#order.slice(0, this.#asked)) {
+      if (!this.#answers.has(member) && !this.#sick.has(member)) hopeful.set(member, none);
     }
     let count = 0;
-    for (const member of owners.slice(this.#asked)) {
+    for (const member of this.#order.slice(this.#asked)) {
       if (this.#isQuorum(hopeful)) break;
       hopeful.set(member, none);
       count += 1;
@@ -142,8 +151,22 @@ class PageScan implements Core<ScanInput, ScanEffect> {
     return this.#ask(count);
   }
 
+  /**
+   * Asks one more member, if possible one that makes a quorum with those that have replied. Late members may
+   * only be overloaded, and asking several in their place would add to the load.
+   */
+  #hedge(): readonly ScanEffect[] {
+    const replied = this.#replied();
+    const index = this.#order.findIndex(
+      (member, place) => place >= this.#asked && this.#isQuorum(new Map(replied).set(member, none)),
+    );
+    if (index >= 0)
+      this.#order = this.#order.toSpliced(index, 1).toSpliced(this.#asked, 0, this.#order[index]!);
+    return this.#ask(1);
+  }
+
   #ask(count: number): readonly ScanEffect[] {
-    const to = this.#options.owners.slice(this.#asked, this.#asked + count);
+    const to = this.#order.slice(this.#asked, this.#asked + count);
     this.#asked += to.length;
     return to.length === 0 ? nothing : [{ kind: 'fetch', round: this.#round, at: this.#at, to }];
   }
@@ -163,9 +186,7 @@ class PageScan implements Core<ScanInput, ScanEffect> {
   }
 
   #proceed(): readonly ScanEffect[] {
-    const pages = this.#pages();
-    const suspects = new Map([...pages].map(([member, page]) => [member, page.suspects ?? none]));
-    if (this.#isQuorum(suspects)) return this.#conclude(pages);
+    if (this.#isQuorum(this.#replied())) return this.#conclude(this.#pages());
     const more = this.#askQuorum();
     // One more is asked for each that fails, so if all have answered now, there is nobody left to ask.
     return this.#answers.size === this.#asked ? this.#fail('no-quorum') : more;
@@ -215,6 +236,11 @@ class PageScan implements Core<ScanInput, ScanEffect> {
     const pages = new Map<number, PageReply>();
     for (const [member, answer] of this.#answers) if (isPage(answer)) pages.set(member, answer);
     return pages;
+  }
+
+  /** Returns the members that have sent a page, each with its suspect partitions. */
+  #replied(): Map<number, Suspects> {
+    return new Map([...this.#pages()].map(([member, page]) => [member, page.suspects ?? none]));
   }
 
   #fail(why: Failure['why']): readonly ScanEffect[] {

@@ -21,6 +21,7 @@ export interface PageRequest {
   readonly ask: (
     replica: ReplicaChannel,
     bounds: { readonly at: Timestamp; readonly deadlineMs: number },
+    member: number,
   ) => Promise<ScanReply>;
 }
 

@@ -69,6 +69,9 @@ export function entryOf({ key, value, version, expiresAtMs }: RecordView): ScanE
 
 class PageScan extends Operation<ScanInput, ScanEffect, UnconfirmedPage> {
   readonly #request: PageRequest;
+  readonly #asked = new Set<number>();
+  /** The members that were asked and have not answered. */
+  readonly #awaited = new Set<number>();
 
   constructor(context: Context, request: PageRequest, options: CallOptions, caller: Caller<UnconfirmedPage>) {
     super(context, options, caller);
@@ -90,6 +93,24 @@ class PageScan extends Operation<ScanInput, ScanEffect, UnconfirmedPage> {
     });
     this.runBy(core, { kind: 'start' });
     return this;
+  }
+
+  /**
+   * The core asks only one more member, but the partitions of a late one may need several. So the late members are
+   * probed, and the core is told which of them are sick.
+   */
+  override onSoftTimeout(): void {
+    super.onSoftTimeout();
+    if (this.isOver || this.#asked.size === this.#request.owners.length) return;
+    for (const member of this.#awaited) this.context.health?.probe?.(member);
+    this.#reportSickMembers();
+  }
+
+  #reportSickMembers(): void {
+    const { clock, health, softTimeouts } = this.context;
+    if (this.isOver || health === undefined) return;
+    for (const member of this.#awaited) if (health.avoided.has(member)) this.input({ kind: 'sick', member });
+    softTimeouts.add({ isOver: false, onSoftTimeout: () => this.#reportSickMembers() }, clock.monotonicMs());
   }
 
   protected execute(effect: ScanEffect): void {
@@ -118,9 +139,16 @@ class PageScan extends Operation<ScanInput, ScanEffect, UnconfirmedPage> {
     for (const from of to) {
       const ask = (): Promise<ScanReply> | undefined => {
         const replica = context.replica(from);
-        return replica && this.#request.ask(replica, bounds).then((page) => pageWithinDrift(context, page));
+        return (
+          replica && this.#request.ask(replica, bounds, from).then((page) => pageWithinDrift(context, page))
+        );
       };
-      void answerOf<ScanAnswer>(ask).then((answer) => this.input({ kind: 'answer', from, round, answer }));
+      this.#asked.add(from);
+      this.#awaited.add(from);
+      void answerOf<ScanAnswer>(ask).then((answer) => {
+        this.#awaited.delete(from);
+        this.input({ kind: 'answer', from, round, answer });
+      });
     }
   }
 

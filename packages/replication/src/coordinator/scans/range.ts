@@ -36,12 +36,15 @@ export async function readRange(
   const endsAtMs = beganAtMs + (options.timeoutMs ?? Infinity);
   const { level, reverse: isReverse, isFew = false, omitValues = false, waitsForSort } = range;
   let { from, before }: Pick<KeyBounds, 'from' | 'before'> = range;
-  let limit = Math.min(Math.max(range.limit, rangePageRecordsFirst), rangePageRecordsMax);
-  for (;;) {
-    const bounds = { from, before, reverse: isReverse, limit, bytesMax: scanPageBytesMax, isFew, omitValues };
+  const shareOf = (member: number): number =>
+    range.asksWholeLimit === true ? 1 : context.ownership.shareOf(member);
+  for (let growth = 1; ; growth *= 4) {
+    const limitOf = (member: number): number =>
+      Math.min(growth * ownerLimit(range.limit, shareOf(member)), rangePageRecordsMax);
+    const bounds = { from, before, reverse: isReverse, bytesMax: scanPageBytesMax, isFew, omitValues };
     const { records, next } = await sortedPage(
       context,
-      { level, waitsForSort, ...bounds },
+      { level, waitsForSort, limitOf, ...bounds },
       options,
       endsAtMs,
     );
@@ -54,18 +57,27 @@ export async function readRange(
       const rest = last === undefined ? undefined : { from, before, reverse: isReverse };
       return { records: records.slice(0, range.limit), rest };
     }
-    limit = Math.min(4 * limit, rangePageRecordsMax);
   }
+}
+
+/**
+ * Returns how many records to ask of an owner with this share of the partitions. Hashing spreads the keys by chance,
+ * and an owner that shows too few cuts the page short. So it is asked for four standard deviations above its mean.
+ */
+function ownerLimit(limit: number, share: number): number {
+  const mean = limit * share;
+  return Math.max(rangePageRecordsFirst, Math.min(limit, Math.ceil(mean + 4 * Math.sqrt(mean))));
+}
+
+interface SortedPageRequest
+  extends Omit<RangeOperation, 'at' | 'deadlineMs' | 'limit'>, Pick<CheckedRange, 'level' | 'waitsForSort'> {
+  readonly limitOf: (member: number) => number;
 }
 
 /** Fetches a page, and asks again for as long as owners answer that they are sorting their keys. */
 async function sortedPage(
   context: Context,
-  {
-    level,
-    waitsForSort,
-    ...bounds
-  }: Omit<RangeOperation, 'at' | 'deadlineMs'> & Pick<CheckedRange, 'level' | 'waitsForSort'>,
+  { level, waitsForSort, limitOf, ...bounds }: SortedPageRequest,
   options: CallOptions,
   endsAtMs: number,
 ): Promise<MergedPage> {
@@ -82,8 +94,9 @@ async function sortedPage(
   const leftMs = (): number => endsAtMs - clock.monotonicMs();
   for (;;) {
     let sorting = 0;
-    const ask: PageRequest['ask'] = async (replica, call) => {
-      const reply = await replica.readRange({ ...bounds, ...call, signal: options.signal });
+    const ask: PageRequest['ask'] = async (replica, call, member) => {
+      const limit = limitOf(member);
+      const reply = await replica.readRange({ ...bounds, ...call, limit, signal: options.signal });
       if (reply.kind === 'refused' && reply.isSorting === true) sorting += 1;
       return reply;
     };
