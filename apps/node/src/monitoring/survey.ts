@@ -41,7 +41,7 @@ export class Survey {
 
   /** Asks all members. Concurrent callers share one round, but nothing is cached: a restart must not be called safe on old news. */
   take(): Promise<readonly SurveyedMember[]> {
-    this.#running ??= Promise.all(this.#ports.members().map((member) => this.#ask(member))).finally(() => {
+    this.#running ??= this.#askAll().finally(() => {
       this.#running = undefined;
     });
     return this.#running;
@@ -49,6 +49,17 @@ export class Survey {
 
   close(): void {
     for (const connection of this.#connections.values()) connection.close();
+  }
+
+  #askAll(): Promise<SurveyedMember[]> {
+    const members = this.#ports.members();
+    // Each member that has moved or left would otherwise leave a connection behind.
+    for (const [address, connection] of this.#connections) {
+      if (members.some((member) => member.address === address)) continue;
+      connection.close();
+      this.#connections.delete(address);
+    }
+    return Promise.all(members.map((member) => this.#ask(member)));
   }
 
   async #ask(member: Member): Promise<SurveyedMember> {
