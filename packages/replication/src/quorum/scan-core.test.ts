@@ -83,6 +83,14 @@ describe('a page of a scan', () => {
     expect(answer(core, 2, page(expiring), 2)).toMatchObject([{ kind: 'page', records: [] }]);
   });
 
+  it('does not wait in its second round for the owner that hung in the first', () => {
+    const core = started();
+    const expiring = [recordAt(5, { expiresAtTick: 120 })];
+    answer(core, 1, page(expiring, false, { hlcTime: at(150) }));
+    core.step({ kind: 'soft-timeout' });
+    expect(answer(core, 3, page(expiring))).toMatchObject([{ kind: 'fetch', round: 2, to: [1, 3] }]);
+  });
+
   it.each([[[1, 2, 3]], [[2, 3, 1]], [[3, 2, 1]]])(
     'fails with the facts whatever the order of answers %j',
     (order) => {

@@ -58,6 +58,8 @@ export interface ClusterOptions extends Partial<CoordinatorOptions> {
   readonly members?: number;
   /** The members that own all partitions. By default these are the first three. */
   readonly owners?: readonly number[];
+  /** Spreads the partitions over these replica sets in turn, in place of `owners`. */
+  readonly replicaSets?: readonly (readonly number[])[];
   /** How far each member's clock is off. */
   readonly skewsMs?: readonly number[];
   /** Keeps the clocks' ceilings in place of the engine. */
@@ -82,6 +84,8 @@ export async function createCluster(options: ClusterOptions = {}): Promise<Clust
   const timers = createManualTimers(clock);
   const numbers = Array.from({ length: options.members ?? 3 }, (_, index) => index + 1);
   const owners = options.owners ?? numbers.slice(0, 3);
+  const { replicaSets = [owners] } = options;
+  const ownersOf = (partition: number) => replicaSets[partition % replicaSets.length]!;
   const partitions = options.partitions ?? 4;
   const members: Member[] = [];
   const random = createSeededRandom(1);
@@ -104,7 +108,8 @@ export async function createCluster(options: ClusterOptions = {}): Promise<Clust
     );
     if (options.updates !== undefined) await engine.allowTransactions();
     const hlc = createHybridLogicalClock({}, { clock: wall });
-    const view = { epoch: () => 1, owns: () => owners.includes(number), incarnations: () => [] };
+    const owns = (partition: number) => ownersOf(partition).includes(number);
+    const view = { epoch: () => 1, owns, incarnations: () => [] };
     const coordinator = createCoordinator(
       {
         node: versionNode({ member: number, incarnation: 1 }),
@@ -113,7 +118,7 @@ export async function createCluster(options: ClusterOptions = {}): Promise<Clust
         partitions,
       },
       {
-        placement: { self: number, owners: () => owners },
+        placement: { self: number, owners: ownersOf },
         replica: (to) => createDirectChannel(to, linkTo(members[to - 1]!), clock),
         timestamps: createTimestampIssuer({
           hlc,
