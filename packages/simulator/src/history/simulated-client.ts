@@ -176,7 +176,7 @@ export class SimulatedClient {
   }
 
   async #scan(operation: PlannedOperation, options: object): Promise<Failure | undefined> {
-    const { id, level } = operation;
+    const { id, level, limit } = operation;
     const range = rangeOf(operation);
     const recorded = this.#ports.recorder.scan({ client: this.#number, level, range });
     this.#note(id, () => `scan at ${level} begins: ${JSON.stringify(range ?? 'all')}`);
@@ -185,7 +185,11 @@ export class SimulatedClient {
     const serial = new Map<string, SerialRead['entry']>();
     let entries = 0;
     try {
-      for await (const { key, value, version } of this.#client.scan({ ...options, ...asked })) {
+      const found =
+        range === undefined || limit === undefined
+          ? this.#client.scan({ ...options, ...asked })
+          : this.#scanInSteps({ ...options, ...asked }, limit);
+      for await (const { key, value, version } of found) {
         if (isOfTransactions(key)) serial.set(key, { value, version });
         else if (keyUseOf(key) !== 'lock') recorded.entry({ key, value, version });
         entries += 1;
@@ -205,6 +209,19 @@ export class SimulatedClient {
     } catch (error) {
       recorded.ended({ complete: false });
       return this.#failed(id, error, []);
+    }
+  }
+
+  /** Yields all entries, by as many scans with this limit as it takes. */
+  async *#scanInSteps(options: { readonly after?: string | undefined }, limit: number) {
+    let { after } = options;
+    for (let count = limit; count === limit;) {
+      count = 0;
+      for await (const entry of this.#client.scan({ ...options, after, limit })) {
+        yield entry;
+        after = entry.key;
+        count += 1;
+      }
     }
   }
 

@@ -27,6 +27,7 @@ interface Mix {
   readonly coldShare: number;
   readonly ttlMsMax: number;
   readonly scanShare: number;
+  readonly rangeLimit: number | undefined;
   readonly timeoutsMs: readonly number[];
 }
 
@@ -81,6 +82,7 @@ function drawMix(random: SeededRandom, profile: Profile, thinkMs: number): Mix {
     thinkMs: thinkMs * thinkFactor,
     coldShare,
     scanShare,
+    rangeLimit: profile.rangeLimit,
     ttlMsMax,
     timeoutsMs:
       profile.timeoutsMs ??
@@ -115,7 +117,12 @@ function drawOperation(random: SeededRandom, mix: Mix): Omit<PlannedOperation, '
   if (draw >= mix.coldShare) {
     // A scan is refused at LINEARIZABLE.
     const level = operation.level === 'linearizable' ? 'quorum' : operation.level;
-    return { ...operation, kind: 'scan', level };
+    return {
+      ...operation,
+      kind: 'scan',
+      level,
+      ...(mix.rangeLimit !== undefined && { limit: mix.rangeLimit }),
+    };
   }
   const kind = random.float() < 0.6 ? 'delete' : 'put';
   return { ...operation, kind, key: `cold${random.below(coldKeys)}`, level: 'quorum' };
