@@ -4,10 +4,12 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 import { KvClient } from '@kv/client';
 import { createNode, memoryDirectory } from '@kv/node';
 import { encodeDirectly, SessionRequest, SessionResponse } from '@kv/proto';
-import { replicaMethods } from '@kv/proto/internal';
-import { createManualClock, createSeededRandom } from '@kv/testing';
+import { ReadRangeResponse, replicaMethods } from '@kv/proto/internal';
+import { createManualClock, createMemoryFileSystem, createSeededRandom } from '@kv/testing';
 
 const logger = { debug() {}, info() {}, warn() {}, error() {} };
+const callContext = { signal: new AbortController().signal, metadata: new Map() };
+const backgroundCalls = new Set(['ping', 'digest', 'round']);
 
 export async function startSimulatedCluster(size) {
   const time = virtualTime();
@@ -20,7 +22,13 @@ export async function startSimulatedCluster(size) {
   }));
   const start = async ({ id, address }) => {
     const options = { id, host: id, peers, dataDirectory: memoryDirectory };
-    const node = await createNode(options, { ...ports, logger, transport: network.nodeTransport(address) });
+    const transport = network.nodeTransport(address);
+    const node = await createNode(options, {
+      ...ports,
+      logger,
+      transport,
+      fileSystem: createMemoryFileSystem(),
+    });
     await node.serving();
     return node;
   };
@@ -79,6 +87,8 @@ function countingNetwork(timers) {
   const listening = new Map();
   const counts = new Map();
   let total = 0;
+  let background = 0;
+  let rangeBytes = 0;
   const travel = (...ends) => {
     total += 1;
     for (const end of ends) counts.set(end, (counts.get(end) ?? 0) + 1);
@@ -92,7 +102,10 @@ function countingNetwork(timers) {
           await travel(from, to);
           if (!listening.has(to)) throw new Error(`nothing listens at ${to}`);
           const methods = listening.get(to)[service];
-          return methods[name](request, {}).finally(() => travel(from, to));
+          const response = await methods[name](request, callContext).finally(() => travel(from, to));
+          if (backgroundCalls.has(name)) background += 2;
+          if (name === 'readRange') rangeBytes += ReadRangeResponse.encode(response).finish().length;
+          return response;
         },
       ]),
     );
@@ -119,8 +132,20 @@ function countingNetwork(timers) {
       return { cancel() {} };
     };
   };
+  const watchAt = (address) =>
+    async function* (request, { signal }) {
+      await travel(address);
+      for await (const page of listening.get(address).kv.watch(request, { ...callContext, signal })) {
+        await travel(address);
+        yield page;
+      }
+    };
   return {
     messages: () => total,
+    /** Counts the messages of probes, anti-entropy and purging. */
+    backgroundMessages: () => background,
+    /** Counts the bytes of the pages that owners have sent to the nodes that serve ranges. */
+    rangeBytes: () => rangeBytes,
     /** Counts the messages that a node has sent and received. */
     messagesAt: (address) => counts.get(address) ?? 0,
     nodeTransport: (from) => ({
@@ -137,7 +162,9 @@ function countingNetwork(timers) {
     clientTransport: {
       connect: (to) => ({
         ...callsOf('client', to, 'cluster', ['describe', 'status']),
+        ...callsOf('client', to, 'kv', ['range']),
         exchange: sessionWith(to),
+        watch: watchAt(to),
         close() {},
       }),
     },
