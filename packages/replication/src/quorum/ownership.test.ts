@@ -10,7 +10,7 @@ const replicaSet = fc.shuffledSubarray(members, { minLength: 3, maxLength: 3 });
 const row = fc.record({ old: replicaSet, next: fc.option(replicaSet, { nil: undefined, freq: 2 }) });
 const suspects = fc.uniqueArray(fc.nat(partitions - 1), { maxLength: 2 });
 
-it('members cover a range exactly if they are a quorum of each partition, also while its owners change', () => {
+it('members cover a range exactly if they are a quorum of each partition, old and new', () => {
   const layouts = fc.array(row, { minLength: partitions, maxLength: partitions });
   const replies = fc.array(fc.tuple(fc.constantFrom(...members), suspects), { minLength: 4 });
   fc.assert(

@@ -49,7 +49,7 @@ export interface ScanCoreOptions {
 export type ScanInput =
   | { readonly kind: 'start' }
   | { readonly kind: 'answer'; readonly from: number; readonly round: number; readonly answer: ScanAnswer }
-  /** Probes have shown that this member is silent or sick. Others are asked in its place, but its page still counts. */
+  /** The member is silent or sick, so others are asked in its place. Its page still counts if it arrives. */
   | { readonly kind: 'sick'; readonly member: number }
   | OperationEvent;
 
@@ -129,7 +129,7 @@ class PageScan implements Core<ScanInput, ScanEffect> {
     if (this.#round === readRoundsMax) return this.#fail('rounds');
     this.#round += 1;
     this.#asked = 0;
-    // The soft timeout comes only once, so a later round must not wait for a member that the last one did without.
+    // The soft timeout comes only once, so a later round asks those first that have just sent a page.
     const pages = this.#pages();
     this.#order = this.#order.toSorted((a, b) => Number(pages.has(b)) - Number(pages.has(a)));
     this.#answers.clear();

@@ -96,8 +96,8 @@ class PageScan extends Operation<ScanInput, ScanEffect, UnconfirmedPage> {
   }
 
   /**
-   * The core asks only one more member, but the partitions of a late one may need several. So the late members are
-   * probed, and the core is told which of them are sick.
+   * The core asks only one more member, but the partitions of a late one may need several. So the late
+   * members are probed, and the core is told which of them are sick.
    */
   override onSoftTimeout(): void {
     super.onSoftTimeout();

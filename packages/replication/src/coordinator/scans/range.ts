@@ -61,8 +61,9 @@ export async function readRange(
 }
 
 /**
- * Returns how many records to ask of an owner with this share of the partitions. Hashing spreads the keys by chance,
- * and an owner that shows too few cuts the page short. So it is asked for four standard deviations above its mean.
+ * Returns how many records to ask of an owner with this share of the partitions. Hashing spreads the keys by
+ * chance, and an owner that shows too few cuts the page short. So it is asked for four standard deviations
+ * above its mean.
  */
 function ownerLimit(limit: number, share: number): number {
   const mean = limit * share;
