@@ -13,7 +13,7 @@ const faults = {
 describe.each(['xyzx', 'xyzxyz'])('in the zones %s', (layout) => {
   it.each(Object.entries(faults))('ranges keep their bounds while any one node is %s', async (_, strike) => {
     await simulateZones({
-      zones: [...layout],
+      zones: Array.from(layout),
       roundTripsMs: { x: { y: 1, z: 1 }, y: { z: 1 } },
       scenario: async ({ client, nodes, nowMs, sleep }) => {
         const [writer, reader] = [client(), client({}, ['b'])];

@@ -37,15 +37,6 @@ const paged = {
   stagesLong: true,
 } as const;
 
-const ranged = {
-  safetyMs: 32_000,
-  operations: 600,
-  partitions: 64,
-  coldShare: 0.4,
-  scanShare: 0.08,
-  rangeLimit: 30,
-} as const;
-
 /** These runs are short, because copying partitions again and again is costly. */
 const losing = {
   faults: {},
@@ -217,14 +208,19 @@ export const profiles = {
     founders: 3,
     staged: changes,
   },
-  /** Ranges ask each owner for its share of their limit, among many tombstones and while the members change. */
-  ranges: { ...ranged, faults: {}, nodes: [7, 8], spares: 2, stagesLong: true, staged: changes },
-  /** Ranges must succeed beside a sick node. In some of these layouts, two members have to stand in for it. */
-  'ranges-sick': {
-    ...sick,
-    ...ranged,
-    zones: ['xyzx', 'xyzxyzx', 'xyzxyzxyz'],
-    staged: ['staged-sick-node'],
+  /** Ranges ask each owner for its share of their limit, among tombstones and while the members change. */
+  ranges: {
+    faults: {},
+    nodes: [7, 8],
+    spares: 2,
+    partitions: 64,
+    safetyMs: 32_000,
+    operations: 600,
+    coldShare: 0.4,
+    scanShare: 0.08,
+    rangeLimit: 30,
+    stagesLong: true,
+    staged: changes,
   },
   /** The cluster grows from one node, and at times has fewer than three copies. */
   growth: { faults: {}, nodes: [4, 5], founders: 1, coldShare: 0.25, scanShare: 0.02, staged: changes },
