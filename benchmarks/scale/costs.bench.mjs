@@ -1,6 +1,7 @@
 /**
- * The messages and bytes that each kind of work costs all nodes together, by the size of the cluster. The nodes are
- * simulated, so every run has the same figures. Probes, anti-entropy and purging count only in the last row.
+ * The messages and bytes that each kind of work costs all nodes together, by the size of the cluster. The
+ * nodes are simulated, so every run has the same figures. Probes, anti-entropy and purging count only in the
+ * last row.
  *
  *     node benchmarks/scale/costs.bench.mjs [sizes, 3,12,24,96]
  *
@@ -37,9 +38,9 @@ async function costsOf(size) {
     return (count() - before) / times;
   };
   const list = async (from, limit) => {
-    let found = 0;
-    for await (const _entry of client.entries({ gte: keyOf(from), limit })) found += 1;
-    if (found !== limit) throw new Error(`a range returned ${found} of its ${limit} entries`);
+    const found = [];
+    for await (const entry of client.entries({ gte: keyOf(from), limit })) found.push(entry);
+    if (found.length !== limit) throw new Error(`a range returned ${found.length} of its ${limit} entries`);
   };
   const second = () => pass(1_000);
 
