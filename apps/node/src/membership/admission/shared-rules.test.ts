@@ -16,7 +16,7 @@ const current = { epoch: 1, rules: rulesKnown };
 const withoutHomes = { epoch: 1, rules: 3 };
 const withoutTransactions = { epoch: 1, rules: 2 };
 const withoutUpdates = { epoch: 1, rules: 1 };
-const firstRelease = { epoch: 1, rules: 0 };
+const withoutRules = { epoch: 1, rules: 0 };
 
 const viewOf = (ids: readonly string[], epoch = 1) => ({
   ...firstView(
@@ -54,7 +54,7 @@ describe('what a node allows during an upgrade', () => {
   it('rule 36: views wait until every member has said that it knows them, and stay allowed after a restart', async () => {
     const { rules, fileSystem } = await setUp();
     await rules.hear(2, withoutUpdates);
-    await rules.hear(3, firstRelease);
+    await rules.hear(3, withoutRules);
     expect(rules.areViewsAllowed()).toBe(false);
     await rules.hear(3, withoutUpdates);
     expect(rules.areViewsAllowed()).toBe(true);
