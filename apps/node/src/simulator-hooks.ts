@@ -49,6 +49,8 @@ export interface NodeComposition {
   readonly maxDriftMs?: number | undefined;
   /** Above this size of remainders, purging goes on without an owner that is away. The default is a tenth of the memory limit. */
   readonly remainderBytesMax?: number | undefined;
+  /** Above this much used memory, several members may be left out. The default is four fifths of the limit. */
+  readonly usedBytesMax?: number | undefined;
   /** How far repairs may exceed the memory limit. The default is a quarter of the limit, and at least 64 MiB. */
   readonly memoryReserveBytes?: number | undefined;
   /** The most disk space that is kept back for a full disk, or 0 for none. The default is 64 MiB. */

@@ -119,7 +119,7 @@ export class Epochs {
 
   #open(): Epoch {
     const { view, self } = this.#ports.views;
-    const { remainderBytesMax } = this.#seams;
+    const { remainderBytesMax, usedBytesMax } = this.#seams;
     if (mayHaveRecovered(this.#epoch, view)) this.recoveredAtMs = this.#ports.clock.monotonicMs();
     this.#epoch = view.epoch;
     const placement = placementOf(view, self);
@@ -140,6 +140,7 @@ export class Epochs {
       isStandby: isStandby(view, self),
       refused,
       remainderBytesMax,
+      usedBytesMax,
       pause: this.pause,
     };
     return {

@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 
 import { at } from '../../test/model/core-harness.js';
-import { isProven, isValid, memberToLeaveOut, type Report, witnessesAmong } from './proof.js';
+import { isProven, isValid, missedByAll, type Report, witnessesAmong } from './proof.js';
 
 const report = (change: Partial<Report> = {}): Report => ({
   ...{ floor: at(5), incarnations: [], suspects: new Set(), absent: [] },
@@ -40,10 +40,17 @@ describe('the proof of a purge round', () => {
     expect(witnessesAmong([1, 2], (member) => member === 2)).toEqual([1, 2]);
   });
 
-  it('rule 35: leaves out only whom all others miss', () => {
-    const misses = report({ absent: [3] });
-    expect(memberToLeaveOut([misses, misses], 3)).toBe(3);
-    expect(memberToLeaveOut([misses, report()], 3)).toBeUndefined();
-    expect(memberToLeaveOut([misses], 3)).toBeUndefined();
+  it.each([[[3]], [[3, 4]]])('rule 35: leaves out %j only if all others miss exactly these', (absent) => {
+    const members = 2 + absent.length;
+    const misses = report({ absent });
+    expect(missedByAll([misses, report({ absent: absent.toReversed() })], members)).toEqual(absent);
+    for (const other of [absent.slice(1), [...absent, 1], [...absent.slice(1), 1]])
+      expect(missedByAll([misses, report({ absent: other })], members)).toEqual([]);
+    expect(missedByAll([misses], members)).toEqual([]);
+  });
+
+  it.each([[[3]], [[3, 4]]])('rule 35: does not leave out %j beside a suspect partition', (absent) => {
+    const reports = [report({ absent }), report({ absent, suspects: new Set([7]) })];
+    expect(missedByAll(reports, 2 + absent.length)).toEqual([]);
   });
 });

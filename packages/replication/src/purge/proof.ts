@@ -55,14 +55,16 @@ export function isProven(
 }
 
 /**
- * Returns the member that the others may purge without. All of them must miss the same member, and have lost nothing themselves.
- * Otherwise two members that are cut off from each other would leave each other out, and no quorum would remain.
+ * Returns the members that all others miss. It returns none unless the others miss exactly the same members,
+ * and have lost nothing themselves. Otherwise two members that are cut off from each other would leave each
+ * other out, and no quorum would remain.
  *
  * @param reports only the valid reports
  */
-export function memberToLeaveOut(reports: readonly Report[], members: number): number | undefined {
-  const member = reports[0]?.absent[0];
-  const agrees = ({ absent, suspects }: Report): boolean =>
-    absent.length === 1 && absent[0] === member && suspects.size === 0;
-  return reports.length === members - 1 && reports.every(agrees) ? member : undefined;
+export function missedByAll(reports: readonly Report[], members: number): readonly number[] {
+  const missed = reports[0]?.absent ?? [];
+  const missesSame = ({ absent }: Report): boolean =>
+    absent.length === missed.length && missed.every((member) => absent.includes(member));
+  const agrees = (report: Report): boolean => missesSame(report) && report.suspects.size === 0;
+  return reports.length + missed.length === members && reports.every(agrees) ? missed : [];
 }

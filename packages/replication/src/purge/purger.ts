@@ -23,7 +23,7 @@ import { purgeFloorAgeMsMin, purgeLooksPerInterval, purgeRestMsPerRecord } from 
 import type { Incarnation } from '../messages/replies.js';
 import { type Background, knowledgeOf, partitionsWhere } from '../repair/background.js';
 import { Attendance, type AttendancePorts, type PurgeBlocker } from './attendance.js';
-import { isProven, isValid, memberToLeaveOut, type Report, witnessesAmong } from './proof.js';
+import { isProven, isValid, missedByAll, type Report, witnessesAmong } from './proof.js';
 
 export interface PurgerOptions {
   /** The other members that own something. */
@@ -36,6 +36,13 @@ export interface PurgerOptions {
   readonly awayAfterMs: number;
   /** Above this many bytes of remainders, the members purge without one that is away. */
   readonly remainderBytesMax: number;
+  /** The further conditions for purging without several members. By default only one is left out. */
+  readonly withoutSeveral?: {
+    /** This member must use more memory than this, because the others are rebuilt when they come back. */
+    readonly usedBytesMax: number;
+    /** Returns whether the cluster can work, and later rebuild these members, without counting them. */
+    canSpare(members: readonly number[]): boolean;
+  };
 }
 
 export interface PurgerPorts extends Background, Pick<AttendancePorts, 'peerStates'> {
@@ -253,9 +260,23 @@ export class Purger {
   }
 
   async #leaveOutAbsent(reports: readonly Report[]): Promise<void> {
+    const absent = missedByAll(reports, this.#options.peers.length + 1);
+    // If one of them has come back since the reports were taken, the next round decides anew.
+    if (!absent.every((member) => this.#attendance.isAway(member))) return;
+    if (absent.length > 1 && !this.#mayLeaveOutSeveral(absent)) return;
+    const counting = absent.filter((member) => !this.#ports.membership.isLeftOut(member));
+    await Promise.all(counting.map((member) => this.#leaveOut(member)));
+  }
+
+  #mayLeaveOutSeveral(absent: readonly number[]): boolean {
+    const { withoutSeveral } = this.#options;
+    if (withoutSeveral === undefined || this.#isStopped) return false;
+    const isMemoryShort = this.#ports.engine.stats().memoryUsedBytes > withoutSeveral.usedBytesMax;
+    return isMemoryShort && withoutSeveral.canSpare(absent);
+  }
+
+  async #leaveOut(member: number): Promise<void> {
     const { engine, membership, logger, observer } = this.#ports;
-    const member = memberToLeaveOut(reports, this.#options.peers.length + 1);
-    if (member === undefined || membership.isLeftOut(member) || !this.#attendance.isAway(member)) return;
     observer?.leavingOut?.(member);
     await membership.leaveOut(member);
     const { remainderBytes } = engine.purging;
