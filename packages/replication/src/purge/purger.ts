@@ -22,39 +22,29 @@ import type { Pause } from '../exports/pause.js';
 import { purgeFloorAgeMsMin, purgeLooksPerInterval, purgeRestMsPerRecord } from '../limits.js';
 import type { Incarnation } from '../messages/replies.js';
 import { type Background, knowledgeOf, partitionsWhere } from '../repair/background.js';
+import { Absentees, type AbsenteesOptions, type AbsenteesPorts } from './absentees.js';
 import { Attendance, type AttendancePorts, type PurgeBlocker } from './attendance.js';
-import { isProven, isValid, missedByAll, type Report, witnessesAmong } from './proof.js';
+import { isProven, isValid, type Report, witnessesAmong } from './proof.js';
 
-export interface PurgerOptions {
-  /** The other members that own something. */
-  readonly peers: readonly number[];
+export interface PurgerOptions extends AbsenteesOptions {
   /** The least time between two rounds. */
   readonly intervalMs: number;
   /** How far in the past a new floor lies. No ordinary write is in flight for that long. */
   readonly delayMs: number;
   /** A member that has not answered for so long is away. */
   readonly awayAfterMs: number;
-  /** Above this many bytes of remainders, the members purge without one that is away. */
+  /** Above this many bytes of remainders, the members may purge without those that are away. */
   readonly remainderBytesMax: number;
-  /** The further conditions for purging without several members. By default only one is left out. */
-  readonly withoutSeveral?: {
-    /** This member must use more memory than this, because the others are rebuilt when they come back. */
-    readonly usedBytesMax: number;
-    /** Returns whether the cluster can work, and later rebuild these members, without counting them. */
-    canSpare(members: readonly number[]): boolean;
-  };
 }
 
 export interface PurgerPorts extends Background, Pick<AttendancePorts, 'peerStates'> {
   readonly clockFence: { verdict(): 'ok' | 'jumped' | 'disagrees'; agreedMs(): number };
-  readonly membership: Background['membership'] & {
-    knowsRules(member: number): boolean;
-    /** Remembers at least this incarnation of another member, durably. */
-    note(incarnation: Incarnation): Promise<void>;
-    /** Raises the member's incarnation durably, so that it counts in no quorum until it is rebuilt. */
-    leaveOut(member: number): Promise<void>;
-    isLeftOut(member: number): boolean;
-  };
+  readonly membership: Background['membership'] &
+    AbsenteesPorts['membership'] & {
+      knowsRules(member: number): boolean;
+      /** Remembers at least this incarnation of another member, durably. */
+      note(incarnation: Incarnation): Promise<void>;
+    };
   /** Holds back this member's reports while it pauses for an export (rule 62). */
   readonly pause?: Pick<Pause, 'hold'>;
   /** Is told the keys of the intents and committed statuses that lie below a round's floor (rule 56). */
@@ -69,6 +59,7 @@ export class Purger {
   readonly #options: PurgerOptions;
   readonly #ports: PurgerPorts;
   readonly #attendance: Attendance;
+  readonly #absentees: Absentees;
   /** The partitions that this member owns, except those whose owners change. These wait for the final view. */
   readonly #owned: readonly number[];
   readonly #coOwners: ReadonlySet<number>;
@@ -83,6 +74,7 @@ export class Purger {
     this.#options = options;
     this.#ports = ports;
     this.#attendance = new Attendance(options, ports);
+    this.#absentees = new Absentees(options, ports, this.#attendance);
     this.#owned = partitionsWhere(
       ports,
       (partition) =>
@@ -134,12 +126,14 @@ export class Purger {
     const { engine, clockFence, membership } = this.#ports;
     const { intervalMs, delayMs } = this.#options;
     const { remainderBytes, unsettled } = engine.purging;
-    if (remainderBytes + unsettled === 0 || this.#roundsRunning > 0) return;
+    // A round that is still running may be waiting for the members that have gone since.
+    const cannotWait = this.#mayLeaveOut() && this.#absentees.needRound();
+    if (remainderBytes + unsettled === 0 || (this.#roundsRunning > 0 && !cannotWait)) return;
     if (!membership.isAdmitted() || !membership.areRulesShared() || clockFence.verdict() !== 'ok') return;
     // A floor counts as a ceiling after a restart, so one fast clock must not carry it past the agreed time (rule 38).
     const floorMs = Math.min(this.#nowMs() - delayMs, clockFence.agreedMs());
     const restMs = this.#isUrgent() ? intervalMs : this.#periodMs();
-    if (floorMs - physicalMs(engine.purging.floor) < restMs) return;
+    if (floorMs - physicalMs(engine.purging.floor) < restMs && !cannotWait) return;
     if (this.#mayLeaveOut() || this.#canProveAny()) this.#enter(timestampOf(floorMs), { isOwn: true });
   }
 
@@ -199,7 +193,7 @@ export class Purger {
     const counts = membership.isAdmitted();
     const incarnations = membership.incarnations();
     const suspects = new Set(engine.suspectPartitions);
-    const absent = this.#options.peers.filter((member) => this.#attendance.isAway(member));
+    const absent = this.#absentees.enterRound();
     observer?.entering?.(floor);
     const { leftovers, ...digests } = await engine.purging.enter(floor);
     if (counts && !this.#isStopped) this.#ports.onLeftovers?.(leftovers);
@@ -209,7 +203,7 @@ export class Purger {
 
   // Report
 
-  /** Proofs need the reports of co-owners only. Leaving a member out needs those of all (rule 35). */
+  /** Proofs need the reports of co-owners only. Leaving members out needs those of all (rule 35). */
   #askedIn({ isOwn }: { readonly isOwn: boolean }): number[] {
     const { peers } = this.#options;
     const present = peers.filter((member) => !this.#attendance.isAway(member));
@@ -241,7 +235,7 @@ export class Purger {
     }
     if (this.#owned.length === 0) return;
     await this.#purge(floor, valid);
-    if (this.#mayLeaveOut()) await this.#leaveOutAbsent([...valid.values()]);
+    if (this.#mayLeaveOut()) await this.#absentees.leaveOut([...valid.values()]);
   }
 
   // Purge
@@ -257,33 +251,6 @@ export class Purger {
       engine.purging.purge(partition, floor);
     }
     return engine.purging.flush();
-  }
-
-  async #leaveOutAbsent(reports: readonly Report[]): Promise<void> {
-    const absent = missedByAll(reports, this.#options.peers.length + 1);
-    // If one of them has come back since the reports were taken, the next round decides anew.
-    if (!absent.every((member) => this.#attendance.isAway(member))) return;
-    if (absent.length > 1 && !this.#mayLeaveOutSeveral(absent)) return;
-    const counting = absent.filter((member) => !this.#ports.membership.isLeftOut(member));
-    await Promise.all(counting.map((member) => this.#leaveOut(member)));
-  }
-
-  #mayLeaveOutSeveral(absent: readonly number[]): boolean {
-    const { withoutSeveral } = this.#options;
-    if (withoutSeveral === undefined || this.#isStopped) return false;
-    const isMemoryShort = this.#ports.engine.stats().memoryUsedBytes > withoutSeveral.usedBytesMax;
-    return isMemoryShort && withoutSeveral.canSpare(absent);
-  }
-
-  async #leaveOut(member: number): Promise<void> {
-    const { engine, membership, logger, observer } = this.#ports;
-    observer?.leavingOut?.(member);
-    await membership.leaveOut(member);
-    const { remainderBytes } = engine.purging;
-    logger.warn(
-      { member, remainderBytes },
-      'purging goes on without a member that is away; it is rebuilt when it comes back',
-    );
   }
 
   #witnessesOf(partition: number): readonly number[] {
