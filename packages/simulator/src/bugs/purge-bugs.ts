@@ -3,11 +3,17 @@ import type { NodeComposition } from '@kv/node';
 import type { Purging } from '@kv/storage';
 
 import type { DeliberateBug } from './deliberate-bug.js';
-import { answering, changed, replacing, replicaOver, storing } from './seams.js';
+import { answering, changed, type Replacement, replacing, replicaOver, storing } from './seams.js';
 
 /** Overrides parts of the engine's purging. */
 function purgingSo(change: (sound: Purging) => Partial<Purging>): () => NodeComposition {
   return storing(({ purging }) => ({ purging: changed(purging, change(purging)) }));
+}
+
+/** Removes one of the conditions under which members are left out. */
+function ignoring(name: string, breaks: string, replacement: Replacement): DeliberateBug {
+  const profile = 'zones-purging-conditions';
+  return { name, breaks, rule: '35', checker: 'available', profile, ...replacing(replacement) };
 }
 
 /** Bugs in how deleted and expired records are freed. */
@@ -98,6 +104,57 @@ export const purgeBugs: readonly DeliberateBug[] = [
       instead: '(partition), (member) => this.#attendance.isAway(member)',
     }),
   },
+  {
+    name: 'absent-zone-counts',
+    breaks:
+      'only the first of several absent members gets a new incarnation, but proofs do without all of them',
+    rule: '35',
+    checker: 'resurrection',
+    profile: 'zones-purging',
+    ...replacing(
+      {
+        file: 'replication/purge/absentees.js',
+        code: 'absent.filter(',
+        instead: 'absent.slice(0, 1).filter(',
+      },
+      {
+        file: 'replication/purge/purger.js',
+        code: '(partition), (member) => membership.isLeftOut(member)',
+        instead: `(partition), (member) => membership.isLeftOut(member) ||
+          (this.#attendance.isAway(member) && this.#options.peers.some((peer) => membership.isLeftOut(peer)))`,
+      },
+    ),
+  },
+  ignoring('left-out-without-agreement', 'a zone is left out although only one other zone misses it', {
+    file: 'replication/purge/proof.js',
+    code: 'missesSame(report) &&',
+    instead: '',
+  }),
+  ignoring('left-out-beside-suspect', 'a zone is left out although another member has lost its copies', {
+    file: 'replication/purge/proof.js',
+    code: '&& report.suspects.size === 0',
+    instead: '',
+  }),
+  ignoring('left-out-of-five-copies', 'a zone is left out although proofs with five copies still need it', {
+    file: 'replication/purge/purger.js',
+    code: 'this.#ports.replicationFactor === 3 &&',
+    instead: '',
+  }),
+  ignoring('left-out-amid-change', 'a zone is left out while the members change', {
+    file: 'node/epochs/background-work.js',
+    code: 'view.next === undefined &&',
+    instead: '',
+  }),
+  ignoring('most-owners-left-out', 'two owners of one partition are left out', {
+    file: 'node/epochs/background-work.js',
+    code: 'hasQuorums(view.layout,',
+    instead: 'hasQuorums({ ...view.layout, owners: [] },',
+  }),
+  ignoring('most-voters-left-out', 'a majority of the voters is left out', {
+    file: 'node/epochs/background-work.js',
+    code: 'hasQuorums(view.layout,',
+    instead: 'hasQuorums({ ...view.layout, voters: view.layout.members },',
+  }),
   {
     name: 'rebuild-keeps-purged',
     breaks: 'an owner that was left out keeps the values whose deletes the others purged',

@@ -168,7 +168,8 @@ function createMachines(
                 stepDelays.delaying(evidence.exports.observed(compositionOf(bug), machine), machine),
               ),
             ),
-            remainderBytesMax: cluster.purging === 'without-absent' ? 0 : undefined,
+            remainderBytesMax: cluster.purging.startsWith('without-') ? 0 : undefined,
+            usedBytesMax: cluster.purging === 'without-several' ? 0 : undefined,
             diskReserveBytesMax: cluster.lacksDiskReserve === true ? 0 : undefined,
             observer: {
               ...evidence.purges.observerOf(machine),

@@ -6,7 +6,7 @@ import type { Profile } from './profile.js';
 import { quotaProfiles } from './quota-profiles.js';
 import { transactionProfiles } from './transaction-profiles.js';
 import { updateProfiles } from './update-profiles.js';
-import { drifting, regions, shortTimeouts, zoneProfiles } from './zone-profiles.js';
+import { drifting, regions, shortTimeouts, zoneProfiles, zonePurgingProfiles } from './zone-profiles.js';
 
 const changes = [
   'staged-join',
@@ -436,6 +436,7 @@ export const profiles = {
     hasImports: true,
     workloads: [{}, { staged: changes }, { hasCpus: true }, { staged: changes }],
   },
+  ...zonePurgingProfiles,
 } as const satisfies Record<string, Profile>;
 
 export type ProfileName = keyof typeof profiles;

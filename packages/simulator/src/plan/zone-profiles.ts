@@ -108,3 +108,34 @@ export const zoneProfiles = {
     faults: { ...clockGap.faults, network: 2, 'process-pause': 12 },
   },
 } as const satisfies Record<string, Profile>;
+
+const purgingZones = {
+  ...zoned,
+  zones: ['xyzxyz', 'xyzxyz', 'xyzxyzx', 'xyzxyzxyz', 'xyzxyzxyz', 'xyzxx'],
+  purging: 'without-several',
+  safetyMs: 48_000,
+  operations: 500,
+  deleteShare: 0.3,
+  coldShare: 0.2,
+} as const;
+
+/** The profiles in which several members stay away while the others purge (rule 35). */
+export const zonePurgingProfiles = {
+  'zones-purging': {
+    ...purgingZones,
+    faults: { disk: 2, clock: 0, 'machine-sleep': 0, staged: 0 },
+    scanShare: 0.02,
+    workloads: [{}, { hasUpdates: true }, { hasTransactions: true }],
+    staged: ['staged-zone-absence'],
+  },
+  'zones-purging-conditions': {
+    ...purgingZones,
+    // The last letter is the spare. In the second layout most voters can be lost while each partition keeps a quorum.
+    zones: ['xyzxyzx', 'xyzzzxxyyx'],
+    spares: 1,
+    operations: 200,
+    isLocal: true,
+    isScripted: true,
+    staged: ['staged-zone-not-spared'],
+  },
+} as const satisfies Record<string, Profile>;

@@ -107,7 +107,7 @@ export async function splitByZone(stage: Stage): Promise<Split> {
 }
 
 /** Takes the machines away from the cluster, all in the same way, until the returned function is called. */
-async function strike(stage: Stage, machines: readonly Machine[]): Promise<Undo> {
+export async function strike(stage: Stage, machines: readonly Machine[]): Promise<Undo> {
   const peers = stage.machines.filter((machine) => !machines.includes(machine));
   const outages: (() => Undo | Promise<Undo>)[] = [
     () => holdDown(machines, (machine) => machine.kill()),
