@@ -89,6 +89,7 @@ export const releaseTests = {
     'apps/local-cluster/test/upgrade-from-0.12.test.ts',
     'apps/local-cluster/test/upgrade-from-0.13.test.ts',
     'apps/local-cluster/test/upgrade-large-values.test.ts',
+    'apps/local-cluster/test/upgrade-purging.test.ts',
     'apps/local-cluster/test/upgrade-secured.test.ts',
     'apps/local-cluster/test/upgrade-stored-data.test.ts',
     'apps/local-cluster/test/upgrade-transactions.test.ts',

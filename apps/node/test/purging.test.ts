@@ -1,4 +1,5 @@
 import { afterEach, describe, expect, it } from '@jest/globals';
+import type { StatusResponse } from '@kv/proto';
 
 import type { NodeComposition } from '../src/index.js';
 import { createInMemoryCluster, type InMemoryCluster, until } from './in-memory-cluster.js';
@@ -117,5 +118,72 @@ describe('deleted and expired records', () => {
       found: false,
     });
     await holdOnly(1, ['a', 'b', 'c']);
+  });
+});
+
+describe('rule 35: six nodes without one of their three zones', () => {
+  const memoryBytesMax = 2 ** 21;
+  const lost = ['c', 'f'];
+  const remaining = ['a', 'b', 'd', 'e'];
+  const ids = [...lost, ...remaining].sort();
+  const startNode = (id: string) =>
+    cluster.start(id, { ...quick, memoryBytesMax, zone: 'xyz'[ids.indexOf(id) % 3] });
+  const statuses = (of: string[]) => Promise.all(of.map((id) => cluster.status(id)));
+  const get = (name: string) => cluster.node('a').coordinator.get({ key: Buffer.from(name), consistency });
+  const names = Array.from({ length: 600 }, (_, index) => String(index).padEnd(1_000, '.'));
+  const reasons = async () => (await blockers()).map(({ id, reason }) => `${id} ${reason}`);
+
+  /** Stores the keys everywhere, stops the zone, and deletes them. Their tombstones take over a tenth of the limit. */
+  async function loseZone(): Promise<void> {
+    cluster = createInMemoryCluster(ids.length);
+    await Promise.all(ids.map(async (id) => (await startNode(id)).serving()));
+    await until(async () => {
+      const { members, isChanging } = await cluster.describe('a');
+      return !isChanging && members.every(({ zone }) => zone !== '');
+    });
+    await Promise.all([...names, 'kept'].map((name) => put(name)));
+    await Promise.all(lost.map((id) => cluster.node(id).stop()));
+    await Promise.all(names.map(remove));
+    for (const { purging } of await statuses(remaining))
+      expect(purging!.remainderBytes).toBeGreaterThan(memoryBytesMax / 10);
+  }
+
+  /** Adds values until the fullest node uses this share of its limit. */
+  async function fillTo(share: number): Promise<void> {
+    const isBelow = ({ memoryBytes }: StatusResponse) => memoryBytes <= share * memoryBytesMax;
+    for (let index = 0; (await statuses(remaining)).every(isBelow); index += 1) {
+      const value = Buffer.alloc(8_000);
+      await cluster.node('a').coordinator.put({ ...write(`${share}:${index}`), value, ttlMs: 0 });
+    }
+  }
+
+  it('purge once a node uses four fifths of its memory, and rebuild the zone on its return', async () => {
+    await loseZone();
+    await fillTo(0.78);
+    await sleep(10_000);
+    expect(await reasons()).toEqual(['c away', 'f away']);
+
+    await fillTo(0.8);
+    await until(async () => (await statuses(remaining)).every(({ tombstones }) => tombstones === 0));
+    expect(await reasons()).toEqual(['c left-out', 'f left-out']);
+
+    await Promise.all(remaining.map((id) => cluster.node(id).stop()));
+    await Promise.all(ids.map(async (id) => (await startNode(id)).serving()));
+    await until(() => lost.every((id) => cluster.node(id).suspectPartitions().size === 0));
+    // Every quorum now includes a node that had missed the deletes.
+    await Promise.all(['b', 'e'].map((id) => cluster.node(id).stop()));
+    expect((await Promise.all(names.map(get))).filter(({ found }) => found)).toEqual([]);
+    expect(await get('kept')).toMatchObject({ found: true });
+  });
+
+  it('keep counting the zone if a further node is down, so that its return restores all quorums', async () => {
+    await loseZone();
+    await fillTo(0.8);
+    await cluster.node('e').stop();
+    await sleep(10_000);
+    expect(await reasons()).toEqual(['c away', 'e away', 'f away']);
+
+    await Promise.all(lost.map(async (id) => (await startNode(id)).serving()));
+    expect((await Promise.all(names.map(get))).filter(({ found }) => found)).toEqual([]);
   });
 });

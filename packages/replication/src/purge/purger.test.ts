@@ -1,7 +1,12 @@
 import { expect, it } from '@jest/globals';
 import { createHybridLogicalClock, timestampOf } from '@kv/hlc';
 import { openEngine, systemTimers } from '@kv/storage';
-import { createManualClock, createMemoryFileSystem, createRecordingLogger } from '@kv/testing';
+import {
+  createManualClock,
+  createManualTimers,
+  createMemoryFileSystem,
+  createRecordingLogger,
+} from '@kv/testing';
 
 import { settle } from '../../test/model/batch-world.js';
 import { epochMs } from '../../test/model/core-harness.js';
@@ -42,4 +47,46 @@ it('asks the members that share data with it about a floor that the disk refuses
   expect(await purger.report(request)).toMatchObject(request);
   expect(asked).toEqual([2, 2]);
   await engine.close();
+});
+
+it('begins a round when several members are found away, although the last one still waits for them', async () => {
+  const clock = createManualClock({ nowMs: epochMs });
+  const timers = createManualTimers(clock);
+  const floors: number[] = [];
+  const purging = {
+    ...{ remainderBytes: 1, unsettled: 0, floor: 0, durableFloor: 0 },
+    enter: (floor: number) => {
+      floors.push((purging.floor = purging.durableFloor = floor));
+      return Promise.resolve({});
+    },
+  };
+  const absentSinceMs = clock.monotonicMs();
+  const purger = new Purger(
+    {
+      ...{ peers: [2, 3, 4], intervalMs: 8_000, delayMs: 1_000, awayAfterMs: 3_000, remainderBytesMax: 0 },
+      withoutSeveral: { usedBytesMax: 0, canSpare: () => true },
+    },
+    {
+      engine: { partitions: 1, purging, stats: () => ({ keys: 0, tombstones: 1, memoryUsedBytes: 1 }) },
+      clock,
+      timers,
+      random: { float: () => 0.5 },
+      hlc: createHybridLogicalClock({}, { clock }),
+      clockFence: { verdict: () => 'ok', agreedMs: () => Infinity },
+      replicationFactor: 3,
+      placement: { self: 1, owners: () => [1, 2, 3] },
+      membership: {
+        isAdmitted: () => true,
+        areRulesShared: () => true,
+        isLeftOut: () => false,
+        incarnations: () => [],
+      },
+      peerStates: { of: (member: number) => (member > 2 ? { absentSinceMs } : {}) },
+      askForReport: () => new Promise(() => undefined),
+    } as unknown as PurgerPorts,
+  );
+  purger.start();
+  await timers.advanceAsync(7_000);
+  purger.stop();
+  expect(floors).toEqual([timestampOf(epochMs + 1_000), timestampOf(epochMs + 3_000)]);
 });
