@@ -48,11 +48,17 @@ export function Summary({ overview: { nodes, partitions }, ring, samples }: Clus
 
 function PurgingTile({ nodes }: Pick<Overview, 'nodes'>) {
   const all = nodes.flatMap(({ status }) => status?.purging ?? []);
-  const [longest] = all.flatMap(({ blockers }) => blockers).sort((a, b) => b.durationMs - a.durationMs);
+  const absent = all.flatMap(({ blockers }) => blockers).sort((a, b) => b.durationMs - a.durationMs);
+  // A member that holds purging up matters more than those that were left out before it.
+  const awaited = absent.filter(({ reason }) => reason !== 'left-out');
+  const shown = awaited.length > 0 ? awaited : absent;
+  const [longest] = shown;
+  const others = new Set(shown.map(({ id }) => id)).size - 1;
+  const more = others > 0 ? ` and ${others} more` : '';
   const note =
     longest === undefined
       ? `records purged: ${formatCount(sum(all.map(({ purgedRecords }) => purgedRecords)))}`
-      : `${longest.reason === 'left-out' ? 'goes on without' : 'waits for'} ${longest.id} (${longest.reason}, ${formatDuration(longest.durationMs)})`;
+      : `${longest.reason === 'left-out' ? 'goes on without' : 'waits for'} ${longest.id} (${longest.reason}, ${formatDuration(longest.durationMs)})${more}`;
   const figure = `${formatBytes(sum(all.map(({ remainderBytes }) => remainderBytes)))} to free`;
   return <Tile name="Purging" tone={longest === undefined ? '' : 'warn'} figure={figure} note={note} />;
 }
