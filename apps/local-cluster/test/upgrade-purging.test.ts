@@ -21,7 +21,10 @@ const keys = Array.from({ length: 64 }, (_, index) => `key${index}`);
 async function loseZoneBeside(version: Version) {
   const released = await loadReleased(releases[version]);
   const port = await findFreePorts(6);
-  const peers = [...'abcdef'].map((id, index) => ({ id, address: `127.0.0.1:${port + index}` }));
+  const peers = ['a', 'b', 'c', 'd', 'e', 'f'].map((id, index) => ({
+    id,
+    address: `127.0.0.1:${port + index}`,
+  }));
   const directories = await Promise.all(peers.map(() => stage.directory()));
   const engines: today.OpenedEvent['engine'][] = [];
   const nodes: today.Node[] = [];

@@ -2,7 +2,6 @@ import { describe, expect, it } from '@jest/globals';
 import { createRecordingLogger } from '@kv/testing';
 
 import { Absentees, type AbsenteesPorts } from './absentees.js';
-import type { Attendance } from './attendance.js';
 import type { Report } from './proof.js';
 
 /** Member 1 of six, whose memory is short above 80 bytes. */
@@ -18,7 +17,7 @@ function setUp(away: number[]) {
         leaveOut: (member: number) => Promise.resolve(state.leftOut.push(member)),
       },
     } as unknown as AbsenteesPorts,
-    { isAway: (member: number) => state.away.includes(member) } as Attendance,
+    { isAway: (member: number) => state.away.includes(member) },
   );
   const report = { absent: away, suspects: new Set() } as unknown as Report;
   const endRound = () => absentees.leaveOut(Array.from({ length: 6 - away.length }, () => report));

@@ -30,11 +30,11 @@ export interface AbsenteesPorts extends Pick<Background, 'engine' | 'logger' | '
 export class Absentees {
   readonly #options: AbsenteesOptions;
   readonly #ports: AbsenteesPorts;
-  readonly #attendance: Attendance;
+  readonly #attendance: Pick<Attendance, 'isAway'>;
   /** Names the members that were away when the newest round was entered, and those of them that were left out. */
   #stateInRound = '';
 
-  constructor(options: AbsenteesOptions, ports: AbsenteesPorts, attendance: Attendance) {
+  constructor(options: AbsenteesOptions, ports: AbsenteesPorts, attendance: Pick<Attendance, 'isAway'>) {
     this.#options = options;
     this.#ports = ports;
     this.#attendance = attendance;
