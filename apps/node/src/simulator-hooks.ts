@@ -49,7 +49,7 @@ export interface NodeComposition {
   readonly maxDriftMs?: number | undefined;
   /** Above this size of remainders, purging goes on without an owner that is away. The default is a tenth of the memory limit. */
   readonly remainderBytesMax?: number | undefined;
-  /** Above this much used memory, several members may be left out. The default is four fifths of the limit. */
+  /** Above this much used memory, several members may be left out. The default is 80 % of the limit. */
   readonly usedBytesMax?: number | undefined;
   /** How far repairs may exceed the memory limit. The default is a quarter of the limit, and at least 64 MiB. */
   readonly memoryReserveBytes?: number | undefined;

@@ -133,7 +133,7 @@ describe('rule 35: six nodes without one of their three zones', () => {
   const names = Array.from({ length: 600 }, (_, index) => String(index).padEnd(1_000, '.'));
   const reasons = async () => (await blockers()).map(({ id, reason }) => `${id} ${reason}`);
 
-  /** Stores the keys everywhere, stops the zone, and deletes them. Their tombstones take over a tenth of the limit. */
+  /** Stops the zone, and deletes so many keys that tombstones take a tenth of the limit. */
   async function loseZone(): Promise<void> {
     cluster = createInMemoryCluster(ids.length);
     await Promise.all(ids.map(async (id) => (await startNode(id)).serving()));

@@ -31,7 +31,7 @@ export class Absentees {
   readonly #options: AbsenteesOptions;
   readonly #ports: AbsenteesPorts;
   readonly #attendance: Pick<Attendance, 'isAway'>;
-  /** Names the members that were away when the newest round was entered, and those of them that were left out. */
+  /** Names the members that were away, and those that were left out, when the newest round began. */
   #stateInRound = '';
 
   constructor(options: AbsenteesOptions, ports: AbsenteesPorts, attendance: Pick<Attendance, 'isAway'>) {
@@ -56,7 +56,11 @@ export class Absentees {
     return away.length > 1 && this.#stateOf(away) !== this.#stateInRound && this.#allowsSeveral(away);
   }
 
-  /** Leaves out the members that all others miss, if the conditions hold. @param reports only the valid reports */
+  /**
+   * Leaves out the members that all others miss, if the conditions hold.
+   *
+   * @param reports only the valid reports
+   */
   async leaveOut(reports: readonly Report[]): Promise<void> {
     const absent = missedByAll(reports, this.#options.peers.length + 1);
     // If one of them has come back since the reports were taken, the next round decides anew.

@@ -130,7 +130,7 @@ export const zonePurgingProfiles = {
   },
   'zones-purging-conditions': {
     ...purgingZones,
-    // The last letter is the spare. In the second layout most voters can be lost while each partition keeps a quorum.
+    // The last letter is the spare. The second layout can lose most voters, yet no partition's quorum.
     zones: ['xyzxyzx', 'xyzzzxxyyx'],
     spares: 1,
     operations: 200,

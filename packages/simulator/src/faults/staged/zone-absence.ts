@@ -12,7 +12,7 @@ import { calmDown, splitByZone, strike } from './zone-faults.js';
 const absenceMs = 6_000;
 const settleMsMax = 10_000;
 
-/** A zone misses deletes, and comes back when they are purged. Other faults hit the middle and the end of that. */
+/** A zone misses deletes, and comes back when they are purged. Other faults may strike meanwhile. */
 export async function keepZoneAway(stage: Stage): Promise<Undo> {
   const { zone, others } = await splitByZone(stage);
   const parts = stage.chance(0.3) ? [zone.slice(0, 1), zone.slice(1)] : [zone];
