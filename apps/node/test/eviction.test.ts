@@ -137,6 +137,8 @@ it('lets other keys use the whole limit, and then says that nothing is left to e
   await put(keysOf('cache:', 100));
   await put(keysOf('session:', 300));
   await until(async () => (await cluster.status('a')).eviction?.isExhausted === true);
+  // Right after the last cached key has gone, a refusal may still come from the room that it took.
+  await sleep(3_000);
   await expect(put(keysOf('more:', 100))).rejects.toMatchObject({
     code: 'memory-full',
     reason: 'eviction-exhausted',
@@ -158,6 +160,25 @@ it.each([0, 280])('tells a burst beside %i other keys that eviction is behind', 
   expect(new Set(reasons)).toEqual(new Set(['eviction-behind']));
   await sleep(10_000);
   await putCached('cache:later');
+});
+
+it('finds a few large cached values among many small keys that must stay, and says that it will', async () => {
+  cluster = createInMemoryCluster(1);
+  const options = {
+    memoryBytesMax: 8_000_000,
+    evictPrefixes: ['cache:', 'cache:image:'],
+    quotas: { 'user:': 1e9 },
+  };
+  await (await cluster.start('a', options)).serving();
+  const putOf = (key: string, bytes: number) =>
+    cluster.node('a').coordinator.put({ ...request(key), value: Buffer.alloc(bytes), wantPrevious: false });
+  for (let batch = 0; (await cluster.status('a')).memoryBytes < 6_600_000; batch += 1)
+    await Promise.all(keysOf(`user:${batch}:`, 1_000).map((key) => putOf(key, 1)));
+  await until(async () => (await cluster.status('a')).eviction?.isExhausted === true);
+  const outcomes = await Promise.allSettled(keysOf('cache:image:', 8).map((key) => putOf(key, 400_000)));
+  expect(outcomes.at(-1)).toMatchObject({ reason: { reason: 'eviction-behind' } });
+  await sleep(3_000);
+  expect(await present(keysOf('cache:image:', 8))).toEqual([]);
 });
 
 it('evicts nothing while one owner lacks the flag', async () => {

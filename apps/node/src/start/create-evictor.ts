@@ -5,9 +5,10 @@ import { awaitsRebuild } from '../epochs/damaged-copies.js';
 import type { NodeOptions } from '../options.js';
 import type { Sources } from '../server/parts.js';
 import type { NodeComposition } from '../simulator-hooks.js';
+import { evictableBytesOf } from './counted-prefixes.js';
 
 export function createEvictor(
-  { evictPrefixes: prefixes = [] }: NodeOptions,
+  options: NodeOptions,
   parts: Sources<'peers' | 'health' | 'epochs' | 'coordinator'> & { readonly usage: KeyUsage },
   seams: NodeComposition,
 ): Evictor {
@@ -16,6 +17,7 @@ export function createEvictor(
   const refused = () => parts.epochs.current.refused;
   const evictorPorts: EvictorPorts = {
     engine,
+    evictableBytes: evictableBytesOf(engine, options),
     usage,
     placement,
     coordinator,
@@ -35,7 +37,7 @@ export function createEvictor(
       !awaitsRebuild(parts.epochs.current, engine),
   };
   return new Evictor(
-    { prefixes, memoryBytesMax: engine.stats().memoryBytesMax },
+    { prefixes: options.evictPrefixes ?? [], memoryBytesMax: engine.stats().memoryBytesMax },
     seams.evictorPorts?.(evictorPorts) ?? evictorPorts,
   );
 }

@@ -23,7 +23,8 @@ import {
   evictionIntervalMs,
   evictionRecordsMax,
   evictionRestMs,
-  pinnedShareFull,
+  freeableKeptMs,
+  freeableShareMin,
   usageTimeoutMs,
 } from '../limits.js';
 import type { Clock, Placement, Random, Timers } from '../ports.js';
@@ -43,7 +44,9 @@ export interface EvictorOptions {
 }
 
 export interface EvictorPorts {
-  readonly engine: Pick<StorageEngine, 'partitions' | 'readHashes' | 'keptBytes'>;
+  readonly engine: Pick<StorageEngine, 'partitions' | 'readHashes' | 'keptBytes' | 'purging'>;
+  /** Returns the memory of the keys under this member's prefixes that have a value. */
+  readonly evictableBytes: () => number;
   readonly usage: KeyUsage;
   readonly placement: () => Placement;
   /** Returns the partitions that this member refuses in the view of `placement`, where no delete succeeds. */
@@ -89,8 +92,8 @@ export class Evictor {
   readonly #keptBytesAt = new WeakMap<EvictionReport, number>();
   /** The peers that have left their last question about usage unanswered. */
   readonly #silent = new Set<number>();
-  /** The refused puts of one turn share a sample, because it takes some milliseconds. */
-  #pinnedShareInTurn: number | undefined;
+  /** When this member last held keys to evict, or remainders to purge, by the monotonic clock. */
+  #freeableAtMs = -Infinity;
   #cancelTimer: () => void = () => undefined;
   #isStopped = false;
 
@@ -143,11 +146,22 @@ export class Evictor {
     const reason = 'eviction-exhausted';
     if (this.doPrefixesDiffer)
       return { reason, remark: 'nothing is left to evict, and the owners differ in --evict-prefix' };
-    // Eviction that cannot reach its threshold still frees the cached keys that have come since its last lap.
-    if (this.isExhausted && (this.#pinnedShareInTurn ??= this.pinnedShare([])) >= pinnedShareFull)
+    // Eviction that is exhausted, and so cannot reach its threshold, still frees the cached keys that arrive.
+    this.#noteFreeable();
+    if (this.#ports.clock.monotonicMs() - this.#freeableAtMs > freeableKeptMs)
       return { reason, remark: 'nothing is left to evict' };
     const remark = 'eviction or the purging of evicted keys has not kept up (see kv doctor)';
     return { reason: 'eviction-behind', remark };
+  }
+
+  #noteFreeable(): void {
+    const { engine, evictableBytes, clock } = this.#ports;
+    if (this.#isWorthFreeing(evictableBytes() + engine.purging.remainderBytes))
+      this.#freeableAtMs = clock.monotonicMs();
+  }
+
+  #isWorthFreeing(bytes: number): boolean {
+    return bytes >= freeableShareMin * this.#ports.engine.keptBytes;
   }
 
   #turnAfter(delayMs: number): void {
@@ -165,7 +179,7 @@ export class Evictor {
 
   /** @returns the pause before the next turn */
   async #turn(): Promise<number> {
-    this.#pinnedShareInTurn = undefined;
+    this.#noteFreeable();
     const moves = this.#moveHands();
     const askedAtMs = this.#ports.clock.monotonicMs();
     const victims = await this.#victimsOf(moves.filter((moved) => moved.hasSeenEvictable));
@@ -178,7 +192,9 @@ export class Evictor {
     );
     const evicted = outcomes.filter(({ status }) => status === 'fulfilled').length;
     this.evictedKeys += evicted;
-    if (this.isExhausted && !moves.some((moved) => moved.hasSeenEvictable)) return evictionIdleMs;
+    // A few large values may hide among many other keys, so the search goes on while the memory shows them.
+    const hasMore = !this.doPrefixesDiffer && this.#isWorthFreeing(this.#ports.evictableBytes());
+    if (this.isExhausted && !hasMore && !moves.some((moved) => moved.hasSeenEvictable)) return evictionIdleMs;
     const isBehind = evicted === victims.length && moves.some((moved) => moved.hasStoppedEarly);
     // The wait for the peers counts as part of the pause, so that asking does not slow the hands.
     return Math.max(1, (isBehind ? evictionRestMs : evictionIntervalMs) - waitedMs);
