@@ -188,11 +188,16 @@ describe('kv doctor', () => {
   it('says how large the prefixes beside the largest can be if memory is short', async () => {
     const store = clusterWith({ memoryBytes: 85 });
     const total = { name: Buffer.alloc(0), keys: 1, bytes: 80, bytesWithoutExpiry: 0 };
-    const prefixes = [{ ...total, name: Buffer.from('big:'), bytes: 40 }];
+    const inner = ['a', 'b', 'c', 'd', 'e'].map((name) => ({
+      ...total,
+      name: Buffer.from(`big:${name}:`),
+      bytes: 8,
+    }));
+    const prefixes = [{ ...total, name: Buffer.from('big:'), bytes: 40 }, ...inner];
     const bounds = { unlistedBytesMax: 50, firstLevelUnlistedBytesMax: 2 };
     store.usage = { total, prefixes, ...bounds, keys: [], quotas: [], missingMembers: [] };
     const { stdout } = await runCli(store, ['doctor', '--endpoints', 'a:1']);
-    expect(stdout).toContain('(40 B, 50 %); each other prefix of the first level takes at most about 2 B');
+    expect(stdout).toContain('(8 B, 10 %); each other prefix of the first level takes at most about 2 B');
   });
 
   it('says why a member does not answer', async () => {

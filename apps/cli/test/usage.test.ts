@@ -41,14 +41,19 @@ it('kv usage prints keys as text, and says that it is a sample and who is missin
   ]);
 });
 
+const ofFirstLevel = 'Each other prefix of the first level takes at most about 10 B.';
+const ofAnyLevel = 'Each other prefix, even within a listed one, takes at most about 20 B.';
+
 it.each([
-  [1_024, 'Each other prefix of the first level takes at most about 1.0 KiB.'],
-  [undefined, 'Each other prefix, even within a listed one, takes at most about 2.0 KiB.'],
+  ['those within are bounded below the listed prefix', 10, 20, `${ofFirstLevel}\n${ofAnyLevel}`],
+  ['one within may be as large as the listed prefix', 10, 1e9, ofFirstLevel],
+  ['none within is larger', 10, 10, ofFirstLevel],
+  ['the node is older', undefined, 20, ofAnyLevel],
 ])(
-  'kv usage says how large the other prefixes can be, with %s bytes at the first level',
-  async (bytes, text) => {
+  'kv usage bounds the other prefixes if %s',
+  async (_, firstLevelUnlistedBytesMax, unlistedBytesMax, text) => {
     const store = storeWithUsage();
-    store.usage = { ...store.usage!, unlistedBytesMax: 2_048, firstLevelUnlistedBytesMax: bytes };
+    store.usage = { ...store.usage!, unlistedBytesMax, firstLevelUnlistedBytesMax };
     expect((await runCli(store, ['usage'])).stdout).toContain(`50 %\n\n${text}\n\nKEY`);
   },
 );

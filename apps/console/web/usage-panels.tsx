@@ -23,7 +23,7 @@ export function UsagePanel() {
               percentOf(row.bytesWithoutExpiry, row.bytes),
             ])}
           />
-          <Unlisted {...bounds} />
+          <Unlisted prefixes={prefixes} {...bounds} />
           <Figures
             titles={['Key', 'Memory']}
             rows={keys.map((row) => [nameOf(row), formatBytes(row.bytes)])}
@@ -176,16 +176,23 @@ const rateOf = (perSecond: number): string => formatCount(Math.round(perSecond))
 const percentOf = (part: number, whole: number): string =>
   `${Math.round((100 * part) / Math.max(1, whole))} %`;
 
+/** The bound of all levels is left out if the first level's says as much, or if it exceeds every listed prefix. */
 function Unlisted({
+  prefixes,
   firstLevelUnlistedBytesMax: firstLevel,
-  unlistedBytesMax,
-}: Pick<UsageView, 'firstLevelUnlistedBytesMax' | 'unlistedBytesMax'>) {
-  const bytesMax = firstLevel ?? unlistedBytesMax;
-  if (bytesMax === undefined) return null;
-  const which = firstLevel === undefined ? ', even within a listed one,' : ' of the first level';
-  return (
+  unlistedBytesMax: anyLevel,
+}: Pick<UsageView, 'prefixes' | 'firstLevelUnlistedBytesMax' | 'unlistedBytesMax'>) {
+  const sentence = (which: string, bytesMax: number) => (
     <p class="muted">
       Each other prefix{which} takes at most about {formatBytes(bytesMax)}.
     </p>
+  );
+  const saysMore = (bytesMax: number): boolean =>
+    firstLevel === undefined || (bytesMax > firstLevel && prefixes.some(({ bytes }) => bytes > bytesMax));
+  return (
+    <>
+      {firstLevel !== undefined && sentence(' of the first level', firstLevel)}
+      {anyLevel !== undefined && saysMore(anyLevel) && sentence(', even within a listed one,', anyLevel)}
+    </>
   );
 }

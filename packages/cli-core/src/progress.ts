@@ -55,7 +55,6 @@ export function createProgress(
     format: (_, { maxWidth }) => (barOf(state()) + line()).slice(0, maxWidth - 1),
     // By default the library turns the terminal's wrapping off, which cuts long messages off too.
     linewrap: true,
-    forceRedraw: true,
     clearOnComplete: true,
     hideCursor: true,
     fps: 5,

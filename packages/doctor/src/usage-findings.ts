@@ -1,6 +1,6 @@
 import { isUtf8 } from 'node:buffer';
 
-import type { UsageResponse } from '@kv/proto';
+import type { MemoryUse, UsageResponse } from '@kv/proto';
 
 import { type Finding, warning } from './finding.js';
 import { formatBytes, formatShare } from './format.js';
@@ -31,10 +31,17 @@ export function* largestPrefixFindings({
     );
   let text = `the largest prefixes that you may read are ${named.join(', ')}`;
   if (firstLevelUnlistedBytesMax !== undefined) {
-    const bytesMax = Math.max(firstLevelUnlistedBytesMax, ranked[namedPrefixesMax]?.bytes ?? 0);
+    const unnamed = ranked
+      .slice(namedPrefixesMax)
+      .find((row) => !prefixes.some((outer) => isWithin(row, outer)));
+    const bytesMax = Math.max(firstLevelUnlistedBytesMax, unnamed?.bytes ?? 0);
     text += `; each other prefix of the first level takes at most about ${formatBytes(bytesMax)}`;
   }
   yield warning(text, 'See kv usage. With --quota, one prefix cannot take the memory of the others.');
+}
+
+function isWithin({ name }: MemoryUse, outer: MemoryUse): boolean {
+  return name.length > outer.name.length && outer.name.every((byte, index) => name[index] === byte);
 }
 
 function formatPrefix(prefix: Uint8Array): string {

@@ -63,11 +63,17 @@ function prefixOf({ prefix = '', base64 = false }: PrefixOptions): Uint8Array {
   return bytesOfArgument(prefix, { name: '--prefix', base64 });
 }
 
-function sentenceOfUnlisted({ firstLevelUnlistedBytesMax, unlistedBytesMax }: ClusterUsage): string {
-  if (firstLevelUnlistedBytesMax !== undefined)
-    return `Each other prefix of the first level takes at most about ${formatBytes(firstLevelUnlistedBytesMax)}.`;
-  if (unlistedBytesMax === undefined) return '';
-  return `Each other prefix, even within a listed one, takes at most about ${formatBytes(unlistedBytesMax)}.`;
+/** The bound of all levels is left out if the first level's says as much, or if it exceeds every listed prefix. */
+function sentencesOfUnlisted(usage: ClusterUsage): string {
+  const { prefixes, firstLevelUnlistedBytesMax: firstLevel, unlistedBytesMax: anyLevel } = usage;
+  const lines: string[] = [];
+  const add = (which: string, bytesMax: number) =>
+    lines.push(`Each other prefix${which} takes at most about ${formatBytes(bytesMax)}.`);
+  if (firstLevel !== undefined) add(' of the first level', firstLevel);
+  const saysMore = (bytesMax: number): boolean =>
+    firstLevel === undefined || (bytesMax > firstLevel && prefixes.some(({ bytes }) => bytes > bytesMax));
+  if (anyLevel !== undefined && saysMore(anyLevel)) add(', even within a listed one,', anyLevel);
+  return lines.join('\n');
 }
 
 function formatUsage(usage: ClusterUsage): string {
@@ -83,7 +89,7 @@ function formatUsage(usage: ClusterUsage): string {
         formatShare(row.bytesWithoutExpiry, row.bytes),
       ]),
     ),
-    sentenceOfUnlisted(usage),
+    sentencesOfUnlisted(usage),
     table(
       ['KEY', 'MEMORY', 'EXPIRES'],
       keys.map((row) => [nameOf(row), formatBytes(row.bytes), row.bytesWithoutExpiry === 0 ? 'yes' : 'no']),
