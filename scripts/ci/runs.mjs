@@ -94,7 +94,8 @@ async function lintAndProofs(run) {
   const profiles = npm('sim', '--full', ...ifLight(run, '--light'));
   await steps.command('simulator: every profile and past failure', profiles, { env: fast });
   // The scenes with crowds take ten times as long as the others, so all but one belong to the release run.
-  const scenes = npm('sim', '--scenes', '--only', '^(?!crowd-)|^crowd-busy-pause');
+  // So do those in which a zone stays down.
+  const scenes = npm('sim', '--scenes', '--only', '^(?!crowd-|zone-stays-down)|^crowd-busy-pause');
   await steps.command('simulator: the scenes', scenes, { env: fast });
 }
 
@@ -119,6 +120,8 @@ async function proofsOfRelease(run, checks) {
   await proof('crash', npm('crash', ...ifLight(run, '--states=100000')));
   await proof('bugs', npm('sim', '--bugs'), { env: fast });
   await proof('crowds', npm('sim', '--scenes', '--only', '^crowd-'), { env: fast });
+  // With nine seeds, each fault meets each node.
+  await proof('nine', npm('sim', '--scenes', '--only', '/nine', '--seeds', '9'), { env: fast });
 }
 
 const ifLight = ({ seed }, flag) => (seed === undefined ? [flag] : []);

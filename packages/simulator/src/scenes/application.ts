@@ -51,7 +51,7 @@ async function lockAndRelease(client: KvClient, key: string): Promise<void> {
   await lock.release();
 }
 
-function swap(client: KvClient, [left, right]: readonly [string, string]): Promise<unknown> {
+export function swap(client: KvClient, [left, right]: readonly [string, string]): Promise<unknown> {
   return client.transaction(async (transaction) => {
     const values = await Promise.all([transaction.get(left), transaction.get(right)]);
     transaction.put(left, values[1] ?? '0');

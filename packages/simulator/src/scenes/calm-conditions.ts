@@ -13,7 +13,13 @@ const jitterChangesAfterMs = 10;
 
 /** Ordinary days, on which nothing is broken. */
 export const calmConditions: Readonly<Record<string, Condition>> = {
-  healthy: { ...calm, duringMs: 7_000, hasTimeBounds: true, readsNearby: true },
+  healthy: {
+    ...calm,
+    variants: [...everyLayout, 'nine'],
+    duringMs: 7_000,
+    hasTimeBounds: true,
+    readsNearby: true,
+  },
   'calm-blocked-80ms': { ...calm, begin: (parts) => blockEventLoop(parts, 80) },
   'calm-blocked-160ms': { ...calm, duringMs: 7_000, begin: (parts) => blockEventLoop(parts, 160) },
   'calm-import': { ...busy, begin: startImport },

@@ -4,10 +4,10 @@ import type { Machine } from '../machines/machine.js';
 import type { Load } from './load.js';
 import type { ClusterSettings, SceneCluster, Zone } from './scene-cluster.js';
 
-export type LayoutName = 'lan' | 'zones' | 'regions' | 'six';
+export type LayoutName = 'lan' | 'zones' | 'regions' | 'six' | 'nine';
 
-/** A layout, with the zone of the affected node if there is one. */
-export type Variant = LayoutName | `${LayoutName}/${Zone}`;
+/** A layout, with the zone of the affected node if there is one. With `any`, seed N affects node N. */
+export type Variant = LayoutName | `${LayoutName}/${Zone | 'any'}`;
 
 export const everyLayout: readonly LayoutName[] = ['lan', 'zones', 'regions', 'six'];
 
@@ -32,6 +32,8 @@ export interface Condition extends ClusterSettings {
   readonly hasLargeValues?: boolean;
   /** Whether the guaranteed times beside one sick node apply, within one region. */
   readonly hasTimeBounds?: boolean;
+  /** The guaranteed time of an operation, if it is shorter than beside a frozen node. */
+  readonly waitMsMax?: number;
   /** Whether most reads at `one` must stay in the application's region. */
   readonly readsNearby?: boolean;
   /** Whether the medians of the phase `during` must be those of the phase `before`, which `begin` then has to play. */

@@ -23,13 +23,21 @@ export const faultConditions: Readonly<Record<string, Condition>> = {
 
   killed: {
     ...outage,
-    variants: everyRole,
+    variants: [...everyRole, 'nine/any'],
+    waitMsMax: 500,
     begin: ({ node }) => node.kill(),
+    end: ({ cluster, node }) => cluster.start(node),
+  },
+  gone: {
+    ...outage,
+    variants: ['nine/any'],
+    waitMsMax: 1_000,
+    begin: ({ node }) => node.powerLoss({ keptShare: 0 }),
     end: ({ cluster, node }) => cluster.start(node),
   },
   frozen: {
     ...outage,
-    variants: everyRole,
+    variants: [...everyRole, 'nine/any'],
     begin: ({ node }) => node.pause(onsetMs + outage.duringMs),
     end: () => undefined,
   },
@@ -71,6 +79,12 @@ export const faultConditions: Readonly<Record<string, Condition>> = {
 
   'disk-40ms': slowDisk(40, inZones),
   'disk-300ms': { ...slowDisk(300, [...usual, 'six/near']), hasTimeBounds: true },
+  'hung-disk': {
+    ...outage,
+    variants: ['nine/any'],
+    begin: ({ node }) => node.disk.hang(onsetMs + outage.duringMs),
+    end: () => undefined,
+  },
   'full-disk': { variants: usual, begin: ({ node }) => node.disk.trouble.failing.set('write', 'ENOSPC') },
 };
 

@@ -14,11 +14,14 @@ export type StartGateway = (
 /** Sends a Redis command, and rejects if the reply is an error. */
 export type SendCommand = (...words: string[]) => Promise<void>;
 
+export interface Gateway {
+  readonly send: SendCommand;
+  /** Calls the listener with the text of each message of the channel. */
+  readonly subscribe: (channel: string, listener: (message: string) => void) => Promise<void>;
+}
+
 /** Starts a gateway beside the application. Commands use a pool of connections, so that none waits for another. */
-export async function connectGateway(
-  cluster: SceneCluster,
-  startGateway: StartGateway,
-): Promise<SendCommand> {
+export async function connectGateway(cluster: SceneCluster, startGateway: StartGateway): Promise<Gateway> {
   const { world, machines } = cluster;
   const clock = new SimulatedClock(world, { skewMs: 0, rate: 1 });
   const timers = createSimulatedTimers(world, { process: createSimulatedProcess('gateway'), clock });
@@ -41,20 +44,31 @@ export async function connectGateway(
     },
   );
   const pool: SendCommand[] = [];
-  return async (...words) => {
-    const send = pool.pop() ?? openConnection(accept);
-    await send(...words).finally(() => pool.push(send));
+  return {
+    async send(...words) {
+      const send = pool.pop() ?? openConnection(accept);
+      await send(...words).finally(() => pool.push(send));
+    },
+    subscribe: (channel, listener) => openConnection(accept, listener)('SUBSCRIBE', channel),
   };
 }
 
+/** Matches a message to a subscriber, and captures the text that follows the channel. */
+const pushedMessage = /message\r\n\$\d+\r\n.*\r\n\$\d+\r\n(.*)\r\n/g;
+
 /** The replies are short, so the gateway writes each of them in one piece. */
-function openConnection(accept: (socket: Duplex) => void): SendCommand {
+function openConnection(
+  accept: (socket: Duplex) => void,
+  onMessage?: (message: string) => void,
+): SendCommand {
   let onReply: (reply: string) => void;
   const ignore = (): void => undefined;
   const socket = new Duplex({
     read: ignore,
     write(reply: Buffer, _encoding, done) {
-      onReply(reply.toString());
+      const text = reply.toString();
+      for (const [, message] of text.matchAll(pushedMessage)) onMessage?.(message!);
+      onReply(text);
       done();
     },
   });

@@ -1,5 +1,6 @@
 import { holdLockAndWatch, observeHealth } from '../history/false-alarms.js';
 import { startApplication } from './application.js';
+import { addClusterWideLoad } from './cluster-wide-load.js';
 import { type Condition, onsetMs, type SceneParts } from './condition.js';
 import { connectGateway, type StartGateway } from './gateway.js';
 import { Load } from './load.js';
@@ -22,7 +23,7 @@ export function playScene({ scene, seed }: SceneTask, startGateway: StartGateway
   const { condition, layout, zone } = sceneNamed(scene);
   const cluster = new SceneCluster({ ...condition, layout, seed });
   const { world, machines, network } = cluster;
-  const node = machines[zones.indexOf(zone)]!;
+  const node = machines.at(zone === 'any' ? (seed - 1) % machines.length : zones.indexOf(zone))!;
   const load = new Load(cluster);
   return world.run(async () => {
     node.clock.jump(condition.skewMs ?? 0);
@@ -32,9 +33,11 @@ export function playScene({ scene, seed }: SceneTask, startGateway: StartGateway
 
     const client = cluster.connect('near');
     const impatient = cluster.connect('near', { timeoutMs: layout.shortTimeoutMs });
-    const redis = await connectGateway(cluster, startGateway);
+    const { send: redis } = await connectGateway(cluster, startGateway);
     const heldLock = await client.lock('leader', { ttlMs: 5_000 });
     startApplication(load, { client, impatient, redis });
+    const parts = { cluster, node, load, client };
+    if (layout.hasClusterWideLoad === true) await addClusterWideLoad(parts, startGateway);
     // The seed decides where the condition begins between two probes.
     await world.sleep(warmUpMs + 1_000 * cluster.newRandom().float());
 
@@ -47,7 +50,7 @@ export function playScene({ scene, seed }: SceneTask, startGateway: StartGateway
     }
 
     const bytesBefore = network.uplinks.carriedBytes;
-    await playPhases(condition, { cluster, node, load, client });
+    await playPhases(condition, parts);
     await load.finish();
     end.abort();
     return {

@@ -1,13 +1,16 @@
 /** Two rules judge a scene: its promises hold for every seed, and its figures stay near their baseline. */
+import type { Condition } from './condition.js';
 import type { Row, SceneReport } from './report.js';
 import { layouts, type Scene } from './scenes.js';
 
 /** For each figure, less is better. A share of failures is left out if it is 0. */
 export type Figures = Readonly<Record<string, number>>;
 
-/** GUARANTEES gives these bounds for the time before and after a sick node is noticed. A watch always has the longer one. */
+/** GUARANTEES gives these bounds for the time before and after a sick node is noticed. */
 const unnoticedMsMax = 2_000;
 const noticedMsMax = 100;
+/** These kinds wait for a watch, so they always have the longer bound. */
+const watchedKinds = ['watch', 'message'];
 /** A read that takes longer has left its region. */
 const nearbyMsMax = 5;
 
@@ -36,15 +39,20 @@ export function brokenPromises(scene: Scene, report: SceneReport): string[] {
 }
 
 function breachOf({ condition, layout }: Scene, row: Row): string | undefined {
-  const { kind, phase, firstError, longestMs, medianMs } = row;
+  const { kind, firstError, longestMs, medianMs } = row;
   if (kind.startsWith('short-')) return undefined;
   if (firstError !== undefined) return `${row.failed} of ${row.count} failed, the first with ${firstError}`;
-  const msMax = phase === 'during' && kind !== 'watch' ? noticedMsMax : unnoticedMsMax;
+  const msMax = boundMsOf(condition, row);
   if (condition.hasTimeBounds === true && layout !== layouts.regions && longestMs > msMax)
     return `the longest took ${longestMs} ms, instead of at most ${msMax}`;
   if (condition.readsNearby === true && kind === 'get-one' && medianMs > nearbyMsMax)
     return `the median is ${medianMs} ms, instead of at most ${nearbyMsMax}`;
   return undefined;
+}
+
+function boundMsOf({ waitMsMax = unnoticedMsMax }: Condition, { kind, phase }: Row): number {
+  if (watchedKinds.includes(kind)) return unnoticedMsMax;
+  return phase === 'during' ? noticedMsMax : waitMsMax;
 }
 
 function lastingDelays(rows: readonly Row[]): string[] {

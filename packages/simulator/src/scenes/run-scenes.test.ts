@@ -26,12 +26,16 @@ const getsTaking = (...timesMs: number[]) => timesMs.map((tookMs) => reportOf({ 
 /** Runs the command with one report for each seed. */
 async function run(
   reports: SceneReport[],
-  { store = false, baseline = new Map([[scene, stored]]) }: { store?: boolean; baseline?: Baseline } = {},
+  {
+    name = scene,
+    store = false,
+    baseline = new Map([[name, stored]]),
+  }: { name?: string; store?: boolean; baseline?: Baseline } = {},
 ) {
   let output = '';
   let plays = 0;
   const failed = await runScenes(
-    { scenes: [scene], seeds: [...reports.keys()], store, table: false, workers: 1 },
+    { scenes: [name], seeds: [...reports.keys()], store, table: false, workers: 1 },
     {
       baseline,
       print: (line) => (output += line),
@@ -50,7 +54,11 @@ describe('the promises of a scene', () => {
   it.each<[string, Partial<Sample>]>([
     [scene, { phase: 'onset', error: 'timeout' }],
     ['killed/zones/near', { tookMs: 101 }],
-    ['killed/zones/near', { phase: 'onset', tookMs: 2_001 }],
+    ['frozen/zones/near', { phase: 'onset', tookMs: 2_001 }],
+    ['killed/nine/any', { phase: 'onset', tookMs: 501 }],
+    ['gone/nine/any', { phase: 'onset', tookMs: 1_001 }],
+    ['frozen/nine/any', { kind: 'range', tookMs: 101 }],
+    ['frozen/nine/any', { kind: 'message', tookMs: 2_001 }],
     ['busy-key/regions', { kind: 'get-one', tookMs: 70 }],
     ['tight-timeout/regions', { kind: 'short-tight-put', error: 'timeout' }],
     ['get-after-increment/regions', { kind: 'get-after-increment', tookMs: 143 }],
@@ -60,7 +68,8 @@ describe('the promises of a scene', () => {
 
   it.each<[string, Partial<Sample>]>([
     [scene, { kind: 'short-get', error: 'timeout' }],
-    ['killed/zones/near', { phase: 'onset', tookMs: 2_000 }],
+    ['frozen/zones/near', { phase: 'onset', tookMs: 2_000 }],
+    ['killed/nine/any', { kind: 'message', phase: 'onset', tookMs: 2_000 }],
     ['killed/regions/near', { tookMs: 101 }],
     ['overload/zones', { error: 'overloaded' }],
   ])('are kept in %s by the operation %j', (name, sample) => {
@@ -77,6 +86,12 @@ describe('the check of a scene', () => {
     expect(await run(getsTaking(41, 50, 99))).toMatchObject(
       failure('get ms is 41, 50, 99, and its baseline is 20'),
     );
+  });
+
+  it('plays every seed if the seed chooses the node, and fails on a broken promise', async () => {
+    const name = 'frozen/nine/any';
+    expect(await run(getsTaking(20, 99, 99), { name })).toMatchObject({ failed: [], plays: 3 });
+    expect(await run(getsTaking(20, 20, 101), { name })).toMatchObject({ failed: [name] });
   });
 
   it('fails if a single seed loses the held lock', async () => {

@@ -58,7 +58,7 @@ export async function runScenes(
   return failed.sort();
 }
 
-/** Plays a further seed only while all earlier ones agree on a regression. */
+/** Plays all seeds if they choose the node. Otherwise it stops at the first that shows no regression. */
 async function check(
   name: string,
   seeds: readonly number[],
@@ -73,9 +73,9 @@ async function check(
     if (problems.length > 0) return { seed, problems };
     runs.push(figuresOf(scene, report));
     problems = regressions(runs, ports.baseline.get(name) ?? {});
-    if (problems.length === 0) return undefined;
+    if (problems.length === 0 && scene.zone !== 'any') break;
   }
-  return { seed: seeds[0]!, problems };
+  return problems.length === 0 ? undefined : { seed: seeds[0]!, problems };
 }
 
 /** Plays all seeds. A defect may have ended a run early, so then the scene keeps its old figures. */

@@ -2,7 +2,7 @@ import type { AnyEncoding, KvClient, KvClientOptions } from '@kv/client';
 import { createSeededRandom, type SeededRandom } from '@kv/testing';
 
 import { connectClient, createClientProcess } from '../machines/connect-client.js';
-import { firstPort } from '../machines/machine-flags.js';
+import { firstPort, type MachineFlags } from '../machines/machine-flags.js';
 import { Machine } from '../machines/machine.js';
 import type { Link } from '../network/link.js';
 import { Network, type RoundTripsMs } from '../network/network.js';
@@ -22,10 +22,13 @@ export interface Layout {
   readonly roundTripsMs: RoundTripsMs;
   /** The timeout of the operations whose kind begins with `short-`. */
   readonly shortTimeoutMs: number;
+  /** Whether the application also makes the operations that involve all nodes. */
+  readonly hasClusterWideLoad?: boolean;
 }
 
 export interface ClusterSettings {
   readonly partitions?: number;
+  readonly memory?: Pick<MachineFlags, 'memoryBytesMax' | 'evictPrefixes'>;
   /** Multiplies the CPU costs of the nodes. Without it, their work takes no time. */
   readonly cpuCostFactor?: number;
   /** Moves zones apart that are nearer than this in the layout. */
@@ -37,7 +40,7 @@ interface SceneClusterOptions extends ClusterSettings {
   readonly seed: number;
 }
 
-/** A scene lasts less than a minute, unless it is stuck. */
+/** A scene lasts less than three minutes, unless it is stuck. */
 const timeMsMax = 300_000;
 
 /** The machines of a scene. Unlike those of a plan, they have the intervals of production, and no checker observes them. */
@@ -77,7 +80,7 @@ export class SceneCluster {
   /** A machine whose id is not that of a founder is a spare. */
   createMachine(id: string, zone: Zone): Machine {
     const { world, network, layout } = this;
-    const { partitions = 64, cpuCostFactor } = this.#options;
+    const { partitions = 64, memory = { memoryBytesMax: 2 ** 30 }, cpuCostFactor } = this.#options;
     const founders = Array.from({ length: layout.nodes }, (_, index) => idOf(index));
     const peers = founders.map((founder) => ({ id: founder, address: `${founder}:${firstPort}` }));
     const node = {
@@ -87,7 +90,7 @@ export class SceneCluster {
       host: id,
       port: firstPort,
       dataDirectory: 'data',
-      memoryBytesMax: 2 ** 30,
+      ...memory,
       ...this.#zoneOption(zone),
     };
     network.place(id, zone);
@@ -117,12 +120,17 @@ export class SceneCluster {
   connect<K extends AnyEncoding = 'utf8', V extends AnyEncoding = 'utf8'>(
     zone: Zone | 'office',
     options?: KvClientOptions<K, V>,
-    { isProxied = false } = {},
+    { isProxied = false, machines = this.machines } = {},
   ): KvClient<K, V> {
     const number = this.processesByClient.size;
     const process = createClientProcess(number);
     const machine = { seed: this.#options.seed, number, zone, process, isProxied };
-    const client = connectClient<K, V>(machine, this, { ...this.#zoneOption(zone), ...options });
+    const { world, network } = this;
+    const client = connectClient<K, V>(
+      machine,
+      { world, network, machines },
+      { ...this.#zoneOption(zone), ...options },
+    );
     this.processesByClient.set(client, process);
     return client;
   }

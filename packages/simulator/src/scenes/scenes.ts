@@ -6,12 +6,13 @@ import { loadConditions } from './load-conditions.js';
 import type { Layout, Zone } from './scene-cluster.js';
 import { slowLineConditions } from './slow-line-conditions.js';
 import { workConditions } from './work-conditions.js';
+import { zoneConditions } from './zone-conditions.js';
 
 /** One layout under one condition. Its name is `condition/layout`, or `condition/layout/zone` if it affects a node in that zone. */
 export interface Scene {
   readonly condition: Condition;
   readonly layout: Layout;
-  readonly zone: Zone;
+  readonly zone: Zone | 'any';
 }
 
 const oneRegion: Layout = {
@@ -26,6 +27,7 @@ export const layouts: Readonly<Record<LayoutName, Layout>> = {
   lan: { ...oneRegion, knowsZones: false, roundTripsMs: {} },
   zones: oneRegion,
   six: { ...oneRegion, nodes: 6 },
+  nine: { ...oneRegion, nodes: 9, hasClusterWideLoad: true },
   regions: {
     ...oneRegion,
     roundTripsMs: { home: { other: 20, near: 70 }, other: { near: 90 } },
@@ -36,6 +38,7 @@ export const layouts: Readonly<Record<LayoutName, Layout>> = {
 const conditions = {
   ...calmConditions,
   ...faultConditions,
+  ...zoneConditions,
   ...workConditions,
   ...slowLineConditions,
   ...loadConditions,
@@ -48,6 +51,6 @@ export const sceneNames: readonly string[] = Object.entries(conditions).flatMap(
 
 export function sceneNamed(name: string): Scene {
   if (!sceneNames.includes(name)) throw new Error(`there is no scene ${name}`);
-  const [condition, layout, zone = 'near'] = name.split('/') as [string, LayoutName, Zone?];
+  const [condition, layout, zone = 'near'] = name.split('/') as [string, LayoutName, Scene['zone']?];
   return { condition: conditions[condition]!, layout: layouts[layout], zone };
 }
