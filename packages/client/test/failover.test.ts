@@ -39,6 +39,20 @@ describe('failover', () => {
     await client.close();
   });
 
+  it.each([
+    [1, 1],
+    [2, 2],
+  ])('takes an update that meets a silent owner %i times to %i nodes', async (times, nodes) => {
+    const cluster = createFakeCluster();
+    const client = clientOf(cluster);
+    const facts = { outcome: 'not-applied', reason: 'owner-silent' } as const;
+    const fail = new KvError('unavailable', 'the owner of the key did not answer', facts);
+    cluster.faults.increment.push(...Array.from({ length: times }, () => ({ fail })));
+    await cluster.settle(client.increment('k'));
+    expect(new Set(sentTo(cluster, 'increment')).size).toBe(nodes);
+    await client.close();
+  });
+
   it('does no I/O before the first operation', async () => {
     const cluster = createFakeCluster();
     const client = clientOf(cluster);

@@ -404,6 +404,7 @@ describe('rule 31: repetition', () => {
     a.link = 'lost';
     await expect(update(c, increment)).rejects.toMatchObject({
       outcome: 'unknown',
+      reason: 'owner-silent',
       message: 'the owner of the key did not answer (lost); whether it takes effect is unknown',
     });
     await cluster.settle();

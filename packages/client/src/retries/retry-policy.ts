@@ -25,6 +25,11 @@ export interface FailedAttempt {
   readonly failuresMax: number;
   /** The attempt has failed only because its node is busy. */
   readonly isBusy: boolean;
+  /**
+   * The node has just found the key's owner silent, and will pass it over. Another node may not know that
+   * yet, and would wait for the owner again. A node that says so twice in a row may be at fault itself.
+   */
+  readonly isOwnersFault: boolean;
   readonly hasWaited: boolean;
   readonly wasFence: boolean;
 }
@@ -36,7 +41,9 @@ export function examineFailure(operation: AttemptState, error: KvError, nowMs: n
   const failure = contact === undefined ? error : failedAt(contact, error);
   // Updates need all nodes upgraded, so no other node would do better.
   const failuresMax = failure.code === 'unimplemented' && !isRepeatable ? 1 : attemptsMax(failure);
-  return { contact, kind, error, failure, failuresMax, isBusy, hasWaited, wasFence: doubt !== undefined };
+  const isOwnersFault = error.reason === 'owner-silent' && operation.failure?.reason !== 'owner-silent';
+  const wasFence = doubt !== undefined;
+  return { contact, kind, error, failure, failuresMax, isBusy, isOwnersFault, hasWaited, wasFence };
 }
 
 /**
@@ -56,13 +63,13 @@ export function mostInformative(
 /** Checks or blames the node of a failed attempt, and marks the ring as outdated if the failure suggests that. */
 export function judgeNode(operation: AttemptState, attempt: FailedAttempt, nowMs: number): void {
   const { endpoints, router, checks } = operation.ports;
-  const { contact, error, failuresMax, isBusy } = attempt;
+  const { contact, error, failuresMax, isBusy, isOwnersFault } = attempt;
   const { code } = attempt.failure;
   if (contact !== undefined) {
     // A check tells more than such a timeout. It also corrects the estimate of the node's time, by which a bound may have passed.
     if (code === 'timeout' && (isBusy || wasRushed(operation, nowMs)))
       void checks.check(contact, { probe: !isBusy });
-    else if (failuresMax > 1 && !isBusy) endpoints.blame(contact, error);
+    else if (failuresMax > 1 && !isBusy && !isOwnersFault) endpoints.blame(contact, error);
   }
   if (code === 'unavailable' || code === 'wrong-epoch') router.doubt();
 }
