@@ -1,6 +1,6 @@
 /**
- * The rates of the embedded store in this checkout, divided by those in another one that is built. Each turn is a new process, which
- * runs a part of that checkout's `bench --storage` at durability `os`.
+ * The rates of the embedded store in this checkout, divided by those in another one that is built. Each turn
+ * is a new process, which runs a part of that checkout's `bench --storage` at durability `os`.
  *
  *     node benchmarks/release/storage.bench.mjs OTHER_CHECKOUT [--keys 500000] [--turns 9]
  *

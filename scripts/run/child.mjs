@@ -3,7 +3,10 @@ import { delimiter, join } from 'node:path';
 
 import { root } from './workspace.mjs';
 
-/** The linter and jest make much short-lived garbage, and spend less time collecting it with this option of Node. */
+/**
+ * The linter and jest make much short-lived garbage, and spend less time collecting it with this option of
+ * Node.
+ */
 export const largeYoungHeap = '--max-semi-space-size=64';
 
 /** A test file or a lint is over before inlined code has repaid the CPU time of compiling it. */

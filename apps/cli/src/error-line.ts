@@ -12,7 +12,10 @@ export function errorLineOf(error: unknown, { isJson }: { readonly isJson: boole
   return JSON.stringify({ error: { ...errorObjectOf(error).error, ...(key && bytesField('key', key)) } });
 }
 
-/** Returns the key that has failed in a call on many keys. Other commands have their one key on the command line. */
+/**
+ * Returns the key that has failed in a call on many keys. Other commands have their one key on the command
+ * line.
+ */
 function failedKeyOf(error: unknown): Uint8Array | undefined {
   if (!isKvError(error) || (error.operation !== 'commit' && error.operation !== 'clear')) return undefined;
   return isBytes(error.key) && error.key.length > 0 ? error.key : undefined;

@@ -167,7 +167,10 @@ async function runImport(context: CommandContext<ImportOptions>, path?: string):
 
 type Context = CommandContext<ImportOptions> & { readonly prefix: Uint8Array | undefined };
 
-/** Checks the whole input before the first write. It throws if nothing may be written, and warns if the input will not fit. */
+/**
+ * Checks the whole input before the first write. It throws if nothing may be written, and warns if the input
+ * will not fit.
+ */
 async function checkFirst(source: Source, counts: Counts, context: Context): Promise<CheckCounts> {
   const checked: CheckCounts = { valid: 0, expired: 0, locks: 0, invalid: 0, excluded: 0 };
   const sizes = new SizeSample();

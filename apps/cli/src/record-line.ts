@@ -95,7 +95,8 @@ function parseExpiry(fields: Record<string, unknown>, nowMs: number): number | u
   }
   const lifetime = { ttlMs: ttlMs ?? undefined, expiresAtMs: expiresAtMs ?? undefined };
   const leftMs = checkedLifetimeMs(lifetime as Lifetime, () => nowMs);
-  // A past date stays as it is, so that the record is expired by every later reading of the clock, even one that is set back.
+  // A past date stays as it is, so that the record is expired by every later reading of the clock, even one
+  // that is set back.
   if (leftMs === undefined) return expiresAtMs as number;
   return leftMs === 0 ? undefined : nowMs + leftMs;
 }

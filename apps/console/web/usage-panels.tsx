@@ -176,7 +176,10 @@ const rateOf = (perSecond: number): string => formatCount(Math.round(perSecond))
 const percentOf = (part: number, whole: number): string =>
   `${Math.round((100 * part) / Math.max(1, whole))} %`;
 
-/** The bound of all levels is left out if the first level's says as much, or if it exceeds every listed prefix. */
+/**
+ * The bound of all levels is left out if the first level's says as much, or if it exceeds every listed
+ * prefix.
+ */
 function Unlisted({
   prefixes,
   firstLevelUnlistedBytesMax: firstLevel,

@@ -1,4 +1,7 @@
-/** What the simulator's proxy assumes of `pingStream`, on a real node. The client's time passes only when a test advances it. */
+/**
+ * What the simulator's proxy assumes of `pingStream`, on a real node. The client's time passes only when a
+ * test advances it.
+ */
 import { setTimeout as sleep } from 'node:timers/promises';
 
 import { expect, it } from '@jest/globals';

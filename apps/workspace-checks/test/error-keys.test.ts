@@ -1,4 +1,7 @@
-/** An error about one of many keys names that key. The secured clusters of `apps/local-cluster` test this for permissions. */
+/**
+ * An error about one of many keys names that key. The secured clusters of `apps/local-cluster` test this for
+ * permissions.
+ */
 import { PassThrough, Readable } from 'node:stream';
 import { text as readText } from 'node:stream/consumers';
 

@@ -25,7 +25,10 @@ const examples = [...guide.split(/^## /m), `@kv/storage: ${typedSection}`]
 
 const needOnlyClient = examples.filter(({ source }) => !/ from '(?!node:|@kv\/client')/.test(source));
 
-/** The store's README names the methods and options that only the client has. Examples without them must run on both. */
+/**
+ * The store's README names the methods and options that only the client has. Examples without them must run
+ * on both.
+ */
 const differences = storageSections.find((text) => text.startsWith('Embedded or client?'))!;
 const lackedRow = /^\| methods that the other lacks.*\|(.*)\|$/m.exec(differences)![1]!;
 const lacked = [...lackedRow.matchAll(/`(\w+)`/g)].map((match) => `\\.${match[1]}\\(`);

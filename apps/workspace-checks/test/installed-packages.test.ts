@@ -135,7 +135,10 @@ describe('the tarball beside another AWS SDK, when the registry has later releas
 });
 
 describe('the declarations of the tarball', () => {
-  /** These files give standard types more arguments than TypeScript 5.0 knows, so that version needs `skipLibCheck`. */
+  /**
+   * These files give standard types more arguments than TypeScript 5.0 knows, so that version needs
+   * `skipLibCheck`.
+   */
   const tooNewForVersion5 = [
     'proto/dist/replica-methods.d.ts',
     'storage/dist/embedded/call-options.d.ts',

@@ -1,4 +1,7 @@
-/** Makes the same random calls on a namespace of one cluster or embedded store, and with hand-made prefixes on another. */
+/**
+ * Makes the same random calls on a namespace of one cluster or embedded store, and with hand-made prefixes on
+ * another.
+ */
 import { subscribe, unsubscribe } from 'node:diagnostics_channel';
 
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';

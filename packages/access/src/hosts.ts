@@ -1,6 +1,8 @@
 import { URL } from 'node:url';
 
-/** Returns whether the host means all addresses of the machine: `0.0.0.0`, `::`, or another spelling of them. */
+/**
+ * Returns whether the host means all addresses of the machine: `0.0.0.0`, `::`, or another spelling of them.
+ */
 export function isWildcard(host: string): boolean {
   return wildcards.has(canonical(host));
 }

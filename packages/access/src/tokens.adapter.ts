@@ -31,7 +31,10 @@ export function userOfToken(users: Users, token: string): User | undefined {
   return isSameSecret(hashOf(token, salt), hash) && entry !== undefined ? userOf(entry) : undefined;
 }
 
-/** Returns true if the caller is a user whose token and rights are the same in `users`. That costs less than to hash its token again. */
+/**
+ * Returns true if the caller is a user whose token and rights are the same in `users`. That costs less than
+ * to hash its token again.
+ */
 export function isUnchangedUser(who: Identity | User, users: Users): boolean {
   if (!('hash' in who)) return false;
   const entry = users.get(who.name);
@@ -57,7 +60,10 @@ function lineOf({ name, hash, read, write, admin }: UserEntry): string {
 
 const usersByEntry = new WeakMap<UserEntry, User>();
 
-/** Prepares a user's grants at its first call, because doing that for thousands of users at once would hold up requests. */
+/**
+ * Prepares a user's grants at its first call, because doing that for thousands of users at once would hold up
+ * requests.
+ */
 function userOf(entry: UserEntry): User {
   const user = usersByEntry.get(entry) ?? { kind: 'user', ...entry, grants: new Grants(entry) };
   usersByEntry.set(entry, user);

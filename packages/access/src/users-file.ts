@@ -75,7 +75,8 @@ export function withoutUser(file: UsersFile, name: string): string {
   const text = checkedText(document, file);
   if (Buffer.byteLength(text) <= usersFileBytesMax || hasMovedAnchors || users.items.length === 0)
     return text;
-  // The usual layout can be longer than the file's own. Nodes would then refuse the file, and the user would keep its access.
+  // The usual layout can be longer than the file's own. Nodes would then refuse the file, and the user would
+  // keep its access.
   const shorter = cutOut(entry, file.text);
   parseUsers({ name: file.name, text: shorter });
   return shorter;

@@ -1,6 +1,7 @@
 /**
- * Parses a node's users file each time that it changes. A removed user keeps its access meanwhile, and `parseUsers` takes a second
- * of CPU time for the largest file. So the two common forms have a shortcut. Every other file, and every error, is left to `parseUsers`.
+ * Parses a node's users file each time that it changes. A removed user keeps its access meanwhile, and
+ * `parseUsers` takes a second of CPU time for the largest file. So the two common forms have a shortcut.
+ * Every other file, and every error, is left to `parseUsers`.
  */
 import { digestOf } from './tokens.adapter.js';
 import { parseUsers, type Users, type UsersFile, usersOf } from './users-file.js';
@@ -31,7 +32,8 @@ export class BlockingUsersParser implements UsersParser {
     try {
       return text.trimStart().startsWith('{') ? usersOfJson(text) : this.#usersOfYaml(text);
     } catch {
-      // An entry may need the rest of the file, as an alias does. And an error must name its line in the whole file.
+      // An entry may need the rest of the file, as an alias does. And an error must name its line in the
+      // whole file.
       return undefined;
     }
   }
@@ -66,7 +68,10 @@ export function answerOf(parser: BlockingUsersParser, file: UsersFile): Answer {
 const headPattern =
   /^(?: *(?:#[^\n]*)?\n|---\n)*users:(?: +(?:#[^\n]*)?)?\n(?: *(?:#[^\n]*)?\n)*(?=( +)[\w"'])/;
 
-/** Splits the lines under `users:` before each name. It returns nothing unless all other lines at the margin are comments. */
+/**
+ * Splits the lines under `users:` before each name. It returns nothing unless all other lines at the margin
+ * are comments.
+ */
 function entriesOf(text: string): string[] {
   const [head, indent] = headPattern.exec(text) ?? [];
   if (head === undefined) return [];

@@ -10,7 +10,8 @@ export function parseYaml(text: string, options: Parameters<typeof yaml.parseDoc
     const { line, col } = lineCounter.linePos(offset);
     return ` at line ${line}, column ${col}`;
   };
-  // The library compares each key with all earlier ones, which is slow for thousands. So duplicates are found below.
+  // The library compares each key with all earlier ones, which is slow for thousands. So duplicates are found
+  // below.
   const document = parseDocument(text, { ...options, lineCounter, uniqueKeys: false });
   // Warnings are errors too: `!admin` parses as an unknown tag on an empty string, and that prefix would
   // grant every key.
@@ -37,7 +38,8 @@ export function parseYaml(text: string, options: Parameters<typeof yaml.parseDoc
 }
 
 /**
- * Moves each anchored value out of a node that is about to be deleted, into the place of its first alias elsewhere.
+ * Moves each anchored value out of a node that is about to be deleted, into the place of its first alias
+ * elsewhere.
  *
  * @returns whether a value was moved
  */
@@ -72,7 +74,9 @@ function duplicateKeyOf(node: yaml.Scalar | yaml.YAMLMap | yaml.YAMLSeq): yaml.S
 
 let loaded: typeof yaml | undefined;
 
-/** Loads the parser at its first use: that takes about 50 ms, and most commands and many nodes read no YAML. */
+/**
+ * Loads the parser at its first use: that takes about 50 ms, and most commands and many nodes read no YAML.
+ */
 function library(): typeof yaml {
   loaded ??= createRequire(import.meta.url)('yaml') as typeof yaml;
   return loaded;

@@ -28,8 +28,8 @@ export function namingCall<Result>(call: FailedCall, step: () => Result): Result
 }
 
 /**
- * Gives a KvError the fields `operation`, `key` and `prefix`, unless an inner call has done so. Returns false for any other error, and for the
- * reason of a signal, which must stay as it is because many calls share it.
+ * Gives a KvError the fields `operation`, `key` and `prefix`, unless an inner call has done so. Returns false
+ * for any other error, and for the reason of a signal, which must stay as it is because many calls share it.
  */
 export function nameCall(error: unknown, call: FailedCall): error is KvError {
   if (!isKvError(error) || error === call.options?.signal?.reason || !Object.isExtensible(error))
@@ -42,8 +42,8 @@ export function nameCall(error: unknown, call: FailedCall): error is KvError {
 }
 
 /**
- * Says which of a call's many keys an error is about. `nameCall` keeps both fields, because the key may belong to another namespace than the
- * call. The error must not be shared with other calls.
+ * Says which of a call's many keys an error is about. `nameCall` keeps both fields, because the key may
+ * belong to another namespace than the call. The error must not be shared with other calls.
  */
 export function withKey(error: KvError, { key, prefix }: Pick<FailedCall, 'key' | 'prefix'>): KvError {
   if (key !== undefined) Object.assign(error, { key });

@@ -5,7 +5,10 @@ import { KvError } from '@kv/errors';
 import { nameOfType } from './bytes.js';
 import { namespacePrefixBytesMax } from './limits.js';
 
-/** Checks the names of a namespace, and returns its prefix: that of the outer namespace, and then each name with a colon after it. */
+/**
+ * Checks the names of a namespace, and returns its prefix: that of the outer namespace, and then each name
+ * with a colon after it.
+ */
 export function prefixOfNames(outer: string, names: readonly unknown[]): string {
   const prefix = outer + names.map((name) => `${checkedName(name)}:`).join('');
   const bytes = Buffer.byteLength(prefix);
@@ -35,5 +38,7 @@ function checkedName(name: unknown): string | number {
 }
 
 const example = "as in namespace('tenant', encodeURIComponent(id))";
-/** The check comes first, because `encodeURIComponent` turns every missing id into the one name "undefined". */
+/**
+ * The check comes first, because `encodeURIComponent` turns every missing id into the one name "undefined".
+ */
 const checkAdvice = `check that the id is set, and only then escape it ${example}`;

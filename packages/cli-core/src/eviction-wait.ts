@@ -3,7 +3,9 @@ import { isKvError } from '@kv/errors';
 import { memberStatuses, type StatusPorts } from './member-statuses.js';
 import type { ImportIo } from './ports.js';
 
-/** A round of purging takes some seconds. If no room has come after this long, purging is probably blocked. */
+/**
+ * A round of purging takes some seconds. If no room has come after this long, purging is probably blocked.
+ */
 const evictionWaitMsMax = 30_000;
 
 /** The statuses of the nodes count for this long. */
@@ -54,7 +56,9 @@ export class EvictionWait<Write> {
     this.#resume();
   }
 
-  /** Nodes before 0.15 send no reason. Only the first question is waited for, because a node may be frozen. */
+  /**
+   * Nodes before 0.15 send no reason. Only the first question is waited for, because a node may be frozen.
+   */
   #areOlderNodesEvicting(): Promise<boolean> {
     const nowMs = this.#ports.io.nowMs();
     const statuses = (this.#statuses ??= { askedAtMs: nowMs, areEvicting: this.#askNodes() });

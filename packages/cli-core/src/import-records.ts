@@ -65,7 +65,10 @@ interface WritePorts {
   readonly locks: LockSurvey | undefined;
 }
 
-/** This is a class, because V8 would allocate a literal in the old generation once it has seen many of them in flight. */
+/**
+ * This is a class, because V8 would allocate a literal in the old generation once it has seen many of them in
+ * flight.
+ */
 class Write<Place> implements Flight {
   readonly hash: number;
   readonly bytes: number;

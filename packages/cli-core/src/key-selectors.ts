@@ -1,4 +1,7 @@
-/** The options that select keys. Of two values, commander would keep the last, and a command would do less than it was asked to. */
+/**
+ * The options that select keys. Of two values, commander would keep the last, and a command would do less
+ * than it was asked to.
+ */
 const selectors = ['prefix', 'key', 'match'];
 
 /** The part of commander's `Command` that is needed here. */
@@ -8,7 +11,10 @@ interface Command {
   error(message: string): never;
 }
 
-/** Makes a command and all its subcommands refuse a second, different `--prefix`, `--key` or `--match` while they parse their arguments. */
+/**
+ * Makes a command and all its subcommands refuse a second, different `--prefix`, `--key` or `--match` while
+ * they parse their arguments.
+ */
 export function refuseSecondSelectors(command: Command): void {
   for (const name of selectors) {
     let first: string | undefined;

@@ -18,7 +18,10 @@ const lockOfJob = { locks: { partitions: [partitionOf(job)] } };
 const everyPartitionAt = (...owners: number[]): number[][] =>
   Array.from({ length: partitions }, () => owners);
 
-/** Returns a survey that has asked the members at time 0. The first three own every partition, and the reports may be changed later. */
+/**
+ * Returns a survey that has asked the members at time 0. The first three own every partition, and the reports
+ * may be changed later.
+ */
 async function surveyOf(reports: Report[], more: Partial<ClusterDescription> = {}): Promise<LockSurvey> {
   const members = reports.map((_, number) => ({
     id: `${number}`,

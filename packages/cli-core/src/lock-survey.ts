@@ -17,22 +17,35 @@ interface Report {
   readonly damaged: ReadonlySet<number>;
 }
 
-/** A report counts for this long after it was asked for. So this is the most by which it can be older than a read of the key. */
+/**
+ * A report counts for this long after it was asked for. So this is the most by which it can be older than a
+ * read of the key.
+ */
 const reportAgeMsMax = 250;
 const surveyIntervalMs = 100;
 
-/** A distant member is asked again before it has answered, or its reports would be too old for much of the time. */
+/**
+ * A distant member is asked again before it has answered, or its reports would be too old for much of the
+ * time.
+ */
 const questionsInFlightMax = 3;
 
-/** The members are listed anew after this time, and a list counts for twice as long. A member that fails is not asked again sooner. */
+/**
+ * The members are listed anew after this time, and a list counts for twice as long. A member that fails is
+ * not asked again sooner.
+ */
 const describeIntervalMs = 2_000;
 
-/** The survey begins after this many questions, because reading so few keys takes less time than connecting to all members. */
+/**
+ * The survey begins after this many questions, because reading so few keys takes less time than connecting to
+ * all members.
+ */
 const questionsBeforeSurveyDefault = 4_096;
 
 /**
- * Keeps asking each member which partitions have locks, so that an import need not read the keys of the others. A held lock lies on a majority of
- * its owners, so recent reports of a majority rule it out, as a read would. No member waits for another, since one may be frozen.
+ * Keeps asking each member which partitions have locks, so that an import need not read the keys of the
+ * others. A held lock lies on a majority of its owners, so recent reports of a majority rule it out, as a
+ * read would. No member waits for another, since one may be frozen.
  */
 export class LockSurvey {
   readonly #context: SurveyContext;

@@ -1,10 +1,16 @@
-/** Gathers the records that need nothing but a plain put, because the client stores a group of them for far less CPU time than each alone. */
+/**
+ * Gathers the records that need nothing but a plain put, because the client stores a group of them for far
+ * less CPU time than each alone.
+ */
 import { type ConsistencyLevel, isLockEntry } from '@kv/client';
 
 import type { LockSurvey } from './lock-survey.js';
 import type { ImportIo, RecordLine, StoredRecord } from './ports.js';
 
-/** The client has this function under a symbol, because it is no part of its interface. It returns for each record whether it is stored. */
+/**
+ * The client has this function under a symbol, because it is no part of its interface. It returns for each
+ * record whether it is stored.
+ */
 type PutInGroups = (
   records: readonly StoredRecord[],
   options: { readonly consistency: 'quorum' | 'all'; readonly timeoutMs: number },
@@ -29,8 +35,8 @@ export interface Groups<Write> {
 }
 
 /**
- * A cluster that has lately stored a group within `quickGroupMs` is kept busy by this many writes. More would mostly lengthen its queues, in
- * which other clients wait too. So it gets half of a higher concurrency.
+ * A cluster that has lately stored a group within `quickGroupMs` is kept busy by this many writes. More would
+ * mostly lengthen its queues, in which other clients wait too. So it gets half of a higher concurrency.
  */
 const quickConcurrency = 512;
 const quickGroupMs = 8;
@@ -51,7 +57,8 @@ export function createGroups<Write extends { readonly record: RecordLine; readon
   const none = { join: () => false, concurrency };
   if (putInGroups === undefined || locks === undefined || ifAbsent === true) return none;
   if (consistency !== 'quorum' && consistency !== 'all') return none;
-  // A record that its group has not stored needs time for an attempt of its own, whose error is the one to report.
+  // A record that its group has not stored needs time for an attempt of its own, whose error is the one to
+  // report.
   const options = { consistency, timeoutMs: Math.min(timeoutMs, Math.ceil(deadlineMs / 2)) };
   let gathered: Write[] = [];
   let gatheredAtMs = 0;
@@ -74,7 +81,8 @@ export function createGroups<Write extends { readonly record: RecordLine; readon
   const join = (write: Write): boolean => {
     const { record, bytes } = write;
     if (record.value === undefined || bytes > recordBytesMax || isLockEntry(record)) return false;
-    // An expired record would replace a live value, so the time at which the group began is too old to judge it.
+    // An expired record would replace a live value, so the time at which the group began is too old to judge
+    // it.
     if (record.expiresAtMs !== undefined && record.expiresAtMs <= io.nowMs()) return false;
     if (gathered.length === 0) gatheredAtMs = io.nowMs();
     if (locks.mayBeLock(record.key, gatheredAtMs)) return false;

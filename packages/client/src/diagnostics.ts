@@ -49,7 +49,10 @@ export const channels = {
   retry: channel('kv:client:retry'),
   hedge: channel('kv:client:hedge'),
   connection: channel('kv:client:connection'),
-  /** Carries the error of a forbidden transition, so that the simulator fails its run. It is not part of the public API. */
+  /**
+   * Carries the error of a forbidden transition, so that the simulator fails its run. It is not part of the
+   * public API.
+   */
   defect: channel('kv:client:defect'),
 };
 

@@ -68,7 +68,10 @@ export interface FakeNode {
   uploadMs: number;
   /** How far its clock is off, in milliseconds. */
   skewMs: number;
-  /** Overrides the node's answer to a replica read. By default it answers from the shared map, under its own member number. */
+  /**
+   * Overrides the node's answer to a replica read. By default it answers from the shared map, under its own
+   * member number.
+   */
   shows: (request: ReplicaReadRequest) => Partial<ReplicaReadResponse>;
   /** Overrides the node's answer to a replica write. */
   stores: (request: ReplicaWriteRequest) => Partial<ReplicaWriteResponse>;

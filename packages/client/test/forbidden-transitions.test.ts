@@ -16,7 +16,10 @@ beforeEach(() => {
 });
 afterEach(() => void unsubscribe('kv:client:defect', onDefect));
 
-/** An operation is its own wire message, so a transport can collect the operations, and a test can call them out of turn. */
+/**
+ * An operation is its own wire message, so a transport can collect the operations, and a test can call them
+ * out of turn.
+ */
 async function connected() {
   const cluster = createFakeCluster();
   const sent: Pick<Operation, 'state' | 'released' | 'answered'>[] = [];

@@ -1,4 +1,6 @@
-/** The groups of puts that an import sends. The simulator's profile `imports` tries them on whole clusters. */
+/**
+ * The groups of puts that an import sends. The simulator's profile `imports` tries them on whole clusters.
+ */
 import { describe, expect, it } from '@jest/globals';
 import { KvError } from '@kv/errors';
 import type { PutRequest } from '@kv/proto';

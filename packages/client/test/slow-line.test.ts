@@ -8,7 +8,10 @@ import { members, routed } from './routed-client.js';
 const mebibyte = 2 ** 20;
 const tooLate = new KvError('timeout', 'too late', { outcome: 'not-applied' });
 
-/** The first node that is asked sends a message over `tookMs`, in parts that are 10 ms apart, and falls silent after `silentAfterMs`. */
+/**
+ * The first node that is asked sends a message over `tookMs`, in parts that are 10 ms apart, and falls silent
+ * after `silentAfterMs`.
+ */
 async function download(
   {
     valueBytes = mebibyte,

@@ -38,8 +38,9 @@ export class KvError extends Error {
   /** The key that has failed, as the caller gave it. Let your logger redact this field if keys are secret. */
   declare readonly key?: unknown;
   /**
-   * The prefix of the namespace that `key` belongs to, or on which the call was made. A prefix can hold a secret, so loggers do not
-   * see this field unless you pass it to them: it is not enumerable. It is empty without a namespace.
+   * The prefix of the namespace that `key` belongs to, or on which the call was made. A prefix can hold a
+   * secret, so loggers do not see this field unless you pass it to them: it is not enumerable. It is empty
+   * without a namespace.
    */
   declare readonly prefix?: string;
 

@@ -13,7 +13,10 @@ export interface ConnectionTableLimits {
    * most.
    */
   readonly heldBytesMax: number;
-  /** The memory of each admitted client that does not count towards `heldBytesMax`, since `connectionsMax` bounds it. */
+  /**
+   * The memory of each admitted client that does not count towards `heldBytesMax`, since `connectionsMax`
+   * bounds it.
+   */
   readonly allowanceBytes?: number;
 }
 

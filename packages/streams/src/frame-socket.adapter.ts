@@ -29,8 +29,8 @@ export interface FrameSocketHandler {
 }
 
 /**
- * A stream pings its connections `busyPingMs` after it has sent this many messages, since answers on the socket say nothing about
- * gRPC. With fewer messages the pings would be a large share of a node's work.
+ * A stream pings its connections `busyPingMs` after it has sent this many messages, since answers on the
+ * socket say nothing about gRPC. With fewer messages the pings would be a large share of a node's work.
  */
 const busyPingMessages = 16;
 const busyPingMs = 1_000;

@@ -1,9 +1,10 @@
 /**
  * Finds out whether one of a stream's two connections has fallen silent, as when a firewall has forgotten it (protocol rule 76).
  *
- * A detection pings both. One is silent if nothing arrives on it while the other answers several pings in a row. The verdict counts round
- * trips and not only time, so a node or a caller that is busy or frozen keeps its connections. If both are silent, the detection stays
- * open: that is a sick node, which the callers' own time-outs judge.
+ * A detection pings both. One is silent if nothing arrives on it while the other answers several pings in a
+ * row. The verdict counts round trips and not only time, so a node or a caller that is busy or frozen keeps
+ * its connections. If both are silent, the detection stays open: that is a sick node, which the callers' own
+ * time-outs judge.
  */
 import type { Timers } from './ports.js';
 

@@ -63,7 +63,10 @@ function prefixOf({ prefix = '', base64 = false }: PrefixOptions): Uint8Array {
   return bytesOfArgument(prefix, { name: '--prefix', base64 });
 }
 
-/** The bound of all levels is left out if the first level's says as much, or if it exceeds every listed prefix. */
+/**
+ * The bound of all levels is left out if the first level's says as much, or if it exceeds every listed
+ * prefix.
+ */
 function sentencesOfUnlisted(usage: ClusterUsage): string {
   const { prefixes, firstLevelUnlistedBytesMax: firstLevel, unlistedBytesMax: anyLevel } = usage;
   const lines: string[] = [];

@@ -3,7 +3,9 @@ import { type ClusterMember, type MemberChange, parseEndpoints } from '@kv/clien
 
 import { shown } from '../terminal/format.js';
 
-/** Returns the lines that say how to start a member that was just added. The first one ends with the command. */
+/**
+ * Returns the lines that say how to start a member that was just added. The first one ends with the command.
+ */
 export function startAdvice(
   { add, remove = [] }: MemberChange & Required<Pick<MemberChange, 'add'>>,
   members: readonly ClusterMember[],
@@ -17,7 +19,8 @@ export function startAdvice(
   const reachable = running.filter((member) => !unreachable.includes(member));
   const lasting = reachable.filter((member) => staying.includes(member) && member.role === undefined);
   const contact = (lasting[0] ?? reachable[0] ?? running[0])?.address ?? 'HOST:PORT';
-  // A wildcard opens the node on every network of its machine. A name needs it, because Debian resolves a machine's own name to loopback.
+  // A wildcard opens the node on every network of its machine. A name needs it, because Debian resolves a
+  // machine's own name to loopback.
   const isName = !isLoopback(host) && !/^[\d.]+$|:/.test(host);
   const command = `kv-node --id ${add.id} --host ${isName ? '0.0.0.0' : host} --join ${shellWord(contact)}`;
   const lines = [

@@ -38,7 +38,8 @@ export function linesChecked({ valid, expired, locks, invalid, excluded }: Check
 }
 
 /**
- * Reads the whole input, writes nothing, and reports each invalid line. It updates `counts` and `sizes` as it goes.
+ * Reads the whole input, writes nothing, and reports each invalid line. It updates `counts` and `sizes` as it
+ * goes.
  *
  * @throws UnreadableInputError if the input is cut short, is damaged, or is not a list of records
  */

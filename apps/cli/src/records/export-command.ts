@@ -159,7 +159,9 @@ async function exportRecords(
   return { exported, warning: `this export is not of one moment: ${messageOf(source.moment)}` };
 }
 
-/** Estimates the number of keys from the members that answer, each of which counts those of its partitions. */
+/**
+ * Estimates the number of keys from the members that answer, each of which counts those of its partitions.
+ */
 async function keysOfCluster(context: Context): Promise<number | undefined> {
   let keys = 0;
   let copies = 0;

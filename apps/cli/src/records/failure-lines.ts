@@ -6,7 +6,9 @@ import type { OfflineContext } from '../command.js';
 /** More lines of one cause would only push everything else off the screen. */
 const linesPerCauseMax = 100;
 
-/** Words the failures of records. A file or a pipe gets a line for each, because a script may look for them. */
+/**
+ * Words the failures of records. A file or a pipe gets a line for each, because a script may look for them.
+ */
 export class FailureLines {
   readonly #context: Pick<OfflineContext, 'io' | 'err'>;
   readonly #countsByCause = new Map<string, number>();

@@ -17,8 +17,9 @@ const lineFeed = 0x0a;
 const carriageReturn = 0x0d;
 
 /**
- * Splits bytes at line ends, and yields the lines that end in each chunk. Blank lines are counted and left out. The lines are made on demand,
- * which spares the garbage collector, so take all those of a chunk before you ask for the next.
+ * Splits bytes at line ends, and yields the lines that end in each chunk. Blank lines are counted and left
+ * out. The lines are made on demand, which spares the garbage collector, so take all those of a chunk before
+ * you ask for the next.
  */
 export async function* readLines(
   chunks: AsyncIterable<Uint8Array>,

@@ -1,4 +1,7 @@
-/** Tells the operator before the first write that an input will not fit into the nodes. It is an estimate, so the import goes on. */
+/**
+ * Tells the operator before the first write that an input will not fit into the nodes. It is an estimate, so
+ * the import goes on.
+ */
 import { startsWith } from '@kv/access';
 import { type MemberStatus, memberStatuses } from '@kv/cli-core';
 import { hashKey, partitionOfHash } from '@kv/storage';

@@ -16,10 +16,11 @@ const keysMax = 16_384;
 const indexBytesPerKey = 16;
 
 /**
- * Estimates the memory that an input needs on the nodes, without holding all its keys. A sum over the lines would not do, because a later line of
- * a key replaces the earlier ones.
+ * Estimates the memory that an input needs on the nodes, without holding all its keys. A sum over the lines
+ * would not do, because a later line of a key replaces the earlier ones.
  *
- * A key's chance to be in the sample grows with its size, and is certain from a threshold on. Its hash draws the lot, so all lines of a key draw the same.
+ * A key's chance to be in the sample grows with its size, and is certain from a threshold on. Its hash draws
+ * the lot, so all lines of a key draw the same.
  */
 export class SizeSample {
   /** The keys are stored by their hashes. */

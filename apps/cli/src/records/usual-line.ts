@@ -1,6 +1,7 @@
 /**
- * Reads the lines that an export usually writes, up to twice as fast as `JSON.parse`, because it makes no strings. It declines every other
- * line, which `record-line.ts` then judges. So it only has to agree with that file on the lines that it takes.
+ * Reads the lines that an export usually writes, up to twice as fast as `JSON.parse`, because it makes no
+ * strings. It declines every other line, which `record-line.ts` then judges. So it only has to agree with
+ * that file on the lines that it takes.
  */
 import { isUtf8 } from 'node:buffer';
 
@@ -20,7 +21,10 @@ const escapes = new Uint8Array(256);
 for (const letter of '"\\/bfnrt')
   escapes[letter.charCodeAt(0)] = (JSON.parse(`"\\${letter}"`) as string).charCodeAt(0);
 
-/** Keys and values are copied into slabs of this size. As views, a few records could keep much of the input in memory. */
+/**
+ * Keys and values are copied into slabs of this size. As views, a few records could keep much of the input in
+ * memory.
+ */
 const slabBytes = 16 * 1024;
 
 /** `JSON.parse` reads a longer line faster than a loop over its bytes does. */
@@ -32,7 +36,10 @@ export class UsualLineReader {
   /** The offset of the next byte to read. */
   #at = 0;
 
-  /** Returns the record between these offsets, which leave out the line's ending, or `undefined` if the line is not a usual one. */
+  /**
+   * Returns the record between these offsets, which leave out the line's ending, or `undefined` if the line
+   * is not a usual one.
+   */
   read(text: Uint8Array, start = 0, end = text.length): RecordLine | undefined {
     this.#at = start;
     if (end - start > lineBytesMax) return undefined;
@@ -100,7 +107,10 @@ export class UsualLineReader {
   }
 }
 
-/** This is a class, because V8 would allocate a literal in the old generation once it has seen many of them wait for their writes. */
+/**
+ * This is a class, because V8 would allocate a literal in the old generation once it has seen many of them
+ * wait for their writes.
+ */
 export class UsualRecord implements RecordLine {
   constructor(
     readonly key: Uint8Array,

@@ -138,7 +138,10 @@ async function newTexts(
   };
 }
 
-/** OpenSSL refuses a handshake message with more than 100 KiB of certificates, and that message needs a few bytes itself. */
+/**
+ * OpenSSL refuses a handshake message with more than 100 KiB of certificates, and that message needs a few
+ * bytes itself.
+ */
 const chainBytesMax = 100 * 1024 - 16;
 
 function refuseTooLarge(flag: string, chain: readonly CertifiedKey[]): void {

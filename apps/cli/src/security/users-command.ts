@@ -97,7 +97,9 @@ async function remove(context: OfflineContext, path: string, name: string): Prom
   return exitCodes.ok;
 }
 
-/** Describes the size of a users file that is too large for the nodes, and returns undefined for any other. */
+/**
+ * Describes the size of a users file that is too large for the nodes, and returns undefined for any other.
+ */
 function excessOf(text: string): string | undefined {
   const bytes = Buffer.byteLength(text);
   if (bytes <= usersFileBytesMax) return undefined;

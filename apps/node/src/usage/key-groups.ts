@@ -24,8 +24,8 @@ const separators = /[:/]/;
 const sampledMembersMin = 3;
 
 /**
- * The margin of an estimate. With it, 47 sampled keys prove half of their estimate. A sample has room for only 200 groups
- * of half that size, and in 99 of 100 samples none of them is hit so often.
+ * The margin of an estimate. With it, 47 sampled keys prove half of their estimate. A sample has room for
+ * only 200 groups of half that size, and in 99 of 100 samples none of them is hit so often.
  */
 const standardDeviations = 4;
 
@@ -42,9 +42,11 @@ export function groupOf(name: KeyName, members: readonly Estimate[]): KeyGroup {
 }
 
 /**
- * Returns the largest prefixes within a group that end in `:` or `/`. Each is followed by the largest within it.
+ * Returns the largest prefixes within a group that end in `:` or `/`. Each is followed by the largest within
+ * it.
  *
- * @param threshold the sample's threshold, by which the noise is judged. With 0, the estimates are taken as they are.
+ * @param threshold the sample's threshold, by which the noise is judged. With 0, the estimates are taken as
+ * they are.
  */
 export function largestPrefixes(whole: KeyGroup, threshold = 0): KeyGroup[] {
   const within = (outer: KeyGroup, depth: number): KeyGroup[] =>
@@ -80,9 +82,10 @@ export function largestKeys({ members }: KeyGroup): KeyGroup[] {
 }
 
 /**
- * Chooses the groups to list. Among thousands of equal groups, the first ten are merely those that the sample hit most often,
- * and their estimates are several times too large. So a group must surely have half its estimate, or surely be as large as
- * the first group for which the list has no room. If the list has room for all, luck has chosen none, and the second always holds.
+ * Chooses the groups to list. Among thousands of equal groups, the first ten are merely those that the sample
+ * hit most often, and their estimates are several times too large. So a group must surely have half its
+ * estimate, or surely be as large as the first group for which the list has no room. If the list has room for
+ * all, luck has chosen none, and the second always holds.
  */
 function listedOf(ranked: readonly KeyGroup[], threshold: number): KeyGroup[] {
   const runnerUpSize = ranked[listedNamesMax]?.size ?? 0;
@@ -95,8 +98,10 @@ function listedOf(ranked: readonly KeyGroup[], threshold: number): KeyGroup[] {
 }
 
 /**
- * Returns the range in which a group's true size lies. The sampled members themselves are certain, and the rest is inferred.
- * In units of the threshold, that rest varies at most as a Poisson count does, whose square root has a standard deviation of 1/2.
+ * Returns the range in which a group's true size lies. The sampled members themselves are certain, and the
+ * rest is inferred.
+ * In units of the threshold, that rest varies at most as a Poisson count does, whose square root has a
+ * standard deviation of 1/2.
  * The upper end adds one unit, because a count of 0 does not prove that there is nothing.
  */
 function sizeRangeOf({ members, size }: KeyGroup, threshold: number): { min: number; max: number } {

@@ -47,7 +47,9 @@ export class KeySample {
     return this.#threshold === 0 ? undefined : this.#items.size;
   }
 
-  /** The size that a small item of the sample stands for. It is 0 while the sample has all that were offered. */
+  /**
+   * The size that a small item of the sample stands for. It is 0 while the sample has all that were offered.
+   */
   get threshold(): number {
     return this.#threshold;
   }

@@ -51,7 +51,8 @@ export function beyondCommit(cause: KvError, { warn }: Pick<GatewayPorts, 'warn'
 /** Converts a KvError to an error reply. Every code except UNKNOWN promises that the command has changed nothing. */
 export function failureReply(error: KvError, { mayWrite }: { readonly mayWrite: boolean }): ErrorReply {
   // An error without an outcome states none. The reply's first word tells that of the command, which may differ from the operation's.
-  // A commit may join the commands of several connections, so neither its places nor its keys belong in a reply.
+  // A commit may join the commands of several connections, so neither its places nor its keys belong in a
+  // reply.
   const message = asBytes(new KvError(error.code, messageWithoutPlace(error)).message);
   if (mayWrite && error.outcome === 'unknown') {
     return { error: `UNKNOWN the command may or may not take effect: ${message}` };

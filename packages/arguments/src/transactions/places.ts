@@ -1,6 +1,7 @@
 /**
- * Tells which key of a commit has failed. The code that refuses a check or a write gives its error a `place`, such as `writes[3]`. Only that
- * place travels, so a node never tells a key. The sender of the commit looks up the key, in the form that its caller gave.
+ * Tells which key of a commit has failed. The code that refuses a check or a write gives its error a `place`,
+ * such as `writes[3]`. Only that place travels, so a node never tells a key. The sender of the commit looks
+ * up the key, in the form that its caller gave.
  */
 import { factsOf, isKvError, KvError } from '@kv/errors';
 
@@ -19,7 +20,10 @@ export function placeOf(list: List, index: number): string {
   return `${list}[${index}]`;
 }
 
-/** Returns a copy of a KvError with this place, because other operations may share the original. Any other error is returned as it is. */
+/**
+ * Returns a copy of a KvError with this place, because other operations may share the original. Any other
+ * error is returned as it is.
+ */
 export function withPlace(error: unknown, place: string | undefined): unknown {
   if (place === undefined || !isKvError(error)) return error;
   return new KvError(error.code, error.message, { ...factsOf(error), place });
@@ -48,7 +52,10 @@ export function typeErrorAt(place: string, error: unknown): TypeError | undefine
     : undefined;
 }
 
-/** Returns an error that names the key at its place. An error without a place in this commit is returned as it is. */
+/**
+ * Returns an error that names the key at its place. An error without a place in this commit is returned as it
+ * is.
+ */
 export function withKeyAtPlace(
   error: unknown,
   commit: Readonly<Record<List, ReadonlyMap<string, GivenKey>>>,

@@ -1,6 +1,6 @@
 /**
- * Follows the answers that arrive in parts on one node's stream of batches (protocol rule 79). It tells a slow line from a silent node, so that
- * a value is not fetched twice. All times are by the monotonic clock.
+ * Follows the answers that arrive in parts on one node's stream of batches (protocol rule 79). It tells a
+ * slow line from a silent node, so that a value is not fetched twice. All times are by the monotonic clock.
  */
 import type { RoundTrip } from '../health/round-trip.js';
 import { contactTimeoutMs } from '../limits/health.js';
@@ -51,7 +51,8 @@ export class Download {
   /**
    * Returns until when a get should wait for the next part, or 0 if it should ask another node.
    *
-   * @param valueBytes The size of the value, if it is known. A small value is fetched again rather than waited for behind a large one.
+   * @param valueBytes The size of the value, if it is known. A small value is fetched again rather than
+   * waited for behind a large one.
    */
   awaitedUntilMs(valueBytes: number | undefined, endsAtMs: number, nowMs: number): number {
     if (this.#messageBytes > awaitedMessageValues * (valueBytes ?? Infinity)) return 0;

@@ -45,7 +45,10 @@ export interface Windowed extends Placed {
 export class Window {
   readonly #ports: SystemPorts;
   readonly #line = new WaitingLine<Windowed>();
-  /** The overtaken attempts that are still in flight, and how much each has widened the window. They take no room in it. */
+  /**
+   * The overtaken attempts that are still in flight, and how much each has widened the window. They take no
+   * room in it.
+   */
   readonly #overtaken = new Map<Windowed, { readonly cost: number; readonly growth: number }>();
   #size = windowFirst;
   #cost = 0;
@@ -160,7 +163,10 @@ export class Window {
     this.#shrink(operation, Math.min(this.#size, windowFirst), nowMs);
   }
 
-  /** Notes an attempt that has travelled too long for its bound, before it leaves. The window shrinks to what the line carries in `targetMs`. */
+  /**
+   * Notes an attempt that has travelled too long for its bound, before it leaves. The window shrinks to what
+   * the line carries in `targetMs`.
+   */
   narrow({ sentAtMs }: Windowed, targetMs: number, nowMs: number): void {
     this.#heardAtMs = nowMs;
     if (sentAtMs < this.#narrowedAtMs) return;
@@ -177,7 +183,8 @@ export class Window {
       const pauseMs = Math.min(congestedMs, this.#pauseMs + operation.bytes / refusedBytesPerMs);
       this.#opensAtMs = nowMs + pauseMs * (0.5 + this.#ports.random.float() / 2);
     }
-    // An overtaken read that is refused was load after all, so the window takes back its growth. For writes that would slow down a lone client.
+    // An overtaken read that is refused was load after all, so the window takes back its growth. For writes
+    // that would slow down a lone client.
     const overtaken = operation.isWrite === true ? undefined : this.#overtaken.get(operation);
     const { cost, growth } = overtaken ?? { cost: operation.countedCost, growth: 0 };
     // A window whose operations are mostly answered is only a little too large, and the usual cut is enough.

@@ -3,15 +3,22 @@ import type { CallOptions, ClientConnection } from '../transport/transport.js';
 
 type Call<Answer> = (options: CallOptions) => Promise<Answer>;
 
-/** One node answers two calls at about the same time, so a call that is this much later than the other has gone to another node. */
+/**
+ * One node answers two calls at about the same time, so a call that is this much later than the other has
+ * gone to another node.
+ */
 const overtakenMs = 200;
 
-/** If more than this arrives meanwhile, the answer may be a large one on a slow line, which a repeated call would only hold up. */
+/**
+ * If more than this arrives meanwhile, the answer may be a large one on a slow line, which a repeated call
+ * would only hold up.
+ */
 const quietBytesMax = 2_048;
 
 /**
- * Makes two calls at an address that may be a proxy. Once one is answered, the other is repeated until it is answered too. Otherwise most
- * health checks would fail beside one frozen node of three (protocol rule 78). Nothing is repeated while both wait, as they do under load.
+ * Makes two calls at an address that may be a proxy. Once one is answered, the other is repeated until it is
+ * answered too. Otherwise most health checks would fail beside one frozen node of three (protocol rule 78).
+ * Nothing is repeated while both wait, as they do under load.
  */
 export async function askTogether<First, Second>(
   calls: readonly [Call<First>, Call<Second>],

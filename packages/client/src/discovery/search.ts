@@ -67,7 +67,9 @@ export class Search {
     if (preferred.contact === undefined) await this.#askAll(isOver ? members.slice(1) : members, terms);
   }
 
-  /** Resolves once a node can be used, or the wait for the others is not worth it. Their health checks go on. */
+  /**
+   * Resolves once a node can be used, or the wait for the others is not worth it. Their health checks go on.
+   */
   async #askAll(members: readonly Member[], { compares, timeoutMs }: SearchTerms): Promise<void> {
     const healthChecks = members.map((member) => {
       // The node may have passed a health check in the background meanwhile.

@@ -43,7 +43,8 @@ export function checkLateNodes(
 }
 
 /**
- * Takes late operations out of their windows once a check has overtaken them. They wait for another node or for their keys, and are no load.
+ * Takes late operations out of their windows once a check has overtaken them. They wait for another node or
+ * for their keys, and are no load.
  * But a check also overtakes what waits for a slow line.
  */
 export function overtakeAttemptsAt(

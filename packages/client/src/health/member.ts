@@ -112,7 +112,10 @@ export class Member {
     this.failure = undefined;
   }
 
-  /** Prepares for a proxy if no member has this address. A connection takes up to three times as long as a health check. */
+  /**
+   * Prepares for a proxy if no member has this address. A connection takes up to three times as long as a
+   * health check.
+   */
   allowForProxy({ addresses }: Cluster, healthCheckMs: number): void {
     const { endpoint, connection } = this.base;
     const mayBeProxy = !addresses.includes(endpoint);

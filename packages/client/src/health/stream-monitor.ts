@@ -1,6 +1,7 @@
 /**
- * Replaces a stream of batches that has fallen silent behind a proxy (protocol rule 78). Checks cannot show that, because the proxy may hand
- * them to other nodes. So the stream itself is pinged, and while it does not answer, spare streams are tried until one reaches a node.
+ * Replaces a stream of batches that has fallen silent behind a proxy (protocol rule 78). Checks cannot show
+ * that, because the proxy may hand them to other nodes. So the stream itself is pinged, and while it does not
+ * answer, spare streams are tried until one reaches a node.
  */
 import type { SentBatch } from '../batching/request.js';
 import { contactTimeoutMs } from '../limits/health.js';
@@ -9,7 +10,10 @@ import type { TimePorts } from '../ports.js';
 import type { ClientConnection, StreamPing } from '../transport/transport.js';
 import type { RoundTrip } from './round-trip.js';
 
-/** A node that thaws answers both streams at about the same time. The old stream then stays, so that its updates need no fence. */
+/**
+ * A node that thaws answers both streams at about the same time. The old stream then stays, so that its
+ * updates need no fence.
+ */
 const changeOverDelayMs = 50;
 
 /** After this many spare streams, only requests that are still awaited lead to more. */

@@ -6,36 +6,57 @@ import { valueBytesPerWindow } from './retries.js';
 /** Only a value above 1 MiB makes a node's message larger than this. */
 export const ordinaryMessageBytesMax = 3 * 1024 * 1024;
 
-/** A large value may hold up its connection for this long after it was sent or received, which outlasts an operation's default timeout. */
+/**
+ * A large value may hold up its connection for this long after it was sent or received, which outlasts an
+ * operation's default timeout.
+ */
 export const largeTransferMs = timeoutMsDefault + congestedMs;
 
-/** A get waits for an arriving message of up to this many times its own value. Behind a larger one it is fetched again, which adds few bytes. */
+/**
+ * A get waits for an arriving message of up to this many times its own value. Behind a larger one it is
+ * fetched again, which adds few bytes.
+ */
 export const awaitedMessageValues = 16;
 
 /** A node copies a value before it sends the first byte. It gets a millisecond for this many bytes. */
 export const copiedBytesPerMs = 64 * 1024;
 
-/** A value of this size may take longer to copy than the hedge's delay, and longer to send than the bound of a write. */
+/**
+ * A value of this size may take longer to copy than the hedge's delay, and longer to send than the bound of a
+ * write.
+ */
 export const heavyBytesMin = 256 * 1024;
 
 /** Once a message has been arriving from a node for this long, new operations prefer other owners. */
 export const heldUpMs = 5;
 
-/** A slow line may explain a delay once this many bytes are in flight to a node, or a single request has `lateRequestBytesMin`. */
+/**
+ * A slow line may explain a delay once this many bytes are in flight to a node, or a single request has
+ * `lateRequestBytesMin`.
+ */
 export const lineFillingBytesMin = 32 * 1024;
 export const lateRequestBytesMin = 1024;
 
 /** TCP needs about this many round trips to carry the first megabyte of a connection. */
 export const slowStartRoundTrips = 8;
 
-/** A request may be on its way for as long as it would take at 256 kbit/s. Buffers and proxies hide how far an upload has come. */
+/**
+ * A request may be on its way for as long as it would take at 256 kbit/s. Buffers and proxies hide how far an
+ * upload has come.
+ */
 export const slowestLineBytesPerMs = 32;
 
-/** A check that is unanswered for `sideCheckMs` behind a batch of this size is repeated on a connection of its own. */
+/**
+ * A check that is unanswered for `sideCheckMs` behind a batch of this size is repeated on a connection of its
+ * own.
+ */
 export const uploadBytesMin = 16 * 1024;
 export const sideCheckMs = 100;
 
-/** A window that a slow line has narrowed doubles about once in this time while its answers are late, since a slow disk may be the cause. */
+/**
+ * A window that a slow line has narrowed doubles about once in this time while its answers are late, since a
+ * slow disk may be the cause.
+ */
 export const narrowGrowthMs = 8_000;
 
 /** An unused window stays narrow for this long, since the other nodes may have the turn meanwhile. */

@@ -76,7 +76,10 @@ export abstract class BoundedWrite<T, R> extends Operation<T, R> {
     return this.failures === 0 ? 1 : Math.max(1, Math.ceil(this.valueBytes / valueBytesPerWindow));
   }
 
-  /** The time that the nodes get for the timestamps of an attempt. A pause of a node must not pass for the transfer of a small value. */
+  /**
+   * The time that the nodes get for the timestamps of an attempt. A pause of a node must not pass for the
+   * transfer of a small value.
+   */
   get #windowMs(): number {
     const transferMs = Math.min(this.#transferMs, Math.floor(this.bytes / slowestLineBytesPerMs));
     return Math.max(

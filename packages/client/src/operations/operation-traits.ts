@@ -15,17 +15,24 @@ export interface Bounds extends StepBounds {
 }
 
 /**
- * What an operation does while no node can be used. With `patience` it waits until its deadline, even in a known outage. With
- * `any-cluster` it asks an endpoint of any cluster, since tools have to describe what they find.
+ * What an operation does while no node can be used. With `patience` it waits until its deadline, even in a
+ * known outage. With `any-cluster` it asks an endpoint of any cluster, since tools have to describe what they
+ * find.
  */
 export type Needs = 'patience' | 'any-cluster';
 
-/** The properties by which routing, windows and retries tell the kinds of operations apart. The defaults are those of a read. */
+/**
+ * The properties by which routing, windows and retries tell the kinds of operations apart. The defaults are
+ * those of a read.
+ */
 export abstract class OperationTraits extends QueuedRequest {
   // These fields are only declared for the same reason as those of `QueuedRequest`.
   declare readonly key: Buffer;
   declare readonly bounds: Bounds;
-  /** Whether it is part of a call such as `getMany` that has at least the default timeout, so that it may wait for a slow line. */
+  /**
+   * Whether it is part of a call such as `getMany` that has at least the default timeout, so that it may wait
+   * for a slow line.
+   */
   declare isBulk: boolean;
 
   constructor(key: Buffer, valueBytes: number, bounds: Bounds) {
@@ -40,7 +47,10 @@ export abstract class OperationTraits extends QueuedRequest {
   /** The kind of attempt that `RetryEvent` reports. */
   abstract readonly kind: 'read' | 'ticket' | 'write';
 
-  /** The outcome of all attempts so far (protocol rule 12). It is undefined for an operation that writes nothing. */
+  /**
+   * The outcome of all attempts so far (protocol rule 12). It is undefined for an operation that writes
+   * nothing.
+   */
   get outcome(): Outcome | undefined {
     return undefined;
   }
@@ -68,12 +78,18 @@ export abstract class OperationTraits extends QueuedRequest {
     return false;
   }
 
-  /** Any other node would forward an update to the key's home, and also a read of `transaction` or `update` that meets a rival's write. */
+  /**
+   * Any other node would forward an update to the key's home, and also a read of `transaction` or `update`
+   * that meets a rival's write.
+   */
   get goesHome(): boolean {
     return this.isUpdate || this.bounds.stage !== undefined;
   }
 
-  /** Whether it may be sent again, without a fence, after an attempt whose outcome is unknown (protocol rule 31). */
+  /**
+   * Whether it may be sent again, without a fence, after an attempt whose outcome is unknown (protocol rule
+   * 31).
+   */
   get isRepeatable(): boolean {
     return true;
   }
@@ -83,7 +99,10 @@ export abstract class OperationTraits extends QueuedRequest {
     return true;
   }
 
-  /** Says why the outcome of its last attempt is not known, while fences have to find it out (protocol rule 58). */
+  /**
+   * Says why the outcome of its last attempt is not known, while fences have to find it out (protocol rule
+   * 58).
+   */
   get doubt(): string | undefined {
     return undefined;
   }
@@ -118,8 +137,9 @@ export abstract class OperationTraits extends QueuedRequest {
   }
 
   /**
-   * Returns the window for the next attempt, if it needs one. An open outcome must be settled without delay. The first reads of a transaction
-   * wait with the updates, or a burst would spend the cluster's time on reads whose commits can never follow.
+   * Returns the window for the next attempt, if it needs one. An open outcome must be settled without delay.
+   * The first reads of a transaction wait with the updates, or a burst would spend the cluster's time on
+   * reads whose commits can never follow.
    */
   windowAt({ queue }: Contact): Window | undefined {
     if (this.bounds.isUrgent === true || this.outcome === 'unknown') return undefined;

@@ -1,6 +1,7 @@
 /**
- * Small puts of different keys, as one operation. The nodes see ordinary puts. In the client they share their attempts, their room in the
- * window and the bounds of their timestamps (protocol rule 11), which are most of what a put costs there.
+ * Small puts of different keys, as one operation. The nodes see ordinary puts. In the client they share their
+ * attempts, their room in the window and the bounds of their timestamps (protocol rule 11), which are most of
+ * what a put costs there.
  */
 import { untraced } from '@kv/arguments';
 import type { KvError } from '@kv/errors';
@@ -118,7 +119,10 @@ export class PutGroup extends BoundedWrite<undefined, true> {
     this.#countAnswer(nowMs);
   }
 
-  /** One unknown outcome makes that of the attempt unknown. Otherwise this put could overwrite a later write of its key. */
+  /**
+   * One unknown outcome makes that of the attempt unknown. Otherwise this put could overwrite a later write
+   * of its key.
+   */
   requestFailed(error: KvError, nowMs: number): void {
     if (this.#error === undefined || outcomeOf(error) === 'unknown') this.#error = error;
     this.#countAnswer(nowMs);

@@ -1,6 +1,7 @@
 /**
- * The way by which `@kv/cli-core` stores the records of an import. It neither checks nor copies its arguments, and passes quotas where the user
- * may. So it is no method of the client, but a hidden property under a symbol, and may change with any release.
+ * The way by which `@kv/cli-core` stores the records of an import. It neither checks nor copies its
+ * arguments, and passes quotas where the user may. So it is no method of the client, but a hidden property
+ * under a symbol, and may change with any release.
  */
 import { asBuffer } from '../arguments/encoding.js';
 import { groupBytesMax, groupPutsMax } from '../limits/load.js';
@@ -32,7 +33,9 @@ export function offerGroups(client: object, parts: GroupParts): void {
   });
 }
 
-/** Stores small records of different keys, and returns for each whether it was acknowledged. It never rejects. */
+/**
+ * Stores small records of different keys, and returns for each whether it was acknowledged. It never rejects.
+ */
 async function putInGroups(
   records: readonly GroupRecord[],
   { consistency, timeoutMs }: GroupOptions,
@@ -49,7 +52,10 @@ async function putInGroups(
   return puts.map(({ isStored }) => isStored);
 }
 
-/** The keys of a group have the same owners, or its coordinator would have to send one more copy of each record. */
+/**
+ * The keys of a group have the same owners, or its coordinator would have to send one more copy of each
+ * record.
+ */
 function groupsOf(puts: readonly GroupedPut[], router: Pick<Router, 'replicaSetOf'>): GroupedPut[][] {
   const groups: GroupedPut[][] = [];
   const filling = new Map<object | undefined, { readonly puts: GroupedPut[]; bytes: number }>();

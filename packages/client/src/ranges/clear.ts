@@ -31,7 +31,8 @@ export async function clear<K extends AnyEncoding, V extends AnyEncoding>(
  * Deletes the keys in batches as they arrive, so that memory does not grow with their number.
  *
  * @returns how many keys were deleted
- * @throws KvError of the first failed delete, with its key, and with the number of deleted keys in its message
+ * @throws KvError of the first failed delete, with its key, and with the number of deleted keys in its
+ * message
  */
 async function deleteAll<K extends AnyEncoding>(
   keys: AsyncIterable<Buffer>,

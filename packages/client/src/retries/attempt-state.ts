@@ -1,7 +1,9 @@
 /**
- * The states of an operation, and all transitions between them. `operations/base-operation.ts` decides which one is taken.
+ * The states of an operation, and all transitions between them. `operations/base-operation.ts` decides which
+ * one is taken.
  *
- * A get or a put takes `begin`, `assign` and `enterWindow`, and lies in the queue of an owner of its key until `dequeue`. From there:
+ * A get or a put takes `begin`, `assign` and `enterWindow`, and lies in the queue of an owner of its key
+ * until `dequeue`. From there:
  *
  *     under load                    askCoordinator, succeed, finish
  *     under light load              askTwoOwners, succeed, finish
@@ -74,15 +76,18 @@ interface Transition {
   readonly to: State;
 }
 
-/** The check of a quiet node is `skipped` for one attempt. It is `required` once the operation has waited for one, or has skipped one in vain. */
+/**
+ * The check of a quiet node is `skipped` for one attempt. It is `required` once the operation has waited for
+ * one, or has skipped one in vain.
+ */
 type NodeCheck = 'optional' | 'skipped' | 'required';
 
 /** How an attempt ended: answered, failed with this error, or given up. */
 export type AttemptEnd = 'answered' | 'given-up' | KvError;
 
 /**
- * Holds the state of an operation's attempts, which only the transitions write. A transition that returns `false` was not taken, and
- * its caller has to stop. All times are by the monotonic clock.
+ * Holds the state of an operation's attempts, which only the transitions write. A transition that returns
+ * `false` was not taken, and its caller has to stop. All times are by the monotonic clock.
  *
  * @typeParam R What a node answers.
  */
@@ -110,7 +115,8 @@ export abstract class AttemptState<R = unknown> extends OperationTraits implemen
   #hasAskedTwo = false;
   #nodeCheck: NodeCheck = 'optional';
 
-  // The schedule, the window, the router and `BackPressure` keep their records here, which saves an object for each.
+  // The schedule, the window, the router and `BackPressure` keep their records here, which saves an object
+  // for each.
   // The fields are only declared for the same reason as those of `QueuedRequest`.
   declare dueAtMs: number;
   declare before: this | undefined;
@@ -168,7 +174,10 @@ export abstract class AttemptState<R = unknown> extends OperationTraits implemen
     return true;
   }
 
-  /** The attempt takes room in its node's window, unless it has some already. Returns `false` if it has to wait for that. */
+  /**
+   * The attempt takes room in its node's window, unless it has some already. Returns `false` if it has to
+   * wait for that.
+   */
   protected enterWindow(nowMs: number): boolean {
     if (!this.#move(transitions.enterWindow)) return false;
     if (this.#window === undefined) {
@@ -190,14 +199,19 @@ export abstract class AttemptState<R = unknown> extends OperationTraits implemen
     this.ports.backPressure.hold(this);
   }
 
-  /** A bulk operation has waited for a slow line. That moves its deadline, as if its call had begun it later. */
+  /**
+   * A bulk operation has waited for a slow line. That moves its deadline, as if its call had begun it later.
+   */
   protected excuseWait(nowMs: number): void {
     if (!this.#move(transitions.excuseWait)) return;
     this.#endsAtMs += nowMs - this.#sentAtMs;
     this.#sentAtMs = nowMs;
   }
 
-  /** A slow line carries this bulk operation, or has delayed it. Its time begins again, unless several attempts have failed already. */
+  /**
+   * A slow line carries this bulk operation, or has delayed it. Its time begins again, unless several
+   * attempts have failed already.
+   */
   protected excuseTransfer(nowMs: number): void {
     if (this.#move(transitions.excuseTransfer) && this.#failures < fewAttempts)
       this.#endsAtMs = nowMs + this.bounds.timeoutMs;
@@ -210,7 +224,10 @@ export abstract class AttemptState<R = unknown> extends OperationTraits implemen
     return true;
   }
 
-  /** The queue makes its next batch. The way is chosen only now, since it depends on how many operations are sent together. */
+  /**
+   * The queue makes its next batch. The way is chosen only now, since it depends on how many operations are
+   * sent together.
+   */
   protected dequeue(nowMs: number): boolean {
     if (!this.#move(transitions.dequeue)) return false;
     this.#sentAtMs = nowMs;
@@ -229,7 +246,9 @@ export abstract class AttemptState<R = unknown> extends OperationTraits implemen
     return this.#move(transitions.askCoordinator);
   }
 
-  /** The last attempt of an update has an unknown outcome, so fences are sent in its place (protocol rule 58). */
+  /**
+   * The last attempt of an update has an unknown outcome, so fences are sent in its place (protocol rule 58).
+   */
   protected sendFences(): boolean {
     return this.#move(transitions.sendFences);
   }
@@ -242,7 +261,10 @@ export abstract class AttemptState<R = unknown> extends OperationTraits implemen
     return true;
   }
 
-  /** A put has got its ticket, or has learned that the ticket is void. It keeps its node and its room in the window. */
+  /**
+   * A put has got its ticket, or has learned that the ticket is void. It keeps its node and its room in the
+   * window.
+   */
   protected nextRound(nowMs: number): boolean {
     if (!this.#move(transitions.nextRound)) return false;
     this.#pair = undefined;
@@ -280,7 +302,10 @@ export abstract class AttemptState<R = unknown> extends OperationTraits implemen
     return true;
   }
 
-  /** The attempt or the search has failed. `failure` is the most informative error so far, and `avoidsNode` sends the next attempt elsewhere. */
+  /**
+   * The attempt or the search has failed. `failure` is the most informative error so far, and `avoidsNode`
+   * sends the next attempt elsewhere.
+   */
   protected fail(
     error: KvError,
     { failure, avoidsNode }: { readonly failure: KvError | undefined; readonly avoidsNode: boolean },
@@ -292,12 +317,18 @@ export abstract class AttemptState<R = unknown> extends OperationTraits implemen
     return true;
   }
 
-  /** The attempt cannot be sent now. It has too little time left, its bounds leave no room yet, or its node has failed meanwhile. */
+  /**
+   * The attempt cannot be sent now. It has too little time left, its bounds leave no room yet, or its node
+   * has failed meanwhile.
+   */
   protected withdraw(): boolean {
     return this.#endAttempt(transitions.withdraw, 'given-up');
   }
 
-  /** A get that has skipped a check needs a coordinator after all. That node may be frozen, so it is checked this time. */
+  /**
+   * A get that has skipped a check needs a coordinator after all. That node may be frozen, so it is checked
+   * this time.
+   */
   protected reroute(): boolean {
     const wasSent = this.#state === 'at-two-owners';
     if (!this.#endAttempt(transitions.reroute, 'given-up')) return false;
@@ -318,7 +349,10 @@ export abstract class AttemptState<R = unknown> extends OperationTraits implemen
       this.ports.schedule.set(this, Math.min(nowMs + pauseMs, this.#endsAtMs), nowMs);
   }
 
-  /** Under load an attempt with so little time might end `unknown`. The schedule rejects the operation at its next sweep. */
+  /**
+   * Under load an attempt with so little time might end `unknown`. The schedule rejects the operation at its
+   * next sweep.
+   */
   protected shed(nowMs: number): void {
     if (this.#move(transitions.shed)) this.ports.schedule.set(this, Math.min(nowMs, this.#endsAtMs), nowMs);
   }
@@ -333,8 +367,9 @@ export abstract class AttemptState<R = unknown> extends OperationTraits implemen
   }
 
   /**
-   * Returns whether the transition may be taken now, and fails the operation if the table forbids it. It is no defect to find the
-   * operation over, because a codec, an iterator or a subscriber may abort it or close the client in the middle of any step.
+   * Returns whether the transition may be taken now, and fails the operation if the table forbids it. It is
+   * no defect to find the operation over, because a codec, an iterator or a subscriber may abort it or close
+   * the client in the middle of any step.
    */
   protected allows(transition: Transition): boolean {
     const state = this.#state;
@@ -475,12 +510,18 @@ export abstract class AttemptState<R = unknown> extends OperationTraits implemen
     return this.#beganAtMs - (this.bounds.spentMs ?? 0);
   }
 
-  /** An operation that has begun under load stays so, because it has to get through the work that the burst has left behind. */
+  /**
+   * An operation that has begun under load stays so, because it has to get through the work that the burst
+   * has left behind.
+   */
   get isUnderLoad(): boolean {
     return this.#window !== undefined && this.ports.overload.wasSeenLately(this.calledAtMs);
   }
 
-  /** The owners of this key may be farther away than those of the last operations, so the longest round trip counts too. */
+  /**
+   * The owners of this key may be farther away than those of the last operations, so the longest round trip
+   * counts too.
+   */
   hasTimeForTwoAttempts(nowMs: number, latencyMs = this.latency.longMs): boolean {
     const { farthestMs } = this.ports.endpoints.client;
     return this.#endsAtMs - nowMs >= 2 * attemptLatencies * Math.max(latencyMs, farthestMs);

@@ -1,4 +1,7 @@
-/** Decides how much time an attempt gets, so that a silent node leaves some for another. All times are by the monotonic clock. */
+/**
+ * Decides how much time an attempt gets, so that a silent node leaves some for another. All times are by the
+ * monotonic clock.
+ */
 import type { Contact } from '../health/member.js';
 import { attemptLatencies } from '../limits/retries.js';
 import { twoOwnersTimeoutMs } from '../limits/routing.js';
@@ -7,8 +10,9 @@ import type { AttemptState } from './attempt-state.js';
 import { fillsLine } from './fills-line.js';
 
 /**
- * Sets when the attempt expires. It gets half of the remaining time. It gets all that is left in the last quarter, and if a half would
- * be too short. An update gets all the time unless its node turns out to be sick, since giving up on it might end it `unknown`.
+ * Sets when the attempt expires. It gets half of the remaining time. It gets all that is left in the last
+ * quarter, and if a half would be too short. An update gets all the time unless its node turns out to be
+ * sick, since giving up on it might end it `unknown`.
  */
 export function extend(operation: AttemptState, nowMs: number): void {
   const { endsAtMs, isRetried, isRepeatable, bounds, ports } = operation;
@@ -43,7 +47,10 @@ export function twoOwnersLimitMs(
   return attemptLatencies * latency.shortMs > timeoutMs ? undefined : timeoutMs;
 }
 
-/** Returns whether a retry would blame a node that is only busy, or whose answer this process has not read yet. */
+/**
+ * Returns whether a retry would blame a node that is only busy, or whose answer this process has not read
+ * yet.
+ */
 export function isDelayExcused(operation: AttemptState, nowMs: number): boolean {
   const { state, contact, bounds, beganAtMs, isUnderLoad, ports } = operation;
   const { queue, member } = contact!;
@@ -54,7 +61,9 @@ export function isDelayExcused(operation: AttemptState, nowMs: number): boolean 
   return (isInLine && isAnswering) || isUnderLoad || queue.carriesLargeValues(nowMs) || wasDeaf;
 }
 
-/** Returns whether a write may not have reached its node yet, because it and those beside it fill a slow line. */
+/**
+ * Returns whether a write may not have reached its node yet, because it and those beside it fill a slow line.
+ */
 export function mayBeUploading(operation: AttemptState, nowMs: number): boolean {
   const { isWrite, contact, window, bytes, sentAtMs, ports } = operation;
   if (!isWrite || ports.overload.wasRefusedLately(nowMs)) return false;
@@ -62,7 +71,10 @@ export function mayBeUploading(operation: AttemptState, nowMs: number): boolean 
   return nowMs - sentAtMs < (window?.bytes ?? bytes) / slowestLineBytesPerMs;
 }
 
-/** Returns whether this is a bulk operation that waits in its window while a slow line carries those before it. */
+/**
+ * Returns whether this is a bulk operation that waits in its window while a slow line carries those before
+ * it.
+ */
 export function waitsForLine({ isBulk, state, window, contact }: AttemptState, nowMs: number): boolean {
   if (!isBulk || state !== 'waiting') return false;
   return window!.isNarrow || contact!.queue.download.wasLongLately(nowMs);

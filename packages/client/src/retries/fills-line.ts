@@ -10,7 +10,10 @@ interface Attempt extends Pick<OperationTraits, 'bytes' | 'bounds'> {
   readonly sentAtMs: number;
 }
 
-/** Returns whether the bytes in flight may explain the attempt's delay. On a long line a short delay may only be TCP's slow start. */
+/**
+ * Returns whether the bytes in flight may explain the attempt's delay. On a long line a short delay may only
+ * be TCP's slow start.
+ */
 export function fillsLine({ contact, window, bytes, bounds, sentAtMs }: Attempt, nowMs: number): boolean {
   // The reads of `transaction` and `update` already pace their writes (protocol rule 65).
   if (bounds.stage !== undefined) return false;

@@ -81,7 +81,10 @@ export class Overload {
     return isHeldUp || isLineSlow || operation.isUnderLoad || operation.hasLargeValue;
   }
 
-  /** Returns whether a node has answered that the attempt came too late, and neither load nor this process explains that. */
+  /**
+   * Returns whether a node has answered that the attempt came too late, and neither load nor this process
+   * explains that.
+   */
   showsSlowLine(operation: Attempt, error: KvError, nowMs: number): boolean {
     const { state, bytes, sentAtMs } = operation;
     if (state !== 'at-coordinator' || !hasMissedItsBound(error)) return false;
@@ -90,7 +93,10 @@ export class Overload {
     return this.loopDelayMs(operation, nowMs) < (nowMs - operation.calledAtMs) / 2;
   }
 
-  /** Whether a single write takes more than a narrow window allows. All nodes share the line, so bulk calls then send one at a time. */
+  /**
+   * Whether a single write takes more than a narrow window allows. All nodes share the line, so bulk calls
+   * then send one at a time.
+   */
   get isLineFull(): boolean {
     for (const window of this.#narrowed) {
       if (window.isOverfull) return true;

@@ -1,6 +1,6 @@
 /**
- * Decides what follows a failed attempt. A failure that another node or a later moment may mend is retried until the deadline, with
- * growing pauses.
+ * Decides what follows a failed attempt. A failure that another node or a later moment may mend is retried
+ * until the deadline, with growing pauses.
  */
 import { untraced } from '@kv/arguments';
 import { factsOf, KvError } from '@kv/errors';
@@ -47,8 +47,9 @@ export function examineFailure(operation: AttemptState, error: KvError, nowMs: n
 }
 
 /**
- * Returns the error that the caller should get, of the earlier one and that of this attempt. An answer that counts replicas says more than
- * a refused connection. A refusal must not hide an earlier attempt that a replica has stored.
+ * Returns the error that the caller should get, of the earlier one and that of this attempt. An answer that
+ * counts replicas says more than a refused connection. A refusal must not hide an earlier attempt that a
+ * replica has stored.
  */
 export function mostInformative(
   earlier: KvError | undefined,
@@ -60,13 +61,16 @@ export function mostInformative(
   return later.required === undefined || hidesEffect ? earlier : later;
 }
 
-/** Checks or blames the node of a failed attempt, and marks the ring as outdated if the failure suggests that. */
+/**
+ * Checks or blames the node of a failed attempt, and marks the ring as outdated if the failure suggests that.
+ */
 export function judgeNode(operation: AttemptState, attempt: FailedAttempt, nowMs: number): void {
   const { endpoints, router, checks } = operation.ports;
   const { contact, error, failuresMax, isBusy, isOwnersFault } = attempt;
   const { code } = attempt.failure;
   if (contact !== undefined) {
-    // A check tells more than such a timeout. It also corrects the estimate of the node's time, by which a bound may have passed.
+    // A check tells more than such a timeout. It also corrects the estimate of the node's time, by which a
+    // bound may have passed.
     if (code === 'timeout' && (isBusy || wasRushed(operation, nowMs)))
       void checks.check(contact, { probe: !isBusy });
     else if (failuresMax > 1 && !isBusy && !isOwnersFault) endpoints.blame(contact, error);
@@ -74,7 +78,10 @@ export function judgeNode(operation: AttemptState, attempt: FailedAttempt, nowMs
   if (code === 'unavailable' || code === 'wrong-epoch') router.doubt();
 }
 
-/** Returns whether the only attempt has used up a timeout that even a healthy node may miss. The next node would be cold, and miss it too. */
+/**
+ * Returns whether the only attempt has used up a timeout that even a healthy node may miss. The next node
+ * would be cold, and miss it too.
+ */
 function wasRushed(operation: AttemptState, nowMs: number): boolean {
   const { beganAtMs, sentAtMs, bounds, latency } = operation;
   if (bounds.timeoutMs >= contactTimeoutMs || nowMs - sentAtMs <= bounds.timeoutMs / 2) return false;
@@ -87,7 +94,10 @@ export function mayRetry(operation: AttemptState, { failuresMax }: FailedAttempt
   return isRetried && !isInOutage && failures < failuresMax && nowMs < endsAtMs;
 }
 
-/** Returns the pause before the next attempt. It respects the node's `retryAfterMs` unless another node may do better. */
+/**
+ * Returns the pause before the next attempt. It respects the node's `retryAfterMs` unless another node may do
+ * better.
+ */
 export function retryPauseMs({ failures, doubt, ports }: AttemptState, attempt: FailedAttempt): number {
   const { random, router } = ports;
   const { code, retryAfterMs } = attempt.failure;
@@ -116,7 +126,10 @@ export function finalError(operation: AttemptState, wasShed: boolean, nowMs: num
   return untraced(() => new KvError(last.code, text, facts));
 }
 
-/** Only an answer that the attempt came too late proves a slow line. A large request that got no answer at all may have met one too. */
+/**
+ * Only an answer that the attempt came too late proves a slow line. A large request that got no answer at all
+ * may have met one too.
+ */
 function remarkOnLine({ transferMs, bytes }: AttemptState, { code, reason, required }: KvError): string {
   if (transferMs > 0) return `; the line to the nodes is slow: ${bytes} bytes took ${transferMs} ms`;
   const isUnanswered = (code === 'timeout' && required === undefined) || reason === 'node-silent';

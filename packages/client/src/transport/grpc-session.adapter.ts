@@ -42,7 +42,10 @@ export interface SessionExchange extends Exchange {
 export class GrpcSession {
   readonly #stream: CallStream<Batch>;
   #cancelled: number[] = [];
-  /** When a large batch was last sent on the gRPC connection. It stands still until the next answer, so that a dead connection shows. */
+  /**
+   * When a large batch was last sent on the gRPC connection. It stands still until the next answer, so that a
+   * dead connection shows.
+   */
   #uploadAtMs = -Infinity;
   #isAnsweredSinceUpload = true;
 
@@ -58,7 +61,10 @@ export class GrpcSession {
     return batch;
   }
 
-  /** Whether a large batch may fill the gRPC connection. One that takes longer than the widest bound of a write is lost anyway. */
+  /**
+   * Whether a large batch may fill the gRPC connection. One that takes longer than the widest bound of a
+   * write is lost anyway.
+   */
   get isUploading(): boolean {
     return ports.clock.monotonicMs() - this.#uploadAtMs < transferWindowMsMax;
   }

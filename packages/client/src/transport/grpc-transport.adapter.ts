@@ -316,7 +316,10 @@ class GrpcConnection implements ClientConnection {
     return response ?? this.#unary(methods.status, request, options);
   }
 
-  /** On a slow line a check waits behind an upload in the buffers of the operating system. That is no silence of the node. */
+  /**
+   * On a slow line a check waits behind an upload in the buffers of the operating system. That is no silence
+   * of the node.
+   */
   #orFromSide(
     answer: Promise<CheckResponse>,
     request: CheckRequest,

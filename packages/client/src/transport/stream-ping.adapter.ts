@@ -1,4 +1,7 @@
-/** Pings a `Session` stream with an operation that asks for nothing. Nodes of every release refuse it at once, and do not count it. */
+/**
+ * Pings a `Session` stream with an operation that asks for nothing. Nodes of every release refuse it at once,
+ * and do not count it.
+ */
 import { Operation } from '@kv/proto';
 import type { MessageStream } from '@kv/streams';
 
@@ -42,7 +45,8 @@ export class GrpcStreamPing implements StreamPing {
   changeOver(): void {
     this.#ports.adopt(this.#spare!.session);
     this.#spare = undefined;
-    // The session may have opened a further stream on a new connection meanwhile. That one still answers its batches.
+    // The session may have opened a further stream on a new connection meanwhile. That one still answers its
+    // batches.
     this.#session.finish();
     this.#ping.stream?.close(silent);
   }

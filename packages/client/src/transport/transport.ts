@@ -68,9 +68,15 @@ export interface Exchange {
 export interface StreamPing {
   /** Whether anything has arrived on that stream since the ping, or the stream has ended. */
   readonly isAnswered: boolean;
-  /** Opens a spare stream, and closes the previous one. Calls back once a node has answered on it, but not from within this method. */
+  /**
+   * Opens a spare stream, and closes the previous one. Calls back once a node has answered on it, but not
+   * from within this method.
+   */
   openSpare(onAnswer: () => void): void;
-  /** Sends later batches on the spare stream. Closes the pinged stream, whose batches fail with an `unknown` outcome. */
+  /**
+   * Sends later batches on the spare stream. Closes the pinged stream, whose batches fail with an `unknown`
+   * outcome.
+   */
   changeOver(): void;
   /** Withdraws the ping, and closes the spare stream unless it has taken over. */
   close(): void;
@@ -106,13 +112,25 @@ export interface ClientConnection {
   onDisconnect?(listener: () => void): void;
   /** Sets the listener for each part that arrives of an answer with a large value, even if its operation was given up. */
   onLargeAnswer?(listener: () => void): void;
-  /** Sets the listener for each part, the last one included, of a message with results that arrives in several parts. */
+  /**
+   * Sets the listener for each part, the last one included, of a message with results that arrives in several
+   * parts.
+   */
   onAnswerPart?(listener: (messageBytes: number, arrivedBytes: number) => void): void;
-  /** Calls back once the node has read all batches so far, or their stream has ended, but not from within this method. */
+  /**
+   * Calls back once the node has read all batches so far, or their stream has ended, but not from within this
+   * method.
+   */
   pingBehindBatches?(onEnd: (isAnswered: boolean) => void): void;
-  /** The client calls this only at an address that may be a proxy. Without it, the client never replaces a silent stream. */
+  /**
+   * The client calls this only at an address that may be a proxy. Without it, the client never replaces a
+   * silent stream.
+   */
   pingStream?(): StreamPing;
-  /** Gives up each later attempt to connect after this time. Through a proxy, the next attempt may reach another node. */
+  /**
+   * Gives up each later attempt to connect after this time. Through a proxy, the next attempt may reach
+   * another node.
+   */
   limitConnectAttempts?(timeoutMs: number): void;
   /** A count that grows while the node sends or takes anything on the connection that carries `status`. */
   readonly receivedBytes?: number;

@@ -24,7 +24,8 @@ export class FirstLargeValue extends Error {
 
 /**
  * @param index the position of the value among the writes of a commit
- * @throws FirstLargeValue if the value is large, and this member does not know yet that such values are allowed
+ * @throws FirstLargeValue if the value is large, and this member does not know yet that such values are
+ * allowed
  */
 export function checkValueIsAllowed(context: Context, value: Uint8Array | undefined, index?: number): void {
   if (value === undefined || value.length <= valueBytesMaxBeforeUpgrade) return;

@@ -5,7 +5,9 @@ import { changingConnections } from './seams.js';
 
 const ofImports = { rule: '11', checker: 'later-wins', profile: 'imports' } as const;
 
-/** Bugs in the groups of puts that an import sends. With each, a late put overwrites a later line of its key. */
+/**
+ * Bugs in the groups of puts that an import sends. With each, a late put overwrites a later line of its key.
+ */
 export const importBugs: readonly DeliberateBug[] = [
   {
     name: 'group-without-upper-bound',

@@ -302,7 +302,10 @@ export class EvidenceCollector {
   }
 }
 
-/** The history leaves out locks, all that belongs to transactions or imports, and the tombstones that stand for no record. */
+/**
+ * The history leaves out locks, all that belongs to transactions or imports, and the tombstones that stand
+ * for no record.
+ */
 export function isOfHistory({ key, version }: { readonly key: string; readonly version: Version }): boolean {
   return (
     keyUseOf(key) !== 'lock' &&

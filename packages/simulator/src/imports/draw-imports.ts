@@ -8,7 +8,10 @@ export const surveyMs = 60;
 /** Together, the imports of a crowd offer simulated nodes more than they can take. */
 const crowd = { imports: 16, lines: 700, concurrency: 1_024 };
 
-/** Draws a short import for each start and each end of a fault, where puts are likely to be late. If the nodes' work takes time, a crowd of long ones overloads them once. */
+/**
+ * Draws a short import for each start and each end of a fault, where puts are likely to be late. If the
+ * nodes' work takes time, a crowd of long ones overloads them once.
+ */
 export function drawImports(
   random: SeededRandom,
   { cluster, clients, faults, safetyMs }: Pick<Plan, 'cluster' | 'clients' | 'faults' | 'safetyMs'>,

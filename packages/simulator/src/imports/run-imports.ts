@@ -1,4 +1,7 @@
-/** Runs the code of `kv import` under faults, and checks that each key ends with its last line, and that a held lock is spared. */
+/**
+ * Runs the code of `kv import` under faults, and checks that each key ends with its last line, and that a
+ * held lock is spared.
+ */
 import type { RecordLine } from '@kv/cli-core';
 import { isKvError, isLockEntry, type KeyValueEntry, type KvClient } from '@kv/client';
 import { createSeededRandom } from '@kv/testing';
@@ -17,7 +20,10 @@ interface ImportsRun extends ConnectPorts, Pick<SimulatedCluster, 'clients' | 'e
 type BinaryClient = KvClient<'binary', 'binary'>;
 type Entry = KeyValueEntry<Uint8Array, Uint8Array>;
 
-/** Holds for each key the lines that may be its last: the last one that was imported, and later ones that failed. */
+/**
+ * Holds for each key the lines that may be its last: the last one that was imported, and later ones that
+ * failed.
+ */
 type Candidates = Map<string, RecordLine[]>;
 
 const lockKey = `${importedPrefix}lock`;
@@ -31,7 +37,10 @@ const expiryMovedMsMax = 400;
 /** The reader of the input pauses after this many lines. */
 const linesPerRead = 64;
 
-/** Starts the imports of a plan at their times. Call `finish` after the faults have stopped, and `judge` after the liveness phase. */
+/**
+ * Starts the imports of a plan at their times. Call `finish` after the faults have stopped, and `judge` after
+ * the liveness phase.
+ */
 export async function runImports(plan: Plan, run: ImportsRun) {
   const { imports = [], seed, safetyMs } = plan;
   // An import has a client of its own, on the machine of a planned one, whose faults it shares.
@@ -74,7 +83,8 @@ async function runImport(
       if (storing !== undefined) await (storing as Promise<void>);
     }
   };
-  // These imports are short, so without a head start of the survey they would read most keys, and send few groups.
+  // These imports are short, so without a head start of the survey they would read most keys, and send few
+  // groups.
   const locks = new importer.LockSurvey({ client, signal }, 0);
   locks.mayBeLock(lines[0]!.key, io.nowMs());
   await world.sleep(surveyMs);
@@ -104,7 +114,10 @@ async function runImport(
   }
 }
 
-/** The keys recur in turn, and now and then sooner. Each value is unique. Some lines delete their key, some expire, and some have the key of the lock. */
+/**
+ * The keys recur in turn, and now and then sooner. Each value is unique. Some lines delete their key, some
+ * expire, and some have the key of the lock.
+ */
 function linesOf({ seed, lines, linesPerKey }: PlannedImport, nowMs: number): RecordLine[] {
   const random = createSeededRandom(seed);
   const keys = Math.ceil(lines / linesPerKey);

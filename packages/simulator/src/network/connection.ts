@@ -45,7 +45,9 @@ export class Connection {
   readonly owner: SimulatedProcess;
   /** Is called when an established connection is lost, whether or not a call is in flight. */
   onDisconnect: (() => void) | undefined;
-  /** Is called for each part of an answer to a batch that arrives in several, even if its call was cancelled. */
+  /**
+   * Is called for each part of an answer to a batch that arrives in several, even if its call was cancelled.
+   */
   onAnswerPart: ((messageBytes: number, arrivedBytes: number) => void) | undefined;
   silenceMsMax = silenceMsMaxDefault;
   readonly #principal = { identity: () => trusted, client: { requestsUnderWay: 0, bytesUnderWay: 0 } };

@@ -1,5 +1,6 @@
 /**
- * Models a proxy that speaks gRPC, as nginx does, on the client's machine. It answers pings itself, and hands calls to the nodes in turn.
+ * Models a proxy that speaks gRPC, as nginx does, on the client's machine. It answers pings itself, and hands
+ * calls to the nodes in turn.
  * The stream of batches is one call, so it stays with its node, whatever becomes of that.
  */
 import type {
@@ -113,7 +114,10 @@ class Stream {
     };
   }
 
-  /** A check stands in for the empty operation, which the simulator's observers could not name. Returns a function that withdraws it. */
+  /**
+   * A check stands in for the empty operation, which the simulator's observers could not name. Returns a
+   * function that withdraws it.
+   */
   ping(onAnswer: () => void): () => void {
     const controller = new AbortController();
     const answered = (): void => {

@@ -10,7 +10,10 @@ interface Message {
   readonly onPassed: (bytes: number) => void;
 }
 
-/** One direction of a line on which connections take turns, as with TCP. So a long message passes in parts, and holds up only its own flow. */
+/**
+ * One direction of a line on which connections take turns, as with TCP. So a long message passes in parts,
+ * and holds up only its own flow.
+ */
 export class SharedLine {
   readonly #bytesPerMs: number;
   readonly #world: NetworkTime;

@@ -27,7 +27,10 @@ export const largeValueProfiles = {
     hasOlderRelease: true,
     staged: ['staged-other-release'],
   },
-  /** Values travel for longer than their first bounds, so attempts with wider bounds are given up while nodes pause (rules 11 and 79). */
+  /**
+   * Values travel for longer than their first bounds, so attempts with wider bounds are given up while nodes
+   * pause (rules 11 and 79).
+   */
   'slow-line': {
     ...large,
     faults: { 'process-pause': 8, network: 2 },

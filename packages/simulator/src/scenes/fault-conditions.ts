@@ -115,7 +115,10 @@ function whileIdle(inflict: (parts: SceneParts) => void): Condition {
   };
 }
 
-/** Some clients keep busy through a proxy, and some have a short timeout. Operations with the default timeout must not fail. */
+/**
+ * Some clients keep busy through a proxy, and some have a short timeout. Operations with the default timeout
+ * must not fail.
+ */
 function behindProxy(inflict: (parts: SceneParts) => void): Condition {
   return {
     variants: ['zones/home'],

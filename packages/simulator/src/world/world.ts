@@ -18,7 +18,10 @@ import { EndlessRun, type RunBounds, Watchdog } from './watchdog.js';
 /** Kinds of events, for the trace's hash. */
 export const labels = { timer: 1, turn: 2, packet: 3, disk: 4, fault: 5, client: 6, world: 7 } as const;
 
-/** A client publishes the error of each forbidden transition here. It throws nothing, and only fails that one operation. */
+/**
+ * A client publishes the error of each forbidden transition here. It throws nothing, and only fails that one
+ * operation.
+ */
 const clientDefects = 'kv:client:defect';
 
 export interface WorldOptions extends Partial<RunBounds> {

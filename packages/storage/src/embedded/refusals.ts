@@ -19,7 +19,10 @@ export function quietRejection(error: unknown): Promise<never> {
   return rejected;
 }
 
-/** All who wait for one sync get the same error from the log. A call that adds its name and key to that error needs a copy. */
+/**
+ * All who wait for one sync get the same error from the log. A call that adds its name and key to that error
+ * needs a copy.
+ */
 export function copyOfError(error: unknown): unknown {
   return isKvError(error) ? new KvError(error.code, error.message, factsOf(error)) : error;
 }
@@ -28,7 +31,10 @@ export function rethrowCopy(error: unknown): never {
   throw copyOfError(error);
 }
 
-/** Returns an error that names the key at its place in a batch. An error about the whole batch is returned as it is. */
+/**
+ * Returns an error that names the key at its place in a batch. An error about the whole batch is returned as
+ * it is.
+ */
 export function withKeyOfWrite(
   error: unknown,
   writes: readonly { readonly key: unknown }[],

@@ -18,7 +18,10 @@ export type ValueDecoder<ValueEncoding extends AnyEncoding> = Pick<
   'decodeValueAt'
 >;
 
-/** Encodes and decodes the keys and values of a store or namespace, enforces their size limits, and names keys in errors. */
+/**
+ * Encodes and decodes the keys and values of a store or namespace, enforces their size limits, and names keys
+ * in errors.
+ */
 export class StoreCodecs<KeyEncoding extends AnyEncoding, ValueEncoding extends AnyEncoding> {
   /** Encoding puts this before each key, and decoding removes it. It is empty without a namespace. */
   readonly prefix: string;
@@ -70,7 +73,10 @@ export class StoreCodecs<KeyEncoding extends AnyEncoding, ValueEncoding extends 
     return new Uint8Array(bytesOf(this.#prefixed(this.#keys.plain(key, name)), name));
   }
 
-  /** Returns a copy of a prefix that is text or bytes, whatever the key encoding. The empty one selects the whole namespace. */
+  /**
+   * Returns a copy of a prefix that is text or bytes, whatever the key encoding. The empty one selects the
+   * whole namespace.
+   */
   encodePrefix(prefix: Uint8Array | string): Uint8Array {
     return new Uint8Array(bytesOf(this.#prefixed(plainBytes(prefix, 'prefix')), 'prefix'));
   }
@@ -121,7 +127,10 @@ export class StoreCodecs<KeyEncoding extends AnyEncoding, ValueEncoding extends 
     return namingCall({ operation, prefix: this.prefix, options: undefined }, call);
   }
 
-  /** Begins a write, and names its error. A write never throws, and causes no unhandled rejection if the caller ignores it. */
+  /**
+   * Begins a write, and names its error. A write never throws, and causes no unhandled rejection if the
+   * caller ignores it.
+   */
   writing<Result>(
     operation: string,
     key: unknown,

@@ -74,7 +74,8 @@ export interface TypedParts<K extends AnyEncoding> {
 
 /**
  * A store whose values are JSON of one type. Reads return `Output`, and writes take `Input`. The two differ only for a schema with
- * defaults or transforms. The methods work like those of the store, on the keys of the store or namespace that made it. A `KvError` has the key in its field `key`.
+ * defaults or transforms. The methods work like those of the store, on the keys of the store or namespace
+ * that made it. A `KvError` has the key in its field `key`.
  */
 export class TypedStore<Output, Input = Output, K extends AnyEncoding = 'utf8'> {
   /** The stored keys begin with this text. It is empty without a namespace. */
@@ -193,7 +194,8 @@ export class TypedStore<Output, Input = Output, K extends AnyEncoding = 'utf8'> 
     const { codecs, shared } = this.#parts;
     const { prefix, encodeKey, encodeValue } = transactionCodecs(codecs);
     const values = { encodeValue, decodeValue: (bytes: Uint8Array) => this.#decode(bytes) };
-    // Without a namespace, a typed store only lends its type, and may do so to the transaction of any store or client.
+    // Without a namespace, a typed store only lends its type, and may do so to the transaction of any store
+    // or client.
     if (prefix === '') return typedTransaction(tx, values);
     return shared.transactions.join(tx, { ...values, prefix, encodeKey });
   }

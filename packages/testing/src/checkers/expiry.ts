@@ -52,7 +52,9 @@ export function livesBy(drift: Drift, put: WriteOperation, version: Version): bo
   return !isStrong && version.node >>> 16 === drift.member && overlaps(drift, put);
 }
 
-/** Returns the earliest time at which a write may have expired, if these drifts may have decided its lifetime. */
+/**
+ * Returns the earliest time at which a write may have expired, if these drifts may have decided its lifetime.
+ */
 export function earliestExpiryMs(
   write: WriteOperation,
   toleranceMs: number,

@@ -180,7 +180,10 @@ export interface History {
    */
   readonly expiryToleranceMs?: number | undefined;
   readonly drifts?: readonly Drift[] | undefined;
-  /** The spans, in order, in which no majority of the clocks agreed. Owners drop no expired value meanwhile (protocol rule 16). */
+  /**
+   * The spans, in order, in which no majority of the clocks agreed. Owners drop no expired value meanwhile
+   * (protocol rule 16).
+   */
   readonly clockDisputes?: readonly Pick<Drift, 'beganMs' | 'endedMs'>[] | undefined;
 }
 

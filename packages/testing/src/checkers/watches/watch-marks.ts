@@ -14,7 +14,8 @@ const expiryLateMsMax = 3_000;
 /**
  * *Watch marks*: at each `synced` the copy is at least as new as every strong write that was acknowledged, and every version that a
  * strong read told, before the time that the mark names. The copy lacks such a key only if a delete or an expiring put may hide it. It
- * holds no entry that expired more than three seconds before that time, but for the tolerance and the disputes of clocks that the history names.
+ * holds no entry that expired more than three seconds before that time, but for the tolerance and the
+ * disputes of clocks that the history names.
  *
  * Judged: at each mark, each selected key of which something was known by then.
  */
