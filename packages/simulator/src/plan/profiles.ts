@@ -208,20 +208,6 @@ export const profiles = {
     founders: 3,
     staged: changes,
   },
-  /** Ranges ask each owner for its share of their limit, among tombstones and while the members change. */
-  ranges: {
-    faults: {},
-    nodes: [7, 8],
-    spares: 2,
-    partitions: 64,
-    safetyMs: 32_000,
-    operations: 600,
-    coldShare: 0.4,
-    scanShare: 0.08,
-    rangeLimit: 30,
-    stagesLong: true,
-    staged: changes,
-  },
   /** The cluster grows from one node, and at times has fewer than three copies. */
   growth: { faults: {}, nodes: [4, 5], founders: 1, coldShare: 0.25, scanShare: 0.02, staged: changes },
   /** Owners form groups, and every change moves whole partitions between them. All kinds of faults strike. */
@@ -437,6 +423,20 @@ export const profiles = {
     workloads: [{}, { staged: changes }, { hasCpus: true }, { staged: changes }],
   },
   ...zonePurgingProfiles,
+  /** Ranges ask each owner for its share of their limit, among tombstones and while the members change. */
+  ranges: {
+    faults: {},
+    nodes: [7, 8],
+    spares: 2,
+    partitions: 64,
+    safetyMs: 32_000,
+    operations: 600,
+    coldShare: 0.4,
+    scanShare: 0.08,
+    rangeLimit: 30,
+    stagesLong: true,
+    staged: changes,
+  },
 } as const satisfies Record<string, Profile>;
 
 export type ProfileName = keyof typeof profiles;
