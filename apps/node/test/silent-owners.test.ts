@@ -58,7 +58,7 @@ it('judges by the smallest limit of the others after a restart, and says so', as
   await stop('a', 'b', 'f');
   await (await start('f', large)).serving();
 
-  await expect(change({ remove: ['a'] })).rejects.toThrow(/the owners that answer is 1000000 /);
+  await expect(change({ remove: ['a'] })).rejects.toThrow(/the owners that answer suggest only 1000000 /);
 });
 
 it('removes a member beside a stopped owner that has room, even if all others are smaller', async () => {
@@ -78,6 +78,27 @@ it('replaces the member whose removal is refused, while its zone is still down',
   await cluster.start('g', { ...small, peers: undefined, join: 'f:1' });
 
   await untilOwnersAre('bcdefg');
+});
+
+it.each([
+  ['is lighter', { zone: 'x', weight: 0.01 }],
+  ['is in another zone', { zone: 'y', weight: 1 }],
+])('refuses a replacement that would overfill a stopped owner because the newcomer %s', async (_, place) => {
+  await startFilled(() => small);
+  await stop('a', 'b');
+
+  const add = { id: 'g', address: 'g:1', ...place };
+  await expect(change({ remove: ['a'], add })).rejects.toThrow(/^b does not answer.*--zone and --weight/);
+});
+
+it('takes a stopped owner of a higher weight for larger, if its limit is unknown', async () => {
+  await startFilled((id) => (id === 'b' ? { ...large, weight: 2 } : small));
+  await stop('a', 'b', 'f');
+  await (await start('f', small)).serving();
+
+  await change({ remove: ['a'] });
+
+  await untilOwnersAre('bcdef');
 });
 
 it('counts on eviction only as far as a running member needs it too', async () => {

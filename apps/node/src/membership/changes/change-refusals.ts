@@ -51,11 +51,12 @@ export function shortageMessage(view: View, { member, bytesNeeded, bytesMax }: S
 /** @param isGuessed whether the limit is that of another member */
 export function silentShortageMessage(view: View, shortage: Shortage, isGuessed: boolean): string {
   const { id } = memberNumbered(view, shortage.member)!;
-  const limit = isGuessed ? 'the smallest limit of the owners that answer is' : 'its last known limit is';
+  const limit = isGuessed ? 'the limits of the owners that answer suggest only' : 'its last known limit is';
   return (
     `${id} does not answer, and would need about ${told(shortage.bytesNeeded)} of memory for its ` +
-    `partitions, while ${limit} ${told(shortage.bytesMax)}: use kv node replace instead, start ${id} with ` +
-    `enough memory, delete keys, or remove ${id} in the same command if it is gone for good`
+    `partitions, while ${limit} ${told(shortage.bytesMax)}: use kv node replace with the old member's ` +
+    `--zone and --weight, start ${id} with enough memory, or delete keys. If ${id} is gone for good, ` +
+    'remove both in one command'
   );
 }
 

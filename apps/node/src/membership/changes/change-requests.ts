@@ -116,7 +116,12 @@ export class ChangeRequests {
     const shrinking = mayPostpone ? this.#cachesToShrink(successor, heartbeats) : [];
     if (shrinking.length > 0) first = postponed(successor);
     else this.#refuseShortage(successor);
-    if (request.remove.length > 0) refuseSilentShortage({ view, successor, shrinking }, changer);
+    const isReady = (member: number): boolean => heartbeats.has(member) || member >= view.nextNumber;
+    const joint =
+      request.add === undefined
+        ? successor
+        : withinRoom(withOwners(successor, entering(successor, isReady)), heartbeats);
+    if (request.remove.length > 0) refuseSilentShortage({ view, joint, shrinking }, changer);
     if (!request.dryRun) {
       // After a slow lookup the change would be decided when its caller has already given up.
       const occupant =
@@ -127,11 +132,6 @@ export class ChangeRequests {
         );
       await this.#decide(view, first);
     }
-    const isReady = (member: number): boolean => heartbeats.has(member) || member >= view.nextNumber;
-    const joint =
-      request.add === undefined
-        ? successor
-        : withinRoom(withOwners(successor, entering(successor, isReady)), heartbeats);
     // A postponed change gets its joint view one epoch later.
     const epoch = first.planned === undefined ? first.epoch : first.epoch + 1;
     return ChangeResponse.create({ epoch, ...forecast(view, joint, heartbeats) });
