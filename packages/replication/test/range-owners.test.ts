@@ -98,7 +98,9 @@ describe('a range with a limit', () => {
     const spies = cluster.members.map(({ replica }) => jest.spyOn(replica, 'readRange'));
     const { entries } = await inTime(cluster, coordinator.range({ ...everything, limit: 100 }));
     expect(entries.map(({ key }) => textOf(key))).toEqual(keys.slice(0, 100));
-    expect(spies.flatMap(({ mock }) => mock.calls.map(([{ limit }]) => limit))).toEqual(expected);
+    expect(
+      spies.flatMap(({ mock }) => mock.calls.map(([{ limit, valuesMax }]) => valuesMax ?? limit)),
+    ).toEqual(expected);
   });
 
   it.each([false, true])('finds every live key among many tombstones, with reverse %s', async (reverse) => {
@@ -117,11 +119,17 @@ describe('a range with a limit', () => {
     expect(found).toEqual(reverse ? live.toReversed() : live);
   });
 
-  it('asks for the whole limit after the first page of a scan, which may have only a few', async () => {
-    const { cluster, coordinator } = await filled(groups, (index) => index % 20 !== 0);
+  it('fills its page in one round although half of the keys are deleted', async () => {
+    const { cluster, coordinator } = await filled(groups, (index) => index % 2 === 0);
     const spy = jest.spyOn(cluster.members[0]!.replica, 'readRange');
-    await inTime(cluster, coordinator.scan({ limit: 10, consistency: 'quorum' }).next());
-    const [first, second] = spy.mock.calls.map(([{ limit }]) => limit);
-    expect([first! < 100, second! > 200]).toEqual([true, true]);
+    const { entries } = await inTime(cluster, coordinator.range({ ...everything, limit: 100 }));
+    expect([entries.length, spy.mock.calls.length]).toEqual([100, 1]);
+  });
+
+  it('ends the page of an owner after its share of values', async () => {
+    const { cluster, coordinator } = await filled(groups);
+    const spy = jest.spyOn(cluster.members[0]!.replica, 'readRange');
+    await inTime(cluster, coordinator.range({ ...everything, limit: 100 }));
+    expect(await spy.mock.results[0]!.value).toHaveProperty('records.length', 45);
   });
 });

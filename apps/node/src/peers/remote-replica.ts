@@ -92,9 +92,9 @@ export function createRemoteReplica(options: RemoteReplicaOptions, ports: Remote
       return toScanReply(response, facts(response));
     },
     readRange: async (operation) => {
-      const { from, before, reverse, limit, bytesMax, isFew, omitValues = false } = operation;
+      const { from, before, reverse, limit, bytesMax, isFew, omitValues = false, valuesMax } = operation;
       const page = { from: asBuffer(from), before: asBuffer(before), reverse, limit, bytesMax, isFew };
-      const request = { header: header(operation), ...page, omitValues };
+      const request = { header: header(operation), ...page, omitValues, valuesMax };
       const response = await connection.readRange(request, giveUpAfter(operation)).catch(failed);
       return toRangeReply(response, facts(response));
     },

@@ -54,8 +54,6 @@ export interface CheckedRange extends KeyBounds {
   readonly level: ConsistencyLevel;
   /** Makes the read fail if it would have to wait for the owners to sort all their keys. */
   readonly isFew?: boolean | undefined;
-  /** Asks each owner for the whole limit, and not only for its share. */
-  readonly asksWholeLimit?: boolean | undefined;
   /** Whether the read goes on waiting while owners sort their keys. Default true. */
   readonly waitsForSort?: boolean | undefined;
   readonly omitValues?: boolean | undefined;

@@ -111,6 +111,8 @@ export interface RangeOperation extends Bounds, KeyBounds {
   /** `limit` and `bytesMax` bound the page, but it has at least one record if there is one. */
   readonly limit: number;
   readonly bytesMax: number;
+  /** The page may also end after this many records that have a value. An older release ignores this. */
+  readonly valuesMax?: number | undefined;
   /** Makes the replica refuse if it would first have to sort all its keys. */
   readonly isFew: boolean;
   /** Records may be shown with empty values. A member of an older release shows them whole. Default false. */

@@ -95,7 +95,8 @@ export class LocalReads {
       const range = { from: boundOf(from), before: boundOf(before), through: statusesBegin, reverse };
       // The coordinator must hear before its deadline that the keys are being sorted.
       const waitMsMax = deadlineMs / 2 || undefined;
-      const bounds = { recordsMax: limit, bytesMax, isFew, omitValues, waitMsMax, signal };
+      const { valuesMax } = operation;
+      const bounds = { recordsMax: limit, valuesMax, bytesMax, isFew, omitValues, waitMsMax, signal };
       const promisesOf = openPromisesOfRange(engine, operation);
       const found = await engine.readRange(range, bounds);
       if (found === undefined) return { ...guard.refuse('unavailable'), isSorting: !isFew };

@@ -2,10 +2,11 @@ import type { LogPosition } from '../log/log-position.js';
 import { fetchedAhead } from '../memory/index/fetch-ahead.js';
 import type { HashRange } from '../memory/index/hash-range.js';
 import { locationsIn } from '../memory/index/locations-in.js';
-import { hasIntentAt, keyHashWord, lengthAt } from '../memory/records/record-words.js';
+import { flagsAt, hasIntentAt, keyHashWord, lengthAt } from '../memory/records/record-words.js';
 import { wordOf } from '../memory/records/segment.js';
 import type { SegmentedMemory } from '../memory/segmented-memory.js';
 import { encodeRecord } from '../record/encode-record.js';
+import { remainderFlag, tombstoneFlag } from '../record/record-layout.js';
 import type { CopiedHashPage, RangePage, RangePageBounds } from './engine.js';
 
 export function copyHashPage(
@@ -35,15 +36,20 @@ export class PageBuilder {
   readonly #locations: number[] = [];
   /** Holds, by location, the copies without a value that replace records with large values. */
   readonly #emptied = new Map<number, Uint8Array>();
+  #valuesLeft: number;
   #bytes = 0;
   #position = 0;
   /** The prefetched words end up here, or the compiler would remove the loads. */
   #touched = 0;
 
-  constructor(memory: SegmentedMemory, { bytesMax, omitValues = false }: RangePageBounds) {
+  constructor(
+    memory: SegmentedMemory,
+    { bytesMax, valuesMax = Infinity, omitValues = false }: RangePageBounds,
+  ) {
     this.#memory = memory;
     this.#omitValues = omitValues;
     this.#bytesMax = bytesMax;
+    this.#valuesLeft = valuesMax;
   }
 
   get count(): number {
@@ -53,11 +59,13 @@ export class PageBuilder {
   /** @returns false if the record does not fit; the first one always fits */
   add(location: number): boolean {
     if (location === 0) return true;
+    if (this.#valuesLeft <= 0 && this.count > 0) return false;
     const isEmptied = this.#omitValues && this.#isWorthEmptying(location);
     const length = isEmptied ? this.#empty(location) : this.#memory.lengthAt(location);
     if (this.#bytes + length > this.#bytesMax && this.count > 0) return false;
     this.#bytes += length;
     this.#locations.push(location);
+    if (this.#valuesLeft < Infinity && this.#hasValue(location)) this.#valuesLeft -= 1;
     const position = this.#memory.positionAt(location);
     if (position > this.#position) this.#position = position;
     return true;
@@ -73,6 +81,11 @@ export class PageBuilder {
     }
     const records = new Uint8Array(words.buffer);
     return { records, count: this.count, more, position: this.#position as LogPosition };
+  }
+
+  #hasValue(location: number): boolean {
+    const flags = flagsAt(this.#memory.wordsAt(location), wordOf(location));
+    return (flags & (tombstoneFlag | remainderFlag)) === 0;
   }
 
   /** An intent stays whole, because only its value tells whether the key exists. */

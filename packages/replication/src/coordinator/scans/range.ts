@@ -36,15 +36,12 @@ export async function readRange(
   const endsAtMs = beganAtMs + (options.timeoutMs ?? Infinity);
   const { level, reverse: isReverse, isFew = false, omitValues = false, waitsForSort } = range;
   let { from, before }: Pick<KeyBounds, 'from' | 'before'> = range;
-  const shareOf = (member: number): number =>
-    range.asksWholeLimit === true ? 1 : context.ownership.shareOf(member);
-  for (let growth = 1; ; growth *= 4) {
-    const limitOf = (member: number): number =>
-      Math.min(growth * ownerLimit(range.limit, shareOf(member)), rangePageRecordsMax);
-    const bounds = { from, before, reverse: isReverse, bytesMax: scanPageBytesMax, isFew, omitValues };
+  let limit = Math.min(Math.max(range.limit, rangePageRecordsFirst), rangePageRecordsMax);
+  for (;;) {
+    const bounds = { from, before, reverse: isReverse, limit, bytesMax: scanPageBytesMax, isFew, omitValues };
     const { records, next } = await sortedPage(
       context,
-      { level, waitsForSort, limitOf, ...bounds },
+      { level, waitsForSort, ...bounds },
       options,
       endsAtMs,
     );
@@ -57,28 +54,29 @@ export async function readRange(
       const rest = last === undefined ? undefined : { from, before, reverse: isReverse };
       return { records: records.slice(0, range.limit), rest };
     }
+    limit = Math.min(4 * limit, rangePageRecordsMax);
   }
 }
 
 /**
- * Returns how many records to ask of an owner with this share of the partitions. Hashing spreads the keys by
- * chance, and an owner that shows too few cuts the page short. So it is asked for four standard deviations
- * above its mean.
+ * Returns how many values to ask of an owner with this share of the partitions, if that is below the limit.
+ * Hashing spreads the keys by chance, and an owner that shows too few cuts the page short. So it is asked for
+ * four standard deviations above its mean. Tombstones do not count, or they would cost further pages.
  */
-function ownerLimit(limit: number, share: number): number {
+function valuesMaxOf(limit: number, share: number): number | undefined {
   const mean = limit * share;
-  return Math.max(rangePageRecordsFirst, Math.min(limit, Math.ceil(mean + 4 * Math.sqrt(mean))));
-}
-
-interface SortedPageRequest
-  extends Omit<RangeOperation, 'at' | 'deadlineMs' | 'limit'>, Pick<CheckedRange, 'level' | 'waitsForSort'> {
-  readonly limitOf: (member: number) => number;
+  const values = Math.max(rangePageRecordsFirst, Math.ceil(mean + 4 * Math.sqrt(mean)));
+  return values < limit ? values : undefined;
 }
 
 /** Fetches a page, and asks again for as long as owners answer that they are sorting their keys. */
 async function sortedPage(
   context: Context,
-  { level, waitsForSort, limitOf, ...bounds }: SortedPageRequest,
+  {
+    level,
+    waitsForSort,
+    ...bounds
+  }: Omit<RangeOperation, 'at' | 'deadlineMs'> & Pick<CheckedRange, 'level' | 'waitsForSort'>,
   options: CallOptions,
   endsAtMs: number,
 ): Promise<MergedPage> {
@@ -96,8 +94,8 @@ async function sortedPage(
   for (;;) {
     let sorting = 0;
     const ask: PageRequest['ask'] = async (replica, call, member) => {
-      const limit = limitOf(member);
-      const reply = await replica.readRange({ ...bounds, ...call, limit, signal: options.signal });
+      const valuesMax = valuesMaxOf(bounds.limit, ownership.shareOf(member));
+      const reply = await replica.readRange({ ...bounds, ...call, valuesMax, signal: options.signal });
       if (reply.kind === 'refused' && reply.isSorting === true) sorting += 1;
       return reply;
     };

@@ -9,7 +9,7 @@ import {
 } from '../../limits.js';
 import type { KeyBounds } from '../../messages/replica.js';
 import { hasLargeValue } from '../../replica/large-values.js';
-import type { CheckedRange, CheckedScan } from '../check-request.js';
+import type { CheckedScan } from '../check-request.js';
 import { type Context, partitionOfKey } from '../context.js';
 import type { CallOptions, ScanPage } from '../requests.js';
 import type { MergedPage, PageRequest } from './page-request.js';
@@ -69,9 +69,7 @@ async function readFew(
   for (let pages = 0; rest !== undefined; pages += 1) {
     if (left === 0 || pages === sortedScanPagesMax) return undefined;
     try {
-      // Among many tombstones, pages of the owners' shares would use up `sortedScanPagesMax`.
-      const range: CheckedRange = { ...rest, limit: left, level, isFew: true, asksWholeLimit: pages > 0 };
-      const slice = await readRange(context, range, options);
+      const slice = await readRange(context, { ...rest, limit: left, level, isFew: true }, options);
       // Large values come one to a page, and would all be read before the first is returned.
       if (slice.rest !== undefined && slice.records.some(hasLargeValue)) return undefined;
       // The last page needs no room, because even a scan without room may hold one page.

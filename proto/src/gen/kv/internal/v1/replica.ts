@@ -232,6 +232,8 @@ export interface ReadRangeRequest {
   isFew: boolean;
   /** Records may come with empty values, and must not be stored. Members of older releases send them whole. */
   omitValues: boolean;
+  /** The page also ends after this many records that have a value. Members before 0.15 go by `limit` alone. */
+  valuesMax?: number | undefined;
 }
 
 /** The page covers all partitions that the sender owns. */
@@ -1833,6 +1835,7 @@ class ReadRangeRequestFields implements ReadRangeRequest {
   bytesMax: ReadRangeRequest["bytesMax"] = 0;
   isFew: ReadRangeRequest["isFew"] = false;
   omitValues: ReadRangeRequest["omitValues"] = false;
+  valuesMax: ReadRangeRequest["valuesMax"] = undefined;
 }
 
 function createBaseReadRangeRequest(): ReadRangeRequest {
@@ -1864,6 +1867,9 @@ export const ReadRangeRequest = {
     }
     if (message.omitValues !== false) {
       writer.uint32(64).bool(message.omitValues);
+    }
+    if (message.valuesMax !== undefined) {
+      writer.uint32(72).uint32(message.valuesMax);
     }
     return writer;
   },
@@ -1931,6 +1937,13 @@ export const ReadRangeRequest = {
 
           message.omitValues = reader.bool();
           continue;
+        case 9:
+          if (tag !== 72) {
+            break;
+          }
+
+          message.valuesMax = reader.uint32();
+          continue;
       }
       if ((tag & 7) === 4 || tag === 0) {
         break;
@@ -1955,6 +1968,7 @@ export const ReadRangeRequest = {
     message.bytesMax = object.bytesMax ?? 0;
     message.isFew = object.isFew ?? false;
     message.omitValues = object.omitValues ?? false;
+    message.valuesMax = object.valuesMax ?? undefined;
     return message;
   },
 };
