@@ -4,10 +4,12 @@ import type { Cluster, Examined } from './finding.js';
 import { memberFindings } from './member-findings.js';
 
 /** Returns the one finding about a cluster with these zones, whose first member does not answer. */
-function findingIn(zones: readonly string[]) {
+function findingIn(zones: readonly string[], weight = 1) {
   const members = zones.map((zone, index) => ({ id: `n${index + 1}`, number: index + 1, address: '', zone }));
   const cluster: Cluster = { members, replicationFactor: 3, partitions: [[1, 2, 3]] };
-  const nodes = members.slice(1).map(({ id }) => ({ status: { id, serving: true, damagedPartitions: [] } }));
+  const nodes = members
+    .slice(1)
+    .map(({ id }) => ({ status: { id, weight, serving: true, damagedPartitions: [] } }));
   const [finding] = memberFindings(cluster, nodes as unknown as Examined[], [
     { id: 'n1', reason: 'refused' },
   ]);
@@ -26,4 +28,8 @@ it('advises removing a member without a zone first', () => {
     advice: expect.stringContaining('run `kv node remove n1` or `kv node replace n1 ID@HOST:PORT`.'),
     actions: ['start', 'remove', 'replace'],
   });
+});
+
+it('asks for the weight of the replaced member if the cluster uses weights', () => {
+  expect(findingIn(['a', 'b', 'c', 'a'], 3).advice).toContain('--zone a --weight ITS_WEIGHT`');
 });

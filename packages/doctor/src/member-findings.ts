@@ -31,7 +31,9 @@ export function* memberFindings(
     else {
       const zone = cluster.members.find((member) => member.id === id)?.zone ?? '';
       const ways = waysWithout(cluster, id, zone);
-      const newcomer = zone === '' ? 'ID@HOST:PORT' : `ID@HOST:PORT --zone ${zone}`;
+      let newcomer = zone === '' ? 'ID@HOST:PORT' : `ID@HOST:PORT --zone ${zone}`;
+      // A silent member does not tell its weight, so the operator has to fill it in.
+      if (nodes.some(({ status }) => (status.weight ?? 1) !== 1)) newcomer += ' --weight ITS_WEIGHT';
       const commands = ways.map(
         (way) => `\`kv node ${way} ${id}${way === 'replace' ? ` ${newcomer}` : ''}\``,
       );
