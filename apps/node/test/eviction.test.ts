@@ -177,8 +177,9 @@ it('finds a few large cached values among many small keys that must stay, and sa
   await until(async () => (await cluster.status('a')).eviction?.isExhausted === true);
   const outcomes = await Promise.allSettled(keysOf('cache:image:', 8).map((key) => putOf(key, 400_000)));
   expect(outcomes.at(-1)).toMatchObject({ reason: { reason: 'eviction-behind' } });
-  await sleep(3_000);
-  expect(await present(keysOf('cache:image:', 8))).toEqual([]);
+  await sleep(1_500);
+  await putOf('user:later', 1);
+  expect((await cluster.status('a')).memoryBytes).toBeLessThan(0.95 * options.memoryBytesMax);
 });
 
 it('evicts nothing while one owner lacks the flag', async () => {

@@ -25,6 +25,7 @@ import {
   evictionRestMs,
   freeableKeptMs,
   freeableShareMin,
+  urgentExcessShare,
   usageTimeoutMs,
 } from '../limits.js';
 import type { Clock, Placement, Random, Timers } from '../ports.js';
@@ -34,6 +35,7 @@ import {
   type AnsweringOwner,
   commonPrefixes,
   type EvictionReport,
+  type EvictionVerdict,
   judgeEviction,
   matcherOf,
 } from './verdict.js';
@@ -76,7 +78,7 @@ interface Circle {
   readonly hand: Hand;
 }
 
-type CircleMoved = Moved & Pick<Circle, 'owners'>;
+type CircleMoved = Moved & Pick<Circle, 'owners'> & Pick<EvictionVerdict, 'excessShare'>;
 
 export class Evictor {
   /** The number of keys that this member has evicted since it started. */
@@ -192,8 +194,11 @@ export class Evictor {
     );
     const evicted = outcomes.filter(({ status }) => status === 'fulfilled').length;
     this.evictedKeys += evicted;
-    // A few large values may hide among many other keys, so the search goes on while the memory shows them.
-    const hasMore = !this.doPrefixesDiffer && this.#isWorthFreeing(this.#ports.evictableBytes());
+    // A few large values may hide among many other keys. Near the limit, puts are waiting for their room.
+    const hasMore =
+      moves.some(({ excessShare }) => excessShare >= urgentExcessShare) &&
+      !this.doPrefixesDiffer &&
+      this.#isWorthFreeing(this.#ports.evictableBytes());
     if (this.isExhausted && !hasMore && !moves.some((moved) => moved.hasSeenEvictable)) return evictionIdleMs;
     const isBehind = evicted === victims.length && moves.some((moved) => moved.hasStoppedEarly);
     // The wait for the peers counts as part of the pause, so that asking does not slow the hands.
@@ -247,6 +252,7 @@ export class Evictor {
     const recordsMax = Math.ceil(evictionRecordsMax / due.length);
     const moves = due.map(({ owners, hand, excessShare, prefixes }) => ({
       owners,
+      excessShare,
       ...hand.move({ share: excessShare, recordsMax, isEvictable: matcherOf(prefixes) }),
     }));
     this.isExhausted =
