@@ -8,7 +8,7 @@ export const bugSeeds: Readonly<Record<string, Pair>> = {
   'absent-delete-skipped': ['tickets', 1],
   'absent-owner-counts': ['purging', 4],
   'absent-zone-counts': ['zones-purging', 1],
-  'accepted-view-ignored': ['members', 17],
+  'accepted-view-ignored': ['members', 24],
   'ack-before-fsync': ['tickets', 1],
   'agreement-assumed': ['tickets', 1],
   'any-reply-time-trusted': ['drift', 2],
