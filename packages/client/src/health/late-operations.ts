@@ -33,7 +33,7 @@ export function checkLateNodes(
     const contact = operation.contact!;
     const holdsUpOthers = (operation.window?.waiting ?? 0) > 0;
     if (holdsUpOthers && mayBeUploading(operation, nowMs))
-      contact.queue.confirm((askedAtMs) => checks.onAnswer(contact, askedAtMs));
+      contact.member.line.confirm(nowMs, () => checks.onAnswer(contact, nowMs));
   }
   const isSudden = late[0]?.isUnderLoad === false && nowMs - late[0].beganAtMs < warningMsMax;
   if (!isSudden) return undefined;
@@ -52,8 +52,8 @@ export function overtakeAttemptsAt(
   { contact, askedAtMs }: { readonly contact: Contact; readonly askedAtMs: number },
   nowMs: number,
 ): void {
-  const { queue } = contact;
-  if (queue.isHeldUp) return;
+  const { queue, member } = contact;
+  if (member.line.isHeldUp) return;
   for (const operation of lateOperations(schedule, askedAtMs))
     if (operation.contact!.queue === queue && !mayBeUploading(operation, nowMs))
       operation.window?.overtaken(operation, nowMs);

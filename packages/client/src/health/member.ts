@@ -7,6 +7,7 @@ import { contactTimeoutMs } from '../limits/health.js';
 import type { Timers } from '../ports.js';
 import { NodeClock } from '../retries/node-clock.js';
 import type { ClientConnection } from '../transport/transport.js';
+import { Line } from './line.js';
 import { RoundTrip } from './round-trip.js';
 import { StallHistory } from './stall-history.js';
 import { StreamMonitor } from './stream-monitor.js';
@@ -47,6 +48,7 @@ export class Member {
   hasSlowCalls = false;
   readonly stalls = new StallHistory();
   readonly streamMonitor: StreamMonitor;
+  readonly line: Line;
 
   /** When the node last answered anything. */
   heardAtMs = -Infinity;
@@ -81,6 +83,7 @@ export class Member {
   constructor(endpoint: string, connection: ClientConnection, ports: MemberPorts) {
     const { clock, backgroundTimers: timers = ports.timers } = ports;
     this.streamMonitor = new StreamMonitor(connection, this, { clock, timers });
+    this.line = new Line(connection, this, ports);
     this.base = { endpoint, connection, queue: new RequestQueue(connection, this, ports), member: this };
   }
 

@@ -163,7 +163,7 @@ export class NodeChecks {
     { probe, beganAtMs }: { readonly probe: boolean; readonly beganAtMs: number },
   ): Promise<void> {
     const { endpoints, timestamps, clock } = this.#ports;
-    const { queue, member } = contact;
+    const { member } = contact;
     const delayedBeforeMs = this.loopDelays.map((delays) => delays.delayedMs(beganAtMs));
     try {
       const status = await this.#calls.check(contact, { probe });
@@ -182,7 +182,7 @@ export class NodeChecks {
       const listenedMs = nowMs - beganAtMs - Math.max(0, ...delayedMs);
       if (listenedMs > contactTimeoutMs * 0.75) this.#leave(contact, silent);
       // Copying large values has kept this process from listening, so the next check decides.
-      else if (nowMs - beganAtMs > contactTimeoutMs * 0.75 && queue.carriesLargeValues(nowMs)) return;
+      else if (nowMs - beganAtMs > contactTimeoutMs * 0.75 && member.line.carriesLargeValues(nowMs)) return;
       endpoints.blame(contact, error);
     }
   }

@@ -47,7 +47,7 @@ export class TimedCalls {
       const bytesBefore = connection.receivedBytes ?? 0;
       cancel = this.#timers.after(contactTimeoutMs, () => {
         const hasMoved = (connection.receivedBytes ?? 0) > bytesBefore;
-        if (hasMoved && (bytesBefore === 0 || queue.carriesLargeValues(queue.nowMs()))) wait();
+        if (hasMoved && (bytesBefore === 0 || member.line.carriesLargeValues(queue.nowMs()))) wait();
         else controller.abort(new KvError('timeout', `no answer within ${contactTimeoutMs} ms`));
       });
     };

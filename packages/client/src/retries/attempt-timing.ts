@@ -5,9 +5,7 @@
 import type { Contact } from '../health/member.js';
 import { attemptLatencies } from '../limits/retries.js';
 import { twoOwnersTimeoutMs } from '../limits/routing.js';
-import { slowestLineBytesPerMs } from '../limits/slow-lines.js';
 import type { AttemptState } from './attempt-state.js';
-import { fillsLine } from './fills-line.js';
 
 /**
  * Sets when the attempt expires. It gets half of the remaining time. It gets all that is left in the last
@@ -58,17 +56,13 @@ export function isDelayExcused(operation: AttemptState, nowMs: number): boolean 
   const isAnswering = nowMs - member.heardAtMs < bounds.timeoutMs / 4;
   const wasDeaf = ports.overload.loopDelayMs(operation, nowMs) > (nowMs - beganAtMs) / 2;
   const isInLine = isWaiting || mayBeUploading(operation, nowMs);
-  return (isInLine && isAnswering) || isUnderLoad || queue.carriesLargeValues(nowMs) || wasDeaf;
+  return (isInLine && isAnswering) || isUnderLoad || member.line.carriesLargeValues(nowMs) || wasDeaf;
 }
 
-/**
- * Returns whether a write may not have reached its node yet, because it and those beside it fill a slow line.
- */
+/** A refusal shows that load delays a write, and not its line. */
 export function mayBeUploading(operation: AttemptState, nowMs: number): boolean {
-  const { isWrite, contact, window, bytes, sentAtMs, ports } = operation;
-  if (!isWrite || ports.overload.wasRefusedLately(nowMs)) return false;
-  if (!fillsLine(operation, nowMs) || !contact!.queue.isUnconfirmed(sentAtMs)) return false;
-  return nowMs - sentAtMs < (window?.bytes ?? bytes) / slowestLineBytesPerMs;
+  const { contact, ports } = operation;
+  return contact!.member.line.mayCarry(operation, nowMs) && !ports.overload.wasRefusedLately(nowMs);
 }
 
 /**
@@ -77,5 +71,5 @@ export function mayBeUploading(operation: AttemptState, nowMs: number): boolean 
  */
 export function waitsForLine({ isBulk, state, window, contact }: AttemptState, nowMs: number): boolean {
   if (!isBulk || state !== 'waiting') return false;
-  return window!.isNarrow || contact!.queue.download.wasLongLately(nowMs);
+  return window!.isNarrow || contact!.member.line.wasHeldUpLately(nowMs);
 }

@@ -19,7 +19,6 @@ import {
 import { stallGraceMsMax } from '../limits/retries.js';
 import { lateRequestBytesMin } from '../limits/slow-lines.js';
 import type { OperationTraits } from '../operations/operation-traits.js';
-import { fillsLine } from './fills-line.js';
 import type { LoopDelays } from './schedule.js';
 
 /** What `Overload` needs to know about an operation and its current attempt. */
@@ -40,7 +39,6 @@ export class Overload {
   /** When the cluster last gave a sign of load: a refusal, a late answer while other operations waited for the window, or a time-out behind large values. */
   #seenAtMs = -Infinity;
   #refusedAtMs = -Infinity;
-  readonly #narrowed = new Set<Window>();
 
   constructor(loopDelays: LoopDelays, client: ClientState) {
     this.#loopDelays = loopDelays;
@@ -58,7 +56,7 @@ export class Overload {
     const { contact } = operation;
     const hasWaitedInVain = code === 'timeout' || (code === 'overloaded' && required !== undefined);
     // Only a status check can tell whether a node has failed if its answers wait behind large values.
-    const isHeldUp = hasWaitedInVain && contact?.queue.carriesLargeValues(nowMs) === true;
+    const isHeldUp = hasWaitedInVain && contact?.member.line.carriesLargeValues(nowMs) === true;
     if (
       isHeldUp &&
       required === undefined &&
@@ -76,7 +74,7 @@ export class Overload {
     }
     if (!hasMissedItsBound(error)) return isHeldUp;
     const isLineSlow = this.showsSlowLine(operation, error, nowMs);
-    if (isLineSlow && fillsLine(operation, nowMs)) this.#narrow(operation, nowMs);
+    if (isLineSlow && contact!.member.line.isFilledBy(operation, nowMs)) this.#narrow(operation, nowMs);
     this.#judgeLatency(operation, nowMs);
     return isHeldUp || isLineSlow || operation.isUnderLoad || operation.hasLargeValue;
   }
@@ -86,23 +84,11 @@ export class Overload {
    * explains that.
    */
   showsSlowLine(operation: Attempt, error: KvError, nowMs: number): boolean {
-    const { state, bytes, sentAtMs } = operation;
+    const { state, contact, bytes, sentAtMs } = operation;
     if (state !== 'at-coordinator' || !hasMissedItsBound(error)) return false;
-    if (bytes < lateRequestBytesMin && !fillsLine(operation, nowMs)) return false;
+    if (bytes < lateRequestBytesMin && !contact!.member.line.isFilledBy(operation, nowMs)) return false;
     if (nowMs - sentAtMs < timestampWindowMs || this.wasRefusedLately(nowMs)) return false;
     return this.loopDelayMs(operation, nowMs) < (nowMs - operation.calledAtMs) / 2;
-  }
-
-  /**
-   * Whether a single write takes more than a narrow window allows. All nodes share the line, so bulk calls
-   * then send one at a time.
-   */
-  get isLineFull(): boolean {
-    for (const window of this.#narrowed) {
-      if (window.isOverfull) return true;
-      if (!window.isNarrow) this.#narrowed.delete(window);
-    }
-    return false;
   }
 
   /** Returns whether the cluster has given a sign of load since shortly before this time. */
@@ -172,7 +158,6 @@ export class Overload {
     if (window === undefined || (!isBulk && window.waiting === 0 && window.bytes < 1.5 * countedBytes))
       return;
     window.narrow(operation, contact!.member.roundTrip.allowanceMs / 2 + lateAnswerMs, nowMs);
-    this.#narrowed.add(window);
   }
 
   /** An update may have waited for its key, and any answer may have waited for this process. Neither says anything about load. */
