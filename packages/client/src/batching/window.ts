@@ -89,6 +89,10 @@ export class Window {
     return this.#targetMs > 0;
   }
 
+  get holdsBack(): boolean {
+    return this.isNarrow && this.waiting > 0;
+  }
+
   /** Returns how long a slow machine may need for the operations in flight. */
   get workMs(): number {
     return this.#cost / slowCostPerMs + this.#bytes / slowBytesPerMs;
@@ -100,7 +104,7 @@ export class Window {
   }
 
   /** @param farthestMs An answer may need this round trip, although the fastest one, such as a read at ONE, needed none. */
-  isLate({ sentAtMs }: Windowed, nowMs: number, farthestMs = 0): boolean {
+  isLate({ sentAtMs }: Pick<Windowed, 'sentAtMs'>, nowMs: number, farthestMs = 0): boolean {
     return nowMs - sentAtMs > Math.max(this.#fastestMs, farthestMs) + lateAnswerMs;
   }
 

@@ -4,4 +4,6 @@ export class ClientState {
   busyAtMs = -Infinity;
   /** The round trip to the farthest node, for which even a near node's answers may wait. It is 0 on a local network. `DistanceChecks` writes it. */
   farthestMs = 0;
+  /** When all nodes were last silent for so long that no slow line explains it. `checkLateNodes` writes it. */
+  pausedAtMs = -Infinity;
 }

@@ -7,6 +7,7 @@ import {
   warningIntervalMs,
   warningMsMax,
 } from '../limits/health.js';
+import { pauseMsMin } from '../limits/slow-lines.js';
 import type { Operation } from '../operations/base-operation.js';
 import { mayBeUploading } from '../retries/attempt-timing.js';
 import type { Schedule } from '../retries/schedule.js';
@@ -26,13 +27,14 @@ export function checkLateNodes(
 ): number | undefined {
   const oldestLateAtMs = schedule.first!.beganAtMs + lateOperationMs;
   if (oldestLateAtMs > nowMs) return oldestLateAtMs;
+  const heardAtMs = Math.max(schedule.first!.beganAtMs, ...endpoints.nodes.map((node) => node.heardAtMs));
+  if (nowMs - heardAtMs > pauseMsMin) endpoints.client.pausedAtMs = nowMs;
   const late = lateOperations(schedule, nowMs);
   const contacts = new Set(late.map(({ contact }) => contact!));
   for (const contact of contacts) void checks.check(contact, { probe: true });
   for (const operation of late) {
     const contact = operation.contact!;
-    const holdsUpOthers = (operation.window?.waiting ?? 0) > 0;
-    if (holdsUpOthers && mayBeUploading(operation, nowMs))
+    if (mayBeUploading(operation, nowMs))
       contact.member.line.confirm(nowMs, () => checks.onAnswer(contact, nowMs));
   }
   const isSudden = late[0]?.isUnderLoad === false && nowMs - late[0].beganAtMs < warningMsMax;

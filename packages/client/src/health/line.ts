@@ -8,15 +8,18 @@
  *     wasHeldUpLately     a second after that                  whether bulk operations wait without a deadline
  *     isFilledBy          a window is narrow, or has 32 KiB    whether a late write narrows its window
  *     mayCarry            such writes are unconfirmed          whether they keep their node and their window
+ *     isAvoided           a late attempt waits for its bytes   whether other owners are tried (`slow-links.ts`)
  *     carriesLargeValues  7 s after a value above 1 MiB        whether only a check can blame the node
  */
 import type { Window } from '../batching/window.js';
 import { timestampWindowMs } from '../limits.js';
 import { contactTimeoutMs } from '../limits/health.js';
+import { lateAnswerMs } from '../limits/load.js';
 import { twoOwnersTimeoutMs } from '../limits/routing.js';
 import {
   awaitedMessageValues,
   copiedBytesPerMs,
+  fastLineBytesPerMs,
   heldUpMs,
   largeTransferMs,
   lineFillingBytesMin,
@@ -26,20 +29,31 @@ import {
 import type { OperationTraits } from '../operations/operation-traits.js';
 import type { TimePorts } from '../ports.js';
 import type { ClientConnection } from '../transport/transport.js';
-import type { RoundTrip } from './round-trip.js';
+import type { Member } from './member.js';
+import { Throughput } from './throughput.js';
 
 interface Attempt extends Pick<OperationTraits, 'bytes' | 'bounds' | 'isWrite'> {
   readonly window: Window | undefined;
   readonly sentAtMs: number;
+  readonly countedBytes: number;
+}
+
+export interface Lag {
+  readonly direction: 'upload' | 'download';
+  /** The line carries at most this much now. */
+  readonly bytesPerMs: number;
 }
 
 /** The rate of a message is judged after this many pauses, because TCP begins slowly. */
 const slowStartPauses = 4;
 
 export class Line {
+  isAvoided = false;
+  readonly upload = new Throughput();
+  readonly download = new Throughput();
   readonly #clock: TimePorts['clock'];
   readonly #connection: ClientConnection;
-  readonly #member: { readonly roundTrip: RoundTrip };
+  readonly #member: Pick<Member, 'roundTrip' | 'heardAtMs'>;
 
   // These fields describe the latest message that has arrived in parts.
   #messageBytes = 0;
@@ -50,12 +64,18 @@ export class Line {
   /** The longest recent gap between two parts of a message. */
   #gapMs = 0;
   #heldUpAtMs = -Infinity;
+  #heldUpBytesPerMs = 0;
   #largeAtMs = -Infinity;
   /** The node has received all batches that were sent until this time. */
   #receivedUntilMs = -Infinity;
-  #isConfirming = false;
+  /** When the confirmation in flight was asked for. */
+  #askedAtMs = Infinity;
 
-  constructor(connection: ClientConnection, member: { readonly roundTrip: RoundTrip }, { clock }: TimePorts) {
+  constructor(
+    connection: ClientConnection,
+    member: Pick<Member, 'roundTrip' | 'heardAtMs'>,
+    { clock }: TimePorts,
+  ) {
     this.#clock = clock;
     this.#connection = connection;
     this.#member = member;
@@ -69,7 +89,9 @@ export class Line {
     this.#messageBytes = messageBytes;
     this.#arrivedBytes = arrivedBytes;
     this.#grewAtMs = nowMs;
-    if (nowMs - this.#beganAtMs >= heldUpMs) this.#heldUpAtMs = nowMs;
+    if (nowMs - this.#beganAtMs < heldUpMs) return;
+    this.#heldUpAtMs = nowMs;
+    this.#heldUpBytesPerMs = arrivedBytes / (nowMs - this.#beganAtMs);
   }
 
   /** Notes that the node has received all batches that were sent until this time. */
@@ -83,10 +105,10 @@ export class Line {
 
   /** Asks whether the batches so far have arrived, which tells a slow line from a slow disk. */
   confirm(nowMs: number, onConfirmed: () => void): void {
-    if (this.#isConfirming) return;
-    this.#isConfirming = true;
+    if (this.#askedAtMs < Infinity) return;
+    this.#askedAtMs = nowMs;
     this.#connection.pingBehindBatches!((isAnswered) => {
-      this.#isConfirming = false;
+      this.#askedAtMs = Infinity;
       if (!isAnswered) return;
       this.received(nowMs);
       onConfirmed();
@@ -122,6 +144,22 @@ export class Line {
     if (!isWrite || sentAtMs <= this.#receivedUntilMs) return false;
     if (this.#connection.pingBehindBatches === undefined || !this.isFilledBy(attempt, nowMs)) return false;
     return nowMs - sentAtMs < (window?.bytes ?? bytes) / slowestLineBytesPerMs;
+  }
+
+  /** Returns how slow the line is, if it makes this attempt late. */
+  lagOf(attempt: Attempt, farthestMs: number, nowMs: number): Lag | undefined {
+    const { window, sentAtMs } = attempt;
+    if (window === undefined) return undefined;
+    const isLate = window.isLate(attempt, nowMs, farthestMs);
+    const isDownload = isLate && nowMs - this.#heldUpAtMs < this.#pauseMs;
+    // A node that has not answered anything since the confirmation was asked for may only pause.
+    const isOvertaken = this.#member.heardAtMs > this.#askedAtMs && nowMs - this.#askedAtMs > this.#pauseMs;
+    const isUpload = (isLate && isOvertaken && this.mayCarry(attempt, nowMs)) || window.holdsBack;
+    if (!isDownload && !isUpload) return undefined;
+    const uploadMs = attempt.countedBytes > 0 ? Math.max(lateAnswerMs, nowMs - sentAtMs) : lateAnswerMs;
+    const bytesPerMs = isDownload ? this.#heldUpBytesPerMs : window.bytes / uploadMs;
+    if (bytesPerMs > fastLineBytesPerMs) return undefined;
+    return { direction: isDownload ? 'download' : 'upload', bytesPerMs };
   }
 
   carriesLargeValues(nowMs: number): boolean {

@@ -102,7 +102,7 @@ export class Member {
   }
 
   get isSlow(): boolean {
-    return this.hasSlowCalls || this.stalls.areRepeated;
+    return this.hasSlowCalls || this.stalls.areRepeated || this.line.isAvoided;
   }
 
   healthCheckAnswered(health: Health, nowMs: number): void {

@@ -27,7 +27,10 @@ export class StallHistory {
     const keptMs = Math.max(0, this.#stalledMs - (nowMs - this.#notedAtMs) * toleratedShare);
     this.#stalledMs = Math.min(stalledMsMax, keptMs + Math.min(stalledMs, 0.75 * stalledMsMax));
     this.#notedAtMs = nowMs;
-    if (this.#stalledMs < stalledMsMax) return;
+    if (this.#stalledMs === stalledMsMax) this.passOver(nowMs);
+  }
+
+  passOver(nowMs: number): void {
     const isRelapse = nowMs - this.#slowUntilMs < slowKeptMsMax;
     this.#slowUntilMs = nowMs + (isRelapse ? slowKeptMsMax : slowKeptMsFirst);
     this.#areRepeated = true;

@@ -1,5 +1,6 @@
 /** The limits by which the client tells a slow line from a silent node (protocol rule 79). */
 import { timeoutMsDefault, timestampWindowMs, valueBytesMax } from '../limits.js';
+import { lateOperationMs, lateUnderLoadMs, slowBytesPerMs } from './health.js';
 import { congestedMs } from './load.js';
 import { valueBytesPerWindow } from './retries.js';
 
@@ -36,6 +37,18 @@ export const heldUpMs = 5;
  */
 export const lineFillingBytesMin = 32 * 1024;
 export const lateRequestBytesMin = 1024;
+
+/** A line that carries 160 Mbit/s never lags, because a busy node or client may be as slow. */
+export const fastLineBytesPerMs = 2 * slowBytesPerMs;
+
+/** A node's own link is slow if another node's line carries this many times as much meanwhile. */
+export const fasterLineFactor = 4;
+
+/** A lagging line is compared with the others this often. */
+export const trialIntervalMs = 50;
+
+/** Checks overtake an upload. So if no node answers anything for this long, the cluster has paused. */
+export const pauseMsMin = lateUnderLoadMs + 2 * lateOperationMs;
 
 /** TCP needs about this many round trips to carry the first megabyte of a connection. */
 export const slowStartRoundTrips = 8;

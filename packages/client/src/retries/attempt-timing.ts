@@ -59,10 +59,9 @@ export function isDelayExcused(operation: AttemptState, nowMs: number): boolean 
   return (isInLine && isAnswering) || isUnderLoad || member.line.carriesLargeValues(nowMs) || wasDeaf;
 }
 
-/** A refusal shows that load delays a write, and not its line. */
 export function mayBeUploading(operation: AttemptState, nowMs: number): boolean {
   const { contact, ports } = operation;
-  return contact!.member.line.mayCarry(operation, nowMs) && !ports.overload.wasRefusedLately(nowMs);
+  return contact!.member.line.mayCarry(operation, nowMs) && !ports.overload.clearsLine(operation, nowMs);
 }
 
 /**

@@ -46,6 +46,8 @@ export class Overload {
   }
 
   answered(operation: Attempt, nowMs: number): void {
+    // The length of a pause is no latency that later operations have to allow for.
+    if (this.#client.pausedAtMs > operation.sentAtMs) return;
     this.#judgeLatency(operation, nowMs);
     operation.window?.answered(operation, nowMs);
   }
@@ -80,14 +82,14 @@ export class Overload {
   }
 
   /**
-   * Returns whether a node has answered that the attempt came too late, and neither load nor this process
-   * explains that.
+   * Returns whether a node has answered that the attempt came too late, and neither load, a pause nor this
+   * process explains that.
    */
   showsSlowLine(operation: Attempt, error: KvError, nowMs: number): boolean {
     const { state, contact, bytes, sentAtMs } = operation;
     if (state !== 'at-coordinator' || !hasMissedItsBound(error)) return false;
     if (bytes < lateRequestBytesMin && !contact!.member.line.isFilledBy(operation, nowMs)) return false;
-    if (nowMs - sentAtMs < timestampWindowMs || this.wasRefusedLately(nowMs)) return false;
+    if (nowMs - sentAtMs < timestampWindowMs || this.clearsLine(operation, nowMs)) return false;
     return this.loopDelayMs(operation, nowMs) < (nowMs - operation.calledAtMs) / 2;
   }
 
@@ -96,9 +98,9 @@ export class Overload {
     return atMs - this.#seenAtMs < congestedMs;
   }
 
-  /** A refusal shows that load causes the delays, and not the line. */
-  wasRefusedLately(nowMs: number): boolean {
-    return nowMs - this.#refusedAtMs < congestedMs;
+  /** Returns whether a recent refusal or a pause of the cluster shows that no line delays this attempt. */
+  clearsLine({ sentAtMs }: Pick<Attempt, 'sentAtMs'>, nowMs: number): boolean {
+    return nowMs - this.#refusedAtMs < congestedMs || this.#client.pausedAtMs > sentAtMs;
   }
 
   /** Returns a remark for the message of a failure that load may have caused, or an empty string. */

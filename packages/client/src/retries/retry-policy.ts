@@ -71,7 +71,7 @@ export function judgeNode(operation: AttemptState, attempt: FailedAttempt, nowMs
   if (contact !== undefined) {
     // A check tells more than such a timeout. It also corrects the estimate of the node's time, by which a
     // bound may have passed.
-    if (code === 'timeout' && (isBusy || wasRushed(operation, nowMs)))
+    if (code === 'timeout' && (isBusy || contact.member.line.isAvoided || wasRushed(operation, nowMs)))
       void checks.check(contact, { probe: !isBusy });
     else if (failuresMax > 1 && !isBusy && !isOwnersFault) endpoints.blame(contact, error);
   }

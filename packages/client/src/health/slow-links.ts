@@ -1,0 +1,122 @@
+/**
+ * Tells one node's slow link from the client's own slow line, which is slow for all nodes alike (protocol
+ * rule 79). Bytes excuse a delay only while no other owner would do better.
+ *
+ * While a node's line lags, new operations go to other owners, and its attempts follow in growing trials. If
+ * a line to another zone lags too, both stop. If another line proves much faster, all attempts follow, and
+ * the node is passed over like one that stalls.
+ */
+import { KvError } from '@kv/errors';
+
+import { lateAnswerMs } from '../limits/load.js';
+import { fasterLineFactor, largeTransferMs, trialIntervalMs } from '../limits/slow-lines.js';
+import type { Operation } from '../operations/base-operation.js';
+import type { AttemptPorts } from '../retries/attempt-ports.js';
+import type { Schedule } from '../retries/schedule.js';
+import { operationsAt } from './late-operations.js';
+import type { Lag } from './line.js';
+import type { Contact, Member } from './member.js';
+
+export interface SlowLinksPorts extends Pick<AttemptPorts, 'endpoints' | 'router' | 'overload' | 'clock'> {
+  readonly schedule: Schedule<Operation>;
+  readonly sleep: (ms: number) => Promise<void>;
+}
+
+export class SlowLinks {
+  readonly #ports: SlowLinksPorts;
+  readonly #lagging = new Set<Member>();
+  /** When the client's own line last turned out to be the slow one. */
+  #sharedAtMs = -Infinity;
+
+  constructor(ports: SlowLinksPorts) {
+    this.#ports = ports;
+  }
+
+  /** Looks for lines that have begun to lag. */
+  look(nowMs: number): void {
+    const { schedule } = this.#ports;
+    for (let each = schedule.first; each && each.beganAtMs < nowMs - lateAnswerMs; each = each.after) {
+      const lag = this.#lagOf(each, nowMs);
+      if (lag !== undefined && !this.#lagging.has(each.contact!.member))
+        void this.#examine(each.contact!, lag);
+    }
+  }
+
+  #lagOf(operation: Operation, nowMs: number): Lag | undefined {
+    const { schedule, overload, endpoints } = this.#ports;
+    if (!operation.isAtNode || overload.clearsLine(operation, nowMs)) return undefined;
+    if (schedule.wasDelayedSince(operation.sentAtMs, nowMs)) return undefined;
+    return operation.contact!.member.line.lagOf(operation, endpoints.client.farthestMs, nowMs);
+  }
+
+  async #examine(contact: Contact, lag: Lag): Promise<void> {
+    const { schedule, endpoints, clock, sleep } = this.#ports;
+    const { member } = contact;
+    const { line } = member;
+    let nowMs = clock.monotonicMs();
+    let laggedAtMs = nowMs;
+    const wasFaster = this.#hasFasterLine(lag);
+    for (const node of endpoints.nodes) node.line[lag.direction].reset(nowMs);
+    this.#lagging.add(member);
+    let trial: Operation[] = [];
+    let trialSize = 1;
+    // Answers that nobody awaits any more still hold up the line.
+    while (nowMs - laggedAtMs < lateAnswerMs || trial.length > 0 || line.isHeldUp) {
+      if (new Set([...this.#lagging].map((each) => each.zone || each)).size > 1) this.#sharedAtMs = nowMs;
+      line.isAvoided = nowMs - this.#sharedAtMs > largeTransferMs;
+      endpoints.findNearer();
+      await sleep(trialIntervalMs);
+      nowMs = clock.monotonicMs();
+      const operations = operationsAt(schedule, contact);
+      const lags = operations.flatMap((operation) => this.#lagOf(operation, nowMs) ?? []);
+      if (lags.length > 0) [lag, laggedAtMs] = [lags[0]!, nowMs];
+      if (this.#hasFasterLine(lag)) {
+        member.stalls.passOver(nowMs);
+        this.#moveOn(operations, Infinity, nowMs);
+        break;
+      }
+      trial = trial.filter(({ state }) => state !== 'over');
+      if (trial.length > 0 || lags.length === 0 || !line.isAvoided) continue;
+      const candidates = operations.filter((each) => wasFaster || isDueForTrial(each, operations, nowMs));
+      trial = this.#moveOn(candidates.reverse(), trialSize, nowMs);
+      trialSize += trial.length;
+    }
+    this.#lagging.delete(member);
+    line.isAvoided = false;
+    endpoints.findNearer();
+  }
+
+  #hasFasterLine({ direction, bytesPerMs }: Lag): boolean {
+    return this.#ports.endpoints.nodes.some(
+      (node) =>
+        !this.#lagging.has(node) && node.line[direction].bytesPerMsMax > fasterLineFactor * bytesPerMs,
+    );
+  }
+
+  /** Updates stay, since any other node would forward them over the same link. Returns those that left. */
+  #moveOn(operations: readonly Operation[], countMax: number, nowMs: number): Operation[] {
+    const { router, endpoints } = this.#ports;
+    const moved: Operation[] = [];
+    for (const operation of operations) {
+      const { key, contact, goesHome, isAtNode } = operation;
+      if (moved.length === countMax) break;
+      if (!isAtNode || goesHome || key.length === 0) continue;
+      const other = router.quorum > 0 ? router.another(key, contact!) : endpoints.alternativeTo(contact!);
+      if (other === undefined || this.#lagging.has(other.member)) continue;
+      const outcome = operation.isUnsent ? 'not-applied' : undefined;
+      const error = new KvError('timeout', 'the line to the node is slow', { outcome });
+      if (operation.moveOn(error, nowMs)) moved.push(operation);
+    }
+    return moved;
+  }
+}
+
+/**
+ * If no line has ever been faster, a value that is on its way is sent twice only after half of its time. A
+ * lone get needs no trial before its deadline, since it waits only for a value that will arrive in time.
+ */
+function isDueForTrial(operation: Operation, all: readonly Operation[], nowMs: number): boolean {
+  const { state, isWrite, sentAtMs, bounds } = operation;
+  const share = all.length === 1 && !isWrite ? 1 : 1 / 2;
+  return state === 'waiting' || nowMs - sentAtMs >= share * bounds.timeoutMs;
+}
