@@ -40,6 +40,30 @@ describe('an ordered link', () => {
   });
 });
 
+it('a throttled host is slow in one direction, also within its zone, and keeps the order when that ends', async () => {
+  const { world, network, wait } = orderedNetwork();
+  const restore = network.throttle('a1', 'from', 8);
+  const arrivals: string[] = [];
+  const send = (from: string, to: string, bytes: number): void =>
+    network.send(network.link(from, to), () => arrivals.push(`${from}>${to} ${bytes}: ${world.nowMs}`), {
+      bytes: bytes - 80,
+    });
+  send('a1', 'a2', 4_000);
+  send('a2', 'a1', 4_000);
+  send('a2', 'b1', 4_000);
+  send('a1', 'a2', 5_000);
+  restore();
+  send('a1', 'a2', 6_000);
+  await wait();
+  expect(arrivals).toEqual([
+    'a2>a1 4000: 0',
+    'a2>b1 4000: 0',
+    'a1>a2 4000: 4',
+    'a1>a2 5000: 4',
+    'a1>a2 6000: 4',
+  ]);
+});
+
 it('the hosts of a zone share its bandwidth in each direction, and other traffic does not wait', async () => {
   const { world, network, wait } = orderedNetwork();
   network.uplinks.limit('a', 8);

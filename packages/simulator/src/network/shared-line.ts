@@ -15,13 +15,13 @@ interface Message {
  * and holds up only its own flow.
  */
 export class SharedLine {
-  readonly #bytesPerMs: number;
+  bytesPerMs: number;
   readonly #world: NetworkTime;
   /** The first flow has the turn. */
   readonly #flows = new Map<string, { readonly messages: Message[]; passedBytes: number }>();
 
   constructor(bytesPerMs: number, world: NetworkTime) {
-    this.#bytesPerMs = bytesPerMs;
+    this.bytesPerMs = bytesPerMs;
     this.#world = world;
   }
 
@@ -37,7 +37,7 @@ export class SharedLine {
     const [name, flow] = this.#flows.entries().next().value!;
     const { bytes, onPassed } = flow.messages[0]!;
     const passedBytes = Math.min(bytes, flow.passedBytes + partBytes);
-    this.#world.post((passedBytes - flow.passedBytes) / this.#bytesPerMs, packet, () => {
+    this.#world.post((passedBytes - flow.passedBytes) / this.bytesPerMs, packet, () => {
       flow.passedBytes = passedBytes === bytes ? 0 : passedBytes;
       if (passedBytes === bytes) flow.messages.shift();
       this.#flows.delete(name);

@@ -26,6 +26,7 @@ export interface Condition extends ClusterSettings {
   readonly duringMs?: number;
   /** Begins the phase `after`, in which the cluster recovers. */
   readonly end?: (parts: SceneParts) => unknown;
+  readonly afterMs?: number;
   /** Whether nothing is broken, so that any alarm of a node or a client is a false one. */
   readonly isCalm?: boolean;
   /** Whether values above 1 MiB are in flight. A node really stalls while it copies one. */

@@ -14,9 +14,9 @@ export interface SceneTask {
 }
 
 /** First the nodes, and then the clients, get this long to connect and to measure their round trips. */
-const warmUpMs = 3_000;
+export const warmUpMs = 3_000;
 const duringMsDefault = 7_000;
-const afterMs = 4_000;
+const afterMsDefault = 4_000;
 
 /** Measures how an application is served in one scene. The same task always gives the same report. */
 export function playScene({ scene, seed }: SceneTask, startGateway: StartGateway): Promise<SceneReport> {
@@ -64,8 +64,8 @@ export function playScene({ scene, seed }: SceneTask, startGateway: StartGateway
   });
 }
 
-async function playPhases(
-  { begin, duringMs = duringMsDefault, end }: Condition,
+export async function playPhases(
+  { begin, duringMs = duringMsDefault, end, afterMs = afterMsDefault }: Condition,
   parts: SceneParts,
 ): Promise<void> {
   const play = (phase: Phase, leastMs: number, act?: Condition['begin']): Promise<unknown> => {
