@@ -14,6 +14,8 @@ import type { SimulatedCluster } from './simulated-cluster.js';
 export interface ConnectPorts extends Pick<SimulatedCluster, 'network' | 'machines'> {
   readonly world: World;
   readonly bug?: DeliberateBug | undefined;
+  /** The class of the client, which may be that of another checkout. */
+  readonly Client?: typeof KvClient | undefined;
 }
 
 export interface ClientMachine {
@@ -31,7 +33,7 @@ export interface ClientMachine {
 /** Creates a client on a machine of its own. No history records its operations. */
 export function connectClient<K extends AnyEncoding = 'utf8', V extends AnyEncoding = 'utf8'>(
   { seed, number, cpu, zone, isProxied = false, process = createClientProcess(number, cpu) }: ClientMachine,
-  { world, network, machines, bug }: ConnectPorts,
+  { world, network, machines, bug, Client = KvClient }: ConnectPorts,
   options: KvClientOptions<K, V> = {},
 ): KvClient<K, V> {
   const host = process.name;
@@ -41,7 +43,7 @@ export function connectClient<K extends AnyEncoding = 'utf8', V extends AnyEncod
   const sound = isProxied
     ? createProxyTransport(host, endpoints, { network, process })
     : createClientTransport(host, { network, process });
-  return new KvClient<K, V>(isProxied ? proxyAddress : endpoints, options, {
+  return new Client<K, V>(isProxied ? proxyAddress : endpoints, options, {
     transport: bug?.clientTransport?.(sound) ?? sound,
     timers: createSimulatedTimers(world, { process, clock }),
     random: createSeededRandom(seed * 1_000 + 500 + number),

@@ -2,6 +2,8 @@ import { parseArgs } from 'node:util';
 
 import { bugNamed, deliberateBugs } from '../bugs/bug-table.js';
 import type { DeliberateBug } from '../bugs/deliberate-bug.js';
+import type { ComparisonCommand } from '../comparison/run-comparison.js';
+import { describeSituation, drawSituation } from '../comparison/situation.js';
 import { firstWatchedSeed } from '../plan/draw-watchers.js';
 import { type Pair, pairsInTurn, pastFailures } from '../plan/pairs.js';
 import { type ProfileName, profileNames } from '../plan/profiles.js';
@@ -64,6 +66,14 @@ usage: npm run -s sim -- --scenes [options]
   --store       renew the baseline of these scenes
   --from N      the first seed (default 1)
   --seeds N     the seeds that make a baseline, or must agree that a figure is worse (default 3)
+  --workers N   processes (default 2)
+usage: npm run -s sim -- --against CHECKOUT [options]
+  --against DIR report the situations in which today's client is clearly worse than that of this built checkout
+  --seeds N     the number of seeds, each of which draws a situation (default ${seedsDefault})
+  --from N      the first seed (default 1)
+  --only REGEX  of these seeds, only those whose situations match, as in slow-node-link.*getMany
+  --table       also print the times and failures of both clients
+  --minutes N   start no further seed then
   --workers N   processes (default 2)
 The last line of the output is a summary as JSON.
 `;
@@ -136,13 +146,43 @@ export function readScenesCommandLine(words: readonly string[]): ScenesCommand {
     },
   });
   const { only, table, store } = values;
-  // Some names have a plus sign, so a name is also matched literally.
-  const scenes = sceneNames.filter((name) => name.includes(only) || new RegExp(only).test(name));
+  const scenes = sceneNames.filter((name) => matches(name, only));
   if (scenes.length === 0) throw new Error(`--only: ${only} matches none of ${sceneNames.join(', ')}`);
   const from = whole('from', values.from, anyCount);
   const length = whole('seeds', values.seeds, { least: 1, most: 100 });
   const seeds = Array.from({ length }, (_, index) => from + index);
   return { scenes, seeds, table, store, workers: whole('workers', values.workers, workerCounts) };
+}
+
+/** @throws Error with a one-sentence message if the arguments of `sim --against` are invalid. */
+export function readComparisonCommandLine(words: readonly string[]): ComparisonCommand {
+  const { values } = parseArgs({
+    args: [...words],
+    options: {
+      against: { type: 'string', default: '' },
+      seeds: { type: 'string', default: String(seedsDefault) },
+      from: { type: 'string', default: '1' },
+      only: { type: 'string', default: '' },
+      table: { type: 'boolean', default: false },
+      minutes: { type: 'string', default: '0' },
+      workers: { type: 'string', default: '2' },
+    },
+  });
+  const { against, only, table } = values;
+  if (against === '') throw new Error('--against: expected the folder of another checkout');
+  const from = whole('from', values.from, anyCount);
+  const length = whole('seeds', values.seeds, { least: 1, most: 100_000 });
+  const seeds = Array.from({ length }, (_, index) => from + index).filter((seed) =>
+    matches(describeSituation(drawSituation(seed)), only),
+  );
+  if (seeds.length === 0) throw new Error(`--only: ${only} matches no situation of these ${length} seeds`);
+  const minutes = number('minutes', values.minutes);
+  return { against, seeds, table, minutes, workers: whole('workers', values.workers, workerCounts) };
+}
+
+/** Some names have a plus sign, so a pattern is also matched literally. */
+function matches(name: string, pattern: string): boolean {
+  return name.includes(pattern) || new RegExp(pattern).test(name);
 }
 
 function profilesOf(values: { readonly profile?: string; readonly bug?: string }): readonly ProfileName[] {

@@ -1,12 +1,21 @@
 /** The command `sim`. Only this file handles its arguments, output and exit code. */
 import { bugNamed, deliberateBugs } from '../bugs/bug-table.js';
 import { changedFiles } from '../bugs/planted-build.adapter.js';
+import { acceptedDifferences } from '../comparison/accepted-differences.js';
+import { loadClient } from '../comparison/load-client.adapter.js';
+import { type ComparisonCommand, runComparison } from '../comparison/run-comparison.js';
 import { drawPlan } from '../plan/draw-plan.js';
 import type { Pair } from '../plan/pairs.js';
 import { readBaseline, writeBaseline } from '../scenes/baseline.adapter.js';
 import { runScenes, type ScenesCommand } from '../scenes/run-scenes.js';
 import { shrinkRun } from '../shrink/shrink-run.js';
-import { type Command, readCommandLine, readScenesCommandLine, usage } from './command-line.js';
+import {
+  type Command,
+  readCommandLine,
+  readComparisonCommandLine,
+  readScenesCommandLine,
+  usage,
+} from './command-line.js';
 import { explain } from './explain.js';
 import { shortOfMinimum } from './minimum.js';
 import { createProgress } from './progress.js';
@@ -24,6 +33,8 @@ const { performance: realPerformance } = globalThis;
 
 const exitCodes = { ok: 0, failed: 1, usage: 2 } as const;
 
+type AnyCommand = Command | ScenesCommand | ComparisonCommand;
+
 /** Runs the command, and sets the exit code of the process. */
 export async function runCommand(own: NodeJS.Process): Promise<void> {
   const words = own.argv.slice(2);
@@ -31,9 +42,9 @@ export async function runCommand(own: NodeJS.Process): Promise<void> {
     runWorker(own);
     return;
   }
-  let command: Command | ScenesCommand;
+  let command: AnyCommand;
   try {
-    command = words.includes('--scenes') ? readScenesCommandLine(words) : readCommandLine(words);
+    command = await readAnyCommand(words);
   } catch (error) {
     own.stderr.write(`sim: ${(error as Error).message}\n${usage}`);
     own.exitCode = exitCodes.usage;
@@ -42,7 +53,16 @@ export async function runCommand(own: NodeJS.Process): Promise<void> {
   own.exitCode = await carryOut(command, own);
 }
 
-async function carryOut(command: Command | ScenesCommand, own: NodeJS.Process): Promise<number> {
+async function readAnyCommand(words: readonly string[]): Promise<AnyCommand> {
+  if (words.includes('--scenes')) return readScenesCommandLine(words);
+  if (!words.some((word) => word.startsWith('--against'))) return readCommandLine(words);
+  const command = readComparisonCommandLine(words);
+  // A checkout that cannot be loaded is refused here, because in a worker it would fail every seed.
+  await loadClient(command.against);
+  return command;
+}
+
+async function carryOut(command: AnyCommand, own: NodeJS.Process): Promise<number> {
   if ('listBugs' in command && command.listBugs) {
     own.stdout.write(deliberateBugs.map(({ name }) => `${name}\n`).join(''));
     return exitCodes.ok;
@@ -51,6 +71,7 @@ async function carryOut(command: Command | ScenesCommand, own: NodeJS.Process): 
   const workers = startWorkers(command.workers);
   try {
     if ('scenes' in command) return await checkScenes(command, { workers, own });
+    if ('against' in command) return await compareClients(command, { workers, own });
     return command.bugs !== undefined
       ? await runBugs(command, { workers, own })
       : await runMany(command, { workers, own });
@@ -83,6 +104,21 @@ async function checkScenes(command: ScenesCommand, { workers, own }: Surrounding
   if (command.store) writeBaseline(baseline);
   print(JSON.stringify({ scenes: command.scenes.length, failed }));
   return failed.length > 0 ? exitCodes.failed : exitCodes.ok;
+}
+
+async function compareClients(command: ComparisonCommand, { workers, own }: Surroundings): Promise<number> {
+  const startedMs = realPerformance.now();
+  const elapsedMs = (): number => realPerformance.now() - startedMs;
+  const print = (line: string): void => void own.stdout.write(`${line}\n`);
+  const summary = await runComparison(command, {
+    playToday: (task) => workers.play(task),
+    playOther: (task) => workers.play({ ...task, checkout: command.against }),
+    acceptedDifferences,
+    elapsedMs,
+    print,
+  });
+  print(JSON.stringify({ ...summary, seconds: Math.round(elapsedMs() / 1_000) }));
+  return summary.reported.length > 0 ? exitCodes.failed : exitCodes.ok;
 }
 
 async function runMany(command: Command, { workers, own }: Surroundings): Promise<number> {

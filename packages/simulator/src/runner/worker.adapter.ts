@@ -1,5 +1,7 @@
 /** A worker process that runs seeds and scenes. Its parent sends them over the IPC channel of `fork`. */
 import { bugNamed } from '../bugs/bug-table.js';
+import { loadClient } from '../comparison/load-client.adapter.js';
+import { playSituation, type SituationTask } from '../comparison/play-situation.js';
 import type { ProfileName } from '../plan/profiles.js';
 import { loadGateway } from '../scenes/load-gateway.adapter.js';
 import { playScene, type SceneTask } from '../scenes/play-scene.js';
@@ -14,6 +16,9 @@ export interface SeedTask {
   readonly twice: boolean;
 }
 
+/** A situation is played with the client of `checkout`, or without one with today's client. */
+export type PlayTask = SceneTask | (SituationTask & { readonly checkout?: string });
+
 export type WorkerMessage =
   | { readonly kind: 'ready' }
   | { readonly kind: 'alive' }
@@ -27,7 +32,7 @@ export const heartbeatMs = 1_000;
 export function runWorker(own: NodeJS.Process): void {
   const send = (message: WorkerMessage): void => void own.send?.(message);
   own.on('disconnect', () => own.exit(0));
-  own.on('message', (task: SeedTask | SceneTask) => {
+  own.on('message', (task: SeedTask | PlayTask) => {
     runTask(task).then(
       (report) => send({ kind: 'done', report }),
       (error: unknown) => send({ kind: 'failed', reason: textOf(error) }),
@@ -37,8 +42,9 @@ export function runWorker(own: NodeJS.Process): void {
   send({ kind: 'ready' });
 }
 
-async function runTask(task: SeedTask | SceneTask): Promise<SeedReport | SceneReport> {
+async function runTask(task: SeedTask | PlayTask): Promise<SeedReport | SceneReport> {
   if ('scene' in task) return playScene(task, await loadGateway());
+  if ('timing' in task) return playSituation(task, await loadClient(task.checkout));
   const bug = task.bug === undefined ? undefined : bugNamed(task.bug);
   return runSeed(task.seed, { ...task, bug });
 }

@@ -1,9 +1,8 @@
 import { type ChildProcess, fork } from 'node:child_process';
 
-import type { SceneTask } from '../scenes/play-scene.js';
 import { reportOfLostScene, type SceneReport } from '../scenes/report.js';
 import { reportOfLostSeed, type SeedReport } from './run-seed.js';
-import { heartbeatMs, type SeedTask, type WorkerMessage } from './worker.adapter.js';
+import { heartbeatMs, type PlayTask, type SeedTask, type WorkerMessage } from './worker.adapter.js';
 
 /** The argument that makes the command run as a worker. */
 export const workerWord = '--worker';
@@ -17,7 +16,7 @@ const execArgv = ['--always-sparkplug', '--min-semi-space-size=64', '--max-semi-
 export interface Workers {
   /** Runs a seed in the next process that is free. */
   run(task: SeedTask): Promise<SeedReport>;
-  play(task: SceneTask): Promise<SceneReport>;
+  play(task: PlayTask): Promise<SceneReport>;
   close(): void;
 }
 
@@ -32,7 +31,7 @@ export interface WorkersOptions {
 }
 
 interface Waiting {
-  readonly task: SeedTask | SceneTask;
+  readonly task: SeedTask | PlayTask;
   readonly resolve: (report: unknown) => void;
   readonly fail: (reason: string) => void;
   missedHeartbeats: number;

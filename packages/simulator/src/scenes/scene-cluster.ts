@@ -38,6 +38,8 @@ export interface ClusterSettings {
 interface SceneClusterOptions extends ClusterSettings {
   readonly layout: Layout;
   readonly seed: number;
+  /** The class of all clients, which may be that of another checkout. */
+  readonly Client?: typeof KvClient;
 }
 
 /** A scene lasts less than three minutes, unless it is stuck. */
@@ -116,7 +118,7 @@ export class SceneCluster {
     if (!isServing) throw new Error(`${machine.id} does not serve a minute after its start`);
   }
 
-  /** @param zone No node stands in `office`. */
+  /** @param zone No node stands in `office`, so a client there does not get the option `zone`. */
   connect<K extends AnyEncoding = 'utf8', V extends AnyEncoding = 'utf8'>(
     zone: Zone | 'office',
     options?: KvClientOptions<K, V>,
@@ -128,7 +130,7 @@ export class SceneCluster {
     const { world, network } = this;
     const client = connectClient<K, V>(
       machine,
-      { world, network, machines },
+      { world, network, machines, Client: this.#options.Client },
       { ...this.#zoneOption(zone), ...options },
     );
     this.processesByClient.set(client, process);
@@ -147,7 +149,7 @@ export class SceneCluster {
   }
 
   #zoneOption(zone: string): { zone?: string } {
-    return this.layout.knowsZones ? { zone } : {};
+    return this.layout.knowsZones && zone !== 'office' ? { zone } : {};
   }
 }
 

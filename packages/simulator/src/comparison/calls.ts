@@ -1,0 +1,49 @@
+import type { KvClient } from '@kv/client';
+import type { SeededRandom } from '@kv/testing';
+
+import { rareKey } from '../scenes/application.js';
+
+export interface CallParts {
+  readonly client: KvClient;
+  /** These keys hold `value` from the start. A bulk call reads or writes all of them. */
+  readonly keys: readonly string[];
+  readonly value: string;
+  readonly random: SeededRandom;
+}
+
+export const keyPrefix = 'item:';
+
+const singleCalls = {
+  get: ({ client, keys, random }) => client.get(random.pick(keys)),
+  put: ({ client, keys, value, random }) => client.put(random.pick(keys), value),
+  'blind-put': ({ client, value, random }) => client.put(rareKey('row', random), value, { previous: false }),
+  'conditional-put': ({ client, value, random }) =>
+    client.put(rareKey('order', random), value, { ifAbsent: true }),
+} satisfies Record<string, (parts: CallParts) => Promise<unknown>>;
+
+const bulkCalls = {
+  getMany: async ({ client, keys }) => throwFirstError(await client.getMany(keys)),
+  async putMany({ client, keys, value }) {
+    const entries = keys.map((key) => [key, value] as const);
+    throwFirstError(await client.putMany(entries, { previous: false }));
+  },
+  async range({ client, keys }) {
+    const listed: string[] = [];
+    for await (const [key] of client.entries({ prefix: keyPrefix })) listed.push(key);
+    if (listed.length !== keys.length) throw new Error(`${listed.length} of ${keys.length} keys were listed`);
+  },
+} satisfies Record<string, (parts: CallParts) => Promise<unknown>>;
+
+/** The kinds of call that a situation draws. */
+export const calls = { ...singleCalls, ...bulkCalls };
+export type CallName = keyof typeof calls;
+
+export function isBulk(name: CallName): boolean {
+  return name in bulkCalls;
+}
+
+/** Each checkout has its own `KvError`, so only `Error` recognises them all. */
+export function throwFirstError(results: readonly unknown[]): void {
+  const error = results.find((result) => result instanceof Error);
+  if (error !== undefined) throw error;
+}

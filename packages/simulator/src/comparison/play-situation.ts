@@ -1,0 +1,68 @@
+import type { KvClient } from '@kv/client';
+
+import { rareKey, value as smallValue } from '../scenes/application.js';
+import type { SceneParts } from '../scenes/condition.js';
+import { Load } from '../scenes/load.js';
+import { playPhases, warmUpMs } from '../scenes/play-scene.js';
+import { reportOfLostScene, rowsOf, type SceneReport } from '../scenes/report.js';
+import { SceneCluster, zones } from '../scenes/scene-cluster.js';
+import { calls, keyPrefix, throwFirstError } from './calls.js';
+import { drawSituation, type Situation } from './situation.js';
+
+export interface SituationTask {
+  readonly seed: number;
+  /** Each timing of a situation has other random numbers in its clients, nodes, network and load. */
+  readonly timing: number;
+}
+
+/** Measures how one client serves the situation of a seed. The same task always gives the same report. */
+export function playSituation(
+  { seed, timing }: SituationTask,
+  Client: typeof KvClient,
+): Promise<SceneReport> {
+  const situation = drawSituation(seed);
+  const { condition, layout } = situation;
+  const cluster = new SceneCluster({ ...condition, layout, seed: seed * 10 + timing, Client });
+  const { world, machines, network } = cluster;
+  const node = machines[zones.indexOf(situation.zone)]!;
+  const load = new Load(cluster);
+  const play = async (): Promise<SceneReport> => {
+    node.clock.jump(condition.skewMs ?? 0);
+    await Promise.all(machines.map((machine) => cluster.start(machine)));
+    for (const { disk } of machines) disk.trouble.syncDelayMs = situation.syncMs;
+    await world.sleep(warmUpMs);
+    await condition.prepare?.({ cluster, node });
+
+    const client = cluster.connect('near', situation.hasZone ? {} : { zone: undefined });
+    const parts = { cluster, node, load, client };
+    await startCalls(situation, parts);
+    await world.sleep(warmUpMs + 1_000 * cluster.newRandom().float());
+    await playPhases(condition, parts);
+    await load.finish();
+    return {
+      rows: rowsOf(load.samples),
+      bytesBetweenZones: network.uplinks.carriedBytes,
+      hasLostLock: false,
+      falseAlarms: [],
+      lostPrevious: 0,
+      defects: world.defects.map(({ message }) => message),
+    };
+  };
+  return world.run(play).catch((error: unknown) => reportOfLostScene(String(error)));
+}
+
+async function startCalls(situation: Situation, { cluster, load, client }: SceneParts): Promise<void> {
+  const keys = Array.from({ length: situation.keyCount }, (_, index) => `${keyPrefix}${index}`);
+  const value = 'v'.repeat(situation.valueBytes);
+  // Another client stores the values, so that the measured one learns nothing from that.
+  const importer = cluster.connect('near');
+  throwFirstError(await importer.putMany(keys.map((key) => [key, value] as const)));
+  await importer.close();
+
+  for (const { call, perSecond } of situation.rates)
+    load.add(call, perSecond, (random) => calls[call]({ client, keys, value, random }));
+  if (!situation.hasSmallCalls) return;
+  load.add('side-get', 10, (random) => client.get(rareKey('page', random)));
+  load.add('side-put', 4, (random) => client.put(rareKey('page', random), smallValue));
+  load.add('side-increment', 4, (random) => client.increment(rareKey('count', random)));
+}

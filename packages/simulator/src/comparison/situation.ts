@@ -1,0 +1,105 @@
+import { createSeededRandom, type SeededRandom } from '@kv/testing';
+
+import type { Condition } from '../scenes/condition.js';
+import { clusterPause, slowClientLine, slowNodeLink } from '../scenes/delay-conditions.js';
+import { faultConditions } from '../scenes/fault-conditions.js';
+import { type Layout, type Zone, zones } from '../scenes/scene-cluster.js';
+import { layouts } from '../scenes/scenes.js';
+import { slowLineConditions } from '../scenes/slow-line-conditions.js';
+import { zoneConditions } from '../scenes/zone-conditions.js';
+import { type CallName, calls, isBulk } from './calls.js';
+
+/** An ordinary application on an ordinary cluster, under at most one condition. */
+export interface Situation {
+  readonly layoutName: string;
+  readonly layout: Layout;
+  /** Each sync takes this much longer on all disks. */
+  readonly syncMs: number;
+  /** Whether the client has the option `zone`. */
+  readonly hasZone: boolean;
+  readonly valueBytes: number;
+  readonly keyCount: number;
+  readonly rates: readonly { readonly call: CallName; readonly perSecond: number }[];
+  /** Whether the client also makes small gets, puts and increments. */
+  readonly hasSmallCalls: boolean;
+  readonly conditionName: string;
+  readonly condition: Condition;
+  /** The zone of the affected node. The client stands in `near`. */
+  readonly zone: Zone;
+}
+
+type NamedCondition = readonly [name: string, condition: Condition];
+
+const allLayouts: Readonly<Record<string, Layout>> = {
+  ...layouts,
+  continents: { ...layouts.regions, roundTripsMs: { home: { other: 130, near: 130 }, other: { near: 130 } } },
+};
+
+/** A healthy cluster carries far more. These limits keep a situation cheap to simulate. */
+const storedBytesMax = 4_000_000;
+const keysPerSecondMax = 100;
+/** With fewer calls, a phase would often have none. */
+const perSecondMin = 0.5;
+
+/**
+ * The first lasts too long to be repeated. The second looks for the symbol `unknown`, which each checkout
+ * defines anew, so only today's client could fail there.
+ */
+const unsuitable = ['zone-stays-down', 'longer-client-links'];
+const faults = Object.entries({ ...faultConditions, ...zoneConditions }).filter(
+  ([name]) => !unsuitable.includes(name),
+);
+
+export function drawSituation(seed: number): Situation {
+  const random = createSeededRandom(seed);
+  const [layoutName, layout] = random.pick(Object.entries(allLayouts));
+  const syncMs = random.pick([0, 2, 10, 40]);
+  const hasZone = random.below(3) > 0 && layout.knowsZones;
+  const valueBytes = random.pick([100, 1_000, 10_000, 30_000, 100_000, 300_000, 1_000_000]);
+  const keyCount = Math.min(random.pick([30, 100, 300]), Math.floor(storedBytesMax / valueBytes));
+  const drawCall = (): CallName => random.pick(Object.keys(calls) as CallName[]);
+  const chosen = [...new Set(Array.from({ length: random.pick([1, 1, 2]) }, drawCall))];
+  const bytesPerSecond = random.pick([300_000, 1_000_000, 2_000_000]);
+  const keysPerSecond = Math.min(keysPerSecondMax, bytesPerSecond / valueBytes) / chosen.length;
+  const rates = chosen.map((call) => {
+    const perSecond = Math.max(perSecondMin, keysPerSecond / (isBulk(call) ? keyCount : 1));
+    return { call, perSecond: Number(perSecond.toPrecision(2)) };
+  });
+  const hasSmallCalls = random.below(3) > 0;
+  // The node in the client's own zone matters most to the client.
+  const zone = random.pick([...zones, 'near'] as const);
+  // This draw comes last, so that a new condition of the scenes changes nothing else.
+  const [conditionName, condition] = drawCondition(random);
+  const load = { valueBytes, keyCount, rates, hasSmallCalls };
+  return { layoutName, layout, syncMs, hasZone, ...load, conditionName, condition, zone };
+}
+
+function drawCondition(random: SeededRandom): NamedCondition {
+  const mbits = random.pick([1, 2, 5, 10, 20]);
+  const pauseSeconds = random.pick([2, 3, 4, 6]);
+  const pause: NamedCondition = [`cluster-pause-${pauseSeconds}s`, clusterPause(pauseSeconds * 1_000)];
+  const groups: readonly (readonly NamedCondition[])[] = [
+    [['healthy', { variants: [] }], ...Object.entries(slowLineConditions)],
+    faults,
+    faults,
+    [[`slow-client-line-${mbits}mbit`, slowClientLine(mbits)]],
+    [[`slow-node-link-${mbits}mbit`, slowNodeLink(mbits)]],
+    [[`slow-node-link-outbound-${mbits}mbit`, slowNodeLink(mbits, { isOutboundOnly: true })]],
+    [pause],
+  ];
+  return random.pick(random.pick(groups));
+}
+
+export function describeSituation(situation: Situation): string {
+  const { conditionName, layoutName, zone, syncMs, hasZone, valueBytes, keyCount, rates } = situation;
+  const size = valueBytes < 1_000 ? `${valueBytes} B` : `${valueBytes / 1_000} kB`;
+  return [
+    `${conditionName}/${layoutName}/${zone}`,
+    `syncs +${syncMs} ms`,
+    hasZone ? 'client with zone' : 'client without zone',
+    ...rates.map(
+      ({ call, perSecond }) => `${call} of ${isBulk(call) ? `${keyCount} x ` : ''}${size} at ${perSecond}/s`,
+    ),
+    ...(situation.hasSmallCalls ? ['small calls'] : []),
+  ].join(', ');
+}
