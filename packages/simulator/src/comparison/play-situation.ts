@@ -7,21 +7,17 @@ import { playPhases, warmUpMs } from '../scenes/play-scene.js';
 import { reportOfLostScene, rowsOf, type SceneReport } from '../scenes/report.js';
 import { SceneCluster, zones } from '../scenes/scene-cluster.js';
 import { calls, keyPrefix, throwFirstError } from './calls.js';
-import { drawSituation, type Situation } from './situation.js';
+import type { Situation } from './situation.js';
 
-export interface SituationTask {
-  readonly seed: number;
+export interface Play {
   /** Each timing of a situation has other random numbers in its clients, nodes, network and load. */
   readonly timing: number;
+  readonly Client: typeof KvClient;
 }
 
-/** Measures how one client serves the situation of a seed. The same task always gives the same report. */
-export function playSituation(
-  { seed, timing }: SituationTask,
-  Client: typeof KvClient,
-): Promise<SceneReport> {
-  const situation = drawSituation(seed);
-  const { condition, layout } = situation;
+/** Measures how one client serves a situation. The same arguments always give the same report. */
+export function playSituation(situation: Situation, { timing, Client }: Play): Promise<SceneReport> {
+  const { seed, condition, layout } = situation;
   const cluster = new SceneCluster({ ...condition, layout, seed: seed * 10 + timing, Client });
   const { world, machines, network } = cluster;
   const node = machines[zones.indexOf(situation.zone)]!;
@@ -59,8 +55,14 @@ async function startCalls(situation: Situation, { cluster, load, client }: Scene
   throwFirstError(await importer.putMany(keys.map((key) => [key, value] as const)));
   await importer.close();
 
-  for (const { call, perSecond } of situation.rates)
-    load.add(call, perSecond, (random) => calls[call]({ client, keys, value, random }));
+  for (const { call, perSecond } of situation.rates) {
+    const random = cluster.newRandom();
+    // These calls come at a steadier pace than those of `load.add`, so that even rare ones meet each phase.
+    load.repeat(() => {
+      void load.measure(call, () => calls[call]({ client, keys, value, random }));
+      return cluster.world.sleep((750 + 500 * random.float()) / perSecond);
+    });
+  }
   if (!situation.hasSmallCalls) return;
   load.add('side-get', 10, (random) => client.get(rareKey('page', random)));
   load.add('side-put', 4, (random) => client.put(rareKey('page', random), smallValue));

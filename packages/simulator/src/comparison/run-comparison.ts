@@ -1,7 +1,6 @@
 import { type SceneReport, tableOf } from '../scenes/report.js';
 import type { AcceptedDifference } from './accepted-differences.js';
 import { type Difference, differencesOf } from './differences.js';
-import type { SituationTask } from './play-situation.js';
 import { describeSituation, drawSituation } from './situation.js';
 
 /** The parsed command line of `sim --against`. */
@@ -13,6 +12,11 @@ export interface ComparisonCommand {
   /** No further seed starts after this time. With 0 there is no limit. */
   readonly minutes: number;
   readonly workers: number;
+}
+
+export interface SituationTask {
+  readonly seed: number;
+  readonly timing: number;
 }
 
 export interface ComparisonPorts {
@@ -33,10 +37,12 @@ export interface ComparisonSummary {
 }
 
 /**
- * Chance, such as which node a client happens to use, can make one of two equal clients the worse in a
- * quarter of the timings. It does that in all of six timings only once in 4,000 times.
+ * A difference counts if the first timing shows it, and all but one of the others. Chance, such as which node
+ * a client happens to use, can make one of two equal clients the worse in a quarter of the timings. That
+ * passes this test only once in 3,000 times.
  */
-const timings = 6;
+const timings = 8;
+const missesMax = 1;
 
 /** Plays the situation of each seed with both clients, and prints where today's is clearly worse. */
 export async function runComparison(
@@ -70,7 +76,7 @@ export async function runComparison(
   return { compared: seeds.length - waiting.length, skipped: waiting.length, reported, accepted };
 }
 
-/** Describes the differences that all timings show. It plays no further timing once none is left. */
+/** Describes the differences that repeat. It plays no further timing once none is left. */
 async function problemsOf(
   seed: number,
   { table }: ComparisonCommand,
@@ -87,12 +93,11 @@ async function problemsOf(
     if (today.defects.length > 0) return [`today's client met a defect: ${today.defects[0]}`];
     if (other.rows.length === 0) return [`the other client could not be measured: ${other.defects[0]}`];
     const found = differencesOf(today, other);
-    repeated =
-      timing === 0
-        ? found.map((difference) => [difference])
-        : repeated.flatMap((series) =>
-            found.filter(({ figure }) => figure === series[0]!.figure).map((next) => [...series, next]),
-          );
+    if (timing === 0) repeated = found.map((difference) => [difference]);
+    else
+      for (const series of repeated)
+        series.push(...found.filter(({ figure }) => figure === series[0]!.figure));
+    repeated = repeated.filter((series) => timing + 1 - series.length <= missesMax);
     if (repeated.length === 0) break;
   }
   return repeated.map(describeSeries);

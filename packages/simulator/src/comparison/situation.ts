@@ -11,6 +11,7 @@ import { type CallName, calls, isBulk } from './calls.js';
 
 /** An ordinary application on an ordinary cluster, under at most one condition. */
 export interface Situation {
+  readonly seed: number;
   readonly layoutName: string;
   readonly layout: Layout;
   /** Each sync takes this much longer on all disks. */
@@ -30,8 +31,10 @@ export interface Situation {
 
 type NamedCondition = readonly [name: string, condition: Condition];
 
-const allLayouts: Readonly<Record<string, Layout>> = {
-  ...layouts,
+const distances: Readonly<Record<string, Layout>> = {
+  lan: layouts.lan,
+  zones: layouts.zones,
+  regions: layouts.regions,
   continents: { ...layouts.regions, roundTripsMs: { home: { other: 130, near: 130 }, other: { near: 130 } } },
 };
 
@@ -52,14 +55,15 @@ const faults = Object.entries({ ...faultConditions, ...zoneConditions }).filter(
 
 export function drawSituation(seed: number): Situation {
   const random = createSeededRandom(seed);
-  const [layoutName, layout] = random.pick(Object.entries(allLayouts));
+  const [layoutName, ofThree] = random.pick(Object.entries(distances));
+  const layout = { ...ofThree, nodes: random.pick([3, 3, 3, 3, 6, 9]) };
   const syncMs = random.pick([0, 2, 10, 40]);
-  const hasZone = random.below(3) > 0 && layout.knowsZones;
+  const hasZone = random.below(4) > 0 && layout.knowsZones;
   const valueBytes = random.pick([100, 1_000, 10_000, 30_000, 100_000, 300_000, 1_000_000]);
   const keyCount = Math.min(random.pick([30, 100, 300]), Math.floor(storedBytesMax / valueBytes));
   const drawCall = (): CallName => random.pick(Object.keys(calls) as CallName[]);
-  const chosen = [...new Set(Array.from({ length: random.pick([1, 1, 2]) }, drawCall))];
-  const bytesPerSecond = random.pick([300_000, 1_000_000, 2_000_000]);
+  const chosen = [...new Set(Array.from({ length: random.pick([1, 2, 3]) }, drawCall))];
+  const bytesPerSecond = random.pick([500_000, 1_000_000, 2_000_000]);
   const keysPerSecond = Math.min(keysPerSecondMax, bytesPerSecond / valueBytes) / chosen.length;
   const rates = chosen.map((call) => {
     const perSecond = Math.max(perSecondMin, keysPerSecond / (isBulk(call) ? keyCount : 1));
@@ -71,23 +75,23 @@ export function drawSituation(seed: number): Situation {
   // This draw comes last, so that a new condition of the scenes changes nothing else.
   const [conditionName, condition] = drawCondition(random);
   const load = { valueBytes, keyCount, rates, hasSmallCalls };
-  return { layoutName, layout, syncMs, hasZone, ...load, conditionName, condition, zone };
+  return { seed, layoutName, layout, syncMs, hasZone, ...load, conditionName, condition, zone };
 }
 
 function drawCondition(random: SeededRandom): NamedCondition {
-  const mbits = random.pick([1, 2, 5, 10, 20]);
+  const [nodeMbits, clientMbits] = [random.pick([1, 1, 2, 5, 10]), random.pick([2, 5, 10, 20])];
   const pauseSeconds = random.pick([2, 3, 4, 6]);
   const pause: NamedCondition = [`cluster-pause-${pauseSeconds}s`, clusterPause(pauseSeconds * 1_000)];
   const groups: readonly (readonly NamedCondition[])[] = [
-    [['healthy', { variants: [] }], ...Object.entries(slowLineConditions)],
+    Object.entries(slowLineConditions),
     faults,
     faults,
-    [[`slow-client-line-${mbits}mbit`, slowClientLine(mbits)]],
-    [[`slow-node-link-${mbits}mbit`, slowNodeLink(mbits)]],
-    [[`slow-node-link-outbound-${mbits}mbit`, slowNodeLink(mbits, { isOutboundOnly: true })]],
+    [[`slow-client-line-${clientMbits}mbit`, slowClientLine(clientMbits)]],
+    [[`slow-node-link-${nodeMbits}mbit`, slowNodeLink(nodeMbits)]],
+    [[`slow-node-link-outbound-${nodeMbits}mbit`, slowNodeLink(nodeMbits, { isOutboundOnly: true })]],
     [pause],
   ];
-  return random.pick(random.pick(groups));
+  return random.below(20) === 0 ? ['healthy', { variants: [] }] : random.pick(random.pick(groups));
 }
 
 export function describeSituation(situation: Situation): string {
@@ -95,6 +99,7 @@ export function describeSituation(situation: Situation): string {
   const size = valueBytes < 1_000 ? `${valueBytes} B` : `${valueBytes / 1_000} kB`;
   return [
     `${conditionName}/${layoutName}/${zone}`,
+    `${situation.layout.nodes} nodes`,
     `syncs +${syncMs} ms`,
     hasZone ? 'client with zone' : 'client without zone',
     ...rates.map(

@@ -3,7 +3,7 @@ import { expect, it } from '@jest/globals';
 import { deliberateBugs } from '../bugs/bug-table.js';
 import { pastFailures } from '../plan/pairs.js';
 import { profileNames } from '../plan/profiles.js';
-import { readCommandLine, readScenesCommandLine } from './command-line.js';
+import { readCommandLine, readComparisonCommandLine, readScenesCommandLine } from './command-line.js';
 
 const read = (line: string) => readCommandLine(line.split(' '));
 
@@ -30,6 +30,14 @@ it('--only chooses scenes by a pattern or by their name, and lists the scenes if
   expect(only('^healthy/(lan|six)')).toEqual(['healthy/lan', 'healthy/six']);
   expect(only('clock+120/zones/near')).toEqual(['clock+120/zones/near']);
   expect(() => only('helthy')).toThrow('helthy matches none of healthy/lan, ');
+});
+
+it('--against takes a range of seeds, of which --only keeps those with a matching situation', () => {
+  const seedsOf = (line: string) => readComparisonCommandLine(`--against ../old ${line}`.split(' ')).seeds;
+  expect(seedsOf('--from 5 --seeds 3')).toEqual([5, 6, 7]);
+  const [pauses, others] = [seedsOf('--only cluster-pause'), seedsOf('--only ^(?!cluster-pause)')];
+  expect(pauses.length + others.length).toBe(100);
+  expect(() => seedsOf('--only helthy')).toThrow('helthy matches no situation of these 100 seeds');
 });
 
 it('four quarters in a row have each deliberate bug once', () => {

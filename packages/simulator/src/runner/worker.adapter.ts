@@ -1,7 +1,9 @@
 /** A worker process that runs seeds and scenes. Its parent sends them over the IPC channel of `fork`. */
 import { bugNamed } from '../bugs/bug-table.js';
 import { loadClient } from '../comparison/load-client.adapter.js';
-import { playSituation, type SituationTask } from '../comparison/play-situation.js';
+import { playSituation } from '../comparison/play-situation.js';
+import type { SituationTask } from '../comparison/run-comparison.js';
+import { drawSituation } from '../comparison/situation.js';
 import type { ProfileName } from '../plan/profiles.js';
 import { loadGateway } from '../scenes/load-gateway.adapter.js';
 import { playScene, type SceneTask } from '../scenes/play-scene.js';
@@ -44,7 +46,10 @@ export function runWorker(own: NodeJS.Process): void {
 
 async function runTask(task: SeedTask | PlayTask): Promise<SeedReport | SceneReport> {
   if ('scene' in task) return playScene(task, await loadGateway());
-  if ('timing' in task) return playSituation(task, await loadClient(task.checkout));
+  if ('timing' in task) {
+    const Client = await loadClient(task.checkout);
+    return playSituation(drawSituation(task.seed), { timing: task.timing, Client });
+  }
   const bug = task.bug === undefined ? undefined : bugNamed(task.bug);
   return runSeed(task.seed, { ...task, bug });
 }
