@@ -2,7 +2,7 @@
 import { filesAt } from '../run/test-files.mjs';
 import { releaseTests } from './release-tests.mjs';
 
-const proofs = ['manifests', 'fuzz', 'crash', 'bugs', 'crowds', 'nine'];
+const proofs = ['manifests', 'fuzz', 'crash', 'bugs', 'crowds', 'nine', 'against'];
 export const releaseFiles = Object.values(releaseTests).flat();
 
 const checksOfPart = new Map([

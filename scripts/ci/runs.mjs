@@ -122,6 +122,9 @@ async function proofsOfRelease(run, checks) {
   await proof('crowds', npm('sim', '--scenes', '--only', '^crowd-'), { env: fast });
   // With nine seeds, each fault meets each node.
   await proof('nine', npm('sim', '--scenes', '--only', '/nine', '--seeds', '9'), { env: fast });
+  // These seeds take about three minutes, so only a slow machine meets the limit.
+  const against = ['node', 'scripts/ci/against-last-release.mjs', '--seeds', '200', '--minutes', '5'];
+  await proof('against', against, { env: fast });
 }
 
 const ifLight = ({ seed }, flag) => (seed === undefined ? [flag] : []);

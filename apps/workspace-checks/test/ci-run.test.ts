@@ -27,7 +27,16 @@ describe('.ci/run and .ci/run release', () => {
     expect(both.filter(isFile)).toEqual(testFilesOf('long').sort());
     expect(both).toEqual([...new Set(both)]);
     expect(both).toEqual(
-      expect.arrayContaining(['quick tests', 'manifests', 'fuzz', 'crash', 'bugs', 'crowds', 'nine']),
+      expect.arrayContaining([
+        'quick tests',
+        'manifests',
+        'fuzz',
+        'crash',
+        'bugs',
+        'crowds',
+        'nine',
+        'against',
+      ]),
     );
   });
 
