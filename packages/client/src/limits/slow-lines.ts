@@ -59,11 +59,7 @@ export const slowStartRoundTrips = 8;
  */
 export const slowestLineBytesPerMs = 32;
 
-/**
- * A check that is unanswered for `sideCheckMs` behind a batch of this size is repeated on a connection of its
- * own.
- */
-export const uploadBytesMin = 16 * 1024;
+/** A check that is unanswered for this long behind an upload is repeated on a connection of its own. */
 export const sideCheckMs = 100;
 
 /**

@@ -14,8 +14,10 @@ import {
 import { CallStream, type Connection, type MessageStream, type StreamCall } from '@kv/streams';
 
 import { connectSoftTimeoutMs, messageBytesReceivedMax, sessionBackoffMs } from '../limits/connections.js';
-import { operationsPerBatchMax } from '../limits/load.js';
-import { transferWindowMsMax, uploadBytesMin } from '../limits/slow-lines.js';
+import { contactTimeoutMs } from '../limits/health.js';
+import { congestedMs, operationsPerBatchMax } from '../limits/load.js';
+import { slowestLineBytesPerMs, transferWindowMsMax } from '../limits/slow-lines.js';
+import type { Clock } from '../ports.js';
 import { systemClock, systemTimers } from './system.adapter.js';
 import type { Exchange, ExchangeSink } from './transport.js';
 
@@ -41,15 +43,20 @@ export interface SessionExchange extends Exchange {
 
 export class GrpcSession {
   readonly #stream: CallStream<Batch>;
+  readonly #clock: Clock;
   #cancelled: number[] = [];
-  /**
-   * When a large batch was last sent on the gRPC connection. It stands still until the next answer, so that a
-   * dead connection shows.
-   */
-  #uploadAtMs = -Infinity;
-  #isAnsweredSinceUpload = true;
+  /** The latest large batch on the gRPC connection, until it is answered. */
+  #upload: { readonly batchId: number; readonly endsAtMs: number } | undefined;
+  /** When the first large batch since the last answer was sent. Later ones must not hide a dead connection. */
+  #silentSinceMs: number | undefined;
+  #refusedAtMs = -Infinity;
 
-  constructor(connection: Connection, onArriving: (messageBytes: number, arrivedBytes: number) => void) {
+  constructor(
+    connection: Connection,
+    onArriving: (messageBytes: number, arrivedBytes: number) => void,
+    clock: Clock,
+  ) {
+    this.#clock = clock;
     const options = { ...streamOptions, onArriving };
     this.#stream = new CallStream(connection, options, ports, (message) => this.#receive(message));
   }
@@ -61,18 +68,19 @@ export class GrpcSession {
     return batch;
   }
 
-  /**
-   * Whether a large batch may fill the gRPC connection. One that takes longer than the widest bound of a
-   * write is lost anyway.
-   */
+  /** Whether a check may time out behind a batch. A node that refuses operations is slow because of load. */
   get isUploading(): boolean {
-    return ports.clock.monotonicMs() - this.#uploadAtMs < transferWindowMsMax;
+    const nowMs = this.#clock.monotonicMs();
+    return nowMs < (this.#upload?.endsAtMs ?? -Infinity) && nowMs - this.#refusedAtMs >= congestedMs;
   }
 
-  noteUpload(): void {
-    if (!this.#isAnsweredSinceUpload || !this.#stream.sharesConnection) return;
-    this.#uploadAtMs = ports.clock.monotonicMs();
-    this.#isAnsweredSinceUpload = false;
+  noteSent(batchId: number, bytes: number): void {
+    // A batch that takes longer than the widest bound of a write is lost anyway.
+    const excessMs = Math.min(bytes / slowestLineBytesPerMs - contactTimeoutMs, transferWindowMsMax);
+    if (excessMs <= 0 || !this.#stream.sharesConnection) return;
+    this.#silentSinceMs ??= this.#clock.monotonicMs();
+    const endsAtMs = Math.max(this.#silentSinceMs + excessMs, this.#upload?.endsAtMs ?? -Infinity);
+    this.#upload = { batchId, endsAtMs };
   }
 
   cancelled(batch: Batch, index: number): void {
@@ -95,10 +103,12 @@ export class GrpcSession {
 
   #receive(message: Buffer): void {
     const { results } = decodeDirectly(SessionResponse, message);
-    this.#isAnsweredSinceUpload = true;
+    this.#silentSinceMs = undefined;
     let batch: Batch | undefined;
     for (const result of results) {
       const batchId = result.id >>> indexBits;
+      if (batchId === this.#upload?.batchId) this.#upload = undefined;
+      if (result.error?.code === 'overloaded') this.#refusedAtMs = this.#clock.monotonicMs();
       if (batch?.id !== batchId) {
         batch?.sink.onResultsEnd();
         batch = this.#stream.get(batchId);
@@ -144,7 +154,7 @@ class Batch implements SessionExchange, StreamCall {
     const operations =
       this.remaining === all.length ? all : all.filter((_, index) => this.#isSettled[index] === 0);
     const frame = encodeFramed(SessionRequest, { operations: operations as Operation[], cancelled: [] });
-    if (frame.length >= uploadBytesMin) this.#session.noteUpload();
+    this.#session.noteSent(this.id, frame.length);
     return frame;
   }
 

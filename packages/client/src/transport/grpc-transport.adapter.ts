@@ -56,7 +56,7 @@ import {
 } from '../limits/connections.js';
 import { ordinaryMessageBytesMax, sideCheckMs } from '../limits/slow-lines.js';
 import type { KvClientOptions, SecurityOptions } from '../options.js';
-import type { TimePorts, Timers } from '../ports.js';
+import type { TimePorts } from '../ports.js';
 import { CheckStream } from './check-stream.adapter.js';
 import { credentialsOf } from './credentials.adapter.js';
 import { FreezeDetector } from './freeze-detector.js';
@@ -117,9 +117,7 @@ class GrpcConnection implements ClientConnection {
    * How many watches each connection carries. All connections but the first carry only watches, and close with their last one.
    */
   readonly #watches = new Map<Connection, number>();
-  /** It carries only the checks that would wait behind an upload. */
-  #sideConnection: Connection | undefined;
-  readonly #timers: Timers;
+  readonly #ports: TimePorts;
   readonly #freezes: FreezeDetector;
   #keepsProcessAlive = true;
   #onDisconnect: (() => void) | undefined;
@@ -132,11 +130,11 @@ class GrpcConnection implements ClientConnection {
 
   constructor(endpoint: string, limits: ConnectionLimits, credentials: Credentials, ports: TimePorts) {
     const { timers } = ports;
-    this.#timers = timers;
+    this.#ports = ports;
     this.#connect = () => new Connection(hostAndPort(endpoint), limits, { timers, credentials });
     this.#connection = this.#connect();
     this.#watches.set(this.#connection, 0);
-    this.#session = new GrpcSession(this.#connection, this.#onResultsArriving);
+    this.#session = new GrpcSession(this.#connection, this.#onResultsArriving, ports.clock);
     this.#freezes = new FreezeDetector(() => this.#renew(), ports);
   }
 
@@ -225,7 +223,7 @@ class GrpcConnection implements ClientConnection {
       createSpare: () => {
         // Behind a TCP proxy the whole connection is silent. The ping then gives the next spare another one.
         this.#connection.ping();
-        return new GrpcSession(this.#connection, this.#onResultsArriving);
+        return new GrpcSession(this.#connection, this.#onResultsArriving, this.#ports.clock);
       },
       adopt: (spare) => (this.#session = spare),
     });
@@ -250,7 +248,6 @@ class GrpcConnection implements ClientConnection {
 
   close(): void {
     for (const connection of this.#watches.keys()) connection.close();
-    this.#sideConnection?.close();
     this.#session.close();
     this.#freezes.stop();
   }
@@ -268,7 +265,6 @@ class GrpcConnection implements ClientConnection {
   #renew(): void {
     this.#latest = undefined;
     for (const connection of this.#watches.keys()) connection.renew();
-    this.#sideConnection?.renew();
     this.#onDisconnect?.();
   }
 
@@ -317,8 +313,8 @@ class GrpcConnection implements ClientConnection {
   }
 
   /**
-   * On a slow line a check waits behind an upload in the buffers of the operating system. That is no silence
-   * of the node.
+   * On a slow line a check waits behind an upload in the buffers of the operating system. Only another
+   * connection tells that from a frozen node.
    */
   #orFromSide(
     answer: Promise<CheckResponse>,
@@ -326,11 +322,12 @@ class GrpcConnection implements ClientConnection {
     options: CallOptions,
   ): Promise<CheckResponse> {
     return new Promise((resolve, reject) => {
-      const cancel = this.#timers.after(sideCheckMs, () => {
-        if (options.signal.aborted) return;
-        this.#sideConnection ??= this.#connect();
-        this.#sideConnection.unref();
-        this.#unary(methods.status, request, options, this.#sideConnection).then(resolve, () => undefined);
+      const cancel = this.#ports.timers.after(sideCheckMs, () => {
+        if (options.signal.aborted || !this.#session.isUploading) return;
+        const side = this.#connect();
+        const close = (): void => side.close();
+        const sideAnswer = this.#unary(methods.status, request, options, side).then(resolve);
+        Promise.race([answer, sideAnswer]).then(close, close);
       });
       void answer.then(resolve, reject).finally(cancel);
     });
