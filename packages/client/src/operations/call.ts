@@ -16,6 +16,7 @@ export interface CallRequest<R> {
   readonly first?: Contact | undefined;
   readonly isRetried?: boolean;
   readonly needs?: Needs;
+  readonly probeKey?: Buffer;
   /** Returns the entries of the response, if the call fetches a page of a range or a scan. */
   readonly entriesOf?: (response: R) => readonly ScanEntry[];
 }
@@ -24,37 +25,29 @@ export interface CallRequest<R> {
 export class Call<R> extends Operation<R, R> {
   readonly name: string;
   readonly kind = 'read';
-  readonly #send: CallRequest<R>['send'];
-  readonly #first: Contact | undefined;
-  readonly #isRetried: boolean;
-  readonly #needs: Needs | undefined;
-  readonly #entriesOf: CallRequest<R>['entriesOf'];
+  readonly #request: CallRequest<R>;
   readonly #call = new UnaryCall(this);
 
-  constructor(
-    name: string,
-    { send, first, isRetried = true, needs, entriesOf }: CallRequest<R>,
-    bounds: Bounds,
-  ) {
+  constructor(name: string, request: CallRequest<R>, bounds: Bounds) {
     super(noKey, 0, bounds);
     this.name = name;
-    this.#send = send;
-    this.#first = first;
-    this.#isRetried = isRetried;
-    this.#needs = needs;
-    this.#entriesOf = entriesOf;
+    this.#request = request;
   }
 
   override get firstContact(): Contact | undefined {
-    return this.#first;
+    return this.#request.first;
   }
 
   override get isRetried(): boolean {
-    return this.#isRetried;
+    return this.#request.isRetried ?? true;
   }
 
   override get needs(): Needs | undefined {
-    return this.#needs;
+    return this.#request.needs;
+  }
+
+  override get probeKey(): Buffer {
+    return this.#request.probeKey ?? noKey;
   }
 
   override get isUnsent(): boolean {
@@ -63,18 +56,18 @@ export class Call<R> extends Operation<R, R> {
 
   /** Only pages wait, because an operator's calls must get through under load. */
   override windowAt({ queue }: Contact): Window | undefined {
-    return this.#entriesOf && queue.listingWindow;
+    return this.#request.entriesOf && queue.listingWindow;
   }
 
   override costWith(bytes: number): number {
-    return costOf(this.#entriesOf === undefined ? 'read' : 'listing', bytes);
+    return costOf(this.#request.entriesOf === undefined ? 'read' : 'listing', bytes);
   }
 
   protected override start(contact: Contact): void {
     if (!this.askCoordinator()) return;
     const timeoutMs = this.dueAtMs - this.ports.clock.monotonicMs();
     this.#call.start(
-      (signal) => this.#send(contact, { signal, timeoutMs }),
+      (signal) => this.#request.send(contact, { signal, timeoutMs }),
       (response, nowMs) => this.complete(response, nowMs),
     );
   }
@@ -92,7 +85,7 @@ export class Call<R> extends Operation<R, R> {
   }
 
   protected decode(response: R): R {
-    for (const { key, value } of this.#entriesOf?.(response) ?? [])
+    for (const { key, value } of this.#request.entriesOf?.(response) ?? [])
       this.answerBytes += key.length + value.length;
     return response;
   }

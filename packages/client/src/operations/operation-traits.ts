@@ -59,6 +59,11 @@ export abstract class OperationTraits extends QueuedRequest {
     return false;
   }
 
+  /** A key that the operation has a right to, with which a node's quorum can be probed. */
+  get probeKey(): Buffer {
+    return this.key;
+  }
+
   /** The level of a get, a put or a delete. */
   get consistency(): ConsistencyLevel {
     return ConsistencyLevel.UNSPECIFIED;

@@ -59,6 +59,7 @@ export async function* runScan(
       const { entries, next } = await runCall({
         send: nextAnswer,
         first: stream?.contact,
+        probeKey: request.prefix,
         entriesOf: (page) => page.entries,
       });
       for (const entry of entries) {

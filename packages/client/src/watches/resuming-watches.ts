@@ -143,8 +143,10 @@ class WatchLoop {
       });
     };
     const bounds = { timeoutMs: markSilenceMsMax, signal: this.#signal };
+    const { key, prefix } = this.#request;
+    const request = { send, isRetried: false, probeKey: key.length > 0 ? key : prefix };
     return new Promise((resolve, reject) => {
-      this.#ports.attempts.begin(new Call('watch', { send, isRetried: false }, bounds), { resolve, reject });
+      this.#ports.attempts.begin(new Call('watch', request, bounds), { resolve, reject });
     });
   }
 
