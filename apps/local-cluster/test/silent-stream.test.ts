@@ -66,6 +66,22 @@ it('keeps one stream open, however many spares it has tried', async () => {
   expect(await get()).toBe('answered');
 });
 
+it('keeps one connection, however many it has tried, and sends later calls on that one', async () => {
+  const { proxy, connection, get } = await setUp();
+  const openIndexes = () => proxy.connections.flatMap(({ requests }, n) => (requests.from.readable ? n : []));
+  const ping = connection.pingStream!();
+  for (let spares = 0; spares < 3; spares += 1)
+    await new Promise((onResult) =>
+      ping.askSpare!([Operation.create()], { onResult, onResultsEnd() {}, onFailure() {} }),
+    );
+  ping.changeOver();
+  ping.close();
+  await until(() => openIndexes().length === 1);
+  expect(await get()).toBe('answered');
+  await connection.status({}, new AbortController());
+  expect(openIndexes()).toEqual([3]);
+});
+
 it.each([false, true])('leaves a silent TCP connection, with tcpFrames: %s', async (tcpFrames) => {
   const { proxy, timers, connection, get } = await setUp({ tcpFrames });
   do await get();

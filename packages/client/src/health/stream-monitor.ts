@@ -58,7 +58,7 @@ export class StreamMonitor {
     this.#cancelSleep();
   }
 
-  get #waitMs(): number {
+  get waitMs(): number {
     return contactTimeoutMs + 2 * this.#member.roundTrip.allowanceMs;
   }
 
@@ -66,7 +66,7 @@ export class StreamMonitor {
     const { clock } = this.#ports;
     this.#isFollowing = true;
     while (this.#silentSinceMs !== undefined) {
-      const leftMs = this.#silentSinceMs + this.#waitMs - clock.monotonicMs();
+      const leftMs = this.#silentSinceMs + this.waitMs - clock.monotonicMs();
       if (leftMs >= 1) {
         await this.#sleep(leftMs);
         continue;
@@ -84,7 +84,7 @@ export class StreamMonitor {
     await this.#awaitTransfer(ping);
     for (let spares = 0; spares < sparesMax && !ping.isAnswered; spares += 1) {
       const answered = new Promise<boolean>((resolve) => ping.openSpare(() => resolve(true)));
-      if ((await Promise.race([answered, this.#sleep(this.#waitMs)])) !== true) continue;
+      if ((await Promise.race([answered, this.#sleep(this.waitMs)])) !== true) continue;
       await this.#sleep(changeOverDelayMs);
       return !ping.isAnswered;
     }
@@ -98,7 +98,7 @@ export class StreamMonitor {
     const pingedAtMs = clock.monotonicMs();
     const mayBeTravelling = (batch: SentBatch): boolean =>
       this.#awaited.has(batch) && clock.monotonicMs() - pingedAtMs < batch.bytes / slowestLineBytesPerMs;
-    do await this.#sleep(this.#waitMs);
+    do await this.#sleep(this.waitMs);
     while (!ping.isAnswered && ahead.some(mayBeTravelling));
   }
 

@@ -47,7 +47,7 @@ export class GrpcSession {
   #cancelled: number[] = [];
   /** The latest large batch on the gRPC connection, until it is answered. */
   #upload: { readonly batchId: number; readonly endsAtMs: number } | undefined;
-  /** When the first large batch since the last answer was sent. Later ones must not hide a dead connection. */
+  /** When the first large batch since the last answer was sent. Later ones must not hide a silence. */
   #silentSinceMs: number | undefined;
   #refusedAtMs = -Infinity;
 

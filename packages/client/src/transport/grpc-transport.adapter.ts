@@ -61,7 +61,7 @@ import { CheckStream } from './check-stream.adapter.js';
 import { credentialsOf } from './credentials.adapter.js';
 import { FreezeDetector } from './freeze-detector.js';
 import { GrpcSession } from './grpc-session.adapter.js';
-import { GrpcStreamPing, ping as pingSession } from './stream-ping.adapter.js';
+import { GrpcStreamPing, ping as pingSession, type Spare } from './stream-ping.adapter.js';
 import { systemClock, systemTimers } from './system.adapter.js';
 import type { CallOptions, ClientConnection, ClientTransport, StreamPing } from './transport.js';
 
@@ -110,7 +110,7 @@ type Method<Request, Response> = readonly [
 ];
 
 class GrpcConnection implements ClientConnection {
-  readonly #connection: Connection;
+  #connection: Connection;
   #session: GrpcSession;
   readonly #connect: () => Connection;
   /**
@@ -129,9 +129,12 @@ class GrpcConnection implements ClientConnection {
   #checks: CheckStream | undefined;
 
   constructor(endpoint: string, limits: ConnectionLimits, credentials: Credentials, ports: TimePorts) {
-    const { timers } = ports;
     this.#ports = ports;
-    this.#connect = () => new Connection(hostAndPort(endpoint), limits, { timers, credentials });
+    this.#connect = () => {
+      const connection = new Connection(hostAndPort(endpoint), limits, { timers: ports.timers, credentials });
+      if (!this.#keepsProcessAlive) connection.unref();
+      return connection;
+    };
     this.#connection = this.#connect();
     this.#watches.set(this.#connection, 0);
     this.#session = new GrpcSession(this.#connection, this.#onResultsArriving, ports.clock);
@@ -162,7 +165,6 @@ class GrpcConnection implements ClientConnection {
     if (options.signal.aborted) return;
     const [connection = this.#connect()] =
       [...this.#watches].find(([, count]) => count < connectionWatchesMax) ?? [];
-    if (!this.#keepsProcessAlive) connection.unref();
     this.#countWatches(connection, 1);
     // The signal ends the count, because the generator never finishes if its reader does not come back.
     options.signal.addEventListener('abort', () => this.#countWatches(connection, -1), { once: true });
@@ -223,9 +225,9 @@ class GrpcConnection implements ClientConnection {
       createSpare: () => {
         // Behind a TCP proxy the whole connection is silent. The ping then gives the next spare another one.
         this.#connection.ping();
-        return new GrpcSession(this.#connection, this.#onResultsArriving, this.#ports.clock);
+        return this.#spareOn(this.#connection);
       },
-      adopt: (spare) => (this.#session = spare),
+      connectSpare: () => this.#spareOn(this.#connect()),
     });
   }
 
@@ -266,6 +268,27 @@ class GrpcConnection implements ClientConnection {
     this.#latest = undefined;
     for (const connection of this.#watches.keys()) connection.renew();
     this.#onDisconnect?.();
+  }
+
+  #spareOn(connection: Connection): Spare {
+    const session = new GrpcSession(connection, this.#onResultsArriving, this.#ports.clock);
+    const isNew = connection !== this.#connection;
+    const adopt = (): void => {
+      // The old session may have opened a further stream meanwhile. That one still answers its batches.
+      this.#session.finish();
+      this.#session = session;
+      if (isNew) this.#moveTo(connection);
+    };
+    return { session, adopt, close: () => (isNew ? connection.close() : session.finish()) };
+  }
+
+  /** The calls on the old connections go on, since a gRPC proxy has handed them to other nodes too. */
+  #moveTo(connection: Connection): void {
+    this.#renew();
+    // An old connection counts as full, so that it gets no further watch.
+    for (const old of this.#watches.keys()) this.#watches.set(old, Infinity);
+    this.#watches.set(connection, 0);
+    this.#connection = connection;
   }
 
   #countWatches(connection: Connection, by: number): void {

@@ -6,27 +6,31 @@ import { Operation } from '@kv/proto';
 import type { MessageStream } from '@kv/streams';
 
 import type { GrpcSession, SessionExchange } from './grpc-session.adapter.js';
-import type { StreamPing } from './transport.js';
+import type { Exchange, ExchangeSink, StreamPing } from './transport.js';
+
+export interface Spare {
+  readonly session: GrpcSession;
+  /** Makes the spare the session of all later batches. */
+  adopt(): void;
+  close(): void;
+}
 
 export interface GrpcStreamPingPorts {
-  createSpare(): GrpcSession;
-  /** Makes the spare the session of all later batches. */
-  adopt(spare: GrpcSession): void;
+  createSpare(): Spare;
+  connectSpare(): Spare;
 }
 
 /** gRPC's status `UNAVAILABLE`. */
-const silent = { status: 14, details: 'the stream to the node fell silent' };
+const silent = { status: 14, details: 'the stream was replaced, because its node was silent or cut off' };
 
 export class GrpcStreamPing implements StreamPing {
-  readonly #session: GrpcSession;
   readonly #ports: GrpcStreamPingPorts;
   readonly #ping: SessionExchange;
   readonly #bytesBefore: number;
   #hasEnded = false;
-  #spare: { readonly session: GrpcSession; readonly ping: SessionExchange } | undefined;
+  #spare: (Spare & { readonly ping: SessionExchange }) | undefined;
 
   constructor(session: GrpcSession, ports: GrpcStreamPingPorts) {
-    this.#session = session;
     this.#ports = ports;
     this.#ping = ping(session, { onFailure: () => (this.#hasEnded = true) });
     this.#bytesBefore = bytesOf(this.#ping.stream);
@@ -38,16 +42,20 @@ export class GrpcStreamPing implements StreamPing {
 
   openSpare(onAnswer: () => void): void {
     this.#closeSpare();
-    const session = this.#ports.createSpare();
-    this.#spare = { session, ping: ping(session, { onResult: onAnswer }) };
+    const spare = this.#ports.createSpare();
+    this.#spare = { ...spare, ping: ping(spare.session, { onResult: onAnswer }) };
+  }
+
+  askSpare(operations: readonly Operation[], sink: ExchangeSink): Exchange {
+    this.#closeSpare();
+    const spare = this.#ports.connectSpare();
+    this.#spare = { ...spare, ping: spare.session.exchange(operations, sink) };
+    return this.#spare.ping;
   }
 
   changeOver(): void {
-    this.#ports.adopt(this.#spare!.session);
+    this.#spare!.adopt();
     this.#spare = undefined;
-    // The session may have opened a further stream on a new connection meanwhile. That one still answers its
-    // batches.
-    this.#session.finish();
     this.#ping.stream?.close(silent);
   }
 
@@ -58,11 +66,11 @@ export class GrpcStreamPing implements StreamPing {
 
   #closeSpare(): void {
     if (this.#spare === undefined) return;
-    const { session, ping } = this.#spare;
+    const spare = this.#spare;
     this.#spare = undefined;
-    ping.stream?.close(silent);
-    ping.cancel(0);
-    session.finish();
+    spare.ping.stream?.close(silent);
+    spare.ping.cancel(0);
+    spare.close();
   }
 }
 

@@ -74,6 +74,11 @@ export interface StreamPing {
    */
   openSpare(onAnswer: () => void): void;
   /**
+   * Opens a spare stream on a new connection, closes the previous spare, and sends a batch. After
+   * `changeOver`, all later calls use that connection. Without it, the client stays with a cut-off node.
+   */
+  askSpare?(operations: readonly Operation[], sink: ExchangeSink): Exchange;
+  /**
    * Sends later batches on the spare stream. Closes the pinged stream, whose batches fail with an `unknown`
    * outcome.
    */

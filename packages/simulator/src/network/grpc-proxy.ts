@@ -60,6 +60,11 @@ function pingOf(pinged: Stream, nextNode: NextNode, adopt: (spare: Stream) => vo
       spare = new Stream(nextNode());
       cancelSpare = spare.ping(onAnswer);
     },
+    askSpare(operations, sink) {
+      cancelSpare();
+      spare = new Stream(nextNode());
+      return spare.exchange(operations, sink);
+    },
     changeOver() {
       adopt(spare!);
       pinged.close();
