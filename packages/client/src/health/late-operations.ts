@@ -1,6 +1,7 @@
 /** What becomes of operations that wait too long at a node (protocol rule 76). */
 import type { EndpointPool } from '../discovery/endpoint-pool.js';
 import {
+  contactTimeoutMs,
   lateOperationMs,
   lateUnderLoadMs,
   warnedNodesMax,
@@ -34,8 +35,11 @@ export function checkLateNodes(
   for (const contact of contacts) void checks.check(contact, { probe: true });
   for (const operation of late) {
     const contact = operation.contact!;
-    if (mayBeUploading(operation, nowMs))
-      contact.member.line.confirm(nowMs, () => checks.onAnswer(contact, nowMs));
+    const { line, quorumMonitor } = contact.member;
+    if (mayBeUploading(operation, nowMs)) line.confirm(nowMs, () => checks.onAnswer(contact, nowMs));
+    // A node that is cut off keeps a queued update until its deadline, so no failure would show that in time.
+    if (!operation.isUnderLoad && nowMs - operation.sentAtMs >= contactTimeoutMs)
+      quorumMonitor.suspect(operation, nowMs);
   }
   const isSudden = late[0]?.isUnderLoad === false && nowMs - late[0].beganAtMs < warningMsMax;
   if (!isSudden) return undefined;

@@ -8,6 +8,7 @@ import type { Timers } from '../ports.js';
 import { NodeClock } from '../retries/node-clock.js';
 import type { ClientConnection } from '../transport/transport.js';
 import { Line } from './line.js';
+import { QuorumMonitor } from './quorum-monitor.js';
 import { RoundTrip } from './round-trip.js';
 import { StallHistory } from './stall-history.js';
 import { StreamMonitor } from './stream-monitor.js';
@@ -49,6 +50,7 @@ export class Member {
   readonly stalls = new StallHistory();
   readonly streamMonitor: StreamMonitor;
   readonly line: Line;
+  readonly quorumMonitor: QuorumMonitor;
 
   /** When the node last answered anything. */
   heardAtMs = -Infinity;
@@ -84,6 +86,7 @@ export class Member {
     const { clock, backgroundTimers: timers = ports.timers } = ports;
     this.streamMonitor = new StreamMonitor(connection, this, { clock, timers });
     this.line = new Line(connection, this, ports);
+    this.quorumMonitor = new QuorumMonitor(connection, this.streamMonitor, { clock, timers });
     this.base = { endpoint, connection, queue: new RequestQueue(connection, this, ports), member: this };
   }
 

@@ -74,6 +74,8 @@ export function judgeNode(operation: AttemptState, attempt: FailedAttempt, nowMs
     if (code === 'timeout' && (isBusy || contact.member.line.isAvoided || wasRushed(operation, nowMs)))
       void checks.check(contact, { probe: !isBusy });
     else if (failuresMax > 1 && !isBusy && !isOwnersFault) endpoints.blame(contact, error);
+    if (!isBusy && (code === 'unavailable' || (code === 'timeout' && error.required !== undefined)))
+      contact.member.quorumMonitor.suspect(operation, nowMs);
   }
   if (code === 'unavailable' || code === 'wrong-epoch') router.doubt();
 }
