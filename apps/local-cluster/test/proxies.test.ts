@@ -1,4 +1,5 @@
 /** Runs the configurations of proxies that docs/OPERATING.md shows, in front of real nodes. */
+import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
@@ -6,13 +7,13 @@ import { connect } from 'node:net';
 import { join } from 'node:path';
 
 import { beforeAll, expect, it, jest } from '@jest/globals';
-import type { KvClient } from '@kv/client';
+import type { KvClient, KvClientOptions } from '@kv/client';
 
 import { findFreePorts } from '../src/ports.js';
 import { withTools } from './deploy/deploy-files.js';
 import { eventually } from './eventually.js';
 import { range } from './in-flight.js';
-import { startCommand, type Started } from './run-command.js';
+import { runKv, startCommand, type Started } from './run-command.js';
 import { type SecuredCluster, startSecuredCluster } from './secured-cluster.js';
 import { ampleMs, createStage } from './stage.js';
 import { trialSecurity } from './trial-security.js';
@@ -71,28 +72,95 @@ withTools('haproxy')('HAProxy, with mutual TLS passing through (needs haproxy)',
 withTools('nginx')('nginx (needs nginx)', () => {
   it('passes over a machine that is gone', async () => {
     const { endpoints } = await stage.cluster();
-    const address = `127.0.0.1:${await findFreePorts(1)}`;
-    const directory = await stage.directory();
-    const servers = [...endpoints.slice(0, 2), await silentAddress()];
-    const temporaryPaths = ['client_body', 'proxy', 'fastcgi', 'uwsgi', 'scgi'].map(
-      (name) => `${name}_temp_path ${name};`,
-    );
-    await writeFile(
-      join(directory, 'nginx.conf'),
-      `daemon off; master_process off; pid nginx.pid; error_log stderr; events {}
-      http {
-        access_log off;
-        ${temporaryPaths.join('\n')}
-        ${blockOf('nginx', address, servers)}
-      }`,
-    );
-    const proxy = start('nginx', ['-e', 'stderr', '-p', directory, '-c', 'nginx.conf'], directory);
+    const { address, proxy } = await startNginx([...endpoints.slice(0, 2), await silentAddress()]);
 
     // By default nginx would wait for a connection twice as long as these clients do.
     await expectToServe(range(3).map(() => stage.client([address], { timeoutMs: 30_000 })));
     expect(proxy.output().stderr).toMatch(/timed out.* while connecting to upstream/);
   });
 });
+
+withTools('nginx', 'haproxy')('a node that is cut off from its peers (needs nginx and haproxy)', () => {
+  it.each([
+    ['nginx', startNginx],
+    ['HAProxy', startHaproxyWithoutChecks],
+  ])('is left by all kinds of clients behind %s', async (_, startProxy) => {
+    const users = join(await stage.directory(), 'users.yaml');
+    const tokenOf = async (...words: string[]) => (await runKv(['users', 'add', users, ...words])).stdout;
+    const reader = { token: await tokenOf('reader', '--read', 'app/') };
+    const writer = { token: await tokenOf('writer', '--write', 'app/') };
+    const owner = { token: await tokenOf('owner', '--read', 'app/', '--write', 'app/') };
+    const { nodes, endpoints } = await stage.cluster({
+      extraArguments: ['--users', users, '--cluster-secret', await newSecretFile()],
+      execArguments: ['--import', new URL('cut-off.mjs', import.meta.url).href],
+    });
+    const { address } = await startProxy(endpoints);
+    /** Each node gets the stream of one of these clients, since the proxies take the nodes in turn. */
+    const atEachNode = async (credentials: KvClientOptions): Promise<KvClient[]> => {
+      const clients = range(3).map(() => stage.client([address], { ...credentials, tcpFrames: false }));
+      for (const client of clients) await client.ready();
+      for (const client of clients) await client.has('app/key').catch(() => undefined);
+      return clients;
+    };
+    const [readers, writers, holders] = [
+      await atEachNode(reader),
+      await atEachNode(writer),
+      await atEachNode(owner),
+    ];
+    const listers = await atEachNode(reader);
+    const watchers = await atEachNode(reader);
+    const locks = await Promise.all(holders.map((each, n) => each.lock(`app/lock${n}`, { ttlMs: ampleMs })));
+    const mirrors = await Promise.all(watchers.map((each) => each.mirror({ prefix: 'app/watched/' })));
+
+    process.kill(nodes[0]!.pid!, 'SIGUSR2');
+    const direct = stage.client([endpoints[0]!], reader);
+    await eventually('the node is cut off', async () => (await direct.status(endpoints[0]!)).sick === true);
+
+    const counts = await Promise.all(holders.map((each) => each.increment('app/count')));
+    expect(counts.toSorted()).toEqual([1, 2, 3]);
+    await Promise.all(locks.map((lock) => lock.release()));
+    await Promise.all(writers.map((each) => each.put('app/watched/key', 'value')));
+    for (const each of readers) expect(await each.get('app/watched/key')).toBe('value');
+    const listed: string[] = [];
+    for (const each of listers)
+      for await (const key of each.keys({ prefix: 'app/watched/' })) listed.push(key);
+    expect(listed).toEqual(listers.map(() => 'app/watched/key'));
+    for (const mirror of mirrors) await expectToHold(mirror, { 'app/watched/key': 'value' });
+  });
+});
+
+async function newSecretFile(): Promise<string> {
+  const path = join(await stage.directory(), 'secret');
+  await writeFile(path, randomBytes(32).toString('hex'));
+  return path;
+}
+
+async function startNginx(servers: readonly string[]) {
+  const address = `127.0.0.1:${await findFreePorts(1)}`;
+  const directory = await stage.directory();
+  const temporaryPaths = ['client_body', 'proxy', 'fastcgi', 'uwsgi', 'scgi'].map(
+    (name) => `${name}_temp_path ${name};`,
+  );
+  await writeFile(
+    join(directory, 'nginx.conf'),
+    `daemon off; master_process off; pid nginx.pid; error_log stderr; events {}
+    http {
+      access_log off;
+      ${temporaryPaths.join('\n')}
+      ${blockOf('nginx', address, servers)}
+    }`,
+  );
+  const proxy = start('nginx', ['-e', 'stderr', '-p', directory, '-c', 'nginx.conf'], directory);
+  return { address, proxy };
+}
+
+/** Without its checks HAProxy keeps handing out a node that is cut off, so the clients have to tell. */
+async function startHaproxyWithoutChecks(servers: readonly string[]) {
+  const address = `127.0.0.1:${await findFreePorts(1)}`;
+  const path = join(await stage.directory(), 'haproxy.cfg');
+  await writeFile(path, blockOf('haproxy', address, servers).replace(/^.*default-server.*\n/m, ''));
+  return { address, proxy: start('haproxy', ['-db', '-f', path]) };
+}
 
 /** Returns the page's block in this language, with this address to listen on and these three servers. */
 function blockOf(language: string, address: string, servers: readonly string[]): string {

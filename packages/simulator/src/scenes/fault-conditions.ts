@@ -6,6 +6,7 @@ import type { SimulatedProcess } from '../world/simulated-process.js';
 import { rareKey, value } from './application.js';
 import { type Condition, everyLayout, onsetMs, type SceneParts, type Variant } from './condition.js';
 import type { Load } from './load.js';
+import type { SceneCluster } from './scene-cluster.js';
 
 const inZones: Variant[] = ['zones/near', 'zones/home'];
 const usual: Variant[] = [...inZones, 'regions/near'];
@@ -45,6 +46,7 @@ export const faultConditions: Readonly<Record<string, Condition>> = {
   'cut-while-idle': whileIdle((parts) => linksToPeers(parts).forEach((link) => link.cuts.add(cutId))),
   'frozen-behind-proxy': behindProxy(({ node }) => node.pause(60_000)),
   'gone-behind-proxy': behindProxy(({ cluster }) => cluster.network.cutOff('home', cutId)),
+  'cut-behind-proxy': cutBehindProxy(),
   'rolling-restart': { variants: everyLayout, duringMs: 0, begin: restartInTurn },
   stalls: {
     variants: [...usual, 'lan/other'],
@@ -127,10 +129,7 @@ function behindProxy(inflict: (parts: SceneParts) => void): Condition {
     async begin(parts) {
       const { cluster, load } = parts;
       for (let index = 0; index < 6; index += 1) {
-        const client = cluster.connect('near', { routing: false }, { isProxied: true });
-        await client.ready();
-        // Each further call moves the client's stream on to the next node.
-        for (let call = 0; call < index; call += 1) await client.status(proxyAddress);
+        const client = await connectByProxy(cluster, index);
         if (index < 3) keepCounting(client, `proxied:${index}`, load);
         else load.add('short-proxied-get', 2, () => client.get('row', { timeoutMs: 500 }));
       }
@@ -139,6 +138,40 @@ function behindProxy(inflict: (parts: SceneParts) => void): Condition {
       await cluster.world.sleep(6_000);
     },
   };
+}
+
+/** Further clients only hold a lock, or begin one update just as the node is cut off. */
+function cutBehindProxy(): Condition {
+  const cut = (parts: SceneParts): void => linksToPeers(parts).forEach((link) => link.cuts.add(cutId));
+  return {
+    ...behindProxy(cut),
+    async begin(parts) {
+      const { cluster, load } = parts;
+      const updates: (() => Promise<unknown>)[] = [];
+      for (let index = 0; index < 3; index += 1) {
+        const holder = await connectByProxy(cluster, index);
+        const { signal } = await holder.lock(`proxied-lock:${index}`, { ttlMs: 7_000 });
+        load.add('proxied-lock', 2, () => Promise.resolve().then(() => signal.throwIfAborted()));
+        for (const key of ['a', 'b', 'c']) {
+          const client = await connectByProxy(cluster, index);
+          await client.increment(key);
+          updates.push(() => client.increment(key));
+        }
+      }
+      await behindProxy(() => {
+        cut(parts);
+        for (const update of updates) void load.measure('lone-increment', update);
+      }).begin!(parts);
+    },
+  };
+}
+
+async function connectByProxy(cluster: SceneCluster, nodeIndex: number): Promise<KvClient> {
+  const client = cluster.connect('near', { routing: false }, { isProxied: true });
+  await client.ready();
+  // Each further call moves the client's stream on to the next node.
+  for (let call = 0; call < nodeIndex; call += 1) await client.status(proxyAddress);
+  return client;
 }
 
 function keepCounting(client: KvClient, key: string, load: Load): void {
