@@ -89,10 +89,6 @@ export class Window {
     return this.#targetMs > 0;
   }
 
-  get holdsBack(): boolean {
-    return this.isNarrow && this.waiting > 0;
-  }
-
   /** Returns how long a slow machine may need for the operations in flight. */
   get workMs(): number {
     return this.#cost / slowCostPerMs + this.#bytes / slowBytesPerMs;

@@ -51,7 +51,6 @@ export class DistanceChecks {
       // A node of the client's zone is preferred at any distance, so a longer link must not excuse it.
       const usualMs = member.isInZone && ms < Infinity ? 0 : ms;
       member.hasSlowCalls = prefersSome && recentMs > Math.max(usualMs, fastestMs) + slowByMs;
-      member.stalls.review(nowMs);
     }
     if (!prefersSome) return [];
     if (preferred.some((member) => member.hasSlowCalls || wasLatelySlow(member))) return members;

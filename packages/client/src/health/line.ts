@@ -8,7 +8,7 @@
  *     wasHeldUpLately     a second after that                  whether bulk operations wait without a deadline
  *     isFilledBy          a window is narrow, or has 32 KiB    whether a late write narrows its window
  *     mayCarry            such writes are unconfirmed          whether they keep their node and their window
- *     isAvoided           a late attempt waits for its bytes   whether other owners are tried (`slow-links.ts`)
+ *     lagOf               an attempt is late behind such bytes  whether `SlowLinks` tries other owners
  *     carriesLargeValues  7 s after a value above 1 MiB        whether only a check can blame the node
  */
 import type { Window } from '../batching/window.js';
@@ -35,7 +35,7 @@ import { Throughput } from './throughput.js';
 interface Attempt extends Pick<OperationTraits, 'bytes' | 'bounds' | 'isWrite'> {
   readonly window: Window | undefined;
   readonly sentAtMs: number;
-  readonly countedBytes: number;
+  readonly state: string;
 }
 
 export interface Lag {
@@ -48,6 +48,7 @@ export interface Lag {
 const slowStartPauses = 4;
 
 export class Line {
+  /** Whether new operations go to other owners. `SlowLinks` writes it. */
   isAvoided = false;
   readonly upload = new Throughput();
   readonly download = new Throughput();
@@ -147,17 +148,15 @@ export class Line {
   }
 
   /** Returns how slow the line is, if it makes this attempt late. */
-  lagOf(attempt: Attempt, farthestMs: number, nowMs: number): Lag | undefined {
-    const { window, sentAtMs } = attempt;
-    if (window === undefined) return undefined;
-    const isLate = window.isLate(attempt, nowMs, farthestMs);
+  lagOf(attempt: Attempt, isLate: boolean, nowMs: number): Lag | undefined {
+    const { window, bytes, state, sentAtMs } = attempt;
     const isDownload = isLate && nowMs - this.#heldUpAtMs < this.#pauseMs;
-    // A node that has not answered anything since the confirmation was asked for may only pause.
+    // A node that has answered nothing since the confirmation was asked for may only pause.
     const isOvertaken = this.#member.heardAtMs > this.#askedAtMs && nowMs - this.#askedAtMs > this.#pauseMs;
-    const isUpload = (isLate && isOvertaken && this.mayCarry(attempt, nowMs)) || window.holdsBack;
-    if (!isDownload && !isUpload) return undefined;
-    const uploadMs = attempt.countedBytes > 0 ? Math.max(lateAnswerMs, nowMs - sentAtMs) : lateAnswerMs;
-    const bytesPerMs = isDownload ? this.#heldUpBytesPerMs : window.bytes / uploadMs;
+    const isUpload = isLate && isOvertaken && this.mayCarry(attempt, nowMs);
+    if (!isDownload && !isUpload && !(state === 'waiting' && window!.isNarrow)) return undefined;
+    const uploadMs = isUpload && state !== 'waiting' ? nowMs - sentAtMs : lateAnswerMs;
+    const bytesPerMs = isDownload ? this.#heldUpBytesPerMs : (window?.bytes ?? bytes) / uploadMs;
     if (bytesPerMs > fastLineBytesPerMs) return undefined;
     return { direction: isDownload ? 'download' : 'upload', bytesPerMs };
   }

@@ -36,7 +36,7 @@ export interface MemberPorts extends RequestQueuePorts {
  *     overdue    isOverdue            NodeChecks          where new operations go
  *     sick       nothing: it fails    NodeChecks          whether all attempts and the watches leave it
  *     stalled    stalls               NearStalls          whether the gets and puts in flight leave it
- *     slow       hasSlowCalls         DistanceChecks      whether its nearness counts, as repeated stalls do too
+ *     slow       hasSlowCalls         DistanceChecks      whether its nearness counts, as repeated stalls and its `Line` do too
  *
  * All times are by the monotonic clock.
  */

@@ -47,7 +47,7 @@ export class NearStalls {
   async #follow(member: Member): Promise<void> {
     this.#followed.add(member);
     do {
-      await this.sleep(nearLateMs);
+      await this.#sleep(nearLateMs);
       const { contact } = member;
       if (contact !== undefined && this.#seemsStalled(contact)) await this.#examine(contact);
     } while (member.base.queue.load > 0 && member.isBesideClient);
@@ -74,14 +74,14 @@ export class NearStalls {
     await checks.check(contact, { probe: false });
     const overdueAtMs = clock.monotonicMs();
     // After a stall of this process the timers run first, so the answer may only be unread.
-    if (isUnanswered()) await this.sleep(1);
-    if (!isUnanswered()) return this.sleep(nearCheckPauseMs);
+    if (isUnanswered()) await this.#sleep(1);
+    if (!isUnanswered()) return this.#sleep(nearCheckPauseMs);
     const stalling = checks.ended(contact).then(() => clock.monotonicMs() - overdueAtMs);
     const other = await this.#answeringInsteadOf(contact);
     if (other === undefined) return checks.ended(contact);
     const detourMs = other.member.roundTrip.ms ?? 0;
     if (isUnanswered()) this.#retryElsewhere(contact, { detourMs, includesWrites: false });
-    await Promise.race([stalling, this.sleep(stalledWriteMs + detourMs)]);
+    await Promise.race([stalling, this.#sleep(stalledWriteMs + detourMs)]);
     if (isUnanswered()) this.#retryElsewhere(contact, { detourMs, includesWrites: true });
     const stalledMs = await stalling;
     member.stalls.add({ stalledMs, detourMs }, clock.monotonicMs());
@@ -121,7 +121,7 @@ export class NearStalls {
   }
 
   /** Never resolves once the client is closed. */
-  sleep(ms: number): Promise<void> {
+  #sleep(ms: number): Promise<void> {
     return new Promise((resolve) => {
       if (this.#isClosed) return;
       const cancel = this.#ports.timers.after(ms, () => {

@@ -2,9 +2,9 @@
  * Tells one node's slow link from the client's own slow line, which is slow for all nodes alike (protocol
  * rule 79). Bytes excuse a delay only while no other owner would do better.
  *
- * While a node's line lags, new operations go to other owners, and its attempts follow in growing trials. If
- * a line to another zone lags too, both stop. If another line proves much faster, all attempts follow, and
- * the node is passed over like one that stalls.
+ * While a node's line lags, new operations go to other owners, and its attempts follow in trials of doubling
+ * size. If a line to another zone lags too, both stop. If another line proves much faster, all attempts
+ * follow, and the node is passed over like one that stalls.
  */
 import { KvError } from '@kv/errors';
 
@@ -17,16 +17,13 @@ import { operationsAt } from './late-operations.js';
 import type { Lag } from './line.js';
 import type { Contact, Member } from './member.js';
 
-export interface SlowLinksPorts extends Pick<AttemptPorts, 'endpoints' | 'router' | 'overload' | 'clock'> {
-  readonly schedule: Schedule<Operation>;
-  readonly sleep: (ms: number) => Promise<void>;
-}
+type SlowLinksPorts = Omit<AttemptPorts, 'schedule'> & { readonly schedule: Schedule<Operation> };
 
 export class SlowLinks {
   readonly #ports: SlowLinksPorts;
   readonly #lagging = new Set<Member>();
   /** When the client's own line last turned out to be the slow one. */
-  #sharedAtMs = -Infinity;
+  #ownLineSlowAtMs = -Infinity;
 
   constructor(ports: SlowLinksPorts) {
     this.#ports = ports;
@@ -37,8 +34,7 @@ export class SlowLinks {
     const { schedule } = this.#ports;
     for (let each = schedule.first; each && each.beganAtMs < nowMs - lateAnswerMs; each = each.after) {
       const lag = this.#lagOf(each, nowMs);
-      if (lag !== undefined && !this.#lagging.has(each.contact!.member))
-        void this.#examine(each.contact!, lag);
+      if (lag && !this.#lagging.has(each.contact!.member)) void this.#examine(each.contact!, lag, nowMs);
     }
   }
 
@@ -46,54 +42,62 @@ export class SlowLinks {
     const { schedule, overload, endpoints } = this.#ports;
     if (!operation.isAtNode || overload.clearsLine(operation, nowMs)) return undefined;
     if (schedule.wasDelayedSince(operation.sentAtMs, nowMs)) return undefined;
-    return operation.contact!.member.line.lagOf(operation, endpoints.client.farthestMs, nowMs);
+    const { queue, member } = operation.contact!;
+    const isLate = (operation.window ?? queue.plainWindow).isLate(
+      operation,
+      nowMs,
+      endpoints.client.farthestMs,
+    );
+    return member.line.lagOf(operation, isLate, nowMs);
   }
 
-  async #examine(contact: Contact, lag: Lag): Promise<void> {
-    const { schedule, endpoints, clock, sleep } = this.#ports;
+  async #examine(contact: Contact, lag: Lag, nowMs: number): Promise<void> {
+    const { schedule, endpoints, clock, timers } = this.#ports;
     const { member } = contact;
-    const { line } = member;
-    let nowMs = clock.monotonicMs();
-    let laggedAtMs = nowMs;
     const wasFaster = this.#hasFasterLine(lag);
-    for (const node of endpoints.nodes) node.line[lag.direction].reset(nowMs);
+    // The client's own line may have become slow just now, so only later transfers prove anything.
+    for (const { line } of endpoints.nodes) line[lag.direction].reset(nowMs);
     this.#lagging.add(member);
+    let laggedAtMs = nowMs;
     let trial: Operation[] = [];
     let trialSize = 1;
     // Answers that nobody awaits any more still hold up the line.
-    while (nowMs - laggedAtMs < lateAnswerMs || trial.length > 0 || line.isHeldUp) {
-      if (new Set([...this.#lagging].map((each) => each.zone || each)).size > 1) this.#sharedAtMs = nowMs;
-      line.isAvoided = nowMs - this.#sharedAtMs > largeTransferMs;
-      endpoints.findNearer();
-      await sleep(trialIntervalMs);
+    while (nowMs - laggedAtMs < lateAnswerMs || trial.length > 0 || member.line.isHeldUp) {
+      this.#judge(member, nowMs);
+      await new Promise<void>((resolve) => timers.after(trialIntervalMs, resolve));
       nowMs = clock.monotonicMs();
       const operations = operationsAt(schedule, contact);
-      const lags = operations.flatMap((operation) => this.#lagOf(operation, nowMs) ?? []);
-      if (lags.length > 0) [lag, laggedAtMs] = [lags[0]!, nowMs];
+      const [latest] = operations.flatMap((operation) => this.#lagOf(operation, nowMs) ?? []);
+      if (latest !== undefined) [lag, laggedAtMs] = [latest, nowMs];
       if (this.#hasFasterLine(lag)) {
-        member.stalls.passOver(nowMs);
+        member.stalls.passOverLink(nowMs);
         this.#moveOn(operations, Infinity, nowMs);
         break;
       }
       trial = trial.filter(({ state }) => state !== 'over');
-      if (trial.length > 0 || lags.length === 0 || !line.isAvoided) continue;
+      if (trial.length > 0 || latest === undefined || !member.line.isAvoided) continue;
       const candidates = operations.filter((each) => wasFaster || isDueForTrial(each, operations, nowMs));
       trial = this.#moveOn(candidates.reverse(), trialSize, nowMs);
       trialSize += trial.length;
     }
     this.#lagging.delete(member);
-    line.isAvoided = false;
-    endpoints.findNearer();
+    this.#judge(member, nowMs);
+  }
+
+  /** The nodes of a zone may share one slow link. A node without a zone counts as a zone of its own. */
+  #judge(member: Member, nowMs: number): void {
+    const zones = new Set([...this.#lagging].map((each) => each.zone || each));
+    if (zones.size > 1) this.#ownLineSlowAtMs = nowMs;
+    member.line.isAvoided = this.#lagging.has(member) && nowMs - this.#ownLineSlowAtMs > largeTransferMs;
+    this.#ports.endpoints.findNearer();
   }
 
   #hasFasterLine({ direction, bytesPerMs }: Lag): boolean {
-    return this.#ports.endpoints.nodes.some(
-      (node) =>
-        !this.#lagging.has(node) && node.line[direction].bytesPerMsMax > fasterLineFactor * bytesPerMs,
-    );
+    const others = this.#ports.endpoints.nodes.filter((node) => !this.#lagging.has(node));
+    return others.some(({ line }) => line[direction].bytesPerMsMax > fasterLineFactor * bytesPerMs);
   }
 
-  /** Updates stay, since any other node would forward them over the same link. Returns those that left. */
+  /** Returns the operations that have left. Updates stay, since other nodes would forward them there. */
   #moveOn(operations: readonly Operation[], countMax: number, nowMs: number): Operation[] {
     const { router, endpoints } = this.#ports;
     const moved: Operation[] = [];
@@ -112,8 +116,8 @@ export class SlowLinks {
 }
 
 /**
- * If no line has ever been faster, a value that is on its way is sent twice only after half of its time. A
- * lone get needs no trial before its deadline, since it waits only for a value that will arrive in time.
+ * Unless a line has been faster before, a value that is on its way is sent twice only after half of its time.
+ * A lone get needs no trial before its timeout, since it waits only for a value that will arrive in time.
  */
 function isDueForTrial(operation: Operation, all: readonly Operation[], nowMs: number): boolean {
   const { state, isWrite, sentAtMs, bounds } = operation;

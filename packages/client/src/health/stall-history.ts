@@ -12,6 +12,7 @@ export class StallHistory {
   #stalledMs = 0;
   #notedAtMs = -Infinity;
   #slowUntilMs = -Infinity;
+  #keptMs = 0;
   #areRepeated = false;
 
   /** Holds from the stall that fills the bucket until a `review` finds its time over. */
@@ -27,12 +28,17 @@ export class StallHistory {
     const keptMs = Math.max(0, this.#stalledMs - (nowMs - this.#notedAtMs) * toleratedShare);
     this.#stalledMs = Math.min(stalledMsMax, keptMs + Math.min(stalledMs, 0.75 * stalledMsMax));
     this.#notedAtMs = nowMs;
-    if (this.#stalledMs === stalledMsMax) this.passOver(nowMs);
+    if (this.#stalledMs === stalledMsMax) this.#passOver(slowKeptMsMax, nowMs);
   }
 
-  passOver(nowMs: number): void {
-    const isRelapse = nowMs - this.#slowUntilMs < slowKeptMsMax;
-    this.#slowUntilMs = nowMs + (isRelapse ? slowKeptMsMax : slowKeptMsFirst);
+  /** The time doubles with each relapse, so that a node whose link has recovered soon gets work again. */
+  passOverLink(nowMs: number): void {
+    if (nowMs >= this.#slowUntilMs) this.#passOver(Math.min(2 * this.#keptMs, slowKeptMsMax), nowMs);
+  }
+
+  #passOver(afterRelapseMs: number, nowMs: number): void {
+    this.#keptMs = nowMs - this.#slowUntilMs < slowKeptMsMax ? afterRelapseMs : slowKeptMsFirst;
+    this.#slowUntilMs = nowMs + this.#keptMs;
     this.#areRepeated = true;
     // The bucket does not leak while nobody looks at the node.
     this.#notedAtMs = this.#slowUntilMs;
