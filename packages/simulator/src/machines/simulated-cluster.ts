@@ -52,7 +52,6 @@ export function createSimulatedCluster(
   const { cluster, seed } = plan;
   const randomOf = (stream: number): SeededRandom => createSeededRandom(seed * 1_000 + stream);
   const network = new Network(cluster, { world, random: randomOf(1) });
-  if (cluster.lineMbits !== undefined) network.shareLine('office', cluster.lineMbits);
   const recorder = createHistoryRecorder(
     { purges: cluster.purging !== 'never' },
     { clock: { nowMs: () => world.nowMs } },
@@ -68,6 +67,9 @@ export function createSimulatedCluster(
   const stepDelays = new StepDelays({ world, random: randomOf(4) });
   const machines = createMachines(plan, { world, network, evidence, stepDelays, bug, randomOf });
   evidence.machines = machines;
+  if (cluster.hasSlowLink === true)
+    for (const side of ['from', 'to'] as const) network.throttle(machines[0]!.host, side, cluster.lineMbits!);
+  else if (cluster.lineMbits !== undefined) network.shareLine('office', cluster.lineMbits);
   let clientCount = 0;
   const createClient = (endpoints: readonly string[], clientPlan?: Partial<ClientPlan>): SimulatedClient => {
     const number = clientCount;

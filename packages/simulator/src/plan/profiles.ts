@@ -437,6 +437,8 @@ export const profiles = {
     stagesLong: true,
     staged: changes,
   },
+  /** Clients take gets and puts in flight away from a node whose link is slow (rule 79). */
+  'slow-link': { ...largeValueProfiles['slow-line'], hasSlowLink: true },
 } as const satisfies Record<string, Profile>;
 
 export type ProfileName = keyof typeof profiles;

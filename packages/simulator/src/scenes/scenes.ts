@@ -5,6 +5,7 @@ import { faultConditions } from './fault-conditions.js';
 import { loadConditions } from './load-conditions.js';
 import type { Layout, Zone } from './scene-cluster.js';
 import { slowLineConditions } from './slow-line-conditions.js';
+import { slowLinkConditions } from './slow-link-conditions.js';
 import { workConditions } from './work-conditions.js';
 import { zoneConditions } from './zone-conditions.js';
 
@@ -41,6 +42,7 @@ const conditions = {
   ...zoneConditions,
   ...workConditions,
   ...slowLineConditions,
+  ...slowLinkConditions,
   ...loadConditions,
   ...crowdConditions,
 };

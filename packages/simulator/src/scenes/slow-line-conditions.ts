@@ -25,6 +25,12 @@ export const slowLineConditions: Readonly<Record<string, Condition>> = {
   'slow-put-many': bulk({ mbits: 10, bytes: 20_000, count: 600 }, putAll),
   'slow-put-many-900b': bulk({ mbits: 5, bytes: 900, count: 4_000 }, putAll),
   'slow-put-many-100kb': bulk({ mbits: 5, bytes: 100_000, count: 100 }, putAll),
+  // The client has to learn that these puts have arrived, or it would send no further ones meanwhile.
+  'put-many-slow-disks': {
+    ...bulk({ mbits: 10_000, bytes: 20_000, count: 600 }, putAll),
+    figuresMax: { 'work ms': 10_000 },
+    prepare: async ({ cluster }) => cluster.machines.forEach(({ disk }) => (disk.trouble.syncDelayMs = 200)),
+  },
   // The first attempt comes too late, so the value is sent twice.
   'slow-put': { variants: ['lan'], figuresMax: { 'large-put ms': 1_250 }, begin: upload },
   'slow-put-frozen': {

@@ -1,0 +1,55 @@
+import { throwFirstError } from '../comparison/calls.js';
+import { rareKey } from './application.js';
+import type { Condition, SceneParts } from './condition.js';
+import { clusterPause } from './delay-conditions.js';
+
+const keys = Array.from({ length: 50 }, (_, index) => `page:large:${index}`);
+const entries = keys.map((key) => [key, 'v'.repeat(200_000)] as const);
+
+/** A client must not take these delays for a slow line of its own. */
+export const slowLinkConditions: Readonly<Record<string, Condition>> = {
+  'slow-link-gets': besideSlowLink({ 'large-get ms': 100 }, ({ load, client }) =>
+    load.add('large-get', 10, (random) => client.get(random.pick(keys))),
+  ),
+  'slow-link-puts': besideSlowLink({ 'large-put ms': 100 }, ({ load, client }) =>
+    load.add('large-put', 10, (random) => client.put(...random.pick(entries))),
+  ),
+  'slow-link-get-many': besideSlowLink({ 'work ms': 3_000 }, ({ load, client }) =>
+    load.measure('work', () => client.getMany(keys).then(throwFirstError)),
+  ),
+  'slow-link-put-many': besideSlowLink({ 'work ms': 1_000 }, ({ load, client }) =>
+    load.measure('work', () => client.putMany(entries, { previous: false }).then(throwFirstError)),
+  ),
+  'after-pause': {
+    variants: ['regions'],
+    roundTripMsMin: 130,
+    duringMs: 5_000,
+    figuresMax: { 'large-update ms': 500 },
+    async begin(parts) {
+      const { cluster, load, client } = parts;
+      const order = 'v'.repeat(10_000);
+      load.add('large-update', 30, (random) =>
+        client.put(rareKey('order', random), order, { ifAbsent: true }),
+      );
+      await cluster.world.sleep(1_000);
+      clusterPause(2_000).begin!(parts);
+      await cluster.world.sleep(3_500);
+    },
+  },
+};
+
+/** The node sends to a client of its zone, or receives from it, at 5 Mbit/s. */
+function besideSlowLink(figuresMax: Record<string, number>, work: (parts: SceneParts) => unknown): Condition {
+  return {
+    variants: ['lan/near', 'zones/near'],
+    figuresMax,
+    prepare: ({ cluster }) => cluster.connect('near').putMany(entries),
+    async begin(parts) {
+      const { cluster, node } = parts;
+      const client = cluster.connect('near');
+      await client.get('small');
+      for (const side of ['from', 'to'] as const) cluster.network.throttle(node.host, side, 5);
+      await work({ ...parts, client });
+    },
+  };
+}
