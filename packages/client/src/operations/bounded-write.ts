@@ -10,7 +10,7 @@ import { valueBytesPerWindow } from '../limits/retries.js';
 import { slowestLineBytesPerMs, transferWindowMsMax } from '../limits/slow-lines.js';
 import type { AttemptEnd } from '../retries/attempt-state.js';
 import { Fences, type Verdict } from '../retries/fences.js';
-import { roomInMs, type TimestampBounds } from '../retries/timestamp-bounds.js';
+import { roomInMs } from '../retries/timestamp-bounds.js';
 import { Operation } from './base-operation.js';
 
 /** The part of a request that says which timestamps its version may have. */
@@ -43,8 +43,6 @@ export abstract class BoundedWrite<T, R> extends Operation<T, R> {
   /** The last attempt was refused as too late this long before its upper bound, so some clock is at least that far ahead. */
   #provenGapMs = 0;
   #transferMs = 0;
-
-  protected abstract get timestamps(): TimestampBounds;
 
   /** The size of the largest value that the operation writes. */
   protected get valueBytes(): number {
@@ -207,7 +205,7 @@ export abstract class BoundedWrite<T, R> extends Operation<T, R> {
    * @returns how many milliseconds the attempt has to wait until there is room between its bounds
    */
   protected fillBounds(request: BoundedRequest, nowMs: number): number {
-    const { timestamps } = this;
+    const { timestamps } = this.ports;
     const { writtenKeys } = this;
     let lower = Math.max(this.#lower, timestamps.lower(this.key, nowMs));
     if (writtenKeys !== undefined)
@@ -235,8 +233,9 @@ export abstract class BoundedWrite<T, R> extends Operation<T, R> {
    * version, so the bound allows for the gap. That room would let a delay move an expiry date, which therefore gets only a proven gap.
    */
   #upperAheadMs(nodeTime: Timestamp, leftMs: number, nowMs: number): number {
+    const { timestamps } = this.ports;
     const windowMs = this.#windowMs;
-    const gapMs = this.#provenGapMs > 0 ? maxDriftMsDefault : this.timestamps.gapToFastestMs(nodeTime, nowMs);
+    const gapMs = this.#provenGapMs > 0 ? maxDriftMsDefault : timestamps.gapToFastestMs(nodeTime, nowMs);
     const aheadMs = gapMs + Math.max(1, Math.min(windowMs, Math.floor(leftMs)));
     return this.hasExpiryDate ? Math.min(aheadMs, this.#lagMs + this.#provenGapMs + windowMs) : aheadMs;
   }
@@ -244,7 +243,7 @@ export abstract class BoundedWrite<T, R> extends Operation<T, R> {
   /** Returns when neither this attempt's node nor a replica with a slower clock will refuse a timestamp above this bound as too far ahead. */
   #msUntilFits(bound: number, nowMs: number): number {
     const nodeTime = plusMs(this.#nodeTime(nowMs), this.#lagMs);
-    const aheadMsMax = timestampWindowMs + 1 - this.timestamps.gapToSlowestMs(nodeTime, nowMs);
+    const aheadMsMax = timestampWindowMs + 1 - this.ports.timestamps.gapToSlowestMs(nodeTime, nowMs);
     return roomInMs(bound, plusMs(nodeTime, aheadMsMax));
   }
 
@@ -254,11 +253,11 @@ export abstract class BoundedWrite<T, R> extends Operation<T, R> {
   }
 
   #nodeTime(nowMs: number): Timestamp {
-    return this.timestamps.serverTime(nowMs, this.contact!.member.clock);
+    return this.ports.timestamps.serverTime(nowMs, this.contact!.member.clock);
   }
 
   protected observeTime(serverTime: number, nowMs: number, { member } = this.contact!): void {
-    this.timestamps.observe(member.clock, serverTime, nowMs, this.sentAtMs);
+    this.ports.timestamps.observe(member.clock, serverTime, nowMs, this.sentAtMs);
   }
 
   protected override abandon(): void {
@@ -269,6 +268,6 @@ export abstract class BoundedWrite<T, R> extends Operation<T, R> {
     this.mayHaveEffect = true;
     this.#lower = Math.max(this.#lower, this.upper);
     const nowMs = this.ports.clock.monotonicMs();
-    for (const key of keys) this.timestamps.abandon(key, this.upper, nowMs);
+    for (const key of keys) this.ports.timestamps.abandon(key, this.upper, nowMs);
   }
 }

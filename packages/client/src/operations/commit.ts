@@ -20,7 +20,6 @@ import {
 
 import { commitBytesMax, commitBytesMaxBeforeUpgrade } from '../limits.js';
 import { commitKeysPerWindow } from '../limits/retries.js';
-import type { TimestampBounds } from '../retries/timestamp-bounds.js';
 import { BoundedWrite } from './bounded-write.js';
 import { answered, noAnswer, versionOf } from './entry.js';
 import type { Bounds } from './operation-traits.js';
@@ -31,19 +30,17 @@ export class Commit extends BoundedWrite<CommitResult<string, Version>, CommitRe
   readonly name = 'commit';
   readonly kind = 'write';
   readonly commit: CommitRequest;
-  protected readonly timestamps: TimestampBounds;
   readonly #writes: readonly EncodedWrite[];
   readonly #bytes: number;
 
   /** The commit goes to the home of its first written key. @throws KvError `invalid-argument` if it is too large */
-  constructor(commit: EncodedCommit, bounds: Bounds, timestamps: TimestampBounds) {
+  constructor(commit: EncodedCommit, bounds: Bounds) {
     const writes = [...commit.writes.values()];
     const checks = [...commit.checks.values()];
     checkWrittenKeys(writes);
     const bytes = checkedBytes([...writes, ...checks]);
     super((writes[0] ?? checks[0])!.key, bytes, bounds);
     this.#bytes = bytes;
-    this.timestamps = timestamps;
     this.#writes = writes;
     this.commit = {
       checks: checks.map(({ key, ifVersion }) => ({ key, ifAbsent: ifVersion === undefined, ifVersion })),
@@ -110,8 +107,9 @@ export class Commit extends BoundedWrite<CommitResult<string, Version>, CommitRe
     const { applied, versions, serverTime } = response;
     if (applied && versions.length !== this.#writes.length) throw noAnswer();
     this.observeTime(serverTime, nowMs);
+    const { timestamps } = this.ports;
     if (applied)
-      this.#writes.forEach(({ key }, index) => this.timestamps.acknowledge(key, versions[index]!.timestamp));
+      this.#writes.forEach(({ key }, index) => timestamps.acknowledge(key, versions[index]!.timestamp));
     return response;
   }
 

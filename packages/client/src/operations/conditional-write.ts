@@ -2,7 +2,6 @@ import type { Condition } from '@kv/arguments';
 import type { PutIfResponse } from '@kv/proto';
 
 import { expiredTtlMs } from '../arguments/lifetime.js';
-import type { TimestampBounds } from '../retries/timestamp-bounds.js';
 import type { Operation } from './base-operation.js';
 import type { Bounds } from './operation-traits.js';
 import { Update } from './update.js';
@@ -20,22 +19,16 @@ export interface ConditionalWrite extends Condition {
   readonly ignoreQuota?: boolean | undefined;
 }
 
-export interface ConditionalContext<T> {
-  readonly timestamps: TimestampBounds;
-  /** Turns the response into what the caller gets. @throws KvError */
-  readonly decode: (response: PutIfResponse) => T;
-}
-
 export function conditionalWrite<T>(
   { key, value, ttlMs, expiresAtMs, omitPrevious, ifVersion, keepTtl, ignoreQuota }: ConditionalWrite,
   bounds: Bounds,
-  context: ConditionalContext<T>,
+  decode: (response: PutIfResponse) => T,
 ): Operation<T> {
   const ifAbsent = ifVersion === undefined;
   // A value that has expired already only removes the one that it replaces.
   if (value === undefined || (ttlMs === undefined && !ifAbsent)) {
     const request = { key, omitPrevious, ifVersion, stampAbove: 0, stampNotAfter: 0 };
-    return new Update('deleteIf', request, bounds, context);
+    return new Update('deleteIf', request, bounds, decode);
   }
   const request = {
     key,
@@ -50,5 +43,5 @@ export function conditionalWrite<T>(
     stampAbove: 0,
     stampNotAfter: 0,
   };
-  return new Update('putIf', request, bounds, context).expiringAt(expiresAtMs);
+  return new Update('putIf', request, bounds, decode).expiringAt(expiresAtMs);
 }

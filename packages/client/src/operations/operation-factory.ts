@@ -43,8 +43,7 @@ import {
   type TouchOptions,
   type WriteOptions,
 } from '../options.js';
-import type { Clock, Random } from '../ports.js';
-import type { TimestampBounds } from '../retries/timestamp-bounds.js';
+import type { SystemPorts } from '../ports.js';
 import { compareMetadata } from '../routing/two-owners.js';
 import type { Operation } from './base-operation.js';
 import { type ConditionalWrite, conditionalWrite } from './conditional-write.js';
@@ -67,13 +66,12 @@ import { decodePrevious, decodeReplaced, unknown } from './previous.js';
 import { Read, type ReadContext } from './read.js';
 import { Touch } from './touch.js';
 import { Update } from './update.js';
-import { Write, type WriteContext } from './write.js';
+import { Write } from './write.js';
 
 /** The options of callers that pass none. Recognising this object saves checking them. */
 export const defaultOptions: Readonly<Record<string, never>> = Object.freeze({});
 
-export type OperationPorts = ReadContext<never>['ports'] &
-  WriteContext<never>['ports'] & { readonly clock: Clock; readonly random: Random };
+export type OperationPorts = ReadContext<never>['ports'] & SystemPorts;
 
 /** Checks and encodes the caller's arguments, and creates the operation. Each method throws if an argument is wrong. */
 export class OperationFactory<K extends AnyEncoding, V extends AnyEncoding> {
@@ -86,8 +84,6 @@ export class OperationFactory<K extends AnyEncoding, V extends AnyEncoding> {
   readonly #entryContext: ReadContext<ValueEntry<Decoded<V>> | undefined>;
   readonly #presenceContext: ReadContext<boolean>;
   readonly #metadataContext: ReadContext<EntryMetadata | undefined>;
-  readonly #writeContext: WriteContext<WriteResult<Decoded<V>>>;
-  readonly #timestamps: TimestampBounds;
   readonly #nextOperationId: () => Buffer;
   readonly #nowMs: () => number;
 
@@ -104,9 +100,7 @@ export class OperationFactory<K extends AnyEncoding, V extends AnyEncoding> {
       decode: (response) => (response.found ? metadataOf(response) : undefined),
       compare: compareMetadata,
     };
-    this.#writeContext = { ports, decode: (response) => this.#decodeWrite(response) };
     this.#nextOperationId = createOperationIds(ports.random);
-    this.#timestamps = ports.timestamps;
     this.#nowMs = wallClockOf(ports.clock);
   }
 
@@ -167,7 +161,7 @@ export class OperationFactory<K extends AnyEncoding, V extends AnyEncoding> {
       const ttlMs = checkedLifetimeMs(checkNames(options, lifetimeOptionNames), this.#nowMs);
       const keyTouched = keyBytes(this.#keys, key);
       if (ttlMs === undefined) return undefined;
-      const touch = new Touch({ key: keyTouched, ttlMs }, this.#boundsOf(options), this.#timestamps);
+      const touch = new Touch({ key: keyTouched, ttlMs }, this.#boundsOf(options));
       return touch.expiringAt(options.expiresAtMs);
     });
   }
@@ -181,9 +175,9 @@ export class OperationFactory<K extends AnyEncoding, V extends AnyEncoding> {
         stampAbove: 0,
         stampNotAfter: 0,
       };
-      const context = { timestamps: this.#timestamps, decode: typeof by === 'bigint' ? sumOf : numberOf };
+      const decode = typeof by === 'bigint' ? sumOf : numberOf;
       const bounds = this.#boundsOf(options);
-      const update = new Update<number | bigint, 'increment'>('increment', request, bounds, context);
+      const update = new Update<number | bigint, 'increment'>('increment', request, bounds, decode);
       return update.expiringAt(options.expiresAtMs);
     });
   }
@@ -218,7 +212,7 @@ export class OperationFactory<K extends AnyEncoding, V extends AnyEncoding> {
         ? new DeleteMessage(keyPut, level, omits, id)
         : new PutMessage(keyPut, valuePut, level, ttlMs, omits, id);
     if (options.ignoreQuota === true && request instanceof PutMessage) request.ignoreQuota = true;
-    return new Write(request, this.#boundsOf(options), this.#writeContext).expiringAt(expiresAtMs);
+    return new Write(request, this.#boundsOf(options), this.#decodeWrite).expiringAt(expiresAtMs);
   }
 
   #delete(key: Buffer, options: WriteOptions): Operation<ConditionalResult<Decoded<V>>> {
@@ -232,7 +226,7 @@ export class OperationFactory<K extends AnyEncoding, V extends AnyEncoding> {
       omitsPrevious(options),
       this.#nextOperationId(),
     );
-    return new Write(request, this.#boundsOf(options), this.#writeContext);
+    return new Write(request, this.#boundsOf(options), this.#decodeWrite);
   }
 
   #writeIf(
@@ -250,15 +244,12 @@ export class OperationFactory<K extends AnyEncoding, V extends AnyEncoding> {
     return conditionalWrite(
       { key, value, ttlMs, expiresAtMs, ifVersion, keepTtl, omitPrevious, ignoreQuota: options.ignoreQuota },
       this.#boundsOf(options),
-      {
-        timestamps: this.#timestamps,
-        // A write on a version has replaced a value, but a fence does not tell which.
-        decode: (response) =>
-          this.#decodeConditional(
-            response,
-            omitPrevious || (ifVersion !== undefined && response.found === undefined),
-          ),
-      },
+      // A write on a version has replaced a value, but a fence does not tell which.
+      (response) =>
+        this.#decodeConditional(
+          response,
+          omitPrevious || (ifVersion !== undefined && response.found === undefined),
+        ),
     );
   }
 
@@ -293,10 +284,10 @@ export class OperationFactory<K extends AnyEncoding, V extends AnyEncoding> {
     return response.found ? valueEntryOf(this.#values, response) : undefined;
   }
 
-  #decodeWrite(response: PutResponse | DeleteResponse): WriteResult<Decoded<V>> {
+  readonly #decodeWrite = (response: PutResponse | DeleteResponse): WriteResult<Decoded<V>> => {
     const version = versionOf(response.version, 'unknown');
     return new WriteReceipt(version, decodePrevious(response, this.#values));
-  }
+  };
 
   #decodeConditional(
     { applied, version, found }: PutIfResponse,

@@ -12,7 +12,6 @@ import type { Contact } from '../health/member.js';
 import { operationOverheadBytes } from '../limits/load.js';
 import type { AttemptEnd } from '../retries/attempt-state.js';
 import { outcomeOf } from '../retries/failure.js';
-import type { TimestampBounds } from '../retries/timestamp-bounds.js';
 import { BoundedWrite } from './bounded-write.js';
 import { noAnswer } from './entry.js';
 import { PutMessage } from './messages.js';
@@ -32,17 +31,12 @@ export class GroupedPut {
   }
 }
 
-export interface GroupContext {
-  /** The level is QUORUM or ALL. */
-  readonly level: ConsistencyLevel;
-  readonly timestamps: TimestampBounds;
-}
-
 /** An attempt ends when each of its puts has an answer, and the next one has only those that failed. */
 export class PutGroup extends BoundedWrite<undefined, true> {
   readonly name = 'putGroup';
   readonly kind = 'write';
-  readonly #context: GroupContext;
+  /** The level is QUORUM or ALL. */
+  readonly #level: ConsistencyLevel;
   readonly #range = { stampAbove: 0, stampNotAfter: 0 };
   /** The puts that no earlier attempt has stored. */
   #open: readonly GroupedPut[];
@@ -54,24 +48,20 @@ export class PutGroup extends BoundedWrite<undefined, true> {
   #error: KvError | undefined = undefined;
 
   /** The group goes to an owner of its first key. */
-  constructor(puts: readonly GroupedPut[], bounds: Bounds, context: GroupContext) {
+  constructor(puts: readonly GroupedPut[], bounds: Bounds, level: ConsistencyLevel) {
     const { key } = puts[0]!;
     const bytes = puts.reduce((sum, put) => sum + put.bytes, 0);
     super(key, bytes - operationOverheadBytes - key.length, bounds);
     this.#open = puts;
-    this.#context = context;
+    this.#level = level;
   }
 
   override get consistency(): ConsistencyLevel {
-    return this.#context.level;
+    return this.#level;
   }
 
   override get isUnsent(): boolean {
     return !this.#hasLeft;
-  }
-
-  protected get timestamps(): TimestampBounds {
-    return this.#context.timestamps;
   }
 
   protected override get writtenKeys(): readonly Buffer[] {

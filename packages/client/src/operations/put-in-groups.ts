@@ -7,14 +7,8 @@ import { asBuffer } from '../arguments/encoding.js';
 import { groupBytesMax, groupPutsMax } from '../limits/load.js';
 import { type ConsistencyLevel, levelMessageOf } from '../options.js';
 import type { Attempts } from '../retries/attempts.js';
-import type { TimestampBounds } from '../retries/timestamp-bounds.js';
 import type { Router } from '../routing/router.js';
 import { GroupedPut, PutGroup } from './put-group.js';
-
-interface GroupParts {
-  readonly attempts: Attempts;
-  readonly timestamps: TimestampBounds;
-}
 
 interface GroupRecord {
   readonly key: Uint8Array;
@@ -27,9 +21,10 @@ interface GroupOptions {
   readonly timeoutMs: number;
 }
 
-export function offerGroups(client: object, parts: GroupParts): void {
+export function offerGroups(client: object, attempts: Attempts): void {
   Object.defineProperty(client, Symbol.for('kv.putInGroups'), {
-    value: (records: readonly GroupRecord[], options: GroupOptions) => putInGroups(records, options, parts),
+    value: (records: readonly GroupRecord[], options: GroupOptions) =>
+      putInGroups(records, options, attempts),
   });
 }
 
@@ -39,15 +34,15 @@ export function offerGroups(client: object, parts: GroupParts): void {
 async function putInGroups(
   records: readonly GroupRecord[],
   { consistency, timeoutMs }: GroupOptions,
-  { attempts, timestamps }: GroupParts,
+  attempts: Attempts,
 ): Promise<boolean[]> {
   const puts = records.map(
     ({ key, value, expiresAtMs }) => new GroupedPut(asBuffer(key), asBuffer(value), expiresAtMs),
   );
   const bounds = { timeoutMs, signal: undefined };
-  const context = { level: levelMessageOf(consistency), timestamps };
+  const level = levelMessageOf(consistency);
   const run = (group: readonly GroupedPut[]): Promise<unknown> =>
-    new Promise((end) => attempts.begin(new PutGroup(group, bounds, context), { resolve: end, reject: end }));
+    new Promise((end) => attempts.begin(new PutGroup(group, bounds, level), { resolve: end, reject: end }));
   await Promise.all(groupsOf(puts, attempts.ports.router).map(run));
   return puts.map(({ isStored }) => isStored);
 }

@@ -2,7 +2,6 @@ import type { TouchRequest, TouchResponse } from '@kv/proto';
 
 import type { Contact } from '../health/member.js';
 import type { AttemptEnd } from '../retries/attempt-state.js';
-import type { TimestampBounds } from '../retries/timestamp-bounds.js';
 import { BoundedWrite } from './bounded-write.js';
 import { UnaryCall } from './call.js';
 import { offered } from './offered.js';
@@ -12,14 +11,12 @@ import type { Bounds } from './operation-traits.js';
 export class Touch extends BoundedWrite<boolean, TouchResponse> {
   readonly name = 'touch';
   readonly kind = 'write';
-  protected readonly timestamps: TimestampBounds;
   readonly #request: TouchRequest;
   readonly #call = new UnaryCall(this);
 
-  constructor(request: TouchRequest, bounds: Bounds, timestamps: TimestampBounds) {
+  constructor(request: TouchRequest, bounds: Bounds) {
     super(request.key, 0, bounds);
     this.#request = request;
-    this.timestamps = timestamps;
   }
 
   override get isUpdate(): boolean {
@@ -60,7 +57,7 @@ export class Touch extends BoundedWrite<boolean, TouchResponse> {
     const { serverTime = 0, version } = response;
     this.contact!.member.heardAtMs = nowMs;
     this.observeTime(serverTime, nowMs);
-    if (version !== undefined) this.timestamps.acknowledge(this.key, version.timestamp);
+    if (version !== undefined) this.ports.timestamps.acknowledge(this.key, version.timestamp);
     this.complete(response, nowMs);
   }
 }

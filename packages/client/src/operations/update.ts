@@ -8,7 +8,6 @@ import type {
   UpdateName as AnyUpdateName,
 } from '@kv/proto';
 
-import type { TimestampBounds } from '../retries/timestamp-bounds.js';
 import { BoundedWrite } from './bounded-write.js';
 import { answered } from './entry.js';
 import type { Bounds } from './operation-traits.js';
@@ -18,12 +17,6 @@ export type UpdateName = Exclude<AnyUpdateName & SessionOperationName, 'set' | '
 
 /** Every update has a field for each request, so that all updates have the same hidden class. */
 type UpdateFields = { [Name in UpdateName]: RequestOf<Name> | undefined };
-
-export interface UpdateContext<T, Name extends UpdateName> {
-  readonly timestamps: TimestampBounds;
-  /** Turns the response into the caller's result. @throws KvError */
-  readonly decode: (response: ResponseOf<Name>) => T;
-}
 
 /**
  * A conditional put or delete, or an increment. It is sent again only after `not-applied` or a fence (protocol rules 31 and 58): a second increment would
@@ -39,14 +32,20 @@ export class Update<T, Name extends UpdateName>
   deleteIf: RequestOf<'deleteIf'> | undefined = undefined;
   increment: RequestOf<'increment'> | undefined = undefined;
   readonly #request: RequestOf<Name>;
-  readonly #context: UpdateContext<T, Name>;
+  /** Turns the response into the caller's result. @throws KvError */
+  readonly #decode: (response: ResponseOf<Name>) => T;
 
-  constructor(name: Name, request: RequestOf<Name>, bounds: Bounds, context: UpdateContext<T, Name>) {
+  constructor(
+    name: Name,
+    request: RequestOf<Name>,
+    bounds: Bounds,
+    decode: (response: ResponseOf<Name>) => T,
+  ) {
     super(request.key, 'value' in request ? request.value.length : 0, bounds);
     this.name = name;
     (this as Record<UpdateName, unknown>)[name] = request;
     this.#request = request;
-    this.#context = context;
+    this.#decode = decode;
   }
 
   override get isUpdate(): boolean {
@@ -61,10 +60,6 @@ export class Update<T, Name extends UpdateName>
     return 'value' in this.#request ? this.#request.value.length : 0;
   }
 
-  protected get timestamps(): TimestampBounds {
-    return this.#context.timestamps;
-  }
-
   protected prepare(nowMs: number): number {
     this.checkNodeTakesValue();
     return this.fillBounds(this.#request, nowMs);
@@ -74,7 +69,7 @@ export class Update<T, Name extends UpdateName>
     const response = answered(result[this.name]) as ResponseOf<Name>;
     const { serverTime, version } = response;
     this.observeTime(serverTime, nowMs);
-    if (version !== undefined) this.timestamps.acknowledge(this.key, version.timestamp);
+    if (version !== undefined) this.ports.timestamps.acknowledge(this.key, version.timestamp);
     return response;
   }
 
@@ -89,7 +84,7 @@ export class Update<T, Name extends UpdateName>
 
   protected decode(response: ResponseOf<Name>): T {
     if ('found' in response) this.answerBytes = response.found?.value.length ?? 0;
-    return this.#context.decode(response);
+    return this.#decode(response);
   }
 }
 

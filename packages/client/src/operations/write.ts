@@ -17,8 +17,6 @@ import {
 
 import { wallClockOf } from '../arguments/lifetime.js';
 import type { Contact } from '../health/member.js';
-import type { TimestampBounds } from '../retries/timestamp-bounds.js';
-import type { Router } from '../routing/router.js';
 import { compareTickets, compareWrites, type Question } from '../routing/two-owners.js';
 import { BoundedWrite } from './bounded-write.js';
 import { answered, versionOf } from './entry.js';
@@ -28,16 +26,6 @@ import type { Bounds } from './operation-traits.js';
 /** The request of a put or a delete. Its timestamp bounds and its ticket are filled in later. */
 export type WriteRequest = PutRequest | DeleteRequest;
 type WriteResponse = PutResponse | DeleteResponse;
-
-/** What the writes of a client have in common. */
-export interface WriteContext<T> {
-  readonly ports: {
-    readonly timestamps: TimestampBounds;
-    readonly router: Pick<Router, 'memberOf' | 'takesExpiringWrites'>;
-  };
-  /** Turns the response into what the caller gets. @throws KvError */
-  readonly decode: (response: WriteResponse) => T;
-}
 
 /**
  * A put or a delete. At `linearizable` it has two rounds (protocol rule 10). First a node asks a quorum about the key and
@@ -52,15 +40,16 @@ export class Write<T> extends BoundedWrite<T, WriteResponse> {
   readonly name: 'put' | 'delete';
   set: SetRequest | undefined = undefined;
   readonly #request: WriteRequest;
-  readonly #context: WriteContext<T>;
+  /** Turns the response into what the caller gets. @throws KvError */
+  readonly #decode: (response: WriteResponse) => T;
   #ticketFate: ReturnType<typeof ticketFateOf> = undefined;
 
-  constructor(request: WriteRequest, bounds: Bounds, context: WriteContext<T>) {
+  constructor(request: WriteRequest, bounds: Bounds, decode: (response: WriteResponse) => T) {
     const isPut = 'value' in request;
     super(request.key, isPut ? request.value.length : 0, bounds);
     this.name = isPut ? 'put' : 'delete';
     this.#request = request;
-    this.#context = context;
+    this.#decode = decode;
   }
 
   get kind(): 'ticket' | 'write' {
@@ -95,10 +84,6 @@ export class Write<T> extends BoundedWrite<T, WriteResponse> {
     return 'value' in this.#request ? this.#request.value.length : 0;
   }
 
-  protected get timestamps(): TimestampBounds {
-    return this.#context.ports.timestamps;
-  }
-
   /** Neither a ticket nor the write with it has to lie above the attempt before. */
   protected override retryWaitMs(nowMs: number): number {
     const usesTicket = this.consistency === ConsistencyLevel.LINEARIZABLE && this.set === undefined;
@@ -118,7 +103,7 @@ export class Write<T> extends BoundedWrite<T, WriteResponse> {
     if (request.ticket === undefined) return this.#withReservedVersion(second, nowMs);
     // Every attempt must store the same bytes, so the time to live stays as it was when the ticket was asked for.
     const ttlMs = 'ttlMs' in request && request.ttlMs !== 0 ? request.ttlMs : undefined;
-    if (ttlMs !== undefined && !this.#context.ports.router.takesExpiringWrites) return undefined;
+    if (ttlMs !== undefined && !this.ports.router.takesExpiringWrites) return undefined;
     return this.#writeToTwo(request.ticket, ttlMs, second);
   }
 
@@ -143,7 +128,7 @@ export class Write<T> extends BoundedWrite<T, WriteResponse> {
   #withReservedVersion(second: Contact, nowMs: number): Question<WriteResponse> | undefined {
     const expiresAtMs = this.#expiryForTwo(nowMs);
     if (expiresAtMs === undefined) return undefined;
-    const version = this.timestamps.takeReserved(this.key, nowMs);
+    const version = this.ports.timestamps.takeReserved(this.key, nowMs);
     this.#request.reserve = true;
     if (version === undefined) return undefined;
     // Owners count the time to live from the version, which was reserved before this put began.
@@ -153,7 +138,7 @@ export class Write<T> extends BoundedWrite<T, WriteResponse> {
   }
 
   #writeToTwo(version: Version, ttlMs: number | undefined, second: Contact): Question<WriteResponse> {
-    const { timestamps, router } = this.#context.ports;
+    const { timestamps, router } = this.ports;
     this.upper = version.timestamp;
     const value = 'value' in this.#request ? this.#request.value : undefined;
     // The first owner forwards the write to all other owners except the second.
@@ -192,7 +177,7 @@ export class Write<T> extends BoundedWrite<T, WriteResponse> {
     this.fillTtl(this.#request);
     const ttlMs = 'ttlMs' in this.#request ? this.#request.ttlMs : 0;
     if (ttlMs === 0) return 0;
-    const { timestamps, router } = this.#context.ports;
+    const { timestamps, router } = this.ports;
     const wallMs = Math.floor(wallClockOf(this.ports.clock)());
     return router.takesExpiringWrites && timestamps.agreesWith(wallMs, nowMs) ? wallMs + ttlMs : undefined;
   }
@@ -214,7 +199,6 @@ export class Write<T> extends BoundedWrite<T, WriteResponse> {
   }
 
   protected take(result: OperationResult, nowMs: number): WriteResponse | undefined {
-    const { timestamps } = this.#context.ports;
     if (this.kind === 'ticket') {
       const response = answered(result.ticket);
       this.observeTime(response.serverTime, nowMs);
@@ -224,7 +208,7 @@ export class Write<T> extends BoundedWrite<T, WriteResponse> {
     }
     if (this.set !== undefined) return answered(result.set);
     const response = answered(this.name === 'put' ? result.put : result.delete);
-    timestamps.reserve(response.reserved, nowMs);
+    this.ports.timestamps.reserve(response.reserved, nowMs);
     return response;
   }
 
@@ -258,20 +242,19 @@ export class Write<T> extends BoundedWrite<T, WriteResponse> {
   }
 
   protected override complete(response: WriteResponse, nowMs: number): void {
-    const { timestamps } = this.#context.ports;
     this.observeTime(response.serverTime, nowMs);
     // A write at ONE does not lift the key's lower bound, because the next coordinator may not ask the one replica that has it.
     const { consistency, ticket } = this.#request;
     const version = ticket ?? response.version;
     if (version !== undefined && consistency !== ConsistencyLevel.ONE) {
-      timestamps.acknowledge(this.key, version.timestamp);
+      this.ports.timestamps.acknowledge(this.key, version.timestamp);
     }
     super.complete(response, nowMs);
   }
 
   protected decode(response: WriteResponse): T {
     this.answerBytes = response.previousValue.length;
-    return this.#context.decode(response);
+    return this.#decode(response);
   }
 
   protected override abandon(): void {

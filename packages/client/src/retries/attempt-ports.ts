@@ -9,6 +9,7 @@ import type { TwoOwners } from '../routing/two-owners.js';
 import type { Latencies } from './latencies.js';
 import type { Overload } from './overload.js';
 import type { Schedule, Scheduled } from './schedule.js';
+import type { TimestampBounds } from './timestamp-bounds.js';
 
 /** The parts of a client that choose nodes and reach them. */
 export interface RoutingPorts extends SystemPorts {
@@ -17,6 +18,7 @@ export interface RoutingPorts extends SystemPorts {
   readonly router: Router;
   readonly busyPoll: BusyPoll;
   readonly twoOwners: TwoOwners;
+  readonly timestamps: TimestampBounds;
 }
 
 /** The parts that all operations of a client share. */

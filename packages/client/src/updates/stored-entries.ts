@@ -4,11 +4,7 @@ import { ConsistencyLevel, type Entry, type GetResponse, type PutIfResponse } fr
 
 import type { Operation } from '../operations/base-operation.js';
 import { Commit } from '../operations/commit.js';
-import {
-  type ConditionalContext,
-  type ConditionalWrite,
-  conditionalWrite,
-} from '../operations/conditional-write.js';
+import { type ConditionalWrite, conditionalWrite } from '../operations/conditional-write.js';
 import { versionOf } from '../operations/entry.js';
 import { GetMessage } from '../operations/messages.js';
 import type { Bounds } from '../operations/operation-traits.js';
@@ -31,12 +27,10 @@ export type StoredResult =
 export class StoredEntries {
   readonly #attempts: Attempts;
   readonly #readContext: ReadContext<StoredEntry | undefined>;
-  readonly #writeContext: ConditionalContext<StoredResult>;
 
   constructor(attempts: Attempts, ports: ReadContext<never>['ports']) {
     this.#attempts = attempts;
     this.#readContext = { ports, decode: (response) => (response.found ? entryOf(response) : undefined) };
-    this.#writeContext = { timestamps: ports.timestamps, decode: resultOf };
   }
 
   read(key: Buffer, bounds: Bounds): Promise<StoredEntry | undefined> {
@@ -45,12 +39,12 @@ export class StoredEntries {
   }
 
   write(write: Omit<ConditionalWrite, 'omitPrevious'>, bounds: Bounds): Promise<StoredResult> {
-    return this.#run(conditionalWrite({ ...write, omitPrevious: true }, bounds, this.#writeContext));
+    return this.#run(conditionalWrite({ ...write, omitPrevious: true }, bounds, resultOf));
   }
 
   /** The result names keys by their bytes as strings. @throws KvError `invalid-argument` if the commit is too large */
   commit(commit: EncodedCommit, bounds: Bounds): Promise<CommitResult<string, Version>> {
-    return this.#run(new Commit(commit, bounds, this.#writeContext.timestamps));
+    return this.#run(new Commit(commit, bounds));
   }
 
   /** Explains a time-out between two operations, if those before it may have waited for the cluster. */
