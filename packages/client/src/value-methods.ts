@@ -244,16 +244,10 @@ export abstract class ValueMethods<K extends AnyEncoding, Output, Input> {
 
   async #touch(key: Encodable<K>, options: TouchOptions): Promise<boolean> {
     const touch = this.#operations.touch(key, options);
-    if (touch !== undefined) return this.#begin(touch);
+    if (touch !== undefined) return this.#parts.attempts.run(touch);
     const { signal, timeoutMs } = options;
     const deletion = this.#operations.delete(key, { signal, timeoutMs }) as PlainWrite<Output>;
-    return (await this.#begin(deletion)).previous !== undefined;
-  }
-
-  #begin<R>(operation: Operation<R>): Promise<R> {
-    return new Promise((resolve, reject) => {
-      this.#parts.attempts.begin(operation, { resolve, reject });
-    });
+    return (await this.#parts.attempts.run(deletion)).previous !== undefined;
   }
 }
 

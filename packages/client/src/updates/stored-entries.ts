@@ -2,7 +2,6 @@ import type { CommitResult, EncodedCommit } from '@kv/arguments';
 import type { Version } from '@kv/hlc';
 import { ConsistencyLevel, type Entry, type GetResponse, type PutIfResponse } from '@kv/proto';
 
-import type { Operation } from '../operations/base-operation.js';
 import { Commit } from '../operations/commit.js';
 import { type ConditionalWrite, conditionalWrite } from '../operations/conditional-write.js';
 import { versionOf } from '../operations/entry.js';
@@ -35,26 +34,22 @@ export class StoredEntries {
 
   read(key: Buffer, bounds: Bounds): Promise<StoredEntry | undefined> {
     const request = new GetMessage(key, ConsistencyLevel.LINEARIZABLE, false);
-    return this.#run(new Read(request, bounds, this.#readContext));
+    return this.#attempts.run(new Read(request, bounds, this.#readContext));
   }
 
   write(write: Omit<ConditionalWrite, 'omitPrevious'>, bounds: Bounds): Promise<StoredResult> {
-    return this.#run(conditionalWrite({ ...write, omitPrevious: true }, bounds, resultOf));
+    return this.#attempts.run(conditionalWrite({ ...write, omitPrevious: true }, bounds, resultOf));
   }
 
   /** The result names keys by their bytes as strings. @throws KvError `invalid-argument` if the commit is too large */
   commit(commit: EncodedCommit, bounds: Bounds): Promise<CommitResult<string, Version>> {
-    return this.#run(new Commit(commit, bounds));
+    return this.#attempts.run(new Commit(commit, bounds));
   }
 
   /** Explains a time-out between two operations, if those before it may have waited for the cluster. */
   loadRemark(timeoutMs: number): string {
     const { overload, ports } = this.#attempts;
     return overload.remark(ports.clock.monotonicMs() - timeoutMs);
-  }
-
-  #run<T>(operation: Operation<T>): Promise<T> {
-    return new Promise((resolve, reject) => this.#attempts.begin(operation, { resolve, reject }));
   }
 }
 

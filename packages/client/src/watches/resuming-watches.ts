@@ -18,7 +18,7 @@ import type { ServingNodes } from './serving-nodes.js';
 import { WatchCall } from './watch-call.js';
 
 export interface ResumingWatchesPorts extends SystemPorts {
-  readonly attempts: Pick<Attempts, 'begin'>;
+  readonly attempts: Pick<Attempts, 'run'>;
   readonly endpoints: Pick<EndpointPool, 'blame'>;
   readonly servingNodes: ServingNodes;
 }
@@ -145,9 +145,7 @@ class WatchLoop {
     const bounds = { timeoutMs: markSilenceMsMax, signal: this.#signal };
     const { key, prefix } = this.#request;
     const request = { send, isRetried: false, probeKey: key.length > 0 ? key : prefix };
-    return new Promise((resolve, reject) => {
-      this.#ports.attempts.begin(new Call('watch', request, bounds), { resolve, reject });
-    });
+    return this.#ports.attempts.run(new Call('watch', request, bounds));
   }
 
   /**
