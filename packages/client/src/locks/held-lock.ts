@@ -1,4 +1,4 @@
-import { nameCall, withCall } from '@kv/arguments';
+import { type FailedCall, nameCall, withCall } from '@kv/arguments';
 import { isKvError, KvError, toKvError } from '@kv/errors';
 
 import { outsideCall } from '../diagnostics.js';
@@ -27,10 +27,8 @@ export interface Lock extends AsyncDisposable {
 }
 
 interface HeldLockTerms {
-  /** The key as the caller gave it. */
-  readonly name: unknown;
-  /** The prefix of the caller's namespace. */
-  readonly prefix: string | undefined;
+  /** The key as the caller gave it, and the prefix of its namespace, which errors name. */
+  readonly call: Omit<FailedCall, 'operation'>;
   /** The time limit of each request. */
   readonly timeoutMs: number;
 }
@@ -43,10 +41,8 @@ export interface HeldLockPorts {
 
 export class HeldLock implements Lock {
   readonly token: number;
-  readonly #name: unknown;
-  readonly #prefix: string | undefined;
   readonly #claim: Claim;
-  readonly #timeoutMs: number;
+  readonly #terms: HeldLockTerms;
   readonly #ports: HeldLockPorts;
   readonly #controller = new AbortController();
   #state: 'held' | 'lost' | 'released' = 'held';
@@ -57,12 +53,10 @@ export class HeldLock implements Lock {
   #cancelExtension = (): void => undefined;
   #cancelLeaseCheck = (): void => undefined;
 
-  constructor(claim: Claim, { name, prefix, timeoutMs }: HeldLockTerms, ports: HeldLockPorts) {
+  constructor(claim: Claim, terms: HeldLockTerms, ports: HeldLockPorts) {
     this.token = claim.version!.timestamp;
-    this.#name = name;
-    this.#prefix = prefix;
     this.#claim = claim;
-    this.#timeoutMs = timeoutMs;
+    this.#terms = terms;
     this.#ports = ports;
     claim.grant();
     this.#scheduleLeaseCheck();
@@ -129,7 +123,7 @@ export class HeldLock implements Lock {
     if (this.#state !== 'held') return;
     // A request gets half of the remaining lease, so that a silent node leaves time to ask another.
     const shareMs = Math.max(lockRequestMsMin, Math.ceil(this.#claim.leaseLeftMs / 2));
-    const bounds = { timeoutMs: Math.min(this.#timeoutMs, shareMs), signal: undefined, isUrgent: true };
+    const bounds = { timeoutMs: Math.min(this.#terms.timeoutMs, shareMs), signal: undefined, isUrgent: true };
     this.#isExtending = true;
     try {
       const holder = await outsideCall(() => this.#claim.put(bounds));
@@ -155,7 +149,7 @@ export class HeldLock implements Lock {
     if (this.#state !== 'held') return;
     this.#stop('lost');
     this.#ports.onEnd(this);
-    nameCall(reason, { operation: 'lock', key: this.#name, prefix: this.#prefix, options: undefined });
+    nameCall(reason, { ...this.#terms.call, operation: 'lock' });
     this.#controller.abort(reason);
   }
 
@@ -172,12 +166,7 @@ export class HeldLock implements Lock {
     try {
       await this.#remove();
     } catch (error) {
-      throw withCall(error, {
-        operation: 'release',
-        key: this.#name,
-        prefix: this.#prefix,
-        options: undefined,
-      });
+      throw withCall(error, { ...this.#terms.call, operation: 'release' });
     } finally {
       this.#ports.onEnd(this);
     }
@@ -186,7 +175,7 @@ export class HeldLock implements Lock {
   async #remove(): Promise<void> {
     for (let requests = 1; ; requests += 1) {
       try {
-        await this.#claim.remove({ timeoutMs: this.#timeoutMs, signal: undefined, isUrgent: true });
+        await this.#claim.remove({ timeoutMs: this.#terms.timeoutMs, signal: undefined, isUrgent: true });
         return;
       } catch (error) {
         if (!isKvError(error) || !mayHaveApplied(error) || requests === lockRequestsMax) throw error;

@@ -23,7 +23,7 @@ import type {
 } from '@kv/proto';
 
 import { keyBytes, valueBytes } from '../arguments/bounded-bytes.js';
-import type { AnyEncoding, Codec, Decoded, Encodable } from '../arguments/encoding.js';
+import type { AnyEncoding, Decoded, Encodable } from '../arguments/encoding.js';
 import { checkedLifetimeMs, expiredTtlMs, type Lifetime, wallClockOf } from '../arguments/lifetime.js';
 import {
   deleteOptionNames,
@@ -76,8 +76,6 @@ export type OperationPorts = ReadContext<never>['ports'] & SystemPorts;
 /** Checks and encodes the caller's arguments, and creates the operation. Each method throws if an argument is wrong. */
 export class OperationFactory<K extends AnyEncoding, V extends AnyEncoding> {
   readonly #options: ResolvedOptions<K, V>;
-  readonly #keys: Codec<K>;
-  readonly #values: Codec<V>;
   /** The bounds of all operations that have no signal or time limit of their own. */
   readonly #bounds: Bounds;
   readonly #valueContext: ReadContext<Decoded<V> | undefined>;
@@ -89,8 +87,6 @@ export class OperationFactory<K extends AnyEncoding, V extends AnyEncoding> {
 
   constructor(options: ResolvedOptions<K, V>, ports: OperationPorts) {
     this.#options = options;
-    this.#keys = options.keys;
-    this.#values = options.values;
     this.#bounds = { timeoutMs: options.timeoutMs, signal: undefined };
     this.#valueContext = { ports, decode: (response) => this.#decodeValue(response) };
     this.#entryContext = { ports, decode: (response) => this.#decodeEntry(response) };
@@ -149,7 +145,7 @@ export class OperationFactory<K extends AnyEncoding, V extends AnyEncoding> {
 
   delete(key: Encodable<K>, options: WriteOptions): Operation<ConditionalResult<Decoded<V>>> {
     try {
-      return this.#delete(keyBytes(this.#keys, key), options);
+      return this.#delete(keyBytes(this.#options.keys, key), options);
     } catch (error) {
       throw notApplied(error);
     }
@@ -159,7 +155,7 @@ export class OperationFactory<K extends AnyEncoding, V extends AnyEncoding> {
   touch(key: Encodable<K>, options: TouchOptions): Touch | undefined {
     return beforeWrite(() => {
       const ttlMs = checkedLifetimeMs(checkNames(options, lifetimeOptionNames), this.#nowMs);
-      const keyTouched = keyBytes(this.#keys, key);
+      const keyTouched = keyBytes(this.#options.keys, key);
       if (ttlMs === undefined) return undefined;
       const touch = new Touch({ key: keyTouched, ttlMs }, this.#boundsOf(options));
       return touch.expiringAt(options.expiresAtMs);
@@ -169,7 +165,7 @@ export class OperationFactory<K extends AnyEncoding, V extends AnyEncoding> {
   increment(key: Encodable<K>, by: number | bigint, options: IncrementOptions): Operation<number | bigint> {
     return beforeWrite(() => {
       const request = {
-        key: keyBytes(this.#keys, key),
+        key: keyBytes(this.#options.keys, key),
         by: checkedBy(by).toString(),
         ttlMs: checkedLifetimeMs(checkNames(options, lifetimeOptionNames), this.#nowMs) ?? expiredTtlMs,
         stampAbove: 0,
@@ -196,8 +192,8 @@ export class OperationFactory<K extends AnyEncoding, V extends AnyEncoding> {
     lifetime: Lifetime,
   ): Operation<ConditionalResult<Decoded<V>>> {
     if (options !== defaultOptions) checkNames(options, putOptionNames);
-    const keyPut = keyBytes(this.#keys, key);
-    const valuePut = valueBytes(this.#values, value);
+    const keyPut = keyBytes(this.#options.keys, key);
+    const valuePut = valueBytes(this.#options.values, value);
     const ttlMs = checkedLifetimeMs(lifetime, this.#nowMs);
     const { expiresAtMs } = lifetime;
     const condition = options === defaultOptions ? undefined : conditionOf(options);
@@ -260,7 +256,7 @@ export class OperationFactory<K extends AnyEncoding, V extends AnyEncoding> {
     { omitValue }: { readonly omitValue: boolean } = withValue,
   ): Read<T> {
     if (options !== defaultOptions) checkNames(options, readOptionNames);
-    const request = new GetMessage(keyBytes(this.#keys, key), this.#levelOf(options), omitValue);
+    const request = new GetMessage(keyBytes(this.#options.keys, key), this.#levelOf(options), omitValue);
     return new Read(request, this.#boundsOf(options), context);
   }
 
@@ -277,24 +273,25 @@ export class OperationFactory<K extends AnyEncoding, V extends AnyEncoding> {
   }
 
   #decodeValue({ found, value }: GetResponse): Decoded<V> | undefined {
-    return found ? this.#values.decode(value, 'value') : undefined;
+    return found ? this.#options.values.decode(value, 'value') : undefined;
   }
 
   #decodeEntry(response: GetResponse): ValueEntry<Decoded<V>> | undefined {
-    return response.found ? valueEntryOf(this.#values, response) : undefined;
+    return response.found ? valueEntryOf(this.#options.values, response) : undefined;
   }
 
   readonly #decodeWrite = (response: PutResponse | DeleteResponse): WriteResult<Decoded<V>> => {
     const version = versionOf(response.version, 'unknown');
-    return new WriteReceipt(version, decodePrevious(response, this.#values));
+    return new WriteReceipt(version, decodePrevious(response, this.#options.values));
   };
 
   #decodeConditional(
     { applied, version, found }: PutIfResponse,
     omitPrevious: boolean,
   ): ConditionalResult<Decoded<V>> {
-    if (!applied) return { applied, current: found && beforeWrite(() => valueEntryOf(this.#values, found)) };
-    const previous = omitPrevious ? unknown : found && decodeReplaced(found.value, this.#values);
+    if (!applied)
+      return { applied, current: found && beforeWrite(() => valueEntryOf(this.#options.values, found)) };
+    const previous = omitPrevious ? unknown : found && decodeReplaced(found.value, this.#options.values);
     return { applied, version: versionOf(version, 'unknown'), previous };
   }
 }

@@ -26,12 +26,9 @@ export interface ReadAheadOptions {
 export class ReadAhead {
   hasToldMark = false;
   readonly #call: WatchCall;
-  readonly #listingBytesMax: number;
+  readonly #options: ReadAheadOptions;
   readonly #ports: TimePorts;
-  readonly #copy: WatchedCopy;
   readonly #backlog: Backlog;
-  readonly #isBatched: boolean;
-  readonly #needsFreshMarks: boolean;
   /** When the last mark or page of the listing arrived. */
   #heardAt: Moment;
   #silenceMsMax = listingSilenceMsMax;
@@ -39,19 +36,12 @@ export class ReadAhead {
   #wakeReader = (): void => undefined;
   #wakeReceiver: (() => void) | undefined;
 
-  constructor(
-    call: WatchCall,
-    { copy, listingBytesMax, needsFreshMarks, isBatched }: ReadAheadOptions,
-    ports: TimePorts,
-  ) {
+  constructor(call: WatchCall, options: ReadAheadOptions, ports: TimePorts) {
     this.#call = call;
-    this.#listingBytesMax = listingBytesMax;
+    this.#options = options;
     this.#ports = ports;
-    this.#needsFreshMarks = needsFreshMarks;
     this.#heardAt = call.beganAt;
-    this.#isBatched = isBatched;
-    this.#copy = copy;
-    this.#backlog = new Backlog(copy);
+    this.#backlog = new Backlog(options.copy);
   }
 
   /**
@@ -59,7 +49,7 @@ export class ReadAhead {
    * which the next listing covers.
    */
   async *events(): AsyncGenerator<Iterable<StoredEvent>, never> {
-    const lastOfListing = this.#listingBytesMax === 0 ? yield* this.#passOn() : undefined;
+    const lastOfListing = this.#options.listingBytesMax === 0 ? yield* this.#passOn() : undefined;
     const { ended } = this.#call;
     ended.addEventListener('abort', () => {
       this.#backlog.clear();
@@ -89,9 +79,9 @@ export class ReadAhead {
   async *#passOn(): AsyncGenerator<StoredEvent[], StoredEvent[]> {
     for (;;) {
       const page = await this.#call.next();
-      const events = this.#copy.eventsOf(page);
+      const events = this.#options.copy.eventsOf(page);
       if (page.syncedAtMs !== 0) this.hasToldMark = true;
-      if (this.hasToldMark && !this.#isBatched) return events;
+      if (this.hasToldMark && !this.#options.isBatched) return events;
       yield events;
       if (page.entries.length > 0) await this.#nextTurn();
     }
@@ -110,14 +100,15 @@ export class ReadAhead {
       if (page.syncedAtMs !== 0 || this.#call.marksReceived === 0)
         this.#heardAt = momentOf(this.#ports.clock);
       this.#backlog.add(page);
-      if (page.syncedAtMs !== 0 || this.#backlog.bytes > this.#listingBytesMax) this.#isHeldBack = false;
+      if (page.syncedAtMs !== 0 || this.#backlog.bytes > this.#options.listingBytesMax)
+        this.#isHeldBack = false;
       this.#wakeReader();
       if (this.#isFull) await new Promise<void>((resolve) => (this.#wakeReceiver = resolve));
     }
   }
 
   #checkFreshness(): void {
-    if (this.#needsFreshMarks && elapsedMs(this.#heardAt, this.#ports.clock) > this.#silenceMsMax)
+    if (this.#options.needsFreshMarks && elapsedMs(this.#heardAt, this.#ports.clock) > this.#silenceMsMax)
       throw new KvError('timeout', 'the watch was not confirmed in time; this process may have been frozen');
   }
 
@@ -136,6 +127,6 @@ export class ReadAhead {
   }
 
   get #isFull(): boolean {
-    return this.#backlog.bytes > Math.max(backlogBytesMax, this.#listingBytesMax);
+    return this.#backlog.bytes > Math.max(backlogBytesMax, this.#options.listingBytesMax);
   }
 }
