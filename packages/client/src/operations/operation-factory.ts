@@ -7,10 +7,12 @@ import {
   checkNames,
   type Condition,
   conditionOf,
+  decodeReplaced,
   nameOfType,
   notApplied,
   parseCounter,
   sumAsNumber,
+  unknown,
 } from '@kv/arguments';
 import { KvError } from '@kv/errors';
 import type {
@@ -49,6 +51,7 @@ import type { Operation } from './base-operation.js';
 import { type ConditionalWrite, conditionalWrite } from './conditional-write.js';
 import {
   type ConditionalResult,
+  decodePrevious,
   type EntryMetadata,
   metadataOf,
   noAnswer,
@@ -62,7 +65,6 @@ import {
 import { DeleteMessage, GetMessage, PutMessage } from './messages.js';
 import { createOperationIds } from './operation-ids.js';
 import type { Bounds } from './operation-traits.js';
-import { decodePrevious, decodeReplaced, unknown } from './previous.js';
 import { Read, type ReadContext } from './read.js';
 import { Touch } from './touch.js';
 import { Update } from './update.js';
@@ -145,7 +147,7 @@ export class OperationFactory<K extends AnyEncoding, V extends AnyEncoding> {
 
   delete(key: Encodable<K>, options: WriteOptions): Operation<ConditionalResult<Decoded<V>>> {
     try {
-      return this.#delete(keyBytes(this.#options.keys, key), options);
+      return this.deleteStored(keyBytes(this.#options.keys, key), options);
     } catch (error) {
       throw notApplied(error);
     }
@@ -178,11 +180,6 @@ export class OperationFactory<K extends AnyEncoding, V extends AnyEncoding> {
     });
   }
 
-  /** Creates the delete of a key that is encoded already. */
-  deleteStored(key: Buffer, options: WriteOptions): Operation<ConditionalResult<Decoded<V>>> {
-    return this.#delete(key, options);
-  }
-
   // This path avoids spreads and closures, because every put pays for them.
 
   #put(
@@ -211,7 +208,8 @@ export class OperationFactory<K extends AnyEncoding, V extends AnyEncoding> {
     return new Write(request, this.#boundsOf(options), this.#decodeWrite).expiringAt(expiresAtMs);
   }
 
-  #delete(key: Buffer, options: WriteOptions): Operation<ConditionalResult<Decoded<V>>> {
+  /** Creates the delete of a key that is encoded already. */
+  deleteStored(key: Buffer, options: WriteOptions): Operation<ConditionalResult<Decoded<V>>> {
     const condition =
       options === defaultOptions ? undefined : conditionOf(checkNames(options, deleteOptionNames));
     if (condition !== undefined)
