@@ -6,6 +6,11 @@ export function checkedBoolean(value: boolean, name: string): boolean {
   throw new TypeError(`${name}: true or false is needed, not ${nameOfType(value)}`);
 }
 
+export function checkedText(value: unknown, name: string): string {
+  if (typeof value === 'string') return value;
+  throw new TypeError(`${name}: a string is needed, not ${nameOfType(value)}`);
+}
+
 interface WholeBounds {
   readonly name: string;
   readonly min: number;

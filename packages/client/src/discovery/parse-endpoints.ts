@@ -2,6 +2,7 @@ import { nameOfType } from '@kv/arguments';
 import { KvError } from '@kv/errors';
 import { type Endpoint, formatEndpoint, listItems, parseEndpoint, withoutSecrets } from '@kv/streams';
 
+import { checkedText } from '../arguments/checks.js';
 import type { SecurityOptions } from '../options.js';
 
 export interface ResolvedEndpoints extends SecurityOptions {
@@ -52,7 +53,7 @@ export function checkedEndpoint(endpoint: string): string {
 }
 
 export function hostAndPort(endpoint: string): Endpoint {
-  const parsed = parseEndpoint(checkedText(endpoint));
+  const parsed = parseEndpoint(checkedText(endpoint, 'endpoints'));
   if (parsed !== undefined) return parsed;
   throw invalid(
     `${mayHoldSecret(endpoint) ? "the node's address" : JSON.stringify(endpoint)} is not host:port`,
@@ -64,14 +65,9 @@ function itemsOf(endpoints: string | readonly string[]): string[] {
   if (!Array.isArray(lists)) {
     throw new TypeError(`endpoints: a string or an array of them is needed, not ${nameOfType(endpoints)}`);
   }
-  const items = lists.flatMap((list: unknown) => listItems(checkedText(list)));
+  const items = lists.flatMap((list: unknown) => listItems(checkedText(list, 'endpoints')));
   if (items.length > 0) return items;
   throw invalid('at least one host:port is needed, the list is empty');
-}
-
-function checkedText(endpoint: unknown): string {
-  if (typeof endpoint === 'string') return endpoint;
-  throw new TypeError(`endpoints: a string is needed, not ${nameOfType(endpoint)}`);
 }
 
 function decoded(token: string): string {

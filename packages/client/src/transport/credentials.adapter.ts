@@ -1,10 +1,11 @@
 import { readFileSync } from 'node:fs';
 import { isDeepStrictEqual } from 'node:util';
 
-import { checkNames, nameOfType, savedText } from '@kv/arguments';
+import { checkNames, savedText } from '@kv/arguments';
 import { KvError } from '@kv/errors';
 import { type Credentials, looksLikeSecret, type Pem, type TlsMaterial, tlsMaterialOf } from '@kv/streams';
 
+import { checkedText } from '../arguments/checks.js';
 import { tlsOptionNames } from '../arguments/option-names.js';
 import type { SecurityOptions, TlsOptions } from '../options.js';
 
@@ -73,9 +74,4 @@ function readPem(path: string, option: string): Pem {
     throw new KvError('invalid-argument', `tls: ${problem}`);
   }
   return { name: path, text: savedText(bytes, path) };
-}
-
-function checkedText(value: unknown, name: string): string {
-  if (typeof value === 'string') return value;
-  throw new TypeError(`${name}: a string is needed, not ${nameOfType(value)}`);
 }
