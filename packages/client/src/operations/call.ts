@@ -1,4 +1,4 @@
-import { toKvError } from '@kv/errors';
+import { hasCode, KvError, toKvError } from '@kv/errors';
 import { costOf, type ScanEntry } from '@kv/proto';
 
 import type { Window } from '../batching/window.js';
@@ -123,4 +123,21 @@ export class UnaryCall {
     this.#controller = undefined;
     if (end !== 'answered') controller?.abort(end);
   }
+}
+
+/**
+ * Awaits a call that nodes of release 0.1, or a custom transport, may not offer.
+ *
+ * @param missing The message of the `unimplemented` error in that case.
+ */
+export async function offered<Response>(
+  call: Promise<Response> | undefined,
+  missing: string,
+): Promise<Response> {
+  try {
+    if (call !== undefined) return await call;
+  } catch (error) {
+    if (!hasCode(error, 'unimplemented')) throw error;
+  }
+  throw new KvError('unimplemented', missing);
 }

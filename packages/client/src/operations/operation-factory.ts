@@ -48,7 +48,6 @@ import {
 import type { SystemPorts } from '../ports.js';
 import { compareMetadata } from '../routing/two-owners.js';
 import type { Operation } from './base-operation.js';
-import { type ConditionalWrite, conditionalWrite } from './conditional-write.js';
 import {
   type ConditionalResult,
   decodePrevious,
@@ -67,7 +66,7 @@ import { createOperationIds } from './operation-ids.js';
 import type { Bounds } from './operation-traits.js';
 import { Read, type ReadContext } from './read.js';
 import { Touch } from './touch.js';
-import { Update } from './update.js';
+import { type ConditionalWrite, conditionalWrite, Update } from './update.js';
 import { Write } from './write.js';
 
 /** The options of callers that pass none. Recognising this object saves checking them. */

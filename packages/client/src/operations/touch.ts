@@ -3,8 +3,7 @@ import type { TouchRequest, TouchResponse } from '@kv/proto';
 import type { Contact } from '../health/member.js';
 import type { AttemptEnd } from '../retries/attempt-state.js';
 import { BoundedWrite } from './bounded-write.js';
-import { UnaryCall } from './call.js';
-import { offered } from './offered.js';
+import { offered, UnaryCall } from './call.js';
 import type { Bounds } from './operation-traits.js';
 
 /** The only update that may be repeated. It travels in a call of its own, since sessions of released nodes do not know it. */

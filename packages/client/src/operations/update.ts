@@ -1,3 +1,4 @@
+import type { Condition } from '@kv/arguments';
 import { KvError, reasonOf } from '@kv/errors';
 import type {
   FenceResponse,
@@ -8,6 +9,8 @@ import type {
   UpdateName as AnyUpdateName,
 } from '@kv/proto';
 
+import { expiredTtlMs } from '../arguments/lifetime.js';
+import type { Operation } from './base-operation.js';
 import { BoundedWrite } from './bounded-write.js';
 import { answered } from './entry.js';
 import type { Bounds } from './operation-traits.js';
@@ -86,6 +89,46 @@ export class Update<T, Name extends UpdateName>
     if ('found' in response) this.answerBytes = response.found?.value.length ?? 0;
     return this.#decode(response);
   }
+}
+
+/** A conditional put or delete, checked and encoded. */
+export interface ConditionalWrite extends Condition {
+  readonly key: Buffer;
+  /** Without a value the write is a delete, which needs `ifVersion`. */
+  readonly value: Buffer | undefined;
+  /** The result of `checkedLifetimeMs`: 0 means no expiry, and `undefined` means that the expiry has passed. */
+  readonly ttlMs: number | undefined;
+  /** The date from which `ttlMs` was computed, if the caller gave one. */
+  readonly expiresAtMs?: number | undefined;
+  readonly omitPrevious: boolean;
+  readonly ignoreQuota?: boolean | undefined;
+}
+
+export function conditionalWrite<T>(
+  { key, value, ttlMs, expiresAtMs, omitPrevious, ifVersion, keepTtl, ignoreQuota }: ConditionalWrite,
+  bounds: Bounds,
+  decode: (response: ResponseOf<'putIf'>) => T,
+): Operation<T> {
+  const ifAbsent = ifVersion === undefined;
+  // A value that has expired already only removes the one that it replaces.
+  if (value === undefined || (ttlMs === undefined && !ifAbsent)) {
+    const request = { key, omitPrevious, ifVersion, stampAbove: 0, stampNotAfter: 0 };
+    return new Update('deleteIf', request, bounds, decode);
+  }
+  const request = {
+    key,
+    value,
+    ttlMs: ttlMs ?? expiredTtlMs,
+    omitPrevious,
+    ifAbsent,
+    ifVersion,
+    keepTtl,
+    urgent: bounds.isUrgent,
+    ignoreQuota: ignoreQuota === true || undefined,
+    stampAbove: 0,
+    stampNotAfter: 0,
+  };
+  return new Update('putIf', request, bounds, decode).expiringAt(expiresAtMs);
 }
 
 /** Advises an upgrade if the node does not know the operation. */

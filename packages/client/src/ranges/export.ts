@@ -2,8 +2,8 @@ import { KvError } from '@kv/errors';
 import type { ExportRequest, ExportResponse } from '@kv/proto';
 
 import type { Contact } from '../health/member.js';
+import { offered } from '../operations/call.js';
 import type { KeyValueEntry } from '../operations/entry.js';
-import { offered } from '../operations/offered.js';
 import type { CallOptions } from '../transport/transport.js';
 import type { RunCall } from './scan.js';
 

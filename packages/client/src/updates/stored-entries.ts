@@ -3,11 +3,11 @@ import type { Version } from '@kv/hlc';
 import { ConsistencyLevel, type Entry, type GetResponse, type PutIfResponse } from '@kv/proto';
 
 import { Commit } from '../operations/commit.js';
-import { type ConditionalWrite, conditionalWrite } from '../operations/conditional-write.js';
 import { versionOf } from '../operations/entry.js';
 import { GetMessage } from '../operations/messages.js';
 import type { Bounds } from '../operations/operation-traits.js';
 import { Read, type ReadContext } from '../operations/read.js';
+import { type ConditionalWrite, conditionalWrite } from '../operations/update.js';
 import type { Attempts } from '../retries/attempts.js';
 
 /** An entry whose value is not decoded. */
