@@ -18,7 +18,6 @@ import { KvError } from '@kv/errors';
 import type {
   ConsistencyLevel as LevelMessage,
   DeleteResponse,
-  GetResponse,
   IncrementResponse,
   PutIfResponse,
   PutResponse,
@@ -87,10 +86,17 @@ export class OperationFactory<K extends AnyEncoding, V extends AnyEncoding> {
   readonly #nowMs: () => number;
 
   constructor(options: ResolvedOptions<K, V>, ports: OperationPorts) {
+    const { values } = options;
     this.#options = options;
     this.#bounds = { timeoutMs: options.timeoutMs, signal: undefined };
-    this.#valueContext = { ports, decode: (response) => this.#decodeValue(response) };
-    this.#entryContext = { ports, decode: (response) => this.#decodeEntry(response) };
+    this.#valueContext = {
+      ports,
+      decode: ({ found, value }) => (found ? values.decode(value, 'value') : undefined),
+    };
+    this.#entryContext = {
+      ports,
+      decode: (entry) => (entry.found ? valueEntryOf(values, entry) : undefined),
+    };
     this.#presenceContext = { ports, decode: ({ found }) => found };
     this.#metadataContext = {
       ports,
@@ -267,14 +273,6 @@ export class OperationFactory<K extends AnyEncoding, V extends AnyEncoding> {
       timeoutMs: timeoutMs === undefined ? this.#bounds.timeoutMs : checkedTimeoutMs(timeoutMs),
       signal: checkedSignal(signal),
     };
-  }
-
-  #decodeValue({ found, value }: GetResponse): Decoded<V> | undefined {
-    return found ? this.#options.values.decode(value, 'value') : undefined;
-  }
-
-  #decodeEntry(response: GetResponse): ValueEntry<Decoded<V>> | undefined {
-    return response.found ? valueEntryOf(this.#options.values, response) : undefined;
   }
 
   readonly #decodeWrite = (response: PutResponse | DeleteResponse): WriteResult<Decoded<V>> => {

@@ -17,13 +17,8 @@ export interface EntriesOf<Item> {
   readonly timers: Timers;
 }
 
-/** Returns the entries in key order. Each iteration starts from the beginning. */
-export function createEntries<Item>(of: EntriesOf<Item>): AsyncIterable<Item> {
-  return { [Symbol.asyncIterator]: () => new EntryIterator(of) };
-}
-
 /** This is not an async generator, because its extra promise steps would be most of the cost of an entry. */
-class EntryIterator<Item> implements AsyncIterableIterator<Item, undefined> {
+export class EntryIterator<Item> implements AsyncIterableIterator<Item, undefined> {
   readonly #of: EntriesOf<Item>;
   #entries: readonly ScanEntry[] = [];
   #at = 0;
