@@ -26,13 +26,20 @@ import {
   slowestLineBytesPerMs,
   slowStartRoundTrips,
 } from '../limits/slow-lines.js';
-import type { OperationTraits } from '../operations/operation-traits.js';
 import type { TimePorts } from '../ports.js';
 import type { ClientConnection } from '../transport/transport.js';
-import type { Member } from './member.js';
+import type { RoundTrip } from './round-trip.js';
 import { Throughput } from './throughput.js';
 
-interface Attempt extends Pick<OperationTraits, 'bytes' | 'bounds' | 'isWrite'> {
+interface Answering {
+  readonly heardAtMs: number;
+  readonly roundTrip: RoundTrip;
+}
+
+interface Attempt {
+  readonly bytes: number;
+  readonly bounds: { readonly stage?: string | undefined };
+  readonly isWrite: boolean;
   readonly window: Window | undefined;
   readonly sentAtMs: number;
   readonly state: string;
@@ -54,7 +61,7 @@ export class Line {
   readonly download = new Throughput();
   readonly #clock: TimePorts['clock'];
   readonly #connection: ClientConnection;
-  readonly #member: Pick<Member, 'roundTrip' | 'heardAtMs'>;
+  readonly #member: Answering;
 
   // These fields describe the latest message that has arrived in parts.
   #messageBytes = 0;
@@ -72,11 +79,7 @@ export class Line {
   /** When the confirmation in flight was asked for. */
   #askedAtMs = Infinity;
 
-  constructor(
-    connection: ClientConnection,
-    member: Pick<Member, 'roundTrip' | 'heardAtMs'>,
-    { clock }: TimePorts,
-  ) {
+  constructor(connection: ClientConnection, member: Answering, { clock }: TimePorts) {
     this.#clock = clock;
     this.#connection = connection;
     this.#member = member;

@@ -6,7 +6,6 @@
 import { ConsistencyLevel, Operation, type OperationResult } from '@kv/proto';
 
 import { contactTimeoutMs } from '../limits/health.js';
-import type { OperationTraits } from '../operations/operation-traits.js';
 import type { TimePorts } from '../ports.js';
 import type { ClientConnection, StreamPing } from '../transport/transport.js';
 import type { StreamMonitor } from './stream-monitor.js';
@@ -24,6 +23,11 @@ const anyKey = Buffer.of(0);
 /** A key that the user has a right to, and whether that is the right to write. */
 interface Probe {
   readonly key: Buffer;
+  readonly isWrite: boolean;
+}
+
+interface Suspect {
+  readonly probeKey: Buffer;
   readonly isWrite: boolean;
 }
 
@@ -46,13 +50,13 @@ export class QuorumMonitor {
     this.#ports = ports;
   }
 
-  served({ key, isWrite, consistency }: Pick<OperationTraits, 'key' | 'isWrite' | 'consistency'>): void {
+  served({ key, isWrite, consistency }: Probe & { readonly consistency: ConsistencyLevel }): void {
     if (this.#stream.isOn && key.length > 0 && consistency !== ConsistencyLevel.ONE)
       this.#lastServed = { key, isWrite };
   }
 
   /** Called when an attempt is late or has failed, in a way that a missing quorum would explain. */
-  suspect({ probeKey: key, isWrite }: Pick<OperationTraits, 'probeKey' | 'isWrite'>, nowMs: number): void {
+  suspect({ probeKey: key, isWrite }: Suspect, nowMs: number): void {
     if (!this.#stream.isOn || nowMs < this.#searchAtMs) return;
     if (nowMs - this.#searchAtMs > pauseMsMax) this.#pauseMs = pauseMsFirst;
     this.#searchAtMs = Infinity;
