@@ -103,6 +103,13 @@ describe('a range with a limit', () => {
     ).toEqual(expected);
   });
 
+  it('asks each owner for a whole page if the listing has no limit', async () => {
+    const { cluster, coordinator } = await filled(groups);
+    const spy = jest.spyOn(cluster.members[0]!.replica, 'readRange');
+    await inTime(cluster, coordinator.range({ ...everything, limit: 0 }));
+    expect(spy.mock.calls.map(([{ valuesMax }]) => valuesMax)).toEqual([undefined]);
+  });
+
   it.each([false, true])('finds every live key among many tombstones, with reverse %s', async (reverse) => {
     const isDeleted = (index: number) => index % 7 !== 0 || (index > 300 && index < 900);
     const { cluster, coordinator } = await filled(unequal, isDeleted);

@@ -41,7 +41,7 @@ export async function readRange(
     const bounds = { from, before, reverse: isReverse, limit, bytesMax: scanPageBytesMax, isFew, omitValues };
     const { records, next } = await sortedPage(
       context,
-      { level, waitsForSort, ...bounds },
+      { level, waitsForSort, wanted: Math.max(range.limit, limit), ...bounds },
       options,
       endsAtMs,
     );
@@ -69,14 +69,16 @@ function valuesMaxOf(limit: number, share: number): number | undefined {
   return values < limit ? values : undefined;
 }
 
+interface PageTerms
+  extends Omit<RangeOperation, 'at' | 'deadlineMs'>, Pick<CheckedRange, 'level' | 'waitsForSort'> {
+  /** How many values the merged page should have. That may be more than the `limit` of one owner's page. */
+  readonly wanted: number;
+}
+
 /** Fetches a page, and asks again for as long as owners answer that they are sorting their keys. */
 async function sortedPage(
   context: Context,
-  {
-    level,
-    waitsForSort,
-    ...bounds
-  }: Omit<RangeOperation, 'at' | 'deadlineMs'> & Pick<CheckedRange, 'level' | 'waitsForSort'>,
+  { level, waitsForSort, wanted, ...bounds }: PageTerms,
   options: CallOptions,
   endsAtMs: number,
 ): Promise<MergedPage> {
@@ -94,7 +96,7 @@ async function sortedPage(
   for (;;) {
     let sorting = 0;
     const ask: PageRequest['ask'] = async (replica, call, member) => {
-      const valuesMax = valuesMaxOf(bounds.limit, ownership.shareOf(member));
+      const valuesMax = valuesMaxOf(wanted, ownership.shareOf(member));
       const reply = await replica.readRange({ ...bounds, ...call, valuesMax, signal: options.signal });
       if (reply.kind === 'refused' && reply.isSorting === true) sorting += 1;
       return reply;
