@@ -48,9 +48,9 @@ export class EvictionWait<Write> {
   }
 
   /** Call this for each write that has gone alone, when it is over. */
-  end(write: Write, isStored: boolean): void {
+  end(write: Write, hasSucceeded: boolean): void {
     if (!this.#waiting.delete(write)) return;
-    if (isStored) this.#stalledAtMs = undefined;
+    if (hasSucceeded) this.#stalledAtMs = undefined;
     if (this.#waiting.size > 0) return;
     this.over = undefined;
     this.#resume();

@@ -174,7 +174,7 @@ async function importRecord<Place>(
   const answersBefore = cluster.answers;
   try {
     const outcome = await stored(record, beganAtMs + ports.deadlineMs, cluster, ports);
-    cluster.eviction.end(record, outcome === 'imported');
+    cluster.eviction.end(record, true);
     const name = outcome === 'held' ? 'skipped' : outcome;
     counts[name] = (counts[name] ?? 0) + 1;
     noteAnswer(cluster);
