@@ -1,6 +1,6 @@
 /** The limits by which the client tells a slow line from a silent node (protocol rule 79). */
 import { timeoutMsDefault, timestampWindowMs, valueBytesMax } from '../limits.js';
-import { lateOperationMs, lateUnderLoadMs, slowBytesPerMs } from './health.js';
+import { contactTimeoutMs, lateOperationMs, lateUnderLoadMs, slowBytesPerMs } from './health.js';
 import { congestedMs } from './load.js';
 import { valueBytesPerWindow } from './retries.js';
 
@@ -61,6 +61,9 @@ export const slowestLineBytesPerMs = 32;
 
 /** A check that is unanswered for this long behind an upload is repeated on a connection of its own. */
 export const sideCheckMs = 100;
+
+/** That connection is closed once no check has begun on it for this long. */
+export const sideKeptMs = 2 * contactTimeoutMs;
 
 /**
  * A window that a slow line has narrowed doubles about once in this time while its answers are late, since a

@@ -54,7 +54,7 @@ import {
   oldestConnectAttemptMs,
   sessionWindowBytes,
 } from '../limits/connections.js';
-import { ordinaryMessageBytesMax, sideCheckMs } from '../limits/slow-lines.js';
+import { ordinaryMessageBytesMax, sideCheckMs, sideKeptMs } from '../limits/slow-lines.js';
 import type { KvClientOptions, SecurityOptions } from '../options.js';
 import type { TimePorts } from '../ports.js';
 import { CheckStream } from './check-stream.adapter.js';
@@ -117,6 +117,8 @@ class GrpcConnection implements ClientConnection {
    * How many watches each connection carries. All connections but the first carry only watches, and close with their last one.
    */
   readonly #watches = new Map<Connection, number>();
+  /** It carries only the checks that would wait behind an upload. */
+  #side: { readonly connection: Connection; readonly cancelClose: () => void } | undefined;
   readonly #ports: TimePorts;
   readonly #freezes: FreezeDetector;
   #keepsProcessAlive = true;
@@ -250,6 +252,7 @@ class GrpcConnection implements ClientConnection {
 
   close(): void {
     for (const connection of this.#watches.keys()) connection.close();
+    this.#closeSide();
     this.#session.close();
     this.#freezes.stop();
   }
@@ -347,13 +350,25 @@ class GrpcConnection implements ClientConnection {
     return new Promise((resolve, reject) => {
       const cancel = this.#ports.timers.after(sideCheckMs, () => {
         if (options.signal.aborted || !this.#session.isUploading) return;
-        const side = this.#connect();
-        const close = (): void => side.close();
-        const sideAnswer = this.#unary(methods.status, request, options, side).then(resolve);
-        Promise.race([answer, sideAnswer]).then(close, close);
+        this.#unary(methods.status, request, options, this.#useSide()).then(resolve, () => undefined);
       });
       void answer.then(resolve, reject).finally(cancel);
     });
+  }
+
+  /** The checks of one upload share a connection, because handshakes take long on a full line. */
+  #useSide(): Connection {
+    const connection = this.#side?.connection ?? this.#connect();
+    connection.unref();
+    this.#side?.cancelClose();
+    this.#side = { connection, cancelClose: this.#ports.timers.after(sideKeptMs, () => this.#closeSide()) };
+    return connection;
+  }
+
+  #closeSide(): void {
+    this.#side?.cancelClose();
+    this.#side?.connection.close();
+    this.#side = undefined;
   }
 
   async #unary<Request, Response>(

@@ -100,11 +100,14 @@ describe('a check behind a batch', () => {
     return withServer(serve, use, { clock, timers });
   }
 
-  it('is repeated on a second connection, which is closed after its answer', () =>
+  it('is repeated on a second connection, which is closed two seconds after its last check', () =>
     withSilentFirstConnection(async ({ send, check, secondSession }) => {
       await send(100_000);
       const closed = secondSession.then((session) => once(session, 'close'));
       expect(await check().answer).toMatchObject({ serverTime: 7 });
+      const { answer, isRepeated: hasConnected } = check();
+      expect([await answer, hasConnected]).toMatchObject([{ serverTime: 7 }, false]);
+      timers.advance(2_000);
       await closed;
     }));
 
