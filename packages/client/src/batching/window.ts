@@ -89,6 +89,10 @@ export class Window {
     return this.#targetMs > 0;
   }
 
+  get isOverfull(): boolean {
+    return this.isNarrow && this.#cost > 1.5 * this.#size;
+  }
+
   /** Returns how long a slow machine may need for the operations in flight. */
   get workMs(): number {
     return this.#cost / slowCostPerMs + this.#bytes / slowBytesPerMs;

@@ -119,6 +119,10 @@ export class Line {
     });
   }
 
+  get messageBeganAtMs(): number {
+    return this.#beganAtMs;
+  }
+
   isArriving(nowMs: number): boolean {
     return nowMs < this.#arrivesUntilMs;
   }

@@ -12,6 +12,7 @@ import { lateAnswerMs } from '../limits/load.js';
 import { fasterLineFactor, largeTransferMs, trialIntervalMs } from '../limits/slow-lines.js';
 import type { Operation } from '../operations/base-operation.js';
 import type { AttemptPorts } from '../retries/attempt-ports.js';
+import { mayBeUploading } from '../retries/attempt-timing.js';
 import type { Schedule } from '../retries/schedule.js';
 import { operationsAt } from './late-operations.js';
 import type { Lag } from './line.js';
@@ -39,16 +40,24 @@ export class SlowLinks {
   }
 
   #lagOf(operation: Operation, nowMs: number): Lag | undefined {
-    const { schedule, overload, endpoints } = this.#ports;
+    const { schedule, overload } = this.#ports;
     if (!operation.isAtNode || overload.clearsLine(operation, nowMs)) return undefined;
     if (schedule.wasDelayedSince(operation.sentAtMs, nowMs)) return undefined;
-    const { queue, member } = operation.contact!;
-    const isLate = (operation.window ?? queue.plainWindow).isLate(
-      operation,
-      nowMs,
-      endpoints.client.farthestMs,
-    );
-    return member.line.lagOf(operation, isLate, nowMs);
+    return operation.contact!.member.line.lagOf(operation, this.#isLate(operation, nowMs), nowMs);
+  }
+
+  #isLate(operation: Operation, nowMs: number): boolean {
+    const window = operation.window ?? operation.contact!.queue.plainWindow;
+    return window.isLate(operation, nowMs, this.#ports.endpoints.client.farthestMs);
+  }
+
+  /** Such a line will soon lag too, or prove faster. Until then, using further nodes may only add to it. */
+  #isUploadingElsewhere(nowMs: number): boolean {
+    for (let each = this.#ports.schedule.first; each !== undefined; each = each.after) {
+      if (!each.isAtNode || this.#lagging.has(each.contact!.member)) continue;
+      if (this.#isLate(each, nowMs) && mayBeUploading(each, nowMs)) return true;
+    }
+    return false;
   }
 
   async #examine(contact: Contact, lag: Lag, nowMs: number): Promise<void> {
@@ -63,7 +72,7 @@ export class SlowLinks {
     let trialSize = 1;
     // Answers that nobody awaits any more still hold up the line.
     while (nowMs - laggedAtMs < lateAnswerMs || trial.length > 0 || member.line.isHeldUp) {
-      this.#judge(member, nowMs);
+      this.#judge(nowMs);
       await new Promise<void>((resolve) => timers.after(trialIntervalMs, resolve));
       nowMs = clock.monotonicMs();
       const operations = operationsAt(schedule, contact);
@@ -76,19 +85,25 @@ export class SlowLinks {
       }
       trial = trial.filter(({ state }) => state !== 'over');
       if (trial.length > 0 || latest === undefined || !member.line.isAvoided) continue;
-      const candidates = operations.filter((each) => wasFaster || isDueForTrial(each, operations, nowMs));
+      const candidates = operations.filter((each) => wasFaster || isDueForTrial(each, nowMs));
       trial = this.#moveOn(candidates.reverse(), trialSize, nowMs);
       trialSize += trial.length;
     }
     this.#lagging.delete(member);
-    this.#judge(member, nowMs);
+    member.line.isAvoided = false;
+    this.#judge(nowMs);
   }
 
-  /** The nodes of a zone may share one slow link. A node without a zone counts as a zone of its own. */
-  #judge(member: Member, nowMs: number): void {
+  /**
+   * The nodes of a zone may share one slow link. A node without a zone counts as a zone of its own. Trials
+   * waste the client's own line, so that verdict stands for as long as any line lags.
+   */
+  #judge(nowMs: number): void {
     const zones = new Set([...this.#lagging].map((each) => each.zone || each));
-    if (zones.size > 1) this.#ownLineSlowAtMs = nowMs;
-    member.line.isAvoided = this.#lagging.has(member) && nowMs - this.#ownLineSlowAtMs > largeTransferMs;
+    const isOwnLineSlow = zones.size > 1 || nowMs - this.#ownLineSlowAtMs < largeTransferMs;
+    if (isOwnLineSlow) this.#ownLineSlowAtMs = nowMs;
+    const isAvoided = !isOwnLineSlow && !this.#isUploadingElsewhere(nowMs);
+    for (const { line } of this.#lagging) line.isAvoided = isAvoided;
     this.#ports.endpoints.findNearer();
   }
 
@@ -117,10 +132,12 @@ export class SlowLinks {
 
 /**
  * Unless a line has been faster before, a value that is on its way is sent twice only after half of its time.
- * A lone get needs no trial before its timeout, since it waits only for a value that will arrive in time.
+ * A get that has spent most of that time on one message probably has its value in it, and waits only while
+ * that will arrive in time.
  */
-function isDueForTrial(operation: Operation, all: readonly Operation[], nowMs: number): boolean {
-  const { state, isWrite, sentAtMs, bounds } = operation;
-  const share = all.length === 1 && !isWrite ? 1 : 1 / 2;
-  return state === 'waiting' || nowMs - sentAtMs >= share * bounds.timeoutMs;
+function isDueForTrial(operation: Operation, nowMs: number): boolean {
+  const { state, isWrite, isBulk, sentAtMs, bounds, contact } = operation;
+  if (state === 'waiting') return true;
+  if (nowMs - sentAtMs < bounds.timeoutMs / 2) return false;
+  return isWrite || isBulk || contact!.member.line.messageBeganAtMs > (sentAtMs + nowMs) / 2;
 }

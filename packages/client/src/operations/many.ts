@@ -123,9 +123,10 @@ class ManyOperations<Item, T> implements Waiter<T> {
 
   /** Half of the client's bounds is left to other operations. */
   #isWithinBounds(): boolean {
-    const { load, options, ended } = this.#ports.attempts;
+    const { load, options, ended, overload } = this.#ports.attempts;
     const bytesMax = Math.min(manyBytesMax, options.bytesMax / 2);
     return (
+      !overload.isLineFull &&
       this.#underWay < Math.min(manyUnderWayMax, manyUnderWayFirst * (1 + ended)) &&
       load.operations < options.operationsMax / 2 &&
       // A call with small values continues even while other calls have large ones in flight.

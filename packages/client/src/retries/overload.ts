@@ -39,6 +39,7 @@ export class Overload {
   /** When the cluster last gave a sign of load: a refusal, a late answer while other operations waited for the window, or a time-out behind large values. */
   #seenAtMs = -Infinity;
   #refusedAtMs = -Infinity;
+  readonly #narrowed = new Set<Window>();
 
   constructor(loopDelays: LoopDelays, client: ClientState) {
     this.#loopDelays = loopDelays;
@@ -91,6 +92,18 @@ export class Overload {
     if (bytes < lateRequestBytesMin && !contact!.member.line.isFilledBy(operation, nowMs)) return false;
     if (nowMs - sentAtMs < timestampWindowMs || this.clearsLine(operation, nowMs)) return false;
     return this.loopDelayMs(operation, nowMs) < (nowMs - operation.calledAtMs) / 2;
+  }
+
+  /**
+   * Whether a single write takes more than a narrow window allows. If all nodes share the line, bulk calls
+   * have to send one at a time.
+   */
+  get isLineFull(): boolean {
+    for (const window of this.#narrowed) {
+      if (window.isOverfull) return true;
+      if (!window.isNarrow) this.#narrowed.delete(window);
+    }
+    return false;
   }
 
   /** Returns whether the cluster has given a sign of load since shortly before this time. */
@@ -160,6 +173,7 @@ export class Overload {
     if (window === undefined || (!isBulk && window.waiting === 0 && window.bytes < 1.5 * countedBytes))
       return;
     window.narrow(operation, contact!.member.roundTrip.allowanceMs / 2 + lateAnswerMs, nowMs);
+    this.#narrowed.add(window);
   }
 
   /** An update may have waited for its key, and any answer may have waited for this process. Neither says anything about load. */

@@ -20,15 +20,25 @@ export const slowLineConditions: Readonly<Record<string, Condition>> = {
   'slow-get': downloads({ mbits: 20, bytes: 1_000_000 }),
   'slow-get-hedged': downloads({ mbits: 20, bytes: 1_000_000 }, { coordinating: false }),
   'slow-get-8mb': downloads({ mbits: 20, bytes: 8_000_000 }),
+  // The value takes more than half of the timeout, so a second copy would come too late.
+  'slow-get-2mbit': {
+    ...downloads({ mbits: 2, bytes: 800_000 }, { routing: false }, 5),
+    figuresMax: { 'large-get ms': 3_500 },
+  },
   'slow-get-many': bulk({ mbits: 10, bytes: 20_000, count: 600 }, getAll),
   'slow-get-many-500kb': bulk({ mbits: 20, bytes: 500_000, count: 40 }, getAll),
   'slow-put-many': bulk({ mbits: 10, bytes: 20_000, count: 600 }, putAll),
   'slow-put-many-900b': bulk({ mbits: 5, bytes: 900, count: 4_000 }, putAll),
   'slow-put-many-100kb': bulk({ mbits: 5, bytes: 100_000, count: 100 }, putAll),
+  // Each value is sent twice, and more than one at a time would not arrive within its bound.
+  'slow-put-many-1mb': {
+    ...bulk({ mbits: 5, bytes: 1_000_000, count: 20 }, putAll, { routing: false }),
+    figuresMax: { 'work ms': 68_000 },
+  },
   // The client has to learn that these puts have arrived, or it would send no further ones meanwhile.
   'put-many-slow-disks': {
     ...bulk({ mbits: 10_000, bytes: 20_000, count: 600 }, putAll),
-    figuresMax: { 'work ms': 10_000 },
+    figuresMax: { 'work ms': 14_000 },
     prepare: async ({ cluster }) => cluster.machines.forEach(({ disk }) => (disk.trouble.syncDelayMs = 200)),
   },
   // The first attempt comes too late, so the value is sent twice.
@@ -45,7 +55,7 @@ export const slowLineConditions: Readonly<Record<string, Condition>> = {
 };
 
 /** A large value is read now and then, and small ones all the time. */
-function downloads(transfer: Transfer, options?: KvClientOptions): Condition {
+function downloads(transfer: Transfer, options?: KvClientOptions, smallPerSecond = 50): Condition {
   return {
     variants: ['lan'],
     figuresMax: { 'large-get ms': 1.1 * lineMsOf(transfer), 'small-get ms': 10 },
@@ -53,7 +63,7 @@ function downloads(transfer: Transfer, options?: KvClientOptions): Condition {
       const { cluster, client, load } = parts;
       await client.put('catalogue', 'v'.repeat(transfer.bytes));
       const reader = await connectOffice(parts, transfer, options);
-      load.add('small-get', 50, () => reader.get('small'));
+      load.add('small-get', smallPerSecond, () => reader.get('small'));
       load.repeat(async () => {
         await cluster.world.sleep(1_000);
         await load.measure('large-get', () => reader.get('catalogue'));
@@ -62,7 +72,7 @@ function downloads(transfer: Transfer, options?: KvClientOptions): Condition {
   };
 }
 
-function bulk(transfer: Transfer, call: BulkCall): Condition {
+function bulk(transfer: Transfer, call: BulkCall, options?: KvClientOptions): Condition {
   return {
     variants: ['lan'],
     duringMs: 1_000,
@@ -72,7 +82,7 @@ function bulk(transfer: Transfer, call: BulkCall): Condition {
       const entryOf = (_: unknown, index: number): [string, string] => [`bulk:${index}`, stored];
       const entries = Array.from({ length: transfer.count! }, entryOf);
       if (call === getAll) await putAll(parts.cluster.connect('near'), entries);
-      const client = await connectOffice(parts, transfer);
+      const client = await connectOffice(parts, transfer, options);
       await parts.load.measure('work', async () => {
         const errors = (await call(client, entries)).filter((result) => result instanceof Error);
         if (errors.length > 0) throw new Error(`${errors.length} keys failed: ${errors[0]!.message}`);

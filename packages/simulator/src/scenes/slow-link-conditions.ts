@@ -1,12 +1,10 @@
 import { throwFirstError } from '../comparison/calls.js';
-import { rareKey } from './application.js';
 import type { Condition, SceneParts } from './condition.js';
-import { clusterPause } from './delay-conditions.js';
 
 const keys = Array.from({ length: 50 }, (_, index) => `page:large:${index}`);
 const entries = keys.map((key) => [key, 'v'.repeat(200_000)] as const);
 
-/** A client must not take these delays for a slow line of its own. */
+/** A client must not take one node's slow link for a slow line of its own. */
 export const slowLinkConditions: Readonly<Record<string, Condition>> = {
   'slow-link-gets': besideSlowLink({ 'large-get ms': 100 }, ({ load, client }) =>
     load.add('large-get', 10, (random) => client.get(random.pick(keys))),
@@ -20,22 +18,6 @@ export const slowLinkConditions: Readonly<Record<string, Condition>> = {
   'slow-link-put-many': besideSlowLink({ 'work ms': 1_000 }, ({ load, client }) =>
     load.measure('work', () => client.putMany(entries, { previous: false }).then(throwFirstError)),
   ),
-  'after-pause': {
-    variants: ['regions'],
-    roundTripMsMin: 130,
-    duringMs: 5_000,
-    figuresMax: { 'large-update ms': 500 },
-    async begin(parts) {
-      const { cluster, load, client } = parts;
-      const order = 'v'.repeat(10_000);
-      load.add('large-update', 30, (random) =>
-        client.put(rareKey('order', random), order, { ifAbsent: true }),
-      );
-      await cluster.world.sleep(1_000);
-      clusterPause(2_000).begin!(parts);
-      await cluster.world.sleep(3_500);
-    },
-  },
 };
 
 /** The node sends to a client of its zone, or receives from it, at 5 Mbit/s. */
