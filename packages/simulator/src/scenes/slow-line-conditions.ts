@@ -39,7 +39,10 @@ export const slowLineConditions: Readonly<Record<string, Condition>> = {
   'put-many-slow-disks': {
     ...bulk({ mbits: 10_000, bytes: 20_000, count: 600 }, putAll),
     figuresMax: { 'work ms': 14_000 },
-    prepare: async ({ cluster }) => cluster.machines.forEach(({ disk }) => (disk.trouble.syncDelayMs = 200)),
+    prepare({ cluster }) {
+      for (const { disk } of cluster.machines) disk.trouble.syncDelayMs = 200;
+      return Promise.resolve();
+    },
   },
   // The first attempt comes too late, so the value is sent twice.
   'slow-put': { variants: ['lan'], figuresMax: { 'large-put ms': 1_250 }, begin: upload },
