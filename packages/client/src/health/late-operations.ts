@@ -29,7 +29,8 @@ export function checkLateNodes(
   const oldestLateAtMs = schedule.first!.beganAtMs + lateOperationMs;
   if (oldestLateAtMs > nowMs) return oldestLateAtMs;
   const heardAtMs = Math.max(schedule.first!.beganAtMs, ...endpoints.nodes.map((node) => node.heardAtMs));
-  if (nowMs - heardAtMs > pauseMsMin) endpoints.client.pausedAtMs = nowMs;
+  // Under load, a client whose operations all wait hears nothing either, and has to learn from that.
+  if (nowMs - heardAtMs > pauseMsMin && !schedule.first!.isUnderLoad) endpoints.client.pausedAtMs = nowMs;
   const late = lateOperations(schedule, nowMs);
   const contacts = new Set(late.map(({ contact }) => contact!));
   for (const contact of contacts) void checks.check(contact, { probe: true });

@@ -10,13 +10,14 @@ it('a time-out does not overtake an answer that arrived while the event loop sto
   const server = createServer().listen(0, '127.0.0.1');
   await once(server, 'listening');
   const socket = connect((server.address() as AddressInfo).port, '127.0.0.1').resume();
-  const [[peer]] = await Promise.all([once(server, 'connection'), once(socket, 'connect')]);
+  const accepted = once(server, 'connection') as Promise<[Socket]>;
+  const [[peer]] = await Promise.all([accepted, once(socket, 'connect')]);
   await nextTurn();
   const first = new Promise((resolve) => {
     systemTimers().after(1, () => resolve('time-out'));
     socket.on('data', () => resolve('answer'));
   });
-  (peer as Socket).end('answer');
+  peer.end('answer');
   server.close();
   Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 200);
   expect(await first).toBe('answer');
