@@ -20,6 +20,7 @@ function openQueue() {
   const timers = createManualTimers(clock);
   const messages: Message[] = [];
   const connection = {
+    pingBehindBatches: () => undefined,
     exchange: (operations: readonly Operation[], sink: ExchangeSink) => {
       const cancelled: number[] = [];
       const answer = (...indexes: number[]): void => {
@@ -66,6 +67,18 @@ class Waiting extends QueuedRequest {
 const sizes = (messages: readonly Message[]): number[] => messages.map(({ operations }) => operations.length);
 
 describe('a request queue', () => {
+  it('takes an answer for no proof that a later message of the same turn has arrived', async () => {
+    const { queue, submit, messages, turn } = openQueue();
+    submit(2, 1_000_000);
+    await turn();
+    const sentAtMs = queue.nowMs();
+    const write = { bytes: 1_000_000, bounds: {}, isWrite: true, window: undefined, sentAtMs, state: 'sent' };
+    messages[0]!.answer(0);
+    expect(queue.line.mayCarry(write, sentAtMs)).toBe(true);
+    messages[1]!.answer(0);
+    expect(queue.line.mayCarry(write, sentAtMs)).toBe(false);
+  });
+
   it('sends what was submitted in one turn as one message', async () => {
     const { submit, messages, turn } = openQueue();
     submit(3);
