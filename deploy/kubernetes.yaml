@@ -55,7 +55,7 @@ spec:
         seccompProfile: { type: RuntimeDefault }
       containers:
         - name: kv
-          image: registry.example/kv:0.15.0 # Built from deploy/Dockerfile.
+          image: registry.example/kv:0.16.0 # Built from deploy/Dockerfile.
           command: [kv-node]
           env:
             - name: KV_ID
