@@ -69,6 +69,7 @@ tests:
       - { series: 'kv_member_up{job="kv", instance="a", member="a"}', values: 1x10 }
       - { series: 'kv_member_up{job="kv", instance="a", member="b"}', values: 1x7 0x2 }
       - { series: 'kv_member_up{job="kv", instance="a", member="c"}', values: 0x10 }
+      - { series: 'kv_unreachable_partitions{job="kv", instance="a"}', values: 0x7 256x2 }
       - { series: 'kv_member_up{job="kv", instance="b", member="a"}', values: 1x7 stale }
       - { series: 'kv_member_up{job="kv", instance="b", member="b"}', values: 1x7 stale }
       - { series: 'kv_member_up{job="kv", instance="b", member="c"}', values: 0x7 stale }

@@ -88,18 +88,17 @@ describe('kv doctor', () => {
     [{ damagedPartitions: [2] }, 3, '1 of 3 partitions have no quorum'],
     [{ membersDown: ['node1'] }, 3, 'node2 does not reach running members: node1'],
     [{ version: '2\x1b' }, 0, '1 on node1; 2\\x1b on node2'],
-    [{ updatesRefusal: 'locks wait for node1' }, 0, 'locks wait for node1\n  Finish the upgrade'],
     [{ usersDigest: 'ab' }, 3, 'users differ'],
     [
       {
         purging: {
           remainderBytes: 1,
           purgedRecords: 0,
-          blockers: [{ id: 'node1', reason: 'older-release', durationMs: 5_000 }],
+          blockers: [{ id: 'node1', reason: 'away', durationMs: 5_000 }],
         },
       },
       0,
-      'waits for node1 (older-release, 5s)\n  Upgrade it',
+      'waits for node1 (away, 5s)\n  Bring it back',
     ],
     [
       { quotas: [{ prefix: 'a:', usedBytes: 84, bytesMax: 100 }] },

@@ -37,9 +37,9 @@ export interface NodeView {
   readonly partitionsLeft?: number | undefined;
   /** The status is undefined if the node does not answer. */
   readonly status?: StatusView | undefined;
-  /** The activity is undefined if the node does not answer or is of an earlier release. */
+  /** The activity is undefined if the node does not answer. */
   readonly activity?: Activity | undefined;
-  /** The disk is undefined if the node does not answer, has no data directory, or is of an earlier release. */
+  /** The disk is undefined if the node does not answer, or has no data directory. */
   readonly disk?: { readonly syncMs: number; readonly isSlow: boolean } | undefined;
 }
 
@@ -60,7 +60,6 @@ export interface StatusView {
    */
   readonly clockOffsetMs: number;
   readonly leadMs: number;
-  /** A node of an earlier release does not report this. */
   readonly purging?: Purging | undefined;
   /** A node without `--evict-prefix` does not report this. */
   readonly eviction?: Eviction | undefined;

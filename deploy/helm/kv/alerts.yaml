@@ -46,9 +46,8 @@ groups:
           summary: '{{ $value }} node(s) cannot reach {{ $labels.member }}. Run kv doctor.'
 
       # kv_serving stays 1 when a majority is lost, and an idle cluster has no failed requests.
-      # Nodes before release 0.8 do not count partitions, and are judged by the members that they reach.
       - alert: KvMajorityUnreachable
-        expr: kv_unreachable_partitions > 0 or (avg without (member) (kv_member_up) <= 0.5 unless kv_unreachable_partitions)
+        expr: kv_unreachable_partitions > 0
         for: 1m
         labels: { severity: critical }
         annotations:

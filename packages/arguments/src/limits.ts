@@ -10,11 +10,11 @@ export const namespacePrefixBytesMax = 256;
  */
 export const commitKeysMax = 1_024;
 
-/** The keys of one commit or transaction while a member of the cluster runs release 0.4. */
+/** This limits nothing. It is exported because the client's manual names it. */
 export const commitKeysMaxBeforeUpgrade = 128;
 
-/** The largest value that nodes before release 0.9 take. A value above it is called large (rule 36). */
-export const valueBytesMaxBeforeUpgrade = 1024 * 1024;
+/** A value above this size is called large. It gets more time to travel, and smaller pages. */
+export const smallValueBytesMax = 1024 * 1024;
 
 /**
  * @limit The total length of the keys that one commit or transaction writes in a cluster.

@@ -62,7 +62,7 @@ describe('a commit whose answer was lost', () => {
   it.each([
     [[{ notApplied: true }, { version }], 'contradict'],
     [[{ version }, { reason: 'overwritten' }], 'the outcome is unknown: overwritten'],
-    [[{}, {}], 'an older release'],
+    [[{}, {}], 'no reason'],
   ])('stays unknown after %j, and says why', async (answers, why) => {
     const { result, sent } = lose(answers);
     await expect(result).rejects.toMatchObject({ outcome: 'unknown', message: expect.stringContaining(why) });

@@ -298,7 +298,7 @@ describe('a watch ends', () => {
   });
 
   it.each([
-    ['unimplemented', /watches need a newer release on all nodes: the reason/],
+    ['unimplemented', /the reason/],
     ['overloaded', /the reason/],
     ['unauthenticated', /the reason/],
   ] as const)('without an event when a few nodes refuse it as %s', async (code, message) => {

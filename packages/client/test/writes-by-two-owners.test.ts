@@ -339,15 +339,14 @@ describe('the outcome of a write that two owners were given', () => {
 });
 
 describe('a put with a time to live', () => {
-  /** Returns a cluster whose members all take expiring writes directly. */
-  async function upgraded(): Promise<World> {
-    const world = await routed({}, 3, { ...ringOf(3), takesExpiringWrites: true });
+  async function afterFirstPut(): Promise<World> {
+    const world = await routed();
     await world.cluster.settle(world.client.put('first', 'v', { ttlMs: 1_000 }));
     return world;
   }
 
   it('goes to two owners, and lives from now on although its version is older', async () => {
-    const world = await upgraded();
+    const world = await afterFirstPut();
     await world.cluster.timers.advanceAsync(700);
     const expiresAtMs = world.cluster.nowMs() + 500;
     await world.cluster.settle(world.client.put('k', 'v', { ttlMs: 500 }));
@@ -357,14 +356,14 @@ describe('a put with a time to live', () => {
   });
 
   it("rule 17: is repeated by a node if an owner's time is far ahead of the client's", async () => {
-    const world = await upgraded();
+    const world = await afterFirstPut();
     store(world, { serverTime: timestampOf(world.cluster.nowMs() + 600) });
     await world.cluster.settle(world.client.put('k', 'v', { ttlMs: 5_000 }));
     expect(methodsOf(world)).toEqual(['put', ...coordinated]);
   });
 
   it.each([1, -1])("is left to a node where the client's clock is off, in direction %d", async (sign) => {
-    const world = await upgraded();
+    const world = await afterFirstPut();
     (world.cluster.ports.clock as ManualClock).jump(sign * (expiryClockMsMax + 1));
     await world.cluster.settle(world.client.put('k', 'v', { ttlMs: 500 }));
     expect(methodsOf(world)).toEqual(['put', 'put']);

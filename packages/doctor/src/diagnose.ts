@@ -53,7 +53,7 @@ export async function diagnose(ports: DiagnosisPorts): Promise<Finding[]> {
   const isMember = (node: Examined): boolean =>
     own.includes(node) && cluster.members.some(({ id }) => id === node.status.id);
   const isShort = ports.usage !== undefined && nodes.some(({ status }) => isShortOfMemory(status));
-  // The other findings hold without it: the user may have no right to read, and the nodes may be of an older release.
+  // The other findings hold without it, and the user may have no right to read.
   const usage = isShort ? await ports.usage()?.catch(() => undefined) : undefined;
   return [
     ...examined.filter((node) => !isMember(node)).map((node) => strangerFinding(cluster, node)),
@@ -69,10 +69,7 @@ async function examine(
   const options = signal && { signal };
   try {
     // The vitals are fetched first, so that the time to connect does not blur the reading of the clock.
-    const vitals = await client.vitals(address, options).catch((error: unknown) => {
-      if (hasCode(error, 'unimplemented')) return undefined;
-      throw error;
-    });
+    const vitals = await client.vitals(address, options);
     const askedAtMs = nowMs();
     return {
       address,
@@ -86,11 +83,11 @@ async function examine(
   }
 }
 
-/** Reports a node that is no member. One of an earlier release does not name its cluster, and is recognised only by its id. */
+/** Reports a node that is no member. */
 function strangerFinding({ clusterId, members }: ClusterDescription, { address, status }: Examined): Finding {
   const here = `cluster ${clusterId} (${members.map(({ id }) => id).join(', ')})`;
   return problem(
-    status.clusterId && status.clusterId !== clusterId
+    status.clusterId !== clusterId
       ? `the endpoints belong to different clusters: ${status.id} at ${address} to cluster ${status.clusterId}, others to ${here}`
       : `${status.id} at ${address} is no member of ${here}`,
     'Give clients the endpoints of one cluster only. A node that was removed stops by itself once a majority of the members answers. A node that was started empty without --join has created a cluster of its own: stop it, and save what it took with `kv recover --from DIR`.',

@@ -30,8 +30,7 @@ export type Remedy =
 export interface Examined {
   readonly address: string;
   readonly status: NodeStatus;
-  /** A node of an earlier release has no vitals. */
-  readonly vitals: NodeVitals | undefined;
+  readonly vitals: NodeVitals;
   /** When the status was requested and when it arrived, by this machine's clock. */
   readonly askedAtMs: number;
   readonly answeredAtMs: number;

@@ -19,7 +19,7 @@ export function* memberFindings(
   if (quorums.voters === 'lost' || count > 0) yield quorumFinding(quorums, count, silent);
   for (const { id, reason } of silent) {
     const what = `${id} does not answer: ${reason}`;
-    if (nodes.some(({ vitals }) => vitals?.membersDown.includes(id) === false)) {
+    if (nodes.some(({ vitals }) => vitals.membersDown.includes(id) === false)) {
       yield problem(
         what,
         'Other members reached it a moment ago. Check the network between this machine and that member, and the TLS options.',
@@ -50,12 +50,10 @@ function quorumsOf(cluster: Cluster, nodes: readonly Examined[]): Quorums {
   const { members, partitions, nextPartitions, replicationFactor, isRecovery = false } = cluster;
   const numberOf = (id: string): number => members.find((member) => member.id === id)!.number;
   const voters = members.filter(({ isVoter }) => isVoter);
-  // A node of an earlier release does not tell who votes. All owners do, unless the cluster has grown beyond five.
-  const assumed = members.filter(({ role }) => role === undefined || role === 'leaving');
   return judgeQuorums(
     {
       members: members.map(({ number }) => number),
-      voters: (voters.length > 0 ? voters : assumed).map(({ number }) => number),
+      voters: voters.map(({ number }) => number),
       copies: replicationFactor,
       owners: partitions,
       nextOwners: nextPartitions,

@@ -11,7 +11,7 @@ const certificateNoticeMs = 14 * 86_400_000;
 /** Reports the problems that show in one member's own status. */
 export function* nodeFindings({ status, vitals }: Examined): Generator<Finding> {
   const { id, serving, leadMs = 0 } = status;
-  if (vitals?.clockLacksVotes === true) {
+  if (vitals.clockLacksVotes === true) {
     yield problem(
       `too few members have confirmed the time to ${id}`,
       'Start or reconnect the members that are down, and compare the clocks of the others. Until then this node coordinates no writes.',
@@ -102,9 +102,8 @@ function* sicknessFindings({ id, sick }: NodeStatus, vitals: NodeVitals | undefi
     return;
   }
   if (sick === true) {
-    // Nodes before release 0.7 do not tell the reason.
     yield problem(
-      `${id} is sick, because it is cut off from its peers${sickness === undefined ? ' or its disk hangs' : ''}`,
+      `${id} is sick, because it is cut off from its peers`,
       'It refuses what it cannot do, and clients turn to other nodes. See its log.',
     );
   }
@@ -139,7 +138,7 @@ function* memoryFindings(status: NodeStatus): Generator<Finding> {
   if (eviction?.doPrefixesDiffer === true) {
     yield warning(
       `${id} cannot make room, because the owners of its keys name different prefixes to evict`,
-      'Give every node the same --evict-prefix, and upgrade the nodes of older releases.',
+      'Give every node the same --evict-prefix.',
     );
   } else if (eviction?.isExhausted === true) {
     yield warning(

@@ -69,9 +69,8 @@ export function mayBeAsked({ role, state }: ClusterMember): boolean {
   return state !== 'down' || (role !== 'waiting' && role !== 'standby');
 }
 
-/** A node of an earlier release does not report its cluster, and is assumed to belong to this one. */
 export function isOfCluster(status: NodeStatus, { clusterId }: ClusterDescription): boolean {
-  return (status.clusterId || clusterId) === clusterId;
+  return status.clusterId === clusterId;
 }
 
 function isFrom({ id }: ClusterMember, cluster: ClusterDescription, answer: Answer): boolean {

@@ -14,7 +14,6 @@ const hourMs = 3_600_000;
 const startMs = Date.UTC(2026, 0, 1);
 
 interface ClusterOptions {
-  readonly isKnownToAll?: boolean;
   readonly decisions?: Partial<LeadDecisions>;
   /** Messages may be lost, and operations may be missing. */
   readonly chance?: (share: number) => boolean;
@@ -38,9 +37,9 @@ class Member {
 
   start(): void {
     const { clock } = this;
-    const { isKnownToAll = true, decisions } = this.options;
+    const { decisions } = this.options;
     const reachedMs = physicalMs(this.#ceiling);
-    const lead = { members: 3, reachedMs, isKnownToAll: () => isKnownToAll, decisions };
+    const lead = { members: 3, reachedMs, decisions };
     this.#fence = createClockFence({ lead }, { clock });
     this.#hlc = createHybridLogicalClock({ ceiling: this.#ceiling }, { clock: this.#fence });
     this.isUp = true;
@@ -191,41 +190,28 @@ describe('time, when clocks that were an hour ahead are put right', () => {
     cluster.run(hourMs + 5_000);
     expect(cluster.leadsMs()).toEqual([0, 0, 0]);
   });
-
-  it('waits for the clocks, as in older versions, until all members know how to go on', () => {
-    const cluster = ahead({ isKnownToAll: false });
-    putRight(cluster);
-    cluster.run(20_000);
-    expect(cluster.leadsMs()).toEqual([]);
-  });
 });
 
-it.each([true, false])(
-  'a member that starts an hour ahead works once its clock is corrected (leads in force: %s)',
-  (isKnownToAll) => {
-    const cluster = new Cluster({ isKnownToAll });
-    const member = cluster.members[0]!;
-    cluster.run(2_000);
-    member.set(hourMs);
-    member.start();
-    // A node sends its time with its first probes, and takes no writes before they are answered.
-    member.reads(cluster.up);
-    for (const peer of cluster.members.slice(1)) member.ask(peer);
-    member.reads(cluster.up);
-    member.set(0);
-    cluster.run(3_000);
-    expect(member.reads(cluster.up)).toBe(true);
-    expect(cluster.leadsMs()).toEqual([0, 0, 0]);
-  },
-);
+it('a member that starts an hour ahead works once its clock is corrected', () => {
+  const cluster = new Cluster({});
+  const member = cluster.members[0]!;
+  cluster.run(2_000);
+  member.set(hourMs);
+  member.start();
+  // A node sends its time with its first probes, and takes no writes before they are answered.
+  member.reads(cluster.up);
+  for (const peer of cluster.members.slice(1)) member.ask(peer);
+  member.reads(cluster.up);
+  member.set(0);
+  cluster.run(3_000);
+  expect(member.reads(cluster.up)).toBe(true);
+  expect(cluster.leadsMs()).toEqual([0, 0, 0]);
+});
 
 describe('a member that has heard only some of its cluster', () => {
   const hearing = (members: number, decisions?: Partial<LeadDecisions>) => {
     const clock = createManualClock({ nowMs: startMs });
-    const fence = createClockFence(
-      { lead: { members, reachedMs: 0, isKnownToAll: () => true, decisions } },
-      { clock },
-    );
+    const fence = createClockFence({ lead: { members, reachedMs: 0, decisions } }, { clock });
     const hear = (member: number, peerWallMs: number, peerLeadMs = 0) => {
       const nowMs = clock.monotonicMs();
       fence.observePeer({

@@ -18,8 +18,6 @@ export interface LeadOptions extends ClockMembers {
   readonly earlierLeadMs?: number | undefined;
   /** Is called with this member's lead whenever the agreed time advances. */
   readonly onAgreed?: ((leadMs: number) => void) | undefined;
-  /** Returns whether every member supports leads. Until then no lead is used. */
-  readonly isKnownToAll: () => boolean;
   /** Replaces some of the sound decisions. Only a simulator does that. */
   readonly decisions?: Partial<LeadDecisions> | undefined;
 }
@@ -74,8 +72,8 @@ export interface Votes {
   readonly isHalfEnough?: boolean | undefined;
 }
 
-/** The options for a clock without peers. */
-export const noLead: LeadOptions = { members: 1, reachedMs: 0, isKnownToAll: () => false };
+/** The options of a fence that takes no lead. */
+export const noLead: LeadOptions = { members: 1, reachedMs: 0 };
 
 export const soundLeadDecisions: LeadDecisions = {
   isVouchedFor: isMajority,
@@ -118,7 +116,7 @@ export class Lead {
   /** The lead that this member had at the agreed time. */
   #agreedLeadMs: number;
   #isVouchedFor: boolean;
-  #isInForce: boolean;
+  readonly #isInForce: boolean;
 
   constructor(options: LeadOptions, peers: PeerClocks, maxDriftMs: number) {
     this.#options = options;
@@ -129,7 +127,7 @@ export class Lead {
     this.#agreedMs = this.#seams.remembered(options.agreedMs ?? options.reachedMs);
     this.#reachedMs = this.#seams.remembered(options.reachedMs);
     this.#agreedLeadMs = options.earlierLeadMs ?? 0;
-    this.#isInForce = options.isKnownToAll();
+    this.#isInForce = options !== noLead;
     this.#isVouchedFor = this.#decisions.isVouchedFor(this.#ownVote());
   }
 
@@ -155,7 +153,7 @@ export class Lead {
     return this.#isVouchedFor || !this.#isInForce;
   }
 
-  /** This also applies before leads are in force, because a hybrid logical clock never falls below a time that it has shared. */
+  /** This also applies without a lead, because a hybrid logical clock never falls below a time that it has shared. */
   tellsOwnTime(disagrees: boolean): boolean {
     return this.#decisions.tellsOwnTime({ isVouchedFor: this.#isVouchedFor, disagrees });
   }
@@ -168,7 +166,6 @@ export class Lead {
 
   /** Updates the lead. The clock fence calls this after every observation, and periodically. */
   look(sight: ClockSight): void {
-    this.#isInForce ||= this.#options.isKnownToAll();
     if (this.#isInForce) {
       if (!sight.isJumped) this.#raise(sight);
       this.#takeOver(sight);
@@ -176,8 +173,6 @@ export class Lead {
     const toldMs = this.#toldByMajority(sight);
     if (sight.disagrees) this.#isVouchedFor = false;
     else if (toldMs > 0) this.#isVouchedFor = true;
-    // Record the time even before leads are in force, because the clocks may be corrected at the very
-    // moment that they come into force.
     if (this.#isVouchedFor) this.#record(this.#timeAt(sight), toldMs);
   }
 

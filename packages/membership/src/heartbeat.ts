@@ -16,12 +16,12 @@ export interface Heartbeat extends Standing {
   readonly progress: number;
   /** The total size of the member's records. */
   readonly bytes: number;
-  /** The memory use that the limit applies to. Both are 0 for a member of an earlier release. */
+  /** The memory use that the limit applies to. */
   readonly memoryBytes: number;
   readonly memoryBytesMax: number;
   /** Is true if the member recently had no room for records that it merged. */
   readonly hasFilledUp: boolean;
-  /** How much more the member can take (rule 48). A member of an earlier release does not report it. */
+  /** How much more the member can take (rule 48). */
   readonly headroom?:
     { readonly putBytes: number; readonly missedBytes: number; readonly isDiskFull: boolean } | undefined;
   /** What the member lets be evicted (rule 60). A member without `--evict-prefix` does not report it. */

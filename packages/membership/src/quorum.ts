@@ -102,7 +102,7 @@ export function counting(owners: readonly number[], partition: number, standings
 export interface StandingStatus {
   readonly serving: boolean;
   readonly damagedPartitions: readonly number[];
-  /** A node of an earlier release does not report this. */
+  /** Protobuf makes this field optional, although every node reports it. */
   readonly standing?: Omit<Standing, 'suspects' | 'refused'> | undefined;
   readonly refused?: { readonly partitions: readonly number[] } | undefined;
 }

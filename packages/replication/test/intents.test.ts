@@ -1,7 +1,7 @@
 /** What other operations make of a key that has an intent (rules 54 and 55). */
 import { describe, expect, it } from '@jest/globals';
 
-import { valueBytesMaxBeforeUpgrade } from '@kv/arguments';
+import { smallValueBytesMax } from '@kv/arguments';
 
 import { promised } from '../src/coordinator/caller.js';
 import type { ConsistencyLevel, ScanEntry } from '../src/index.js';
@@ -82,9 +82,9 @@ describe('a read beside an intent', () => {
 
   it('shows the new entry if both entries have the largest size of older releases', async () => {
     const cluster = await createCommittingCluster();
-    await cluster.put('x', 'o'.repeat(valueBytesMaxBeforeUpgrade));
-    await cluster.stopBefore('settle', { writes: { x: 'n'.repeat(valueBytesMaxBeforeUpgrade), y: '' } });
-    expect((await cluster.get('x')) === 'n'.repeat(valueBytesMaxBeforeUpgrade)).toBe(true);
+    await cluster.put('x', 'o'.repeat(smallValueBytesMax));
+    await cluster.stopBefore('settle', { writes: { x: 'n'.repeat(smallValueBytesMax), y: '' } });
+    expect((await cluster.get('x')) === 'n'.repeat(smallValueBytesMax)).toBe(true);
   });
 });
 

@@ -400,9 +400,9 @@ describe('rule 45', () => {
   });
 });
 
-it('rule 33: a watch is refused while a member runs an older release', async () => {
+it('rule 43: a watch is refused at once by a node that does not serve', async () => {
   const { state, follow, pass } = await createWatchingCluster();
-  state.refusal = new KvError('unimplemented', 'an older release runs on b');
+  state.refusal = new KvError('unavailable', 'this node does not serve');
   const watch = follow(prefix('a'));
   await pass(0);
   expect([watch.pages, watch.error]).toEqual([[], state.refusal]);

@@ -51,13 +51,12 @@ export interface ClusterMember {
 /** The state of one node. */
 export interface NodeStatus {
   readonly id: string;
-  /** Nodes before release 0.3 leave the cluster id empty. */
   readonly clusterId?: string;
   /** The version of the node's software. */
   readonly version: string;
   readonly uptimeMs: number;
   readonly serving: boolean;
-  /** Whether the node is cut off from its peers, or its disk is far slower than theirs. Nodes before release 0.4 do not report it. */
+  /** Whether the node is cut off from its peers, or its disk is far slower than theirs. */
   readonly sick?: boolean | undefined;
   /** When the node syncs its log: `always`, `interval` or `os`. */
   readonly durability: string;
@@ -81,7 +80,7 @@ export interface NodeStatus {
    * been corrected.
    */
   readonly leadMs?: number;
-  /** The state of purging. It is undefined for nodes of release 0.1, which purge nothing. */
+  /** The state of purging. */
   readonly purging?: PurgingStatus | undefined;
   /** The state of eviction. It is undefined for a node without `--evict-prefix`. */
   readonly eviction?: EvictionStatus | undefined;
@@ -89,17 +88,17 @@ export interface NodeStatus {
   readonly quotas?: readonly Readonly<Quota>[] | undefined;
   /** The progress of a rebuild or a transfer, while one runs. See `kv/v1/cluster.proto`. */
   readonly merging?: StatusResponse['merging'];
-  /** The partitions in which the node may hold a lock. Nodes before release 0.6 do not report them. */
+  /** The partitions in which the node may hold a lock. */
   readonly locks?: StatusResponse['locks'];
-  /** Whether the node's copies count in quorums. See `kv/v1/cluster.proto`. Nodes before release 0.3 do not report it. */
+  /** Whether the node's copies count in quorums. See `kv/v1/cluster.proto`. */
   readonly standing?: StatusResponse['standing'];
-  /** What prevents a change of members. See `kv/v1/cluster.proto`. Nodes before release 0.3 do not report it. */
+  /** What prevents a change of members. See `kv/v1/cluster.proto`. */
   readonly changeObstacles?: StatusResponse['changeObstacles'];
-  /** The round trip to each other member that answers the node's probes. Nodes before release 0.10 do not report them. */
+  /** The round trip to each other member that answers the node's probes. */
   readonly roundTrips?: readonly Readonly<RoundTrip>[] | undefined;
-  /** The members whose machines the node cannot reach, if there are any. Nodes before release 0.12 do not report them. */
+  /** The members whose machines the node cannot reach, if there are any. */
   readonly unreachable?: StatusResponse['unreachable'];
-  /** The node's `--weight`, once the members have agreed on it. Nodes before release 0.10 do not report it. */
+  /** The node's `--weight`, once the members have agreed on it. */
   readonly weight?: number | undefined;
 }
 
@@ -109,7 +108,7 @@ export interface PurgingStatus {
   readonly remainderBytes: number;
   /** How many records the node has freed since it started. */
   readonly purgedRecords: number;
-  /** Members that purging waits for (`away`, `older-release`, `no-report`), or goes on without (`left-out`). */
+  /** Members that purging waits for (`away`, `no-report`), or goes on without (`left-out`). */
   readonly blockers: readonly { readonly id: string; readonly reason: string; readonly durationMs: number }[];
 }
 

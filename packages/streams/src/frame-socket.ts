@@ -17,7 +17,7 @@
  *   gRPC    <-  trailer kv-frames: BYTES           the status holds once so many bytes have arrived on the socket
  * ```
  *
- * Messages travel by gRPC until the node has answered on the socket. So nothing is lost if an older node makes no offer, or a proxy
+ * Messages travel by gRPC until the node has answered on the socket. So nothing is lost if a node makes no offer, or a proxy
  * does not pass the socket on. Either connection may be the faster one, so each end holds back what arrives on the socket until the
  * first empty message has come by gRPC.
  */
@@ -25,7 +25,7 @@ import { framed } from '@kv/proto';
 
 export const framesHeader = 'kv-frames';
 
-/** Ends with different versions stay on gRPC. Release 0.4 speaks version 1. */
+/** Ends with different versions stay on gRPC. */
 export const framesVersion = '2';
 
 /** No HTTP request and no TLS handshake begins like this. */

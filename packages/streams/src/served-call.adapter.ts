@@ -30,7 +30,7 @@ const waitingBytesMax = 2 * 1024 * 1024;
 const noPlace =
   'this node has as many connections of clients as --max-connections and its limit of open files allow';
 
-/** A larger request is refused unread while memory is short. Clients before release 0.9 send none, and would not understand the refusal. */
+/** A larger request is refused unread while memory is short. */
 const alwaysReadBytesMax = 2 * 1024 * 1024;
 
 const noRoom = new KvError('overloaded', 'too many large requests are arriving at this node', {

@@ -149,7 +149,7 @@ function formatTraffic({
 
 function missingRemark(members: readonly string[], consequence: string): string {
   if (members.length === 0) return '';
-  return `Down, too slow or of an older release: ${members.map(shown).join(', ')}. ${consequence}`;
+  return `Down or too slow: ${members.map(shown).join(', ')}. ${consequence}`;
 }
 
 function nameOf({ name }: { readonly name: Uint8Array }): string {

@@ -1,7 +1,7 @@
 import type { ChangePlan } from '@kv/client';
 import { formatPercent } from '@kv/doctor';
 
-/** Describes how a change alters the replica sets. Nodes of an earlier release do not report that. */
+/** Describes how a change alters the replica sets. */
 export function spreadLines({ spreadBefore: before, spreadAfter: after }: ChangePlan): string[] {
   if (before === undefined || after === undefined) return [];
   return [

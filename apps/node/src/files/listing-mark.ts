@@ -1,4 +1,4 @@
-/** The file that says when a node last needed its keys in order. Older releases ignore it, and losing it costs only one slow listing. */
+/** The file that says when a node last needed its keys in order. Losing it costs only one slow listing. */
 import type { StorageEngine } from '@kv/storage';
 
 import { keyOrderKeptMs } from '../limits.js';

@@ -22,7 +22,7 @@ export function fromDirectory(directory: Directory): DirectoryMessage {
 
 export function toDirectory(message: DirectoryMessage): Directory {
   const { id, openingId, logSequence } = message;
-  // Members of older releases send no openings, so each of their messages counts as one.
+  // Peers pass on entries without an opening from an old `members.json`. Each such message counts as an opening.
   const openedSequence = openingId === 0 ? logSequence : message.openedSequence;
   return { ...message, id: id.toString('hex'), openedSequence };
 }

@@ -41,7 +41,7 @@ export function fromHeartbeat(heartbeat: Heartbeat): wire.Heartbeat {
 export function toHeartbeat(message: wire.Heartbeat, partitions: number): Heartbeat {
   return {
     ...message,
-    suspects: suspectsOf(message, partitions),
+    suspects: partitionsIn(message.suspects, partitions),
     refused: message.refused && partitionsIn(message.refused, partitions),
     votes: toVotes(message.votes),
   };
@@ -52,12 +52,6 @@ function bitsOf(partitions: ReadonlySet<number>): Buffer {
   const bits = Buffer.alloc((last + 8) >>> 3);
   for (const partition of partitions) bits[partition >>> 3]! |= 1 << (partition & 7);
   return bits;
-}
-
-/** An earlier release only says that it rebuilds some partitions, so none of them is counted. */
-function suspectsOf({ suspects, isRebuilding }: wire.Heartbeat, partitions: number): Set<number> {
-  if (suspects.length > 0) return partitionsIn(suspects, partitions);
-  return new Set(isRebuilding ? Array(partitions).keys() : []);
 }
 
 function partitionsIn(bits: Uint8Array, partitions: number): Set<number> {

@@ -1,6 +1,6 @@
 /**
  * A message that exceeds a batch travels in parts, which follow each other in the batches of its gateway. In place of its topic a part has
- * `+OFFSET/LENGTH/TOPIC`. No subscription can match that, so a gateway of release 0.7 skips the parts.
+ * `+OFFSET/LENGTH/TOPIC`. No subscription can match that.
  */
 import type { Message, Topic } from '../commands/topics.js';
 import { batchBytesMax } from '../limits.js';

@@ -26,7 +26,7 @@ export function bytesOf(value: Value): Uint8Array {
   return ArrayBuffer.isView(value) ? value : value.encode();
 }
 
-/** Returns the entry of a key whose value was not fetched. Nodes before release 0.9 tell no size, which then counts as 0. */
+/** Returns the entry of a key whose value was not fetched. */
 export function unfetchedEntry({ valueBytes = 0, version, expiresAtMs }: EntryMetadata): Entry {
   return { value: unfetchedValue(valueBytes), version, expiresAtMs };
 }

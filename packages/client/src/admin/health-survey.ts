@@ -133,8 +133,7 @@ export class HealthSurvey {
         return sinceMs !== undefined && nowMs - sinceMs > failureNoticedMs;
       return isFinal || sinceMs !== undefined;
     };
-    // Nodes before release 0.3 leave the cluster id empty.
-    const statuses = round.statuses.filter(({ clusterId }) => !clusterId || clusterId === cluster.clusterId);
+    const statuses = round.statuses.filter(({ clusterId }) => clusterId === cluster.clusterId);
     return verdictOf(
       {
         cluster,

@@ -1,4 +1,4 @@
-import { hasCode, KvError, toKvError } from '@kv/errors';
+import { KvError, toKvError } from '@kv/errors';
 import { costOf, type ScanEntry } from '@kv/proto';
 
 import type { Window } from '../batching/window.js';
@@ -125,19 +125,11 @@ export class UnaryCall {
   }
 }
 
-/**
- * Awaits a call that nodes of release 0.1, or a custom transport, may not offer.
- *
- * @param missing The message of the `unimplemented` error in that case.
- */
+/** Awaits a call that a custom transport need not offer. @throws KvError `unimplemented` if the call is missing */
 export async function offered<Response>(
   call: Promise<Response> | undefined,
-  missing: string,
+  name: string,
 ): Promise<Response> {
-  try {
-    if (call !== undefined) return await call;
-  } catch (error) {
-    if (!hasCode(error, 'unimplemented')) throw error;
-  }
-  throw new KvError('unimplemented', missing);
+  if (call === undefined) throw new KvError('unimplemented', `the transport does not offer ${name}`);
+  return call;
 }

@@ -30,7 +30,7 @@ export class Touch extends BoundedWrite<boolean, TouchResponse> {
     if (!this.leaves(this.ports.clock.monotonicMs())) return;
     const { timeoutMs } = this;
     this.#call.start(
-      (signal) => offered(connection.touch?.({ ...this.#request }, { signal, timeoutMs }), noTouch),
+      (signal) => offered(connection.touch?.({ ...this.#request }, { signal, timeoutMs }), 'touch'),
       (response, nowMs) => this.#answered(response, nowMs),
     );
   }
@@ -60,6 +60,3 @@ export class Touch extends BoundedWrite<boolean, TouchResponse> {
     this.complete(response, nowMs);
   }
 }
-
-const noTouch =
-  'touch needs a newer release of the nodes (0.2 or later); until then, put the same value again';

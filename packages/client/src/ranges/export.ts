@@ -44,6 +44,6 @@ async function open(request: ExportRequest, contact: Contact, { signal }: CallOp
     if (result.done === true) throw new KvError('unavailable', 'the export was cut short');
     return result.value;
   };
-  await offered(answers && next(), 'a moment needs a newer release of the nodes (0.5 or later)');
+  await offered(answers && next(), 'snapshots');
   return { contact, next, end };
 }

@@ -60,7 +60,7 @@ export class Fences {
     const isHopeless = applied > 0 && unsure !== undefined;
     if (error !== undefined && attemptsMax(error) === Infinity && !isHopeless)
       return { kind: 'failed', error };
-    return this.#unknown(unsure?.reason ?? error?.message ?? 'a node of an older release cannot tell it');
+    return this.#unknown(unsure?.reason ?? error?.message ?? 'the node gave no reason');
   }
 
   #unknown(doubt: string): Verdict {

@@ -9,8 +9,6 @@ export interface RingView {
   /** The number of owners that make a majority for a key. */
   readonly quorum: number;
   readonly replicaSets: number;
-  /** Every owner knows the time to live of a write that it is given directly (protocol rule 25). */
-  readonly takesExpiringWrites: boolean;
   /** The addresses of all members, except those that wait for their first partitions. */
   readonly addresses: readonly string[];
   /** Returns the number of the member at this address, or 0 if none is known there. */
@@ -51,7 +49,6 @@ export function ringViewOf(response: DescribeResponse): RingView | undefined {
     epoch,
     quorum: Math.floor(replicationFactor / 2) + 1,
     replicaSets: new Set(owners).size,
-    takesExpiringWrites: response.takesExpiringWrites === true,
     addresses: members.map(({ address }) => address),
     memberAt: (address) => numbers.get(address) ?? 0,
     ownersOf: (hash) => owners[partitionOf(hash)]!,

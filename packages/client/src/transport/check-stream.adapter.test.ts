@@ -45,7 +45,7 @@ describe('checks', () => {
     expect(await check({ probe: true })).toMatchObject({ serving: true });
   });
 
-  it('ask a node of an earlier release for its status', async () => {
+  it('ask for the status where the stream is not served', async () => {
     const check = checkerOf((await serve({})).endpoint);
     expect([await check(), await check()]).toMatchObject([status, status]);
   });

@@ -33,7 +33,7 @@ export class CheckStream {
     this.#session = session;
   }
 
-  /** Resolves to `undefined` if the node is older than 0.13, or a proxy does not let the call pass. */
+  /** Resolves to `undefined` if a proxy does not let the call pass. */
   ask(request: CheckRequest): Promise<CheckResponse | undefined> {
     if (this.#isUnsupported) return Promise.resolve(undefined);
     return new Promise((resolve, reject) => {

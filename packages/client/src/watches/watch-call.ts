@@ -41,12 +41,7 @@ export class WatchCall {
   /** Resolves once the node has accepted the watch. */
   async accepted(): Promise<this> {
     if (this.#answers === undefined) throw new KvError('unimplemented', 'the transport offers no watches');
-    try {
-      await this.#answer();
-    } catch (error) {
-      if (!isKvError(error) || error.code !== 'unimplemented') throw error;
-      throw new KvError('unimplemented', `watches need a newer release on all nodes: ${error.message}`);
-    }
+    await this.#answer();
     return this;
   }
 

@@ -8,7 +8,7 @@ export interface Directory {
   readonly incarnation: number;
   /** A random id, drawn when the directory was created. It is empty if only the incarnation is known. */
   readonly id: string;
-  /** A random id, drawn whenever a process opens the directory. It is 0 in reports from members of older releases. */
+  /** A random id, drawn whenever a process opens the directory. It is 0 in a `members.json` of release 0.1, and in reports of it. */
   readonly openingId: number;
   /** The sequence number of the newest durable batch in the log. It never falls while a process has the directory open. */
   readonly logSequence: number;
@@ -66,16 +66,15 @@ function lengthAtOthers(remembered: Directory, openingId: number): number {
 }
 
 /**
- * Removes the log's length from a report to or from a member of an older release, because a length without its opening id
- * misleads.
+ * Removes the log's length from a report, because a length without its opening id misleads.
  */
 export function withoutLength(directory: Directory): Directory {
   return { ...directory, openingId: 0, logSequence: 0, openedSequence: 0 };
 }
 
 /**
- * Returns whether a verdict of `outdated` is false. Peers of older releases mistake late news of a healthy member for a
- * loss. The member can tell, because its log is at least as long as they remember.
+ * Returns whether a verdict of `outdated` is false. A peer that remembers no opening mistakes late news of a healthy member
+ * for a loss. The member can tell, because its log is at least as long as they remember.
  */
 export function isMistaken(remembered: Directory | undefined, own: Directory): boolean {
   if (remembered?.openingId !== 0 || remembered.id !== own.id) return false;

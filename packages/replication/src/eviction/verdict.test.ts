@@ -16,7 +16,7 @@ it('evicts only under the prefixes that all answering owners name', () => {
   expect(judgeEviction(answering, 3)?.prefixes).toEqual(['cache:x']);
 });
 
-it('evicts nothing while an owner without the flag, or of an older release, answers', () => {
+it('evicts nothing while an owner without the flag answers', () => {
   expect(judgeEviction(owners({}, {}, undefined), 3)?.prefixes).toEqual([]);
 });
 

@@ -12,7 +12,7 @@ export interface EvictionReport {
   readonly isReady: boolean;
 }
 
-/** An owner that answers. It has no report if it names no prefix, or if it runs an older release. */
+/** An owner that answers. It has no report if it names no prefix. */
 export interface AnsweringOwner {
   readonly member: number;
   readonly report: EvictionReport | undefined;

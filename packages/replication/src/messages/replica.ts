@@ -111,11 +111,11 @@ export interface RangeOperation extends Bounds, KeyBounds {
   /** `limit` and `bytesMax` bound the page, but it has at least one record if there is one. */
   readonly limit: number;
   readonly bytesMax: number;
-  /** The page may also end after this many records that have a value. An older release ignores this. */
+  /** The page may also end after this many records that have a value. */
   readonly valuesMax?: number | undefined;
   /** Makes the replica refuse if it would first have to sort all its keys. */
   readonly isFew: boolean;
-  /** Records may be shown with empty values. A member of an older release shows them whole. Default false. */
+  /** Records may be shown with empty values. Default false. */
   readonly omitValues?: boolean | undefined;
   /** The coordinator's time, which the replica merges into its own before it answers (rule 16). */
   readonly at: Timestamp;
@@ -137,7 +137,7 @@ export interface DigestOperation extends Bounds {
 export interface CompareOperation extends Bounds, HashRange {
   /** The sums of the asking replica, one for each leaf (`leaves.ts`). */
   readonly sums: Uint32Array;
-  /** The replica refuses rather than name more keys than this. Members of older releases ignore it. */
+  /** The replica refuses rather than name more keys than this. */
   readonly keysMax?: number | undefined;
 }
 

@@ -16,9 +16,7 @@ export interface ExpiredValuesPorts {
   /** Judges this member's clock, because a fast clock would drop values that are still alive. */
   readonly clockFence: { verdict(): 'ok' | 'jumped' | 'disagrees'; agreedMs(): number };
   readonly timers: Timers;
-  /**
-   * Returns whether peers have compared their clocks with this member's, and every member knows remainders (rule 36).
-   */
+  /** Returns whether peers have compared their clocks with this member's. */
   mayDrop(): boolean;
   readonly logger: { warn(fields: object, message: string): void };
 }

@@ -5,7 +5,7 @@ import type { Placement } from '../ports.js';
 export interface OwnersHeadroomPorts {
   placement(): Placement;
   /**
-   * Returns the headroom that the member last reported. It is undefined if the member does not answer or runs an older release,
+   * Returns the headroom that the member last reported. It is undefined if the member does not answer,
    * and then limits no put.
    */
   headroomOf(member: number): Headroom | undefined;

@@ -31,7 +31,7 @@ export interface WatchGroupPorts extends Pick<SourceSetPorts, 'sourceOf'> {
   readonly silentMembers: () => readonly number[];
   /** Returns whether a member that is no source may become one. One that is rebuilding would give notice of every key. */
   readonly isHealthy: (member: number) => boolean;
-  /** Returns the error that says why this node serves no watches now, or undefined if it does (rules 33, 43). It is called before each mark. */
+  /** Returns the error that says why this node serves no watches now, or undefined if it does (rule 43). It is called before each mark. */
   readonly refusal: () => KvError | undefined;
   readonly timers: TurnTimers;
   /** Called when the last watch has left the group. */

@@ -42,7 +42,7 @@ export const bugSeeds: Readonly<Record<string, Pair>> = {
   'fence-always-clears': ['outcomes', 2],
   'fence-passes-intent': ['outcomes', 6],
   'filling-up-not-noticed': ['full', 49],
-  'gap-means-not-applied': ['outcomes-releases', 1],
+  'gap-means-not-applied': ['outcomes-without-receipts', 1],
   'group-not-abandoned': ['imports', 7],
   'group-without-upper-bound': ['imports', 1],
   'id-is-the-version': ['transactions-races', 1],

@@ -75,7 +75,7 @@ export const receiptBugs: readonly DeliberateBug[] = [
     breaks: 'a client repeats an update whose trace has ended at a version without a receipt',
     rule: '67',
     checker: 'compare-and-set',
-    profile: 'outcomes-releases',
+    profile: 'outcomes-without-receipts',
     ...changingFences((fence) => ({ ...fence, notApplied: fence.version === undefined })),
   },
   {

@@ -8,7 +8,7 @@ import type { OperationPath } from '../network/rpc.js';
 import { isOfTransactions, keyUseOf } from '../plan/plan.js';
 
 /**
- * Touches, and the updates of older clients, carry no operation id. So simulated clients give each one an argument that no other update of its key has: the value of a
+ * Touches, and the updates of some clients, carry no operation id. So simulated clients give each one an argument that no other update of its key has: the value of a
  * put, the version of a delete, the summand of an increment, or the time to live of a touch.
  */
 export type Mark = `put ${string}` | `delete ${string}` | `increment ${string}` | `touch ${number}`;

@@ -1,4 +1,4 @@
-/** Makes nodes and clients stand in for those of release 0.5, which know neither receipts nor the ids of updates. */
+/** Makes nodes lose all receipts, and clients send updates without ids, so that fences meet gaps in the chain of versions. */
 import type { ClientTransport } from '@kv/client';
 import { KvError } from '@kv/errors';
 import type { NodeTransport } from '@kv/node';
@@ -8,7 +8,7 @@ import { changed, changingConnections } from '../bugs/seams.js';
 
 /** The node must also make no receipts of its own. */
 export function withoutReceipts(transport: NodeTransport): NodeTransport {
-  const trace = () => Promise.reject(new KvError('unimplemented', 'this release knows no traces'));
+  const trace = () => Promise.reject(new KvError('unimplemented', 'this node knows no traces'));
   return {
     listen: (endpoint, { replica, ...services }) => {
       const write: typeof replica.write = (request, call) =>

@@ -1,8 +1,8 @@
 import type { NodeTransport } from '@kv/node';
 import type { CompareRequest, ScanPartitionRequest } from '@kv/proto/internal';
 
-/** `older` stands in for a node of release 0.5, which knows only pages in key order. */
-export type PageMode = 'small' | 'older';
+/** A node in the mode `key-order` serves its pages only in key order, and loses all receipts. */
+export type PageMode = 'small' | 'key-order';
 
 interface PageCalls<Context, Page, Differences> {
   readonly scanPartition: (request: ScanPartitionRequest, context: Context) => Promise<Page>;
@@ -19,12 +19,12 @@ export function withSmallPages(transport: NodeTransport, mode: PageMode | undefi
       calls.scanPartition(
         firstHash === undefined
           ? request
-          : { ...request, limit: 2, firstHash: mode === 'older' ? undefined : firstHash },
+          : { ...request, limit: 2, firstHash: mode === 'key-order' ? undefined : firstHash },
         context,
       ),
     compare: ({ keysMax, ...request }, context) =>
       calls.compare(
-        mode === 'older' || keysMax === undefined ? request : { ...request, keysMax: 0 },
+        mode === 'key-order' || keysMax === undefined ? request : { ...request, keysMax: 0 },
         context,
       ),
   });

@@ -199,10 +199,10 @@ export const profiles = {
     purging: 'without-absent',
     staged: ['staged-long-absence', 'staged-rebuild'],
   },
-  /** Transfers take many pages, and every third node knows only those of an older release. */
+  /** Transfers take many pages, and every third node serves them only in key order. */
   'pages-members': {
     ...paged,
-    pageModes: ['small', 'small', 'older'],
+    pageModes: ['small', 'small', 'key-order'],
     partitions: 8,
     nodes: [5],
     founders: 3,
@@ -262,7 +262,7 @@ export const profiles = {
   'sick-node': { ...sick, staged: ['staged-sick-node'] },
   'short-faults': { ...sick, staged: ['staged-short-fault'] },
   outcomes,
-  'outcomes-releases': { ...outcomes, pageModes: ['small', 'older', 'small'] },
+  'outcomes-without-receipts': { ...outcomes, pageModes: ['small', 'key-order', 'small'] },
   'lost-majority': {
     faults: {},
     nodes: [6, 6, 7, 8],

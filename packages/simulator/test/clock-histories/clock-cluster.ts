@@ -45,7 +45,6 @@ export class Member {
       agreedMs: agreedMsOf(this.#ceiling),
       earlierLeadMs: this.#keptLeadMs,
       onAgreed: (leadMs: number) => void (this.#keptLeadMs = leadMs),
-      isKnownToAll: () => true,
       decisions: this.decisions,
     };
     const clock = { nowMs: () => this.wallMs, monotonicMs: () => this.monotonicMs };

@@ -2,7 +2,7 @@ import { intentFlag, renewedFlag } from '../record/record-layout.js';
 import type { Features, ManifestFile } from './manifest.js';
 import { naming } from './take-directory.js';
 
-/** The levels of protocol rule 36 that change the format of a data directory. Each includes those below it. */
+/** The levels of a data directory's format. Each includes those below it. */
 export const formatLevels = { plain: 0, updates: 2, transactions: 3, largeValues: 5 } as const;
 
 /** Knows which kinds of records may be written. The manifest says so first, or an older program would take them for damage. */

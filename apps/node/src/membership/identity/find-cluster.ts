@@ -21,7 +21,7 @@ import { listenFor } from './lobby.js';
 import { checkOwnAddress } from './own-address.js';
 
 export type FoundCluster =
-  /** The cluster was founded from a list that names this node, and its members have not changed. They may run the first release. */
+  /** The cluster was founded from a list that names this node, and its members have not changed. */
   | { readonly kind: 'founded'; readonly shape: ClusterShape; readonly founding: Founding }
   | {
       readonly kind: 'joined';

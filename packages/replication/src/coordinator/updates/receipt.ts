@@ -93,7 +93,7 @@ export function viewOf({ buffer, byteOffset, byteLength }: Uint8Array): DataView
   return new DataView(buffer, byteOffset, byteLength);
 }
 
-/** An update without an id gets no receipt, because an older node may have dropped that id. Nobody fences a touch, so it needs none. */
+/** An update without an id gets no receipt, so a fence that meets it ends `unknown`. Nobody fences a touch, so it needs none. */
 function idOf({ update, receiptId }: UpdateRequest): Uint8Array | undefined {
   if (update.kind === 'touch') return zeros;
   return unlessZeros(receiptId ?? (update.kind === 'write' ? update.operationId : undefined));

@@ -103,7 +103,7 @@ export interface UpdateResult {
   readonly before: KeyState;
   /** The new state, or undefined if nothing has changed. Its value may come back empty, except after an increment. */
   readonly after: KeyState | undefined;
-  /** The length of the value in `before`, if another member has answered. A member of release 0.5 or earlier does not tell it. */
+  /** The length of the value in `before`, if another member has answered. */
   readonly beforeBytes?: number | undefined;
 }
 

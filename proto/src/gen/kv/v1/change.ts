@@ -54,7 +54,6 @@ export interface ChangeResponse {
   doubtfulPartitions: number[];
   /** The replication factor after a recovery whose survivors lack the memory for all copies, and otherwise 0. */
   loweredFactor: number;
-  /** Older releases leave out both spreads. */
   spreadBefore: Spread | undefined;
   spreadAfter:
     | Spread

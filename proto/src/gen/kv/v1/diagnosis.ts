@@ -35,7 +35,7 @@ export interface VitalsResponse {
   security:
     | SecurityVitals
     | undefined;
-  /** Why the node refuses conditional writes, counters, locks and watches, if it does: above all during an upgrade. */
+  /** Nodes no longer set this field. */
   updatesRefusal?:
     | string
     | undefined;
@@ -60,10 +60,7 @@ export interface VitalsResponse {
     | string
     | undefined;
   /** The clock "disagrees" only because too few members have confirmed it. It may well be right. */
-  clockLacksVotes?:
-    | boolean
-    | undefined;
-  /** Nodes before release 0.9 leave this out. */
+  clockLacksVotes?: boolean | undefined;
   origin?:
     | Origin
     | undefined;

@@ -34,14 +34,14 @@ export interface Error {
   message: string;
   /**
    * Tells apart the causes that share a code, such as commit-too-large. The README of @kv/errors lists them. Ignore a reason
-   * that you do not know. Nodes before release 0.9 send none.
+   * that you do not know.
    */
   reason?:
     | string
     | undefined;
   /**
    * The check or write of a CommitRequest that has failed, as in `checks[0]` or `writes[3]`. If several have failed, it is one of
-   * them. It is absent if the error concerns the whole request. Nodes before release 0.14 send none.
+   * them. It is absent if the error concerns the whole request.
    */
   place?: string | undefined;
 }

@@ -62,7 +62,7 @@ export interface GetResponse {
   expiresAtMs: number;
   /** Timestamp of the answering node's clock. */
   serverTime: number;
-  /** The size of a value that was left out. Nodes before release 0.9 do not tell it. */
+  /** The size of a value that was left out. */
   valueBytes?: number | undefined;
 }
 
@@ -90,7 +90,7 @@ export interface PutRequest {
     | undefined;
   /** In a session, this asks for a version for a later ReplicaWriteRequest. */
   reserve: boolean;
-  /** Lets the put pass a full quota, if the user has the right `admin` on all keys. Releases before 0.8 ignore it. */
+  /** Lets the put pass a full quota, if the user has the right `admin` on all keys. */
   ignoreQuota?: boolean | undefined;
 }
 
@@ -148,7 +148,7 @@ export interface TicketResponse {
   contended?:
     | boolean
     | undefined;
-  /** Set if the node has looked only at its own replica. An older node ignores replica_only, and has asked a quorum. */
+  /** Set if the node has looked only at its own replica. */
   replica?: AnsweringReplica | undefined;
 }
 
@@ -273,7 +273,7 @@ export interface SetRequest {
 }
 
 /**
- * A commit has 1 to 1,024 keys, or up to 128 while a member runs release 0.4.
+ * A commit has 1 to 1,024 keys.
  * Each has at most one check and one write.
  */
 export interface CommitRequest {
@@ -354,9 +354,9 @@ export interface FenceResponse {
  */
 export interface ReplicaReadRequest {
   key: Buffer;
-  /** The response leaves out the value. A node before release 0.9 then leaves out the version too. */
+  /** The response leaves out the value. */
   omitValue: boolean;
-  /** If the stored record is larger, the response is that of omit_value; 0 = no limit. A node before release 0.13 ignores this. */
+  /** If the stored record is larger, the response is that of omit_value; 0 = no limit. */
   recordBytesMax?: number | undefined;
 }
 
@@ -407,10 +407,7 @@ export interface ReplicaWriteRequest {
   leads: boolean;
   /** The member number of the other owner to which the client sends the write; 0 = not known. */
   twin: number;
-  /**
-   * Milliseconds from the version's time after which the value is gone; absent = never. Older nodes would ignore it, so it is sent only
-   * where DescribeResponse.takes_expiring_writes is set.
-   */
+  /** Milliseconds from the version's time after which the value is gone; absent = never. */
   ttlMs?: number | undefined;
 }
 
@@ -538,7 +535,7 @@ export interface WatchRequest {
   prefix: Buffer;
   /** Watches this key alone. */
   key: Buffer;
-  /** Lets changes wait for the next mark, which costs the nodes much less. Releases before 0.8 ignore it. */
+  /** Lets changes wait for the next mark, which costs the nodes much less. */
   batched?: boolean | undefined;
 }
 

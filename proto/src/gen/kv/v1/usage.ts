@@ -38,14 +38,14 @@ export interface UsageResponse {
   missingMembers: string[];
   /**
    * A prefix of the first five levels that is not in `prefixes` almost surely takes no more than this.
-   * Absent if the figures are exact, if the sample has no other prefix, or if the node is older than 0.14.
+   * Absent if the figures are exact, or if the sample has no other prefix.
    */
   unlistedBytesMax?:
     | number
     | undefined;
   /**
    * The same bound for the first level alone, which lies directly under the prefix of the request.
-   * Absent if the figures are exact, if that level has no other prefix, or if the node is older than 0.15.
+   * Absent if the figures are exact, or if that level has no other prefix.
    */
   firstLevelUnlistedBytesMax?: number | undefined;
 }

@@ -59,13 +59,9 @@ export interface RequestHeader {
   wallTimeMs: number;
   /** Time left for the work, in milliseconds; 0 = no bound. */
   deadlineMs: number;
-  /** As in PingResponse. Absent from releases that know no updates. */
+  /** As in PingResponse. */
   rules?:
     | number
-    | undefined;
-  /** As in PingResponse. */
-  areTransactionsAllowed?:
-    | boolean
     | undefined;
   /** As in PingResponse. */
   areLargeValuesAllowed?: boolean | undefined;
@@ -188,7 +184,7 @@ export interface ScanPartitionRequest {
   ofPromises?:
     | boolean
     | undefined;
-  /** Asks for the records from this hash on, in hash order. The receiver may ignore it, as members of older releases do. */
+  /** Asks for the records from this hash on, in hash order. The receiver may ignore it. */
   firstHash?: number | undefined;
 }
 
@@ -230,9 +226,9 @@ export interface ReadRangeRequest {
   bytesMax: number;
   /** If the receiver's keys are not sorted yet, it refuses the request instead of sorting them all. */
   isFew: boolean;
-  /** Records may come with empty values, and must not be stored. Members of older releases send them whole. */
+  /** Records may come with empty values, and must not be stored. */
   omitValues: boolean;
-  /** The page also ends after this many records that have a value. Members before 0.15 go by `limit` alone. */
+  /** The page also ends after this many records that have a value. */
   valuesMax?: number | undefined;
 }
 
@@ -285,10 +281,6 @@ export interface PingRequest {
   wasAdmitted: boolean;
   /** How often the sender's address has changed. */
   moves: number;
-  /** As in PingResponse. */
-  areUpdatesAllowed?:
-    | boolean
-    | undefined;
   /** The sender's disk is slow. The receiver tests its own at once, and a later answer tells the result. */
   testsDisk?:
     | boolean
@@ -298,11 +290,7 @@ export interface PingRequest {
     | boolean
     | undefined;
   /** The receiver's time is beyond the drift bound of the sender's. The receiver then compares its clock with all peers at once. */
-  isCalledAhead?:
-    | boolean
-    | undefined;
-  /** The sender wants to store the first large value, and asks for `shared_level`. */
-  asksForLevel?: boolean | undefined;
+  isCalledAhead?: boolean | undefined;
 }
 
 export interface PingResponse {
@@ -312,11 +300,7 @@ export interface PingResponse {
   remembered: Directory[];
   /** The receiver's memory is complete: its own directory has been confirmed by its peers. */
   confirmed: boolean;
-  /**
-   * What the receiver knows beyond the first release. 1: remainders of expired records, purging, comparisons, views and leads.
-   * 2: updates. 3: transactions. 4: homes, next stamps and large commits. 5: values above 1 MiB.
-   * Nothing of it is stored or sent before all members have said that they know it.
-   */
+  /** The level of the protocol that the receiver knows (rule 36). */
   rules: number;
   /** By how much the receiver's time is ahead of its wall clock, in milliseconds. */
   leadMs: number;
@@ -333,10 +317,6 @@ export interface PingResponse {
   rivalAddress: string;
   /** Members that did not answer the receiver's last probe. The sender probes them itself: it may otherwise ask them seldom. */
   silent: number[];
-  /** Every member has said that it knows updates. Members of older releases are refused from then on. */
-  areUpdatesAllowed?:
-    | boolean
-    | undefined;
   /** As in kv.v1.StatusResponse. */
   isSick?:
     | boolean
@@ -345,11 +325,7 @@ export interface PingResponse {
   isDiskSlow?:
     | boolean
     | undefined;
-  /** Every member has said that it knows transactions. Members of older releases are refused from then on. */
-  areTransactionsAllowed?:
-    | boolean
-    | undefined;
-  /** Every member's last statement names the level of homes. The sender believes this of the members that it has never heard. */
+  /** Always true. Members of 0.15 use homes and large commits when they are told this. */
   isAtFourthLevel?:
     | boolean
     | undefined;
@@ -359,12 +335,8 @@ export interface PingResponse {
     | undefined;
   /** The members' first directories, as in kv.v1.Origin, that `remembered` no longer has. */
   replaced: Directory[];
-  /** The cluster may hold values above 1 MiB. Members of older releases are refused from then on. */
-  areLargeValuesAllowed?:
-    | boolean
-    | undefined;
-  /** The lowest level among the members' last statements to the receiver. It is present only if the sender has asked for it. */
-  sharedLevel?: number | undefined;
+  /** Always true. Members of 0.15 raise their format, and with it offer all features, when they are told this. */
+  areLargeValuesAllowed?: boolean | undefined;
 }
 
 export interface DigestRequest {
@@ -515,7 +487,6 @@ class RequestHeaderFields implements RequestHeader {
   wallTimeMs: RequestHeader["wallTimeMs"] = 0;
   deadlineMs: RequestHeader["deadlineMs"] = 0;
   rules: RequestHeader["rules"] = undefined;
-  areTransactionsAllowed: RequestHeader["areTransactionsAllowed"] = undefined;
   areLargeValuesAllowed: RequestHeader["areLargeValuesAllowed"] = undefined;
 }
 
@@ -545,9 +516,6 @@ export const RequestHeader = {
     }
     if (message.rules !== undefined) {
       writer.uint32(56).uint32(message.rules);
-    }
-    if (message.areTransactionsAllowed !== undefined) {
-      writer.uint32(64).bool(message.areTransactionsAllowed);
     }
     if (message.areLargeValuesAllowed !== undefined) {
       writer.uint32(72).bool(message.areLargeValuesAllowed);
@@ -611,13 +579,6 @@ export const RequestHeader = {
 
           message.rules = reader.uint32();
           continue;
-        case 8:
-          if (tag !== 64) {
-            break;
-          }
-
-          message.areTransactionsAllowed = reader.bool();
-          continue;
         case 9:
           if (tag !== 72) {
             break;
@@ -646,7 +607,6 @@ export const RequestHeader = {
     message.wallTimeMs = object.wallTimeMs ?? 0;
     message.deadlineMs = object.deadlineMs ?? 0;
     message.rules = object.rules ?? undefined;
-    message.areTransactionsAllowed = object.areTransactionsAllowed ?? undefined;
     message.areLargeValuesAllowed = object.areLargeValuesAllowed ?? undefined;
     return message;
   },
@@ -2226,11 +2186,9 @@ class PingRequestFields implements PingRequest {
   calledId: PingRequest["calledId"] = "";
   wasAdmitted: PingRequest["wasAdmitted"] = false;
   moves: PingRequest["moves"] = 0;
-  areUpdatesAllowed: PingRequest["areUpdatesAllowed"] = undefined;
   testsDisk: PingRequest["testsDisk"] = undefined;
   isSick: PingRequest["isSick"] = undefined;
   isCalledAhead: PingRequest["isCalledAhead"] = undefined;
-  asksForLevel: PingRequest["asksForLevel"] = undefined;
 }
 
 function createBasePingRequest(): PingRequest {
@@ -2257,9 +2215,6 @@ export const PingRequest = {
     if (message.moves !== 0) {
       writer.uint32(48).uint32(message.moves);
     }
-    if (message.areUpdatesAllowed !== undefined) {
-      writer.uint32(56).bool(message.areUpdatesAllowed);
-    }
     if (message.testsDisk !== undefined) {
       writer.uint32(64).bool(message.testsDisk);
     }
@@ -2268,9 +2223,6 @@ export const PingRequest = {
     }
     if (message.isCalledAhead !== undefined) {
       writer.uint32(80).bool(message.isCalledAhead);
-    }
-    if (message.asksForLevel !== undefined) {
-      writer.uint32(88).bool(message.asksForLevel);
     }
     return writer;
   },
@@ -2324,13 +2276,6 @@ export const PingRequest = {
 
           message.moves = reader.uint32();
           continue;
-        case 7:
-          if (tag !== 56) {
-            break;
-          }
-
-          message.areUpdatesAllowed = reader.bool();
-          continue;
         case 8:
           if (tag !== 64) {
             break;
@@ -2351,13 +2296,6 @@ export const PingRequest = {
           }
 
           message.isCalledAhead = reader.bool();
-          continue;
-        case 11:
-          if (tag !== 88) {
-            break;
-          }
-
-          message.asksForLevel = reader.bool();
           continue;
       }
       if ((tag & 7) === 4 || tag === 0) {
@@ -2383,11 +2321,9 @@ export const PingRequest = {
     message.calledId = object.calledId ?? "";
     message.wasAdmitted = object.wasAdmitted ?? false;
     message.moves = object.moves ?? 0;
-    message.areUpdatesAllowed = object.areUpdatesAllowed ?? undefined;
     message.testsDisk = object.testsDisk ?? undefined;
     message.isSick = object.isSick ?? undefined;
     message.isCalledAhead = object.isCalledAhead ?? undefined;
-    message.asksForLevel = object.asksForLevel ?? undefined;
     return message;
   },
 };
@@ -2405,15 +2341,12 @@ class PingResponseFields implements PingResponse {
   openingId: PingResponse["openingId"] = 0;
   rivalAddress: PingResponse["rivalAddress"] = "";
   silent: PingResponse["silent"] = [];
-  areUpdatesAllowed: PingResponse["areUpdatesAllowed"] = undefined;
   isSick: PingResponse["isSick"] = undefined;
   isDiskSlow: PingResponse["isDiskSlow"] = undefined;
-  areTransactionsAllowed: PingResponse["areTransactionsAllowed"] = undefined;
   isAtFourthLevel: PingResponse["isAtFourthLevel"] = undefined;
   syncMs: PingResponse["syncMs"] = undefined;
   replaced: PingResponse["replaced"] = [];
   areLargeValuesAllowed: PingResponse["areLargeValuesAllowed"] = undefined;
-  sharedLevel: PingResponse["sharedLevel"] = undefined;
 }
 
 function createBasePingResponse(): PingResponse {
@@ -2460,17 +2393,11 @@ export const PingResponse = {
       writer.uint32(v);
     }
     writer.ldelim();
-    if (message.areUpdatesAllowed !== undefined) {
-      writer.uint32(104).bool(message.areUpdatesAllowed);
-    }
     if (message.isSick !== undefined) {
       writer.uint32(112).bool(message.isSick);
     }
     if (message.isDiskSlow !== undefined) {
       writer.uint32(120).bool(message.isDiskSlow);
-    }
-    if (message.areTransactionsAllowed !== undefined) {
-      writer.uint32(128).bool(message.areTransactionsAllowed);
     }
     if (message.isAtFourthLevel !== undefined) {
       writer.uint32(136).bool(message.isAtFourthLevel);
@@ -2483,9 +2410,6 @@ export const PingResponse = {
     }
     if (message.areLargeValuesAllowed !== undefined) {
       writer.uint32(160).bool(message.areLargeValuesAllowed);
-    }
-    if (message.sharedLevel !== undefined) {
-      writer.uint32(168).uint32(message.sharedLevel);
     }
     return writer;
   },
@@ -2591,13 +2515,6 @@ export const PingResponse = {
           }
 
           break;
-        case 13:
-          if (tag !== 104) {
-            break;
-          }
-
-          message.areUpdatesAllowed = reader.bool();
-          continue;
         case 14:
           if (tag !== 112) {
             break;
@@ -2611,13 +2528,6 @@ export const PingResponse = {
           }
 
           message.isDiskSlow = reader.bool();
-          continue;
-        case 16:
-          if (tag !== 128) {
-            break;
-          }
-
-          message.areTransactionsAllowed = reader.bool();
           continue;
         case 17:
           if (tag !== 136) {
@@ -2646,13 +2556,6 @@ export const PingResponse = {
           }
 
           message.areLargeValuesAllowed = reader.bool();
-          continue;
-        case 21:
-          if (tag !== 168) {
-            break;
-          }
-
-          message.sharedLevel = reader.uint32();
           continue;
       }
       if ((tag & 7) === 4 || tag === 0) {
@@ -2684,15 +2587,12 @@ export const PingResponse = {
     message.openingId = object.openingId ?? 0;
     message.rivalAddress = object.rivalAddress ?? "";
     message.silent = object.silent?.map((e) => e) || [];
-    message.areUpdatesAllowed = object.areUpdatesAllowed ?? undefined;
     message.isSick = object.isSick ?? undefined;
     message.isDiskSlow = object.isDiskSlow ?? undefined;
-    message.areTransactionsAllowed = object.areTransactionsAllowed ?? undefined;
     message.isAtFourthLevel = object.isAtFourthLevel ?? undefined;
     message.syncMs = object.syncMs ?? undefined;
     message.replaced = object.replaced?.map((e) => Directory.fromPartial(e)) || [];
     message.areLargeValuesAllowed = object.areLargeValuesAllowed ?? undefined;
-    message.sharedLevel = object.sharedLevel ?? undefined;
     return message;
   },
 };

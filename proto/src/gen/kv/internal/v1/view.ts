@@ -68,11 +68,10 @@ export interface Heartbeat {
   memoryBytes: number;
   memoryBytesMax: number;
   hasFilledUp: boolean;
-  /** Older releases leave this out. */
   headroom:
     | Headroom
     | undefined;
-  /** Members without --evict-prefix, and older releases, leave this out. None of their keys is evicted while they answer. */
+  /** Members without --evict-prefix leave this out. None of their keys is evicted while they answer. */
   eviction:
     | EvictionReport
     | undefined;
