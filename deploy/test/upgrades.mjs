@@ -5,7 +5,7 @@ import { startApplication } from './application.mjs';
 import { enterNamespace } from './namespace.mjs';
 import { eventually } from './shell.mjs';
 
-const release07 = 'cdd5460eafd3aa2c073bda39dc5baf28ea2ffa29';
+const lastRelease = '92ec6fe7e4099ba1f826f2c43f41d545d8978294';
 const nodes = 'app.kubernetes.io/component=nodes';
 const upgrade = 'helm upgrade kv deploy/helm/kv --values values.yaml';
 const wrongUpgrade = `${upgrade} --set settings.partitions=8`;
@@ -27,7 +27,7 @@ export async function testUpgrades(test) {
       assert.deepEqual(await lasting(), original);
     });
 
-  await step('installs the chart of 0.7', async () => {
+  await step('installs the chart of the last release', async () => {
     const { version } = JSON.parse(await run('cat package.json'));
     const values = {
       image: { repository: 'registry.example/kv', tag: version },
@@ -35,7 +35,7 @@ export async function testUpgrades(test) {
       gateway: { enabled: true, replicas: 1 },
     };
     await run('echo "$1" > values.yaml', JSON.stringify(values));
-    await run(`mkdir old && git -C "$1" archive ${release07} deploy/helm/kv | tar -xC old`, root);
+    await run(`mkdir old && git -C "$1" archive ${lastRelease} deploy/helm/kv | tar -xC old`, root);
     await run('helm install kv old/deploy/helm/kv --values values.yaml');
     application = await startApplication(shell, { like: await get('pod kv-0') });
     original = await lasting();

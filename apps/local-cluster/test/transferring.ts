@@ -1,12 +1,9 @@
-import { setTimeout as sleep } from 'node:timers/promises';
-
 import { expect } from '@jest/globals';
 import type { KvClient } from '@kv/client';
 
 import { eventually } from './eventually.js';
 import { range } from './in-flight.js';
 import { isPassing } from './passing-failure.js';
-import { isLight } from './stage.js';
 
 export interface Transfers {
   acknowledged: number;
@@ -28,7 +25,6 @@ export async function transferDuring(
   clients: readonly KvClient[],
   prefix: string,
   work: (transfers: Transfers) => Promise<void>,
-  { pauseMs = 0 } = {},
 ): Promise<Transfers> {
   const accounts = range(accountCount).map((index) => `${prefix}/account/${index}`);
   const workers = [...clients, ...clients].map((client, index) => {
@@ -63,7 +59,6 @@ export async function transferDuring(
         if (error.outcome !== 'not-applied') worker.unknown += 1;
         (error.outcome === 'not-applied' ? transfers.notApplied : transfers.unknown).push(error);
       }
-      if (pauseMs > 0) await sleep(pauseMs);
     }
   };
   const keepSumming = async (): Promise<void> => {
@@ -71,7 +66,6 @@ export async function transferDuring(
       await expectSum().catch((error: unknown) => {
         if (!isPassing(error)) throw error;
       });
-      if (pauseMs > 0) await sleep(pauseMs);
     }
   };
 
@@ -86,15 +80,6 @@ export async function transferDuring(
     expect(counted).toBeLessThanOrEqual(acknowledged + unknown);
   }
   return transfers;
-}
-
-/** Works like `transferDuring`. A light run pauses between transfers, because they take the CPU time that a starting node needs. */
-export function transferDuringUpgrade(
-  clients: readonly KvClient[],
-  prefix: string,
-  work: (transfers: Transfers) => Promise<void>,
-): Promise<Transfers> {
-  return transferDuring(clients, prefix, work, { pauseMs: isLight ? 100 : 0 });
 }
 
 /** The records of a backup must have the sum of the accounts, and count the transfers that were acknowledged before it began. */

@@ -21,15 +21,7 @@ import {
   twoOwnersTimeoutMs,
 } from '../src/limits/routing.js';
 import type { Fault } from './fake-node.js';
-import {
-  askedSince,
-  leavingAllToNodes,
-  members,
-  methodsOf,
-  ringOf,
-  routed,
-  type World,
-} from './routed-client.js';
+import { askedSince, leavingAllToNodes, members, methodsOf, routed, type World } from './routed-client.js';
 
 const given = ['replicaWrite', 'replicaWrite'];
 const coordinated = [...given, 'put'];

@@ -30,7 +30,8 @@ export type Remedy =
 export interface Examined {
   readonly address: string;
   readonly status: NodeStatus;
-  readonly vitals: NodeVitals;
+  /** The console may have a node's status without its vitals. */
+  readonly vitals: NodeVitals | undefined;
   /** When the status was requested and when it arrived, by this machine's clock. */
   readonly askedAtMs: number;
   readonly answeredAtMs: number;

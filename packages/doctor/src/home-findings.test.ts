@@ -62,7 +62,7 @@ describe('the doctor, on homes', () => {
     },
   );
 
-  it('says nothing while a member is of an older release, or the home reaches no peer', () => {
+  it('says nothing while a member reports no round trips, or the home reaches no peer', () => {
     expect(adviceFor([70, 70, 2], { c: { roundTrips: undefined, weight: undefined } })).toEqual([]);
     expect(adviceFor([70, 70, 2], { a: { roundTrips: [] } })).toEqual([]);
   });

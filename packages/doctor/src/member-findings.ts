@@ -19,7 +19,7 @@ export function* memberFindings(
   if (quorums.voters === 'lost' || count > 0) yield quorumFinding(quorums, count, silent);
   for (const { id, reason } of silent) {
     const what = `${id} does not answer: ${reason}`;
-    if (nodes.some(({ vitals }) => vitals.membersDown.includes(id) === false)) {
+    if (nodes.some(({ vitals }) => vitals?.membersDown.includes(id) === false)) {
       yield problem(
         what,
         'Other members reached it a moment ago. Check the network between this machine and that member, and the TLS options.',

@@ -11,7 +11,7 @@ const certificateNoticeMs = 14 * 86_400_000;
 /** Reports the problems that show in one member's own status. */
 export function* nodeFindings({ status, vitals }: Examined): Generator<Finding> {
   const { id, serving, leadMs = 0 } = status;
-  if (vitals.clockLacksVotes === true) {
+  if (vitals?.clockLacksVotes === true) {
     yield problem(
       `too few members have confirmed the time to ${id}`,
       'Start or reconnect the members that are down, and compare the clocks of the others. Until then this node coordinates no writes.',

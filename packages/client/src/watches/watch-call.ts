@@ -1,5 +1,5 @@
 import { throwIfAborted } from '@kv/arguments';
-import { isKvError, KvError } from '@kv/errors';
+import { KvError } from '@kv/errors';
 import type { WatchRequest, WatchResponse } from '@kv/proto';
 import type { WatchPage } from '@kv/watch';
 

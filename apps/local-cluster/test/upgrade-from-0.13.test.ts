@@ -1,3 +1,0 @@
-import { describeUpgradeFrom } from './released-upgrade.js';
-
-describeUpgradeFrom('0.13');
