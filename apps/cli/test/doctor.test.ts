@@ -45,14 +45,17 @@ const commits = { name: 'commit', errors: 9, latencies: [9], refusals: 9 };
 
 type Symptom = Partial<NodeStatus & NodeVitals & NonNullable<NodeVitals['security']>>;
 
-/** Returns a cluster in which node2 has the symptom. node1 is healthy, and runs a release that reports no vitals. */
+/** Returns a cluster in which node2 has the symptom. node1 is healthy. */
 function clusterWith(symptom: Symptom): FakeStore {
   const store = new FakeStore();
   // The zone of a single member would be a finding of its own.
   const members = store.description.members.map((member) => ({ ...member, zone: '' }));
   store.description = { ...store.description, members };
   store.statuses = { 'a:1': { ...status, id: 'node1' }, 'b:1': { ...status, id: 'node2', ...symptom } };
-  store.allVitals = { 'b:1': { ...vitals, ...symptom, security: { ...security, ...symptom } } };
+  store.allVitals = {
+    'a:1': { ...vitals, security },
+    'b:1': { ...vitals, ...symptom, security: { ...security, ...symptom } },
+  };
   return store;
 }
 

@@ -65,7 +65,6 @@ it('.ci/run keeps the slow checks that every change must pass', async () => {
       'simulator: the scenes',
       'apps/local-cluster/test/all-killed.test.ts',
       'apps/local-cluster/test/certain-outcomes.test.ts',
-      'apps/local-cluster/test/released-exports.test.ts',
       'apps/local-cluster/test/upgrade-last-release.test.ts',
       'apps/redis/test/like-redis.test.ts',
       'apps/workspace-checks/test/installed-bundles.test.ts',

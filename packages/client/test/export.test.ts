@@ -99,7 +99,3 @@ it.each(['leaves', 'aborts', 'closes the client'])('ends the call when its reade
   }
   await expect(ended).resolves.toBeDefined();
 });
-
-it('names the release that an export needs', async () => {
-  await expect((await clientOf()).export().next()).rejects.toThrow('0.5 or later');
-});

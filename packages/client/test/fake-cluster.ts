@@ -344,6 +344,7 @@ export function createFakeCluster(seed = 1): FakeCluster {
         call(record('status', request, options), () =>
           StatusResponse.fromPartial({
             id: endpoint,
+            clusterId: 'c',
             serving: node(endpoint).serving,
             sick: node(endpoint).sick,
             unreachable: node(endpoint).unreachable,

@@ -33,7 +33,12 @@ afterEach(async () => {
 });
 
 export const now = timestampOf(Date.UTC(2026, 0, 1));
-export const status = StatusResponse.fromPartial({ id: 'node1', serving: true, serverTime: now });
+export const status = StatusResponse.fromPartial({
+  id: 'node1',
+  clusterId: 'c',
+  serving: true,
+  serverTime: now,
+});
 
 interface Served {
   readonly endpoint: string;

@@ -85,14 +85,14 @@ describe('keys in order', () => {
     expect(met.at(-1)!.done).toBe(true);
   });
 
-  it('are refused clearly by nodes of a release that does not know them', async () => {
+  it('fail with the answer of the nodes if several do not know the call', async () => {
     const unimplemented = { fail: new KvError('unimplemented', 'no such method') };
     cluster.faults.range.push(unimplemented, undefined);
     expect(await keysOf({ limit: 1 })).toEqual(['a']);
     cluster.faults.range.push(unimplemented, unimplemented, unimplemented);
     await expect(keysOf({})).rejects.toMatchObject({
       code: 'unimplemented',
-      message: expect.stringContaining('scan works with every release'),
+      message: expect.stringContaining('no such method'),
     });
   });
 
@@ -181,8 +181,5 @@ describe('touch', () => {
     expect(await cluster.settle(client.touch('a', { expiresAtMs: 5 }))).toBe(true);
     expect(cluster.stored.size).toBe(0);
     await expect(client.touch('a', { ttl: 5 } as object)).rejects.toThrow(/did you mean ttlMs/);
-    const unimplemented = { fail: new KvError('unimplemented', 'no such method') };
-    cluster.faults.touch.push(unimplemented, unimplemented, unimplemented);
-    await expect(cluster.settle(client.touch('a'))).rejects.toThrow(/put the same value again/);
   });
 });

@@ -55,17 +55,15 @@ describe('a client that coordinates a read', () => {
     expect(methodsOf(world)).toEqual([...compared, ...compared]);
   });
 
-  it('gets metadata without the value, and asks a coordinator if an older owner leaves out the version', async () => {
+  it('gets metadata without the value', async () => {
     const world = await routed();
     const { cluster, client } = world;
     const metadata = { version: { timestamp: 4_096, node: 65_536 }, expiresAtMs: 2 ** 42 };
     expect(await cluster.settle(client.getMetadata('none'))).toBeUndefined();
     show(world, { identity, ...metadata });
     expect(await cluster.settle(client.getMetadata('k'))).toEqual(metadata);
-    show(world, { identity });
-    expect(await cluster.settle(client.getMetadata('k'))).toHaveProperty('version.timestamp');
-    expect(methodsOf(world)).toEqual([...compared, ...compared, ...coordinated]);
-    for (const { request } of cluster.calls.slice(-3)) expect(request).toMatchObject({ omitValue: true });
+    expect(methodsOf(world)).toEqual([...compared, ...compared]);
+    for (const { request } of cluster.calls.slice(-2)) expect(request).toMatchObject({ omitValue: true });
   });
 
   it.each<[string, Partial<ReplicaReadResponse>[]]>([

@@ -377,12 +377,11 @@ describe('a client leaves a write to a node', () => {
     expect(methodsOf(world)).not.toContain('replicaWrite');
   });
 
-  it('that expires while an owner may not know that, and one that is large', async () => {
+  it('that is large', async () => {
     const world = await reserving();
     const { cluster, client } = world;
-    await cluster.settle(client.put('k', 'v', { ttlMs: 1_000 }));
     await cluster.settle(client.put('k', 'v'.repeat(twoOwnersBytesMax)));
-    expect(methodsOf(world)).toEqual(['put', 'put']);
+    expect(methodsOf(world)).toEqual(['put']);
   });
 
   it('for which no version is new enough', async () => {

@@ -5,7 +5,13 @@ import { memberFindings } from './member-findings.js';
 
 /** Returns the one finding about a cluster with these zones, whose first member does not answer. */
 function findingIn(zones: readonly string[], weight = 1) {
-  const members = zones.map((zone, index) => ({ id: `n${index + 1}`, number: index + 1, address: '', zone }));
+  const members = zones.map((zone, index) => ({
+    id: `n${index + 1}`,
+    number: index + 1,
+    address: '',
+    zone,
+    isVoter: true,
+  }));
   const cluster: Cluster = { members, replicationFactor: 3, partitions: [[1, 2, 3]] };
   const nodes = members
     .slice(1)

@@ -69,8 +69,9 @@ export function mayBeAsked({ role, state }: ClusterMember): boolean {
   return state !== 'down' || (role !== 'waiting' && role !== 'standby');
 }
 
+/** `kv status` shows nodes of any release, and those before 0.3 name no cluster. */
 export function isOfCluster(status: NodeStatus, { clusterId }: ClusterDescription): boolean {
-  return status.clusterId === clusterId;
+  return (status.clusterId || clusterId) === clusterId;
 }
 
 function isFrom({ id }: ClusterMember, cluster: ClusterDescription, answer: Answer): boolean {

@@ -5,7 +5,7 @@
  * entry there. That is ambiguous for some set-ups: `a:b:c` may belong to the namespace `a`, to `a:b` or to none, and with
  * `useKeyPrefix: false` the name holds no namespace at all.
  *
- * So only a namespace without a colon keeps its plain places, where earlier releases can still share its entries. All other entries lie
+ * So only a namespace without a colon keeps its plain places. All other entries lie
  * in an area of their namespace, and their plain place is only read, for what an earlier release left there.
  */
 

@@ -1,4 +1,4 @@
-/** A label is an empty file whose name tells more about a series. So one listing shows all labels, and release 0.8 ignores them. */
+/** A label is an empty file whose name tells more about a series. So one listing shows all labels. */
 import type { NodeVitals } from '@kv/client';
 
 /** The first data directories of a cluster's members, and then their present ones. It is empty for nodes before release 0.9. */
