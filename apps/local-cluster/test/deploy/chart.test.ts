@@ -104,17 +104,28 @@ withTools('helm')('the chart (needs helm)', () => {
     );
   });
 
-  it('spreads the nodes only over the zones that are up, also on Kubernetes 1.27', async () => {
-    const pods = podsIn(await render('kv', ...everything, '--kube-version', '1.27.0'));
-    expect(pods.get('StatefulSet/kv')!.spec).toHaveProperty('topologySpreadConstraints', [
-      {
-        topologyKey: 'topology.kubernetes.io/zone',
-        maxSkew: 1,
-        nodeTaintsPolicy: 'Honor',
-        whenUnsatisfiable: 'DoNotSchedule',
-        labelSelector: expect.anything(),
+  it('prefers an even spread over the zones, and demands none, also on Kubernetes 1.27', async () => {
+    const flags = ['--set', 'zones.label=rack', '--kube-version', '1.27.0'];
+    const { spec } = podsIn(await render('kv', ...everything, ...flags)).get('StatefulSet/kv')!;
+    const labelSelector = { matchLabels: { 'app.kubernetes.io/component': 'nodes' } };
+    const zones = { topologyKey: 'rack', labelSelector };
+    expect(spec).toMatchObject({
+      topologySpreadConstraints: [
+        { ...zones, maxSkew: 1, whenUnsatisfiable: 'ScheduleAnyway' },
+        { ...zones, maxSkew: 1000, whenUnsatisfiable: 'DoNotSchedule' },
+      ],
+      affinity: {
+        podAntiAffinity: {
+          preferredDuringSchedulingIgnoredDuringExecution: [{ weight: 100, podAffinityTerm: zones }],
+        },
       },
-    ]);
+    });
+  });
+
+  it('keeps the template of the pods when it grows with zones', async () => {
+    const podWith = async (...flags: string[]) =>
+      podsIn(await render('kv', ...everything, ...flags)).get('StatefulSet/kv');
+    expect(await podWith('--set', 'replicas=7')).toEqual(await podWith());
   });
 
   it('gives every pod the common values, and the gateways and Jobs their own', async () => {

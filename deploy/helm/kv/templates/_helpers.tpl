@@ -42,7 +42,14 @@ labels: {{ include "kv.labels" . }}
 {{- if eq $values.podAntiAffinity "preferred" }}{{ $term = dict "weight" 100 "podAffinityTerm" $term }}{{ end }}
 {{- $kind := print $values.podAntiAffinity "DuringSchedulingIgnoredDuringExecution" }}
 {{- $anti := $affinity.podAntiAffinity | default dict }}
-{{- $affinity = set $affinity "podAntiAffinity" (set $anti $kind (append (get $anti $kind | default list) $term)) }}
+{{- $anti = set $anti $kind (append (get $anti $kind | default list) $term) }}
+{{- if $values.zones.enabled }}
+{{- /* The scheduler's liking for large or idle machines can outweigh the spread alone, but not the spread and this term together. */}}
+{{- $zoneTerm := dict "topologyKey" $values.zones.label "labelSelector" (dict "matchLabels" $labels) }}
+{{- $preferred := "preferredDuringSchedulingIgnoredDuringExecution" }}
+{{- $anti = set $anti $preferred (append (get $anti $preferred | default list) (dict "weight" 100 "podAffinityTerm" $zoneTerm)) }}
+{{- end }}
+{{- $affinity = set $affinity "podAntiAffinity" $anti }}
 {{- end -}}
 metadata:
   labels: {{ merge (dict) $labels ($pod.podLabels | default dict) | toJson }}
