@@ -1,12 +1,12 @@
 /** Runs the configurations of proxies that docs/OPERATING.md shows, in front of real nodes. */
 import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
-import { readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
 import { connect } from 'node:net';
-import { join } from 'node:path';
+import { delimiter, join } from 'node:path';
 
-import { beforeAll, expect, it, jest } from '@jest/globals';
+import { beforeAll, describe, expect, it, jest } from '@jest/globals';
 import type { KvClient, KvClientOptions } from '@kv/client';
 
 import { findFreePorts } from '../src/ports.js';
@@ -23,6 +23,10 @@ jest.setTimeout(300_000);
 
 const page = readFileSync(new URL('../../../docs/OPERATING.md', import.meta.url), 'utf8');
 const stage = createStage();
+/** Debian ships this module apart from nginx. `.ci/programs` unpacks it beside a folder of the PATH. */
+const streamModule = process.env['PATH']!.split(delimiter)
+  .map((folder) => join(folder, '../lib/nginx/modules/ngx_stream_module.so'))
+  .find(existsSync);
 
 withTools('haproxy')('HAProxy, with mutual TLS passing through (needs haproxy)', () => {
   let cluster: SecuredCluster;
@@ -36,7 +40,7 @@ withTools('haproxy')('HAProxy, with mutual TLS passing through (needs haproxy)',
     const forTls = /add `(check-ssl .*?)` to `default-server`/.exec(page)![1]!;
     // The nodes share a host here, so each has an HTTP port of its own.
     const servers = cluster.nodes.map((node) => `${node.address} port ${node.port + cluster.nodes.length}`);
-    const configuration = blockOf('haproxy', address, servers).replace(
+    const configuration = blockOf('mode tcp', address, servers).replace(
       'default-server',
       `default-server ${forTls}`,
     );
@@ -69,10 +73,34 @@ withTools('haproxy')('HAProxy, with mutual TLS passing through (needs haproxy)',
   });
 });
 
-withTools('nginx')('nginx (needs nginx)', () => {
+const withStreamModule = streamModule === undefined ? describe.skip : withTools('nginx');
+
+withStreamModule('nginx as a TCP proxy (needs nginx and its stream module)', () => {
+  it('serves every new client while a machine is gone', async () => {
+    const { endpoints } = await stage.cluster();
+    const { address, proxy } = await startNginxForTcp([...endpoints.slice(0, 2), await silentAddress()]);
+
+    for (let count = 0; count < 9; count += 1)
+      await expectToServe([stage.client([address], { timeoutMs: 30_000 })]);
+    // By default nginx would wait for 60 s. The clients would have left by then, and it would log no timeout.
+    expect(proxy.output().stderr).toMatch(/timed out.* while connecting to upstream/);
+  });
+
+  it('serves old and new clients after a node is killed', async () => {
+    const { nodes, endpoints } = await stage.cluster();
+    const { address } = await startNginxForTcp(endpoints);
+    const newClients = () => range(6).map(() => stage.client([address]));
+    const clients = newClients();
+    await expectToServe(clients);
+    await nodes[0]!.kill();
+    await expectToServe([...newClients(), ...clients]);
+  });
+});
+
+withTools('nginx')('nginx as a gRPC proxy (needs nginx)', () => {
   it('passes over a machine that is gone', async () => {
     const { endpoints } = await stage.cluster();
-    const { address, proxy } = await startNginx([...endpoints.slice(0, 2), await silentAddress()]);
+    const { address, proxy } = await startNginxForGrpc([...endpoints.slice(0, 2), await silentAddress()]);
 
     // By default nginx would wait for a connection twice as long as these clients do.
     await expectToServe(range(3).map(() => stage.client([address], { timeoutMs: 30_000 })));
@@ -82,7 +110,7 @@ withTools('nginx')('nginx (needs nginx)', () => {
 
 withTools('nginx', 'haproxy')('a node that is cut off from its peers (needs nginx and haproxy)', () => {
   it.each([
-    ['nginx', startNginx],
+    ['nginx', startNginxForGrpc],
     ['HAProxy', startHaproxyWithoutChecks],
   ])('is left by all kinds of clients behind %s', async (_, startProxy) => {
     const users = join(await stage.directory(), 'users.yaml');
@@ -135,36 +163,47 @@ async function newSecretFile(): Promise<string> {
   return path;
 }
 
-async function startNginx(servers: readonly string[]) {
+async function startNginxForTcp(servers: readonly string[]) {
   const address = `127.0.0.1:${await findFreePorts(1)}`;
-  const directory = await stage.directory();
+  const block = blockOf('proxy_pass', address, servers);
+  return { address, proxy: await startNginx(`load_module ${streamModule}; ${block}`) };
+}
+
+async function startNginxForGrpc(servers: readonly string[]) {
+  const address = `127.0.0.1:${await findFreePorts(1)}`;
   const temporaryPaths = ['client_body', 'proxy', 'fastcgi', 'uwsgi', 'scgi'].map(
     (name) => `${name}_temp_path ${name};`,
   );
+  const block = `http {
+    access_log off;
+    ${temporaryPaths.join('\n')}
+    ${blockOf('grpc_pass', address, servers)}
+  }`;
+  return { address, proxy: await startNginx(block) };
+}
+
+async function startNginx(configuration: string): Promise<Started> {
+  const directory = await stage.directory();
   await writeFile(
     join(directory, 'nginx.conf'),
-    `daemon off; master_process off; pid nginx.pid; error_log stderr; events {}
-    http {
-      access_log off;
-      ${temporaryPaths.join('\n')}
-      ${blockOf('nginx', address, servers)}
-    }`,
+    `${configuration}
+    daemon off; master_process off; pid nginx.pid; error_log stderr; events {}`,
   );
-  const proxy = start('nginx', ['-e', 'stderr', '-p', directory, '-c', 'nginx.conf'], directory);
-  return { address, proxy };
+  return start('nginx', ['-e', 'stderr', '-p', directory, '-c', 'nginx.conf'], directory);
 }
 
 /** Without its checks HAProxy keeps handing out a node that is cut off, so the clients have to tell. */
 async function startHaproxyWithoutChecks(servers: readonly string[]) {
   const address = `127.0.0.1:${await findFreePorts(1)}`;
   const path = join(await stage.directory(), 'haproxy.cfg');
-  await writeFile(path, blockOf('haproxy', address, servers).replace(/^.*default-server.*\n/m, ''));
+  await writeFile(path, blockOf('mode tcp', address, servers).replace(/^.*default-server.*\n/m, ''));
   return { address, proxy: start('haproxy', ['-db', '-f', path]) };
 }
 
-/** Returns the page's block in this language, with this address to listen on and these three servers. */
-function blockOf(language: string, address: string, servers: readonly string[]): string {
-  const [, block] = new RegExp(`^\`\`\`${language}\n(.*?)^\`\`\``, 'ms').exec(page)!;
+/** Returns the page's block that has this directive, with this address to listen on and these three servers. */
+function blockOf(directive: string, address: string, servers: readonly string[]): string {
+  const blocks = [...page.matchAll(/^```(?:haproxy|nginx)\n(.*?)^```/gms)].map((match) => match[1]!);
+  const block = blocks.find((each) => each.includes(directive));
   const local = block!
     .replace(/(?<=bind |listen ):?50051/, address)
     .replace(/10\.0\.0\.(\d):50051/g, (_, number: string) => servers[Number(number) - 1]!);
