@@ -43,5 +43,10 @@ withTools('systemd-analyze')('the systemd unit (needs systemd-analyze)', () => {
 
 it('the GitHub workflow installs the programs that .ci/run installs only as root', () => {
   const [before] = readDeployFile('../.github/workflows/ci.yml').split('- run: bash .ci/run');
-  expect(before).toMatch(/sudo apt-get install .* redis-server prometheus$/m);
+  const installed = /sudo apt-get install (.*)/.exec(before!)![1]!.split(' ');
+  const needed = readDeployFile('../.ci/programs').match(/(?<=apt_(?:install|unpack) )[\w-]+/g)!;
+
+  // The runner has Chrome, which serves as well.
+  expect(needed.filter((name) => !installed.includes(name))).toEqual(['chromium']);
+  expect(before).toContain('uses: mamba-org/setup-micromamba@');
 });
