@@ -70,7 +70,7 @@ describe('kv doctor', () => {
       'start every member, and then run `kv recover`',
     ],
     [{ sick: true, sickness: 'cut-off' }, 3, 'node2 is sick, because it is cut off from its peers\n'],
-    [{ sick: true }, 3, 'node2 is sick, because it is cut off from its peers or its disk hangs'],
+    [{ sick: true }, 3, 'node2 is sick, because it is cut off from its peers'],
     [
       { sick: true, sickness: 'slow-disk', isDiskSlow: true, syncMs: 150.4 },
       3,
@@ -205,6 +205,7 @@ describe('kv doctor', () => {
   it('says why a member does not answer', async () => {
     const store = clusterWith({});
     store.statuses['b:1'] = new KvError('unavailable', 'refused');
+    store.allVitals['a:1'] = { ...vitals, security, membersDown: ['node2'] };
     const { stdout } = await runCli(store, ['doctor', '--json', '--endpoints', 'a:1']);
     expect(JSON.parse(stdout)).toContainEqual({
       severity: 'problem',

@@ -78,7 +78,7 @@ function untilLogHasAdvice({ logPath }: LocalNode): Promise<void> {
         message: expect.stringContaining(advice),
       });
       expect((await kv('get', 'key')).stderr).toContain(advice);
-      expect(await kv('status', '--all')).toMatchObject({
+      expect(await kv('status')).toMatchObject({
         exitCode: 0,
         stdout: expect.stringContaining('0.14.0'),
       });

@@ -21,6 +21,7 @@ function clientOf(endpoints: string) {
     partitions: [{ members: [1, 2, 3] }],
   };
   const status = {
+    clusterId: 'x',
     id: 'a',
     serving: true,
     serverTime: 1,
