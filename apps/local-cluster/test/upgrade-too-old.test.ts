@@ -78,6 +78,7 @@ function untilLogHasAdvice({ logPath }: LocalNode): Promise<void> {
         message: expect.stringContaining(advice),
       });
       expect((await kv('get', 'key')).stderr).toContain(advice);
+      expect((await kv('doctor')).stdout).toContain('use the kv of the release');
       expect(await kv('status')).toMatchObject({
         exitCode: 0,
         stdout: expect.stringContaining('0.14.0'),

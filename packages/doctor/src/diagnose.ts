@@ -1,5 +1,5 @@
 /** The diagnosis of `kv doctor`, without its output. The simulator's operator follows the same advice. */
-import { hasCode } from '@kv/errors';
+import { hasCode, isKvError } from '@kv/errors';
 import type { UsageResponse } from '@kv/proto';
 import type { ClusterDescription } from '@kv/status';
 
@@ -28,6 +28,8 @@ export async function diagnose(ports: DiagnosisPorts): Promise<Finding[]> {
   try {
     cluster = await client.describe(signal && { signal });
   } catch (error) {
+    if (isKvError(error) && error.reason === 'release-too-old')
+      return [problem(error.message, 'Until then, use the kv of the release that the nodes run.')];
     const advice = hasCode(error, 'unauthenticated')
       ? 'Give a token by KV_TOKEN or --token-file, and a certificate by --tls-cert and --tls-key.'
       : 'Check that the nodes run, that --endpoints names them, and --tls-ca if they use TLS.';

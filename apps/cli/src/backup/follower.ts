@@ -95,7 +95,6 @@ export class Follower {
       }
       if (sinceMs(inspectedMs) >= inspectionIntervalMs || recording.hasHadFailures) {
         inspectedMs = cluster.nowMs;
-        // Nodes that were upgraded meanwhile tell their origin only when they are asked.
         await this.#attempt(() => cluster.check());
         if ((await this.#attempt(() => recording.isWhole())) === false) {
           recording.stop();

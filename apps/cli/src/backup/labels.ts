@@ -1,7 +1,7 @@
 /** A label is an empty file whose name tells more about a series. So one listing shows all labels. */
 import type { NodeVitals } from '@kv/client';
 
-/** The first data directories of a cluster's members, and then their present ones. It is empty for nodes before release 0.9. */
+/** The first data directories of a cluster's members, and then their present ones. It is empty in the labels of a cluster that ran 0.8. */
 export type Origin = Readonly<NonNullable<NodeVitals['origin']>['directories']>;
 
 export interface Label {
@@ -70,7 +70,7 @@ export function needsNewLabel(last: Label | undefined, next: Label): boolean {
 /** Tells whether an origin that was seen earlier belongs to the cluster that has the present one. */
 export function compareOrigins(earlier: Origin, present: Origin): 'same' | 'other' | 'uncertain' {
   if (earlier.some(({ id }) => present.some((each) => each.id.endsWith(id)))) return 'same';
-  // Older releases forget a directory once it is replaced, and each replacement raises the member's incarnation.
+  // Releases before 0.9 forgot a directory once it was replaced, and each replacement raises the member's incarnation.
   const mayBeForgotten = earlier.every(
     ({ member, incarnation }) =>
       (present.find((each) => each.member === member)?.incarnation ?? 0) > incarnation,

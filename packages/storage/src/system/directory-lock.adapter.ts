@@ -195,13 +195,10 @@ async function deadOwnerOf(contender: Contender): Promise<Owner | undefined> {
 }
 
 async function announce(path: string, { owner: { hasSocket, ...owner }, ports }: Contender): Promise<void> {
-  // Outside of Windows, older releases take an empty start time for that of a dead process. So it is left
-  // out, which makes them refuse the directory.
-  const startedAt = owner.startedAt === '' && ports.platform !== 'win32' ? undefined : owner.startedAt;
   const file = await open(path, 'w', 0o600);
   try {
     const socketBeside = hasSocket === true ? await fileIdOf(file, ports) : undefined;
-    await file.writeFile(JSON.stringify({ ...owner, startedAt, socketBeside }));
+    await file.writeFile(JSON.stringify({ ...owner, socketBeside }));
     await file.sync();
   } finally {
     await file.close();

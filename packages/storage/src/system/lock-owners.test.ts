@@ -1,5 +1,5 @@
 import { appendFileSync, statSync } from 'node:fs';
-import { mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
+import { mkdtemp, readdir, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
@@ -66,16 +66,6 @@ it.each([
 ])('the lock is refused with advice if the %s cannot run ps', async (_, first, second) => {
   await lockOn('darwin', { ps: first });
   await expect(lockOn('darwin', { ps: second })).rejects.toThrow(doubt);
-});
-
-it.each([
-  ['darwin', 'Monday', ps],
-  ['darwin', undefined, refused],
-  ['win32', '', refused],
-])('the lock on %s keeps older releases out by the start time %p', async (platform, startedAt, query) => {
-  await lockOn(platform, { ps: query, openLocked });
-  const owner = JSON.parse(await readFile(join(directory, 'LOCK'), 'utf8')) as { startedAt?: string };
-  expect(owner.startedAt).toBe(startedAt);
 });
 
 describe('the lock on Linux', () => {
