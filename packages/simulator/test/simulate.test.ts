@@ -56,6 +56,26 @@ describe('a simulation', () => {
     expect(result).toEqual([expect.stringMatching(/unavailable|timeout/), 'v']);
   }, 60_000);
 
+  it('offers a date by which keys expire, and counts nowMs from its beginning', async () => {
+    const { result } = await simulate({
+      ...options,
+      scenario: async ({ client, dateMs, nowMs, sleep }) => {
+        const kv = client();
+        await kv.put('seat', 'ada', { expiresAtMs: dateMs() + 10_000 });
+        await sleep(9_000);
+        const before = await kv.get('seat');
+        await sleep(2_000);
+        return { before, after: await kv.get('seat'), beganAtMs: dateMs() - Math.floor(nowMs()) };
+      },
+    });
+    expect(result).toEqual({ before: 'ada', after: undefined, beganAtMs: Date.UTC(2026, 0) });
+  });
+
+  it('ends a stuck scenario after eventsMax events', async () => {
+    const stuck = simulate({ ...options, eventsMax: 5_000, scenario: () => new Promise(() => undefined) });
+    await expect(stuck).rejects.toThrow('more than 5000 events (eventsMax)');
+  });
+
   it('fails with the scenario, and with whatever touches the real world', async () => {
     await expect(simulate({ ...options, scenario: () => Promise.reject(new Error('mine')) })).rejects.toThrow(
       'mine',

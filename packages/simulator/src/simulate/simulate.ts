@@ -10,6 +10,7 @@ import type { ProfileName } from '../plan/profiles.js';
 import { Bursts } from '../runner/bursts.js';
 import { runFaults } from '../runner/run-faults.js';
 import { startCluster, stopCluster } from '../runner/start-and-stop.js';
+import { epochMs } from '../world/simulated-clock.js';
 import type { TraceLine } from '../world/trace.js';
 import { World } from '../world/world.js';
 import { createSimulatedNodes, type SimulatedNode } from './simulated-node.js';
@@ -28,6 +29,11 @@ export interface SimulateOptions<Result> {
   readonly profile?: ProfileName;
   /** Returns the trace as readable lines in `trace`. The default is `false`. */
   readonly readable?: boolean;
+  /**
+   * The simulation fails after this many events, so that a scenario that is stuck ends. The default is 20 million. Idle nodes
+   * probe each other, so raise it for a scenario of many days.
+   */
+  readonly eventsMax?: number;
   /** The application code to run. It runs in virtual time, where real timers, clocks and randomness throw. */
   readonly scenario: (surroundings: Surroundings) => Promise<Result>;
 }
@@ -55,8 +61,15 @@ export interface Surroundings {
    * await kv.get('session'); // undefined
    */
   readonly sleep: (ms: number) => Promise<void>;
-  /** Returns the virtual milliseconds since the simulation began. */
+  /** Returns the virtual milliseconds since the simulation began. It measures durations, as `performance.now()` does. */
   readonly nowMs: () => number;
+  /**
+   * Returns the virtual date in whole Unix milliseconds. Use it instead of `Date.now()`. Every simulation begins on 1 January 2026.
+   *
+   * @example
+   * await kv.put('seat:1', 'ada', { expiresAtMs: dateMs() + 120_000 });
+   */
+  readonly dateMs: () => number;
   /** A generator that is derived from the seed. Use it instead of `Math.random`. */
   readonly random: SeededRandom;
   /**
@@ -105,9 +118,9 @@ export interface SimulationResult<Result> {
  * // result is 'hello'
  */
 export async function simulate<Result>(options: SimulateOptions<Result>): Promise<SimulationResult<Result>> {
-  const { nodes = 3, seed, faults = false, profile, readable = false, scenario } = options;
+  const { nodes = 3, seed, faults = false, profile, readable = false, eventsMax, scenario } = options;
   const drawn = planOf(seed, { nodes, profile });
-  return simulatePlan(faults ? drawn : { ...drawn, faults: [] }, { readable, scenario });
+  return simulatePlan(faults ? drawn : { ...drawn, faults: [] }, { readable, eventsMax, scenario });
 }
 
 /** The store's own tests also get these, which matter only where a plan has zones. */
@@ -124,15 +137,16 @@ export interface ZonedSurroundings extends Surroundings {
 
 export interface PlanOptions<Result> {
   readonly readable?: boolean | undefined;
+  readonly eventsMax?: number | undefined;
   readonly scenario: (surroundings: ZonedSurroundings) => Promise<Result>;
 }
 
 /** Runs a scenario against the cluster and the faults of a plan. */
 export async function simulatePlan<Result>(
   plan: Plan,
-  { readable, scenario }: PlanOptions<Result>,
+  { readable, eventsMax, scenario }: PlanOptions<Result>,
 ): Promise<SimulationResult<Result>> {
-  const world = new World({ readable });
+  const world = new World({ readable, eventsMax });
   const cluster = createSimulatedCluster(plan, { world, bug: undefined });
   const faultsByKind: Partial<Record<FaultKind, number>> = {};
   const result = await world.run(async () => {
@@ -163,7 +177,7 @@ export async function simulatePlan<Result>(
   };
 }
 
-/** Draws a plan that a scenario can rely on: all nodes are members, stay members, and have free memory. */
+/** Draws a plan that a scenario can rely on: all nodes are members, stay members, have free memory, and keep time. */
 function planOf(seed: number, options: DrawOptions): Plan {
   const drawn = drawPlan(seed, options);
   const faults = drawn.faults.filter(
@@ -179,6 +193,8 @@ function planOf(seed: number, options: DrawOptions): Plan {
     evictPrefixes: undefined,
     quotas: undefined,
     losesMajorities: false,
+    // Nothing corrects a simulated clock. At the drawn rates, the clocks would leave the drift bound within hours.
+    rates: drawn.cluster.rates.map(() => 1),
   };
   return { ...drawn, cluster, operations: [], clients: [], watchers: [], faults, overload: undefined };
 }
@@ -208,6 +224,7 @@ function surroundingsOf(
     },
     sleep: (ms) => world.sleep(ms),
     nowMs: () => world.nowMs,
+    dateMs: () => Math.floor(epochMs + world.nowMs),
     random: createSeededRandom(plan.seed * 1_000 + 999),
     partition: (first, second) => {
       cuts += 1;

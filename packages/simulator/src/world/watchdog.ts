@@ -1,10 +1,10 @@
 /** A run that exceeds any of these bounds is considered endless. */
 export interface RunBounds {
-  readonly eventsMax: number;
+  readonly eventsMax?: number | undefined;
   /** Limits virtual time. Members probe each other forever, so a stuck run never runs out of events. */
-  readonly timeMsMax: number;
+  readonly timeMsMax?: number | undefined;
   /** Limits the events at one instant. It catches work that is put off to the next turn again and again. */
-  readonly eventsAtOnceMax: number;
+  readonly eventsAtOnceMax?: number | undefined;
 }
 
 /** The error that ends a run when it exceeds its bounds. */
@@ -15,15 +15,11 @@ export class EndlessRun extends Error {
 /** Counts the events of a world, and ends a run that would not end by itself. */
 export class Watchdog {
   events = 0;
-  readonly #bounds: RunBounds;
+  readonly #bounds: Record<keyof RunBounds, number>;
   #instantMs = 0;
   #eventsAtOnce = 0;
 
-  constructor({
-    eventsMax = 20_000_000,
-    timeMsMax = Infinity,
-    eventsAtOnceMax = Infinity,
-  }: Partial<RunBounds>) {
+  constructor({ eventsMax = 20_000_000, timeMsMax = Infinity, eventsAtOnceMax = Infinity }: RunBounds) {
     this.#bounds = { eventsMax, timeMsMax, eventsAtOnceMax };
   }
 
@@ -37,7 +33,7 @@ export class Watchdog {
     this.events += 1;
     this.#eventsAtOnce = nowMs === this.#instantMs ? this.#eventsAtOnce + 1 : 1;
     this.#instantMs = nowMs;
-    if (this.events > eventsMax) throw new EndlessRun(`more than ${eventsMax} events`);
+    if (this.events > eventsMax) throw new EndlessRun(`more than ${eventsMax} events (eventsMax)`);
     if (nowMs > timeMsMax) throw new EndlessRun(`no end after ${timeMsMax / 1_000} s of virtual time`);
     if (this.#eventsAtOnce > eventsAtOnceMax) {
       throw new EndlessRun(

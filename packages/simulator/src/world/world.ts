@@ -24,7 +24,7 @@ export const labels = { timer: 1, turn: 2, packet: 3, disk: 4, fault: 5, client:
  */
 const clientDefects = 'kv:client:defect';
 
-export interface WorldOptions extends Partial<RunBounds> {
+export interface WorldOptions extends RunBounds {
   /** Keeps the trace as readable lines, in addition to its hash. */
   readonly readable?: boolean | undefined;
 }
