@@ -78,6 +78,12 @@ importers:
       long:
         specifier: 5.3.2
         version: 5.3.2
+      lru-cache:
+        specifier: 11.6.10
+        version: 11.6.10
+      ms:
+        specifier: 2.1.3
+        version: 2.1.3
       nice-grpc:
         specifier: 2.1.18
         version: 2.1.18
@@ -232,6 +238,9 @@ importers:
       cross-spawn:
         specifier: 7.0.6
         version: 7.0.6
+      ms:
+        specifier: 2.1.3
+        version: 2.1.3
       reflect-metadata:
         specifier: 0.2.2
         version: 0.2.2
@@ -242,6 +251,9 @@ importers:
       '@types/cross-spawn':
         specifier: 6.0.6
         version: 6.0.6
+      '@types/ms':
+        specifier: 2.1.0
+        version: 2.1.0
       fast-check:
         specifier: 'catalog:'
         version: 4.10.2
@@ -251,6 +263,9 @@ importers:
       '@jest/globals':
         specifier: 'catalog:'
         version: 30.5.2(supports-color@8.1.1)
+      '@kv/doctor':
+        specifier: workspace:*
+        version: link:../../packages/doctor
 
   apps/fuzzer:
     dependencies:
@@ -294,6 +309,9 @@ importers:
       '@grpc/grpc-js':
         specifier: 'catalog:'
         version: 1.14.7
+      '@kv/cli-core':
+        specifier: workspace:*
+        version: link:../../packages/cli-core
       '@kv/client':
         specifier: workspace:*
         version: link:../../packages/client
@@ -464,6 +482,9 @@ importers:
       ioredis:
         specifier: 6.0.0
         version: 6.0.0(supports-color@8.1.1)
+      lru-cache:
+        specifier: 11.6.10
+        version: 11.6.10
       prom-client:
         specifier: 'catalog:'
         version: 15.1.3
@@ -597,6 +618,9 @@ importers:
       '@kv/cli':
         specifier: workspace:*
         version: link:../apps/cli
+      '@kv/cli-core':
+        specifier: workspace:*
+        version: link:../packages/cli-core
       '@kv/client':
         specifier: workspace:*
         version: link:../packages/client
@@ -727,6 +751,9 @@ importers:
 
   packages/cli-core:
     dependencies:
+      '@kv/arguments':
+        specifier: workspace:*
+        version: link:../arguments
       '@kv/client':
         specifier: workspace:*
         version: link:../client
@@ -742,6 +769,9 @@ importers:
       cli-progress:
         specifier: 3.12.0
         version: 3.12.0
+      commander:
+        specifier: 'catalog:'
+        version: 14.0.3
     devDependencies:
       '@jest/globals':
         specifier: 'catalog:'
@@ -2809,6 +2839,9 @@ packages:
   '@types/json-schema@7.0.15':
     resolution: {integrity: sha512-5+fP8P8MFNC+AyZCDxrB2pkZFPGzqQWUzpSeuuVLvm8VMcorNYavBqoFcxK8bQz4Qsbn4oUEEem4wDLfcysGHA==}
 
+  '@types/ms@2.1.0':
+    resolution: {integrity: sha512-GsCCIZDE/p3i96vtEqx+7dBUGXrc7zeSK3wwPHIaRThS+9OhWIXRqzs4d6k1SVU8g91DrNRWxWUGhp5KXQb2VA==}
+
   '@types/node@20.19.43':
     resolution: {integrity: sha512-6oYBAi5ikg4Pl+kGsoYtawUMBT2zZMCvPNF7pVLnHZfd1zf38DRiWn/gT01RYCdUqkv7Fhr+C9ot4/tb+2sVvA==}
 
@@ -4396,8 +4429,8 @@ packages:
   lru-cache@10.4.3:
     resolution: {integrity: sha512-JNAzZcXrCt42VGLuYz0zfAzDfAvJWW6AfYlDBQyDV5DClI2m5sAmK+OIO7s59XfsRsWHp02jAJrRadPRGTt6SQ==}
 
-  lru-cache@11.5.3:
-    resolution: {integrity: sha512-U4N8FgzmWxc8k1VH8Kr6lQg18U7Fjvby6wXHVRX/ZZ7IwWbRMgrRbP0Wrb5q5NVinryp4SQampHKdvtecItxUg==}
+  lru-cache@11.6.10:
+    resolution: {integrity: sha512-X5mi77Pfkcq9iAZ1WPp6kjbe/lJfIue/Fivth9lw06CXMLVcFfN9Y8lgTOcVaiV/V7GcfVg9qyqrXXIVxMy/5Q==}
     engines: {node: 20 || >=22}
 
   lru-cache@5.1.1:
@@ -5554,7 +5587,7 @@ snapshots:
       '@loaderkit/resolve': 1.0.6
       cjs-module-lexer: 1.4.3
       fflate: 0.8.3
-      lru-cache: 11.5.3
+      lru-cache: 11.6.10
       semver: 7.8.6
       typescript: 5.6.1-rc
       validate-npm-package-name: 5.0.1
@@ -7075,6 +7108,8 @@ snapshots:
       '@types/istanbul-lib-report': 3.0.3
 
   '@types/json-schema@7.0.15': {}
+
+  '@types/ms@2.1.0': {}
 
   '@types/node@20.19.43':
     dependencies:
@@ -8993,7 +9028,7 @@ snapshots:
 
   lru-cache@10.4.3: {}
 
-  lru-cache@11.5.3: {}
+  lru-cache@11.6.10: {}
 
   lru-cache@5.1.1:
     dependencies:
@@ -9330,7 +9365,7 @@ snapshots:
 
   path-scurry@2.0.2:
     dependencies:
-      lru-cache: 11.5.3
+      lru-cache: 11.6.10
       minipass: 7.1.3
 
   path-to-regexp@8.4.2: {}
@@ -10098,7 +10133,7 @@ snapshots:
       chokidar: 5.0.0
       destr: 2.0.5
       h3: 1.15.11
-      lru-cache: 11.5.3
+      lru-cache: 11.6.10
       node-fetch-native: 1.6.7
       ofetch: 1.5.1
       ufo: 1.6.4

@@ -121,7 +121,7 @@ const mayImport = {
   'packages/status': ['hlc', 'proto'],
   'packages/client': ['arguments', 'errors', 'hlc', 'proto', 'ring', 'status', 'streams', 'watch'],
   'packages/doctor': ['errors', 'membership', 'proto', 'status', 'streams'],
-  'packages/cli-core': ['client', 'doctor', 'errors', 'storage'],
+  'packages/cli-core': ['arguments', 'client', 'doctor', 'errors', 'storage'],
   'apps/console': [],
   'apps/node': [
     'access',
@@ -153,7 +153,7 @@ const mayImport = {
   ],
   'apps/cli': ['access', 'arguments', 'errors', 'client', 'doctor', 'cli-core', 'storage', 'watch'],
   'apps/redis': ['arguments', 'client', 'cli-core', 'streams'],
-  'apps/local-cluster': ['errors', 'client', 'node', 'redis'],
+  'apps/local-cluster': ['errors', 'client', 'cli-core', 'node', 'redis'],
 };
 
 const direction = (allowed) => ({

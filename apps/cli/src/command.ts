@@ -1,4 +1,5 @@
 import { escapedLines, type Output } from '@kv/cli-core';
+import { wholeNumber } from '@kv/cli-core/whole-number';
 import {
   type ConsistencyLevel,
   consistencyLevels,
@@ -6,7 +7,7 @@ import {
   timeoutMsDefault,
   withoutSecrets,
 } from '@kv/client';
-import { type Command, InvalidArgumentError, Option } from 'commander';
+import { type Command, Option } from 'commander';
 
 import type { ExitCode } from './exit-code.js';
 import type { CliClient, CliIo } from './io.js';
@@ -90,19 +91,6 @@ export function globalOptionsOf(command: Command, env: CliIo['env']): GlobalOpti
 /** Returns the endpoints as the user gave them, which may be a URL with a token. */
 export function givenEndpointsOf(command: Command, env: CliIo['env']): string {
   return command.optsWithGlobals<ParsedGlobals>().endpoints ?? (env['KV_ENDPOINTS'] || endpointsDefault);
-}
-
-/** Makes a parser for commander, which adds the option's name to the error. */
-export function wholeNumber({ min, max = Number.MAX_SAFE_INTEGER }: { min: number; max?: number }) {
-  return (text: string): number => {
-    const number = /^\d+$/.test(text) ? Number(text) : NaN;
-    if (Number.isSafeInteger(number) && number >= min && number <= max) return number;
-    throw new InvalidArgumentError(
-      max === Number.MAX_SAFE_INTEGER
-        ? `A whole number of at least ${min} is needed.`
-        : `A whole number from ${min} to ${max} is needed.`,
-    );
-  };
 }
 
 export const base64Option = ['--base64', 'KEY and VALUE are given, and printed, as base64'] as const;

@@ -8,6 +8,7 @@ import {
   type StoreRecord,
   textOfCounts,
 } from '@kv/cli-core';
+import { wholeNumber } from '@kv/cli-core/whole-number';
 import type { Command } from 'commander';
 
 import { isDestination } from './backup/open-destination.js';
@@ -17,7 +18,6 @@ import {
   type CommandContext,
   type OfflineContext,
   progressOption,
-  wholeNumber,
 } from './command.js';
 import { restore, restoreDry, type RestoreOptions } from './backup/restore.js';
 import { messageOf, UnreadableInputError, UsageError } from './errors.js';

@@ -104,7 +104,6 @@ describe('kv import', () => {
     ['a byte order mark', `\ufeff${text}`],
     ['files with byte order marks, joined', `\ufeff${JSON.stringify(one)}\ufeff${JSON.stringify(two)}`],
     ['UTF-16 with its mark', Buffer.from(`\ufeff${text}`, 'utf16le')],
-    ['UTF-16 without one', Buffer.from(text, 'utf16le')],
     ['UTF-16, the higher byte first', Buffer.from(`\ufeff${text}`, 'utf16le').swap16()],
     ['an array', JSON.stringify([one, two])],
     ['an array on many lines', JSON.stringify([one, two], undefined, 2)],
@@ -130,6 +129,19 @@ describe('kv import', () => {
     expect(code).toBe(3);
     expect(stderr.trimEnd().split('\n').at(-1)).toMatch(message);
     expect(stderr.split('\n').length).toBeLessThan(25);
+  });
+
+  const marked = (value: string) => Buffer.from(`\ufeff{"key":"k","value":"${value}"}`, 'utf16le');
+  it.each([
+    ['without a byte order mark', Buffer.from(text, 'utf16le'), 'UTF-16 with a byte order mark'],
+    ['without a mark, big-endian', Buffer.from(text, 'utf16le').swap16(), 'UTF-16 with a byte order mark'],
+    ['with half a surrogate pair', marked('\ud83d'), 'a character in it is damaged'],
+    ['that ends within a character', marked('v').subarray(0, -1), 'damaged or cut off'],
+  ])('refuses UTF-16 %s, and stores nothing', async (_, stdin, cause) => {
+    const store = new FakeStore();
+    const { code, stderr } = await runCli(store, ['import'], { stdin });
+    expect([code, store.entries.size]).toEqual([3, 0]);
+    expect(stderr).toContain(cause);
   });
 
   it('takes no expiry for none', async () => {

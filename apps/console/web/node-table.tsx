@@ -88,7 +88,7 @@ function Figures({ status, activity, disk }: NodeView & { readonly status: Statu
         />
       </td>
       <td class={disk?.isSlow === true ? 'number bad' : 'number'}>
-        {disk && (disk.syncMs < 10 ? `${disk.syncMs.toFixed(1)} ms` : formatDuration(disk.syncMs))}
+        {disk && (disk.syncMs < 10 ? `${disk.syncMs.toFixed(1)}ms` : formatDuration(disk.syncMs))}
       </td>
       <td class={clock === 'ok' ? '' : 'bad'}>
         {clock === 'ok' ? offset : clock}

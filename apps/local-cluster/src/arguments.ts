@@ -1,4 +1,5 @@
-import { Command, InvalidArgumentError } from 'commander';
+import { wholeNumber } from '@kv/cli-core/whole-number';
+import { Command } from 'commander';
 
 import type { LocalClusterOptions } from './options.js';
 
@@ -31,13 +32,18 @@ interface Flags {
 export function parseArguments(words: readonly string[], invocation: Invocation): LocalClusterOptions {
   const command = new Command(invocation.command)
     .description('Starts a cluster of node processes on 127.0.0.1 and keeps it running until Ctrl-C.')
-    .option('--nodes <count>', 'how many nodes', wholeNumber, 3)
-    .option('--base-port <port>', 'port of the first node; the others follow', wholeNumber, 50_051)
+    .option('--nodes <count>', 'how many nodes', wholeNumber({ min: 0 }), 3)
+    .option(
+      '--base-port <port>',
+      'port of the first node; the others follow',
+      wholeNumber({ min: 0 }),
+      50_051,
+    )
     .option('--data-dir <directory>', 'where the nodes keep their data', invocation.dataDirectory)
     .option(
       '--http-port <port>',
       'port of the first node for the console and metrics; 0 = 8051 with the default base port, else free ports',
-      wholeNumber,
+      wholeNumber({ min: 0 }),
       0,
     )
     .option(
@@ -50,7 +56,7 @@ export function parseArguments(words: readonly string[], invocation: Invocation)
     .option(
       '--redis-port <port>',
       'also start a gateway for Redis clients there; 0 = a free port',
-      wholeNumber,
+      wholeNumber({ min: 0 }),
     )
     .option('--key-prefix <text>', "store that gateway's databases under this prefix, such as redis:")
     .option(
@@ -97,9 +103,4 @@ function bareWord(words: readonly string[], { command }: Invocation): string {
 
 function repeated(value: string, before: readonly string[] = []): readonly string[] {
   return [...before, value];
-}
-
-function wholeNumber(text: string): number {
-  if (!/^\d{1,9}$/.test(text)) throw new InvalidArgumentError('It must be a whole number.');
-  return Number(text);
 }

@@ -202,7 +202,7 @@ if (chromiumPath === undefined)
     const brief = `${keys[19]!} brief`;
     await client.put(brief, '', { ttlMs: 600_000 });
     await lists(page, [brief, ...left.slice(0, -1)]);
-    await shows(page, /^in (9|10) min$/);
+    await shows(page, /^in (9|10)m \d+s$/);
     await client.touch(brief, { ttlMs: 1 });
     await lists(page, left);
 

@@ -139,12 +139,16 @@ describe('a bundle', () => {
     ['without its first line', other.cert.replace(/.*\n/, '')],
     ['without a line within', other.cert.replace(/\n.*/, '')],
     ['cut and followed by another', other.cert.slice(0, 200) + issuing.cert],
-    ['in UTF-16', Buffer.from(other.cert, 'utf16le').toString()],
     ['in another format', other.cert.replaceAll('CERTIFICATE', 'PKCS7')],
   ])('is refused if its second certificate is %s', (_, second) => {
     expect(() => new KvClient('127.0.0.1:1', { tls: { ca: root.cert + second } })).toThrow(
       'tls.ca: expected whole certificates',
     );
+  });
+
+  it('is refused if its second certificate is in UTF-16', () => {
+    const ca = root.cert + Buffer.from(other.cert, 'utf16le').toString();
+    expect(() => new KvClient('127.0.0.1:1', { tls: { ca } })).toThrow(/^tls.ca: .*has zero bytes/);
   });
 });
 

@@ -1,10 +1,10 @@
 #!/usr/bin/env node
 import { isKvError, KvError, withoutSecrets } from '@kv/client';
+import { setHeapGrowth } from '@kv/streams/heap-growth';
 import { CommanderError } from 'commander';
 
 import { optionsOf } from './command-line.js';
 import { startGateway } from './gateway.js';
-import { setHeapGrowth } from './heap-growth.adapter.js';
 
 try {
   const words = process.argv.slice(2);

@@ -1,8 +1,9 @@
 /** What the command lines of the gateway and of `kv-redis import` have in common. */
 import { readFileSync } from 'node:fs';
 
+import { savedText } from '@kv/arguments';
 import { KvError, type SecurityOptions, withoutSecrets } from '@kv/client';
-import { type Command, InvalidArgumentError, Option } from 'commander';
+import { type Command, Option } from 'commander';
 
 export type ClusterFlags = Partial<
   Record<'tlsCa' | 'tlsCert' | 'tlsKey' | 'tlsServerName' | 'tokenFile', string>
@@ -68,22 +69,15 @@ export function clusterOptionsOf(
   };
 }
 
-/**
- * Reads a file in UTF-8, or in UTF-16 as Windows writes it. Errors do not show the path, because somebody may have passed the secret itself
- * by mistake.
- */
+/** Reads a text file. Errors do not show the path, because somebody may have passed the secret itself by mistake. */
 export function readText(path: string, flag: string): string {
+  const name = `the file of ${flag}`;
+  let bytes: Buffer;
   try {
-    const bytes = readFileSync(path);
-    const encoding = { fffe: 'utf-16le', feff: 'utf-16be' }[bytes.toString('hex', 0, 2)] ?? 'utf-8';
-    return new TextDecoder(encoding).decode(bytes);
+    bytes = readFileSync(path);
   } catch (cause) {
     const { code = 'unknown' } = cause as NodeJS.ErrnoException;
-    throw new KvError('invalid-argument', `the file of ${flag} cannot be read (${code})`);
+    throw new KvError('invalid-argument', `${name} cannot be read (${code})`);
   }
-}
-
-export function wholeNumber(text: string): number {
-  if (!/^\d{1,9}$/.test(text)) throw new InvalidArgumentError('It must be a whole number.');
-  return Number(text);
+  return savedText(bytes, name);
 }

@@ -235,3 +235,9 @@ test('a gateway that stops answers what it has begun, and begins nothing else', 
   await stopped;
   expect(await stage.kv().get('n')).toBe('1');
 });
+
+it('caches and runs an empty script', async () => {
+  const client = await (await stage.scene()).connect();
+  const sha = 'da39a3ee5e6b4b0d3255bfef95601890afd80709';
+  expect(await client.pipeline(['SCRIPT', 'LOAD', ''], `EVALSHA ${sha} 0`)).toEqual([sha, null]);
+});

@@ -1,10 +1,8 @@
 /** These functions parse the values of flags for commander. */
+import { wholeNumber as wholeNumberIn } from '@kv/cli-core/whole-number';
 import { InvalidArgumentError } from 'commander';
 
-export function wholeNumber(value: string): number {
-  if (!/^[1-9]\d{0,8}$/.test(value)) throw new InvalidArgumentError('a whole number from 1 is expected.');
-  return Number(value);
-}
+export const wholeNumber = wholeNumberIn({ min: 1 });
 
 export function wholeNumbers(value: string, before?: readonly number[]): readonly number[] {
   return [...(before ?? []), wholeNumber(value)];

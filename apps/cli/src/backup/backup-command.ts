@@ -1,6 +1,7 @@
+import { wholeNumber } from '@kv/cli-core/whole-number';
 import type { Command } from 'commander';
 
-import { type Act, type ActOffline, type CommandContext, wholeNumber } from '../command.js';
+import type { Act, ActOffline, CommandContext } from '../command.js';
 import { UsageError } from '../errors.js';
 import { type ExitCode, exitCodes } from '../exit-code.js';
 import { formatTime } from '../terminal/format.js';

@@ -47,6 +47,17 @@ it('refuses a local time that the clocks skip', () => {
   expect(() => timeMsOf('yesterday 02:30', nowMs, berlin)).toThrow('does not exist');
 });
 
+it.each([
+  ['0s', 0],
+  [' 1.5 hours', 5_400_000],
+  ['2w', 14 * 86_400_000],
+  ['1y', 365.25 * 86_400_000],
+])('--keep %j is %i ms', (text, ms) => expect(duration(text)).toBe(ms));
+
+it.each(['7', '-7d', '6mo', '1d12h'])('--keep %j is refused with examples', (text) => {
+  expect(() => duration(text)).toThrow('such as 7d');
+});
+
 it('does not take --keep 6M for six minutes', () => {
   expect(() => duration('6M')).toThrow('such as 7d');
 });

@@ -1,20 +1,14 @@
 import { InvalidArgumentError } from 'commander';
+import parseDuration, { type StringValue } from 'ms';
 
 import { UsageError } from '../errors.js';
 import { formatTime } from '../terminal/format.js';
 
-const units = [
-  [/^(s|secs?|seconds?)$/, 1_000],
-  [/^(m|mins?|minutes?)$/, 60_000],
-  [/^(h|hours?)$/, 3_600_000],
-  [/^(d|days?)$/, 86_400_000],
-  [/^(w|weeks?)$/, 604_800_000],
-] as const;
-
+/** Returns undefined without a unit in lower case, because `ms` would take `7` for milliseconds, and `6M` for minutes. */
 function durationMsOf(text: string): number | undefined {
-  const [, count, unit = ''] = /^(\d{1,6}(?:\.\d+)?) ?([a-z]+)$/.exec(text.trim()) ?? [];
-  const unitMs = units.find(([names]) => names.test(unit))?.[1];
-  return unitMs && Math.round(Number(count) * unitMs);
+  if (!/^\d{1,6}(\.\d+)? ?[a-z]+$/.test(text.trim())) return undefined;
+  const durationMs = parseDuration(text.trim() as StringValue) as number | undefined;
+  return durationMs && Math.round(durationMs);
 }
 
 /** This is a parser for commander, which adds the option's name to the error. */

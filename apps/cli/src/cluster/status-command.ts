@@ -1,10 +1,11 @@
 import { formatTable } from '@kv/cli-core';
+import { wholeNumber } from '@kv/cli-core/whole-number';
 import type { ClusterDescription, NodeStatus } from '@kv/client';
 import { type Answer, answerOf, ask, askMembers } from '@kv/doctor';
 import { isKvError, KvError } from '@kv/errors';
 import { type Command, Option } from 'commander';
 
-import { type Act, type CommandContext, wholeNumber } from '../command.js';
+import type { Act, CommandContext } from '../command.js';
 import { errorObjectOf, messageOf, sentenceOf } from '../errors.js';
 import { type ExitCode, exitCodes } from '../exit-code.js';
 import { formatBytes, formatDuration, formatTime, shown } from '../terminal/format.js';

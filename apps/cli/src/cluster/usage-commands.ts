@@ -1,11 +1,12 @@
 /** `kv usage` and `kv top`, which show who uses the cluster. */
 import { formatTable } from '@kv/cli-core';
+import { wholeNumber } from '@kv/cli-core/whole-number';
 import type { ClusterTraffic, ClusterUsage } from '@kv/client';
 import { KvError } from '@kv/errors';
 import type { Command } from 'commander';
 
 import { base64Of, bytesOfArgument, printable, textOf } from '../bytes.js';
-import { type Act, wholeNumber } from '../command.js';
+import type { Act } from '../command.js';
 import { exitCodes } from '../exit-code.js';
 import { formatBytes, formatShare, shown } from '../terminal/format.js';
 

@@ -1,7 +1,8 @@
+import { wholeNumber } from '@kv/cli-core/whole-number';
 import type { Command } from 'commander';
 
 import { bytesOfArgument } from '../bytes.js';
-import { type Act, wholeNumber } from '../command.js';
+import type { Act } from '../command.js';
 import { UsageError } from '../errors.js';
 import { exitCodes } from '../exit-code.js';
 

@@ -1,8 +1,9 @@
+import { wholeNumber } from '@kv/cli-core/whole-number';
 import { valueBytesMax, type Version } from '@kv/client';
 import { type Command, Option } from 'commander';
 
 import { bytesOfArgument } from '../bytes.js';
-import { type Act, base64Option, type CommandContext, wholeNumber } from '../command.js';
+import { type Act, base64Option, type CommandContext } from '../command.js';
 import { UsageError } from '../errors.js';
 import type { ExitCode } from '../exit-code.js';
 import { readInput } from '../input.js';

@@ -1,11 +1,12 @@
 import { constants } from 'node:os';
 
+import { wholeNumber } from '@kv/cli-core/whole-number';
 import type { Lock } from '@kv/client';
 import { hasCode } from '@kv/errors';
 import { type Command, Option } from 'commander';
 
 import { bytesOfArgument, printable } from '../bytes.js';
-import { type Act, type CommandContext, wholeNumber } from '../command.js';
+import type { Act, CommandContext } from '../command.js';
 import { CannotRunError, sentenceOf, UsageError } from '../errors.js';
 import { type ExitCode, exitCodes } from '../exit-code.js';
 import { isInForeground } from './process-tree.js';

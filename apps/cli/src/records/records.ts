@@ -13,8 +13,8 @@ const beginning = /^[\s\xef\xbb\xbf]*(?:(\[|\{[ \t\r]*\n)|\{[ \t\r]*\S|[^\s{[\xe
 const headBytesMax = 64 * 1024;
 
 /**
- * Yields the records of an import in groups. They may stand one on each line or in an array, and the text may be UTF-16 or have byte
- * order marks.
+ * Yields the records of an import in groups. They may stand one on each line or in an array, and the text may be UTF-8, or UTF-16 with a
+ * byte order mark.
  */
 export async function* readRecords(
   input: AsyncIterable<Uint8Array>,

@@ -1,34 +1,33 @@
-import { TextDecoder } from 'node:util';
+import { decoderFor } from '@kv/arguments';
 
-/** Windows and PowerShell write UTF-16. It is recognised by its byte order mark, or by the zero byte in its first character. */
-const utf16Beginnings = [
-  { label: 'utf-16le', bytes: [0xff, 0xfe] },
-  { label: 'utf-16be', bytes: [0xfe, 0xff] },
-  { label: 'utf-16le', bytes: [undefined, 0] },
-  { label: 'utf-16be', bytes: [0, undefined] },
-] as const;
+import { UnreadableInputError } from '../errors.js';
+import { type Chunks, peek } from './peek.js';
 
-/** Converts UTF-16 text to UTF-8, and passes any other input on unchanged. */
-export async function* utf8Of(
-  chunks: AsyncIterable<Uint8Array>,
-): AsyncGenerator<Uint8Array, void, undefined> {
-  let head: Uint8Array | undefined = new Uint8Array(0);
-  let decoder: TextDecoder | undefined;
-  for await (let chunk of chunks) {
-    if (head !== undefined) {
-      chunk = Buffer.concat([head, chunk]);
-      if (chunk.length < 2) {
-        head = chunk;
-        continue;
-      }
-      head = undefined;
-      const begins = utf16Beginnings.find(({ bytes }) =>
-        bytes.every((byte, index) => byte === undefined || byte === chunk[index]),
-      );
-      decoder = begins === undefined ? undefined : new TextDecoder(begins.label);
-    }
-    yield decoder === undefined ? chunk : Buffer.from(decoder.decode(chunk, { stream: true }));
+const markBytes = 2;
+
+/**
+ * Converts UTF-16 with a byte order mark to UTF-8. UTF-8 is passed on unchanged, so that an invalid byte fails only its own line.
+ *
+ * @throws UnreadableInputError if the input is invalid UTF-16, or begins with a zero byte as unmarked UTF-16 does
+ */
+export async function* utf8Of(input: Chunks): AsyncGenerator<Uint8Array, void, undefined> {
+  const { head, chunks } = await peek(input, ({ length }) => length >= markBytes);
+  if (head.subarray(0, markBytes).includes(0)) {
+    throw new UnreadableInputError(
+      'the input has zero bytes: save it as UTF-8, or as UTF-16 with a byte order mark',
+    );
   }
-  if (head !== undefined) yield head;
-  if (decoder !== undefined) yield Buffer.from(decoder.decode());
+  const decoder = decoderFor(head);
+  if (decoder.encoding === 'utf-8') return yield* chunks;
+  const converted = (chunk?: Uint8Array): Buffer => {
+    try {
+      return Buffer.from(decoder.decode(chunk, { stream: chunk !== undefined }));
+    } catch {
+      throw new UnreadableInputError(
+        'the input has the byte order mark of UTF-16, but a character in it is damaged or cut off',
+      );
+    }
+  };
+  for await (const chunk of chunks) yield converted(chunk);
+  yield converted();
 }

@@ -3,9 +3,10 @@ import { isIP } from 'node:net';
 import { join } from 'node:path';
 
 import { formatTable } from '@kv/cli-core';
+import { wholeNumber } from '@kv/cli-core/whole-number';
 import { type Command, InvalidArgumentError } from 'commander';
 
-import { type ActOffline, type OfflineContext, wholeNumber } from '../command.js';
+import type { ActOffline, OfflineContext } from '../command.js';
 import { UsageError } from '../errors.js';
 import { type ExitCode, exitCodes } from '../exit-code.js';
 import { formatTime } from '../terminal/format.js';

@@ -1,4 +1,4 @@
-import { deepEqual } from 'node:assert/strict';
+import { deepEqual, notEqual } from 'node:assert/strict';
 import { Readable } from 'node:stream';
 
 import { hasCode } from '@kv/errors';
@@ -60,7 +60,10 @@ export const ndjsonFile: Target = {
       random.pick([objects.join('\n'), objects.join('\r\n'), `[${objects.join()}]`]);
     const bytes = mutate(Buffer.from(text, random.pick(['utf8', 'utf8', 'utf16le'] as const)), random, words);
     const whole = await split([bytes]);
-    deepEqual(await split(cut(bytes, random)), whole);
+    const pieces = await split(cut(bytes, random));
+    // The decoder refuses a whole chunk of damaged UTF-16, so the cuts decide how many records come before the refusal.
+    if (whole.problem?.includes('damaged') === true) notEqual(pieces.problem, undefined);
+    else deepEqual(pieces, whole);
     return whole.problem === undefined;
   },
 };

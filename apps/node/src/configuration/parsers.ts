@@ -1,5 +1,5 @@
 /** Parsers that turn the text of a setting into its value, wherever the text came from. */
-import { parseSize } from '@kv/arguments';
+import { parseSize, parseWholeNumber } from '@kv/arguments';
 import { type Endpoint, endpointForm, formatEndpoint, parseEndpoint, parseHost } from '@kv/streams';
 
 import { memoryDirectory } from '../options.js';
@@ -15,11 +15,8 @@ function expected<T>(value: T | undefined, expectation: string, text: string): P
 }
 
 export function whole(min: number, max: number): (text: string) => Parsed<number> {
-  return (text) => {
-    const number = /^\d{1,16}$/.test(text) ? Number(text) : -1;
-    const inRange = number >= min && number <= max;
-    return expected(inRange ? number : undefined, `a whole number from ${min} to ${max}`, text);
-  };
+  return (text) =>
+    expected(parseWholeNumber(text, { min, max }), `a whole number from ${min} to ${max}`, text);
 }
 
 export function expectMemoryLimit(text: string): Parsed<number> {

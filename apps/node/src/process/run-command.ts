@@ -6,6 +6,7 @@ import { readFileSync } from 'node:fs';
 
 import { escapeControls } from '@kv/errors';
 import { withoutSecrets } from '@kv/streams';
+import { setHeapGrowth } from '@kv/streams/heap-growth';
 import { type Logger, pino, stdTimeFunctions } from 'pino';
 
 import { type NodeConfiguration, readCommandLine } from '../configuration/command-line.js';
@@ -18,7 +19,6 @@ import { systemPorts } from '../system/system-ports.adapter.js';
 import { softwareVersion } from '../version.js';
 import { type ExitCode, exitCodes } from './exit-codes.js';
 import { LogOutput, standardOutputSink } from './log-output.adapter.js';
-import { setHeapGrowth } from './heap-growth.adapter.js';
 import { onParentExit } from './parent-exit.adapter.js';
 
 const exitCodeOf: Readonly<Record<StartFailureReason, ExitCode>> = {

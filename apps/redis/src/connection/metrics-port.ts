@@ -1,15 +1,11 @@
 /** Serves `/metrics` for Prometheus. It needs no token, because it has only counts of this gateway, and names no key, channel or user. */
-import { createServer } from 'node:http';
-
+import { createMetricsServer } from '@kv/cli-core/metrics-server';
 import { Counter, Gauge, Registry } from 'prom-client';
 
-import { handshakeMs } from '../limits.js';
 import type { ResolvedOptions } from '../options.js';
 import type { Listener } from '../ports.js';
 import type { Shared } from '../session/session.js';
 import { listenOn } from './listener.js';
-
-const scrapersMax = 64;
 
 /** @throws KvError `unavailable` if it cannot listen on the address */
 export async function openMetricsPort(
@@ -17,22 +13,12 @@ export async function openMetricsPort(
   shared: Shared,
   listener: Listener,
 ): Promise<Pick<Listener, 'port' | 'close'>> {
-  const server = createServer(
-    { requestTimeout: handshakeMs, headersTimeout: handshakeMs },
-    ({ url }, response) => {
-      if (url?.split('?')[0] !== '/metrics')
-        response.writeHead(404).end('the gateway serves only /metrics\n');
-      else
-        metricsOf(shared, listener).then(
-          (text) => response.setHeader('content-type', Registry.PROMETHEUS_CONTENT_TYPE).end(text),
-          (error: unknown) => {
-            shared.ports.report(error);
-            response.writeHead(500).end();
-          },
-        );
-    },
+  const server = createMetricsServer('the gateway', () =>
+    metricsOf(shared, listener).catch((error: unknown) => {
+      shared.ports.report(error);
+      throw error;
+    }),
   );
-  server.maxConnections = scrapersMax;
   return { port: await listenOn(server, { host, port }), close: () => server.close().closeAllConnections() };
 }
 

@@ -2,18 +2,13 @@ import { isIP } from 'node:net';
 import { checkServerIdentity } from 'node:tls';
 
 import { refuseSecondSelectors } from '@kv/cli-core';
+import { wholeNumber } from '@kv/cli-core/whole-number';
 import { KvError, resolveEndpoints } from '@kv/client';
 import { Command } from 'commander';
 import type { RedisOptions } from 'ioredis';
 
-import { checkKeyPrefix, checkRange } from '../options.js';
-import {
-  type ClusterFlags,
-  clusterOptionsOf,
-  readText,
-  wholeNumber,
-  withClusterFlags,
-} from '../shared-flags.js';
+import { checkKeyPrefix } from '../options.js';
+import { type ClusterFlags, clusterOptionsOf, readText, withClusterFlags } from '../shared-flags.js';
 
 export type ImportOptions = ReturnType<typeof importOptionsOf>;
 
@@ -46,7 +41,6 @@ export function importOptionsOf(words: readonly string[], env: NodeJS.ProcessEnv
   const flags = command.opts<Flags>();
   const { match, keyPrefix, deadlineMs, dryRun } = flags;
   checkKeyPrefix(keyPrefix);
-  checkRange('--deadline-ms', deadlineMs, 1, 86_400_000);
   const { isTls, database, userInfo, ...address } = parseUrl(command.args[0]!);
   const source: SourceAddress = {
     ...address,
@@ -66,7 +60,12 @@ function programOf(): Command {
     .option('--dry-run', 'only report whether the data fits; needs no cluster')
     .option('--match <pattern>', 'copy only the keys that match this pattern of SCAN')
     .option('--key-prefix <text>', 'the --key-prefix of the gateways that will serve the keys')
-    .option('--deadline-ms <ms>', 'how long a read or a write is retried', wholeNumber, 60_000)
+    .option(
+      '--deadline-ms <ms>',
+      'how long a read or a write is retried',
+      wholeNumber({ min: 1, max: 86_400_000 }),
+      60_000,
+    )
     .option('--source-tls-ca <file>', 'CAs that sign for the source')
     .option('--source-tls-cert <file>', 'the client certificate to show to the source')
     .option('--source-tls-key <file>', 'its private key')

@@ -1,15 +1,16 @@
+import { LRUCache } from 'lru-cache';
+
 import { nameOf } from '../commands/step.js';
 import { cursorsMax } from '../limits.js';
-import { LruMap } from '../lru-map.js';
 
 /**
  * Maps SCAN cursors to keys: a scan resumes after a key, but clients store the cursor as a number. The numbers are random, so that a cursor
  * from another gateway, or from before a restart, gives an error instead of a wrong position.
  */
 export class Cursors {
-  readonly #fresh = new LruMap<number, string>({ entriesMax: cursorsMax });
+  readonly #fresh = new LRUCache<number, string>({ max: cursorsMax });
   /** Used cursors are kept separately, so that one long scan does not evict the cursors of slower scans. */
-  readonly #used = new LruMap<number, string>({ entriesMax: cursorsMax });
+  readonly #used = new LRUCache<number, string>({ max: cursorsMax });
   readonly #randomInteger: () => number;
 
   constructor(randomInteger: () => number) {

@@ -1,7 +1,8 @@
 import { createHash } from 'node:crypto';
 
+import { LRUCache } from 'lru-cache';
+
 import { cachedScriptBytesMax, cachedScriptsMax, scriptBytesMax } from '../limits.js';
-import { LruMap } from '../lru-map.js';
 import { type Lua, LuaLoader } from '../lua/lua.js';
 import type { Script, ScriptRun } from '../lua/script.js';
 import type { ProcessClock } from '../lua/time-limit.js';
@@ -12,9 +13,11 @@ import type { TurnBudget } from '../turn-budget.js';
 /** Holds the interpreter, and the scripts that clients have sent to this gateway. `load` must finish before a script is added or run. */
 export class Scripts {
   readonly #loader: LuaLoader;
-  readonly #cache = new LruMap<string, Script>({
-    entriesMax: cachedScriptsMax,
-    bytesMax: cachedScriptBytesMax,
+  readonly #cache = new LRUCache<string, Script>({
+    max: cachedScriptsMax,
+    maxSize: cachedScriptBytesMax,
+    // The cache refuses a size of 0, which an empty script has.
+    sizeCalculation: ({ source }) => Math.max(1, source.length),
   });
   readonly #budget: TurnBudget;
   #lua: Lua | undefined;
@@ -43,7 +46,7 @@ export class Scripts {
     const script = { sha, source: Buffer.alloc(source.length, source) };
     const failure = this.#lua!.check(script);
     if (failure !== undefined) throw new CommandError(failure.error);
-    this.#cache.set(sha, script, source.length);
+    this.#cache.set(sha, script);
     return script;
   }
 

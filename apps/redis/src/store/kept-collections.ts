@@ -6,10 +6,10 @@
  * the expiry. The decoded collection lives as long as its bytes do (`value.ts`).
  */
 import type { Version } from '@kv/client';
+import { LRUCache } from 'lru-cache';
 
 import { nameOf } from '../commands/step.js';
 import { keptValueBytesMin, rememberedVersionsMax } from '../limits.js';
-import { LruMap } from '../lru-map.js';
 import type { Client, Clock, GatewayPorts } from '../ports.js';
 import { countItems, hasMarker } from '../values/encoding.js';
 import { bytesOf, type Entry, isSameVersion, passOnDecoding, type Value } from '../values/value.js';
@@ -33,21 +33,21 @@ export class KeptCollections {
   /** Counts the reads that fetched an unchanged collection again, because there was no room for its copy. */
   misses = 0;
   readonly bytesMax: number;
-  readonly #copies: LruMap<string, Copy>;
+  readonly #copies: LRUCache<string, Copy>;
   /** A version stays here when its copy is evicted. */
-  readonly #versions = new LruMap<string, Version>({ entriesMax: rememberedVersionsMax });
+  readonly #versions = new LRUCache<string, Version>({ max: rememberedVersionsMax });
   readonly #clock: Clock;
   readonly #warn: GatewayPorts['warn'];
 
   constructor({ clock, warn }: Pick<GatewayPorts, 'clock' | 'warn'>, bytesMax: number) {
-    this.#copies = new LruMap({ entriesMax: Infinity, bytesMax });
+    this.#copies = new LRUCache({ maxSize: bytesMax, sizeCalculation: ({ bytes }) => memoryBytesOf(bytes) });
     this.#clock = clock;
     this.#warn = warn;
     this.bytesMax = bytesMax;
   }
 
   get bytes(): number {
-    return this.#copies.bytes;
+    return this.#copies.calculatedSize;
   }
 
   /** Makes a strong read of any key. It fetches the value only if no current copy is kept. @throws KvError */
@@ -118,9 +118,8 @@ export class KeptCollections {
 
   #keep(key: Buffer, copy: Copy): void {
     this.#versions.set(nameOf(key), copy.version);
-    const memoryBytes = memoryBytesOf(copy.bytes);
-    // A copy that cannot fit must not push out all others.
-    if (memoryBytes <= this.bytesMax) this.#copies.set(nameOf(key), copy, memoryBytes);
+    // The cache does not take a copy that cannot fit, so such a copy pushes out no others.
+    this.#copies.set(nameOf(key), copy);
   }
 }
 
