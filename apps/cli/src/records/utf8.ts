@@ -18,7 +18,10 @@ export async function* utf8Of(input: Chunks): AsyncGenerator<Uint8Array, void, u
     );
   }
   const decoder = decoderFor(head);
-  if (decoder.encoding === 'utf-8') return yield* chunks;
+  if (decoder.encoding === 'utf-8') {
+    yield* chunks;
+    return;
+  }
   const converted = (chunk?: Uint8Array): Buffer => {
     try {
       return Buffer.from(decoder.decode(chunk, { stream: chunk !== undefined }));
