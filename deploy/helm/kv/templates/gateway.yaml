@@ -60,7 +60,7 @@ spec:
       {{- end }}
       containers:
         - {{- include "kv.container" (list . "redis") | nindent 10 }}
-          {{- /* The zone goes into a variable, because the image of an earlier release would refuse the flag. */}}
+          {{- /* kv-redis reads no file of settings, so a shell passes on the zone that the init container has found. */}}
           {{- $inZone := `sh, -c, 'if [ -s /zone/zone.json ]; then export KV_ZONE="$$(node -p "require(\"/zone/zone.json\").zone")"; fi; exec "$@"', sh, ` }}
           command: [{{ include "kv.listening" . }}, {{ if .Values.zones.enabled }}{{ $inZone }}{{ end }}kv-redis, --listen-tls-cert, /etc/kv/tls.crt, --listen-tls-key, /etc/kv/tls.key]
           {{- $wait := .Values.gateway.maxWaitMs | int }}
