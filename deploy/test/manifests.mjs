@@ -41,7 +41,7 @@ export async function testManifests(test) {
       'helm upgrade kv deploy/helm/kv --reuse-values --set zones.enabled=true,zones.label=example.org/none --timeout 30s',
     );
     await eventually(async () =>
-      assert.match(await run('kubectl logs job/kv-roll'), /waiting for kv-2 .*label/),
+      assert.match(await run('kubectl logs job/kv-roll'), /waiting for kv-2 .*node affinity/),
     );
     // With an empty label the pod gets a machine, and its init container fails.
     atEnd(() => run('kubectl label nodes --all example.org/none-'));

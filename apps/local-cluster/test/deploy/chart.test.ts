@@ -110,11 +110,13 @@ withTools('helm')('the chart (needs helm)', () => {
     const labelSelector = { matchLabels: { 'app.kubernetes.io/component': 'nodes' } };
     const zones = { topologyKey: 'rack', labelSelector };
     expect(spec).toMatchObject({
-      topologySpreadConstraints: [
-        { ...zones, maxSkew: 1, whenUnsatisfiable: 'ScheduleAnyway' },
-        { ...zones, maxSkew: 1000, whenUnsatisfiable: 'DoNotSchedule' },
-      ],
+      topologySpreadConstraints: [{ ...zones, maxSkew: 1, whenUnsatisfiable: 'ScheduleAnyway' }],
       affinity: {
+        nodeAffinity: {
+          requiredDuringSchedulingIgnoredDuringExecution: {
+            nodeSelectorTerms: [{ matchExpressions: [{ key: 'rack', operator: 'Exists' }] }],
+          },
+        },
         podAntiAffinity: {
           preferredDuringSchedulingIgnoredDuringExecution: [{ weight: 100, podAffinityTerm: zones }],
         },
@@ -149,11 +151,14 @@ withTools('helm')('the chart (needs helm)', () => {
     expect(pods.size).toBe(11);
     for (const [name, pod] of pods) {
       const team = { 'StatefulSet/kv': 'all', 'Deployment/kv-redis': 'gateway' }[name] ?? 'jobs';
+      const allTolerations =
+        team === 'all' ? [...tolerations, { key: 'DeletionCandidateOfClusterAutoscaler' }] : tolerations;
       const terms = team === 'all' ? [own, { topologyKey: 'kubernetes.io/hostname' }] : [own];
       expect(pod).toMatchObject({
         metadata: { labels: { team, 'app.kubernetes.io/name': 'kv' }, annotations: { a: 'b' } },
         spec: {
-          ...{ tolerations, priorityClassName: 'high', containers: [team === 'jobs' ? { resources } : {}] },
+          tolerations: allTolerations,
+          ...{ priorityClassName: 'high', containers: [team === 'jobs' ? { resources } : {}] },
           affinity: { podAntiAffinity: { requiredDuringSchedulingIgnoredDuringExecution: terms } },
         },
       });

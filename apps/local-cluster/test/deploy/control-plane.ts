@@ -13,6 +13,8 @@ import { startCommand, type Started } from '../run-command.js';
 import type { Stage } from '../stage.js';
 
 export interface ControlPlane {
+  /** The path of the file with which kubectl reaches this API server. */
+  readonly kubeconfig: string;
   /** Calls the API with a path below /api/v1, and rejects unless the call succeeds. */
   call(method: 'GET' | 'POST' | 'PATCH' | 'DELETE', path: string, body?: object): Promise<unknown>;
   /** Runs the scheduler until every pod has a machine, and returns the machine of each pod. It rejects if a pod is unschedulable. */
@@ -95,7 +97,8 @@ export async function startControlPlane(stage: Stage): Promise<ControlPlane> {
   await eventually('the API server serves', () =>
     call('GET', 'namespaces/default').then(Boolean, () => false),
   );
-  return { call, schedule, stop: () => kill(apiServer).then(() => kill(etcd)) };
+  const kubeconfig = join(directory, 'kubeconfig');
+  return { kubeconfig, call, schedule, stop: () => kill(apiServer).then(() => kill(etcd)) };
 }
 
 /** Writes the files by which the API server and the scheduler trust each other, and returns the administrator's token. */

@@ -51,10 +51,19 @@ withTools(
     expect(await install(6)).toBe('aabbcc');
   });
 
-  it('gives a zone its pod, although an autoscaler has marked its machines as spare', async () => {
-    await addMachines(machinesIn('abc', 2), large);
+  it('spreads a first install evenly, although an autoscaler has marked the machines of a zone as spare', async () => {
+    await addMachines(machinesIn('abc', 4), large);
     const taints = [{ key: 'DeletionCandidateOfClusterAutoscaler', effect: 'PreferNoSchedule' }];
-    await changeMachines(machinesIn('c', 2), { taints });
+    await changeMachines(machinesIn('c', 4), { taints });
+
+    expect(await install(3)).toBe('abc');
+    expect(await install(6)).toBe('aabbcc');
+    expect(await install(9)).toBe('aaabbbccc');
+  });
+
+  it('gives a zone one of three pods, although its machines have another PreferNoSchedule taint', async () => {
+    await addMachines(machinesIn('abc', 2), large);
+    await changeMachines(machinesIn('c', 2), { taints: [{ key: 'spot', effect: 'PreferNoSchedule' }] });
 
     expect(await install(3)).toBe('abc');
   });
@@ -64,6 +73,22 @@ withTools(
     await addMachine('unlabelled', {}, large);
 
     expect(await install(3)).toMatch(/^(aab|abb)$/);
+  });
+
+  it("keeps to the user's node affinity, and to machines with a zone under each of its terms", async () => {
+    const nodeSelectorTerms = [
+      { matchExpressions: [{ key: 'pool', operator: 'In', values: ['kv'] }] },
+      { matchFields: [{ key: 'metadata.name', operator: 'In', values: ['named'] }] },
+    ];
+    const nodeAffinity = { requiredDuringSchedulingIgnoredDuringExecution: { nodeSelectorTerms } };
+    template = await renderPodTemplate('--set-json', `affinity=${JSON.stringify({ nodeAffinity })}`);
+    await addMachine('a-kv', { [zoneLabel]: 'a', pool: 'kv' }, small);
+    await addMachine('b-other', { [zoneLabel]: 'b' }, large);
+    await addMachine('unlabelled', { pool: 'kv' }, large);
+    await addMachine('named', {}, large);
+
+    expect(await install(1)).toBe('a');
+    await expect(install(2)).rejects.toThrow(/stays Pending: .*3 node\(s\) didn't match Pod's node affinity/);
   });
 
   it.each([3, 6, 9])('replaces the surviving pods of %i while a zone is lost', async (replicas) => {
@@ -86,9 +111,9 @@ withTools(
   });
 });
 
-async function renderPodTemplate(): Promise<typeof template> {
+async function renderPodTemplate(...flags: string[]): Promise<typeof template> {
   const values = 'image.repository=registry.example/kv,zones.enabled=true';
-  const { stdout } = await runTool('helm', ['template', 'kv', 'deploy/helm/kv', '--set', values]);
+  const { stdout } = await runTool('helm', ['template', 'kv', 'deploy/helm/kv', '--set', values, ...flags]);
   const set = parseAllDocuments(stdout).find((each) => each.get('kind') === 'StatefulSet')!;
   return (set.toJS() as { spec: { template: typeof template } }).spec.template;
 }

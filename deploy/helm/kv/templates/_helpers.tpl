@@ -48,6 +48,10 @@ labels: {{ include "kv.labels" . }}
 {{- $zoneTerm := dict "topologyKey" $values.zones.label "labelSelector" (dict "matchLabels" $labels) }}
 {{- $preferred := "preferredDuringSchedulingIgnoredDuringExecution" }}
 {{- $anti = set $anti $preferred (append (get $anti $preferred | default list) (dict "weight" 100 "podAffinityTerm" $zoneTerm)) }}
+{{- /* An autoscaler puts this taint on idle machines, and the scheduler would weigh it above the spread. */}}
+{{- $spare := dict "key" "DeletionCandidateOfClusterAutoscaler" "operator" "Exists" "effect" "PreferNoSchedule" }}
+{{- $pod = set $pod "tolerations" (append ($pod.tolerations | default list) $spare) }}
+{{- $affinity = set $affinity "nodeAffinity" (include "kv.requireZone" (list $affinity.nodeAffinity $values.zones.label) | fromJson) }}
 {{- end }}
 {{- $affinity = set $affinity "podAntiAffinity" $anti }}
 {{- end -}}
@@ -66,6 +70,21 @@ spec:
   priorityClassName: {{ quote . }}
   {{- end }}
   imagePullSecrets: [{{ range $values.image.pullSecrets }}{ name: {{ quote . }} }, {{ end }}]
+{{- end }}
+
+{{/*
+Takes the user's node affinity and the zone's label, and excludes the machines without that label, where a node cannot start.
+A machine needs to match only one of the terms, so each term gets the condition.
+*/}}
+{{- define "kv.requireZone" -}}
+{{- $nodeAffinity := first . | default dict }}
+{{- $required := "requiredDuringSchedulingIgnoredDuringExecution" }}
+{{- $terms := (get $nodeAffinity $required | default dict).nodeSelectorTerms | default (list dict) }}
+{{- $hasZone := dict "key" (last .) "operator" "Exists" }}
+{{- range $terms }}
+{{- $_ := set . "matchExpressions" (append (.matchExpressions | default list) $hasZone) }}
+{{- end }}
+{{- set $nodeAffinity $required (dict "nodeSelectorTerms" $terms) | toJson }}
 {{- end }}
 
 {{- define "kv.container" -}}
