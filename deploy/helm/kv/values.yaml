@@ -125,7 +125,7 @@ jobs:
 # These six values apply to all pods. Under `gateway` or `jobs`, each of them replaces the common one for those pods.
 nodeSelector: {}
 tolerations: []
-affinity: {} # The nodes also get the term of podAntiAffinity.
+affinity: {} # The nodes also get the terms of podAntiAffinity and zones.
 priorityClassName: ''
 podLabels: {}
 podAnnotations: {}
