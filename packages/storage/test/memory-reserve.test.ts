@@ -52,6 +52,17 @@ describe('a replica with full memory', () => {
     await engine.close();
   });
 
+  it('still takes repairs when tombstones have filled its reserve, because only equal replicas purge them', async () => {
+    const { engine } = await openOn(createMemoryFileSystem(), limits);
+    while (engine.stats().memoryUsedBytes < 2_000_000)
+      store(engine, { key: `gone${order}`.padEnd(200), order: (order += 1) });
+    expect(offer(engine, 'new', 10_000)).toBe('memory-full');
+    expect(offer(engine, 'repaired', 10_000, asRepair)).toBe('stored');
+    fill(engine, 10_000, asRepair);
+    expect(engine.keptBytes / 2_000_000).toBeCloseTo(1, 1);
+    await engine.close();
+  });
+
   it('has its whole reserve after a restart with a limit far below what it holds', async () => {
     const disk = createMemoryFileSystem();
     const { engine: roomy } = await openOn(disk, { memoryBytesMax: 5_000_000 });

@@ -153,7 +153,7 @@ export class RecordApplier {
     if (needs.bytes === 0) return undefined;
     if (!capacity.hasDiskFor(options)) return 'disk-full';
     const isMakingRoom = group.every((record) => makesRoom(record, this.#presentOf(record)));
-    if (!capacity.fits(needs, { mayUseReserve: isMakingRoom || options.isRepair === true })) {
+    if (!capacity.fits(needs, { isRepair: options.isRepair, isMakingRoom })) {
       this.#reportFull();
       return 'memory-full';
     }

@@ -133,11 +133,17 @@ export class CapacityCheck {
     this.#credit -= bytes;
   }
 
-  /** Returns whether the records fit, after cleaning the memory if necessary. */
-  fits(needs: Needs, { mayUseReserve = false } = {}): boolean {
+  /**
+   * Returns whether the records fit, after cleaning the memory if necessary.
+   *
+   * Remainders take no room from a repair. They are purged only once the replicas are equal, so a replica whose
+   * reserve they had filled would stay full for ever.
+   */
+  fits(needs: Needs, { isRepair = false, isMakingRoom = false } = {}): boolean {
     if (this.isRoomyFor(needs.bytes)) return true;
     if (this.#parts.memory.space.segmentsLeft < segmentsLeftMin) return false;
-    const endBytes = this.#reserveEndBytes();
+    const mayUseReserve = isRepair || isMakingRoom;
+    const endBytes = this.#reserveEndBytes() + (isRepair ? this.usedBytes - this.keptBytes : 0);
     const limitBytes = mayUseReserve ? endBytes : this.#parts.memoryBytesMax;
     const mayGrow = (): boolean => {
       const { usedBytes } = this;
