@@ -122,6 +122,8 @@ export interface EvictionStatus {
   readonly isExhausted: boolean;
   /** Is true while eviction is exhausted and the owners name different prefixes. */
   readonly doPrefixesDiffer?: boolean | undefined;
+  /** The part of `memoryBytes` that neither eviction nor purging frees. A node of release 0.15 does not report it. */
+  readonly pinnedBytes?: number | undefined;
 }
 
 /** The metrics and security settings of one node. */

@@ -78,6 +78,14 @@ interface Circle {
   readonly hand: Hand;
 }
 
+/** What the evictor derives from a placement. */
+interface View {
+  readonly placement: Placement;
+  readonly circles: readonly Circle[];
+  /** The number of partitions that each member owns. */
+  readonly shares: ReadonlyMap<number, number>;
+}
+
 type CircleMoved = Moved & Pick<Circle, 'owners'> & Pick<EvictionVerdict, 'excessShare'>;
 
 export class Evictor {
@@ -89,7 +97,7 @@ export class Evictor {
   doPrefixesDiffer = false;
   readonly #options: EvictorOptions;
   readonly #ports: EvictorPorts;
-  #view: { readonly placement: Placement; readonly circles: readonly Circle[] } | undefined;
+  #view: View | undefined;
   /** This member's `keptBytes` at the time when it first saw each report. */
   readonly #keptBytesAt = new WeakMap<EvictionReport, number>();
   /** The peers that have left their last question about usage unanswered. */
@@ -117,6 +125,12 @@ export class Evictor {
     const { engine, isReady, bytesMaxForChange } = this.#ports;
     const memoryBytesMax = Math.min(this.#options.memoryBytesMax, bytesMaxForChange());
     return { ...this.#options, memoryBytesMax, keptBytes: engine.keptBytes, isReady: isReady() };
+  }
+
+  /** Returns the memory that neither eviction under this member's prefixes nor purging can free. */
+  pinnedBytes(): number {
+    const { engine, evictableBytes } = this.#ports;
+    return Math.max(0, Math.round(engine.keptBytes - evictableBytes()));
   }
 
   /**
@@ -240,10 +254,13 @@ export class Evictor {
   #moveHands(): CircleMoved[] {
     const placement = this.#ports.placement();
     const own = this.report();
-    const due = this.#circlesOf(placement).flatMap(({ owners, hand }) => {
-      const answering = owners.flatMap((member) =>
-        member === placement.self ? { member, report: own } : this.#asAnswering(member, own),
-      );
+    const { circles, shares } = this.#viewOf(placement);
+    const due = circles.flatMap(({ owners, hand }) => {
+      const answering = owners
+        .flatMap((member) =>
+          member === placement.self ? { member, report: own } : this.#asAnswering(member, own),
+        )
+        .map((owner) => ({ ...owner, partitions: shares.get(owner.member)! }));
       const verdict = judgeEviction(answering, owners.length);
       if (verdict?.leader === placement.self && verdict.excessShare > 0) return { owners, hand, ...verdict };
       hand.rest();
@@ -265,7 +282,7 @@ export class Evictor {
    * A peer reports once a second. Until its next report, its memory is taken to change as this member's does. Otherwise the
    * same excess would be evicted in every turn.
    */
-  #asAnswering(member: number, own: EvictionReport): AnsweringOwner[] {
+  #asAnswering(member: number, own: EvictionReport): Omit<AnsweringOwner, 'partitions'>[] {
     const answer = this.#ports.answerOf(member);
     if (answer === undefined) return [];
     const { eviction: report } = answer;
@@ -275,14 +292,16 @@ export class Evictor {
     return [{ member, report: { ...report, keptBytes: report.keptBytes + own.keptBytes - keptBytesThen } }];
   }
 
-  #circlesOf(placement: Placement): readonly Circle[] {
-    if (this.#view?.placement === placement) return this.#view.circles;
+  #viewOf(placement: Placement): View {
+    if (this.#view?.placement === placement) return this.#view;
     const { engine, random, refused } = this.#ports;
     const lists = new Map<string, { readonly owners: readonly number[]; readonly partitions: number[] }>();
+    const shares = new Map<number, number>();
     for (let partition = 0; partition < engine.partitions; partition += 1) {
       if (refused?.().has(partition) === true) continue;
       // While owners change, the old ones decide, because the new ones do not hold the records yet.
       const owners = placement.joint?.(partition)?.old ?? placement.owners(partition);
+      for (const member of owners) shares.set(member, (shares.get(member) ?? 0) + 1);
       const list = lists.get(owners.join()) ?? { owners, partitions: [] };
       list.partitions.push(partition);
       if (owners.includes(placement.self)) lists.set(owners.join(), list);
@@ -291,7 +310,7 @@ export class Evictor {
       owners,
       hand: new Hand(partitions, random.float(), this.#ports),
     }));
-    this.#view = { placement, circles };
-    return circles;
+    this.#view = { placement, circles, shares };
+    return this.#view;
   }
 }

@@ -5,7 +5,11 @@ import { type AnsweringOwner, type EvictionReport, judgeEviction, matcherOf } fr
 
 const sound = { prefixes: ['cache:'], keptBytes: 700, memoryBytesMax: 1_000, isReady: true };
 const owners = (...reports: (Partial<EvictionReport> | undefined)[]): AnsweringOwner[] =>
-  reports.map((report, index) => ({ member: index + 1, report: report && { ...sound, ...report } }));
+  reports.map((report, index) => ({
+    member: index + 1,
+    report: report && { ...sound, ...report },
+    partitions: 8,
+  }));
 
 it('evicts only under the prefixes that all answering owners name', () => {
   const answering = owners(
@@ -29,7 +33,17 @@ it('goes by the owner that is fullest for its limit', () => {
   expect(judgeEviction(owners({}, { memoryBytesMax: 500 }, { keptBytes: 800 }), 3)?.excessShare).toBe(0.5);
 });
 
-it('lets an owner that may lack records neither lead nor ask for room', () => {
+it('shrinks a cache that has outgrown an owner that is being rebuilt', () => {
+  const [first, second, rebuilding] = owners({}, {}, { isReady: false, keptBytes: 1_400 });
+  expect(judgeEviction([first!, second!, { ...rebuilding!, partitions: 16 }], 3)?.excessShare).toBe(0.5);
+});
+
+it('evicts nothing for an owner that is being rebuilt and still has room', () => {
+  const answering = owners({}, {}, { isReady: false, keptBytes: 100, memoryBytesMax: 500 });
+  expect(judgeEviction(answering, 3)?.excessShare).toBe(0);
+});
+
+it('lets an owner that is being rebuilt neither lead nor ask for room for its stale records', () => {
   const verdict = judgeEviction(owners({ isReady: false, keptBytes: 1_000 }, {}, {}), 3);
   expect(verdict).toMatchObject({ leader: 2, excessShare: 0 });
 });

@@ -8,7 +8,7 @@ export interface EvictionReport {
   /** The memory that counts against the limit, without the remainders, which purging frees. */
   readonly keptBytes: number;
   readonly memoryBytesMax: number;
-  /** Is false while the member may lack records, is sick, or issues no timestamps. It then evicts nothing, and its memory does not count. */
+  /** Is false while the member may lack records, is sick, or issues no timestamps. It then evicts nothing. */
   readonly isReady: boolean;
 }
 
@@ -16,6 +16,8 @@ export interface EvictionReport {
 export interface AnsweringOwner {
   readonly member: number;
   readonly report: EvictionReport | undefined;
+  /** The number of partitions that the member owns. */
+  readonly partitions: number;
 }
 
 export interface EvictionVerdict {
@@ -39,13 +41,16 @@ export function judgeEviction(
   answering: readonly AnsweringOwner[],
   owners: number,
 ): EvictionVerdict | undefined {
-  const leader = answering.find(({ report }) => report?.isReady === true)?.member;
-  if (leader === undefined || answering.length < quorumOf(owners)) return undefined;
+  const leader = answering.find(({ report }) => report?.isReady === true);
+  if (leader?.report === undefined || answering.length < quorumOf(owners)) return undefined;
   const named = answering.map(({ report }) => report?.prefixes ?? []);
   const prefixes = named.reduce(commonPrefixes);
   const doPrefixesDiffer = !named.flat().every((prefix) => prefixes.includes(prefix));
-  const shares = answering.flatMap(({ report }) => (report?.isReady === true ? excessShareOf(report) : []));
-  return { leader, prefixes, doPrefixesDiffer, excessShare: Math.max(...shares) };
+  const bytesPerPartition = leader.report.keptBytes / leader.partitions;
+  const shares = answering.flatMap(({ report, partitions }) =>
+    report === undefined ? [] : excessShareOf(report, partitions * bytesPerPartition),
+  );
+  return { leader: leader.member, prefixes, doPrefixesDiffer, excessShare: Math.max(...shares) };
 }
 
 /** Returns the prefixes of the keys that both lists match. Those of `a` and `a:b` are the keys of `a:b`. */
@@ -55,8 +60,14 @@ export function commonPrefixes(some: readonly string[], others: readonly string[
   return [...new Set([...within(some, others), ...within(others, some)])];
 }
 
-function excessShareOf({ keptBytes, memoryBytesMax }: EvictionReport): number {
-  return 1 - (evictionThreshold * memoryBytesMax) / Math.max(1, keptBytes);
+/**
+ * A member that is not ready may hold stale records, which no eviction frees. So its memory counts only up to
+ * `currentBytes`, the size of its partitions at the leader. If it did not count at all, the cache could stay too large for
+ * it, and its rebuild would never end.
+ */
+function excessShareOf({ keptBytes, memoryBytesMax, isReady }: EvictionReport, currentBytes: number): number {
+  const bytes = isReady ? keptBytes : Math.min(keptBytes, currentBytes);
+  return 1 - (evictionThreshold * memoryBytesMax) / Math.max(1, bytes);
 }
 
 /** Returns a test for the keys that begin with one of the prefixes. No status of a transaction does, because UTF-8 has no byte 0xff. */
