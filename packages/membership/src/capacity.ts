@@ -44,6 +44,21 @@ export function crowdedCachesOf(
   return shortagesOf(change, heartbeats, new Map(limits));
 }
 
+/** Estimates the share of the stored bytes that eviction cannot free, given the prefixes in the heartbeats. */
+export type PinnedShare = (heartbeats: Heartbeats) => number;
+
+/** Lists the crowded caches, if eviction can make room in all (rule 60). Otherwise it would be in vain. */
+export function cachesToShrink(
+  change: Parameters<typeof shortagesOf>[0],
+  heartbeats: Heartbeats,
+  pinnedShare: PinnedShare,
+): Shortage[] {
+  const crowded = crowdedCachesOf(change, heartbeats);
+  if (crowded.length === 0) return [];
+  const share = pinnedShare(heartbeats);
+  return crowded.every(({ bytesNeeded, bytesMax }) => bytesNeeded * share <= bytesMax) ? crowded : [];
+}
+
 /** This share of the memory limit lies above the threshold of eviction, and leaves room for the tombstones of the change. */
 const cacheShareMax = 0.85;
 

@@ -52,7 +52,8 @@ export { type Heartbeat, type Heartbeats } from './heartbeat.js';
 export { canBegin, canBeginAfterDrops, Planner, proposerOf, readinessOf } from './planner.js';
 export {
   cacheBytesMaxOf,
-  crowdedCachesOf,
+  cachesToShrink,
+  type PinnedShare,
   fullDisksIn,
   growingMembers,
   type Shortage,

@@ -58,6 +58,33 @@ describe('what a cluster does by itself', () => {
     expect([layout.members, members.map((member) => member.behindSince)]).toEqual([owners, behindSince]);
   });
 
+  describe('with a member that does not answer', () => {
+    const joint = plannerOf(joined(founded('abcd'), 'e')).step(beating([1, 2, 3, 4, 5]), 0)!;
+    const others = beating([1, 2, 4, 5]);
+
+    it('soon ends a change without it if it was down from the beginning', () => {
+      const planner = plannerOf(joint);
+      expect(planner.step(others, 5)).toBeUndefined();
+      expect(planner.step(others, 6)!.members.map(({ behindSince }) => behindSince)).toEqual([
+        0,
+        0,
+        joint.epoch + 1,
+        0,
+        0,
+      ]);
+    });
+
+    it('gives it time to restart if it has answered during the change', () => {
+      const planner = plannerOf(joint);
+      planner.step(beating([1, 2, 3, 4, 5], { 3: { partitionsLeft: 9 } }), 0);
+      expect(planner.step(others, 60)).toBeUndefined();
+    });
+
+    it('never ends a change without its newcomer', () => {
+      expect(plannerOf(joint).step(beating([1, 2, 3, 4]), 6)).toBeUndefined();
+    });
+  });
+
   it('places copies by the zones and weights that members were started with', () => {
     const started = Object.fromEntries(
       ['x', 'x', 'y', 'y', 'z', 'z'].map((zone, index) => [index + 1, { zone, weight: index === 0 ? 3 : 1 }]),
@@ -184,6 +211,28 @@ describe('a removal that waits for a cache to shrink', () => {
     const planner = plannerOf(planned);
     planner.step(holding(memoryBytes), 0);
     expect(planner.step(holding(memoryBytes - 1), longMs)).toMatchObject({ next, planned: undefined });
+  });
+});
+
+describe('a newcomer that is too small for a cache', () => {
+  const eviction = { prefixes: ['cache:'], keptBytes: 0, memoryBytesMax: 3_000, isReady: true };
+  const heartbeats = beating([1, 2, 4], { 4: { memoryBytesMax: 3_000, eviction } });
+  const replacing = joined(founded('abc'), 'd', { replaces: 3 });
+
+  it('makes the cache shrink if it replaces a member', () => {
+    expect(plannerOf(replacing, 0.1).step(heartbeats, 0)).toMatchObject({
+      next: undefined,
+      planned: { members: [1, 2, 4] },
+    });
+  });
+
+  it.each([
+    ['the keys that may not be evicted do not fit', replacing, 0.9],
+    ['it is only added', joined(founded('abc'), 'd'), 0.1],
+  ])('waits and evicts nothing if %s', (_, view, pinnedShare) => {
+    const planner = plannerOf(view, pinnedShare);
+    expect(planner.step(heartbeats, 0)).toBeUndefined();
+    expect(planner.shortages).toMatchObject([{ member: 4 }]);
   });
 });
 

@@ -2,19 +2,31 @@
  * Decides, without I/O, what a cluster does next by itself (rule 20): admit newcomers, begin or end a change,
  * or give it up.
  */
-import { crowdedCachesOf, growingMembers, type Shortage, shortagesOf, withinRoom } from './capacity.js';
+import {
+  cachesToShrink,
+  crowdedCachesOf,
+  growingMembers,
+  type PinnedShare,
+  type Shortage,
+  shortagesOf,
+  withinRoom,
+} from './capacity.js';
 import type { Heartbeat, Heartbeats } from './heartbeat.js';
 import { hasQuorums, type Layout, ownerLists } from './layout.js';
 import { mergedVotes } from './paxos.js';
 import { judgeQuorums, replicaSetsOf } from './quorum.js';
-import { begun, entering, finalView, viewBack, withOwners } from './successors.js';
+import { begun, entering, finalView, postponed, viewBack, withOwners } from './successors.js';
 import { roleOf, type View, type ViewMember } from './view.js';
 
 export interface PlannerOptions {
-  /** A change is given up if its new owners have no quorum for this long, because they hold up operations. */
+  /**
+   * A change is given up if its new owners have no quorum for this long, because they hold up operations. A
+   * member that has not answered in the first this many milliseconds of a change counts as down.
+   */
   readonly noQuorumMs: number;
   /** The planner stops waiting for new owners that make no progress for this long. */
   readonly noProgressMs: number;
+  readonly pinnedShare: PinnedShare;
 }
 
 /** Plans the successor of one view. All times come from a monotonic clock. */
@@ -23,6 +35,8 @@ export class Planner {
   shortages: readonly Shortage[] = [];
   readonly #view: View;
   readonly #options: PlannerOptions;
+  readonly #beganAtMs: number;
+  /** The last progress of each member that has answered in this view. */
   readonly #progress = new Map<number, number>();
   #quorumAtMs: number;
   #progressAtMs: number;
@@ -31,7 +45,7 @@ export class Planner {
   constructor(view: View, options: PlannerOptions, nowMs: number) {
     this.#view = view;
     this.#options = options;
-    this.#quorumAtMs = this.#progressAtMs = nowMs;
+    this.#beganAtMs = this.#quorumAtMs = this.#progressAtMs = nowMs;
   }
 
   /** @returns the successor to propose, if any is due */
@@ -57,6 +71,8 @@ export class Planner {
     const view = { ...this.#view, members };
     const shortagesIn = ({ next }: View): Shortage[] => shortagesOf({ view, next: next! }, heartbeats);
     const isReady = readinessOf(heartbeats);
+    const shrinking = this.#shrinkingForReplacement(view, heartbeats);
+    if (shrinking !== undefined) return shrinking;
     const tooSmall = entering(view, isReady).flatMap((each) => shortagesIn(withOwners(view, [each])));
     const newcomers = entering(
       view,
@@ -74,6 +90,18 @@ export class Planner {
         return joint;
     }
     return undefined;
+  }
+
+  /**
+   * A cache grows while its smallest owner is gone, so it must shrink again for a machine of the same size. It does not
+   * shrink for an added member, whose low limit is more likely a mistake.
+   */
+  #shrinkingForReplacement(view: View, heartbeats: Heartbeats): View | undefined {
+    const replacement = entering(view, readinessOf(heartbeats)).find(({ replaces }) => replaces !== 0);
+    if (replacement === undefined) return undefined;
+    const joint = withinRoom(withOwners(view, [replacement]), heartbeats);
+    const caches = cachesToShrink({ view, next: joint.next! }, heartbeats, this.#options.pinnedShare);
+    return caches.length > 0 && canBegin(joint, heartbeats) ? postponed(joint) : undefined;
   }
 
   #waiting(heartbeats: Heartbeats, nowMs: number): View | undefined {
@@ -105,7 +133,11 @@ export class Planner {
     // The old owners would drop their copies for a newcomer that may never hold them.
     const mayLeaveBehind = behind.every((member) => roleOf(view, member) !== 'joining');
     const isStalled = this.#isStalled(nowMs);
-    if (behind.length === 0 || (isStalled && mayLeaveBehind && hasQuorums(next, hasMerged)))
+    // Joint partitions are not purged, so a busy cache would fill up during a long wait for a dead member.
+    const wereAllDown =
+      nowMs - this.#beganAtMs > noQuorumMs && behind.every((member) => !this.#progress.has(member));
+    const hasWaitedEnough = isStalled || wereAllDown;
+    if (behind.length === 0 || (hasWaitedEnough && mayLeaveBehind && hasQuorums(next, hasMerged)))
       return finalView(view, behind);
     const isOverdue = isStalled || nowMs - this.#quorumAtMs > noQuorumMs;
     return !view.isRecovery && isOverdue ? viewBack(view) : undefined;

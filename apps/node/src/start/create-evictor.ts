@@ -1,4 +1,4 @@
-import { cacheBytesMaxOf } from '@kv/membership';
+import { cacheBytesMaxOf, type PinnedShare } from '@kv/membership';
 import { Evictor, type EvictorPorts, type KeyUsage, travelMs } from '@kv/replication';
 
 import { awaitsRebuild } from '../epochs/damaged-copies.js';
@@ -40,4 +40,10 @@ export function createEvictor(
     { prefixes: options.evictPrefixes ?? [], memoryBytesMax: engine.stats().memoryBytesMax },
     seams.evictorPorts?.(evictorPorts) ?? evictorPorts,
   );
+}
+
+/** A node without `--evict-prefix` has no evictor, and can free nothing. */
+export function pinnedShareOf(evictor: Evictor | undefined): PinnedShare {
+  return (heartbeats) =>
+    evictor?.pinnedShare([...heartbeats.values()].map(({ eviction }) => eviction?.prefixes ?? [])) ?? 1;
 }
