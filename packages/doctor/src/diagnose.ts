@@ -6,7 +6,7 @@ import type { ClusterDescription } from '@kv/status';
 import { type Examined, type Finding, problem, type Silent } from './finding.js';
 import { findingsOf } from './findings.js';
 import { messageOf } from './format.js';
-import { isShortOfMemory } from './node-findings.js';
+import { isShortOfMemory } from './memory-findings.js';
 import type { DoctorClient } from './ports.js';
 import { isOfCluster, mayBeAsked } from './statuses.js';
 import { largestPrefixFindings } from './usage-findings.js';

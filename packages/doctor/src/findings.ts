@@ -3,6 +3,7 @@ import { clusterFindings } from './cluster-findings.js';
 import type { Cluster, Examined, Finding, Silent } from './finding.js';
 import { homeFindings } from './home-findings.js';
 import { memberFindings } from './member-findings.js';
+import { overfilledAmong } from './memory-findings.js';
 import { nodeFindings } from './node-findings.js';
 import { placementFindings } from './placement-findings.js';
 import { quotaFindings } from './quota-findings.js';
@@ -17,13 +18,14 @@ export function findingsOf(
   silent: readonly Silent[],
 ): Finding[] {
   if (!placementsByCluster.has(cluster)) placementsByCluster.set(cluster, [...placementFindings(cluster)]);
+  const overfilled = overfilledAmong(cluster, nodes);
   return [
     ...memberFindings(cluster, nodes, silent),
     ...changeFindings(cluster, nodes),
     ...clusterFindings(nodes),
     ...placementsByCluster.get(cluster)!,
     ...homeFindings(cluster, nodes),
-    ...nodes.flatMap((node) => [...nodeFindings(node)]),
+    ...nodes.flatMap((node) => [...nodeFindings(node, overfilled)]),
     ...quotaFindings(nodes),
   ].sort((a, b) => a.severity.localeCompare(b.severity));
 }

@@ -10,5 +10,5 @@ export {
 } from './finding.js';
 export { findingsOf } from './findings.js';
 export { formatBytes, formatDuration, formatPercent, formatShare, formatTime, messageOf } from './format.js';
-export { isShortOfMemory } from './node-findings.js';
+export { isShortOfMemory } from './memory-findings.js';
 export { type Answer, answerOf, ask, askMembers } from './statuses.js';

@@ -1,15 +1,14 @@
 import type { NodeStatus, NodeVitals } from '@kv/status';
 
-import { formatBytes, formatDuration, formatTime } from './format.js';
+import { formatDuration, formatTime } from './format.js';
 import { type Examined, type Finding, problem, warning } from './finding.js';
+import { memoryFindings, type Overfilled } from './memory-findings.js';
 
-export const memoryShareHigh = 0.85;
-export const memoryShareFull = 0.99;
 const loopDelayMsHigh = 100;
 const certificateNoticeMs = 14 * 86_400_000;
 
 /** Reports the problems that show in one member's own status. */
-export function* nodeFindings({ status, vitals }: Examined): Generator<Finding> {
+export function* nodeFindings({ status, vitals }: Examined, overfilled: Overfilled): Generator<Finding> {
   const { id, serving, leadMs = 0 } = status;
   if (vitals?.clockLacksVotes === true) {
     yield problem(
@@ -29,14 +28,14 @@ export function* nodeFindings({ status, vitals }: Examined): Generator<Finding> 
     );
   }
   yield* sicknessFindings(status, vitals);
-  yield* memoryFindings(status);
+  yield* memoryFindings(status, overfilled);
   if (status.diskFull === true) {
     yield problem(
       `the disk of ${id} is full`,
       'Puts are refused. Delete keys, add a node, or make room on the disk.',
     );
   }
-  yield* damageFindings(status, vitals);
+  yield* damageFindings(status, vitals, overfilled);
   if (leadMs > 0) {
     yield warning(
       `the time of ${id} leads its clock by ${formatDuration(leadMs)}`,
@@ -70,9 +69,10 @@ export function* nodeFindings({ status, vitals }: Examined): Generator<Finding> 
 function* damageFindings(
   { id, damagedPartitions, refused }: NodeStatus,
   vitals: NodeVitals | undefined,
+  overfilled: Overfilled,
 ): Generator<Finding> {
   const rebuilding = damagedPartitions.length - (refused?.partitions.length ?? 0);
-  if (rebuilding > 0) {
+  if (rebuilding > 0 && !overfilled.has(id)) {
     yield warning(
       `${id} is rebuilding ${rebuilding} partitions`,
       'That ends by itself. Restart no other node until then.',
@@ -112,41 +112,6 @@ function* sicknessFindings({ id, sick }: NodeStatus, vitals: NodeVitals | undefi
       `the disk of ${id} is slow: ${slowness}`,
       `Writes wait for it, and may time out. ${diskAdvice}`,
     );
-}
-
-/** A cache that has keys left to evict is meant to be full, so it counts only at the limit itself. */
-export function isShortOfMemory({ memoryBytes, memoryBytesMax, eviction }: NodeStatus): boolean {
-  return (
-    memoryBytes >= (eviction?.isExhausted === false ? memoryShareFull : memoryShareHigh) * memoryBytesMax
-  );
-}
-
-function* memoryFindings(status: NodeStatus): Generator<Finding> {
-  const { id, memoryBytes, memoryBytesMax, eviction } = status;
-  const remedies = [{ action: 'add-memory', id }, { action: 'add-node' }] as const;
-  const isEvicting = eviction?.isExhausted === false;
-  const isFull = memoryBytes >= memoryShareFull * memoryBytesMax;
-  if (isShortOfMemory(status)) {
-    yield (isFull ? problem : warning)(
-      `${id} uses ${formatBytes(memoryBytes)} of ${formatBytes(memoryBytesMax)} memory`,
-      isEvicting
-        ? 'Puts are refused, because eviction or the purging of evicted keys does not keep up. Put fewer new keys, add a node, or raise --memory-limit.'
-        : 'At the limit puts are refused. Delete keys, add a node, or raise --memory-limit.',
-      remedies,
-    );
-  }
-  if (eviction?.doPrefixesDiffer === true) {
-    yield warning(
-      `${id} cannot make room, because the owners of its keys name different prefixes to evict`,
-      'Give every node the same --evict-prefix.',
-    );
-  } else if (eviction?.isExhausted === true) {
-    yield warning(
-      `keys that may not be evicted leave the cache of ${id} no room`,
-      'Cached keys are evicted at once. Delete other keys, add a node, or raise --memory-limit.',
-      remedies,
-    );
-  }
 }
 
 function* securityFindings(

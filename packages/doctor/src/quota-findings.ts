@@ -1,6 +1,6 @@
 import { type Examined, type Finding, warning } from './finding.js';
 import { formatBytes } from './format.js';
-import { memoryShareFull, memoryShareHigh } from './node-findings.js';
+import { memoryShareFull, memoryShareHigh } from './memory-findings.js';
 
 /** Reports each quota that is nearly full once, on the node where it is fullest. A full quota is no fault of the cluster, so it is a warning. */
 export function* quotaFindings(nodes: readonly Examined[]): Generator<Finding> {
