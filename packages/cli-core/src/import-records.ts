@@ -7,6 +7,7 @@ import { hashKey } from '@kv/storage';
 import { EvictionWait } from './eviction-wait.js';
 import { createInFlight, type Flight } from './in-flight.js';
 import type { LockSurvey } from './lock-survey.js';
+import { MemoryBudget } from './memory-budget.js';
 import type { ImportClient, ImportIo, RecordLine } from './ports.js';
 import { createGroups } from './record-groups.js';
 
@@ -102,20 +103,27 @@ export async function importRecords<Place>(
 ): Promise<void> {
   const { client, io, signal } = ports;
   const eviction = new EvictionWait<RecordLine>(ports);
-  const cluster: Cluster = { answers: 0, isAway: false, eviction };
+  const budget = new MemoryBudget(ports);
+  const cluster: Cluster = { answers: 0, isAway: false, eviction, budget };
+  const end = (write: Write<Place>): void => {
+    budget.end(write.record);
+    inFlight.end(write);
+  };
   const storeAlone = (write: Write<Place>, beganAtMs: number): void =>
-    void importRecord(write, beganAtMs, counts, cluster, ports).then(() => inFlight.end(write));
+    void importRecord(write, beganAtMs, counts, cluster, ports).then(() => end(write));
   // A record that its group has not stored goes on alone, where it is retried and reported.
   const groups = createGroups<Write<Place>>(ports, (write, isStored, beganAtMs) => {
     if (isStored) {
       counts.imported += 1;
       noteAnswer(cluster);
-      inFlight.end(write);
+      end(write);
     } else storeAlone(write, beganAtMs);
   });
   const inFlight = createInFlight<Write<Place>>(groups, client, (write) => {
     if (!groups.join(write)) storeAlone(write, io.nowMs());
   });
+  const start = (write: Write<Place>): Promise<void> | undefined =>
+    budget.spend(write.record)?.then(() => inFlight.start(write)) ?? inFlight.start(write);
   // Closing ends all writes at once. Giving each write the signal would be slow, because a signal searches its list of listeners.
   const endWrites = (): void => void client.close();
   signal.addEventListener('abort', endWrites);
@@ -125,7 +133,7 @@ export async function importRecords<Place>(
     await read((record, place) => {
       refuseAbsence(cluster, place, ports);
       const write = new Write(record, place);
-      return eviction.over?.then(() => inFlight.start(write)) ?? inFlight.start(write);
+      return eviction.over?.then(() => start(write)) ?? start(write);
     });
   } finally {
     await inFlight.drained();
@@ -141,6 +149,7 @@ interface Cluster {
   /** Whether a record was retried until its deadline while the cluster answered no other record either. */
   isAway: boolean;
   readonly eviction: EvictionWait<RecordLine>;
+  readonly budget: MemoryBudget;
 }
 
 function noteAnswer(cluster: Cluster): void {
@@ -196,7 +205,7 @@ async function importRecord<Place>(
 async function stored(
   record: RecordLine,
   endsAtMs: number,
-  { eviction }: Cluster,
+  { eviction, budget }: Cluster,
   ports: WritePorts,
 ): Promise<Outcome> {
   const { client, io, signal, locks } = ports;
@@ -218,7 +227,10 @@ async function stored(
     } catch (error) {
       if (signal.aborted) throw error;
       const waitsForRoom = await eviction.admits(record, error);
-      if (waitsForRoom) pauseMs = Math.min(pauseMs, pauseForRoomMsMax);
+      if (waitsForRoom) {
+        budget.revoke();
+        pauseMs = Math.min(pauseMs, pauseForRoomMsMax);
+      }
       const waitMs = isKvError(error) ? Math.max(pauseMs, error.retryAfterMs ?? 0) : pauseMs;
       if (!(waitsForRoom || mayRetry(error)) || io.nowMs() + waitMs >= endsAtMs) throw error;
       await io.sleep(waitMs, signal);

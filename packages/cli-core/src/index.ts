@@ -10,7 +10,7 @@ export {
 export { LockSurvey } from './lock-survey.js';
 export { type MemberStatus, memberStatuses } from './member-statuses.js';
 export type { ImportIo, RecordLine, StoredRecord } from './ports.js';
-export { memoryBytesOf } from './record-memory.js';
+export { evictionShare, indexBytesPerKey, memoryBytesOf } from './record-memory.js';
 export { systemImportIo } from './system-io.adapter.js';
 
 // These write to a terminal. The other commands of the CLI use them too.

@@ -34,7 +34,8 @@ export async function memberStatuses({ client, io, signal }: StatusPorts): Promi
     io.sleep(stragglerMs, asking.signal).then(stop, stop);
     return answer;
   };
-  const answers = await askMembers(cluster, [], { client: { status }, signal }).finally(stop);
+  const members = cluster.members.filter(({ state }) => state !== 'down');
+  const answers = await askMembers({ ...cluster, members }, [], { client: { status }, signal }).finally(stop);
   const partitions = cluster.nextPartitions ?? cluster.partitions;
   return answers.flatMap((answer) => {
     if ('error' in answer) return [];

@@ -16,6 +16,8 @@ const recordOf = (key: string, more: Partial<RecordLine> = {}): RecordLine => ({
   ...more,
 });
 
+const describeNoMembers = () => Promise.resolve({ members: [], partitions: [] });
+
 /** Imports into a client that stores no key named `bad`, and whose groups use up their time over it. */
 async function importAll(records: readonly RecordLine[], options: Partial<ImportPorts<number>> = {}) {
   const calls: string[] = [];
@@ -33,7 +35,12 @@ async function importAll(records: readonly RecordLine[], options: Partial<Import
     if (keys.includes('bad')) nowMs += timeoutMs;
     return Promise.resolve(keys.map((key) => key !== 'bad'));
   };
-  const client = { put: alone, delete: alone, getEntry: () => Promise.resolve(undefined) };
+  const client = {
+    put: alone,
+    delete: alone,
+    getEntry: () => Promise.resolve(undefined),
+    describe: describeNoMembers,
+  };
   const read = async (store: (record: RecordLine, place: number) => Promise<void> | undefined) => {
     for (const [index, record] of records.entries()) {
       const storing = store(record, index + 1);
@@ -107,7 +114,7 @@ describe('an import in groups', () => {
     };
     const records = Array.from({ length: 4_096 }, (_, index) => recordOf(`k${index}`));
     await importAll(records, {
-      client: { [Symbol.for('kv.putInGroups')]: putInGroups } as never,
+      client: { [Symbol.for('kv.putInGroups')]: putInGroups, describe: describeNoMembers } as never,
       io: { nowMs: () => nowMs, sleep: () => Promise.resolve() },
     });
     expect(laterInFlightMax).toBe(expected);

@@ -3,7 +3,7 @@
  * the import goes on.
  */
 import { startsWith } from '@kv/access';
-import { type MemberStatus, memberStatuses } from '@kv/cli-core';
+import { evictionShare, type MemberStatus, memberStatuses } from '@kv/cli-core';
 import { hashKey, partitionOfHash } from '@kv/storage';
 
 import type { CommandContext } from '../command.js';
@@ -12,9 +12,6 @@ import type { SampledKey, SizeSample } from './size-sample.js';
 
 /** A smaller input fits into every node that is meant for use, so the nodes are not asked. */
 const inputBytesMin = 256 * 1024;
-
-/** A node evicts once its keys take this share of its memory limit. */
-const evictionShare = 0.7;
 
 /** What the input needs on one node. */
 interface Need {

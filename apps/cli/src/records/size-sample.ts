@@ -1,4 +1,4 @@
-import { memoryBytesOf } from '@kv/cli-core';
+import { indexBytesPerKey, memoryBytesOf } from '@kv/cli-core';
 import { hashKey } from '@kv/storage';
 
 import type { RecordLine } from '../record-line.js';
@@ -11,9 +11,6 @@ export interface SampledKey {
 
 /** At least half of this many keys stay in the sample, so a sum over them errs by about one percent. */
 const keysMax = 16_384;
-
-/** A node's index takes at least this much for each key. */
-const indexBytesPerKey = 16;
 
 /**
  * Estimates the memory that an input needs on the nodes, without holding all its keys. A sum over the lines
