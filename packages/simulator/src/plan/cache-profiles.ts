@@ -27,3 +27,17 @@ export const cacheProfiles = {
     staged: ['staged-long-absence'],
   },
 } as const satisfies Record<string, Profile>;
+
+/** A zone stays away from a cache, and returns with less memory or loses a member to a smaller machine. */
+export const cacheZones = {
+  ...cache,
+  faults: { disk: 0, clock: 0, 'machine-sleep': 0, staged: 0 },
+  // The last letter is the spare.
+  zones: ['xyzxyzx', 'xyzxyzw', 'xyzxyz'],
+  spares: 1,
+  purging: 'without-several',
+  safetyMs: 48_000,
+  operations: 700,
+  stagesLong: true,
+  workloads: [{ staged: ['staged-zone-returns-smaller'] }, { staged: ['staged-replace-in-absent-zone'] }],
+} as const satisfies Profile;

@@ -1,5 +1,5 @@
 import type { FaultKind } from '../faults/fault-kinds.js';
-import { cacheProfiles } from './cache-profiles.js';
+import { cacheProfiles, cacheZones } from './cache-profiles.js';
 import { exportProfiles } from './export-profiles.js';
 import { largeValueProfiles } from './large-value-profiles.js';
 import type { Profile } from './profile.js';
@@ -439,6 +439,7 @@ export const profiles = {
   },
   /** Clients take gets and puts in flight away from a node whose link is slow (rule 79). */
   'slow-link': { ...largeValueProfiles['slow-line'], hasSlowLink: true },
+  'cache-zones': cacheZones,
 } as const satisfies Record<string, Profile>;
 
 export type ProfileName = keyof typeof profiles;
