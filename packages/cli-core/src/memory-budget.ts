@@ -27,6 +27,9 @@ const freeableShareMin = 0.02;
 /** The first pauses are short, because the writes in flight may be all that is in the way. Eviction takes a turn this often. */
 const pauseMsMax = 100;
 
+/** Nodes learn of each other's freed memory only this often, and until then refuse all puts that seem not to fit. */
+const probeIntervalMs = 1_000;
+
 export class MemoryBudget {
   readonly #ports: BudgetPorts;
   #leftBytes = firstBudgetBytes;
@@ -63,14 +66,15 @@ export class MemoryBudget {
     const pendingBytes = this.#pendingBytes;
     const statuses = (await memberStatuses(this.#ports)).map(({ status }) => status);
     const roomBytes = roomOf(statuses) - pendingBytes;
+    const stalledMs = this.#stalledAtMs === undefined ? 0 : io.nowMs() - this.#stalledAtMs;
     if (roomBytes > 0) {
+      if (stalledMs > probeIntervalMs) await io.sleep(probeIntervalMs, signal);
       this.#stalledAtMs = undefined;
       this.#leftBytes = roomBytes / 2;
       return;
     }
     this.#stalledAtMs ??= io.nowMs();
-    const stalledMs = Math.max(1, io.nowMs() - this.#stalledAtMs);
-    if (stalledMs < evictionWaitMsMax) return io.sleep(Math.min(stalledMs, pauseMsMax), signal);
+    if (stalledMs < evictionWaitMsMax) return io.sleep(Math.min(Math.max(1, stalledMs), pauseMsMax), signal);
     // Purging is probably blocked. The records may still fit below the limit, so they go on in small steps.
     this.#leftBytes = freeableShareMin * Math.min(...statuses.map(({ memoryBytesMax }) => memoryBytesMax));
   }
