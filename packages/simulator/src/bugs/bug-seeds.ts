@@ -44,7 +44,7 @@ export const bugSeeds: Readonly<Record<string, Pair>> = {
   'filling-up-not-noticed': ['full', 49],
   'gap-means-not-applied': ['outcomes-without-receipts', 1],
   'group-not-abandoned': ['imports', 7],
-  'group-without-upper-bound': ['imports', 1],
+  'group-without-upper-bound': ['imports', 12],
   'id-is-the-version': ['transactions-races', 1],
   'image-without-pause': ['exports-races', 1],
   'intents-not-swept': ['transactions-leftovers', 118],
