@@ -226,7 +226,7 @@ async function stored(
       return 'imported';
     } catch (error) {
       if (signal.aborted) throw error;
-      const waitsForRoom = await eviction.admits(record, error);
+      const waitsForRoom = eviction.admits(record, error);
       if (waitsForRoom) {
         budget.revoke();
         pauseMs = Math.min(pauseMs, pauseForRoomMsMax);
