@@ -10,7 +10,7 @@ function findingIn(zones: readonly string[], weight = 1) {
     number: index + 1,
     address: '',
     zone,
-    isVoter: true,
+    isVoter: true as const,
   }));
   const cluster: Cluster = { members, replicationFactor: 3, partitions: [[1, 2, 3]] };
   const nodes = members
