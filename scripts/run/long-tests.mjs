@@ -126,6 +126,7 @@ export const longTests = [
   'packages/simulator/test/invariants.test.ts',
   'packages/simulator/test/large-clusters.test.ts',
   'packages/simulator/test/long-scenario.test.ts',
+  'packages/simulator/test/own-slow-line.test.ts',
   'packages/simulator/test/quotas-under-faults.test.ts',
   'packages/simulator/test/quotas.test.ts',
   'packages/simulator/test/reachability.test.ts',

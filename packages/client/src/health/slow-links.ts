@@ -95,12 +95,14 @@ export class SlowLinks {
   }
 
   /**
-   * The nodes of a zone may share one slow link. A node without a zone counts as a zone of its own. Trials
-   * waste the client's own line, so that verdict stands for as long as any line lags.
+   * The nodes of a zone may share one slow link, so they count as one. Each node counts by itself if it has
+   * no zone, or if there is no other zone to try. Trials waste the client's own line, so the verdict that it
+   * is slow stands for as long as any line lags.
    */
   #judge(nowMs: number): void {
-    const zones = new Set([...this.#lagging].map((each) => each.zone || each));
-    const isOwnLineSlow = zones.size > 1 || nowMs - this.#ownLineSlowAtMs < largeTransferMs;
+    const zones = new Set(this.#ports.endpoints.nodes.flatMap(({ zone }) => zone ?? []));
+    const links = new Set([...this.#lagging].map((each) => (zones.size > 1 && each.zone ? each.zone : each)));
+    const isOwnLineSlow = links.size > 1 || nowMs - this.#ownLineSlowAtMs < largeTransferMs;
     if (isOwnLineSlow) this.#ownLineSlowAtMs = nowMs;
     const isAvoided = !isOwnLineSlow && !this.#isUploadingElsewhere(nowMs);
     for (const { line } of this.#lagging) line.isAvoided = isAvoided;

@@ -19,6 +19,8 @@ export interface Layout {
   readonly nodes: number;
   /** Whether nodes and clients get the option `zone`. */
   readonly knowsZones: boolean;
+  /** Whether all nodes stand in the application's zone. Otherwise they take the three zones in turn. */
+  readonly isOneZone?: boolean;
   readonly roundTripsMs: RoundTripsMs;
   /** The timeout of the operations whose kind begins with `short-`. */
   readonly shortTimeoutMs: number;
@@ -69,7 +71,7 @@ export class SceneCluster {
       { world: this.world, random: this.newRandom() },
     );
     this.machines = Array.from({ length: layout.nodes }, (_, index) =>
-      this.createMachine(idOf(index), zones[index % zones.length]!),
+      this.createMachine(idOf(index), layout.isOneZone === true ? 'near' : zones[index % zones.length]!),
     );
   }
 
