@@ -122,7 +122,7 @@ async function proofsOfRelease(run, checks) {
   await proof('crowds', npm('sim', '--scenes', '--only', '^crowd-'), { env: fast });
   // With nine seeds, each fault meets each node.
   await proof('nine', npm('sim', '--scenes', '--only', '/nine', '--seeds', '9'), { env: fast });
-  // These seeds take three to four minutes, so only a slow machine meets the limit.
+  // On two cores the time limit may end this proof before its last seed.
   const against = ['node', 'scripts/ci/against-last-release.mjs', '--seeds', '300', '--minutes', '5'];
   await proof('against', against, { env: fast });
 }

@@ -113,6 +113,7 @@ export const longTests = [
   'packages/simulator/test/blocked-files.test.ts',
   'packages/simulator/test/bug-paths.test.ts',
   'packages/simulator/test/certain-outcomes.test.ts',
+  'packages/simulator/test/client-regressions.test.ts',
   'packages/simulator/test/clock-histories/',
   'packages/simulator/test/contended-commits.test.ts',
   'packages/simulator/test/determinism.test.ts',

@@ -1,10 +1,11 @@
 import { expect, it } from '@jest/globals';
 
+import { clientRegressions } from '../comparison/client-regressions.js';
 import { deliberateBugs } from './bug-table.js';
 import { changedFiles, importWithBug } from './planted-build.adapter.js';
 
 it('every replacement of a deliberate bug matches the build exactly once', () => {
-  for (const bug of deliberateBugs) expect(() => changedFiles(bug)).not.toThrow();
+  for (const bug of [...deliberateBugs, ...clientRegressions]) expect(() => changedFiles(bug)).not.toThrow();
 });
 
 it.each([

@@ -17,6 +17,8 @@ import { fileURLToPath, pathToFileURL } from 'node:url';
 
 import type { DeliberateBug } from './deliberate-bug.js';
 
+type Planted = Pick<DeliberateBug, 'name' | 'replacements'>;
+
 /** The simulator is copied too, because it shares classes of errors with its nodes. */
 const copiedPackages = ['@kv/simulator', '@kv/node', '@kv/replication', '@kv/membership'];
 
@@ -26,12 +28,25 @@ const importOfPackage = /^(?:import|export) .* from '((?:@[\w-]+\/)?[\w-]+)[/']/
  * Imports a module from a copy of the build that has the bug. Each call loads a new copy, which stays in memory.
  * @param file The path of the module in the simulator's `dist`.
  */
-export async function importWithBug<Module>(bug: DeliberateBug, file: string): Promise<Module> {
+export function importWithBug<Module>(bug: Planted, file: string): Promise<Module> {
+  return importFromCopy(bug, copiedPackages, `@kv/simulator/dist/${file}`);
+}
+
+/** Imports a copy of the client that has the bug. */
+export function importClientWithBug<Module>(bug: Planted): Promise<Module> {
+  return importFromCopy(bug, ['@kv/client'], '@kv/client/dist/index.js');
+}
+
+async function importFromCopy<Module>(
+  bug: Planted,
+  packages: readonly string[],
+  path: string,
+): Promise<Module> {
   const changed = changedFiles(bug);
   const root = mkdtempSync(join(tmpdir(), 'kv-planted-'));
   try {
-    for (const name of copiedPackages) copyPackage(name, join(root, 'node_modules', name), changed);
-    return (await import(pathToFileURL(join(root, 'node_modules/@kv/simulator/dist', file)).href)) as Module;
+    for (const name of packages) copyPackage(name, join(root, 'node_modules', name), changed);
+    return (await import(pathToFileURL(join(root, 'node_modules', path)).href)) as Module;
   } finally {
     rmSync(root, { recursive: true, force: true });
   }
@@ -41,7 +56,7 @@ export async function importWithBug<Module>(bug: DeliberateBug, file: string): P
  * Returns the new text of each built file that the bug changes, by its path.
  * @throws Error unless each replacement matches exactly once.
  */
-export function changedFiles({ name, replacements = [] }: DeliberateBug): ReadonlyMap<string, string> {
+export function changedFiles({ name, replacements = [] }: Planted): ReadonlyMap<string, string> {
   const changed = new Map<string, string>();
   for (const { file, code, instead } of replacements) {
     const [packageName, ...rest] = file.split('/');

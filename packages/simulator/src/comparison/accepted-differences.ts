@@ -8,11 +8,4 @@ export interface AcceptedDifference {
 }
 
 /** This list is emptied when a release becomes the baseline. */
-export const acceptedDifferences: readonly AcceptedDifference[] = [
-  {
-    pattern: /^slow-client-line-.*: side-\S+ onset, /,
-    reason:
-      'Only a trial of other owners tells the own line from one slow link, and small calls wait behind it there.',
-    changelog: 'operations on a line that is overloaded anyway wait or fail more at first',
-  },
-];
+export const acceptedDifferences: readonly AcceptedDifference[] = [];

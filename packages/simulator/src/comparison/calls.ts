@@ -15,10 +15,18 @@ export const keyPrefix = 'item:';
 
 const singleCalls = {
   get: ({ client, keys, random }) => client.get(random.pick(keys)),
+  'get-one': ({ client, keys, random }) => client.get(random.pick(keys), { consistency: 'one' }),
   put: ({ client, keys, value, random }) => client.put(random.pick(keys), value),
   'blind-put': ({ client, value, random }) => client.put(rareKey('row', random), value, { previous: false }),
   'conditional-put': ({ client, value, random }) =>
     client.put(rareKey('order', random), value, { ifAbsent: true }),
+  transaction({ client, keys, value, random }) {
+    const key = random.pick(keys);
+    return client.transaction(async (transaction) => {
+      await transaction.get(key);
+      transaction.put(key, value);
+    });
+  },
 } satisfies Record<string, (parts: CallParts) => Promise<unknown>>;
 
 const bulkCalls = {

@@ -8,34 +8,61 @@ export interface Difference {
   readonly other: number;
 }
 
-const timeTolerance = { factor: 1.5, plusMs: 20 };
-const failureTolerance = { factor: 1.25, plusPercent: 1 };
+/** A figure may exceed that of the other client by this factor, plus this much in its own unit. */
+interface Tolerance {
+  readonly factor: number;
+  readonly plus: number;
+}
 
-/** Compares two plays of one timing, for each kind of call and each phase. */
+const failureTolerance: Tolerance = { factor: 1.25, plus: 1 };
+/** The first pause before a retry is at most 25 ms, so a wider tolerance would hide a change of it. */
+const timeTolerance: Tolerance = { factor: 1.3, plus: 5 };
+/** Replication causes most of the traffic, so a client that ignores its zone may add only a tenth. */
+const trafficTolerance: Tolerance = { factor: 1.05, plus: 50 };
+
+/** Compares two plays of one timing: each kind of call in each phase, and the traffic of the whole play. */
 export function differencesOf(today: SceneReport, other: SceneReport): Difference[] {
-  return today.rows.flatMap((row) => {
-    const { kind, phase } = row;
-    const otherRow = other.rows.find((each) => each.kind === kind && each.phase === phase);
-    if (otherRow === undefined) return [];
-    const differences: Difference[] = [];
-    const add = (unit: string, of: (row: Row) => number): void =>
-      void differences.push({ figure: `${kind} ${phase}, ${unit}`, today: of(row), other: of(otherRow) });
-    if (failsMore(row, otherRow)) add('% failed', failedPercentOf);
-    // A client that is quick only because it gives up is not the better one.
-    if (takesLonger(row, otherRow) && !failsMore(otherRow, row)) add('mean ms', ({ meanMs }) => meanMs);
-    return differences;
+  const ofRows = today.rows.flatMap((row) => {
+    const otherRow = other.rows.find(({ kind, phase }) => kind === row.kind && phase === row.phase);
+    return otherRow === undefined ? [] : differencesOfRow(row, otherRow);
   });
+  // A client that sends less only because it gives up is not the better one.
+  if (failsMore(other.rows, today.rows)) return ofRows;
+  const traffic = { figure: 'kB between zones', today: kilobytesOf(today), other: kilobytesOf(other) };
+  return exceeds(traffic, trafficTolerance) ? [...ofRows, traffic] : ofRows;
 }
 
-function failsMore(row: Row, than: Row): boolean {
-  const { factor, plusPercent } = failureTolerance;
-  return failedPercentOf(row) > factor * failedPercentOf(than) + plusPercent;
+function differencesOfRow(today: Row, other: Row): Difference[] {
+  // A client that is quick only because it gives up is not the better one.
+  if (failsMore([other], [today])) return [];
+  const compare = (unit: string, tolerance: Tolerance, of: (row: Row) => number): Difference[] => {
+    const difference = {
+      figure: `${today.kind} ${today.phase}, ${unit}`,
+      today: of(today),
+      other: of(other),
+    };
+    return exceeds(difference, tolerance) ? [difference] : [];
+  };
+  return [
+    ...compare('% failed', failureTolerance, (row) => failedPercentOf([row])),
+    ...compare('mean ms', timeTolerance, ({ meanMs }) => meanMs),
+    ...compare('p99 ms', timeTolerance, ({ p99Ms }) => p99Ms),
+  ];
 }
 
-function takesLonger(row: Row, than: Row): boolean {
-  return row.meanMs > timeTolerance.factor * than.meanMs + timeTolerance.plusMs;
+function failsMore(rows: readonly Row[], than: readonly Row[]): boolean {
+  return exceeds({ today: failedPercentOf(rows), other: failedPercentOf(than) }, failureTolerance);
 }
 
-function failedPercentOf({ failed, count }: Row): number {
-  return Math.round((100 * failed) / count);
+function exceeds({ today, other }: Omit<Difference, 'figure'>, { factor, plus }: Tolerance): boolean {
+  return today > factor * other + plus;
+}
+
+function failedPercentOf(rows: readonly Row[]): number {
+  const total = (column: 'failed' | 'count'): number => rows.reduce((sum, row) => sum + row[column], 0);
+  return Math.round((100 * total('failed')) / total('count'));
+}
+
+function kilobytesOf({ bytesBetweenZones }: SceneReport): number {
+  return Math.round(bytesBetweenZones / 1_000);
 }

@@ -1,6 +1,6 @@
 import type { KvClient } from '@kv/client';
 
-import { rareKey, value as smallValue } from '../scenes/application.js';
+import { rareKey, swap, value as smallValue, watchedPut } from '../scenes/application.js';
 import type { SceneParts } from '../scenes/condition.js';
 import { Load } from '../scenes/load.js';
 import { playPhases, warmUpMs } from '../scenes/play-scene.js';
@@ -18,7 +18,7 @@ export interface Play {
 /** Measures how one client serves a situation. The same arguments always give the same report. */
 export function playSituation(situation: Situation, { timing, Client }: Play): Promise<SceneReport> {
   const { seed, condition, layout } = situation;
-  const cluster = new SceneCluster({ ...condition, layout, seed: seed * 10 + timing, Client });
+  const cluster = new SceneCluster({ ...condition, layout, seed: seed * 100 + timing, Client });
   const { world, machines, network } = cluster;
   const node = machines[zones.indexOf(situation.zone)]!;
   const load = new Load(cluster);
@@ -33,11 +33,12 @@ export function playSituation(situation: Situation, { timing, Client }: Play): P
     const parts = { cluster, node, load, client };
     await startCalls(situation, parts);
     await world.sleep(warmUpMs + 1_000 * cluster.newRandom().float());
+    const bytesBefore = network.uplinks.carriedBytes;
     await playPhases(condition, parts);
     await load.finish();
     return {
       rows: rowsOf(load.samples),
-      bytesBetweenZones: network.uplinks.carriedBytes,
+      bytesBetweenZones: network.uplinks.carriedBytes - bytesBefore,
       hasLostLock: false,
       falseAlarms: [],
       lostPrevious: 0,
@@ -65,6 +66,12 @@ async function startCalls(situation: Situation, { cluster, load, client }: Scene
   }
   if (!situation.hasSmallCalls) return;
   load.add('side-get', 10, (random) => client.get(rareKey('page', random)));
+  // Such a get asks a single node, so only a hedge saves it from a late answer.
+  load.add('side-get-one', 20, (random) => client.get(rareKey('page', random), { consistency: 'one' }));
   load.add('side-put', 4, (random) => client.put(rareKey('page', random), smallValue));
   load.add('side-increment', 4, (random) => client.increment(rareKey('count', random)));
+  load.add('side-transaction', 2, (random) =>
+    swap(client, [rareKey('left', random), rareKey('right', random)]),
+  );
+  load.add('side-watch', 2, watchedPut(client));
 }

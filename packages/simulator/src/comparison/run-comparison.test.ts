@@ -1,4 +1,4 @@
-import { describe, expect, it } from '@jest/globals';
+import { describe, expect, it, jest } from '@jest/globals';
 import { KvClient, type KvClientOptions, type KvClientPorts } from '@kv/client';
 import { createSeededRandom } from '@kv/testing';
 
@@ -26,40 +26,58 @@ async function compare(ports: Partial<ComparisonPorts>, command: Partial<Compari
   return { ...summary, output };
 }
 
-/** Plays a hundred gets, of which the first `failed` fail. */
-function gets({ tookMs = 100, failed = 0 } = {}): () => Promise<SceneReport> {
+/** Plays a hundred gets, of which the first `failed` fail, and the first two take `tailMs` longer. */
+function gets({
+  tookMs = 100,
+  tailMs = 0,
+  failed = 0,
+  bytesBetweenZones = 1_000_000,
+} = {}): () => Promise<SceneReport> {
   const samples = Array.from({ length: 100 }, (_, index): Sample => {
     return {
       kind: 'get',
       phase: 'after',
       beganAtMs: 0,
-      tookMs,
+      tookMs: index < 2 ? tookMs + tailMs : tookMs,
       error: index < failed ? 'timeout' : undefined,
     };
   });
-  return () => Promise.resolve({ ...reportOfLostScene(''), defects: [], rows: rowsOf(samples) });
+  return () =>
+    Promise.resolve({ ...reportOfLostScene(''), defects: [], bytesBetweenZones, rows: rowsOf(samples) });
 }
 
 describe('a comparison', () => {
   it('prints the situation, both figures and the replay of a seed that is clearly worse', async () => {
-    const { reported, output } = await compare({ playToday: gets({ tookMs: 171, failed: 2 }) });
+    const { reported, output } = await compare({ playToday: gets({ tookMs: 136, failed: 2 }) });
     expect(reported).toEqual([7]);
     expect(output.split('\n  ')).toEqual([
       `seed 7: ${describeSituation(drawSituation(7))}`,
       'get after, % failed: 2 today, and 0 with the other client',
-      'get after, mean ms: 171 today, and 100 with the other client',
+      'get after, mean ms: 136 today, and 100 with the other client',
+      'get after, p99 ms: 136 today, and 100 with the other client',
       'replay: npm run -s sim -- --against ../old --from 7 --seeds 1 --table',
     ]);
   });
 
   it.each<[string, Partial<ComparisonPorts>]>([
-    ['a small difference', { playToday: gets({ tookMs: 170, failed: 1 }) }],
+    ['a small difference', { playToday: gets({ tookMs: 135, failed: 1, bytesBetweenZones: 1_100_000 }) }],
     ['a better client', { playOther: gets({ tookMs: 900, failed: 50 }) }],
     [
       'waiting where the other gives up',
       { playToday: gets({ tookMs: 900 }), playOther: gets({ failed: 50 }) },
     ],
-    ['a difference that two timings lack', { playToday: ({ timing }) => gets({ failed: 7 - timing })() }],
+    [
+      'more traffic where the other gives up',
+      { playToday: gets({ bytesBetweenZones: 2_000_000 }), playOther: gets({ failed: 50 }) },
+    ],
+    [
+      'a difference of only the first six timings',
+      { playToday: ({ timing }) => gets({ failed: 7 - timing })() },
+    ],
+    [
+      'a difference that every fifth timing reverses',
+      { playToday: ({ timing }) => gets({ tookMs: timing % 5 === 4 ? 10 : 900 })() },
+    ],
     [
       'timings that are worse in different figures',
       { playToday: ({ timing }) => gets(timing % 2 === 0 ? { failed: 50 } : { tookMs: 900 })() },
@@ -68,8 +86,17 @@ describe('a comparison', () => {
     expect(await compare(ports)).toMatchObject({ compared: 1, reported: [], output: '' });
   });
 
-  it('reports a difference that only one timing lacks', async () => {
-    const playToday: ComparisonPorts['playToday'] = ({ timing }) => gets({ failed: timing === 3 ? 0 : 9 })();
+  it.each([
+    ['a longer tail', { tailMs: 100 }, 'get after, p99 ms: 200 today, and 100'],
+    ['more traffic', { bytesBetweenZones: 1_110_000 }, 'kB between zones: 1110 today, and 1000'],
+  ])('reports %s although the mean time hardly differs', async (_, figures, difference) => {
+    const { output } = await compare({ playToday: gets(figures) });
+    expect(output.split('\n  ').slice(1, -1)).toEqual([`${difference} with the other client`]);
+  });
+
+  it('reports a difference that every fourth timing lacks', async () => {
+    const playToday: ComparisonPorts['playToday'] = ({ timing }) =>
+      gets({ failed: timing % 4 === 3 ? 0 : 9 })();
     expect(await compare({ playToday })).toMatchObject({ reported: [7] });
   });
 
@@ -79,11 +106,17 @@ describe('a comparison', () => {
   });
 
   it('passes an accepted difference, but no other difference of the same seed', async () => {
-    const acceptedDifferences = [{ pattern: /, syncs .*: get after, mean ms/, reason: '', changelog: '' }];
+    const acceptedDifferences = [{ pattern: /, syncs .*: get after, \w+ ms/, reason: '', changelog: '' }];
     const slower = await compare({ acceptedDifferences, playToday: gets({ tookMs: 900 }) });
     expect(slower).toMatchObject({ reported: [], accepted: [7] });
     const failing = await compare({ acceptedDifferences, playToday: gets({ tookMs: 900, failed: 9 }) });
     expect(failing).toMatchObject({ reported: [7], accepted: [] });
+  });
+
+  it('plays no second timing for an accepted difference', async () => {
+    const playToday = jest.fn(gets({ tookMs: 900 }));
+    await compare({ acceptedDifferences: [{ pattern: / ms: /, reason: '', changelog: '' }], playToday });
+    expect(playToday).toHaveBeenCalledTimes(1);
   });
 
   it('starts no seed after its time limit, and counts those that are left', async () => {
@@ -93,8 +126,24 @@ describe('a comparison', () => {
   });
 
   it('refuses a folder that is no checkout', async () => {
-    await expect(loadClient(import.meta.dirname)).rejects.toThrow('name the root of a checkout');
+    await expect(loadClient({ checkout: import.meta.dirname })).rejects.toThrow(
+      'name the root of a checkout',
+    );
   });
+
+  it('names the regressions that can be planted, if it is given an unknown one', async () => {
+    await expect(loadClient({ bug: 'typo' })).rejects.toThrow('expected one of no-hedges, doubled-backoff');
+  });
+});
+
+it.each([
+  ['a kill', /^(killed|failovers)\//],
+  ['a rolling restart', /^rolling-restart\//],
+  ['a single zone', /\/one-zone\//],
+  ['transactions', /transaction of/],
+])('at least one seed in twenty draws %s', (_, pattern) => {
+  const situations = Array.from({ length: 300 }, (_, index) => describeSituation(drawSituation(index + 1)));
+  expect(situations.filter((situation) => pattern.test(situation)).length).toBeGreaterThanOrEqual(15);
 });
 
 describe('in the simulator, beside a killed node', () => {

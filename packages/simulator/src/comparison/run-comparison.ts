@@ -1,12 +1,15 @@
 import { type SceneReport, tableOf } from '../scenes/report.js';
 import type { AcceptedDifference } from './accepted-differences.js';
 import { type Difference, differencesOf } from './differences.js';
+import { Evidence } from './evidence.js';
 import { describeSituation, drawSituation } from './situation.js';
 
 /** The parsed command line of `sim --against`. */
 export interface ComparisonCommand {
   /** The folder of the other checkout. */
   readonly against: string;
+  /** The name of a regression that is planted in today's client. */
+  readonly bug?: string | undefined;
   readonly seeds: readonly number[];
   readonly table: boolean;
   /** No further seed starts after this time. With 0 there is no limit. */
@@ -32,43 +35,45 @@ export interface ComparisonSummary {
   /** Counts the seeds for which no time was left. */
   readonly skipped: number;
   readonly reported: number[];
-  /** These seeds have only accepted differences. */
+  /** These seeds have shown an accepted difference, and no other one was confirmed. */
   readonly accepted: number[];
 }
 
-/**
- * A difference counts if the first timing shows it, and all but one of the others. Chance, such as which node
- * a client happens to use, can make one of two equal clients the worse in a quarter of the timings. That
- * passes this test only once in 3,000 times.
- */
-const timings = 8;
-const missesMax = 1;
+/** A difference that is still open after so many timings is dismissed. */
+const timingsMax = 30;
+
+interface Verdict {
+  readonly problems: readonly string[];
+  readonly hasAcceptedDifference?: boolean;
+}
 
 /** Plays the situation of each seed with both clients, and prints where today's is clearly worse. */
 export async function runComparison(
   command: ComparisonCommand,
   ports: ComparisonPorts,
 ): Promise<ComparisonSummary> {
-  const { against, seeds, minutes, workers } = command;
+  const { against, bug, seeds, minutes, workers } = command;
   const waiting = [...seeds];
   const reported: number[] = [];
   const accepted: number[] = [];
 
-  async function judge(seed: number): Promise<void> {
-    const problems = await problemsOf(seed, command, ports);
-    if (problems.length === 0) return;
-    const situation = describeSituation(drawSituation(seed));
-    const open = problems.filter(
-      (problem) => !ports.acceptedDifferences.some(({ pattern }) => pattern.test(`${situation}: ${problem}`)),
+  async function compare(seed: number): Promise<void> {
+    const { problems, hasAcceptedDifference = false } = await judge(seed, command, ports);
+    if (problems.length === 0) {
+      if (hasAcceptedDifference) accepted.push(seed);
+      return;
+    }
+    reported.push(seed);
+    const planted = bug === undefined ? '' : ` --bug ${bug}`;
+    const replay = `replay: npm run -s sim -- --against ${against}${planted} --from ${seed} --seeds 1 --table`;
+    ports.print(
+      [`seed ${seed}: ${describeSituation(drawSituation(seed))}`, ...problems, replay].join('\n  '),
     );
-    (open.length > 0 ? reported : accepted).push(seed);
-    const replay = `replay: npm run -s sim -- --against ${against} --from ${seed} --seeds 1 --table`;
-    if (open.length > 0) ports.print([`seed ${seed}: ${situation}`, ...open, replay].join('\n  '));
   }
 
   async function work(): Promise<void> {
     while (waiting.length > 0 && (minutes === 0 || ports.elapsedMs() < minutes * 60_000))
-      await judge(waiting.shift()!);
+      await compare(waiting.shift()!);
   }
 
   await Promise.all(Array.from({ length: workers }, work));
@@ -76,35 +81,48 @@ export async function runComparison(
   return { compared: seeds.length - waiting.length, skipped: waiting.length, reported, accepted };
 }
 
-/** Describes the differences that repeat. It plays no further timing once none is left. */
-async function problemsOf(
+/**
+ * Plays timings until each difference of the first one is confirmed or dismissed. An accepted difference
+ * costs no further timing.
+ */
+async function judge(
   seed: number,
   { table }: ComparisonCommand,
-  { playToday, playOther, print }: ComparisonPorts,
-): Promise<string[]> {
-  let repeated: Difference[][] = [];
-  for (let timing = 0; timing < timings; timing += 1) {
+  { playToday, playOther, acceptedDifferences, print }: ComparisonPorts,
+): Promise<Verdict> {
+  const situation = describeSituation(drawSituation(seed));
+  const isAccepted = (difference: Difference): boolean =>
+    acceptedDifferences.some(({ pattern }) =>
+      pattern.test(`${situation}: ${describeDifference(difference)}`),
+    );
+  let hasAcceptedDifference = false;
+  let suspects: Evidence[] = [];
+  for (let timing = 0; timing < timingsMax; timing += 1) {
     const today = await playToday({ seed, timing });
     const other = await playOther({ seed, timing });
     if (table) {
-      print(`seed ${seed}, timing ${timing}: ${describeSituation(drawSituation(seed))}`);
+      print(`seed ${seed}, timing ${timing}: ${situation}`);
       print(`${tableOf("today's client", today)}\n${tableOf('the other client', other)}`);
     }
-    if (today.defects.length > 0) return [`today's client met a defect: ${today.defects[0]}`];
-    if (other.rows.length === 0) return [`the other client could not be measured: ${other.defects[0]}`];
-    const found = differencesOf(today, other);
-    if (timing === 0) repeated = found.map((difference) => [difference]);
-    else
-      for (const series of repeated)
-        series.push(...found.filter(({ figure }) => figure === series[0]!.figure));
-    repeated = repeated.filter((series) => timing + 1 - series.length <= missesMax);
-    if (repeated.length === 0) break;
+    if (today.defects.length > 0) return { problems: [`today's client met a defect: ${today.defects[0]}`] };
+    if (other.rows.length === 0)
+      return { problems: [`the other client could not be measured: ${other.defects[0]}`] };
+
+    const differences = differencesOf(today, other);
+    hasAcceptedDifference ||= differences.some(isAccepted);
+    const worse = differences.filter((difference) => !isAccepted(difference));
+    const better = differencesOf(other, today);
+    if (timing === 0) suspects = worse.map(({ figure }) => new Evidence(figure));
+    for (const evidence of suspects) evidence.add({ worse, better });
+    if (suspects.every(({ verdict }) => verdict !== 'open')) break;
   }
-  return repeated.map(describeSeries);
+  const confirmed = suspects.filter(({ verdict }) => verdict === 'confirmed');
+  return {
+    problems: confirmed.map(({ difference }) => describeDifference(difference)),
+    hasAcceptedDifference,
+  };
 }
 
-function describeSeries(series: readonly Difference[]): string {
-  const mean = (client: 'today' | 'other'): number =>
-    Math.round(series.reduce((sum, difference) => sum + difference[client], 0) / series.length);
-  return `${series[0]!.figure}: ${mean('today')} today, and ${mean('other')} with the other client`;
+function describeDifference({ figure, today, other }: Difference): string {
+  return `${figure}: ${today} today, and ${other} with the other client`;
 }

@@ -8,6 +8,7 @@ import { layouts } from '../scenes/scenes.js';
 import { slowLineConditions } from '../scenes/slow-line-conditions.js';
 import { zoneConditions } from '../scenes/zone-conditions.js';
 import { type CallName, calls, isBulk } from './calls.js';
+import { failovers } from './failovers.js';
 
 /** An ordinary application on an ordinary cluster, under at most one condition. */
 export interface Situation {
@@ -21,7 +22,7 @@ export interface Situation {
   readonly valueBytes: number;
   readonly keyCount: number;
   readonly rates: readonly { readonly call: CallName; readonly perSecond: number }[];
-  /** Whether the client also makes small gets, puts and increments. */
+  /** Whether the client also makes small gets, puts, increments and transactions, and keeps a watch. */
   readonly hasSmallCalls: boolean;
   readonly conditionName: string;
   readonly condition: Condition;
@@ -33,6 +34,7 @@ type NamedCondition = readonly [name: string, condition: Condition];
 
 const distances: Readonly<Record<string, Layout>> = {
   lan: layouts.lan,
+  'one-zone': { ...layouts.zones, isOneZone: true },
   zones: layouts.zones,
   regions: layouts.regions,
   continents: { ...layouts.regions, roundTripsMs: { home: { other: 130, near: 130 }, other: { near: 130 } } },
@@ -52,6 +54,8 @@ const unsuitable = ['zone-stays-down', 'longer-client-links'];
 const faults = Object.entries({ ...faultConditions, ...zoneConditions }).filter(
   ([name]) => !unsuitable.includes(name),
 );
+/** Every cluster meets these faults, so they are drawn far more often than the others. */
+const restarts = faults.filter(([name]) => ['killed', 'rolling-restart'].includes(name));
 
 export function drawSituation(seed: number): Situation {
   const random = createSeededRandom(seed);
@@ -86,6 +90,9 @@ function drawCondition(random: SeededRandom): NamedCondition {
     Object.entries(slowLineConditions),
     faults,
     faults,
+    restarts,
+    [['failovers', failovers]],
+    [['failovers', failovers]],
     [[`slow-client-line-${clientMbits}mbit`, slowClientLine(clientMbits)]],
     [[`slow-node-link-${nodeMbits}mbit`, slowNodeLink(nodeMbits)]],
     [[`slow-node-link-outbound-${nodeMbits}mbit`, slowNodeLink(nodeMbits, { isOutboundOnly: true })]],

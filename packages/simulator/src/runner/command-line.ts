@@ -2,6 +2,7 @@ import { parseArgs } from 'node:util';
 
 import { bugNamed, deliberateBugs } from '../bugs/bug-table.js';
 import type { DeliberateBug } from '../bugs/deliberate-bug.js';
+import { clientRegressions } from '../comparison/client-regressions.js';
 import type { ComparisonCommand } from '../comparison/run-comparison.js';
 import { describeSituation, drawSituation } from '../comparison/situation.js';
 import { firstWatchedSeed } from '../plan/draw-watchers.js';
@@ -72,6 +73,7 @@ usage: npm run -s sim -- --against CHECKOUT [options]
   --seeds N     the number of seeds, each of which draws a situation (default ${seedsDefault})
   --from N      the first seed (default 1)
   --only REGEX  of these seeds, only those whose situations match, as in slow-node-link.*getMany
+  --bug NAME    plant a regression in today's client: ${clientRegressions.map(({ name }) => name).join(', ')}
   --table       also print the times and failures of both clients
   --minutes N   start no further seed then
   --workers N   processes (default 2)
@@ -160,6 +162,7 @@ export function readComparisonCommandLine(words: readonly string[]): ComparisonC
     args: [...words],
     options: {
       against: { type: 'string', default: '' },
+      bug: { type: 'string' },
       seeds: { type: 'string', default: String(seedsDefault) },
       from: { type: 'string', default: '1' },
       only: { type: 'string', default: '' },
@@ -168,7 +171,7 @@ export function readComparisonCommandLine(words: readonly string[]): ComparisonC
       workers: { type: 'string', default: '2' },
     },
   });
-  const { against, only, table } = values;
+  const { against, bug, only, table } = values;
   if (against === '') throw new Error('--against: expected the folder of another checkout');
   const from = whole('from', values.from, anyCount);
   const length = whole('seeds', values.seeds, { least: 1, most: 100_000 });
@@ -177,7 +180,7 @@ export function readComparisonCommandLine(words: readonly string[]): ComparisonC
   );
   if (seeds.length === 0) throw new Error(`--only: ${only} matches no situation of these ${length} seeds`);
   const minutes = number('minutes', values.minutes);
-  return { against, seeds, table, minutes, workers: whole('workers', values.workers, workerCounts) };
+  return { against, bug, seeds, table, minutes, workers: whole('workers', values.workers, workerCounts) };
 }
 
 /** Some names have a plus sign, so a pattern is also matched literally. */

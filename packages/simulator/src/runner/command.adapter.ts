@@ -57,8 +57,9 @@ async function readAnyCommand(words: readonly string[]): Promise<AnyCommand> {
   if (words.includes('--scenes')) return readScenesCommandLine(words);
   if (!words.some((word) => word.startsWith('--against'))) return readCommandLine(words);
   const command = readComparisonCommandLine(words);
-  // A checkout that cannot be loaded is refused here, because in a worker it would fail every seed.
-  await loadClient(command.against);
+  // A client that cannot be loaded is refused here, because in a worker it would fail every seed.
+  await loadClient({ checkout: command.against });
+  await loadClient({ bug: command.bug });
   return command;
 }
 
@@ -111,7 +112,7 @@ async function compareClients(command: ComparisonCommand, { workers, own }: Surr
   const elapsedMs = (): number => realPerformance.now() - startedMs;
   const print = (line: string): void => void own.stdout.write(`${line}\n`);
   const summary = await runComparison(command, {
-    playToday: (task) => workers.play(task),
+    playToday: (task) => workers.play({ ...task, bug: command.bug }),
     playOther: (task) => workers.play({ ...task, checkout: command.against }),
     acceptedDifferences,
     elapsedMs,

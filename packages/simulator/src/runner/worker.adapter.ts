@@ -1,6 +1,6 @@
 /** A worker process that runs seeds and scenes. Its parent sends them over the IPC channel of `fork`. */
 import { bugNamed } from '../bugs/bug-table.js';
-import { loadClient } from '../comparison/load-client.adapter.js';
+import { type ClientSource, loadClient } from '../comparison/load-client.adapter.js';
 import { playSituation } from '../comparison/play-situation.js';
 import type { SituationTask } from '../comparison/run-comparison.js';
 import { drawSituation } from '../comparison/situation.js';
@@ -18,8 +18,7 @@ export interface SeedTask {
   readonly twice: boolean;
 }
 
-/** A situation is played with the client of `checkout`, or without one with today's client. */
-export type PlayTask = SceneTask | (SituationTask & { readonly checkout?: string });
+export type PlayTask = SceneTask | (SituationTask & ClientSource);
 
 export type WorkerMessage =
   | { readonly kind: 'ready' }
@@ -47,7 +46,7 @@ export function runWorker(own: NodeJS.Process): void {
 async function runTask(task: SeedTask | PlayTask): Promise<SeedReport | SceneReport> {
   if ('scene' in task) return playScene(task, await loadGateway());
   if ('timing' in task) {
-    const Client = await loadClient(task.checkout);
+    const Client = await loadClient(task);
     return playSituation(drawSituation(task.seed), { timing: task.timing, Client });
   }
   const bug = task.bug === undefined ? undefined : bugNamed(task.bug);

@@ -60,7 +60,7 @@ export function swap(client: KvClient, [left, right]: readonly [string, string])
 }
 
 /** The returned operation lasts from a put until its event has reached a watch. */
-function watchedPut(client: KvClient): Operation {
+export function watchedPut(client: KvClient): Operation {
   const prefix = 'setting:';
   const listeners = new Map<string, () => void>();
   const listen = async (): Promise<void> => {
