@@ -4,7 +4,7 @@ import { join } from 'node:path';
 
 import { afterAll, expect, it } from '@jest/globals';
 
-import { readText } from './shared-flags.js';
+import { readPem, readText } from './shared-flags.js';
 
 const directory = mkdtempSync(join(tmpdir(), 'kv-redis-flags-'));
 afterAll(() => rmSync(directory, { recursive: true }));
@@ -16,4 +16,11 @@ it.each([
   const path = join(directory, 'token');
   writeFileSync(path, bytes);
   expect(() => readText(path, '--token-file')).toThrow(/^the file of --token-file: expected text in UTF-8/);
+});
+
+it('reads a certificate before which OpenSSL has written a name in Latin-1', () => {
+  const path = join(directory, 'certificate');
+  const pem = '-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----\n';
+  writeFileSync(path, `Bag Attributes\n    friendlyName: Müller\n${pem}`, 'latin1');
+  expect(readPem(path, '--listen-tls-cert')).toContain(pem);
 });

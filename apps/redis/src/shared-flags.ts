@@ -1,7 +1,7 @@
 /** What the command lines of the gateway and of `kv-redis import` have in common. */
 import { readFileSync } from 'node:fs';
 
-import { savedText } from '@kv/arguments';
+import { decoderFor, savedText } from '@kv/arguments';
 import { KvError, type SecurityOptions, withoutSecrets } from '@kv/client';
 import { type Command, Option } from 'commander';
 
@@ -69,15 +69,22 @@ export function clusterOptionsOf(
   };
 }
 
-/** Reads a text file. Errors do not show the path, because somebody may have passed the secret itself by mistake. */
 export function readText(path: string, flag: string): string {
-  const name = `the file of ${flag}`;
-  let bytes: Buffer;
+  return savedText(readBytes(path, flag), `the file of ${flag}`);
+}
+
+/** PEM is ASCII, but OpenSSL writes a certificate's friendly name before it in Latin-1. So invalid bytes are no error here. */
+export function readPem(path: string, flag: string): string {
+  const bytes = readBytes(path, flag);
+  return decoderFor(bytes, { fatal: false }).decode(bytes);
+}
+
+/** Errors do not show the path, because somebody may have passed the secret itself by mistake. */
+function readBytes(path: string, flag: string): Buffer {
   try {
-    bytes = readFileSync(path);
+    return readFileSync(path);
   } catch (cause) {
     const { code = 'unknown' } = cause as NodeJS.ErrnoException;
-    throw new KvError('invalid-argument', `${name} cannot be read (${code})`);
+    throw new KvError('invalid-argument', `the file of ${flag} cannot be read (${code})`);
   }
-  return savedText(bytes, name);
 }

@@ -25,8 +25,8 @@ export function savedText(bytes: Uint8Array, name: string): string {
   return lines.join('\n');
 }
 
-/** Returns a decoder for the encoding that a text's byte order mark names, or else for UTF-8. It throws on invalid bytes. */
-export function decoderFor(beginning: Uint8Array): TextDecoder {
+/** Returns a decoder for the encoding that a text's byte order mark names, or else for UTF-8. By default it throws on invalid bytes. */
+export function decoderFor(beginning: Uint8Array, options = { fatal: true }): TextDecoder {
   const mark = Buffer.from(beginning.subarray(0, 2)).toString('hex');
-  return new TextDecoder(encodingsByMark[mark] ?? 'utf-8', { fatal: true });
+  return new TextDecoder(encodingsByMark[mark] ?? 'utf-8', options);
 }

@@ -54,7 +54,7 @@ it.each([
   ['1y', 365.25 * 86_400_000],
 ])('--keep %j is %i ms', (text, ms) => expect(duration(text)).toBe(ms));
 
-it.each(['7', '-7d', '6mo', '1d12h'])('--keep %j is refused with examples', (text) => {
+it.each(['7', '-7d', '6mo', '6ms', '6M', '1d12h'])('--keep %j is refused with examples', (text) => {
   expect(() => duration(text)).toThrow('such as 7d');
 });
 

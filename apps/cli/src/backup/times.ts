@@ -4,9 +4,9 @@ import parseDuration, { type StringValue } from 'ms';
 import { UsageError } from '../errors.js';
 import { formatTime } from '../terminal/format.js';
 
-/** Returns undefined without a unit in lower case, because `ms` would take `7` for milliseconds, and `6M` for minutes. */
+/** Returns undefined for `7`, `6ms` and `6M`. They may mean days or months, and `--keep` would then delete nearly all backups. */
 function durationMsOf(text: string): number | undefined {
-  if (!/^\d{1,6}(\.\d+)? ?[a-z]+$/.test(text.trim())) return undefined;
+  if (!/^\d{1,6}(\.\d+)? ?(?!ms|milli)[a-z]+$/.test(text.trim())) return undefined;
   const durationMs = parseDuration(text.trim() as StringValue) as number | undefined;
   return durationMs && Math.round(durationMs);
 }

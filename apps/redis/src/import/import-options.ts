@@ -8,7 +8,7 @@ import { Command } from 'commander';
 import type { RedisOptions } from 'ioredis';
 
 import { checkKeyPrefix } from '../options.js';
-import { type ClusterFlags, clusterOptionsOf, readText, withClusterFlags } from '../shared-flags.js';
+import { type ClusterFlags, clusterOptionsOf, readPem, withClusterFlags } from '../shared-flags.js';
 
 export type ImportOptions = ReturnType<typeof importOptionsOf>;
 
@@ -116,7 +116,7 @@ function loginsOf(
 function tlsOf(flags: Flags, isTls: boolean, host: string): Pick<SourceAddress, 'tls'> {
   const [ca, cert, key] = (['Ca', 'Cert', 'Key'] as const).map((part) => {
     const path = flags[`sourceTls${part}`];
-    return path === undefined ? undefined : readText(path, `--source-tls-${part.toLowerCase()}`);
+    return path === undefined ? undefined : readPem(path, `--source-tls-${part.toLowerCase()}`);
   });
   if ((cert === undefined) !== (key === undefined))
     throw new KvError('invalid-argument', '--source-tls-cert and --source-tls-key need each other');
