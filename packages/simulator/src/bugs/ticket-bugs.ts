@@ -14,9 +14,11 @@ export const ticketBugs: readonly DeliberateBug[] = [
     ...lowTicket,
     name: 'ticket-of-one-owner',
     breaks: 'a client takes the ticket of the first owner, even if that of the second is higher',
-    composition: deciding({}),
-    // A client takes a ticket that names no replica without comparing it.
-    clientTransport: namingReplicas(() => undefined),
+    ...replacing({
+      file: 'client/routing/two-owners.js',
+      code: 'compareVersions(one.ticket, other.ticket) > 0 ? one : other',
+      instead: 'one',
+    }),
   },
   {
     ...lowTicket,

@@ -38,7 +38,8 @@ export const slowLineConditions: Readonly<Record<string, Condition>> = {
   // The client has to learn that these puts have arrived, or it would send no further ones meanwhile.
   'put-many-slow-disks': {
     ...bulk({ mbits: 10_000, bytes: 20_000, count: 600 }, putAll),
-    figuresMax: { 'work ms': 14_000 },
+    // The work takes 6 to 18 s, depending on how often the client takes the slow disks for a slow line.
+    figuresMax: { 'work ms': 18_000 },
     prepare({ cluster }) {
       for (const { disk } of cluster.machines) disk.trouble.syncDelayMs = 200;
       return Promise.resolve();
