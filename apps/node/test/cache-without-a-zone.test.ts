@@ -113,3 +113,12 @@ it('replaces the only node of a zone by one of the same size, after the cache ha
   expect(await fill({ seconds: 45 })).toBe(0);
   expect(isReplaced('e')).toBe(true);
 });
+
+it('refuses a replacement with a far lower memory limit, and evicts nothing for it', async () => {
+  await found('XYZ');
+  await fill({ seconds: 4, perSecond: 60 });
+  await stop('c');
+  await expect(replace('c', 'z')).rejects.toThrow(/memory/);
+  await sleep(10_000);
+  expect((await cluster.status('a')).eviction?.evictedKeys).toBe(0);
+});

@@ -2,7 +2,7 @@
 import type { Heartbeats } from './heartbeat.js';
 import { type Layout, receivedBy, shareOf } from './layout.js';
 import { withFewestMoves } from './successors.js';
-import type { View } from './view.js';
+import type { View, ViewMember } from './view.js';
 
 export interface Shortage {
   readonly member: number;
@@ -58,6 +58,46 @@ export function cachesToShrink(
   const share = pinnedShare(heartbeats);
   return crowded.every(({ bytesNeeded, bytesMax }) => bytesNeeded * share <= bytesMax) ? crowded : [];
 }
+
+export interface Replacement {
+  readonly view: View;
+  readonly next: Layout;
+  readonly newcomer: ViewMember;
+  /** The newcomer's memory limit. */
+  readonly memoryBytesMax: number;
+}
+
+export interface CacheEstimates {
+  readonly pinnedShare: PinnedShare;
+  /** Returns the memory limit that a member last reported, even if it is down now. */
+  readonly lastMemoryLimitOf: (member: number) => number | undefined;
+}
+
+/**
+ * Returns whether a cache shrinks for a newcomer that would otherwise be refused (rule 60). A cache grows while its
+ * smallest owner is gone, so it must shrink again for a machine of the same size. It does not shrink for a smaller
+ * machine or an added member, whose low limit is more likely a mistake.
+ */
+export function shrinksForReplacement(
+  { newcomer, memoryBytesMax, ...change }: Replacement,
+  heartbeats: Heartbeats,
+  { pinnedShare, lastMemoryLimitOf }: CacheEstimates,
+): boolean {
+  if (newcomer.replaces === 0) return false;
+  const ownerLimits = change.view.layout.members.map(
+    (member) => heartbeats.get(member)?.memoryBytesMax ?? Infinity,
+  );
+  const replacedBytesMax = lastMemoryLimitOf(newcomer.replaces) ?? Math.min(...ownerLimits);
+  if (memoryBytesMax < equalLimitShareMin * replacedBytesMax) return false;
+  const limits = new Map<number, { memoryBytesMax: number }>(heartbeats);
+  const shortages = shortagesOf(change, heartbeats, limits.set(newcomer.number, { memoryBytesMax }));
+  if (shortages.length === 0) return false;
+  const share = pinnedShare(heartbeats);
+  return shortages.every(({ bytesNeeded, bytesMax }) => bytesNeeded * share <= bytesMax * cacheShareMax);
+}
+
+/** The default limit follows a machine's memory, which differs a little among machines of one size. */
+const equalLimitShareMin = 0.9;
 
 /** This share of the memory limit lies above the threshold of eviction, and leaves room for the tombstones of the change. */
 const cacheShareMax = 0.85;

@@ -52,12 +52,14 @@ export { type Heartbeat, type Heartbeats } from './heartbeat.js';
 export { canBegin, canBeginAfterDrops, Planner, proposerOf, readinessOf } from './planner.js';
 export {
   cacheBytesMaxOf,
+  type CacheEstimates,
   cachesToShrink,
   type PinnedShare,
   fullDisksIn,
   growingMembers,
   type Shortage,
   shortagesOf,
+  shrinksForReplacement,
   transitShortagesOf,
   withinRoom,
 } from './capacity.js';

@@ -214,25 +214,37 @@ describe('a removal that waits for a cache to shrink', () => {
   });
 });
 
-describe('a newcomer that is too small for a cache', () => {
-  const eviction = { prefixes: ['cache:'], keptBytes: 0, memoryBytesMax: 3_000, isReady: true };
-  const heartbeats = beating([1, 2, 4], { 4: { memoryBytesMax: 3_000, eviction } });
+describe('a newcomer to a cache', () => {
   const replacing = joined(founded('abc'), 'd', { replaces: 3 });
 
-  it('makes the cache shrink if it replaces a member', () => {
-    expect(plannerOf(replacing, 0.1).step(heartbeats, 0)).toMatchObject({
-      next: undefined,
-      planned: { members: [1, 2, 4] },
+  /** The newcomer would have to hold 6,400 bytes. */
+  function stepWith({ view = replacing, pinnedShare = 0.1, limit = 3_000, replacedLimit = 0 }) {
+    const eviction = { prefixes: ['cache:'], keptBytes: 0, memoryBytesMax: limit, isReady: true };
+    const planner = plannerOf(view, {
+      pinnedShare: () => pinnedShare,
+      lastMemoryLimitOf: () => replacedLimit || undefined,
     });
+    const due = planner.step(beating([1, 2, 4], { 4: { memoryBytesMax: limit, eviction } }), 0);
+    return { due, shortages: planner.shortages };
+  }
+
+  it('makes the cache shrink if it replaces a member of about its size', () => {
+    const { due } = stepWith({ replacedLimit: 3_100 });
+    expect(due).toMatchObject({ next: undefined, planned: { members: [1, 2, 4] } });
+  });
+
+  it('replaces a member at once if the cache just fits', () => {
+    const { due } = stepWith({ limit: 6_500, replacedLimit: 6_500 });
+    expect(due?.next?.members).toEqual([1, 2, 4]);
   });
 
   it.each([
-    ['the keys that may not be evicted do not fit', replacing, 0.9],
-    ['it is only added', joined(founded('abc'), 'd'), 0.1],
-  ])('waits and evicts nothing if %s', (_, view, pinnedShare) => {
-    const planner = plannerOf(view, pinnedShare);
-    expect(planner.step(heartbeats, 0)).toBeUndefined();
-    expect(planner.shortages).toMatchObject([{ member: 4 }]);
+    ['the keys that may not be evicted do not fit', { replacedLimit: 3_000, pinnedShare: 0.9 }],
+    ['it is only added', { replacedLimit: 3_000, view: joined(founded('abc'), 'd') }],
+    ['it is smaller than the member that it replaces', { replacedLimit: 4_000 }],
+    ['it is smaller than all others, and the limit of the replaced member is unknown', {}],
+  ])('waits and evicts nothing if %s', (_, scene) => {
+    expect(stepWith(scene)).toMatchObject({ due: undefined, shortages: [{ member: 4 }] });
   });
 });
 

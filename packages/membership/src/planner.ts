@@ -3,12 +3,12 @@
  * or give it up.
  */
 import {
-  cachesToShrink,
+  type CacheEstimates,
   crowdedCachesOf,
   growingMembers,
-  type PinnedShare,
   type Shortage,
   shortagesOf,
+  shrinksForReplacement,
   withinRoom,
 } from './capacity.js';
 import type { Heartbeat, Heartbeats } from './heartbeat.js';
@@ -18,7 +18,7 @@ import { judgeQuorums, replicaSetsOf } from './quorum.js';
 import { begun, entering, finalView, postponed, viewBack, withOwners } from './successors.js';
 import { roleOf, type View, type ViewMember } from './view.js';
 
-export interface PlannerOptions {
+export interface PlannerOptions extends CacheEstimates {
   /**
    * A change is given up if its new owners have no quorum for this long, because they hold up operations. A
    * member that has not answered in the first this many milliseconds of a change counts as down.
@@ -26,7 +26,6 @@ export interface PlannerOptions {
   readonly noQuorumMs: number;
   /** The planner stops waiting for new owners that make no progress for this long. */
   readonly noProgressMs: number;
-  readonly pinnedShare: PinnedShare;
 }
 
 /** Plans the successor of one view. All times come from a monotonic clock. */
@@ -92,16 +91,14 @@ export class Planner {
     return undefined;
   }
 
-  /**
-   * A cache grows while its smallest owner is gone, so it must shrink again for a machine of the same size. It does not
-   * shrink for an added member, whose low limit is more likely a mistake.
-   */
   #shrinkingForReplacement(view: View, heartbeats: Heartbeats): View | undefined {
-    const replacement = entering(view, readinessOf(heartbeats)).find(({ replaces }) => replaces !== 0);
-    if (replacement === undefined) return undefined;
-    const joint = withinRoom(withOwners(view, [replacement]), heartbeats);
-    const caches = cachesToShrink({ view, next: joint.next! }, heartbeats, this.#options.pinnedShare);
-    return caches.length > 0 && canBegin(joint, heartbeats) ? postponed(joint) : undefined;
+    const newcomer = entering(view, readinessOf(heartbeats)).find(({ replaces }) => replaces !== 0);
+    if (newcomer === undefined) return undefined;
+    const joint = withinRoom(withOwners(view, [newcomer]), heartbeats);
+    const { memoryBytesMax } = heartbeats.get(newcomer.number)!;
+    const replacement = { view, next: joint.next!, newcomer, memoryBytesMax };
+    const shrinks = shrinksForReplacement(replacement, heartbeats, this.#options);
+    return shrinks && canBegin(joint, heartbeats) ? postponed(joint) : undefined;
   }
 
   #waiting(heartbeats: Heartbeats, nowMs: number): View | undefined {

@@ -1,3 +1,4 @@
+import type { CacheEstimates } from '../src/capacity.js';
 import type { Heartbeat } from '../src/heartbeat.js';
 import { noVotes } from '../src/paxos.js';
 import { Planner } from '../src/planner.js';
@@ -10,8 +11,18 @@ export const founded = (ids: string, replicationFactor = 3) =>
     { partitions: 64, replicationFactor },
   );
 export const joined = (view: View, id: string, more = {}) => withNewcomer(view, { id, address: id, ...more });
-export const plannerOf = (view: View, pinnedShare = 1) =>
-  new Planner(view, { noQuorumMs: 5, noProgressMs: 60, pinnedShare: () => pinnedShare }, 0);
+export const plannerOf = (view: View, estimates: Partial<CacheEstimates> = {}) =>
+  new Planner(
+    view,
+    {
+      noQuorumMs: 5,
+      noProgressMs: 60,
+      pinnedShare: () => 1,
+      lastMemoryLimitOf: () => undefined,
+      ...estimates,
+    },
+    0,
+  );
 
 export const allPartitions = new Set(Array.from({ length: 64 }, (_, partition) => partition));
 /** The state of a member that missed a transfer. */

@@ -20,7 +20,6 @@ import { vitalsOf } from '../server/vitals.js';
 import { createWatchService } from '../server/watch-service.js';
 import { Sampler } from '../usage/sampler.js';
 import { softwareVersion } from '../version.js';
-import { pinnedShareOf } from './create-evictor.js';
 
 export function createServices(options: NodeOptions, ports: NodePorts, sources: ServiceSources): Served {
   const { clock, timers, logger, loopDelay } = ports;
@@ -29,7 +28,6 @@ export function createServices(options: NodeOptions, ports: NodePorts, sources: 
   const changes = new ChangeRequests({
     ...parts,
     decisions: parts.viewDecisions,
-    pinnedShare: pinnedShareOf(parts.evictor),
     transport: ports.transport,
     timers,
     address: sources.address,
