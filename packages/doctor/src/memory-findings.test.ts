@@ -22,8 +22,12 @@ function findingsWith(eviction: { pinnedBytes: number; isExhausted: boolean } | 
     damagedPartitions: [1],
     eviction: eviction && { ...eviction, isExhausted: false },
   };
+  return findingsOf({ n5: rebuilding, others: complete });
+}
+
+function findingsOf({ n5, others }: { n5: object; others: object }) {
   const nodes = cluster.members.map(({ id }) => ({
-    status: { id, serving: true, memoryBytesMax: 1_000, ...(id === 'n5' ? rebuilding : complete) },
+    status: { id, serving: true, memoryBytesMax: 1_000, ...(id === 'n5' ? n5 : others) },
   })) as unknown as Examined[];
   const overfilled = overfilledAmong(cluster, nodes);
   return nodes.flatMap((node) => [...nodeFindings(node, overfilled)]);
@@ -48,5 +52,26 @@ it.each([
 it('says that a rebuild ends by itself if eviction can make room for it', () => {
   expect(findingsWith({ pinnedBytes: 100, isExhausted: false })).toContainEqual(
     expect.objectContaining({ what: 'n5 is rebuilding 1 partitions', remedies: [{ action: 'wait' }] }),
+  );
+});
+
+const pinning = (bytes: number) => ({
+  memoryBytes: bytes,
+  damagedPartitions: [],
+  eviction: { pinnedBytes: bytes, isExhausted: true },
+});
+
+it('blames only the node whose rebuild has ended in its reserve', () => {
+  expect(findingsOf({ n5: pinning(1_170), others: pinning(590) })).toEqual([
+    expect.objectContaining({
+      what: expect.stringMatching(/^n5 has no room: .* They need about 1.1 KiB/),
+      advice: expect.stringContaining('Restart n5 with a higher --memory-limit, or delete keys.'),
+    }),
+  ]);
+});
+
+it('singles out no node if all are full', () => {
+  expect(findingsOf({ n5: pinning(1_001), others: pinning(999) })).toContainEqual(
+    expect.objectContaining({ what: 'keys that may not be evicted leave the cache of n1 no room' }),
   );
 });

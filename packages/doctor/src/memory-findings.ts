@@ -6,7 +6,7 @@ import { formatBytes } from './format.js';
 export const memoryShareHigh = 0.85;
 export const memoryShareFull = 0.99;
 
-/** The memory that each member needs whose rebuild has filled it with keys that may not be evicted, by its id. */
+/** The memory that each member needs whose keys that may not be evicted exceed its limit, by its id. */
 export type Overfilled = ReadonlyMap<string, number>;
 
 export function* memoryFindings(status: NodeStatus, overfilled: Overfilled): Generator<Finding> {
@@ -15,9 +15,12 @@ export function* memoryFindings(status: NodeStatus, overfilled: Overfilled): Gen
   const neededBytes = overfilled.get(id);
   if (neededBytes !== undefined) {
     const keys = eviction === undefined ? 'its keys' : 'its keys that may not be evicted';
+    const [room, caution] = isRebuilding(status)
+      ? ['no room for its rebuild', ' Restart no other node until it is rebuilt.']
+      : ['no room', ''];
     yield problem(
-      `${id} has no room for its rebuild: ${keys} do not fit. They need about ${formatBytes(neededBytes)} of memory, and its limit is ${formatBytes(memoryBytesMax)}`,
-      `Puts are refused, and waiting does not help. Restart ${id} with a higher --memory-limit, or delete keys. Restart no other node until it is rebuilt.`,
+      `${id} has ${room}: ${keys} do not fit. They need about ${formatBytes(neededBytes)} of memory, and its limit is ${formatBytes(memoryBytesMax)}`,
+      `Puts are refused, and waiting does not help. Restart ${id} with a higher --memory-limit, or delete keys.${caution}`,
       remedies,
     );
   } else if (isShortOfMemory(status)) {
@@ -54,23 +57,38 @@ export function isShortOfMemory({ memoryBytes, memoryBytesMax, eviction }: NodeS
   );
 }
 
-/** A member that is being rebuilt holds only a part of its keys, so their size is estimated from the complete members. */
-export function overfilledAmong({ members, partitions }: Cluster, nodes: readonly Examined[]): Overfilled {
+export function overfilledAmong(cluster: Cluster, nodes: readonly Examined[]): Overfilled {
   const statuses = nodes.map(({ status }) => status);
-  const rebuilding = statuses.filter((status) => status.damagedPartitions.length > 0 && isFull(status));
+  // If all members are full, none of them holds up the others.
+  const hasAnyRoom = !statuses.every(isFull);
   const overfilled = new Map<string, number>();
-  if (rebuilding.length === 0) return overfilled;
+  for (const status of statuses.filter(isFull)) {
+    if (!isRebuilding(status) && (status.eviction === undefined || !hasAnyRoom)) continue;
+    const neededBytes = isRebuilding(status)
+      ? pinnedBytesAfterRebuild(status, cluster, statuses)
+      : pinnedBytesOf(status);
+    if (neededBytes > status.memoryBytesMax) overfilled.set(status.id, neededBytes);
+  }
+  return overfilled;
+}
+
+/** A member that is being rebuilt holds only a part of its keys, so their size is estimated from the complete members. */
+function pinnedBytesAfterRebuild(
+  rebuilding: NodeStatus,
+  { members, partitions }: Cluster,
+  statuses: readonly NodeStatus[],
+): number {
   const shareOf = ({ id }: NodeStatus): number => {
     const { number } = members.find((member) => member.id === id)!;
     return partitions.filter((owners) => owners.includes(number)).length;
   };
-  const complete = statuses.filter((status) => status.damagedPartitions.length === 0 && shareOf(status) > 0);
+  const complete = statuses.filter((status) => !isRebuilding(status) && shareOf(status) > 0);
   const bytesPerPartition = sumOf(complete.map(pinnedBytesOf)) / Math.max(1, sumOf(complete.map(shareOf)));
-  for (const status of rebuilding) {
-    const neededBytes = Math.round(bytesPerPartition * shareOf(status));
-    if (neededBytes > status.memoryBytesMax) overfilled.set(status.id, neededBytes);
-  }
-  return overfilled;
+  return Math.round(bytesPerPartition * shareOf(rebuilding));
+}
+
+function isRebuilding({ damagedPartitions }: NodeStatus): boolean {
+  return damagedPartitions.length > 0;
 }
 
 function pinnedBytesOf({ memoryBytes, purging, eviction }: NodeStatus): number {
