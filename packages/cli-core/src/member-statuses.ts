@@ -20,8 +20,11 @@ export interface MemberStatus {
 /** A frozen member must not hold the command up for long. */
 const timeoutMs = 1_000;
 
-/** Once one member has answered, the others get this long. */
+/** Once one member has answered, the others get this long, and the time that their distance requires. */
 const stragglerMs = 200;
+
+/** A first call to a member also opens a connection, possibly with TLS. */
+const roundTripsPerCall = 3;
 
 /** Returns the statuses of the members that answer. They serve only estimates, so it never rejects. */
 export async function memberStatuses({ client, io, signal }: StatusPorts): Promise<MemberStatus[]> {
@@ -31,7 +34,8 @@ export async function memberStatuses({ client, io, signal }: StatusPorts): Promi
   const stop = (): void => asking.abort(new KvError('timeout', 'other members have answered sooner'));
   const status = async (endpoint: string): Promise<NodeStatus> => {
     const answer = await client.status(endpoint, { signal: asking.signal, timeoutMs });
-    io.sleep(stragglerMs, asking.signal).then(stop, stop);
+    const farthestMs = Math.max(0, ...(answer.roundTrips ?? []).map(({ roundTripMs }) => roundTripMs));
+    io.sleep(stragglerMs + roundTripsPerCall * farthestMs, asking.signal).then(stop, stop);
     return answer;
   };
   const members = cluster.members.filter(({ state }) => state !== 'down');
