@@ -140,6 +140,19 @@ describe('the work limit', () => {
     expect(running.at(-1)!.isUrgent).toBe(true);
   });
 
+  it.each([
+    [false, 10],
+    [true, 9],
+  ])('lets an operation pass beside the extension of a lock, unless that is over: %j', (isOver, count) => {
+    const { send, running } = openLimit();
+    send(9);
+    const client = send(1, { cost: 5, isUrgent: true });
+    Object.assign(running.at(-1)!, { isOver });
+    client.requestsUnderWay = 2;
+    send(1, { cost: 1, client });
+    expect(running).toHaveLength(count);
+  });
+
   it('serves its queue however many single operations pass it', async () => {
     const { send, running, finish } = openLimit();
     const client = send(9);
