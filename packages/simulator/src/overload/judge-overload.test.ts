@@ -8,7 +8,7 @@ const calm: LoadFigures = { inFlight: 10, succeeded: 99, failures: [], perSecond
 const burst: LoadFigures = { ...calm, inFlight: 263, succeeded: 262, failures: [refusal], perSecond: 70 };
 const sound: OverloadFigures = {
   ...{ before: calm, calm, burst, bystander: calm, after: { ...calm, latencyMsMax: 40 } },
-  ...{ clients: 1, reruns: 0, wrongKeys: [], incidents: [] },
+  ...{ clients: 1, updatedBytes: 0, reruns: 0, wrongKeys: [], incidents: [] },
 };
 
 it('accepts a cluster that refuses the excess, and just keeps every bound', () => {
@@ -24,6 +24,23 @@ it.each([
   'finds for %i clients with %i in flight at %i %% of the rate %i faults',
   (clients, inFlight, perSecond, faults) => {
     const messages = judgeOverload({ ...sound, clients, burst: { ...burst, inFlight, perSecond } });
+    expect(messages).toEqual(Array(faults).fill(expect.stringContaining('the rate fell')));
+  },
+);
+
+it.each([
+  [100, 60, 0],
+  [100, 56, 1],
+  [20, 60, 1],
+])(
+  'finds for %i clients that update large values at %i %% of the rate %i faults',
+  (clients, perSecond, faults) => {
+    const messages = judgeOverload({
+      ...sound,
+      clients,
+      updatedBytes: 200_000,
+      burst: { ...burst, perSecond },
+    });
     expect(messages).toEqual(Array(faults).fill(expect.stringContaining('the rate fell')));
   },
 );

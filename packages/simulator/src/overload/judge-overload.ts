@@ -11,6 +11,8 @@ export interface OverloadFigures {
   readonly bystander: LoadFigures;
   /** The number of clients that share the burst. */
   readonly clients: number;
+  /** The size of the values if the burst reads and rewrites them with `update`, and otherwise 0. */
+  readonly updatedBytes: number;
   readonly reruns: number;
   readonly wrongKeys: readonly string[];
   /** Describes the locks that were lost, the watches that went stale, and the running nodes that were taken for sick. */
@@ -23,6 +25,8 @@ const rateShareMin = 0.7;
  * much of the nodes' time. Only plans with distant clients have so many operations in flight.
  */
 const crowd = { clients: 100, inFlight: 60_000, rateShareMin: 0.45 };
+/** GUARANTEES promises less to a crowd that updates large values. */
+const largeUpdates = { bytes: 200_000, rateShareMin: 0.6 };
 /** This is three quarters of the default time-out. */
 const fittingMs = 3_750;
 /** A burst may take this much longer, because its new clients have to fetch the ring, and the nodes to measure their delay. */
@@ -48,8 +52,7 @@ export function judgeOverload(figures: OverloadFigures): string[] {
   if (wrongKeys.length > 0)
     messages.push(`${wrongKeys.length} keys contradict their outcomes, such as: ${wrongKeys[0]!}`);
 
-  const isCrowd = figures.clients >= crowd.clients && burst.inFlight >= crowd.inFlight;
-  const perSecondMin = (isCrowd ? crowd.rateShareMin : rateShareMin) * calm.perSecond;
+  const perSecondMin = promisedShareOf(figures) * calm.perSecond;
   const lateMs = 1_000 * burst.succeeded * (1 / burst.perSecond - 1 / perSecondMin);
   if (burst.succeeded === 0 || lateMs > startMs) {
     const rateOf = ({ perSecond, inFlight }: LoadFigures): string =>
@@ -70,4 +73,10 @@ export function judgeOverload(figures: OverloadFigures): string[] {
   }
   if (reruns > 0) messages.push(`functions of transactions without conflicts ran again ${reruns} times`);
   return [...messages, ...incidents];
+}
+
+function promisedShareOf({ clients, burst, updatedBytes }: OverloadFigures): number {
+  if (clients < crowd.clients) return rateShareMin;
+  if (burst.inFlight >= crowd.inFlight) return crowd.rateShareMin;
+  return updatedBytes >= largeUpdates.bytes ? largeUpdates.rateShareMin : rateShareMin;
 }

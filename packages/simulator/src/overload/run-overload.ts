@@ -12,7 +12,7 @@ import { SimulatedCpu } from '../world/simulated-cpu.js';
 import type { OverloadFigures } from './judge-overload.js';
 import { Load } from './load.js';
 
-/** Within this time the nodes agree on their level, or notice that one of them is down. */
+/** Within this time the nodes admit each other, or notice that one of them is down. */
 const settleMs = 4_000;
 const calmMsMin = 1_500;
 /** A closed loop that is large enough outlasts the time-out, so that callers who have failed come again. */
@@ -93,7 +93,8 @@ export async function runOverload(
       .catch((error: unknown) => [`no key can be read: ${String(error)}`]);
     const phases = { before, calm, burst, bystander: await beside, after };
     const reruns = load.reruns + sideLoad.reruns;
-    return { ...phases, clients: plan.clients, wrongKeys, reruns, incidents: [...incidents] };
+    const updatedBytes = kind === 'update' ? plan.valueBytes : 0;
+    return { ...phases, clients: plan.clients, updatedBytes, wrongKeys, reruns, incidents: [...incidents] };
   } finally {
     end.abort();
     await Promise.all(clients.map((client) => client.close()));
