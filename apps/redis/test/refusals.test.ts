@@ -67,19 +67,22 @@ test('ioredis rejects a refused transaction, also if it has not named itself', a
 });
 
 test.each([
-  ['a commit has at most 128 keys', ['-CROSSSLOT', '+OK']],
-  ['the expiry is out of range', ['-REFUSED', '-REFUSED']],
-])('when a node says "%s", MSET gets %j without and with --allow-non-atomic', async (message, codes) => {
-  const error = new KvError('invalid-argument', message, { outcome: 'not-applied' });
-  const replies = [false, true].map(async (allowNonAtomic) => {
-    const scene = await stage.scene({ allowNonAtomic }, ({ method }, proceed) =>
-      method === 'transaction' ? Promise.reject(error) : proceed(),
-    );
-    return (await scene.connect()).send('MSET', 'a', 1, 'b', 2);
-  });
+  ['commit-too-large', ['-CROSSSLOT', '+OK']],
+  [undefined, ['-REFUSED', '-REFUSED']],
+])(
+  'when a node refuses a commit with the reason %s, MSET gets %j without and with --allow-non-atomic',
+  async (reason, codes) => {
+    const error = new KvError('invalid-argument', 'refused', { outcome: 'not-applied', reason });
+    const replies = [false, true].map(async (allowNonAtomic) => {
+      const scene = await stage.scene({ allowNonAtomic }, ({ method }, proceed) =>
+        method === 'transaction' ? Promise.reject(error) : proceed(),
+      );
+      return (await scene.connect()).send('MSET', 'a', 1, 'b', 2);
+    });
 
-  expect((await Promise.all(replies)).map(codeOf)).toEqual(codes);
-});
+    expect((await Promise.all(replies)).map(codeOf)).toEqual(codes);
+  },
+);
 
 test('a command that is too large is logged with its remedy, at most once a minute', async () => {
   const scene = await stage.scene();

@@ -55,9 +55,10 @@ it.each([0.3, 0.99])(
     const calm = await run();
     // The answer's way back takes a few milliseconds, in which the node's death would no longer matter.
     let tookMs = calm.result;
-    for (let earlierMs = 0; earlierMs <= 4 && tookMs === calm.result; earlierMs += 1)
+    const undelayedMsMax = calm.result + 1;
+    for (let earlierMs = 0; earlierMs <= 4 && tookMs <= undelayedMsMax; earlierMs += 1)
       tookMs = (await run(share * calm.result - earlierMs)).result;
-    expect(tookMs).toBeGreaterThan(calm.result);
+    expect(tookMs).toBeGreaterThan(undelayedMsMax);
   },
   120_000,
 );
