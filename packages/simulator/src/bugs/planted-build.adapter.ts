@@ -20,7 +20,7 @@ import type { DeliberateBug } from './deliberate-bug.js';
 type Planted = Pick<DeliberateBug, 'name' | 'replacements'>;
 
 /** The simulator is copied too, because it shares classes of errors with its nodes. */
-const copiedPackages = ['@kv/simulator', '@kv/client', '@kv/node', '@kv/replication', '@kv/membership'];
+const copiedPackages = ['@kv/simulator', '@kv/node', '@kv/replication', '@kv/membership'];
 
 const importOfPackage = /^(?:import|export) .* from '((?:@[\w-]+\/)?[\w-]+)[/']/gm;
 

@@ -14,11 +14,8 @@ export const ticketBugs: readonly DeliberateBug[] = [
     ...lowTicket,
     name: 'ticket-of-one-owner',
     breaks: 'a client takes the ticket of the first owner, even if that of the second is higher',
-    ...replacing({
-      file: 'client/routing/two-owners.js',
-      code: 'compareVersions(one.ticket, other.ticket) > 0 ? one : other',
-      instead: 'one',
-    }),
+    composition: deciding({}),
+    clientTransport: loweringSecondTickets,
   },
   {
     ...lowTicket,
@@ -86,6 +83,22 @@ export const ticketBugs: readonly DeliberateBug[] = [
     }),
   },
 ];
+
+/** Both owners get the same request object. The ticket of the one that gets it second then loses every comparison. */
+function loweringSecondTickets(transport: ClientTransport): ClientTransport {
+  const asked = new WeakSet<object>();
+  return changingConnections((sound) => ({
+    exchange(operations, sink) {
+      const areSecond = operations.map(({ ticket }) => ticket?.replicaOnly === true && asked.has(ticket));
+      for (const { ticket } of operations) if (ticket !== undefined) asked.add(ticket);
+      const onResult: typeof sink.onResult = (index, result) => {
+        if (areSecond[index] && result.ticket?.ticket) result.ticket.ticket.timestamp = 0;
+        sink.onResult(index, result);
+      };
+      return sound.exchange(operations, changed(sink, { onResult }));
+    },
+  }))(transport);
+}
 
 type Replica = TicketResponse['replica'];
 
