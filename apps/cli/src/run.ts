@@ -87,7 +87,9 @@ export async function run(argv: readonly string[], io: CliIo): Promise<ExitCode>
       const client = io.connect(endpoints, {
         keyEncoding: 'binary',
         valueEncoding: 'binary',
-        consistency: global.consistency,
+        ...(this.getOptionValueSourceWithGlobals('consistency') === 'default'
+          ? {}
+          : { consistency: global.consistency }),
         timeoutMs: global.timeoutMs,
         ...security,
       });

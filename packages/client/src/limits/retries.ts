@@ -76,3 +76,6 @@ export const fastestClockShareMax = 5 / 8;
  * before are compared with what was forgotten.
  */
 export const boundKeptMs = 2_000;
+
+/** A write whose ticket is older than this, and has reached no owner, asks for a new one. Purge floors lie ten seconds back. */
+export const unusedTicketMsMax = 2_000;

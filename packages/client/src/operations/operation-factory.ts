@@ -201,7 +201,7 @@ export class OperationFactory<K extends AnyEncoding, V extends AnyEncoding> {
     const condition = options === defaultOptions ? undefined : conditionOf(options);
     if (condition !== undefined)
       return this.#writeIf({ key: keyPut, value: valuePut, ttlMs, expiresAtMs }, condition, options);
-    const level = this.#levelOf(options);
+    const level = this.#writeLevelOf(options);
     const omits = omitsPrevious(options);
     const id = this.#nextOperationId();
     // A put whose expiry has passed is a delete: it leaves neither the new value nor the old one.
@@ -221,7 +221,7 @@ export class OperationFactory<K extends AnyEncoding, V extends AnyEncoding> {
       return this.#writeIf({ key, value: undefined, ttlMs: 0 }, condition, options);
     const request = new DeleteMessage(
       key,
-      this.#levelOf(options),
+      this.#writeLevelOf(options),
       omitsPrevious(options),
       this.#nextOperationId(),
     );
@@ -265,6 +265,10 @@ export class OperationFactory<K extends AnyEncoding, V extends AnyEncoding> {
 
   #levelOf({ consistency }: ReadOptions): LevelMessage {
     return levelMessageOf(consistency ?? this.#options.consistency);
+  }
+
+  #writeLevelOf({ consistency }: WriteOptions): LevelMessage {
+    return levelMessageOf(consistency ?? this.#options.writeConsistency);
   }
 
   #boundsOf({ timeoutMs, signal }: CallerOptions): Bounds {

@@ -20,7 +20,7 @@ export async function clear<K extends AnyEncoding, V extends AnyEncoding>(
   // The keys are listed by a range read, which cannot be linearizable.
   const level = consistency === 'linearizable' ? 'quorum' : consistency;
   const keys = ranges.storedKeys({ prefix, gt, gte, lt, lte, signal, timeoutMs, consistency: level });
-  const deletion = { consistency, signal, timeoutMs, previous: false };
+  const deletion = { consistency: options.consistency, signal, timeoutMs, previous: false };
   const operationOf = (key: Buffer) => operations.deleteStored(key, deletion);
   return deleteAll(keys, defaults.keys, (some) =>
     runMany(some, { operation: 'clear', options, attempts, operationOf }),

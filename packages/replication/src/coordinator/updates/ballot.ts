@@ -14,7 +14,7 @@ import {
 } from '../../messages/replies.js';
 import { type Context, latestTime, partitionOfKey } from '../context.js';
 import { answerWithinDrift } from '../reads/replica-time.js';
-import { encodeReceipts, type Receipt, receiptBytes } from './receipt.js';
+import { encodeReceipts, marksOf, type Receipt, receiptBytes } from './receipt.js';
 import type { Ballot, Question } from './round.js';
 import type { Try } from './tries.js';
 import type { KeyState } from './update.js';
@@ -63,7 +63,7 @@ export function proposalOf(
   { hasLeases }: Pick<Proposal, 'hasLeases'>,
 ): Proposal {
   const { key, stamp, deadlineAtMs } = ballot;
-  const receipts = decisions.receiptsOf(changes);
+  const receipts = [...marksOf(changes[0]?.before ?? state), ...decisions.receiptsOf(changes)];
   return { key, stamp, deadlineAtMs, record: recordOf(state, ballot), receipts, hasLeases };
 }
 

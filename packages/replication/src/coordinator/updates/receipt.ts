@@ -4,11 +4,11 @@
  *
  *     version (8 + 4) · parent (8 + 4) · key hash (4) · operation id (16) · whether the parent had a value (1) · sum, padded with zeros (20)
  */
-import type { Timestamp, Version } from '@kv/hlc';
+import { type Timestamp, type Version, zeroTimestamp } from '@kv/hlc';
 import { hashKey } from '@kv/storage';
 
 import { operationIdBytes } from '../../limits.js';
-import type { AppliedStep, UpdateRequest } from './update.js';
+import type { AppliedStep, KeyState, UpdateRequest } from './update.js';
 
 export interface Receipt {
   readonly version: Version;
@@ -17,6 +17,8 @@ export interface Receipt {
   readonly hadValue: boolean;
   /** The sum of an increment, as decimal text. */
   readonly sum: Uint8Array | undefined;
+  /** A mark says only that a put or delete without a condition has made this version (rule 73). */
+  readonly isMark?: true;
 }
 
 export const receiptBytes = 65;
@@ -39,6 +41,18 @@ export function receiptsOf(changes: readonly AppliedStep<{ readonly request: Upd
   return receipts;
 }
 
+/** Only a write without a condition leaves its operation id in the record. */
+export function marksOf({ version, operationId }: KeyState): Receipt[] {
+  if (operationId === undefined || operationId.length === 0) return [];
+  const parent = { timestamp: zeroTimestamp, node: 0 };
+  return [{ version, parent, operationId: zeros, hadValue: false, sum: undefined, isMark: true }];
+}
+
+/** Marks are kept under another hash than their key's, so that no trace takes one for a link of its chain. */
+export function markHashOf(keyHash: number): number {
+  return ~keyHash >>> 0;
+}
+
 /** An id of zeros counts as none, because the receipts of touches have it. */
 export function unlessZeros(operationId: Uint8Array | undefined): Uint8Array | undefined {
   return operationId?.some((byte) => byte !== 0) === true ? operationId : undefined;
@@ -54,10 +68,10 @@ export function encodeReceipts(
   let at = 0;
   for (const { key, receipts } of keys) {
     const keyHash = hashKey(key);
-    for (const { version, parent, operationId, hadValue, sum } of receipts) {
+    for (const { version, parent, operationId, hadValue, sum, isMark } of receipts) {
       writeVersion(bytes, at, version);
       writeVersion(bytes, at + receiptOffsets.parent, parent);
-      bytes.writeUInt32LE(keyHash, at + receiptOffsets.keyHash);
+      bytes.writeUInt32LE(isMark ? markHashOf(keyHash) : keyHash, at + receiptOffsets.keyHash);
       bytes.set(operationId, at + receiptOffsets.operationId);
       bytes[at + receiptOffsets.hadValue] = Number(hadValue);
       if (sum !== undefined) bytes.set(sum, at + receiptOffsets.sum);

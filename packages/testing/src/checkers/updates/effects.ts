@@ -28,7 +28,32 @@ export function effectsOf(key: KeyHistory): Stamped[] {
     effects.set(textOfVersion(version), { version, write });
     if (isTried(write)) open.push(write.tried.before?.version);
   }
-  return [...effects.values()].sort(byVersion);
+  const all = [...effects.values()].sort(byVersion);
+  return all.filter((effect) => !isOverwrittenUnseen(effect, { key, all }));
+}
+
+/**
+ * A ticket that an update has passed over is acknowledged if a plain write has replaced that update in the meantime (rule 73). It
+ * then lies just before that write, and not where its version is. Nothing can have seen it.
+ */
+function isOverwrittenUnseen(
+  { version, write }: Stamped,
+  { key, all }: { readonly key: KeyHistory; readonly all: readonly Stamped[] },
+): boolean {
+  if (write.level !== 'linearizable' || isTried(write)) return false;
+  const isIt = (other: Version | undefined): boolean =>
+    other !== undefined && compareVersions(other, version) === 0;
+  const updates = all.filter((each) => isTried(each.write));
+  const baseOf = (each: Stamped) => (isTried(each.write) ? each.write.tried.before?.version : undefined);
+  if (key.reads.filter(isStrong).map(versionRead).some(isIt) || updates.map(baseOf).some(isIt)) return false;
+  const next = updates.find((each) => compareVersions(each.version, version) > 0);
+  if (next === undefined || compareVersions(baseOf(next) ?? version, version) > 0) return false;
+  return key.writes.some(
+    (other) =>
+      !isTried(other) &&
+      other.beganMs < write.endedMs &&
+      other.stamps.some((stamp) => compareVersions(stamp.version, next.version) > 0),
+  );
 }
 
 export function byVersion(a: Stamped, b: Stamped): number {

@@ -84,7 +84,7 @@ class Places {
 
   /** A version of a write at QUORUM or ALL that was not acknowledged is ordered by its timestamp alone. */
   ofWrite(write: WriteOperation): number | undefined {
-    const version = write.version ?? (write.level === 'linearizable' ? this.#effects.get(write) : undefined);
+    const version = write.level === 'linearizable' ? this.#effects.get(write) : write.version;
     return version && this.#of(version, { isGone: false });
   }
 

@@ -91,7 +91,14 @@ export interface PutRequest {
   /** In a session, this asks for a version for a later ReplicaWriteRequest. */
   reserve: boolean;
   /** Lets the put pass a full quota, if the user has the right `admin` on all keys. */
-  ignoreQuota?: boolean | undefined;
+  ignoreQuota?:
+    | boolean
+    | undefined;
+  /**
+   * In a session, a node refuses the request if it arrives after this timestamp. That tells a client with a ticket, which names no
+   * bounds, that its line is slow. Releases before 0.16 ignore it.
+   */
+  arriveBy?: number | undefined;
 }
 
 export interface PutResponse {
@@ -864,6 +871,7 @@ class PutRequestFields implements PutRequest {
   ticket: PutRequest["ticket"] = undefined;
   reserve: PutRequest["reserve"] = false;
   ignoreQuota: PutRequest["ignoreQuota"] = undefined;
+  arriveBy: PutRequest["arriveBy"] = undefined;
 }
 
 function createBasePutRequest(): PutRequest {
@@ -904,6 +912,9 @@ export const PutRequest = {
     }
     if (message.ignoreQuota !== undefined) {
       writer.uint32(104).bool(message.ignoreQuota);
+    }
+    if (message.arriveBy !== undefined) {
+      writer.uint32(113).fixed64(message.arriveBy);
     }
     return writer;
   },
@@ -992,6 +1003,13 @@ export const PutRequest = {
 
           message.ignoreQuota = reader.bool();
           continue;
+        case 14:
+          if (tag !== 113) {
+            break;
+          }
+
+          message.arriveBy = longToNumber(reader.fixed64() as Long);
+          continue;
       }
       if ((tag & 7) === 4 || tag === 0) {
         break;
@@ -1019,6 +1037,7 @@ export const PutRequest = {
       : undefined;
     message.reserve = object.reserve ?? false;
     message.ignoreQuota = object.ignoreQuota ?? undefined;
+    message.arriveBy = object.arriveBy ?? undefined;
     return message;
   },
 };
