@@ -121,3 +121,12 @@ export const groupPutsMax = windowFirst / 2;
  * The puts of a group share the bounds of their timestamps, which a larger group would miss on a slow line.
  */
 export const groupBytesMax = 64 * 1024;
+
+/**
+ * The line of a key is sent one run of writes at a time, while it has at most this many runs. A longer line is sent at once, or a
+ * hot key would get only one write in each round trip.
+ */
+export const runsInLineMax = 6;
+
+/** The most calls in one wave. The versions of overwritten writes count down through the unused incarnations of a member. */
+export const waveMax = 16_384;

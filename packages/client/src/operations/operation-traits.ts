@@ -12,7 +12,12 @@ import { attemptMsMin } from '../limits/retries.js';
 export interface Bounds extends StepBounds {
   /** An urgent operation does not wait in a window. */
   readonly isUrgent?: boolean;
+  /** A write of `update` or of a lock waits for earlier writes of its key, but holds up no later call. */
+  readonly isStep?: boolean;
 }
+
+/** The kind of all operations that only wait in a key's line, and that no later call waits for. */
+export const reads = 'reads';
 
 /**
  * What an operation does while no node can be used. With `patience` it waits until its deadline, even in a
@@ -81,6 +86,12 @@ export abstract class OperationTraits extends QueuedRequest {
 
   get isUpdate(): boolean {
     return false;
+  }
+
+  /** Its kind in the line of its key (protocol rule 80), or `undefined` if it does not wait there. */
+  get kindInLine(): string | undefined {
+    if (!this.isUpdate) return undefined;
+    return this.bounds.isStep === true ? reads : this.name;
   }
 
   /**

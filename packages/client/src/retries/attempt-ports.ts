@@ -3,6 +3,7 @@ import type { BusyPoll } from '../batching/busy-poll.js';
 import type { EndpointPool } from '../discovery/endpoint-pool.js';
 import type { Contact } from '../health/member.js';
 import type { NodeChecks } from '../health/node-checks.js';
+import type { KeyOrder } from '../ordering/key-order.js';
 import type { SystemPorts } from '../ports.js';
 import type { Router } from '../routing/router.js';
 import type { TwoOwners } from '../routing/two-owners.js';
@@ -16,6 +17,7 @@ export interface RoutingPorts extends SystemPorts {
   readonly endpoints: EndpointPool;
   readonly checks: NodeChecks;
   readonly router: Router;
+  readonly keyOrder: KeyOrder;
   readonly busyPoll: BusyPoll;
   readonly twoOwners: TwoOwners;
   readonly timestamps: TimestampBounds;

@@ -81,6 +81,16 @@ export abstract class AttemptState<R = unknown> extends OperationTraits implemen
     return true;
   }
 
+  /** Earlier writes of its key have not ended. */
+  protected awaitTurn(nowMs: number): void {
+    if (this.#move(transitions.awaitTurn)) this.#holdUntilDeadline(nowMs);
+  }
+
+  /** A later write of its key has succeeded, so this one need not be sent. */
+  protected beOverwritten(): boolean {
+    return this.#endAttempt(transitions.beOverwritten, 'given-up');
+  }
+
   /** The router knows no node that answers. */
   protected seek(nowMs: number): boolean {
     if (!this.#move(transitions.seek)) return false;

@@ -38,7 +38,8 @@ export class StoredEntries {
   }
 
   write(write: Omit<ConditionalWrite, 'omitPrevious'>, bounds: Bounds): Promise<StoredResult> {
-    return this.#attempts.run(conditionalWrite({ ...write, omitPrevious: true }, bounds, resultOf));
+    const step = { ...bounds, isStep: true };
+    return this.#attempts.run(conditionalWrite({ ...write, omitPrevious: true }, step, resultOf));
   }
 
   /** The result names keys by their bytes as strings. @throws KvError `invalid-argument` if the commit is too large */
