@@ -15,7 +15,7 @@ import type { CliClient, CliIo } from './io.js';
 /** Options that every command takes. */
 export interface GlobalOptions {
   readonly endpoints: readonly string[];
-  readonly consistency: ConsistencyLevel;
+  readonly consistency: ConsistencyLevel | undefined;
   readonly timeoutMs: number;
   readonly json: boolean;
 }
@@ -55,7 +55,7 @@ const endpointsDefault = '127.0.0.1:50051,127.0.0.1:50052,127.0.0.1:50053';
 
 interface ParsedGlobals {
   readonly endpoints?: string;
-  readonly consistency: ConsistencyLevel;
+  readonly consistency: ConsistencyLevel | undefined;
   readonly timeoutMs: number;
   readonly json?: boolean;
 }
@@ -70,9 +70,8 @@ export function addGlobalOptions(program: Command): void {
       `the nodes to contact, as host:port,... or a kv:// or kvs:// URL (env KV_ENDPOINTS; default ${endpointsDefault})`,
     )
     .addOption(
-      new Option('--consistency <level>', 'how many replicas must answer')
-        .choices(consistencyLevels)
-        .default('quorum'),
+      new Option('--consistency <level>', 'how many replicas must answer (default: linearizable for puts and deletes, quorum for reads and imports)')
+        .choices(consistencyLevels),
     )
     .option(
       '--timeout-ms <ms>',

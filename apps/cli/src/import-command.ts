@@ -239,7 +239,7 @@ function store(source: Source, tally: Tally, context: Context): Promise<void> {
     return importRecords(read, counts, {
       ...options,
       timeoutMs: global.timeoutMs,
-      consistency: global.consistency,
+      consistency: global.consistency ?? 'quorum',
       client,
       io,
       signal,

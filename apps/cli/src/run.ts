@@ -87,9 +87,7 @@ export async function run(argv: readonly string[], io: CliIo): Promise<ExitCode>
       const client = io.connect(endpoints, {
         keyEncoding: 'binary',
         valueEncoding: 'binary',
-        ...(this.getOptionValueSourceWithGlobals('consistency') === 'default'
-          ? {}
-          : { consistency: global.consistency }),
+        consistency: global.consistency,
         timeoutMs: global.timeoutMs,
         ...security,
       });

@@ -208,7 +208,7 @@ async function stored(
   { eviction, budget }: Cluster,
   ports: WritePorts,
 ): Promise<Outcome> {
-  const { client, io, signal, locks } = ports;
+  const { client, io, signal, locks, consistency } = ports;
   const { key, value, expiresAtMs } = record;
   if (isLockEntry(record)) return 'skipped';
   for (let pauseMs = pauseMsFirst; ; pauseMs = Math.min(pauseMsMax, pauseMs * 2)) {
@@ -221,8 +221,8 @@ async function stored(
       const outcome = isRead ? await outcomeWithoutWrite(record, timeoutMs, ports) : undefined;
       if (outcome !== undefined) return outcome;
       // The options are literals, because the client reads an object that was made by a spread far more slowly.
-      if (value === undefined) await client.delete(key, { previous: false, timeoutMs });
-      else await client.put(key, value, { previous: false, timeoutMs, expiresAtMs, ignoreQuota: true });
+      if (value === undefined) await client.delete(key, { consistency, previous: false, timeoutMs });
+      else await client.put(key, value, { consistency, previous: false, timeoutMs, expiresAtMs, ignoreQuota: true });
       return 'imported';
     } catch (error) {
       if (signal.aborted) throw error;

@@ -66,7 +66,7 @@ export function restore(context: CommandContext<RestoreOptions>, selection: Sele
     await importRecords(read, counts, {
       ...options,
       timeoutMs: global.timeoutMs,
-      consistency: global.consistency,
+      consistency: global.consistency ?? 'quorum',
       client,
       io,
       signal,

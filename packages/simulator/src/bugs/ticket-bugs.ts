@@ -73,6 +73,18 @@ export const ticketBugs: readonly DeliberateBug[] = [
   },
   {
     ...expiredTicket,
+    name: 'unmarked-ticket-acknowledged',
+    breaks: 'a ticket is acknowledged although its trace has ended at a version without a mark',
+    checker: 'compare-and-set',
+    profile: 'key-races-without-receipts',
+    ...replacing({
+      file: 'replication/coordinator/updates/fences.js',
+      code: '(await this.#follow(key, forMark, deadlineAtMs)) === undefined',
+      instead: 'false',
+    }),
+  },
+  {
+    ...expiredTicket,
     name: 'expired-ticket-written-again',
     breaks: 'a write gets a second version although its ticket may have taken effect',
     checker: 'compare-and-set',

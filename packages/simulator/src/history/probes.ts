@@ -1,5 +1,6 @@
 import { timeoutMsDefault } from '../plan/draw-operations.js';
 import type { PlannedOperation } from '../plan/plan.js';
+import type { Profile } from '../plan/profile.js';
 import type { World } from '../world/world.js';
 import type { Failure, SimulatedClient } from './simulated-client.js';
 
@@ -18,11 +19,14 @@ const firstId = 1_000_000;
 export class Probes {
   readonly #clients: readonly SimulatedClient[];
   readonly #world: World;
+  readonly #level: PlannedOperation['level'];
   #id = firstId;
 
-  constructor(clients: readonly SimulatedClient[], world: World) {
+  constructor(clients: readonly SimulatedClient[], world: World, profile: Profile) {
     this.#clients = clients;
     this.#world = world;
+    // The scripts of the other profiles count on the single round of QUORUM.
+    this.#level = profile.isAvailable === true && profile.linearizableShare !== 0 ? 'linearizable' : 'quorum';
   }
 
   /** A plan without clients runs a user's scenario, which must find no keys but its own. */
@@ -40,7 +44,7 @@ export class Probes {
           id: this.#id,
           client: 0,
           sequence: 0,
-          level: 'quorum',
+          level: probe.kind === 'scan' ? 'quorum' : this.#level,
           ttlMs: 0,
           valueBytes: 10,
           thinkMs: 0,

@@ -78,6 +78,8 @@ export class SimulatedClient {
   readonly #bySequence = new Map<number, RecordedWrite>();
   /** The requests of the writes that the client sent directly to two owners, by sequence number. */
   readonly #replicaWrites = new Map<number, ReplicaWriteRequest>();
+  /** The sequence numbers of the writes that have reached the wire. */
+  readonly #sent = new Set<number>();
   readonly #reads = new ReadResponses();
 
   constructor(
@@ -108,7 +110,9 @@ export class SimulatedClient {
     // A client that is bound to one node must not route to the others that it learns of.
     const routes = plan.endpoint === undefined && !isProxied;
     const zone = plan.namesZone === true ? { zone: plan.zone! } : {};
-    const options = { routing: routes, hedging: routes, coordinating: isCoordinating, ...zone };
+    // Every third client lets its own calls race, as the Redis gateway does.
+    const ordering = number % 3 !== 2;
+    const options = { ordering, routing: routes, hedging: routes, coordinating: isCoordinating, ...zone };
     this.#client = new KvClient(isProxied ? proxyAddress : endpoints, options, clientPorts);
     const sleep = (delayMs: number): Promise<void> => this.sleep(delayMs);
     this.#updates = new ClientUpdates(number, { ...ports, client: this.#client, sleep });
@@ -247,6 +251,8 @@ export class SimulatedClient {
           : await this.#client.put(key, value, { ...asked, ttlMs });
       const write = this.#replicaWrites.get(sequence);
       if (isSameVersion(write?.version, version)) this.#ports.evidence.acknowledgedAtQuorum(write!);
+      // The client itself gives a version to a write that a later one has overwritten (rule 80).
+      if (!this.#sent.has(sequence)) recorded.stamped(version);
       recorded.ended({ outcome: 'ok', version, previous: previousReport(previous, wantPrevious) });
       this.#note(id, () => `${kind} ${key}: ok ${version.timestamp}@${version.node}`);
       return undefined;
@@ -291,6 +297,7 @@ export class SimulatedClient {
     const write = this.#bySequence.get(sequence);
     if (write === undefined)
       throw new Error(`${this.host} sends a write that it never began: ${key.toString()}`);
+    this.#sent.add(sequence);
     this.#ports.evidence.requested(operationId, write);
   }
 

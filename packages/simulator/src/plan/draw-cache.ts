@@ -22,8 +22,6 @@ export function withCache(random: SeededRandom, operation: PlannedOperation): Pl
     ...operation,
     key: `cache${random.below(cacheKeys)}`,
     kind: kind === 'delete' && random.float() < 0.8 ? 'put' : kind,
-    // An eviction is a delete at QUORUM, so these keys are no registers.
-    level: operation.level === 'linearizable' ? 'quorum' : operation.level,
     valueBytes: random.below(valueBytesMax),
   };
 }

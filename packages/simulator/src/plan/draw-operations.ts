@@ -101,7 +101,7 @@ function sharesOf({ getShare, deleteShare, ttlShare, abandonShare }: Profile): P
  * Most keys are used at one level, because LINEARIZABLE is promised only for keys that are written at no
  * other.
  */
-function drawLevels(random: SeededRandom, linearizableShare = 0.2): readonly Level[] {
+function drawLevels(random: SeededRandom, linearizableShare = 0.6): readonly Level[] {
   if (random.float() < linearizableShare) return ['linearizable'];
   const draw = random.float();
   if (draw < 0.6) return ['quorum'];
@@ -125,7 +125,8 @@ function drawOperation(random: SeededRandom, mix: Mix): Omit<PlannedOperation, '
     };
   }
   const kind = random.float() < 0.6 ? 'delete' : 'put';
-  return { ...operation, kind, key: `cold${random.below(coldKeys)}`, level: 'quorum' };
+  const level = operation.level === 'linearizable' ? operation.level : 'quorum';
+  return { ...operation, kind, key: `cold${random.below(coldKeys)}`, level };
 }
 
 function drawHotOperation(

@@ -47,6 +47,29 @@ const losing = {
   coldShare: 0.4,
 } as const;
 
+const available = {
+  faults: {},
+  isAvailable: true,
+  waitsLong: true,
+  purging: 'with-all',
+  stagesLong: true,
+  staged: ['staged-rolling-restart', 'staged-slow-link', 'staged-stopped-process', 'staged-given-up-writes'],
+  abandonShare: 0.08,
+  keysMax: 4,
+} as const;
+
+/** Nothing fails, and only the operations of the script run. */
+const keyRaces = {
+  faults: {},
+  nodes: [3, 3, 3, 4, 5],
+  operations: 0,
+  safetyMs: 24_000,
+  isLocal: true,
+  isAvailable: true,
+  waitsLong: true,
+  staged: ['staged-key-races'],
+} as const;
+
 export const profiles = {
   mixed: { faults: {} },
   network: { faults: { network: 6 } },
@@ -100,7 +123,7 @@ export const profiles = {
     linearizableShare: 0.05,
     staged: ['staged-late-answer'],
   },
-  'hot-key': { faults: { network: 3 }, keysMax: 2, thinkFactor: 0.3, hasWideSkews: true },
+  'hot-key': { faults: { network: 3 }, keysMax: 2, thinkFactor: 0.3, hasWideSkews: true, linearizableShare: 0 },
   tickets: {
     faults: { network: 4, 'network-duplicates': 12 },
     linearizableShare: 0.8,
@@ -135,6 +158,7 @@ export const profiles = {
   impatient: {
     faults: { network: 3, 'network-duplicates': 15, 'client-pause': 8, 'process-pause': 4 },
     abandonShare: 0.12,
+    linearizableShare: 0.2,
     getShare: 0.4,
     keysMax: 3,
     hasWideSkews: true,
@@ -244,21 +268,7 @@ export const profiles = {
     stagesLong: true,
     staged: ['staged-lost-newcomers'],
   },
-  available: {
-    faults: {},
-    isAvailable: true,
-    waitsLong: true,
-    purging: 'with-all',
-    stagesLong: true,
-    staged: [
-      'staged-rolling-restart',
-      'staged-slow-link',
-      'staged-stopped-process',
-      'staged-given-up-writes',
-    ],
-    abandonShare: 0.08,
-    keysMax: 4,
-  },
+  available,
   'sick-node': { ...sick, staged: ['staged-sick-node'] },
   'short-faults': { ...sick, staged: ['staged-short-fault'] },
   outcomes,
@@ -362,17 +372,7 @@ export const profiles = {
     waitsLong: true,
     staged: ['staged-ticket-races'],
   },
-  /** Nothing fails, and only the operations of the script run. */
-  'key-races': {
-    faults: {},
-    nodes: [3, 3, 3, 4, 5],
-    operations: 0,
-    safetyMs: 24_000,
-    isLocal: true,
-    isAvailable: true,
-    waitsLong: true,
-    staged: ['staged-key-races'],
-  },
+  'key-races': keyRaces,
   'key-races-faults': {
     faults: { network: 3, staged: 0 },
     nodes: [3, 3, 4],
@@ -440,6 +440,17 @@ export const profiles = {
   /** Clients take gets and puts in flight away from a node whose link is slow (rule 79). */
   'slow-link': { ...largeValueProfiles['slow-line'], hasSlowLink: true },
   'cache-zones': cacheZones,
+  quorum: { faults: {}, linearizableShare: 0 },
+  'quorum-available': { ...available, linearizableShare: 0 },
+  'quorum-sick-node': { ...sick, staged: ['staged-sick-node'], linearizableShare: 0 },
+  /** Traces end at updates whose receipts are lost, which must not pass for plain writes (rule 73). */
+  'key-races-without-receipts': {
+    ...keyRaces,
+    isAvailable: false,
+    isScripted: true,
+    pageModes: ['key-order'],
+    staged: ['staged-key-races-amid-faults'],
+  },
 } as const satisfies Record<string, Profile>;
 
 export type ProfileName = keyof typeof profiles;

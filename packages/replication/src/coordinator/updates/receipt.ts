@@ -48,6 +48,13 @@ export function marksOf({ version, operationId }: KeyState): Receipt[] {
   return [{ version, parent, operationId: zeros, hadValue: false, sum: undefined, isMark: true }];
 }
 
+/** Without an id a write would leave neither a mark nor a receipt. Its ticket is unique, so it serves as one. */
+export function operationIdOf(ticket: Version): Uint8Array {
+  const id = Buffer.alloc(operationIdBytes);
+  writeVersion(id, 0, ticket);
+  return id;
+}
+
 /** Marks are kept under another hash than their key's, so that no trace takes one for a link of its chain. */
 export function markHashOf(keyHash: number): number {
   return ~keyHash >>> 0;

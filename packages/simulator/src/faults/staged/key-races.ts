@@ -56,8 +56,7 @@ export async function raceOnKeys(stage: Stage, { isCalm }: { readonly isCalm: bo
 async function race(stage: Stage, key: string, { clients, isCalm }: Field): Promise<void> {
   const racers = stage.pick([2, 2, 3, 3, 4, 6, racersMax])!;
   const stepMs = stage.pick([0, 0.3, 1, 3])!;
-  // Each move is copied, so that `mayEndUnknown` tells two racers with the same move apart.
-  const moves = Array.from({ length: racers }, () => ({ ...drawMove(stage, key) }));
+  const moves = Array.from({ length: racers }, () => drawMove(stage, key));
   await Promise.all(
     moves.map(async (move, index) => {
       await stage.sleep(stepMs * stage.pick([0, 1, 2, 3, 4])!);
@@ -67,7 +66,7 @@ async function race(stage: Stage, key: string, { clients, isCalm }: Field): Prom
       const [failure] = await stage.probes.run([probe], [client]);
       if (!isCalm) return;
       const tookMs = Math.round(stage.nowMs - beganAtMs);
-      const what = `in a race of ${racers} on ${key}, a ${move.kind} at ${move.level ?? 'quorum'}`;
+      const what = `in a race of ${racers} on ${key}, a ${move.kind} at ${move.level ?? 'linearizable'}`;
       if (tookMs > operationMsMax) stage.object('contention', `${what} took ${tookMs} ms`);
       if (failure !== undefined && !(failure.outcome === 'unknown' && mayEndUnknown(move, moves)))
         stage.object('contention', `${what} failed: ${failure.message}`);
@@ -85,9 +84,8 @@ function drawMove(stage: Stage, key: string): Move {
   return stage.pick<Move>([{ kind: 'put-if-version' }, { kind: 'commit', commit: { checks, written } }])!;
 }
 
-/** A plain write leaves no receipt, so it can hide what has become of another write that must not take effect twice. */
+/** A plain write leaves no receipt, so it can hide what has become of an update. A write with a ticket is safe from that by its mark. */
 function mayEndUnknown(move: Move, moves: readonly Move[]): boolean {
   const isPlain = ({ kind }: Move): boolean => kind === 'put' || kind === 'delete';
-  const isOnce = move.level === 'linearizable' || move.level === undefined;
-  return isOnce && moves.some((other) => other !== move && isPlain(other));
+  return !isPlain(move) && moves.some(isPlain);
 }

@@ -29,31 +29,35 @@ export function effectsOf(key: KeyHistory): Stamped[] {
     if (isTried(write)) open.push(write.tried.before?.version);
   }
   const all = [...effects.values()].sort(byVersion);
-  return all.filter((effect) => !isOverwrittenUnseen(effect, { key, all }));
+  return all.filter((effect) => !isOverwrittenUnseen(effect, key, all));
 }
 
 /**
- * A ticket that an update has passed over is acknowledged if a plain write has replaced that update in the meantime (rule 73). It
- * then lies just before that write, and not where its version is. Nothing can have seen it.
+ * A ticket that an update has passed over is acknowledged if a concurrent plain write has replaced that update (rule 73). It then
+ * lies just before that write, and not where its version is. Nothing may have seen it.
  */
-function isOverwrittenUnseen(
-  { version, write }: Stamped,
-  { key, all }: { readonly key: KeyHistory; readonly all: readonly Stamped[] },
-): boolean {
+function isOverwrittenUnseen({ version, write }: Stamped, key: KeyHistory, all: readonly Stamped[]): boolean {
   if (write.level !== 'linearizable' || isTried(write)) return false;
-  const isIt = (other: Version | undefined): boolean =>
-    other !== undefined && compareVersions(other, version) === 0;
-  const updates = all.filter((each) => isTried(each.write));
-  const baseOf = (each: Stamped) => (isTried(each.write) ? each.write.tried.before?.version : undefined);
-  if (key.reads.filter(isStrong).map(versionRead).some(isIt) || updates.map(baseOf).some(isIt)) return false;
-  const next = updates.find((each) => compareVersions(each.version, version) > 0);
+  const next = all.find((each) => isTried(each.write) && compareVersions(each.version, version) > 0);
   if (next === undefined || compareVersions(baseOf(next) ?? version, version) > 0) return false;
+  const seen = [...key.reads.filter(isStrong).map(versionRead), ...all.map(baseOf)];
+  if (seen.some((other) => other !== undefined && compareVersions(other, version) === 0)) return false;
   return key.writes.some(
     (other) =>
       !isTried(other) &&
-      other.beganMs < write.endedMs &&
-      other.stamps.some((stamp) => compareVersions(stamp.version, next.version) > 0),
+      overlaps(other, write) &&
+      other.stamps.some((stamp) => !stamp.disowned && compareVersions(stamp.version, next.version) > 0),
   );
+}
+
+function baseOf({ write }: Stamped): Version | undefined {
+  return isTried(write) ? write.tried.before?.version : undefined;
+}
+
+/** Returns whether `other` can have taken effect while `write` ran. Without a quorum's acknowledgement it may do so after its end. */
+function overlaps(other: WriteOperation, write: WriteOperation): boolean {
+  if (other.outcome === 'not-applied' || other.beganMs > write.endedMs) return false;
+  return other.outcome !== 'ok' || !isStrong(other) || other.endedMs >= write.beganMs;
 }
 
 export function byVersion(a: Stamped, b: Stamped): number {

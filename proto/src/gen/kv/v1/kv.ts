@@ -13,7 +13,7 @@ const noBytes = Buffer.alloc(0);
 import { Error } from "./error.js";
 
 export enum ConsistencyLevel {
-  /** UNSPECIFIED - The default is QUORUM. */
+  /** UNSPECIFIED - The default is LINEARIZABLE for Put and Delete, and QUORUM for all reads. */
   UNSPECIFIED = 0,
   /** ONE - One replica: fast, and neither ordered nor visible to others until repair has spread it. */
   ONE = 1,

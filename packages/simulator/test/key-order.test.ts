@@ -1,0 +1,210 @@
+import { describe, expect, it } from '@jest/globals';
+import { compareVersions } from '@kv/hlc';
+
+import { simulate } from '../src/index.js';
+
+const range = (length) => Array.from({ length }, (_, index) => index);
+
+/** Each call returns a summary of its result, and `expected` returns the same with the state that follows. */
+const calls = {
+  put: {
+    run: async (kv, key, value) => (await kv.put(key, value)).applied,
+    expected: (_, value) => [true, value],
+  },
+  delete: {
+    run: async (kv, key) => (await kv.delete(key)).applied,
+    expected: () => [true, undefined],
+  },
+  increment: {
+    run: (kv, key) => kv.increment(key),
+    expected: (state) => [Number(state ?? 0) + 1, String(Number(state ?? 0) + 1)],
+  },
+  claim: {
+    run: async (kv, key, value) => (await kv.put(key, value, { ifAbsent: true })).applied,
+    expected: (state, value) => [state === undefined, state ?? value],
+  },
+  touch: {
+    run: (kv, key) => kv.touch(key, { ttlMs: 60_000 }),
+    expected: (state) => [state !== undefined, state],
+  },
+  commit: {
+    run: async (kv, key, value) => {
+      const writes = [key, `${key}:twin`].map((each) => ({ type: 'put', key: each, value }));
+      return (await kv.commit({ writes })).applied;
+    },
+    expected: (_, value) => [true, value],
+  },
+  get: { run: (kv, key) => kv.get(key), expected: (state) => [state, state] },
+};
+
+/** Starts the calls without awaiting them, and returns their results beside those of a single server. */
+async function play(kv, key, names) {
+  let state;
+  const expected = names.map((name, index) => {
+    const [result, next] = calls[name].expected(state, String(1_000 * index));
+    state = next;
+    return result;
+  });
+  const results = await Promise.all(names.map((name, index) => calls[name].run(kv, key, String(1_000 * index))));
+  return { results, expected };
+}
+
+/** Runs a scenario with a client that knows the cluster. `timed` returns a duration in units of one put. */
+async function withClient(scenario, options = {}) {
+  const { result } = await simulate({
+    seed: 1,
+    scenario: async (parts) => {
+      const kv = parts.client(options);
+      const tookMs = async (call) => {
+        const beganAtMs = parts.nowMs();
+        await call();
+        return parts.nowMs() - beganAtMs;
+      };
+      for (const index of range(5)) await kv.put(`warm:${index}`, '1');
+      const putMs = await tookMs(() => kv.put('warm', '1'));
+      return scenario({ ...parts, kv, timed: async (call) => (await tookMs(call)) / putMs });
+    },
+  });
+  return result;
+}
+
+describe('calls of one client on one key that are not awaited', () => {
+  const names = Object.keys(calls);
+  const writes = names.filter((name) => name !== 'get');
+
+  it.each([undefined, 'quorum'])('take effect in their order at the level %s', async (consistency) => {
+    const pairs = writes.flatMap((first) => names.map((second) => [first, second, 'get']));
+    const played = await withClient(
+      ({ kv }) => Promise.all(pairs.map((each) => play(kv, each.join(), each))),
+      { consistency },
+    );
+    for (const { results, expected } of played) expect(results).toEqual(expected);
+  });
+
+  it.each([1, 2, 3])('keep their order while a node is killed or frozen (seed %d)', async (seed) => {
+    const { result } = await simulate({
+      seed,
+      scenario: async ({ client, nodes, random, sleep }) => {
+        const kv = client();
+        const plays = [];
+        for (const [round, node] of [...nodes, ...nodes].entries()) {
+          for (const index of range(20)) {
+            const drawn = range(4).map(() => random.pick(['put', 'put', 'delete', 'claim', 'commit']));
+            plays.push(play(kv, `${round}:${index}`, [...drawn.slice(0, 3), 'increment', drawn[3], 'get']));
+            await sleep(random.float());
+          }
+          if (round % 2 === 0) await node.kill();
+          else node.pause(1_500);
+          await Promise.all(plays);
+          if (round % 2 === 0) node.start();
+          await sleep(4_000);
+        }
+        return Promise.all(plays);
+      },
+    });
+    for (const { results, expected } of result) expect(results).toEqual(expected);
+  });
+
+  it.each([
+    ['puts', ['put']],
+    ['increments', ['increment']],
+    ['touches', ['touch']],
+    ['writes of all kinds', writes.filter((name) => name !== 'commit')],
+  ])('take a few round trips for a thousand %s', async (_, kinds) => {
+    const { played, puts } = await withClient(async ({ kv, random, timed }) => {
+      let played;
+      const drawn = [...range(1_000).map(() => random.pick(kinds)), 'get'];
+      const puts = await timed(async () => (played = await play(kv, 'hot', drawn)));
+      return { played, puts };
+    });
+    expect(played.results).toEqual(played.expected);
+    expect(puts).toBeLessThan(40);
+  });
+
+  it('tell each put its own version and the value before it', async () => {
+    const { results, stale, fresh } = await withClient(async ({ kv }) => {
+      const results = await Promise.all([
+        kv.put('key', 'a'),
+        kv.put('key', 'b'),
+        kv.delete('key'),
+        kv.put('key', 'c'),
+        kv.put('key', 'd'),
+      ]);
+      const stale = await kv.put('key', 'e', { ifVersion: results[3].version });
+      return { results, stale, fresh: await kv.put('key', 'e', { ifVersion: results[4].version }) };
+    });
+    expect(results.map(({ previous }) => previous)).toEqual([undefined, 'a', 'b', undefined, 'c']);
+    for (const index of range(4))
+      expect(compareVersions(results[index].version, results[index + 1].version)).toBeLessThan(0);
+    expect([stale.applied, fresh.applied]).toEqual([false, true]);
+  });
+
+  it('store an earlier put if the last one is aborted', async () => {
+    const { ends, value } = await withClient(async ({ kv }) => {
+      const abort = new AbortController();
+      const puts = [kv.put('key', 'a'), kv.put('key', 'b'), kv.put('key', 'c', { signal: abort.signal })];
+      void puts[0].then(() => abort.abort());
+      const ends = await Promise.allSettled(puts);
+      return { ends: ends.map(({ status }) => status), value: await kv.get('key') };
+    });
+    expect({ ends, value }).toEqual({ ends: ['fulfilled', 'fulfilled', 'rejected'], value: 'b' });
+  });
+
+  it('are seen by an update and a transaction, whose functions no get waits for', async () => {
+    const seen = await withClient(async ({ kv, sleep }) => {
+      const seen = [];
+      void kv.put('key', 'a');
+      const slow = kv.update('key', async (value) => {
+        seen.push(`update ${value}`);
+        await sleep(1_000);
+        seen.push('returned');
+        return 'b';
+      });
+      await sleep(100);
+      seen.push(`get ${await kv.get('key')}`);
+      await slow;
+      void kv.put('key', 'c');
+      seen.push(`transaction ${await kv.transaction((tx) => tx.get('key'))}`);
+      return seen;
+    });
+    expect(seen).toEqual(['update a', 'get a', 'returned', 'transaction c']);
+  });
+
+  it('keep their own timeouts behind a write that is stuck, and hold up no other key', async () => {
+    const result = await withClient(async ({ kv, nodes, nowMs }) => {
+      await nodes[0].kill();
+      const stuck = kv.put('key', 'a', { consistency: 'all' }).catch(() => undefined);
+      const beganAtMs = nowMs();
+      const error = await kv.get('key', { timeoutMs: 300 }).catch((error) => error);
+      const tookMs = nowMs() - beganAtMs;
+      const others = [await kv.get('other'), await kv.get('key', { consistency: 'one', timeoutMs: 300 })];
+      await stuck;
+      return { error, tookMs, other: others[0] };
+    });
+    expect(result.error).toMatchObject({ code: 'timeout', message: expect.stringMatching(/other writes of/) });
+    expect(result.tookMs).toBeLessThan(350);
+    expect(result.other).toBeUndefined();
+  });
+
+  it('do not wait for each other with ordering: false', async () => {
+    const isFound = await withClient(
+      async ({ kv, nodes }) => {
+        await kv.put('key', 'a');
+        await nodes[0].kill();
+        const stuck = kv.put('key', 'b', { consistency: 'all' }).catch(() => undefined);
+        return kv.has('key', { timeoutMs: 1_000 }).finally(() => stuck);
+      },
+      { ordering: false },
+    );
+    expect(isFound).toBe(true);
+  });
+
+  it('all end as closed when the client closes', async () => {
+    const codes = await withClient(async ({ kv }) => {
+      const ends = Promise.allSettled([kv.put('key', 'a'), kv.increment('key'), kv.get('key')]);
+      await kv.close();
+      return (await ends).map(({ reason }) => reason.code);
+    });
+    expect(codes).toEqual(['closed', 'closed', 'closed']);
+  });
+});
