@@ -70,8 +70,10 @@ export function addGlobalOptions(program: Command): void {
       `the nodes to contact, as host:port,... or a kv:// or kvs:// URL (env KV_ENDPOINTS; default ${endpointsDefault})`,
     )
     .addOption(
-      new Option('--consistency <level>', 'how many replicas must answer (default: linearizable for puts and deletes, quorum for reads and imports)')
-        .choices(consistencyLevels),
+      new Option(
+        '--consistency <level>',
+        'how many replicas must answer (default: linearizable for puts and deletes, quorum for reads and imports)',
+      ).choices(consistencyLevels),
     )
     .option(
       '--timeout-ms <ms>',

@@ -222,7 +222,14 @@ async function stored(
       if (outcome !== undefined) return outcome;
       // The options are literals, because the client reads an object that was made by a spread far more slowly.
       if (value === undefined) await client.delete(key, { consistency, previous: false, timeoutMs });
-      else await client.put(key, value, { consistency, previous: false, timeoutMs, expiresAtMs, ignoreQuota: true });
+      else
+        await client.put(key, value, {
+          consistency,
+          previous: false,
+          timeoutMs,
+          expiresAtMs,
+          ignoreQuota: true,
+        });
       return 'imported';
     } catch (error) {
       if (signal.aborted) throw error;

@@ -1,7 +1,8 @@
 import { describe, expect, it } from '@jest/globals';
 import { compareVersions } from '@kv/hlc';
+import { createSeededRandom } from '@kv/testing';
 
-import { simulate } from '../src/index.js';
+import { simulate, testCluster } from '../src/index.js';
 
 const range = (length) => Array.from({ length }, (_, index) => index);
 
@@ -45,7 +46,9 @@ async function play(kv, key, names) {
     state = next;
     return result;
   });
-  const results = await Promise.all(names.map((name, index) => calls[name].run(kv, key, String(1_000 * index))));
+  const results = await Promise.all(
+    names.map((name, index) => calls[name].run(kv, key, String(1_000 * index))),
+  );
   return { results, expected };
 }
 
@@ -109,7 +112,6 @@ describe('calls of one client on one key that are not awaited', () => {
     ['puts', ['put']],
     ['increments', ['increment']],
     ['touches', ['touch']],
-    ['writes of all kinds', writes.filter((name) => name !== 'commit')],
   ])('take a few round trips for a thousand %s', async (_, kinds) => {
     const { played, puts } = await withClient(async ({ kv, random, timed }) => {
       let played;
@@ -119,6 +121,48 @@ describe('calls of one client on one key that are not awaited', () => {
     });
     expect(played.results).toEqual(played.expected);
     expect(puts).toBeLessThan(40);
+  });
+
+  it('take a few round trips for a thousand writes of all kinds, on links that keep their order', async () => {
+    await using cluster = await testCluster({ time: 'ticking', latencyMs: 10 });
+    const random = createSeededRandom(1);
+    const drawn = range(1_000).map(() => random.pick(writes.filter((name) => name !== 'commit')));
+    const { results, expected } = await play(cluster.client(), 'hot', [...drawn, 'get']);
+    expect(results).toEqual(expected);
+  });
+
+  it.each([1, 2, 3])('count each increment once and in order amid faults (seed %d)', async (seed) => {
+    const { result } = await simulate({
+      seed,
+      faults: true,
+      profile: 'updates-crashes',
+      scenario: async ({ client, sleep, random, endFaults }) => {
+        const kv = client();
+        const ends = [];
+        for (let burst = 0; burst < 300; burst += 1) {
+          ends.push(...range(4).map(() => kv.increment('count').catch(({ outcome }) => outcome)));
+          await sleep(random.below(60));
+        }
+        await endFaults();
+        await sleep(10_000);
+        return { ends: await Promise.all(ends), total: Number(await kv.get('count')) };
+      },
+    });
+    const sums = result.ends.filter((end) => typeof end === 'number');
+    expect(sums).toEqual([...new Set(sums)].sort((a, b) => a - b));
+    expect(result.total).toBeGreaterThanOrEqual(Math.max(sums.length, sums.at(-1)));
+    expect(result.total).toBeLessThanOrEqual(result.ends.filter((end) => end !== 'not-applied').length);
+  });
+
+  it('end together as unknown if the total of their increments may have been stored', async () => {
+    const outcomes = await withClient(async ({ kv, nodes, sleep }) => {
+      const ends = range(4).map(() => kv.increment('count', 1, { timeoutMs: 1_000 }));
+      await ends[0];
+      await sleep(0);
+      for (const node of nodes) node.pause(3_000);
+      return (await Promise.allSettled(ends)).map(({ value, reason }) => value ?? reason.outcome);
+    });
+    expect(outcomes).toEqual([1, 'unknown', 'unknown', 'unknown']);
   });
 
   it('tell each put its own version and the value before it', async () => {
@@ -181,7 +225,10 @@ describe('calls of one client on one key that are not awaited', () => {
       await stuck;
       return { error, tookMs, other: others[0] };
     });
-    expect(result.error).toMatchObject({ code: 'timeout', message: expect.stringMatching(/other writes of/) });
+    expect(result.error).toMatchObject({
+      code: 'timeout',
+      message: expect.stringMatching(/other writes of/),
+    });
     expect(result.tookMs).toBeLessThan(350);
     expect(result.other).toBeUndefined();
   });

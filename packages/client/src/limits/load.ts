@@ -122,11 +122,14 @@ export const groupPutsMax = windowFirst / 2;
  */
 export const groupBytesMax = 64 * 1024;
 
+/** In a key's line of at most this many calls, a read ends a run of writes, so that it sees no later write. */
+export const shortLineMax = 8;
+
 /**
- * The line of a key is sent one run of writes at a time, while it has at most this many runs. A longer line is sent at once, or a
+ * The line of a key is sent one run at a time, while it has at most this many runs. A longer line is sent at once, or a
  * hot key would get only one write in each round trip.
  */
-export const runsInLineMax = 6;
+export const runsInLineMax = 16;
 
 /** The most calls in one wave. The versions of overwritten writes count down through the unused incarnations of a member. */
 export const waveMax = 16_384;

@@ -10,18 +10,10 @@ import {
   decodeReplaced,
   nameOfType,
   notApplied,
-  parseCounter,
-  sumAsNumber,
   unknown,
 } from '@kv/arguments';
 import { KvError } from '@kv/errors';
-import type {
-  ConsistencyLevel as LevelMessage,
-  DeleteResponse,
-  IncrementResponse,
-  PutIfResponse,
-  PutResponse,
-} from '@kv/proto';
+import type { ConsistencyLevel as LevelMessage, DeleteResponse, PutIfResponse, PutResponse } from '@kv/proto';
 
 import { keyBytes, valueBytes } from '../arguments/bounded-bytes.js';
 import type { AnyEncoding, Decoded, Encodable } from '../arguments/encoding.js';
@@ -52,7 +44,6 @@ import {
   decodePrevious,
   type EntryMetadata,
   metadataOf,
-  noAnswer,
   type PutEntry,
   type ValueEntry,
   valueEntryOf,
@@ -60,12 +51,13 @@ import {
   WriteReceipt,
   type WriteResult,
 } from './entry.js';
+import { Increment } from './increment.js';
 import { DeleteMessage, GetMessage, PutMessage } from './messages.js';
 import { createOperationIds } from './operation-ids.js';
 import type { Bounds } from './operation-traits.js';
 import { Read, type ReadContext } from './read.js';
 import { Touch } from './touch.js';
-import { type ConditionalWrite, conditionalWrite, Update } from './update.js';
+import { type ConditionalWrite, conditionalWrite } from './update.js';
 import { Write } from './write.js';
 
 /** The options of callers that pass none. Recognising this object saves checking them. */
@@ -178,9 +170,7 @@ export class OperationFactory<K extends AnyEncoding, V extends AnyEncoding> {
         stampAbove: 0,
         stampNotAfter: 0,
       };
-      const decode = typeof by === 'bigint' ? sumOf : numberOf;
-      const bounds = this.#boundsOf(options);
-      const update = new Update<number | bigint, 'increment'>('increment', request, bounds, decode);
+      const update = new Increment(request, this.#boundsOf(options), { isBigInt: typeof by === 'bigint' });
       return update.expiringAt(options.expiresAtMs);
     });
   }
@@ -293,16 +283,6 @@ export class OperationFactory<K extends AnyEncoding, V extends AnyEncoding> {
     const previous = omitPrevious ? unknown : found && decodeReplaced(found.value, this.#options.values);
     return { applied, version: versionOf(version, 'unknown'), previous };
   }
-}
-
-function sumOf({ sum }: IncrementResponse): bigint {
-  const counter = parseCounter(Buffer.from(sum));
-  if (counter === undefined) throw noAnswer('unknown');
-  return counter;
-}
-
-function numberOf(response: IncrementResponse): number {
-  return sumAsNumber(sumOf(response), 'unknown');
 }
 
 const withValue = { omitValue: false };

@@ -1,10 +1,11 @@
 /**
  * Keeps the order of one client's calls on a key (protocol rule 80). While writes of a key are in flight, later
- * calls wait in that key's line. They leave it in waves, and each wave waits for the one before.
+ * calls wait in that key's line. They leave it in waves, and each wave waits for the one before. Writes of one
+ * kind that follow each other form a run, which is sent as a single write where that is possible.
  */
 import { ConsistencyLevel } from '@kv/proto';
 
-import { runsInLineMax, waveMax } from '../limits/load.js';
+import { runsInLineMax, shortLineMax, waveMax } from '../limits/load.js';
 import type { Operation } from '../operations/base-operation.js';
 import { reads } from '../operations/operation-traits.js';
 
@@ -12,7 +13,6 @@ import { reads } from '../operations/operation-traits.js';
 export class Turn {
   constructor(
     readonly operation: Operation,
-    /** Writes of one kind that follow each other form a run. */
     readonly kind: string,
     readonly line: KeyLine,
     /** The same operation's turn on another key. */
@@ -22,18 +22,18 @@ export class Turn {
 
 class KeyLine {
   /** The number of writes in the current wave that have not ended. */
-  inFlight = 0;
-  /** The last write of the current wave. */
-  last: Turn | undefined = undefined;
+  inFlight = 1;
   /** Most keys never have a second call, so the set is made on demand. */
   waiting: Set<Turn> | undefined = undefined;
-  /** The writes that `last` overwrites. They keep their places, and are sent after all if it fails. */
-  overwritten: readonly Turn[] = none;
+  /** The run that the write in flight stands for. Its other writes keep their places, in case that one fails. */
+  run: readonly Operation[] | undefined = undefined;
 
-  constructor(readonly name: string) {}
+  constructor(
+    readonly name: string,
+    /** The level of the current wave. */
+    public level: ConsistencyLevel,
+  ) {}
 }
-
-const none: readonly never[] = [];
 
 export class KeyOrder {
   readonly #lines = new Map<string, KeyLine>();
@@ -47,35 +47,34 @@ export class KeyOrder {
   enter(operation: Operation, key: Buffer, kind: string): void {
     if (!this.#isOn || (kind === reads && this.#lines.size === 0)) return;
     const name = key.toString('latin1');
-    let line = this.#lines.get(name);
+    const line = this.#lines.get(name);
     if (line === undefined) {
       if (kind === reads) return;
-      this.#lines.set(name, (line = new KeyLine(name)));
-    } else if (kind === reads && skipsLine(operation, line)) return;
-    const turn = (operation.turn = new Turn(operation, kind, line, operation.turn));
-    if (line.inFlight === 0 || joinsWave(turn)) {
-      line.inFlight += 1;
-      line.last = turn;
-    } else {
-      (line.waiting ??= new Set()).add(turn);
+      operation.turn = new Turn(operation, kind, new KeyLine(name, operation.consistency), operation.turn);
+      this.#lines.set(name, operation.turn.line);
+    } else if (kind !== reads || !skipsLine(operation, line)) {
+      operation.turn = new Turn(operation, kind, line, operation.turn);
       operation.turnsAwaited += 1;
+      (line.waiting ??= new Set()).add(operation.turn);
     }
   }
 
-  /** Returns the waiting writes that have taken effect together with this one, in their order. */
-  overwrittenBy({ turn }: Operation): readonly Operation[] {
-    if (turn === undefined || turn.line.overwritten === none || turn.line.last !== turn) return none;
+  /** Returns the run that has taken effect with this operation, if it stood for one. */
+  takeRun({ turn }: Operation): readonly Operation[] | undefined {
+    if (turn?.line.run === undefined || turn.kind === reads) return undefined;
     const { line } = turn;
-    const overwritten = line.overwritten.filter((each) => line.waiting!.has(each));
-    line.overwritten = none;
-    return overwritten.map(({ operation }) => operation);
+    const run = line.run!;
+    line.run = undefined;
+    for (const each of run) if (line.waiting!.delete(each.turn!)) line.inFlight += 1;
+    return run;
   }
 
   /** Takes an operation that has ended out of its lines, and starts those that have waited for it. */
-  leave(operation: Operation, nowMs: number): void {
+  leave(operation: Operation, error: unknown, nowMs: number): void {
     for (let { turn } = operation; turn !== undefined; turn = turn.next) {
       const { line, kind } = turn;
       if (line.waiting?.delete(turn) === true || kind === reads) continue;
+      if (line.run !== undefined) operation.failRun?.(error, line.run);
       line.inFlight -= 1;
       if (line.inFlight === 0 && this.#isOn) this.#advance(line, nowMs);
     }
@@ -92,15 +91,14 @@ export class KeyOrder {
       return;
     }
     const starting: Turn[] = [];
-    const candidates: Turn[] = [];
+    const next: Turn[] = [];
     for (const turn of line.waiting) {
-      if (candidates.length === 0 && turn.kind === reads) starting.push(turn);
-      else if (candidates.length === 0 || !(isCommit(turn) || isCommit(candidates[0]!))) candidates.push(turn);
+      if (next.length === 0 && turn.kind === reads) starting.push(turn);
+      else if (mayShareWave(turn, next)) next.push(turn);
       else break;
-      if (candidates.length === waveMax) break;
     }
-    if (candidates.length === 0) this.#lines.delete(line.name);
-    else starting.push(...beginWave(line, candidates));
+    if (next.length === 0) this.#lines.delete(line.name);
+    else starting.push(...beginWave(line, next));
     for (const turn of starting) line.waiting.delete(turn);
     for (const { operation } of starting) {
       operation.turnsAwaited -= 1;
@@ -109,52 +107,30 @@ export class KeyOrder {
   }
 }
 
-/** A read at ONE must not depend on a majority, so it waits only for writes of its own level. */
-function skipsLine({ consistency }: Operation, { last }: KeyLine): boolean {
-  return consistency === ConsistencyLevel.ONE && last!.operation.consistency !== ConsistencyLevel.ONE;
-}
-
-/**
- * The order of increments does not change their total, so a busy counter need not wait for whole waves. An increment is sent at
- * once if it follows the one before it to the same node.
- */
-function joinsWave({ kind, line, operation }: Turn): boolean {
-  const last = line.last!;
-  if (kind !== 'increment' || last.kind !== kind || (line.waiting?.size ?? 0) > 0) return false;
-  const { failures, contact } = last.operation;
-  if (failures > 0 || contact === undefined) return false;
-  const { router } = operation.ports;
-  const own = router.begin(operation);
-  router.over(operation);
-  return own?.queue === contact.queue;
+/** A read at ONE must not depend on a majority, so it waits only behind writes of its own level. */
+function skipsLine({ consistency }: Operation, { level }: KeyLine): boolean {
+  return consistency === ConsistencyLevel.ONE && level !== ConsistencyLevel.ONE;
 }
 
 /** A commit stands in several lines. It shares no wave, or two commits could wait for each other. */
-function isCommit({ operation }: Turn): boolean {
-  return operation.name === 'commit';
+function mayShareWave({ operation }: Turn, before: readonly Turn[]): boolean {
+  if (before.length === 0) return true;
+  return before.length < waveMax && operation.name !== 'commit' && before[0]!.operation.name !== 'commit';
 }
 
 /** Chooses the next wave among the waiting calls, of which the first is a write. Returns the writes to send. */
 function beginWave(line: KeyLine, waiting: readonly Turn[]): readonly Turn[] {
-  // If the overwriting write was refused, the others may be refused too, and must not each take a round trip for that.
-  const hasFailed = line.overwritten.length > runsInLineMax;
-  const isLong = hasFailed || countRuns(waiting) > runsInLineMax;
-  const writes = isLong ? waiting.filter(({ kind }) => kind !== reads) : firstRun(waiting);
-  const last = writes.at(-1)!;
-  const overwrites = !hasFailed && last.operation.overwrites && writes.every(({ kind }) => kind === last.kind);
-  const sent = overwrites ? writes.splice(-1) : writes;
-  if (sent.length > 1) for (const { operation } of sent) operation.sendAsUpdate?.();
-  line.overwritten = overwrites ? writes : none;
+  const turns = waiting.length <= shortLineMax ? waiting : waiting.filter(({ kind }) => kind !== reads);
+  const runStarts = [...turns.keys()].filter((index) => turns[index]!.kind !== turns[index - 1]?.kind);
+  // If the last run has failed, each of its writes may be refused too, and must not take a round trip for that.
+  const isSentAtOnce = runStarts.length > runsInLineMax || (line.run?.length ?? 0) > runsInLineMax;
+  const wave = isSentAtOnce ? turns.filter(({ kind }) => kind !== reads) : turns.slice(0, runStarts[1]);
+  const run = wave.map(({ operation }) => operation);
+  const merged = isSentAtOnce || run.length === 1 ? undefined : run[0]!.merge?.(run);
+  const sent = merged === undefined ? wave : [merged.turn!];
+  if (sent.length > 1) for (const operation of run) operation.sendAsUpdate?.();
+  line.run = merged && run;
   line.inFlight = sent.length;
-  line.last = last;
+  line.level = run[0]!.consistency;
   return sent;
-}
-
-function countRuns(turns: readonly Turn[]): number {
-  return turns.filter(({ kind }, index) => kind !== reads && kind !== turns[index - 1]?.kind).length;
-}
-
-function firstRun(turns: readonly Turn[]): Turn[] {
-  const end = turns.findIndex(({ kind }) => kind !== turns[0]!.kind);
-  return turns.slice(0, end < 0 ? undefined : end);
 }

@@ -86,9 +86,9 @@ export abstract class AttemptState<R = unknown> extends OperationTraits implemen
     if (this.#move(transitions.awaitTurn)) this.#holdUntilDeadline(nowMs);
   }
 
-  /** A later write of its key has succeeded, so this one need not be sent. */
-  protected beOverwritten(): boolean {
-    return this.#endAttempt(transitions.beOverwritten, 'given-up');
+  /** The write that was sent for its run has succeeded. */
+  protected succeedInRun(): boolean {
+    return this.#endAttempt(transitions.succeedInRun, 'given-up');
   }
 
   /** The router knows no node that answers. */

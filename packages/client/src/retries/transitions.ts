@@ -37,7 +37,7 @@ export const atNode: readonly State[] = [...inFlight, ...beforeSending];
 export const transitions = {
   begin: { from: ['new'], to: 'deciding' },
   awaitTurn: { from: ['deciding'], to: 'in-line' },
-  beOverwritten: { from: ['in-line'], to: 'deciding' },
+  succeedInRun: { from: ['in-line'], to: 'deciding' },
   seek: { from: routable, to: 'seeking' },
   awaitCheck: { from: routable, to: 'checking' },
   assign: { from: [...routable, 'seeking'], to: 'assigned' },

@@ -147,7 +147,9 @@ export class ClientUpdates {
     }
     if (request.kind === 'increment') {
       try {
-        const sum = await client.increment(key, request.by, { ...limits, ttlMs: request.ttlMs });
+        // The history knows an increment by its amount on the wire, and a signal of its own keeps it from being merged (rule 80).
+        const signal = limits.signal ?? new AbortController().signal;
+        const sum = await client.increment(key, request.by, { ...limits, signal, ttlMs: request.ttlMs });
         return { kind: 'applied', version: told(), sum };
       } catch (error) {
         if (hasCode(error, 'invalid-argument')) return { kind: 'no-counter' };

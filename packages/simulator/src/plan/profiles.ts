@@ -123,7 +123,13 @@ export const profiles = {
     linearizableShare: 0.05,
     staged: ['staged-late-answer'],
   },
-  'hot-key': { faults: { network: 3 }, keysMax: 2, thinkFactor: 0.3, hasWideSkews: true, linearizableShare: 0 },
+  'hot-key': {
+    faults: { network: 3 },
+    keysMax: 2,
+    thinkFactor: 0.3,
+    hasWideSkews: true,
+    linearizableShare: 0,
+  },
   tickets: {
     faults: { network: 4, 'network-duplicates': 12 },
     linearizableShare: 0.8,

@@ -20,7 +20,9 @@ export function judgeFailure(
   { code, reason, outcome, message, operations }: Failure,
 ): RunViolation[] {
   const isDefault =
-    (level === 'quorum' || level === 'linearizable' || isUpdate(kind)) && timeoutMs >= timeoutMsDefault && abandonMs === 0;
+    (level === 'quorum' || level === 'linearizable' || isUpdate(kind)) &&
+    timeoutMs >= timeoutMsDefault &&
+    abandonMs === 0;
   if (!isAvailable(plan) || !isDefault) return [];
   const hasLimit = plan.cluster.memoryBytesMax !== undefined;
   // A conditional delete is sent as a put where its client knows no version.
