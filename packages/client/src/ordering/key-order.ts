@@ -8,6 +8,7 @@ import { ConsistencyLevel } from '@kv/proto';
 import { runsInLineMax, shortLineMax, waveMax } from '../limits/load.js';
 import type { Operation } from '../operations/base-operation.js';
 import { reads } from '../operations/operation-traits.js';
+import { type KeyEntry, KeyTable } from './key-table.js';
 
 /** An operation's place in the line of one key. */
 export class Turn {
@@ -20,23 +21,25 @@ export class Turn {
   ) {}
 }
 
-class KeyLine {
+class KeyLine implements KeyEntry {
+  hash = 0;
+  sibling: this | undefined = undefined;
   /** The number of writes in the current wave that have not ended. */
-  inFlight = 1;
+  inFlight = 0;
   /** Most keys never have a second call, so the set is made on demand. */
   waiting: Set<Turn> | undefined = undefined;
   /** The run that the write in flight stands for. Its other writes keep their places, in case that one fails. */
   run: readonly Operation[] | undefined = undefined;
 
   constructor(
-    readonly name: string,
+    readonly key: Buffer,
     /** The level of the current wave. */
     public level: ConsistencyLevel,
   ) {}
 }
 
 export class KeyOrder {
-  readonly #lines = new Map<string, KeyLine>();
+  readonly #lines = new KeyTable<KeyLine>();
   #isOn: boolean;
 
   constructor({ isOn }: { readonly isOn: boolean }) {
@@ -46,14 +49,12 @@ export class KeyOrder {
   /** Puts the operation into the line of a key. It may start once `turnsAwaited` is zero. */
   enter(operation: Operation, key: Buffer, kind: string): void {
     if (!this.#isOn || (kind === reads && this.#lines.size === 0)) return;
-    const name = key.toString('latin1');
-    const line = this.#lines.get(name);
-    if (line === undefined) {
-      if (kind === reads) return;
-      operation.turn = new Turn(operation, kind, new KeyLine(name, operation.consistency), operation.turn);
-      this.#lines.set(name, operation.turn.line);
-    } else if (kind !== reads || !skipsLine(operation, line)) {
-      operation.turn = new Turn(operation, kind, line, operation.turn);
+    const line =
+      kind === reads ? this.#lines.get(key) : this.#lines.add(new KeyLine(key, operation.consistency));
+    if (line === undefined || (kind === reads && skipsLine(operation, line))) return;
+    operation.turn = new Turn(operation, kind, line, operation.turn);
+    if (line.inFlight === 0) line.inFlight = 1;
+    else {
       operation.turnsAwaited += 1;
       (line.waiting ??= new Set()).add(operation.turn);
     }
@@ -82,12 +83,11 @@ export class KeyOrder {
 
   close(): void {
     this.#isOn = false;
-    this.#lines.clear();
   }
 
   #advance(line: KeyLine, nowMs: number): void {
     if (line.waiting === undefined) {
-      this.#lines.delete(line.name);
+      this.#lines.delete(line);
       return;
     }
     const starting: Turn[] = [];
@@ -97,7 +97,7 @@ export class KeyOrder {
       else if (mayShareWave(turn, next)) next.push(turn);
       else break;
     }
-    if (next.length === 0) this.#lines.delete(line.name);
+    if (next.length === 0) this.#lines.delete(line);
     else starting.push(...beginWave(line, next));
     for (const turn of starting) line.waiting.delete(turn);
     for (const { operation } of starting) {
