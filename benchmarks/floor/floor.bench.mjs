@@ -1,5 +1,5 @@
 /**
- * Clients that each await one operation: this store as a share of the floor, which is the simplest Node.js programs with the same
+ * Clients that each await one operation: this store at `quorum` as a share of the floor, which is the simplest Node.js programs with the same
  * messages and syncs. `src/peers/floor.ts` describes them.
  *
  *     node benchmarks/floor/floor.bench.mjs [turns, 15] [run-in of each load in ms, 8000]
@@ -19,7 +19,7 @@ const loads = [10, 1].flatMap((clients) =>
 );
 
 const [kv, floor] = await Promise.all(
-  ['kv', 'floor'].map((system) => startTarget({ system, durability: 'always', runInMs: 1 })),
+  ['kv-quorum', 'floor'].map((system) => startTarget({ system, durability: 'always', runInMs: 1 })),
 );
 try {
   await kv.prepare(defaultLoad);

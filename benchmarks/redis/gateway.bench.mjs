@@ -49,12 +49,9 @@ try {
 async function besideClient() {
   const client = new KvClient(cluster.endpoints, { timeoutMs: 30_000 });
   const redis = new Redis({ host: '127.0.0.1', port, enableAutoPipelining: true });
-  const linearizable = { consistency: 'linearizable', previous: false };
+  const options = { previous: false };
   const pairs = {
-    'SET ÷ put at linearizable': [
-      (n) => redis.set(keyOf(n), value),
-      (n) => client.put(keyOf(n), value, linearizable),
-    ],
+    'SET ÷ put': [(n) => redis.set(keyOf(n), value), (n) => client.put(keyOf(n), value, options)],
     'GET ÷ get at quorum': [(n) => redis.get(keyOf(n)), (n) => client.get(keyOf(n))],
     'INCR ÷ increment': [(n) => redis.incr(counterOf(n)), (n) => client.increment(counterOf(n))],
   };

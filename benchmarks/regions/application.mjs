@@ -61,7 +61,7 @@ async function openStore({ endpoints, checkout, clientOptions }) {
       get: () => client.get(storedKey()),
       getAtOne: () => client.get(storedKey(), { consistency: 'one' }),
       put: () => client.put(storedKey(), value, { previous: false }),
-      linearizablePut: () => client.put(storedKey(), value, { previous: false, consistency: 'linearizable' }),
+      quorumPut: () => client.put(storedKey(), value, { previous: false, consistency: 'quorum' }),
       conditionalPut: () => client.put(newKey(), value, { ifAbsent: true }),
       increment: () => client.increment(newKey()),
       transfer: () => transfer(client, keys),

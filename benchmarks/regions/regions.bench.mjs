@@ -41,7 +41,7 @@ const rows = [
   ['get', floor.majority, store.get, etcd.get],
   ['get at `one`', floor.one, store.getAtOne, undefined, etcd.localGet],
   ['put', floor.majority, store.put, etcd.put],
-  ['linearizable put', floor.majority, store.linearizablePut, etcd.put],
+  ['put at quorum', floor.majority, store.quorumPut, etcd.put],
   ['conditional put', floor.majority, store.conditionalPut, etcd.conditionalPut],
   ['increment', floor.majority, store.increment, etcd.increment, etcd.localIncrement],
   ['transfer', floor.majority, store.transfer, etcd.transfer, etcd.localTransfer],

@@ -2,12 +2,13 @@
  * The rates of this checkout divided by those of another one. Each has its own nodes and its own process for the clients, and must
  * be built. A ratio is the median of many short turns, since a machine's speed changes from second to second.
  *
- *     node benchmarks/release/against.bench.mjs OTHER_CHECKOUT [--loads LIST] [--durability interval] [--nodes 3] [--turns 21] [--control] [--zone]
+ *     node benchmarks/release/against.bench.mjs OTHER_CHECKOUT [--loads LIST] [--durability interval] [--nodes 3] [--turns 21] [--control] [--zone] [--consistency LEVEL]
  *
  * A load is `WORKLOAD[:zipf]@IN_FLIGHT[/CLIENTS]`, such as `get@10/10` or `mixed:zipf@256`. With `--ttl-ms` the values expire.
  * `--loads atomic` stands for five loads of updates and transactions. On Linux these also compare the CPU time of the busiest node,
  * which limits the rate once each node has a machine of its own. `--control` adds a second cluster of the other checkout, whose ratio
  * to the first shows the noise. `--zone` puts each node of this checkout into a zone of its own, and the clients of plain loads into the first.
+ * Each checkout uses its own default level, unless `--consistency` names one for the plain loads of both.
  *
  * @quick --loads mixed@8 --turns 3 --run-in-ms 500
  */
@@ -41,6 +42,7 @@ const { values: options, positionals } = parseArgs({
     turns: text('21'),
     'run-in-ms': text('4000'),
     'ttl-ms': { type: 'string' },
+    consistency: { type: 'string' },
     control: { type: 'boolean' },
     zone: { type: 'boolean' },
   },
@@ -134,7 +136,7 @@ async function open(root, hasGateway, hasZones = false) {
   const target = {
     root,
     endpoints: cluster.endpoints,
-    clientOptions: hasZones ? { zone: 'node1' } : {},
+    clientOptions: { zone: hasZones ? 'node1' : undefined, consistency: options.consistency },
     gatewayPort: gateway?.port,
     ttlMs: options['ttl-ms'] && Number(options['ttl-ms']),
   };

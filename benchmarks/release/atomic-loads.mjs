@@ -1,4 +1,4 @@
-/** The loads of LINEARIZABLE writes, updates, transactions and the gateway in `against.bench.mjs`. They run in its process for the clients. */
+/** The loads of updates, transactions and the gateway in `against.bench.mjs`. They run in its process for the clients. */
 import { Redis } from 'ioredis';
 
 import { fill, importFrom, inParallel } from '../dist/harness/index.js';
@@ -9,7 +9,6 @@ const keys = 10_000;
 const value = 'v'.repeat(100);
 const clients = [];
 const versions = new Map();
-const linearizable = { consistency: 'linearizable', previous: false };
 let gateway;
 
 export const atomicWorkloads = {
@@ -21,7 +20,6 @@ export const atomicWorkloads = {
     versions.set(key, version ?? current?.version);
     if (!applied) throw new Error(`the condition on ${key} was refused`);
   },
-  'linearizable-put': ({ client }) => client.put(`plain:${below(keys)}`, value, linearizable),
   'hot-counter': ({ client }) => client.increment('counter'),
   transfer: ({ client }) => transfer(client, keys),
   'hot-transfer': ({ client }) => transfer(client, 10),

@@ -25,8 +25,8 @@ it('the bench command measures the overview without peers that are missing, and 
   });
 
   expect(stderr).toContain('etcd is not on the PATH, and is left out');
-  expect(stdout).toContain('| operations a second | kv interval | kv always |\n');
-  expect(stdout).toMatch(/^\| get, 4 in flight +\|( +[1-9][\d,.]* \|){2}$/m);
+  expect(stdout).toContain('| operations a second | kv interval | kv always | kv always, quorum |\n');
+  expect(stdout).toMatch(/^\| get, 4 in flight +\|( +[1-9][\d,.]* \|){3}$/m);
   expect((await readdir(report)).sort()).toEqual(['results.json', 'throughput.svg']);
   const again = await execute(process.execPath, [main, '--overview', '--from', join(report, 'results.json')]);
   expect(again.stdout).toBe(stdout);

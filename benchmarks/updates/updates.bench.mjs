@@ -36,7 +36,7 @@ try {
   if (turns > 0) {
     await rateOf(conditionalPut, { inFlight: 256, forMs: compileMs });
     await besideEtcd(conditionalPut);
-    await besideLinearizablePut(conditionalPut);
+    await besidePlainPut(conditionalPut);
     await oneCounter();
   }
   if (locks > 0) await printMemoryAround({ client, endpoints: cluster.endpoints }, manyLocks);
@@ -61,11 +61,11 @@ async function besideEtcd(conditionalPut) {
   }
 }
 
-function besideLinearizablePut(conditionalPut) {
-  const options = { consistency: 'linearizable', previous: false };
+function besidePlainPut(conditionalPut) {
+  const options = { previous: false };
   const put = (number) => client.put(`plain:${number % 10_000}`, value, options);
   // With one in flight the ratio of the times is the inverse of that of the rates.
-  return compare('a conditional put ÷ a LINEARIZABLE put, one in flight, time', [
+  return compare('a conditional put ÷ a plain put, one in flight, time', [
     { operation: put, inFlight: 1 },
     { operation: conditionalPut, inFlight: 1 },
   ]);

@@ -24,7 +24,7 @@ export interface HorizontalAxis {
 const inFlightAxis: HorizontalAxis = { name: 'operations in flight', scale: Math.log2 };
 
 /** Blue, orange and grey stay distinct for readers who cannot tell red from green. */
-export const colours = { blue: '#1668a8', orange: '#d95f0e', grey: '#555555' } as const;
+export const colours = { blue: '#1668a8', lightBlue: '#6baed6', orange: '#d95f0e', grey: '#555555' } as const;
 
 const width = 860;
 const panelHeight = 210;

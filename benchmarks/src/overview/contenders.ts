@@ -14,6 +14,7 @@ export const contenders: readonly Contender[] = [
   { name: 'kv interval', system: 'kv', durability: 'interval' },
   { name: 'Redis everysec', system: 'ioredis', durability: 'interval', program: 'redis-server' },
   { name: 'kv always', system: 'kv', durability: 'always' },
+  { name: 'kv always, quorum', system: 'kv-quorum', durability: 'always' },
   { name: 'Redis always', system: 'ioredis', durability: 'always', program: 'redis-server' },
   { name: 'etcd', system: 'etcd', durability: 'always', program: 'etcd' },
 ];

@@ -22,7 +22,7 @@ export async function* measureParts(
   for (const part of overviewParts.filter((name) => options.only.includes(name))) {
     try {
       for (const { name, system, durability } of contenders.slice(targets.length)) {
-        const runInMs = options.runInMs * (system === 'kv' ? 1 : peerRunInShare);
+        const runInMs = options.runInMs * (system.startsWith('kv') ? 1 : peerRunInShare);
         targets.push({ ...(await startTarget({ system, durability, runInMs })), name });
       }
       yield [part, await measurePart(part, targets, options)];

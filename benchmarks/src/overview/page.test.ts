@@ -46,8 +46,12 @@ async function written(overview: Overview): Promise<string> {
 describe('writing a run into docs/BENCHMARKS.md', () => {
   it('gives each system its column of medians, and names the machine and the noise', async () => {
     const text = await written(overviewOf(100));
-    expect(text).toContain('| kv interval | Redis everysec | kv always | Redis always | etcd |');
-    expect(text).toContain('| get, 1,024 in flight | 102,000 | 205,000 | 307,000 | 410,000 | 512,000 |');
+    expect(text).toContain(
+      '| kv interval | Redis everysec | kv always | kv always, quorum | Redis always | etcd |',
+    );
+    expect(text).toContain(
+      '| get, 1,024 in flight | 102,000 | 205,000 | 307,000 | 410,000 | 512,000 | 614,000 |',
+    );
     expect(text).toContain('| put, 256 in flight | 0.41 / 12 |');
     expect(text).toContain('typically differ by 60 % of the rate');
     expect(text).toContain('Node v20, redis-server 7.0.15, etcd 3.4.23.');

@@ -7,6 +7,7 @@ export const plotTitle = 'Operations a second and p99 latency of put and get, by
 
 const colourOf: Record<Contender['system'], string> = {
   kv: colours.blue,
+  'kv-quorum': colours.lightBlue,
   ioredis: colours.orange,
   etcd: colours.grey,
   floor: colours.grey,

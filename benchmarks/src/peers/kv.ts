@@ -1,18 +1,18 @@
 import { KvClient } from '@kv/client';
 
-import type { OpenConnection } from './system.js';
+import type { Connection } from './system.js';
 
 /** A machine that is too slow for a load should show long latencies, and not time-outs. */
 const timeoutMs = 30_000;
-const read = { consistency: 'quorum' } as const;
-const write = { consistency: 'quorum', previous: false } as const;
+const write = { previous: false };
 
-export const openKv: OpenConnection = async (endpoints) => {
-  const client = new KvClient(endpoints, { timeoutMs });
+/** Without a `consistency`, the client has its default levels. */
+export async function openKv(endpoints: readonly string[], consistency?: 'quorum'): Promise<Connection> {
+  const client = new KvClient(endpoints, { timeoutMs, consistency });
   await client.ready();
   return {
-    get: (key) => client.get(key, read),
+    get: (key) => client.get(key),
     put: (key, value) => client.put(key, value, write),
     close: () => client.close(),
   };
-};
+}

@@ -5,6 +5,8 @@ export async function openConnection(system: SystemName, endpoints: readonly str
   switch (system) {
     case 'kv':
       return (await import('./kv.js')).openKv(endpoints);
+    case 'kv-quorum':
+      return (await import('./kv.js')).openKv(endpoints, 'quorum');
     case 'ioredis':
       return (await import('./ioredis.js')).openIoredis(endpoints);
     case 'etcd':

@@ -1,5 +1,5 @@
-/** `kv` is this store, and `floor` is the simplest programs with its messages and syncs. */
-export type SystemName = 'kv' | 'ioredis' | 'etcd' | 'floor';
+/** `kv` is this store, and `kv-quorum` writes at `quorum`. `floor` is the simplest programs with the messages and syncs of that. */
+export type SystemName = 'kv' | 'kv-quorum' | 'ioredis' | 'etcd' | 'floor';
 
 /** `always` syncs a write before it is acknowledged, and `interval` syncs it later. */
 export type Durability = 'always' | 'interval';
