@@ -18,8 +18,8 @@ const answerEarlierMs = 50;
 export function callerTimeoutMs({ metadata }: Pick<CallContext, 'metadata'>): number | undefined {
   const text = metadata.get(timeoutMetadataKey);
   if (text === undefined) return standardTimeoutMs(metadata.get('grpc-timeout'));
-  const callerMs = typeof text === 'string' && /^\d{1,9}$/.test(text) ? Number(text) : 0;
-  if (callerMs > 0) return callerMs;
+  const callerMs = typeof text === 'string' && /^\d+$/.test(text) ? Number(text) : 0;
+  if (callerMs > 0) return Math.min(callerMs, timeoutMsMax);
   throw new KvError(
     'invalid-argument',
     `${timeoutMetadataKey}: expected a whole number of milliseconds above 0`,

@@ -294,6 +294,23 @@ describe('the gRPC transport', () => {
     });
   });
 
+  it.each([
+    [2 ** 31 - 1, '999999999'],
+    [0.2, '1'],
+    [-3, '1'],
+  ])('tells a timeout of %d ms as %s, which every node accepts', async (timeoutMs, told) => {
+    const headers: unknown[] = [];
+    const server = createHttp2Server().on('stream', (stream, { 'kv-timeout-ms': header }) => {
+      headers.push(header);
+      stream.on('error', () => undefined).close(constants.NGHTTP2_REFUSED_STREAM);
+    });
+    await once(server.listen(0, '127.0.0.1'), 'listening');
+    cleanups.push(() => void server.close());
+    const connection = connect(`127.0.0.1:${(server.address() as AddressInfo).port}`);
+    await expect(connection.describe({}, { signal: never(), timeoutMs })).rejects.toThrow();
+    expect(headers).toEqual([told]);
+  });
+
   it('tells the server when an operation is given up, and reports no result of it', async () => {
     let came = (): void => undefined;
     let gone = (): void => undefined;

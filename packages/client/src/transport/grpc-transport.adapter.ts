@@ -53,6 +53,7 @@ import {
   messageBytesReceivedMax,
   oldestConnectAttemptMs,
   sessionWindowBytes,
+  toldTimeoutMsMax,
 } from '../limits/connections.js';
 import { ordinaryMessageBytesMax, sideCheckMs, sideKeptMs } from '../limits/slow-lines.js';
 import type { KvClientOptions, SecurityOptions } from '../options.js';
@@ -101,7 +102,10 @@ const methods = {
   explain: [`/${ClusterDefinition.fullName}/Explain`, ExplainRequest, ExplainResponse],
   usage: [`/${ClusterDefinition.fullName}/Usage`, UsageRequest, UsageResponse],
   top: [`/${ClusterDefinition.fullName}/Top`, TopRequest, TopResponse],
-} as const satisfies Record<OwnCallName | Exclude<keyof typeof ClusterDefinition.methods, 'check'>, unknown>;
+} as const satisfies Record<
+  OwnCallName | 'touch' | Exclude<keyof typeof ClusterDefinition.methods, 'check'>,
+  unknown
+>;
 
 type Method<Request, Response> = readonly [
   path: string,
@@ -397,7 +401,7 @@ class GrpcConnection implements ClientConnection {
   ): AsyncGenerator<Response, void, undefined> {
     const session = await connection.connected({ timeoutMs: connectSoftTimeoutMs });
     if (connection === this.#connection) this.#noteLossOf(session);
-    const headers = timeoutMs === undefined ? undefined : { 'kv-timeout-ms': String(Math.ceil(timeoutMs)) };
+    const headers = timeoutMs === undefined ? undefined : { 'kv-timeout-ms': timeoutText(timeoutMs) };
     const answers = call(connection, session, {
       path,
       headers,
@@ -408,4 +412,9 @@ class GrpcConnection implements ClientConnection {
     });
     for await (const answer of answers) yield decodeDirectly(decoder, answer);
   }
+}
+
+/** A node refuses a call whose timeout is not above 0, as it can be after a pause of this process. */
+function timeoutText(timeoutMs: number): string {
+  return String(Math.min(Math.max(1, Math.ceil(timeoutMs)), toldTimeoutMsMax));
 }
