@@ -70,6 +70,7 @@ const operations: Record<string, Need> = {
   ticket: 'write',
   replicaWrite: 'write',
   set: 'write',
+  touch: 'write',
   fence: 'write',
   putIf: 'read and write',
   deleteIf: 'read and write',

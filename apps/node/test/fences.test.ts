@@ -50,6 +50,40 @@ it('takes neither a touch nor a later attempt with the same id for the attempt',
   expect(await fence('b', zeros)).toMatchObject({ reason: expect.stringContaining('no operation id') });
 });
 
+const touch = { kind: 'touch', ttlMs: 60_000 } as const;
+const ofTouch = (sent: Attempt) => ({ ...sent, isOfTouch: true });
+
+it('tells the version of a touch behind an increment, and clears a touch that never came', async () => {
+  await grown('b', 'c');
+  await send(attempt(1));
+  const [sent, lost] = [attempt(2), attempt(3)];
+  const { after } = await send(sent, touch);
+  await send(attempt(4));
+  expect(await fence('b', ofTouch(sent))).toMatchObject({ receipt: { version: after!.version } });
+  expect(await fence('b', ofTouch(lost))).toEqual({ outcome: 'not-applied' });
+});
+
+it('does not clear a touch whose id a node of 0.15 may have dropped', async () => {
+  await grown('b', 'c');
+  await send(attempt(1));
+  const sent = attempt(2);
+  await at('a').update({ ...sent, update: touch });
+  await send(attempt(3));
+  expect(await fence('b', ofTouch(sent))).toEqual({
+    outcome: 'unknown',
+    reason: expect.stringContaining('0.15'),
+  });
+});
+
+it('clears a touch although one without an id came after its upper bound', async () => {
+  await grown('b', 'c');
+  await send(attempt(1));
+  const lost = attempt(2);
+  const upperBound = plusMs(lost.lowerBound, 1);
+  await at('a').update({ key, update: touch, lowerBound: upperBound });
+  expect(await fence('b', ofTouch({ ...lost, upperBound }))).toEqual({ outcome: 'not-applied' });
+});
+
 it.each([
   ['a plain write', () => put('b', key)],
   ['an update without an id', () => send(attempt(0))],

@@ -105,8 +105,8 @@ describe('a cluster whose owners filled their memory with different writes', () 
       code: 'memory-full',
       message: "a replica's memory is full; nothing was written",
     });
-    const touch = { key: Buffer.from('shared0'), ttlMs: 60_000 };
-    expect(await cluster.node('a').coordinator.touch(touch)).toBe(true);
+    const touch = { key: Buffer.from('shared0'), update: { kind: 'touch', ttlMs: 60_000 } } as const;
+    expect((await cluster.node('a').coordinator.update(touch)).after).toBeDefined();
     expect(await commit([...keys, 'absent'])).toMatchObject({ applied: true });
     await until(() => isTaken('a', 'again'));
   });

@@ -44,7 +44,7 @@ describe('deleted and expired records', () => {
       await holdOnly(1, ids);
       const { coordinator } = cluster.node('a');
       const key = Buffer.from('kept');
-      expect(await coordinator.touch({ key, ttlMs: 600_000 })).toBe(true);
+      await coordinator.update({ key, update: { kind: 'touch', ttlMs: 600_000 } });
       expect(await coordinator.get({ key, consistency })).not.toMatchObject({ expiresAtMs: 0 });
     },
   );

@@ -75,7 +75,7 @@ const get = { Get: unary(methods.get), 'get in a session': inSession('get') };
 const put = { Put: unary(methods.put), 'put in a session': inSession('put') };
 const remove = { Delete: unary(methods.delete), 'delete in a session': inSession('delete') };
 const ticket = { Ticket: unary(methods.ticket), 'ticket in a session': inSession('ticket') };
-const touch = { Touch: unary(methods.touch) };
+const touch = { Touch: unary(methods.touch), 'touch in a session': inSession('touch') };
 const replicaWrite = { replica_write: inSession('replicaWrite') };
 const scan = { Scan: unary(methods.scan), 'Scan of a prefix user': unary(methods.scan, { user: 'narrow' }) };
 const range = {
@@ -155,7 +155,7 @@ const table: readonly (readonly [string, Fields, string, Readonly<Record<string,
     'a short operation id',
     { operationId: bytes(15) },
     'an operation id has 16 bytes',
-    { ...put, ...remove, ...replicaWrite },
+    { ...put, ...remove, ...touch, ...replicaWrite },
   ],
   ['a lower bound that is no timestamp', { stampAbove: 2 ** 60 }, '', { ...put, ...remove, ...ticket }],
   ['an upper bound that is no timestamp', { stampNotAfter: 2 ** 60 }, '', { ...put, ...remove, ...ticket }],
@@ -190,9 +190,12 @@ it.each(Object.entries(withKey).filter(([way]) => way !== 'replica_write'))(
   },
 );
 
-it('a deadline of thousands of years is as good as none', async () => {
+it.each([
+  ['grpc-timeout', '99999999H'],
+  ['kv-timeout-ms', '99999999999999'],
+])('a deadline of thousands of years in %s is as good as none', async (header, deadline) => {
   const request = methods.get.requestType.encode(methods.get.requestType.create({ key })).finish();
-  const headers = { ...as('admin'), 'grpc-timeout': '99999999H' };
+  const headers = { ...as('admin'), [header]: deadline };
   await expect(client.first('/kv.v1.KV/Get', request, headers)).resolves.toBeDefined();
 });
 

@@ -8,6 +8,8 @@ import type {
   IncrementResponse,
   PutIfRequest,
   PutIfResponse,
+  TouchRequest,
+  TouchResponse,
   Version,
 } from '@kv/proto';
 
@@ -45,6 +47,13 @@ export function fakeUpdates(entries: FakeEntries) {
     return { sum: Buffer.from(value).toString(), version, expiresAtMs, serverTime: entries.serverTime() };
   }
 
+  function touch({ key, ttlMs, stampAbove = 0 }: TouchRequest): TouchResponse {
+    const value = entries.entryOf(key)?.value;
+    const version =
+      value && entries.store(key, { value, expiresAtMs: entries.expiryAfter(ttlMs), stampAbove });
+    return { found: value !== undefined, version, serverTime: entries.serverTime() };
+  }
+
   function commit({ checks, writes, stampAbove }: CommitRequest): CommitResponse {
     const failedKeys = checks
       .filter(({ key, ifVersion }) => entries.entryOf(key)?.version!.timestamp !== ifVersion?.timestamp)
@@ -59,5 +68,5 @@ export function fakeUpdates(entries: FakeEntries) {
     return { applied: failedKeys.length === 0, versions, failedKeys, serverTime: entries.serverTime() };
   }
 
-  return { putIf: writeIf, deleteIf: writeIf, increment, commit };
+  return { putIf: writeIf, deleteIf: writeIf, increment, touch, commit };
 }

@@ -174,10 +174,10 @@ describe('touch', () => {
     const cluster = createFakeCluster();
     const client = new KvClient(['a:1', 'b:1'], {}, cluster.ports);
     await cluster.settle(client.put('a', '1'));
-    expect(await cluster.settle(client.touch('a', { ttlMs: 5 }))).toBe(true);
+    expect(await cluster.settle(client.touch('a', { ttlMs: 5_000 }))).toBe(true);
     expect(await cluster.settle(client.touch('b'))).toBe(false);
     const touches = cluster.calls.filter(({ method }) => method === 'touch');
-    expect(touches.map(({ request }) => request)).toMatchObject([{ ttlMs: 5 }, { ttlMs: 0 }]);
+    expect(touches.map(({ request }) => request)).toMatchObject([{ ttlMs: 5_000 }, { ttlMs: 0 }]);
     expect(await cluster.settle(client.touch('a', { expiresAtMs: 5 }))).toBe(true);
     expect(cluster.stored.size).toBe(0);
     await expect(client.touch('a', { ttl: 5 } as object)).rejects.toThrow(/did you mean ttlMs/);

@@ -188,7 +188,8 @@ describe('rule 54: a coordinator that vanishes', () => {
     await cluster.stopBefore(kind, both);
     cluster.b.link = 'hangs';
     expect([await cluster.get('x'), await cluster.get('y')]).toEqual([value, value]);
-    expect(await inTime(cluster, cluster.c.coordinator.touch({ key: bytes('x'), ttlMs: 0 }))).toBe(true);
+    const touch = cluster.c.coordinator.update({ key: bytes('x'), update: { kind: 'touch', ttlMs: 0 } });
+    expect((await inTime(cluster, touch)).after).toBeDefined();
     const blockedMs = cluster.clock.monotonicMs() - beganAtMs;
     expect(blockedMs).toBeGreaterThanOrEqual(intentPatienceMs);
     expect(blockedMs).toBeLessThan(1_500);

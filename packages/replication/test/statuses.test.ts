@@ -41,7 +41,7 @@ describe('the status of a transaction', () => {
       coordinator.put(write),
       coordinator.delete(write),
       coordinator.reserve({ key }),
-      coordinator.touch({ key, ttlMs: 1 }),
+      coordinator.update({ key, update: { kind: 'touch', ttlMs: 1 } }),
       coordinator.update({ key, update: { kind: 'read' } }),
       promised((caller) => coordinator.submit.set(write, {}, caller), undefined),
       promised((caller) => coordinator.submit.replicaRead({ key }, {}, caller), undefined),

@@ -17,6 +17,7 @@ export const sessionOperationNames = [
   'set',
   'fence',
   'commit',
+  'touch',
 ] as const;
 
 export type SessionOperationName = (typeof sessionOperationNames)[number];
@@ -53,6 +54,7 @@ export interface OperationFields {
   readonly keepTtl: boolean;
   readonly urgent: boolean;
   readonly by: Uint8Array;
+  readonly touchId: Uint8Array;
 }
 
 /**
@@ -112,6 +114,7 @@ class OperationReader implements OperationFields {
   keepTtl: boolean = false;
   urgent: boolean = false;
   by: Uint8Array = noBytes;
+  touchId: Uint8Array = noBytes;
   readonly #wire: WireReader;
 
   constructor(wire: WireReader) {
@@ -169,6 +172,9 @@ class OperationReader implements OperationFields {
         case 114:
           this.#readCommitRequest();
           break;
+        case 122:
+          this.#readTouchRequest();
+          break;
         default:
           wire.skip(tag);
       }
@@ -203,6 +209,7 @@ class OperationReader implements OperationFields {
     this.keepTtl = false;
     this.urgent = false;
     this.by = noBytes;
+    this.touchId = noBytes;
   }
 
   #readGetRequest(): void {
@@ -580,6 +587,9 @@ class OperationReader implements OperationFields {
         case 98:
           this.operationId = wire.bytes();
           break;
+        case 106:
+          this.touchId = wire.bytes();
+          break;
         default:
           wire.skip(tag);
       }
@@ -591,6 +601,35 @@ class OperationReader implements OperationFields {
     if (this.request === 'commit') throw new RangeError('an operation has the request commit twice');
     this.#begin('commit');
     this.value = this.#wire.bytes();
+  }
+
+  #readTouchRequest(): void {
+    const wire = this.#wire;
+    const end = wire.enter();
+    this.#begin('touch');
+    while (wire.hasMore()) {
+      const tag = wire.uint32();
+      switch (tag) {
+        case 10:
+          this.key = wire.bytes();
+          break;
+        case 16:
+          this.ttlMs = wire.int64();
+          break;
+        case 25:
+          this.stampAbove = wire.fixed64();
+          break;
+        case 33:
+          this.stampNotAfter = wire.fixed64();
+          break;
+        case 98:
+          this.operationId = wire.bytes();
+          break;
+        default:
+          wire.skip(tag);
+      }
+    }
+    wire.leave(end);
   }
 
   /** @param before the version that an earlier part of the message gave */

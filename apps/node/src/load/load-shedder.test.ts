@@ -6,6 +6,7 @@ import { createManualClock, createManualTimers, createRecordingLogger, ticking }
 import { clientBytesMax, inFlightBytesMax, requestOverheadBytes } from '../limits.js';
 import { localPrincipal } from '../security/principal.js';
 import { createKvService } from '../server/kv-service.js';
+import { runOperation } from '../server/single-call.js';
 import { systemLoopDelay } from '../system/loop-delay.adapter.js';
 import { createLoadShedder } from './load-shedder.js';
 import { WorkLimit } from './work-limit.js';
@@ -67,34 +68,48 @@ it('a scan counts for as long as somebody reads it', async () => {
   await begin().next();
 });
 
-it('a touch pays for the value that it stores again, in time and in memory', () => {
+describe('a touch of a large value', () => {
   const valueBytes = 2 ** 20;
-  const touchEntry = ({ reserveBytes }: { reserveBytes: (bytes: number) => void }) =>
-    new Promise(() => reserveBytes(valueBytes));
-  const clock = createManualClock();
-  const timers = createManualTimers(clock);
-  const kv = createKvService(
-    { requestTimeoutMs: 1_000 },
-    {
-      coordinator: { submit: {}, touchEntry } as unknown as Coordinator,
-      shedder: createLoadShedder({ ...options, bytesMax: Infinity }),
-      workLimit: new WorkLimit({ clock, timers }),
-      engine: { largeRecordBytes: () => valueBytes },
-      timers,
-      logger: createRecordingLogger(),
-    },
-  );
-  const client = { requestsUnderWay: 0, bytesUnderWay: 0 };
-  const context = {
-    signal: new AbortController().signal,
-    metadata: new Map<string, string>(),
-    principal: { ...localPrincipal, client },
-  };
-  for (let count = 0; count < 48; count += 1) void kv.touch({ key: Buffer.from('k'), ttlMs: 0 }, context);
-  // One touch has begun and holds its value. The others wait for the work limit.
-  expect(client).toEqual({
-    requestsUnderWay: 48,
-    bytesUnderWay: 48 * (requestOverheadBytes + 1) + valueBytes,
+  const requestBytes = requestOverheadBytes + 1;
+
+  /** Returns a function that sends touches to a node on which no update ever ends. */
+  function startNode() {
+    const clock = createManualClock();
+    const timers = createManualTimers(clock);
+    const kv = createKvService(
+      { requestTimeoutMs: 1_000 },
+      {
+        coordinator: { submit: { update: () => ({ abandon: () => undefined }) } } as unknown as Coordinator,
+        shedder: createLoadShedder({ ...options, bytesMax: Infinity }),
+        workLimit: new WorkLimit({ clock, timers }),
+        engine: { largeRecordBytes: () => valueBytes },
+        timers,
+        logger: createRecordingLogger(),
+      },
+    );
+    const client = { requestsUnderWay: 0, bytesUnderWay: 0 };
+    const caller = { metadata: new Map<string, string>(), principal: { ...localPrincipal, client } };
+    const request = { key: Buffer.from('k'), ttlMs: 0 };
+    const touch = () =>
+      runOperation(kv, 'touch', request, { ...caller, signal: new AbortController().signal });
+    return { client, touch };
+  }
+
+  it('pays for the value that it stores again, in time and in memory', () => {
+    const { client, touch } = startNode();
+    for (let count = 0; count < 48; count += 1) void touch();
+    // One touch has begun and holds its value. The others wait for the work limit.
+    expect(client).toEqual({ requestsUnderWay: 48, bytesUnderWay: 48 * requestBytes + valueBytes });
+  });
+
+  it('is refused while there is no room for the value, and then holds nothing', async () => {
+    const { client, touch } = startNode();
+    client.bytesUnderWay = clientBytesMax - valueBytes / 2;
+    await expect(touch()).rejects.toMatchObject(overloaded);
+    expect(client).toEqual({ requestsUnderWay: 0, bytesUnderWay: clientBytesMax - valueBytes / 2 });
+    client.bytesUnderWay = 0;
+    void touch();
+    expect(client.bytesUnderWay).toBe(requestBytes + valueBytes);
   });
 });
 

@@ -1,11 +1,11 @@
 /** Creates the public service, which translates between wire messages and calls of the coordinator. */
-import { costOf, type ScanEntry as ScanEntryMessage, type ScanResponse } from '@kv/proto';
+import type { ScanEntry as ScanEntryMessage, ScanResponse } from '@kv/proto';
 import type { Coordinator, ScanEntry } from '@kv/replication';
 
 import { requestOverheadBytes } from '../limits.js';
 import { scanOptions, toConsistency } from '../messages/call-options.js';
 import { asBuffer, forEncoding, noBytes } from '../messages/wire-bytes.js';
-import { authorize, localPrincipal } from '../security/principal.js';
+import { localPrincipal } from '../security/principal.js';
 import { rangeReadable, scanReadable } from '../security/readable-keys.js';
 import type { KvService } from '../transport.js';
 import { createSessionService, type SessionServicePorts } from './session-service.js';
@@ -14,34 +14,9 @@ export function createKvService(
   options: { readonly requestTimeoutMs: number },
   ports: SessionServicePorts & { readonly coordinator: Coordinator },
 ): Omit<KvService, 'watch' | 'export'> {
-  const { coordinator, shedder, workLimit, engine } = ports;
+  const { coordinator, shedder } = ports;
   return {
     session: createSessionService(options, ports),
-    touch: async ({ key, ttlMs, stampAbove: lowerBound, stampNotAfter: upperBound }, context) => {
-      const { principal = localPrincipal } = context;
-      authorize(principal.identity(), 'touch', key);
-      let taken = 0;
-      // A touch stores the value again, so it costs what a put of that value does.
-      const reserveBytes = (valueBytes: number): void => {
-        if (taken > 0) shedder.give(taken, principal.client);
-        taken = 0;
-        const bytes = requestOverheadBytes + key.length + valueBytes;
-        shedder.take(bytes, principal.client);
-        taken = bytes;
-      };
-      const { timeoutMs = options.requestTimeoutMs, signal } = scanOptions(context);
-      reserveBytes(0);
-      try {
-        const request = { key, ttlMs, lowerBound, upperBound, reserveBytes };
-        const cost = costOf('update', engine.largeRecordBytes(key));
-        return await workLimit.within(
-          { cost, isUpdate: true, isBounded: Boolean(upperBound), timeoutMs, client: principal.client },
-          (leftMs) => coordinator.touchEntry(request, { timeoutMs: leftMs, signal }),
-        );
-      } finally {
-        if (taken > 0) shedder.give(taken, principal.client);
-      }
-    },
     range: async ({ from, before, reverse, limit, omitValues, consistency }, context) => {
       const { principal = localPrincipal } = context;
       const request = { from, before, reverse, limit, omitValues, consistency: toConsistency(consistency) };

@@ -93,6 +93,19 @@ const handlers: { readonly [Name in SessionOperationName]: OperationHandler<Resu
       increment: fromIncrementResult(result, operation.serverTime()),
     }),
   }),
+  touch: {
+    updateOf: ({ ttlMs }) => ({ kind: 'touch', ttlMs }),
+    submit: (operation, submit) => {
+      operation.countStoredValue();
+      const { key, update, lowerBound, upperBound, operationId: receiptId } = operation;
+      const request = { key, update: update!, receiptId, lowerBound, upperBound, omitPrevious: true };
+      return submit.update(request, operation, operation);
+    },
+    result: ({ after }: UpdateResult, operation) => ({
+      id: operation.id,
+      touch: { found: after !== undefined, version: after?.version, serverTime: operation.serverTime() },
+    }),
+  },
   set: {
     submit: (operation, submit) => {
       const { key, ttlMs, wantPrevious, operationId, lowerBound, upperBound, ignoreQuota } = operation;

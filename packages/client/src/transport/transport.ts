@@ -94,8 +94,9 @@ export interface ClientConnection {
    * transport neither orders them nor waits for one before it sends the next.
    */
   exchange(operations: readonly Operation[], sink: ExchangeSink): Exchange;
-  /** If a transport leaves out this call or another optional one, the client's method fails with `unimplemented`. */
+  /** Only a node of 0.15 gets this call, because it refuses a touch in a batch. */
   touch?(request: TouchRequest, options: CallOptions): Promise<TouchResponse>;
+  /** If a transport leaves out this call or another optional one, the client's method fails with `unimplemented`. */
   range?(request: RangeRequest, options: CallOptions): Promise<RangeResponse>;
   vitals?(request: VitalsRequest, options: CallOptions): Promise<VitalsResponse>;
   change?(request: ChangeRequest, options: CallOptions): Promise<ChangeResponse>;

@@ -16,7 +16,6 @@ import type {
   ReplicaWriteRequest,
   ScanRequest,
   TicketRequest,
-  TouchRequest,
 } from './requests.js';
 import { unlessZeros } from './updates/receipt.js';
 import type { Change, UpdateRequest } from './updates/update.js';
@@ -67,12 +66,6 @@ export function checkPut(request: PutRequest): CheckedWrite {
   return checkWrite(request, value, ttlMs);
 }
 
-/** @throws as `checkPut` */
-export function checkTouch({ key, ttlMs }: TouchRequest): void {
-  checkKey(key);
-  checkTtl(ttlMs);
-}
-
 /** Only a member may name the status of a transaction (rule 52). @throws as `checkPut` */
 export function checkUpdate(request: UpdateRequest, from: 'client' | 'member'): UpdateRequest {
   const { key, update, omitPrevious, waitsForAll, isRepeatable, ignoreQuota } = request;
@@ -96,11 +89,18 @@ export function checkUpdate(request: UpdateRequest, from: 'client' | 'member'): 
 }
 
 /** @throws as `checkPut` */
-export function checkFence({ key, lowerBound, upperBound, operationId }: FenceRequest): FenceRequest {
+export function checkFence(request: FenceRequest): FenceRequest {
+  const { key, lowerBound, upperBound, operationId, isOfTouch } = request;
   if (lowerBound === 0 || upperBound === 0) throw refused('a fence needs both bounds of its update');
   checkKey(key, 'not-applied');
   checkedTimestamp(upperBound, 'upper bound');
-  return { key, lowerBound, upperBound, operationId: unlessZeros(checkedOperationId(operationId)) };
+  return {
+    key,
+    lowerBound,
+    upperBound,
+    operationId: unlessZeros(checkedOperationId(operationId)),
+    isOfTouch,
+  };
 }
 
 /** @throws as `checkPut` */

@@ -36,6 +36,7 @@ export function createClientTransport(host: string, ports: ClientTransportPorts)
       };
       for (const [service, key] of [
         ...callNames.filter((name) => !isSessionOperation(name)).map((name) => ['kv', name] as const),
+        ['kv', 'touch'],
         ['cluster', 'describe'],
         ['cluster', 'status'],
         ['cluster', 'check'],

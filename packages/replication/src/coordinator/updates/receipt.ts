@@ -60,7 +60,7 @@ export function markHashOf(keyHash: number): number {
   return ~keyHash >>> 0;
 }
 
-/** An id of zeros counts as none, because the receipts of touches have it. */
+/** An id of zeros counts as none, because it stands in the receipt of a touch without an id. */
 export function unlessZeros(operationId: Uint8Array | undefined): Uint8Array | undefined {
   return operationId?.some((byte) => byte !== 0) === true ? operationId : undefined;
 }
@@ -114,9 +114,9 @@ export function viewOf({ buffer, byteOffset, byteLength }: Uint8Array): DataView
   return new DataView(buffer, byteOffset, byteLength);
 }
 
-/** An update without an id gets no receipt, so a fence that meets it ends `unknown`. Nobody fences a touch, so it needs none. */
+/** An update without an id gets no receipt, so a fence that meets it ends `unknown`. Clients of 0.15 give no touch an id, so it gets zeros. */
 function idOf({ update, receiptId }: UpdateRequest): Uint8Array | undefined {
-  if (update.kind === 'touch') return zeros;
+  if (update.kind === 'touch') return receiptId ?? zeros;
   return unlessZeros(receiptId ?? (update.kind === 'write' ? update.operationId : undefined));
 }
 

@@ -91,7 +91,7 @@ export interface UpdateRequest {
   /** If this is true, the result waits until all owners hold it. Default false. */
   readonly waitsForAll?: boolean | undefined;
   /**
-   * The update may take effect twice, as a touch or a plain write may. So it starts over where other updates end as `unknown`. Default
+   * The update may take effect twice, as a plain write may. So it starts over where other updates end as `unknown`. Default
    * false.
    */
   readonly isRepeatable?: boolean | undefined;

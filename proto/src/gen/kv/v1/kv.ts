@@ -330,8 +330,12 @@ export interface FenceRequest {
   /** The two bounds that the update carried. Neither may be 0. */
   stampAbove: number;
   stampNotAfter: number;
-  /** The id that the update carried. */
-  operationId?: Buffer | undefined;
+  /** The id that the update carried, unless it was a touch. */
+  operationId?:
+    | Buffer
+    | undefined;
+  /** The id that a touch carried. Nodes of 0.15 drop the id of a touch, so with `operation_id` it could be called not applied although it was. */
+  touchId?: Buffer | undefined;
 }
 
 export interface FenceResponse {
@@ -499,15 +503,19 @@ export interface TouchRequest {
   key: Buffer;
   /** Milliseconds from now after which the value is gone; 0 = never. */
   ttlMs: number;
-  /** As in PutRequest. Nodes that do not offer updates ignore them. */
+  /** As in PutRequest. */
   stampAbove?: number | undefined;
-  stampNotAfter?: number | undefined;
+  stampNotAfter?:
+    | number
+    | undefined;
+  /** As in PutIfRequest. A fence names it as `touch_id`. */
+  operationId?: Buffer | undefined;
 }
 
 export interface TouchResponse {
   /** The key has a value. */
   found: boolean;
-  /** The value's new version. Nodes that do not offer updates leave it out. */
+  /** The value's new version, if it was found. */
   version?: Version | undefined;
   serverTime?: number | undefined;
 }
@@ -578,7 +586,11 @@ export interface Operation {
   increment?: IncrementRequest | undefined;
   set?: SetRequest | undefined;
   fence?: FenceRequest | undefined;
-  commit?: CommitRequest | undefined;
+  commit?:
+    | CommitRequest
+    | undefined;
+  /** A node of 0.15 refuses this with the reason `unknown-operation`, and takes the call Touch. */
+  touch?: TouchRequest | undefined;
 }
 
 /** A node takes a message of more than 1,024 operations and cancellations as several, in the order of its bytes. */
@@ -607,6 +619,7 @@ export interface OperationResult {
   set?: PutResponse | undefined;
   fence?: FenceResponse | undefined;
   commit?: CommitResponse | undefined;
+  touch?: TouchResponse | undefined;
 }
 
 export interface SessionResponse {
@@ -2857,6 +2870,7 @@ class FenceRequestFields implements FenceRequest {
   stampAbove: FenceRequest["stampAbove"] = 0;
   stampNotAfter: FenceRequest["stampNotAfter"] = 0;
   operationId: FenceRequest["operationId"] = undefined;
+  touchId: FenceRequest["touchId"] = undefined;
 }
 
 function createBaseFenceRequest(): FenceRequest {
@@ -2876,6 +2890,9 @@ export const FenceRequest = {
     }
     if (message.operationId !== undefined) {
       writer.uint32(98).bytes(message.operationId);
+    }
+    if (message.touchId !== undefined) {
+      writer.uint32(106).bytes(message.touchId);
     }
     return writer;
   },
@@ -2915,6 +2932,13 @@ export const FenceRequest = {
 
           message.operationId = reader.bytes() as Buffer;
           continue;
+        case 13:
+          if (tag !== 106) {
+            break;
+          }
+
+          message.touchId = reader.bytes() as Buffer;
+          continue;
       }
       if ((tag & 7) === 4 || tag === 0) {
         break;
@@ -2933,6 +2957,7 @@ export const FenceRequest = {
     message.stampAbove = object.stampAbove ?? 0;
     message.stampNotAfter = object.stampNotAfter ?? 0;
     message.operationId = object.operationId ?? undefined;
+    message.touchId = object.touchId ?? undefined;
     return message;
   },
 };
@@ -3985,6 +4010,7 @@ class TouchRequestFields implements TouchRequest {
   ttlMs: TouchRequest["ttlMs"] = 0;
   stampAbove: TouchRequest["stampAbove"] = undefined;
   stampNotAfter: TouchRequest["stampNotAfter"] = undefined;
+  operationId: TouchRequest["operationId"] = undefined;
 }
 
 function createBaseTouchRequest(): TouchRequest {
@@ -4004,6 +4030,9 @@ export const TouchRequest = {
     }
     if (message.stampNotAfter !== undefined) {
       writer.uint32(33).fixed64(message.stampNotAfter);
+    }
+    if (message.operationId !== undefined) {
+      writer.uint32(98).bytes(message.operationId);
     }
     return writer;
   },
@@ -4043,6 +4072,13 @@ export const TouchRequest = {
 
           message.stampNotAfter = longToNumber(reader.fixed64() as Long);
           continue;
+        case 12:
+          if (tag !== 98) {
+            break;
+          }
+
+          message.operationId = reader.bytes() as Buffer;
+          continue;
       }
       if ((tag & 7) === 4 || tag === 0) {
         break;
@@ -4061,6 +4097,7 @@ export const TouchRequest = {
     message.ttlMs = object.ttlMs ?? 0;
     message.stampAbove = object.stampAbove ?? undefined;
     message.stampNotAfter = object.stampNotAfter ?? undefined;
+    message.operationId = object.operationId ?? undefined;
     return message;
   },
 };
@@ -4471,6 +4508,7 @@ class OperationFields implements Operation {
   set: Operation["set"] = undefined;
   fence: Operation["fence"] = undefined;
   commit: Operation["commit"] = undefined;
+  touch: Operation["touch"] = undefined;
 }
 
 function createBaseOperation(): Operation {
@@ -4520,6 +4558,9 @@ export const Operation = {
     }
     if (message.commit !== undefined) {
       CommitRequest.encode(message.commit, writer.uint32(114).fork()).ldelim();
+    }
+    if (message.touch !== undefined) {
+      TouchRequest.encode(message.touch, writer.uint32(122).fork()).ldelim();
     }
     return writer;
   },
@@ -4629,6 +4670,13 @@ export const Operation = {
 
           message.commit = CommitRequest.decode(reader, reader.uint32());
           continue;
+        case 15:
+          if (tag !== 122) {
+            break;
+          }
+
+          message.touch = TouchRequest.decode(reader, reader.uint32());
+          continue;
       }
       if ((tag & 7) === 4 || tag === 0) {
         break;
@@ -4674,6 +4722,9 @@ export const Operation = {
       : undefined;
     message.commit = (object.commit !== undefined && object.commit !== null)
       ? CommitRequest.fromPartial(object.commit)
+      : undefined;
+    message.touch = (object.touch !== undefined && object.touch !== null)
+      ? TouchRequest.fromPartial(object.touch)
       : undefined;
     return message;
   },
@@ -4767,6 +4818,7 @@ class OperationResultFields implements OperationResult {
   set: OperationResult["set"] = undefined;
   fence: OperationResult["fence"] = undefined;
   commit: OperationResult["commit"] = undefined;
+  touch: OperationResult["touch"] = undefined;
 }
 
 function createBaseOperationResult(): OperationResult {
@@ -4816,6 +4868,9 @@ export const OperationResult = {
     }
     if (message.commit !== undefined) {
       CommitResponse.encode(message.commit, writer.uint32(114).fork()).ldelim();
+    }
+    if (message.touch !== undefined) {
+      TouchResponse.encode(message.touch, writer.uint32(122).fork()).ldelim();
     }
     return writer;
   },
@@ -4925,6 +4980,13 @@ export const OperationResult = {
 
           message.commit = CommitResponse.decode(reader, reader.uint32());
           continue;
+        case 15:
+          if (tag !== 122) {
+            break;
+          }
+
+          message.touch = TouchResponse.decode(reader, reader.uint32());
+          continue;
       }
       if ((tag & 7) === 4 || tag === 0) {
         break;
@@ -4970,6 +5032,9 @@ export const OperationResult = {
       : undefined;
     message.commit = (object.commit !== undefined && object.commit !== null)
       ? CommitResponse.fromPartial(object.commit)
+      : undefined;
+    message.touch = (object.touch !== undefined && object.touch !== null)
+      ? TouchResponse.fromPartial(object.touch)
       : undefined;
     return message;
   },
@@ -5136,7 +5201,10 @@ export const KVDefinition = {
       responseStream: true,
       options: {},
     },
-    /** Sets a new expiry without resending the value, which gets a new version. It never undoes a put or a delete. */
+    /**
+     * Sets a new expiry without resending the value, which gets a new version. It never undoes a put or a delete. It is an update,
+     * and may be sent again only after the outcome NOT_APPLIED.
+     */
     touch: {
       name: "Touch",
       requestType: TouchRequest,
@@ -5229,7 +5297,10 @@ export interface KVServiceImplementation<CallContextExt = {}> {
     request: ExportRequest,
     context: CallContext & CallContextExt,
   ): ServerStreamingMethodResult<DeepPartial<ExportResponse>>;
-  /** Sets a new expiry without resending the value, which gets a new version. It never undoes a put or a delete. */
+  /**
+   * Sets a new expiry without resending the value, which gets a new version. It never undoes a put or a delete. It is an update,
+   * and may be sent again only after the outcome NOT_APPLIED.
+   */
   touch(request: TouchRequest, context: CallContext & CallContextExt): Promise<DeepPartial<TouchResponse>>;
   /**
    * Returns the keys of a range in byte order, as many as fit into one response, which says where the next one begins. Each key
@@ -5293,7 +5364,10 @@ export interface KVClient<CallOptionsExt = {}> {
    * needs the right to read all keys. A failed export cannot be resumed, but a Scan after its last key completes it without the moment.
    */
   export(request: DeepPartial<ExportRequest>, options?: CallOptions & CallOptionsExt): AsyncIterable<ExportResponse>;
-  /** Sets a new expiry without resending the value, which gets a new version. It never undoes a put or a delete. */
+  /**
+   * Sets a new expiry without resending the value, which gets a new version. It never undoes a put or a delete. It is an update,
+   * and may be sent again only after the outcome NOT_APPLIED.
+   */
   touch(request: DeepPartial<TouchRequest>, options?: CallOptions & CallOptionsExt): Promise<TouchResponse>;
   /**
    * Returns the keys of a range in byte order, as many as fit into one response, which says where the next one begins. Each key
