@@ -3,7 +3,7 @@ import type { FenceResponse } from '@kv/proto';
 import { type Decisions, soundDecisions, type Update } from '@kv/replication';
 
 import type { DeliberateBug } from './deliberate-bug.js';
-import { changed, changingConnections, deciding } from './seams.js';
+import { changed, changingConnections, deciding, replacing } from './seams.js';
 
 const { receiptsOf, waitsForIntent } = soundDecisions;
 const needlessDoubt = { checker: 'available', profile: 'outcomes' } as const;
@@ -42,6 +42,30 @@ export const receiptBugs: readonly DeliberateBug[] = [
     rule: '66',
     ...needlessDoubt,
     composition: withoutReceiptsOf('touch'),
+  },
+  {
+    name: 'touch-is-repeated',
+    breaks: 'a client repeats a touch whose outcome is unknown, without a fence',
+    rule: '31',
+    ...appliedTwice,
+    ...replacing({
+      file: 'client/operations/touch.js',
+      code: 'get isRepeatable() {',
+      instead: 'get isRepeatable() { return true;',
+    }),
+  },
+  {
+    name: 'touch-fenced-like-others',
+    breaks:
+      'a fence passes the receipt of its own touch, whose id an older node has dropped, and the touch is repeated',
+    rule: '67',
+    checker: 'compare-and-set',
+    profile: 'outcomes-while-upgrading',
+    ...replacing({
+      file: 'client/operations/touch.js',
+      code: 'return { touchId };',
+      instead: 'return { operationId: touchId };',
+    }),
   },
   {
     name: 'receipts-stay-at-home',

@@ -2,6 +2,7 @@
 import { isKvError, type KvClient, type PutIfOptions } from '@kv/client';
 import { hasCode } from '@kv/errors';
 import type { Version } from '@kv/hlc';
+import type { FenceRequest } from '@kv/proto';
 import type { HistoryRecorder, UpdateAnswer, UpdateRequest } from '@kv/testing/checkers';
 
 import { latin1 } from '../disk/record-scan.js';
@@ -175,7 +176,8 @@ function nameOnWire(method: string, request: unknown): string | undefined {
 }
 
 function idOf(request: unknown): string {
-  return (request as { operationId?: Buffer }).operationId?.toString('hex') ?? '';
+  const { operationId, touchId } = request as Partial<FenceRequest>;
+  return (touchId ?? operationId)?.toString('hex') ?? '';
 }
 
 function conditionOf({ expected, ttlMs }: Extract<UpdateRequest, { kind: 'put' }>): PutIfOptions {

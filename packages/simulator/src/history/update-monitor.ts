@@ -1,4 +1,4 @@
-import type { RequestOf, TouchRequest, UpdateName } from '@kv/proto';
+import type { RequestOf, UpdateName } from '@kv/proto';
 import type { KeyState as StoredState, TryingEvent, Update } from '@kv/replication';
 import { isStatusKey } from '@kv/storage';
 import type { KeyState, RecordedUpdate, Version } from '@kv/testing/checkers';
@@ -8,7 +8,7 @@ import type { OperationPath } from '../network/rpc.js';
 import { isOfTransactions, keyUseOf } from '../plan/plan.js';
 
 /**
- * Touches, and the updates of some clients, carry no operation id. So simulated clients give each one an argument that no other update of its key has: the value of a
+ * The updates of some clients carry no operation id. So simulated clients give each one an argument that no other update of its key has: the value of a
  * put, the version of a delete, the summand of an increment, or the time to live of a touch.
  */
 export type Mark = `put ${string}` | `delete ${string}` | `increment ${string}` | `touch ${number}`;
@@ -94,7 +94,7 @@ const marksOnWire: Readonly<Record<string, (request: never) => Mark | undefined>
   'kv.PutIf': ({ value }: RequestOf<'putIf'>): Mark => `put ${latin1(value)}`,
   'kv.DeleteIf': ({ ifVersion }: RequestOf<'deleteIf'>) => markOfDelete(ifVersion!),
   'kv.Increment': ({ by }: RequestOf<'increment'>): Mark => `increment ${by}`,
-  'kv.Touch': ({ ttlMs }: TouchRequest): Mark => `touch ${ttlMs}`,
+  'kv.Touch': ({ ttlMs }: RequestOf<'touch'>): Mark => `touch ${ttlMs}`,
   // A set is traced by its operation id.
   'kv.Set': () => undefined,
   // The history of transactions needs no tries.

@@ -33,9 +33,11 @@ export const withoutUpdateIds: (transport: ClientTransport) => ClientTransport =
 );
 
 function withoutId<Sent extends Partial<Operation>>(operation: Sent): Sent {
-  const name = (['putIf', 'deleteIf', 'increment', 'commit', 'fence'] as const).find(
+  const name = (['putIf', 'deleteIf', 'increment', 'touch', 'commit', 'fence'] as const).find(
     (each) => operation[each] !== undefined,
   );
   if (name === undefined) return operation;
-  return changed(operation, { [name]: { ...operation[name], operationId: undefined } } as Partial<Sent>);
+  return changed(operation, {
+    [name]: { ...operation[name], operationId: undefined, touchId: undefined },
+  } as Partial<Sent>);
 }

@@ -279,6 +279,7 @@ export const profiles = {
   'short-faults': { ...sick, staged: ['staged-short-fault'] },
   outcomes,
   'outcomes-without-receipts': { ...outcomes, pageModes: ['small', 'key-order', 'small'] },
+  'outcomes-while-upgrading': { ...outcomes, hasOlderTouches: true },
   'lost-majority': {
     faults: {},
     nodes: [6, 6, 7, 8],

@@ -27,7 +27,8 @@ export function judgeFailure(
   const hasLimit = plan.cluster.memoryBytesMax !== undefined;
   // A conditional delete is sent as a put where its client knows no version.
   if (hasLimit && (kind === 'put' || isUpdate(kind)) && code === 'memory-full') return [];
-  if (isUpdate(kind) && kind !== 'touch' && outcome === 'unknown' && !hasUpdatesAlone(key)) return [];
+  if (isUpdate(kind) && outcome === 'unknown' && !hasUpdatesAlone(key)) return [];
+  if (kind === 'touch' && outcome === 'unknown' && plan.cluster.hasOlderTouches === true) return [];
   // Another client may hold the lock until the timeout.
   if (reason === 'lock-not-acquired') return [];
   const checker = hasLimit ? 'full' : 'available';

@@ -17,7 +17,7 @@ import type { UpdateOperation } from './update-history.js';
  *
  * - An update that took effect did what it was asked to, to the version just before its own. Nothing took effect in between.
  * - Its answer is that of this try. A refusal shows an entry that was in the way, and none of its tries ever takes effect.
- * - An update or a write at LINEARIZABLE takes effect once or never, also if its outcome is unknown. A touch may be repeated.
+ * - An update or a write at LINEARIZABLE takes effect once or never, also if its outcome is unknown.
  * - That order agrees with real time: see `real-time.ts`.
  *
  * A write at QUORUM or ALL may take effect once for each of its versions, and a write at ONE counts only if something strong saw it.
@@ -61,7 +61,7 @@ function wrongAnswer(update: UpdateOperation): string | undefined {
 function checkOnce(effects: readonly Stamped[], findings: Findings): void {
   const seen = new Set<number>();
   for (const { write } of effects) {
-    if (write.level !== 'linearizable' || (isTried(write) && write.update.request.kind === 'touch')) continue;
+    if (write.level !== 'linearizable') continue;
     const wrong = seen.has(write.id) ? 'took effect twice' : isRuledOut(write) ? ruledOut : undefined;
     seen.add(write.id);
     if (wrong !== undefined) findings.report(write.key, [write], () => `${wrong}: ${describeWrite(write)}`);

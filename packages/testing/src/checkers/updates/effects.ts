@@ -64,12 +64,9 @@ export function byVersion(a: Stamped, b: Stamped): number {
   return compareVersions(a.version, b.version);
 }
 
-/**
- * Returns whether the client's answer says that this write or try did not take effect. Only a
- * touch may be repeated.
- */
+/** Returns whether the client's answer says that this write or try did not take effect. */
 export function isRuledOut(write: WriteOperation): boolean {
   if (!isTried(write) || write.outcome === 'ok') return write.outcome === 'not-applied';
-  const { outcome, request } = write.update;
-  return outcome === 'not-applied' || (outcome === 'ok' && request.kind !== 'touch');
+  const { outcome } = write.update;
+  return outcome === 'not-applied' || outcome === 'ok';
 }

@@ -41,6 +41,18 @@ export const compareAndSet: readonly KnownBad[] = [
       ]),
   },
   {
+    name: 'a touch takes effect twice',
+    rejectedBy: ['compare-and-set'],
+    tell: (isBad) =>
+      mixed([
+        first,
+        update(10, 20, {
+          request: touch,
+          tries: [tried(['1', 5], ['1', 12]), tried(['1', isBad ? 12 : 5], ['1', 15])],
+        }),
+      ]),
+  },
+  {
     name: 'a key is created twice, which takes a purged delete in between',
     rejectedBy: ['compare-and-set'],
     tell: (isBad) => ({
