@@ -160,7 +160,7 @@ export const bugSeeds: Readonly<Record<string, Pair>> = {
   'ticket-of-one-owner': ['tickets-races', 1],
   'too-much-announced': ['lost-majority', 21],
   'touch-fenced-like-others': ['outcomes-while-upgrading', 1],
-  'touch-is-repeated': ['outcomes', 1],
+  'touch-is-repeated': ['outcomes-while-upgrading', 1],
   'touch-without-receipt': ['outcomes', 5],
   'transfer-from-one-source': ['growth', 6],
   'two-changes-at-once': ['members', 9],

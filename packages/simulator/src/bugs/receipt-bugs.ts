@@ -1,13 +1,14 @@
 import { zeroTimestamp } from '@kv/hlc';
-import type { FenceResponse } from '@kv/proto';
+import type { FenceRequest, FenceResponse, Operation } from '@kv/proto';
 import { type Decisions, soundDecisions, type Update } from '@kv/replication';
 
 import type { DeliberateBug } from './deliberate-bug.js';
-import { changed, changingConnections, deciding, replacing } from './seams.js';
+import { changed, changingConnections, deciding } from './seams.js';
 
 const { receiptsOf, waitsForIntent } = soundDecisions;
 const needlessDoubt = { checker: 'available', profile: 'outcomes' } as const;
 const appliedTwice = { checker: 'compare-and-set', profile: 'outcomes' } as const;
+const touchedTwice = { checker: 'compare-and-set', profile: 'outcomes-while-upgrading' } as const;
 
 /** Bugs in finding out what became of an attempt whose answer was lost. */
 export const receiptBugs: readonly DeliberateBug[] = [
@@ -45,27 +46,22 @@ export const receiptBugs: readonly DeliberateBug[] = [
   },
   {
     name: 'touch-is-repeated',
-    breaks: 'a client repeats a touch whose outcome is unknown, without a fence',
+    breaks: 'a client repeats a touch whose outcome is unknown, whatever its fence has found',
     rule: '31',
-    ...appliedTwice,
-    ...replacing({
-      file: 'client/operations/touch.js',
-      code: 'get isRepeatable() {',
-      instead: 'get isRepeatable() { return true;',
-    }),
+    ...touchedTwice,
+    ...changingFences((fence, { touchId }) =>
+      touchId === undefined ? fence : { serverTime: fence.serverTime, notApplied: true },
+    ),
   },
   {
     name: 'touch-fenced-like-others',
-    breaks:
-      'a fence passes the receipt of its own touch, whose id an older node has dropped, and the touch is repeated',
+    breaks: 'a fence passes the receipt of its own touch, whose id an older node has dropped',
     rule: '67',
-    checker: 'compare-and-set',
-    profile: 'outcomes-while-upgrading',
-    ...replacing({
-      file: 'client/operations/touch.js',
-      code: 'return { touchId };',
-      instead: 'return { operationId: touchId };',
-    }),
+    ...touchedTwice,
+    composition: () => ({}),
+    clientTransport: changingConnections((sound) => ({
+      exchange: (operations, sink) => sound.exchange(operations.map(withoutTouchId), sink),
+    })),
   },
   {
     name: 'receipts-stay-at-home',
@@ -135,8 +131,14 @@ function withoutReceiptsOf(kind: Update['kind']): DeliberateBug['composition'] {
   });
 }
 
+function withoutTouchId(operation: Operation): Operation {
+  const { fence } = operation;
+  if (fence?.touchId === undefined) return operation;
+  return changed(operation, { fence: { ...fence, operationId: fence.touchId, touchId: undefined } });
+}
+
 function changingFences(
-  change: (fence: FenceResponse) => FenceResponse,
+  change: (fence: FenceResponse, request: FenceRequest) => FenceResponse,
 ): Pick<DeliberateBug, 'composition' | 'clientTransport'> {
   return {
     composition: () => ({}),
@@ -146,7 +148,10 @@ function changingFences(
           operations,
           changed(sink, {
             onResult: (index, result) =>
-              sink.onResult(index, { ...result, fence: result.fence && change(result.fence) }),
+              sink.onResult(index, {
+                ...result,
+                fence: result.fence && change(result.fence, operations[index]!.fence!),
+              }),
           }),
         ),
     })),

@@ -279,7 +279,11 @@ export const profiles = {
   'short-faults': { ...sick, staged: ['staged-short-fault'] },
   outcomes,
   'outcomes-without-receipts': { ...outcomes, pageModes: ['small', 'key-order', 'small'] },
-  'outcomes-while-upgrading': { ...outcomes, hasOlderTouches: true },
+  'outcomes-while-upgrading': {
+    ...outcomes,
+    hasOlderTouches: true,
+    staged: ['staged-lost-touch-answer', 'staged-sick-amid-updates', 'staged-sick-amid-updates'],
+  },
   'lost-majority': {
     faults: {},
     nodes: [6, 6, 7, 8],

@@ -115,6 +115,26 @@ export function loseAnswer(stage: Stage): Promise<Undo | undefined> {
 }
 
 /**
+ * Rules 31 and 67: a touch takes effect, and its coordinator dies before the forwarding node gets the answer. The client learns the
+ * result, unless one of those two nodes treats touches as 0.15 does.
+ */
+export function loseTouchAnswer(stage: Stage): Promise<Undo | undefined> {
+  return race(stage, 'counter', async ({ owners: [first, ...others], via }) => {
+    const forwarder = stage.pick(others)!;
+    await via(first, { kind: 'increment' });
+    await stage.sleep(skewMs);
+    stage.slow(first, forwarder, skewMs);
+    const touch = via(forwarder, { kind: 'touch' });
+    await stage.sleep(skewMs / 2);
+    await stage.end();
+    await stage.restart(first);
+    const [failure] = await touch;
+    if (failure !== undefined && !first.hasOlderTouches && !forwarder.hasOlderTouches)
+      stage.object('available', `a touch failed whose answer was lost: ${failure.message}`);
+  });
+}
+
+/**
  * Rule 26: the first and the third owner each run a queue of the key, as they do for a moment in a rolling restart. The second owner is
  * asked to stop between its promise to the first and the record. It has to stay, or the third would build on a try that no quorum holds.
  */

@@ -57,7 +57,6 @@ function loadsOf(name: number): Probe[][] {
   return [
     ...Array.from({ length: 6 }, () => on('counter', 'increment')),
     on('counter', 'touch', 'get'),
-    ...Array.from({ length: 3 }, () => on('counter', 'touch')),
     on('counter-quiet', 'increment'),
     ...Array.from({ length: 4 }, (): Probe[] => [
       { kind: 'increment', key: `alone-brief-${name}`, ttlMs: 20 },
