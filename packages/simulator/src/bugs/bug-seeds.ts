@@ -161,7 +161,7 @@ export const bugSeeds: Readonly<Record<string, Pair>> = {
   'too-much-announced': ['lost-majority', 21],
   'touch-fenced-like-others': ['outcomes-while-upgrading', 1],
   'touch-is-repeated': ['outcomes-while-upgrading', 1],
-  'touch-without-receipt': ['outcomes', 5],
+  'touch-without-receipt': ['outcomes-while-upgrading', 2],
   'transfer-from-one-source': ['growth', 6],
   'two-changes-at-once': ['members', 9],
   'unchanged-state-not-written': ['updates-races', 7],

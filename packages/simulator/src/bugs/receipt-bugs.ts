@@ -41,7 +41,8 @@ export const receiptBugs: readonly DeliberateBug[] = [
     name: 'touch-without-receipt',
     breaks: 'a touch has no receipt, so a trace cannot pass it',
     rule: '66',
-    ...needlessDoubt,
+    checker: 'available',
+    profile: 'outcomes-while-upgrading',
     composition: withoutReceiptsOf('touch'),
   },
   {
