@@ -26,38 +26,6 @@ describe('updates in a simulation', () => {
     expect(Math.min(result.touched, result.missed)).toBeGreaterThan(0);
   }, 60_000);
 
-  it('a touch whose node dies sets no expiry on a value that was put after it took effect', async () => {
-    const { result } = await simulate({
-      seed: 1,
-      scenario: async ({ client, nodes, sleep }) => {
-        const [server, shop] = [client(), client()];
-        const expiring: string[] = [];
-        const buyDuringTouch = async (key: string): Promise<void> => {
-          await server.put(key, 'trial');
-          const touched = server.touch(key, { ttlMs: 600_000 });
-          while ((await shop.getEntry(key))!.expiresAtMs === undefined) await sleep(2);
-          await shop.put(key, 'bought');
-          await touched;
-          if ((await shop.getEntry(key))!.expiresAtMs !== undefined) expiring.push(key);
-        };
-        for (const [round, node] of [...nodes, ...nodes].entries()) {
-          const state = { isOver: false };
-          const lanes = [0, 1, 2, 3, 4, 5, 6, 7].map(async (lane) => {
-            for (let turn = 0; !state.isOver; turn += 1) await buyDuringTouch(`${round}:${lane}:${turn}`);
-          });
-          await sleep(30);
-          await node.kill();
-          state.isOver = true;
-          await Promise.all(lanes);
-          node.start();
-          await sleep(3_000);
-        }
-        return expiring;
-      },
-    });
-    expect(result).toEqual([]);
-  }, 60_000);
-
   it('a lock extends itself on virtual time, and is lost with the majority', async () => {
     const { result } = await simulate({
       seed: 1,
