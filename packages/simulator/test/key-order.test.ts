@@ -53,7 +53,7 @@ async function play(kv, key, names) {
 }
 
 /** Runs a scenario with a client that knows the cluster. `timed` returns a duration in units of one put. */
-async function withClient(scenario, options = {}) {
+async function withClient(scenario, options = {}): Promise<any> {
   const { result } = await simulate({
     seed: 1,
     scenario: async (parts) => {

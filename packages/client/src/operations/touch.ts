@@ -39,6 +39,15 @@ export class Touch extends BoundedWrite<boolean, TouchResponse> {
     return this.#call === undefined && super.isUnsent;
   }
 
+  /** The last touch of a run replaces the expiry of the others, so they need not be sent (protocol rule 80). */
+  override merge(run: readonly this[]): this {
+    return run.at(-1)!;
+  }
+
+  protected override responsesOfRun(response: TouchResponse, run: readonly this[]): TouchResponse[] {
+    return run.map(() => response);
+  }
+
   protected override start(contact: Contact): void {
     // After an attempt that may have taken effect come fences, which every node takes in a batch.
     if (contact.member.lacksBatchedTouch && !this.mayHaveEffect) this.#startCall(contact);

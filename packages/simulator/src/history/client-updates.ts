@@ -49,6 +49,7 @@ export class ClientUpdates {
 
   /** The key and the mark of each update, by its operation id. A fence names only that id. */
   readonly #names = new Map<string, string>();
+  readonly #sent = new Set<string>();
   #fences = 0;
 
   constructor(number: number, ports: ClientUpdatesPorts) {
@@ -62,7 +63,9 @@ export class ClientUpdates {
 
   onRequest(method: string, request: unknown): void {
     const name = nameOnWire(method, request);
-    if (name !== undefined) this.#names.set(idOf(request), name);
+    if (name === undefined) return;
+    this.#names.set(idOf(request), name);
+    this.#sent.add(name);
   }
 
   onResponse(method: string, response: unknown, request: unknown): void {
@@ -82,7 +85,10 @@ export class ClientUpdates {
     const fences = this.#fences;
     const ended = this.#send(key, { request, mark }, limits).then(
       (answer) => {
-        update.ended(answer);
+        // A touch that a later one has replaced never reaches a replica (rule 80).
+        const isReplaced = request.kind === 'touch' && !this.#sent.has(`${key} ${mark}`);
+        update.ended(isReplaced ? 'not-applied' : answer);
+        if (isReplaced) return 'replaced';
         if (answer.kind === 'applied') this.saw(key, answer.version as Version);
         if (answer.kind === 'refused') this.saw(key, answer.current?.version as Version | undefined);
         return answer.kind;
