@@ -67,7 +67,7 @@ describe('failover', () => {
     const client = clientOf(cluster);
     for (let i = 0; i < 5; i += 1) await cluster.settle(client.put('k', String(i)));
     expect(cluster.calls.map(({ method }) => method).join(' ')).toBe(
-      'status status status put put put put put',
+      `status status status${' ticket put'.repeat(5)}`,
     );
     expect(new Set(sentTo(cluster, 'put')).size).toBe(1);
   });
@@ -136,7 +136,7 @@ describe('failover', () => {
     second.skewMs = 3_600_000;
     cluster.node(first!).faults.put.push({ fail: down });
     second.faults.put.push({ fail: notReady });
-    await cluster.settle(client.put('k', 'v'));
+    await cluster.settle(client.put('k', 'v', { consistency: 'quorum' }));
     for (const { request } of cluster.calls.filter(({ method }) => method === 'put')) {
       const { stampNotAfter } = request as { stampNotAfter: number };
       expect(stampNotAfter).toBeLessThan(cluster.serverTime() + 60_000 * 4_096);
@@ -248,7 +248,11 @@ describe('retries', () => {
         code,
         outcome: 'not-applied',
       });
-      expect(cluster.calls.slice(endpoints.length).map(({ method }) => method)).toEqual(['get', 'put']);
+      expect(cluster.calls.slice(endpoints.length).map(({ method }) => method)).toEqual([
+        'get',
+        'ticket',
+        'put',
+      ]);
     },
   );
 

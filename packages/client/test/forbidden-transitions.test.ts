@@ -2,6 +2,7 @@ import { subscribe, unsubscribe } from 'node:diagnostics_channel';
 
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { KvError } from '@kv/errors';
+import type { PutRequest } from '@kv/proto';
 
 import { type ClientTransport, KvClient } from '../src/index.js';
 import { Operation } from '../src/operations/base-operation.js';
@@ -67,7 +68,7 @@ describe('a forbidden transition', () => {
     await expect(broken).rejects.toMatchObject({ code: 'internal', outcome: 'unknown' });
     expect(abandoned.options.signal.aborted).toBe(true);
     const { version } = await cluster.settle(client.put('k', 'new'));
-    expect(version.timestamp).toBeGreaterThan((abandoned.request as { stampNotAfter: number }).stampNotAfter);
+    expect(version.timestamp).toBeGreaterThan((abandoned.request as PutRequest).ticket!.timestamp);
   });
 
   it('fails a put that pauses between attempts, and sends no further attempt', async () => {
@@ -79,7 +80,8 @@ describe('a forbidden transition', () => {
     sent[0]!.answered({ id: 0 }, 0);
     await expect(broken).rejects.toMatchObject({ code: 'internal', outcome: 'unknown' });
     await cluster.timers.advanceAsync(1_000);
-    expect(sent).toHaveLength(1);
+    // These are the two rounds of the first attempt.
+    expect(sent).toHaveLength(2);
   });
 });
 

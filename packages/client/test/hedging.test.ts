@@ -125,9 +125,9 @@ describe('a read that takes long', () => {
 
   it('is nothing that ever happens to a write', async () => {
     const { cluster, client, asked } = await experienced();
-    cluster.faults.put.push({ slowMs: 40 });
+    for (const round of ['ticket', 'put'] as const) cluster.faults[round].push({ slowMs: 40 });
     await cluster.settle(client.put('k', 'v'));
-    expect(asked()).toHaveLength(1);
+    expect(asked()).toHaveLength(2);
     expect(cluster.writesTogetherMax).toBe(1);
   });
 });

@@ -89,7 +89,7 @@ describe('level linearizable (rule 10)', () => {
   it('holds what is written next above a version that was given up (rule 11), at every level', async () => {
     const cluster = createFakeCluster();
     plan(cluster, 'put', ['hang']);
-    const client = new KvClient(['a:1'], {}, cluster.ports);
+    const client = new KvClient(['a:1'], { consistency: 'quorum' }, cluster.ports);
     const given = client.put('k', 'abandoned', { ...linearizable, timeoutMs: 300 });
     await expect(cluster.settle(given)).rejects.toMatchObject({ code: 'timeout', outcome: 'unknown' });
     const { timestamp } = requests<PutRequest>(cluster, 'put')[0]!.ticket!;

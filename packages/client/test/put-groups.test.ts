@@ -53,7 +53,7 @@ describe('a group of puts', () => {
     await world.cluster.settle(world.client.put(faults[0] === lost ? 'a' : 'b', 'later'));
     const puts = putsOf(world);
     expect(puts[0]!.stampNotAfter).toBeGreaterThan(0);
-    expect(puts.at(-1)!.stampAbove).toBeGreaterThanOrEqual(puts[0]!.stampNotAfter);
+    expect(puts.at(-1)!.ticket!.timestamp).toBeGreaterThan(puts[0]!.stampNotAfter);
   });
 
   it('gives up a put without an answer, and sends it to another node above the first bound', async () => {

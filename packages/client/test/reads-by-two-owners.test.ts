@@ -255,10 +255,9 @@ describe('a client leaves a read to a node', () => {
   it('but not of a key that it gave to the same two', async () => {
     const world = await routed();
     const { cluster, client } = world;
-    await cluster.settle(client.put('other', 'v'));
     await cluster.settle(client.put('k', 'new'));
     expect(await cluster.settle(client.get('k'))).toBe('new');
-    expect(methodsOf(world)).toEqual(['put', 'replicaWrite', 'replicaWrite', ...compared]);
+    expect(methodsOf(world)).toEqual(['ticket', 'ticket', 'replicaWrite', 'replicaWrite', ...compared]);
   });
 
   it('where many operations are under way', async () => {

@@ -112,8 +112,8 @@ describe('routing', () => {
       for (const { key, endpoint } of puts) expect(ownersOf(key)).toContain(endpoint);
       const routes = new Set(puts.map(({ key, endpoint }) => `${ownersOf(key).join()}>${endpoint}`));
       expect(routes.size).toBe(owners.length);
-      // The sets overlap, and share their coordinators.
-      expect(cluster.messages).toHaveLength(messagesBefore + 2);
+      // The sets overlap, and share their coordinators. Each of the two gets a message in both rounds.
+      expect(cluster.messages).toHaveLength(messagesBefore + 4);
     }
   });
 
@@ -182,7 +182,11 @@ describe('routing', () => {
     const partitions = owners.map(() => ({ members: [3, 4, 1, 2], leaving, joining: [] }));
     const homes = new Set<string>();
     for (const seed of [1, 2, 3]) {
-      const { cluster, client } = await routed({ describe: { ...everythingEverywhere, partitions }, seed });
+      const { cluster, client } = await routed({
+        options: { ordering: false },
+        describe: { ...everythingEverywhere, partitions },
+        seed,
+      });
       const nodesOfBurst = async (keyOf: (index: number) => string): Promise<string[]> => {
         const from = cluster.calls.length;
         const puts = Array.from({ length: hotSampleOperations }, (_, index) => client.put(keyOf(index), 'v'));

@@ -73,7 +73,11 @@ describe.each([
 describe('the bound of a put that is sent again (rule 11)', () => {
   /** Each attempt is answered with the next of these errors after `tookMs`. */
   async function upload(valueBytes: number, tookMs: number, errors: KvError[]) {
-    const { cluster, client } = await routed({ coordinating: false, timeoutMs: 20_000 });
+    const { cluster, client } = await routed({
+      consistency: 'quorum',
+      coordinating: false,
+      timeoutMs: 20_000,
+    });
     cluster.faults.put.push(...errors.map((fail) => ({ fail, afterMs: tookMs })));
     const result = await cluster.settle(
       client.put('k', 'v'.repeat(valueBytes)).catch((error: unknown) => error),
@@ -119,6 +123,8 @@ it.each([
   const { cluster, client } = await routed({ coordinating: false });
   for (const member of members) cluster.node(member).uploadMs = uploadMs;
   await cluster.timers.advanceAsync(10);
+  // A ticket that took no time would confirm the arrival of the puts that leave at the same instant.
+  cluster.faults.ticket.push(...Array.from({ length: 100 }, () => ({ slowMs: 1 })));
   cluster.faults.put.push(...Array.from({ length: 100 }, () => ({ slowMs: 1_000 })));
   const puts = Array.from({ length: 100 }, (_, index) => client.put(`k${index}`, 'v'.repeat(20_000)));
   await cluster.timers.advanceAsync(900);

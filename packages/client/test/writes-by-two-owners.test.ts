@@ -23,12 +23,13 @@ import {
 import type { Fault } from './fake-node.js';
 import { askedSince, leavingAllToNodes, members, methodsOf, routed, type World } from './routed-client.js';
 
+const quorum = { consistency: 'quorum' } as const;
 const given = ['replicaWrite', 'replicaWrite'];
 const coordinated = [...given, 'put'];
 
 /** A client for which a version was reserved. */
 async function reserving(options: KvClientOptions = {}, replicationFactor = 3): Promise<World> {
-  const world = await routed(options, replicationFactor);
+  const world = await routed({ ...quorum, ...options }, replicationFactor);
   const { cluster, client } = world;
   await cluster.settle(client.put('first', 'v'));
   const from = cluster.calls.length;
@@ -56,7 +57,7 @@ const lastPut = ({ cluster }: World): PutRequest =>
 
 describe('a client that coordinates a write', () => {
   it('asks for a version with a write that a node coordinates', async () => {
-    const world = await routed();
+    const world = await routed(quorum);
     await world.cluster.settle(world.client.put('k', 'v'));
     expect(methodsOf(world)).toEqual(['put']);
     expect(lastPut(world).reserve).toBe(true);
@@ -332,7 +333,7 @@ describe('the outcome of a write that two owners were given', () => {
 
 describe('a put with a time to live', () => {
   async function afterFirstPut(): Promise<World> {
-    const world = await routed();
+    const world = await routed(quorum);
     await world.cluster.settle(world.client.put('first', 'v', { ttlMs: 1_000 }));
     return world;
   }
@@ -394,7 +395,7 @@ describe('a client leaves a write to a node', () => {
   });
 
   it('while it writes the same key', async () => {
-    const world = await reserving();
+    const world = await reserving({ ordering: false });
     const { cluster, client } = world;
     await cluster.settle(Promise.all([client.put('k', 'v'), client.put('k', 'w')]));
     expect(methodsOf(world).sort()).toEqual(['put', 'put']);

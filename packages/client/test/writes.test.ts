@@ -98,9 +98,11 @@ describe('the outcome of a write over its attempts (rule 12)', () => {
 });
 
 describe('bounds of timestamps (rule 11)', () => {
+  const quorum = { consistency: 'quorum' } as const;
+
   it('bound each attempt to 400 ms, or to what is left of its time', async () => {
     const cluster = createFakeCluster();
-    const client = new KvClient(endpoints, {}, cluster.ports);
+    const client = new KvClient(endpoints, quorum, cluster.ports);
     await cluster.settle(client.put('k', 'v'));
     expect(puts(cluster)[0]).toMatchObject({
       stampAbove: 0,
@@ -113,7 +115,7 @@ describe('bounds of timestamps (rule 11)', () => {
   it('hold a retry above the attempt before it', async () => {
     const cluster = createFakeCluster();
     plan(cluster, [lost]);
-    await cluster.settle(new KvClient(endpoints, {}, cluster.ports).put('k', 'v'));
+    await cluster.settle(new KvClient(endpoints, quorum, cluster.ports).put('k', 'v'));
     const [first, second] = puts(cluster);
     expect(second!.stampAbove).toBe(first!.stampNotAfter);
     expect(second!.stampNotAfter).toBeGreaterThan(second!.stampAbove);
@@ -123,7 +125,7 @@ describe('bounds of timestamps (rule 11)', () => {
   it.each([40, 100, 300, 400])('leave room for a retry within a timeout of %d ms', async (timeoutMs) => {
     for (const fault of [lost, 'hang'] as const) {
       const cluster = createFakeCluster();
-      const client = new KvClient(endpoints, {}, cluster.ports);
+      const client = new KvClient(endpoints, quorum, cluster.ports);
       await cluster.settle(client.put('first', 'v'));
       cluster.faults.put.push(fault);
       await cluster.settle(client.put('k', 'v', { timeoutMs }));
@@ -135,7 +137,7 @@ describe('bounds of timestamps (rule 11)', () => {
 
   it('leave room for a write with a short timeout, after one with a long timeout was aborted', async () => {
     const cluster = createFakeCluster();
-    const client = new KvClient(endpoints, {}, cluster.ports);
+    const client = new KvClient(endpoints, quorum, cluster.ports);
     await cluster.settle(client.put('first', 'v'));
     cluster.faults.put.push('hang');
     const controller = new AbortController();
@@ -149,7 +151,7 @@ describe('bounds of timestamps (rule 11)', () => {
 
   it('keep an attempt whose retry would have to wait beyond the deadline for a slow clock', async () => {
     const cluster = createFakeCluster();
-    const client = new KvClient(endpoints, {}, cluster.ports);
+    const client = new KvClient(endpoints, quorum, cluster.ports);
     for (const skewMs of [450, 0]) {
       for (const endpoint of endpoints) cluster.node(endpoint).skewMs = skewMs;
       await cluster.settle(client.put('first', 'v'));
@@ -161,7 +163,7 @@ describe('bounds of timestamps (rule 11)', () => {
 
   it('hold the next write of the key, put or delete, above an attempt that was given up', async () => {
     const cluster = createFakeCluster();
-    const client = new KvClient(['a:1'], {}, cluster.ports);
+    const client = new KvClient(['a:1'], quorum, cluster.ports);
     const controller = new AbortController();
     cluster.node('a:1').faults.put.push('hang');
     const given = client.put('k', 'old', { signal: controller.signal });
@@ -180,7 +182,7 @@ describe('bounds of timestamps (rule 11)', () => {
 
   it('are not cleared by a write at ONE: the next coordinator need not meet that one replica', async () => {
     const cluster = createFakeCluster();
-    const client = new KvClient(['a:1'], {}, cluster.ports);
+    const client = new KvClient(['a:1'], quorum, cluster.ports);
     cluster.node('a:1').faults.put.push('hang');
     await expect(cluster.settle(client.put('k', 'v', { timeoutMs: 300 }))).rejects.toMatchObject({
       outcome: 'unknown',
@@ -195,7 +197,7 @@ describe('bounds of timestamps (rule 11)', () => {
 
   it('are forgotten once server time is two seconds past them', async () => {
     const cluster = createFakeCluster();
-    const client = new KvClient(['a:1'], {}, cluster.ports);
+    const client = new KvClient(['a:1'], quorum, cluster.ports);
     cluster.node('a:1').faults.put.push('hang');
     await expect(cluster.settle(client.put('k', 'v', { timeoutMs: 50 }))).rejects.toMatchObject({
       code: 'timeout',
@@ -211,7 +213,7 @@ describe('bounds of timestamps (rule 11)', () => {
 
   it('make a write wait while they are beyond the window of a node whose clock is behind', async () => {
     const cluster = createFakeCluster();
-    const client = new KvClient(endpoints, {}, cluster.ports);
+    const client = new KvClient(endpoints, quorum, cluster.ports);
     await cluster.settle(client.get('k'));
     const first = cluster.calls[0]!.endpoint;
     for (const endpoint of endpoints) cluster.node(endpoint).skewMs = endpoint === first ? 0 : -300;
@@ -228,7 +230,7 @@ describe('bounds of timestamps (rule 11)', () => {
 
   it('fail a write whose time does not suffice for that wait as not applied', async () => {
     const cluster = createFakeCluster();
-    const client = new KvClient(['a:1'], {}, cluster.ports);
+    const client = new KvClient(['a:1'], quorum, cluster.ports);
     cluster.node('a:1').faults.put.push('hang');
     await expect(cluster.settle(client.put('k', 'v', { timeoutMs: 300 }))).rejects.toMatchObject({
       outcome: 'unknown',
@@ -242,7 +244,7 @@ describe('bounds of timestamps (rule 11)', () => {
 
   it('allow for a faster clock, but not where a delay could then move an expiry date', async () => {
     const cluster = createFakeCluster();
-    const client = new KvClient(['a:1'], {}, cluster.ports);
+    const client = new KvClient(['a:1'], quorum, cluster.ports);
     for (const skewMs of [450, 0]) {
       cluster.node('a:1').skewMs = skewMs;
       await cluster.settle(client.get('k'));
@@ -266,7 +268,7 @@ describe('bounds of timestamps (rule 11)', () => {
     await fc.assert(
       fc.asyncProperty(fc.integer(), fc.array(step, { minLength: 1, maxLength: 6 }), async (seed, steps) => {
         const cluster = createFakeCluster(seed);
-        const client = new KvClient(endpoints, {}, cluster.ports);
+        const client = new KvClient(endpoints, quorum, cluster.ports);
         for (const { faults, skewMs, waitMs, timeoutMs } of steps) {
           plan(cluster, faults);
           cluster.node('b:1').skewMs = skewMs;

@@ -358,13 +358,16 @@ describe('the gRPC transport', () => {
       version: { timestamp: now, node: 1 },
     }));
     const { endpoint } = await serve({
-      answer: ({ put }) => ({
-        put: PutResponse.fromPartial({
-          previous: PreviousState.VALUE,
-          previousValue: put!.value,
-          version: {},
-        }),
-      }),
+      answer: ({ put }) =>
+        put === undefined
+          ? { ticket: { ticket: { timestamp: now, node: 1 }, serverTime: now } }
+          : {
+              put: PutResponse.fromPartial({
+                previous: PreviousState.VALUE,
+                previousValue: put.value,
+                version: {},
+              }),
+            },
       async *scan() {
         await Promise.resolve();
         yield { entries };
