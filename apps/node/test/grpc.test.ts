@@ -1,6 +1,6 @@
 import { connect as connectTcp } from 'node:net';
 
-import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
+import { afterEach, beforeEach, describe, expect, it, jest } from '@jest/globals';
 import { PingRequest } from '@kv/proto/internal';
 import { ConsistencyLevel, KVDefinition, PreviousState } from '@kv/proto';
 import { ticking } from '@kv/testing';
@@ -126,6 +126,25 @@ describe('a node answers gRPC', () => {
     const request = { key: Buffer.alloc(1_024, 'k'), value: Buffer.alloc(1_048_577, 'v') };
     await kv.put(request);
     expect((await kv.get({ key: request.key })).value.equals(request.value)).toBe(true);
+  });
+
+  it('takes a ticket for a put or delete that names no level, and none at QUORUM', async () => {
+    const { kv } = clientsOf(channel);
+    const tickets = () => started.node.coordinator.counters().reservations;
+    const request = { key: bytes('k'), value: bytes('v') };
+    await kv.put(request);
+    expect(tickets()).toBe(1);
+    await kv.delete(request);
+    expect(tickets()).toBe(2);
+    await kv.put({ ...request, consistency: ConsistencyLevel.QUORUM });
+    await kv.delete({ ...request, consistency: ConsistencyLevel.QUORUM });
+    expect(tickets()).toBe(2);
+  });
+
+  it('reads at QUORUM for a get that names no level', async () => {
+    const get = jest.spyOn(started.node.coordinator.submit, 'get');
+    await clientsOf(channel).kv.get({ key: bytes('k') });
+    expect(get.mock.calls.map(([{ consistency }]) => consistency)).toEqual(['quorum']);
   });
 
   it('stores with a ticket as often as it is asked to, at level LINEARIZABLE', async () => {

@@ -12,15 +12,15 @@ test.each([
   [[], { KV_ZONE: '' }, undefined],
   [[], {}, undefined],
 ])(
-  "with %j and %j, the gateway's own client and that of a user get the zone %s",
+  "with %j and %j, the gateway's own client and that of a user get the zone %s, and keep no order",
   async (flags, env, zone) => {
     const cluster = await testCluster({ nodes: 1, time: 'ticking' });
-    const zones: unknown[] = [];
+    const given: unknown[] = [];
     const gateway = await startGateway(
       { ...optionsOf([...flags, '--port', '0'], env), endpoints: cluster.endpoints },
       {
         connect(options) {
-          zones.push(options.zone);
+          given.push({ zone: options.zone, ordering: options.ordering });
           return cluster.client({ keyEncoding: 'binary', valueEncoding: 'binary' });
         },
         clock: { nowMs: () => cluster.clock.nowMs(), monotonicMs: () => 0 },
@@ -34,6 +34,7 @@ test.each([
     await gateway.stop();
     await cluster.stop();
 
-    expect([reply, ...zones]).toEqual(['+OK', zone, zone]);
+    const expected = { zone, ordering: false };
+    expect([reply, ...given]).toEqual(['+OK', expected, expected]);
   },
 );

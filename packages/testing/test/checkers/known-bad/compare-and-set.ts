@@ -5,6 +5,15 @@ import type { KnownBad } from './known-bad.js';
 const first = write(0, 1, { value: '1', stamps: [5] });
 const touch = { kind: 'touch', ttlMs: 0 } as const;
 
+/** An update passes over an acknowledged ticket. Only a write like `overwrite` excuses that (rule 73). */
+const passedOver = [
+  first,
+  update(10, 20, { request: add(1), tries: [tried(['1', 5], ['2', 15])] }),
+  write(14, 19, { value: '70', stamps: [12], level: 'linearizable' }),
+];
+const plain = { value: '9', stamps: [18], client: 3 };
+const overwrite = write(13, 25, plain);
+
 export const compareAndSet: readonly KnownBad[] = [
   {
     name: 'two updates succeed on one version',
@@ -28,6 +37,51 @@ export const compareAndSet: readonly KnownBad[] = [
         first,
         update(10, 20, { request: add(1), tries: [tried(['1', 5], ['2', 15])] }),
         write(11, 19, { value: '70', stamps: [12], level: isBad ? 'quorum' : 'one' }),
+      ]),
+  },
+  {
+    name: 'an update passes over an acknowledged ticket, and nothing overwrites the update',
+    rejectedBy: ['compare-and-set'],
+    tell: (isBad) => mixed(isBad ? passedOver : [...passedOver, overwrite]),
+  },
+  {
+    name: 'an update passes over an acknowledged ticket, and the plain write lies below the update',
+    rejectedBy: ['compare-and-set'],
+    tell: (isBad) =>
+      mixed([...passedOver, write(13, 25, { ...plain, stamps: [isBad ? 14 : 18], outcome: 'unknown' })]),
+  },
+  {
+    name: 'an update passes over an acknowledged ticket, and only another update replaces it',
+    rejectedBy: ['compare-and-set'],
+    tell: (isBad) =>
+      mixed([
+        ...passedOver,
+        isBad ? update(13, 25, { request: add(1), tries: [tried(['2', 15], ['3', 18])] }) : overwrite,
+      ]),
+  },
+  {
+    name: 'an overwritten ticket that an update has passed over is read',
+    rejectedBy: ['compare-and-set'],
+    tell: (isBad) => mixed([...passedOver, overwrite, read(14, 16, isBad ? ['70', 12] : ['1', 5])]),
+  },
+  {
+    name: 'the write that overwrites a passed ticket begins after that ticket was acknowledged',
+    rejectedBy: ['compare-and-set'],
+    tell: (isBad) => mixed([...passedOver, write(isBad ? 20 : 18, 25, plain)]),
+  },
+  {
+    name: 'the write that overwrites a passed ticket has ended before that ticket began',
+    rejectedBy: ['compare-and-set', 'later-wins'],
+    tell: (isBad) => mixed([...passedOver, write(12, isBad ? 13 : 15, plain)]),
+  },
+  {
+    name: 'an update passes over an acknowledged write at QUORUM, which no later write excuses',
+    rejectedBy: ['compare-and-set'],
+    tell: (isBad) =>
+      mixed([
+        ...passedOver.slice(0, 2),
+        write(14, 19, { value: '70', stamps: [12], level: isBad ? 'quorum' : 'linearizable' }),
+        overwrite,
       ]),
   },
   {
