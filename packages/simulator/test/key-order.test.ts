@@ -1,13 +1,25 @@
 import { describe, expect, it } from '@jest/globals';
+import type { KvClient, KvClientOptions } from '@kv/client';
+import type { KvError } from '@kv/errors';
 import { compareVersions } from '@kv/hlc';
 import { createSeededRandom } from '@kv/testing';
 
-import { simulate, testCluster } from '../src/index.js';
+import { simulate, type Surroundings, testCluster } from '../src/index.js';
 
-const range = (length) => Array.from({ length }, (_, index) => index);
+const range = (length: number) => Array.from({ length }, (_, index) => index);
+
+interface Call {
+  run(kv: KvClient, key: string, value: string): Promise<unknown>;
+  expected(state: string | undefined, value: string): [result: unknown, state: string | undefined];
+}
+
+interface Scene extends Surroundings {
+  readonly kv: KvClient;
+  readonly timed: (call: () => Promise<unknown>) => Promise<number>;
+}
 
 /** Each call returns a summary of its result, and `expected` returns the same with the state that follows. */
-const calls = {
+const calls: Record<string, Call> = {
   put: {
     run: async (kv, key, value) => (await kv.put(key, value)).applied,
     expected: (_, value) => [true, value],
@@ -30,7 +42,7 @@ const calls = {
   },
   commit: {
     run: async (kv, key, value) => {
-      const writes = [key, `${key}:twin`].map((each) => ({ type: 'put', key: each, value }));
+      const writes = [key, `${key}:twin`].map((each) => ({ type: 'put' as const, key: each, value }));
       return (await kv.commit({ writes })).applied;
     },
     expected: (_, value) => [true, value],
@@ -39,26 +51,26 @@ const calls = {
 };
 
 /** Starts the calls without awaiting them, and returns their results beside those of a single server. */
-async function play(kv, key, names) {
-  let state;
+async function play(kv: KvClient, key: string, names: readonly string[]) {
+  let state: string | undefined;
   const expected = names.map((name, index) => {
-    const [result, next] = calls[name].expected(state, String(1_000 * index));
+    const [result, next] = calls[name]!.expected(state, String(1_000 * index));
     state = next;
     return result;
   });
   const results = await Promise.all(
-    names.map((name, index) => calls[name].run(kv, key, String(1_000 * index))),
+    names.map((name, index) => calls[name]!.run(kv, key, String(1_000 * index))),
   );
   return { results, expected };
 }
 
 /** Runs a scenario with a client that knows the cluster. `timed` returns a duration in units of one put. */
-async function withClient(scenario, options = {}): Promise<any> {
+async function withClient<T>(scenario: (scene: Scene) => Promise<T>, options: KvClientOptions = {}) {
   const { result } = await simulate({
     seed: 1,
     scenario: async (parts) => {
       const kv = parts.client(options);
-      const tookMs = async (call) => {
+      const tookMs = async (call: () => Promise<unknown>) => {
         const beganAtMs = parts.nowMs();
         await call();
         return parts.nowMs() - beganAtMs;
@@ -75,14 +87,17 @@ describe('calls of one client on one key that are not awaited', () => {
   const names = Object.keys(calls);
   const writes = names.filter((name) => name !== 'get');
 
-  it.each([undefined, 'quorum'])('take effect in their order at the level %s', async (consistency) => {
-    const pairs = writes.flatMap((first) => names.map((second) => [first, second, 'get']));
-    const played = await withClient(
-      ({ kv }) => Promise.all(pairs.map((each) => play(kv, each.join(), each))),
-      { consistency },
-    );
-    for (const { results, expected } of played) expect(results).toEqual(expected);
-  });
+  it.each([undefined, 'quorum'] as const)(
+    'take effect in their order at the level %s',
+    async (consistency) => {
+      const pairs = writes.flatMap((first) => names.map((second) => [first, second, 'get']));
+      const played = await withClient(
+        ({ kv }) => Promise.all(pairs.map((each) => play(kv, each.join(), each))),
+        { consistency },
+      );
+      for (const { results, expected } of played) expect(results).toEqual(expected);
+    },
+  );
 
   it.each([1, 2, 3])('keep their order while a node is killed or frozen (seed %d)', async (seed) => {
     const { result } = await simulate({
@@ -93,7 +108,7 @@ describe('calls of one client on one key that are not awaited', () => {
         for (const [round, node] of [...nodes, ...nodes].entries()) {
           for (const index of range(20)) {
             const drawn = range(4).map(() => random.pick(['put', 'put', 'delete', 'claim', 'commit']));
-            plays.push(play(kv, `${round}:${index}`, [...drawn.slice(0, 3), 'increment', drawn[3], 'get']));
+            plays.push(play(kv, `${round}:${index}`, [...drawn.slice(0, 3), 'increment', drawn[3]!, 'get']));
             await sleep(random.float());
           }
           if (round % 2 === 0) await node.kill();
@@ -114,7 +129,7 @@ describe('calls of one client on one key that are not awaited', () => {
     ['touches', ['touch']],
   ])('take a few round trips for a thousand %s', async (_, kinds) => {
     const { played, puts } = await withClient(async ({ kv, random, timed }) => {
-      let played;
+      let played!: Awaited<ReturnType<typeof play>>;
       const drawn = [...range(1_000).map(() => random.pick(kinds)), 'get'];
       const puts = await timed(async () => (played = await play(kv, 'hot', drawn)));
       return { played, puts };
@@ -140,7 +155,11 @@ describe('calls of one client on one key that are not awaited', () => {
         const kv = client();
         const ends = [];
         for (let burst = 0; burst < 300; burst += 1) {
-          ends.push(...range(4).map(() => kv.increment('count').catch(({ outcome }) => outcome)));
+          ends.push(
+            ...range(4).map(() =>
+              kv.increment('count').catch((error: unknown) => (error as KvError).outcome),
+            ),
+          );
           await sleep(random.below(60));
         }
         await endFaults();
@@ -150,7 +169,7 @@ describe('calls of one client on one key that are not awaited', () => {
     });
     const sums = result.ends.filter((end) => typeof end === 'number');
     expect(sums).toEqual([...new Set(sums)].sort((a, b) => a - b));
-    expect(result.total).toBeGreaterThanOrEqual(Math.max(sums.length, sums.at(-1)));
+    expect(result.total).toBeGreaterThanOrEqual(Math.max(sums.length, sums.at(-1)!));
     expect(result.total).toBeLessThanOrEqual(result.ends.filter((end) => end !== 'not-applied').length);
   });
 
@@ -160,7 +179,7 @@ describe('calls of one client on one key that are not awaited', () => {
       await ends[0];
       await sleep(0);
       for (const node of nodes) node.pause(3_000);
-      return (await Promise.allSettled(ends)).map(({ value, reason }) => value ?? reason.outcome);
+      return Promise.all(ends.map((end) => end.catch((error: unknown) => (error as KvError).outcome)));
     });
     expect(outcomes).toEqual([1, 'unknown', 'unknown', 'unknown']);
   });
@@ -179,7 +198,7 @@ describe('calls of one client on one key that are not awaited', () => {
     });
     expect(results.map(({ previous }) => previous)).toEqual([undefined, 'a', 'b', undefined, 'c']);
     for (const index of range(4))
-      expect(compareVersions(results[index].version, results[index + 1].version)).toBeLessThan(0);
+      expect(compareVersions(results[index]!.version, results[index + 1]!.version)).toBeLessThan(0);
     expect([stale.applied, fresh.applied]).toEqual([false, true]);
   });
 
@@ -187,7 +206,7 @@ describe('calls of one client on one key that are not awaited', () => {
     const { ends, value } = await withClient(async ({ kv }) => {
       const abort = new AbortController();
       const puts = [kv.put('key', 'a'), kv.put('key', 'b'), kv.put('key', 'c', { signal: abort.signal })];
-      void puts[0].then(() => abort.abort());
+      void puts[0]!.then(() => abort.abort());
       const ends = await Promise.allSettled(puts);
       return { ends: ends.map(({ status }) => status), value: await kv.get('key') };
     });
@@ -196,7 +215,7 @@ describe('calls of one client on one key that are not awaited', () => {
 
   it('are seen by an update and a transaction, whose functions no get waits for', async () => {
     const seen = await withClient(async ({ kv, sleep }) => {
-      const seen = [];
+      const seen: string[] = [];
       void kv.put('key', 'a');
       const slow = kv.update('key', async (value) => {
         seen.push(`update ${value}`);
@@ -216,10 +235,10 @@ describe('calls of one client on one key that are not awaited', () => {
 
   it('keep their own timeouts behind a write that is stuck, and hold up no other key', async () => {
     const result = await withClient(async ({ kv, nodes, nowMs }) => {
-      await nodes[0].kill();
+      await nodes[0]!.kill();
       const stuck = kv.put('key', 'a', { consistency: 'all' }).catch(() => undefined);
       const beganAtMs = nowMs();
-      const error = await kv.get('key', { timeoutMs: 300 }).catch((error) => error);
+      const error = await kv.get('key', { timeoutMs: 300 }).catch((error: unknown) => error);
       const tookMs = nowMs() - beganAtMs;
       const others = [await kv.get('other'), await kv.get('key', { consistency: 'one', timeoutMs: 300 })];
       await stuck;
@@ -237,7 +256,7 @@ describe('calls of one client on one key that are not awaited', () => {
     const isFound = await withClient(
       async ({ kv, nodes }) => {
         await kv.put('key', 'a');
-        await nodes[0].kill();
+        await nodes[0]!.kill();
         const stuck = kv.put('key', 'b', { consistency: 'all' }).catch(() => undefined);
         return kv.has('key', { timeoutMs: 1_000 }).finally(() => stuck);
       },
@@ -248,9 +267,11 @@ describe('calls of one client on one key that are not awaited', () => {
 
   it('all end as closed when the client closes', async () => {
     const codes = await withClient(async ({ kv }) => {
-      const ends = Promise.allSettled([kv.put('key', 'a'), kv.increment('key'), kv.get('key')]);
+      const ends = [kv.put('key', 'a'), kv.increment('key'), kv.get('key')].map((end) =>
+        end.catch((error: unknown) => (error as KvError).code),
+      );
       await kv.close();
-      return (await ends).map(({ reason }) => reason.code);
+      return Promise.all(ends);
     });
     expect(codes).toEqual(['closed', 'closed', 'closed']);
   });
