@@ -5,6 +5,8 @@ import { compareVersions } from '@kv/hlc';
 import { createSeededRandom } from '@kv/testing';
 
 import { simulate, type Surroundings, testCluster } from '../src/index.js';
+import { SceneCluster } from '../src/scenes/scene-cluster.js';
+import { layouts } from '../src/scenes/scenes.js';
 
 const range = (length: number) => Array.from({ length }, (_, index) => index);
 
@@ -90,7 +92,8 @@ describe('calls of one client on one key that are not awaited', () => {
   it.each([undefined, 'quorum'] as const)(
     'take effect in their order at the level %s',
     async (consistency) => {
-      const pairs = writes.flatMap((first) => names.map((second) => [first, second, 'get']));
+      const pairs = writes.flatMap((first) => writes.map((second) => [first, second, 'increment', 'get']));
+      pairs.push(...writes.filter((name) => name !== 'commit').map((name) => [name, 'get']));
       const played = await withClient(
         ({ kv }) => Promise.all(pairs.map((each) => play(kv, each.join(), each))),
         { consistency },
@@ -206,11 +209,66 @@ describe('calls of one client on one key that are not awaited', () => {
     const { ends, value } = await withClient(async ({ kv }) => {
       const abort = new AbortController();
       const puts = [kv.put('key', 'a'), kv.put('key', 'b'), kv.put('key', 'c', { signal: abort.signal })];
-      void puts[0]!.then(() => abort.abort());
+      abort.abort();
       const ends = await Promise.allSettled(puts);
       return { ends: ends.map(({ status }) => status), value: await kv.get('key') };
     });
     expect({ ends, value }).toEqual({ ends: ['fulfilled', 'fulfilled', 'rejected'], value: 'b' });
+  });
+
+  it('store the last put of a run even if it is aborted in flight, and no earlier one after it', async () => {
+    const { ends, value } = await withClient(async ({ kv, sleep }) => {
+      const abort = new AbortController();
+      const puts = [kv.put('key', 'a'), kv.put('key', 'b'), kv.put('key', 'c', { signal: abort.signal })];
+      void puts[0]!.then(() => sleep(0.01)).then(() => abort.abort());
+      const ends = await Promise.allSettled(puts);
+      return { ends: ends.map(({ status }) => status), value: await kv.get('key') };
+    });
+    expect({ ends, value }).toEqual({ ends: ['fulfilled', 'fulfilled', 'rejected'], value: 'c' });
+  });
+
+  it.each([
+    ['puts', 1],
+    ['puts and touches', 2],
+  ])('leave no older value than the last acknowledged after an outage amid %s', async (_, kinds) => {
+    // The links of a scene keep their order, as TCP does.
+    const cluster = new SceneCluster({ layout: layouts.lan, seed: 1, partitions: 16 });
+    const { world, machines } = cluster;
+    const rounds = await world.run(async () => {
+      await Promise.all(machines.map((machine) => cluster.start(machine)));
+      const kv = cluster.connect('near', {});
+      const rounds: number[][] = [];
+      for (const outageMs of [3_000, 6_000, 10_000]) {
+        let acknowledged = -1;
+        const ends: Promise<unknown>[] = [];
+        const key = `status:${outageMs}`;
+        for (const machine of machines.slice(1)) await machine.kill();
+        for (const index of range(outageMs / 50)) {
+          const put = () =>
+            kv.put(key, String(index)).then(() => (acknowledged = Math.max(acknowledged, index)));
+          ends.push((index % kinds === 0 ? put() : kv.touch(key, { ttlMs: 60_000 })).catch(() => undefined));
+          await world.sleep(50);
+        }
+        await Promise.all([...machines.slice(1).map((machine) => cluster.start(machine)), ...ends]);
+        rounds.push([Number(await kv.get(key)), acknowledged]);
+      }
+      return rounds;
+    });
+    for (const [stored, acknowledged] of rounds) {
+      expect(acknowledged).toBeGreaterThan(0);
+      expect(stored).toBeGreaterThanOrEqual(acknowledged!);
+    }
+  });
+
+  it('let calls on other keys time out when a run fails as a whole', async () => {
+    const code = await withClient(async ({ kv, nodes, sleep }) => {
+      const ends = [100, 100, 100].map((timeoutMs) => kv.increment('count', 1, { timeoutMs }).catch(() => 0));
+      await ends[0];
+      await sleep(0);
+      for (const node of nodes) node.pause(60_000);
+      return Promise.race([kv.put('other', '1').catch(({ code }) => code), sleep(20_000)]);
+    });
+    expect(code).toMatch(/timeout|unavailable/);
   });
 
   it('are seen by an update and a transaction, whose functions no get waits for', async () => {

@@ -131,6 +131,9 @@ export const shortLineMax = 8;
  */
 export const runsInLineMax = 16;
 
+/** A line is also sent at once if its runs would take more than this share of the timeout. */
+export const lineTimeShareMax = 0.1;
+
 /** The most calls in one wave. The versions of overwritten writes count down through the unused incarnations of a member. */
 export const waveMax = 16_384;
 

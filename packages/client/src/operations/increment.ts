@@ -1,56 +1,69 @@
-import { parseCounter, sumAsNumber, untraced } from '@kv/arguments';
-import { factsOf, isKvError, KvError } from '@kv/errors';
+import { parseCounter, sumAsNumber } from '@kv/arguments';
+import type { Outcome } from '@kv/errors';
 import type { IncrementRequest, IncrementResponse } from '@kv/proto';
 
-import { lateOperationMs } from '../limits/health.js';
+import { reserveShare } from '../limits/load.js';
 import { noAnswer } from './entry.js';
 import type { Bounds } from './operation-traits.js';
 import { Update } from './update.js';
 
-/** A run of increments is sent as its first one, with their total (protocol rule 80). They then share its outcome. */
+/** A run of increments is sent as its last one, with their total (protocol rule 80). They then share its outcome. */
 export class Increment extends Update<number | bigint, 'increment'> {
   readonly #by: bigint;
-  /** The increment that was last sent in this one's place. */
-  #merged: Increment | undefined = undefined;
+  readonly #lifetime: number;
+  /** The other increments of the run that this one stands for. */
+  #earlier: readonly Increment[] = [];
+  /** The increment whose latest attempt has this one's amount in its total. */
+  #countedBy: Increment | undefined = undefined;
 
-  constructor(request: IncrementRequest, bounds: Bounds, { isBigInt }: { readonly isBigInt: boolean }) {
+  constructor(
+    request: IncrementRequest,
+    bounds: Bounds,
+    { isBigInt, expiresAtMs }: { readonly isBigInt: boolean; readonly expiresAtMs: number | undefined },
+  ) {
     super('increment', request, bounds, isBigInt ? sumOf : numberOf);
     this.#by = BigInt(request.by);
+    this.#lifetime = expiresAtMs ?? request.ttlMs;
+    this.expiringAt(expiresAtMs);
   }
 
-  /** No increment may end `unknown` by the signal or the shorter timeout of another. */
-  override merge(run: readonly this[]): this | undefined {
-    const { signal, timeoutMs } = this.bounds;
-    if (run.some(({ bounds }) => bounds.timeoutMs !== timeoutMs)) return undefined;
-    if (signal !== undefined && run.some(({ bounds }) => bounds.signal !== signal)) return undefined;
+  override get outcome(): Outcome {
+    const last = this.#countedBy;
+    if (last === undefined) return super.outcome;
+    return last.outcome === 'unknown' || (last.isAtNode && !last.isUnsent) ? 'unknown' : super.outcome;
+  }
+
+  /** Any of them may create the counter, so all need the same lifetime. None may end `unknown` by the shorter timeout of another. */
+  override merge(run: readonly this[]): boolean {
+    const fits = (each: this): boolean =>
+      each.#lifetime === this.#lifetime && each.bounds.timeoutMs <= this.bounds.timeoutMs;
     const total = run.reduce((sum, each) => sum + each.#by, 0n);
-    if (BigInt.asIntN(64, total) !== total) return undefined;
+    if (!run.every(fits) || BigInt.asIntN(64, total) !== total) return false;
+    this.#earlier = run.slice(0, -1);
+    return true;
+  }
+
+  /** An increment that has ended is left out of the total. So is one that load has left too little time for an answer. */
+  protected override prepare(nowMs: number): number {
+    if (this.#earlier.length === 0) return super.prepare(nowMs);
+    let total = this.#by;
+    for (const each of this.#earlier) {
+      const isLate = this.isUnderLoad && each.endsAtMs - nowMs < reserveShare * each.bounds.timeoutMs;
+      if (isLate) each.stopInLine(nowMs);
+      each.#countedBy = each.state === 'in-line' ? this : undefined;
+      if (each.#countedBy !== undefined) total += each.#by;
+    }
     this.increment!.by = total.toString();
-    for (const each of run.slice(1)) each.#merged = this;
-    return this;
+    return super.prepare(nowMs);
   }
 
   protected override responsesOfRun(response: IncrementResponse, run: readonly this[]): IncrementResponse[] {
     let sum = (parseCounter(Buffer.from(response.sum)) ?? 0n) - BigInt(this.increment!.by);
-    return run.map((each) => ({ ...response, sum: (sum += each.#by).toString() }));
+    return run.map((each) => {
+      if (each === this || each.#countedBy === this) sum += each.#by;
+      return { ...response, sum: sum.toString() };
+    });
   }
-
-  override failRun(error: unknown, run: readonly this[]): void {
-    if (isKvError(error) && error.outcome === 'not-applied') return;
-    for (const each of run.slice(1)) each.abort(() => copyOf(error));
-  }
-
-  /** While its amount is in flight, an increment must not time out as `not-applied`. */
-  override due(nowMs: number): void {
-    if (this.state !== 'in-line' || (this.#merged?.state ?? 'over') === 'over') super.due(nowMs);
-    else this.ports.schedule.set(this, nowMs + lateOperationMs, nowMs);
-  }
-}
-
-/** Each call adds its own callers to its error. */
-function copyOf(error: unknown): unknown {
-  if (!isKvError(error)) return error;
-  return untraced(() => new KvError(error.code, error.message, factsOf(error)));
 }
 
 function sumOf({ sum }: IncrementResponse): bigint {

@@ -64,7 +64,7 @@ class WriteMessage {
   constructor(
     readonly key: Buffer,
     readonly consistency: ConsistencyLevel,
-    readonly omitPrevious: boolean,
+    public omitPrevious: boolean,
     readonly operationId: Buffer,
   ) {}
 }
@@ -93,7 +93,7 @@ export class SetMessage implements SetRequest {
   readonly value: Buffer;
   ttlMs: number;
   readonly tombstone: boolean;
-  readonly omitPrevious: boolean;
+  omitPrevious: boolean;
   readonly operationId: Buffer;
   stampAbove = 0;
   stampNotAfter = 0;

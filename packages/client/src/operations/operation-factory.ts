@@ -170,8 +170,10 @@ export class OperationFactory<K extends AnyEncoding, V extends AnyEncoding> {
         stampAbove: 0,
         stampNotAfter: 0,
       };
-      const update = new Increment(request, this.#boundsOf(options), { isBigInt: typeof by === 'bigint' });
-      return update.expiringAt(options.expiresAtMs);
+      return new Increment(request, this.#boundsOf(options), {
+        isBigInt: typeof by === 'bigint',
+        expiresAtMs: options.expiresAtMs,
+      });
     });
   }
 

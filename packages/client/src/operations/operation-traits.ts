@@ -7,6 +7,7 @@ import type { Window } from '../batching/window.js';
 import type { Contact } from '../health/member.js';
 import { firstReadGain, operationOverheadBytes } from '../limits/load.js';
 import { attemptMsMin } from '../limits/retries.js';
+import type { Turn } from '../ordering/key-line.js';
 
 /** The time limit and the abort signal of a whole operation. */
 export interface Bounds extends StepBounds {
@@ -39,12 +40,17 @@ export abstract class OperationTraits extends QueuedRequest {
    * for a slow line.
    */
   declare isBulk: boolean;
+  // `KeyOrder` keeps its records here.
+  declare turn: Turn | undefined;
+  declare turnsAwaited: number;
 
   constructor(key: Buffer, valueBytes: number, bounds: Bounds) {
     super(operationOverheadBytes + key.length + valueBytes);
     this.key = key;
     this.bounds = bounds;
     this.isBulk = false;
+    this.turn = undefined;
+    this.turnsAwaited = 0;
   }
 
   /** The name in error messages and diagnostics, such as `get`, `put` or `delete`. */
@@ -90,8 +96,26 @@ export abstract class OperationTraits extends QueuedRequest {
 
   /** Its kind in the line of its key (protocol rule 80), or `undefined` if it does not wait there. */
   get kindInLine(): string | undefined {
-    if (!this.isUpdate) return undefined;
+    if (!this.isUpdate || this.bounds.isUrgent === true) return undefined;
     return this.bounds.isStep === true ? reads : this.name;
+  }
+
+  /** Prepares this write to be sent for the whole run that it ends, and returns whether it can be. */
+  merge?(run: readonly this[]): boolean;
+
+  get standsForRun(): boolean {
+    return this.turn?.line.run?.at(-1) === (this as object);
+  }
+
+  /** Whether it can queue with the updates of its key, which take effect in the order of their arrival. */
+  get canBeUpdate(): boolean {
+    return this.isUpdate;
+  }
+
+  sendAsUpdate?(): void;
+
+  get isInMixedWave(): boolean {
+    return this.turn?.line.mixedWave !== undefined && this.turn.kind !== reads;
   }
 
   /**

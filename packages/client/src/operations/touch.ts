@@ -40,8 +40,8 @@ export class Touch extends BoundedWrite<boolean, TouchResponse> {
   }
 
   /** The last touch of a run replaces the expiry of the others, so they need not be sent (protocol rule 80). */
-  override merge(run: readonly this[]): this {
-    return run.at(-1)!;
+  override merge(): boolean {
+    return true;
   }
 
   protected override responsesOfRun(response: TouchResponse, run: readonly this[]): TouchResponse[] {

@@ -82,8 +82,11 @@ export abstract class AttemptState<R = unknown> extends OperationTraits implemen
   }
 
   /** Earlier writes of its key have not ended. */
-  protected awaitTurn(nowMs: number): void {
-    if (this.#move(transitions.awaitTurn)) this.#holdUntilDeadline(nowMs);
+  protected awaitTurn(nowMs: number): boolean {
+    if (!this.#move(transitions.awaitTurn)) return false;
+    this.#hasWaited = true;
+    this.#holdUntilDeadline(nowMs);
+    return true;
   }
 
   /** The write that was sent for its run has succeeded. */
@@ -413,7 +416,7 @@ export abstract class AttemptState<R = unknown> extends OperationTraits implemen
     return this.#window;
   }
 
-  /** Whether the current attempt has waited in its window. */
+  /** Whether the current attempt has waited in its window, or in the line of its key. */
   get hasWaited(): boolean {
     return this.#hasWaited;
   }

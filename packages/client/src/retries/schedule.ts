@@ -37,6 +37,8 @@ export class Schedule<Entry extends Scheduled> implements LoopDelays {
   readonly #ports: TimePorts;
   #first: Entry | undefined;
   #last: Entry | undefined;
+  /** An entry that is due may end others, so `remove` keeps this one current. */
+  #nextInSweep: Entry | undefined;
   #size = 0;
   #sweepAtMs = Infinity;
   #sweptAtMs = -Infinity;
@@ -86,6 +88,7 @@ export class Schedule<Entry extends Scheduled> implements LoopDelays {
 
   remove(entry: Entry): void {
     const { before, after } = entry;
+    if (entry === this.#nextInSweep) this.#nextInSweep = after;
     if (before === undefined) this.#first = after;
     else before.after = after;
     if (after === undefined) this.#last = before;
@@ -128,12 +131,10 @@ export class Schedule<Entry extends Scheduled> implements LoopDelays {
     if (this.#size > 0 && nowMs >= this.#tickAtMs)
       this.#tickAtMs = this.#listener.onTick(nowMs) ?? nowMs + lateOperationMs;
     let nextMs = Infinity;
-    let entry = this.#first;
-    while (entry !== undefined) {
-      const { after } = entry;
+    for (let entry = this.#first; entry !== undefined; entry = this.#nextInSweep) {
+      this.#nextInSweep = entry.after;
       if (entry.dueAtMs <= nowMs) this.#listener.onDue(entry, nowMs);
       else nextMs = Math.min(nextMs, entry.dueAtMs);
-      entry = after;
     }
     if (nextMs < Infinity) this.#sweepBy(Math.min(nextMs, this.#tickAtMs), nowMs);
   };

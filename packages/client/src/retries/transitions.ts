@@ -36,7 +36,7 @@ export const atNode: readonly State[] = [...inFlight, ...beforeSending];
 /** Each row has a method of the same name in `AttemptState`, which says when the transition is taken. */
 export const transitions = {
   begin: { from: ['new'], to: 'deciding' },
-  awaitTurn: { from: ['deciding'], to: 'in-line' },
+  awaitTurn: { from: ['deciding', 'pausing'], to: 'in-line' },
   succeedInRun: { from: ['in-line'], to: 'deciding' },
   seek: { from: routable, to: 'seeking' },
   awaitCheck: { from: routable, to: 'checking' },

@@ -51,6 +51,8 @@ export class ClientUpdates {
   readonly #names = new Map<string, string>();
   readonly #sent = new Set<string>();
   #fences = 0;
+  /** The number of updates in flight, by key. */
+  readonly #inFlight = new Map<string, number>();
 
   constructor(number: number, ports: ClientUpdatesPorts) {
     this.#number = number;
@@ -83,7 +85,11 @@ export class ClientUpdates {
     const update = recorder.update({ client: this.#number, key, request });
     evidence.updates.begin(key, mark, { update, sentMs: world.nowMs });
     const fences = this.#fences;
-    const ended = this.#send(key, { request, mark }, limits).then(
+    const count = (change: number): void =>
+      void this.#inFlight.set(key, (this.#inFlight.get(key) ?? 0) + change);
+    count(1);
+    const answered = this.#send(key, { request, mark }, limits).finally(() => count(-1));
+    const ended = answered.then(
       (answer) => {
         // A touch that a later one has replaced never reaches a replica (rule 80).
         const isReplaced = request.kind === 'touch' && !this.#sent.has(`${key} ${mark}`);
@@ -127,7 +133,9 @@ export class ClientUpdates {
     const seen = this.#seen.get(key);
     if (kind === 'increment') {
       const by = BigInt(id % 5 === 0 ? -id - 2 : id + 2);
-      return { request: { kind, by, ttlMs }, mark: `increment ${by}` };
+      // The history knows an increment by its amount on the wire. A lifetime of its own keeps it from being merged (rule 80).
+      const ownMs = (this.#inFlight.get(key) ?? 0) > 0 ? forEverMs + id : ttlMs;
+      return { request: { kind, by, ttlMs: ownMs }, mark: `increment ${by}` };
     }
     if (kind === 'touch') {
       let ownMs = ttlMs || forEverMs + id;
@@ -154,9 +162,7 @@ export class ClientUpdates {
     }
     if (request.kind === 'increment') {
       try {
-        // The history knows an increment by its amount on the wire, and a signal of its own keeps it from being merged (rule 80).
-        const signal = limits.signal ?? new AbortController().signal;
-        const sum = await client.increment(key, request.by, { ...limits, signal, ttlMs: request.ttlMs });
+        const sum = await client.increment(key, request.by, { ...limits, ttlMs: request.ttlMs });
         return { kind: 'applied', version: told(), sum };
       } catch (error) {
         if (hasCode(error, 'invalid-argument')) return { kind: 'no-counter' };
