@@ -168,6 +168,7 @@ export const bugSeeds: Readonly<Record<string, Pair>> = {
   'unknown-decision-drops-intents': ['transactions-leftovers', 1],
   'unknown-update-forwarded-again': ['updates-races', 7],
   'unlimited-rounds': ['hot-key', 2],
+  'unmarked-ticket-acknowledged': ['key-races-without-receipts', 14],
   'unnamed-keys-kept': ['watch-races', 146],
   'update-passes-intent': ['transactions-rivals', 1],
   'upper-bound-ignored': ['impatient', 3],

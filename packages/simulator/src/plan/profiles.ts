@@ -459,7 +459,7 @@ export const profiles = {
     ...keyRaces,
     isAvailable: false,
     isScripted: true,
-    pageModes: ['key-order'],
+    pageModes: ['small', 'key-order', 'small'],
     staged: ['staged-key-races-amid-faults'],
   },
 } as const satisfies Record<string, Profile>;
