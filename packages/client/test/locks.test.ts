@@ -129,6 +129,14 @@ describe('a lock', () => {
     expect(lock.signal.aborted).toBe(false);
   });
 
+  it('is kept on disks so slow that an extension takes more than half of the remaining lease', async () => {
+    const { cluster, client, pass, settle } = twoClients();
+    cluster.faults.putIf.push({ slowMs: 800 }, ...many({ slowMs: 1_500 }));
+    const lock = await settle(client.lock('l', { ttlMs: 5_000 }));
+    await pass(15_000);
+    expect(lock.signal.aborted).toBe(false);
+  });
+
   it('is released although an extension has changed its version unnoticed', async () => {
     const { cluster, client, pass, settle } = twoClients();
     const lock = await settle(client.lock('l', { ttlMs }));

@@ -3,6 +3,7 @@ import { isKvError, KvError, toKvError } from '@kv/errors';
 
 import { outsideCall } from '../diagnostics.js';
 import {
+  extensionLatencies,
   extensionPauseShare,
   extensionsPerLease,
   leaseCheckMs,
@@ -49,6 +50,8 @@ export class HeldLock implements Lock {
   #released: Promise<void> | undefined;
   /** The error of the latest extension, if it failed. */
   #failure: KvError | undefined;
+  /** How long it took to acquire the lock, or to extend it last. The lease begins when the request is sent. */
+  #latencyMs: number;
   #isExtending = false;
   #cancelExtension = (): void => undefined;
   #cancelLeaseCheck = (): void => undefined;
@@ -58,6 +61,7 @@ export class HeldLock implements Lock {
     this.#claim = claim;
     this.#terms = terms;
     this.#ports = ports;
+    this.#latencyMs = claim.leaseMs - claim.leaseLeftMs;
     claim.grant();
     this.#scheduleLeaseCheck();
     this.#extendLater(0);
@@ -121,13 +125,12 @@ export class HeldLock implements Lock {
   async #extend(): Promise<void> {
     this.#checkLease();
     if (this.#state !== 'held') return;
-    // A request gets half of the remaining lease, so that a silent node leaves time to ask another.
-    const shareMs = Math.max(lockRequestMsMin, Math.ceil(this.#claim.leaseLeftMs / 2));
-    const bounds = { timeoutMs: Math.min(this.#terms.timeoutMs, shareMs), signal: undefined, isUrgent: true };
+    const bounds = { timeoutMs: this.#extensionTimeoutMs(), signal: undefined, isUrgent: true };
     this.#isExtending = true;
     try {
       const holder = await outsideCall(() => this.#claim.put(bounds));
       this.#failure = undefined;
+      this.#latencyMs = this.#claim.leaseMs - this.#claim.leaseLeftMs;
       if (holder.is === 'other') {
         this.#lose(
           new KvError('unavailable', 'the lock was lost: its key has expired, or was deleted or overwritten'),
@@ -139,6 +142,17 @@ export class HeldLock implements Lock {
     this.#isExtending = false;
     const pauseMs = Math.max(backoffMsFirst, this.#claim.leaseLeftMs * extensionPauseShare);
     if (this.#isHeld()) this.#extendLater(this.#failure === undefined ? 0 : pauseMs);
+  }
+
+  /**
+   * A request gets half of the remaining lease, so that a silent node leaves time to ask another. It gets more if the last one was
+   * slow, because a second request would then have too little time as well.
+   */
+  #extensionTimeoutMs(): number {
+    const { leaseLeftMs } = this.#claim;
+    const neededMs = Math.min(leaseLeftMs, extensionLatencies * this.#latencyMs);
+    const shareMs = Math.ceil(Math.max(lockRequestMsMin, leaseLeftMs / 2, neededMs));
+    return Math.min(this.#terms.timeoutMs, shareMs);
   }
 
   #isHeld(): boolean {
