@@ -64,6 +64,7 @@ export class Window {
   #heardAtMs = -Infinity;
   /** It begins at the longest round trip that the store supports, because the first answers may all be late. */
   #fastestMs = timestampWindowMs;
+  #fastestWriteMs: number | undefined = undefined;
   #slowestMs = 0;
   #pauseMs = 0;
   #opensAtMs = -Infinity;
@@ -101,6 +102,11 @@ export class Window {
   /** Returns the longest latency of the last seconds. It fades with time. */
   slowestMs(nowMs: number): number {
     return this.#slowestMs * Math.max(0, 1 - (nowMs - this.#heardAtMs) / congestedMs);
+  }
+
+  /** The latency of the fastest write, or 0 before the first. Unlike that of a read, it includes the disks. */
+  get fastestWriteMs(): number {
+    return this.#fastestWriteMs ?? 0;
   }
 
   /** @param farthestMs An answer may need this round trip, although the fastest one, such as a read at ONE, needed none. */
@@ -142,6 +148,8 @@ export class Window {
   answered(operation: Windowed, nowMs: number): void {
     this.#measure(operation, nowMs);
     this.#fastestMs = Math.min(nowMs - operation.sentAtMs, this.#fastestMs);
+    if (operation.isWrite === true)
+      this.#fastestWriteMs = Math.min(nowMs - operation.sentAtMs, this.#fastestWriteMs ?? timestampWindowMs);
     this.#answerBytes += (operation.answerBytes - this.#answerBytes) >> 2;
     this.#answeredCost = Math.min(this.#size, this.#answeredCost + provenCost(operation));
     this.#pauseMs = this.#pauseMs >> 1;

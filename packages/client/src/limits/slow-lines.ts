@@ -74,5 +74,11 @@ export const narrowGrowthMs = 8_000;
 /** An unused window stays narrow for this long, since the other nodes may have the turn meanwhile. */
 export const narrowKeptMs = 30_000;
 
+/**
+ * While a window is narrow, a call such as `putMany` has at most this many operations in flight. The windows of the
+ * other nodes have not met the line yet, and would overfill it.
+ */
+export const manyOnSlowLineMax = 128;
+
 /** No slow line gets a wider bound than the largest value. */
 export const transferWindowMsMax = (valueBytesMax / valueBytesPerWindow) * timestampWindowMs;

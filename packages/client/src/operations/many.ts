@@ -4,6 +4,7 @@ import { isKvError, type KvError } from '@kv/errors';
 import { callContext } from '../diagnostics.js';
 import { timeoutMsDefault } from '../limits.js';
 import { manyBytesMax, manyUnderWayFirst, manyUnderWayMax, manyUnderWayMin } from '../limits/load.js';
+import { manyOnSlowLineMax } from '../limits/slow-lines.js';
 import type { Attempts } from '../retries/attempts.js';
 import type { Operation, Waiter } from './base-operation.js';
 import { whenAwaited } from './caller.js';
@@ -125,9 +126,10 @@ class ManyOperations<Item, T> implements Waiter<T> {
   #isWithinBounds(): boolean {
     const { load, options, ended, overload } = this.#ports.attempts;
     const bytesMax = Math.min(manyBytesMax, options.bytesMax / 2);
+    const underWayMax = overload.isLineSlow ? manyOnSlowLineMax : manyUnderWayMax;
     return (
       !overload.isLineFull &&
-      this.#underWay < Math.min(manyUnderWayMax, manyUnderWayFirst * (1 + ended)) &&
+      this.#underWay < Math.min(underWayMax, manyUnderWayFirst * (1 + ended)) &&
       load.operations < options.operationsMax / 2 &&
       // A call with small values continues even while other calls have large ones in flight.
       (load.bytes < bytesMax || this.#bytesUnderWay < bytesMax / 16)

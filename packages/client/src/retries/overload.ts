@@ -17,7 +17,7 @@ import {
   reserveShare,
 } from '../limits/load.js';
 import { stallGraceMsMax } from '../limits/retries.js';
-import { lateRequestBytesMin } from '../limits/slow-lines.js';
+import { lateRequestBytesMin, narrowKeptMs } from '../limits/slow-lines.js';
 import type { OperationTraits } from '../operations/operation-traits.js';
 import type { LoopDelays } from './schedule.js';
 
@@ -40,6 +40,7 @@ export class Overload {
   #seenAtMs = -Infinity;
   #refusedAtMs = -Infinity;
   readonly #narrowed = new Set<Window>();
+  #narrowedAtMs = -Infinity;
 
   constructor(loopDelays: LoopDelays, client: ClientState) {
     this.#loopDelays = loopDelays;
@@ -47,6 +48,7 @@ export class Overload {
   }
 
   answered(operation: Attempt, nowMs: number): void {
+    if (this.isLineSlow && nowMs - this.#narrowedAtMs > narrowKeptMs) this.#narrowed.clear();
     // The length of a pause is no latency that later operations have to allow for.
     if (this.#client.pausedAtMs > operation.sentAtMs) return;
     this.#judgeLatency(operation, nowMs);
@@ -82,13 +84,21 @@ export class Overload {
     return isHeldUp || isLineSlow || operation.isUnderLoad || operation.hasLargeValue;
   }
 
-  /**
-   * Returns whether a node has answered that the attempt came too late, and neither load, a pause nor this
-   * process explains that.
-   */
+  /** Notes a write with a ticket that was stored, although it would have missed a bound. */
+  arrivedLate(operation: Attempt, nowMs: number): void {
+    const isFilled = operation.contact!.member.line.isFilledBy(operation, nowMs);
+    if (isFilled && this.#isDelayedByLine(operation, nowMs)) this.#narrow(operation, nowMs);
+  }
+
+  /** Returns whether a node has answered that the attempt came too late, and only the line explains that. */
   showsSlowLine(operation: Attempt, error: KvError, nowMs: number): boolean {
-    const { state, contact, bytes, sentAtMs } = operation;
-    if (state !== 'at-coordinator' || !hasMissedItsBound(error)) return false;
+    const isRefused = operation.state === 'at-coordinator' && hasMissedItsBound(error);
+    return isRefused && this.#isDelayedByLine(operation, nowMs);
+  }
+
+  /** Returns whether neither load, a pause nor this process explains that the attempt has arrived late. */
+  #isDelayedByLine(operation: Attempt, nowMs: number): boolean {
+    const { contact, bytes, sentAtMs } = operation;
     if (bytes < lateRequestBytesMin && !contact!.member.line.isFilledBy(operation, nowMs)) return false;
     if (nowMs - sentAtMs < timestampWindowMs || this.clearsLine(operation, nowMs)) return false;
     return this.loopDelayMs(operation, nowMs) < (nowMs - operation.calledAtMs) / 2;
@@ -104,6 +114,11 @@ export class Overload {
       if (!window.isNarrow) this.#narrowed.delete(window);
     }
     return false;
+  }
+
+  /** Whether a slow line has lately narrowed a window. */
+  get isLineSlow(): boolean {
+    return this.#narrowed.size > 0;
   }
 
   /** Returns whether the cluster has given a sign of load since shortly before this time. */
@@ -174,13 +189,15 @@ export class Overload {
       return;
     window.narrow(operation, contact!.member.roundTrip.allowanceMs / 2 + lateAnswerMs, nowMs);
     this.#narrowed.add(window);
+    this.#narrowedAtMs = nowMs;
   }
 
   /** An update may have waited for its key, and any answer may have waited for this process. Neither says anything about load. */
   #judgeLatency(operation: Attempt, nowMs: number): void {
     const { window } = operation;
     if (window === undefined || window.waiting === 0) return;
-    if (!window.isLate(operation, nowMs, this.#client.farthestMs)) return;
+    const usualMs = Math.max(this.#client.farthestMs, operation.isWrite ? window.fastestWriteMs : 0);
+    if (!window.isLate(operation, nowMs, usualMs)) return;
     if (operation.isUpdate || this.#loopDelays.wasDelayedSince(operation.sentAtMs, nowMs)) return;
     window.delayed(operation, nowMs);
     this.#seenAtMs = nowMs;
