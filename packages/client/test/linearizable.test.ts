@@ -86,6 +86,19 @@ describe('level linearizable (rule 10)', () => {
     await expect(cluster.settle(client.put('k', 'v'))).rejects.toMatchObject({ outcome: 'not-applied' });
   });
 
+  it.each([
+    ['renews a ticket that nodes have refused for seconds', refused, 2],
+    ['keeps an old ticket that a node may have stored', lost, 1],
+  ])('%s', async (_, first, tickets) => {
+    const cluster = createFakeCluster();
+    plan(cluster, 'put', [first, { ...refused, afterMs: 2_100 }]);
+    const client = new KvClient(endpoints, { ...linearizable, timeoutMs: 20_000 }, cluster.ports);
+    const { version } = await cluster.settle(client.put('k', 'v'));
+    const sent = requests<PutRequest>(cluster, 'put').map(({ ticket }) => ticket!.timestamp);
+    expect(new Set(sent).size).toBe(tickets);
+    expect(version.timestamp).toBe(sent.at(-1));
+  });
+
   it('holds what is written next above a version that was given up (rule 11), at every level', async () => {
     const cluster = createFakeCluster();
     plan(cluster, 'put', ['hang']);

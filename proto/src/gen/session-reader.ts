@@ -43,7 +43,6 @@ export interface OperationFields {
   readonly ticket: Readonly<Version> | undefined;
   readonly reserve: boolean;
   readonly ignoreQuota: boolean;
-  readonly arriveBy: number;
   readonly replicaOnly: boolean;
   readonly recordBytesMax: number;
   readonly tombstone: boolean;
@@ -103,7 +102,6 @@ class OperationReader implements OperationFields {
   ticket: Readonly<Version> | undefined = undefined;
   reserve: boolean = false;
   ignoreQuota: boolean = false;
-  arriveBy: number = 0;
   replicaOnly: boolean = false;
   recordBytesMax: number = 0;
   tombstone: boolean = false;
@@ -198,7 +196,6 @@ class OperationReader implements OperationFields {
     this.ticket = undefined;
     this.reserve = false;
     this.ignoreQuota = false;
-    this.arriveBy = 0;
     this.replicaOnly = false;
     this.recordBytesMax = 0;
     this.tombstone = false;
@@ -274,9 +271,6 @@ class OperationReader implements OperationFields {
           break;
         case 104:
           this.ignoreQuota = wire.bool();
-          break;
-        case 113:
-          this.arriveBy = wire.fixed64();
           break;
         default:
           wire.skip(tag);

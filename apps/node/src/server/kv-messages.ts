@@ -63,6 +63,7 @@ export function fromReplicaReadResult(
 export function fromWriteResult(
   { version, previous, serverTime }: WriteResult,
   reserved: Version | undefined,
+  receivedAt?: number,
 ): PutResponse & DeleteResponse {
   return {
     version,
@@ -70,6 +71,7 @@ export function fromWriteResult(
     previousValue: previous.kind === 'value' ? forEncoding(previous.value) : noBytes,
     serverTime,
     reserved,
+    receivedAt,
   };
 }
 

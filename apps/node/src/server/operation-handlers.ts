@@ -54,7 +54,7 @@ const handlers: { readonly [Name in SessionOperationName]: OperationHandler<Resu
     submit: (operation, submit) => submit.put(operation, operation, operation),
     result: (result: WriteResult, operation) => ({
       id: operation.id,
-      put: fromWriteResult(result, operation.reserveAhead()),
+      put: fromWriteResult(result, operation.reserveAhead(), operation.receivedAt),
     }),
   },
   delete: {

@@ -97,6 +97,7 @@ function openSession({ inFlightBytesMax = 2 ** 20, storedBytes = 0 } = {}) {
       ...{ get, put: submit, delete: submit, reserve: submit, replicaRead: submit, replicaWrite: submit },
       replicaReserve: submit,
       reserveAhead: () => reserved.shift(),
+      serverTime: () => common.serverTime,
     },
   } as unknown as Coordinator;
   const shedder = createLoadShedder({ bytesMax: inFlightBytesMax, retryAfterMs: 30 });
@@ -337,6 +338,15 @@ describe('a session', () => {
       { id: 2, delete: { version, serverTime, previous: PreviousState.UNSPECIFIED } },
       { id: 3, ticket: { ticket: version, serverTime } },
     ]);
+  });
+
+  it('tells when a put with a ticket has arrived, however long it takes to store', async () => {
+    const { send, submitted, messages, turn } = openSession();
+    const [receivedAt, serverTime] = [timestampOf(2 ** 41), timestampOf(2 ** 41 + 900)];
+    send({ id: 1, timeoutMs: 0, put: PutRequest.fromPartial({ ticket: { timestamp: receivedAt } }) });
+    submitted[0]!.caller.resolve({ serverTime, previous: { kind: 'not-asked' } });
+    await turn();
+    expect(messages.flat()).toMatchObject([{ id: 1, put: { serverTime, receivedAt } }]);
   });
 
   it('reserves a version for whoever wants one, once the write is done', async () => {

@@ -77,5 +77,8 @@ export const fastestClockShareMax = 5 / 8;
  */
 export const boundKeptMs = 2_000;
 
-/** A write whose ticket is older than this, and has reached no owner, asks for a new one. Purge floors lie ten seconds back. */
+/**
+ * A write asks for a new ticket if its own is older than this, and has reached no owner. A purge floor lies ten
+ * seconds back, and a ticket below it could end the write `unknown`.
+ */
 export const unusedTicketMsMax = 2_000;

@@ -71,7 +71,6 @@ class WriteMessage {
 
 export class PutMessage extends WriteMessage implements PutRequest {
   ignoreQuota: true | undefined = undefined;
-  arriveBy: number | undefined = undefined;
 
   constructor(
     key: Buffer,

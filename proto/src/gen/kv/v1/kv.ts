@@ -91,14 +91,7 @@ export interface PutRequest {
   /** In a session, this asks for a version for a later ReplicaWriteRequest. */
   reserve: boolean;
   /** Lets the put pass a full quota, if the user has the right `admin` on all keys. */
-  ignoreQuota?:
-    | boolean
-    | undefined;
-  /**
-   * In a session, a node refuses the request if it arrives after this timestamp. That tells a client with a ticket, which names no
-   * bounds, that its line is slow. Releases before 0.16 ignore it.
-   */
-  arriveBy?: number | undefined;
+  ignoreQuota?: boolean | undefined;
 }
 
 export interface PutResponse {
@@ -107,7 +100,14 @@ export interface PutResponse {
   previousValue: Buffer;
   serverTime: number;
   /** The version for a later write. It is absent if none was asked for, or none could be issued at once. */
-  reserved: Version | undefined;
+  reserved:
+    | Version
+    | undefined;
+  /**
+   * The node's time when the put arrived, by which a client can tell a slow line from a slow disk. It is set only for a put with a
+   * ticket in a session, and not by releases before 0.16.
+   */
+  receivedAt?: number | undefined;
 }
 
 export interface DeleteRequest {
@@ -884,7 +884,6 @@ class PutRequestFields implements PutRequest {
   ticket: PutRequest["ticket"] = undefined;
   reserve: PutRequest["reserve"] = false;
   ignoreQuota: PutRequest["ignoreQuota"] = undefined;
-  arriveBy: PutRequest["arriveBy"] = undefined;
 }
 
 function createBasePutRequest(): PutRequest {
@@ -925,9 +924,6 @@ export const PutRequest = {
     }
     if (message.ignoreQuota !== undefined) {
       writer.uint32(104).bool(message.ignoreQuota);
-    }
-    if (message.arriveBy !== undefined) {
-      writer.uint32(113).fixed64(message.arriveBy);
     }
     return writer;
   },
@@ -1016,13 +1012,6 @@ export const PutRequest = {
 
           message.ignoreQuota = reader.bool();
           continue;
-        case 14:
-          if (tag !== 113) {
-            break;
-          }
-
-          message.arriveBy = longToNumber(reader.fixed64() as Long);
-          continue;
       }
       if ((tag & 7) === 4 || tag === 0) {
         break;
@@ -1050,7 +1039,6 @@ export const PutRequest = {
       : undefined;
     message.reserve = object.reserve ?? false;
     message.ignoreQuota = object.ignoreQuota ?? undefined;
-    message.arriveBy = object.arriveBy ?? undefined;
     return message;
   },
 };
@@ -1061,6 +1049,7 @@ class PutResponseFields implements PutResponse {
   previousValue: PutResponse["previousValue"] = noBytes;
   serverTime: PutResponse["serverTime"] = 0;
   reserved: PutResponse["reserved"] = undefined;
+  receivedAt: PutResponse["receivedAt"] = undefined;
 }
 
 function createBasePutResponse(): PutResponse {
@@ -1083,6 +1072,9 @@ export const PutResponse = {
     }
     if (message.reserved !== undefined) {
       Version.encode(message.reserved, writer.uint32(42).fork()).ldelim();
+    }
+    if (message.receivedAt !== undefined) {
+      writer.uint32(49).fixed64(message.receivedAt);
     }
     return writer;
   },
@@ -1129,6 +1121,13 @@ export const PutResponse = {
 
           message.reserved = Version.decode(reader, reader.uint32());
           continue;
+        case 6:
+          if (tag !== 49) {
+            break;
+          }
+
+          message.receivedAt = longToNumber(reader.fixed64() as Long);
+          continue;
       }
       if ((tag & 7) === 4 || tag === 0) {
         break;
@@ -1152,6 +1151,7 @@ export const PutResponse = {
     message.reserved = (object.reserved !== undefined && object.reserved !== null)
       ? Version.fromPartial(object.reserved)
       : undefined;
+    message.receivedAt = object.receivedAt ?? undefined;
     return message;
   },
 };
