@@ -121,6 +121,7 @@ export const longTests = [
   'packages/simulator/test/far-clients.test.ts',
   'packages/simulator/test/clock-gaps.test.ts',
   'packages/simulator/test/near-stalls.test.ts',
+  'packages/simulator/test/slow-uploads.test.ts',
   'packages/simulator/test/short-timeouts.test.ts',
   'packages/simulator/test/hard-days.test.ts',
   'packages/simulator/test/health.test.ts',

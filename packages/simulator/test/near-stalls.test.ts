@@ -62,6 +62,18 @@ describe('a client with `zone`', () => {
     expect(endpoints).toEqual([['a:1', 'b:1'], ['c:1']]);
   });
 
+  it('does not return at once to a node that was cut off for a moment', async () => {
+    const endpoints = await inZone(async (client, world) => {
+      const heal = world.partition(['c'], ['a', 'b']);
+      await client.put('first', 'v');
+      heal();
+      const meanwhile = await endpointsOfGets(await warmedUp(client, world));
+      await world.sleep(2_000);
+      return [meanwhile, await endpointsOfGets(await warmedUp(client, world))];
+    });
+    expect(endpoints).toEqual([['a:1', 'b:1'], ['c:1']]);
+  });
+
   it('keeps the previous value of a put when its node pauses for 200 ms', async () => {
     const { previous } = await inZone(async (client, { nodes }) => {
       await client.put('key', 'old');

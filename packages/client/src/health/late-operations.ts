@@ -62,8 +62,17 @@ export function overtakeAttemptsAt(
   const { queue, member } = contact;
   if (member.line.isHeldUp) return;
   for (const operation of lateOperations(schedule, askedAtMs))
-    if (operation.contact!.queue === queue && !mayBeUploading(operation, nowMs))
+    if (operation.contact!.queue === queue && !mayFillLine(operation, nowMs))
       operation.window?.overtaken(operation, nowMs);
+}
+
+/** The value of a put has yet to travel while its ticket is late, so the put keeps its room unless it is stuck. */
+function mayFillLine(operation: Operation, nowMs: number): boolean {
+  const { kind, sentAtMs, contact } = operation;
+  const { line } = contact!.member;
+  const awaitsTicket = kind === 'ticket' && nowMs - sentAtMs < lateUnderLoadMs;
+  if (awaitsTicket && line.isFilledBy(operation, nowMs)) return true;
+  return mayBeUploading(operation, nowMs) || line.hasJustDelivered(nowMs);
 }
 
 /** The schedule lists the oldest operation first. */

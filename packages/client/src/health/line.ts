@@ -8,6 +8,7 @@
  *     wasHeldUpLately     a second after that                  whether bulk operations wait without a deadline
  *     isFilledBy          a window is narrow, or has 32 KiB    whether a late write narrows its window
  *     mayCarry            such writes are unconfirmed          whether they keep their node and their window
+ *     hasJustDelivered    200 ms after a late confirmation     whether they still keep their window
  *     lagOf               an attempt is late behind such bytes  whether `SlowLinks` tries other owners
  *     carriesLargeValues  7 s after a value above 1 MiB        whether only a check can blame the node
  */
@@ -29,17 +30,20 @@ import {
 import type { TimePorts } from '../ports.js';
 import type { ClientConnection } from '../transport/transport.js';
 import type { RoundTrip } from './round-trip.js';
+import type { StallHistory } from './stall-history.js';
 import { Throughput } from './throughput.js';
 
 interface Answering {
   readonly heardAtMs: number;
   readonly roundTrip: RoundTrip;
+  readonly stalls: StallHistory;
 }
 
 interface Attempt {
   readonly bytes: number;
   readonly bounds: { readonly stage?: string | undefined };
   readonly isWrite: boolean;
+  readonly kind?: string;
   readonly window: Window | undefined;
   readonly sentAtMs: number;
   readonly state: string;
@@ -78,6 +82,7 @@ export class Line {
   #receivedUntilMs = -Infinity;
   /** When the confirmation in flight was asked for. */
   #askedAtMs = Infinity;
+  #uploadEndedAtMs = -Infinity;
 
   constructor(connection: ClientConnection, member: Answering, { clock }: TimePorts) {
     this.#clock = clock;
@@ -115,8 +120,16 @@ export class Line {
       this.#askedAtMs = Infinity;
       if (!isAnswered) return;
       this.received(nowMs);
+      const answeredAtMs = this.#clock.monotonicMs();
+      const isLate = answeredAtMs - nowMs > lateAnswerMs + this.#member.roundTrip.allowanceMs;
+      if (isLate) this.#uploadEndedAtMs = answeredAtMs;
       onConfirmed();
     });
+  }
+
+  /** Returns whether a slow upload has only just arrived, so that the node has had no time to answer it. */
+  hasJustDelivered(nowMs: number): boolean {
+    return nowMs - this.#uploadEndedAtMs < lateAnswerMs;
   }
 
   get messageBeganAtMs(): number {
@@ -160,12 +173,23 @@ export class Line {
     const isDownload = isLate && nowMs - this.#heldUpAtMs < this.#pauseMs;
     // A node that has answered nothing since the confirmation was asked for may only pause.
     const isOvertaken = this.#member.heardAtMs > this.#askedAtMs && nowMs - this.#askedAtMs > this.#pauseMs;
-    const isUpload = isLate && isOvertaken && this.mayCarry(attempt, nowMs);
+    const isCarried = isOvertaken && this.mayCarry(attempt, nowMs);
+    const isUpload = isLate && (isCarried || this.#holdsUpTicket(attempt, nowMs));
     if (!isDownload && !isUpload && !(state === 'waiting' && window!.isNarrow)) return undefined;
     const uploadMs = isUpload && state !== 'waiting' ? nowMs - sentAtMs : lateAnswerMs;
     const bytesPerMs = isDownload ? this.#heldUpBytesPerMs : (window?.bytes ?? bytes) / uploadMs;
     if (bytesPerMs > fastLineBytesPerMs) return undefined;
     return { direction: isDownload ? 'download' : 'upload', bytesPerMs };
+  }
+
+  /**
+   * A node with a slow link waits for its peers' answers to a ticket, so the value never leaves to show that the link is still slow.
+   * At other nodes a late ticket is no such sign, because it may wait for a disk.
+   */
+  #holdsUpTicket(attempt: Attempt, nowMs: number): boolean {
+    return (
+      attempt.kind === 'ticket' && this.#member.stalls.wasSlowLately(nowMs) && this.isFilledBy(attempt, nowMs)
+    );
   }
 
   carriesLargeValues(nowMs: number): boolean {

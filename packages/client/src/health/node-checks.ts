@@ -197,6 +197,8 @@ export class NodeChecks {
 
   #leave(contact: Contact, sickness: Sickness): void {
     if (!this.#ports.endpoints.leave(contact, errorOf(sickness))) return;
+    // A node whose link is congested is cut off only now and then, and is slow in between.
+    if (sickness === unwell) contact.member.stalls.passOverLink(this.#ports.clock.monotonicMs());
     for (const listener of this.onSick) listener(contact, sickness);
   }
 }

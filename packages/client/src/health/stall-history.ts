@@ -31,13 +31,17 @@ export class StallHistory {
     if (this.#stalledMs === stalledMsMax) this.#passOver(slowKeptMsMax, nowMs);
   }
 
+  wasSlowLately(nowMs: number): boolean {
+    return nowMs - this.#slowUntilMs < slowKeptMsMax;
+  }
+
   /** The time doubles with each relapse, so that a node whose link has recovered soon gets work again. */
   passOverLink(nowMs: number): void {
     if (nowMs >= this.#slowUntilMs) this.#passOver(Math.min(2 * this.#keptMs, slowKeptMsMax), nowMs);
   }
 
   #passOver(afterRelapseMs: number, nowMs: number): void {
-    this.#keptMs = nowMs - this.#slowUntilMs < slowKeptMsMax ? afterRelapseMs : slowKeptMsFirst;
+    this.#keptMs = this.wasSlowLately(nowMs) ? afterRelapseMs : slowKeptMsFirst;
     this.#slowUntilMs = nowMs + this.#keptMs;
     this.#areRepeated = true;
     // The bucket does not leak while nobody looks at the node.
