@@ -172,6 +172,7 @@ export const bugSeeds: Readonly<Record<string, Pair>> = {
   'unnamed-keys-kept': ['watch-races', 146],
   'update-passes-intent': ['transactions-rivals', 1],
   'upper-bound-ignored': ['impatient', 3],
+  'used-ticket-renewed': ['tickets-races', 1],
   'void-ticket-acknowledged': ['key-races', 1],
   'voters-ignore-zones': ['zones-two-faults', 1],
   'whole-batch-skips-promises': ['transactions-rivals', 1],

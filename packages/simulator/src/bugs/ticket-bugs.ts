@@ -1,4 +1,5 @@
 import type { ClientTransport } from '@kv/client';
+import { KvError } from '@kv/errors';
 import type { Operation, OperationResult, TicketResponse } from '@kv/proto';
 
 import type { DeliberateBug } from './deliberate-bug.js';
@@ -48,6 +49,15 @@ export const ticketBugs: readonly DeliberateBug[] = [
     profile: 'tickets-races',
     composition: deciding({}),
     clientTransport: droppingTickets,
+  },
+  {
+    name: 'used-ticket-renewed',
+    breaks: 'a client replaces an old ticket although an owner may have stored it',
+    rule: '10',
+    checker: 'once',
+    profile: 'tickets-races',
+    composition: deciding({}),
+    clientTransport: denyingLostBatches,
   },
   {
     ...expiredTicket,
@@ -108,6 +118,17 @@ function loweringSecondTickets(transport: ClientTransport): ClientTransport {
         sink.onResult(index, result);
       };
       return sound.exchange(operations, changed(sink, { onResult }));
+    },
+  }))(transport);
+}
+
+/** Makes the client believe that no owner has stored a batch whose connection broke. */
+function denyingLostBatches(transport: ClientTransport): ClientTransport {
+  return changingConnections((sound) => ({
+    exchange(operations, sink) {
+      const onFailure: typeof sink.onFailure = ({ code, message }) =>
+        sink.onFailure(new KvError(code, message, { outcome: 'not-applied' }));
+      return sound.exchange(operations, changed(sink, { onFailure }));
     },
   }))(transport);
 }

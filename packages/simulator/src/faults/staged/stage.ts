@@ -163,7 +163,7 @@ export class Stage {
     });
   }
 
-  slow(from: Machine, to: Machine, byMs: number): Undo {
+  slow(from: Host, to: Host, byMs: number): Undo {
     const link = this.#surroundings.network.link(from.host, to.host);
     link.slowMs += byMs;
     return this.#lasts(() => {
@@ -174,7 +174,7 @@ export class Stage {
   /**
    * Breaks the machine's connections with the others, so that it does not wait for answers that were lost.
    */
-  reset(machine: Machine, others: readonly Machine[]): void {
+  reset(machine: Machine, others: readonly Host[]): void {
     for (const other of others) this.#surroundings.network.reset(machine.host, other.host);
   }
 

@@ -17,9 +17,23 @@ const missedMs = 700;
 /** After this long without operations, a client checks its nodes before it asks two of them. */
 const idleMs = 2_100;
 
+/** A client renews a ticket of this age, unless an owner may have stored it (rule 10). */
+const oldTicketMs = 2_500;
+const patientPut = { kind: 'put', level: 'linearizable', timeoutMs: 15_000 } as const;
+
 export async function raceTickets(stage: Stage): Promise<Undo> {
   await setFactor(stage, 3);
-  for (const play of [askOneBehind, askOneTwice, askSuspect, storeAtOne, compete, askMinority]) {
+  const plays = [
+    askOneBehind,
+    askOneTwice,
+    askSuspect,
+    storeAtOne,
+    compete,
+    ageStored,
+    ageRefused,
+    askMinority,
+  ];
+  for (const play of plays) {
     const key = `ticket-${Math.round(stage.nowMs)}`;
     const owners = threeOwnersOf(stage, key);
     if (owners === undefined) continue;
@@ -83,6 +97,41 @@ async function compete(race: Race): Promise<void> {
     ]);
 }
 
+/** A put is stored, read and overwritten while its client is cut off. The client then repeats it with a ticket that has grown old. */
+async function ageStored(race: Race, stage: Stage): Promise<void> {
+  const client = await race.connectToHolder();
+  const other = await race.connect();
+  // After this put the holder has a durable ceiling, so the slow disks delay only the second round of the next.
+  await race.putWithTicket(client);
+  for (const owner of [race.holder, ...race.asked]) stage.slowSyncs(owner, 40);
+  const put = race.run(client, patientPut);
+  await stage.sleep(20);
+  const mend = stage.cut([client], [race.holder]);
+  stage.reset(race.holder, [client]);
+  await stage.sleep(oldTicketMs);
+  await race.run(other, { kind: 'get' });
+  await race.putWithTicket(other);
+  await race.run(other, { kind: 'get' });
+  await mend();
+  await put;
+}
+
+/** While a ticket travels to its client, the node is cut off from its peers. It then refuses the put until the ticket has grown old. */
+async function ageRefused(race: Race, stage: Stage): Promise<void> {
+  const client = await race.connectToHolder();
+  const other = await race.connect();
+  const hasten = stage.slow(race.holder, client, oldTicketMs);
+  const put = race.run(client, patientPut);
+  await stage.sleep(20);
+  await hasten();
+  const peers = stage.machines.filter((machine) => machine !== race.holder);
+  const mend = stage.cut([race.holder], peers);
+  await stage.sleep(2 * oldTicketMs);
+  await race.putWithTicket(other);
+  await mend();
+  await put;
+}
+
 /** The replication factor has risen to five without the client's knowledge, and the three other owners have the write. */
 async function askMinority(race: Race, stage: Stage): Promise<void> {
   const client = await race.connect();
@@ -128,6 +177,16 @@ class Race {
     // The first get connects the client, and the second makes it fetch the ring.
     for (let gets = 0; gets < 2; gets += 1) await this.run(client, { kind: 'get' });
     await this.#stage.sleep(20);
+    return client;
+  }
+
+  /** Returns a client that reaches only `holder`, which coordinates all its operations. */
+  async connectToHolder(): Promise<SimulatedClient> {
+    const client = this.#stage.createClient([this.holder.host], { isCoordinating: false });
+    this.#clients.push(client);
+    const others = this.#stage.machines.filter((machine) => machine !== this.holder);
+    this.#stage.cut([client], others);
+    await this.run(client, { kind: 'get' });
     return client;
   }
 
