@@ -37,7 +37,8 @@ const bulkCalls = {
   },
   async range({ client, keys }) {
     const listed: string[] = [];
-    for await (const [key] of client.entries({ prefix: keyPrefix })) listed.push(key);
+    // A range cannot be read at LINEARIZABLE.
+    for await (const [key] of client.entries({ prefix: keyPrefix, consistency: 'quorum' })) listed.push(key);
     if (listed.length !== keys.length) throw new Error(`${listed.length} of ${keys.length} keys were listed`);
   },
 } satisfies Record<string, (parts: CallParts) => Promise<unknown>>;

@@ -17,8 +17,8 @@ export interface Play {
 
 /** Measures how one client serves a situation. The same arguments always give the same report. */
 export function playSituation(situation: Situation, { timing, Client }: Play): Promise<SceneReport> {
-  const { seed, condition, layout } = situation;
-  const cluster = new SceneCluster({ ...condition, layout, seed: seed * 100 + timing, Client });
+  const { seed, condition, layout, consistency } = situation;
+  const cluster = new SceneCluster({ ...condition, layout, seed: seed * 100 + timing, Client, consistency });
   const { world, machines, network } = cluster;
   const node = machines[zones.indexOf(situation.zone)]!;
   const load = new Load(cluster);

@@ -19,6 +19,8 @@ export interface Situation {
   readonly syncMs: number;
   /** Whether the client has the option `zone`. */
   readonly hasZone: boolean;
+  /** Both clients get this level, so that a change of the default is not taken for a regression. */
+  readonly consistency: 'linearizable' | 'quorum';
   readonly valueBytes: number;
   readonly keyCount: number;
   readonly rates: readonly { readonly call: CallName; readonly perSecond: number }[];
@@ -78,7 +80,8 @@ export function drawSituation(seed: number): Situation {
   const zone = random.pick([...zones, 'near'] as const);
   // This draw comes last, so that a new condition of the scenes changes nothing else.
   const [conditionName, condition] = drawCondition(random);
-  const load = { valueBytes, keyCount, rates, hasSmallCalls };
+  const consistency = seed % 2 === 1 ? 'linearizable' : 'quorum';
+  const load = { consistency, valueBytes, keyCount, rates, hasSmallCalls } as const;
   return { seed, layoutName, layout, syncMs, hasZone, ...load, conditionName, condition, zone };
 }
 
@@ -109,6 +112,7 @@ export function describeSituation(situation: Situation): string {
     `${situation.layout.nodes} nodes`,
     `syncs +${syncMs} ms`,
     hasZone ? 'client with zone' : 'client without zone',
+    situation.consistency,
     ...rates.map(
       ({ call, perSecond }) => `${call} of ${isBulk(call) ? `${keyCount} x ` : ''}${size} at ${perSecond}/s`,
     ),

@@ -42,6 +42,8 @@ interface SceneClusterOptions extends ClusterSettings {
   readonly seed: number;
   /** The class of all clients, which may be that of another checkout. */
   readonly Client?: typeof KvClient;
+  /** The level of all clients that name none of their own. */
+  readonly consistency?: KvClientOptions['consistency'];
 }
 
 /** A scene lasts less than three minutes, unless it is stuck. */
@@ -133,7 +135,7 @@ export class SceneCluster {
     const client = connectClient<K, V>(
       machine,
       { world, network, machines, Client: this.#options.Client },
-      { ...this.#zoneOption(zone), ...options },
+      { ...this.#zoneOption(zone), consistency: this.#options.consistency, ...options },
     );
     this.processesByClient.set(client, process);
     return client;
