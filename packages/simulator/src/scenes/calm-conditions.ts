@@ -57,10 +57,11 @@ async function startImport({ cluster, load }: SceneParts): Promise<void> {
   }
 }
 
+/** The nodes need over two seconds for these puts. A burst is promised success only within three quarters of its timeout. */
 function sendBurst({ cluster, load }: SceneParts): void {
   const client = cluster.connect('near');
   const put = (_: unknown, index: number): Promise<unknown> => client.put(`row:${index}`, value);
-  void load.measure('work', () => Promise.all(Array.from({ length: 3_000 }, put)));
+  void load.measure('work', () => Promise.all(Array.from({ length: 1_600 }, put)));
 }
 
 function writeLargeValues({ cluster, load }: SceneParts): void {

@@ -2,7 +2,7 @@ import { rareKey, value } from './application.js';
 import type { Condition, SceneParts } from './condition.js';
 import type { Zone } from './scene-cluster.js';
 
-/** A get or put of the application usually takes this long in the layout `regions`. */
+/** A get, or each of the two rounds of a put, usually takes this long in the layout `regions`. */
 const farLatencyMs = 72;
 
 /** A put also waits for the sync that is running, so it usually takes a little more than one and a half syncs. */
@@ -32,14 +32,14 @@ export const loadConditions: Readonly<Record<string, Condition>> = {
   },
   'tight-timeout': {
     variants: ['regions'],
-    begin: (parts) => addTightOperations(parts, farLatencyMs),
+    begin: (parts) => addTightOperations(parts, { getMs: farLatencyMs, putMs: 2 * farLatencyMs }),
     figuresMax: noTightFailures,
   },
   'tight-timeout-slow-disks': {
     variants: ['zones'],
     begin(parts) {
       for (const { disk } of parts.cluster.machines) disk.trouble.syncDelayMs = slowSyncMs;
-      addTightOperations(parts, slowDisksLatencyMs);
+      addTightOperations(parts, { getMs: slowDisksLatencyMs, putMs: slowDisksLatencyMs });
     },
     // About one put in ten needs longer than this timeout, even if its attempt is never given up.
     figuresMax: { ...noTightFailures, 'short-tight-put % failed': 30 },
@@ -77,8 +77,9 @@ function burst({ cluster, load }: SceneParts): void {
 }
 
 /** The timeout has room for one attempt, but not for two. */
-function addTightOperations({ load, client }: SceneParts, usualLatencyMs: number): void {
-  const options = { timeoutMs: 1.5 * usualLatencyMs };
-  load.add('short-tight-get', 5, (random) => client.get(rareKey('row', random), options));
-  load.add('short-tight-put', 5, (random) => client.put(rareKey('row', random), value, options));
+function addTightOperations({ load, client }: SceneParts, usual: Record<'getMs' | 'putMs', number>): void {
+  const ofGet = { timeoutMs: 1.5 * usual.getMs };
+  const ofPut = { timeoutMs: 1.5 * usual.putMs };
+  load.add('short-tight-get', 5, (random) => client.get(rareKey('row', random), ofGet));
+  load.add('short-tight-put', 5, (random) => client.put(rareKey('row', random), value, ofPut));
 }

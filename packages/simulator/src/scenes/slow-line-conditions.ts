@@ -15,6 +15,9 @@ type BulkCall = (client: KvClient, entries: [string, string][]) => Promise<unkno
 const getAll: BulkCall = (client, entries) => client.getMany(entries.map(([key]) => key));
 const putAll: BulkCall = (client, entries) => client.putMany(entries, { previous: false });
 
+/** At this level a put has an upper bound for its timestamp, which a slow line can miss. */
+const quorum = { consistency: 'quorum' } as const;
+
 /** A client in an office reaches healthy nodes over a slow line. */
 export const slowLineConditions: Readonly<Record<string, Condition>> = {
   'slow-get': downloads({ mbits: 20, bytes: 1_000_000 }),
@@ -30,23 +33,30 @@ export const slowLineConditions: Readonly<Record<string, Condition>> = {
   'slow-put-many': bulk({ mbits: 10, bytes: 20_000, count: 600 }, putAll),
   'slow-put-many-900b': bulk({ mbits: 5, bytes: 900, count: 4_000 }, putAll),
   'slow-put-many-100kb': bulk({ mbits: 5, bytes: 100_000, count: 100 }, putAll),
+  // The first values take most of the timeout, so those that wait behind them need an excuse.
+  'slow-put-many-1mbit': bulk({ mbits: 1, bytes: 100_000, count: 40 }, putAll),
+  'slow-put-many-1mb': bulk({ mbits: 5, bytes: 1_000_000, count: 20 }, putAll, { routing: false }),
   // Each value is sent twice, and more than one at a time would not arrive within its bound.
-  'slow-put-many-1mb': {
-    ...bulk({ mbits: 5, bytes: 1_000_000, count: 20 }, putAll, { routing: false }),
+  'slow-put-many-1mb-quorum': {
+    ...bulk({ mbits: 5, bytes: 1_000_000, count: 20 }, putAll, { ...quorum, routing: false }),
     figuresMax: { 'work ms': 68_000 },
   },
   // The client has to learn that these puts have arrived, or it would send no further ones meanwhile.
   'put-many-slow-disks': {
     ...bulk({ mbits: 10_000, bytes: 20_000, count: 600 }, putAll),
-    // The work takes 6 to 18 s, depending on how often the client takes the slow disks for a slow line.
-    figuresMax: { 'work ms': 18_000 },
+    figuresMax: { 'work ms': 12_000 },
     prepare({ cluster }) {
       for (const { disk } of cluster.machines) disk.trouble.syncDelayMs = 200;
       return Promise.resolve();
     },
   },
+  'slow-put': { variants: ['lan'], figuresMax: { 'large-put ms': 625 }, begin: upload },
   // The first attempt comes too late, so the value is sent twice.
-  'slow-put': { variants: ['lan'], figuresMax: { 'large-put ms': 1_250 }, begin: upload },
+  'slow-put-quorum': {
+    variants: ['lan'],
+    figuresMax: { 'large-put ms': 1_250 },
+    begin: (parts) => upload(parts, quorum),
+  },
   'slow-put-frozen': {
     variants: ['lan/home', 'lan/other', 'lan/near'],
     figuresMax: { 'large-put ms': 2_000 },
@@ -96,8 +106,8 @@ function bulk(transfer: Transfer, call: BulkCall, options?: KvClientOptions): Co
 }
 
 /** Each put of 700 kB travels for 560 ms, and a small put of its key follows. */
-async function upload(parts: SceneParts): Promise<void> {
-  const writer = await connectOffice(parts, { mbits: 10, bytes: 700_000 });
+async function upload(parts: SceneParts, options?: KvClientOptions): Promise<void> {
+  const writer = await connectOffice(parts, { mbits: 10, bytes: 700_000 }, options);
   const image = 'v'.repeat(700_000);
   parts.load.repeat(async () => {
     await parts.load.measure('large-put', () => writer.put('image', image, { previous: false }));
