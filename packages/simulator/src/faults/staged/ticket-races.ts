@@ -22,18 +22,9 @@ const oldTicketMs = 2_500;
 const patientPut = { kind: 'put', level: 'linearizable', timeoutMs: 15_000 } as const;
 
 export async function raceTickets(stage: Stage): Promise<Undo> {
-  await setFactor(stage, 3);
-  const plays = [
-    askOneBehind,
-    askOneTwice,
-    askSuspect,
-    storeAtOne,
-    compete,
-    ageStored,
-    ageRefused,
-    askMinority,
-  ];
-  for (const play of plays) {
+  const ofTwoOwners = [askOneBehind, askOneTwice, askSuspect, storeAtOne, compete, askMinority];
+  for (const play of [...ofTwoOwners, ageStored, ageRefused]) {
+    await setFactor(stage, 3);
     const key = `ticket-${Math.round(stage.nowMs)}`;
     const owners = threeOwnersOf(stage, key);
     if (owners === undefined) continue;
@@ -97,6 +88,16 @@ async function compete(race: Race): Promise<void> {
     ]);
 }
 
+/** The replication factor has risen to five without the client's knowledge, and the three other owners have the write. */
+async function askMinority(race: Race, stage: Stage): Promise<void> {
+  const client = await race.connect();
+  await setFactor(stage, 5);
+  await stage.sleep(idleMs);
+  await race.run(client, { kind: 'get' });
+  await race.putAhead(race.asked);
+  await race.putWithTicket(client);
+}
+
 /** A put is stored, read and overwritten while its client is cut off. The client then repeats it with a ticket that has grown old. */
 async function ageStored(race: Race, stage: Stage): Promise<void> {
   const client = await race.connectToHolder();
@@ -130,16 +131,6 @@ async function ageRefused(race: Race, stage: Stage): Promise<void> {
   await race.putWithTicket(other);
   await mend();
   await put;
-}
-
-/** The replication factor has risen to five without the client's knowledge, and the three other owners have the write. */
-async function askMinority(race: Race, stage: Stage): Promise<void> {
-  const client = await race.connect();
-  await setFactor(stage, 5);
-  await stage.sleep(idleMs);
-  await race.run(client, { kind: 'get' });
-  await race.putAhead(race.asked);
-  await race.putWithTicket(client);
 }
 
 function setFactor(stage: Stage, replicationFactor: number): Promise<boolean> {
