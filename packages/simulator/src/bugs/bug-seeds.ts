@@ -157,7 +157,7 @@ export const bugSeeds: Readonly<Record<string, Pair>> = {
   'suspect-read-counted': ['lost-disks', 12],
   'suspect-reserves': ['tickets-races', 1],
   'ticket-dropped-after-two-owners': ['tickets-races', 1],
-  'ticket-of-one-owner': ['tickets-races', 1],
+  'ticket-of-one-owner': ['tickets-races', 2],
   'too-much-announced': ['lost-majority', 21],
   'touch-fenced-like-others': ['outcomes-while-upgrading', 1],
   'touch-is-repeated': ['outcomes-while-upgrading', 1],
