@@ -74,9 +74,9 @@ export class KeyLine implements KeyEntry {
 }
 
 /** A commit stands in several lines. It shares no wave, or two commits could wait for each other. */
-function mayShareWave({ operation }: Turn, before: readonly Turn[]): boolean {
+function mayShareWave({ kind }: Turn, before: readonly Turn[]): boolean {
   if (before.length === 0) return true;
-  return before.length < waveMax && operation.name !== 'commit' && before[0]!.operation.name !== 'commit';
+  return before.length < waveMax && kind !== 'commit' && before[0]!.kind !== 'commit';
 }
 
 /** Returns whether the runs can be sent one after the other, at the recent latencies. */

@@ -96,7 +96,7 @@ function skipsLine({ kind, goesHome, consistency }: Operation, { awaitedByGets, 
 
 /**
  * Ends the other writes of a run whose last one has failed. They must not be sent after one that may have taken effect, and need not each
- * take a round trip to get the same refusal.
+ * take a round trip to get the same refusal, or a search to find the same outage.
  */
 function failRun(last: Operation, error: unknown): void {
   const { line } = last.turn!;
@@ -105,7 +105,8 @@ function failRun(last: Operation, error: unknown): void {
   if (!isKvError(error)) return;
   for (const each of run.slice(0, -1)) {
     const isRefused = attemptsMax(error) === 1 && each.name === last.name;
-    if (last.outcome !== 'unknown' && !isRefused) continue;
+    const isInOutage = each.ports.endpoints.outage.covers(each.beganAtMs);
+    if (last.outcome !== 'unknown' && !isRefused && !isInOutage) continue;
     const facts = { ...factsOf(error), outcome: each.outcome };
     each.abort(() => untraced(() => new KvError(error.code, error.message, facts)));
   }

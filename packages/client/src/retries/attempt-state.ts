@@ -81,9 +81,10 @@ export abstract class AttemptState<R = unknown> extends OperationTraits implemen
     return true;
   }
 
-  /** Earlier writes of its key have not ended. */
+  /** Earlier writes of its key have not ended. It avoids no node afterwards, since a wave must go to one. */
   protected awaitTurn(nowMs: number): boolean {
     if (!this.#move(transitions.awaitTurn)) return false;
+    this.#contact = undefined;
     this.#hasWaited = true;
     this.#holdUntilDeadline(nowMs);
     return true;
