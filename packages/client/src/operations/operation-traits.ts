@@ -96,8 +96,10 @@ export abstract class OperationTraits extends QueuedRequest {
 
   /** Its kind in the line of its key (protocol rule 80), or `undefined` if it does not wait there. */
   get kindInLine(): string | undefined {
-    if (!this.isUpdate || this.bounds.isUrgent === true) return undefined;
-    return this.bounds.isStep === true ? reads : this.name;
+    const { isUrgent, isStep, stage } = this.bounds;
+    // The read of `update` has waited already. Its write would only wait for those that make it fail.
+    if (!this.isUpdate || isUrgent === true || stage === 'later') return undefined;
+    return isStep === true ? reads : this.name;
   }
 
   /** Prepares this write to be sent for the whole run that it ends, and returns whether it can be. */
