@@ -46,7 +46,9 @@ export function nameCall(error: unknown, call: FailedCall): error is KvError {
  * belong to another namespace than the call. The error must not be shared with other calls.
  */
 export function withKey(error: KvError, { key, prefix }: Pick<FailedCall, 'key' | 'prefix'>): KvError {
-  if (key !== undefined) Object.assign(error, { key });
+  // Keys and prefixes can hold secrets, so they are not enumerable, which hides them from loggers.
+  if (key !== undefined)
+    Object.defineProperty(error, 'key', { value: key, writable: true, configurable: true });
   if (prefix) Object.defineProperty(error, 'prefix', { value: prefix, writable: true, configurable: true });
   return error;
 }

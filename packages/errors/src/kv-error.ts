@@ -35,7 +35,7 @@ export class KvError extends Error {
   declare readonly place?: string | undefined;
   /** The method of the client that failed, such as `get`. */
   declare readonly operation?: string;
-  /** The key that has failed, as the caller gave it. Let your logger redact this field if keys are secret. */
+  /** The key that has failed, as the caller gave it. A key can be a secret, so this field is not enumerable, and no message quotes it. */
   declare readonly key?: unknown;
   /**
    * The prefix of the namespace that `key` belongs to, or on which the call was made. A prefix can hold a

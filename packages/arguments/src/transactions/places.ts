@@ -69,7 +69,7 @@ export function withKeyAtPlace(
   return error;
 }
 
-/** The message gets only the place, because applications redact the field `key` but not messages. */
+/** The message gets only the place, because a key can be a secret. */
 export function errorOfItem(error: KvError, place: string, { givenKey, prefix }: GivenKey): KvError {
   const placed = new KvError(error.code, `${place}: ${error.message}`, { ...factsOf(error), place });
   return withKey(placed, { key: givenKey, prefix });
