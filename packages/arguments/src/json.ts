@@ -25,8 +25,8 @@ export function parseJson(bytes: Uint8Array, start: number, end: number, subject
   try {
     return JSON.parse(text);
   } catch (error) {
-    // The parser's message quotes the stored text, and Node prints causes, too.
-    const cause = new SyntaxError(escapeControls((error as Error).message));
+    // The parser's message quotes the stored text, and Node prints causes, too. A key can be a secret, so it gets none.
+    const cause = subject === 'key' ? undefined : new SyntaxError(escapeControls((error as Error).message));
     throw new KvError('invalid-argument', `the stored ${subject} is not JSON; read it as 'utf8'`, { cause });
   }
 }
