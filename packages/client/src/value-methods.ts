@@ -1,5 +1,4 @@
 import { type CustomEncoding, namespacePrefix, namingCall, refuseConditions } from '@kv/arguments';
-import type { KvError } from '@kv/errors';
 import type { Watch, WatchOptions } from '@kv/watch';
 
 import type { AnyEncoding, Decoded, Encodable } from './arguments/encoding.js';
@@ -138,37 +137,34 @@ export abstract class ValueMethods<K extends AnyEncoding, Output, Input> {
   }
 
   /**
-   * Reads many keys. Returns one result per key, in their order: the value, `undefined` if the key is absent, or a `KvError`.
+   * Reads many keys. Returns their values in order, with `undefined` for an absent key. If some keys fail, it still tries all, and then
+   * rejects with a `KvError` whose `results` has the value or the error of each key.
    *
    * @example
    * const [first, second] = await client.getMany(['color:1', 'color:2']);
-   * if (isKvError(first)) throw first;
    */
-  getMany(
-    keys: Many<Encodable<K>>,
-    options: ReadOptions = defaultOptions,
-  ): Promise<(Output | KvError | undefined)[]> {
+  getMany(keys: Many<Encodable<K>>, options: ReadOptions = defaultOptions): Promise<(Output | undefined)[]> {
     const { attempts, prefix } = this.#parts;
     const operationOf = (key: Encodable<K>) => this.#operations.get(key, options);
-    return runMany(keys, { operation: 'getMany', prefix, options, attempts, operationOf });
+    return runMany(keys, { operation: 'getMany', isWrite: false, prefix, options, attempts, operationOf });
   }
 
   /**
-   * Stores many entries. Returns one result per entry, in their order: the result of `put`, or a `KvError`. The writes are
-   * independent: `commit` applies them together.
+   * Stores many entries, and returns the result of each `put` in order. The writes are independent: `commit` applies them together. If some
+   * fail, it still tries all, and then rejects with a `KvError` whose `results` has the result or the error of each entry.
    *
    * @example
-   * const results = await client.putMany([['color:1', 'red'], ['color:2', 'green']]);
-   * const failures = results.filter(isKvError);
+   * await client.putMany([['color:1', 'red'], ['color:2', 'green']]);
    */
   async putMany(
     entries: Many<PutEntry<Encodable<K>, Input>>,
     options: PutOptions = defaultOptions,
-  ): Promise<(WriteResult<Output> | KvError)[]> {
+  ): Promise<WriteResult<Output>[]> {
     const { attempts, prefix } = this.#parts;
     this.#naming('putMany', () => refuseConditions(options, 'putMany'));
     return runMany(entries, {
       operation: 'putMany',
+      isWrite: true,
       prefix,
       options,
       attempts,
@@ -177,15 +173,15 @@ export abstract class ValueMethods<K extends AnyEncoding, Output, Input> {
     });
   }
 
-  /** Deletes many keys. Returns one result per key, in their order: the result of `delete`, or a `KvError`. */
+  /** Deletes many keys, and returns the result of each `delete` in order. It fails like `putMany`. */
   async deleteMany(
     keys: Many<Encodable<K>>,
     options: WriteOptions = defaultOptions,
-  ): Promise<(WriteResult<Output> | KvError)[]> {
+  ): Promise<WriteResult<Output>[]> {
     const { attempts, prefix } = this.#parts;
     this.#naming('deleteMany', () => refuseConditions(options, 'deleteMany'));
     const operationOf = (key: Encodable<K>) => this.#operations.delete(key, options) as PlainWrite<Output>;
-    return runMany(keys, { operation: 'deleteMany', prefix, options, attempts, operationOf });
+    return runMany(keys, { operation: 'deleteMany', isWrite: true, prefix, options, attempts, operationOf });
   }
 
   /**

@@ -43,6 +43,11 @@ export class KvError extends Error {
    * without a namespace.
    */
   declare readonly prefix?: string;
+  /**
+   * If keys of `getMany`, `putMany` or `deleteMany` have failed, this has the result or the `KvError` of each key, in their order. It is
+   * not enumerable.
+   */
+  declare readonly results?: readonly unknown[];
 
   static {
     // With this default, `error.prefix + error.key` is the stored key outside namespaces too.

@@ -1,6 +1,5 @@
 import { expect, it } from '@jest/globals';
 
-import { throwFirstError } from '../src/comparison/calls.js';
 import { warmUpMs } from '../src/scenes/play-scene.js';
 import { type Layout, SceneCluster } from '../src/scenes/scene-cluster.js';
 import { layouts } from '../src/scenes/scenes.js';
@@ -20,7 +19,7 @@ function uploadMs(layout: Layout): Promise<number> {
     await client.get('small');
     await world.sleep(warmUpMs);
     const beganAtMs = world.nowMs;
-    throwFirstError(await client.putMany(entries, { previous: false }));
+    await client.putMany(entries, { previous: false });
     return world.nowMs - beganAtMs;
   });
 }

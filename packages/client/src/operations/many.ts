@@ -1,4 +1,4 @@
-import { type FailedCall, nameCall, nameOfType, traceToCaller } from '@kv/arguments';
+import { type FailedCall, manyError, nameCall, nameOfType, traceToCaller, withCall } from '@kv/arguments';
 import { isKvError, type KvError } from '@kv/errors';
 
 import { callContext } from '../diagnostics.js';
@@ -13,6 +13,7 @@ import { whenAwaited } from './caller.js';
 export type Many<Item> = Iterable<Item> | AsyncIterable<Item>;
 
 export interface ManyPorts<Item, T> extends Omit<FailedCall, 'key'> {
+  readonly isWrite: boolean;
   readonly attempts: Attempts;
   readonly operationOf: (item: Item) => Operation<T>;
   /** Returns the key that an item's error names. By default that is the item itself. */
@@ -20,10 +21,10 @@ export interface ManyPorts<Item, T> extends Omit<FailedCall, 'key'> {
 }
 
 /**
- * Runs one operation per item, and resolves to their results or KvErrors in order. Any other error, such as a signal's reason or
- * a TypeError, rejects the whole call once nothing is in flight.
+ * Runs one operation per item, and resolves to their results in order. If some fail with a KvError, it still runs the others, and then
+ * rejects with `manyError`. Any other error, such as a signal's reason or a TypeError, rejects the call once nothing is in flight.
  */
-export function runMany<Item, T>(items: Many<Item>, ports: ManyPorts<Item, T>): Promise<(T | KvError)[]> {
+export function runMany<Item, T>(items: Many<Item>, ports: ManyPorts<Item, T>): Promise<T[]> {
   return new Promise((resolve, reject) => {
     new ManyOperations(iteratorOf(items), ports, { resolve, reject }).proceed();
   });
@@ -44,7 +45,7 @@ function iteratorOf<Item>(items: Many<Item>): Iterator<Item> | AsyncIterator<Ite
 }
 
 interface Outcome<T> {
-  readonly resolve: (results: (T | KvError)[] | Promise<(T | KvError)[]>) => void;
+  readonly resolve: (results: T[] | Promise<T[]>) => void;
   readonly reject: (reason: unknown) => void;
 }
 
@@ -56,7 +57,7 @@ class ManyOperations<Item, T> implements Waiter<T> {
   readonly #context = callContext();
   /** The place of an operation in flight holds its key, which an error will need. */
   readonly #results: unknown[] = [];
-  readonly #errors: KvError[] = [];
+  #hasErrors = false;
   /** The size of each operation, by its place. */
   readonly #bytes: number[] = [];
   #bytesUnderWay = 0;
@@ -80,16 +81,15 @@ class ManyOperations<Item, T> implements Waiter<T> {
     }
     if (this.#underWay > 0) return;
     if (this.#failure !== undefined) this.#outcome.reject(this.#failure.reason);
-    else if (this.#isDrawn) this.#finish(this.#results as (T | KvError)[]);
+    else if (this.#isDrawn)
+      this.#outcome.resolve(this.#hasErrors ? whenAwaited(this.#throwErrors) : (this.#results as T[]));
   }
 
-  #finish(results: (T | KvError)[]): void {
-    const traced = () => {
-      traceToCaller(this.#errors);
-      return results;
-    };
-    this.#outcome.resolve(this.#errors.length === 0 ? results : whenAwaited(traced));
-  }
+  readonly #throwErrors = (): never => {
+    const failures = this.#results.filter(isKvError);
+    traceToCaller(failures);
+    throw withCall(manyError(this.#results, failures, this.#ports), this.#ports);
+  };
 
   #draw(): void {
     this.#isDrawing = true;
@@ -179,8 +179,8 @@ class ManyOperations<Item, T> implements Waiter<T> {
     const { operation, prefix, options } = this.#ports;
     // A signal's reason rejects the whole call even if it is a KvError, as that of a lost lock is.
     if (!isKvError(reason) || reason === options?.signal?.reason) this.#fail(reason);
-    else if (nameCall(reason, { operation, key: this.#results[place], prefix, options }))
-      this.#errors.push(reason);
+    else nameCall(reason, { operation, key: this.#results[place], prefix, options });
+    this.#hasErrors = true;
     this.#settle(reason as KvError, place);
   };
 

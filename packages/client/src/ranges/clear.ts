@@ -1,4 +1,4 @@
-import { checkNames, refuseConditions, withKey } from '@kv/arguments';
+import { checkNames, outcomeOfAll, refuseConditions, withKey } from '@kv/arguments';
 import { factsOf, isKvError, KvError } from '@kv/errors';
 
 import { type AnyEncoding, type Codec, keyFieldsOf } from '../arguments/encoding.js';
@@ -23,7 +23,7 @@ export async function clear<K extends AnyEncoding, V extends AnyEncoding>(
   const deletion = { consistency: options.consistency, signal, timeoutMs, previous: false };
   const operationOf = (key: Buffer) => operations.deleteStored(key, deletion);
   return deleteAll(keys, defaults.keys, (some) =>
-    runMany(some, { operation: 'clear', options, attempts, operationOf }),
+    runMany(some, { operation: 'clear', isWrite: true, options, attempts, operationOf }).catch(resultsOf),
   );
 }
 
@@ -50,8 +50,7 @@ async function deleteAll<K extends AnyEncoding>(
     if (failure === undefined) return;
     const { code, message } = failure;
     // The outcome is that of the whole call, and not of the one delete.
-    const isUntouched = cleared === 0 && results.every((each) => (each as KvError).outcome === 'not-applied');
-    const outcome = isUntouched ? 'not-applied' : 'unknown';
+    const outcome = cleared === 0 ? outcomeOfAll(results) : 'unknown';
     const facts = { ...factsOf(failure), outcome } as const;
     const error = new KvError(code, `${cleared} keys were deleted, then: ${message}`, facts);
     throw withKey(error, keyFieldsOf(codec, sent[results.indexOf(failure)]!));
@@ -62,4 +61,9 @@ async function deleteAll<K extends AnyEncoding>(
   }
   await deleteSome();
   return cleared;
+}
+
+function resultsOf(error: unknown): readonly unknown[] {
+  if (!isKvError(error) || error.operation !== 'clear' || error.results === undefined) throw error;
+  return error.results;
 }

@@ -51,7 +51,7 @@ export function isBulk(name: CallName): boolean {
   return name in bulkCalls;
 }
 
-/** Each checkout has its own `KvError`, so only `Error` recognises them all. */
+/** The client of release 0.15 resolves with the errors of its keys. It has its own `KvError`, so only `Error` recognises them. */
 export function throwFirstError(results: readonly unknown[]): void {
   const error = results.find((result) => result instanceof Error);
   if (error !== undefined) throw error;

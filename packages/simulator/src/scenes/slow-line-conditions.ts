@@ -97,10 +97,7 @@ function bulk(transfer: Transfer, call: BulkCall, options?: KvClientOptions): Co
       const entries = Array.from({ length: transfer.count! }, entryOf);
       if (call === getAll) await putAll(parts.cluster.connect('near'), entries);
       const client = await connectOffice(parts, transfer, options);
-      await parts.load.measure('work', async () => {
-        const errors = (await call(client, entries)).filter((result) => result instanceof Error);
-        if (errors.length > 0) throw new Error(`${errors.length} keys failed: ${errors[0]!.message}`);
-      });
+      await parts.load.measure('work', () => call(client, entries));
     },
   };
 }

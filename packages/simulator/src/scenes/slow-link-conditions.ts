@@ -1,4 +1,3 @@
-import { throwFirstError } from '../comparison/calls.js';
 import type { Condition, SceneParts } from './condition.js';
 
 const keys = Array.from({ length: 50 }, (_, index) => `page:large:${index}`);
@@ -13,10 +12,10 @@ export const slowLinkConditions: Readonly<Record<string, Condition>> = {
     load.add('large-put', 10, (random) => client.put(...random.pick(entries))),
   ),
   'slow-link-get-many': besideSlowLink({ 'work ms': 3_000 }, ({ load, client }) =>
-    load.measure('work', () => client.getMany(keys).then(throwFirstError)),
+    load.measure('work', () => client.getMany(keys)),
   ),
   'slow-link-put-many': besideSlowLink({ 'work ms': 1_000 }, ({ load, client }) =>
-    load.measure('work', () => client.putMany(entries, { previous: false }).then(throwFirstError)),
+    load.measure('work', () => client.putMany(entries, { previous: false })),
   ),
 };
 

@@ -130,27 +130,26 @@ export class EmbeddedNamespace<
   getMany(asked: Iterable<EncodableBy<KeyEncoding>>): (DecodedBy<ValueEncoding> | undefined)[] {
     const keys = listOf(asked, 'keys');
     const values: (DecodedBy<ValueEncoding> | undefined)[] = [];
-    let current: unknown;
     try {
       this.#parts.withKeyList((list) => {
         for (let start = 0; start < keys.length; start += fetchedAhead) {
           const count = Math.min(fetchedAhead, keys.length - start);
           list.clear();
           for (let index = 0; index < count; index += 1) this.#memory.ahead.text(keys[start + index]);
-          for (let index = 0; index < count; index += 1) {
-            current = keys[start + index];
-            this.#list(keys[start + index]!, list);
-          }
+          for (let index = 0; index < count; index += 1) this.#list(keys[start + index]!, list);
           this.#appender.fetchAhead(list, 0, count);
           for (let index = 0; index < count; index += 1) {
-            current = keys[start + index];
             list.restore(index, this.#memory.key);
             values.push(this.#valueOfLoaded());
           }
         }
       });
-    } catch (error) {
-      throw this.#codecs.named(error, 'getMany', current);
+    } catch {
+      // The fast path stops at the first failure, but the error must have the result of every key.
+      return this.#codecs.readEach(keys, (key) => {
+        this.#codecs.loadKey(key, this.#memory);
+        return this.#valueOfLoaded();
+      });
     }
     return values;
   }

@@ -49,7 +49,9 @@ export class EmbeddedView<
   }
 
   getMany(keys: Iterable<EncodableBy<KeyEncoding>>): (DecodedBy<ValueEncoding> | undefined)[] {
-    return listOf(keys, 'keys').map((key) => this.#read('getMany', key, valueAt<ValueEncoding>));
+    return this.#codecs.readEach(listOf(keys, 'keys'), (key) =>
+      this.#read('getMany', key, valueAt<ValueEncoding>),
+    );
   }
 
   has(key: EncodableBy<KeyEncoding>): boolean {

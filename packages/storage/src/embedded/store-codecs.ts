@@ -1,6 +1,15 @@
 import { Buffer } from 'node:buffer';
 
-import { bytesOf, type FailedCall, nameCall, namingCall, plainBytes, type Subject } from '@kv/arguments';
+import {
+  bytesOf,
+  type FailedCall,
+  manyError,
+  nameCall,
+  namingCall,
+  plainBytes,
+  type Subject,
+} from '@kv/arguments';
+import { isKvError, type KvError } from '@kv/errors';
 
 import type { ReadableMemory } from '../memory/readable-memory.js';
 import { nothing } from './call-options.js';
@@ -120,6 +129,23 @@ export class StoreCodecs<KeyEncoding extends AnyEncoding, ValueEncoding extends 
   named(error: unknown, operation: string, key?: unknown, options?: FailedCall['options']): unknown {
     nameCall(error, { operation, key, prefix: this.prefix, options });
     return error;
+  }
+
+  /** Reads every key of a `getMany`, and throws only afterwards if some have failed with a KvError. */
+  readEach<Key, Value>(keys: readonly Key[], read: (key: Key) => Value): Value[] {
+    const failures: KvError[] = [];
+    const results = keys.map((key) => {
+      try {
+        return read(key);
+      } catch (error) {
+        if (!isKvError(error)) throw error;
+        this.named(error, 'getMany', key);
+        failures.push(error);
+        return error;
+      }
+    });
+    if (failures.length > 0) throw this.named(manyError(results, failures, { isWrite: false }), 'getMany');
+    return results as Value[];
   }
 
   /** Runs a synchronous call that has no key, and names its error. */

@@ -100,7 +100,7 @@ export class TypedStore<Output, Input = Output, K extends AnyEncoding = 'utf8'> 
 
   /** Returns the values in the order of the keys, with `undefined` for each absent key. */
   getMany(keys: Iterable<EncodableBy<K>>): (Output | undefined)[] {
-    return listOf(keys, 'keys').map((key) => this.#read('getMany', key)?.value);
+    return this.#parts.codecs.readEach(listOf(keys, 'keys'), (key) => this.#read('getMany', key)?.value);
   }
 
   /** Returns whether the key exists, without checking its value. */
