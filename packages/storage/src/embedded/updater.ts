@@ -1,7 +1,7 @@
 /** `update`: reads a key, calls the application's function, and writes its result if the key has not changed meanwhile. */
 import type { Buffer } from 'node:buffer';
 
-import { deleteKey, nameOfType, notApplied } from '@kv/arguments';
+import { asksForAbsence, type deleteKey, nameOfType, notApplied } from '@kv/arguments';
 import { KvError } from '@kv/errors';
 
 import type { Clock, Timers } from '../ports.js';
@@ -12,10 +12,10 @@ import type { ValueCodec } from './store-codecs.js';
 import type { ValueEntry } from './stored-entry.js';
 
 /**
- * Computes a key's next value. It receives `undefined` for an absent key, and returns `undefined` to delete
+ * Computes a key's next value. It receives `undefined` for an absent key, and returns `deleteKey` to delete
  * the key.
  */
-export type Change<ValueEncoding extends AnyEncoding, Next = EncodableBy<ValueEncoding> | undefined> = (
+export type Change<ValueEncoding extends AnyEncoding, Next = ValueOrDeletion<ValueEncoding>> = (
   current: DecodedBy<ValueEncoding> | undefined,
 ) => Next | PromiseLike<Next>;
 
@@ -62,7 +62,7 @@ export class Updater {
         const isPending = isPromiseLike(returned);
         const next = isPending ? await this.#within(returned, endsAtMs) : returned;
         if (next === late) break;
-        const isDeletion = next === undefined || next === deleteKey;
+        const isDeletion = asksForAbsence(next, current);
         // Encodings may call the application, so they run before the version is checked.
         const value = isDeletion ? nothing : codecs.encodeValue(next);
         const result = isDeletion ? undefined : codecs.decodeValue(value);
