@@ -13,8 +13,8 @@ import type { Alone } from './command.js';
 import type { Session } from './session.js';
 
 const unreservedRanges = [...reservedRanges, undefined].map((reserved, index) => ({
-  gte: reservedRanges[index - 1]?.behind,
-  lt: reserved?.prefix,
+  ...(index > 0 && { gte: reservedRanges[index - 1]!.behind }),
+  ...(reserved && { lt: reserved.prefix }),
 }));
 
 export function dbsize(_: Words, session: Session): Alone {

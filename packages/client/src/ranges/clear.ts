@@ -1,4 +1,4 @@
-import { checkNames, outcomeOfAll, refuseConditions, withKey } from '@kv/arguments';
+import { checkNames, outcomeOfAll, refuseConditions, refuseUnsetBounds, withKey } from '@kv/arguments';
 import { factsOf, isKvError, KvError } from '@kv/errors';
 
 import { type AnyEncoding, type Codec, keyFieldsOf } from '../arguments/encoding.js';
@@ -16,6 +16,7 @@ export async function clear<K extends AnyEncoding, V extends AnyEncoding>(
   refuseConditions(options, 'clear');
   // The bounds are read by name. A spread would drop those that are getters of a class, and every key would be deleted.
   const { prefix, gt, gte, lt, lte, signal, timeoutMs } = checkNames(options, clearOptionNames);
+  refuseUnsetBounds(options);
   const { consistency = defaults.consistency } = options;
   // The keys are listed by a range read, which cannot be linearizable.
   const level = consistency === 'linearizable' ? 'quorum' : consistency;

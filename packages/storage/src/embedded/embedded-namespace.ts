@@ -4,6 +4,7 @@ import {
   mapPlaces,
   namespacePrefix,
   prefixOfNames,
+  refuseUnsetBounds,
   type StandardSchema,
   type TransactionOptions,
   typedCodec,
@@ -21,6 +22,7 @@ import { type Appender, deletion, type Mutation } from './appender.js';
 import {
   type BatchOperation,
   checkOperation,
+  checkRange,
   conditionOfDelete,
   type DeleteIfOptions,
   expiryOf,
@@ -323,6 +325,7 @@ export class EmbeddedNamespace<
 
   async #clear(range: RangeOptions<EncodableBy<KeyEncoding>>): Promise<number> {
     this.#appender.throwIfReadOnly();
+    refuseUnsetBounds(checkRange(range));
     const newest = this.#appender.newest.timestamp;
     let cleared = 0;
     for await (const key of this.#ranges.storedKeys(range)) {
