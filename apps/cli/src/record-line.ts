@@ -93,6 +93,8 @@ function parseExpiry(fields: Record<string, unknown>, nowMs: number): number | u
       `: ${foreign} is not read; expiresAtMs in Unix milliseconds, or ttlMs, says when a value expires`,
     );
   }
+  // In a file, as in gRPC, 0 means no expiry.
+  if (ttlMs === 0 && (expiresAtMs ?? undefined) === undefined) return undefined;
   const lifetime = { ttlMs: ttlMs ?? undefined, expiresAtMs: expiresAtMs ?? undefined };
   const leftMs = checkedLifetimeMs(lifetime as Lifetime, () => nowMs);
   // A past date stays as it is, so that the record is expired by every later reading of the clock, even one

@@ -32,11 +32,8 @@ interface ConditionOptions {
  * @throws TypeError, or KvError `invalid-argument` for options that contradict each other
  */
 export function conditionOf(options: object): Condition | undefined {
-  const { ifAbsent, ifVersion, keepTtl, ttlMs, expiresAtMs } = options as ConditionOptions;
-  const keepsTtl = isSet(keepTtl, 'keepTtl');
-  if (keepsTtl && (ttlMs !== undefined || expiresAtMs !== undefined)) {
-    throw refused(`keepTtl and ${ttlMs === undefined ? 'expiresAtMs' : 'ttlMs'}: give only one of them`);
-  }
+  const { ifAbsent, ifVersion } = options as ConditionOptions;
+  const keepsTtl = checkedKeepTtl(options);
   const needsAbsence = isSet(ifAbsent, 'ifAbsent');
   if (needsAbsence && ifVersion !== undefined) throw refused('ifAbsent and ifVersion: give only one of them');
   if (!needsAbsence && 'ifVersion' in options) {
@@ -49,6 +46,12 @@ export function conditionOf(options: object): Condition | undefined {
   }
   if (keepsTtl) throw refused('keepTtl: it needs ifVersion, which names the entry whose expiry is kept');
   return needsAbsence ? ifAbsentCondition : undefined;
+}
+
+/** Returns whether an `update` keeps the key's expiry, which it does unless its options say otherwise. */
+export function updateKeepsTtl(options: ConditionOptions): boolean {
+  const { keepTtl, ttlMs, expiresAtMs } = options;
+  return keepTtl === undefined ? ttlMs === undefined && expiresAtMs === undefined : checkedKeepTtl(options);
 }
 
 /**
@@ -64,6 +67,14 @@ export function refuseConditions(options: unknown, method: string): void {
 }
 
 const ifAbsentCondition: Condition = { ifVersion: undefined, keepTtl: false };
+
+function checkedKeepTtl({ keepTtl, ttlMs, expiresAtMs }: ConditionOptions): boolean {
+  const keepsTtl = isSet(keepTtl, 'keepTtl');
+  if (keepsTtl && (ttlMs !== undefined || expiresAtMs !== undefined)) {
+    throw refused(`keepTtl and ${ttlMs === undefined ? 'expiresAtMs' : 'ttlMs'}: give only one of them`);
+  }
+  return keepsTtl;
+}
 
 function isSet(flag: unknown, name: string): boolean {
   if (flag === undefined || typeof flag === 'boolean') return flag === true;

@@ -1,10 +1,10 @@
-import { wholeNumber } from '@kv/cli-core/whole-number';
 import type { Command } from 'commander';
 
 import { bytesOfArgument } from '../bytes.js';
 import type { Act } from '../command.js';
 import { UsageError } from '../errors.js';
 import { exitCodes } from '../exit-code.js';
+import { parseTtlMs } from './ttl-flag.js';
 
 interface IncrementCommandOptions {
   readonly ttlMs?: number;
@@ -17,11 +17,7 @@ export function addIncrementCommand(program: Command, act: Act): void {
     .description('add BY to the counter under KEY and print the sum; an absent key counts as 0')
     .argument('<KEY>')
     .argument('[BY]', 'a whole number, which may be negative', '1')
-    .option(
-      '--ttl-ms <ms>',
-      'the time to live, if this call creates the counter; 0 means no expiry',
-      wholeNumber({ min: 0 }),
-    )
+    .option('--ttl-ms <ms>', 'the time to live, if this call creates the counter', parseTtlMs)
     .option('--base64', 'KEY is given as base64')
     .action(
       act<IncrementCommandOptions>(async ({ client, out, options, global, signal }, key, by) => {

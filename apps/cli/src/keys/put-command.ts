@@ -1,4 +1,3 @@
-import { wholeNumber } from '@kv/cli-core/whole-number';
 import { valueBytesMax, type Version } from '@kv/client';
 import { type Command, Option } from 'commander';
 
@@ -8,6 +7,7 @@ import { UsageError } from '../errors.js';
 import type { ExitCode } from '../exit-code.js';
 import { readInput } from '../input.js';
 import { ifVersionOption } from './key-version.js';
+import { parseTtlMs } from './ttl-flag.js';
 import { reportWrite, wantsPrevious, type WriteResultOptions } from './write-result.js';
 
 interface PutCommandOptions extends WriteResultOptions {
@@ -26,7 +26,7 @@ export function addPutCommand(program: Command, act: Act): void {
     )
     .argument('<KEY>')
     .argument('[VALUE]')
-    .option('--ttl-ms <ms>', 'the time to live; 0 means no expiry', wholeNumber({ min: 0 }))
+    .option('--ttl-ms <ms>', 'the time to live; without it KEY never expires', parseTtlMs)
     .option('--file <FILE>', 'read VALUE from FILE; - means standard input')
     .addOption(
       new Option('--if-absent', 'write only if KEY does not exist; otherwise exit code 4').conflicts(

@@ -1,4 +1,4 @@
-import { refuseSeconds } from '@kv/arguments';
+import { refuseSeconds, refuseZeroTtl } from '@kv/arguments';
 import { KvError } from '@kv/errors';
 
 import { ttlMsMax } from '../limits.js';
@@ -11,11 +11,10 @@ const expiresAtMsMax = 2 * ttlMsMax;
 
 /** How long a value lives. Without either option it never expires. */
 export interface Lifetime {
-  /** The value expires this many milliseconds from now. With 0, the default, it never expires. */
+  /** The value expires this many milliseconds from now. It is at least 1. */
   readonly ttlMs?: number | undefined;
   /**
-   * When the value expires, in Unix milliseconds by this machine's clock. If that time has passed, it expires at once. This is
-   * safer than a computed `ttlMs`, which means "never" when it reaches 0.
+   * When the value expires, in Unix milliseconds by this machine's clock. If that time has passed, it expires at once.
    */
   readonly expiresAtMs?: number | undefined;
 }
@@ -25,7 +24,8 @@ export interface Lifetime {
  */
 export function checkedLifetimeMs({ ttlMs, expiresAtMs }: Lifetime, nowMs: () => number): number | undefined {
   if (expiresAtMs === undefined) {
-    return ttlMs === undefined ? 0 : checkedWhole(ttlMs, { name: 'ttlMs', min: 0, max: ttlMsMax });
+    refuseZeroTtl(ttlMs);
+    return ttlMs === undefined ? 0 : checkedWhole(ttlMs, { name: 'ttlMs', min: 1, max: ttlMsMax });
   }
   if (ttlMs !== undefined) {
     throw new KvError('invalid-argument', 'ttlMs and expiresAtMs: give only one of them');

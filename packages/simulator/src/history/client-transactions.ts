@@ -95,7 +95,7 @@ export class ClientTransactions {
     const options = { ...limits, consistency: level };
     const { version, previous } = await (write.value === undefined
       ? client.delete(key, options)
-      : client.put(key, write.value, { ...options, ttlMs }));
+      : client.put(key, write.value, { ...options, ttlMs: ttlMs || undefined }));
     facts.writes = [{ ...write, version }];
     facts.previous = typeof previous === 'string' ? previous : undefined;
   }
@@ -190,7 +190,9 @@ function shapeOf({ id, kind, key, ttlMs, commit, valueBytes }: PlannedOperation)
 }
 
 function commitWriteOf({ key, value, ttlMs }: SerialWrite): CommitWrite<string, string> {
-  return value === undefined ? { type: 'delete', key } : { type: 'put', key, value, ttlMs };
+  return value === undefined
+    ? { type: 'delete', key }
+    : { type: 'put', key, value, ttlMs: ttlMs || undefined };
 }
 
 function readAll(tx: Transaction, keys: readonly string[]): Promise<SerialRead[]> {

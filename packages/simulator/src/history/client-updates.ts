@@ -162,7 +162,7 @@ export class ClientUpdates {
     }
     if (request.kind === 'increment') {
       try {
-        const sum = await client.increment(key, request.by, { ...limits, ttlMs: request.ttlMs });
+        const sum = await client.increment(key, request.by, { ...limits, ttlMs: request.ttlMs || undefined });
         return { kind: 'applied', version: told(), sum };
       } catch (error) {
         if (hasCode(error, 'invalid-argument')) return { kind: 'no-counter' };
@@ -193,7 +193,7 @@ function idOf(request: unknown): string {
 }
 
 function conditionOf({ expected, ttlMs }: Extract<UpdateRequest, { kind: 'put' }>): PutIfOptions {
-  const lifetime = ttlMs === 'kept' ? { keepTtl: true } : { ttlMs };
+  const lifetime = ttlMs === 'kept' ? { keepTtl: true } : { ttlMs: ttlMs || undefined };
   return expected === 'absent'
     ? { ...lifetime, ifAbsent: true }
     : { ...lifetime, ifVersion: expected as Version };

@@ -248,7 +248,7 @@ export class SimulatedClient {
       const { version, previous } =
         value === undefined
           ? await this.#client.delete(key, asked)
-          : await this.#client.put(key, value, { ...asked, ttlMs });
+          : await this.#client.put(key, value, { ...asked, ttlMs: ttlMs || undefined });
       const write = this.#replicaWrites.get(sequence);
       if (isSameVersion(write?.version, version)) this.#ports.evidence.acknowledgedAtQuorum(write!);
       // The client itself gives a version to a write that a later one has overwritten (rule 80).

@@ -26,9 +26,8 @@ import {
   conditionOfDelete,
   type DeleteIfOptions,
   expiryOf,
-  expiryOfIncrement,
   expiryOfPut,
-  expiryOfTouch,
+  expiryOfTouchOrIncrement,
   gone,
   listOf,
   nothing,
@@ -222,7 +221,11 @@ export class EmbeddedNamespace<
     options: PutOptions = {},
   ): Promise<number | bigint> {
     return this.#codecs.writing('increment', key, () =>
-      this.#updates.increment(this.#codecs.encodeKey(key), by, expiryOfIncrement(options, this.#clock)),
+      this.#updates.increment(
+        this.#codecs.encodeKey(key),
+        by,
+        expiryOfTouchOrIncrement(options, this.#clock),
+      ),
     );
   }
 
@@ -244,7 +247,7 @@ export class EmbeddedNamespace<
   touch(key: EncodableBy<KeyEncoding>, options: PutOptions = {}): Promise<boolean> {
     return this.#codecs.writing('touch', key, () => {
       this.#appender.throwIfReadOnly();
-      const expiresAtMs = expiryOfTouch(options, this.#clock);
+      const expiresAtMs = expiryOfTouchOrIncrement(options, this.#clock);
       this.#codecs.loadKey(key, this.#memory);
       const location = this.#parts.findLoaded();
       if (location === 0) return Promise.resolve(false);

@@ -22,7 +22,7 @@ import { KeyList } from '../memory/records/key-list.js';
 import { integer } from '../options.js';
 import type { Clock, Timers } from '../ports.js';
 import { type Appender, deletion, type Mutation } from './appender.js';
-import { changedExpiryOf, gone } from './call-options.js';
+import { expiryOf, gone } from './call-options.js';
 import type { EmbeddedUpdates } from './embedded-updates.js';
 import type { AnyEncoding, DecodedBy, EncodableBy } from './encodings.js';
 import { refusalOf, rethrowCopy } from './refusals.js';
@@ -70,7 +70,7 @@ export class EmbeddedTransactions<K extends AnyEncoding, V extends AnyEncoding> 
       timeoutMsDefault: updateTimeoutMsDefault,
       ...transactionCodecs(codecs),
       expiryOf: (lifetime) => {
-        const expiresAtMs = changedExpiryOf(lifetime, clock) ?? 0;
+        const expiresAtMs = expiryOf(lifetime, clock);
         return expiresAtMs === gone ? undefined : expiresAtMs;
       },
       checkOptions: (options) => {
@@ -118,7 +118,7 @@ async function apply<K extends AnyEncoding, V extends AnyEncoding>(
   const mutationOf = (write: EncodedWrite): Mutation => {
     const { key, value, keepTtl } = write;
     const expiresAtMs =
-      (keepTtl === true ? updates.readStored(key)?.expiresAtMs : changedExpiryOf(write, clock)) ?? 0;
+      (keepTtl === true ? updates.readStored(key)?.expiresAtMs : expiryOf(write, clock)) ?? 0;
     engine.memory.key.load(key);
     keys.add(engine.memory.key);
     return value === undefined || expiresAtMs === gone ? deletion : { value, expiresAtMs, flags: 0 };

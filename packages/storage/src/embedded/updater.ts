@@ -5,7 +5,7 @@ import { asksForAbsence, type deleteKey, nameOfType, notApplied } from '@kv/argu
 import { KvError } from '@kv/errors';
 
 import type { Clock, Timers } from '../ports.js';
-import { changedExpiryOf, checkedUpdateOptions, gone, nothing, type UpdateOptions } from './call-options.js';
+import { checkedUpdateOptions, expiryOf, gone, nothing, type UpdateOptions } from './call-options.js';
 import type { EmbeddedUpdates } from './embedded-updates.js';
 import type { AnyEncoding, DecodedBy, EncodableBy } from './encodings.js';
 import type { ValueCodec } from './store-codecs.js';
@@ -67,10 +67,8 @@ export class Updater {
         const value = isDeletion ? nothing : codecs.encodeValue(next);
         const result = isDeletion ? undefined : codecs.decodeValue(value);
         if (this.#updates.has(key, current?.version)) {
-          const expiresAtMs = isDeletion
-            ? gone
-            : (changedExpiryOf(options, clock) ?? current?.expiresAtMs ?? 0);
-          durable = this.#updates.write(key, value, expiresAtMs).then(() => result);
+          const expiresAtMs = options.keepTtl ? (current?.expiresAtMs ?? 0) : expiryOf(options, clock);
+          durable = this.#updates.write(key, value, isDeletion ? gone : expiresAtMs).then(() => result);
           break;
         }
         // During a synchronous function, only expiry or the function itself can change the key. In the latter
