@@ -12,10 +12,12 @@ import { markSilenceMsMax, mirrorEntryOverheadBytes } from '../limits.js';
 import { elapsedMs, longAgo, momentOf } from '../moment.js';
 import type { ValueEntry } from '../operations/entry.js';
 import type { Clock, TimePorts } from '../ports.js';
+import { MirrorExpiry } from './mirror-expiry.js';
 
 /**
  * A read-only copy of some keys in this process, which a watch keeps current. It answers at once, also in an outage. Values are shared
- * by all readers, so do not change them. Entries come in no particular order.
+ * by all readers, so do not change them. Entries come in no particular order. Expired entries are absent, but none expires while
+ * the mirror is stale. Reading a value that does not fit the encoding or the schema throws.
  *
  * Once it has ended, every read throws the reason: it was closed, it has outgrown `bytesMax`, or the right to read has gone.
  */
@@ -49,8 +51,6 @@ export interface CheckedMirror<Key, K, V> {
   readonly timeoutMs: number;
   readonly signal: AbortSignal | undefined;
   readonly decoders: EventDecoders<K, V>;
-  /** A key whose value cannot be decoded stays in the mirror, and reading that value throws. Otherwise such a key is absent. */
-  readonly keepsUnreadable: boolean;
   /** These return a key's name in the map, from the caller's form of the key and from its stored bytes. */
   readonly nameOfKey: (key: Key) => string;
   readonly nameOfStored: (key: Uint8Array) => string;
@@ -101,6 +101,7 @@ class WatchedMirror<Key, K, V> implements Mirror<Key, K, V> {
   readonly #clock: Clock;
   readonly #onEnd: (reason: unknown) => void;
   readonly #held = new Map<string, Held<K, V>>();
+  readonly #expiry: MirrorExpiry;
   readonly #listeners = new Set<{ readonly listener: (event: WatchEvent<K, V>) => void }>();
   readonly #end = new AbortController();
   #hasEnded = false;
@@ -115,35 +116,36 @@ class WatchedMirror<Key, K, V> implements Mirror<Key, K, V> {
     this.#options = options;
     this.#clock = clock;
     this.#onEnd = onEnd;
+    this.#expiry = new MirrorExpiry(clock);
   }
 
   get(key: Key): V | undefined {
-    return this.#copy.get(this.#options.nameOfKey(key))?.value;
+    return this.#find(key)?.value;
   }
 
   getEntry(key: Key): ValueEntry<V> | undefined {
-    const held = this.#copy.get(this.#options.nameOfKey(key));
+    const held = this.#find(key);
     return held && { value: held.value, version: held.version, expiresAtMs: held.expiresAtMs };
   }
 
   has(key: Key): boolean {
-    return this.#copy.has(this.#options.nameOfKey(key));
+    return this.#find(key) !== undefined;
   }
 
   get size(): number {
-    return this.#copy.size;
+    return this.#copy.size - this.#expiry.countExpired();
   }
 
   *keys(): IterableIterator<K> {
-    for (const { key } of this.#copy.values()) yield key;
+    for (const { key } of this.#living()) yield key;
   }
 
   *values(): IterableIterator<V> {
-    for (const { value } of this.#copy.values()) yield value;
+    for (const { value } of this.#living()) yield value;
   }
 
   *entries(): IterableIterator<[K, V]> {
-    for (const { key, value } of this.#copy.values()) yield [key, value];
+    for (const { key, value } of this.#living()) yield [key, value];
   }
 
   [Symbol.iterator](): IterableIterator<[K, V]> {
@@ -188,6 +190,7 @@ class WatchedMirror<Key, K, V> implements Mirror<Key, K, V> {
     this.#hasEnded = true;
     this.#isStale = true;
     this.#held.clear();
+    this.#expiry.clear();
     nameCall(reason, { operation: 'mirror', prefix: this.#options.decoders.prefix, options: this.#options });
     this.#end.abort(reason);
     this.#onEnd(reason);
@@ -203,6 +206,15 @@ class WatchedMirror<Key, K, V> implements Mirror<Key, K, V> {
     return this.#held;
   }
 
+  #find(key: Key): Held<K, V> | undefined {
+    const held = this.#copy.get(this.#options.nameOfKey(key));
+    return this.#expiry.hasPassed(held?.expiresAtMs) ? undefined : held;
+  }
+
+  *#living(): IterableIterator<Held<K, V>> {
+    for (const held of this.#copy.values()) if (!this.#expiry.hasPassed(held.expiresAtMs)) yield held;
+  }
+
   #apply(stored: StoredEvent): void {
     const event = decodedEvent(stored, this.#options.decoders, 'mirror');
     if (event === undefined) return;
@@ -213,7 +225,7 @@ class WatchedMirror<Key, K, V> implements Mirror<Key, K, V> {
         if (event.error === undefined) {
           const { key, value, version, expiresAtMs } = event;
           this.#replace(name, { key, value, version, expiresAtMs, bytes });
-        } else this.#replace(name, this.#options.keepsUnreadable ? heldUnreadable(event, bytes) : undefined);
+        } else this.#replace(name, heldUnreadable(event, bytes));
       } else this.#replace(name, undefined);
     } else if (stored.type === 'synced' && this.#bytes > this.#options.bytesMax) {
       // A mark may follow a put that is newer than the mark, without the delete that made room for it. The next mark has both.
@@ -226,7 +238,8 @@ class WatchedMirror<Key, K, V> implements Mirror<Key, K, V> {
       if (stored.type === 'synced') {
         this.#syncedAtMs = stored.atMs;
         this.#lastMarkAt = momentOf(this.#clock);
-      }
+        this.#expiry.mark(stored.atMs);
+      } else this.#expiry.pause();
       if (!wasStale && !this.#isStale) return;
     }
     this.#tell(event);
@@ -234,10 +247,13 @@ class WatchedMirror<Key, K, V> implements Mirror<Key, K, V> {
 
   #replace(name: string, next: Held<K, V> | undefined): void {
     const { bytesMax } = this.#options;
-    this.#bytes += (next?.bytes ?? 0) - (this.#held.get(name)?.bytes ?? 0);
+    const previous = this.#held.get(name);
+    this.#bytes += (next?.bytes ?? 0) - (previous?.bytes ?? 0);
     // Keys have no order, so a mirror that catches up may hold all new keys before it hears that the old ones are gone.
     if (this.#bytes > 2 * bytesMax) throw this.#outgrown();
     if (this.#bytes <= bytesMax) this.#wasTooLargeAtMark = false;
+    this.#expiry.count(previous?.expiresAtMs, -1);
+    this.#expiry.count(next?.expiresAtMs, 1);
     if (next === undefined) this.#held.delete(name);
     else this.#held.set(name, next);
   }
