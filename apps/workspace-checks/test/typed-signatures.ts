@@ -2,13 +2,18 @@
 import {
   deleteKey,
   type KvClient,
-  type KvError,
+  type Mirror,
   type Namespace,
   type Transaction,
   type TypedClient,
   type unknown,
 } from '@kv/client';
-import type { KvStore, Namespace as StoreNamespace, TypedStore } from '@kv/storage';
+import type {
+  KvStore,
+  Namespace as StoreNamespace,
+  Transaction as StoreTransaction,
+  TypedStore,
+} from '@kv/storage';
 import { type } from 'arktype';
 import * as v from 'valibot';
 import { z } from 'zod';
@@ -30,10 +35,14 @@ export async function readsAndWritesOfClient(client: KvClient): Promise<void> {
   const carts = client.typed<Cart>();
   is<Cart | undefined>()(await carts.get('a'));
   is<Cart | undefined>()((await carts.getEntry('a'))?.value);
-  is<(Cart | KvError | undefined)[]>()(await carts.getMany(['a']));
+  is<(Cart | undefined)[]>()(await carts.getMany(['a']));
   is<Cart | undefined | typeof unknown>()((await carts.put('a', cart)).previous);
   const claim = await carts.put('a', cart, { ifAbsent: true });
-  if (!claim.applied) is<Cart | undefined>()(claim.current?.value);
+  if (!claim.applied) is<Cart>()(claim.current.value);
+  const entry = (await carts.getEntry('a'))!;
+  const swap = await carts.put('a', cart, { ifVersion: entry.version });
+  // @ts-expect-error The key may have been deleted.
+  if (!swap.applied) is<Cart>()(swap.current.value);
   for await (const entry of carts.entries()) is<[string, Cart]>()(entry);
   for await (const { value } of carts.scan()) is<Cart>()(value);
   for await (const event of carts.watch({ prefix: '' }))
@@ -171,6 +180,27 @@ export async function untypedUpdates(client: KvClient, store: KvStore): Promise<
   is<string>()(await store.update('a', (old = '') => old));
   await store.update('a', () => deleteKey);
   is<string | undefined>()(await store.update('a', (old) => old ?? deleteKey));
+}
+
+export async function mirrors(client: KvClient): Promise<[Mirror<string>, Mirror<Cart>]> {
+  const tenant = client.namespace('tenant', 7);
+  return [await tenant.mirror(), await tenant.typed<Cart>().mirror({ bytesMax: 1_000 })];
+}
+
+export async function helpersOfTransactions(client: KvClient, store: KvStore): Promise<void> {
+  const read = (tx: Transaction) => client.typed<number>().in(tx).get('total');
+  is<number | undefined>()(await client.typed<Cart>().transaction(read));
+  is<number | undefined>()(await client.transaction(read));
+  await store.typed<Cart>().transaction((tx: StoreTransaction) => tx.delete('a'));
+  // @ts-expect-error This helper asks for text.
+  await client.typed<Cart>().transaction((tx: Transaction<'utf8', 'utf8'>) => tx.put('a', 'text'));
+}
+
+export async function claimsOfStore(store: KvStore): Promise<void> {
+  const text = await store.put('a', 'b', { ifAbsent: true });
+  if (!text.applied) is<string>()(text.current.value);
+  const typed = await store.typed<Cart>().put('a', cart, { ifAbsent: true });
+  if (!typed.applied) is<Cart>()(typed.current.value);
 }
 
 export async function genericHelper<Value>(values: TypedClient<Value>, value: Value): Promise<Value> {

@@ -1,4 +1,10 @@
-import { type CustomEncoding, namespacePrefix, namingCall, refuseConditions } from '@kv/arguments';
+import {
+  type ClaimResult,
+  type CustomEncoding,
+  namespacePrefix,
+  namingCall,
+  refuseConditions,
+} from '@kv/arguments';
 import type { Watch, WatchOptions } from '@kv/watch';
 
 import type { AnyEncoding, Decoded, Encodable } from './arguments/encoding.js';
@@ -18,6 +24,7 @@ import { type Many, runMany } from './operations/many.js';
 import { defaultOptions, type OperationFactory } from './operations/operation-factory.js';
 import type {
   DeleteIfOptions,
+  PutIfAbsentOptions,
   PutIfOptions,
   PutOptions,
   RangeOptions,
@@ -90,12 +97,18 @@ export abstract class ValueMethods<K extends AnyEncoding, Output, Input> {
   }
 
   /**
-   * Stores the value only if the key is absent, or has a given version. A failed condition is not an error, so check `applied`.
+   * Stores the value only if the key is absent. A failed condition is not an error, so check `applied`.
    *
    * @example
    * const result = await client.put('name:ada', 'user 1', { ifAbsent: true });
-   * if (!result.applied) console.log('taken by', result.current?.value);
+   * if (!result.applied) console.log('taken by', result.current.value);
    */
+  put(
+    key: Encodable<K>,
+    value: Input,
+    options: PutIfAbsentOptions & { readonly ifVersion?: never },
+  ): Promise<ClaimResult<ConditionalResult<Output>>>;
+  /** Stores the value only if the key has a given version, or is absent. A failed condition is not an error, so check `applied`. */
   put(key: Encodable<K>, value: Input, options: PutIfOptions): Promise<ConditionalResult<Output>>;
   /**
    * Stores the value, and returns its version and the value that it replaced.

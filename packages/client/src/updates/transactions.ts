@@ -4,6 +4,7 @@ import {
   checkNames,
   type Commit as AnyCommit,
   type CommitResult as AnyCommitResult,
+  type CustomEncoding,
   type Transaction as AnyTransaction,
   Transactions,
 } from '@kv/arguments';
@@ -17,13 +18,14 @@ import { checkedTimeoutMs, type ResolvedOptions } from '../options.js';
 import type { Random } from '../ports.js';
 import type { UpdaterPorts } from './updater.js';
 
-/** What the function of `transaction` reads and writes with. */
-export type Transaction<K extends AnyEncoding = 'utf8', V extends AnyEncoding = 'utf8'> = AnyTransaction<
-  Encodable<K>,
-  Encodable<V>,
-  Decoded<V>,
-  Version
->;
+/**
+ * What the function of `transaction` reads and writes with. Without `V` its values have any type, so that a helper function also
+ * accepts the `tx` of a typed client.
+ */
+export type Transaction<
+  K extends AnyEncoding = 'utf8',
+  V extends AnyEncoding = CustomEncoding,
+> = AnyTransaction<Encodable<K>, Encodable<V>, Decoded<V>, Version>;
 export type Commit<K extends AnyEncoding = 'utf8', V extends AnyEncoding = 'utf8'> = AnyCommit<
   Encodable<K>,
   Encodable<V>

@@ -20,8 +20,10 @@ import { MirrorExpiry } from './mirror-expiry.js';
  * the mirror is stale. Reading a value that does not fit the encoding or the schema throws.
  *
  * Once it has ended, every read throws the reason: it was closed, it has outgrown `bytesMax`, or the right to read has gone.
+ *
+ * `V` is the type of the values, and `K` that of the keys. `Key` is what lookups accept.
  */
-export interface Mirror<Key, K, V> extends Iterable<[key: K, value: V]>, Disposable {
+export interface Mirror<V = string, K = string, Key = K> extends Iterable<[key: K, value: V]>, Disposable {
   /** Returns the value of a key, or `undefined`. Pass the key as for the client's or namespace's `get`, including the mirrored prefix. */
   get(key: Key): V | undefined;
   getEntry(key: Key): ValueEntry<V> | undefined;
@@ -68,7 +70,7 @@ export function openMirror<Key, K, V>(
   follow: Follow,
   options: CheckedMirror<Key, K, V>,
   ports: TimePorts,
-): Promise<Mirror<Key, K, V>> {
+): Promise<Mirror<V, K, Key>> {
   return new Promise((resolve, reject) => {
     const { signal, timeoutMs } = options;
     if (signal?.aborted === true) throw signal.reason;
@@ -96,7 +98,7 @@ export function openMirror<Key, K, V>(
   });
 }
 
-class WatchedMirror<Key, K, V> implements Mirror<Key, K, V> {
+class WatchedMirror<Key, K, V> implements Mirror<V, K, Key> {
   readonly #options: CheckedMirror<Key, K, V>;
   readonly #clock: Clock;
   readonly #onEnd: (reason: unknown) => void;

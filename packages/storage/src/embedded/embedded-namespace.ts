@@ -1,4 +1,5 @@
 import {
+  type ClaimResult,
   type Condition,
   conditionOf,
   mapPlaces,
@@ -31,6 +32,7 @@ import {
   gone,
   listOf,
   nothing,
+  type PutIfAbsentOptions,
   type PutIfOptions,
   type PutOptions,
   type RangeOptions,
@@ -164,6 +166,11 @@ export class EmbeddedNamespace<
     }
   }
 
+  put(
+    key: EncodableBy<KeyEncoding>,
+    value: EncodableBy<ValueEncoding>,
+    options: PutIfAbsentOptions & { readonly ifVersion?: never },
+  ): Promise<ClaimResult<ConditionalResult<DecodedBy<ValueEncoding>>>>;
   put(
     key: EncodableBy<KeyEncoding>,
     value: EncodableBy<ValueEncoding>,

@@ -5,6 +5,7 @@ import {
   checkNames,
   type Commit as AnyCommit,
   type CommitResult as AnyCommitResult,
+  type CustomEncoding,
   type EncodedCommit,
   type EncodedWrite,
   mapPlaces,
@@ -28,13 +29,14 @@ import type { AnyEncoding, DecodedBy, EncodableBy } from './encodings.js';
 import { refusalOf, rethrowCopy } from './refusals.js';
 import type { StoreCodecs } from './store-codecs.js';
 
-/** What the function of `transaction` reads and writes with. */
-export type Transaction<K extends AnyEncoding = 'utf8', V extends AnyEncoding = 'utf8'> = AnyTransaction<
-  EncodableBy<K>,
-  EncodableBy<V>,
-  DecodedBy<V>,
-  Version
->;
+/**
+ * What the function of `transaction` reads and writes with. Without `V` its values have any type, so that a helper function also
+ * accepts the `tx` of a typed store.
+ */
+export type Transaction<
+  K extends AnyEncoding = 'utf8',
+  V extends AnyEncoding = CustomEncoding,
+> = AnyTransaction<EncodableBy<K>, EncodableBy<V>, DecodedBy<V>, Version>;
 export type Commit<K extends AnyEncoding = 'utf8', V extends AnyEncoding = 'utf8'> = AnyCommit<
   EncodableBy<K>,
   EncodableBy<V>

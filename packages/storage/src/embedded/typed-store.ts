@@ -1,5 +1,6 @@
 import {
   beforeWrite,
+  type ClaimResult,
   type Condition,
   conditionOf,
   decodeReplaced,
@@ -23,6 +24,7 @@ import {
   gone,
   listOf,
   nothing,
+  type PutIfAbsentOptions,
   type PutIfOptions,
   type PutOptions,
   type RangeOptions,
@@ -108,7 +110,13 @@ export class TypedStore<Output, Input = Output, K extends AnyEncoding = 'utf8'> 
     return this.#parts.store.has(key);
   }
 
-  /** Stores the value only if the key is absent, or has a given version. A failed condition is not an error: check `applied`. */
+  /** Stores the value only if the key is absent. A failed condition is not an error: check `applied`. */
+  put(
+    key: EncodableBy<K>,
+    value: Input,
+    options: PutIfAbsentOptions & { readonly ifVersion?: never },
+  ): Promise<ClaimResult<TypedResult<Output>>>;
+  /** Stores the value only if the key has a given version, or is absent. A failed condition is not an error: check `applied`. */
   put(key: EncodableBy<K>, value: Input, options: PutIfOptions): Promise<TypedResult<Output>>;
   /** Stores the value, unless it does not fit the schema. */
   put(key: EncodableBy<K>, value: Input, options?: PutOptions): Promise<void>;
