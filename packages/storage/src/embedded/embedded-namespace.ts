@@ -48,7 +48,7 @@ import type { ConditionalResult, EmbeddedUpdates, Write } from './embedded-updat
 import { EmbeddedView } from './embedded-view.js';
 import type { AnyEncoding, DecodedBy, EncodableBy } from './encodings.js';
 import type { RangeReader } from './range-reader.js';
-import { quietRejection, rethrowCopy, withKeyOfWrite } from './refusals.js';
+import { rejection, rethrowCopy, withKeyOfWrite } from './refusals.js';
 import type { KvView, Namespace } from './store.js';
 import { StoreCodecs } from './store-codecs.js';
 import type { Entries } from './store-entries.js';
@@ -198,9 +198,9 @@ export class EmbeddedNamespace<
       this.#codecs.loadKey(key, this.#memory);
       this.#appender.putLoaded(bytes, expiresAtMs);
     } catch (error) {
-      return quietRejection(this.#codecs.named(error, 'put', key));
+      return rejection(this.#codecs.named(error, 'put', key));
     }
-    return this.#engine.written();
+    return this.#written();
   }
 
   delete(key: EncodableBy<KeyEncoding>, options: DeleteIfOptions): Conditional<ValueEncoding>;
@@ -215,9 +215,9 @@ export class EmbeddedNamespace<
       this.#codecs.loadKey(key, this.#memory);
       this.#appender.appendLoaded(nothing, 0, tombstoneFlag);
     } catch (error) {
-      return quietRejection(this.#codecs.named(error, 'delete', key));
+      return rejection(this.#codecs.named(error, 'delete', key));
     }
-    return this.#engine.written();
+    return this.#written();
   }
 
   increment(key: EncodableBy<KeyEncoding>, by: bigint, options?: PutOptions): Promise<bigint>;
@@ -328,6 +328,11 @@ export class EmbeddedNamespace<
     );
   }
 
+  /** The engine's promise is shared by many writes, and counts as handled. Each call needs its own, so that an ignored failure shows. */
+  #written(): Promise<void> {
+    return this.#engine.written().then();
+  }
+
   #valueOfLoaded(): DecodedBy<ValueEncoding> | undefined {
     const location = this.#parts.findLoaded();
     return location === 0 ? undefined : this.#codecs.decodeValueAt(this.#memory, location);
@@ -372,11 +377,9 @@ export class EmbeddedNamespace<
         this.#appender.appendAll(mutations, keys);
       });
     } catch (error) {
-      return quietRejection(
-        this.#codecs.named(withKeyOfWrite(error, operations, this.#codecs.prefix), 'batch'),
-      );
+      return rejection(this.#codecs.named(withKeyOfWrite(error, operations, this.#codecs.prefix), 'batch'));
     }
-    return this.#engine.written();
+    return this.#written();
   }
 
   #checked<Value>(

@@ -37,7 +37,8 @@ export class EmbeddedStore<KeyEncoding extends AnyEncoding, ValueEncoding extend
   close(): Promise<void> {
     this.#parts.watches.close();
     this.#parts.transactions.close();
-    return this.#parts.engine.close();
+    // The engine's promise counts as handled, which would hide a failure that the caller ignores.
+    return this.#parts.engine.close().then();
   }
 
   [Symbol.asyncDispose](): Promise<void> {

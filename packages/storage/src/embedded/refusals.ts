@@ -11,12 +11,10 @@ export function refuseLonger(role: 'key' | 'value', bytes: Uint8Array, bytesMax:
   );
 }
 
-/** Returns a rejected promise that causes no unhandled rejection if the caller ignores it. */
-export function quietRejection(error: unknown): Promise<never> {
+/** Returns a promise that rejects with what was thrown, because a write never throws. */
+export function rejection(error: unknown): Promise<never> {
   // eslint-disable-next-line @typescript-eslint/prefer-promise-reject-errors -- what was thrown, as it was
-  const rejected = Promise.reject(error);
-  rejected.catch(() => undefined);
-  return rejected;
+  return Promise.reject(error);
 }
 
 /**

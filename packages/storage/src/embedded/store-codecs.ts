@@ -14,7 +14,7 @@ import { isKvError, type KvError } from '@kv/errors';
 import type { ReadableMemory } from '../memory/readable-memory.js';
 import { nothing } from './call-options.js';
 import type { AnyEncoding, DecodedBy, EncodableBy, StoreCodec } from './encodings.js';
-import { quietRejection, refuseLonger } from './refusals.js';
+import { refuseLonger, rejection } from './refusals.js';
 import type { ResolvedStoreOptions } from './store-options.js';
 
 export type ValueCodec<ValueEncoding extends AnyEncoding> = Pick<
@@ -153,25 +153,19 @@ export class StoreCodecs<KeyEncoding extends AnyEncoding, ValueEncoding extends 
     return namingCall({ operation, prefix: this.prefix, options: undefined }, call);
   }
 
-  /**
-   * Begins a write, and names its error. A write never throws, and causes no unhandled rejection if the
-   * caller ignores it.
-   */
+  /** Begins a write, and names its error. */
   writing<Result>(
     operation: string,
     key: unknown,
     begin: () => Promise<Result>,
     options?: FailedCall['options'],
   ): Promise<Result> {
-    let result: Promise<Result>;
+    const fail = (error: unknown) => rejection(this.named(error, operation, key, options));
     try {
-      result = begin();
+      return begin().catch(fail);
     } catch (error) {
-      result = quietRejection(error);
+      return fail(error);
     }
-    // This is the promise's first handler, so the error has its name before the caller sees it.
-    result.catch((error: unknown) => this.named(error, operation, key, options));
-    return result;
   }
 
   #prefixed(plain: Uint8Array | string): Uint8Array | string {
