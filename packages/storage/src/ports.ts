@@ -83,6 +83,8 @@ export interface PinnedDirectory {
   state(path?: string): Promise<DirectoryState>;
   /** Returns true only if the system confirms that the directory was deleted, and the path does not lead to another file system. */
   isDeleted?: (() => Promise<boolean>) | undefined;
+  /** Is cheap enough to precede each write, but may miss a deletion. It returns true only if the directory no longer exists. */
+  isKnownDeleted?: (() => boolean) | undefined;
   release(): void;
 }
 

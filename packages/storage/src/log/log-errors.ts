@@ -17,6 +17,14 @@ export function diskFullAtClose(): KvError {
   });
 }
 
+export function deletedBeforeWrites(cause: unknown): KvError {
+  return new KvError(
+    'internal',
+    'closed, but writes are lost: they went into a directory that had been deleted, or moved by copying it. Close the store before you delete or move its directory',
+    { cause },
+  );
+}
+
 export function closed(): KvError {
   return new KvError('closed', 'the store was closed', { outcome: 'unknown' });
 }

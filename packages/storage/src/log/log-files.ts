@@ -33,6 +33,8 @@ export interface LogFilesStart {
   readonly newestLog: FoundLog | undefined;
   /** Makes durable whatever must precede the first write. */
   readonly beforeFirst: () => Promise<void>;
+  /** Is called before a batch is appended to an open file. */
+  readonly beforeAppend?: (() => void) | undefined;
 }
 
 /**
@@ -110,14 +112,18 @@ export class LogFiles {
 
   /** Writes one batch to the current file, or any number to a new one. After a failure, call `end` before trying again. */
   write(batches: readonly AppendedBatch[], ceiling: Timestamp): Promise<void> {
-    return this.#current?.write(batches[0]!, ceiling) ?? this.#create(batches, ceiling);
+    if (this.#current === undefined) return this.#create(batches, ceiling);
+    this.#start.beforeAppend?.();
+    return this.#current.write(batches[0]!, ceiling);
   }
 
   /**
    * Writes to the current file synchronously. If it returns false, the whole batch still has to be written.
    */
   writeAtOnce(batch: AppendedBatch, ceiling: Timestamp): boolean {
-    return this.#current?.writeAtOnce(batch, ceiling) === true;
+    if (this.#current === undefined) return false;
+    this.#start.beforeAppend?.();
+    return this.#current.writeAtOnce(batch, ceiling);
   }
 
   async sync(): Promise<void> {

@@ -4,7 +4,8 @@ import { backUp } from '../backup/back-up.js';
 import type { RecoveryReport } from '../engine/engine.js';
 import { diskReserveKeptBytes } from '../limits.js';
 import { GroupCommitLog } from '../log/group-commit.js';
-import { LogFiles } from '../log/log-files.js';
+import { deletedBeforeWrites } from '../log/log-errors.js';
+import { LogFiles, type LogFilesStart } from '../log/log-files.js';
 import type { WriteAheadLog } from '../log/write-ahead-log.js';
 import type { RecordMemory, RecoverySegment } from '../memory/record-memory.js';
 import type { ResolvedEngineOptions } from '../options.js';
@@ -15,7 +16,7 @@ import { createDirectoryCheckpoints } from '../checkpoint/directory-checkpoints.
 import type { Checkpoints } from '../checkpoint/checkpoints.js';
 import { DirectoryLostError, isDirectoryDeleted } from '../system/directory-lost.js';
 import { isSystemError } from '../system/file-errors.js';
-import { ownDirectory } from '../system/own-directory.js';
+import { type OwnDirectory, ownDirectory } from '../system/own-directory.js';
 import { warnUser } from '../system/warn-user.adapter.js';
 import { inChain, type ManifestFile, type PurgeFloors } from './manifest.js';
 import { guardManifest } from './manifest-guard.js';
@@ -79,8 +80,10 @@ export async function openFiles(
       own: guard,
     });
     const { lock, manifest, names } = taken;
+    // Only the caller of an embedded store can act on a failed close, so a node's writes do not pay for this check.
+    const beforeAppend = retainTombstones ? undefined : () => own.noteWrite();
     const files = await naming(`cannot recover ${directory}`, () =>
-      recover(options, { ...ports, fileSystem }, { manifest, names, into }),
+      recover(options, { ...ports, fileSystem, beforeAppend }, { manifest, names, into }),
     );
     const level = new FormatLevel(manifest);
     return {
@@ -105,7 +108,7 @@ export async function openFiles(
       async release({ synced }) {
         try {
           // The end of an unreadable log is unknown, so the next opening has to search for it.
-          if (synced && !files.loss.isUndecided) await noteEnd(files.logFiles, logger);
+          if (synced && !files.loss.isUndecided) await noteEnd(files.logFiles, own, logger);
         } finally {
           own.release();
           await lock.release();
@@ -119,10 +122,12 @@ export async function openFiles(
   }
 }
 
+type RecoveryPorts = EnginePorts & Pick<LogFilesStart, 'beforeAppend'>;
+
 /** Replays the files into the memory, and opens the log behind them. */
 async function recover(
   options: ResolvedEngineOptions,
-  ports: EnginePorts,
+  ports: RecoveryPorts,
   { manifest, names, into }: Pick<TakenDirectory, 'manifest' | 'names'> & { readonly into: EngineMemory },
 ) {
   const { fileSystem, timers, logger } = ports;
@@ -149,12 +154,13 @@ async function recover(
   return { ...files, floors, loss };
 }
 
-async function noteEnd(logFiles: LogFiles, logger: Logger | undefined): Promise<void> {
+async function noteEnd(logFiles: LogFiles, own: OwnDirectory, logger: Logger | undefined): Promise<void> {
   try {
     await logFiles.noteEnd();
   } catch (error) {
     // The caller must learn that its data is no longer at the path. But tests often delete a directory before they close it.
     if (error instanceof DirectoryLostError && !error.isRemoved) throw error;
+    if (own.hasLostWrites()) throw deletedBeforeWrites(error);
     if (isDirectoryDeleted(error)) {
       const message = 'the directory was deleted, or moved by copying it: writes since then are lost';
       warnUser(logger, message, { code: 'KV_DIRECTORY_DELETED', cause: error });
@@ -167,7 +173,7 @@ async function noteEnd(logFiles: LogFiles, logger: Logger | undefined): Promise<
 
 function assemble(
   options: ResolvedEngineOptions,
-  ports: EnginePorts,
+  ports: RecoveryPorts,
   {
     manifest,
     found,
@@ -196,6 +202,7 @@ function assemble(
     olderBytes,
     newestLog,
     beforeFirst: () => loss.note(),
+    beforeAppend: ports.beforeAppend,
   });
   const log = new GroupCommitLog(
     { ...options, ceiling: found.ceiling },

@@ -7,6 +7,10 @@ import { isDenied, isMissing } from './file-errors.js';
 export interface OwnDirectory {
   /** Its first call must be `makeDirectory` of the directory, which decides what the path means from then on. */
   readonly fileSystem: FileSystem;
+  /** Call this before a write to an open file, which succeeds even in a deleted directory. */
+  noteWrite(): void;
+  /** Returns true if a write certainly came after the directory was deleted. */
+  hasLostWrites(): boolean;
   /** Call this after the last file operation. */
   release(): void;
 }
@@ -29,9 +33,11 @@ export function ownDirectory(
   onLost?: (error: KvError) => void,
 ): OwnDirectory {
   const pin = fileSystem.pinDirectory?.bind(fileSystem);
-  if (pin === undefined) return { fileSystem, release: () => undefined };
+  if (pin === undefined)
+    return { fileSystem, noteWrite: () => undefined, hasLostWrites: () => false, release: () => undefined };
   let realPath = directory;
   let pinned: PinnedDirectory | undefined;
+  let hasLostWrites = false;
   const stampOf = fileSystem.stampOf?.bind(fileSystem);
 
   /** Returns a path that leads to the directory now. */
@@ -97,6 +103,10 @@ export function ownDirectory(
       pinDirectory: async (path) => followingParent(await checked((at) => pin(at(path))), path),
       stampOf: stampOf && ((path) => checked((at) => stampOf(at(path)))),
     },
+    noteWrite() {
+      hasLostWrites ||= pinned?.isKnownDeleted?.() === true;
+    },
+    hasLostWrites: () => hasLostWrites,
     release: () => pinned?.release(),
   };
 }

@@ -1,8 +1,10 @@
-import { closeSync, fstat, open } from 'node:fs';
+import { closeSync, fstat, fstatSync, open } from 'node:fs';
 import { readlink, realpath, stat } from 'node:fs/promises';
 import { resolve } from 'node:path';
+import { performance } from 'node:perf_hooks';
 import { promisify } from 'node:util';
 
+import { deletionCheckIntervalMs } from '../limits.js';
 import type { DirectoryState, PinnedDirectory } from '../ports.js';
 import { fileErrorCode } from './file-errors.js';
 
@@ -26,6 +28,7 @@ export async function pinDirectory(directory: string): Promise<SystemPinnedDirec
   let descriptor = isHeld ? await promisify(open)(directory, 'r') : undefined;
   // Some file systems report no links for any directory.
   const hadLinks = ((await linkCount()) ?? 0) > 0;
+  let nextCheckAtMs = 0;
 
   async function linkCount(): Promise<number | undefined> {
     if (descriptor === undefined) return undefined;
@@ -55,6 +58,17 @@ export async function pinDirectory(directory: string): Promise<SystemPinnedDirec
     return !isOnOtherDevice && isUnlinked();
   }
 
+  function isKnownDeleted(): boolean {
+    const nowMs = performance.now();
+    if (!hadLinks || descriptor === undefined || nowMs < nextCheckAtMs) return false;
+    nextCheckAtMs = nowMs + deletionCheckIntervalMs;
+    try {
+      return fstatSync(descriptor).nlink === 0;
+    } catch {
+      return false;
+    }
+  }
+
   async function state(path = directory): Promise<DirectoryState> {
     const present = await identityAt(path);
     if (identity === undefined || present === identity) return 'in-place';
@@ -74,6 +88,7 @@ export async function pinDirectory(directory: string): Promise<SystemPinnedDirec
   return {
     state,
     isDeleted,
+    isKnownDeleted,
     locate,
     release() {
       if (descriptor !== undefined) closeSync(descriptor);
