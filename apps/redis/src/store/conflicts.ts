@@ -1,4 +1,5 @@
 /** Names the conflict when a command runs out of time because writers at other gateways keep winning its key. */
+import { isBytes } from '@kv/arguments';
 import { isKvError, KvError } from '@kv/client';
 
 import type { Turn } from '../commands/turn.js';
@@ -36,8 +37,9 @@ export function hasLostToConflicts(
   return queuedJobs.some(({ conflictAtMs = -Infinity }) => deadlineMs - conflictAtMs < answerWithinMs);
 }
 
-/** Restates the error of such a batch, because its own message would blame healthy nodes. A message that names the key is kept. */
-export function afterConflicts({ code, message, outcome, reason }: KvError): KvError {
-  const detail = reason === 'transaction-conflict' ? `; ${message}` : '';
+/** Restates the error of such a batch, because its own message would blame healthy nodes. A Redis client cannot read `error.key`, so the message names that key. */
+export function afterConflicts({ code, key, outcome, reason }: KvError): KvError {
+  const hasKey = reason === 'transaction-conflict' && isBytes(key);
+  const detail = hasKey ? `; it has failed most often on the key "${Buffer.from(key).toString()}"` : '';
   return new KvError(code, `the time ran out, because ${conflict}${detail}`, { outcome });
 }
