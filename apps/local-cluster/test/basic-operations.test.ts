@@ -52,8 +52,7 @@ describe('basic operations', () => {
 
   it('keys come in order through any node, and are touched and cleared without their values', async () => {
     const keys = range(3_000).map((i) => `order/${String(i).padStart(4, '0')}`);
-    const puts = await clients[0]!.putMany(keys.map((key) => [key, `of ${key}`]));
-    for (const result of puts) if (result instanceof Error) throw result;
+    await clients[0]!.putMany(keys.map((key) => [key, `of ${key}`]));
     const all = async <Item>(items: AsyncIterable<Item>): Promise<Item[]> => {
       const met: Item[] = [];
       for await (const item of items) met.push(item);

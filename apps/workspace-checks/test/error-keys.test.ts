@@ -81,7 +81,7 @@ it('a commit names the checked key whose owner is down', async () => {
   const keys = Array.from({ length: 16 }, (_, index) => `key${index}`);
   await own.ready();
   await single.nodes[1]!.stop();
-  const results = await own.getMany(keys, { timeoutMs: 300 });
+  const { results = [] } = await errorOf(own.getMany(keys, { timeoutMs: 300 }));
   const [up, down] = [keys[results.indexOf(undefined)]!, keys[results.findIndex(Boolean)]!];
   const checks = [up, down].map((key) => ({ key, ifAbsent: true as const }));
   expect(await errorOf(own.commit({ checks, writes: [put(up)] }))).toMatchObject({
@@ -104,6 +104,7 @@ it('a transaction that times out on conflicts names the contested key', async ()
   );
   const error = await errorOf(transaction);
   expect([error.reason, error.prefix, error.key]).toEqual(['transaction-conflict', 'hot:', 'counter']);
+  expect(error.message).not.toContain('counter');
 });
 
 it('a range gives a key that does not fit the encoding as bytes', async () => {

@@ -23,6 +23,12 @@ const examples = [...guide.split(/^## /m), `@kv/storage: ${typedSection}`]
   )
   .map((example, index) => ({ ...example, name: `${index}-${example.title.replaceAll(/\W+/g, '-')}` }));
 
+/** The client's README is JavaScript, which readers also paste into TypeScript. */
+const referenceExamples = javascriptBlocks(await read('packages/client/README.md')).map((source, index) => ({
+  name: `reference-${index}`,
+  source,
+}));
+
 const needOnlyClient = examples.filter(({ source }) => !/ from '(?!node:|@kv\/client')/.test(source));
 
 /**
@@ -67,7 +73,7 @@ describe('the examples of docs/GUIDE.md', () => {
   async function compile(): Promise<string> {
     // The libraries that the guide imports are installed in examples/.
     await symlink(join(workspace, 'examples/node_modules'), join(folder, 'node_modules'), 'junction');
-    for (const { name, source } of [...examples, ...embeddedExamples])
+    for (const { name, source } of [...examples, ...embeddedExamples, ...referenceExamples])
       await writeFile(join(folder, `${name}.mts`), source);
     await writeFile(join(folder, 'tsconfig.json'), JSON.stringify({ compilerOptions, include: ['*.mts'] }));
     return node([join(workspace, 'node_modules/@typescript/native/bin/tsc')]).then(

@@ -60,7 +60,7 @@ const calls: Record<string, (side: Side, input: Input) => unknown> = {
   keys: async ({ store }, { range, flag }) =>
     (await all(store.keys({ ...range, reverse: flag }))).map((key) => ({ key })),
   values: ({ store }, { range, flag }) => all(store.values({ ...range, reverse: flag })),
-  clear: ({ store }, { range }) => store.clear(range),
+  clear: ({ store }, { range }) => store.clear(withoutUnset(range)),
   watch: async ({ store }, { key, other, range, flag }) => {
     await store.put(other, '1');
     const { version } = (await store.getEntry(other))!;
@@ -238,4 +238,9 @@ async function all<Item>(items: AsyncIterable<Item>): Promise<Item[]> {
   const found: Item[] = [];
   for await (const item of items) found.push(item);
   return found;
+}
+
+/** `clear` refuses a bound that is undefined. */
+function withoutUnset(range: object): object {
+  return Object.fromEntries(Object.entries(range).filter(([, bound]) => bound !== undefined));
 }

@@ -61,8 +61,8 @@ describe('a namespace', () => {
   it('names an unreadable entry of a range by the key that skips it', async () => {
     await client.put('n:bad', '{');
     const typed = client.namespace('n').typed();
-    await expect(first(typed.entries())).rejects.toThrow(/^"bad": /);
-    await expect(first(typed.scan())).rejects.toThrow(/^"bad": /);
+    await expect(first(typed.entries())).rejects.toMatchObject({ key: 'bad' });
+    await expect(first(typed.scan())).rejects.toMatchObject({ key: 'bad' });
   });
 
   it("shares the client's queues of updates and locks, and ends with the client", async () => {

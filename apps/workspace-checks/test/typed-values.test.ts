@@ -312,15 +312,19 @@ describe('a typed client alone', () => {
   it('gives each item of getMany and putMany its own error, and checks a scan', async () => {
     const client = cluster.client();
     const carts = client.typed(Cart);
-    expect(
-      await carts.putMany([
+    await expect(
+      carts.putMany([
         ['many:1', cartOf(1)],
         ['many:2', badCart],
       ]),
-    ).toMatchObject([{ previous: undefined }, misfit({ key: 'many:2', outcome: 'not-applied' })]);
+    ).rejects.toMatchObject({
+      results: [{ previous: undefined }, misfit({ key: 'many:2', outcome: 'not-applied' })],
+    });
     expect(await all(carts.scan({ prefix: 'many:' }))).toMatchObject([{ key: 'many:1', value: cartOf(1) }]);
     await client.put('many:2', badText);
-    expect(await carts.getMany(['many:1', 'many:2'])).toMatchObject([cartOf(1), misfit({ key: 'many:2' })]);
+    await expect(carts.getMany(['many:1', 'many:2'])).rejects.toMatchObject({
+      results: [cartOf(1), misfit({ key: 'many:2' })],
+    });
     await expect(all(carts.scan({ prefix: 'many:' }))).rejects.toMatchObject(misfit());
     expect((await carts.put('many:2', cartOf(2))).previous).toBe(unknown);
   });
@@ -377,7 +381,7 @@ describe('a typed store alone', () => {
     const carts = store.typed(Cart);
     void carts.put('a', cartOf(1));
     void carts.update('b', () => cartOf(2));
-    void carts.put('ignored', badCart);
+    carts.put('ignored', badCart).catch(() => undefined);
     expect(carts.getMany(['a', 'b'])).toEqual([cartOf(1), cartOf(2)]);
 
     const batch = carts.batch([

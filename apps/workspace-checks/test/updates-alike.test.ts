@@ -1,6 +1,6 @@
 /** An application can move between the embedded store and a cluster: conditions, `increment` and `update` give the same results. */
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import type { ValueEntry } from '@kv/client';
+import { deleteKey, type ValueEntry } from '@kv/client';
 import { testCluster, type TestCluster } from '@kv/simulator';
 import { type KvStore, open } from '@kv/storage';
 
@@ -122,7 +122,7 @@ describe.each<[string, () => Store | Promise<Store>]>([
     expect(doubled).toBe(42);
   });
 
-  it('an update keeps the expiry, passes on what its function throws, and deletes by undefined', async () => {
+  it('an update keeps the expiry, passes on what its function throws, and deletes by deleteKey', async () => {
     await store.update('cart', () => ['tea'], { ttlMs: 60_000 });
     const { expiresAtMs = 0 } = await entryOf('cart');
     await store.update('cart', () => ['tea', 'milk']);
@@ -131,9 +131,9 @@ describe.each<[string, () => Store | Promise<Store>]>([
       notApplied,
     );
     expect(await entryOf('cart')).toMatchObject({ value: ['tea', 'milk'], expiresAtMs });
-    await store.update('cart', () => [], { ttlMs: 0 });
+    await store.update('cart', () => [], { keepTtl: false });
     expect(await entryOf('cart')).toMatchObject({ expiresAtMs: undefined });
-    expect(await store.update('cart', () => undefined)).toBeUndefined();
+    expect(await store.update('cart', () => deleteKey)).toBeUndefined();
     expect(await store.getEntry('cart')).toBeUndefined();
   });
 });

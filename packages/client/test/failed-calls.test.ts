@@ -1,3 +1,5 @@
+import { inspect } from 'node:util';
+
 import { expect, it } from '@jest/globals';
 import { KvError } from '@kv/errors';
 
@@ -10,16 +12,18 @@ const key = 'cart:4711';
 
 async function checkoutHandler(call: () => Promise<unknown>): Promise<KvError> {
   try {
-    return ((await call()) as KvError[])[0]!;
+    await call();
   } catch (error) {
     return error as KvError;
   }
+  throw new Error('the call did not fail');
 }
 
 function expectNamed(error: KvError, operation: string, given: unknown): void {
   const fields = Object.fromEntries(Object.entries(error));
   expect(fields['operation']).toBe(operation);
-  expect(fields['key']).toBe(given);
+  expect(error.key).toBe(given);
+  expect(inspect(error)).not.toContain(key);
   expect(error.stack).toContain('checkoutHandler');
   expect(error.stack).not.toContain(key);
 }

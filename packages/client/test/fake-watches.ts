@@ -8,9 +8,9 @@ export interface FakeWatchCall {
   readonly endpoint: string;
   readonly request: WatchRequest;
   readonly signal: AbortSignal;
-  /** Sends entries, given as key: [value, timestamp]. It resolves once the client has handled them. */
+  /** Sends entries, given as key: [value, timestamp, expiresAtMs]. It resolves once the client has handled them. */
   send(
-    entries: Record<string, readonly [string | Buffer, number]>,
+    entries: Record<string, readonly [string | Buffer, number, number?]>,
     more?: Partial<WatchResponse>,
   ): Promise<void>;
   mark(syncedAtMs?: number): Promise<void>;
@@ -38,7 +38,8 @@ export function watchingClient<K extends AnyEncoding = 'utf8', V extends AnyEnco
       return pass(0);
     };
     const send: FakeWatchCall['send'] = (told, more = {}) => {
-      const entries = Object.entries(told).map(([key, [value, timestamp]]) => ({
+      const entries = Object.entries(told).map(([key, [value, timestamp, expiresAtMs = 0]]) => ({
+        expiresAtMs,
         ...{ key: Buffer.from(key, 'latin1'), value: Buffer.from(value), version: { timestamp, node: 1 } },
       }));
       return say(WatchResponse.create({ entries, ...more }));

@@ -180,7 +180,11 @@ describe('a lock', () => {
       reason: 'lock-not-acquired',
       message: expect.stringContaining('its key holds ordinary data, and not a lock'),
     });
-    expect(await settle(client.tryLock('l'))).toBeUndefined();
+    await expect(settle(client.tryLock('l'))).rejects.toMatchObject({
+      code: 'invalid-argument',
+      outcome: 'not-applied',
+      message: expect.stringMatching(/ordinary data.*a key of its own/),
+    });
     cluster.faults.putIf.push(undefined, ...many(refused));
     const waiters = Promise.allSettled([client.lock('l'), client.lock('l')]);
     await pass(2_000);

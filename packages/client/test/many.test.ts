@@ -3,6 +3,7 @@ import { KvError } from '@kv/errors';
 
 import { isKvError, KvClient } from '../src/index.js';
 import { createFakeCluster } from './fake-cluster.js';
+import { rejectedResults } from './rejected-results.js';
 
 const keys = Array.from({ length: 10 }, (_, index) => `k${index}`);
 
@@ -78,15 +79,14 @@ describe('many operations under one promise', () => {
     const entries = [
       { key: 'a', value: 'v', ttlMs: 5 },
       { key: 'b', value: 'v', expiresAtMs: nowMs + 70 },
-      { key: 'c', value: 'v', ttlMs: 0 },
       { key: 'd', value: 'v' },
       ['e', 'v'] as const,
       { key: 'f', value: 'v', ttl: 5 },
     ];
-    const results = await cluster.settle(client.putMany(entries, { ttlMs: 900 }));
+    const results = await rejectedResults(cluster.settle(client.putMany(entries, { ttlMs: 900 })));
     const puts = cluster.calls.filter(({ method }) => method === 'put').map(({ request }) => request);
-    expect(puts.map(({ ttlMs }: { ttlMs?: number }) => ttlMs)).toEqual([5, 70, 0, 900, 900]);
-    expect(results[5]).toMatchObject({
+    expect(puts.map(({ ttlMs }: { ttlMs?: number }) => ttlMs)).toEqual([5, 70, 900, 900]);
+    expect(results[4]).toMatchObject({
       code: 'invalid-argument',
       outcome: 'not-applied',
       message: expect.stringMatching(/^ttl: .*ttlMs, expiresAtMs/),
@@ -134,13 +134,13 @@ describe('many operations under one promise', () => {
     expect(cluster.writesTogetherMax).toBeLessThan(20);
   });
 
-  it('fail one by one', async () => {
+  it('try every key, and then reject with the result of each', async () => {
     const cluster = createFakeCluster();
     const client = new KvClient(['a:1'], {}, cluster.ports);
     await cluster.settle(client.get('warm'));
     const refused = { fail: new KvError('memory-full', 'full', { outcome: 'not-applied' }) };
     cluster.node('a:1').faults.put.push(undefined, refused);
-    const results = await cluster.settle(
+    const stored = cluster.settle(
       client.putMany([
         ['a', '1'],
         ['b', '2'],
@@ -148,12 +148,28 @@ describe('many operations under one promise', () => {
         ['d', '4'],
       ]),
     );
+    await expect(stored).rejects.toMatchObject({
+      code: 'memory-full',
+      outcome: 'unknown',
+      operation: 'putMany',
+      key: 'b',
+      message: expect.stringMatching(/^2 of 4 keys failed/),
+    });
+    const results = await rejectedResults(stored);
     expect(results.map((result) => (isKvError(result) ? [result.code, result.outcome] : 'ok'))).toEqual([
       'ok',
       ['memory-full', 'not-applied'],
       ['invalid-argument', 'not-applied'],
       'ok',
     ]);
+  });
+
+  it('end not-applied only if no write can have taken effect', async () => {
+    const cluster = createFakeCluster();
+    const client = new KvClient(['a:1'], {}, cluster.ports);
+    const deleted = (some: string[]) => cluster.settle(client.deleteMany(some));
+    await expect(deleted(['', ''])).rejects.toMatchObject({ outcome: 'not-applied' });
+    await expect(deleted(['', 'a'])).rejects.toMatchObject({ outcome: 'unknown' });
   });
 
   it('reject as a whole for a wrong type, or with the reason of a signal', async () => {

@@ -53,10 +53,92 @@ describe('a mirror', () => {
     expect([told, [...mirror]]).toEqual([['stale true', 'gone a/2', 'synced false'], [['a/1', 1]]]);
   });
 
-  it('holds no value for a key whose new one does not fit the encoding', async () => {
+  it('keeps a key whose value does not fit the encoding, and throws for that value', async () => {
     const { mirror, call, told } = await mirrored();
     await call.send({ 'a/1': ['{', 2] });
-    expect([mirror.has('a/1'), told]).toEqual([false, ['put a/1']]);
+    expect([mirror.has('a/1'), told]).toEqual([true, ['put a/1']]);
+    expect(() => mirror.get('a/1')).toThrow('not JSON');
+    expect([mirror.size, mirror.get('a/2')]).toEqual([2, 2]);
+  });
+
+  it('has all keys of its namespace without options, but refuses a prefix that is undefined', async () => {
+    const { client, nextCall } = watchingClient();
+    const opening = client.namespace('flag').mirror();
+    const call = await nextCall();
+    await call.send({ 'flag:search': ['on', 1] }, { syncedAtMs: 1 });
+    expect([String(call.request.prefix), [...(await opening)]]).toEqual(['flag:', [['search', 'on']]]);
+    await expect(client.mirror({ prefix: undefined } as object)).rejects.toThrow('exactly one');
+  });
+
+  // The marks of these tests lie in 1970, so the local clock is decades ahead of the nodes.
+
+  it("hides an entry when it expires by the nodes' time, in every way of reading", async () => {
+    const { mirror, call, pass } = await mirrored();
+    await call.send({ 'a/1': ['1', 2, 510] });
+    await pass(499);
+    expect([mirror.get('a/1'), mirror.size]).toEqual([1, 2]);
+    await pass(1);
+    expect([mirror.get('a/1'), mirror.getEntry('a/1'), mirror.has('a/1')]).toEqual([
+      undefined,
+      undefined,
+      false,
+    ]);
+    expect([mirror.size, [...mirror], [...mirror.keys()], [...mirror.values()]]).toEqual([
+      1,
+      [['a/2', 2]],
+      ['a/2'],
+      [2],
+    ]);
+    await call.mark(400);
+    expect(mirror.has('a/1')).toBe(false);
+    await call.send({ 'a/1': ['1', 3, 9_000] });
+    expect([mirror.get('a/1'), mirror.size]).toEqual([1, 2]);
+  });
+
+  it('has a size that agrees with its keys while many entries expire, are renewed and go', async () => {
+    const { mirror, call, pass } = await mirrored();
+    const sizes = new Set<number>();
+    for (let step = 1; step <= 300; step += 1) {
+      await call.send({ [`a/${(step * 7) % 90}`]: ['0', step + 1, 3 * step + ((step * 37) % 400)] });
+      if (step % 11 === 0) await call.send({}, { gone: [Buffer.from(`a/${step % 90}`)] });
+      await pass(3);
+      expect(mirror.size).toBe([...mirror.keys()].length);
+      sizes.add(mirror.size);
+    }
+    expect(sizes.size).toBeGreaterThan(20);
+  });
+
+  it('lets nothing expire while it is stale, and brings nothing back', async () => {
+    const { mirror, call, pass, nextCall } = await mirrored();
+    const entries = { 'a/1': ['1', 2, 100], 'a/2': ['2', 2, 300] } as const;
+    await call.send(entries);
+    await pass(200);
+    await call.fail();
+    const next = await nextCall();
+    await pass(2_000);
+    expect([mirror.isStale, [...mirror.keys()], mirror.size]).toEqual([true, ['a/2'], 1]);
+    await next.send(entries, { syncedAtMs: 2_500 });
+    expect([mirror.isStale, mirror.size]).toEqual([false, 0]);
+  });
+
+  it('keeps an entry whose renewals a silent node may withhold', async () => {
+    const { mirror, call, pass } = await mirrored();
+    await call.send({ 'a/1': ['1', 2, 3_000] });
+    for (let seconds = 1; seconds <= 8; seconds += 1) {
+      await pass(1_000);
+      expect(mirror.has('a/1')).toBe(true);
+    }
+    expect(mirror.isStale).toBe(true);
+  });
+
+  it('shows the entries again that a node with a fast clock has hidden', async () => {
+    const { mirror, call, nextCall } = await mirrored();
+    const entries = { 'a/1': ['1', 2, 60_000] } as const;
+    await call.send(entries, { syncedAtMs: 3_600_000 });
+    expect(mirror.has('a/1')).toBe(false);
+    await call.fail();
+    await (await nextCall()).send(entries, { syncedAtMs: 1_000 });
+    expect([mirror.has('a/1'), mirror.size]).toEqual([true, 1]);
   });
 
   it('finds keys of other encodings by their bytes', async () => {

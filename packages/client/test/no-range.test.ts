@@ -47,13 +47,10 @@ describe('clear', () => {
     expect([...cluster.stored.keys()]).toEqual(['order:1']);
   });
 
-  it.each([undefined, {}, { prefix: undefined, gt: undefined }])(
-    'deletes every key for %p',
-    async (range) => {
-      const { cluster, client } = filled();
-      expect(await cluster.settle(client.clear(range))).toBe(2);
-    },
-  );
+  it.each([undefined, {}])('deletes every key for %p', async (range) => {
+    const { cluster, client } = filled();
+    expect(await cluster.settle(client.clear(range))).toBe(2);
+  });
 });
 
 it('putMany keeps inherited options for an entry with its own expiry', async () => {

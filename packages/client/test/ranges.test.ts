@@ -133,7 +133,8 @@ describe('keys in order', () => {
     cluster.stored.set('b', Buffer.from([0xff]));
     await expect(cluster.settle(all(client.values()))).rejects.toMatchObject({
       code: 'invalid-argument',
-      message: expect.stringMatching(/^"b": .*read again with it as the option gt/),
+      key: 'b',
+      message: expect.stringContaining('read again with error.key as the option gt'),
     });
   });
 

@@ -75,11 +75,15 @@ describe('scan', () => {
     cluster.scanAnswers = () => [{ entries: [entryOf('user:1', '1'), entryOf('user:odd', 'plain text')] }];
     const refused = {
       code: 'invalid-argument',
-      message: expect.stringMatching(/^"user:odd": .*not JSON.*after/),
+      key: 'user:odd',
+      message: expect.stringMatching(/not JSON.*error\.key as the option after/),
     };
     await expect(cluster.settle(keysOf(client as never))).rejects.toMatchObject(refused);
     cluster.scanAnswers = () => [{ entries: [entryOf('\xff', '1')] }];
-    await expect(cluster.settle(keysOf(client as never))).rejects.toThrow(/^0xff: .*not valid UTF-8/);
+    await expect(cluster.settle(keysOf(client as never))).rejects.toMatchObject({
+      key: Buffer.of(0xff),
+      message: expect.stringContaining('not valid UTF-8'),
+    });
   });
 
   it('sends prefix, after, limit and level', async () => {

@@ -12,7 +12,7 @@ describe('update', () => {
     const { cluster, client, sent, settle } = twoClients({ consistency: 'one' });
     expect(await settle(client.update('k', plusOne))).toBe('1');
     expect(await settle(client.update('k', (text) => Promise.resolve(plusOne(text))))).toBe('2');
-    expect(await settle(client.update('k', () => undefined))).toBeUndefined();
+    expect(await settle(client.update('k', () => deleteKey))).toBeUndefined();
     expect(await settle(client.update('k', () => undefined))).toBeUndefined();
     expect(cluster.stored.size).toBe(0);
     expect(sent('get')[0]).toMatchObject({ consistency: ConsistencyLevel.LINEARIZABLE });
@@ -46,7 +46,7 @@ describe('update', () => {
     await pass(100);
     expect(await expiryAfter({})).toBe(expiresAtMs);
     expect(await expiryAfter({ ttlMs: 50 })).toBe(cluster.nowMs() + 50);
-    expect(await expiryAfter({ ttlMs: 0 })).toBeUndefined();
+    expect(await expiryAfter({ keepTtl: false })).toBeUndefined();
   });
 
   it('goes on from the entry of a conflict, without another read', async () => {

@@ -109,7 +109,7 @@ describe('boundary conditions', () => {
   it('let the largest pass', async () => {
     const fresh = createFakeCluster();
     const other = new KvClient(['a:1'], {}, fresh.ports);
-    await fresh.settle(other.put('k'.repeat(keyBytesMax), 'v'.repeat(valueBytesMax), { ttlMs: 0 }));
+    await fresh.settle(other.put('k'.repeat(keyBytesMax), 'v'.repeat(valueBytesMax), { ttlMs: 1 }));
     expect(await fresh.settle(other.get('k'.repeat(keyBytesMax)))).toHaveLength(valueBytesMax);
     await fresh.settle(other.put('empty', ''));
     expect(await fresh.settle(other.get('empty'))).toBe('');

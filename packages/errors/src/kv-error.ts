@@ -55,7 +55,7 @@ export class KvError extends Error {
   }
 
   /**
-   * @param message a sentence for a person: what is wrong, and what to do about it. It may quote keys, files and other
+   * @param message a sentence for a person: what is wrong, and what to do about it. It may quote names, files and other
    *   nodes, so its control characters are escaped. Words that state another outcome than that of `facts` are corrected.
    */
   constructor(code: ErrorCode, message: string, facts: KvErrorFacts = {}) {

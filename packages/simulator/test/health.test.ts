@@ -14,8 +14,10 @@ async function run(nodes: number, scenario: (surroundings: Surroundings) => Prom
 /** Returns whether puts succeed on keys of many partitions, which is what `canWrite` predicts. */
 async function putsSucceed(kv: KvClient): Promise<boolean> {
   const entries = Array.from({ length: 30 }, (_, index) => [`key:${index}`, 'v'] as const);
-  const results = await kv.putMany(entries, { timeoutMs: 1_000 });
-  return !results.some((result) => result instanceof Error);
+  return kv.putMany(entries, { timeoutMs: 1_000 }).then(
+    () => true,
+    () => false,
+  );
 }
 
 type Node = Surroundings['nodes'][number];

@@ -178,10 +178,8 @@ it.each<[TestClusterOptions, string]>([
 it('a node whose memory is full says so once in its log', async () => {
   const logger = createRecordingLogger();
   const client = await start({ nodes: 1, memoryBytesMax: 2 ** 20, logger });
-  const results = await client.putMany(
-    Array.from({ length: 2_000 }, (_, index) => [`other:${index}`, value]),
-  );
-  expect(results.filter((result) => result instanceof Error).length).toBeGreaterThan(100);
+  const stored = client.putMany(Array.from({ length: 2_000 }, (_, index) => [`other:${index}`, value]));
+  await expect(stored).rejects.toThrow(/^\d{3,} of 2000 keys failed/);
   expect(logger.messages('warn').filter((message) => message.includes('full'))).toEqual([
     'the memory is full, so puts are refused',
   ]);

@@ -99,8 +99,9 @@ describe('a store without descriptors', () => {
   it('closes with an error, and leaves no timer', async () => {
     const { store, faulty, timers, outcome } = await setUp();
     faulty.inject(noDescriptors);
-    void store.put('a', '1');
+    const written = store.put('a', '1').catch(() => 'failed');
     expect(await outcome(store.close())).toBe('unavailable');
+    expect(await written).toBe('failed');
     expect(timers.pending).toBe(0);
   });
 

@@ -119,7 +119,6 @@ function forwarding(real: FileSystem, name: string | symbol): unknown {
     fs.cpSync(data, aside, { recursive: true, filter: (path) => !basename(path).startsWith('LOCK') });
     fs.rmSync(data, { recursive: true });
     fs.renameSync(aside, data);
-    await store.put('key', 'lost');
     await store.close();
     expect(await valueIn(data)).toBe('copied');
     expect(emitWarning.mock.calls).toEqual([
@@ -129,6 +128,20 @@ function forwarding(real: FileSystem, name: string | symbol): unknown {
       ],
     ]);
   });
+
+  it.each(['always', 'interval', 'os'] as const)(
+    'rejects the close if a write went into its deleted directory (%s)',
+    async (durability) => {
+      const store = await open(data, { durability });
+      await store.put('key', 'before');
+      fs.rmSync(data, { recursive: true });
+      await store.put('key', 'lost');
+      await expect(store.close()).rejects.toMatchObject({
+        code: 'internal',
+        message: expect.stringMatching(/writes are lost.*Close the store before/),
+      });
+    },
+  );
 
   const hasTwoFileSystems =
     fs.existsSync('/dev/shm') && fs.statSync('/dev/shm').dev !== fs.statSync(tmpdir()).dev;

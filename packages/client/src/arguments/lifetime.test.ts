@@ -9,7 +9,7 @@ const lifetimeOf = (lifetime: Parameters<typeof checkedLifetimeMs>[0]) =>
 
 describe('the lifetime of a value', () => {
   it('is unlimited without ttlMs and expiresAtMs, and at a ttlMs of 0', () => {
-    expect([{}, { ttlMs: 0 }, { ttlMs: undefined, expiresAtMs: undefined }].map(lifetimeOf)).toEqual([
+    expect([{}, { ttlMs: undefined }, { ttlMs: undefined, expiresAtMs: undefined }].map(lifetimeOf)).toEqual([
       0, 0, 0,
     ]);
   });

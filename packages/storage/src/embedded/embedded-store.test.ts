@@ -373,16 +373,6 @@ describe('embedded store', () => {
     expect(store.get('a')).toBe('1');
   });
 
-  it('a promise that nobody looks at ends no process', async () => {
-    await store.close();
-    void store.put('a', '1');
-    void store.delete('a');
-    void store.batch([{ type: 'put', key: 'a', value: undefined as unknown as string }]);
-    // An unhandled rejection would fail this test's process.
-    await new Promise((resolve) => setImmediate(resolve));
-    store = await opened();
-  });
-
   it('TTL: what expired makes room before a put is refused, and goes with time', async () => {
     await store.close();
     store = await opened({ memoryBytesMax: 12_000 });

@@ -183,11 +183,10 @@ describe('updates of the embedded store', () => {
     expect(store.stats().syncs - syncs).toBeLessThan(5);
   });
 
-  it('update deletes a key if the function returns deleteKey or undefined', async () => {
-    await Promise.all(['a', 'b', 'c'].map((key) => store.put(key, '1')));
+  it('update deletes a key if the function returns deleteKey', async () => {
+    await Promise.all(['a', 'b'].map((key) => store.put(key, '1')));
     expect(await store.update('a', () => deleteKey)).toBeUndefined();
     expect(await store.update('b', () => Promise.resolve(deleteKey))).toBeUndefined();
-    expect(await store.update('c', () => undefined)).toBeUndefined();
     expect(await store.update('absent', () => deleteKey)).toBeUndefined();
     expect([...store.keys()]).toEqual([]);
   });

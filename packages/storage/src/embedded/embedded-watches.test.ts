@@ -1,4 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
+import { deleteKey } from '@kv/arguments';
 import { createSeededRandom } from '@kv/testing';
 
 import { epochMs } from '../../test/engine-harness.js';
@@ -145,7 +146,7 @@ describe('a watch and the disk', () => {
   it('reports stale once while the disk is full, and recovers when there is room', async () => {
     const { store, fileSystem, pass, taken } = await watching();
     fileSystem.inject({ on: 'write', times: Infinity, effect: 'ENOSPC' });
-    void store.put('a1', 'v');
+    store.put('a1', 'v').catch(() => undefined);
     await pass(5_000);
     expect(taken()).toEqual(['stale disk-full']);
     fileSystem.heal();
@@ -156,7 +157,7 @@ describe('a watch and the disk', () => {
   it('ends after a failed sync, without telling the write', async () => {
     const { store, fileSystem, pass, taken } = await watching();
     fileSystem.inject({ on: 'sync', effect: 'EIO' });
-    void store.put('a1', 'v');
+    store.put('a1', 'v').catch(() => undefined);
     await pass();
     expect(taken()).toEqual(['threw internal']);
   });
@@ -227,7 +228,7 @@ describe('a slow reader of a watch', () => {
       (key) => store.put(key, '0', { ttlMs: 1 + random.below(3_000) }),
       (key) => store.delete(key),
       (key) => store.increment(key),
-      (key) => store.update(key, (text) => (text === undefined ? '1' : undefined)),
+      (key) => store.update(key, (text) => (text === undefined ? '1' : deleteKey)),
       (key) =>
         store.batch([
           { type: 'put', key, value: '2' },

@@ -41,6 +41,17 @@ describe('a store in an application', () => {
     },
   );
 
+  it.each(['refusal', 'failed log'])(
+    'that ignores its writes gets one unhandled rejection for each (%s)',
+    async (failure) => {
+      const program = fileURLToPath(new URL('../../test/unawaited-writes.mjs', import.meta.url));
+      const ended = await run(process.execPath, [program, join(directory, 'data'), failure], {
+        timeout: 30_000,
+      });
+      expect(ended.stdout).toBe('12');
+    },
+  );
+
   it.each(['always', 'interval', 'os'])(
     'that forgets to close it ends all the same (%s)',
     async (durability) => {
