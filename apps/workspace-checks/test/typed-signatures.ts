@@ -182,12 +182,13 @@ export async function untypedUpdates(client: KvClient, store: KvStore): Promise<
   is<string | undefined>()(await store.update('a', (old) => old ?? deleteKey));
 }
 
-export async function mirrors(client: KvClient): Promise<[Mirror<string>, Mirror<Cart>]> {
+export async function mirrors(client: KvClient): Promise<[Mirror, Mirror<Cart>]> {
   const tenant = client.namespace('tenant', 7);
   return [await tenant.mirror(), await tenant.typed<Cart>().mirror({ bytesMax: 1_000 })];
 }
 
 export async function helpersOfTransactions(client: KvClient, store: KvStore): Promise<void> {
+  // eslint-disable-next-line @typescript-eslint/no-unsafe-argument -- The values of a plain Transaction have the type any.
   const read = (tx: Transaction) => client.typed<number>().in(tx).get('total');
   is<number | undefined>()(await client.typed<Cart>().transaction(read));
   is<number | undefined>()(await client.transaction(read));

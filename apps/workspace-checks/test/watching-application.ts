@@ -7,7 +7,7 @@ async function main(): Promise<void> {
   const client = new KvClient(endpoints);
   const key = `${prefix}limit`;
   await client.put(key, '1');
-  const mirror: Mirror<string> = await client.mirror({ prefix });
+  const mirror: Mirror = await client.mirror({ prefix });
   const mirrored: string | undefined = mirror.get(key);
   const emptied = new Promise((resolve) =>
     mirror.onChange(({ type }) => type === 'gone' && resolve(undefined)),

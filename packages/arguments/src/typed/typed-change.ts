@@ -12,7 +12,7 @@ export type TypedChange<Output, Next> = (current: Output | undefined) => Next | 
 /** The result of a typed `update`, which is `undefined` only if its function can return `deleteKey`. */
 export type Updated<Output, Next> = Next extends typeof deleteKey ? undefined : Output;
 
-/** Makes the function throw instead of returning `undefined`, for which the untyped `update` would delete the key. */
+/** Makes the function throw instead of returning `undefined`, which the untyped `update` allows for an absent key. */
 export function untypedChange<Output>(change: TypedChange<Output, unknown>): TypedChange<Output, unknown> {
   // The untyped `update` has the message for an argument that is not a function.
   if (typeof change !== 'function') return change;

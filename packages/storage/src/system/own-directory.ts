@@ -53,22 +53,15 @@ export function ownDirectory(
     throw error;
   }
 
-  function redirectTo(location: string): Redirect {
-    return (path) => {
-      const isInside = path === directory || path.startsWith(`${directory}/`);
-      return isInside ? location + path.slice(directory.length) : path;
-    };
-  }
-
   async function checked<Result>(operation: (at: Redirect) => Promise<Result>): Promise<Result> {
     const location = await locate();
     try {
-      return await operation(redirectTo(location));
+      return await operation(redirect(directory, location));
     } catch (error) {
       // The path may have stopped leading to the directory just after the check.
       const next = isMissing(error) || isDenied(error) ? await locate() : location;
       if (next === location) throw error;
-      return operation(redirectTo(next));
+      return operation(redirect(directory, next));
     }
   }
 
@@ -108,5 +101,12 @@ export function ownDirectory(
     },
     hasLostWrites: () => hasLostWrites,
     release: () => pinned?.release(),
+  };
+}
+
+function redirect(directory: string, location: string): Redirect {
+  return (path) => {
+    const isInside = path === directory || path.startsWith(`${directory}/`);
+    return isInside ? location + path.slice(directory.length) : path;
   };
 }
