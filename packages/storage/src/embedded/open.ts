@@ -1,10 +1,12 @@
 import type { AnyEncoding } from './encodings.js';
 import { EmbeddedStore } from './embedded-store.js';
 import { storePartitions } from '../limits.js';
+import { memoryBytesMaxDefault } from '../system/machine-memory.adapter.js';
 import { nodeFileSystem } from '../system/node-file-system.adapter.js';
 import { readOnlyParts } from '../engine/engine-parts.js';
 import { openLocalEngine } from '../engine/open-engine.js';
 import { rethrowWithAdvice } from './open-advice.js';
+import { resolveEngineOptions } from '../options.js';
 import type { EnginePorts, Timers } from '../ports.js';
 import type { KvStore } from './store.js';
 import { resolveStoreOptions, type StoreOptions } from './store-options.js';
@@ -55,6 +57,12 @@ export async function open<
         timers: keepAliveTimers,
       }).catch((error: unknown) => rethrowWithAdvice(error, { fileSystem, directory }));
   return new EmbeddedStore(new StoreParts(engine, resolved, { clock, timers, keepAliveTimers }));
+}
+
+/** Throws what `open` would reject with for these arguments, for an adapter that opens its store later. */
+export function checkOpenOptions(directory: string, options: StoreOptions<AnyEncoding, AnyEncoding>): void {
+  const { engine } = resolveStoreOptions(options);
+  resolveEngineOptions({ ...engine, directory }, { memoryBytesMax: memoryBytesMaxDefault });
 }
 
 /** A reader never grows, so it needs neither checkpoints nor sweeps. Their timers would keep it in memory until it is closed. */
