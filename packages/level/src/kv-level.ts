@@ -1,4 +1,4 @@
-import { type BatchOperation, type EnginePorts, nodeFileSystem, open } from '@kv/storage';
+import { type BatchOperation, checkOpenOptions, type EnginePorts, nodeFileSystem, open } from '@kv/storage';
 import {
   type AbstractIteratorOptions,
   type AbstractKeyIteratorOptions,
@@ -56,12 +56,15 @@ export class KvLevel<Key = string, Value = string> extends AbstractLevel<Buffer,
   /**
    * @param location a directory, or `':memory:'`
    * @param ports replacements for the real file system, clock and other ports
+   * @throws TypeError, or KvError `invalid-argument`, if an option of the store is wrong
    */
   constructor(location: string, options: KvLevelOptions<Key, Value> = {}, ports: Partial<EnginePorts> = {}) {
     if (typeof location !== 'string' || location === '') {
       throw new TypeError("The first argument 'location' must be a non-empty string");
     }
     const isDirectory = location !== ':memory:';
+    // The database opens in the background, where no caller would see this error.
+    checkOpenOptions(location, storeOptionsOf(options, { inMemory: !isDirectory }));
     super(
       // A database in memory never exists beforehand, and does not outlive its object.
       { ...supports, permanence: isDirectory, createIfMissing: isDirectory, errorIfExists: isDirectory },

@@ -30,7 +30,7 @@ const storeOptions = [
 ] as const satisfies readonly (keyof StoreOptions)[];
 
 export function storeOptionsOf(
-  options: OpenOptions,
+  options: Pick<StoreOptions, (typeof storeOptions)[number]>,
   { inMemory }: { readonly inMemory: boolean },
 ): StoreOptions<'binary', 'binary'> {
   const given = Object.fromEntries(storeOptions.map((name) => [name, options[name]]));

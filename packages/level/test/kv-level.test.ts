@@ -45,9 +45,6 @@ describe('KvLevel', () => {
     await reader.close();
   });
 
-  it('passes lockTimeoutMs on to the store', () =>
-    expect(created({ lockTimeoutMs: -1 }).open()).rejects.toEqual(cause({ code: 'invalid-argument' })));
-
   it('says that another one has the directory, and which', async () => {
     await database.open();
     await expect(created().open()).rejects.toEqual(
@@ -81,10 +78,11 @@ describe('KvLevel', () => {
   it.each([
     [{ durability: 'never' }, 'durability'],
     [{ keyBytesMax: 70_000 }, 'keyBytesMax'],
-  ])('hands on options of the store: %j', async (options, named) => {
-    await expect(created(options as object).open()).rejects.toEqual(
-      cause({ message: expect.stringContaining(named) }),
-    );
+    [{ lockTimeoutMs: -1 }, 'lockTimeoutMs'],
+    [{ memoryBytesMax: NaN }, 'memoryBytesMax'],
+    [{ readOnly: 'true' }, 'readOnly'],
+  ])('refuses the option %p of the store when it is made', (options, named) => {
+    expect(() => created(options as object)).toThrow(named);
   });
 
   it('createIfMissing and errorIfExists look at the directory', async () => {
