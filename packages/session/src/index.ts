@@ -1,1 +1,2 @@
-export { KvSessionStore, type KvSessionStoreOptions } from './kv-session-store.js';
+export { KvSessionStore } from './kv-session-store.js';
+export type { KvSessionStoreOptions } from './options.js';

@@ -1,25 +1,10 @@
-import { callbackify } from 'node:util';
+import type { AnyStore } from '@kv/arguments';
+import { Session, type SessionData, Store } from 'express-session';
 
-import {
-  type AnyStore,
-  checkNames,
-  type Lifetime,
-  lifetimeOf,
-  lifetimeUntil,
-  namesOf,
-  PrefixedStore,
-} from '@kv/arguments';
-import { type SessionData, Store } from 'express-session';
-
-export interface KvSessionStoreOptions {
-  /** The key of a session is this prefix followed by its id. Default `session:`. */
-  readonly prefix?: string;
-  /** How long a session is kept after its last request if its cookie has no expiry. Default one day. */
-  readonly ttlMs?: number;
-}
-
-const optionNames = namesOf<KvSessionStoreOptions>({ prefix: true, ttlMs: true });
-const dayMs = 86_400_000;
+import { answer, type Callback } from './callbacks.js';
+import { type Clock, systemClock } from './clock.adapter.js';
+import { type KvSessionStoreOptions, resolveOptions } from './options.js';
+import { Sessions } from './sessions.js';
 
 /**
  * A session store for express-session, over a `KvClient` or an embedded store. It never closes
@@ -30,33 +15,50 @@ const dayMs = 86_400_000;
  * app.use(session({ store, secret, resave: false, saveUninitialized: false }));
  */
 export class KvSessionStore extends Store {
-  readonly #sessions: PrefixedStore;
-  readonly #ttlMs: number;
+  readonly #sessions: Sessions;
+  /** The id under which a session object was loaded or saved. If that key is gone, the session has ended. */
+  readonly #storedIds = new WeakMap<object, string>();
 
-  constructor(store: AnyStore, options: KvSessionStoreOptions = {}) {
+  /** @param ports `clock` replaces the system's clock, which `touchAfterMs` reads */
+  constructor(store: AnyStore, options: KvSessionStoreOptions = {}, ports: { readonly clock?: Clock } = {}) {
     super();
-    const { prefix = 'session:', ttlMs = dayMs } = checkNames(options, optionNames);
-    this.#sessions = new PrefixedStore(store, prefix);
-    this.#ttlMs = ttlMs;
+    this.#sessions = new Sessions(store, resolveOptions(options), ports.clock ?? systemClock);
   }
 
   override get(id: string, callback: Callback<SessionData | undefined>): void {
     answer(callback, async () => {
-      const stored = await this.#sessions.get(id);
-      return stored === undefined ? undefined : parse(stored);
+      const session = await this.#sessions.get(id);
+      return session && this.#loaded(id, session);
     });
   }
 
+  /** express-session copies the data that `get` returned into the object that it later saves. */
+  override createSession(...[request, data]: Parameters<Store['createSession']>): Session & SessionData {
+    const session = super.createSession(request, data);
+    const id = this.#storedIds.get(data);
+    if (id !== undefined) this.#storedIds.set(session, id);
+    return session;
+  }
+
+  /** Stores the session. If it was loaded and has ended since, the call succeeds and stores nothing. */
   override set(id: string, session: SessionData, callback?: Callback): void {
-    answer(callback, () => this.#sessions.put(id, JSON.stringify(session), this.#lifetimeOf(session)));
+    answer(callback, async () => {
+      if (this.#storedIds.get(session) === id) {
+        await this.#sessions.replace(id, session);
+        return;
+      }
+      await this.#sessions.create(id, session);
+      // A request may save its new session again after a logout. Plain data may be reused to create another.
+      if (session instanceof Session) this.#storedIds.set(session, id);
+    });
   }
 
   override touch(id: string, session: SessionData, callback?: Callback): void {
-    answer(callback, () => this.#sessions.touch(id, this.#lifetimeOf(session)));
+    answer(callback, () => this.#sessions.touch(id, session));
   }
 
   override destroy(id: string, callback?: Callback): void {
-    answer(callback, () => this.#sessions.delete(id));
+    answer(callback, () => this.#sessions.destroy(id));
   }
 
   override clear(callback?: Callback): void {
@@ -66,29 +68,17 @@ export class KvSessionStore extends Store {
   override all(callback: Callback<Record<string, SessionData>>): void {
     answer(callback, async () => {
       const sessions: Record<string, SessionData> = {};
-      for await (const [id, stored] of this.#sessions.entries()) sessions[id] = parse(stored);
+      for await (const [id, session] of this.#sessions.entries()) sessions[id] = this.#loaded(id, session);
       return sessions;
     });
   }
 
   override length(callback: Callback<number>): void {
-    answer(callback, async () => (await this.#sessions.keys()).length);
+    answer(callback, () => this.#sessions.count());
   }
 
-  #lifetimeOf({ cookie }: SessionData): Lifetime {
-    // eslint-disable-next-line @typescript-eslint/no-deprecated -- `maxAge` is 0 for one that is over, and 0 means for ever
-    const { expires } = cookie;
-    return expires ? lifetimeUntil(new Date(expires).getTime()) : lifetimeOf(this.#ttlMs);
+  #loaded(id: string, session: object): SessionData {
+    this.#storedIds.set(session, id);
+    return session as SessionData;
   }
 }
-
-const parse = (stored: string): SessionData => JSON.parse(stored) as SessionData;
-
-type Callback<Result = void> = (error: unknown, result?: Result) => void;
-
-/** Passes the result to the callback. An error that the callback throws is not reported as the store's. */
-function answer<Result>(callback: Callback<Result> = ignore, work: () => Promise<Result>): void {
-  callbackify(work)(callback);
-}
-
-const ignore = (): void => undefined;

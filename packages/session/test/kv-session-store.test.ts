@@ -11,6 +11,7 @@ import express from 'express';
 import session from 'express-session';
 
 import { KvSessionStore } from '../src/index.js';
+import { Pause } from './pause.js';
 
 declare module 'express-session' {
   interface SessionData {
@@ -21,6 +22,7 @@ declare module 'express-session' {
 const embedded = await open(':memory:');
 const cluster = await testCluster({ nodes: 3, time: 'ticking' });
 const servers: Server[] = [];
+const pause = new Pause();
 
 afterEach(() => {
   for (const server of servers.splice(0)) server.close();
@@ -40,6 +42,21 @@ async function serve(store: session.Store, cookie: session.CookieOptions): Promi
   app.get('/look', (request, response) => {
     response.send(String(request.session.visits));
   });
+  app.get('/login', (request, response, next) => {
+    request.session.regenerate((error) => {
+      if (error) return next(error);
+      request.session.visits = 100;
+      response.send('in');
+    });
+  });
+  app.get('/slow', async (request, response) => {
+    if ('reload' in request.query) await promisify(request.session.reload.bind(request.session))();
+    if ('save' in request.query) await promisify(request.session.save.bind(request.session))();
+    await pause.hold();
+    request.session.visits = -1;
+    await promisify(request.session.save.bind(request.session))();
+    response.send('done');
+  });
   app.get('/leave', (request, response, next) => {
     request.session.destroy((error) => (error ? next(error) : response.send('left')));
   });
@@ -49,12 +66,11 @@ async function serve(store: session.Store, cookie: session.CookieOptions): Promi
   return `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
 }
 
-/** Keeps its cookie, as a browser does. */
-function browser(url: string): (path: string) => Promise<string> {
-  let cookie = '';
+/** Keeps its cookie in the jar, as a browser does. */
+function browser(url: string, jar = { cookie: '' }): (path: string) => Promise<string> {
   return async (path) => {
-    const response = await fetch(url + path, { headers: { cookie, connection: 'close' } });
-    cookie = response.headers.get('set-cookie')?.split(';')[0] ?? cookie;
+    const response = await fetch(url + path, { headers: { cookie: jar.cookie, connection: 'close' } });
+    jar.cookie = response.headers.get('set-cookie')?.split(';')[0] ?? jar.cookie;
     return response.text();
   };
 }
@@ -65,6 +81,7 @@ const answered = <Result>(ask: (callback: Callback<Result>) => void) => promisif
 describe.each([
   ['an embedded store', embedded],
   ['a cluster', cluster.client()],
+  ['a namespace', cluster.client().namespace('tenant', 7)],
 ])('sessions of express in %s', (_name, stored) => {
   const store = new KvSessionStore(stored);
 
@@ -81,6 +98,52 @@ describe.each([
     expect(await visit('/leave')).toBe('left');
     expect([await visit('/look'), await browser(second)('/look')]).toEqual(['undefined', 'undefined']);
     expect(await answered((callback) => store.length(callback))).toBe(0);
+  });
+
+  it.each(['/slow', '/slow?reload', '/slow?save'])('stay gone when %s saves after a logout', async (path) => {
+    const [first, second] = [await serve(store, {}), await serve(new KvSessionStore(stored), {})];
+    const jar = { cookie: '' };
+    await browser(first, jar)('/visit');
+    const slow = browser(second, { ...jar })(path);
+    await pause.during(() => browser(first, jar)('/leave'));
+    expect(await slow).toBe('done');
+    expect(await browser(first, jar)('/look')).toBe('undefined');
+  });
+
+  it('stay gone after regenerate, which saves a new session', async () => {
+    const url = await serve(store, {});
+    const jar = { cookie: '' };
+    await browser(url, jar)('/visit');
+    const old = { ...jar };
+    const slow = browser(url, old)('/slow');
+    await pause.during(() => browser(url, jar)('/login'));
+    await slow;
+    expect([await browser(url, old)('/look'), await browser(url, jar)('/look')]).toEqual([
+      'undefined',
+      '100',
+    ]);
+  });
+
+  it('stay gone after clear, also one that its first request has saved', async () => {
+    const visit = browser(await serve(store, {}));
+    const slow = visit('/slow?save');
+    await pause.during(() => answered((callback) => store.clear(callback)));
+    await slow;
+    expect([await visit('/look'), await visit('/visit'), await visit('/look')]).toEqual([
+      'undefined',
+      '1',
+      '1',
+    ]);
+  });
+
+  it('take the save of a slow request after other requests have changed and touched them', async () => {
+    const [first, second] = [await serve(store, {}), await serve(new KvSessionStore(stored), {})];
+    const jar = { cookie: '' };
+    const visit = browser(first, jar);
+    await visit('/visit');
+    const slow = browser(second, jar)('/slow');
+    await pause.during(async () => [await visit('/visit'), await visit('/look')]);
+    expect([await slow, await visit('/look')]).toEqual(['done', '-1']);
   });
 });
 

@@ -1,0 +1,216 @@
+/**
+ * The stored sessions, for both frameworks. A session is the JSON of its data under its id.
+ *
+ * A save must not create a session again that a logout has deleted. So it is a conditional put on the version that this
+ * process saw last, which takes one round trip. If the version has changed, the refusal tells whether the session still
+ * exists, and which version to try next.
+ */
+import {
+  type AnyStore,
+  type Lifetime,
+  lifetimeOf,
+  lifetimeUntil,
+  PrefixedStore,
+  type TextEntry,
+  type VersionFields,
+} from '@kv/arguments';
+import { isKvError, KvError } from '@kv/errors';
+
+import type { Clock } from './clock.adapter.js';
+import type { ResolvedOptions } from './options.js';
+import { regenerates, type Save, SaveQueue } from './save-queue.js';
+
+/** The fields of a session that the store reads. */
+export interface StorableSession {
+  readonly cookie: {
+    readonly expires?: Date | string | null | undefined;
+    readonly originalMaxAge?: number | null | undefined;
+  };
+}
+
+/** The state in which this process last saw a session. Other processes may have changed it since. */
+interface Seen {
+  readonly version: VersionFields;
+  readonly generation: string;
+  readonly expiresAtMs: number;
+}
+
+/** This bounds the memory of `Seen` records to about 3 MB. A session without a record costs a save one more read. */
+const seenSessionsMax = 10_000;
+/** A save gives up after this many attempts, so that endless touches cannot hold its request for ever. */
+const attemptsMax = 1_000;
+/** A save is repeated this often after an outcome of `unknown`. An outage must not hold it for many timeouts. */
+const unknownRetriesMax = 2;
+/** A stored expiry can be this much later than the wanted one, because clocks differ and writes take time. */
+const expiryErrorMs = 1_000;
+
+export class Sessions {
+  readonly #store: PrefixedStore;
+  readonly #options: ResolvedOptions;
+  readonly #clock: Clock;
+  readonly #seen = new Map<string, Seen>();
+  readonly #saves = new SaveQueue((id, save) => this.#write(id, save));
+
+  constructor(store: AnyStore, options: ResolvedOptions, clock: Clock) {
+    this.#store = new PrefixedStore(store, options.prefix);
+    if (store.getEntry === undefined) {
+      throw new TypeError('store: it lacks getEntry; pass the client, namespace or store without a wrapper');
+    }
+    this.#options = options;
+    this.#clock = clock;
+  }
+
+  async get(id: string): Promise<object | undefined> {
+    const entry = await this.#store.getEntry(id);
+    return entry && this.#load(id, entry);
+  }
+
+  /** Stores a new session. */
+  async create(id: string, session: StorableSession): Promise<void> {
+    const save = this.#saveOf(id, session, undefined);
+    const version = await this.#store.put(id, save.value, save.lifetime);
+    if (version === undefined) this.#seen.delete(id);
+    else this.#noteSaved(id, save, version);
+  }
+
+  /** Stores the session only while its key exists, and has the generation if one is given. Returns false otherwise. */
+  replace(id: string, session: StorableSession, ifGeneration?: string): Promise<boolean> {
+    return this.#saves.add(id, this.#saveOf(id, session, ifGeneration));
+  }
+
+  async touch(id: string, session: StorableSession): Promise<void> {
+    const lifetime = this.#lifetimeOf(session);
+    // A touch changes the version, and would make a save of this process try again.
+    const saving = this.#saves.pending(id);
+    if (saving !== undefined) await saving;
+    const expiresAtMs = this.#expiryOf(lifetime);
+    if (this.#addsTooLittle(id, session, expiresAtMs)) return;
+    await this.#store.touch(id, lifetime);
+    const seen = this.#seen.get(id);
+    if (seen !== undefined) this.#seen.set(id, { ...seen, expiresAtMs });
+  }
+
+  destroy(id: string): Promise<void> {
+    return this.#store.delete(id);
+  }
+
+  clear(): Promise<void> {
+    return this.#store.clear();
+  }
+
+  async *entries(): AsyncGenerator<[id: string, session: object], void, undefined> {
+    for await (const [id, value] of this.#store.entries()) yield [id, JSON.parse(value) as object];
+  }
+
+  async count(): Promise<number> {
+    return (await this.#store.keys()).length;
+  }
+
+  async #write(id: string, save: Save): Promise<boolean> {
+    const { value, lifetime } = save;
+    let ifVersion = await this.#versionToReplace(id, save);
+    /** The stored value that refused the last attempt. */
+    let rival: string | undefined;
+    const doubts: KvError[] = [];
+    for (let attempt = 0; attempt < attemptsMax; attempt += 1) {
+      if (ifVersion === undefined) return false;
+      const result = await this.#store
+        .putIf(id, value, { ...lifetime, ifVersion })
+        .catch((error: unknown) => {
+          // After an outcome of `unknown`, a later error's `not-applied` would be untrue.
+          if (!isUnknown(error) || doubts.length === unknownRetriesMax) throw doubts[0] ?? error;
+          doubts.push(error);
+        });
+      if (result === undefined) continue;
+      if (result.applied) {
+        this.#noteSaved(id, save, result.version);
+        return true;
+      }
+      const { current } = result;
+      if (doubts.length > 0 && current?.value === value) return true;
+      if (current === undefined || !this.#mayReplace(id, save, current)) return false;
+      // Another save took effect during this one, and counts as having overwritten it. So saves never starve each other.
+      if (rival !== undefined && rival !== current.value && !regenerates(save)) return true;
+      rival = current.value;
+      ifVersion = current.version;
+    }
+    throw new KvError(
+      'timeout',
+      `other requests renewed the session during each of ${attemptsMax} attempts to save it; set touchAfterMs: 1_000 to make their touches rarer`,
+      { outcome: 'not-applied' },
+    );
+  }
+
+  /** Returns undefined if the session has ended. */
+  async #versionToReplace(id: string, save: Save): Promise<VersionFields | undefined> {
+    const seen = this.#seen.get(id);
+    if (seen !== undefined && accepts(save, seen.generation)) return seen.version;
+    const entry = await this.#store.getEntry(id);
+    return entry !== undefined && this.#mayReplace(id, save, entry) ? entry.version : undefined;
+  }
+
+  #mayReplace(id: string, save: Save, entry: TextEntry): boolean {
+    return accepts(save, generationOf(id, this.#load(id, entry)));
+  }
+
+  #load(id: string, { value, version, expiresAtMs = Infinity }: TextEntry): object {
+    const session = JSON.parse(value) as object;
+    this.#note(id, { version, generation: generationOf(id, session), expiresAtMs });
+    return session;
+  }
+
+  #noteSaved(id: string, { generation, lifetime }: Save, version: VersionFields): void {
+    this.#note(id, { version, generation, expiresAtMs: this.#expiryOf(lifetime) });
+  }
+
+  #note(id: string, seen: Seen): void {
+    if (this.#seen.size >= seenSessionsMax) this.#seen.clear();
+    this.#seen.set(id, seen);
+  }
+
+  #addsTooLittle(id: string, { cookie }: StorableSession, expiresAtMs: number): boolean {
+    const { touchAfterMs, ttlMs } = this.#options;
+    const seen = this.#seen.get(id);
+    if (touchAfterMs === 0 || seen === undefined) return false;
+    if (expiresAtMs === seen.expiresAtMs) return true;
+    // Beyond half of the lifetime, skipping could end the session of a user who is active.
+    const lifetimeMs = cookie.expires ? (cookie.originalMaxAge ?? Infinity) : ttlMs;
+    const addedMs = expiresAtMs - seen.expiresAtMs;
+    return addedMs > -expiryErrorMs && addedMs < Math.min(touchAfterMs, lifetimeMs / 2);
+  }
+
+  #saveOf(id: string, session: StorableSession, ifGeneration: string | undefined): Save {
+    const value = JSON.stringify(session);
+    return {
+      value,
+      lifetime: this.#lifetimeOf(session),
+      ifGeneration,
+      generation: generationOf(id, session),
+    };
+  }
+
+  #lifetimeOf({ cookie: { expires } }: StorableSession): Lifetime {
+    return expires ? lifetimeUntil(new Date(expires).getTime()) : lifetimeOf(this.#options.ttlMs);
+  }
+
+  #expiryOf({ expiresAtMs, ttlMs = Infinity }: Lifetime): number {
+    return expiresAtMs ?? this.#clock.nowMs() + ttlMs;
+  }
+}
+
+/** Fastify's `regenerate` keeps the key, and changes this field. A session without the field has its id as its generation. */
+function generationOf(id: string, session: object): string {
+  const { __fastifySessionMetadata: metadata } = session as {
+    __fastifySessionMetadata?: { generation?: string };
+  };
+  return metadata?.generation ?? id;
+}
+
+function accepts({ ifGeneration }: Save, generation: string): boolean {
+  return ifGeneration === undefined || ifGeneration === generation;
+}
+
+/** A conditional put can end `unknown` if a plain write races it, such as a logout. It is safe to repeat with the same version. */
+function isUnknown(error: unknown): error is KvError {
+  return isKvError(error) && error.outcome === 'unknown';
+}

@@ -1,0 +1,164 @@
+import { promisify } from 'node:util';
+
+import { afterAll, describe, expect, it, jest } from '@jest/globals';
+import type { AnyStore } from '@kv/arguments';
+import { KvError } from '@kv/errors';
+import { testCluster } from '@kv/simulator';
+import { open } from '@kv/storage';
+
+import { KvSessionStore } from '../src/index.js';
+
+const cluster = await testCluster({ nodes: 3, time: 'ticking' });
+afterAll(() => cluster.stop());
+
+const data = (visits: number) => ({ cookie: { originalMaxAge: null }, visits });
+
+function promised(stored: AnyStore) {
+  const store = new KvSessionStore(stored);
+  return {
+    get: promisify(store.get.bind(store)),
+    set: promisify(store.set.bind(store)),
+    all: promisify(store.all.bind(store)),
+    touch: promisify(store.touch.bind(store)),
+    destroy: promisify(store.destroy.bind(store)),
+  };
+}
+
+let tests = 0;
+
+/** Returns a store that has loaded the session `id`, its client, and the store of another process. */
+async function loaded(id = 'id') {
+  tests += 1;
+  const client = cluster.client().namespace(tests);
+  const [store, other] = [promised(client), promised(cluster.client().namespace(tests))];
+  await other.set(id, data(0));
+  const session = Object.assign((await store.get(id))!, { visits: 1 });
+  const send = client.put.bind(client) as AnyStore['put'];
+  const put = jest.spyOn(client as AnyStore, 'put');
+  return { client, store, other, session, put, send };
+}
+
+describe('the save of a loaded session', () => {
+  it('takes one call, and two if the session has changed', async () => {
+    const { client, store, other, session, put } = await loaded();
+    const getEntry = jest.spyOn(client, 'getEntry');
+    await store.set('id', session);
+    await store.set('id', session);
+    expect(put).toHaveBeenCalledTimes(2);
+    await other.touch('id', session);
+    await store.set('id', session);
+    expect(put).toHaveBeenCalledTimes(4);
+    expect(getEntry).not.toHaveBeenCalled();
+  });
+
+  it('is not lost to touches that come before each of its attempts', async () => {
+    const { store, other, session, put, send } = await loaded();
+    for (let count = 0; count < 5; count += 1)
+      put.mockImplementationOnce((...given) => other.touch('id', session).then(() => send(...given)));
+    await store.set('id', session);
+    expect(await other.get('id')).toEqual(data(1));
+  });
+
+  it('ends although another process saves before each of its attempts', async () => {
+    const { store, other, session, put, send } = await loaded();
+    let visits = 10;
+    put.mockImplementation((...given) => other.set('id', data((visits += 1))).then(() => send(...given)));
+    await store.set('id', session);
+    expect(await other.get('id')).toEqual(data(12));
+  });
+
+  it('fails, and names touchAfterMs, if the touches never pause', async () => {
+    const stored = await open(':memory:');
+    const store = promised(stored);
+    await store.set('id', data(0));
+    const session = (await store.get('id'))!;
+    const send = stored.put.bind(stored);
+    jest
+      .spyOn(stored as AnyStore, 'put')
+      .mockImplementation((...given) => stored.touch('session:id').then(() => send(...given)));
+    await expect(store.set('id', session)).rejects.toThrow('touchAfterMs');
+    await stored.close();
+  });
+
+  it('keeps the order of one process, and writes only the last of those that wait', async () => {
+    const { store, other, session, put } = await loaded();
+    await other.touch('id', session);
+    const saves = Array.from({ length: 50 }, (_, visits) =>
+      store.set('id', Object.assign(session, { visits })),
+    );
+    await Promise.all(saves);
+    expect(await other.get('id')).toEqual(data(49));
+    expect(put).toHaveBeenCalledTimes(3);
+  });
+
+  it.each([true, false])('succeeds after an unknown outcome (the write took effect: %p)', async (isSent) => {
+    const { store, other, session, put, send } = await loaded();
+    put.mockImplementationOnce(async (...given) => {
+      if (isSent) await send(...given);
+      throw new KvError('unavailable', 'the answer was lost', { outcome: 'unknown' });
+    });
+    await store.set('id', session);
+    expect(await other.get('id')).toEqual(data(1));
+    expect(put).toHaveBeenCalledTimes(2);
+  });
+
+  it('reports an unknown outcome if its repetition is refused, and does not block the next save', async () => {
+    const { store, other, session, put } = await loaded();
+    put.mockRejectedValueOnce(new KvError('timeout', 'late', { outcome: 'unknown' }));
+    put.mockRejectedValueOnce(new KvError('unavailable', 'down', { outcome: 'not-applied' }));
+    const [failed, next] = [store.set('id', session), store.set('id', session)];
+    await expect(failed).rejects.toMatchObject({ outcome: 'unknown' });
+    await next;
+    expect(await other.get('id')).toEqual(data(1));
+  });
+
+  it.each([5, 3_000])('does not undo a logout, with an id of %i characters', async (length) => {
+    const id = 'i'.repeat(length);
+    const { store, other, session } = await loaded(id);
+    await other.touch(id, session);
+    await store.set(id, session);
+    expect(await other.get(id)).toEqual(data(1));
+    await other.destroy(id);
+    await store.set(id, session);
+    expect(await other.get(id)).toBeUndefined();
+  });
+
+  it('does not undo a logout if the session came from all()', async () => {
+    const { client, other } = await loaded();
+    await other.set('living', data(0));
+    const admin = promised(client);
+    const sessions = (await admin.all())!;
+    await other.destroy('id');
+    for (const [id, session] of Object.entries(sessions))
+      await admin.set(id, Object.assign(session, data(2)));
+    expect(await other.all()).toEqual({ living: data(2) });
+  });
+
+  it('creates a copy under another id', async () => {
+    const { store, other, session } = await loaded();
+    await store.set('copy', session);
+    expect(await other.get('copy')).toEqual(data(1));
+  });
+
+  it('reads and writes the plain JSON of release 0.15, whose store may save in between', async () => {
+    const { client, store } = await loaded();
+    const saveAsBefore = (visits: number) =>
+      client.put('session:id', JSON.stringify(data(visits)), { ttlMs: 86_400_000, consistency: 'quorum' });
+    await saveAsBefore(5);
+    const session = (await store.get('id'))!;
+    await saveAsBefore(9);
+    session.visits += 1;
+    await store.set('id', session);
+    expect(await client.get('session:id')).toBe(JSON.stringify(data(6)));
+  });
+});
+
+it('no write of a session fetches the value that it replaces', async () => {
+  const { client, store, session, put } = await loaded();
+  const remove = jest.spyOn(client as AnyStore, 'delete');
+  await store.set('id', session);
+  await store.set('id', data(2));
+  await store.destroy('id');
+  const results = await Promise.all([...put.mock.results, ...remove.mock.results].map(({ value }) => value));
+  expect(results).toMatchObject(Array(3).fill({ previous: expect.any(Symbol) }));
+});
