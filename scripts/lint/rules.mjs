@@ -113,7 +113,7 @@ const mayImport = {
   'packages/level': ['arguments', 'errors', 'storage'],
   'packages/keyv': ['arguments'],
   'packages/unstorage': ['arguments'],
-  'packages/session': ['arguments'],
+  'packages/session': ['errors', 'arguments'],
   'packages/membership': ['errors', 'ring'],
   'packages/replication': ['arguments', 'errors', 'hlc', 'storage', 'watch'],
   proto: ['errors'],
