@@ -49,6 +49,16 @@ describe('a Keyv', () => {
   });
 
   it.each([
+    [{ prefix: 7 }, 'prefix'],
+    [{ prefix: '\ud800' }, 'surrogate'],
+    [{ ttl: 60 }, 'no such option'],
+  ])('refuses the options %p when its adapter is made', async (options, message) => {
+    const store = await open(':memory:');
+    expect(() => new KvKeyv(store, options as object)).toThrow(message);
+    await store.close();
+  });
+
+  it.each([
     [undefined, 'undefined'],
     [open(':memory:'), 'await it'],
     [new Map(), 'KvClient'],

@@ -32,7 +32,7 @@ export class KvFastifySessionStore {
   }
 
   /** `Session` stands for Fastify's type, to which an application adds its own fields. */
-  get<Session extends StorableSession>(id: string, callback: Callback<Session | undefined>): void {
+  get<Session>(id: string, callback: Callback<Session | undefined>): void {
     answer(callback, () => this.#sessions.get(id) as Promise<Session | undefined>);
   }
 

@@ -3,11 +3,11 @@ import { promisify } from 'node:util';
 
 import fastifyCookie from '@fastify/cookie';
 import fastifySession from '@fastify/session';
-import { afterAll, describe, expect, it } from '@jest/globals';
+import { afterAll, afterEach, describe, expect, it } from '@jest/globals';
 import type { AnyStore } from '@kv/arguments';
 import { testCluster } from '@kv/simulator';
 import { open } from '@kv/storage';
-import fastify from 'fastify';
+import fastify, { type FastifyInstance } from 'fastify';
 
 import { KvFastifySessionStore } from '../src/fastify.js';
 import { Pause } from './pause.js';
@@ -21,7 +21,9 @@ declare module 'fastify' {
 const embedded = await open(':memory:');
 const cluster = await testCluster({ nodes: 3, time: 'ticking' });
 const pause = new Pause();
+const apps: FastifyInstance[] = [];
 
+afterEach(() => Promise.all(apps.splice(0).map((app) => app.close())));
 afterAll(async () => {
   await embedded.close();
   await cluster.stop();
@@ -52,10 +54,12 @@ async function serve(stored: AnyStore) {
     return 'out';
   });
   app.get('/me', (request) => request.session.get('user') ?? 'nobody');
-  return async (url: string, sessionId = '') => {
-    const { statusCode, body, cookies } = await app.inject({ url, cookies: { sessionId } });
-    expect(statusCode).toBe(200);
-    return { body, cookie: cookies[0]?.value };
+  apps.push(app);
+  const url = await app.listen({ host: '127.0.0.1', port: 0 });
+  return async (path: string, cookie = '') => {
+    const response = await fetch(url + path, { headers: { cookie, connection: 'close' } });
+    expect(response.status).toBe(200);
+    return { body: await response.text(), cookie: response.headers.get('set-cookie')?.split(';')[0] };
   };
 }
 
@@ -80,7 +84,7 @@ describe.each([
     const { cookie } = await first('/login/ada');
     const slow = second('/slow', cookie);
     await pause.during(() => first('/logout', cookie));
-    expect(await slow).toEqual({ body: 'done', cookie: '' });
+    expect(await slow).toEqual({ body: 'done', cookie: 'sessionId=' });
     expect((await first('/me', cookie)).body).toBe('nobody');
   });
 

@@ -42,12 +42,10 @@ async function serve(store: session.Store, cookie: session.CookieOptions): Promi
   app.get('/look', (request, response) => {
     response.send(String(request.session.visits));
   });
-  app.get('/login', (request, response, next) => {
-    request.session.regenerate((error) => {
-      if (error) return next(error);
-      request.session.visits = 100;
-      response.send('in');
-    });
+  app.get('/login', async (request, response) => {
+    await promisify(request.session.regenerate.bind(request.session))();
+    request.session.visits = 100;
+    response.send('in');
   });
   app.get('/slow', async (request, response) => {
     if ('reload' in request.query) await promisify(request.session.reload.bind(request.session))();

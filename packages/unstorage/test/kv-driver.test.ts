@@ -1,4 +1,5 @@
-import { afterAll, describe, expect, it } from '@jest/globals';
+import { afterAll, describe, expect, it, jest } from '@jest/globals';
+import type { AnyStore } from '@kv/arguments';
 import { testCluster } from '@kv/simulator';
 import { open } from '@kv/storage';
 import { createManualClock } from '@kv/testing';
@@ -76,4 +77,23 @@ it('a long key stays where it is in a store that allows it', async () => {
   const key = 'k'.repeat(2_000);
   await store.put(`storage:${key}`, '1');
   expect(await createStorage({ driver: kvDriver(store) }).getItem(key)).toBe(1);
+});
+
+it('writes do not fetch the items that they replace', async () => {
+  const client: AnyStore = cluster.client();
+  const writes = [jest.spyOn(client, 'put'), jest.spyOn(client, 'delete')];
+  const storage = createStorage({ driver: kvDriver(client) });
+  await storage.setItem('replaced', 1);
+  await storage.removeItem('replaced');
+  const results = await Promise.all(writes.map(({ mock }) => mock.results[0]!.value));
+  expect(results).toMatchObject(Array(2).fill({ previous: expect.any(Symbol) }));
+});
+
+it.each([
+  [{ prefix: 7 }, 'prefix'],
+  [{ prefix: '\ud800' }, 'surrogate'],
+  [{ onWatchError: 'log' }, 'onWatchError'],
+  [{ ttl: 60 }, 'no such option'],
+])('a new driver refuses %p', (options, message) => {
+  expect(() => kvDriver(embedded, options as object)).toThrow(message);
 });
