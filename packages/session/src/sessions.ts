@@ -32,7 +32,7 @@ export interface StorableSession {
 interface Seen {
   readonly version: VersionFields;
   readonly generation: string;
-  readonly expiresAtMs: number;
+  readonly expiresAtMs: number | undefined;
 }
 
 /** This bounds the memory of `Seen` records to about 3 MB. A session without a record costs a save one more read. */
@@ -61,6 +61,9 @@ export class Sessions {
   }
 
   async get(id: string): Promise<object | undefined> {
+    // The store keeps the order of calls, but has not yet been given a save that waits or tries again.
+    const saving = this.#saves.pending(id);
+    if (saving !== undefined) await saving;
     const entry = await this.#store.getEntry(id);
     return entry && this.#load(id, entry);
   }
@@ -168,10 +171,10 @@ export class Sessions {
     this.#seen.set(id, seen);
   }
 
-  #addsTooLittle(id: string, { cookie }: StorableSession, expiresAtMs: number): boolean {
+  #addsTooLittle(id: string, { cookie }: StorableSession, expiresAtMs: number | undefined): boolean {
     const { touchAfterMs, ttlMs } = this.#options;
     const seen = this.#seen.get(id);
-    if (touchAfterMs === 0 || seen === undefined) return false;
+    if (expiresAtMs === undefined || seen?.expiresAtMs === undefined) return false;
     if (expiresAtMs === seen.expiresAtMs) return true;
     // Beyond half of the lifetime, skipping could end the session of a user who is active.
     const lifetimeMs = cookie.expires ? (cookie.originalMaxAge ?? Infinity) : ttlMs;
@@ -193,7 +196,9 @@ export class Sessions {
     return expires ? lifetimeUntil(new Date(expires).getTime()) : lifetimeOf(this.#options.ttlMs);
   }
 
-  #expiryOf({ expiresAtMs, ttlMs = Infinity }: Lifetime): number {
+  /** Returns undefined without `touchAfterMs`. Nothing else needs the clock, which a simulation may not read. */
+  #expiryOf({ expiresAtMs, ttlMs = Infinity }: Lifetime): number | undefined {
+    if (this.#options.touchAfterMs === 0) return undefined;
     return expiresAtMs ?? this.#clock.nowMs() + ttlMs;
   }
 }

@@ -1,6 +1,6 @@
 import { promisify } from 'node:util';
 
-import { afterAll, describe, expect, it } from '@jest/globals';
+import { afterAll, describe, expect, it, jest } from '@jest/globals';
 import { open } from '@kv/storage';
 import { createManualClock } from '@kv/testing';
 
@@ -55,6 +55,15 @@ async function loggedIn(options: KvSessionStoreOptions, maxAge: number | null) {
 it('ttlMs: Infinity keeps a session for ever', async () => {
   const request = await loggedIn({ ttlMs: Infinity }, null);
   expect(await request(1e9)).toBe(Infinity);
+});
+
+it('a store without touchAfterMs reads no clock, which a simulation would forbid', async () => {
+  const nowMs = jest.fn(() => 0);
+  const store = new KvSessionStore(stored, {}, { clock: { nowMs } });
+  const session = { cookie: { originalMaxAge: null }, visits: 1 };
+  await promisify(store.set.bind(store))('id', session);
+  await promisify(store.touch.bind(store))('id', session);
+  expect(nowMs).not.toHaveBeenCalled();
 });
 
 describe.each([

@@ -91,6 +91,13 @@ describe('the save of a loaded session', () => {
     expect(put).toHaveBeenCalledTimes(3);
   });
 
+  it('is seen by a later read of its process, although it must try again', async () => {
+    const { store, other, session } = await loaded();
+    await other.touch('id', session);
+    const [, reloaded] = await Promise.all([store.set('id', session), store.get('id')]);
+    expect(reloaded).toEqual(data(1));
+  });
+
   it.each([true, false])('succeeds after an unknown outcome (the write took effect: %p)', async (isSent) => {
     const { store, other, session, put, send } = await loaded();
     put.mockImplementationOnce(async (...given) => {
@@ -161,4 +168,15 @@ it('no write of a session fetches the value that it replaces', async () => {
   await store.destroy('id');
   const results = await Promise.all([...put.mock.results, ...remove.mock.results].map(({ value }) => value));
   expect(results).toMatchObject(Array(3).fill({ previous: expect.any(Symbol) }));
+});
+
+it('a reload sees the saves that an embedded store was given before it', async () => {
+  const stored = await open(':memory:');
+  const store = promised(stored);
+  await store.set('id', data(0));
+  const session = (await store.get('id'))!;
+  const saves = [1, 2].map((visits) => store.set('id', Object.assign(session, { visits })));
+  expect(await store.get('id')).toEqual(data(2));
+  await Promise.all(saves);
+  await stored.close();
 });
