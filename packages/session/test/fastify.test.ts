@@ -1,4 +1,7 @@
 import { execFileSync } from 'node:child_process';
+import { mkdirSync, mkdtempSync, rmSync, symlinkSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { promisify } from 'node:util';
 
 import fastifyCookie from '@fastify/cookie';
@@ -147,4 +150,22 @@ it('@kv/session/fastify does not load express-session', () => {
     console.log(before, hasLoadedIt());`;
   const output = execFileSync(process.execPath, ['-e', program], { cwd: import.meta.dirname });
   expect(String(output)).toBe('false true\n');
+});
+
+it('TypeScript 5 finds the types of @kv/session/fastify in a CommonJS project, which ignores exports', () => {
+  const project = mkdtempSync(join(tmpdir(), 'kv-session-'));
+  try {
+    mkdirSync(join(project, 'node_modules/@kv'), { recursive: true });
+    symlinkSync(join(import.meta.dirname, '..'), join(project, 'node_modules/@kv/session'), 'junction');
+    const program = `
+      const ts = require('typescript');
+      const options = { moduleResolution: ts.ModuleResolutionKind.Node10 };
+      const { resolvedModule } = ts.resolveModuleName('@kv/session/fastify', process.argv[1], options, ts.sys);
+      console.log(resolvedModule?.resolvedFileName);`;
+    const words = ['-e', program, join(project, 'app.ts')];
+    const output = execFileSync(process.execPath, words, { cwd: import.meta.dirname });
+    expect(String(output)).toContain('dist/cjs/fastify.d.ts');
+  } finally {
+    rmSync(project, { recursive: true });
+  }
 });
