@@ -89,7 +89,6 @@ export const longTests = [
   'apps/workspace-checks/test/namespace-isolation.test.ts',
   'apps/workspace-checks/test/partial-import.test.ts',
   'apps/workspace-checks/test/transactions-alike.test.ts',
-  'apps/workspace-checks/test/typed-schemas.test.ts',
   'packages/replication/test/large-values.test.ts',
   'packages/storage/test/expired-records.test.ts',
   'packages/storage/test/files.test.ts',

@@ -1,6 +1,8 @@
 /** A typed client and a typed store behave alike. typed-signatures.ts tests their types. */
+import { inspect } from 'node:util';
+
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { deleteKey, type KvClient, type StandardSchema, unknown } from '@kv/client';
+import { deleteKey, type KvClient, type StandardSchema, type TypedClient, unknown } from '@kv/client';
 import { testCluster, type TestCluster } from '@kv/simulator';
 import { deleteKey as deleteKeyOfStore, open, unknown as unknownOfStore } from '@kv/storage';
 import { type } from 'arktype';
@@ -220,60 +222,122 @@ describe.each<[string, () => unknown]>([
     expect(values[2]).toEqual(updated);
   });
 
-  it.each<[string, StandardSchema, unknown, unknown]>([
-    [
-      'defaults inside objects and arrays',
-      z.object({ lines: z.array(Line), first: Line.prefault({}) }),
-      { lines: [{}, { id: 'given' }] },
-      { lines: [{ id: expect.any(String) }, { id: 'given' }], first: { id: expect.any(String) } },
-    ],
-    ['a field that the schema strips', Line, { note: 'x' }, { note: 'x', id: expect.any(String) }],
-    [
-      'a generated date',
-      z.object({ at: z.coerce.date().default(() => new Date(0)) }),
-      {},
-      { at: '1970-01-01T00:00:00.000Z' },
-    ],
-    [
-      'no default that the schema would refuse, transform again or get back in another form',
-      Line.extend({
-        at: z.date().default(() => new Date()),
-        cents: z
-          .number()
-          .transform((euros) => euros * 100)
-          .prefault(1),
-        tags: z.set(z.string()).default(() => new Set<string>()),
-        any: z.any().default(() => new Date()),
-      }),
-      {},
-      { id: expect.any(String) },
-    ],
-    [
-      'no computed field that a strict schema would refuse',
-      Line.strict().transform((line) => ({ ...line, path: `/${line.id}` })),
-      {},
-      { id: expect.any(String) },
-    ],
-    [
-      'each default on its own item of a list that the schema reorders',
-      z.array(Line.extend({ place: z.number() })).transform((lines) => lines.toReversed()),
-      [{ place: 1, id: 'given' }, { place: 2 }],
-      [
-        { place: 1, id: 'given' },
-        { place: 2, id: expect.stringMatching(/^id/) },
-      ],
-    ],
-  ])('stores %s', async (key, schema, given, stored) => {
-    await store.typed(schema).put(key, given);
-    expect(JSON.parse((await store.get(key))!)).toEqual(stored);
+  const User = z.object({ name: z.string(), pets: z.array(z.object({ name: z.string() })).optional() });
+  const refusal = (text: string) => ({
+    code: 'invalid-argument',
+    outcome: 'not-applied',
+    message: expect.stringContaining(text),
   });
 
-  it('drops in an update the fields that the schema strips', async () => {
-    await store.put('stripped', '{"items":[],"note":"new"}');
-    await store.typed(Cart.loose()).update('stripped', (cart) => cart!);
-    expect(await store.get('stripped')).toContain('note');
-    await store.typed(Cart).update('stripped', (cart) => cart!);
-    expect(await store.get('stripped')).toBe('{"items":[]}');
+  type Rewrite = (
+    view: TypedClient<never>,
+    next: (old: object) => unknown,
+    options?: object,
+  ) => Promise<unknown>;
+  describe.each<[string, Rewrite]>([
+    ['update', (view, next, options) => view.update('k', next as never, options)],
+    [
+      'a transaction',
+      (view, next, options) =>
+        view.transaction(async (tx) => tx.put('k', next((await tx.get('k'))!) as never, options)),
+    ],
+  ])('%s', (name, rewrite) => {
+    const rename = (old: object) => ({ ...old, name: 'Eve' });
+    async function holding(text: string, schema?: StandardSchema) {
+      const space = store.namespace(name.replace(' ', '-'));
+      await space.put('k', text);
+      return { view: space.typed(schema) as TypedClient<never>, stored: () => space.get('k') };
+    }
+
+    it('keeps the fields that the schema does not name, unless it is told to drop them', async () => {
+      const { view, stored } = await holding('{"name":"Ada","email":"a@b.c"}', User);
+      await rewrite(view, rename);
+      expect(await stored()).toBe('{"name":"Eve","email":"a@b.c"}');
+      await expect(rewrite(view, rename, { dropUnknownFields: 'yes' })).rejects.toThrow(TypeError);
+      await rewrite(view, rename, { dropUnknownFields: true });
+      expect(await stored()).toBe('{"name":"Eve"}');
+    });
+
+    it('refuses to change a list with such fields, also in place', async () => {
+      const text = '{"name":"Ada","pets":[{"name":"Rex","age":3}]}';
+      const { view, stored } = await holding(text, User);
+      const addPet = (old: object) => {
+        (old as { pets: object[] }).pets.unshift({ name: 'Tom' });
+        return old;
+      };
+      await expect(rewrite(view, addPet)).rejects.toMatchObject(refusal('value.pets[0].age'));
+      expect(await stored()).toBe(text);
+    });
+
+    it.each([undefined, User, User.loose()])('does not round a stored integer (%#)', async (schema) => {
+      const text = '{"name":"Ada","id":9007199254740993}';
+      const { view, stored } = await holding(text, schema);
+      await expect(rewrite(view, rename)).rejects.toMatchObject(refusal('value.id: the stored integer'));
+      expect(await stored()).toBe(text);
+    });
+  });
+
+  it('replaces the whole value by a put, also in a transaction that has not got it or has deleted it', async () => {
+    const [users, key, eve] = [store.typed(User), 'replaced', { name: 'Eve' }];
+    for (const replace of [
+      () => users.put(key, eve),
+      () => users.transaction(async (tx) => (await tx.has(key)) && tx.put(key, eve)),
+      () =>
+        users.transaction(async (tx) => {
+          await tx.get(key);
+          tx.delete(key);
+          tx.put(key, eve);
+        }),
+    ]) {
+      await store.put(key, '{"name":"Ada","email":"a@b.c"}');
+      await replace();
+      expect(await store.get(key)).toBe('{"name":"Eve"}');
+    }
+  });
+
+  it('lets a transaction replace a value that it has read as text, and that does not fit', async () => {
+    await store.put('migrated', 'Ada;9007199254740993');
+    await store.transaction(async (tx) => {
+      const name = (await tx.get('migrated'))!;
+      store.typed(User).in(tx).put('migrated', { name });
+    });
+    expect(await store.get('migrated')).toBe('{"name":"Ada;9007199254740993"}');
+  });
+
+  it('keeps the unknown fields of the value that an update finally replaces', async () => {
+    await store.put('raced', '{"name":"Ada","old":1}');
+    let calls = 0;
+    await store.typed(User).update('raced', async () => {
+      if ((calls += 1) === 1) await store.put('raced', '{"name":"Ada","new":2}');
+      return { name: 'Eve' };
+    });
+    expect(await store.get('raced')).toBe('{"name":"Eve","new":2}');
+  });
+
+  it('stores no field that the schema strips, by whichever call it is written', async () => {
+    const space = store.namespace('stripped');
+    const [users, body] = [space.typed(User), { name: 'Ada', password: 'secret' }];
+    await users.put('put', body);
+    await users.put('if', body, { ifAbsent: true });
+    await users.update('update', () => body);
+    await users.transaction((tx) => tx.put('transaction', body));
+    expect(await all(space.values())).toEqual(Array(4).fill('{"name":"Ada"}'));
+  });
+
+  it.each([
+    ['Date', new Date(0)],
+    ['Buffer', Buffer.from('a')],
+    ['URL', new URL('http://localhost/')],
+  ])('refuses a %s without a schema, but takes an undefined property', async (name, part) => {
+    const values = store.typed();
+    const refused = refusal(`value.parts[0]: JSON cannot hold this ${name}`);
+    await expect(values.put('exact', { parts: [part] })).rejects.toMatchObject(refused);
+    await expect(values.update('exact', () => ({ parts: [part] }))).rejects.toMatchObject(refused);
+    await expect(values.transaction((tx) => tx.put('exact', { parts: [part] }))).rejects.toMatchObject(
+      refused,
+    );
+    await values.put('exact', { part: undefined });
+    expect(await store.get('exact')).toBe('{}');
   });
 
   it('refuses to write a Date that it could not read back', async () => {
@@ -308,7 +372,34 @@ describe.each<[string, () => unknown]>([
   });
 });
 
+describe.each<[string, () => unknown]>([
+  ['the embedded store', () => open(':memory:', { valueEncoding: 'json' })],
+  ['a client', () => cluster.client({ valueEncoding: 'json' })],
+])("the encoding 'json' on %s", (_, create) => {
+  it('stores a Date as text, and does not round a stored integer in an update', async () => {
+    const store = (await create()) as KvClient<'utf8', 'json'>;
+    await store.put('json', { at: new Date(0) });
+    expect(await store.get('json')).toEqual({ at: '1970-01-01T00:00:00.000Z' });
+    // JavaScript writes no such integer, but a counter holds one.
+    await store.increment('json:large', 9_007_199_254_740_993n);
+    await expect(store.update('json:large', (old) => old)).rejects.toThrow('would round it');
+    await store.close();
+  });
+});
+
 describe('a typed client alone', () => {
+  it('checks a large previous value only when it is read, and copies and prints it like a small one', async () => {
+    let checks = 0;
+    const texts = cluster.client().typed(z.string().refine(() => (checks += 1)));
+    const large = 'a'.repeat(2000);
+    await texts.put('large', large);
+    const result = await texts.put('large', 'b');
+    expect(checks).toBe(2);
+    expect({ ...result }).toEqual({ version: result.version, previous: large });
+    expect(inspect(result)).toContain(large);
+    expect([result.applied, checks]).toEqual([true, 3]);
+  });
+
   it('gives each item of getMany and putMany its own error, and checks a scan', async () => {
     const client = cluster.client();
     const carts = client.typed(Cart);

@@ -4,6 +4,7 @@ import { decodeText, nameOfType, plainBytes, plainText } from './bytes.js';
 import type { Codec } from './codec.js';
 import { codecOfCustom, type CustomEncoding } from './custom-encoding.js';
 import { parseJson, toJson } from './json.js';
+import { withoutRounding } from './large-integers.js';
 
 /** The type that each encoding returns. */
 export interface DecodedTypes {
@@ -36,7 +37,10 @@ export const codecs: {
   readonly [Name in keyof DecodedTypes]: Codec<EncodableTypes[Name], DecodedTypes[Name]>;
 } = {
   utf8: { plain: plainText, decode: decodeText },
-  json: { plain: toJson, decode: parseJson },
+  json: {
+    plain: (value, subject, replaced) => withoutRounding(toJson(value, subject), replaced),
+    decode: parseJson,
+  },
   binary: { plain: plainBytes, decode: (bytes, start, end) => new Uint8Array(bytes.subarray(start, end)) },
 };
 

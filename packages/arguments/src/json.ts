@@ -3,6 +3,7 @@ import { isBoxedPrimitive, isDate, isMap, isNativeError, isSet } from 'node:util
 import { escapeControls, KvError } from '@kv/errors';
 
 import { decodeText, type Subject } from './bytes.js';
+import { hasToJson, isPlain, stepOf } from './value-parts.js';
 
 /**
  * Works like `JSON.stringify`, but refuses what that would drop or turn into `null` or `{}`, and names its
@@ -12,10 +13,23 @@ import { decodeText, type Subject } from './bytes.js';
  * @throws TypeError if the value itself has no JSON form, KvError `invalid-argument` if a part of it has none
  */
 export function toJson(value: unknown, subject: Subject): string {
+  return stringify(value, subject, { allowsToJson: true });
+}
+
+/** Works like `toJson`, but also refuses a Date, a Buffer and every other object with `toJSON`, which would come back as something else. */
+export function toExactJson(value: unknown, subject: Subject): string {
+  return stringify(value, subject, { allowsToJson: false });
+}
+
+interface Rules {
+  readonly allowsToJson: boolean;
+}
+
+function stringify(value: unknown, subject: Subject, rules: Rules): string {
   // Most values are ordinary, and a replacer function makes JSON.stringify twice as slow.
-  if (isOrdinary(value, ordinaryLevels)) return JSON.stringify(value);
+  if (isOrdinary(value, rules)) return JSON.stringify(value);
   // JSON.stringify is declared to return a string, but returns undefined for a value without a JSON form.
-  const text = JSON.stringify(value, refuseLoss(subject)) as string | undefined;
+  const text = JSON.stringify(value, refuseLoss(subject, rules)) as string | undefined;
   if (text === undefined) throw new TypeError(`${subject}: JSON cannot hold ${typeof value}`);
   return text;
 }
@@ -38,21 +52,26 @@ const ordinaryLevels = 32;
  * Returns true if JSON surely holds the whole value: text, finite numbers, valid dates, and plain objects and
  * arrays of them.
  */
-function isOrdinary(value: unknown, levels: number): boolean {
+export function isOrdinary(
+  value: unknown,
+  rules: Rules = { allowsToJson: true },
+  levels = ordinaryLevels,
+): boolean {
   if (typeof value === 'string' || typeof value === 'boolean' || value === null) return true;
   if (typeof value === 'number') return Number.isFinite(value);
   if (typeof value !== 'object' || levels === 0) return false;
   if (Array.isArray(value)) {
     for (let index = 0; index < value.length; index += 1) {
-      if (!isOrdinary(value[index], levels - 1)) return false;
+      if (!isOrdinary(value[index], rules, levels - 1)) return false;
     }
     return true;
   }
   const prototype: unknown = Object.getPrototypeOf(value);
-  if (prototype === Date.prototype) return !Number.isNaN((value as Date).getTime());
+  if (prototype === Date.prototype) return rules.allowsToJson && !Number.isNaN((value as Date).getTime());
   if (prototype !== Object.prototype && prototype !== null) return false;
   for (const name in value) {
-    if (!isOrdinary((value as Record<string, unknown>)[name], levels - 1)) return false;
+    const field = (value as Record<string, unknown>)[name];
+    if (field !== undefined && !isOrdinary(field, rules, levels - 1)) return false;
   }
   return true;
 }
@@ -69,7 +88,10 @@ type Places = Map<unknown, Place>;
 /**
  * Makes a replacer for `JSON.stringify`, which calls it for every value, from the outside in, after `toJSON`.
  */
-function refuseLoss(subject: Subject): (this: object, name: string, value: unknown) => unknown {
+function refuseLoss(
+  subject: Subject,
+  { allowsToJson }: Rules,
+): (this: object, name: string, value: unknown) => unknown {
   const places: Places = new Map();
   return function (name, value) {
     if (places.size === 0 && !jsonTypes.has(typeof value)) return undefined;
@@ -79,6 +101,13 @@ function refuseLoss(subject: Subject): (this: object, name: string, value: unkno
       throw new KvError(
         'invalid-argument',
         `${subject}${pathOf(place, places)}: JSON cannot hold ${lost}; convert it first (without \`typed\`, you can also give an encoding { name, encode, decode })`,
+      );
+    }
+    const given = (this as Record<string, unknown>)[name];
+    if (!allowsToJson && hasToJson(given)) {
+      throw new KvError(
+        'invalid-argument',
+        `${subject}${pathOf(place, places)}: JSON cannot hold this ${classOf(given)}, which would come back as something else; convert it to text or a number first, or give \`typed\` a schema that converts it back, as z.coerce.date() does`,
       );
     }
     if (typeof value === 'object' && value !== null) places.set(value, place);
@@ -107,10 +136,7 @@ function lossOf(value: unknown, { holder, name }: Place): string | undefined {
  * content from JSON.
  */
 function isOpaque(value: object): boolean {
-  const prototype: unknown = Object.getPrototypeOf(value);
-  // A plain object of another realm has that realm's Object.prototype.
-  const isPlain = prototype === null || Object.getPrototypeOf(prototype) === null;
-  return !isPlain && Object.keys(value).length === 0;
+  return !isPlain(value) && Object.keys(value).length === 0;
 }
 
 function classOf(value: object): string {
@@ -130,14 +156,4 @@ function pathOf(place: Place, places: Places): string {
   const around = places.get(place.holder);
   if (around === undefined) return '';
   return pathOf(around, places) + stepOf(place.name, Array.isArray(place.holder));
-}
-
-/** Returns one step of a path into a value as JavaScript writes it: `[3]`, `.name` or `["a b"]`. */
-export function stepOf(name: string, isIndex: boolean): string {
-  if (isIndex) return `[${name}]`;
-  return isIdentifier(name) ? `.${name}` : `[${JSON.stringify(name)}]`;
-}
-
-function isIdentifier(name: string): boolean {
-  return /^[\p{ID_Start}$_][\p{ID_Continue}$]*$/u.test(name);
 }

@@ -6,6 +6,7 @@ import { conditionOf, type VersionFields } from '../conditions.js';
 import { commitKeysMax } from '../limits.js';
 import { beforeWrite, notApplied, refused } from '../not-applied.js';
 import { checkNames, namesOf } from '../option-names.js';
+import type { Replaced } from '../replaced.js';
 import { errorOfItem, type GivenKey, placeOf, typeErrorAt } from './places.js';
 import { commitTooLarge } from './too-large.js';
 
@@ -64,7 +65,7 @@ export interface Encoders<Key, Value> {
   readonly prefix?: string | undefined;
   /** Both return bytes of their own, and throw if a limit is exceeded. */
   encodeKey(key: Key): Buffer;
-  encodeValue(value: Value): Buffer;
+  encodeValue(value: Value, replaced?: Replaced): Buffer;
   /** Checks the lifetime, and returns the expiry in Unix milliseconds, 0 for never, or undefined if it has passed. */
   expiryOf(lifetime: WriteLifetime): number | undefined;
 }
@@ -107,6 +108,7 @@ export function encodeCommit<Key, Value>(
 export function encodeWrite<Key, Value>(
   write: CommitWrite<Key, Value>,
   encoders: Encoders<Key, Value>,
+  replacedAt?: (key: Buffer) => Replaced | undefined,
 ): EncodedWrite {
   const givenKey = write.key;
   const { prefix } = encoders;
@@ -118,7 +120,7 @@ export function encodeWrite<Key, Value>(
     throw new TypeError(`keepTtl: true or false is needed, not ${nameOfType(keepTtl)}`);
   if (keepTtl && (ttlMs ?? expiresAtMs) !== undefined)
     throw refused('keepTtl, ttlMs and expiresAtMs: give only one of them');
-  const value = encoders.encodeValue(write.value);
+  const value = encoders.encodeValue(write.value, replacedAt?.(key));
   return encoders.expiryOf(write) === undefined
     ? { key, value: undefined, givenKey, prefix }
     : { key, value, ttlMs, expiresAtMs, keepTtl, givenKey, prefix };

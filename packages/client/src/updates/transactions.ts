@@ -5,6 +5,7 @@ import {
   type Commit as AnyCommit,
   type CommitResult as AnyCommitResult,
   type CustomEncoding,
+  type Replaced,
   type Transaction as AnyTransaction,
   Transactions,
 } from '@kv/arguments';
@@ -69,7 +70,7 @@ export function transactionCodecs<K extends AnyEncoding, V extends AnyEncoding>(
   return {
     prefix: keys.prefixText,
     encodeKey: (key: Encodable<K>): Buffer => keyBytes(keys, key),
-    encodeValue: (value: Encodable<V>): Buffer => valueBytes(values, value),
+    encodeValue: (value: Encodable<V>, replaced?: Replaced): Buffer => valueBytes(values, value, replaced),
     decodeValue: (bytes: Uint8Array): Decoded<V> => values.decode(bytes, 'value'),
   };
 }

@@ -10,6 +10,7 @@ import {
   type EncodedWrite,
   mapPlaces,
   namesOf,
+  type Replaced,
   type Transaction as AnyTransaction,
   type TransactionOptions,
   Transactions,
@@ -96,7 +97,8 @@ export function transactionCodecs<K extends AnyEncoding, V extends AnyEncoding>(
   return {
     prefix: codecs.prefix,
     encodeKey: (key: EncodableBy<K>): Buffer => codecs.encodeKey(key),
-    encodeValue: (value: EncodableBy<V>): Buffer => Buffer.from(codecs.encodeValue(value)),
+    encodeValue: (value: EncodableBy<V>, replaced?: Replaced): Buffer =>
+      Buffer.from(codecs.encodeValue(value, replaced)),
     // The encoding `view` would otherwise share its bytes with later reads of the key, and with the commit.
     decodeValue: (bytes: Uint8Array): DecodedBy<V> => codecs.decodeValue(new Uint8Array(bytes)),
   };

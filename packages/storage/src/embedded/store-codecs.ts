@@ -7,6 +7,7 @@ import {
   nameCall,
   namingCall,
   plainBytes,
+  type Replaced,
   type Subject,
 } from '@kv/arguments';
 import { isKvError, type KvError } from '@kv/errors';
@@ -90,8 +91,8 @@ export class StoreCodecs<KeyEncoding extends AnyEncoding, ValueEncoding extends 
     return new Uint8Array(bytesOf(this.#prefixed(plainBytes(prefix, 'prefix')), 'prefix'));
   }
 
-  encodeValue(value: EncodableBy<ValueEncoding>): Uint8Array {
-    return this.checkValue(bytesOf(this.#values.plain(value, 'value'), 'value'));
+  encodeValue(value: EncodableBy<ValueEncoding>, replaced?: Replaced): Uint8Array {
+    return this.checkValue(bytesOf(this.#values.plain(value, 'value', replaced), 'value'));
   }
 
   /** Returns the bytes, or throws if they exceed `valueBytesMax`. */

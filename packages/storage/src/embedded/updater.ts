@@ -1,7 +1,7 @@
 /** `update`: reads a key, calls the application's function, and writes its result if the key has not changed meanwhile. */
 import type { Buffer } from 'node:buffer';
 
-import { asksForAbsence, type deleteKey, nameOfType, notApplied } from '@kv/arguments';
+import { asksForAbsence, beforeWrite, type deleteKey, nameOfType } from '@kv/arguments';
 import { KvError } from '@kv/errors';
 
 import type { Clock, Timers } from '../ports.js';
@@ -9,7 +9,6 @@ import { checkedUpdateOptions, expiryOf, gone, nothing, type UpdateOptions } fro
 import type { EmbeddedUpdates } from './embedded-updates.js';
 import type { AnyEncoding, DecodedBy, EncodableBy } from './encodings.js';
 import type { ValueCodec } from './store-codecs.js';
-import type { ValueEntry } from './stored-entry.js';
 
 /**
  * Computes a key's next value. It receives `undefined` for an absent key, and returns `deleteKey` to delete
@@ -57,14 +56,16 @@ export class Updater {
       if (earlier !== undefined) await earlier;
       const endsAtMs = clock.monotonicMs() + options.timeoutMs;
       do {
-        const current = this.#read<ValueEncoding>(key, codecs);
-        const returned = this.#call(name, () => change(current?.value));
+        const current = beforeWrite(() => this.#updates.readStored(key));
+        const decoded = current && beforeWrite(() => codecs.decodeValue(current.value));
+        const returned = this.#call(name, () => change(decoded));
         const isPending = isPromiseLike(returned);
         const next = isPending ? await this.#within(returned, endsAtMs) : returned;
         if (next === late) break;
         const isDeletion = asksForAbsence(next, current);
+        const replaced = current && { bytes: current.value, dropUnknownFields: options.dropUnknownFields };
         // Encodings may call the application, so they run before the version is checked.
-        const value = isDeletion ? nothing : codecs.encodeValue(next);
+        const value = isDeletion ? nothing : codecs.encodeValue(next, replaced);
         const result = isDeletion ? undefined : codecs.decodeValue(value);
         if (this.#updates.has(key, current?.version)) {
           const expiresAtMs = options.keepTtl ? (current?.expiresAtMs ?? 0) : expiryOf(options, clock);
@@ -83,14 +84,6 @@ export class Updater {
     }
     if (durable === undefined) throw timedOut(options.timeoutMs);
     return durable;
-  }
-
-  #read<V extends AnyEncoding>(key: Buffer, codecs: ValueCodec<V>): ValueEntry<DecodedBy<V>> | undefined {
-    try {
-      return this.#updates.read<V>(key, codecs);
-    } catch (error) {
-      throw notApplied(error);
-    }
   }
 
   #enter(name: string): { readonly earlier: Promise<void> | undefined; readonly leave: () => void } {

@@ -1,0 +1,128 @@
+/**
+ * Decides what a write with a schema stores: the schema's output, which has its defaults and lacks the fields that it strips.
+ *
+ * Each read runs the schema again, so the stored form must be a valid input. Where the output is none, as after a transform from text
+ * to a number, the given part is stored in its place. Whatever is stored has been read back, and has given the same output.
+ */
+import { isDate } from 'node:util/types';
+
+import type { KvError } from '@kv/errors';
+
+import { isOrdinary, toJson } from '../json.js';
+import { refused } from '../not-applied.js';
+import {
+  fieldOf,
+  firstDifference,
+  hasToJson,
+  isNested,
+  isObject,
+  isPlain,
+  nameOfPath,
+  type Path,
+} from '../value-parts.js';
+import { FieldFinder } from './field-finder.js';
+import type { Reading, SchemaReader } from './schema-reader.js';
+
+/** A schema may report only its first issue, so a write mends its text several times. Each time costs a reading. */
+const roundsMax = 8;
+
+/** JSON text, with the output that the schema makes of it. */
+export interface StoredForm {
+  readonly text: string;
+  readonly output: unknown;
+}
+
+/** @throws KvError `invalid-argument` if the value does not fit, or would not read back the same */
+export function storedFormOf(value: unknown, schema: SchemaReader): StoredForm {
+  const givenText = toJson(value, 'value');
+  // The check sees what a later read will see, such as the text that a Date has become.
+  const output = schema.read(JSON.parse(givenText), 'the value, as JSON,');
+  if (isOrdinary(output)) {
+    if (firstDifference(value, output) === undefined) return { text: givenText, output };
+    const text = JSON.stringify(output);
+    if (firstDifference(output, schema.tryRead(text).output) === undefined) return { text, output };
+  }
+  return { text: mixedTextOf(JSON.parse(givenText), output, schema), output };
+}
+
+/** Returns the output as JSON, with the given parts wherever the schema would not accept it. */
+function mixedTextOf(given: unknown, output: unknown, schema: SchemaReader): string {
+  let text = JSON.stringify(withGivenTypes(output, given));
+  let reading = schema.tryRead(text);
+  for (let round = 0; round < roundsMax; round += 1) {
+    const paths = reading.misfits ?? changedDefaults(reading, { given, output });
+    if (paths.length === 0) break;
+    let draft: unknown = JSON.parse(text);
+    for (const path of paths) draft = withGivenPart(draft, given, path);
+    text = JSON.stringify(draft);
+    reading = schema.tryRead(text);
+  }
+  if (reading.misfits !== undefined) {
+    text = JSON.stringify(given);
+    reading = schema.tryRead(text);
+  }
+  const stored: unknown = JSON.parse(text);
+  const stripped = new FieldFinder({ json: stored, output }, schema).firstUnknown();
+  if (stripped !== undefined) throw strippedFieldError(stripped);
+  // Two readings within one millisecond give the same date, so they cannot show that it is generated.
+  const changing = firstUnstoredDate(output, stored) ?? firstDifference(output, reading.output);
+  if (changing !== undefined) throw changingFieldError(changing, stored);
+  return text;
+}
+
+/** Finds a default that reads differently once it is stored, such as `{}` for an object whose fields have defaults of their own. */
+function changedDefaults(reading: Reading, { given, output }: { given: unknown; output: unknown }): Path[] {
+  const path = firstDifference(output, reading.output);
+  return path !== undefined && path.reduce(fieldOf, given) === undefined ? [path] : [];
+}
+
+/** Returns the output as parsed JSON, with the given part wherever the schema has changed a type. */
+function withGivenTypes(output: unknown, given: unknown): unknown {
+  if (given === undefined) return isOrdinary(output) ? output : undefined;
+  if (Array.isArray(output) && Array.isArray(given))
+    return output.map((element, index) => withGivenTypes(element, given[index]));
+  if (isObject(output) && isObject(given) && !hasToJson(output)) {
+    const fields = Object.keys(output).map((name) => [
+      name,
+      withGivenTypes(output[name], fieldOf(given, name)),
+    ]);
+    // An instance of a class may keep given fields where JSON does not see them.
+    return { ...(isPlain(output) ? {} : given), ...Object.fromEntries(fields) };
+  }
+  return typeof output === typeof given && !isNested(output) && isOrdinary(output) ? output : given;
+}
+
+/** Puts the given part at the path into the draft, which it changes. A part that was not given is removed. */
+function withGivenPart(draft: unknown, given: unknown, [step, ...rest]: Path): unknown {
+  if (step === undefined || !isNested(draft) || !isNested(given)) return given;
+  draft[step] = withGivenPart(fieldOf(draft, step), fieldOf(given, step), rest);
+  return draft;
+}
+
+/** Finds a Date in the output for which nothing is stored. */
+function firstUnstoredDate(output: unknown, stored: unknown, seen = new Set<unknown>()): Path | undefined {
+  if (isDate(output)) return stored === undefined ? [] : undefined;
+  if (!isObject(output) && !Array.isArray(output)) return undefined;
+  // The parts of an output that was made from a stored text or number are not stored by themselves.
+  if (seen.has(output) || (stored !== undefined && !isNested(stored))) return undefined;
+  seen.add(output);
+  for (const [name, part] of Object.entries(output)) {
+    const path = firstUnstoredDate(part, fieldOf(stored, name), seen);
+    if (path !== undefined) return [Array.isArray(output) ? Number(name) : name, ...path];
+  }
+  return undefined;
+}
+
+function strippedFieldError(path: Path): KvError {
+  return refused(
+    `${nameOfPath(path)}: the schema does not return this field, but it would be stored, because the schema does not accept its own output; remove or rename the field before the write, with a schema that describes the stored value`,
+  );
+}
+
+function changingFieldError(path: Path, stored: unknown): KvError {
+  const cause =
+    path.reduce(fieldOf, stored) === undefined
+      ? 'each read would fill it in anew; give the field in the value, and for a date use a schema that accepts text, such as z.coerce.date()'
+      : 'the schema changes its own output; apply that transform before the write, and remove it from the schema';
+  return refused(`${nameOfPath(path)} would not read back the same: ${cause}`);
+}

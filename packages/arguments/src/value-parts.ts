@@ -1,0 +1,87 @@
+/** Names and compares the parts of a value. The value may be the output of a schema, which can hold anything. */
+import { isDeepStrictEqual } from 'node:util';
+
+export type Fields = Record<string, unknown>;
+
+/** The names of fields and the indexes of elements that lead to a part of a value. */
+export type Path = readonly (string | number)[];
+
+/** Returns a path as JavaScript writes it, such as `value.items[3]["a b"]`. */
+export function nameOfPath(path: Path): string {
+  return `value${path.map((step) => stepOf(String(step), typeof step === 'number')).join('')}`;
+}
+
+export function stepOf(name: string, isIndex: boolean): string {
+  if (isIndex) return `[${name}]`;
+  return /^[\p{ID_Start}$_][\p{ID_Continue}$]*$/u.test(name) ? `.${name}` : `[${JSON.stringify(name)}]`;
+}
+
+/**
+ * Returns the path of the first part in which two values differ. A field that is undefined equals an absent one. All functions are
+ * equal, because a schema makes new ones at each reading.
+ */
+export function firstDifference(one: unknown, other: unknown, ancestors: unknown[] = []): Path | undefined {
+  if (one === other) return undefined;
+  if (typeof one === 'function' && typeof other === 'function') return undefined;
+  if (!isNested(one) || !isNested(other)) return Object.is(one, other) ? undefined : [];
+  if (hasToJson(one) && hasToJson(other)) return firstDifference(one.toJSON(), other.toJSON(), ancestors);
+  if (hasToJson(one) || hasToJson(other)) return [];
+  // A circular value is already being compared further up.
+  if (ancestors.includes(one)) return undefined;
+  ancestors.push(one);
+  let path: Path | undefined;
+  if (Array.isArray(one) && Array.isArray(other)) path = differenceOfLists(one, other, ancestors);
+  else if (isObject(one) && isObject(other)) path = differenceOfObjects(one, other, ancestors);
+  else if (!isDeepStrictEqual(one, other)) path = [];
+  ancestors.pop();
+  return path;
+}
+
+function differenceOfLists(one: unknown[], other: unknown[], ancestors: unknown[]): Path | undefined {
+  if (one.length !== other.length) return [];
+  for (let index = 0; index < one.length; index += 1) {
+    const path = firstDifference(one[index], other[index], ancestors);
+    if (path !== undefined) return [index, ...path];
+  }
+  return undefined;
+}
+
+function differenceOfObjects(one: Fields, other: Fields, ancestors: unknown[]): Path | undefined {
+  let fields = 0;
+  for (const name in one) {
+    const field = one[name];
+    if (field !== undefined) fields += 1;
+    if (field === other[name]) continue;
+    const path = firstDifference(field, fieldOf(other, name), ancestors);
+    if (path !== undefined) return [name, ...path];
+  }
+  const names = Object.keys(other);
+  if (names.length === fields) return undefined;
+  const added = names.find((name) => !Object.hasOwn(one, name) && other[name] !== undefined);
+  return added === undefined ? undefined : [added];
+}
+
+/** Returns a field or an element. Unlike `value[step]`, it finds no inherited `constructor` in data that lacks such a field. */
+export function fieldOf(value: unknown, step: string | number): unknown {
+  return isNested(value) && Object.hasOwn(value, step) ? value[step] : undefined;
+}
+
+export function isNested(value: unknown): value is Fields {
+  return typeof value === 'object' && value !== null;
+}
+
+/** Returns true for a plain object or an instance of an ordinary class, but not for an array, a Date, a Map and their like. */
+export function isObject(value: unknown): value is Fields {
+  if (!isNested(value)) return false;
+  return isPlain(value) || Object.prototype.toString.call(value) === '[object Object]';
+}
+
+export function isPlain(value: object): boolean {
+  const prototype: unknown = Object.getPrototypeOf(value);
+  // A plain object of another realm has that realm's Object.prototype.
+  return prototype === Object.prototype || prototype === null || Object.getPrototypeOf(prototype) === null;
+}
+
+export function hasToJson(value: unknown): value is { toJSON(): unknown } {
+  return isNested(value) && typeof value['toJSON'] === 'function';
+}
