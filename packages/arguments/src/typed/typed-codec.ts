@@ -31,8 +31,8 @@ export function typedCodec<Input, Output>(
 
 const schemaless: Codec<unknown, unknown> = {
   plain: (value, subject, replaced) => {
-const text = beforeWrite(() => toExactJson(value, subject));
-return withoutRounding(text, replaced);
-},
+    const text = beforeWrite(() => toExactJson(value, subject));
+    return withoutRounding(text, replaced);
+  },
   decode: parseJson,
 };

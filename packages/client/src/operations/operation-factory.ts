@@ -41,14 +41,12 @@ import { compareMetadata } from '../routing/two-owners.js';
 import type { Operation } from './base-operation.js';
 import {
   type ConditionalResult,
-  decodePrevious,
   type EntryMetadata,
   metadataOf,
   type PutEntry,
   type ValueEntry,
   valueEntryOf,
   versionOf,
-  WriteReceipt,
   type WriteResult,
 } from './entry.js';
 import { Increment } from './increment.js';
@@ -59,6 +57,7 @@ import { Read, type ReadContext } from './read.js';
 import { Touch } from './touch.js';
 import { type ConditionalWrite, conditionalWrite } from './update.js';
 import { Write } from './write.js';
+import { receiptOf } from './write-receipt.js';
 
 /** The options of callers that pass none. Recognising this object saves checking them. */
 export const defaultOptions: Readonly<Record<string, never>> = Object.freeze({});
@@ -273,7 +272,7 @@ export class OperationFactory<K extends AnyEncoding, V extends AnyEncoding> {
 
   readonly #decodeWrite = (response: PutResponse | DeleteResponse): WriteResult<Decoded<V>> => {
     const version = versionOf(response.version, 'unknown');
-    return new WriteReceipt(version, decodePrevious(response, this.#options.values));
+    return receiptOf(version, response, this.#options.values);
   };
 
   #decodeConditional(
