@@ -230,7 +230,7 @@ describe.each<[string, () => unknown]>([
   });
 
   type Rewrite = (
-    view: TypedClient<never>,
+    view: TypedClient<object>,
     next: (old: object) => unknown,
     options?: object,
   ) => Promise<unknown>;
@@ -239,14 +239,17 @@ describe.each<[string, () => unknown]>([
     [
       'a transaction',
       (view, next, options) =>
-        view.transaction(async (tx) => tx.put('k', next((await tx.get('k'))!) as never, options)),
+        view.transaction(async (tx) => {
+          const old = await tx.get('k');
+          tx.put('k', next(old!) as object, options);
+        }),
     ],
   ])('%s', (name, rewrite) => {
     const rename = (old: object) => ({ ...old, name: 'Eve' });
     async function holding(text: string, schema?: StandardSchema) {
       const space = store.namespace(name.replace(' ', '-'));
       await space.put('k', text);
-      return { view: space.typed(schema) as TypedClient<never>, stored: () => space.get('k') };
+      return { view: space.typed(schema) as TypedClient<object>, stored: () => space.get('k') };
     }
 
     it('keeps the fields that the schema does not name, unless it is told to drop them', async () => {
@@ -281,7 +284,10 @@ describe.each<[string, () => unknown]>([
     const [users, key, eve] = [store.typed(User), 'replaced', { name: 'Eve' }];
     for (const replace of [
       () => users.put(key, eve),
-      () => users.transaction(async (tx) => (await tx.has(key)) && tx.put(key, eve)),
+      () =>
+        users.transaction(async (tx) => {
+          if (await tx.has(key)) tx.put(key, eve);
+        }),
       () =>
         users.transaction(async (tx) => {
           await tx.get(key);

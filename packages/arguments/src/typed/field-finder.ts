@@ -74,7 +74,7 @@ export function fieldsOf(output: unknown): Fields | undefined {
   // A Buffer, for example, has the fields `type` and `data` only in its JSON.
   const json = hasToJson(output) ? output.toJSON() : output;
   if (isObject(json)) return json;
-  return isMap(json) ? (Object.fromEntries(json as Map<string, unknown>) as Fields) : undefined;
+  return isMap(json) ? Object.fromEntries(json as Map<string, unknown>) : undefined;
 }
 
 function elementsOf(output: unknown): readonly unknown[] | undefined {

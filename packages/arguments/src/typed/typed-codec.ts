@@ -14,7 +14,7 @@ export function typedCodec<Input, Output>(
   schema: StandardSchema<Input, Output> | undefined,
 ): Codec<Input, Output> {
   if (schema === undefined) return schemaless as Codec<Input, Output>;
-  const reader = new SchemaReader(schema as StandardSchema<unknown, Output>);
+  const reader = new SchemaReader(schema);
   return {
     plain(value, _subject, replaced) {
       const next = beforeWrite(() => storedFormOf(value, reader));
