@@ -19,6 +19,11 @@ it('refuses to store the rounded integer as a string, but lets an update remove 
   expect(rewrite('{"id":9007199254740993}', '{"id":1}')).toBe('{"id":1}');
 });
 
+it('lets an update remove the integer beside a long fraction', () => {
+  const next = JSON.stringify({ total: 0.1 + 0.2 });
+  expect(rewrite('{"id":9007199254740993}', next)).toBe(next);
+});
+
 it('passes long strings of digits, fractions, and every number that JavaScript has written', () => {
   expect(rewrite('["9007199254740993",0.10000000000000001]')).toBe('["9007199254740993",0.1]');
   const number = fc.oneof(

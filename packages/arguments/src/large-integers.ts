@@ -3,8 +3,8 @@ import { refused } from './not-applied.js';
 import { type Replaced, textOf } from './replaced.js';
 import { firstDifference, nameOfPath, type Path } from './value-parts.js';
 
-/** A number holds every integer of up to 15 digits. From 1e21 on, JavaScript writes an exponent. */
-const largeNumber = /\d{16}|\de\+\d\d/;
+/** A number holds every integer of up to 15 digits. From 1e21 on, JavaScript writes an exponent. The digits of a fraction do not count. */
+const largeNumber = /(?<![\d.])\d{16}|\de\+\d\d/;
 
 /** Matches the strings and numbers of JSON, so that the digits inside a string are not taken for a number. */
 const stringOrNumber = /"[^"\\]*(?:\\.[^"\\]*)*"|-?\d[\d.eE+-]*/g;
@@ -18,7 +18,7 @@ export function withoutRounding(next: string, replaced: Replaced | undefined): s
   const path = firstRoundedInteger(textOf(replaced));
   if (path === undefined) return next;
   throw refused(
-    `${nameOfPath(path)}: the stored integer is too large for a number, so this write would round it; store it as a string, or update the value as text with the encoding 'utf8'`,
+    `${nameOfPath(path)}: the stored integer is too large for a number, so this write would round it; let the program that wrote it store a string, or update the value as text with the encoding 'utf8'`,
   );
 }
 
