@@ -42,15 +42,23 @@ export function storedFormOf(value: unknown, schema: SchemaReader): StoredForm {
     const text = JSON.stringify(output);
     if (firstDifference(output, schema.tryRead(text).output) === undefined) return { text, output };
   }
-  return { text: mixedTextOf(JSON.parse(givenText), output, schema), output };
+  return { text: mixedTextOf({ value, given: JSON.parse(givenText), output }, schema), output };
+}
+
+/** The value that the caller has passed, the same as parsed JSON, and the schema's output for that. */
+interface Write {
+  readonly value: unknown;
+  readonly given: unknown;
+  readonly output: unknown;
 }
 
 /** Returns the output as JSON, with the given parts wherever the schema would not accept it. */
-function mixedTextOf(given: unknown, output: unknown, schema: SchemaReader): string {
-  let text = JSON.stringify(withGivenTypes(output, given));
+function mixedTextOf(write: Write, schema: SchemaReader): string {
+  const { value, given, output } = write;
+  let text = JSON.stringify(withGivenTypes(output, value));
   let reading = schema.tryRead(text);
   for (let round = 0; round < roundsMax; round += 1) {
-    const paths = reading.misfits ?? changedDefaults(reading, { given, output });
+    const paths = reading.misfits ?? misreadParts(text, reading, write);
     if (paths.length === 0) break;
     let draft: unknown = JSON.parse(text);
     for (const path of paths) draft = withGivenPart(draft, given, path);
@@ -70,26 +78,42 @@ function mixedTextOf(given: unknown, output: unknown, schema: SchemaReader): str
   return text;
 }
 
-/** Finds a default that reads differently once it is stored, such as `{}` for an object whose fields have defaults of their own. */
-function changedDefaults(reading: Reading, { given, output }: { given: unknown; output: unknown }): Path[] {
+/** Finds a part that reads differently, and that the given part may replace. */
+function misreadParts(text: string, reading: Reading, { given, output }: Write): Path[] {
   const path = firstDifference(output, reading.output);
-  return path !== undefined && path.reduce(fieldOf, given) === undefined ? [path] : [];
+  if (path === undefined) return [];
+  const givenPart = path.reduce(fieldOf, given);
+  // A default can read differently once it is stored, such as `{}` for an object whose fields have defaults of their own.
+  if (givenPart === undefined || givenPart === null) return [path];
+  const outputPart = path.reduce(fieldOf, output);
+  const storedPart = path.reduce(fieldOf, JSON.parse(text));
+  // The schema changes its own output here. If the given part were stored, each update would repeat that change.
+  if (hasJsonForm(outputPart) && JSON.stringify(outputPart) === JSON.stringify(storedPart)) return [];
+  // In a list that the schema sorts or filters, the given part may be another element's, so the whole given list is needed.
+  const element = path.findIndex((step) => typeof step === 'number');
+  return [element === -1 ? path : path.slice(0, element)];
 }
 
-/** Returns the output as parsed JSON, with the given part wherever the schema has changed a type. */
-function withGivenTypes(output: unknown, given: unknown): unknown {
-  if (given === undefined) return isOrdinary(output) ? output : undefined;
-  if (Array.isArray(output) && Array.isArray(given))
-    return output.map((element, index) => withGivenTypes(element, given[index]));
-  if (isObject(output) && isObject(given) && !hasToJson(output)) {
+/** Returns the output, with the part of the value wherever the schema has changed a type. */
+function withGivenTypes(output: unknown, value: unknown): unknown {
+  // A Date that stays a Date keeps its type, although the schema gets it as text.
+  if (hasToJson(value)) return hasToJson(output) ? output : withGivenTypes(output, value.toJSON());
+  if (value === undefined || value === null) return hasJsonForm(output) ? output : value;
+  if (Array.isArray(output) && Array.isArray(value))
+    return output.map((element, index) => withGivenTypes(element, value[index]));
+  if (isObject(output) && isObject(value) && !hasToJson(output)) {
     const fields = Object.keys(output).map((name) => [
       name,
-      withGivenTypes(output[name], fieldOf(given, name)),
+      withGivenTypes(output[name], fieldOf(value, name)),
     ]);
     // An instance of a class may keep given fields where JSON does not see them.
-    return { ...(isPlain(output) ? {} : given), ...Object.fromEntries(fields) };
+    return { ...(isPlain(output) ? {} : value), ...Object.fromEntries(fields) };
   }
-  return typeof output === typeof given && !isNested(output) && isOrdinary(output) ? output : given;
+  return typeof output === typeof value && !isNested(output) && isOrdinary(output) ? output : value;
+}
+
+function hasJsonForm(output: unknown): boolean {
+  return isOrdinary(output) || hasToJson(output);
 }
 
 /** Puts the given part at the path into the draft, which it changes. A part that was not given is removed. */
