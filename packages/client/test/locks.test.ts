@@ -172,18 +172,26 @@ describe('a lock', () => {
     await expect(settle(client.lock('l', { timeoutMs: 200 }))).rejects.toThrow('found it held by another');
   });
 
+  it.each(['lock', 'tryLock'] as const)(
+    'fails in %s on a key with ordinary data, and names the cause',
+    async (method) => {
+      const { client, other, settle } = twoClients();
+      await settle(other.put('l', 'theirs'));
+      await expect(settle(client[method]('l', { timeoutMs: 200 }))).rejects.toMatchObject({
+        code: 'invalid-argument',
+        outcome: 'not-applied',
+        message: expect.stringMatching(/ordinary data.*a key of its own/),
+      });
+      expect(await settle(other.get('l'))).toBe('theirs');
+    },
+  );
+
   it('is waited for through an outage, until the time-out, and no longer than the client is open', async () => {
     const { cluster, client, other, pass, settle } = twoClients({ timeoutMs: 100 });
-    await settle(other.put('l', 'theirs'));
+    await settle(other.lock('l', { ttlMs: 60_000 }));
     await expect(settle(client.lock('l', { timeoutMs: 200 }))).rejects.toMatchObject({
       code: 'timeout',
       reason: 'lock-not-acquired',
-      message: expect.stringContaining('its key holds ordinary data, and not a lock'),
-    });
-    await expect(settle(client.tryLock('l'))).rejects.toMatchObject({
-      code: 'invalid-argument',
-      outcome: 'not-applied',
-      message: expect.stringMatching(/ordinary data.*a key of its own/),
     });
     cluster.faults.putIf.push(undefined, ...many(refused));
     const waiters = Promise.allSettled([client.lock('l'), client.lock('l')]);
