@@ -1,4 +1,5 @@
 import type { Lifetime } from '@kv/arguments';
+import { isKvError, KvError, type Outcome } from '@kv/errors';
 
 /** A save of a session that is already stored. */
 export interface Save {
@@ -38,7 +39,7 @@ export class SaveQueue {
       turn.hasBegun = true;
       return this.#write(id, turn.save);
     };
-    const written = last === undefined ? this.#write(id, save) : last.result.then(begin, begin);
+    const written = last === undefined ? this.#write(id, save) : endOf(last, 'not-applied').then(begin);
     const result = written.finally(() => {
       if (this.#lastTurns.get(id) === turn) this.#lastTurns.delete(id);
     });
@@ -47,10 +48,27 @@ export class SaveQueue {
     return result;
   }
 
-  /** Returns a promise for the end of the session's present saves, or undefined if there are none. It never rejects. */
-  pending(id: string): Promise<unknown> | undefined {
-    return this.#lastTurns.get(id)?.result.catch(() => undefined);
+  /**
+   * Returns a promise for the end of the session's present saves, or undefined if there are none. It rejects only in an outage.
+   *
+   * @param outcome is that of the waiting call's error
+   */
+  pending(id: string, outcome?: Outcome): Promise<unknown> | undefined {
+    const last = this.#lastTurns.get(id);
+    return last && endOf(last, outcome);
   }
+}
+
+/** In an outage the waiting calls fail together with the save. Otherwise each would add its own timeout to the wait. */
+function endOf({ result }: Turn, outcome: Outcome | undefined): Promise<unknown> {
+  return result.catch((cause: unknown) => {
+    if (!isKvError(cause) || (cause.code !== 'unavailable' && cause.code !== 'timeout')) return;
+    throw new KvError(
+      cause.code,
+      'the call has waited for an earlier save of its session, which has failed',
+      { outcome, cause },
+    );
+  });
 }
 
 /** Returns whether the save ends the generation that it replaces, as Fastify's `regenerate` does. */

@@ -84,7 +84,7 @@ export class Sessions {
   async touch(id: string, session: StorableSession): Promise<void> {
     const lifetime = this.#lifetimeOf(session);
     // A touch changes the version, and would make a save of this process try again.
-    const saving = this.#saves.pending(id);
+    const saving = this.#saves.pending(id, 'not-applied');
     if (saving !== undefined) await saving;
     const expiresAtMs = this.#expiryOf(lifetime);
     if (this.#addsTooLittle(id, session, expiresAtMs)) return;
@@ -121,7 +121,7 @@ export class Sessions {
         .putIf(id, value, { ...lifetime, ifVersion })
         .catch((error: unknown) => {
           // After an outcome of `unknown`, a later error's `not-applied` would be untrue.
-          if (!isUnknown(error) || doubts.length === unknownRetriesMax) throw doubts[0] ?? error;
+          if (!isRepeatable(error) || doubts.length === unknownRetriesMax) throw doubts[0] ?? error;
           doubts.push(error);
         });
       if (result === undefined) continue;
@@ -215,7 +215,7 @@ function accepts({ ifGeneration }: Save, generation: string): boolean {
   return ifGeneration === undefined || ifGeneration === generation;
 }
 
-/** A conditional put can end `unknown` if a plain write races it, such as a logout. It is safe to repeat with the same version. */
-function isUnknown(error: unknown): error is KvError {
-  return isKvError(error) && error.outcome === 'unknown';
+/** A conditional put can end `unknown` if a plain write races it, such as a logout. It is safe to repeat with the same version. After a timeout, though, the request has waited long enough. */
+function isRepeatable(error: unknown): error is KvError {
+  return isKvError(error) && error.outcome === 'unknown' && error.code !== 'timeout';
 }

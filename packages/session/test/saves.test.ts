@@ -111,13 +111,39 @@ describe('the save of a loaded session', () => {
 
   it('reports an unknown outcome if its repetition is refused, and does not block the next save', async () => {
     const { store, other, session, put } = await loaded();
-    put.mockRejectedValueOnce(new KvError('timeout', 'late', { outcome: 'unknown' }));
+    put.mockRejectedValueOnce(new KvError('internal', 'lost', { outcome: 'unknown' }));
     put.mockRejectedValueOnce(new KvError('unavailable', 'down', { outcome: 'not-applied' }));
     const [failed, next] = [store.set('id', session), store.set('id', session)];
     await expect(failed).rejects.toMatchObject({ outcome: 'unknown' });
     await next;
     expect(await other.get('id')).toEqual(data(1));
   });
+
+  it.each([
+    ['timeout', 'unknown'],
+    ['unavailable', 'not-applied'],
+  ] as const)(
+    'takes the waiting calls with it if it fails with %s, so that no timeouts add up',
+    async (code, outcome) => {
+      const { store, other, session, put } = await loaded();
+      put.mockRejectedValueOnce(new KvError(code, 'no node answers', { outcome }));
+      const calls = [
+        store.set('id', session),
+        store.set('id', session),
+        store.touch('id', session),
+        store.get('id'),
+      ];
+      expect(await Promise.allSettled(calls)).toMatchObject([
+        { reason: { code, outcome } },
+        { reason: { code, outcome: 'not-applied' } },
+        { reason: { code, outcome: 'not-applied' } },
+        { reason: { code } },
+      ]);
+      expect(put).toHaveBeenCalledTimes(1);
+      await store.set('id', session);
+      expect(await other.get('id')).toEqual(data(1));
+    },
+  );
 
   it.each([5, 3_000])('does not undo a logout, with an id of %i characters', async (length) => {
     const id = 'i'.repeat(length);
