@@ -4,8 +4,6 @@
  * Each read runs the schema again, so the stored form must be a valid input. Where the output is none, as after a transform from text
  * to a number, the given part is stored in its place. Whatever is stored has been read back, and has given the same output.
  */
-import { isDate } from 'node:util/types';
-
 import type { KvError } from '@kv/errors';
 
 import { isOrdinary, toJson } from '../json.js';
@@ -21,6 +19,7 @@ import {
   type Path,
 } from '../value-parts.js';
 import { FieldFinder } from './field-finder.js';
+import { firstGeneratedDate } from './generated-dates.js';
 import type { Reading, SchemaReader } from './schema-reader.js';
 
 /** A schema may report only its first issue, so a write mends its text several times. Each time costs a reading. */
@@ -55,7 +54,7 @@ interface Write {
 /** Returns the output as JSON, with the given parts wherever the schema would not accept it. */
 function mixedTextOf(write: Write, schema: SchemaReader): string {
   const { value, given, output } = write;
-  let text = JSON.stringify(withGivenTypes(output, value));
+  let text = JSON.stringify(withGivenTypes(output, value, [], keepsMovedFields(write, schema)));
   let reading = schema.tryRead(text);
   for (let round = 0; round < roundsMax; round += 1) {
     const paths = reading.misfits ?? misreadParts(text, reading, write);
@@ -70,10 +69,11 @@ function mixedTextOf(write: Write, schema: SchemaReader): string {
     reading = schema.tryRead(text);
   }
   const stored: unknown = JSON.parse(text);
-  const stripped = new FieldFinder({ json: stored, output }, schema).firstUnknown();
+  // A part that is stored as it was given may have a renamed field whose value is the default.
+  const stripped = new FieldFinder({ json: stored, output }, schema, { allowsNeedless: true }).firstUnknown();
   if (stripped !== undefined) throw strippedFieldError(stripped);
   // Two readings within one millisecond give the same date, so they cannot show that it is generated.
-  const changing = firstUnstoredDate(output, stored) ?? firstDifference(output, reading.output);
+  const changing = firstGeneratedDate(output, stored, schema) ?? firstDifference(output, reading.output);
   if (changing !== undefined) throw changingFieldError(changing, stored);
   return text;
 }
@@ -94,20 +94,44 @@ function misreadParts(text: string, reading: Reading, { given, output }: Write):
   return [element === -1 ? path : path.slice(0, element)];
 }
 
-/** Returns the output, with the part of the value wherever the schema has changed a type. */
-function withGivenTypes(output: unknown, value: unknown): unknown {
+/** Says whether to store a field that only the given value or only the output has. */
+type KeepsField = (holder: Path, name: string) => boolean;
+
+function keepsMovedFields({ value, given, output }: Write, schema: SchemaReader): KeepsField {
+  let finder: FieldFinder | undefined;
+  return (holder, name) => {
+    if (finder === undefined) {
+      // Unlike the given value, this text has the generated defaults, so its readings can be compared.
+      const text = JSON.stringify(withGivenTypes(output, value, [], () => true));
+      const isSame = firstDifference(output, schema.tryRead(text).output) === undefined;
+      finder = new FieldFinder({ json: isSame ? JSON.parse(text) : given, output }, schema);
+    }
+    const field = [...holder, name].reduce(fieldOf, given);
+    if (field !== undefined) return finder.isMoved(holder, name, field);
+    return finder.isChecked(holder, name, [...holder, name].reduce(fieldOf, output));
+  };
+}
+
+/** Returns the output, with the part of the value wherever the schema has changed a type or a name. */
+function withGivenTypes(output: unknown, value: unknown, path: Path, keeps: KeepsField): unknown {
   // A Date that stays a Date keeps its type, although the schema gets it as text.
-  if (hasToJson(value)) return hasToJson(output) ? output : withGivenTypes(output, value.toJSON());
+  if (hasToJson(value))
+    return hasToJson(output) ? output : withGivenTypes(output, value.toJSON(), path, keeps);
   if (value === undefined || value === null) return hasJsonForm(output) ? output : value;
   if (Array.isArray(output) && Array.isArray(value))
-    return output.map((element, index) => withGivenTypes(element, value[index]));
+    return output.map((element, index) => withGivenTypes(element, value[index], [...path, index], keeps));
   if (isObject(output) && isObject(value) && !hasToJson(output)) {
-    const fields = Object.keys(output).map((name) => [
-      name,
-      withGivenTypes(output[name], fieldOf(value, name)),
-    ]);
+    const kept = Object.entries(value).filter(
+      ([name, field]) => field !== undefined && !Object.hasOwn(output, name) && keeps(path, name),
+    );
+    const isNewName = (name: string) => kept.length > 0 && !Object.hasOwn(value, name) && !keeps(path, name);
+    const fields = Object.keys(output)
+      .filter((name) => !isNewName(name))
+      .map(
+        (name) => [name, withGivenTypes(output[name], fieldOf(value, name), [...path, name], keeps)] as const,
+      );
     // An instance of a class may keep given fields where JSON does not see them.
-    return { ...(isPlain(output) ? {} : value), ...Object.fromEntries(fields) };
+    return { ...(isPlain(output) ? {} : value), ...Object.fromEntries([...kept, ...fields]) };
   }
   return typeof output === typeof value && !isNested(output) && isOrdinary(output) ? output : value;
 }
@@ -123,23 +147,9 @@ function withGivenPart(draft: unknown, given: unknown, [step, ...rest]: Path): u
   return draft;
 }
 
-/** Finds a Date in the output for which nothing is stored. */
-function firstUnstoredDate(output: unknown, stored: unknown, seen = new Set<unknown>()): Path | undefined {
-  if (isDate(output)) return stored === undefined ? [] : undefined;
-  if (!isObject(output) && !Array.isArray(output)) return undefined;
-  // The parts of an output that was made from a stored text or number are not stored by themselves.
-  if (seen.has(output) || (stored !== undefined && !isNested(stored))) return undefined;
-  seen.add(output);
-  for (const [name, part] of Object.entries(output)) {
-    const path = firstUnstoredDate(part, fieldOf(stored, name), seen);
-    if (path !== undefined) return [Array.isArray(output) ? Number(name) : name, ...path];
-  }
-  return undefined;
-}
-
 function strippedFieldError(path: Path): KvError {
   return refused(
-    `${nameOfPath(path)}: the schema does not return this field, but it would be stored, because the schema does not accept its own output; remove or rename the field before the write, with a schema that describes the stored value`,
+    `${nameOfPath(path)}: the schema does not return this field or its value, but it would be stored, because the schema does not accept its own output; remove or convert the field before the write, with a schema that describes the stored value`,
   );
 }
 

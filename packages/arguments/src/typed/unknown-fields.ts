@@ -51,7 +51,7 @@ function merge(stored: Part, next: Part, path: Path, finder: FieldFinder): unkno
   const nextFields = fieldsOf(next.output) ?? {};
   for (const [name, json] of Object.entries(stored.json)) {
     const nextPart = { json: fieldOf(next.json, name), output: nextFields[name] };
-    if (isShown(name, stored.json, storedFields))
+    if (isShown(name, stored.json, storedFields) || finder.isMoved(path, name, json))
       merged.set(name, merge({ json, output: storedFields[name] }, nextPart, [...path, name], finder));
     else if (nextPart.json === undefined) merged.set(name, json);
   }
