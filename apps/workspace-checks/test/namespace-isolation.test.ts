@@ -211,7 +211,7 @@ function comparable(result: unknown, byHand: string): string {
   });
 }
 
-async function useAll(tx: Transaction<'utf8', 'utf8'>, { key, other, value }: Input) {
+async function useAll(tx: Transaction, { key, other, value }: Input) {
   expect(Object.keys(tx)).toEqual(['get', 'getEntry', 'has', 'put', 'delete']);
   const found = [await tx.has(key), await tx.getEntry(other)];
   tx.put(key, value);

@@ -1,11 +1,14 @@
 /** Shows what compiles with typed clients and typed stores, and what must not. `npm run typecheck` checks this file, and nothing runs it. */
 import {
+  type AnyEncoding,
+  type Decoded,
   deleteKey,
   type KvClient,
   type Mirror,
   type Namespace,
   type Transaction,
   type TypedClient,
+  type TypedTransaction,
   type unknown,
 } from '@kv/client';
 import type {
@@ -187,14 +190,49 @@ export async function mirrors(client: KvClient): Promise<[Mirror, Mirror<Cart>]>
   return [await tenant.mirror(), await tenant.typed<Cart>().mirror({ bytesMax: 1_000 })];
 }
 
+export async function mirrorsInTheLongForm(client: KvClient, binary: KvClient<'binary'>): Promise<void> {
+  const carts: Mirror<string | Uint8Array, string, Cart> = await client.typed<Cart>().mirror();
+  is<Cart | undefined>()(carts.get('a'));
+  const short: Mirror<Cart> = carts;
+  is<Cart | undefined>()(short.get(Buffer.from('a')));
+  const byBytes: Mirror<string, Uint8Array> = await binary.mirror();
+  is<string | undefined>()(byBytes.get('a'));
+  // @ts-expect-error A key is no number.
+  carts.get(1);
+}
+
 export async function helpersOfTransactions(client: KvClient, store: KvStore): Promise<void> {
-  // eslint-disable-next-line @typescript-eslint/no-unsafe-argument -- The values of a plain Transaction have the type any.
   const read = (tx: Transaction) => client.typed<number>().in(tx).get('total');
   is<number | undefined>()(await client.typed<Cart>().transaction(read));
   is<number | undefined>()(await client.transaction(read));
   await store.typed<Cart>().transaction((tx: StoreTransaction) => tx.delete('a'));
-  // @ts-expect-error This helper asks for text.
-  await client.typed<Cart>().transaction((tx: Transaction<'utf8', 'utf8'>) => tx.put('a', 'text'));
+  await client.typed<Cart>().transaction((tx: TypedTransaction<Cart>) => read(tx));
+  // @ts-expect-error This helper asks for bytes.
+  await client.typed<Cart>().transaction((tx: Transaction<'utf8', 'binary'>) => tx.delete('a'));
+}
+
+export async function helperKeepsItsTypes(tx: Transaction, stored: StoreTransaction): Promise<void> {
+  const [text, entry, all] = [
+    await tx.get('a'),
+    await stored.getEntry('a'),
+    // eslint-disable-next-line @typescript-eslint/unbound-method -- The methods of a transaction need no this.
+    await Promise.all(['a'].map(tx.get)),
+  ];
+  is<string | undefined>()(text);
+  is<string | undefined>()(entry?.value);
+  is<(string | undefined)[]>()(all);
+  tx.put('a', 'text', { ttlMs: 1 });
+  // @ts-expect-error A number is no text.
+  tx.put('a', 1);
+  // @ts-expect-error A number is no text.
+  stored.put('a', 1);
+}
+
+export async function helperOfAnyEncoding<V extends AnyEncoding>(
+  client: KvClient<'utf8', V>,
+): Promise<Decoded<V> | undefined> {
+  const read = (tx: Transaction<'utf8', V>): Promise<Decoded<V> | undefined> => tx.get('a');
+  return client.transaction(read);
 }
 
 export async function claimsOfStore(store: KvStore): Promise<void> {

@@ -4,7 +4,7 @@ import {
   checkNames,
   type Commit as AnyCommit,
   type CommitResult as AnyCommitResult,
-  type CustomEncoding,
+  type HelperTransaction,
   type Replaced,
   type Transaction as AnyTransaction,
   Transactions,
@@ -19,14 +19,17 @@ import { checkedTimeoutMs, type ResolvedOptions } from '../options.js';
 import type { Random } from '../ports.js';
 import type { UpdaterPorts } from './updater.js';
 
-/**
- * What the function of `transaction` reads and writes with. Without `V` its values have any type, so that a helper function also
- * accepts the `tx` of a typed client.
- */
-export type Transaction<
-  K extends AnyEncoding = 'utf8',
-  V extends AnyEncoding = CustomEncoding,
-> = AnyTransaction<Encodable<K>, Encodable<V>, Decoded<V>, Version>;
+/** What the function of `transaction` reads and writes with. */
+export type EncodedTransaction<K extends AnyEncoding, V extends AnyEncoding> = AnyTransaction<
+  Encodable<K>,
+  Encodable<V>,
+  Decoded<V>,
+  Version
+>;
+/** The type of `tx` as a parameter of a helper function. With text values, it also accepts the `tx` of a typed client. */
+export type Transaction<K extends AnyEncoding = 'utf8', V extends AnyEncoding = 'utf8'> = [V] extends ['utf8']
+  ? HelperTransaction<Encodable<K>, Encodable<V>, Decoded<V>, Version>
+  : EncodedTransaction<K, V>;
 export type Commit<K extends AnyEncoding = 'utf8', V extends AnyEncoding = 'utf8'> = AnyCommit<
   Encodable<K>,
   Encodable<V>

@@ -14,6 +14,9 @@ import type { ValueEntry } from '../operations/entry.js';
 import type { Clock, TimePorts } from '../ports.js';
 import { MirrorExpiry } from './mirror-expiry.js';
 
+/** Text keys and binary keys can each be given in both forms. */
+type LookupKey<K> = K | (K extends string | Uint8Array ? string | Uint8Array : never);
+
 /**
  * A read-only copy of some keys in this process, which a watch keeps current. It answers at once, also in an outage. Values are shared
  * by all readers, so do not change them. Entries come in no particular order. Expired entries are absent, but none expires while
@@ -21,13 +24,14 @@ import { MirrorExpiry } from './mirror-expiry.js';
  *
  * Once it has ended, every read throws the reason: it was closed, it has outgrown `bytesMax`, or the right to read has gone.
  *
- * `V` is the type of the values, and `K` that of the keys. `Key` is what lookups accept.
+ * Write `Mirror<Value>`, or `Mirror<Value, Key>` if keys are not text. In the long form of release 0.15, the third argument is the value.
  */
-export interface Mirror<V = string, K = string, Key = K> extends Iterable<[key: K, value: V]>, Disposable {
+export interface Mirror<Value = string, K = string, V = Value>
+  extends Iterable<[key: K, value: V]>, Disposable {
   /** Returns the value of a key, or `undefined`. Pass the key as for the client's or namespace's `get`, including the mirrored prefix. */
-  get(key: Key): V | undefined;
-  getEntry(key: Key): ValueEntry<V> | undefined;
-  has(key: Key): boolean;
+  get(key: LookupKey<K>): V | undefined;
+  getEntry(key: LookupKey<K>): ValueEntry<V> | undefined;
+  has(key: LookupKey<K>): boolean;
   readonly size: number;
   keys(): IterableIterator<K>;
   values(): IterableIterator<V>;
@@ -47,14 +51,14 @@ export interface Mirror<V = string, K = string, Key = K> extends Iterable<[key: 
   close(): void;
 }
 
-export interface CheckedMirror<Key, K, V> {
+export interface CheckedMirror<K, V> {
   readonly bytesMax: number;
   /** How long to wait for the first sync. */
   readonly timeoutMs: number;
   readonly signal: AbortSignal | undefined;
   readonly decoders: EventDecoders<K, V>;
   /** These return a key's name in the map, from the caller's form of the key and from its stored bytes. */
-  readonly nameOfKey: (key: Key) => string;
+  readonly nameOfKey: (key: LookupKey<K>) => string;
   readonly nameOfStored: (key: Uint8Array) => string;
 }
 
@@ -66,11 +70,11 @@ interface Held<K, V> extends ValueEntry<V> {
 }
 
 /** Resolves once the copy is synced. */
-export function openMirror<Key, K, V>(
+export function openMirror<K, V>(
   follow: Follow,
-  options: CheckedMirror<Key, K, V>,
+  options: CheckedMirror<K, V>,
   ports: TimePorts,
-): Promise<Mirror<V, K, Key>> {
+): Promise<Mirror<V, K>> {
   return new Promise((resolve, reject) => {
     const { signal, timeoutMs } = options;
     if (signal?.aborted === true) throw signal.reason;
@@ -98,8 +102,8 @@ export function openMirror<Key, K, V>(
   });
 }
 
-class WatchedMirror<Key, K, V> implements Mirror<V, K, Key> {
-  readonly #options: CheckedMirror<Key, K, V>;
+class WatchedMirror<K, V> implements Mirror<V, K> {
+  readonly #options: CheckedMirror<K, V>;
   readonly #clock: Clock;
   readonly #onEnd: (reason: unknown) => void;
   readonly #held = new Map<string, Held<K, V>>();
@@ -114,23 +118,23 @@ class WatchedMirror<Key, K, V> implements Mirror<V, K, Key> {
   #syncedAtMs = 0;
   #lastMarkAt = longAgo;
 
-  constructor(options: CheckedMirror<Key, K, V>, clock: Clock, onEnd: (reason: unknown) => void) {
+  constructor(options: CheckedMirror<K, V>, clock: Clock, onEnd: (reason: unknown) => void) {
     this.#options = options;
     this.#clock = clock;
     this.#onEnd = onEnd;
     this.#expiry = new MirrorExpiry(clock);
   }
 
-  get(key: Key): V | undefined {
+  get(key: LookupKey<K>): V | undefined {
     return this.#find(key)?.value;
   }
 
-  getEntry(key: Key): ValueEntry<V> | undefined {
+  getEntry(key: LookupKey<K>): ValueEntry<V> | undefined {
     const held = this.#find(key);
     return held && { value: held.value, version: held.version, expiresAtMs: held.expiresAtMs };
   }
 
-  has(key: Key): boolean {
+  has(key: LookupKey<K>): boolean {
     return this.#find(key) !== undefined;
   }
 
@@ -208,7 +212,7 @@ class WatchedMirror<Key, K, V> implements Mirror<V, K, Key> {
     return this.#held;
   }
 
-  #find(key: Key): Held<K, V> | undefined {
+  #find(key: LookupKey<K>): Held<K, V> | undefined {
     const held = this.#copy.get(this.#options.nameOfKey(key));
     return this.#expiry.hasPassed(held?.expiresAtMs) ? undefined : held;
   }

@@ -195,7 +195,7 @@ function commitWriteOf({ key, value, ttlMs }: SerialWrite): CommitWrite<string, 
     : { type: 'put', key, value, ttlMs: ttlMs || undefined };
 }
 
-function readAll(tx: Transaction<'utf8', 'utf8'>, keys: readonly string[]): Promise<SerialRead[]> {
+function readAll(tx: Transaction, keys: readonly string[]): Promise<SerialRead[]> {
   return Promise.all(
     keys.map(async (key) => ({ key, entry: (await tx.getEntry(key)) as SerialRead['entry'] })),
   );

@@ -41,7 +41,7 @@ import {
 import {
   type Commit,
   type CommitResult,
-  type Transaction,
+  type EncodedTransaction,
   transactionCodecs,
 } from './embedded-transactions.js';
 import type { ConditionalResult, EmbeddedUpdates, Write } from './embedded-updates.js';
@@ -94,7 +94,7 @@ export class EmbeddedNamespace<
     );
   }
 
-  in(tx: TypedTransaction<unknown, never, KeyEncoding>): Transaction<KeyEncoding, ValueEncoding> {
+  in(tx: TypedTransaction<unknown, never, KeyEncoding>): EncodedTransaction<KeyEncoding, ValueEncoding> {
     return this.#parts.transactions.join(tx, transactionCodecs(this.#codecs));
   }
 
@@ -270,12 +270,12 @@ export class EmbeddedNamespace<
   }
 
   transaction<Result>(
-    act: (tx: Transaction<KeyEncoding, ValueEncoding>) => Result | PromiseLike<Result>,
+    act: (tx: EncodedTransaction<KeyEncoding, ValueEncoding>) => Result | PromiseLike<Result>,
     options: TransactionOptions = {},
   ): Promise<Result> {
     // `run` gives a `tx` on all keys, and has the message for an argument that is not a function.
     const needsPrefix = this.#codecs.prefix !== '' && typeof act === 'function';
-    const own = needsPrefix ? (tx: Transaction<KeyEncoding, ValueEncoding>) => act(this.in(tx)) : act;
+    const own = needsPrefix ? (tx: EncodedTransaction<KeyEncoding, ValueEncoding>) => act(this.in(tx)) : act;
     const run = () => this.#parts.transactions.run(own, options);
     return this.#codecs.writing('transaction', undefined, run, options);
   }

@@ -5,9 +5,9 @@ import {
   checkNames,
   type Commit as AnyCommit,
   type CommitResult as AnyCommitResult,
-  type CustomEncoding,
   type EncodedCommit,
   type EncodedWrite,
+  type HelperTransaction,
   mapPlaces,
   namesOf,
   type Replaced,
@@ -30,14 +30,17 @@ import type { AnyEncoding, DecodedBy, EncodableBy } from './encodings.js';
 import { refusalOf, rethrowCopy } from './refusals.js';
 import type { StoreCodecs } from './store-codecs.js';
 
-/**
- * What the function of `transaction` reads and writes with. Without `V` its values have any type, so that a helper function also
- * accepts the `tx` of a typed store.
- */
-export type Transaction<
-  K extends AnyEncoding = 'utf8',
-  V extends AnyEncoding = CustomEncoding,
-> = AnyTransaction<EncodableBy<K>, EncodableBy<V>, DecodedBy<V>, Version>;
+/** What the function of `transaction` reads and writes with. */
+export type EncodedTransaction<K extends AnyEncoding, V extends AnyEncoding> = AnyTransaction<
+  EncodableBy<K>,
+  EncodableBy<V>,
+  DecodedBy<V>,
+  Version
+>;
+/** The type of `tx` as a parameter of a helper function. With text values, it also accepts the `tx` of a typed store. */
+export type Transaction<K extends AnyEncoding = 'utf8', V extends AnyEncoding = 'utf8'> = [V] extends ['utf8']
+  ? HelperTransaction<EncodableBy<K>, EncodableBy<V>, DecodedBy<V>, Version>
+  : EncodedTransaction<K, V>;
 export type Commit<K extends AnyEncoding = 'utf8', V extends AnyEncoding = 'utf8'> = AnyCommit<
   EncodableBy<K>,
   EncodableBy<V>
