@@ -78,6 +78,41 @@ describe('a burst', () => {
     expect(sent('status')).toBe(checks);
   });
 
+  it('lets the node use the whole timeout for its first writes', async () => {
+    const cluster = createFakeCluster();
+    const client = new KvClient(['a:1', 'b:1'], {}, cluster.ports);
+    await cluster.settle(client.ready());
+    const put = (_: unknown, key: number) => client.put(`${key}`, 'v', { consistency: 'quorum' });
+    await cluster.settle(Promise.all(Array.from({ length: 4 * windowFirst }, put)));
+    expect(cluster.calls.find(({ method }) => method === 'put')!.options.timeoutMs).toBe(5_000);
+  });
+
+  it('sends no more to a node that has only just caught up with its checks', async () => {
+    const { cluster, sent, meet, burst } = await openClient();
+    meet(firstIncrements, { slowMs: 1_200 });
+    cluster.faults.status.push({ slowMs: 700 });
+    const errors = burst(200);
+    await cluster.timers.advanceAsync(1_150);
+    expect(sent('increment')).toBe(firstIncrements);
+    expect(await cluster.settle(errors)).toEqual([]);
+  });
+
+  it.each([
+    ['keeps its writes at a node that refuses work and is silent for 1.5 s', 1_500, 1],
+    ['leaves a node that has refused work and then stays silent', 4_000, 2],
+  ])('%s', async (_, silentMs, attempts) => {
+    const cluster = createFakeCluster();
+    const client = new KvClient(['a:1', 'b:1'], {}, cluster.ports);
+    await cluster.settle(client.ready());
+    cluster.faults.increment.push(refusal);
+    await cluster.settle(client.increment('refused once'));
+    const { endpoint } = cluster.calls.findLast(({ method }) => method === 'increment')!;
+    cluster.node(endpoint).faults.status.push({ slowMs: silentMs });
+    cluster.faults.put.push({ slowMs: 600 + silentMs });
+    await cluster.settle(client.put('key', 'v', { consistency: 'quorum' }));
+    expect(cluster.calls.filter(({ method }) => method === 'put')).toHaveLength(attempts);
+  });
+
   it('holds up neither reads nor the extensions of a lock', async () => {
     const { cluster, client, sent, meet, burst } = await openClient();
     const lock = await cluster.settle(client.lock('lock', { ttlMs: 2_000 }));

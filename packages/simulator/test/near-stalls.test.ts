@@ -1,5 +1,7 @@
+import { subscribe, unsubscribe } from 'node:diagnostics_channel';
+
 import { describe, expect, it } from '@jest/globals';
-import type { KvClient } from '@kv/client';
+import type { KvClient, RetryEvent } from '@kv/client';
 
 import type { ZonedSurroundings } from '../src/simulate/simulate.js';
 import { endpointsOfGets, simulateZones, threeRegions, warmedUp } from './simulate-zones.js';
@@ -36,6 +38,35 @@ describe('a client with `zone`', () => {
       return nowMs() - beganAtMs;
     });
     expect(waitedMs).toBeLessThan(300);
+  });
+
+  it.each([
+    { write: 'that has no ticket yet', options: {}, withinMs: 100 },
+    { write: 'at QUORUM', options: { consistency: 'quorum' }, withinMs: 300 },
+  ] as const)(
+    'takes a put $write from its frozen node within $withinMs ms',
+    async ({ options, withinMs }) => {
+      const waitedMs = await inZone(async (client, { nodes, nowMs }) => {
+        const beganAtMs = nowMs();
+        nodes[2]!.pause(3_000);
+        await client.put('key', 'v', options);
+        return nowMs() - beganAtMs;
+      });
+      expect(waitedMs).toBeLessThan(withinMs);
+    },
+  );
+
+  it('sends no put twice while its node is busy with the burst of many clients', async () => {
+    const retried: string[] = [];
+    const onRetry = (event: unknown): void => void retried.push((event as RetryEvent).kind);
+    await inZone(async (_, world) => {
+      const clients = Array.from({ length: 40 }, () => world.clientIn('z', { zone: 'z' }));
+      await Promise.all(clients.map((client) => warmedUp(client, world)));
+      subscribe('kv:client:retry', onRetry);
+      world.nodes[2]!.pause(350);
+      await Promise.all(clients.map((client, at) => client.put(`key${at}`, 'v', { consistency: 'quorum' })));
+    }).finally(() => unsubscribe('kv:client:retry', onRetry));
+    expect(retried).toEqual([]);
   });
 
   it.each([60, 150, 300, 400])(

@@ -6,4 +6,8 @@ export class ClientState {
   farthestMs = 0;
   /** When all nodes were last silent for so long that no slow line explains it. `checkLateNodes` writes it. */
   pausedAtMs = -Infinity;
+  /** When a node last refused an operation because of its load. `Overload` writes it. */
+  refusedAtMs = -Infinity;
+  /** When a node last said that very many clients are checking it. `TimedCalls` writes it. */
+  crowdedAtMs = -Infinity;
 }

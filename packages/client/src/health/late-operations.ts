@@ -52,7 +52,7 @@ export function checkLateNodes(
 /**
  * Takes late operations out of their windows once a check has overtaken them. They wait for another node or
  * for their keys, and are no load.
- * But a check also overtakes what waits for a slow line.
+ * But a check also overtakes what waits for a slow line, and what a busy node has only just read.
  */
 export function overtakeAttemptsAt(
   schedule: Schedule<Operation>,
@@ -60,7 +60,7 @@ export function overtakeAttemptsAt(
   nowMs: number,
 ): void {
   const { queue, member } = contact;
-  if (member.line.isHeldUp) return;
+  if (member.line.isHeldUp || askedAtMs - member.caughtUpAtMs < lateUnderLoadMs) return;
   for (const operation of lateOperations(schedule, askedAtMs))
     if (operation.contact!.queue === queue && !mayFillLine(operation, nowMs))
       operation.window?.overtaken(operation, nowMs);

@@ -4,11 +4,15 @@
  *
  * A late operation only causes a check, because it may wait for a disk or for another node. The node has stalled if that check is
  * overdue while another node answers. Its gets and puts are then retried elsewhere, and repeated stalls make it slow (`member.ts`).
+ *
+ * A node that is reading the burst of many clients is just as silent. Gets and ticket requests leave it anyway, because they write nothing.
+ * A write stays, because its outcome would be `unknown` if it were given up here and then refused by the other nodes.
  */
 import { KvError } from '@kv/errors';
 
 import type { EndpointPool } from '../discovery/endpoint-pool.js';
 import { nearCheckPauseMs, nearLateMs, stalledWriteMs } from '../limits/health.js';
+import { congestedMs } from '../limits/load.js';
 import type { Operation } from '../operations/base-operation.js';
 import type { TimePorts } from '../ports.js';
 import type { Overload } from '../retries/overload.js';
@@ -81,8 +85,9 @@ export class NearStalls {
     if (other === undefined) return checks.ended(contact);
     const detourMs = other.member.roundTrip.ms ?? 0;
     if (isUnanswered()) this.#retryElsewhere(contact, { detourMs, includesWrites: false });
-    await Promise.race([stalling, this.#sleep(stalledWriteMs + detourMs)]);
-    if (isUnanswered()) this.#retryElsewhere(contact, { detourMs, includesWrites: true });
+    await Promise.race([stalling, this.#sleep(stalledWriteMs)]);
+    const mayMoveWrites = isUnanswered() && (await this.#isCalmBeside(contact));
+    if (mayMoveWrites && isUnanswered()) this.#retryElsewhere(contact, { detourMs, includesWrites: true });
     const stalledMs = await stalling;
     member.stalls.add({ stalledMs, detourMs }, clock.monotonicMs());
     endpoints.findNearer();
@@ -101,6 +106,14 @@ export class NearStalls {
     return undefined;
   }
 
+  /** Returns whether another node still answers, and no node has lately shown load or a crowd of waiting clients. */
+  async #isCalmBeside(contact: Contact): Promise<boolean> {
+    const { endpoints, overload, clock } = this.#ports;
+    if ((await this.#answeringInsteadOf(contact)) === undefined) return false;
+    const nowMs = clock.monotonicMs();
+    return !overload.wasSeenLately(nowMs) && nowMs - endpoints.client.crowdedAtMs >= congestedMs;
+  }
+
   /** Updates stay, because giving one up might end it `unknown`. */
   #retryElsewhere(
     contact: Contact,
@@ -109,9 +122,9 @@ export class NearStalls {
     const { schedule, clock } = this.#ports;
     const nowMs = clock.monotonicMs();
     for (const operation of operationsAt(schedule, contact)) {
-      const { key, isWrite, isUpdate, endsAtMs, latency } = operation;
+      const { key, kind, isUpdate, endsAtMs, latency } = operation;
       const hasTime = endsAtMs - nowMs > latency.shortMs + detourMs;
-      if (key.length === 0 || isUpdate || (isWrite && !includesWrites) || !hasTime) continue;
+      if (key.length === 0 || isUpdate || (kind === 'write' && !includesWrites) || !hasTime) continue;
       const outcome = operation.isUnsent ? 'not-applied' : undefined;
       operation.retryEarly(
         new KvError('unavailable', 'the node has stalled', { reason: 'node-silent', outcome }),

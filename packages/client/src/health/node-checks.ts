@@ -13,7 +13,7 @@
 import type { CheckResponse } from '@kv/proto';
 
 import type { EndpointPool } from '../discovery/endpoint-pool.js';
-import { contactTimeoutMs, heardMsMax, statusOverdueMs } from '../limits/health.js';
+import { contactTimeoutMs, heardMsMax, lateCheckMs, statusOverdueMs } from '../limits/health.js';
 import type { TimePorts } from '../ports.js';
 import type { LoopDelays } from '../retries/schedule.js';
 import type { TimestampBounds } from '../retries/timestamp-bounds.js';
@@ -168,6 +168,8 @@ export class NodeChecks {
     try {
       const status = await this.#calls.check(contact, { probe });
       member.heardAtMs = clock.monotonicMs();
+      if (member.heardAtMs - beganAtMs > lateCheckMs + member.roundTrip.allowanceMs / 2)
+        member.caughtUpAtMs = member.heardAtMs;
       if (status.serving) timestamps.observe(member.clock, status.serverTime, member.heardAtMs, beganAtMs);
       if (status.sick === true) this.#leave(contact, unwell);
       if (!probe) return;

@@ -27,13 +27,17 @@ export class TimedCalls {
     const response = await this.run<CheckResponse>(contact, (call) =>
       isDirect && connection.check ? connection.check(request, call) : connection.status(request, call),
     );
-    if (response.crowded === true) member.roundTrip.rest(queue.nowMs());
+    if (response.crowded === true) {
+      this.#client.crowdedAtMs = queue.nowMs();
+      member.roundTrip.rest(queue.nowMs());
+    }
     return response;
   }
 
   /**
    * A call that waits behind large values gets more time for as long as its connection moves. So does one whose connection was only just
-   * made, which takes up to three round trips.
+   * made, which takes up to three round trips. While nodes refuse work, a call gets twice the time, because load alone can delay it
+   * by a second.
    */
   async run<T>(
     { connection, queue, member }: Contact,
@@ -43,15 +47,18 @@ export class TimedCalls {
     const { signal } = controller;
     this.#controllers.add(controller);
     let cancel = (): void => undefined;
-    const wait = (): void => {
+    const wait = ({ isFirst }: { readonly isFirst: boolean }): void => {
       const bytesBefore = connection.receivedBytes ?? 0;
       cancel = this.#timers.after(contactTimeoutMs, () => {
         const hasMoved = (connection.receivedBytes ?? 0) > bytesBefore;
-        if (hasMoved && (bytesBefore === 0 || member.line.carriesLargeValues(queue.nowMs()))) wait();
+        const nowMs = queue.nowMs();
+        const isInTransfer = hasMoved && (bytesBefore === 0 || member.line.carriesLargeValues(nowMs));
+        const isOverloaded = nowMs - this.#client.refusedAtMs < congestedMs;
+        if (isInTransfer || (isFirst && isOverloaded)) wait({ isFirst: false });
         else controller.abort(new KvError('timeout', `no answer within ${contactTimeoutMs} ms`));
       });
     };
-    wait();
+    wait({ isFirst: true });
     const beganAtMs = queue.nowMs();
     const backlogMs = queue.backlogMs(beganAtMs);
     try {

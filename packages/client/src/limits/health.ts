@@ -108,6 +108,12 @@ export const heardMsMax = 2_000;
 export const statusOverdueMs = 30;
 
 /**
+ * A node whose answer to a check takes this much longer than the round trip is behind with its reading. The
+ * work limit keeps the usual delay under load well below this.
+ */
+export const lateCheckMs = 100;
+
+/**
  * An operation that has waited this long has its node checked, and again after each further wait of this
  * length.
  */

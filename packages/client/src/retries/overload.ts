@@ -38,7 +38,6 @@ export class Overload {
   readonly #client: ClientState;
   /** When the cluster last gave a sign of load: a refusal, a late answer while other operations waited for the window, or a time-out behind large values. */
   #seenAtMs = -Infinity;
-  #refusedAtMs = -Infinity;
   readonly #narrowed = new Set<Window>();
   #narrowedAtMs = -Infinity;
 
@@ -74,7 +73,7 @@ export class Overload {
     const isCrowdedOut = operation.hasLargeValue && required !== undefined;
     if (code === 'overloaded' && (retryAfterMs !== undefined || isCrowdedOut)) {
       operation.window?.refused(operation, nowMs);
-      this.#seenAtMs = this.#refusedAtMs = nowMs;
+      this.#seenAtMs = this.#client.refusedAtMs = nowMs;
       return true;
     }
     if (!hasMissedItsBound(error)) return isHeldUp;
@@ -128,7 +127,7 @@ export class Overload {
 
   /** Returns whether a recent refusal or a pause of the cluster shows that no line delays this attempt. */
   clearsLine({ sentAtMs }: Pick<Attempt, 'sentAtMs'>, nowMs: number): boolean {
-    return nowMs - this.#refusedAtMs < congestedMs || this.#client.pausedAtMs > sentAtMs;
+    return nowMs - this.#client.refusedAtMs < congestedMs || this.#client.pausedAtMs > sentAtMs;
   }
 
   /** Returns a remark for the message of a failure that load may have caused, or an empty string. */

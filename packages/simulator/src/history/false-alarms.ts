@@ -31,8 +31,8 @@ export async function holdLockAndWatch(
 }
 
 /**
- * Reports each running node that a client, a peer or the node itself takes for sick. A read may leave a near node that is only busy,
- * because a client cannot tell that from a stall in time, and a second read is harmless. Beside large values a write may leave too.
+ * Reports each running node that a client, a peer or the node itself takes for sick. A read or a ticket request may leave a near node
+ * that is only busy, because a client cannot tell that from a stall in time, and neither writes anything. Beside large values a write may leave too.
  */
 export async function observeHealth(
   { world, machines }: Pick<ConnectPorts, 'world' | 'machines'>,
@@ -43,7 +43,7 @@ export async function observeHealth(
   const onRetry = (event: unknown): void => {
     const { kind, endpoint, error } = event as RetryEvent;
     const machine = live.find(({ host }) => host === endpoint);
-    const isDetour = (kind === 'read' || hasLargeValues) && error.message.includes('the node has stalled');
+    const isDetour = (kind !== 'write' || hasLargeValues) && error.message.includes('the node has stalled');
     if (machine !== undefined && error.reason === 'node-silent' && !isDetour)
       report(`a client took node ${machine.id} for silent, and gave up a ${kind}`);
   };
