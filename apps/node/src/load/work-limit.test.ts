@@ -2,7 +2,7 @@ import { describe, expect, it } from '@jest/globals';
 import type { KvError } from '@kv/errors';
 import { createManualClock, createManualTimers } from '@kv/testing';
 
-import { boundedWaitMs, workGrowthMax, workLimitMin } from '../limits.js';
+import { boundedWaitMs, smallCost, workGrowthMax, workLimitMin } from '../limits.js';
 import { type LimitedOperation, WorkLimit } from './work-limit.js';
 
 const workLimitFirst = workLimitMin * workGrowthMax;
@@ -43,6 +43,19 @@ describe('the work limit', () => {
     expect(running).toHaveLength(8);
     await finish(5);
     expect(running.slice(3).map(({ client }) => client)).toEqual([greedy, greedy, modest, modest, greedy]);
+  });
+
+  it('gives every second turn to the writes that have their tickets', async () => {
+    const { send, finish, running } = openLimit();
+    const cost = smallCost;
+    for (let connection = 0; connection < 20; connection += 1) send(10, { cost });
+    send(100, { cost, hasTicket: true });
+    const begun: boolean[] = [];
+    for (let count = 0; count < 4; count += 1) {
+      await finish(1);
+      begun.push(running.at(-1)!.hasTicket === true);
+    }
+    expect(begun).toEqual([true, false, true, false]);
   });
 
   it('keeps the place of a connection that was refused', async () => {
