@@ -1,5 +1,5 @@
 /** The calls that the profiles of overload make. */
-import type { KvClient } from '@kv/client';
+import type { KvClient, WriteOptions } from '@kv/client';
 
 export interface CallInput {
   readonly client: KvClient;
@@ -7,6 +7,8 @@ export interface CallInput {
   readonly key: string;
   readonly keys: readonly string[];
   readonly value: string;
+  /** The options of a plain put or delete. */
+  readonly writeOptions: Pick<WriteOptions, 'consistency'>;
   /** One of a few keys that held `value` before the run. */
   readonly storedKey: string;
   /** Is called each time that the function of a transaction or an update runs. */
@@ -28,7 +30,7 @@ export const calls = {
     keys: 1,
     saturating: [128, 600],
     takesAnySize: true,
-    send: ({ client, key, value }) => client.put(key, value),
+    send: ({ client, key, value, writeOptions }) => client.put(key, value, writeOptions),
   },
   get: {
     keys: 0,
@@ -54,7 +56,11 @@ export const calls = {
     send: ({ client, keys, value }) =>
       client.commit({ writes: keys.map((key) => ({ type: 'put', key, value })) }),
   },
-  delete: { keys: 0, saturating: [128, 600], send: ({ client, key }) => client.delete(key) },
+  delete: {
+    keys: 0,
+    saturating: [128, 600],
+    send: ({ client, key, writeOptions }) => client.delete(key, writeOptions),
+  },
   update: {
     keys: 1,
     saturating: [48, 200],

@@ -8,7 +8,7 @@ const calm: LoadFigures = { inFlight: 10, succeeded: 99, failures: [], perSecond
 const burst: LoadFigures = { ...calm, inFlight: 263, succeeded: 262, failures: [refusal], perSecond: 70 };
 const sound: OverloadFigures = {
   ...{ before: calm, calm, burst, bystander: calm, after: { ...calm, latencyMsMax: 40 } },
-  ...{ clients: 1, updatedBytes: 0, reruns: 0, wrongKeys: [], incidents: [] },
+  ...{ clients: 1, updatedBytes: 0, waveBytes: 0, reruns: 0, wrongKeys: [], incidents: [] },
 };
 
 it('accepts a cluster that refuses the excess, and just keeps every bound', () => {
@@ -41,6 +41,29 @@ it.each([
       updatedBytes: 200_000,
       burst: { ...burst, perSecond },
     });
+    expect(messages).toEqual(Array(faults).fill(expect.stringContaining('the rate fell')));
+  },
+);
+
+it.each([
+  [100, 42, 0],
+  [100, 40, 1],
+  [20, 42, 1],
+])('finds for a short burst of %i clients at %i %% of the rate %i faults', (clients, perSecond, faults) => {
+  const messages = judgeOverload({ ...sound, clients, burst: { ...calm, succeeded: 70, perSecond } });
+  expect(messages).toEqual(Array(faults).fill(expect.stringContaining('the rate fell')));
+});
+
+it.each([
+  [20, 100, 1_048_576, 0],
+  [20, 100, 200_000, 1],
+  [20, 10, 1_048_576, 1],
+  [1, 100, 1_048_576, 1],
+])(
+  'finds for a slow wave of %i clients with %i updates of %i bytes %i faults',
+  (clients, inFlight, waveBytes, faults) => {
+    const slow = { ...burst, inFlight, perSecond: 10 };
+    const messages = judgeOverload({ ...sound, clients, waveBytes, burst: slow });
     expect(messages).toEqual(Array(faults).fill(expect.stringContaining('the rate fell')));
   },
 );

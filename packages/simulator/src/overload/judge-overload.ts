@@ -13,6 +13,8 @@ export interface OverloadFigures {
   readonly clients: number;
   /** The size of the values if the burst reads and rewrites them with `update`, and otherwise 0. */
   readonly updatedBytes: number;
+  /** The size of the values if the burst is a single wave of conditional puts or of `update`, and otherwise 0. */
+  readonly waveBytes: number;
   readonly reruns: number;
   readonly wrongKeys: readonly string[];
   /** Describes the locks that were lost, the watches that went stale, and the running nodes that were taken for sick. */
@@ -31,6 +33,10 @@ const largeUpdates = { bytes: 200_000, rateShareMin: 0.6 };
 const fittingMs = 3_750;
 /** A burst may take this much longer, because its new clients have to fetch the ring, and the nodes to measure their delay. */
 const startMs = 200;
+/** A crowd's burst that fits into its time-out may also end later by one pause of a refused operation, in which the nodes are idle. */
+const lastPauseMs = 500;
+/** The home of the keys spends seconds on reading such a wave only to refuse it, so GUARANTEES promises it no rate. */
+const largeWave = { clients: 20, inFlight: 100, bytes: 1024 * 1024 };
 const latencyFactorMax = 2;
 
 /** The checker `overload`. Returns a message for each broken promise. */
@@ -53,14 +59,15 @@ export function judgeOverload(figures: OverloadFigures): string[] {
     messages.push(`${wrongKeys.length} keys contradict their outcomes, such as: ${wrongKeys[0]!}`);
 
   const perSecondMin = promisedShareOf(figures) * calm.perSecond;
+  const neededMs = ((burst.succeeded + burst.failures.length) * 1_000) / perSecondMin;
+  const fits = neededMs <= fittingMs;
   const lateMs = 1_000 * burst.succeeded * (1 / burst.perSecond - 1 / perSecondMin);
-  if (burst.succeeded === 0 || lateMs > startMs) {
+  if (burst.succeeded === 0 || lateMs > lateMsMaxOf(figures, { fits })) {
     const rateOf = ({ perSecond, inFlight }: LoadFigures): string =>
       `${perSecond.toFixed(1)} a second with ${inFlight} in flight`;
     messages.push(`the rate fell from ${rateOf(calm)} to ${rateOf(burst)}`);
   }
-  const neededMs = ((burst.succeeded + burst.failures.length) * 1_000) / perSecondMin;
-  if (neededMs <= fittingMs) forbid(`failed in a burst that fits into ${Math.round(neededMs)} ms`, burst);
+  if (fits) forbid(`failed in a burst that fits into ${Math.round(neededMs)} ms`, burst);
 
   forbid('failed on the idle cluster', before);
   forbid('failed in the calm phase', calm);
@@ -79,4 +86,13 @@ function promisedShareOf({ clients, burst, updatedBytes }: OverloadFigures): num
   if (clients < crowd.clients) return rateShareMin;
   if (burst.inFlight >= crowd.inFlight) return crowd.rateShareMin;
   return updatedBytes >= largeUpdates.bytes ? largeUpdates.rateShareMin : rateShareMin;
+}
+
+function lateMsMaxOf(
+  { clients, burst, waveBytes }: OverloadFigures,
+  { fits }: { readonly fits: boolean },
+): number {
+  const isMany = clients >= largeWave.clients && burst.inFlight >= largeWave.inFlight;
+  if (isMany && waveBytes >= largeWave.bytes) return Infinity;
+  return fits && clients >= crowd.clients ? startMs + lastPauseMs : startMs;
 }

@@ -1,8 +1,8 @@
 import { isKvError, type KvClient } from '@kv/client';
 
-import type { LoadKind } from '../plan/plan.js';
+import type { LoadKind, OverloadPlan } from '../plan/plan.js';
 import type { World } from '../world/world.js';
-import { calls } from './calls.js';
+import { type CallInput, calls } from './calls.js';
 
 export interface LoadShape {
   readonly kind: LoadKind;
@@ -39,13 +39,19 @@ export class Load {
   reruns = 0;
   readonly prefix: string;
   readonly #value: string;
+  readonly #writeOptions: CallInput['writeOptions'];
   readonly #ports: LoadPorts;
   readonly #expected = new Map<string, string | undefined>();
   #operations = 0;
 
-  constructor(prefix: string, valueBytes: number, ports: LoadPorts) {
+  constructor(
+    prefix: string,
+    { valueBytes, writeLevel }: Pick<OverloadPlan, 'valueBytes' | 'writeLevel'>,
+    ports: LoadPorts,
+  ) {
     this.prefix = prefix;
     this.#value = '1'.repeat(valueBytes);
+    this.#writeOptions = writeLevel === undefined ? {} : { consistency: writeLevel };
     this.#ports = ports;
   }
 
@@ -112,7 +118,8 @@ export class Load {
     const storedKey = this.#storedKey(this.#operations % storedKeys);
     this.#ports.onBegin(client);
     try {
-      await calls[kind].send({ client, key: name, keys, value: this.#value, storedKey, onRun });
+      const writeOptions = this.#writeOptions;
+      await calls[kind].send({ client, key: name, keys, value: this.#value, writeOptions, storedKey, onRun });
       for (const key of keys) this.#expected.set(key, shortened(this.#value));
       return undefined;
     } catch (error) {

@@ -42,8 +42,8 @@ export async function runOverload(
   const bursting = clients.slice(1, 1 + plan.clients);
   const observers = { 'the bystander': bystander, 'a bursting client': bursting[0]! };
   const loadPorts = { world, onBegin: (client: KvClient) => cpus.get(client)!.spend(costsMs.clientStep) };
-  const load = new Load('load:', plan.valueBytes, loadPorts);
-  const sideLoad = new Load('side:', 1, loadPorts);
+  const load = new Load('load:', plan, loadPorts);
+  const sideLoad = new Load('side:', { ...plan, valueBytes: 1 }, loadPorts);
   const probe = () =>
     sideLoad.run(Object.values(observers), {
       kind: 'mix',
@@ -94,7 +94,9 @@ export async function runOverload(
     const phases = { before, calm, burst, bystander: await beside, after };
     const reruns = load.reruns + sideLoad.reruns;
     const updatedBytes = kind === 'update' ? plan.valueBytes : 0;
-    return { ...phases, clients: plan.clients, updatedBytes, wrongKeys, reruns, incidents: [...incidents] };
+    const isWaveOfUpdates = !plan.isClosedLoop && (kind === 'update' || kind === 'conditional-put');
+    const sizes = { updatedBytes, waveBytes: isWaveOfUpdates ? plan.valueBytes : 0 };
+    return { ...phases, ...sizes, clients: plan.clients, wrongKeys, reruns, incidents: [...incidents] };
   } finally {
     end.abort();
     await Promise.all(clients.map((client) => client.close()));

@@ -7,6 +7,7 @@ import type { Profile } from './profile.js';
 const commonKinds: readonly LoadKind[] = ['put', 'get', 'increment', 'transaction', 'large-commit', 'mix'];
 /** Commits on the same keys abort each other at the start of a burst, so no rate is promised for a short one. A test runs a long one. */
 const allKinds = (Object.keys(calls) as LoadKind[]).filter((kind) => kind !== 'contended-commit');
+const plainWriteKinds: readonly LoadKind[] = ['put', 'delete', 'mix'];
 const mix = { saturating: [32, 140] } as const;
 const mebibyte = 1024 * 1024;
 /** The values of the calm phase have this size together at most, so that those of a burst stay below the client's `bytesMax`. */
@@ -16,9 +17,10 @@ const calmBytesMax = mebibyte;
 export function drawOverload(
   random: SeededRandom,
   { seed, profile, cluster }: Pick<Plan, 'seed' | 'profile' | 'cluster'>,
-  { nodesDown, hasAnyCall = false }: NonNullable<Profile['overload']>,
+  { nodesDown, hasAnyCall = false, writeLevel }: NonNullable<Profile['overload']>,
 ): Plan {
-  const kinds = hasAnyCall ? allKinds : commonKinds;
+  const kindsAtDefault = hasAnyCall ? allKinds : commonKinds;
+  const kinds = writeLevel === undefined ? kindsAtDefault : plainWriteKinds;
   const kind = kinds[seed % kinds.length]!;
   const call = kind === 'mix' ? mix : calls[kind];
   const isWide = random.float() < 0.25;
@@ -46,6 +48,6 @@ export function drawOverload(
       delayMs: isWide ? 50 : cluster.delayMs,
       snapshotIntervalMs: valueBytes > 1 ? 0 : cluster.snapshotIntervalMs,
     },
-    overload: { kind, nodesDown, valueBytes, calmInFlight, zone, ...burst },
+    overload: { kind, writeLevel, nodesDown, valueBytes, calmInFlight, zone, ...burst },
   };
 }

@@ -355,6 +355,8 @@ export const profiles = {
     memoryBytesMax: 2 ** 30,
     overload: { nodesDown: 0, hasAnyCall: true },
   },
+  'overload-quorum': { ...overloaded, overload: { nodesDown: 0, writeLevel: 'quorum' } },
+  'overload-quorum-node-down': { ...overloaded, overload: { nodesDown: 1, writeLevel: 'quorum' } },
   ...exportProfiles,
   /** There are more partitions than a node rebuilds at a time, so a rebuild has several waves. */
   'loss-in-rebuild': {
