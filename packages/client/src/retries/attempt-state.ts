@@ -129,7 +129,9 @@ export abstract class AttemptState<R = unknown> extends OperationTraits implemen
   protected enterWindow(nowMs: number): boolean {
     if (!this.#move(transitions.enterWindow)) return false;
     if (this.#window === undefined) {
-      const goesAhead = this.#failures > 0 || this.bounds.stage === 'later';
+      // A first read that went ahead of the commits would only add to those that have to wait.
+      const { stage } = this.bounds;
+      const goesAhead = stage === 'later' || (this.#failures > 0 && stage !== 'first');
       const window = (this.#window = this.windowAt(this.#contact!));
       if (window?.enter(this, goesAhead, nowMs) === false) {
         this.#wait();
