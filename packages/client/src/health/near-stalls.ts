@@ -12,7 +12,6 @@ import { KvError } from '@kv/errors';
 
 import type { EndpointPool } from '../discovery/endpoint-pool.js';
 import { nearCheckPauseMs, nearLateMs, stalledWriteMs } from '../limits/health.js';
-import { congestedMs } from '../limits/load.js';
 import type { Operation } from '../operations/base-operation.js';
 import type { TimePorts } from '../ports.js';
 import type { Overload } from '../retries/overload.js';
@@ -108,10 +107,10 @@ export class NearStalls {
 
   /** Returns whether another node still answers, and no node has lately shown load or a crowd of waiting clients. */
   async #isCalmBeside(contact: Contact): Promise<boolean> {
-    const { endpoints, overload, clock } = this.#ports;
+    const { overload, clock } = this.#ports;
     if ((await this.#answeringInsteadOf(contact)) === undefined) return false;
     const nowMs = clock.monotonicMs();
-    return !overload.wasSeenLately(nowMs) && nowMs - endpoints.client.crowdedAtMs >= congestedMs;
+    return !overload.wasSeenLately(nowMs) && !overload.isCrowded(nowMs);
   }
 
   /** Updates stay, because giving one up might end it `unknown`. */

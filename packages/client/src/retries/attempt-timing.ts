@@ -55,7 +55,8 @@ export function isDelayExcused(operation: AttemptState, nowMs: number): boolean 
   const isWaiting = state === 'waiting' || queue.isWaiting(operation);
   const isAnswering = nowMs - member.heardAtMs < bounds.timeoutMs / 4;
   const wasDeaf = ports.overload.loopDelayMs(operation, nowMs) > (nowMs - beganAtMs) / 2;
-  const isInLine = isWaiting || mayBeUploading(operation, nowMs);
+  const isBehindCrowd = operation.kind === 'write' && ports.overload.isCrowded(nowMs);
+  const isInLine = isWaiting || isBehindCrowd || mayBeUploading(operation, nowMs);
   return (isInLine && isAnswering) || isUnderLoad || member.line.carriesLargeValues(nowMs) || wasDeaf;
 }
 

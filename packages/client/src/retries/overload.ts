@@ -125,6 +125,11 @@ export class Overload {
     return atMs - this.#seenAtMs < congestedMs;
   }
 
+  /** Returns whether a node has lately said that very many clients are checking it. Their load may be the reason, before any other sign. */
+  isCrowded(nowMs: number): boolean {
+    return nowMs - this.#client.crowdedAtMs < congestedMs;
+  }
+
   /** Returns whether a recent refusal or a pause of the cluster shows that no line delays this attempt. */
   clearsLine({ sentAtMs }: Pick<Attempt, 'sentAtMs'>, nowMs: number): boolean {
     return nowMs - this.#client.refusedAtMs < congestedMs || this.#client.pausedAtMs > sentAtMs;
