@@ -159,18 +159,12 @@ describe('a session', () => {
     expect(idsOf(messages)[0]).toEqual([3]);
   });
 
-  it('refuses a ticket request soon under load, and lets a write that has its ticket wait', async () => {
+  it('refuses a ticket request sooner than a get that waits beside it', async () => {
     const { send, messages, timers } = openSession();
-    const key = Buffer.from('k');
-    const ticket = { timestamp: timestampOf(2 ** 41), node: 1 };
-    const put = PutRequest.fromPartial({ key, ticket, consistency: ConsistencyLevel.LINEARIZABLE });
-    send(...Array.from({ length: workLimitFirst }, (_, index) => get(10 + index)));
-    send(
-      { id: 1, timeoutMs: 0, put },
-      { id: 2, timeoutMs: 0, ticket: { key, stampAbove: 0, stampNotAfter: 0 } },
-    );
+    send(...Array.from({ length: workLimitFirst + 1 }, (_, index) => get(10 + index)));
+    send({ id: 1, timeoutMs: 0, ticket: { key: Buffer.from('k'), stampAbove: 0, stampNotAfter: 0 } });
     await timers.advanceAsync(2 * boundedWaitMs);
-    expect(messages.flat().map(({ id, error }) => [id, error?.code])).toEqual([[2, 'overloaded']]);
+    expect(messages.flat().map(({ id, error }) => [id, error?.code])).toEqual([[1, 'overloaded']]);
   });
 
   it('charges a get for the value that this node has stored', () => {

@@ -93,14 +93,21 @@ export async function runOverload(
       .catch((error: unknown) => [`no key can be read: ${String(error)}`]);
     const phases = { before, calm, burst, bystander: await beside, after };
     const reruns = load.reruns + sideLoad.reruns;
-    const updatedBytes = kind === 'update' ? plan.valueBytes : 0;
-    const isWaveOfUpdates = !plan.isClosedLoop && (kind === 'update' || kind === 'conditional-put');
-    const sizes = { updatedBytes, waveBytes: isWaveOfUpdates ? plan.valueBytes : 0 };
-    return { ...phases, ...sizes, clients: plan.clients, wrongKeys, reruns, incidents: [...incidents] };
+    return { ...phases, ...shapeOf(plan), wrongKeys, reruns, incidents: [...incidents] };
   } finally {
     end.abort();
     await Promise.all(clients.map((client) => client.close()));
   }
+}
+
+/** Returns the facts of a burst on which its promised rate depends. */
+function shapeOf({ kind, clients, valueBytes, isClosedLoop }: OverloadPlan) {
+  const isWaveOfUpdates = !isClosedLoop && (kind === 'update' || kind === 'conditional-put');
+  return {
+    clients,
+    updatedBytes: kind === 'update' ? valueBytes : 0,
+    waveBytes: isWaveOfUpdates ? valueBytes : 0,
+  };
 }
 
 /** Connects clients that each have a CPU of their own. */
