@@ -97,7 +97,7 @@ describe.each([
         const client = await warmedUp(world.clientIn(from), world);
         await client.get('key', { consistency: 'one' });
         const puts = Array.from({ length: 4_000 }, (_, index) =>
-          client.put(`${index}`, '', { timeoutMs: 2_000 }),
+          client.put(`${index}`, '', { timeoutMs: 2_000, consistency: 'quorum' }),
         );
         return Promise.allSettled(puts);
       },
