@@ -40,21 +40,15 @@ describe('a client with `zone`', () => {
     expect(waitedMs).toBeLessThan(300);
   });
 
-  it.each([
-    { write: 'that has no ticket yet', options: {}, withinMs: 100 },
-    { write: 'at QUORUM', options: { consistency: 'quorum' }, withinMs: 300 },
-  ] as const)(
-    'takes a put $write from its frozen node within $withinMs ms',
-    async ({ options, withinMs }) => {
-      const waitedMs = await inZone(async (client, { nodes, nowMs }) => {
-        const beganAtMs = nowMs();
-        nodes[2]!.pause(3_000);
-        await client.put('key', 'v', options);
-        return nowMs() - beganAtMs;
-      });
-      expect(waitedMs).toBeLessThan(withinMs);
-    },
-  );
+  it('takes a put at QUORUM from its frozen node within 300 ms of virtual time', async () => {
+    const waitedMs = await inZone(async (client, { nodes, nowMs }) => {
+      const beganAtMs = nowMs();
+      nodes[2]!.pause(3_000);
+      await client.put('key', 'v', { consistency: 'quorum' });
+      return nowMs() - beganAtMs;
+    });
+    expect(waitedMs).toBeLessThan(300);
+  });
 
   it('sends no put twice while its node is busy with the burst of many clients', async () => {
     const retried: string[] = [];

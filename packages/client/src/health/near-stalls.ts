@@ -83,10 +83,11 @@ export class NearStalls {
     const other = await this.#answeringInsteadOf(contact);
     if (other === undefined) return checks.ended(contact);
     const detourMs = other.member.roundTrip.ms ?? 0;
-    if (isUnanswered()) this.#retryElsewhere(contact, { detourMs, includesWrites: false });
+    if (isUnanswered()) this.#retryElsewhere(contact, { detourMs, kinds: ['read'] });
     await Promise.race([stalling, this.#sleep(stalledWriteMs)]);
     const mayMoveWrites = isUnanswered() && (await this.#isCalmBeside(contact));
-    if (mayMoveWrites && isUnanswered()) this.#retryElsewhere(contact, { detourMs, includesWrites: true });
+    const kinds = mayMoveWrites ? (['read', 'ticket', 'write'] as const) : (['read', 'ticket'] as const);
+    if (isUnanswered()) this.#retryElsewhere(contact, { detourMs, kinds });
     const stalledMs = await stalling;
     member.stalls.add({ stalledMs, detourMs }, clock.monotonicMs());
     endpoints.findNearer();
@@ -116,14 +117,14 @@ export class NearStalls {
   /** Updates stay, because giving one up might end it `unknown`. */
   #retryElsewhere(
     contact: Contact,
-    { detourMs, includesWrites }: { readonly detourMs: number; readonly includesWrites: boolean },
+    { detourMs, kinds }: { readonly detourMs: number; readonly kinds: readonly Operation['kind'][] },
   ): void {
     const { schedule, clock } = this.#ports;
     const nowMs = clock.monotonicMs();
     for (const operation of operationsAt(schedule, contact)) {
       const { key, kind, isUpdate, endsAtMs, latency } = operation;
       const hasTime = endsAtMs - nowMs > latency.shortMs + detourMs;
-      if (key.length === 0 || isUpdate || (kind === 'write' && !includesWrites) || !hasTime) continue;
+      if (key.length === 0 || isUpdate || !kinds.includes(kind) || !hasTime) continue;
       const outcome = operation.isUnsent ? 'not-applied' : undefined;
       operation.retryEarly(
         new KvError('unavailable', 'the node has stalled', { reason: 'node-silent', outcome }),
