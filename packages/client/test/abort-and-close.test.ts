@@ -114,7 +114,7 @@ describe('close', () => {
   it('rejects running operations with the code closed and their outcome', async () => {
     const { cluster, client } = hanging('put');
     const sent = client.put('k', 'v');
-    const read = client.get('k');
+    const read = client.get('other');
     await cluster.timers.advanceAsync(5);
     await expect(read).resolves.toBeUndefined();
     await client.close();

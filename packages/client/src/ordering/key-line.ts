@@ -1,4 +1,5 @@
 /** The calls of one client that wait for its writes of one key, and the choice of their next wave (protocol rule 80). */
+import type { KvError } from '@kv/errors';
 import type { ConsistencyLevel } from '@kv/proto';
 
 import { lineTimeShareMax, runsInLineMax, shortLineMax, waveMax } from '../limits/load.js';
@@ -31,6 +32,8 @@ export class KeyLine implements KeyEntry {
   waiting: Set<Turn> | undefined = undefined;
   /** The run that the write in flight stands for, which is its last. The others keep their places, in case that one fails. */
   run: readonly Operation[] | undefined = undefined;
+  /** Why the line does not advance. A call that runs out of time without an attempt of its own reports it. */
+  failure: KvError | undefined = undefined;
   /** The current wave, if it has writes of several kinds. */
   mixedWave: readonly Turn[] | undefined = undefined;
 

@@ -59,6 +59,7 @@ export class KeyOrder {
       const { line, kind } = turn;
       if (isAwaitedByGets(turn)) line.awaitedByGets -= 1;
       if (line.waiting?.delete(turn) === true || kind === reads) continue;
+      if (error === undefined) line.failure = undefined;
       turn.mayHaveEffect = error === undefined || operation.outcome === 'unknown';
       const wasTakenBack = line.mixedWave !== undefined && operation.turnsAwaited > 0;
       if (!wasTakenBack) this.#countEnd(line, nowMs);

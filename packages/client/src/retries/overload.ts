@@ -27,6 +27,7 @@ interface Attempt extends OperationTraits, Omit<Windowed, 'gain' | 'isWrite'> {
   readonly contact: Contact | undefined;
   readonly window: Window | undefined;
   readonly hasWaited: boolean;
+  readonly turn?: { readonly line: { readonly failure: KvError | undefined } } | undefined;
   readonly isUnderLoad: boolean;
   readonly calledAtMs: number;
   readonly loopDelayBeforeMs: number;
@@ -169,7 +170,7 @@ export class Overload {
     isShed: boolean,
     nowMs: number,
   ): { failure: KvError | undefined; remark: string; reason?: ErrorReason } {
-    const { failure, outcome, calledAtMs, bounds } = operation;
+    const { outcome, calledAtMs, bounds, failure = operation.turn?.line.failure } = operation;
     const loopDelayMs = this.loopDelayMs(operation, nowMs);
     const ofStall =
       loopDelayMs > bounds.timeoutMs * reserveShare
