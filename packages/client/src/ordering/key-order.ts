@@ -78,11 +78,16 @@ export class KeyOrder {
     const starting = line.waiting === undefined ? none : line.takeNext();
     if (line.inFlight === 0) this.#lines.delete(line);
     for (const { operation } of starting) operation.turnsAwaited -= 1;
-    for (const { operation } of starting) if (operation.turnsAwaited === 0) operation.takeTurn(nowMs);
+    // They start after the other results of this batch, together with the calls that those wake.
+    if (starting.length > 0) void Promise.resolve(starting).then(start);
   }
 }
 
 const none: readonly never[] = [];
+
+function start(turns: readonly Turn[]): void {
+  for (const { operation } of turns) if (operation.turnsAwaited === 0) operation.takeTurn();
+}
 
 /** Commits on one key can pile up for seconds, and gets must not starve behind them. */
 function isAwaitedByGets({ kind }: Turn): boolean {
