@@ -111,7 +111,7 @@ export class SimulatedClient {
     const routes = plan.endpoint === undefined && !isProxied;
     const zone = plan.namesZone === true ? { zone: plan.zone! } : {};
     // Every third client lets its own calls race, as the Redis gateway does.
-    const ordering = number % 3 !== 2;
+    const ordering = plan.isOrdering ?? number % 3 !== 2;
     const options = { ordering, routing: routes, hedging: routes, coordinating: isCoordinating, ...zone };
     this.#client = new KvClient(isProxied ? proxyAddress : endpoints, options, clientPorts);
     const sleep = (delayMs: number): Promise<void> => this.sleep(delayMs);

@@ -15,11 +15,11 @@ import type { Stage } from './stage.js';
 
 export interface Race extends Readonly<Record<'home' | 'rival' | 'third', Machine>> {
   readonly stage: Stage;
-  /** Each owner has a client that contacts no other node. */
+  /** Each owner has a client that contacts no other node, and lets its own calls race. */
   readonly clients: ReadonlyMap<Machine, SimulatedClient>;
   /** Each race has two new keys, which have a value on all owners. */
   readonly keys: readonly [string, string];
-  /** Runs an operation through that owner, by default on the first key. It is part of the history, and may fail. */
+  /** Runs an operation through that owner, by default on the first key and at QUORUM. It is part of the history, and may fail. */
   readonly via: (owner: Machine, probe: Partial<Probe> & Pick<Probe, 'kind'>) => Promise<Failure[]>;
 }
 
@@ -50,12 +50,12 @@ export async function racing(
   const owners = threeOwnersOf(stage, 'serial');
   if (owners === undefined || stage.members.length > 3 || stage.probes.areOff) return undefined;
   const [home, rival, third] = owners;
-  const clients = new Map(owners.map((owner) => [owner, stage.createClient([owner.host])]));
+  const clients = new Map(owners.map((owner) => [owner, stage.createClient([owner.host], { isOrdering: false })]));
   const run: RunRace = async (play) => {
     const name = `serial-${Math.round(stage.nowMs)}`;
     const keys = [`${name}-a`, `${name}-b`] as const;
     const via: Race['via'] = (owner, probe) =>
-      stage.probes.run([{ key: keys[0], ...probe }], [clients.get(owner)!]);
+      stage.probes.run([{ key: keys[0], level: 'quorum', ...probe }], [clients.get(owner)!]);
     for (const key of keys) await via(third, { kind: 'put', key, level: 'all' });
     await play({ stage, clients, home, rival, third, keys, via });
     await stage.sleep(stepsMs);

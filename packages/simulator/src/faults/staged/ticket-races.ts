@@ -200,7 +200,7 @@ class Race {
   }
 
   async run(client: SimulatedClient, probe: Omit<Probe, 'key'>): Promise<void> {
-    await this.#stage.probes.run([{ ...probe, key: this.#key }], [client]);
+    await this.#stage.probes.run([{ level: 'quorum', ...probe, key: this.#key }], [client]);
   }
 
   async end(): Promise<void> {
