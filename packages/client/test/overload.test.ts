@@ -263,7 +263,7 @@ it.each([
     await cluster.settle(
       done.then(
         () => 'applied',
-        (error: KvError) => error.outcome,
+        (error: unknown) => (error as KvError).outcome,
       ),
     ),
   ).toBe(end);

@@ -266,7 +266,10 @@ describe('calls of one client on one key that are not awaited', () => {
       await ends[0];
       await sleep(0);
       for (const node of nodes) node.pause(60_000);
-      return Promise.race([kv.put('other', '1').catch(({ code }) => code), sleep(20_000)]);
+      return Promise.race([
+        kv.put('other', '1').catch((error: unknown) => (error as KvError).code),
+        sleep(20_000),
+      ]);
     });
     expect(code).toMatch(/timeout|unavailable/);
   });

@@ -1,5 +1,3 @@
-import { Buffer } from 'node:buffer';
-
 import {
   beforeWrite,
   checkedBy,

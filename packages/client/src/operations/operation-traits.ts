@@ -8,6 +8,7 @@ import type { Contact } from '../health/member.js';
 import { firstReadGain, operationOverheadBytes } from '../limits/load.js';
 import { attemptMsMin } from '../limits/retries.js';
 import type { Turn } from '../ordering/key-line.js';
+import { reads } from '../ordering/ordered.js';
 
 /** The time limit and the abort signal of a whole operation. */
 export interface Bounds extends StepBounds {
@@ -16,9 +17,6 @@ export interface Bounds extends StepBounds {
   /** A write of `update` or of a lock waits for earlier writes of its key, but holds up no later call. */
   readonly isStep?: boolean;
 }
-
-/** The kind of all operations that only wait in a key's line, and that no later call waits for. */
-export const reads = 'reads';
 
 /**
  * What an operation does while no node can be used. With `patience` it waits until its deadline, even in a

@@ -3,9 +3,10 @@ import type { KvError } from '@kv/errors';
 import type { ConsistencyLevel } from '@kv/proto';
 
 import { lineTimeShareMax, runsInLineMax, shortLineMax, waveMax } from '../limits/load.js';
-import type { Operation } from '../operations/base-operation.js';
-import { reads } from '../operations/operation-traits.js';
 import type { KeyEntry } from './key-table.js';
+import { type Ordered, reads } from './ordered.js';
+
+export type Operation = Ordered<Turn>;
 
 /** An operation's place in the line of one key. */
 export class Turn {

@@ -7,17 +7,19 @@ import { untraced } from '@kv/arguments';
 import { factsOf, isKvError, KvError } from '@kv/errors';
 import { ConsistencyLevel } from '@kv/proto';
 
-import type { Operation } from '../operations/base-operation.js';
-import { reads } from '../operations/operation-traits.js';
+import type { Outage } from '../discovery/outage.js';
 import { attemptsMax } from '../retries/failure.js';
-import { KeyLine, Turn } from './key-line.js';
+import { KeyLine, type Operation, Turn } from './key-line.js';
 import { KeyTable } from './key-table.js';
+import { reads } from './ordered.js';
 
 export class KeyOrder {
   readonly #lines = new KeyTable<KeyLine>();
+  readonly #outage: Outage;
   #isOn: boolean;
 
-  constructor({ isOn }: { readonly isOn: boolean }) {
+  constructor({ isOn }: { readonly isOn: boolean }, { outage }: { readonly outage: Outage }) {
+    this.#outage = outage;
     this.#isOn = isOn;
   }
 
@@ -54,7 +56,7 @@ export class KeyOrder {
 
   /** Takes an operation that has ended out of its lines, and starts those that have waited for it. */
   leave(operation: Operation, error: unknown, nowMs: number): void {
-    if (operation.standsForRun) failRun(operation, error);
+    if (operation.standsForRun) failRun(operation, error, this.#outage);
     for (let { turn } = operation; turn !== undefined; turn = turn.next) {
       const { line, kind } = turn;
       if (isAwaitedByGets(turn)) line.awaitedByGets -= 1;
@@ -104,14 +106,14 @@ function skipsLine({ kind, goesHome, consistency }: Operation, { awaitedByGets, 
  * Ends the other writes of a run whose last one has failed. They must not be sent after one that may have taken effect, and need not each
  * take a round trip to get the same refusal, or a search to find the same outage.
  */
-function failRun(last: Operation, error: unknown): void {
+function failRun(last: Operation, error: unknown, outage: Outage): void {
   const { line } = last.turn!;
   const run = line.run!;
   line.run = undefined;
   if (!isKvError(error)) return;
   for (const each of run.slice(0, -1)) {
     const isRefused = attemptsMax(error) === 1 && each.name === last.name;
-    const isInOutage = each.ports.endpoints.outage.covers(each.beganAtMs);
+    const isInOutage = outage.covers(each.beganAtMs);
     if (last.outcome !== 'unknown' && !isRefused && !isInOutage) continue;
     const facts = { ...factsOf(error), outcome: each.outcome };
     each.abort(() => untraced(() => new KvError(error.code, error.message, facts)));

@@ -27,7 +27,6 @@ interface Attempt extends OperationTraits, Omit<Windowed, 'gain' | 'isWrite'> {
   readonly contact: Contact | undefined;
   readonly window: Window | undefined;
   readonly hasWaited: boolean;
-  readonly turn?: { readonly line: { readonly failure: KvError | undefined } } | undefined;
   readonly isUnderLoad: boolean;
   readonly calledAtMs: number;
   readonly loopDelayBeforeMs: number;

@@ -50,7 +50,9 @@ export async function racing(
   const owners = threeOwnersOf(stage, 'serial');
   if (owners === undefined || stage.members.length > 3 || stage.probes.areOff) return undefined;
   const [home, rival, third] = owners;
-  const clients = new Map(owners.map((owner) => [owner, stage.createClient([owner.host], { isOrdering: false })]));
+  const clients = new Map(
+    owners.map((owner) => [owner, stage.createClient([owner.host], { isOrdering: false })]),
+  );
   const run: RunRace = async (play) => {
     const name = `serial-${Math.round(stage.nowMs)}`;
     const keys = [`${name}-a`, `${name}-b`] as const;
