@@ -306,7 +306,7 @@ describe('calls of one client on one key that are not awaited', () => {
       return { error, tookMs, other: others[0] };
     });
     expect(result.error).toMatchObject({
-      code: 'timeout',
+      code: 'unavailable',
       message: expect.stringMatching(/other writes of/),
     });
     expect(result.tookMs).toBeLessThan(350);

@@ -65,7 +65,7 @@ describe('the search for a seed that shows a bug', () => {
       reporting({ 1: { planted, sound: 'liveness' }, 2: { planted } }),
       ({ seed }) => failing.push(seed),
     );
-    await searchBug(bug, run, { triesMax: 3 });
+    await searchBug({ ...bug, name: 'without-a-stored-seed' }, run, { triesMax: 3 });
     expect(failing).toEqual([1]);
   });
 
