@@ -103,6 +103,7 @@ const withKey = {
 };
 
 const bytes = (length: number) => Buffer.alloc(length, 'k');
+const quorum = 2;
 const linearizable = 4;
 const sessionPut = { 'put in a session': put['put in a session'] };
 
@@ -167,7 +168,7 @@ const table: readonly (readonly [string, Fields, string, Readonly<Record<string,
   ],
   [
     'a ticket at quorum',
-    { ticket: version, consistency: 2 },
+    { ticket: version, consistency: quorum },
     'is for the level linearizable',
     { ...put, ...remove },
   ],

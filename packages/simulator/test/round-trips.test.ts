@@ -12,7 +12,7 @@ const withinRegionMs = { x: [0], y: [0], z: [0] };
 const keysPerRegion = 50;
 
 const operations: Record<string, (client: KvClient, key: string) => Promise<unknown>> = {
-  put: (client: KvClient, key: string) => client.put(key, 'value'),
+  put: (client: KvClient, key: string) => client.put(key, 'value', { consistency: 'quorum' }),
   get: (client: KvClient, key: string) => client.get(key),
   getAtOne: (client: KvClient, key: string) => client.get(key, { consistency: 'one' }),
 };
@@ -22,7 +22,7 @@ describe.each([
   { nodes: 6, zones: [...regions, ...regions] },
 ])('with $nodes nodes in three regions', ({ zones }) => {
   it.each(['with', 'without'])(
-    'a client %s `zone` puts and gets in one round trip to the nearest majority, and gets at `one` in none',
+    'a client %s `zone` puts at `quorum` and gets in one round trip to the nearest majority, and gets at `one` in none',
     async (mode) => {
       const optionsIn = (zone: string) => (mode === 'with' ? { zone } : {});
       const durationsMs = await simulateZones({
@@ -43,8 +43,7 @@ describe.each([
 
 it('operations with several rounds take the round trips that OPERATING states', async () => {
   const withRounds = {
-    linearizablePut: (client: KvClient, key: string) =>
-      client.put(key, 'value', { consistency: 'linearizable' }),
+    put: (client: KvClient, key: string) => client.put(key, 'value'),
     increment: (client: KvClient, key: string) => client.increment(`counter ${key}`),
     update: (client: KvClient, key: string) => client.update(key, () => 'changed'),
     transaction: (client: KvClient, key: string) =>
@@ -61,7 +60,7 @@ it('operations with several rounds take the round trips that OPERATING states', 
       measure(surroundings, (zone) => surroundings.clientIn(zone, { zone }), { timed: withRounds, keys: 3 }),
   });
   expect(durationsMs).toEqual({
-    linearizablePut: { x: [40], y: [40], z: [140] },
+    put: { x: [40], y: [40], z: [140] },
     increment: { x: [40], y: [60], z: [110] },
     update: { x: [60], y: [100], z: [200] },
     transaction: { x: [100], y: [140], z: [240] },
