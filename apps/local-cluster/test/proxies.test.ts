@@ -218,12 +218,13 @@ function start(program: string, words: readonly string[], cwd?: string): Started
   return started;
 }
 
-/** A put travels in the client's session, whereas `touch` is a call of its own. */
+/** A put travels in the client's session, whereas a range is a call of its own. */
 async function expectToServe(clients: readonly KvClient[]): Promise<void> {
   await Promise.all(
     clients.map(async (client, index) => {
       await client.put(`session/${index}`, 'value');
       expect(await client.touch(`session/${index}`, { ttlMs: ampleMs })).toBe(true);
+      for await (const key of client.keys({ prefix: `session/${index}` })) expect(key).toMatch(/^session/);
     }),
   );
 }
