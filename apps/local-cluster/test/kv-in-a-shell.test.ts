@@ -82,13 +82,14 @@ describeOnLinux('kv lock', () => {
   });
 
   it.each(['SIGINT', 'SIGTERM', 'SIGUSR1'] as const)('dies of %s while it waits', async (signal) => {
-    await client.put('busy', 'somebody else');
+    const held = await client.lock('busy');
     // Perl's system() gives the signal that ended a process, which a shell cannot tell from an exit code.
     const report = `perl -e 'system @ARGV; print "signal ", $? & 127, "\\n"'`;
     const script = onTerminal(`${report} sh -c 'echo pid $$; exec $KV lock busy -- true'`);
     await eventually('kv waits', () => script.output().stdout.includes('waiting for the lock'));
     process.kill(await announced('pid', script), signal);
     expect(await announced('signal', script)).toBe(constants.signals[signal]);
+    await held.release();
   });
 });
 
