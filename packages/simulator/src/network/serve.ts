@@ -54,7 +54,7 @@ export function serve(given: NodeServices, ports: ServePorts): Handler {
   };
 }
 
-/** Of the operations of a session, clients send only a touch as a call of its own. */
+/** Serves the unary call `Touch`, which a client uses if a node has refused a touch in its session. */
 function withTouchCall({ kv, ...others }: NodeServices) {
   const touch = (request: TouchRequest, context: CallContext) => runOperation(kv, 'touch', request, context);
   return { ...others, kv: { touch, ...kv } };
