@@ -140,6 +140,8 @@ export class Weeks {
         await this.#world.sleep(1_000);
         await this.#follow();
         for (const fault of faults) await this.#day(fault);
+        // No pause counts for more than a usual one, so only the last day's export is sure to find files that are old enough.
+        await this.#world.sleep(30_000);
         await this.#makeAnew();
       } catch (error) {
         this.#problems.push([String(error), ...this.#log.slice(-15)].join('\n'));
