@@ -40,8 +40,7 @@ export class Namespace {
   /** Deletes the key, and returns whether it existed. */
   async delete(key: string): Promise<boolean> {
     const place = this.#placeOf(key);
-    const found = await Promise.all([this.#store.has(place.key), this.#deleteLeftover(place)]);
-    await this.#store.delete(place.key);
+    const found = await Promise.all([this.#store.remove(place.key), this.#deleteLeftover(place)]);
     return found.includes(true);
   }
 
