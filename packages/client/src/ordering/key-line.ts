@@ -63,7 +63,7 @@ export class KeyLine implements KeyEntry {
     const isShort = waiting.length <= shortLineMax && hasTimeForRuns(waiting);
     const turns = isShort ? waiting : waiting.filter(({ kind }) => kind !== reads);
     const runLength = lengthWhile(turns, ({ kind }) => kind === turns[0]!.kind);
-    const mixedLength = hasTimeForRuns(turns) ? 0 : lengthWhile(turns, (turn) => turn.operation.canBeUpdate);
+    const mixedLength = hasTimeForRuns(turns) ? 0 : lengthOfMixedWave(turns);
     const isMixed = mixedLength > runLength;
     const wave = turns.slice(0, Math.max(runLength, mixedLength));
     const run = wave.map(({ operation }) => operation);
@@ -89,6 +89,13 @@ function hasTimeForRuns(turns: readonly Turn[]): boolean {
   const latencies = firsts.map(({ operation: { latency } }) => (latency.isKnown ? latency.longMs : 0));
   const allowedMs = lineTimeShareMax * turns[0]!.operation.bounds.timeoutMs;
   return firsts.length <= runsInLineMax && firsts.length * Math.max(...latencies) <= allowedMs;
+}
+
+/** The last put or delete decides what the key holds in the end. It stays behind, so that no earlier write can arrive after it. */
+function lengthOfMixedWave(turns: readonly Turn[]): number {
+  const length = lengthWhile(turns, ({ operation }) => operation.canBeUpdate);
+  const last = turns.slice(0, length).findLastIndex(({ operation }) => operation.sendAsUpdate !== undefined);
+  return last < 0 ? length : last;
 }
 
 function lengthWhile(turns: readonly Turn[], holds: (turn: Turn) => boolean): number {
