@@ -43,6 +43,21 @@ describe('many unawaited calls of one client on one key', () => {
     expect(new Set(sums.filter((sum) => sum !== undefined))).toEqual(new Set([1]));
   });
 
+  it('answer each get although later writes are retried on slow disks', async () => {
+    const gets = await inScene(layouts.lan, async (kv, { machines, world }) => {
+      for (const { disk } of machines) disk.trouble.syncDelayMs = 300;
+      const ends = [];
+      for (const _ of range(30)) {
+        void Promise.allSettled([kv.put('key', '1'), kv.touch('key', { ttlMs: 60_000 })]);
+        await world.sleep(100);
+        ends.push(kv.get('key').catch(summaryOf));
+        await world.sleep(200);
+      }
+      return Promise.all(ends);
+    });
+    expect(new Set(gets)).toEqual(new Set(['1']));
+  });
+
   it('all fail as unavailable in a known outage, and do not wait for their timeout', async () => {
     const ends = await inScene(layouts.lan, async (kv, { machines }) => {
       for (const machine of machines) await machine.kill();

@@ -120,12 +120,15 @@ function failRun(last: Operation, error: unknown, outage: Outage): void {
   }
 }
 
-/** Puts the writes that were taken back from a mixed wave at the head of their line. Those that a later one has overtaken fail. */
+/** Returns the writes that were taken back from a mixed wave to their line. Those that a later one has overtaken fail. */
 function requeue(line: KeyLine, nowMs: number): void {
   const wave = line.mixedWave!;
   const overtakenBelow = wave.findLastIndex(({ mayHaveEffect }) => mayHaveEffect);
   for (const { operation } of wave.slice(0, overtakenBelow + 1)) operation.stopInLine(nowMs);
   line.mixedWave = undefined;
   const open = wave.filter(({ operation }) => operation.state === 'in-line');
-  if (open.length > 0) line.waiting = new Set([...open, ...line.waiting!]);
+  if (open.length === 0) return;
+  // A read that is older than these writes stays ahead of them, or it would starve.
+  const turns = [...open, ...line.waiting!];
+  line.waiting = new Set(turns.sort((a, b) => a.operation.beganAtMs - b.operation.beganAtMs));
 }
