@@ -149,29 +149,32 @@ describe('calls of one client on one key that are not awaited', () => {
     expect(results).toEqual(expected);
   });
 
-  it.each([1, 2])('leave the value of the last put on links that reorder messages (seed %d)', async (seed) => {
-    const { result } = await simulate({
-      seed,
-      scenario: async ({ client, nodes, sleep }) => {
-        const kv = client();
-        await kv.put('warm', '1');
-        const values = [];
-        for (const key of ['a', 'b', 'c']) {
-          for (const node of nodes.slice(1)) await node.kill();
-          const ends = [];
-          for (const index of range(60)) {
-            ends.push(Promise.allSettled([kv.put(key, String(index)), kv.touch(key, { ttlMs: 60_000 })]));
-            await sleep(100);
+  it.each([1, 2])(
+    'leave the value of the last put on links that reorder messages (seed %d)',
+    async (seed) => {
+      const { result } = await simulate({
+        seed,
+        scenario: async ({ client, nodes, sleep }) => {
+          const kv = client();
+          await kv.put('warm', '1');
+          const values = [];
+          for (const key of ['a', 'b', 'c']) {
+            for (const node of nodes.slice(1)) await node.kill();
+            const ends = [];
+            for (const index of range(60)) {
+              ends.push(Promise.allSettled([kv.put(key, String(index)), kv.touch(key, { ttlMs: 60_000 })]));
+              await sleep(100);
+            }
+            for (const node of nodes.slice(1)) node.start();
+            await Promise.all(ends);
+            values.push(await kv.get(key));
           }
-          for (const node of nodes.slice(1)) node.start();
-          await Promise.all(ends);
-          values.push(await kv.get(key));
-        }
-        return values;
-      },
-    });
-    expect(result).toEqual(['59', '59', '59']);
-  });
+          return values;
+        },
+      });
+      expect(result).toEqual(['59', '59', '59']);
+    },
+  );
 
   it.each([1, 2, 3])('count each increment once and in order amid faults (seed %d)', async (seed) => {
     const { result } = await simulate({

@@ -32,3 +32,28 @@ it.each([3, 6])(
     expect(await uploadMs(oneZone)).toBeLessThan(1.05 * (await uploadMs(withoutZones)));
   },
 );
+
+it("a node's slow link does not hold back the reads that follow an upload", async () => {
+  const cluster = new SceneCluster({ layout: layouts.regions, seed: 1, partitions: 16 });
+  const { world, network, machines } = cluster;
+  const keys = Array.from({ length: 10_000 }, (_, index) => `key:${index}`);
+  const [soonMs, laterMs] = await world.run(async () => {
+    await Promise.all(machines.map((machine) => cluster.start(machine)));
+    await world.sleep(warmUpMs);
+    const client = cluster.connect('near', {});
+    const readMs = async () => {
+      const beganAtMs = world.nowMs;
+      await client.getMany(keys);
+      return world.nowMs - beganAtMs;
+    };
+    await client.put('warm', '1');
+    await world.sleep(1_000);
+    void world.sleep(3_000).then(network.throttle(machines[2]!.host, 'to', 5));
+    await client.putMany(keys.slice(0, 200).map((key) => [`large:${key}`, 'v'.repeat(10_000)]));
+    await world.sleep(1_000);
+    const firstMs = await readMs();
+    await world.sleep(60_000);
+    return [firstMs, await readMs()];
+  });
+  expect(soonMs).toBeLessThan(2 * laterMs);
+});

@@ -126,7 +126,7 @@ class ManyOperations<Item, T> implements Waiter<T> {
   #isWithinBounds(): boolean {
     const { load, options, ended, overload } = this.#ports.attempts;
     const bytesMax = Math.min(manyBytesMax, options.bytesMax / 2);
-    const underWayMax = overload.isLineSlow ? manyOnSlowLineMax : manyUnderWayMax;
+    const underWayMax = this.#ports.isWrite && overload.isLineSlow ? manyOnSlowLineMax : manyUnderWayMax;
     return (
       !overload.isLineFull &&
       this.#underWay < Math.min(underWayMax, manyUnderWayFirst * (1 + ended)) &&
