@@ -179,6 +179,18 @@ describe('a stall of the own event loop', () => {
     expect(await cluster.settle(ended)).toEqual([]);
   });
 
+  it('lets puts use their tickets, although it recurs in every turn', async () => {
+    const { cluster, client, sent, stall } = await openClient();
+    const compute = (chunks: number) => {
+      stall(2_100);
+      if (chunks > 1) cluster.timers.nextTurn(() => compute(chunks - 1));
+    };
+    cluster.timers.nextTurn(() => compute(6));
+    const puts = Array.from({ length: 20 }, (_, key) => client.put(`${key}`, 'v', { timeoutMs: 20_000 }));
+    await cluster.settle(Promise.all(puts));
+    expect([sent('ticket'), sent('put')]).toEqual([20, 20]);
+  });
+
   it('is named if it has used up the time, and the cluster is not blamed', async () => {
     const { cluster, stall, burst } = await openClient();
     const ended = burst(200);
