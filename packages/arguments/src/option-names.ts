@@ -43,7 +43,7 @@ function nearest(name: string, known: readonly string[]): string | undefined {
 }
 
 /** Returns the edit distance: the number of letters to insert, delete or replace. */
-function editsBetween(from: string, to: string): number {
+export function editsBetween(from: string, to: string): number {
   let row = Array.from({ length: to.length + 1 }, (_, index) => index);
   for (let index = 0; index < from.length; index += 1) {
     const next = [index + 1];
