@@ -12,7 +12,7 @@ import {
   idleTimeoutMsDefault,
 } from './limits.js';
 
-/** Security is off by default. The files are read again when they change. */
+/** Security is off by default, and the node then listens only on loopback. The files are read again when they change. */
 export interface SecurityOptions {
   /** A PEM file with the certificate and its chain. It turns TLS on for clients, members and HTTP. */
   readonly tlsCertFile?: string | undefined;
@@ -27,6 +27,8 @@ export interface SecurityOptions {
   readonly clusterSecretFile?: string | undefined;
   /** Also accepts plain text and unauthenticated callers, and calls members without TLS in plain text. */
   readonly transition?: boolean | undefined;
+  /** Lets a node with neither users nor mutual TLS serve keys beyond loopback. It turns no check off. */
+  readonly openAccess?: boolean | undefined;
 }
 
 /**
@@ -158,6 +160,10 @@ export const defaults = {
   probeTimeoutMs: 1_000,
   clockSampleIntervalMs: 1_000,
 } as const satisfies Partial<NodeOptions>;
+
+export function defaultDataDirectory(id: string = defaults.id): string {
+  return `.data/${id}`;
+}
 
 const timings = [
   'antiEntropyIntervalMs',

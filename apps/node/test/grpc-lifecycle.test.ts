@@ -18,7 +18,9 @@ describe('a node that listens', () => {
         new RegExp(`^cannot listen on 127.0.0.1:${node.port}: the port is in use [^\\n]*$`),
       ),
     });
-    await expect(createNode({ ...options, port: 0, host: '203.0.113.7' }, ports)).rejects.toMatchObject({
+    await expect(
+      createNode({ ...options, port: 0, host: '203.0.113.7', openAccess: true }, ports),
+    ).rejects.toMatchObject({
       reason: 'address',
       message: expect.stringContaining('no address of this machine'),
     });

@@ -9,7 +9,7 @@ it.each([
   [{ advertise: '192.0.2.4:50051' }, 1],
   [{ advertise: '[2001:db8::4]:50051', host: 'localhost' }, 1],
   [{ advertise: 'kv4.example:50051' }, 1],
-  [{ advertise: '192.0.2.4:50051', host: '0.0.0.0' }, 0],
+  [{ advertise: '192.0.2.4:50051', host: '0.0.0.0', openAccess: true }, 0],
   [{ advertise: 'localhost:50051' }, 0],
   [{}, 0],
 ])('a node with %j serves, and warns %d times that it listens only on loopback', async (options, count) => {

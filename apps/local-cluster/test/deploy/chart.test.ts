@@ -364,7 +364,7 @@ withTools('helm')('the chart (needs helm)', () => {
 
 it("the chart's schema has every setting of a node that the chart does not decide itself", async () => {
   const own =
-    /^(id|port|host|advertise|data-dir|peers|join|zone|weight|tls-.*|users|cluster-secret|transition|http-.*)$/;
+    /^(id|port|host|advertise|data-dir|peers|join|zone|weight|tls-.*|users|cluster-secret|transition|open-access|http-.*)$/;
   const { stdout } = await runTool(process.execPath, [nodeMain, '--print-config']);
   const flags = [...stdout.matchAll(/^# ([a-z-]+):/gm)].map((match) => match[1]!);
   const schema = JSON.parse(readDeployFile('helm/kv/values.schema.json')) as {

@@ -1,9 +1,10 @@
 import { Command, CommanderError, Option } from 'commander';
 
 import { StartFailure } from '../errors.js';
-import { defaults, type NodeOptions } from '../options.js';
+import { defaultDataDirectory, type NodeOptions } from '../options.js';
+import { openCheckedSources } from './mistakes.js';
 import { type LogLevel, mayBeRepeated, type Setting, settings } from './settings.js';
-import { formatSources, type LookUp, openSources, type Sources } from './sources.js';
+import { formatSources, type LookUp, type Sources } from './sources.js';
 
 export interface NodeConfiguration {
   readonly options: NodeOptions;
@@ -30,7 +31,7 @@ export function readCommandLine({ argv, version, ...sources }: CommandLineInput)
   const command = describeCommand(version, (text) => output.push(text));
   try {
     command.parse(argv, { from: 'user' });
-    const lookUp = openSources({ ...sources, flags: command.opts() });
+    const lookUp = openCheckedSources({ ...sources, flags: command.opts() });
     const configuration = configurationFrom(lookUp);
     const isPrinted = command.getOptionValue('printConfig') === true;
     return isPrinted
@@ -90,7 +91,7 @@ function configurationFrom(lookUp: LookUp): NodeConfiguration {
   const { checkpointIntervalS, logLevel = 'info', ...rest } = all;
   const options = {
     ...rest,
-    dataDirectory: rest.dataDirectory ?? `.data/${rest.id ?? defaults.id}`,
+    dataDirectory: rest.dataDirectory ?? defaultDataDirectory(rest.id),
     snapshotIntervalMs: checkpointIntervalS === undefined ? undefined : checkpointIntervalS * 1_000,
   };
   if (options.peers !== undefined && options.join !== undefined) {

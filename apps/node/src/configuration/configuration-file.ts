@@ -5,7 +5,13 @@ import { savedText } from '@kv/arguments';
 
 import { StartFailure, unreadableFileReason } from '../errors.js';
 import { mayBeSecret } from './may-be-secret.js';
-import { mayBeRepeated, settings } from './settings.js';
+import { isPath, mayBeRepeated, settings } from './settings.js';
+
+export interface Given {
+  readonly text: string;
+  /** The text as the operator wrote it. It differs for a path in the file, which `text` has as an absolute one. */
+  readonly written: string;
+}
 
 /** YAML's spellings of null, except for the empty one. In quotes they are text. */
 const nullTag = {
@@ -24,7 +30,7 @@ const nullTag = {
 export function readConfigurationFile(
   path: string,
   readFile: (path: string) => Uint8Array,
-): ReadonlyMap<string, string | undefined> {
+): ReadonlyMap<string, Given | undefined> {
   const bytes = bytesOf(path, readFile);
   try {
     const text = savedText(bytes, 'its content');
@@ -34,7 +40,7 @@ export function readConfigurationFile(
     const content: unknown = document.toJS({ mapAsMap: true }) || new Map();
     if (!(content instanceof Map)) throw new Error('expected YAML or JSON with lines such as "port: 50051"');
     const entries = [...(content as Map<string, unknown>)];
-    return new Map(entries.map(([name, value]) => [name, textOf(name, value, dirname(path))]));
+    return new Map(entries.map(([name, value]) => [name, givenOf(name, value, dirname(path))]));
   } catch (cause) {
     throw new StartFailure('usage', `--config ${path}: ${(cause as Error).message}`, { cause });
   }
@@ -50,7 +56,7 @@ function bytesOf(path: string, readFile: (path: string) => Uint8Array): Uint8Arr
   }
 }
 
-function textOf(name: string, value: unknown, directory: string): string | undefined {
+function givenOf(name: string, value: unknown, directory: string): Given | undefined {
   const setting = Object.values(settings).find(({ flag }) => flag === name);
   if (setting === undefined) {
     throw new Error(
@@ -61,11 +67,13 @@ function textOf(name: string, value: unknown, directory: string): string | undef
   const { placeholder } = setting;
   if ((placeholder === 'LIST' || mayBeRepeated(placeholder)) && Array.isArray(value)) {
     const items = value.filter((item) => item !== null);
-    if (items.every((item) => typeof item === 'string')) return items.join(',');
-    throw new Error(`${name}: expected a list of texts`);
+    if (!items.every((item) => typeof item === 'string'))
+      throw new Error(`${name}: expected a list of texts`);
+    const text = items.join(',');
+    return { text, written: text };
   }
   // A template that lacks a variable leaves `users:` empty. Treating that as absent would leave the node open.
   if (typeof value !== 'string' || value === '') throw new Error(`${name}: expected one value`);
-  const isPath = (placeholder === 'FILE' || placeholder === 'DIR') && 'value' in setting.parse(value);
-  return isPath ? resolve(directory, value) : value;
+  const isResolved = isPath(placeholder) && 'value' in setting.parse(value);
+  return { text: isResolved ? resolve(directory, value) : value, written: value };
 }

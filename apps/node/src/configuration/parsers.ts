@@ -1,5 +1,5 @@
 /** Parsers that turn the text of a setting into its value, wherever the text came from. */
-import { parseSize, parseWholeNumber } from '@kv/arguments';
+import { parseBoolean, parseSize, parseWholeNumber } from '@kv/arguments';
 import { type Endpoint, endpointForm, formatEndpoint, parseEndpoint, parseHost } from '@kv/streams';
 
 import { memoryDirectory } from '../options.js';
@@ -89,6 +89,5 @@ export function expectFile(text: string): Parsed<string> {
 }
 
 export function expectBoolean(text: string): Parsed<boolean> {
-  if (/^(true|yes|on|1)$/i.test(text)) return { value: true };
-  return expected(/^(false|no|off|0)$/i.test(text) ? false : undefined, 'true or false', text);
+  return expected(parseBoolean(text), 'true or false', text);
 }

@@ -46,6 +46,12 @@ export function environmentName({ flag }: Pick<Setting<unknown>, 'flag'>): strin
   return `KV_${flag.toUpperCase().replaceAll('-', '_')}`;
 }
 
+export const configurationVariable = environmentName({ flag: 'config' });
+
+export function isPath(placeholder: string): boolean {
+  return placeholder === 'FILE' || placeholder === 'DIR';
+}
+
 export function mayBeRepeated(placeholder: string): boolean {
   return placeholder === 'PREFIXES' || placeholder === 'QUOTAS';
 }
@@ -122,6 +128,12 @@ export const settings = {
   transition: setting(
     'transition BOOLEAN',
     'also accept plain text and unauthenticated clients',
+    expectBoolean,
+    false,
+  ),
+  openAccess: setting(
+    'open-access BOOLEAN',
+    'without users, serve everybody also beyond loopback',
     expectBoolean,
     false,
   ),

@@ -1,9 +1,10 @@
 /** Where settings come from: a flag wins over a variable, and a variable over the configuration file. */
+import { variableText } from '@kv/arguments';
 import { escapeControls } from '@kv/errors';
 
-import { readConfigurationFile } from './configuration-file.js';
+import { type Given, readConfigurationFile } from './configuration-file.js';
 import { mayBeSecret } from './may-be-secret.js';
-import { environmentName, type Setting, settings } from './settings.js';
+import { configurationVariable, environmentName, type Setting, settings } from './settings.js';
 
 export interface Sources {
   /** The values on the command line, by the flag's name without dashes. */
@@ -13,24 +14,28 @@ export interface Sources {
 }
 
 /** Returns the text of a setting and where it came from, or undefined if no source has the setting. */
-export type LookUp = (
-  setting: Setting<unknown>,
-) => { readonly text: string; readonly source: string } | undefined;
+export type LookUp = (setting: Setting<unknown>) => (Given & { readonly source: string }) | undefined;
 
 /** @throws StartFailure `usage` */
-export function openSources({ flags, environment, readFile }: Sources): LookUp {
-  const path = flags['config'] ?? variableText(environment, 'KV_CONFIG');
+export function openSources(sources: Sources): LookUp {
+  const { flags, environment, readFile } = sources;
+  const path = configurationPath(sources);
   const file = path === undefined ? undefined : readConfigurationFile(path, readFile);
   const from = (source: string, text: string | undefined) =>
-    text === undefined ? undefined : { text, source };
+    text === undefined ? undefined : { text, written: text, source };
   return ({ flag }) => {
     const variable = environmentName({ flag });
+    const inFile = file?.get(flag);
     return (
       from(`--${flag}`, flags[flag]) ??
       from(`${variable} (--${flag})`, variableText(environment, variable)) ??
-      from(`${String(path)} (${flag})`, file?.get(flag))
+      (inFile && { ...inFile, source: `${String(path)} (${flag})` })
     );
   };
+}
+
+export function configurationPath({ flags, environment }: Sources): string | undefined {
+  return flags['config'] ?? variableText(environment, configurationVariable);
 }
 
 /** Returns the output of `--print-config`, which is itself a valid configuration file. */
@@ -48,24 +53,11 @@ export function formatSources(lookUp: LookUp, readFile: Sources['readFile']): st
   return `# For id, peers, replication-factor and partitions, an existing data directory wins over the default.\n${lines.join('')}`;
 }
 
-function canRead(path: string, readFile: Sources['readFile']): boolean {
+export function canRead(path: string, readFile: Sources['readFile']): boolean {
   try {
     readFile(path);
     return true;
   } catch {
     return false;
   }
-}
-
-/**
- * Kubernetes and docker links describe a service called `kv` to every container beside it, by `KV_PORT=tcp://10.0.0.7:50051`
- * among others. That is no setting of this node.
- */
-const serviceLink = /^(tcp|udp|sctp):\/\//;
-
-/** An empty variable counts as absent. */
-function variableText(environment: Sources['environment'], variable: string): string | undefined {
-  const text = environment[variable];
-  const isLink = variable.endsWith('_PORT') && text !== undefined && serviceLink.test(text);
-  return text === '' || isLink ? undefined : text;
 }

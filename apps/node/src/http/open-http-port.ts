@@ -7,6 +7,7 @@ import { formatMetrics } from '../monitoring/metrics.js';
 import { Survey } from '../monitoring/survey.js';
 import { connectionLimitsOf, defaults, type NodeOptions } from '../options.js';
 import type { NodePorts } from '../ports.js';
+import { exposureRefusal } from '../security/check-options.js';
 import { connectionBudgetOf } from '../server/connection-budget.js';
 import type { Served, ServiceSources } from '../server/parts.js';
 import type { CallContext, Listener } from '../transport.js';
@@ -43,6 +44,9 @@ export async function openHttpPort(
     );
   const routes = createRoutes({ ...sources, survey, clock, logger, metrics, files: await http.files() });
   const ownNames = [host, parseEndpoint(sources.address())?.host ?? host].map((name) => name.toLowerCase());
+  const exposure = exposureRefusal('--http-host', host, options);
+  const consoleRefusal = exposure && `the console is off: ${exposure}`;
+  if (consoleRefusal !== undefined) logger.warn({}, consoleRefusal);
   const server = await http.listen(
     { host, port: httpPort },
     {
@@ -52,7 +56,7 @@ export async function openHttpPort(
         ...connectionLimitsOf(options),
         connectionsMax: connectionBudgetOf(options, ports.openFilesMax).http,
       },
-      answer: createRouter(routes, { gate: security.gate, ownNames, logger }),
+      answer: createRouter(routes, { gate: security.gate, ownNames, consoleRefusal, logger }),
     },
   );
   teardown.defer(() => server.close());

@@ -10,19 +10,22 @@ import { foreignness } from './same-origin.js';
 interface RouterOptions {
   readonly gate: Gate;
   readonly ownNames: readonly string[];
+  /** Why the port answers only health checks and metrics, if that is so. */
+  readonly consoleRefusal: string | undefined;
   readonly logger: Logger;
 }
 
 /** Answers each request by its route, after checking that it comes from no foreign web page and passes the gate. */
 export function createRouter(
   routes: Routes,
-  { gate, ownNames, logger }: RouterOptions,
+  { gate, ownNames, consoleRefusal, logger }: RouterOptions,
 ): (request: HttpRequest) => Promise<HttpResponse> {
   const byPath = new Map(Object.entries(routes));
   const route = async (request: HttpRequest): Promise<HttpResponse> => {
     const { path, remote, header, signal } = request;
     const found = byPath.get(path) ?? notFound;
-    const problem = foreignness(request, found, ownNames);
+    const isForMonitoring = found.action === 'health' || found.action === 'metrics';
+    const problem = foreignness(request, found, ownNames) ?? (isForMonitoring ? undefined : consoleRefusal);
     if (problem !== undefined) throw new KvError('permission-denied', problem);
     const { principal, leave } = gate.enter({ remote, authorization: header('authorization') }, found.action);
     // A streamed answer outlasts this function.

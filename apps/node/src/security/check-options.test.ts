@@ -1,7 +1,7 @@
 import { expect, it } from '@jest/globals';
 import { createRecordingLogger } from '@kv/testing';
 
-import { warnIfOpen } from './check-options.js';
+import { exposureRefusal, warnIfOpen } from './check-options.js';
 
 it.each([
   [{}, 0],
@@ -15,4 +15,18 @@ it.each([
   const logger = createRecordingLogger();
   warnIfOpen({ dataDirectory: '', ...options }, logger);
   expect(logger.entries).toHaveLength(lines);
+});
+
+it.each([
+  [{}, true],
+  [{ tlsCertFile: 'a', tlsCaFile: 'a' }, true],
+  [{ clusterSecretFile: 'a' }, true],
+  [{ openAccess: false, transition: false, tlsClientAuth: false }, true],
+  [{ usersFile: 'a' }, false],
+  [{ tlsClientAuth: true }, false],
+  [{ transition: true }, false],
+  [{ openAccess: true }, false],
+])('with %j, serving keys beyond loopback is refused: %s', (options, isRefused) => {
+  expect(exposureRefusal('--host', '::', options) !== undefined).toBe(isRefused);
+  expect(exposureRefusal('--host', '::1', options)).toBeUndefined();
 });

@@ -16,6 +16,20 @@ export function checkSecurityOptions(options: SecurityOptions): void {
   }
 }
 
+/**
+ * Returns why the node may not serve keys on this host, or undefined if it may. Neither TLS nor a cluster secret counts as
+ * protection, because they keep no client out.
+ */
+export function exposureRefusal(flag: string, host: string, options: SecurityOptions): string | undefined {
+  const authenticatesClients = options.usersFile !== undefined || options.tlsClientAuth === true;
+  const isMeantToBeOpen = options.openAccess === true || options.transition === true;
+  if (isLoopback(host) || authenticatesClients || isMeantToBeOpen) return undefined;
+  return (
+    `${flag} ${host} is beyond loopback, where everybody who reaches the port could read and delete all keys. ` +
+    'Authenticate clients with --users FILE or --tls-client-auth, or allow that with --open-access (KV_OPEN_ACCESS=true)'
+  );
+}
+
 /** Logs a warning at the start if the node is open to others. */
 export function warnIfOpen(options: NodeOptions, logger: Logger): void {
   const { host = defaults.host, httpHost = defaults.httpHost, httpPort } = options;

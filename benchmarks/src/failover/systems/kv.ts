@@ -19,7 +19,7 @@ export async function startKv({ hasZones }: { readonly hasZones: boolean }): Pro
     serverHosts,
     (index, directory) => [
       ...[process.execPath, nodeMain, '--id', `node${index}`, '--host', serverHosts[index]!],
-      ...['--peers', peers, '--data-dir', join(directory, 'data')],
+      ...['--open-access', '--peers', peers, '--data-dir', join(directory, 'data')],
       ...(hasZones ? ['--zone', serverHosts[index]!] : []),
     ],
     () => ask((client) => client.put('ready', '', { consistency: 'all' })).then(() => true),
