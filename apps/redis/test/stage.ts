@@ -3,6 +3,7 @@ import { type ErrorCode, KvClient, KvError, type Outcome, type WatchEvent } from
 import { testCluster, type TestCluster } from '@kv/simulator';
 import { ticking } from '@kv/testing';
 
+import { listen } from '../src/connection/listener.js';
 import { type Gateway, type GatewayOptions, startGateway } from '../src/index.js';
 import { scriptMsMax } from '../src/lua/limits.js';
 import type { Client } from '../src/ports.js';
@@ -41,6 +42,8 @@ export interface Scene {
   staleness?: KvError | undefined;
   /** The gateway's checks of the quorum fail while this is set. */
   lacksQuorum?: boolean;
+  /** The nodes report users unless this is set. They check tokens only through an interceptor. */
+  lacksUsers?: boolean;
   /** Counts the gateway's open watches. */
   watches: number;
   connect(): Promise<RawClient>;
@@ -62,7 +65,7 @@ export function createStage(clusterOptions: Parameters<typeof testCluster>[0] = 
   afterAll(() => cluster.stop());
 
   async function scene(
-    options: Partial<GatewayOptions> = {},
+    { lacksUsers = false, ...options }: Partial<GatewayOptions> & Pick<Scene, 'lacksUsers'> = {},
     intercept: Interceptor = (_, proceed) => proceed(),
   ): Promise<Scene> {
     let firstCheck: Promise<unknown> | undefined;
@@ -81,7 +84,7 @@ export function createStage(clusterOptions: Parameters<typeof testCluster>[0] = 
       nowMs: () => cluster.clock.nowMs() + (made.aheadMs ?? 0),
       monotonicMs: () => made.skippedMs,
     };
-    const made = { calls: [], warnings: [], skippedMs: 0, watches: 0, intercept } as Omit<
+    const made = { calls: [], warnings: [], skippedMs: 0, watches: 0, lacksUsers, intercept } as Omit<
       Scene,
       'gateway' | 'connect'
     >;
@@ -90,6 +93,7 @@ export function createStage(clusterOptions: Parameters<typeof testCluster>[0] = 
     const report = (error: unknown) => defects.push(error);
     const ports = {
       connect,
+      listen: listenOnLoopback,
       clock,
       timers: cluster.timers,
       scriptClock: countingClock(),
@@ -122,6 +126,10 @@ export function createStage(clusterOptions: Parameters<typeof testCluster>[0] = 
   };
 }
 
+/** Listens on loopback, whichever host the gateway was given. */
+const listenOnLoopback: typeof listen = (options, ...rest) =>
+  listen({ ...options, host: '127.0.0.1' }, ...rest);
+
 /** Returns a clock that advances with each reading. A script may then make about 5,000 calls, however slow the machine is. */
 function countingClock() {
   let timeMs = 0;
@@ -131,7 +139,7 @@ function countingClock() {
 function intercepted(
   client: Client,
   token: string | undefined,
-  scene: Pick<Scene, 'drained' | 'hears' | 'lacksQuorum' | 'staleness' | 'watches'>,
+  scene: Pick<Scene, 'drained' | 'hears' | 'lacksQuorum' | 'lacksUsers' | 'staleness' | 'watches'>,
   intercept: Interceptor,
 ): Client {
   const wrap = (method: Call['method']) => [
@@ -157,6 +165,12 @@ function intercepted(
         ? { canRead: false, canWrite: false, reason: 'the cause' }
         : client.health!(options),
     status: (endpoint, options) => client.status(endpoint, options),
+    vitals: async (endpoint, options) => {
+      const vitals = await client.vitals(endpoint, options);
+      return scene.lacksUsers === true
+        ? vitals
+        : { ...vitals, security: { ...vitals.security!, usersDigest: 'ab' } };
+    },
     clear: (range) => client.clear(range),
     watch: async function* (options: Parameters<Client['watch']>[0]) {
       scene.watches += 1;

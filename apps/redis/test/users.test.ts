@@ -61,16 +61,37 @@ test('tokens that nobody uses any more make room for new ones', async () => {
   expect(new Set(await (await scene.connect()).pipeline(...logins))).toEqual(new Set(['+OK']));
 });
 
-test('a cluster without users takes every password, however many and whatever their form', async () => {
-  const scene = await stage.scene();
+test('without users, the user default may give every password, however many and whatever their form', async () => {
+  const scene = await stage.scene({ lacksUsers: true });
   scene.intercept = () => Promise.resolve();
   const passwords = [...Array(tokensMax + 1).keys(), '', 'two words', 'ü', large];
 
   const replies = await Promise.all(
-    passwords.map(async (password) => (await scene.connect()).pipeline(['AUTH', password], 'GET k')),
+    passwords.map(async (password) =>
+      (await scene.connect()).pipeline(['AUTH', 'default', password], 'GET k'),
+    ),
   );
 
   expect(new Set(replies.map(String))).toEqual(new Set(['+OK,$-1']));
+});
+
+test('without users, a password alone and other users are refused as by Redis, until the cluster gets users', async () => {
+  const scene = await stage.scene({ lacksUsers: true });
+  const client = await scene.connect();
+
+  const replies = await client.pipeline(
+    'AUTH ada',
+    ['AUTH', 'two words'],
+    'AUTH ada ada',
+    'HELLO 3 AUTH ada ada',
+    'GET k',
+    'HELLO 3 AUTH default ada',
+  );
+
+  expect(replies.map(codeOf)).toEqual(['-ERR', '-ERR', '-WRONGPASS', '-WRONGPASS', '$-1', '%7']);
+  expect(replies[0]).toContain('AUTH <password> called without any password configured for the default user');
+  scene.lacksUsers = false;
+  expect(await client.send('AUTH', 'ada')).toBe('+OK');
 });
 
 test('a password that is no token does not get the rights of the gateway', async () => {

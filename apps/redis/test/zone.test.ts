@@ -29,7 +29,7 @@ test.each([
     );
     const client = await RawClient.connect(gateway.port);
 
-    const reply = await client.send('AUTH', 'password');
+    const reply = await client.send('AUTH', 'default', 'password');
     client.socket.destroy();
     await gateway.stop();
     await cluster.stop();

@@ -27,7 +27,7 @@ export function ping(words: Words): Plan {
 /** Implements a PING that fails during an outage, because probes and load balancers use PING as a health check. */
 export function pingCluster(
   words: Words,
-  { isInSubscriberMode, subscriber, store: { outage } }: Session,
+  { isInSubscriberMode, subscriber, store: { outage, openCluster } }: Session,
 ): Plan {
   if (isInSubscriberMode && words.length <= 2) {
     const reply = ['pong', words[1] ?? ''];
@@ -38,6 +38,7 @@ export function pingCluster(
       ),
     );
   }
+  if (openCluster !== undefined) throw openCluster;
   if (outage === undefined) return ping(words);
   throw new CommandError(`TRYAGAIN the gateway reaches no node: ${asBytes(outage.message)}`);
 }
@@ -95,27 +96,28 @@ export function client(words: Words, session: Session): Plan {
   }
 }
 
-/** The password is a token, which already identifies its user, so the optional user name is ignored. */
+/** The password is a token, which already identifies its user, so a cluster with users ignores the optional user name. */
 export function auth(words: Words, session: Session): Alone {
   if (words.length > 3) throw syntaxError();
   return async (turn) => {
-    await logIn(words.at(-1)!, session, turn);
+    await logIn({ user: words.length === 3 ? words[1] : undefined, password: words.at(-1)! }, session, turn);
     return answer(ok);
   };
 }
 
 export function hello(words: Words, session: Session): Alone {
   const protocol = words.length === 1 ? session.protocol : protocolOf(words[1]!);
-  let password: Buffer | undefined;
+  let credentials: Credentials | undefined;
   let { name } = session;
   for (let at = 2; at < words.length; at += 1) {
     const option = keywordOf(words[at]);
-    if (option === 'auth' && at + 2 < words.length) password = words[(at += 2)];
+    if (option === 'auth' && at + 2 < words.length)
+      credentials = { user: words[++at], password: words[++at]! };
     else if (option === 'setname' && at + 1 < words.length) name = clientNameOf(words[++at]!);
     else throw new CommandError(`ERR Syntax error in HELLO option '${quoted(words[at]!)}'`);
   }
   return async (turn) => {
-    if (password !== undefined) await logIn(password, session, turn);
+    if (credentials !== undefined) await logIn(credentials, session, turn);
     session.protocol = protocol;
     session.name = name;
     const facts: Record<string, Reply> = {
@@ -131,15 +133,20 @@ export function hello(words: Words, session: Session): Alone {
   };
 }
 
+interface Credentials {
+  readonly user: Buffer | undefined;
+  readonly password: Buffer;
+}
+
 /** Passwords that are probably wrong wait in a lane of their own. A token is a name, a dot and 43 random characters. */
-async function logIn(word: Buffer, session: Session, turn: Turn): Promise<void> {
+async function logIn({ user, password: word }: Credentials, session: Session, turn: Turn): Promise<void> {
   const password = word.toString('latin1');
   const isDoubtful = session.hasGivenWrongPassword || word.at(-44) !== 0x2e;
   try {
-    const lease = await session.shared.stores.logIn(password, {
-      lane: `${session.address} ${isDoubtful}`,
-      turn,
-    });
+    const { stores } = session.shared;
+    const ofUser = await stores.logIn(password, { lane: `${session.address} ${isDoubtful}`, turn });
+    if (ofUser === undefined) checkDefaultUser(user);
+    const lease = ofUser ?? stores.own;
     if (session.subscriber !== undefined && lease.store !== session.store) {
       lease.release();
       throw refusal('a connection cannot change its token while it has subscriptions; unsubscribe first');
@@ -149,6 +156,16 @@ async function logIn(word: Buffer, session: Session, turn: Turn): Promise<void> 
     session.hasGivenWrongPassword ||= error instanceof CommandError && error.message.startsWith('WRONGPASS ');
     throw error;
   }
+}
+
+/** Answers as a Redis without a password does. Client libraries recognise these texts, and then warn or go on without AUTH. */
+function checkDefaultUser(user: Buffer | undefined): void {
+  if (user === undefined)
+    throw new CommandError(
+      'ERR AUTH <password> called without any password configured for the default user. Are you sure your configuration is correct?',
+    );
+  if (user.toString('latin1') !== 'default')
+    throw new CommandError('WRONGPASS invalid username-password pair or user is disabled.');
 }
 
 function protocolOf(word: Buffer): Protocol {

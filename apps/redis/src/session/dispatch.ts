@@ -32,6 +32,9 @@ const publishes = { arity: 3, afterMulti: 'queued', waitMs: publishWaitMs, prepa
 const subscribes = { arity: -2, afterMulti: 'refused', waitMs: Infinity, prepare: readmit } as const;
 const unsubscribes = { arity: -1, afterMulti: 'refused', waitMs: 0 } as const;
 const subscribersCommands = /^(?:[ps]?(?:un)?subscribe|ping|quit|reset)$/;
+/** These commands touch no key, so they need no token. EXEC runs only commands that were admitted when they were queued. */
+const connectionCommands =
+  /^(?:auth|hello|select|quit|reset|ping|echo|client|info|time|role|multi|exec|discard|unwatch|[ps]?unsubscribe)$/;
 
 const commands: ReadonlyMap<string, Command> = new Map<string, Command>([
   ...[...keyCommands].map(([name, { arity, isAtomic, plan }]): [string, Command] => [
@@ -105,7 +108,8 @@ export function actionOf(words: Words, session: Session): Action {
     session.transaction.spoil();
     throw error;
   }
-  const prepare = command.prepare?.(words, session);
+  const isLocked = session.store.isLocked && !connectionCommands.test(name);
+  const prepare = isLocked ? admitFirst(command, words, session) : command.prepare?.(words, session);
   if (prepare === undefined) return nowOrLater(session, () => runOrQueue(command, words, session));
   return async (turn) => {
     await session.retrying(turn, prepare).catch((error: unknown) => {
@@ -150,6 +154,10 @@ function runOrQueue(command: Command, words: Words, session: Session): Action {
 /** Checks the credentials for a command that does not reach the cluster, where nothing else would check them. */
 function admit(_: Words, session: Session): Preparation | undefined {
   return session.store.isAccepted ? undefined : (turn) => session.admit(turn);
+}
+
+function admitFirst(command: Command, words: Words, session: Session): Preparation {
+  return (turn) => session.admit(turn).then(() => command.prepare?.(words, session)?.(turn));
 }
 
 /** A feed checks the credentials itself. Asking first only spares the cluster its calls for a client that is known to be refused. */

@@ -4,6 +4,7 @@ import type { Database } from '../database.js';
 import { checkIntervalMs, checkTimeoutMs, outageMs } from '../limits.js';
 import type { Client, Clock, ResolvedPorts } from '../ports.js';
 import type { ClockOffset } from './clock-offset.js';
+import { hasUsers, OpenCluster } from './cluster-users.js';
 import { Executor } from './executor.js';
 import { isPassing } from './failures.js';
 import type { Queues, QueuesPorts } from './queues.js';
@@ -13,6 +14,13 @@ import { Usage } from './usage.js';
 
 export type StorePorts = ResolvedPorts & Pick<QueuesPorts, 'offset' | 'kept' | 'quorum'>;
 
+export interface StoreOptions {
+  readonly endpoints: readonly string[];
+  readonly databases: readonly Database[];
+  /** The store counts as accepted only if the cluster has users. */
+  readonly needsUsers: boolean;
+}
+
 /** The cluster as one user sees it. All connections with the same token share it. */
 export class Store {
   readonly client: Client;
@@ -20,6 +28,7 @@ export class Store {
   readonly throttle: Throttle;
   readonly rivals: Rivals;
   readonly usage: Usage;
+  readonly #options: StoreOptions;
   readonly #executor: Executor;
   readonly #clock: Clock;
   readonly #offset: ClockOffset;
@@ -30,10 +39,11 @@ export class Store {
   #answeredAtMs = -Infinity;
   #check: Promise<void> | undefined;
 
-  constructor(client: Client, databases: readonly Database[], ports: StorePorts) {
+  constructor(client: Client, options: StoreOptions, ports: StorePorts) {
     const { clock } = ports;
     this.client = client;
-    this.usage = new Usage(client, databases, ports);
+    this.#options = options;
+    this.usage = new Usage(client, options.databases, ports);
     this.rivals = new Rivals(ports);
     this.#clock = clock;
     this.#offset = ports.offset;
@@ -62,6 +72,16 @@ export class Store {
     return this.#failure?.code === 'unauthenticated';
   }
 
+  /** Returns whether `authenticate` must precede each command, because a cluster without users would carry it out. */
+  get isLocked(): boolean {
+    return this.#options.needsUsers && !this.#isAccepted;
+  }
+
+  /** Returns the refusal if the last check has shown that the cluster lacks the users that this store needs. */
+  get openCluster(): OpenCluster | undefined {
+    return this.#failure instanceof OpenCluster ? this.#failure : undefined;
+  }
+
   /** Returns the last error if no node has answered for `outageMs`. A refusal of the credentials counts as an answer. */
   get outage(): KvError | undefined {
     if (this.#failure === undefined || this.isRefused) return undefined;
@@ -81,12 +101,18 @@ export class Store {
   async authenticate(timeoutMs: number): Promise<void> {
     try {
       await this.client.ready({ timeoutMs });
+      if (this.#options.needsUsers && !(await this.hasUsers(timeoutMs))) throw new OpenCluster();
       this.#note(undefined);
     } catch (error) {
       if (!isKvError(error)) throw error;
       this.#note(error);
       if (!this.#isAccepted) throw error;
     }
+  }
+
+  /** @throws KvError */
+  hasUsers(timeoutMs: number): Promise<boolean> {
+    return hasUsers(this.client, this.#options.endpoints, timeoutMs);
   }
 
   /** Brings `isAccepted` and `outage` up to date. */

@@ -1,12 +1,11 @@
 import { isKvError } from '@kv/client';
 
-import type { Database } from '../database.js';
 import { idleTokenMs, tokensMax } from '../limits.js';
 import type { ClientOptions } from '../ports.js';
 import { CommandError } from '../resp/errors.js';
 import { timeoutMsUntil } from './job.js';
 import { type Login, LoginQueue } from './login-queue.js';
-import { Store, type StorePorts } from './store.js';
+import { Store, type StoreOptions, type StorePorts } from './store.js';
 
 /** Keeps a store open while a connection uses it. */
 export interface Lease {
@@ -18,41 +17,47 @@ interface Pooled {
   readonly store: Store;
   leases: number;
   idleSinceMs: number;
+  /** False as long as the token was accepted only by a cluster without users, which ignores tokens. */
+  isOfUser: boolean;
 }
-
-/** A user's token, or `undefined` for a client without a token. */
-type Token = string | undefined;
 
 /** Holds the gateway's own store, and one store for each token that the cluster has accepted in AUTH. Wrong passwords are never kept. */
 export class Stores {
   readonly own: Lease;
-  readonly #byToken = new Map<Token, Pooled>();
-  readonly #firstLogins = new Map<Token, Promise<Lease>>();
+  readonly #byToken = new Map<string, Pooled>();
+  readonly #firstLogins = new Map<string, Promise<Lease>>();
   readonly #logins: LoginQueue;
   readonly #clientOptions: ClientOptions;
-  readonly #databases: readonly Database[];
+  readonly #options: StoreOptions;
   readonly #ports: StorePorts;
 
   /** @throws KvError `invalid-argument` */
-  constructor(clientOptions: ClientOptions, databases: readonly Database[], ports: StorePorts) {
-    this.#databases = databases;
+  constructor(clientOptions: ClientOptions, options: StoreOptions, ports: StorePorts) {
+    this.#options = options;
     this.#clientOptions = clientOptions;
     this.#ports = ports;
     this.#logins = new LoginQueue(ports.clock);
-    this.own = { store: new Store(ports.connect(clientOptions), databases, ports), release: () => undefined };
+    this.own = { store: new Store(ports.connect(clientOptions), options, ports), release: () => undefined };
     void this.own.store.check();
   }
 
-  /** @throws CommandError, KvError */
-  async logIn(password: string, login: Login): Promise<Lease> {
+  /**
+   * Resolves with the store of the password's user, or with `undefined` if the cluster has no users.
+   *
+   * @throws CommandError, KvError
+   */
+  async logIn(password: string, login: Login): Promise<Lease | undefined> {
     try {
-      return await this.#leaseChecked(password, login);
+      return await this.#leaseOfUser(password, login);
     } catch (error) {
       if (!(error instanceof UnusableToken)) throw isRefusal(error) ? wrongPassword() : error;
-      // A cluster without users accepts every password, so try again without a token.
-      return this.#leaseChecked(undefined, login).catch((cause: unknown) => {
+      const { store } = this.own;
+      if (store.isRefused) throw error;
+      const hasUsers = await store.hasUsers(this.#timeoutMsOf(login)).catch((cause: unknown) => {
         throw isRefusal(cause) ? error : cause;
       });
+      if (hasUsers) throw error;
+      return undefined;
     }
   }
 
@@ -76,7 +81,18 @@ export class Stores {
     await Promise.all([this.own, ...this.#byToken.values()].map(({ store }) => store.client.close()));
   }
 
-  async #leaseChecked(token: Token, login: Login): Promise<Lease> {
+  async #leaseOfUser(token: string, login: Login): Promise<Lease | undefined> {
+    const lease = await this.#leaseChecked(token, login);
+    const pooled = this.#byToken.get(token)!;
+    try {
+      pooled.isOfUser ||= await lease.store.hasUsers(this.#timeoutMsOf(login));
+    } finally {
+      if (!pooled.isOfUser) lease.release();
+    }
+    return pooled.isOfUser ? lease : undefined;
+  }
+
+  async #leaseChecked(token: string, login: Login): Promise<Lease> {
     // An application opens many connections with one token at once. They share the client that the first one makes.
     if (this.#firstLogins.has(token)) await this.#firstLogins.get(token)!.catch(() => undefined);
     const pooled = this.#byToken.get(token);
@@ -93,13 +109,13 @@ export class Stores {
     return lease;
   }
 
-  async #open(token: Token, login: Login): Promise<Lease> {
+  async #open(token: string, login: Login): Promise<Lease> {
     const store = this.#storeOf(token);
     try {
       await store.authenticate(this.#timeoutMsOf(login));
       if (!this.#byToken.has(token)) {
-        if (token !== undefined) this.#makeRoom();
-        this.#byToken.set(token, { store, leases: 0, idleSinceMs: 0 });
+        this.#makeRoom();
+        this.#byToken.set(token, { store, leases: 0, idleSinceMs: 0, isOfUser: false });
       }
       return this.#lease(this.#byToken.get(token)!);
     } finally {
@@ -107,9 +123,10 @@ export class Stores {
     }
   }
 
-  #storeOf(token: Token): Store {
+  #storeOf(token: string): Store {
     try {
-      return new Store(this.#ports.connect({ ...this.#clientOptions, token }), this.#databases, this.#ports);
+      const client = this.#ports.connect({ ...this.#clientOptions, token });
+      return new Store(client, { ...this.#options, needsUsers: false }, this.#ports);
     } catch (error) {
       throw isKvError(error) && error.code === 'invalid-argument'
         ? new UnusableToken(wrongPassword().message)
@@ -136,7 +153,7 @@ export class Stores {
     };
   }
 
-  #close(token: Token): void {
+  #close(token: string): void {
     void this.#byToken.get(token)!.store.client.close();
     this.#byToken.delete(token);
   }
