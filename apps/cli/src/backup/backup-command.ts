@@ -1,3 +1,4 @@
+import { clientVariables, variableMistakes } from '@kv/arguments';
 import { wholeNumber } from '@kv/cli-core/whole-number';
 import type { Command } from 'commander';
 
@@ -64,6 +65,8 @@ function runBackup(context: CommandContext<BackupOptions>, name: string): Promis
   const { io, options } = context;
   if (options.httpPort !== undefined && options.follow !== true)
     throw new UsageError('--http-port needs --follow');
+  const [mistake] = variableMistakes(io.env, [...clientVariables, 'KV_S3_ADDRESSING_STYLE']);
+  if (options.follow === true && mistake !== undefined) throw new UsageError(mistake.problem);
   // A follower has to learn of each outage, in which the store may have lost files of its base.
   const repeatsUploads = options.follow !== true;
   return withDestination({ name, io, creates: true, repeatsUploads }, (destination) =>
