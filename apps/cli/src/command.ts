@@ -2,6 +2,7 @@ import { escapedLines, type Output } from '@kv/cli-core';
 import { wholeNumber } from '@kv/cli-core/whole-number';
 import {
   type ConsistencyLevel,
+  type SecurityOptions,
   consistencyLevels,
   parseEndpoints,
   timeoutMsDefault,
@@ -36,6 +37,8 @@ export interface OfflineContext<Options = object> {
 /** The context of a command that talks to a cluster. */
 export interface CommandContext<Options = object> extends OfflineContext<Options> {
   readonly client: CliClient;
+  /** The TLS settings of `client`. */
+  readonly tls?: SecurityOptions['tls'];
 }
 
 /**

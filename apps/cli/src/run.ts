@@ -92,7 +92,17 @@ export async function run(argv: readonly string[], io: CliIo): Promise<ExitCode>
         ...security,
       });
       try {
-        const context = { io, argv, client, global, options: this.opts<never>(), out, err, signal };
+        const context = {
+          io,
+          argv,
+          client,
+          tls: security.tls,
+          global,
+          options: this.opts<never>(),
+          out,
+          err,
+          signal,
+        };
         exitCode = await handler(context, ...(given.slice(0, -2).flat() as string[]));
       } finally {
         await client.close();

@@ -11,7 +11,7 @@ function adviceFor(address: string, addresses: readonly string[], remove: string
     zone: '',
     state: 'up',
   }));
-  return startAdvice({ add: { id: 'new', address }, remove }, members).join('\n');
+  return startAdvice({ add: { id: 'new', address }, remove }, { members, isOpen: false }).join('\n');
 }
 
 it.each([

@@ -8,7 +8,7 @@ import { shown } from '../terminal/format.js';
  */
 export function startAdvice(
   { add, remove = [] }: MemberChange & Required<Pick<MemberChange, 'add'>>,
-  members: readonly ClusterMember[],
+  { members, isOpen }: { readonly members: readonly ClusterMember[]; readonly isOpen: boolean },
 ): string[] {
   const address = parseEndpoints(add.address)[0]!;
   const host = hostOf(address);
@@ -22,7 +22,8 @@ export function startAdvice(
   // A wildcard opens the node on every network of its machine. A name needs it, because Debian resolves a
   // machine's own name to loopback.
   const isName = !isLoopback(host) && !/^[\d.]+$|:/.test(host);
-  const command = `kv-node --id ${add.id} --host ${isName ? '0.0.0.0' : host} --join ${shellWord(contact)}`;
+  const access = isOpen && !isLoopback(host) ? ' --open-access' : '';
+  const command = `kv-node --id ${add.id} --host ${isName ? '0.0.0.0' : host} --join ${shellWord(contact)}${access}`;
   const lines = [
     `now start it at ${address}, with an empty data directory: ${command}`,
     'Add the flags that the other nodes have for TLS and users: --tls-*, --users and --cluster-secret.',
