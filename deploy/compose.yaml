@@ -27,6 +27,7 @@ x-node: &node
 x-environment: &environment
   KV_PEERS: node1@127.0.0.1:50051,node2@127.0.0.1:50052,node3@127.0.0.1:50053
   KV_HTTP_HOST: 0.0.0.0
+  KV_OPEN_ACCESS: 'true' # The ports below are published only on the host's loopback.
 
 services:
   # It only holds the namespace, so that any node can be stopped without cutting off the other two.
@@ -65,7 +66,7 @@ services:
     <<: *in-network
     profiles: [redis]
     command: [kv-redis]
-    environment: { KV_ENDPOINTS: '127.0.0.1:50051,127.0.0.1:50052,127.0.0.1:50053' }
+    environment: { KV_ENDPOINTS: '127.0.0.1:50051,127.0.0.1:50052,127.0.0.1:50053', KV_OPEN_ACCESS: 'true' }
 
 volumes:
   node1:

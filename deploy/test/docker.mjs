@@ -45,13 +45,20 @@ export async function testDocker({ shell, page, step, atEnd }) {
     await servesHost(6379);
   });
 
+  await step('the image alone does not serve everybody', async () => {
+    for (const command of ['kv-node', 'kv-redis --endpoints kv:50051']) {
+      const { code, output } = await attempt(`docker run --rm --network kv ${image} ${command}`);
+      assert.equal(code, 2, output);
+    }
+  });
+
   await step('the health check sees TLS, another port, and a node that does not serve', async () => {
     const check = 'docker exec kv-other node /opt/kv/health-check.mjs';
     const replace = (command) =>
       run(`docker rm -fv kv-other; docker run -d --name kv-other --init ${image} ${command}`);
     await replace('kv-redis --port=7000');
     await eventually(async () => assert.match(await run(check), /port 7000/));
-    await replace('--peers node1@127.0.0.1:50051,node2@127.0.0.1:1');
+    await replace('--open-access --peers node1@127.0.0.1:50051,node2@127.0.0.1:1');
     await eventually(async () => assert.match(await shell.fails(check), /answered 503/));
     const tls = '--tls-cert /data/node.crt --tls-key /data/node.key --tls-ca /data/ca.crt --tls-client-auth';
     await replace(`sh -c 'kv certs create /data && exec kv-node ${tls}'`);
@@ -60,7 +67,7 @@ export async function testDocker({ shell, page, step, atEnd }) {
   });
 
   await step('a second node cannot open the same volume, and a killed node starts again', async () => {
-    const { code, output } = await attempt(`docker run --rm -v kv:/data ${image}`);
+    const { code, output } = await attempt(`docker run --rm -v kv:/data ${image} --open-access`);
     assert.equal(code, 4, output);
     await run('docker kill kv && docker start kv');
     await servesHost(6379);

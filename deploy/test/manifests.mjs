@@ -1,32 +1,30 @@
-/** The plain manifests, their move to the chart, and the chart's cases that need no load. */
+/** The move from the plain manifests of 0.15 to the chart, and the chart's cases that need no load. */
 import assert from 'node:assert/strict';
 
 import { enterNamespace } from './namespace.mjs';
 import { eventually } from './shell.mjs';
 
+const releaseWithManifests = '92ec6fe7e4099ba1f826f2c43f41d545d8978294';
 const chart = 'kv deploy/helm/kv --set image.repository=registry.example/kv';
 
 export async function testManifests(test) {
-  const { shell, page, step, atEnd } = test;
+  const { shell, page, step, atEnd, root } = test;
   const { run, fails } = shell;
-  const { namespace, get, instancesOf } = await enterNamespace(test);
+  const { namespace, get } = await enterNamespace(test);
   const hasKey = async () => assert.equal(await run('kubectl exec kv-0 -- kv get greeting'), 'hello');
 
-  await step('the manifests make a cluster', () => run(page.next('Kubernetes without Helm')));
+  await step('the manifests of 0.15 make a cluster with this image, once it is told to be open', async () => {
+    const { version } = JSON.parse(await run('cat package.json'));
+    await run(`git -C "$1" show ${releaseWithManifests}:deploy/kubernetes.yaml > old.yaml`, root);
+    await run(`
+      sed 's/kv:0.15.0/kv:${version}/; s/^          env:$/&\\n            - { name: KV_OPEN_ACCESS, value: "true" }/' old.yaml | kubectl apply -f -
+      kubectl wait statefulset/kv --for=jsonpath='{.status.availableReplicas}'=3 --timeout=10m
+      kubectl exec kv-0 -- kv put greeting hello`);
+  });
 
   await step('a backup restores through a pipe, although the root is read-only', async () => {
     await run('kubectl exec kv-0 -- kv export --gzip > backup.gz; kubectl exec kv-0 -- kv delete greeting');
     await run('kubectl exec -i kv-0 -- kv import < backup.gz');
-    await hasKey();
-  });
-
-  await step('restart-pods.sh replaces every pod', async () => {
-    const before = await instancesOf('app=kv');
-    await run(page.next('Update the pods'));
-    assert.deepEqual(
-      (await instancesOf('app=kv')).filter((instance) => before.includes(instance)),
-      [],
-    );
     await hasKey();
   });
 

@@ -24,7 +24,7 @@ const parts = {
   bucket: { test: testBucket, needs: ['CONTEXT'], sections: ['Backups in a bucket, with Helm'] },
   upgrades: { test: testUpgrades, needs: ['CONTEXT'], sections: [] },
   rendered: { test: testRendered, needs: ['CONTEXT'], sections: ['Kubernetes with GitOps'] },
-  manifests: { test: testManifests, needs: ['CONTEXT'], sections: ['Kubernetes without Helm'] },
+  manifests: { test: testManifests, needs: ['CONTEXT'], sections: ['Move to the chart'] },
   systemd: { test: testSystemd, needs: ['ON_MACHINE'], sections: ['systemd'] },
 };
 

@@ -13,8 +13,7 @@ for (const [subject, tool, ...words] of [
   ['the alert rules', 'promtool', 'check', 'rules', 'deploy/prometheus/alerts.yaml'],
   ['the cases of the alert rules', 'promtool', 'test', 'rules', 'deploy/prometheus/alerts.test.yaml'],
   ['compose.yaml', 'docker-compose', '--file', 'deploy/compose.yaml', 'config', '--quiet'],
-  ['the Kubernetes manifests', 'kubernetes-validate', '--strict', 'deploy/kubernetes.yaml'],
-  ['the shell scripts', 'shellcheck', 'deploy/restart-pods.sh', 'deploy/entrypoint.sh', 'deploy/kv-backup'],
+  ['the shell scripts', 'shellcheck', 'deploy/entrypoint.sh', 'deploy/kv-backup'],
   ['the Dockerfile', 'hadolint', 'deploy/Dockerfile'],
   ['the GitHub workflow', 'actionlint', '.github/workflows/ci.yml'],
 ] as const) {
