@@ -5,8 +5,12 @@ import { escaped, keyText, previewOf, unescaped } from './byte-text.js';
 
 const binary = (text: string): Buffer => Buffer.from(text, 'latin1');
 
-it.each(['a b', 'C:\\x41', '<b>é</b>', '日本語'])('shows the key %j as it is', (key) => {
+it.each([
+  ...['a b', 'C:\\x41', '<b>é</b>', '日本語', '葛\u{e0100}', 'می\u200cخواهم', 'ශ්\u200dරී'],
+  ...['t:❤️', '👩‍💻', '👩🏽‍💻', '🏳️‍🌈', '1️⃣', '🏴\u{e0067}\u{e0062}\u{e0073}\u{e0063}\u{e0074}\u{e007f}'],
+])('shows %j as it is, as a key and as a value', (key) => {
   expect(keyText(Buffer.from(key))).toEqual({ key });
+  expect(previewOf(Buffer.from(key))).toBe(key);
 });
 
 it.each([
@@ -14,6 +18,8 @@ it.each([
   [Buffer.from(' a b '), '\\x20a b\\x20'],
   [Buffer.from('a\u00a0\u202e'), 'a\\xc2\\xa0\\xe2\\x80\\xae'],
   [Buffer.from('\ufeffa'), '\\xef\\xbb\\xbfa'],
+  [Buffer.from('ad\u200dmin1\ufe0f'), 'ad\\xe2\\x80\\x8dmin1\\xef\\xb8\\x8f'],
+  [Buffer.from('❤️\n'), '❤️\\x0a'],
   [binary('a\xff\\\0'), 'a\\xff\\\\\\x00'],
 ])('escapes a key that cannot be read or typed, and finds it again: %j', (bytes, key) => {
   expect(keyText(bytes)).toEqual({ key, isEscaped: true });

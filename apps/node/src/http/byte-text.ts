@@ -7,8 +7,29 @@ import { KvError } from '@kv/errors';
 
 import { consolePreviewBytesMax } from '../limits.js';
 
+/** These scripts spell words with the zero-width joiner and non-joiner. */
+const joiningScripts = 'Arab Syrc Nkoo Mong Deva Beng Guru Gujr Orya Taml Telu Knda Mlym Sinh Mymr Khmr'
+  .split(' ')
+  .map((script) => `\\p{Script_Extensions=${script}}`)
+  .join('');
+
+/** Each pattern matches an invisible character in a place where it shapes the visible ones. */
+const shaping = [
+  // A variation selector chooses the form of an emoji, a keycap or an ideograph.
+  String.raw`(?<=\p{Extended_Pictographic})[\ufe0e\ufe0f]`,
+  String.raw`(?<=[\d#*])\ufe0f\u20e3`,
+  String.raw`(?<=\p{Ideographic})\p{Variation_Selector}`,
+  // A joiner combines emoji, and tags name the region of a flag.
+  String.raw`(?<=[\p{Extended_Pictographic}\p{Emoji_Modifier}]\ufe0f?)\u200d`,
+  String.raw`(?<=\u{1f3f4}[\u{e0020}-\u{e007e}]{0,6})[\u{e0020}-\u{e007f}]`,
+  String.raw`(?<=[${joiningScripts}])[\u200c\u200d]`,
+].join('|');
+
 /** Matches characters that are invisible, look like a space, break the line or reorder the text, and a space at either end. */
-const unseen = /[\p{Cc}\p{Cf}\p{Default_Ignorable_Code_Point}]|[^\P{Z} ]|^ | $/gu;
+const unseen = new RegExp(
+  String.raw`(?!${shaping})[\p{Cc}\p{Cf}\p{Default_Ignorable_Code_Point}]|[^\P{Z} ]|^ | $`,
+  'gu',
+);
 
 export function keyText(key: Buffer): KeyText {
   const text = key.toString();
@@ -62,6 +83,6 @@ function withBinaryEscaped(bytes: Buffer): string {
     .replace(/[^!-~]|\\/g, (byte) => (byte === '\\' ? '\\\\' : hexOf(Buffer.from(byte, 'latin1'))));
 }
 
-function hexOf(bytes: Buffer): string {
+export function hexOf(bytes: Buffer): string {
   return bytes.toString('hex').replace(/../g, '\\x$&');
 }
