@@ -134,17 +134,49 @@ export interface KeyRow extends KeyText {
   readonly expiresAtMs: number;
 }
 
-/** `POST api/get`, with a `KeyText`. `api/delete` takes the same, and `api/put` a `value` besides. */
-export interface ValueView {
-  readonly found: boolean;
-  /** The value as text, or as Base64 if it is not valid UTF-8. */
+/** A value in a form that a text field holds without changing it. */
+export interface ValueText {
   readonly text: string;
-  readonly isBase64: boolean;
+  /** `escaped` has `\xNN` for some bytes, and `\\` for a backslash. */
+  readonly encoding: 'plain' | 'escaped' | 'base64';
+}
+
+/** `POST api/get` */
+export interface ValueRequest extends KeyText {
+  /** How much of the value to send. The default is `start`. */
+  readonly extent?: 'none' | 'start' | 'whole';
+}
+
+export interface ValueView extends ValueText {
+  readonly found: boolean;
+  /** The version is undefined if the key was not found. */
+  readonly version?: string | undefined;
   /** Is true if `text` holds only the beginning of the value. */
   readonly isCut: boolean;
   readonly bytes: number;
   /** The expiry time, or 0 if the key never expires. */
   readonly expiresAtMs: number;
+}
+
+/** `POST api/put`. Without a `text`, the key keeps its value. */
+export interface PutRequest extends KeyText, Partial<ValueText> {
+  /** The version that the key must have. Without one, the key must not exist. */
+  readonly ifVersion?: string | undefined;
+  /** The new time to live, or 0 for none. Without this field, the key keeps its expiry. */
+  readonly ttlMs?: number | undefined;
+}
+
+/** `POST api/delete` */
+export interface DeleteRequest extends KeyText {
+  readonly ifVersion: string;
+}
+
+/** The answer to `api/put` and `api/delete`. */
+export interface WriteResult {
+  /** Is false if the condition did not hold, so that nothing was written. */
+  readonly isApplied: boolean;
+  /** What the key holds after the request. */
+  readonly stored: ValueView;
 }
 
 /** `POST api/explain`, with a `KeyText` */

@@ -1,6 +1,5 @@
 import { useLayoutEffect, useState } from 'preact/hooks';
 
-import type { KeyText } from '../src/api.js';
 import { Chart, type Line } from './chart.tsx';
 import { Findings } from './findings.tsx';
 import { formatTime } from './format.ts';
@@ -11,11 +10,12 @@ import { RingPanel } from './ring-panel.tsx';
 import { Summary } from './summary.tsx';
 import { TopPanel, UsagePanel } from './usage-panels.tsx';
 import { useCluster } from './use-cluster.ts';
+import { useEditor } from './use-editor.ts';
 
 export function App() {
   const { cluster, failure } = useCluster();
   const [partition, setPartition] = useState(0);
-  const [opened, setOpened] = useState<KeyText | undefined>(undefined);
+  const editing = useEditor();
   return (
     <>
       <header>
@@ -33,8 +33,8 @@ export function App() {
       {cluster === undefined ? (
         <p class="muted">Asking the nodes…</p>
       ) : (
-        <main>
-          <Findings {...cluster.overview} />
+        <main class={failure === undefined ? undefined : 'stale'}>
+          <Findings {...cluster.overview} isStale={failure !== undefined} />
           <NodeTable {...cluster} />
           <Summary {...cluster} />
           <div class="charts">
@@ -43,9 +43,9 @@ export function App() {
             ))}
           </div>
           <div class="halves">
-            <KeyList nowMs={cluster.overview.nowMs} opened={opened} onOpen={setOpened} />
+            <KeyList nowMs={cluster.overview.nowMs} opened={editing.editor.key} onOpen={editing.open} />
             <div class="stack">
-              <KeyPanel opened={opened} onPartition={setPartition} />
+              <KeyPanel {...editing} onPartition={setPartition} />
               <RingPanel {...cluster} partition={partition} onPartition={setPartition} />
             </div>
           </div>
@@ -84,7 +84,7 @@ function ThemeChoice() {
   useLayoutEffect(() => document.documentElement.setAttribute('data-theme', theme), [theme]);
   const choose = (chosen: string): void => {
     setTheme(chosen);
-    history.replaceState(null, '', `?theme=${chosen}`);
+    history.replaceState(null, '', `?theme=${chosen}${location.hash}`);
   };
   return (
     <select aria-label="Theme" value={theme} onChange={(event) => choose(event.currentTarget.value)}>

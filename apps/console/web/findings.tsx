@@ -1,7 +1,13 @@
 import type { Overview } from '../src/api.js';
 
 /** Shows what `kv doctor` says. */
-export function Findings({ findings }: Pick<Overview, 'findings'>) {
+export function Findings({ findings, isStale }: Pick<Overview, 'findings'> & { readonly isStale: boolean }) {
+  if (isStale)
+    return (
+      <section class="card findings" aria-label="Health">
+        <h2 class="figure bad">The health of the cluster is unknown.</h2>
+      </section>
+    );
   const problems = findings.filter(({ severity }) => severity === 'problem').length;
   const counts = [countOf(problems, 'problem'), countOf(findings.length - problems, 'warning')].flat();
   const tone = problems > 0 ? 'bad' : findings.length > 0 ? 'warn' : 'good';

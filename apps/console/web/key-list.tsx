@@ -1,6 +1,7 @@
-import { useRef, useState } from 'preact/hooks';
+import { useLayoutEffect, useRef, useState } from 'preact/hooks';
 
 import type { ListRequest } from '../src/api.js';
+import { followAddress, setInAddress } from './address.ts';
 import { KeyTable, type KeyTableProps } from './key-table.tsx';
 import { type Listing, useListing } from './use-listing.ts';
 
@@ -11,8 +12,18 @@ export function KeyList(props: KeyListProps) {
   const prefix = useRef<HTMLInputElement>(null);
   /** The requests of all pages up to the one that is shown. */
   const [trail, setTrail] = useState<readonly ListRequest[]>([]);
+  useLayoutEffect(
+    () =>
+      followAddress((address) => {
+        const listed = address.get('prefix');
+        prefix.current!.value = listed ?? '';
+        setTrail(listed === null ? [] : [{ prefix: listed }]);
+      }),
+    [],
+  );
   const onSubmit = (event: SubmitEvent): void => {
     event.preventDefault();
+    setInAddress({ prefix: prefix.current!.value });
     setTrail([{ prefix: prefix.current!.value }]);
   };
   return (

@@ -1,92 +1,119 @@
-import { useEffect, useRef, useState } from 'preact/hooks';
+import { useEffect, useLayoutEffect, useRef } from 'preact/hooks';
 
-import type { Explanation, KeyText, ValueView } from '../src/api.js';
-import { KeyResult, type Lookup } from './key-result.tsx';
-import { request } from './request.ts';
+import type { KeyEditor } from './key-editor.ts';
+import { Conflict, Copies, Outcome } from './key-result.tsx';
+import type { Editing } from './use-editor.ts';
+import { ExpiryField, ValueField } from './value-fields.tsx';
 
-interface KeyPanelProps {
-  /** The key that was chosen in the list. Each click makes a new object. */
-  readonly opened: KeyText | undefined;
+interface KeyPanelProps extends Editing {
   readonly onPartition: (partition: number) => void;
 }
 
-export function KeyPanel({ opened, onPartition }: KeyPanelProps) {
+export function KeyPanel({ editor, opened, failed, name, reopen, onPartition }: KeyPanelProps) {
   const panel = useRef<HTMLElement>(null);
-  const key = useRef<HTMLInputElement>(null);
-  const isEscaped = useRef<HTMLInputElement>(null);
-  const value = useRef<HTMLTextAreaElement>(null);
-  const latest = useRef<KeyText | undefined>(undefined);
-  const [result, setResult] = useState<Lookup | Error | 'waiting' | undefined>(undefined);
+  const { explanation } = editor.state;
 
-  async function submit(action: string): Promise<void> {
-    const asked = { key: key.current!.value, isEscaped: isEscaped.current!.checked };
-    if (action === 'delete' && !confirm(`Delete the key "${asked.key}"?`)) return;
-    latest.current = asked;
-    setResult('waiting');
-    try {
-      if (action !== 'get') await request(action, { ...asked, value: value.current!.value });
-      const lookup = await lookUp(asked);
-      // Another key was opened meanwhile.
-      if (latest.current !== asked) return;
-      if (!(lookup.explanation instanceof Error)) onPartition(lookup.explanation.partition);
-      setResult({ ...lookup, done: { put: 'Stored.', delete: 'Deleted.' }[action] });
-    } catch (error) {
-      setResult(error as Error);
-    }
-  }
-
-  useEffect(() => {
+  useLayoutEffect(() => {
     if (opened === undefined) return;
-    key.current!.value = opened.key;
-    isEscaped.current!.checked = opened.isEscaped === true;
-    // On a narrow screen the panel lies below the list.
-    panel.current!.scrollIntoView({ block: 'nearest' });
-    void submit('get');
+    // The panel takes the focus, because a field would bring up a phone's keyboard over the value.
+    panel.current!.focus({ preventScroll: true });
+    // At the top of the screen, the browser keeps the panel in place while the list above it grows.
+    const { top, bottom } = panel.current!.getBoundingClientRect();
+    if (top < 0 || bottom > innerHeight) panel.current!.scrollIntoView();
   }, [opened]);
 
-  const onSubmit = (event: SubmitEvent): void => {
-    event.preventDefault();
-    if (result !== 'waiting') void submit(event.submitter?.getAttribute('value') ?? 'get');
-  };
+  const partition = explanation instanceof Error ? undefined : explanation?.partition;
+  useEffect(() => {
+    if (partition !== undefined) onPartition(partition);
+  }, [editor, partition]);
+
   return (
-    <section class="card" aria-label="One key" ref={panel}>
-      <h2>One key</h2>
-      <form class="stack" onSubmit={onSubmit}>
-        <label>
-          Key
-          <input ref={key} required autocomplete="off" autocapitalize="off" spellcheck={false} />
-        </label>
-        <label class="choice muted">
-          <input ref={isEscaped} type="checkbox" />
-          Escaped: \xNN is a byte, \\ is a backslash
-        </label>
-        <label>
-          Value to put
-          <textarea ref={value} rows={2} autocapitalize="off" spellcheck={false} />
-        </label>
-        <div class="buttons">
-          <button value="get" class="primary">
-            Look up
-          </button>
-          <button value="put">Put</button>
-          <button value="delete" class="bad">
-            Delete
-          </button>
+    <>
+      {failed.map((other, index) => (
+        <div key={index} role="alert" class="alert row">
+          <span>A write to "{other.key.key}" has failed.</span>
+          <button onClick={() => reopen(other)}>Show</button>
         </div>
-        <div role="status" class="stack">
-          {result === 'waiting' ? <p class="muted">Asking…</p> : result && <KeyResult result={result} />}
-        </div>
-      </form>
-    </section>
+      ))}
+      <section class="card stack editor" aria-label="One key" tabIndex={-1} ref={panel}>
+        <h2>One key</h2>
+        <KeyForm editor={editor} opened={opened} name={name} />
+        <ValueForm editor={editor} />
+        {explanation && <Copies explanation={explanation} />}
+      </section>
+    </>
   );
 }
 
-/**
- * Fetches the copies first, because a read repairs them. Either request may fail alone, for lack of a right
- * or of a quorum.
- */
-async function lookUp(asked: KeyText): Promise<Lookup> {
-  const failure = (error: unknown) => error as Error;
-  const explanation = await request<Explanation>('explain', asked).catch(failure);
-  return { key: asked.key, explanation, value: await request<ValueView>('get', asked).catch(failure) };
+function KeyForm({ editor, opened, name }: Pick<Editing, 'editor' | 'opened' | 'name'>) {
+  const { key, isEscaped = false } = editor.key;
+  // A tick that came with an opened key belongs to that key alone, and must not change the meaning of the next one.
+  const isTickedByUser = useRef(false);
+  useLayoutEffect(() => {
+    isTickedByUser.current = false;
+  }, [opened]);
+  const onTick = (isTicked: boolean): void => {
+    isTickedByUser.current = isTicked;
+    name({ key, isEscaped: isTicked });
+  };
+  const onSubmit = (event: SubmitEvent): void => {
+    event.preventDefault();
+    editor.lookUp();
+  };
+  return (
+    <>
+      <form class="row" onSubmit={onSubmit}>
+        <label>
+          Key
+          <input
+            value={key}
+            onInput={(event) => name({ key: event.currentTarget.value, isEscaped: isTickedByUser.current })}
+            required
+            autocomplete="off"
+            autocapitalize="off"
+            spellcheck={false}
+          />
+        </label>
+        <button class="primary">Look up</button>
+      </form>
+      <label class="choice muted">
+        <input
+          type="checkbox"
+          checked={isEscaped}
+          onChange={(event) => onTick(event.currentTarget.checked)}
+        />
+        Escaped key: \xNN is a byte, \\ is a backslash
+      </label>
+    </>
+  );
+}
+
+function ValueForm({ editor }: { readonly editor: KeyEditor }) {
+  const onSubmit = (event: SubmitEvent): void => {
+    event.preventDefault();
+    if (event.submitter?.getAttribute('value') === 'overwrite') editor.overwrite();
+    else editor.put();
+  };
+  const onDelete = (): void => editor.delete(() => confirm(`Delete the key "${editor.key.key}"?`));
+  return (
+    <form class="stack" onSubmit={onSubmit}>
+      <ValueField editor={editor} />
+      <ExpiryField editor={editor} />
+      <div class="buttons">
+        <button>Put</button>
+        <button type="button" class="bad" onClick={onDelete}>
+          Delete
+        </button>
+        {editor.state.draft && (
+          <button type="button" onClick={() => editor.discard()}>
+            Discard my text
+          </button>
+        )}
+      </div>
+      <div role="status" class="stack">
+        <Outcome {...editor.state} />
+        {editor.hasConflict && <Conflict editor={editor} />}
+      </div>
+    </form>
+  );
 }

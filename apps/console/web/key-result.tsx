@@ -1,47 +1,46 @@
-import type { Explanation, ValueView } from '../src/api.js';
-import { formatBytes, formatTime } from './format.ts';
+import type { Explanation } from '../src/api.js';
+import { formatTime } from './format.ts';
+import type { EditorState, KeyEditor } from './key-editor.ts';
+import { encodingNames, LoadWhole } from './value-fields.tsx';
 
-export interface Lookup {
-  readonly key: string;
-  /** Confirms the put or delete that preceded the lookup. */
-  readonly done?: string | undefined;
-  readonly value: ValueView | Error;
-  readonly explanation: Explanation | Error;
-}
-
-export function KeyResult({ result }: { readonly result: Lookup | Error }) {
-  if (result instanceof Error) return <p class="alert">{result.message}</p>;
-  const { key, done, value, explanation } = result;
+export function Outcome({ pending, outcome, staleReason }: EditorState) {
   return (
     <>
-      {done !== undefined && <p class="good">{done}</p>}
-      <h3>{key}</h3>
-      {value instanceof Error ? <p class="alert">{value.message}</p> : <Value {...value} />}
-      {explanation instanceof Error ? (
-        <p class="muted">Its copies are not shown. {explanation.message}</p>
+      {pending > 0 && <p class="muted">Asking…</p>}
+      {outcome instanceof Error && <p class="alert">{outcome.message}</p>}
+      {typeof outcome === 'string' && pending === 0 && <p class="good">{outcome}</p>}
+      {staleReason !== undefined && <p class="warn">The value may be out of date. {staleReason}</p>}
+    </>
+  );
+}
+
+/** Overwriting has a button of its own, so that a double click on Put cannot overwrite a value unseen. */
+export function Conflict({ editor }: { readonly editor: KeyEditor }) {
+  const { found, text, encoding, isCut } = editor.state.stored!;
+  return (
+    <div class="conflict stack">
+      {found ? (
+        <>
+          <p>The key now holds this{encodingNames[encoding]}:</p>
+          <pre tabIndex={0}>{text}</pre>
+          {isCut && <LoadWhole editor={editor} />}
+        </>
       ) : (
-        <Copies {...explanation} />
+        <p>
+          The key has expired or was deleted. If you create it again, it expires only if you choose an expiry.
+        </p>
       )}
-    </>
-  );
-}
-
-function Value({ found, text, isBase64, isCut, bytes, expiresAtMs }: ValueView) {
-  if (!found) return <p>Not found.</p>;
-  return (
-    <>
-      <pre tabIndex={0}>{text}</pre>
-      <p class="muted">
-        {formatBytes(bytes)}
-        {isBase64 && ', shown as base64'}
-        {isCut && ', only the beginning is shown'}
-        {expiresAtMs !== 0 && `, expires ${formatTime(expiresAtMs)}`}
+      <p>
+        <button value="overwrite">{found ? 'Overwrite with my text' : 'Create it again'}</button>
       </p>
-    </>
+    </div>
   );
 }
 
-function Copies({ partition, verdict, replicas }: Explanation) {
+export function Copies({ explanation }: { readonly explanation: Explanation | Error }) {
+  if (explanation instanceof Error)
+    return <p class="muted">Its copies are not shown. {explanation.message}</p>;
+  const { partition, verdict, replicas } = explanation;
   return (
     <>
       <p>

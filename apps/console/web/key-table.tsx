@@ -5,7 +5,7 @@ export interface KeyTableProps {
   readonly rows: readonly KeyRow[];
   /** The time on the node's clock, which decides when keys expire. */
   readonly nowMs: number;
-  readonly opened: KeyText | undefined;
+  readonly opened: KeyText;
   readonly onOpen: (key: KeyText) => void;
 }
 
@@ -22,9 +22,9 @@ export function KeyTable({ rows, nowMs, opened, onOpen }: KeyTableProps) {
       </thead>
       <tbody>
         {rows.map(({ preview, bytes, expiresAtMs, ...key }) => (
-          <tr key={idOf(key)} aria-current={opened !== undefined && idOf(opened) === idOf(key)}>
+          <tr key={idOf(key)} aria-current={idOf(opened) === idOf(key)}>
             <th scope="row">
-              <button title={key.key} onClick={() => onOpen({ ...key })}>
+              <button title={key.key} onClick={() => onOpen(key)}>
                 <span>{key.key}</span>
               </button>
               {key.isEscaped === true && <small class="muted">escaped</small>}

@@ -6,17 +6,21 @@ export const timeoutMs = 10_000;
 export const noAnswer = 'The node does not answer.';
 
 /** Sends a GET, or a POST if there is a body. It rejects with a message that can be shown to the user. */
-export async function request<Answer>(name: string, body?: object): Promise<Answer> {
+export async function request<Answer>(name: string, body?: object, waitMs = timeoutMs): Promise<Answer> {
   let response: Response;
   let answer: unknown;
   try {
-    response = await send(name, body, AbortSignal.timeout(timeoutMs));
+    response = await send(name, body, AbortSignal.timeout(waitMs));
     answer = await response.json();
   } catch (cause) {
     throw new Error(`${noAnswer}${name === 'put' || name === 'delete' ? unknownOutcome : ''}`, { cause });
   }
   if (response.ok) return answer as Answer;
-  throw new Error(sentenceOf(answer as Failure));
+  throw new Error(sentenceOf(answer as Failure), { cause: answer });
+}
+
+export function isDenied({ cause }: Error): boolean {
+  return (cause as Partial<Failure> | undefined)?.code === 'permission-denied';
 }
 
 export function send(name: string, body: object | undefined, signal: AbortSignal): Promise<Response> {

@@ -90,8 +90,8 @@ const routes: Record<string, Need> = {
   '/api/list': 'read',
   '/api/usage': 'read',
   '/api/top': 'read',
-  '/api/put': 'write',
-  '/api/delete': 'write',
+  '/api/put': 'read and write',
+  '/api/delete': 'read and write',
   '/api/explain': 'admin',
 };
 
@@ -235,7 +235,7 @@ describe.each(callers)('$name', ({ headers, has }) => {
         const response = await fetch(`http://127.0.0.1:${node.httpPort!}${path}`, {
           headers: { ...headers, 'content-type': 'application/json' },
           ...(isOnKeys(need)
-            ? { method: 'POST', body: JSON.stringify({ key, prefix: key, value: '' }) }
+            ? { method: 'POST', body: JSON.stringify({ key, prefix: key, text: '', ifVersion: '1-1' }) }
             : {}),
         });
         const isNarrowed = ['/api/list', '/api/usage', '/api/top'].includes(path);

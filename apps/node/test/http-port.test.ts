@@ -3,6 +3,7 @@ import { type IncomingMessage, request } from 'node:http';
 import { text } from 'node:stream/consumers';
 
 import { afterAll, describe, expect, it } from '@jest/globals';
+import type { WriteResult } from '@kv/console';
 
 import { startGrpcNode } from './grpc-node.js';
 
@@ -25,15 +26,15 @@ async function ask(path: string, body?: string, more: Record<string, string> = {
 
 describe('the HTTP port', () => {
   it('counts each call, its errors and its latency for Prometheus', async () => {
-    await ask('/api/put', '{"key":"a","value":"1"}');
-    await ask('/api/put', '{"key":"","value":"1"}');
+    await ask('/api/put', '{"key":"a","text":"1"}');
+    await ask('/api/put', '{"key":"","text":"1"}');
     const lines = (await ask('/metrics?x=1')).body.split('\n');
     expect(lines).toEqual(
       expect.arrayContaining([
         '# TYPE kv_call_duration_seconds histogram',
-        'kv_call_duration_seconds_bucket{service="kv",call="put",le="+Inf"} 2',
-        'kv_call_duration_seconds_count{service="kv",call="put"} 2',
-        'kv_call_errors_total{service="kv",call="put",code="invalid-argument"} 1',
+        'kv_call_duration_seconds_bucket{service="kv",call="putIf",le="+Inf"} 2',
+        'kv_call_duration_seconds_count{service="kv",call="putIf"} 2',
+        'kv_call_errors_total{service="kv",call="putIf",code="invalid-argument"} 1',
         'kv_overload_refusals_total{call="put"} 0',
         '# TYPE kv_disk_sync_duration_seconds histogram',
         'kv_keys 1',
@@ -56,16 +57,33 @@ describe('the HTTP port', () => {
     { 'sec-fetch-site': 'cross-site' },
     { 'content-type': 'text/plain; application/json' },
   ])('does nothing for another web page: %j', async (headers) => {
-    expect(await ask('/api/put', '{"key":"b","value":"1"}', headers)).toMatchObject({ status: 403 });
+    expect(await ask('/api/put', '{"key":"b","text":"1"}', headers)).toMatchObject({ status: 403 });
     expect((await ask('/api/get', '{"key":"b"}')).body).toContain('"found":false');
   });
 
   it('stores a value of 8 MiB, shows its start, and refuses a larger one', async () => {
-    const put = (bytes: number) => ask('/api/put', `{"key":"large","value":"${'v'.repeat(bytes)}"}`);
+    const put = (bytes: number) => ask('/api/put', `{"key":"large","text":"${'v'.repeat(bytes)}"}`);
     expect(await put(8 * 2 ** 20)).toMatchObject({ status: 200 });
     expect(await put(8 * 2 ** 20 + 1)).toMatchObject({ status: 400 });
     const { body } = await ask('/api/get', '{"key":"large"}');
     expect(JSON.parse(body)).toMatchObject({ bytes: 8 * 2 ** 20, isCut: true });
+  });
+
+  it('writes only over the version that it is given, and says what the key then holds', async () => {
+    const post = async <Answer = WriteResult>(route: string, fields: object) =>
+      JSON.parse((await ask(`/api/${route}`, JSON.stringify({ key: 'c', ...fields }))).body) as Answer;
+    const first = await post('put', { text: 'first', ttlMs: 600_000 });
+    expect(first).toEqual({ isApplied: true, stored: await post('get', {}) });
+    const ifVersion = first.stored.version;
+    const { stored } = await post('put', { text: 'second', ifVersion });
+    expect(stored).toEqual(await post('get', {}));
+    expect(stored).toMatchObject({ text: 'second', expiresAtMs: first.stored.expiresAtMs });
+
+    for (const fields of [{ text: 'late' }, { text: 'late', ifVersion }, { ttlMs: 0, ifVersion }])
+      expect(await post('put', fields)).toEqual({ isApplied: false, stored });
+    expect(await post('delete', { ifVersion })).toEqual({ isApplied: false, stored });
+    expect(await post('delete', { ifVersion: stored.version })).toMatchObject({ isApplied: true });
+    expect(await post('put', { ifVersion })).toMatchObject({ isApplied: false, stored: { found: false } });
   });
 
   it('answers probes under any name, and the console through a tunnel', async () => {
@@ -77,7 +95,12 @@ describe('the HTTP port', () => {
   it.each([
     ['/api/get', '{', 400, 'expected JSON'],
     ['/api/get', 'null', 400, 'key: expected text'],
-    ['/api/put', '{"key":"a","value":"\\ud800"}', 400, 'value: expected text'],
+    ['/api/put', '{"key":"a","text":"\\ud800"}', 400, 'text: expected text'],
+    ['/api/put', '{"key":"a"}', 400, 'text: expected text'],
+    ['/api/put', '{"key":"a","text":"","encoding":"hex"}', 400, 'encoding: expected'],
+    ['/api/put', '{"key":"a","text":"","ttlMs":"1"}', 400, 'ttlMs: expected a whole number'],
+    ['/api/put', '{"key":"a","text":"","ifVersion":"1"}', 400, 'ifVersion: expected a version'],
+    ['/api/delete', '{"key":"a"}', 400, 'ifVersion: expected text'],
     ['/api/explain', '{"key":""}', 400, 'the key is empty'],
     ['/api/delete', undefined, 405, 'expected POST'],
     ['/../package.json', undefined, 404, 'not found'],

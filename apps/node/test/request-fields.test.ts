@@ -56,14 +56,15 @@ function inSession(name: string): Send {
 
 function byHttp(route: string): Send {
   return async (fields) => {
-    const texts = Object.entries({ key, value: key, ...fields }).map(([name, bytes]) => [
-      name,
-      String(bytes),
-    ]);
+    const {
+      key: named = key,
+      value = key,
+      ttlMs,
+    } = fields as { key?: Buffer; value?: Buffer; ttlMs?: number };
     const response = await fetch(`http://127.0.0.1:${node.httpPort!}/api/${route}`, {
       method: 'POST',
       headers: { 'content-type': 'application/json', ...as('admin') },
-      body: JSON.stringify(Object.fromEntries(texts)),
+      body: JSON.stringify({ key: String(named), text: String(value), ifVersion: '1-1', ttlMs }),
     });
     const { code, message, outcome } = (await response.json()) as KvError;
     if (!response.ok) throw new KvError(code, message, { outcome });
@@ -126,7 +127,7 @@ const table: readonly (readonly [string, Fields, string, Readonly<Record<string,
     'a negative time to live',
     { ttlMs: -1 },
     'the time to live must be from 0',
-    { ...put, ...touch, ...replicaWrite },
+    { ...put, ...touch, ...replicaWrite, ...httpPut },
   ],
   [
     'a tombstone that expires',

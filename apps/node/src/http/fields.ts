@@ -1,26 +1,58 @@
-/** Returns a field of a console request as bytes. */
+/** Reads the fields of a console request. Each function throws a KvError `invalid-argument` for a bad field. */
 import { TextDecoder } from 'node:util';
 
 import { KvError } from '@kv/errors';
+import type { Version } from '@kv/proto';
 
 import { unescaped } from './byte-text.js';
+import { valueFrom } from './value-text.js';
 
-export type Field = (name: 'key' | 'value' | 'prefix' | 'after') => Buffer;
+export type Fields = Readonly<Record<string, unknown>>;
 
-/** @throws KvError `invalid-argument` for a body that is not JSON. The returned function throws it for a bad field. */
-export function fieldsOf(body: Buffer): Field {
-  let fields: Record<string, unknown> | null;
+export function fieldsOf(body: Buffer): Fields {
   try {
-    fields = JSON.parse(new TextDecoder('utf-8', { fatal: true }).decode(body)) as typeof fields;
+    return (JSON.parse(new TextDecoder('utf-8', { fatal: true }).decode(body)) as Fields | null) ?? {};
   } catch (cause) {
     throw new KvError('invalid-argument', 'expected JSON in UTF-8', { cause });
   }
-  return (name) => {
-    const text = fields?.[name] ?? (name === 'after' ? '' : undefined);
-    // Half of a surrogate pair would be stored as another character.
-    if (typeof text !== 'string' || /\p{Surrogate}/u.test(text))
-      throw new KvError('invalid-argument', `${name}: expected text`);
-    const isEscaped = name === 'after' || (name === 'key' && fields?.['isEscaped'] === true);
-    return isEscaped ? unescaped(text, name) : Buffer.from(text);
-  };
+}
+
+export function textIn(fields: Fields, name: string): string {
+  const text = fields[name];
+  // Half of a surrogate pair would be stored as another character.
+  if (typeof text !== 'string' || /\p{Surrogate}/u.test(text)) throw expected(name, 'text');
+  return text;
+}
+
+export function prefixIn(fields: Fields): Buffer {
+  return Buffer.from(textIn(fields, 'prefix'));
+}
+
+export function keyIn(fields: Fields): Buffer {
+  const text = textIn(fields, 'key');
+  return fields['isEscaped'] === true ? unescaped(text, 'key') : Buffer.from(text);
+}
+
+export function valueIn(fields: Fields): Buffer {
+  const { encoding = 'plain' } = fields;
+  if (encoding !== 'plain' && encoding !== 'escaped' && encoding !== 'base64')
+    throw expected('encoding', 'plain, escaped or base64');
+  return valueFrom({ text: textIn(fields, 'text'), encoding });
+}
+
+export function ifVersionIn(fields: Fields): Version {
+  const [, timestamp, node] = /^(\d{1,16})-(\d{1,10})$/.exec(textIn(fields, 'ifVersion')) ?? [];
+  const version = { timestamp: Number(timestamp), node: Number(node) };
+  if (!Number.isSafeInteger(version.timestamp) || version.node >= 2 ** 32)
+    throw expected('ifVersion', 'a version');
+  return version;
+}
+
+export function ttlMsIn({ ttlMs }: Fields): number | undefined {
+  if (ttlMs !== undefined && !Number.isSafeInteger(ttlMs)) throw expected('ttlMs', 'a whole number');
+  return ttlMs as number | undefined;
+}
+
+function expected(name: string, what: string): KvError {
+  return new KvError('invalid-argument', `${name}: expected ${what}`);
 }

@@ -1,44 +1,50 @@
-/** The console's work on keys. It calls the services that gRPC calls, so the same rights, limits and metrics apply. */
-import { isUtf8 } from 'node:buffer';
-
+/**
+ * The console's work on keys. It calls the services that gRPC calls, so the same rights, limits and metrics apply.
+ * Every write is conditional, so that it replaces only what the console's user has seen.
+ */
 import type { Action } from '@kv/access';
-import type { Explanation, ValueView } from '@kv/console';
+import type { Explanation, ValueView, WriteResult } from '@kv/console';
 import { physicalMs, type Timestamp } from '@kv/hlc';
-import { DeleteRequest, type ExplainResponse, GetRequest, type GetResponse, PutRequest } from '@kv/proto';
+import {
+  DeleteIfRequest,
+  type Entry,
+  type ExplainResponse,
+  GetRequest,
+  PutIfRequest,
+  type Version,
+} from '@kv/proto';
 
 import { consoleValueBytesMax } from '../limits.js';
 import { runOperation } from '../server/single-call.js';
-import type { CallContext, NodeServices } from '../transport.js';
-import { type Field, fieldsOf } from './fields.js';
+import type { CallContext, KvService, NodeServices } from '../transport.js';
+import { type Fields, fieldsOf, ifVersionIn, keyIn, ttlMsIn, valueIn } from './fields.js';
 import { json, type Route, type Routes } from './http.js';
+import { valueText } from './value-text.js';
 
 export function keyRoutes({ kv, cluster }: NodeServices): Routes {
   return {
-    '/api/get': post('get', async (field, context) =>
-      valueView(await runOperation(kv, 'get', GetRequest.create({ key: field('key') }), context)),
-    ),
-    '/api/explain': post('explain', async (field, context) =>
-      explanation(await cluster.explain({ key: field('key') }, context)),
-    ),
-    '/api/put': post('put', async (field, context) => {
-      const request = PutRequest.create({ key: field('key'), value: field('value'), omitPrevious: true });
-      await runOperation(kv, 'put', request, context);
-      return {};
+    '/api/get': post('get', async (fields, context) => {
+      const { extent } = fields;
+      const entry = await read(kv, { key: keyIn(fields), omitValue: extent === 'none' }, context);
+      return valueView(entry, { isWhole: extent === 'whole' });
     }),
-    '/api/delete': post('delete', async (field, context) => {
-      await runOperation(
-        kv,
-        'delete',
-        DeleteRequest.create({ key: field('key'), omitPrevious: true }),
-        context,
-      );
-      return {};
+    '/api/explain': post('explain', async (fields, context) =>
+      explanation(await cluster.explain({ key: keyIn(fields) }, context)),
+    ),
+    '/api/put': post('putIf', (fields, context) => put(kv, fields, context)),
+    '/api/delete': post('deleteIf', async (fields, context): Promise<WriteResult> => {
+      const request = { key: keyIn(fields), ifVersion: ifVersionIn(fields), omitPrevious: true };
+      const { applied, found } = await runOperation(kv, 'deleteIf', DeleteIfRequest.create(request), context);
+      return { isApplied: applied, stored: valueView(applied ? undefined : found) };
     }),
   };
 }
 
-/** Makes a POST route. Reads use it too, because a key in a URL would reach browser histories and the logs of proxies. */
-export function post(action: Action, answer: (field: Field, context: CallContext) => Promise<object>): Route {
+/** Makes a POST route. Reads use it too, because a key in a URL would reach the logs of proxies. */
+export function post(
+  action: Action,
+  answer: (fields: Fields, context: CallContext) => Promise<object>,
+): Route {
   return {
     method: 'POST',
     action,
@@ -46,14 +52,46 @@ export function post(action: Action, answer: (field: Field, context: CallContext
   };
 }
 
-function valueView({ found, value, expiresAtMs }: GetResponse): ValueView {
-  const isBase64 = !isUtf8(value);
-  const text = value.toString(isBase64 ? 'base64' : 'utf8', 0, consoleValueBytesMax);
+async function put(kv: KvService, fields: Fields, context: CallContext): Promise<WriteResult> {
+  const key = keyIn(fields);
+  const ttlMs = ttlMsIn(fields);
+  const ifVersion = fields['ifVersion'] === undefined ? undefined : ifVersionIn(fields);
+  const ifAbsent = ifVersion === undefined;
+  const isEdited = ifAbsent || fields['text'] !== undefined;
+  let value: Buffer;
+  if (isEdited) value = valueIn(fields);
+  else {
+    const entry = await read(kv, { key }, context);
+    if (entry === undefined || versionText(entry.version!) !== versionText(ifVersion))
+      return { isApplied: false, stored: valueView(entry) };
+    value = entry.value;
+  }
+  const keepTtl = !ifAbsent && ttlMs === undefined;
+  const request = PutIfRequest.create({ key, value, ifAbsent, ifVersion, keepTtl, ttlMs: ttlMs ?? 0 });
+  const { applied, version, found } = await runOperation(kv, 'putIf', request, context);
+  if (!applied) return { isApplied: false, stored: valueView(found) };
+  const newExpiryMs = request.ttlMs === 0 ? 0 : writtenAtMs(version!) + request.ttlMs;
+  const expiresAtMs = keepTtl ? found!.expiresAtMs : newExpiryMs;
+  return { isApplied: true, stored: valueView({ value, version, expiresAtMs }, { isWhole: isEdited }) };
+}
+
+async function read(
+  kv: KvService,
+  request: Partial<GetRequest>,
+  context: CallContext,
+): Promise<Entry | undefined> {
+  const response = await runOperation(kv, 'get', GetRequest.create(request), context);
+  return response.found ? response : undefined;
+}
+
+function valueView(entry: Entry | undefined, { isWhole = false } = {}): ValueView {
+  const { value = Buffer.alloc(0), version, expiresAtMs = 0 } = entry ?? {};
+  const bytesMax = isWhole ? value.length : consoleValueBytesMax;
   return {
-    found,
-    text,
-    isBase64,
-    isCut: value.length > consoleValueBytesMax,
+    ...valueText(value, bytesMax),
+    found: entry !== undefined,
+    version: version && versionText(version),
+    isCut: value.length > bytesMax,
     bytes: value.length,
     expiresAtMs,
   };
@@ -64,8 +102,11 @@ function explanation({ replicas, ...rest }: ExplainResponse): Explanation {
     ...rest,
     replicas: replicas.map(({ version, ...replica }) => ({
       ...replica,
-      version: version && `${version.timestamp}-${version.node}`,
-      writtenAtMs: version && physicalMs(version.timestamp as Timestamp),
+      version: version && versionText(version),
+      writtenAtMs: version && writtenAtMs(version),
     })),
   };
 }
+
+const versionText = ({ timestamp, node }: Version): string => `${timestamp}-${node}`;
+const writtenAtMs = ({ timestamp }: Version): number => physicalMs(timestamp as Timestamp);

@@ -14,7 +14,8 @@ import { asBuffer } from '../messages/wire-bytes.js';
 import type { Logger } from '../ports.js';
 import { toldError } from '../server/told-error.js';
 import type { CallContext, KvService } from '../transport.js';
-import { fieldsOf } from './fields.js';
+import { unescaped } from './byte-text.js';
+import { fieldsOf, prefixIn, textIn } from './fields.js';
 import type { Route } from './http.js';
 import { ListedPage } from './listed-page.js';
 
@@ -86,9 +87,9 @@ async function* follow(kv: Kv, listing: Listing, first: KeyPage): AsyncGenerator
 }
 
 function listingOf(body: Buffer, context: CallContext): Listing {
-  const field = fieldsOf(body);
-  const prefix = field('prefix');
-  const after = field('after');
+  const fields = fieldsOf(body);
+  const prefix = prefixIn(fields);
+  const after = unescaped(textIn({ after: '', ...fields }, 'after'), 'after');
   if (prefix.length > keyBytesMax)
     throw new KvError(
       'invalid-argument',

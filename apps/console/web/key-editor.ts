@@ -1,0 +1,251 @@
+/**
+ * The state of the editor for one key. Each key gets an editor of its own, so a late answer cannot show under another key.
+ *
+ * The editor shows the stored value and follows its changes, until the user types. From then on it shows a draft, which
+ * remembers the version that it began from. A write is conditional on that version, or else on the one that is shown.
+ * Requests run one after another, so an answer is never older than the one before it.
+ */
+import type {
+  DeleteRequest,
+  Explanation,
+  KeyText,
+  PutRequest,
+  ValueRequest,
+  ValueText,
+  ValueView,
+  WriteResult,
+} from '../src/api.js';
+import { isDenied, request } from './request.ts';
+
+export interface EditorState {
+  /** The value as it was last read or written. It is undefined until then. */
+  readonly stored?: ValueView | undefined;
+  readonly draft?: Draft | undefined;
+  /** The new expiry that the user has chosen. Without one, the key keeps its expiry. */
+  readonly expiry?: Expiry | undefined;
+  readonly explanation?: Explanation | Error | undefined;
+  /** The number of the user's requests that are not answered yet. */
+  readonly pending: number;
+  /** The outcome of the user's last request. */
+  readonly outcome?: string | Error | undefined;
+  /** Says why `stored` may be out of date. */
+  readonly staleReason?: string | undefined;
+}
+
+export interface Draft extends ValueText {
+  /** The version that was shown when the user began to type. It is undefined if no value was shown. */
+  readonly baseVersion: string | undefined;
+}
+
+export interface Expiry {
+  /** The length of the unit, or 0 if the key shall never expire. */
+  readonly unitMs: number;
+  readonly amount: string;
+}
+
+export interface EditorListener {
+  onChange(): void;
+  onFailedWrite(editor: KeyEditor): void;
+}
+
+/** A large value takes longer to travel than other answers, so it gets the node's own limit for a request. */
+const valueTimeoutMs = 30_000;
+
+export class KeyEditor {
+  readonly key: KeyText;
+  state: EditorState = { pending: 0 };
+  readonly #listener: EditorListener;
+  #queue = Promise.resolve();
+  #extent: 'start' | 'whole' = 'start';
+  #isFollowing = false;
+  #explanationsAsked = 0;
+  /** The conditions of the writes that wait in the queue. */
+  readonly #conditions = new Set<{ ifVersion: string | undefined }>();
+
+  constructor(key: KeyText, listener: EditorListener) {
+    this.key = key;
+    this.#listener = listener;
+  }
+
+  /** Is true if the key has another version than the draft began from. */
+  get hasConflict(): boolean {
+    const { draft, stored } = this.state;
+    return draft !== undefined && stored !== undefined && draft.baseVersion !== stored.version;
+  }
+
+  get #baseVersion(): string | undefined {
+    const { draft, stored } = this.state;
+    return draft === undefined ? stored?.version : draft.baseVersion;
+  }
+
+  /** Returns an editor for another key. Text for a new key goes along, but an edit of a stored value does not. */
+  renamed(key: KeyText): KeyEditor {
+    const { draft, expiry } = this.state;
+    const editor = new KeyEditor(key, this.#listener);
+    if (this.#baseVersion === undefined) editor.state = { ...editor.state, draft, expiry };
+    return editor;
+  }
+
+  edit({ text, encoding }: ValueText): void {
+    this.#set({ draft: { text, encoding, baseVersion: this.#baseVersion }, outcome: undefined });
+  }
+
+  chooseExpiry(expiry: Expiry | undefined): void {
+    this.#set({ expiry, outcome: undefined });
+  }
+
+  discard(): void {
+    this.#set({ draft: undefined, expiry: undefined, outcome: undefined });
+  }
+
+  lookUp(): void {
+    this.#run(async () => {
+      // The copies come first, because a read repairs them.
+      await this.#explain();
+      await this.#load();
+    });
+  }
+
+  loadWhole(): void {
+    this.#extent = 'whole';
+    this.#run(() => this.#load());
+  }
+
+  /** Loads the value again if its version has changed. */
+  follow(): void {
+    if (this.#isFollowing || this.state.stored === undefined) return;
+    this.#isFollowing = true;
+    this.#queue = this.#queue.then(async () => {
+      try {
+        const { version } = await request<ValueView>('get', {
+          ...this.key,
+          extent: 'none',
+        } satisfies ValueRequest);
+        if (version !== this.state.stored?.version) {
+          await this.#load();
+          if (typeof this.state.outcome === 'string') this.#set({ outcome: undefined });
+          void this.#explain();
+        }
+        this.#set({ staleReason: undefined });
+      } catch (error) {
+        this.#set({ staleReason: (error as Error).message });
+      }
+      this.#isFollowing = false;
+    });
+  }
+
+  put(): void {
+    this.#put(this.#baseVersion);
+  }
+
+  /** Puts the draft over the version that the conflict shows. */
+  overwrite(): void {
+    this.#put(this.state.stored?.version);
+  }
+
+  /**
+   * Deletes the value that is shown. If none is shown yet, it only loads the value.
+   *
+   * @param confirm asks the user whether to go on
+   */
+  delete(confirm: () => boolean): void {
+    const version = this.#baseVersion;
+    if (version === undefined) {
+      this.#run(async () => {
+        await this.#load();
+        if (this.state.stored?.found === true)
+          throw new Error('Not deleted. Check the value of the key first.');
+      });
+    } else if (confirm()) {
+      this.#write(version, { done: 'Deleted.', refused: 'Not deleted' }, (ifVersion = version) =>
+        request('delete', { ...this.key, ifVersion } satisfies DeleteRequest),
+      );
+    }
+  }
+
+  #put(version: string | undefined): void {
+    const { draft, expiry } = this.state;
+    const ttlMs = expiry && expiry.unitMs * Number(expiry.amount);
+    // A value that was not edited stays on the node, so it cannot change or be cut on its way.
+    const value = draft && { text: draft.text, encoding: draft.encoding };
+    this.#write(version, { done: 'Stored.', refused: 'Not stored' }, (ifVersion) => {
+      const empty = ifVersion === undefined ? { text: '' } : undefined;
+      return request(
+        'put',
+        { ...this.key, ...(value ?? empty), ifVersion, ttlMs } satisfies PutRequest,
+        valueTimeoutMs,
+      );
+    });
+  }
+
+  #write(
+    version: string | undefined,
+    words: Readonly<Record<'done' | 'refused', string>>,
+    send: (ifVersion: string | undefined) => Promise<WriteResult>,
+  ): void {
+    const sent = this.state;
+    const condition = { ifVersion: version };
+    this.#conditions.add(condition);
+    this.#run(async () => {
+      this.#conditions.delete(condition);
+      const { ifVersion } = condition;
+      try {
+        const { isApplied, stored } = await send(ifVersion);
+        this.#set({ stored });
+        void this.#explain();
+        if (!isApplied) throw refusal(words.refused, ifVersion);
+        this.#continueFrom(stored.version, ifVersion, sent);
+        this.#set({ outcome: words.done });
+      } catch (error) {
+        this.#listener.onFailedWrite(this);
+        throw error;
+      }
+    });
+  }
+
+  /** The user's own write is no conflict for what they have typed or pressed while it was in flight. */
+  #continueFrom(written: string | undefined, replaced: string | undefined, sent: EditorState): void {
+    for (const waiting of this.#conditions)
+      if (written !== undefined && waiting.ifVersion === replaced) waiting.ifVersion = written;
+    const { draft, expiry } = this.state;
+    const isSent = draft?.text === sent.draft?.text && draft?.encoding === sent.draft?.encoding;
+    this.#set({
+      draft: draft === undefined || isSent ? undefined : { ...draft, baseVersion: written },
+      expiry: expiry === sent.expiry ? undefined : expiry,
+    });
+  }
+
+  #run(step: () => Promise<void>): void {
+    this.#set({ pending: this.state.pending + 1, outcome: undefined });
+    this.#queue = this.#queue.then(async () => {
+      await step().catch((error: unknown) => this.#set({ outcome: error as Error }));
+      this.#set({ pending: this.state.pending - 1 });
+    });
+  }
+
+  async #load(): Promise<void> {
+    const body: ValueRequest = { ...this.key, extent: this.#extent };
+    this.#set({ stored: await request<ValueView>('get', body, valueTimeoutMs) });
+  }
+
+  /** A user without the right to see the copies is refused only once, because the node counts and logs each refusal. */
+  async #explain(): Promise<void> {
+    const last = this.state.explanation;
+    if (last instanceof Error && isDenied(last)) return;
+    const asked = (this.#explanationsAsked += 1);
+    const explanation = await request<Explanation>('explain', this.key).catch(
+      (error: unknown) => error as Error,
+    );
+    if (asked === this.#explanationsAsked) this.#set({ explanation });
+  }
+
+  #set(change: Partial<EditorState>): void {
+    this.state = { ...this.state, ...change };
+    this.#listener.onChange();
+  }
+}
+
+function refusal(words: string, ifVersion: string | undefined): Error {
+  const cause = ifVersion === undefined ? 'already has a value' : 'has changed meanwhile';
+  return new Error(`${words}, because the key ${cause}.`);
+}
