@@ -1,81 +1,31 @@
-import { isDeepStrictEqual } from 'node:util';
-
-import { beforeAll, describe, expect, it } from '@jest/globals';
-import { KvClient } from '@kv/client';
+import { expect, it } from '@jest/globals';
 import type { Overview } from '@kv/console';
-import type { Browser, BrowserContextOptions, Page } from 'playwright-core';
+import type { Page } from 'playwright-core';
 
-import type { LocalCluster } from '../src/index.js';
-import { chromiumPath, launchBrowser, saveScreenshot } from './browser.js';
+import { saveScreenshot } from './browser.js';
+import { click, describeConsole, holds, keyField, list, lists, shows, valueField } from './console-stage.js';
 import { eventually } from './eventually.js';
-import { runKv } from './run-command.js';
-import { createStage } from './stage.js';
-import { trialSecurity } from './trial-security.js';
 
-const stage = createStage();
-if (chromiumPath === undefined)
-  process.stderr.write('the console is not tested: no chromium on PATH, and no KV_TEST_CHROMIUM\n');
-
-(chromiumPath === undefined ? describe.skip : describe)('the console (needs Chromium)', () => {
-  let browser: Browser;
-  let cluster: LocalCluster;
-  let url: string;
-  let tokens: Record<'ops' | 'reader', string>;
-
-  beforeAll(async () => {
-    const { path, token } = await trialSecurity(stage);
-    const { stdout } = await runKv(['users', 'add', path('users.yaml'), 'reader', '--read', 'greet']);
-    tokens = { ops: token, reader: stdout };
-    cluster = await stage.cluster({
-      httpPort: 0,
-      extraArguments: ['--users', path('users.yaml'), '--cluster-secret', path('cluster.secret')],
-      quotas: ['report:=1000000'],
-    });
-    url = cluster.consoleUrls[0]!;
-    browser = await launchBrowser();
-    stage.atEnd(() => browser.close());
-  });
-
-  async function newPage(username: keyof typeof tokens, options: BrowserContextOptions = {}): Promise<Page> {
-    for (const context of browser.contexts()) await context.close();
-    const page = await browser.newPage({
-      httpCredentials: { username, password: tokens[username] },
-      ...options,
-    });
-    page.setDefaultTimeout(60_000);
-    return page;
-  }
-  const shows = (page: Page, text: string | RegExp) => page.getByText(text).first().waitFor();
-  const click = (page: Page, name: string) => page.getByRole('button', { name, exact: true }).click();
-
-  async function list(page: Page, prefix: string): Promise<void> {
-    await page.getByLabel('Prefix').fill(prefix);
-    await click(page, 'List');
-  }
-  const lists = (page: Page, keys: readonly string[]) =>
-    eventually(`the list is ${keys.join()}`, async () =>
-      isDeepStrictEqual(await page.locator('.keys button').allTextContents(), keys),
-    );
-  const ask = (path: string, base = url) =>
-    fetch(base + path, { headers: { authorization: `Bearer ${tokens.ops.trim()}` } });
+describeConsole('the console', (site) => {
+  const { newPage, isSecured } = site;
   const hasWatches = (count: number) =>
     eventually(`the node serves ${count} watches`, async () =>
-      (await (await ask('metrics')).text()).includes(`\nkv_watches ${count}\n`),
+      (await (await site.ask('metrics')).text()).includes(`\nkv_watches ${count}\n`),
     );
 
   it('is small, asks no other host, and charts what clients do', async () => {
-    const page = await newPage('ops');
+    const page = await newPage();
     const complaints: string[] = [];
     let bytes = 0;
     page.on('pageerror', ({ message }) => complaints.push(message));
     page.on('console', (message) => complaints.push(message.text()));
-    page.on('request', (request) => request.url().startsWith(url) || complaints.push(request.url()));
+    page.on('request', (request) => request.url().startsWith(site.url) || complaints.push(request.url()));
     page.on('response', (response) => (bytes += Number(response.headers()['content-length'])));
-    await page.goto(url);
+    await page.goto(site.url);
     await shows(page, '3 of 3 serve');
     expect(await page.locator('.summary').innerText()).toContain('records purged: 0');
     expect(bytes).toBeLessThan(150_000);
-    const client = stage.client(cluster.endpoints, { token: tokens.ops });
+    const client = site.client();
     await eventually('rates and latencies show', async () => {
       await client.put('greeting', 'hello');
       return /writes [1-9].*p99 \d/s.test(await page.locator('.charts').innerText());
@@ -84,15 +34,15 @@ if (chromiumPath === undefined)
   });
 
   it('counts an operation once, whichever way it travels', async () => {
-    const client = stage.client(cluster.endpoints, { token: tokens.ops });
-    const coordinated = stage.client([cluster.endpoints[0]!], { token: tokens.ops });
+    const client = site.client();
+    const coordinated = site.client({ routing: false });
     const total = async (kind: 'reads' | 'writes'): Promise<number> => {
-      const { nodes } = (await (await ask('api/overview')).json()) as Overview;
+      const { nodes } = (await (await site.ask('api/overview')).json()) as Overview;
       return nodes.reduce((sum, { activity }) => sum + (activity?.[kind] ?? NaN), 0);
     };
     const calls = async (name: string): Promise<number> => {
       const texts = await Promise.all(
-        cluster.consoleUrls.map(async (base) => (await ask('metrics', base)).text()),
+        site.nodes.map(async (_, index) => (await site.ask('metrics', index)).text()),
       );
       const line = new RegExp(`_count{service="kv",call="${name}"} (\\d+)`);
       return texts.reduce((sum, text) => sum + Number(line.exec(text)?.[1]), 0);
@@ -123,7 +73,7 @@ if (chromiumPath === undefined)
   });
 
   it('shows where the memory goes and what is busy, as text, and only for keys that the user may read', async () => {
-    const client = stage.client(cluster.endpoints, { token: tokens.ops });
+    const client = site.client();
     const key = 'report:<b>bold</b>';
     await client.putMany([
       [key, 'v'.repeat(500_000)],
@@ -138,22 +88,24 @@ if (chromiumPath === undefined)
       });
       return panel.innerText();
     };
-    const page = await newPage('ops');
-    await page.goto(url);
+    const page = await newPage();
+    await page.goto(site.url);
     expect(await measure(page, 'Memory usage', key)).toMatch(/report:\s+683\.\d KiB\s+976\.6 KiB\s+70 %/);
-    expect(await measure(page, 'Busy now', key)).toMatch(/^ops\s+[1-9]/m);
+    expect(/^ops\s+[1-9]/m.test(await measure(page, 'Busy now', key))).toBe(isSecured);
     await saveScreenshot(page, 'usage');
-    const narrow = await newPage('reader');
-    await narrow.goto(url);
-    for (const title of ['Memory usage', 'Busy now'])
-      expect(await measure(narrow, title, 'greet:ada')).not.toMatch(/report|ops/);
+    if (isSecured) {
+      const narrow = await newPage({}, 'reader');
+      await narrow.goto(site.url);
+      for (const title of ['Memory usage', 'Busy now'])
+        expect(await measure(narrow, title, 'greet:ada')).not.toMatch(/report|ops/);
+    }
     await client.deleteMany([key, 'greet:ada']);
   });
 
   it('says at its top what kv doctor says, such as that a quota is full', async () => {
-    const client = stage.client(cluster.endpoints, { token: tokens.ops });
-    const page = await newPage('ops');
-    await page.goto(url);
+    const client = site.client();
+    const page = await newPage();
+    await page.goto(site.url);
     await client.put('report:large', 'v'.repeat(900_000), { consistency: 'all' });
 
     await page
@@ -166,7 +118,7 @@ if (chromiumPath === undefined)
   });
 
   it('lists a prefix in pages, follows what another client does, and frees its watch', async () => {
-    const client = stage.client(cluster.endpoints, { token: tokens.ops });
+    const client = site.client();
     const keys = Array.from({ length: 45 }, (_, index) => `flags/checkout/${index + 10}`);
     await Promise.all(
       ['flags', 'flags0', ...keys].map((key, index) =>
@@ -177,8 +129,8 @@ if (chromiumPath === undefined)
         ),
       ),
     );
-    const page = await newPage('ops', { viewport: { width: 1_280, height: 800 } });
-    await page.goto(url);
+    const page = await newPage({ viewport: { width: 1_280, height: 800 } });
+    await page.goto(site.url);
     await list(page, 'flags/');
     await lists(page, keys.slice(0, 20));
     await click(page, 'Next');
@@ -191,7 +143,7 @@ if (chromiumPath === undefined)
     await shows(page, /^Live$/);
     await click(page, keys[22]!);
     await shows(page, 'value, wins');
-    expect(await page.locator('pre').textContent()).toBe('{"enabled":true,"percent":24}');
+    await holds(page, '{"enabled":true,"percent":24}');
     await saveScreenshot(page, 'list-desktop-light');
 
     await client.put(keys[20]!, 'changed elsewhere');
@@ -222,12 +174,7 @@ if (chromiumPath === undefined)
   });
 
   it('lists and opens keys that are binary, long, or look like HTML, as text that fits a phone', async () => {
-    const client = new KvClient([...cluster.endpoints], {
-      token: tokens.ops,
-      timeoutMs: 20_000,
-      keyEncoding: 'binary',
-    });
-    stage.atEnd(() => client.close());
+    const client = site.binaryClient();
     const long = `odd/${'long'.repeat(255)}`;
     const html = '<img src=x onerror=alert(1)>';
     const cases = [
@@ -242,8 +189,8 @@ if (chromiumPath === undefined)
     const valueOf = (index: number): string => `${index} </td>${html}\n${'wide '.repeat(50)}`;
     for (const [index, [key]] of cases.entries())
       await client.put(Buffer.from(key), valueOf(index), index === 1 ? { ttlMs: 7e6 } : {});
-    const page = await newPage('ops', { viewport: { width: 360, height: 740 }, colorScheme: 'dark' });
-    await page.goto(url);
+    const page = await newPage({ viewport: { width: 360, height: 740 }, colorScheme: 'dark' });
+    await page.goto(site.url);
     await list(page, 'odd/');
     await lists(
       page,
@@ -251,7 +198,7 @@ if (chromiumPath === undefined)
     );
     for (const index of cases.keys()) {
       await page.locator('.keys button').nth(index).click();
-      await page.locator('pre', { hasText: `${index} </td>` }).waitFor();
+      await holds(page, valueOf(index));
       expect(await page.evaluate('document.documentElement.scrollWidth')).toBe(360);
     }
     expect(await page.locator('.keys .preview').first().textContent()).toContain(`0 </td>${html} wide`);
@@ -266,27 +213,31 @@ if (chromiumPath === undefined)
   });
 
   it('puts, explains and deletes by keyboard alone, and what was typed stays text', async () => {
-    const page = await newPage('ops');
+    const page = await newPage();
     const [key, value] = [' <img src=x> é&amp;', '</pre><b>007</b>\n  "ü"'];
-    const client = stage.client(cluster.endpoints, { token: tokens.ops });
+    const client = site.client();
     const press = async (...keys: string[]) => {
       for (const each of keys) await page.keyboard.press(each);
     };
-    await page.goto(url);
+    await page.goto(site.url);
     await shows(page, 'Look up');
-    const field = page.getByLabel('Key', { exact: true }).and(page.locator(':focus'));
+    const field = keyField(page).and(page.locator(':focus'));
     await eventually('the field of the key has the focus', () => press('Tab').then(() => field.isVisible()));
     await page.keyboard.insertText(key);
-    await press('Tab', 'Tab');
+    await press('Tab', 'Tab', 'Tab');
     await page.keyboard.insertText(value);
     await press('Tab', 'Tab', 'Enter');
     await shows(page, 'value, wins');
     expect([
-      await page.locator('h3').textContent(),
-      await page.locator('pre').textContent(),
+      await keyField(page).inputValue(),
+      await valueField(page).inputValue(),
       await client.get(key),
     ]).toEqual([key, value, value]);
-    expect(await page.getByRole('slider').inputValue()).toBe(String((await client.explain(key)).partition));
+    const { partition } = await client.explain(key);
+    await eventually(
+      'the ring shows the partition',
+      async () => (await page.getByRole('slider').inputValue()) === String(partition),
+    );
     await saveScreenshot(page, 'light');
     page.once('dialog', (dialog) => void dialog.accept());
     await press('Tab', 'Enter');
@@ -294,28 +245,29 @@ if (chromiumPath === undefined)
     expect(await client.get(key)).toBeUndefined();
   });
 
-  it('gives a user no more than its rights', async () => {
-    await stage.client(cluster.endpoints, { token: tokens.ops }).put('greeting', 'hello');
-    const page = await newPage('reader', { viewport: { width: 360, height: 740 } });
-    await page.goto(url);
-    await page.getByLabel('Key', { exact: true }).fill('greeting');
-    await page.getByRole('button', { name: 'Put' }).click();
-    await shows(page, 'user reader has no write right');
-    await page.getByRole('button', { name: 'Look up' }).click();
-    await shows(page, 'user reader has no admin right');
-    expect(await page.locator('pre').textContent()).toBe('hello');
-    await list(page, '');
-    await lists(page, ['greeting']);
-    await list(page, 'flags/');
-    await shows(page, 'user reader has no read right on these keys');
-    await saveScreenshot(page, 'no-right-phone-light');
-  });
+  if (isSecured)
+    it('gives a user no more than its rights', async () => {
+      await site.client().put('greeting', 'hello');
+      const page = await newPage({ viewport: { width: 360, height: 740 } }, 'reader');
+      await page.goto(site.url);
+      await keyField(page).fill('greeting');
+      await page.getByRole('button', { name: 'Put' }).click();
+      await shows(page, 'user reader has no write right');
+      await page.getByRole('button', { name: 'Look up' }).click();
+      await shows(page, 'user reader has no admin right');
+      await holds(page, 'hello');
+      await list(page, '');
+      await lists(page, ['greeting']);
+      await list(page, 'flags/');
+      await shows(page, 'user reader has no read right on these keys');
+      await saveScreenshot(page, 'no-right-phone-light');
+    });
 
   it.each([360, 1_280])(
     'fits 50 nodes with long names into %d pixels, the one that is down first',
     async (width) => {
-      const page = await newPage('ops', { viewport: { width, height: 800 } });
-      const real = (await (await page.request.get(`${url}api/overview`)).json()) as Overview;
+      const page = await newPage({ viewport: { width, height: 800 } });
+      const real = (await (await site.ask('api/overview')).json()) as Overview;
       const nodes = Array.from({ length: 50 }, (_, index) => ({
         ...(index === 30 ? {} : real.nodes[0]),
         id: `${'production_eu_central_'.repeat(3).slice(0, 62)}${index}`,
@@ -329,7 +281,7 @@ if (chromiumPath === undefined)
         route.fulfill({ json: { ...real, self: nodes[0]!.id, nodes } }),
       );
       await page.route('**/api/ring', (route) => route.fulfill({ json: { owners } }));
-      await page.goto(url);
+      await page.goto(site.url);
       await shows(page, '49 of 50 serve');
       await saveScreenshot(page, `fifty-${width}`);
       expect(await page.locator('tbody tr').first().innerText()).toContain('down');
@@ -338,38 +290,48 @@ if (chromiumPath === undefined)
   );
 
   it('says that its list is stale while its node restarts, and catches up by itself', async () => {
-    const client = stage.client(cluster.endpoints, { token: tokens.ops });
+    const client = site.client();
     await client.put('restart/before', '');
-    const page = await newPage('ops', { viewport: { width: 1_280, height: 800 }, colorScheme: 'dark' });
-    await page.goto(url);
+    const page = await newPage({ viewport: { width: 1_280, height: 800 }, colorScheme: 'dark' });
+    await page.goto(site.url);
     await list(page, 'restart/');
     await shows(page, /^Live$/);
-    await cluster.nodes[0]!.stop();
+    await click(page, 'restart/before');
+    await shows(page, '0 B, never expires');
+    await site.nodes[0]!.stop();
+    await shows(page, 'The health of the cluster is unknown.');
+    await shows(page, 'The value may be out of date.');
+    expect(await page.getByText('nothing is wrong').count()).toBe(0);
+    const colorOf = (selector: string) =>
+      page.evaluate(`getComputedStyle(document.querySelector('${selector}')).color`);
+    expect(await colorOf('.nodes tbody td')).toBe(await colorOf('.muted'));
     await shows(page, 'Not live: the list may be out of date.');
     await shows(page, /^The node does not answer\.$/);
     await lists(page, ['restart/before']);
     await saveScreenshot(page, 'stale-desktop-dark');
     await client.delete('restart/before');
     await client.put('restart/meanwhile', '');
-    cluster.nodes[0]!.start();
+    site.nodes[0]!.start();
     await shows(page, /^Live$/);
     await lists(page, ['restart/meanwhile']);
+    await shows(page, 'Not found.');
+    await page.getByText('The health of the cluster is unknown.').waitFor({ state: 'hidden' });
   });
 
   it('follows the theme, shows a node that is down, and says when its own node is', async () => {
-    const page = await newPage('ops', { colorScheme: 'dark' });
+    const page = await newPage({ colorScheme: 'dark' });
     const background = () => page.evaluate('getComputedStyle(document.body).backgroundColor');
-    const safeToRestart = async () => (await fetch(`${url}safe-to-restart`)).status;
-    await page.goto(url);
+    const safeToRestart = async () => (await site.ask('safe-to-restart')).status();
+    await page.goto(site.url);
     await eventually('a restart is safe', async () => (await safeToRestart()) === 200);
     await list(page, 'owner/');
     await shows(page, /^Live$/);
-    await cluster.nodes[2]!.kill();
+    await site.nodes[2]!.kill();
     await shows(page, 'missing: node3');
     const health = page.locator('main > :first-child');
     await health.getByText(/problem: node3 does not answer/).waitFor();
     expect(await page.locator('main > :nth-child(2) h2').innerText()).toBe('Nodes');
-    await stage.client(cluster.endpoints, { token: tokens.ops }).put('owner/is down', '');
+    await site.client().put('owner/is down', '');
     await lists(page, ['owner/is down']);
     await shows(page, /^Live$/);
     expect(await safeToRestart()).toBe(503);
@@ -377,7 +339,7 @@ if (chromiumPath === undefined)
     const dark = await background();
     await page.getByLabel('Theme').selectOption('light');
     expect(await background()).not.toBe(dark);
-    await cluster.nodes[0]!.kill();
+    await site.nodes[0]!.kill();
     expect(await page.getByRole('alert').innerText()).toContain('does not answer');
   });
 });
