@@ -14,13 +14,13 @@ const markDescriptor = 19;
  * in the name of an open file, because some programs clear their environment, and others close their descriptors.
  */
 export class JobMark {
-  readonly #id = `kv-lock-${randomBytes(8).toString('hex')}`;
-  readonly #fd = process.platform === 'linux' ? openNameless(join(tmpdir(), this.#id)) : undefined;
+  readonly id = `kv-lock-${randomBytes(8).toString('hex')}`;
+  readonly #fd = process.platform === 'linux' ? openNameless(join(tmpdir(), this.id)) : undefined;
 
   /** Returns the options of `spawn` for a process that has the mark and the standard streams of kv. */
   spawnOptions(env: CliIo['env']): { env: CliIo['env']; stdio: StdioOptions } {
     // Under an outer `kv lock` the job keeps that mark too.
-    const marks = [env['KV_LOCK_JOBS'] ?? [], this.#id].flat().join(',');
+    const marks = [env['KV_LOCK_JOBS'] ?? [], this.id].flat().join(',');
     const unused = Array<'ignore'>(markDescriptor - 3).fill('ignore');
     return {
       env: { ...env, KV_LOCK_JOBS: marks },
@@ -28,24 +28,24 @@ export class JobMark {
     };
   }
 
-  isOn(pid: number): boolean {
-    return (
-      this.#isIn(() => readlinkSync(`/proc/${pid}/fd/${markDescriptor}`)) ||
-      this.#isIn(() => readFileSync(`/proc/${pid}/environ`, 'latin1'))
-    );
-  }
-
   close(): void {
     if (this.#fd !== undefined) closeSync(this.#fd);
   }
+}
 
-  #isIn(read: () => string): boolean {
-    try {
-      return read().includes(this.#id);
-    } catch {
-      // The process has no such descriptor, has ended, or belongs to another user.
-      return false;
-    }
+export function hasMark(pid: number, markId: string): boolean {
+  return (
+    isIn(markId, () => readlinkSync(`/proc/${pid}/fd/${markDescriptor}`)) ||
+    isIn(markId, () => readFileSync(`/proc/${pid}/environ`, 'latin1'))
+  );
+}
+
+function isIn(markId: string, read: () => string): boolean {
+  try {
+    return read().includes(markId);
+  } catch {
+    // The process has no such descriptor, has ended, or belongs to another user.
+    return false;
   }
 }
 

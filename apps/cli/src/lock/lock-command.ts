@@ -27,7 +27,7 @@ const delayMsMax = 2 ** 31 - 1;
 
 const help = `
 COMMAND runs without a shell. It gets the standard streams and signals of kv, and the fencing token in KV_LOCK_TOKEN.
-If the lock is lost, COMMAND and the processes that it has started get SIGTERM, and SIGKILL 750 ms later.
+If the lock is lost or kv is killed, COMMAND and the processes that it has started get SIGTERM, and SIGKILL 750 ms later.
 
 To run a cron job on only one of several machines: kv lock NAME --no-wait --min-hold-ms 30000 -- COMMAND
 

@@ -1,7 +1,13 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { isatty } from 'node:tty';
 
-import type { JobMark } from './job-mark.js';
+import { hasMark } from './job-mark.js';
+
+/** The time between SIGTERM and SIGKILL after the lock is lost. Somebody else can get the lock a second after its holder gave it up. */
+export const killGraceMs = 750;
+
+/** The interval at which /proc is read while a job ends. */
+export const pollMs = 50;
 
 /**
  * The processes that a command has started. A shell that is terminated leaves its children running, and they would go on without the
@@ -10,12 +16,12 @@ import type { JobMark } from './job-mark.js';
  * They are found in /proc, by their parent or by their mark. On a system without /proc there are none.
  */
 export class Descendants {
-  readonly #mark: JobMark;
+  readonly #markId: string;
   readonly #known = new Set<ProcessId>();
   readonly #signalled = new Set<ProcessId>();
 
-  constructor(mark: JobMark) {
-    this.#mark = mark;
+  constructor(markId: string) {
+    this.#markId = markId;
   }
 
   /** Returns whether a descendant still runs after the command has ended. */
@@ -24,11 +30,12 @@ export class Descendants {
     return this.#living().length > 0 || this.#living().length > 0;
   }
 
-  /** Signals the descendants, and the command if it still runs. Returns the pids that it found. */
-  signalAll(signal: NodeJS.Signals, commandPid: number | undefined): number[] {
+  /** Signals the descendants, and the command if it still runs. */
+  signalAll(signal: NodeJS.Signals, commandPid: number | undefined): void {
     const living = this.#living(commandPid);
     for (const each of living) this.#signal(each, signal);
-    return living.map(({ pid }) => pid);
+    // There may be no /proc, or it may hide the processes of other users.
+    if (commandPid !== undefined && !living.some(({ pid }) => pid === commandPid)) send(commandPid, signal);
   }
 
   /**
@@ -47,7 +54,7 @@ export class Descendants {
     const younger = processes().filter(({ pid, startedAt }) => pid !== process.pid && startedAt >= ownStart);
     const living = withDescendants(
       younger,
-      ({ id, pid }) => pid === commandPid || this.#known.has(id) || this.#mark.isOn(pid),
+      ({ id, pid }) => pid === commandPid || this.#known.has(id) || hasMark(pid, this.#markId),
     );
     for (const { id } of living) this.#known.add(id);
     // A shell must get a signal before its step does. Otherwise it would see the step end, and start the next one.
@@ -56,13 +63,17 @@ export class Descendants {
 
   #signal({ id, pid }: ProcessStatus, signal: NodeJS.Signals): void {
     this.#signalled.add(id);
-    try {
-      process.kill(pid, signal);
-      // A stopped process would not act on the signal.
-      process.kill(pid, 'SIGCONT');
-    } catch {
-      // The process has ended meanwhile, or belongs to another user.
-    }
+    send(pid, signal);
+  }
+}
+
+function send(pid: number, signal: NodeJS.Signals): void {
+  try {
+    process.kill(pid, signal);
+    // A stopped process would not act on the signal.
+    process.kill(pid, 'SIGCONT');
+  } catch {
+    // The process has ended meanwhile, or belongs to another user.
   }
 }
 

@@ -6,21 +6,17 @@ import spawn from 'cross-spawn';
 
 import { CannotRunError } from '../errors.js';
 import type { CommandOptions } from '../io.js';
+import { Guard } from './guard.js';
 import { JobMark } from './job-mark.js';
 import { ignoringHangups, mayBeUnderNohup } from './nohup.js';
-import { Descendants, isInForeground } from './process-tree.js';
+import { Descendants, isInForeground, killGraceMs, pollMs } from './process-tree.js';
 import { isWindows, killTree, requireRunnable } from './windows.js';
-
-/** The time between SIGTERM and SIGKILL after the lock is lost. Somebody else can get the lock a second after its holder gave it up. */
-const killGraceMs = 750;
 
 /** A terminal sends its signals to all processes of a job. They get this long for their clean-up before SIGTERM follows. */
 const terminalGraceMs = 3000;
 
 /** A command that succeeds later than this after SIGUSR1 or SIGUSR2 has survived that signal. */
 const survivalMs = 1000;
-
-const pollMs = 50;
 
 const terminalSignals: readonly NodeJS.Signals[] = ['SIGHUP', 'SIGINT', 'SIGQUIT'];
 const userSignals: readonly NodeJS.Signals[] = ['SIGUSR1', 'SIGUSR2'];
@@ -45,7 +41,9 @@ export async function runCommand(words: readonly string[], { env, stop }: Comman
 /** A command with all the processes that it starts. */
 class Job {
   readonly #mark = new JobMark();
-  readonly #descendants = new Descendants(this.#mark);
+  readonly #descendants = new Descendants(this.#mark.id);
+  /** Windows itself ends the command together with kv, and a guard could not find its descendants then. */
+  readonly #guard = isWindows ? undefined : new Guard(this.#mark.id);
   /** When the job last got each signal. */
   readonly #signalledAtMs = new Map<NodeJS.Signals, number>();
   #runningCommand: ChildProcess | undefined;
@@ -59,10 +57,12 @@ class Job {
     try {
       const { code, signal } = await this.#runCommand(words, env);
       this.#runningCommand = undefined;
+      this.#guard?.setCommand(undefined);
       if (signal !== null || this.#wasAskedToEnd(code)) await this.#endDescendants();
       return code ?? 128 + constants.signals[signal!];
     } finally {
       clearTimeout(this.#killTimer);
+      this.#guard?.dismiss();
       this.#mark.close();
     }
   }
@@ -92,6 +92,7 @@ class Job {
       if (isWindows) requireRunnable(file, rest, env);
       const command = spawn(file, rest, this.#mark.spawnOptions(env));
       if (command.pid !== undefined) this.#runningCommand = command;
+      this.#guard?.setCommand(command.pid);
       command.on('exit', (code, signal) => resolve({ code, signal }));
       command.on('error', (error) => {
         // A signal that may not be sent, as to a command of another user, is no reason to stop waiting.
@@ -119,9 +120,7 @@ class Job {
   #signalAll(signal: NodeJS.Signals): void {
     const command = this.#runningCommand;
     if (isWindows && command !== undefined) killTree(command.pid!);
-    const pids = this.#descendants.signalAll(signal, command?.pid);
-    // There may be no /proc, or it may hide the processes of other users.
-    if (command !== undefined && !pids.includes(command.pid!)) command.kill(signal);
+    this.#descendants.signalAll(signal, command?.pid);
   }
 }
 
