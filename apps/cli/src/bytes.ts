@@ -18,6 +18,20 @@ export function bytesOfBase64(text: string): Uint8Array | undefined {
   return hasLength ? Buffer.from(text, 'base64') : undefined;
 }
 
+/**
+ * Node.js replaces the bytes of an argument that are not UTF-8 by U+FFFD, so two different keys or file names
+ * would become one. The message does not quote the argument, which may be a secret.
+ *
+ * @throws UsageError if an argument has that character
+ */
+export function refuseReplacedBytes(argv: readonly string[]): void {
+  const index = argv.findIndex((argument) => argument.includes('\ufffd'));
+  if (index === -1) return;
+  throw new UsageError(
+    `argument ${index + 1} is not UTF-8, or has the character U+FFFD; give such a key or value with --base64`,
+  );
+}
+
 /** Converts an argument of the command line to bytes, from UTF-8 or from base64. */
 export function bytesOfArgument(
   argument: string,

@@ -2,6 +2,7 @@ import { createOutput, refuseSecondSelectors } from '@kv/cli-core';
 import { resolveEndpoints } from '@kv/client';
 import { Command, CommanderError } from 'commander';
 
+import { refuseReplacedBytes } from './bytes.js';
 import { type Act, type ActOffline, addGlobalOptions, givenEndpointsOf, globalOptionsOf } from './command.js';
 import { addCommitCommand } from './keys/commit-command.js';
 import { addDeleteCommand } from './keys/delete-command.js';
@@ -61,8 +62,8 @@ const commands = [
  * const exitCode = await run(['get', 'greeting'], systemIo(new AbortController().signal));
  */
 export async function run(argv: readonly string[], io: CliIo): Promise<ExitCode> {
-  const out = createOutput(io.stdout);
-  const err = createOutput(io.stderr);
+  const out = createOutput(io.stdout, io.env);
+  const err = createOutput(io.stderr, io.env);
   const stop = new AbortController();
   const { signal } = stop;
   const onInterrupt = (): void => stop.abort(new Error('interrupted'));
@@ -110,6 +111,7 @@ export async function run(argv: readonly string[], io: CliIo): Promise<ExitCode>
     };
 
   const program = programOf({ act, actOffline }, io);
+  program.hook('preAction', () => refuseReplacedBytes(argv));
   try {
     await program.parseAsync(argv, { from: 'user' });
     // A full disk may show only now.

@@ -5,6 +5,7 @@ import { escapeControls } from '@kv/errors';
 
 import { printable, textOf } from './bytes.js';
 import { BrokenPipeError } from './errors.js';
+import type { ImportIo } from './ports.js';
 
 /**
  * Writes as fast as the reader reads, and no faster: an export may be larger than memory. Text may come from keys, files and nodes,
@@ -14,7 +15,9 @@ export interface Output {
   /** Text is escaped. Bytes are data: a file or a pipe gets them as they are, a terminal as escaped text or base64. */
   write(chunk: string | Uint8Array): Promise<void>;
   line(text: string): Promise<void>;
-  /** Erases the line of the cursor, or the screen. Does nothing unless the stream is a terminal. */
+  /** Whether the stream is a terminal that understands escape codes. */
+  readonly canErase: boolean;
+  /** Erases the line of the cursor, or the screen. Does nothing unless `canErase` is true. */
   erase(what: keyof typeof erasures): Promise<void>;
   /** Resolves once everything written has been handed to the system, and rejects if that failed. */
   flushed(): Promise<void>;
@@ -24,8 +27,9 @@ export interface Output {
 
 const erasures = { line: '\r\u001b[K', screen: '\u001b[H\u001b[J' } as const;
 
-export function createOutput(stream: Writable & { readonly isTTY?: boolean }): Output {
+export function createOutput(stream: Writable & { readonly isTTY?: boolean }, env: ImportIo['env']): Output {
   const isTerminal = stream.isTTY === true;
+  const canErase = isTerminal && env['TERM'] !== 'dumb';
   let failure: Error | undefined;
   const broken = new Promise<never>((_, reject) => {
     stream.on('error', (error: NodeJS.ErrnoException) => {
@@ -52,7 +56,8 @@ export function createOutput(stream: Writable & { readonly isTTY?: boolean }): O
       return send(isTerminal ? escapedLines(textOf(chunk) ?? `${printable(chunk)}\n`) : chunk);
     },
     line: (text) => send(`${escapedLines(text)}\n`),
-    erase: (what) => (isTerminal ? send(erasures[what]) : Promise.resolve()),
+    canErase,
+    erase: (what) => (canErase ? send(erasures[what]) : Promise.resolve()),
     async flushed() {
       if (failure !== undefined) throw failure;
       if (stream.writableLength === 0) return;

@@ -7,25 +7,27 @@ import { createOutput } from './output.js';
 import { createProgress, type ProgressOptions, type ProgressState } from './progress.js';
 
 function progressOn(
-  { isTTY }: { isTTY: boolean },
+  { isTTY, TERM = 'xterm' }: { isTTY: boolean; TERM?: string },
   options: Omit<ProgressOptions, 'err' | 'state'>,
   state: ProgressState,
 ) {
   const stderr = Object.assign(new PassThrough(), { isTTY, columns: 80 });
+  const chunks: Buffer[] = [];
+  stderr.on('data', (chunk: Buffer) => chunks.push(chunk));
   let nowMs = 0;
   let sleeper: { untilMs: number; wake: () => void } | undefined;
   const sleep = (delayMs: number) =>
     new Promise<void>((wake) => (sleeper = { untilMs: nowMs + delayMs, wake }));
   const progress = createProgress(
     { stderr, nowMs: () => nowMs, sleep },
-    { err: createOutput(stderr), ...options, state: () => state },
+    { err: createOutput(stderr, { TERM }), ...options, state: () => state },
   );
   const pass = async (delayMs: number): Promise<void> => {
     nowMs += delayMs;
     if (sleeper !== undefined && sleeper.untilMs <= nowMs) sleeper.wake();
     await nextTurn();
   };
-  return { progress, pass, shown: () => String(stderr.read() ?? '') };
+  return { progress, pass, shown: () => chunks.join('') };
 }
 
 describe('the progress of a phase', () => {
@@ -38,6 +40,22 @@ describe('the progress of a phase', () => {
     await pass(30_000);
     progress.stop();
     expect(shown()).toContain('██░░░░░░░░ importing 25 %, 1m 30s left: imported 7');
+  });
+
+  it('never hides the cursor, which Ctrl-Z would leave hidden', async () => {
+    const { progress, pass, shown } = progressOn({ isTTY: true }, {}, { text: 'imported 7' });
+    await pass(0);
+    progress.stop();
+    expect(shown()).toContain('imported 7');
+    expect(shown()).not.toContain('\u001b[?25l');
+  });
+
+  it('prints lines without escape codes on a dumb terminal', async () => {
+    const { progress, pass, shown } = progressOn({ isTTY: true, TERM: 'dumb' }, {}, { text: 'imported 7' });
+    await progress.report('line 8: invalid');
+    await pass(10_000);
+    progress.stop();
+    expect(shown()).toBe('line 8: invalid\nimported 7\n');
   });
 
   it('prints a line every ten seconds if asked to, even while nothing advances, until it is stopped', async () => {

@@ -43,10 +43,11 @@ export function createProgress(
 ): Progress {
   const beganAtMs = io.nowMs();
   const line = (): string => lineOf(phase, state(), io.nowMs() - beganAtMs);
-  if (io.stderr.isTTY !== true) {
+  if (!err.canErase) {
     const stopped = new AbortController();
     // Only `stop` ends the lines. They also end if nobody reads them, which must not end the command.
-    if (printsLines) printLines(line, { io, err, signal: stopped.signal }).catch(() => undefined);
+    if (printsLines || io.stderr.isTTY === true)
+      printLines(line, { io, err, signal: stopped.signal }).catch(() => undefined);
     return { report: (text) => err.line(text), stop: () => stopped.abort() };
   }
   const bar = new SingleBar({
@@ -56,7 +57,8 @@ export function createProgress(
     // By default the library turns the terminal's wrapping off, which cuts long messages off too.
     linewrap: true,
     clearOnComplete: true,
-    hideCursor: true,
+    // A hidden cursor would stay hidden after Ctrl-Z or a kill.
+    hideCursor: false,
     fps: 5,
     // The library's own signal handler would end the process before the summary is printed.
     gracefulExit: false,
