@@ -398,20 +398,20 @@ const hasRedis = spawnSync('redis-server', ['--version']).error === undefined;
     await server.redis.pipeline(strings(4000, 1000));
     const stderr = new PassThrough();
     const fill = () => leaveFree(server, -mib);
-    await expect(importFrom([server.url], { ...withFault(fill), stderr })).rejects.toThrow(
-      'Raise its maxmemory',
-    );
+    const running = importFrom([server.url], { ...withFault(fill), stderr });
+    await expect(running).rejects.toThrow('Raise its maxmemory');
     expect(await readText(stderr.end())).toMatch(/The source evicted \d+ of its keys/);
   });
 
-  test('reports the evictions of a run that goes on, and not those before it', async () => {
+  test('exits with 3 after evictions in a run that goes on, and counts none before it', async () => {
     const server = await startRedis();
     await server.redis.pipeline(strings(4000, 1000));
     const evict = () =>
       leaveFree(server, -mib / 2).then(() => server.redis.pipeline('PING', 'CONFIG SET maxmemory 0'));
     await evict();
     const before = await figureOf(server, 'evicted_keys');
-    const { stderr } = await importFrom([await urlWithFaultAt(server, 'pttl', evict), '--dry-run']);
+    const { code, stderr } = await importFrom([await urlWithFaultAt(server, 'pttl', evict), '--dry-run']);
+    expect(code).toBe(3);
     expect(stderr).toContain(`evicted ${(await figureOf(server, 'evicted_keys')) - before} of`);
   });
 

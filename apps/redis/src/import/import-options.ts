@@ -31,7 +31,8 @@ const help = `
 The password may also be in REDISCLI_AUTH. Pause all writers first, because
 changes during the copy can be missed. Repeating an import is harmless.
 
-Exit codes: 0 complete, 1 stopped early, 2 wrong usage, 3 keys were left out.`;
+Exit codes: 0 complete, 1 stopped early, 2 wrong usage, 3 keys were left out,
+or the source has evicted keys.`;
 
 /** @throws CommanderError after printing help or a usage error; KvError `invalid-argument` */
 export function importOptionsOf(words: readonly string[], env: NodeJS.ProcessEnv) {

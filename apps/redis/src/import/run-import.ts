@@ -28,7 +28,7 @@ interface Place {
   readonly name: Buffer;
 }
 
-const leftOutExitCode = 3;
+const incompleteExitCode = 3;
 const writesInFlight = 1024;
 
 /** Without a terminal, the progress is printed as a line at this interval. */
@@ -55,7 +55,7 @@ class Import {
     this.#options = options;
     this.#io = io;
     this.#progress = createProgress(io, {
-      err: createOutput(io.stderr),
+      err: createOutput(io.stderr, io.env),
       state: () => ({ text: this.#progressText }),
     });
     this.#source = new Source(options.source, {
@@ -94,8 +94,10 @@ class Import {
     }
     const { imported } = this.#written;
     const counts = `imported ${imported}, left out ${this.#leftOut}, expired ${this.#read - imported - this.#leftOut}`;
-    await createOutput(this.#io.stdout).line(cluster === undefined ? this.#census.report() : counts);
-    return this.#leftOut === 0 ? 0 : leftOutExitCode;
+    await createOutput(this.#io.stdout, this.#io.env).line(
+      cluster === undefined ? this.#census.report() : counts,
+    );
+    return this.#leftOut + this.#source.evictedKeys === 0 ? 0 : incompleteExitCode;
   }
 
   async #copy(databases: readonly number[], { endpoints, ...security }: ResolvedEndpoints): Promise<void> {
