@@ -21,7 +21,7 @@ import type {
   ReadingPorts,
   RecoveryForecast,
 } from './inspection.js';
-import { liveEntries, liveRecords, loggedRecords, recordsOfChain } from './inspected-records.js';
+import { liveEntries, liveIntents, liveRecords, loggedRecords, recordsOfChain } from './inspected-records.js';
 import { manifestFromNames } from './manifest-from-names.js';
 
 /**
@@ -50,6 +50,7 @@ export async function inspectDirectory(directory: string, ports: InspectPorts): 
       recovery,
       salvage,
       entries: () => (memory === undefined ? [] : liveEntries(memory)),
+      intents: () => (memory === undefined ? [] : liveIntents(memory)),
       promises: () => (memory === undefined ? [] : liveRecords(memory.promises)),
       records: () =>
         standIn === undefined

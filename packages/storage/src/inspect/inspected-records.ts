@@ -1,3 +1,5 @@
+import { compareVersions } from '@kv/hlc';
+
 import { copiedEndBytesMax, zerosAheadBytes } from '../limits.js';
 import { HashOrderCursor } from '../memory/index/hash-order-cursor.js';
 import type { ReadableMemory } from '../memory/readable-memory.js';
@@ -15,7 +17,7 @@ import type { Manifest } from '../recovery/manifest.js';
 import { FileShrunkError } from '../recovery/read-fully.js';
 import { scratchMemory } from '../recovery/scratch-memory.js';
 import { unreadableReason, withFile } from '../recovery/with-file.js';
-import type { InspectedRecord, InspectPorts, ReadingPorts } from './inspection.js';
+import type { InspectedIntent, InspectedRecord, InspectPorts, ReadingPorts } from './inspection.js';
 
 const sliceBytes = 256 * 1024;
 
@@ -32,10 +34,24 @@ export function* liveRecords(memory: ReadableMemory): Generator<RecordView> {
 export function* liveEntries(memory: SegmentedMemory): Generator<RecordView> {
   for (const record of liveRecords(memory)) {
     if (record.hasIntent) {
-      const status = memory.find(statusKeyOf(readIntent(record).id));
-      yield resolveIntent(record, status === 0 || memory.viewAt(status).tombstone ? 'before' : 'after');
+      yield resolveIntent(record, outcomeOf(record, memory) === 'committed' ? 'after' : 'before');
     } else if (!isStatus(record, memory)) yield record;
   }
+}
+
+export function* liveIntents(memory: SegmentedMemory): Generator<InspectedIntent> {
+  for (const record of liveRecords(memory))
+    if (record.hasIntent) yield { key: record.key, outcome: outcomeOf(record, memory) };
+}
+
+function outcomeOf(intent: RecordView, memory: SegmentedMemory): InspectedIntent['outcome'] {
+  const { id } = readIntent(intent);
+  const location = memory.find(statusKeyOf(id));
+  if (location === 0) return 'unknown';
+  const status = memory.viewAt(location);
+  if (!status.tombstone) return 'committed';
+  // Closing a status gives it the id as its version (protocol rule 52). Another tombstone may have deleted a committed status.
+  return compareVersions(status.version, id) === 0 ? 'aborted' : 'unknown';
 }
 
 /** An embedded store has no statuses, and may have keys of any length. */

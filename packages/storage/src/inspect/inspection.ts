@@ -35,6 +35,8 @@ export interface DirectoryInspection {
    * is resolved by this directory's status of its transaction, and statuses are left out.
    */
   entries(): Iterable<RecordView>;
+  /** The keys whose newest record is an intent, in no particular order. */
+  intents(): Iterable<InspectedIntent>;
   /** The highest promise of each key, in no particular order. `stamp` is its ballot. */
   promises(): Iterable<RecordView>;
   /**
@@ -130,6 +132,12 @@ export interface RecoveryForecast {
   readonly incarnation: number;
   readonly newestTimestamp: Timestamp;
   readonly ceiling: Timestamp;
+}
+
+export interface InspectedIntent {
+  readonly key: Uint8Array;
+  /** What this directory says about the transaction. If that is `unknown`, other nodes may have committed it. */
+  readonly outcome: 'committed' | 'aborted' | 'unknown';
 }
 
 export interface InspectedRecord {
