@@ -12,6 +12,7 @@ import { randomBytes } from 'node:crypto';
 import { createReadStream, createWriteStream, rmSync, statSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { pipeline } from 'node:stream/promises';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs, promisify } from 'node:util';
 import { createGzip } from 'node:zlib';
 
@@ -51,12 +52,14 @@ for (const [title, file] of Object.entries({ import: plain, 'import of gzip': co
   ];
   printRatio(`${title} ÷ the other's import`, await inTurns(sides, turns), format);
 }
+// An export waits until five seconds after the one before it, which must not count as its time.
+const pause = () => sleep(5_000);
 await withCluster(async (at) => {
   await recordsPerSecond(here, 'import', plain, ...at);
   for (const flags of [[], ['--gzip']]) {
     const sides = [
-      () => recordsPerSecond(here, 'export', exported, ...flags, ...at),
-      () => recordsPerSecond(other, 'export', exported, ...at),
+      () => pause().then(() => recordsPerSecond(here, 'export', exported, ...flags, ...at)),
+      () => pause().then(() => recordsPerSecond(other, 'export', exported, ...at)),
     ];
     printRatio(`${['export', ...flags].join(' ')} ÷ the other's export`, await inTurns(sides, turns), format);
   }

@@ -147,6 +147,8 @@ async function besideExport() {
     return watched(({ marksAtMs }) => marksAtMs[0] - startMs, { isBatched: false });
   };
   const untilExported = async () => {
+    // An export waits until five seconds after the one before it, which must not count as its time.
+    await sleep(5_000);
     const startMs = performance.now();
     await promisify(execFile)(process.execPath, [cli, ...words]);
     return performance.now() - startMs;

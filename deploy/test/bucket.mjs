@@ -18,7 +18,7 @@ export async function testBucket(test) {
   writeFileSync(join(shell.directory, 'bucket.env'), lines.join('\n'));
   const values = ['image: { repository: registry.example/kv }', 'networkPolicy: { enabled: true }'];
   writeFileSync(join(shell.directory, 'values.yaml'), values.join('\n'));
-  const entries = () => run('kubectl exec kv-0 -- kv export | sort');
+  const entries = () => run('kubectl exec kv-0 -- kv export --gzip | gunzip | sort');
   let before;
 
   await step('stores the changes, and says so in its metric', async () => {

@@ -14,7 +14,12 @@ export class UsageError extends Error {
 
 /** The input of an import is not a list of records, is cut short, or is damaged. */
 export class UnreadableInputError extends Error {
-  override readonly name = 'UnreadableInputError';
+  override readonly name: string = 'UnreadableInputError';
+}
+
+/** The input of an import lacks some records, but those that it has are intact. */
+export class IncompleteInputError extends UnreadableInputError {
+  override readonly name = 'IncompleteInputError';
 }
 
 /** The command of `kv lock` could not be started. */

@@ -1,4 +1,4 @@
-import type { RecordLine, StoredRecord } from '@kv/cli-core';
+import type { ExportMarks, RecordLine, StoredRecord } from '@kv/cli-core';
 import { checkedLifetimeMs, type Lifetime } from '@kv/client';
 import { KvError } from '@kv/errors';
 
@@ -27,6 +27,7 @@ export function bytesField(name: string, bytes: Uint8Array): Record<string, stri
 
 const knownFields = new Set([
   ...['key', 'keyBase64', 'value', 'valueBase64', 'expiresAtMs', 'ttlMs', 'tombstone'],
+  ...['exportStart', 'exportEnd'],
   // `kv scan --json` and `kv storage dump` add these, which an import does not need.
   ...['version', 'stamp', 'operationId', 'file', 'batch'],
 ]);
@@ -45,9 +46,18 @@ export function parseRecordLine(line: Uint8Array, nowMs: number): RecordLine {
   // delete the key.
   const hasReplaced = 'batch' in fields && expiresAtMs !== undefined && expiresAtMs <= nowMs;
   const ignoredFields = Object.keys(fields).filter((name) => !knownFields.has(name));
+  const marks = parseMarks(fields);
   if (fields['tombstone'] === true || hasReplaced)
-    return { key, value: undefined, expiresAtMs: undefined, ignoredFields };
-  return { key, value: parseBytes('value', fields), expiresAtMs, ignoredFields };
+    return { key, value: undefined, expiresAtMs: undefined, ignoredFields, marks };
+  return { key, value: parseBytes('value', fields), expiresAtMs, ignoredFields, marks };
+}
+
+function parseMarks({ exportStart, exportEnd }: Record<string, unknown>): ExportMarks | undefined {
+  if (exportStart === undefined && exportEnd === undefined) return undefined;
+  return {
+    exportStart: exportStart === true,
+    exportEnd: typeof exportEnd === 'number' ? exportEnd : undefined,
+  };
 }
 
 function parseObject(text: string): Record<string, unknown> {

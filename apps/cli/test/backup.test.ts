@@ -39,7 +39,7 @@ function connecting(store: FakeStore, replace: (client: CliClient) => Partial<Cl
 
 describe('kv export --gzip', () => {
   it.each([text, ''])(
-    'writes what gunzip turns into the plain export, and what import restores',
+    'writes what gunzip turns into lines without marks, and what import restores',
     async (lines) => {
       const [store, files] = [await storeOf(lines), new Map<string, Buffer>()];
       expect(await runCli(store, ['export', '--gzip', 'f'], { files })).toMatchObject({
@@ -51,7 +51,7 @@ describe('kv export --gzip', () => {
         expect(gunzipSync(bytes).toString()).toBe(lines);
         const restored = await importFile(bytes, { name: 'f.gz' });
         expect(restored).toMatchObject({ code: 0, stderr: '' });
-        expect((await runCli(restored.store, ['export'])).stdout).toBe(lines);
+        expect((await runCli(restored.store, ['export', '--gzip'])).stdoutBytes).toEqual(bytes);
       }
     },
   );
@@ -67,7 +67,7 @@ describe('kv export --gzip', () => {
     const store = await storeOf(lines);
     store.scanFailure = new KvError('unavailable', 'down');
     const { code, stdoutBytes, stderr } = await runCli(store, ['export', '--gzip']);
-    expect([code, stderr]).toEqual([3, 'kv: unavailable: down\n']);
+    expect([code, stderr]).toEqual([3, expect.stringMatching(/^kv: unavailable: .*down/)]);
     expect(await importFile(stdoutBytes)).toMatchObject({ code: 3, written: [] });
     const files = new Map<string, Buffer>();
     expect(await runCli(store, ['export', '--gzip', 'f'], { files })).toMatchObject({ code: 3 });
@@ -284,9 +284,9 @@ describe('kv import --dry-run', () => {
     );
   });
 
-  it('says that plain text proves no end', async () => {
+  it('says that plain text without marks proves no end', async () => {
     const { code, stderr } = await importFile(text, { flags });
-    expect([code, stderr]).toEqual([0, expect.stringContaining('kv export --gzip')]);
+    expect([code, stderr]).toEqual([0, expect.stringContaining('whether lines are missing')]);
   });
 
   it.each([

@@ -4,11 +4,13 @@ import { join } from 'node:path';
 
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import {
+  encodeIntent,
   encodeRecord,
   nodeFileSystem,
   open,
   openEngine,
   type RecordFields,
+  statusKeyOf,
   systemClock,
   systemTimers,
 } from '@kv/storage';
@@ -210,6 +212,8 @@ describe('kv storage dump', () => {
     expect(await runCli(cluster, ['import'], { stdin: result.stdout })).toMatchObject({ code: 0 });
     expect([...cluster.entries.keys()].sort()).toEqual(['a', 'b']);
     expect(linesOf(await storage('dump', directory, '--prefix', 'b'))).toHaveLength(1);
+    const stderr = expect.stringContaining('takes no wildcard');
+    expect(await storage('dump', directory, '--prefix', 'b*')).toMatchObject({ code: 2, stderr });
   });
 
   it('prints versions, and what was replaced, when asked', async () => {
@@ -266,6 +270,44 @@ describe('the directory of a node that has served updates', () => {
     expect((await storage('verify', directory)).stdout).toContain(
       '1 key and 0 tombstones, with 1 promise\nintact',
     );
+  });
+});
+
+describe('the dump of a node with an unfinished transaction', () => {
+  const versionAt = (timestamp: number) => ({ timestamp, node: 1 }) as RecordFields['version'];
+  const id = { ...versionAt(7), salt: 1 };
+  const committed = { value: Buffer.from('keys'), version: versionAt(8) };
+  const closed = { value: Buffer.alloc(0), tombstone: true, version: versionAt(7), stamp: versionAt(8) };
+  const deleted = { value: Buffer.alloc(0), tombstone: true, version: versionAt(9) };
+
+  async function withIntent(status: Omit<RecordFields, 'key'> | undefined): Promise<void> {
+    const ports = { fileSystem: nodeFileSystem(), clock: systemClock(), timers: systemTimers() };
+    const engine = await openEngine({ directory }, ports);
+    await engine.allowTransactions();
+    const before = { value: Buffer.from('old'), version: versionAt(5), expiresAtMs: 0 };
+    const after = { value: Buffer.from('new'), version: versionAt(7), expiresAtMs: 0 };
+    const value = encodeIntent({ id, before, after });
+    engine.apply(encodeRecord({ key: Buffer.from('a'), value, version: after.version, hasIntent: true }));
+    if (status !== undefined) engine.apply(encodeRecord({ key: statusKeyOf(id), ...status }));
+    await engine.close();
+  }
+
+  it.each([
+    ['missing', undefined, 3, 'old'],
+    ['deleted', deleted, 3, 'old'],
+    ['committed', committed, 0, 'new'],
+    ['closed', closed, 0, 'old'],
+  ])('tells by its exit code whether it is whole if the status is %s', async (_, status, code, value) => {
+    await withIntent(status);
+    const result = await storage('dump', directory);
+    expect([result.code, linesOf(result)]).toEqual([code, [{ key: 'a', value }]]);
+    expect(result.stderr.includes('half of a transaction')).toBe(code === 3);
+  });
+
+  it('fails with --history also for a committed transaction, but not for other keys', async () => {
+    await withIntent(committed);
+    expect((await storage('dump', directory, '--history')).code).toBe(3);
+    expect((await storage('dump', directory, '--history', '--prefix', 'b')).code).toBe(0);
   });
 });
 

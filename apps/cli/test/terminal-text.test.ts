@@ -37,7 +37,10 @@ describe('text from keys, files and arguments', () => {
   it('reaches programs unchanged, and a terminal escaped', async () => {
     const store = await filled();
     expect((await runCli(store, ['get', hostile])).stdout).toBe(`${hostile}\n`);
-    expect(JSON.parse((await runCli(store, ['export'])).stdout)).toEqual({ key: hostile, value: hostile });
+    expect(JSON.parse((await runCli(store, ['export'])).stdout)).toMatchObject({
+      key: hostile,
+      value: hostile,
+    });
     const { stream, text } = terminal();
     await runCli(store, ['get', hostile], { io: { stdout: stream } });
     expect(text()).toBe('a\\u001b[2J\\u009b\\r\\u202eb\n');

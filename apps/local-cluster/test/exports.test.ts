@@ -38,14 +38,14 @@ beforeAll(async () => {
   await client.putMany([...large, ['price/tea', '3']]);
 });
 
-it('a user who may read only a prefix gets a warning, or with --consistent an error and no file', async () => {
+it('a user who may read only a prefix gets an error and no file, or with --no-consistent a warning', async () => {
   const options = { env: environmentOf('shop'), cwd: await stage.directory() };
   const reason = 'user shop may not read all keys';
-  expect(await runKv(['export'], options)).toMatchObject({
+  expect(await runKv(['export', '--no-consistent'], options)).toMatchObject({
     ...withWarning(reason),
-    stdout: '{"key":"price/tea","value":"3"}\n',
+    stdout: '{"key":"price/tea","value":"3","exportStart":true,"exportEnd":1}\n',
   });
-  expect(await runKv(['export', '--consistent', 'backup'], options)).toMatchObject({
+  expect(await runKv(['export', 'backup'], options)).toMatchObject({
     exitCode: 3,
     stderr: expect.stringContaining(reason),
   });
@@ -53,7 +53,7 @@ it('a user who may read only a prefix gets a warning, or with --consistent an er
 });
 
 it('a client that is killed midway leaves no image', async () => {
-  const { child } = await startUnreadExport('--consistent');
+  const { child } = await startUnreadExport();
   await client.put(...large[0]!, { consistency: 'all' });
   expect(Math.max(...(await metricOfEach('kv_export_image_bytes')))).toBeGreaterThan(0);
 
@@ -68,19 +68,22 @@ it('a client that is killed midway leaves no image', async () => {
 it.each([
   ['another node', false],
   ['the node that serves it', true],
-])('an export that loses %s midway warns, and holds each key once', async (_, isServing) => {
-  // Within five seconds of another export, this one would be a scan from its start.
-  await sleep(5_000);
-  const { child, outcome } = await startUnreadExport();
-  const node = cluster.nodes[isServing ? 0 : (await metricOfEach('kv_export_images')).lastIndexOf(1)]!;
-  await node.kill();
-  child.stdout!.resume();
-  const { stdout, ...rest } = await outcome;
-  await startAgain([node]);
+])(
+  'an export with --no-consistent that loses %s midway warns, and holds each key once',
+  async (_, isServing) => {
+    // Within five seconds of another export, this one would be a scan from its start.
+    await sleep(5_000);
+    const { child, outcome } = await startUnreadExport('--no-consistent');
+    const node = cluster.nodes[isServing ? 0 : (await metricOfEach('kv_export_images')).lastIndexOf(1)]!;
+    await node.kill();
+    child.stdout!.resume();
+    const { stdout, ...rest } = await outcome;
+    await startAgain([node]);
 
-  expect(rest).toMatchObject(withWarning(isServing ? node.address : node.id));
-  expect(sortedKeysIn(stdout)).toEqual(large.map(([key]) => key).sort());
-});
+    expect(rest).toMatchObject(withWarning(isServing ? node.address : node.id));
+    expect(sortedKeysIn(stdout)).toEqual(large.map(([key]) => key).sort());
+  },
+);
 
 it('exports beside transfers keep the sum, also while one node of three is frozen or dead', async () => {
   await transferDuring([client, client], 'bank', async (transfers) => {

@@ -38,7 +38,7 @@ describe('bad input: NDJSON', () => {
       .trimEnd()
       .split('\n')
       .map((line) => JSON.parse(line) as { key: string });
-    expect(entries.sort((a, b) => (a.key < b.key ? -1 : 1))).toEqual([
+    expect(entries.sort((a, b) => (a.key < b.key ? -1 : 1))).toMatchObject([
       { key: 'first', value: '1' },
       { key: 'last', valueBase64: '/wD+' },
     ]);

@@ -1,6 +1,6 @@
 /** What `kv lock`, `kv export` and `kv import` do with signals, terminals and redirections, which only a real process has. */
 import { spawnSync } from 'node:child_process';
-import { readFile, writeFile } from 'node:fs/promises';
+import { readFile, stat, writeFile } from 'node:fs/promises';
 import { constants } from 'node:os';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
@@ -63,6 +63,14 @@ describeOnLinux('kv lock', () => {
     expect([await code(), await client.has('hangup')]).toEqual(['129\n', false]);
   });
 
+  it('takes its job with it when it is killed, also a process that ignores SIGTERM', async () => {
+    const job = '(trap "" TERM; echo ready $PPID; sleep 20; echo ran on) & wait';
+    const script = inShell(`$KV lock killed -- sh -c '${job}' | cat`);
+    process.kill(await announced('ready', script), 'SIGKILL');
+    // The pipe ends when the last process of the job has.
+    expect((await script.outcome).stdout).not.toContain('ran on');
+  });
+
   it('survives a hangup under nohup together with its command, and keeps the lock for --min-hold-ms', async () => {
     const job = 'kill -HUP 0; sleep 0.2; echo done';
     const line = `setsid --wait nohup $KV lock nightly --no-wait --min-hold-ms 600000 -- sh -c '${job}'`;
@@ -102,9 +110,24 @@ describeOnLinux('kv export', () => {
     '$export >> out 2>&1',
   ])('appends nothing but the backup in %s', async (line) => {
     await client.put('data', 'v');
-    const script = `set -e; export="$KV export --prefix data"; echo before > out; ${line}`;
+    const script = `set -e; export="$KV export --no-consistent --prefix data"; echo before > out; ${line}`;
     expect(await inShell(script).outcome).toMatchObject({ exitCode: 0 });
-    expect(await readFile(join(cwd, 'out'), 'utf8')).toBe('before\n{"key":"data","value":"v"}\n');
+    expect(await readFile(join(cwd, 'out'), 'utf8')).toBe(
+      'before\n{"key":"data","value":"v","exportStart":true,"exportEnd":1}\n',
+    );
+  });
+
+  it('creates a file that only its owner can read', async () => {
+    await inShell('umask 022; $KV export private').outcome;
+    expect((await stat(join(cwd, 'private'))).mode & 0o777).toBe(0o600);
+  });
+});
+
+describeOnLinux('kv import of plain text from a redirected file', () => {
+  it('stores nothing if the export is cut between two lines', async () => {
+    await writeFile(join(cwd, 'in'), '{"key":"first","value":"v","exportStart":true}\n');
+    expect((await inShell('$KV import < in').outcome).stderr).toMatch(/cut short.*nothing was imported/);
+    expect(await client.get('first')).toBeUndefined();
   });
 });
 

@@ -118,7 +118,9 @@ it('the log names who has exported, changed the members or asked for a recovery'
   await kv('ops', 'export', backup, '--consistent');
   await expectLogged('asked for an export', ops);
   // This user may not read all keys, so the export is made by a scan.
-  expect(await kv('reports', 'export', `${backup}.reports`)).toContain('may not read all keys');
+  expect(await kv('reports', 'export', `${backup}.reports`, '--no-consistent')).toContain(
+    'may not read all keys',
+  );
   await expectLogged('asked for an export', { user: 'reports' });
   const operator = stage.client(cluster.endpoints, credentialsOf('ops'));
   await operator.changeMembers({ rebalance: true, dryRun: true });

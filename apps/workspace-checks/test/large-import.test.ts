@@ -232,7 +232,7 @@ describe('the progress', () => {
   it('of an export has a rate, and a share unless a prefix hides the total', async () => {
     await start();
     await kv(['import', await pagesOf(60)]);
-    const words = ['export', join(directory, 'out')];
+    const words = ['export', '--no-consistent', join(directory, 'out')];
     expect((await kv(words, { isTTY: true })).stderr).toMatch(/exporting \d+ %.*: \d+ keys, \d+ a second/);
     const { stderr } = await kv([...words, '--prefix', 'page:', '--progress'], { sleep });
     expect(stderr).toMatch(/^exporting: \d+ keys, \d+ a second$/m);

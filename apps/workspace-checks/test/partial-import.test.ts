@@ -82,12 +82,12 @@ describe('kv import --prefix', () => {
     const keys = ['/wA=', '/wAB', '/wE=', '/w==', 'YQ=='];
     const all = lines(...keys.map((keyBase64) => ({ keyBase64, value: 'v' })));
     await kv('import --prefix /wA= --base64', all);
-    const { stdout: imported } = await kv('export');
+    const { stdout: imported } = await kv('export --no-consistent');
     await kv('import', all);
-    expect((await kv('export --prefix /wA= --base64')).stdout).toBe(imported);
-    expect(imported.split('\n').sort()).toEqual([
-      '{"keyBase64":"/wA=","value":"v"}',
-      '{"keyBase64":"/wAB","value":"v"}',
+    expect((await kv('export --no-consistent --prefix /wA= --base64')).stdout).toBe(imported);
+    expect(imported.match(/"keyBase64":"[^"]*"/g)?.sort()).toEqual([
+      '"keyBase64":"/wA="',
+      '"keyBase64":"/wAB"',
     ]);
   });
 

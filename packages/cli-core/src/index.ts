@@ -9,7 +9,7 @@ export {
 } from './import-records.js';
 export { LockSurvey } from './lock-survey.js';
 export { type MemberStatus, memberStatuses } from './member-statuses.js';
-export type { ImportIo, RecordLine, StoredRecord } from './ports.js';
+export type { ExportMarks, ImportIo, RecordLine, StoredRecord } from './ports.js';
 export { evictionShare, indexBytesPerKey, memoryBytesOf } from './record-memory.js';
 export { systemImportIo } from './system-io.adapter.js';
 

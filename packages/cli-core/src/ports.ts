@@ -13,6 +13,14 @@ export interface RecordLine {
   readonly expiresAtMs: number | undefined;
   /** The names of the line's fields that an import does not know. */
   readonly ignoredFields?: readonly string[];
+  readonly marks?: ExportMarks | undefined;
+}
+
+/** The fields that mark the first and the last record of a plain export. */
+export interface ExportMarks {
+  readonly exportStart: boolean;
+  /** The last record has the number of all records of its export here. */
+  readonly exportEnd: number | undefined;
 }
 
 export type StoredRecord = RecordLine & { readonly value: Uint8Array };

@@ -8,18 +8,16 @@ import type { Command } from 'commander';
 import { base64Of, bytesOfArgument, printable, textOf } from '../bytes.js';
 import type { Act } from '../command.js';
 import { exitCodes } from '../exit-code.js';
+import { checkWildcard, type PrefixOptions } from '../records/prefix.js';
 import { formatBytes, formatShare, shown } from '../terminal/format.js';
-
-interface PrefixOptions {
-  readonly prefix?: string;
-  readonly base64?: boolean;
-}
 
 export function addUsageCommand(program: Command, act: Act): void {
   withPrefix(program.command('usage'))
     .description('show the prefixes and keys that take the most memory, and how full each quota is')
     .action(
-      act<PrefixOptions>(async ({ client, out, options, global, signal }) => {
+      act<PrefixOptions>(async (context) => {
+        await checkWildcard(context);
+        const { client, out, options, global, signal } = context;
         if (client.usage === undefined) throw new KvError('unimplemented', 'the client has no usage');
         const usage = await client.usage({ prefix: prefixOf(options), signal });
         await out.line(global.json ? jsonOf(usage) : formatUsage(usage));
@@ -34,23 +32,23 @@ export function addTopCommand(program: Command, act: Act): void {
     .option('--seconds <count>', 'how long to watch', wholeNumber({ min: 1, max: 10 }), 2)
     .option('--watch', 'repeat until Ctrl-C')
     .action(
-      act<PrefixOptions & { seconds: number; watch?: boolean }>(
-        async ({ client, out, options, global, signal }) => {
-          if (client.top === undefined) throw new KvError('unimplemented', 'the client has no top');
-          const request = { prefix: prefixOf(options), durationMs: options.seconds * 1_000, signal };
-          const isRepeated = options.watch === true;
-          try {
-            do {
-              const traffic = await client.top(request);
-              if (isRepeated && !global.json) await out.erase('screen');
-              await out.line(global.json ? jsonOf(traffic) : formatTraffic(traffic));
-            } while (isRepeated);
-          } catch (error) {
-            if (!isRepeated || !signal.aborted) throw error;
-          }
-          return exitCodes.ok;
-        },
-      ),
+      act<PrefixOptions & { seconds: number; watch?: boolean }>(async (context) => {
+        await checkWildcard(context);
+        const { client, out, options, global, signal } = context;
+        if (client.top === undefined) throw new KvError('unimplemented', 'the client has no top');
+        const request = { prefix: prefixOf(options), durationMs: options.seconds * 1_000, signal };
+        const isRepeated = options.watch === true;
+        try {
+          do {
+            const traffic = await client.top(request);
+            if (isRepeated && !global.json) await out.erase('screen');
+            await out.line(global.json ? jsonOf(traffic) : formatTraffic(traffic));
+          } while (isRepeated);
+        } catch (error) {
+          if (!isRepeated || !signal.aborted) throw error;
+        }
+        return exitCodes.ok;
+      }),
     );
 }
 

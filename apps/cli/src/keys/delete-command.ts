@@ -6,6 +6,7 @@ import { type Act, base64Option, type CommandContext } from '../command.js';
 import { confirmed } from '../terminal/confirmed.js';
 import { UsageError } from '../errors.js';
 import { type ExitCode, exitCodes } from '../exit-code.js';
+import { checkWildcard } from '../records/prefix.js';
 import { ifVersionOption } from './key-version.js';
 import { reportWrite, wantsPrevious, type WriteResultOptions } from './write-result.js';
 
@@ -57,6 +58,7 @@ async function deletePrefix(context: CommandContext<DeleteOptions>, argument: st
   // An empty prefix is refused, because it may come from a shell variable that was never set.
   if (prefix.length === 0)
     throw new UsageError('--prefix must not be empty, because that would delete every key');
+  await checkWildcard(context);
   const question = async (): Promise<string> => {
     let count = 0;
     for await (const key of client.keys({ prefix, signal })) count += key.length > 0 ? 1 : 0;

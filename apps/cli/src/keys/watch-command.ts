@@ -7,6 +7,7 @@ import { type Act, base64Option, type CommandContext } from '../command.js';
 import { errorObjectOf, sentenceOf } from '../errors.js';
 import { exitCodes } from '../exit-code.js';
 import { bytesField, recordFields } from '../record-line.js';
+import { checkWildcard } from '../records/prefix.js';
 
 interface WatchCommandOptions {
   readonly prefix?: string;
@@ -30,6 +31,7 @@ export function addWatchCommand(program: Command, act: Act): void {
       act<WatchCommandOptions>(async (context) => {
         const print = context.global.json ? printerForPrograms(context) : printerForPeople(context);
         try {
+          await checkWildcard(context);
           // The next event is asked for only when the output has room, so a slow reader skips states and nothing piles up.
           for await (const event of eventsOf(context)) await print(event);
         } catch (error) {

@@ -1,10 +1,10 @@
 import { isLockEntry } from '@kv/client';
 
-import type { OfflineContext, ProgressOptions } from '../command.js';
-import { messageOf, UnreadableInputError } from '../errors.js';
+import type { OfflineContext } from '../command.js';
+import { messageOf } from '../errors.js';
 import type { RecordLine } from '../record-line.js';
 import { parseRecords } from './parse-records.js';
-import { withPass } from './pass.js';
+import { type PassOptions, withPass } from './pass.js';
 import { isExcluded } from './prefix.js';
 import type { SizeSample } from './size-sample.js';
 import type { Source } from './source.js';
@@ -41,30 +41,31 @@ export function linesChecked({ valid, expired, locks, invalid, excluded }: Check
  * Reads the whole input, writes nothing, and reports each invalid line. It updates `counts` and `sizes` as it
  * goes.
  *
+ * @returns whether the marks of an export prove that the input is complete
  * @throws UnreadableInputError if the input is cut short, is damaged, or is not a list of records
  */
 export function checkRecords(
   source: Source,
   counts: CheckCounts,
-  context: OfflineContext<ProgressOptions> & { readonly prefix: Uint8Array | undefined },
+  context: OfflineContext<PassOptions> & { readonly prefix: Uint8Array | undefined },
   sizes?: SizeSample,
-): Promise<void> {
-  const { io, signal, prefix } = context;
+): Promise<boolean> {
+  const { io, options, signal, prefix } = context;
   const state = (done: number) => ({ done, total: source.bytes, text: `${linesChecked(counts)} lines` });
   return withPass(context, { ...source, phase: 'checking', state }, (text, report) =>
     parseRecords(text, {
       nowMs: io.nowMs,
       signal,
+      allowsIncomplete: options.allowIncomplete === true,
       warn: report,
       onRecord(record) {
         const kind = kindOf(record, io.nowMs(), prefix);
         counts[kind] += 1;
         if (kind === 'valid') sizes?.set(record);
       },
-      async onInvalid(error, { number, isCut }) {
+      async onInvalid(error, { number }) {
         counts.invalid += 1;
         await report(`line ${number}: invalid: ${messageOf(error)}`);
-        if (isCut === true) throw new UnreadableInputError(`the input is cut short within line ${number}`);
       },
     }),
   );

@@ -7,9 +7,10 @@ import { type Act, type CommandContext, progressOption, type ProgressOptions } f
 import { messageOf, UsageError } from '../errors.js';
 import { type ExitCode, exitCodes } from '../exit-code.js';
 import { recordFields } from '../record-line.js';
+import { lineOf, MarkedLines } from './export-marks.js';
 import { ExportSource } from './export-source.js';
 import { gzipped } from './gzip.js';
-import { base64PrefixOption, prefixOf, type PrefixOptions } from './prefix.js';
+import { base64PrefixOption, checkWildcard, prefixOf, type PrefixOptions } from './prefix.js';
 
 interface ExportOptions extends PrefixOptions, ProgressOptions {
   readonly gzip?: boolean;
@@ -31,6 +32,11 @@ type Context = CommandContext<ExportOptions>;
  */
 const chunkLength = 256 * 1024;
 
+const scanAdvice = '; --no-consistent goes on as a scan, which may hold half of a transaction';
+
+/** An export that fails before its first record prints this, because no output is a complete export of no keys. */
+const failureLine = lineOf({ error: 'kv export has failed' });
+
 export function addExportCommand(program: Command, act: Act): void {
   program
     .command('export')
@@ -40,14 +46,16 @@ export function addExportCommand(program: Command, act: Act): void {
     .argument('[FILE]')
     .option('--prefix <P>', 'export only the keys that begin with P')
     .option(...base64PrefixOption)
-    .option('--gzip', 'compress the output, so that kv import can tell whether the backup is complete')
-    .option('--consistent', 'fail if the export cannot be a snapshot, instead of warning')
+    .option('--gzip', 'compress the output, and give it a checksum')
+    .option('--consistent', 'fail if the export cannot be a snapshot, which is the default')
+    .option('--no-consistent', 'warn instead, and go on as a scan, which may hold half of a transaction')
     .option(...progressOption)
     .action(act(exportTo));
 }
 
 /** A FILE such as /dev/stdout is another name for a standard stream, so messages must keep out of that stream. */
-function exportTo(context: Context, path = '-'): Promise<ExitCode> {
+async function exportTo(context: Context, path = '-'): Promise<ExitCode> {
+  await checkWildcard(context);
   const { stdout, stderr, isSameFile } = context.io;
   if (path === '-' || isSameFile?.(path, stdout) === true) return exportToStream('stdout', context);
   return isSameFile?.(path, stderr) === true
@@ -69,7 +77,16 @@ async function exportToStream(name: 'stdout' | 'stderr', context: Context): Prom
   // The progress must not mingle with the records, whether in a backup or on the screen.
   const showsProgress = name === 'stdout' && !isShared && !(isTerminal && io.stderr.isTTY === true);
   const summary = await exportRecords({ ...context, showsProgress }, async (chunks) => {
-    for await (const chunk of chunks) await target.write(chunk);
+    let isEmpty = true;
+    try {
+      for await (const chunk of chunks) {
+        isEmpty = false;
+        await target.write(chunk);
+      }
+    } catch (error) {
+      if (isEmpty && !isTerminal) await target.write(failureLine).catch(() => undefined);
+      throw error;
+    }
     await target.flushed();
   });
   if (isShared) return exitCodes.ok;
@@ -77,12 +94,12 @@ async function exportToStream(name: 'stdout' | 'stderr', context: Context): Prom
     await err.line(`${remarkOf(summary)}\nexported ${summary.exported}`);
   } else {
     if (summary.warning !== undefined && !context.global.json) await out.line(remarkOf(summary));
-    await out.line(lineOf(summary, context));
+    await out.line(summaryLineOf(summary, context));
   }
   return exitCodes.ok;
 }
 
-function lineOf(summary: Summary, { global }: Context): string {
+function summaryLineOf(summary: Summary, { global }: Context): string {
   return global.json ? JSON.stringify(summary) : `exported ${summary.exported}`;
 }
 
@@ -92,7 +109,7 @@ function remarkOf({ moment, warning }: Summary): string {
 
 async function exportToFile(path: string, context: Context): Promise<ExitCode> {
   const { io, options, global, out, err } = context;
-  const file = await io.createFile(path);
+  const file = await io.createFile(path, { isSecret: true });
   try {
     // The pipeline waits until the file is synced and closed, so the file gets its name only when a crash cannot lose its
     // bytes.
@@ -101,7 +118,7 @@ async function exportToFile(path: string, context: Context): Promise<ExitCode> {
     );
     await file.commit();
     await err.line(remarkOf(summary));
-    await out.line(lineOf(summary, context));
+    await out.line(summaryLineOf(summary, context));
   } catch (error) {
     file.stream.destroy();
     await file.discard();
@@ -119,7 +136,7 @@ async function exportRecords(
 ): Promise<Summary> {
   const { client, io, err, options, signal, showsProgress } = context;
   const source = new ExportSource(
-    { prefix: prefixOf(options), isConsistent: options.consistent === true },
+    { prefix: prefixOf(options), isConsistent: options.consistent !== false, advice: scanAdvice },
     { client, io, signal },
   );
   const beganAtMs = io.nowMs();
@@ -138,16 +155,20 @@ async function exportRecords(
     return { done: exported, total, text: `${exported} keys, ${rate} a second` };
   }
   async function* chunks(): AsyncGenerator<Uint8Array, void, undefined> {
+    // The trailer of gzip proves its end, so only plain text needs marks.
+    const marked = options.gzip === true ? undefined : new MarkedLines();
     let lines = '';
     for await (const entries of source.pages()) {
       for (const entry of entries) {
-        lines += `${JSON.stringify(recordFields(entry))}\n`;
+        const fields = recordFields(entry);
+        lines += marked === undefined ? lineOf(fields) : marked.add(fields);
         exported += 1;
         if (lines.length < chunkLength) continue;
         yield Buffer.from(escapedLines(lines));
         lines = '';
       }
     }
+    lines += marked?.end() ?? '';
     if (lines !== '') yield Buffer.from(escapedLines(lines));
   }
   try {

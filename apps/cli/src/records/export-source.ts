@@ -9,6 +9,8 @@ export interface ExportTerms {
   readonly prefix: Uint8Array | undefined;
   /** Makes the export fail if it cannot be of one moment. */
   readonly isConsistent: boolean;
+  /** Is appended to the message of that failure. */
+  readonly advice?: string;
 }
 
 /** A consistent export lets this many other exports go first before it gives up. */
@@ -27,7 +29,7 @@ export class ExportSource {
   }
 
   async *pages(): AsyncGenerator<readonly Entry[], void, undefined> {
-    const { prefix, isConsistent } = this.#terms;
+    const { prefix, isConsistent, advice = '' } = this.#terms;
     const { client, signal } = this.#context;
     let after: Uint8Array | undefined;
     try {
@@ -40,7 +42,9 @@ export class ExportSource {
       // A user who has lost some rights midway would scan in another order, and miss keys.
       if (!isKvError(error) || (error.code === 'permission-denied' && after !== undefined)) throw error;
       if (isConsistent)
-        throw new KvError(error.code, `cannot export one moment: ${error.message}`, { cause: error });
+        throw new KvError(error.code, `cannot export one moment: ${error.message}${advice}`, {
+          cause: error,
+        });
       this.moment = error;
     }
     for await (const entry of client.scan({ prefix, after, signal })) yield [entry];

@@ -3,9 +3,9 @@
  * after the last record, and a reader accepts nothing without it.
  */
 import { pipeline } from 'node:stream';
-import { createGunzip, createGzip } from 'node:zlib';
+import { constants, createGunzip, createGzip } from 'node:zlib';
 
-import { UnreadableInputError } from '../errors.js';
+import { IncompleteInputError, UnreadableInputError } from '../errors.js';
 import { type Chunks, peek } from './peek.js';
 
 const magic = Buffer.from([0x1f, 0x8b]);
@@ -38,10 +38,15 @@ export async function detectGzip(input: Chunks): Promise<{ isGzip: boolean; chun
 /**
  * Unpacks one gzip stream, or several in a row. Damage may be noticed only after the damaged bytes have been yielded.
  *
+ * @param mayBeCut accepts a missing trailer, and yields all text before the cut
  * @throws UnreadableInputError if the input is cut short, is damaged, or has other bytes after its end
  */
-export async function* gunzipped(chunks: Chunks): AsyncGenerator<Uint8Array, void, undefined> {
-  const gunzip = createGunzip({ chunkSize: 64 * 1024 });
+export async function* gunzipped(
+  chunks: Chunks,
+  { mayBeCut }: { readonly mayBeCut: boolean },
+): AsyncGenerator<Uint8Array, void, undefined> {
+  const finishFlush = mayBeCut ? constants.Z_SYNC_FLUSH : constants.Z_FINISH;
+  const gunzip = createGunzip({ chunkSize: 64 * 1024, finishFlush });
   let bytesRead = 0;
   async function* counted(): AsyncGenerator<Uint8Array, void, undefined> {
     for await (const chunk of chunks) {
@@ -54,7 +59,7 @@ export async function* gunzipped(chunks: Chunks): AsyncGenerator<Uint8Array, voi
   } catch (error) {
     const { code, message } = error as NodeJS.ErrnoException;
     if (code === 'Z_BUF_ERROR')
-      throw new UnreadableInputError('the gzip data is cut short: its end is missing');
+      throw new IncompleteInputError('the gzip data is cut short: its end is missing');
     if (code === 'Z_DATA_ERROR') throw new UnreadableInputError(`the gzip data is damaged (${message})`);
     throw error;
   }

@@ -1,4 +1,4 @@
-import { UnreadableInputError } from '../errors.js';
+import { IncompleteInputError, UnreadableInputError } from '../errors.js';
 import type { Line } from './lines.js';
 
 const quote = 0x22;
@@ -64,14 +64,14 @@ export class JsonObjects {
     if (this.#depth > 0) this.#take(chunk.subarray(from));
   }
 
-  /** @throws UnreadableInputError if the text ended within an object or an array */
+  /** @throws IncompleteInputError if the text ended within an object or an array */
   end(): void {
     if (this.isWithin) {
-      throw new UnreadableInputError(
+      throw new IncompleteInputError(
         `the input ends within the record that begins in line ${this.#objectLine}`,
       );
     }
-    if (this.#isInArray) throw new UnreadableInputError('the input ends before the ] that closes its array');
+    if (this.#isInArray) throw new IncompleteInputError('the input ends before the ] that closes its array');
   }
 
   #take(part: Uint8Array): void {

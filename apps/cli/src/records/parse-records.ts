@@ -1,9 +1,10 @@
 import { keyBytesMax, valueBytesMax } from '@kv/client';
 import { KvError } from '@kv/errors';
 
-import { UnreadableInputError } from '../errors.js';
+import { IncompleteInputError, UnreadableInputError } from '../errors.js';
 import { parseRecordLine, type RecordLine } from '../record-line.js';
 import { refuseArchives } from './archives.js';
+import { MarkCheck } from './export-marks.js';
 import type { Line } from './lines.js';
 import { readRecords } from './records.js';
 
@@ -13,7 +14,9 @@ export interface ParsePorts {
   /** The next record is read once a returned promise has resolved. */
   readonly onRecord: (record: RecordLine, line: Line) => Promise<void> | void;
   readonly onInvalid: (error: unknown, line: Line) => Promise<void> | void;
-  /** Gets one warning for each name of a field that is ignored. */
+  /** Makes missing records a warning instead of an error. */
+  readonly allowsIncomplete: boolean;
+  /** Gets one warning for each name of a field that is ignored, and one if records are missing. */
   readonly warn: ((warning: string) => Promise<void>) | undefined;
 }
 
@@ -31,12 +34,26 @@ const warningsMax = 10;
 /**
  * Goes through the records of a text. The check and the import both use it, so they cannot judge a line differently.
  *
- * @throws UnreadableInputError if the text is not a list of records
+ * @returns whether the marks of an export prove that the text is complete
+ * @throws UnreadableInputError if the text is not a list of records, or is incomplete
  */
-export async function parseRecords(
+export async function parseRecords(text: AsyncIterable<Uint8Array>, ports: ParsePorts): Promise<boolean> {
+  try {
+    return await parseLines(text, ports);
+  } catch (cause) {
+    if (!(cause instanceof IncompleteInputError)) throw cause;
+    if (!ports.allowsIncomplete)
+      throw new IncompleteInputError(`${cause.message} (--allow-incomplete accepts that)`, { cause });
+    await ports.warn?.(`warning: ${cause.message}`);
+    return false;
+  }
+}
+
+async function parseLines(
   text: AsyncIterable<Uint8Array>,
   { nowMs, signal, onRecord, onInvalid, warn }: ParsePorts,
-): Promise<void> {
+): Promise<boolean> {
+  const markCheck = new MarkCheck();
   let hasRecords = false;
   let invalid = 0;
   const warned = new Set<string>();
@@ -47,7 +64,10 @@ export async function parseRecords(
       try {
         record = recordOf(line, nowMs);
       } catch (error) {
+        if (line.isCut === true)
+          throw new IncompleteInputError(`the input is cut short within line ${line.number}`);
         await onInvalid(error, line);
+        markCheck.add(undefined);
         invalid += 1;
         if (hasRecords || invalid < foreignLinesMax) continue;
         throw new UnreadableInputError(
@@ -55,6 +75,7 @@ export async function parseRecords(
         );
       }
       hasRecords = true;
+      markCheck.add(record.marks);
       for (const name of record.ignoredFields ?? []) {
         if (warned.has(name) || warned.size === warningsMax) continue;
         warned.add(name);
@@ -64,6 +85,7 @@ export async function parseRecords(
       if (taking !== undefined) await taking;
     }
   }
+  return markCheck.end();
 }
 
 function ignoredFieldWarning(name: string): string {

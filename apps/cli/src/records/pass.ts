@@ -4,6 +4,10 @@ import type { OfflineContext, ProgressOptions } from '../command.js';
 import { gunzipped } from './gzip.js';
 import type { Source } from './source.js';
 
+export interface PassOptions extends ProgressOptions {
+  readonly allowIncomplete?: boolean;
+}
+
 /** One reading of an input, from its first byte to its last. */
 export interface Pass extends Pick<Source, 'isGzip' | 'chunks'> {
   readonly phase: string;
@@ -12,11 +16,11 @@ export interface Pass extends Pick<Source, 'isGzip' | 'chunks'> {
 }
 
 /** Gives `read` the uncompressed text, and a way to print a line above the progress bar. An interruption ends the text. */
-export async function withPass(
-  { io, err, options, signal }: OfflineContext<ProgressOptions>,
+export async function withPass<T>(
+  { io, err, options, signal }: OfflineContext<PassOptions>,
   { isGzip, chunks, phase, state }: Pass,
-  read: (text: AsyncIterable<Uint8Array>, report: (line: string) => Promise<void>) => Promise<void>,
-): Promise<void> {
+  read: (text: AsyncIterable<Uint8Array>, report: (line: string) => Promise<void>) => Promise<T>,
+): Promise<T> {
   let bytesRead = 0;
   const printsLines = options.progress;
   const progress = createProgress(io, { err, phase, printsLines, state: () => state(bytesRead) });
@@ -27,13 +31,14 @@ export async function withPass(
     }
   }
   async function* text(): AsyncGenerator<Uint8Array, void, undefined> {
-    for await (const chunk of isGzip ? gunzipped(counted()) : counted()) {
+    const mayBeCut = options.allowIncomplete === true;
+    for await (const chunk of isGzip ? gunzipped(counted(), { mayBeCut }) : counted()) {
       signal.throwIfAborted();
       yield chunk;
     }
   }
   try {
-    await read(text(), (line) => progress.report(line));
+    return await read(text(), (line) => progress.report(line));
   } finally {
     progress.stop();
   }

@@ -1,7 +1,8 @@
-/** The options `--prefix` and `--base64`, which select the same keys in an export and in an import. */
+/** The options `--prefix` and `--base64`, which select the same keys in every command. */
 import { startsWith } from '@kv/access';
 
 import { bytesOfArgument } from '../bytes.js';
+import type { CommandContext } from '../command.js';
 import { UsageError } from '../errors.js';
 
 export interface PrefixOptions {
@@ -26,6 +27,45 @@ export function isExcluded(key: Uint8Array, prefix: Uint8Array | undefined): boo
 
 /** Returns whether the prefix has excluded every valid record. */
 export function matchesNothing(counts: { readonly excluded?: number }): boolean {
-  const isMatch = ([name, count]: [string, number]) => count > 0 && name !== 'excluded' && name !== 'invalid';
-  return (counts.excluded ?? 0) > 0 && !Object.entries(counts).some(isMatch);
+  return (counts.excluded ?? 0) > 0 && !hasMatches(counts);
+}
+
+/** Returns whether the counts of an import include a record that has the prefix. */
+export function hasMatches(counts: object): boolean {
+  return Object.entries(counts).some(
+    ([name, count]) => count > 0 && name !== 'excluded' && name !== 'invalid',
+  );
+}
+
+/**
+ * Call this when no key has the prefix.
+ *
+ * @throws UsageError if the prefix ends in `*`, because the user then meant a pattern
+ */
+export function refuseWildcard(options: PrefixOptions): void {
+  if (!endsInStar(options)) return;
+  throw new UsageError(
+    `no key begins with ${JSON.stringify(options.prefix)}: --prefix takes no wildcard, so leave out the *`,
+  );
+}
+
+/** @throws UsageError if the prefix ends in `*`, and no key of the cluster has it */
+export async function checkWildcard({
+  client,
+  options,
+  global,
+  signal,
+}: CommandContext<PrefixOptions>): Promise<void> {
+  if (!endsInStar(options)) return;
+  // A range cannot be read at linearizable, which a delete or a watch accepts.
+  const consistency = global.consistency === 'linearizable' ? 'quorum' : global.consistency;
+  const range = { prefix: prefixOf(options), limit: 1, consistency, signal };
+  const keys: Uint8Array[] = [];
+  for await (const key of client.keys(range)) keys.push(key);
+  if (keys.length === 0) refuseWildcard(options);
+}
+
+/** Base64 has no `*`, so a prefix that is given that way is never taken for a pattern. */
+function endsInStar({ prefix }: PrefixOptions): boolean {
+  return prefix?.endsWith('*') === true;
 }

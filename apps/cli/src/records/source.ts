@@ -13,19 +13,19 @@ export interface Source {
   /** The size of the input, if it is known. */
   readonly bytes: number | undefined;
   readonly chunks: Chunks;
-  /** The same bytes once more, to be read after `chunks`. Standard input and pipes have them only if they were spooled. */
+  /** The same bytes once more, to be read after `chunks`. A pipe has them only if it was spooled. */
   readonly again: Chunks | undefined;
 }
 
 /**
  * Opens a file, or standard input for `-` and for no path, and closes it afterwards.
  *
- * @param spoolsGzip copies gzip from a pipe into a temporary file, so that it can be read twice. Plain text is never copied, because
- * the program that writes it may wait for its records to arrive.
+ * @param isReadTwice copies gzip from a pipe into a temporary file. Plain text is never copied, because the program that writes it
+ * may wait for its records to arrive.
  */
 export function withSource<T>(
   context: Pick<OfflineContext, 'io' | 'signal'>,
-  { path, spoolsGzip }: { readonly path: string | undefined; readonly spoolsGzip: boolean },
+  { path, isReadTwice }: { readonly path: string | undefined; readonly isReadTwice: boolean },
   read: (source: Source) => Promise<T>,
 ): Promise<T> {
   return withInput(context, path, async ({ stream, bytes = 0 }) => {
@@ -36,8 +36,9 @@ export function withSource<T>(
         read({ isGzip, bytes, chunks, again: unchanged(second.stream, bytes) }),
       );
     }
-    if (!isGzip || !spoolsGzip) return read({ isGzip, bytes: undefined, chunks, again: undefined });
-    const copy = (await standardInputInPlace(stream, chunks)) ?? (await (context.io.spool ?? spool)(chunks));
+    let copy = isReadTwice ? await standardInputInPlace(stream, chunks) : undefined;
+    if (isReadTwice && isGzip) copy ??= await (context.io.spool ?? spool)(chunks);
+    if (copy === undefined) return read({ isGzip, bytes: undefined, chunks, again: undefined });
     try {
       return await read({ isGzip, bytes: copy.bytes, chunks: copy.read(), again: copy.read() });
     } finally {

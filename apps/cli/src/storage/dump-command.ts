@@ -1,9 +1,11 @@
 import type { DirectoryInspection, RecordView } from '@kv/storage';
 import type { Command } from 'commander';
 
+import { printable } from '../bytes.js';
 import type { ActOffline } from '../command.js';
 import { exitCodes } from '../exit-code.js';
 import { bytesField, recordFields } from '../record-line.js';
+import { refuseWildcard } from '../records/prefix.js';
 import { counted } from '../terminal/format.js';
 import { inspectStore } from './inspect-store.js';
 import { forecastOf, warnOfOwner } from './verdict.js';
@@ -48,13 +50,20 @@ export function addDumpCommand(storage: Command, act: ActOffline): void {
           await out.line(JSON.stringify(isPlain ? lineOf(record) : { ...where, ...detailsOf(record) }));
           dumped += 1;
         }
+        if (dumped === 0) refuseWildcard(options);
         await err.line(`dumped ${dumped}`);
-        if (suspectPartitions.length === 0)
-          return found.salvage === undefined ? exitCodes.ok : exitCodes.failed;
-        await err.line(
-          `${counted(suspectPartitions.length, 'partition')} may have lost records; the dump has the records that remain`,
-        );
-        return exitCodes.failed;
+        const losses = [];
+        if (suspectPartitions.length > 0)
+          losses.push(
+            `${counted(suspectPartitions.length, 'partition')} may have lost records; the dump has the records that remain`,
+          );
+        const inDoubt = keysInDoubt(found, options).filter((key) => beginsWith(key, prefix));
+        if (inDoubt.length > 0)
+          losses.push(
+            `the dump may hold half of a transaction: it has the state before an unfinished one for ${counted(inDoubt.length, 'key')}, such as ${printable(inDoubt[0]!)}`,
+          );
+        for (const loss of losses) await err.line(loss);
+        return losses.length === 0 && found.salvage === undefined ? exitCodes.ok : exitCodes.failed;
       }),
     );
 }
@@ -73,6 +82,15 @@ async function* recordsOf(
     const hasExpired = record.expiresAtMs !== 0 && record.expiresAtMs <= nowMs;
     if (all === true || !(record.tombstone || hasExpired)) yield { record };
   }
+}
+
+/** Returns the keys for which the dump has the old entry of an intent, although its transaction may be committed. */
+function keysInDoubt(found: DirectoryInspection, { history, promises }: DumpOptions): Uint8Array[] {
+  if (promises === true) return [];
+  // A history has the old entry of every intent.
+  return [...found.intents()]
+    .filter(({ outcome }) => outcome === 'unknown' || (outcome === 'committed' && history === true))
+    .map(({ key }) => key);
 }
 
 function lineOf({ key, value, expiresAtMs }: RecordView): object {

@@ -13,7 +13,7 @@ import type { NodeParts } from './parts.js';
 export function createExportService(parts: NodeParts, audit: AuditLog): Pick<KvService, 'export'> {
   return {
     export: async function* ({ prefix, consistency: level }, { principal = localPrincipal, signal }) {
-      // The line comes first, because `kv export` goes on as a scan if this call is refused.
+      // The line comes first, because `kv export --no-consistent` goes on as a scan if this call is refused.
       audit.record(principal, { hasPrefix: prefix.length > 0 }, 'a client has asked for an export');
       // Every export pauses all writers, so it needs the right on the empty prefix, whatever its own prefix is (rule 63).
       const checkRight = (): void => authorize(principal.identity(), 'export', noBytes);
