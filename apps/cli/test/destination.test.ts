@@ -199,6 +199,8 @@ describe('a restore', () => {
           stderr: expect.stringContaining(`--at ${iso(dayMs)} with 30 keys`),
         });
       expect((await restore('--at', iso(dayMs))).stderr).toBe('');
+      const stderr = expect.stringContaining('takes no wildcard');
+      expect(await restore('--prefix', 'user:*')).toMatchObject({ code: 2, stderr });
     },
   );
 
