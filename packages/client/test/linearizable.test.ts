@@ -91,7 +91,8 @@ describe('level linearizable (rule 10)', () => {
     ['keeps an old ticket that a node may have stored', lost, 1],
   ])('%s', async (_, first, tickets) => {
     const cluster = createFakeCluster();
-    plan(cluster, 'put', [first, { ...refused, afterMs: 2_100 }]);
+    const slow = { ...refused, afterMs: 2_600 };
+    plan(cluster, 'put', [first, slow, slow]);
     const client = new KvClient(endpoints, { ...linearizable, timeoutMs: 20_000 }, cluster.ports);
     const { version } = await cluster.settle(client.put('k', 'v'));
     const sent = requests<PutRequest>(cluster, 'put').map(({ ticket }) => ticket!.timestamp);

@@ -179,16 +179,19 @@ describe('a stall of the own event loop', () => {
     expect(await cluster.settle(ended)).toEqual([]);
   });
 
-  it('lets puts use their tickets, although it recurs in every turn', async () => {
+  it.each([
+    ['leaves puts their tickets if it recurs every two seconds', 2_100, 20],
+    ['makes puts replace tickets that may have expired, but only once', 12_000, 40],
+  ])('%s', async (_, stallMs, tickets) => {
     const { cluster, client, sent, stall } = await openClient();
     const compute = (chunks: number) => {
-      stall(2_100);
+      stall(stallMs);
       if (chunks > 1) cluster.timers.nextTurn(() => compute(chunks - 1));
     };
     cluster.timers.nextTurn(() => compute(6));
-    const puts = Array.from({ length: 20 }, (_, key) => client.put(`${key}`, 'v', { timeoutMs: 20_000 }));
+    const puts = Array.from({ length: 20 }, (_, key) => client.put(`${key}`, 'v', { timeoutMs: 100_000 }));
     await cluster.settle(Promise.all(puts));
-    expect([sent('ticket'), sent('put')]).toEqual([20, 20]);
+    expect([sent('ticket'), sent('put')]).toEqual([tickets, 20]);
   });
 
   it('is named if it has used up the time, and the cluster is not blamed', async () => {

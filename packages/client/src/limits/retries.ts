@@ -81,4 +81,4 @@ export const boundKeptMs = 2_000;
  * A write asks for a new ticket if its own is older than this, and has reached no owner. A purge floor lies ten
  * seconds back, and a ticket below it could end the write `unknown`.
  */
-export const unusedTicketMsMax = 2_000;
+export const unusedTicketMsMax = 5_000;
