@@ -1,5 +1,5 @@
 /** deploy/kv-backup, which the chart and the systemd timer run, against a real node. */
-import { mkdir, readdir, writeFile } from 'node:fs/promises';
+import { mkdir, readdir, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 
 import { expect, it } from '@jest/globals';
@@ -42,5 +42,11 @@ it('keeps the newest generations, and deletes none unless a new backup is good',
   await mkdir(join(backups, '.unchecked'));
   const made = expect.stringMatching(/^kv-20[2-9]\d{5}T\d{6}Z\.ndjson\.gz$/);
   expect(await backUp('3')).toEqual({ exitCode: 0, files: [old[1], made, old[2], 'notes.txt'] });
+  const newest = await backUp('1');
+  expect(newest).toEqual({ exitCode: 0, files: [made, 'notes.txt'] });
+  expect((await stat(join(backups, newest.files[0]!))).mode & 0o777).toBe(0o640);
+
+  // A share with fixed modes, such as one of SMB, refuses to change them.
+  await writeFile(join(bin, 'chmod'), '#!/bin/sh\nexit 1\n', { mode: 0o755 });
   expect(await backUp('1')).toEqual({ exitCode: 0, files: [made, 'notes.txt'] });
 });
