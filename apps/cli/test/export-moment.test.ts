@@ -58,6 +58,11 @@ it('--no-consistent scans for a user who may read only some keys, but fails if r
   expect([(await run('--no-consistent')).code, (await run('--no-consistent')).code]).toEqual([0, 3]);
 });
 
+it('does not advise --no-consistent for a wrong token, which a scan would need too', async () => {
+  store.exportFailures.push({ after: 0, error: new KvError('unauthenticated', 'the token is wrong') });
+  expect(await run()).toMatchObject({ code: 3, stderr: 'kv: unauthenticated: the token is wrong\n' });
+});
+
 it('keeps the moment and the warning out of standard error if that is the target', async () => {
   for (const stdout of ['exported 3\n', `warning: ${warning}\nexported 3\n`]) {
     const { stream: stderr, bytes } = collector();

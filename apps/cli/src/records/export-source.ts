@@ -39,8 +39,10 @@ export class ExportSource {
       }
       return;
     } catch (error) {
+      // A scan needs a valid token too.
+      if (!isKvError(error) || error.code === 'unauthenticated') throw error;
       // A user who has lost some rights midway would scan in another order, and miss keys.
-      if (!isKvError(error) || (error.code === 'permission-denied' && after !== undefined)) throw error;
+      if (error.code === 'permission-denied' && after !== undefined) throw error;
       if (isConsistent)
         throw new KvError(error.code, `cannot export one moment: ${error.message}${advice}`, {
           cause: error,
