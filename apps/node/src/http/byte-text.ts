@@ -23,6 +23,8 @@ const shaping = [
   String.raw`(?<=[\p{Extended_Pictographic}\p{Emoji_Modifier}]\ufe0f?)\u200d`,
   String.raw`(?<=\u{1f3f4}[\u{e0020}-\u{e007e}]{0,6})[\u{e0020}-\u{e007f}]`,
   String.raw`(?<=[${joiningScripts}])[\u200c\u200d]`,
+  // Persian also sets a non-joiner between a foreign word and its suffix.
+  String.raw`(?<=[\p{L}\p{N}])\u200c(?=\p{Script=Arab})`,
 ].join('|');
 
 /** Matches characters that are invisible, look like a space, break the line or reorder the text, and a space at either end. */
