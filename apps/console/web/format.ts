@@ -1,3 +1,5 @@
+import type { KeyText } from '../src/api.js';
+
 // The path is relative, because an install from git builds the page before the packages can find each other.
 export { formatBytes, formatDuration } from '../../../packages/doctor/src/units.ts';
 
@@ -7,6 +9,11 @@ const compact = new Intl.NumberFormat('en', { notation: 'compact', maximumSignif
 export const formatCount = (count: number): string => whole.format(count);
 export const formatCompact = (amount: number): string => compact.format(amount);
 export const formatTime = (unixMs: number): string => new Date(unixMs).toLocaleString();
+
+/** An escaped key and a plain one may have the same text. */
+export function idOf({ key, isEscaped }: KeyText): string {
+  return `${isEscaped === true ? 'escaped' : 'plain'} ${key}`;
+}
 
 /** Steps of the golden ratio keep neighbours apart, however many there are. Red is left to nodes that are down. */
 export function colorOf(member: number): string {

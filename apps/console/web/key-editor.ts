@@ -15,7 +15,7 @@ import type {
   ValueView,
   WriteResult,
 } from '../src/api.js';
-import { isDenied, request } from './request.ts';
+import { isDenied, isRefusal, request } from './request.ts';
 
 export interface EditorState {
   /** The value as it was last read or written. It is undefined until then. */
@@ -28,7 +28,7 @@ export interface EditorState {
   readonly pending: number;
   /** The outcome of the user's last request. */
   readonly outcome?: string | Error | undefined;
-  /** Says why `stored` may be out of date. */
+  /** Says why `stored` is missing or may be out of date. */
   readonly staleReason?: string | undefined;
 }
 
@@ -59,8 +59,9 @@ export class KeyEditor {
   #extent: 'start' | 'whole' = 'start';
   #isFollowing = false;
   #explanationsAsked = 0;
-  /** The conditions of the writes that wait in the queue. */
-  readonly #conditions = new Set<{ ifVersion: string | undefined }>();
+  /** The version of the last value that was shown. It stays when the key expires or is deleted. */
+  #lastVersion: string | undefined;
+  readonly #pendingWrites = new Set<{ ifVersion: string | undefined; readonly hasDraft: boolean }>();
 
   constructor(key: KeyText, listener: EditorListener) {
     this.key = key;
@@ -78,11 +79,12 @@ export class KeyEditor {
     return draft === undefined ? stored?.version : draft.baseVersion;
   }
 
-  /** Returns an editor for another key. Text for a new key goes along, but an edit of a stored value does not. */
+  /** Returns an editor for another key. Text for a new key goes along until it is put, but an edit of a stored value does not. */
   renamed(key: KeyText): KeyEditor {
     const { draft, expiry } = this.state;
     const editor = new KeyEditor(key, this.#listener);
-    if (this.#baseVersion === undefined) editor.state = { ...editor.state, draft, expiry };
+    if (this.#baseVersion === undefined && this.#pendingWrites.size === 0)
+      editor.state = { ...editor.state, draft, expiry };
     return editor;
   }
 
@@ -102,7 +104,12 @@ export class KeyEditor {
     this.#run(async () => {
       // The copies come first, because a read repairs them.
       await this.#explain();
-      await this.#load();
+      try {
+        await this.#load();
+      } catch (error) {
+        if (isRefusal((error as Error).cause)) throw error;
+        this.#set({ staleReason: (error as Error).message });
+      }
     });
   }
 
@@ -111,9 +118,10 @@ export class KeyEditor {
     this.#run(() => this.#load());
   }
 
-  /** Loads the value again if its version has changed. */
+  /** Loads the value again if its version has changed, or if it could not be loaded. */
   follow(): void {
-    if (this.#isFollowing || this.state.stored === undefined) return;
+    const isLookedUp = this.state.stored !== undefined || this.state.staleReason !== undefined;
+    if (this.#isFollowing || !isLookedUp) return;
     this.#isFollowing = true;
     this.#queue = this.#queue.then(async () => {
       try {
@@ -121,7 +129,7 @@ export class KeyEditor {
           ...this.key,
           extent: 'none',
         } satisfies ValueRequest);
-        if (version !== this.state.stored?.version) {
+        if (this.state.stored === undefined || version !== this.state.stored.version) {
           await this.#load();
           if (typeof this.state.outcome === 'string') this.#set({ outcome: undefined });
           void this.#explain();
@@ -135,7 +143,9 @@ export class KeyEditor {
   }
 
   put(): void {
-    this.#put(this.#baseVersion);
+    const { draft } = this.state;
+    // Without a draft, a key that has gone meanwhile must not come back with an empty value.
+    this.#put(draft === undefined ? this.#lastVersion : draft.baseVersion);
   }
 
   /** Puts the draft over the version that the conflict shows. */
@@ -184,29 +194,31 @@ export class KeyEditor {
     send: (ifVersion: string | undefined) => Promise<WriteResult>,
   ): void {
     const sent = this.state;
-    const condition = { ifVersion: version };
-    this.#conditions.add(condition);
+    const write = { ifVersion: version, hasDraft: sent.draft !== undefined };
+    this.#pendingWrites.add(write);
     this.#run(async () => {
-      this.#conditions.delete(condition);
-      const { ifVersion } = condition;
+      const { ifVersion } = write;
       try {
         const { isApplied, stored } = await send(ifVersion);
         this.#set({ stored });
         void this.#explain();
-        if (!isApplied) throw refusal(words.refused, ifVersion);
+        if (!isApplied) throw refusal(words.refused, ifVersion, stored);
         this.#continueFrom(stored.version, ifVersion, sent);
         this.#set({ outcome: words.done });
       } catch (error) {
         this.#listener.onFailedWrite(this);
         throw error;
+      } finally {
+        this.#pendingWrites.delete(write);
       }
     });
   }
 
   /** The user's own write is no conflict for what they have typed or pressed while it was in flight. */
   #continueFrom(written: string | undefined, replaced: string | undefined, sent: EditorState): void {
-    for (const waiting of this.#conditions)
-      if (written !== undefined && waiting.ifVersion === replaced) waiting.ifVersion = written;
+    for (const waiting of this.#pendingWrites)
+      if ((written !== undefined || waiting.hasDraft) && waiting.ifVersion === replaced)
+        waiting.ifVersion = written;
     const { draft, expiry } = this.state;
     const isSent = draft?.text === sent.draft?.text && draft?.encoding === sent.draft?.encoding;
     this.#set({
@@ -241,11 +253,13 @@ export class KeyEditor {
 
   #set(change: Partial<EditorState>): void {
     this.state = { ...this.state, ...change };
+    this.#lastVersion = change.stored?.version ?? this.#lastVersion;
     this.#listener.onChange();
   }
 }
 
-function refusal(words: string, ifVersion: string | undefined): Error {
+function refusal(words: string, ifVersion: string | undefined, { found }: ValueView): Error {
+  if (!found) return new Error(`${words}, because the key has expired or was deleted.`);
   const cause = ifVersion === undefined ? 'already has a value' : 'has changed meanwhile';
   return new Error(`${words}, because the key ${cause}.`);
 }

@@ -9,18 +9,18 @@ interface KeyPanelProps extends Editing {
   readonly onPartition: (partition: number) => void;
 }
 
-export function KeyPanel({ editor, opened, failed, name, reopen, onPartition }: KeyPanelProps) {
+export function KeyPanel({ editor, openings, failed, name, reopen, onPartition }: KeyPanelProps) {
   const panel = useRef<HTMLElement>(null);
   const { explanation } = editor.state;
 
   useLayoutEffect(() => {
-    if (opened === undefined) return;
+    if (openings === 0) return;
     // The panel takes the focus, because a field would bring up a phone's keyboard over the value.
     panel.current!.focus({ preventScroll: true });
     // At the top of the screen, the browser keeps the panel in place while the list above it grows.
     const { top, bottom } = panel.current!.getBoundingClientRect();
     if (top < 0 || bottom > innerHeight) panel.current!.scrollIntoView();
-  }, [opened]);
+  }, [openings]);
 
   const partition = explanation instanceof Error ? undefined : explanation?.partition;
   useEffect(() => {
@@ -29,15 +29,17 @@ export function KeyPanel({ editor, opened, failed, name, reopen, onPartition }: 
 
   return (
     <>
-      {failed.map((other, index) => (
-        <div key={index} role="alert" class="alert row">
-          <span>A write to "{other.key.key}" has failed.</span>
-          <button onClick={() => reopen(other)}>Show</button>
-        </div>
-      ))}
+      <div class="notices stack">
+        {failed.map((other, index) => (
+          <div key={index} role="alert" class="alert row">
+            <span>A write to "{other.key.key}" has failed.</span>
+            <button onClick={() => reopen(other)}>Show</button>
+          </div>
+        ))}
+      </div>
       <section class="card stack editor" aria-label="One key" tabIndex={-1} ref={panel}>
         <h2>One key</h2>
-        <KeyForm editor={editor} opened={opened} name={name} />
+        <KeyForm editor={editor} openings={openings} name={name} />
         <ValueForm editor={editor} />
         {explanation && <Copies explanation={explanation} />}
       </section>
@@ -45,13 +47,13 @@ export function KeyPanel({ editor, opened, failed, name, reopen, onPartition }: 
   );
 }
 
-function KeyForm({ editor, opened, name }: Pick<Editing, 'editor' | 'opened' | 'name'>) {
+function KeyForm({ editor, openings, name }: Pick<Editing, 'editor' | 'openings' | 'name'>) {
   const { key, isEscaped = false } = editor.key;
   // A tick that came with an opened key belongs to that key alone, and must not change the meaning of the next one.
   const isTickedByUser = useRef(false);
   useLayoutEffect(() => {
     isTickedByUser.current = false;
-  }, [opened]);
+  }, [openings]);
   const onTick = (isTicked: boolean): void => {
     isTickedByUser.current = isTicked;
     name({ key, isEscaped: isTicked });

@@ -3,13 +3,21 @@ import { formatTime } from './format.ts';
 import type { EditorState, KeyEditor } from './key-editor.ts';
 import { encodingNames, LoadWhole } from './value-fields.tsx';
 
-export function Outcome({ pending, outcome, staleReason }: EditorState) {
+export function Outcome({ stored, draft, pending, outcome, staleReason }: EditorState) {
+  const isDone = typeof outcome === 'string' && pending === 0;
   return (
     <>
       {pending > 0 && <p class="muted">Asking…</p>}
       {outcome instanceof Error && <p class="alert">{outcome.message}</p>}
-      {typeof outcome === 'string' && pending === 0 && <p class="good">{outcome}</p>}
-      {staleReason !== undefined && <p class="warn">The value may be out of date. {staleReason}</p>}
+      {isDone && draft === undefined && <p class="good">{outcome}</p>}
+      {isDone && draft !== undefined && (
+        <p class="warn">{outcome} What you have typed since is not stored yet.</p>
+      )}
+      {staleReason !== undefined && (
+        <p class="warn">
+          The value {stored === undefined ? 'is not loaded yet' : 'may be out of date'}. {staleReason}
+        </p>
+      )}
     </>
   );
 }

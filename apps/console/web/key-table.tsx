@@ -1,5 +1,5 @@
 import type { KeyRow, KeyText } from '../src/api.js';
-import { formatBytes, formatDuration, formatTime } from './format.ts';
+import { formatBytes, formatDuration, formatTime, idOf } from './format.ts';
 
 export interface KeyTableProps {
   readonly rows: readonly KeyRow[];
@@ -50,9 +50,4 @@ function Expiry({ expiresAtMs, nowMs }: Readonly<Record<'expiresAtMs' | 'nowMs',
       {leftMs < 2_000 ? 'now' : `in ${formatDuration(leftMs)}`}
     </td>
   );
-}
-
-/** An escaped key and a plain one may have the same text. */
-function idOf({ key, isEscaped }: KeyText): string {
-  return `${isEscaped === true ? 'escaped' : 'plain'} ${key}`;
 }

@@ -23,6 +23,12 @@ export function isDenied({ cause }: Error): boolean {
   return (cause as Partial<Failure> | undefined)?.code === 'permission-denied';
 }
 
+/** Returns whether a retry would end in the same `Failure`. */
+export function isRefusal(failure: unknown): boolean {
+  const { code = '' } = failure as Partial<Failure>;
+  return ['invalid-argument', 'unauthenticated', 'permission-denied'].includes(code);
+}
+
 export function send(name: string, body: object | undefined, signal: AbortSignal): Promise<Response> {
   // A relative URL would inherit the user and password of the page's URL, and fetch refuses those.
   const url = new URL(`api/${name}`, location.origin + location.pathname);

@@ -2,12 +2,13 @@ import { useEffect, useLayoutEffect, useState } from 'preact/hooks';
 
 import type { KeyText } from '../src/api.js';
 import { followAddress, setInAddress } from './address.ts';
+import { idOf } from './format.ts';
 import { type EditorListener, KeyEditor } from './key-editor.ts';
 
 export interface Editing {
   readonly editor: KeyEditor;
-  /** The editor that was last opened from the list, the address or a notice, and not by typing its key. */
-  readonly opened: KeyEditor | undefined;
+  /** Counts how often a key was opened from the list, the address or a notice, and not by typing it. */
+  readonly openings: number;
   /** The editors whose write failed after the user had gone on to another key. */
   readonly failed: readonly KeyEditor[];
   readonly open: (key: KeyText) => void;
@@ -16,7 +17,7 @@ export interface Editing {
   readonly reopen: (editor: KeyEditor) => void;
 }
 
-type Shown = Pick<Editing, 'editor' | 'opened' | 'failed'>;
+type Shown = Pick<Editing, 'editor' | 'openings' | 'failed'>;
 
 /** The open key is polled, because a second stream beside the list's would halve the windows that a browser can connect. */
 const followIntervalMs = 1_000;
@@ -34,18 +35,18 @@ export function useEditor(): Editing {
   };
   const [shown, setShown] = useState<Shown>(() => ({
     editor: new KeyEditor({ key: '' }, listener),
-    opened: undefined,
+    openings: 0,
     failed: [],
   }));
   const { editor } = shown;
   const reopen = (next: KeyEditor): void =>
-    setShown(({ failed }) => ({
+    setShown(({ openings, failed }) => ({
       editor: next,
-      opened: next,
+      openings: openings + 1,
       failed: failed.filter((each) => each !== next),
     }));
   const open = (key: KeyText): void => {
-    const next = new KeyEditor(key, listener);
+    const next = idOf(key) === idOf(editor.key) ? editor : new KeyEditor(key, listener);
     next.lookUp();
     reopen(next);
   };

@@ -1,7 +1,7 @@
 import { useEffect, useState } from 'preact/hooks';
 
 import type { Failure, KeyPage, ListLine, ListRequest } from '../src/api.js';
-import { noAnswer, send, sentenceOf, timeoutMs } from './request.ts';
+import { isRefusal, noAnswer, send, sentenceOf, timeoutMs } from './request.ts';
 
 export interface Listing {
   /** The latest page that arrived. It stays while the node is asked again. */
@@ -15,8 +15,6 @@ const pauseMsFirst = 500;
 const pauseMsMax = 5_000;
 /** A live list sends a line every second, so a longer silence means that the connection is lost. */
 const liveSilenceMsMax = 5_000;
-
-const refusals = ['invalid-argument', 'unauthenticated', 'permission-denied'];
 
 /** One page of keys, kept live. Each new `request` object begins again. */
 export function useListing(request: ListRequest): Listing {
@@ -61,7 +59,7 @@ async function keepListing(
       else if (line.type === 'live') {
         update({ state: 'live', reason: undefined });
         pauseMs = pauseMsFirst;
-      } else if (refusals.includes(line.code)) {
+      } else if (isRefusal(line)) {
         update({ page: undefined, state: 'refused', reason: sentenceOf(line) });
         return;
       } else reason = sentenceOf({ code: line.code, message: line.message });

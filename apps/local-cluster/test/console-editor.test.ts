@@ -125,6 +125,9 @@ describeConsole("the console's editor", (site) => {
     await valueField(page).fill('mine');
     await client.put('shared', '<b>theirs</b>');
     await page.locator('pre', { hasText: '<b>theirs</b>' }).waitFor();
+    await list(page, 'shared');
+    await click(page, 'shared');
+    await holds(page, 'mine');
     await page.getByRole('button', { name: 'Put' }).dblclick();
     await refuses(page, 'Not stored, because the key has changed meanwhile.');
     await saveScreenshot(page, 'editor-conflict');
@@ -144,6 +147,35 @@ describeConsole("the console's editor", (site) => {
     await click(page, 'Discard my text');
     await holds(page, '');
     expect(await client.get('shared')).toBeUndefined();
+  });
+
+  it('does not bring an expired key back with an empty value', async () => {
+    const client = site.client();
+    await client.put('expiring', 'a value');
+    const page = await visit();
+    await lookUp(page, 'expiring');
+    await page.getByLabel('Expiry').selectOption('In hours');
+    await client.touch('expiring', { ttlMs: 1 });
+    await shows(page, 'Not found.');
+    await click(page, 'Put');
+    await refuses(page, 'Not stored, because the key has expired or was deleted.');
+    expect(await client.get('expiring')).toBeUndefined();
+
+    await lookUp(page, 'meant to be empty');
+    await put(page);
+    expect(await client.get('meant to be empty')).toBe('');
+  });
+
+  it('loads a key that was opened while the node did not answer', async () => {
+    await site.client().put('unreached', 'a value');
+    const page = await visit();
+    await page.route('**/api/get', (request) => request.abort());
+    await keyField(page).fill('unreached');
+    await click(page, 'Look up');
+    await shows(page, 'The node does not answer.');
+    await page.unroute('**/api/get');
+    await holds(page, 'a value');
+    await page.getByText('The node does not answer.').waitFor({ state: 'hidden' });
   });
 
   it('neither replaces nor deletes a value that it has not shown', async () => {
@@ -171,7 +203,7 @@ describeConsole("the console's editor", (site) => {
 
   it('shows emoji and Persian as they are, and escapes no key that is typed after an escaped one', async () => {
     const client = site.client();
-    const plain = ['t:می\u200cخواهم', 't:❤️', 't:👩‍💻'];
+    const plain = ['t:PDF\u200cها', 't:می\u200cخواهم', 't:❤️', 't:👩‍💻'];
     await client.putMany(['t:\n', ...plain].map((key) => [key, key]));
     const page = await visit();
     await list(page, 't:');
@@ -227,10 +259,36 @@ describeConsole("the console's editor", (site) => {
     }
     await valueField(page).fill('third');
     release();
-    await shows(page, /^Stored\.$/);
+    await shows(page, 'Stored. What you have typed since is not stored yet.');
     expect([await client.get('queued'), await valueField(page).inputValue()]).toEqual(['second', 'third']);
     await put(page);
     expect(await client.get('queued')).toBe('third');
+  });
+
+  it('carries out a put that is pressed while a delete is pending', async () => {
+    await site.client().put('renewed', 'old');
+    const page = await visit();
+    await lookUp(page, 'renewed');
+    const release = await holdBack(page, 'delete');
+    page.once('dialog', (dialog) => void dialog.accept());
+    await click(page, 'Delete');
+    await valueField(page).fill('new');
+    await click(page, 'Put');
+    release();
+    await shows(page, /^Stored\.$/);
+    expect(await site.client().get('renewed')).toBe('new');
+  });
+
+  it('does not carry the text of a pending put to the next key', async () => {
+    const page = await visit();
+    const release = await holdBack(page, 'put');
+    await keyField(page).fill('first of two');
+    await valueField(page).fill('first');
+    await click(page, 'Put');
+    await keyField(page).fill('second of two');
+    await holds(page, '');
+    release();
+    await eventually('the put is done', async () => (await site.client().get('first of two')) === 'first');
   });
 
   it("reports a late failure under its own key's name, and keeps the text", async () => {
@@ -239,7 +297,7 @@ describeConsole("the console's editor", (site) => {
       ['late/a', 'a'],
       ['late/b', 'b'],
     ]);
-    const page = await visit();
+    const page = await visit(phone);
     await list(page, 'late/');
     await click(page, 'late/a');
     await holds(page, 'a');
@@ -250,7 +308,9 @@ describeConsole("the console's editor", (site) => {
     await holds(page, 'b');
     await client.put('late/a', 'theirs');
     release();
-    await shows(page, 'A write to "late/a" has failed.');
+    const notice = (await page.getByText('A write to "late/a" has failed.').boundingBox())!;
+    expect(notice.y).toBeGreaterThanOrEqual(0);
+    expect(notice.y + notice.height).toBeLessThanOrEqual(phone.viewport.height);
     await saveScreenshot(page, 'editor-late');
     expect(await page.getByRole('region', { name: 'One key' }).innerText()).not.toMatch(/Not stored|late\/a/);
     await click(page, 'Show');
