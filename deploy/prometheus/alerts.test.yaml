@@ -420,26 +420,18 @@ tests:
             exp_annotations:
               summary: a has been rebuilding for an hour, and 12 partitions still lack its copy. Run kv doctor.
 
-  - name: an only copy is damaged, and so were all replicas of other partitions
+  - name: a node refuses partitions until a recovery
     interval: 1m
     input_series:
       - { series: 'kv_refused_partitions{job="kv", instance="a"}', values: 0 2 0 }
-      - { series: 'kv_partitions_in_doubt{job="kv", instance="b"}', values: 0 64 0 }
     alert_rule_test:
       - alertname: KvPartitionsRefused
         eval_time: 1m
         exp_alerts:
           - exp_labels: { job: kv, instance: a, severity: critical }
             exp_annotations:
-              summary: a refuses 2 partitions, because their only copy is damaged. Run kv doctor.
-      - alertname: KvWritesMayBeLost
-        eval_time: 1m
-        exp_alerts:
-          - exp_labels: { job: kv, instance: b, severity: critical }
-            exp_annotations:
-              summary: b has rebuilt 64 partitions whose replicas were all damaged. Run kv doctor.
+              summary: a refuses 2 partitions, because their copies were damaged or lost. Run kv doctor.
       - { alertname: KvPartitionsRefused, eval_time: 2m, exp_alerts: [] }
-      - { alertname: KvWritesMayBeLost, eval_time: 2m, exp_alerts: [] }
 
   - name: two nodes wait for the same member to purge
     interval: 1m

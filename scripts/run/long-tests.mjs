@@ -69,6 +69,7 @@ export const longTests = [
   'apps/node/test/groups.test.ts',
   'apps/node/test/grpc-resets.test.ts',
   'apps/node/test/grpc.test.ts',
+  'apps/node/test/lost-copies.test.ts',
   'apps/node/test/moves.test.ts',
   'apps/node/test/purging.test.ts',
   'apps/node/test/request-fields.test.ts',

@@ -63,7 +63,7 @@ describe('kv doctor', () => {
   it.each<[Symptom, number, string]>([
     [{}, 0, 'nothing is wrong'],
     [{ serving: false }, 3, 'node2 does not serve'],
-    [{ partitionsInDoubt: 2 }, 3, 'writes may be lost, because node2 has rebuilt 2 partitions'],
+    [{ partitionsInDoubt: 2 }, 0, 'writes may be lost, because node2 has rebuilt 2 partitions'],
     [
       { damagedPartitions: [0], refused: { partitions: [0] } },
       3,

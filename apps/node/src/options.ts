@@ -88,6 +88,11 @@ export interface NodeOptions extends SecurityOptions {
    * with `memory-full`. All members need the same quotas. By default there are none.
    */
   readonly quotas?: Readonly<Record<string, number>> | undefined;
+  /**
+   * Serves what is left of a partition whose copies were damaged or lost, instead of refusing it until `kv recover`. Older values
+   * and deleted keys can then return. All members need the same setting. The default is false.
+   */
+  readonly acceptDataLoss?: boolean | undefined;
   /** The longest time that a client's request may take. The default is 5,000. */
   readonly requestTimeoutMs?: number | undefined;
   /** The most client connections to the gRPC port. The default is 10,000. */

@@ -1,4 +1,4 @@
-/** Rule 14 for damaged files: an only copy is refused until a recovery, and replicas that were all damaged say so. */
+/** Rules 14 and 82 for damaged files: a partition whose copies are all damaged is refused until a recovery. */
 import { afterEach, describe, expect, it } from '@jest/globals';
 import { ChangeRequest, ConsistencyLevel } from '@kv/proto';
 import { hashKey, partitionOfHash } from '@kv/storage';
@@ -92,6 +92,7 @@ async function readAll(pages: AsyncIterable<unknown>, into: unknown[] = []) {
 describe.each([
   ['a single node', 1, {}],
   ['three nodes with a replication factor of 1', 3, { replicationFactor: 1 }],
+  ['all three replicas', 3, {}],
 ])('a flipped bit on %s', (_, count, factor) => {
   it('refuses one partition across restarts, until a recovery keeps its intact keys', async () => {
     await fill(count, factor);
@@ -225,6 +226,12 @@ describe('a single node', () => {
     expect(await refusedAt('a')).toEqual([partitionOf('password')]);
   });
 
+  it('serves what is left of a damaged partition with acceptDataLoss', async () => {
+    await fill(1, { acceptDataLoss: true });
+    await restart(flipEverywhere);
+    expect([await refusedAt('a'), await get('password')]).toEqual([undefined, 'the old one']);
+  });
+
   it('refuses all partitions if its store is missing', async () => {
     await fill(1);
     await restart(() => remove('a', /store\//));
@@ -279,8 +286,8 @@ describe('three replicas', () => {
     return Math.max(...vitals.map((each) => each.partitionsInDoubt!));
   }
 
-  it('that all lost the same record serve what is left, and say that writes may be lost', async () => {
-    await fill(3);
+  it('that all lost the same record serve what is left with acceptDataLoss, and say so', async () => {
+    await fill(3, { acceptDataLoss: true });
     await restart(flipEverywhere);
     expect([await get('password'), await partitionsInDoubt()]).toEqual(['the old one', 1]);
     expect(ids().flatMap((id) => cluster.logger(id).messages('warn'))).toContainEqual(
@@ -298,6 +305,25 @@ describe('three replicas', () => {
     await cluster.start('c', options);
     await until(() => cluster.node('a').suspectPartitions().size === 0);
     expect(await get('password', 'b')).toBe('the new one');
+  });
+
+  it('of which two are damaged refuse that partition if the third has lost its disk', async () => {
+    await fill(3);
+    await restart(() => {
+      ['a', 'b'].forEach(flipPassword);
+      cluster.putDisk('c');
+    });
+    await expect(get('password')).rejects.toMatchObject(refusal);
+    expect(await get(elsewhere[0]!)).toBe(elsewhere[0]);
+  });
+
+  it('of which one is damaged and another has lost its disk are rebuilt from the third', async () => {
+    await fill(3);
+    await restart(() => {
+      flipPassword('a');
+      cluster.putDisk('b');
+    });
+    expect(await get('password')).toBe('the new one');
   });
 
   it('of which two are damaged report no loss', async () => {

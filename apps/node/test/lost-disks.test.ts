@@ -127,22 +127,6 @@ describe('rule 15: a member whose disk was lost', () => {
       ).toEqual([]);
   });
 
-  it('rule 14: two that lost their disks rebuild from each other and from the third', async () => {
-    cluster = await startInMemoryCluster(3, fast);
-    // On all disks: the two that are lost are a quorum.
-    for (const key of keys) await put(cluster.node('a'), key, key, 'all');
-    for (const id of ['a', 'b']) {
-      await cluster.node(id).stop();
-      cluster.putDisk(id);
-    }
-    const wiped = await Promise.all(['a', 'b'].map((id) => cluster.start(id, fast)));
-    // Rebuilt is not yet admitted: until the others remember its new incarnation, a member abstains.
-    await Promise.all(wiped.map((member) => member.serving()));
-    await Promise.all([until(isRebuilt('a')), until(isRebuilt('b'))]);
-    await cluster.node('c').stop();
-    for (const key of keys) expect(await get(cluster.node('a'), key)).toBe(key);
-  });
-
   it('rule 14: damage that was found on a full disk is not rebuilt from one owner', async () => {
     await stopOnlyHolders();
     const disk = cluster.copyDisk('a');

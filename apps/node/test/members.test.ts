@@ -46,7 +46,7 @@ describe('a second member', () => {
           .messages('warn')
           .some((line) => line.includes('rebuilt')),
     );
-    await expect(get('a', keys[0]!)).rejects.toMatchObject({ code: 'unavailable' });
+    await expect(get('a', keys[0]!)).rejects.toMatchObject({ code: 'corrupt' });
     expect(await change('a', { recover: true })).toMatchObject({
       lost: [],
       partitionsLost: 0,

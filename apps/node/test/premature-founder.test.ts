@@ -26,7 +26,7 @@ it('members of a grown cluster that lost their disks become members again', asyn
   await expectToGiveWay(founders);
 
   // The directory remembers what the second start is not told.
-  await Promise.all([start('d', listOf(ids)), start('e', { port: undefined })]);
+  await Promise.all([start('d', { ...listOf(ids), acceptDataLoss: true }), start('e', { port: undefined })]);
   await settled(ids, 3);
   expect(await foundAt('d')).toBe(keys.length);
 }, 120_000);

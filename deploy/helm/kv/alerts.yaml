@@ -163,13 +163,7 @@ groups:
         expr: kv_refused_partitions > 0
         labels: { severity: critical }
         annotations:
-          summary: '{{ $labels.instance }} refuses {{ $value }} partitions, because their only copy is damaged. Run kv doctor.'
-
-      - alert: KvWritesMayBeLost
-        expr: kv_partitions_in_doubt > 0
-        labels: { severity: critical }
-        annotations:
-          summary: '{{ $labels.instance }} has rebuilt {{ $value }} partitions whose replicas were all damaged. Run kv doctor.'
+          summary: '{{ $labels.instance }} refuses {{ $value }} partitions, because their copies were damaged or lost. Run kv doctor.'
 
       - alert: KvPurgeBlocked
         expr: max by (job, member) (kv_purge_blocked_seconds) > 3600

@@ -65,8 +65,8 @@ function quorumsOf(cluster: Cluster, nodes: readonly Examined[]): Quorums {
 
 function refusalFinding({ status: { id, refused } }: Examined, silent: readonly Silent[]): Finding {
   return problem(
-    `${id} holds the only copy of ${refused!.partitions.length} partitions, and it is damaged`,
-    'Their keys are refused, and so are ranges, watches and backups. No member can join or leave. If its log says that the disk cannot read a file, mend the disk and restart the node. Otherwise start every member, and then run `kv recover`, which keeps the intact keys and says what may be lost before it asks.',
+    `${id} refuses ${refused!.partitions.length} partitions, because their only copy or too many of their copies were damaged or lost`,
+    'Their latest writes may be lost. So their keys are refused, and so are ranges, watches and backups. No member can join or leave. If it holds the only copy, and its log says that the disk cannot read a file, mend the disk and restart the node. Otherwise start every member, and then run `kv recover`, which keeps the intact keys and says what may be lost before it asks.',
     recoveryRemedies(silent),
   );
 }

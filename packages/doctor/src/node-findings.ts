@@ -81,9 +81,9 @@ function* damageFindings(
   }
   const { partitionsInDoubt = 0 } = vitals ?? {};
   if (partitionsInDoubt > 0) {
-    yield problem(
-      `writes may be lost, because ${id} has rebuilt ${partitionsInDoubt} partitions whose replicas were all damaged`,
-      'A record that every replica has lost is gone, so older values and deleted keys can be back. Compare with a backup, and check the disks. A restart of this node ends the finding.',
+    yield warning(
+      `writes may be lost, because ${id} has rebuilt ${partitionsInDoubt} partitions of which too many copies were damaged or lost`,
+      'It serves what is left, as --accept-data-loss allows, so older values and deleted keys can be back. Check the disks. A restart of this node ends the finding.',
     );
   }
 }

@@ -12,7 +12,7 @@ export interface Standing {
   readonly isAdmitted: boolean;
   /** The partitions for which the member's copy does not count (rule 14). */
   readonly suspects: ReadonlySet<number>;
-  /** The suspects of which the member holds the only copy, and that is damaged. Only a recovery clears them. */
+  /** The suspects that may have lost writes with damaged or lost copies (rule 82). Only a recovery clears them. */
   readonly refused?: ReadonlySet<number> | undefined;
   /**
    * Is true if the member has lost no data: its suspect partitions only missed a transfer, or

@@ -1,10 +1,11 @@
 /**
- * Plans how a cluster continues after it has permanently lost a majority. No vote decides this: the operator
+ * Plans how a cluster continues after it has permanently lost a majority, or refuses partitions. No vote decides this: the operator
  * does, and is told what it may cost.
  */
 import { shortagesOf } from './capacity.js';
 import type { Heartbeats } from './heartbeat.js';
 import { type Layout, majorityOf, nextLayout, ownerLists, votersAmong } from './layout.js';
+import { judgeQuorums, replicaSetsOf } from './quorum.js';
 import { isStandby, type View, type ViewMember } from './view.js';
 
 export interface Recovery {
@@ -14,7 +15,7 @@ export interface Recovery {
   readonly lostPartitions: number[];
   /** Partitions whose remaining copies may all have missed an acknowledged write. */
   readonly doubtfulPartitions: number[];
-  /** The number of doubtful partitions whose only copy is damaged. */
+  /** The number of doubtful partitions that are refused. */
   readonly partitionsDamaged: number;
 }
 
@@ -28,34 +29,75 @@ const recoveryEpochs = 1_000;
  * @param author the number of the survivor that makes the plan
  */
 export function planRecovery(view: View, heartbeats: Heartbeats, author: number): Recovery {
-  const { copies } = view.layout;
-  const survivors = view.members.filter(({ number }) => heartbeats.has(number));
-  const standby = survivors.find(({ number }) => isStandby(view, number))?.number;
   const holders = ownerLists(view.layout).map((_, partition) => holdersOf(view, partition, heartbeats));
-  const owners = standby !== undefined && survivors.length === 2 ? survivors.slice(0, 1) : survivors;
-  const next = fittingLayout(view, owners, heartbeats);
-  const layout: Layout = {
-    ...view.layout,
-    owners: holders.flatMap((list) => Array.from({ length: copies }, (_, place) => list[place] ?? 0)),
-    members: next.members,
-    voters: votersAmong(survivors),
-  };
+  const { members, layout, next } = isOnlyRefusing(view, heartbeats)
+    ? withAllMembers(view, holders)
+    : withSurvivors(view, holders, heartbeats);
   const partitions = [...holders.keys()];
   const isLost = (partition: number): boolean => holders[partition]!.length === 0;
   const isCertain = (partition: number): boolean =>
     [view.layout, view.next ?? view.layout].every((each) => keepsAllWrites(each, partition, heartbeats));
-  const epoch = recoveryEpoch(view, survivors, author);
+  const isRefused = (partition: number): boolean =>
+    [...heartbeats.values()].some(({ refused }) => refused?.has(partition));
+  const doubtfulPartitions = partitions.filter((partition) => !isLost(partition) && !isCertain(partition));
+  const epoch = recoveryEpoch(view, members, author);
   return {
-    view: { ...view, epoch, members: survivors, layout, next, planned: undefined, isRecovery: true },
+    view: { ...view, epoch, members, layout, next, planned: undefined, isRecovery: true },
     lostPartitions: partitions.filter(isLost),
-    doubtfulPartitions: partitions.filter((partition) => !isLost(partition) && !isCertain(partition)),
-    partitionsDamaged: [...heartbeats.values()].reduce((sum, { refused }) => sum + (refused?.size ?? 0), 0),
+    doubtfulPartitions,
+    partitionsDamaged: doubtfulPartitions.filter(isRefused).length,
   };
 }
 
 /** Returns whether a recovery may lie between two epochs, or be the later one. Its own view need not reach every member. */
 export function mayHaveRecovered(fromEpoch: number, { epoch, isRecovery }: View): boolean {
   return isRecovery || epoch - fromEpoch >= recoveryEpochs;
+}
+
+/** The members from which each partition is merged. */
+type Holders = readonly (readonly number[])[];
+
+type Membership = Pick<View, 'members' | 'layout' | 'next'>;
+
+/** Returns whether no partition moves, and the members that answer restore every quorum once the losses are accepted (rule 82). */
+function isOnlyRefusing(view: View, heartbeats: Heartbeats): boolean {
+  const { members, layout, next = layout } = view;
+  if (next.owners.join() !== layout.owners.join()) return false;
+  // A silent standby may hold the last whole copy, so the operator has to hear that it is given up.
+  if (layout.copies === 1) return members.every(({ number }) => heartbeats.has(number));
+  const accepting = [...heartbeats].map(
+    ([member, each]) => [member, { ...each, refused: undefined }] as const,
+  );
+  return judgeQuorums({ ...replicaSetsOf(view), isRecovery: false }, new Map(accepting)).overall !== 'lost';
+}
+
+/**
+ * Members, owners and the factor stay, and the owners finish their rebuilds. One that has lost its disk stays a source, because it
+ * may have merged records from an owner that was lost later. Only a sole owner gives way to its standby.
+ */
+function withAllMembers({ members, layout, next = layout }: View, holders: Holders): Membership {
+  const owners = layout.copies === 1 ? ownersOf(holders, layout) : layout.owners;
+  return { members, layout: { ...layout, owners }, next };
+}
+
+/** The members that do not answer are given up, and the others share all partitions. */
+function withSurvivors(view: View, holders: Holders, heartbeats: Heartbeats): Membership {
+  const survivors = view.members.filter(({ number }) => heartbeats.has(number));
+  const hasStandby = survivors.some(({ number }) => isStandby(view, number));
+  const owners = hasStandby && survivors.length === 2 ? survivors.slice(0, 1) : survivors;
+  const next = fittingLayout(view, owners, heartbeats);
+  const layout: Layout = {
+    ...view.layout,
+    owners: ownersOf(holders, view.layout),
+    members: next.members,
+    voters: votersAmong(survivors),
+  };
+  return { members: survivors, layout, next };
+}
+
+/** Returns the holders in the form of `Layout.owners`, in which 0 marks a missing copy. */
+function ownersOf(holders: Holders, { copies }: Layout): number[] {
+  return holders.flatMap((list) => Array.from({ length: copies }, (_, place) => list[place] ?? 0));
 }
 
 /**

@@ -71,7 +71,7 @@ export interface NodeStatus {
   readonly diskFull?: boolean;
   /** The partitions that may lack records. They count in no quorum until they are rebuilt or recovered. */
   readonly damagedPartitions: readonly number[];
-  /** The partitions whose only copy is damaged, if there are any. They are refused until `kv recover`. */
+  /** The partitions that may have lost writes with damaged or lost copies, if there are any. They are refused until `kv recover`. */
   readonly refused?: StatusResponse['refused'];
   /** The time of the node's clock, in Unix milliseconds. */
   readonly serverTimeMs: number;

@@ -19,7 +19,7 @@ export function addRecoverCommand(program: Command, act: Act): void {
   program
     .command('recover')
     .description(
-      'restore service after a majority of nodes is lost for good, or an only copy is damaged; shows which data may be missing, and asks first',
+      'restore service after a majority of nodes is lost for good, or copies are damaged or lost; shows which data may be missing, and asks first',
     )
     .option(
       '--from <DIR>',
@@ -48,7 +48,7 @@ function lossesOf(plan: ChangePlan): string {
   if (partitionsDamaged > 0) {
     if (lost.length > 0) lines.push('start every member first, unless it is lost for good');
     lines.push(
-      `${counted(partitionsDamaged, 'partition')} with a damaged only copy: intact keys stay, but a damaged key can be missing, and older values and deleted keys can return`,
+      `${counted(partitionsDamaged, 'partition')} with damaged or lost copies: intact keys stay, but the latest writes can be missing, and older values and deleted keys can return`,
     );
   }
   const withMinority = partitionsInDoubt - partitionsDamaged;

@@ -113,6 +113,12 @@ export const settings = {
     'limit the memory of a prefix, as in logs:=2G; repeat it, or use commas',
     expectQuotas,
   ),
+  acceptDataLoss: setting(
+    'accept-data-loss BOOLEAN',
+    'serve what is left after lost copies, as for a cache',
+    expectBoolean,
+    false,
+  ),
   requestTimeoutMs: setting(
     'request-timeout-ms MS',
     'timeout of a request',

@@ -1,25 +1,22 @@
-import type { View } from '@kv/membership';
 import type { StorageEngine } from '@kv/storage';
 
 import type { FixedPlacement } from '../membership/views/placement.js';
 
-type Engine = Pick<StorageEngine, 'damagedPartitions'>;
-
-/**
- * Returns the partitions that this member refuses in a view, because it holds their only copy and that is damaged (rule 14).
- * A recovery is the operator's consent to go on with the records that are left.
- */
-export function refusedPartitions(
-  view: View,
-  placement: FixedPlacement,
-  engine: Engine,
-): ReadonlySet<number> {
-  return new Set(view.isRecovery ? [] : damagedOnlyCopies(placement, engine));
+/** Returns the damaged partitions that no other member holds. */
+export function damagedOnlyCopies(
+  { lists, self }: FixedPlacement,
+  { damagedPartitions }: Pick<StorageEngine, 'damagedPartitions'>,
+): number[] {
+  return [...damagedPartitions].filter((partition) => lists[partition]!.join() === String(self));
 }
 
-/** Returns the damaged partitions that no other member holds. */
-export function damagedOnlyCopies({ lists, self }: FixedPlacement, { damagedPartitions }: Engine): number[] {
-  return [...damagedPartitions].filter((partition) => lists[partition]!.join() === String(self));
+/** Returns the partitions of this member that are damaged, or were lost with its disk, and that are not rebuilt yet. */
+export function damagedOrLostCopies(
+  placement: FixedPlacement,
+  { damagedPartitions, suspectPartitions }: Pick<StorageEngine, 'damagedPartitions' | 'suspectPartitions'>,
+  { hasLostDisk }: { readonly hasLostDisk: boolean },
+): number[] {
+  return [...(hasLostDisk ? suspectPartitions : damagedPartitions)].filter((each) => placement.owns(each));
 }
 
 /** Returns whether this member owns a suspect partition that it does not refuse, and so will rebuild by itself. */

@@ -16,7 +16,7 @@ import type { Timing } from '../options.js';
 import { type ChannelPorts, createMemberChannel } from '../peers/member-channel.js';
 import type { NodeComposition } from '../simulator-hooks.js';
 import { type BackgroundCounters, type BackgroundParts, createBackgroundWork } from './background-work.js';
-import { refusedPartitions } from './damaged-copies.js';
+import { damagedOnlyCopies } from './damaged-copies.js';
 
 /**
  * The parts of a node that belong to one view. Each view gets new ones, so nothing that was counted or merged carries over
@@ -24,13 +24,15 @@ import { refusedPartitions } from './damaged-copies.js';
  */
 export interface Epoch {
   readonly placement: FixedPlacement;
-  /** The partitions whose only copy is here, and is damaged. */
+  /** The partitions that this member refuses until a recovery. Rebuilds add those that they find in doubt (rule 82). */
   readonly refused: ReadonlySet<number>;
+  /** The refused partitions whose only copy is here, and is damaged. They are known from the start (rule 14). */
+  readonly damagedOnlyCopies: ReadonlySet<number>;
   readonly coordinated: CoordinatedView;
   readonly background: ReturnType<typeof createBackgroundWork>;
 }
 
-export type EpochsPorts = Omit<BackgroundParts, keyof CoordinatedView | 'isStandby' | 'pause'> &
+export type EpochsPorts = Omit<BackgroundParts, keyof CoordinatedView | 'isStandby' | 'pause' | 'refused'> &
   ChannelPorts &
   Pick<LocalReplicaPorts, 'usage'>;
 
@@ -65,6 +67,9 @@ export class Epochs {
       epoch: () => views.epoch,
       owns: (partition: number) => this.current.placement.owns(partition),
       refused: () => this.current.refused,
+      damagedOnlyCopies: () => this.current.damagedOnlyCopies,
+      hasLostDisk: () => views.state.hasLostDisk,
+      wasAdmitted: () => membership.wasAdmitted(),
       incarnations: () => membership.incarnations(),
       isAdmitted: () => membership.isAdmitted(),
     };
@@ -123,7 +128,9 @@ export class Epochs {
     if (mayHaveRecovered(this.#epoch, view)) this.recoveredAtMs = this.#ports.clock.monotonicMs();
     this.#epoch = view.epoch;
     const placement = placementOf(view, self);
-    const refused = refusedPartitions(view, placement, this.#ports.engine);
+    const isLossAccepted = view.isRecovery || this.#ports.acceptDataLoss === true;
+    const damaged = isLossAccepted ? [] : damagedOnlyCopies(placement, this.#ports.engine);
+    const refusals = { refused: new Set(damaged), damagedOnlyCopies: new Set(damaged) };
     const channels = this.#ports.peers.channels(view.epoch);
     channels.set(
       self,
@@ -138,14 +145,15 @@ export class Epochs {
       ...this.#ports,
       ...coordinated,
       isStandby: isStandby(view, self),
-      refused,
+      isRecovery: view.isRecovery,
+      ...refusals,
       remainderBytesMax,
       usedBytesMax,
       pause: this.pause,
     };
     return {
       placement,
-      refused,
+      ...refusals,
       coordinated: this.#seams.coordinated?.(coordinated) ?? coordinated,
       background: createBackgroundWork(this.#timing, this.counters, parts),
     };

@@ -6,7 +6,7 @@ import type { MembershipStatus } from '../membership/admission/membership-status
 import type { FillMonitor } from '../membership/changes/fill-monitor.js';
 import type { ViewKeeper } from '../membership/views/view-keeper.js';
 import type { NodeOptions } from '../options.js';
-import { damagedOnlyCopies } from './damaged-copies.js';
+import { damagedOrLostCopies } from './damaged-copies.js';
 import type { Epochs } from './epochs.js';
 
 export interface HeartbeatSources {
@@ -25,9 +25,9 @@ export function ownHeartbeat(
   { engine, views, membership, epochs, fillMonitor, evictor, workLimit }: HeartbeatSources,
 ): Heartbeat {
   const { placement, refused, background } = epochs.current;
-  // A recovery must not end before the damaged copies are cleared, or the next view would refuse them again.
-  const uncleared = views.view.isRecovery ? damagedOnlyCopies(placement, engine).length : 0;
-  const partitionsLeft = background.transfer.partitionsLeft + uncleared;
+  // A recovery must not end before these copies are rebuilt, or the next view would refuse them again.
+  const uncleared = views.view.isRecovery ? damagedOrLostCopies(placement, engine, views.state).length : 0;
+  const partitionsLeft = Math.max(background.transfer.partitionsLeft, uncleared);
   const { memoryUsedBytes: memoryBytes, memoryBytesMax } = engine.stats();
   const ownsNothing = !views.view.layout.members.includes(views.self);
   const isRebuilding = [...engine.suspectPartitions].some((each) => placement.owns(each) || ownsNothing);

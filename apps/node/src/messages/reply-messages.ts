@@ -117,6 +117,7 @@ export function fromDigestReply(reply: DigestReply, header: ReplyHeader): Digest
           words: fromWords(digest.words),
           suspect: digest.suspect,
           isDamaged: digest.isDamaged,
+          hasLostDisk: digest.hasLostDisk,
           purgeFloor: digest.purgedBelow,
           refusal: '',
           hasPromises: digest.hasPromises === true || undefined,
@@ -129,8 +130,9 @@ export function toDigestReply(response: DigestResponse, facts: ReplyFacts): Dige
   const digests = response.digests.map((digest): PartitionDigest => {
     if (digest.refusal !== '') return refusal(digest.refusal);
     const purgedBelow = checkedTimestamp(digest.purgeFloor);
-    const { suspect, isDamaged, hasPromises } = digest;
-    return { kind: 'digest', words: toWords(digest.words), suspect, isDamaged, purgedBelow, hasPromises };
+    const { suspect, isDamaged, hasLostDisk, hasPromises } = digest;
+    const words = toWords(digest.words);
+    return { kind: 'digest', words, suspect, isDamaged, hasLostDisk, purgedBelow, hasPromises };
   });
   return { ...facts, kind: 'digests', digests };
 }

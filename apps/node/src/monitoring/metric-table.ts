@@ -279,11 +279,11 @@ export const metricTable: Readonly<Record<string, Plain | Labelled>> = {
     (f) => f.engine.suspectPartitions - refusedPartitions(f),
   ],
   kv_refused_partitions: [
-    'The number of partitions whose only copy is damaged, and that are refused until `kv recover`.',
+    'The number of partitions that are refused until `kv recover`, because their copies were damaged or lost.',
     refusedPartitions,
   ],
   kv_partitions_in_doubt: [
-    'The number of partitions that were rebuilt since the start although all their replicas were damaged.',
+    'The number of partitions that `--accept-data-loss` has let this node serve since its start, although writes may be lost.',
     (f) => f.rebuild.partitionsInDoubt,
   ],
   kv_rebuild_bytes_total: [

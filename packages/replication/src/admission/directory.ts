@@ -17,6 +17,8 @@ export interface Directory {
    * remembers.
    */
   readonly openedSequence: number;
+  /** Is true if the member has been admitted, with this directory or an earlier one (rule 82). */
+  readonly hasServed?: boolean | undefined;
 }
 
 /**
@@ -50,6 +52,12 @@ export function judgeDirectory(shown: Directory, remembered: Directory | undefin
  * Merges two reports of a member's directory, in whatever order they came. Returns `known` itself if `told` adds nothing.
  */
 export function newerDirectory(known: Directory, told: Directory): Directory {
+  const newer = newerReport(known, told);
+  const hasServed = known.hasServed === true || told.hasServed === true;
+  return hasServed && newer.hasServed !== true ? { ...newer, hasServed } : newer;
+}
+
+function newerReport(known: Directory, told: Directory): Directory {
   if (known.incarnation !== told.incarnation) return known.incarnation > told.incarnation ? known : told;
   if (known.id === '') return told;
   if (known.id !== told.id) return known;

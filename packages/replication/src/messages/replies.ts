@@ -115,6 +115,8 @@ export type PartitionDigest =
       readonly suspect: boolean;
       /** The replica is suspect because its files were damaged. Default false. */
       readonly isDamaged?: boolean | undefined;
+      /** Is true if the copy is suspect because its member has lost a disk with which it had served (rule 82). */
+      readonly hasLostDisk?: boolean | undefined;
       readonly purgedBelow: Timestamp;
       /** Whether the partition has promises, which `words` does not cover. Default false. */
       readonly hasPromises?: boolean | undefined;

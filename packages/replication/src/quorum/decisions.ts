@@ -54,6 +54,8 @@ export interface Decisions {
 
   /** Rule 14: whether a replica that merged from so many of the other owners counts again. */
   readonly isRebuilt: (merged: RebuildTally) => boolean;
+  /** Rule 82: whether all copies of a partition together may lack an acknowledged write. */
+  readonly isInDoubt: (copies: readonly CopyLoss[], writeQuorum: number) => boolean;
   /** Rule 15: whether a reply of this incarnation counts beside the newest that is known of its member. */
   readonly countsIncarnation: (replied: number, newestKnown: number) => boolean;
 
@@ -102,6 +104,12 @@ export interface RebuildTally {
   readonly mergedUnsuspected: number;
 }
 
+/** What has happened to one copy of a partition since it last counted. A crash is neither of the two. */
+export interface CopyLoss {
+  readonly isDamaged: boolean;
+  readonly hasLostDisk: boolean;
+}
+
 /** The decisions that the protocol prescribes. */
 export const soundDecisions: Decisions = {
   assert(holds, invariant) {
@@ -126,6 +134,9 @@ export const soundDecisions: Decisions = {
 
   isRebuilt: ({ replicationFactor, writeQuorum, others, isIntact, merged, mergedUnsuspected }) =>
     mergedUnsuspected > (isIntact ? 0 : replicationFactor - writeQuorum) || merged >= others,
+  isInDoubt: (copies, writeQuorum) =>
+    copies.filter(({ hasLostDisk }) => hasLostDisk).length >= writeQuorum ||
+    (copies.length > 0 && copies.every(({ isDamaged, hasLostDisk }) => isDamaged || hasLostDisk)),
   countsIncarnation: (replied, newestKnown) => replied >= newestKnown,
 
   recordIdentity: (record) => headOf(record).bytes,

@@ -47,7 +47,13 @@ function setUp(count: number, { failingClears = 0 } = {}) {
     bytesMerged: 0,
     pauses: 0,
   };
-  const rebuilding = { pauseMs: 100, counters, hasLostDisk: () => false, isIntact: () => false };
+  const rebuilding = {
+    pauseMs: 100,
+    counters,
+    refused: new Set<number>(),
+    hasLostDisk: () => false,
+    isIntact: () => false,
+  };
   new Dropper({ pauseMs: 100, pacer }, background).wake();
   new Rebuilder(rebuilding, background, {} as never).wake();
   return { timers, suspectPartitions, dropped, clears, counters };

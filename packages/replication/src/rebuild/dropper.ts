@@ -25,9 +25,9 @@ export class Dropper {
   /** Looks for partitions to drop. It is called at the start, and whenever partitions were marked suspect. */
   wake(): void {
     if (this.#isRunning || this.#isStopped) return;
-    const { engine, logger, timers, refused } = this.#background;
+    const { engine, logger, timers, damagedOnlyCopies } = this.#background;
     // Clearing any mark gives up a file that the disk cannot read, and that is the operator's decision.
-    if (refused !== undefined && refused.size > 0) return;
+    if (damagedOnlyCopies !== undefined && damagedOnlyCopies.size > 0) return;
     const foreign = [...engine.suspectPartitions].filter((each) => isForeign(this.#background, each));
     if (foreign.length === 0) return;
     this.#cancelPause();

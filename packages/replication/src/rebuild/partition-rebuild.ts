@@ -7,7 +7,8 @@
  * The simple version copies the partition from one other owner. It breaks because an acknowledged write is on W owners of N, of which
  * this one may have been one, and the source none. N - W + 1 _other_ owners that lost nothing themselves include one that holds it.
  * Two owners that both lost something would wait for each other for ever; all the other N - 1, in whatever state, hold all there is
- * left.
+ * left. That may be too little, if a write quorum has lost its disks, or if every copy is damaged or lost. The partition is then _in
+ * doubt_, and the rebuild does not end before the operator has accepted the loss (rule 82).
  *
  * Before a source shows anything it notes durably that this member began a new incarnation, and names it in every reply from then on:
  * so a write that a source stores after the merge has passed its key cannot be completed by an acknowledgement that this copy gave
@@ -19,6 +20,7 @@
  * A new owner gets a partition in the same way, from the old ones; if it is one of them, the local replica is a source too (rule 20).
  */
 import { quorumOf } from '../quorum/consistency-level.js';
+import type { CopyLoss } from '../quorum/decisions.js';
 import { incarnationOf } from '../quorum/incarnations.js';
 import { type Background, holdersOf, knowledgeOf, otherHolders } from '../repair/background.js';
 import { type MergeOptions, type Source, SourceMerge } from './source-merge.js';
@@ -26,6 +28,8 @@ import { type MergeOptions, type Source, SourceMerge } from './source-merge.js';
 export interface RebuildOptions extends MergeOptions {
   /** Returns whether this replica has lost nothing, and only missed a transfer. Default false. */
   readonly isIntact?: () => boolean;
+  /** Returns whether this member has lost a disk with which it had served. Default false. */
+  readonly hasLostDisk?: () => boolean;
 }
 
 export class PartitionRebuild {
@@ -33,7 +37,7 @@ export class PartitionRebuild {
   readonly #background: Background;
   readonly #options: RebuildOptions;
   /** Owners that gave all they hold, and whether they may have lost records themselves. */
-  readonly #merged = new Map<number, { readonly isSuspect: boolean; readonly isDamaged: boolean }>();
+  readonly #merged = new Map<number, CopyLoss & { readonly isSuspect: boolean }>();
   #isWhole = false;
   /** Sources are merged one after the other, because one may replace what another gave, and the second has little left to give. */
   #merging: Promise<void> = Promise.resolve();
@@ -57,7 +61,7 @@ export class PartitionRebuild {
     let awaited = asked.length;
     return new Promise((resolve) => {
       const conclude = (): void => {
-        this.#isWhole ||= this.#isEnough(others.length);
+        this.#isWhole ||= this.#isEnough(others.length) && (!this.isInDoubt || this.#isLossAccepted());
         if (this.#isWhole || awaited === 0) resolve(this.#isWhole);
       };
       conclude();
@@ -72,14 +76,29 @@ export class PartitionRebuild {
     });
   }
 
-  /** Whether this copy and all others were damaged, so that the merge lacks what all of them have lost. */
+  /** Whether all other copies are merged, and the result may still lack an acknowledged write. */
   get isInDoubt(): boolean {
-    const sources = [...this.#merged.values()];
-    return (
-      this.#background.engine.damagedPartitions.has(this.#partition) &&
-      sources.length > 0 &&
-      sources.every(({ isDamaged }) => isDamaged)
+    const { decisions, replicationFactor, placement } = this.#background;
+    const holders = holdersOf(this.#background, this.#partition);
+    const copies = holders.flatMap((member) =>
+      member === placement.self ? this.#ownLoss() : (this.#merged.get(member) ?? []),
     );
+    return copies.length === holders.length && decisions.isInDoubt(copies, quorumOf(replicationFactor));
+  }
+
+  #ownLoss(): CopyLoss {
+    return {
+      isDamaged: this.#background.engine.damagedPartitions.has(this.#partition),
+      hasLostDisk: this.#options.hasLostDisk?.() === true,
+    };
+  }
+
+  #isLossAccepted(): boolean {
+    const { acceptDataLoss = false, isRecovery = false, placement } = this.#background;
+    const isOnlyHolder = holdersOf(this.#background, this.#partition).join() === String(placement.self);
+    // A recovery never names a lost disk as the only holder. So that disk was lost later, and nobody has agreed to it.
+    const isLostSince = isOnlyHolder && this.#ownLoss().hasLostDisk;
+    return acceptDataLoss || (isRecovery && !isLostSince);
   }
 
   #isEnough(others: number): boolean {
@@ -116,8 +135,8 @@ export class PartitionRebuild {
     if (merge.replaces) this.#merged.clear();
     if (!(await merge.run())) return;
     for (const [other, state] of before) this.#merged.set(other, state);
-    const { suspect: isSuspect, isDamaged = false } = source.digest;
-    this.#merged.set(source.member, { isSuspect, isDamaged });
+    const { suspect: isSuspect, isDamaged = false, hasLostDisk = false } = source.digest;
+    this.#merged.set(source.member, { isSuspect, isDamaged, hasLostDisk });
   }
 
   /**

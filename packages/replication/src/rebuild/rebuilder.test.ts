@@ -38,7 +38,13 @@ function setUp(partitions: number, { failingClears = 0 } = {}) {
     bytesMerged: 0,
     pauses: 0,
   };
-  const options = { pauseMs: 100, counters, hasLostDisk: () => false, isIntact: () => false };
+  const options = {
+    pauseMs: 100,
+    counters,
+    refused: new Set<number>(),
+    hasLostDisk: () => false,
+    isIntact: () => false,
+  };
   const rebuilder = new Rebuilder(options, background, {} as never);
   markAll();
   rebuilder.wake();

@@ -7,7 +7,7 @@ import { type MergeProgress, ProgressMeter } from './progress.js';
 /** Running totals since the start. */
 export interface RebuildCounters {
   partitionsRebuilt: number;
-  /** The partitions that were merged although all their replicas were damaged. */
+  /** The partitions that were served although they were in doubt, because the operator had accepted that beforehand. */
   partitionsInDoubt: number;
   /** The records and bytes that other owners sent for rebuilds, whether or not they were new here. */
   recordsMerged: number;
@@ -20,10 +20,9 @@ export interface RebuilderOptions {
   /** How long a partition waits for its next try after too few owners answered. */
   readonly pauseMs: number;
   readonly counters: RebuildCounters;
-  /**
-   * Returns whether this member has lost its disk. It then serves no partition that it alone owned until an operator
-   * allows it (rule 39).
-   */
+  /** The partitions that this member refuses. The rebuilder adds those that it finds in doubt, until they are whole (rule 82). */
+  readonly refused: Set<number>;
+  /** Returns whether this member has lost a disk with which it had served. */
   hasLostDisk(): boolean;
   /** This member has lost no data: its partitions are only suspect because it missed their transfer (rule 20). */
   isIntact(): boolean;
@@ -63,7 +62,8 @@ export class Rebuilder {
 
   progress(): MergeProgress | undefined {
     const suspects = [...this.#background.engine.suspectPartitions];
-    return this.#meter?.progress(suspects.filter((each) => this.#isDue(each)).length);
+    const left = suspects.filter((each) => this.#isDue(each) && !this.#options.refused.has(each));
+    return this.#meter?.progress(left.length);
   }
 
   /** Looks for suspect partitions. It is called at the start, and whenever partitions were marked suspect. */
@@ -96,7 +96,8 @@ export class Rebuilder {
   }
 
   #isDue(partition: number): boolean {
-    return !isForeign(this.#background, partition) && this.#background.refused?.has(partition) !== true;
+    const { damagedOnlyCopies } = this.#background;
+    return !isForeign(this.#background, partition) && damagedOnlyCopies?.has(partition) !== true;
   }
 
   async #run(partition: number): Promise<void> {
@@ -106,12 +107,15 @@ export class Rebuilder {
     const isWhole = await this.#rebuild(partition).catch(() => false);
     if (life !== this.#life || this.#stopped) return;
     this.#running.delete(partition);
+    const isInDoubt = this.#rebuilds.get(partition)?.isInDoubt === true;
     if (isWhole) {
-      if (this.#rebuilds.get(partition)?.isInDoubt === true) this.#countInDoubt(partition);
+      if (isInDoubt && this.#background.isRecovery !== true) this.#countInDoubt(partition);
+      this.#options.refused.delete(partition);
       this.#rebuilds.delete(partition);
       this.#rebuilt.push(partition);
       void this.#clear();
     } else {
+      if (isInDoubt) this.#refuse(partition);
       this.#paused.add(partition);
       this.#pause();
       this.wake();
@@ -119,9 +123,6 @@ export class Rebuilder {
   }
 
   async #rebuild(partition: number): Promise<boolean> {
-    const { placement } = this.#background;
-    const isOnlyHolder = holdersOf(this.#background, partition).join() === String(placement.self);
-    if (isOnlyHolder && this.#options.hasLostDisk()) return false;
     const rebuild = this.#rebuilds.get(partition) ?? this.#begin(partition);
     this.#rebuilds.set(partition, rebuild);
     return rebuild.run();
@@ -137,6 +138,7 @@ export class Rebuilder {
       digestBatcher: this.#digestBatcher,
       isWanted: () => life === this.#life && !this.#stopped,
       isIntact: () => this.#options.isIntact(),
+      hasLostDisk: () => this.#options.hasLostDisk(),
       counters: this.#counters,
     });
   }
@@ -193,13 +195,27 @@ export class Rebuilder {
     logger.info({ rebuilt: meter.partitionsDone, left, leftMs }, 'partitions rebuilt');
   }
 
+  /** The rebuild is still repeated, because another owner may turn out whole, or may accept the loss. */
+  #refuse(partition: number): void {
+    const { placement, logger } = this.#background;
+    const { refused } = this.#options;
+    if (!holdersOf(this.#background, partition).includes(placement.self)) return;
+    if (refused.size === 0) {
+      logger.warn(
+        { partition },
+        'too many copies of some partitions were damaged or lost, so their keys are refused: run kv doctor',
+      );
+    }
+    refused.add(partition);
+  }
+
   /** Only the first partition is logged, because one missing file affects all of them. */
   #countInDoubt(partition: number): void {
     this.#counters.partitionsInDoubt += 1;
     if (this.#counters.partitionsInDoubt > 1) return;
     this.#background.logger.warn(
       { partition },
-      'writes may be lost for good, because all replicas of a partition were damaged: run kv doctor',
+      'writes may be lost for good, because too many copies of a partition were damaged or lost; --accept-data-loss serves what is left',
     );
   }
 

@@ -37,7 +37,16 @@ export class LocalGuard {
     return this.refusesAny && view.refused?.().has(partition) === true ? 'corrupt' : undefined;
   }
 
-  /** Whether this member holds the only copy of some partition, and that copy is damaged (rule 14). */
+  /** Owners go on merging a partition that they refuse, so that each learns whether the others have lost it too (rule 82). */
+  refusalAsSource(partition: number): ErrorCode | undefined {
+    const { view } = this.#ports;
+    if (!view.owns(partition)) return 'wrong-epoch';
+    // Until its first admission, a directory cannot tell whether it has replaced a lost one.
+    if (view.wasAdmitted?.() === false) return 'unavailable';
+    return view.damagedOnlyCopies?.().has(partition) === true ? 'corrupt' : undefined;
+  }
+
+  /** Whether this member refuses some partition until a recovery (rules 14, 82). */
   get refusesAny(): boolean {
     return (this.#ports.view.refused?.().size ?? 0) > 0;
   }

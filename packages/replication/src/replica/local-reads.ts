@@ -64,7 +64,10 @@ export class LocalReads {
     startable(operation);
     const { partition, rebuild } = operation;
     const guard = this.#guard;
-    const refusal = guard.outOfRange(partition) ?? guard.refusalOf(partition) ?? guard.merge(operation.at);
+    const refusal =
+      guard.outOfRange(partition) ??
+      (rebuild === true ? guard.refusalAsSource(partition) : guard.refusalOf(partition)) ??
+      guard.merge(operation.at);
     if (refusal !== undefined) return guard.refuse(refusal);
     if (rebuild !== true && guard.abstains(partition)) return guard.refuse('unavailable');
     try {
@@ -145,9 +148,9 @@ export class LocalReads {
 
   #digest(partition: number): PartitionDigest {
     const guard = this.#guard;
-    const code = guard.outOfRange(partition) ?? guard.refusalOf(partition);
+    const code = guard.outOfRange(partition) ?? guard.refusalAsSource(partition);
     if (code !== undefined) return { kind: 'refused', code };
-    const { engine } = this.#ports;
+    const { engine, view } = this.#ports;
     const purgedBelow = engine.purging.purgedBelow(partition);
     return {
       kind: 'digest',
@@ -155,6 +158,7 @@ export class LocalReads {
       purgedBelow,
       suspect: guard.abstains(partition),
       isDamaged: engine.damagedPartitions.has(partition) || undefined,
+      hasLostDisk: (view.hasLostDisk?.() === true && engine.suspectPartitions.has(partition)) || undefined,
       hasPromises: engine.promises.sizeOf(partition) > 0,
     };
   }

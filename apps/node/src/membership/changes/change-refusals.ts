@@ -40,7 +40,7 @@ export function noQuorum(view: View, heartbeats: Heartbeats): KvError {
 export function damageMessage({ members }: View, heartbeats: Heartbeats): string | undefined {
   const refusing = members.find(({ number }) => heartbeats.get(number)?.refused !== undefined);
   if (refusing === undefined) return undefined;
-  return `the members cannot change, because ${refusing.id} holds the only copy of some partitions, and it is damaged: run kv doctor, which says how to use kv recover, and then ask again`;
+  return `the members cannot change, because ${refusing.id} holds the only copy of some partitions and it is damaged or lost, or too many of their copies are: run kv doctor, which says how to use kv recover, and then ask again`;
 }
 
 export function shortageMessage(view: View, { member, bytesNeeded, bytesMax }: Shortage): string {

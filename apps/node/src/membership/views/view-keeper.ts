@@ -97,6 +97,13 @@ export class ViewKeeper {
     }
   }
 
+  /** Records that this directory has replaced a lost one. If it has voted, it has served itself, and only lost `members.json`. */
+  noteLostDisk(): Promise<void> {
+    return this.update(({ hasLostDisk, votesOf }) =>
+      hasLostDisk || votesOf > 0 ? undefined : { hasLostDisk: true },
+    );
+  }
+
   /** Adopts a newer view, and ignores any other. A decided view is a fact, so it does not matter which member tells it. */
   adopt(view: View): Promise<void> {
     return this.#inTurn(async () => {

@@ -58,7 +58,7 @@ export interface ChangeResponse {
   spreadAfter:
     | Spread
     | undefined;
-  /** How many of `partitions_in_doubt` have one copy, which is damaged. They keep their intact records. */
+  /** How many of `partitions_in_doubt` are refused because of damaged or lost copies. They keep their intact records. */
   partitionsDamaged?: number | undefined;
 }
 

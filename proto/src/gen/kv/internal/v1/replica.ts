@@ -263,6 +263,8 @@ export interface Directory {
   openingId: number;
   /** What log_sequence was at that opening. */
   openedSequence: number;
+  /** The member has been admitted, with this directory or an earlier one. */
+  hasServed?: boolean | undefined;
 }
 
 export interface PingRequest {
@@ -358,7 +360,11 @@ export interface PartitionDigest {
     | boolean
     | undefined;
   /** The sender is suspect because its files were damaged. */
-  isDamaged?: boolean | undefined;
+  isDamaged?:
+    | boolean
+    | undefined;
+  /** The sender is suspect because it has lost a disk with which it had served. */
+  hasLostDisk?: boolean | undefined;
 }
 
 export interface DigestResponse {
@@ -2077,6 +2083,7 @@ class DirectoryFields implements Directory {
   logSequence: Directory["logSequence"] = 0;
   openingId: Directory["openingId"] = 0;
   openedSequence: Directory["openedSequence"] = 0;
+  hasServed: Directory["hasServed"] = undefined;
 }
 
 function createBaseDirectory(): Directory {
@@ -2102,6 +2109,9 @@ export const Directory = {
     }
     if (message.openedSequence !== 0) {
       writer.uint32(48).uint64(message.openedSequence);
+    }
+    if (message.hasServed !== undefined) {
+      writer.uint32(56).bool(message.hasServed);
     }
     return writer;
   },
@@ -2155,6 +2165,13 @@ export const Directory = {
 
           message.openedSequence = longToNumber(reader.uint64() as Long);
           continue;
+        case 7:
+          if (tag !== 56) {
+            break;
+          }
+
+          message.hasServed = reader.bool();
+          continue;
       }
       if ((tag & 7) === 4 || tag === 0) {
         break;
@@ -2175,6 +2192,7 @@ export const Directory = {
     message.logSequence = object.logSequence ?? 0;
     message.openingId = object.openingId ?? 0;
     message.openedSequence = object.openedSequence ?? 0;
+    message.hasServed = object.hasServed ?? undefined;
     return message;
   },
 };
@@ -2679,6 +2697,7 @@ class PartitionDigestFields implements PartitionDigest {
   refusal: PartitionDigest["refusal"] = "";
   hasPromises: PartitionDigest["hasPromises"] = undefined;
   isDamaged: PartitionDigest["isDamaged"] = undefined;
+  hasLostDisk: PartitionDigest["hasLostDisk"] = undefined;
 }
 
 function createBasePartitionDigest(): PartitionDigest {
@@ -2704,6 +2723,9 @@ export const PartitionDigest = {
     }
     if (message.isDamaged !== undefined) {
       writer.uint32(48).bool(message.isDamaged);
+    }
+    if (message.hasLostDisk !== undefined) {
+      writer.uint32(56).bool(message.hasLostDisk);
     }
     return writer;
   },
@@ -2757,6 +2779,13 @@ export const PartitionDigest = {
 
           message.isDamaged = reader.bool();
           continue;
+        case 7:
+          if (tag !== 56) {
+            break;
+          }
+
+          message.hasLostDisk = reader.bool();
+          continue;
       }
       if ((tag & 7) === 4 || tag === 0) {
         break;
@@ -2777,6 +2806,7 @@ export const PartitionDigest = {
     message.refusal = object.refusal ?? "";
     message.hasPromises = object.hasPromises ?? undefined;
     message.isDamaged = object.isDamaged ?? undefined;
+    message.hasLostDisk = object.hasLostDisk ?? undefined;
     return message;
   },
 };
