@@ -92,6 +92,25 @@ export const rebuildBugs: readonly DeliberateBug[] = [
     ),
   },
   {
+    name: 'lost-copies-served',
+    breaks: 'owners merge what is left of a partition and serve it, however many of its copies were lost',
+    rule: '82',
+    checker: 'visible',
+    profile: 'lost-copies',
+    composition: deciding({ isInDoubt: () => false }),
+  },
+  {
+    name: 'two-damaged-copies-refused',
+    breaks: 'owners refuse a partition once a write quorum of its copies is damaged, although one is whole',
+    rule: '82',
+    checker: 'refusal',
+    profile: 'lost-copies',
+    composition: deciding({
+      isInDoubt: (copies, writeQuorum) =>
+        copies.filter(({ isDamaged, hasLostDisk }) => isDamaged || hasLostDisk).length >= writeQuorum,
+    }),
+  },
+  {
     name: 'old-incarnation-counted',
     breaks: 'what a replica acknowledged before it lost its disk counts after it was rebuilt',
     rule: '15',

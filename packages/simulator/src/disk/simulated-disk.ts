@@ -201,6 +201,15 @@ export class SimulatedDisk {
     return path;
   }
 
+  /** Flips a bit of the key's last value in each file of the store that holds one. */
+  rotValueOf(key: string): void {
+    for (const path of this.#files.paths().filter((each) => each.includes('/store/'))) {
+      const at = Buffer.from(this.#files.contents(path)).lastIndexOf(key);
+      if (at >= 0) this.#files.flip(path, 8 * (at + key.length));
+    }
+    this.durable.readAgain(this.#files);
+  }
+
   /** No operation that begins from now on completes before this time has passed. */
   hang(forMs: number): void {
     this.trouble.stalledUntilMs = this.#ports.world.nowMs + forMs;

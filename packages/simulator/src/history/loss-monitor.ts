@@ -1,4 +1,4 @@
-import { majorityOf, ownerLists, type View } from '@kv/membership';
+import { ownerLists, type View } from '@kv/membership';
 import type { Loss } from '@kv/testing/checkers';
 
 import type { Machine } from '../machines/machine.js';
@@ -63,27 +63,8 @@ export class LossMonitor {
     return this.#allow(view, this.#announcement);
   }
 
-  /**
-   * Owners that start again with empty disks rebuild a partition from the others without an operator (rule 14). If they are a
-   * write quorum, acknowledged writes may be lost (docs/GUARANTEES.md). With an owner gone, only `kv recover` may allow that.
-   */
-  disksLost(view: View): AllowedLoss {
-    const lists = [view.layout, view.next ?? view.layout].map(ownerLists);
-    const rebuildsItself = (owners: readonly number[]): boolean => {
-      const machines = this.#machinesOf(owners);
-      const emptied = machines.filter(({ hasLostDisk }) => hasLostDisk);
-      return (
-        owners.length > 1 && emptied.length >= majorityOf(owners) && !machines.some(({ isGone }) => isGone)
-      );
-    };
-    const doubtfulPartitions = [...lists[0]!.keys()].filter((partition) =>
-      lists.some((owners) => rebuildsItself(owners[partition]!)),
-    );
-    return this.#allow(view, { ...nothing, doubtfulPartitions });
-  }
-
-  /** A single node that answers before it syncs may lose the latest writes of any partition with its power. */
-  onlyCopyLostPower(view: View): AllowedLoss {
+  /** Nodes that answer before they sync may lose the latest writes of any partition, if all of them lose their power. */
+  allLostPower(view: View): AllowedLoss {
     return this.#allow(view, { ...nothing, doubtfulPartitions: [...ownerLists(view.layout).keys()] });
   }
 

@@ -63,9 +63,9 @@ export class ViewMonitor {
     this.#losses.announced(announcement, known ?? this.newest!);
   }
 
-  /** Notes that machines were given empty disks. */
-  disksLost(): void {
-    this.#forget(this.#losses.disksLost(this.newest!));
+  /** Notes a power failure of all nodes, which answer before they sync. */
+  allLostPower(): void {
+    this.#forget(this.#losses.allLostPower(this.newest!));
   }
 
   #advance(view: View): void {

@@ -15,6 +15,7 @@ export const pastFailures: readonly Pair[] = [
   ['drift-outage', 442],
   ['exports', 319],
   ['loss-in-rebuild', 20070],
+  ['lost-copies', 34],
   ['lost-majority', 2396],
   ['lost-majority', 5052],
   ['lost-majority', 200131],

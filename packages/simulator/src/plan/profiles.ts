@@ -464,6 +464,25 @@ export const profiles = {
     pageModes: ['small', 'key-order', 'small'],
     staged: ['staged-key-races-amid-faults'],
   },
+  /** Several copies of a partition are damaged, lost or crashed at once, and all members come back (rule 82). */
+  'lost-copies': {
+    faults: {},
+    nodes: [3, 3, 5],
+    operations: 600,
+    isScripted: true,
+    durabilities: ['always', 'interval', 'os'],
+    deleteShare: 0.2,
+    coldShare: 0.15,
+    scanShare: 0.02,
+    stagesLong: true,
+    staged: [
+      'staged-too-many-copies-lost',
+      'staged-too-many-copies-lost',
+      'staged-few-copies-lost',
+      'staged-disks-in-turn',
+      'staged-all-copies-crashed',
+    ],
+  },
 } as const satisfies Record<string, Profile>;
 
 export type ProfileName = keyof typeof profiles;

@@ -31,6 +31,7 @@ export type RunCheckerName =
  * - `overload`: a burst slows the cluster down, and breaks nothing
  * - `contention`: without faults, no operation takes more than a second while up to eight others race it on its key
  * - `way-out`: the advice of `kv doctor` leads back to full service, and loses only what `kv recover` announced
+ * - `refusal`: members refuse a partition if too many of its copies were damaged or lost, and otherwise rebuild it by themselves
  */
 export type EvidenceCheckerName =
   | 'rounds'
@@ -47,7 +48,8 @@ export type EvidenceCheckerName =
   | 'stamps'
   | 'overload'
   | 'contention'
-  | 'way-out';
+  | 'way-out'
+  | 'refusal';
 
 export interface RunViolation {
   readonly checker: RunCheckerName;

@@ -31,7 +31,6 @@ export async function loseMajority(stage: Stage, fates: readonly Fate[]): Promis
     if (fates[index % fates.length] === 'gone') await victim.vanish();
     else await victim.loseDisk({ hasSameFlags: stage.view.epoch === 1 });
   }
-  stage.disksLost();
   await mend();
   // In half of the cases, a supervisor restarts the victims before anybody runs doctor.
   if (stage.chance(0.5)) for (const victim of victims) victim.start();

@@ -53,7 +53,7 @@ async function crash(stage: Stage, machine: Machine): Promise<void> {
   else {
     if (!machine.syncsFirst) machine.becomesDoubtful();
     await machine.powerLoss({ keptShare: stage.pick([0, 0.5, 0.9])! });
-    if (!machine.syncsFirst) stage.onlyCopyLostPower();
+    if (!machine.syncsFirst) stage.allLostPower();
   }
   await comeBack(stage, machine);
 }

@@ -287,17 +287,9 @@ export class Stage {
     await undo?.();
   }
 
-  /**
-   * Call this after `Machine.loseDisk`, so that the checkers allow the losses that the guarantees do not
-   * cover.
-   */
-  disksLost(): void {
-    this.#surroundings.evidence.views.disksLost();
-  }
-
-  /** Call this after a power failure of a single node that answers before it syncs, so that the checkers allow the loss. */
-  onlyCopyLostPower(): void {
-    this.#surroundings.evidence.losses.onlyCopyLostPower(this.view);
+  /** Call this after a power failure of all nodes, if they answer before they sync, so that the checkers allow the loss. */
+  allLostPower(): void {
+    this.#surroundings.evidence.views.allLostPower();
   }
 
   async restart(machine: Machine): Promise<void> {
