@@ -301,7 +301,9 @@ withTools('helm')('the chart (needs helm)', () => {
       const pods = podsIn(await render('kv', ...everything));
       const start = (resource: string, variables: string[], ...words: string[]) => {
         const wrapper = commandOf(pods.get(resource)!).slice(0, 4);
-        return startCommand('env', ['POD_IP=fd00::7', ...variables, ...wrapper, process.execPath, ...words]);
+        // Open access stands in for the users of the chart's Secret.
+        const environment = ['POD_IP=fd00::7', 'KV_OPEN_ACCESS=true', ...variables];
+        return startCommand('env', [...environment, ...wrapper, process.execPath, ...words]);
       };
       const address = `[::1]:${await findFreePorts(1)}`;
       const node = start(
