@@ -29,7 +29,7 @@ const serviceVariable = /_SERVICE_(HOST|PORT)|_PORT_\d+_(TCP|UDP|SCTP)|_ENV_|^KV
 /** Kubernetes and Docker's links describe a service called `kv` by `KV_PORT=tcp://10.0.0.7:50051`. */
 const serviceLink = /^(tcp|udp|sctp):\/\//;
 
-/** Fewer letters, such as those of ID and LOG, begin too many unrelated names. */
+/** Names with fewer letters resemble too many unrelated ones, as ID resembles PID. */
 const sharedLettersMin = 4;
 
 /** Returns the value of a variable. An empty one counts as absent, and so does the address of a service. */
@@ -87,6 +87,7 @@ function lettersOf(name: string): string {
 function areClose(one: string, other: string): boolean {
   const [short, long] = one.length < other.length ? [one, other] : [other, one];
   const sorted = (letters: string): string => letters.split('').sort().join('');
+  if (sorted(one) === sorted(other)) return true;
   if (short.length >= sharedLettersMin && long.startsWith(short)) return true;
-  return sorted(one) === sorted(other) || editsBetween(one, other) <= long.length / 3;
+  return long.length >= sharedLettersMin && editsBetween(one, other) <= long.length / 3;
 }

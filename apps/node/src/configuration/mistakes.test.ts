@@ -43,6 +43,7 @@ it.each([
 
 it.each([
   ['applications', 'URL VERSION NAMESPACE REST_API_URL REST_API_TOKEN PASSWORD HOME MODE PREFIX LOG_FILE'],
+  ['a shell', 'PID UID GID'],
   ['services', 'SERVICE_HOST SERVICE_PORT_GRPC PORT_50051_TCP PORT_50051_TCP_ADDR USERS_SERVICE_HOST NAME'],
   ['kv', 'ENDPOINTS TOKEN TOKEN_FILE TLS_SERVER_NAME LOCK_TOKEN LOCK_JOBS S3_ADDRESSING_STYLE'],
   ['the gateway', 'REDIS_HOST REDIS_PORT REDIS_URL REDIS_HTTP_HOST REDIS_HTTP_PORT'],
@@ -67,7 +68,7 @@ it.each<[Start, string]>([
   [{ environment: { KV_DATADIR: '/srv/kv', KV_ID: 'a' } }, '.data/a'],
   [{ environment: { KV_DATADIR: '/srv/kv', KV_DATA_DIR: '/data/kv' } }, '/data/kv'],
   [{ environment: { KV_CONFIG_FILE: 'kv.yaml' } }, '.data/node1'],
-  [{ environment: { KV_IDS: 'a' } }, '.data/node1'],
+  [{ environment: { KV_id: 'a' } }, '.data/node1'],
   [{ environment: { KV_DATA_DIR: '"/srv/kv"' } }, '"/srv/kv"'],
   [{ environment: { KV_DATA_DIR: '~/kv' } }, '~/kv'],
   [{ argv: ['--data-dir=~/kv'] }, '~/kv'],
