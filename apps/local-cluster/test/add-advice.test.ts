@@ -1,3 +1,5 @@
+import { readFile } from 'node:fs/promises';
+
 import { expect, it } from '@jest/globals';
 
 import { createLocalNode } from '../src/node-process.js';
@@ -35,4 +37,7 @@ it.each([
 
   expect(stderr).toContain('kv-node --id node2 --host 192.0.2.2');
   expect(stderr.includes('--open-access')).toBe(isOpen);
+  await node.stop();
+  if (flags.some((flag) => flag === '--users'))
+    expect(await readFile(node.logPath, 'utf8')).not.toContain('a call was refused');
 });
