@@ -339,6 +339,10 @@ export class LocalEngine implements StorageEngine {
     return this.memory.lockPartitions();
   }
 
+  get intents(): StorageEngine['intents'] {
+    return this.memory.intents;
+  }
+
   listen(selector: KeySelector, listener: KeyListener): () => void {
     return this.#changes.listen(selector, listener);
   }

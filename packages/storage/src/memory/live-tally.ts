@@ -21,6 +21,12 @@ export const largeRecordBytesMin = 4_096;
 /** The length of the value of a lock of `@kv/client`. */
 const lockValueBytes = 39;
 
+export interface IntentCounts {
+  readonly held: number;
+  /** The number of intents that were replaced or removed since the store was opened. */
+  readonly removed: number;
+}
+
 /** Counts the live records, per segment and in total, and maintains the digests if there are any. */
 export class LiveTally {
   readonly digests: Digests | undefined;
@@ -28,6 +34,7 @@ export class LiveTally {
   largeRecords = 0;
   /** The number of records in each partition that may be locks. */
   readonly locks: Uint32Array;
+  readonly intents = { held: 0, removed: 0 };
   #keys = 0;
   #tombstones = 0;
   #tombstoneBytes = 0;
@@ -107,6 +114,8 @@ export class LiveTally {
     const isStatus = this.digests !== undefined && isCommittedStatusAt(words, record);
     const hasIntent = hasIntentAt(words, record);
     if (isStatus || hasIntent) this.#unsettled += sign;
+    if (hasIntent) this.intents.held += sign;
+    if (hasIntent && sign === -1) this.intents.removed += 1;
     if (hasIntent || (words[record + valueLengthWord] === lockValueBytes && expiryAt(words, record) !== 0))
       this.locks[partitionOfHash(words[record + keyHashWord]! >>> 0, this.locks.length)]! += sign;
     // An intent counts as its old entry, because its transaction may never commit.
