@@ -58,6 +58,7 @@ export const longTests = [
   // These go through many cases of one feature.
   'apps/cli/test/follower.test.ts',
   'apps/cli/test/security-commands.test.ts',
+  'apps/cli/test/whole-restores.test.ts',
   'apps/node/test/access-matrix.test.ts',
   'apps/node/test/console-list.test.ts',
   'apps/node/test/damaged-files.test.ts',

@@ -1,9 +1,12 @@
 import { expect, it } from '@jest/globals';
 
 import { eventually } from './eventually.js';
-import { isInHistory, loadReleased, releases, releasesSince } from './released.js';
-import { kvEnvironment, runKv, startCommand } from './run-command.js';
+import { isInHistory, lastRelease, loadReleased, releases, releasesSince } from './released.js';
+import { kvEnvironment, runKv, startCommand, startKv } from './run-command.js';
 import { createStage } from './stage.js';
+import { startAgain } from './start-again.js';
+import { expectOneMomentOfTransfers, transferDuring } from './transferring.js';
+import { entriesUnder } from './watching.js';
 
 /** The part of `kv backup list --json` that the test reads. */
 interface Listing {
@@ -50,6 +53,57 @@ const stage = createStage();
       exitCode: 0,
       stdout: expect.stringContaining(`keeps the backups ${keeps}`),
     });
+  },
+  300_000,
+);
+
+(isInHistory(lastRelease) ? it : it.skip)(
+  'calls no mark whole beside a node of the last release, and afterwards restores whole transactions (needs the git history)',
+  async () => {
+    const released = await loadReleased(lastRelease);
+    const { nodes, endpoints } = await stage.cluster();
+    const client = stage.client(endpoints);
+    const peers = `--peers=${nodes.map(({ id, address }) => `${id}@${address}`).join()}`;
+    const older = released.cluster.createLocalNode({ ...nodes[2]!, arguments: [peers] });
+    stage.atEnd(() => older.kill());
+    await nodes[2]!.stop();
+    await startAgain([older], [client]);
+    const firstMark = async (): Promise<boolean | undefined> => {
+      const watcher = stage.client([endpoints[0]!], { routing: false });
+      for await (const event of watcher.watch({ prefix: '', batched: true, wholeMarks: { mayPause: true } }))
+        if (event.type === 'synced') return event.isWhole;
+      throw new Error('the watch has ended');
+    };
+    const destination = await stage.directory();
+    const options = { env: kvEnvironment(endpoints, {}) };
+
+    await transferDuring([client], 'bank', async (transfers) => {
+      await eventually(
+        'the first node has heard the older one',
+        async () => (await firstMark()) === undefined,
+      );
+      await older.stop();
+      await startAgain([nodes[2]!], [client]);
+      await eventually('marks are whole again', async () => (await firstMark()) === true);
+      const follower = startKv(['backup', destination, '--follow'], options);
+      stage.atEnd(() => follower.child.kill('SIGKILL'));
+      await eventually('a whole state is stored', async () =>
+        (await runKv(['backup', 'list', destination], options)).stdout.includes('whole '),
+      );
+      await transfers.progress();
+      follower.child.kill('SIGTERM');
+      await follower.outcome;
+    });
+
+    await client.clear({ prefix: 'bank/' });
+    expect(await runKv(['import', destination], options)).toMatchObject({ exitCode: 0 });
+    const entries = Object.entries(await entriesUnder(client, 'bank/'));
+    expectOneMomentOfTransfers(
+      entries.map(([key, value]) => ({ key, value })),
+      0,
+    );
+    const rolledBack = startCommand(process.execPath, [released.cliMain, 'import', destination], options);
+    expect(await rolledBack.outcome).toMatchObject({ exitCode: 0 });
   },
   300_000,
 );

@@ -20,6 +20,7 @@ import { SourceCluster } from './source-cluster.js';
 
 interface BackupOptions {
   readonly follow?: boolean;
+  readonly pause?: boolean;
   readonly keep?: number;
   readonly httpHost: string;
   readonly httpPort?: number;
@@ -36,6 +37,10 @@ export function addBackupCommand(program: Command, act: Act, actOffline: ActOffl
     .description('add a checked export to DESTINATION, and delete the backups that are no longer needed')
     .argument('<DESTINATION>')
     .option('--follow', 'keep running and store the changes too, so that any time can be restored')
+    .option(
+      '--no-pause',
+      'with --follow, never pause the cluster for a state with whole transactions; for distant regions',
+    )
     .option(
       '--keep <duration>',
       'how far back times stay restorable, such as 30d or forever (default: what DESTINATION has kept so far, at first 7d)',
@@ -67,6 +72,7 @@ function runBackup(context: CommandContext<BackupOptions>, name: string): Promis
     throw new UsageError('--http-port needs --follow');
   const [mistake] = variableMistakes(io.env, [...clientVariables, 'KV_S3_ADDRESSING_STYLE']);
   if (options.follow === true && mistake !== undefined) throw new UsageError(mistake.problem);
+  if (options.pause === false && options.follow !== true) throw new UsageError('--no-pause needs --follow');
   // A follower has to learn of each outage, in which the store may have lost files of its base.
   const repeatsUploads = options.follow !== true;
   return withDestination({ name, io, creates: true, repeatsUploads }, (destination) =>
@@ -117,7 +123,7 @@ async function follow(
   const { options, global, out } = context;
   const report = (message: string) => out.line(global.json ? JSON.stringify({ message }) : message);
   await report(heading);
-  const follower = new Follower(context, newest, report);
+  const follower = new Follower({ ...context, mayPause: options.pause !== false }, newest, report);
   const { httpHost: host, httpPort: port } = options;
   const stopServing = port === undefined ? undefined : await serveMetrics({ host, port }, follower);
   await follower.run().finally(stopServing);

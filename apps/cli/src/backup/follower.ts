@@ -1,10 +1,10 @@
 /** Keeps a recording running, and begins a new base with a new export now and then. The old recording goes on until the new base is stored. */
 import { sentenceOf } from '../errors.js';
 import { formatTime } from '../terminal/format.js';
-import { type AddedExport, addExport, type BackupContext, noKeys, textOfAdded } from './add-export.js';
+import { type AddedExport, addExport, noKeys, textOfAdded } from './add-export.js';
 import { isTimely, type Mark } from './files.js';
 import { Pacer } from './pacer.js';
-import { Recording } from './recording.js';
+import { Recording, type RecordingContext } from './recording.js';
 import { prune } from './retention.js';
 import { ForeignClusterError } from './source-cluster.js';
 
@@ -28,14 +28,14 @@ const prunePauseMsMax = 3_600_000;
 const pollMs = 250;
 
 export class Follower {
-  readonly #context: BackupContext;
+  readonly #context: RecordingContext;
   readonly #report: (line: string) => Promise<void>;
   readonly #end = new AbortController();
   readonly #recordings = new Set<Recording>();
   #newest: Mark | undefined;
 
   /** @param newest is the newest timely mark that earlier runs have stored */
-  constructor(context: BackupContext, newest: Mark | undefined, report: (line: string) => Promise<void>) {
+  constructor(context: RecordingContext, newest: Mark | undefined, report: (line: string) => Promise<void>) {
     this.#context = { ...context, signal: AbortSignal.any([context.signal, this.#end.signal]) };
     this.#newest = newest;
     this.#report = report;
@@ -44,6 +44,15 @@ export class Follower {
   /** The newest time that `--at` accepts, or 0 if there is none. */
   get restorableMs(): number {
     return this.#newest === undefined ? 0 : Math.max(this.#newest.atMs, this.#newest.fromMs);
+  }
+
+  /** The time of the newest mark with whole transactions that the running recordings have stored, or 0 if there is none. */
+  get wholeMs(): number {
+    return Math.max(0, ...[...this.#recordings].map(({ wholeAtMs }) => wholeAtMs));
+  }
+
+  get mayPause(): boolean {
+    return this.#context.mayPause;
   }
 
   /** Resolves when the signal has aborted, and the last changes are stored. Rejects if waiting would not mend a failure. */

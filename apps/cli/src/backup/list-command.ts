@@ -1,4 +1,4 @@
-/** `kv backup list` shows what the names of the files promise. `kv backup verify` shows what is left of that after reading them. */
+/** `kv backup list` shows what the names of the files promise, and the newest whole state. `kv backup verify` shows what is left of that after reading them. */
 import { createProgress } from '@kv/cli-core';
 
 import type { OfflineContext } from '../command.js';
@@ -15,16 +15,19 @@ import {
   type Span,
   spansOf,
 } from './catalog.js';
-import { type DamagedFileError, readEach } from './checked-files.js';
+import { DamagedFileError, readEach, type Reading } from './checked-files.js';
 import { listAll } from './destination.js';
 import { newestRecordsIn } from './kept-span.js';
 import type { Listing } from './listing.js';
 import { withDestination } from './open-destination.js';
+import { lastWholeState } from './whole-state.js';
 
 export function runList(context: OfflineContext, name: string): Promise<ExitCode> {
   return withDestination({ name, io: context.io }, async (destination) => {
-    const report = reportOf(await listAll(destination));
-    await print(report, context);
+    const listing = await listAll(destination);
+    const report = reportOf(listing);
+    const whole = await timeOfWholeState(listing, { destination, signal: context.signal });
+    await print({ ...report, whole }, context);
     return report.missing.length === 0 ? exitCodes.ok : exitCodes.failed;
   });
 }
@@ -65,6 +68,17 @@ export function runVerify(context: OfflineContext, name: string): Promise<ExitCo
   });
 }
 
+/** Returns undefined if there is none, or if a file cannot be read. Naming damaged files is the job of `kv backup verify`. */
+async function timeOfWholeState(listing: Listing, reading: Reading): Promise<string | undefined> {
+  try {
+    const whole = await lastWholeState(catalogOf(listing), reading);
+    return whole && formatTime(whole.mark.atMs);
+  } catch (error) {
+    if (error instanceof DamagedFileError) return undefined;
+    throw error;
+  }
+}
+
 function* filesIn(listing: Listing): Generator<{ readonly name: string }, void> {
   yield* newestRecordsIn(listing);
   for (const series of catalogOf(listing)) yield* series.listing.files();
@@ -103,11 +117,11 @@ function reportOf(listing: Listing, failures: Damage = new Map()) {
 }
 
 async function print(
-  report: ReturnType<typeof reportOf>,
+  report: ReturnType<typeof reportOf> & { readonly whole?: string | undefined },
   { global, out, err }: OfflineContext,
 ): Promise<void> {
   if (global.json) return out.line(JSON.stringify(report));
-  const { exports, bases, unfinished, spans, gaps, missing, damaged, unreadable, lost } = report;
+  const { exports, bases, unfinished, spans, gaps, whole, missing, damaged, unreadable, lost } = report;
   const lines = [
     ...exports.map(({ moment, files, keys, bytes }) => {
       const count = keys === undefined ? '' : `${counted(keys, 'key')} and `;
@@ -119,6 +133,7 @@ async function print(
       `restorable ${from} to ${to}`,
       ...(gaps[index] ? [`gap        ${to} to ${gaps[index].to}`] : []),
     ]),
+    ...(whole === undefined ? [] : [`whole      ${whole} is the newest state with whole transactions`]),
     ...missing.map((file) => `missing    ${file}`),
     ...damaged.map(({ message }) => `damaged    ${message}`),
     ...unreadable.map(({ message }) => `unreadable ${message}`),

@@ -5,7 +5,7 @@
 import { parseBytes, type RecordLine } from '../record-line.js';
 import { backslash, hasAt, keyStart, quote, valueStart } from '../records/line-bytes.js';
 import { UsualLineReader, UsualRecord } from '../records/usual-line.js';
-import type { Mark } from './files.js';
+import type { StoredMark } from './files.js';
 
 const lineFeed = 0x0a;
 const markStart = Buffer.from('{"atMs":');
@@ -26,8 +26,8 @@ export class StoredLine {
   }
 
   /** Returns undefined for the line of a key. */
-  mark(): Mark | undefined {
-    return hasAt(this.#text, markStart, this.start) ? (this.#fields() as unknown as Mark) : undefined;
+  mark(): StoredMark | undefined {
+    return hasAt(this.#text, markStart, this.start) ? (this.#fields() as unknown as StoredMark) : undefined;
   }
 
   key(): Uint8Array {
