@@ -537,6 +537,32 @@ tests:
             exp_annotations:
               summary: No backup has the writes of the last minutes. Check that kv backup --follow runs, and read its log.
 
+  - name: the follower stores no whole state after 20 minutes
+    interval: 1m
+    input_series:
+      - { series: 'kv_backup_restorable_time_seconds{job="kv-backup", instance="a"}', values: 0+60x40 }
+      - { series: 'kv_backup_whole_time_seconds{job="kv-backup", instance="a"}', values: 0+60x20 1200x19 }
+      - { series: 'kv_backup_may_pause{job="kv-backup", instance="a"}', values: 1x40 }
+    alert_rule_test:
+      - alertname: KvBackupNotWhole
+        eval_time: 25m
+      - alertname: KvBackupNotWhole
+        eval_time: 35m
+        exp_alerts:
+          - exp_labels: { job: kv-backup, severity: warning }
+            exp_annotations:
+              summary: The backup has no recent state with whole transactions. Run kv doctor, and check the versions and the memory of the nodes.
+
+  - name: a follower with --no-pause stores no whole state
+    interval: 1m
+    input_series:
+      - { series: 'kv_backup_restorable_time_seconds{job="kv-backup", instance="a"}', values: 0+60x40 }
+      - { series: 'kv_backup_whole_time_seconds{job="kv-backup", instance="a"}', values: 0x40 }
+      - { series: 'kv_backup_may_pause{job="kv-backup", instance="a"}', values: 0x40 }
+    alert_rule_test:
+      - alertname: KvBackupNotWhole
+        eval_time: 35m
+
   - name: the follower never starts
     interval: 1m
     input_series:

@@ -218,7 +218,7 @@ groups:
         annotations:
           summary: The certificate of the gateway {{ $labels.instance }} has less than 14 days left. Replace the file; no restart is needed.
 
-  # This rule is for `kv backup --follow` with --http-port. Scrape it as the job kv-backup.
+  # These rules are for `kv backup --follow` with --http-port. Scrape it as the job kv-backup.
   - name: kv-backup
     rules:
       # The last time that was scraped still counts when the follower is gone. One that has never started shows only as a target.
@@ -230,3 +230,12 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: No backup has the writes of the last minutes. Check that kv backup --follow runs, and read its log.
+      # With --no-pause, a busy cluster is expected to have no such state.
+      - alert: KvBackupNotWhole
+        expr: |
+          max by (job) (kv_backup_restorable_time_seconds - kv_backup_whole_time_seconds) > 30
+            and max by (job) (kv_backup_may_pause) == 1
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: The backup has no recent state with whole transactions. Run kv doctor, and check the versions and the memory of the nodes.

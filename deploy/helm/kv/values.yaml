@@ -93,6 +93,8 @@ backup:
   destination: ''
   # Any time this far back can be restored from the bucket, such as 30d or forever. By default the bucket keeps its span, which at first is 7d.
   keep: ''
+  # Beside transactions, the continuous backup pauses the cluster for a round trip every ten seconds. Distant regions may set false.
+  pause: true
   # A Secret with the variables for the bucket, such as AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY, AWS_REGION and AWS_ENDPOINT_URL.
   # Add KV_S3_ADDRESSING_STYLE=virtual to it if the store wants the bucket in the host name.
   bucketSecret: ''

@@ -53,13 +53,13 @@ withTools('weed')('a backup in a bucket (needs weed)', () => {
       stage.atEnd(() => started.child.kill('SIGKILL'));
       return started;
     };
-    const storedMs = async (): Promise<number> => {
-      const text = await fetch(`http://127.0.0.1:${port}/metrics`, { headers: { connection: 'close' } }).then(
+    const metricsText = (): Promise<string> =>
+      fetch(`http://127.0.0.1:${port}/metrics`, { headers: { connection: 'close' } }).then(
         (response) => response.text(),
         String,
       );
-      return 1_000 * Number(new RegExp(`^${metric} (.*)`, 'm').exec(text)?.[1]);
-    };
+    const storedMs = async (): Promise<number> =>
+      1_000 * Number(new RegExp(`^${metric} (.*)`, 'm').exec(await metricsText())?.[1]);
     const untilStored = (atMs = Date.now()) =>
       eventually('the follower has stored the present', async () => (await storedMs()) > atMs);
     const load = startLoad(stage.client(cluster.endpoints));
@@ -78,6 +78,7 @@ withTools('weed')('a backup in a bucket (needs weed)', () => {
     second.child.kill('SIGKILL');
     await server.start();
     await untilStored();
+    const metrics = await metricsText();
     await load.stop();
     follower.child.kill('SIGTERM');
     expect(await follower.outcome).toMatchObject({
@@ -110,7 +111,9 @@ withTools('weed')('a backup in a bucket (needs weed)', () => {
         [...load.writes].filter(([key, writes]) => !mayShow(writes, entries[key], atMs)).map(([key]) => key),
       ).toEqual([]);
     }
-    expect(readDeployFile('prometheus/alerts.yaml').match(/kv_backup_\w+/g)).toEqual([metric]);
+    expect(new Set(readDeployFile('prometheus/alerts.yaml').match(/kv_backup_\w+/g))).toEqual(
+      new Set(metrics.match(/^\w+/gm)),
+    );
   }, 400_000);
 });
 

@@ -62,6 +62,7 @@ spec:
 {{- end }}
 {{- with .Values.backup.destination }}
 {{- $script := `exec kv backup --follow --http-host "$POD_IP" --http-port 8051 ${1:+"--keep=$1"} "$2"` }}
+{{- if eq (toString $.Values.backup.pause) "false" }}{{ $script = print $script " --no-pause" }}{{ end }}
 {{- $command := list "sh" "-c" $script "follower" ($.Values.backup.keep | default "") . }}
 ---
 apiVersion: apps/v1
