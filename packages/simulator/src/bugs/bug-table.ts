@@ -18,6 +18,7 @@ import { transactionBugs } from './transaction-bugs.js';
 import { updateBugs } from './update-bugs.js';
 import { watchBugs } from './watch-bugs.js';
 import { wayOutBugs } from './way-out-bugs.js';
+import { wholeMarkBugs } from './whole-mark-bugs.js';
 import { writeBugs } from './write-bugs.js';
 import { zoneBugs } from './zone-bugs.js';
 
@@ -46,6 +47,7 @@ export const deliberateBugs: readonly DeliberateBug[] = [
   ...ticketBugs,
   ...zoneBugs,
   ...importBugs,
+  ...wholeMarkBugs,
 ];
 
 export function bugNamed(name: string): DeliberateBug | undefined {

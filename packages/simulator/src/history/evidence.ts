@@ -9,7 +9,7 @@ import type { Drift, HistoryRecorder, RecordedWrite, SerialOperation, Version } 
 import { hex, latin1, type FoundRecord } from '../disk/record-scan.js';
 import type { Machine } from '../machines/machine.js';
 import type { Answered } from '../network/rpc.js';
-import { importedPrefix, isOfTransactions, keyUseOf } from '../plan/plan.js';
+import { importedPrefix, isOfTransactions, keyUseOf, ledgerPrefix } from '../plan/plan.js';
 import type { RunCheckerName, RunViolation } from '../runner/run-violation.js';
 import { epochMs } from '../world/simulated-clock.js';
 import type { World } from '../world/world.js';
@@ -311,6 +311,7 @@ export function isOfHistory({ key, version }: { readonly key: string; readonly v
     keyUseOf(key) !== 'lock' &&
     !isOfTransactions(key) &&
     !key.startsWith(importedPrefix) &&
+    !key.startsWith(ledgerPrefix) &&
     key.length !== statusKeyBytes &&
     !standsForNothing(version)
   );

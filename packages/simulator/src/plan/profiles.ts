@@ -483,6 +483,17 @@ export const profiles = {
       'staged-all-copies-crashed',
     ],
   },
+  /** The watches of continuous backups get whole marks, amid faults and while the members change (rule 81). */
+  'whole-marks': {
+    faults: { network: 2, staged: 0 },
+    nodes: [5, 6],
+    spares: 2,
+    operations: 200,
+    scanShare: 0,
+    safetyMs: 24_000,
+    hasFollowers: true,
+    workloads: [{}, { staged: changes }, {}],
+  },
 } as const satisfies Record<string, Profile>;
 
 export type ProfileName = keyof typeof profiles;

@@ -27,6 +27,7 @@ export type RunCheckerName =
  * - `serial-order`: one order of all operations on the keys of transactions explains what clients saw
  * - `accounts`: transfers never change the sum of the accounts
  * - `exports`: an export shows one moment if it claims so, and otherwise each key that existed throughout
+ * - `whole-marks`: at a whole mark, the copy of a watch has every transaction whole
  * - `stamps`: no two updates write different records of a key under one stamp
  * - `overload`: a burst slows the cluster down, and breaks nothing
  * - `contention`: without faults, no operation takes more than a second while up to eight others race it on its key
@@ -45,6 +46,7 @@ export type EvidenceCheckerName =
   | 'serial-order'
   | 'accounts'
   | 'exports'
+  | 'whole-marks'
   | 'stamps'
   | 'overload'
   | 'contention'
