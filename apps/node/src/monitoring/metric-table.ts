@@ -250,7 +250,10 @@ export const metricTable: Readonly<Record<string, Plain | Labelled>> = {
     'Counts the reads of changed keys. All watches of a key share one read.',
     (f) => f.coordinator.watchReads,
   ],
-  kv_export_pauses_total: ['Counts the pauses of this node for exports.', (f) => f.pauses.count],
+  kv_export_pauses_total: [
+    'Counts the pauses of this node for exports and continuous backups.',
+    (f) => f.pauses.count,
+  ],
   kv_export_pause_seconds_total: [
     'The time for which this node has held back its answers in those pauses.',
     (f) => f.pauses.durationMs / 1_000,
