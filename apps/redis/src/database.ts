@@ -1,3 +1,4 @@
+import { pubsubKeyPrefix } from '@kv/cli-core/pubsub-keys';
 import { keyBytesMax } from '@kv/client';
 
 import { databaseCount } from './limits.js';
@@ -8,7 +9,7 @@ import { bulk } from './resp/reply.js';
 const databasesPrefix = bulk('\xffkv-redis-database:');
 
 /** The keys of pub/sub lie under this prefix, whatever `--key-prefix` is. It is text, so that rights can be granted on it. */
-export const pubsubPrefix = bulk('__kv-redis-pubsub__:');
+export const pubsubPrefix = bulk(pubsubKeyPrefix);
 
 /** Database 0 has all keys of the cluster except these, in ascending order. `behind` is the smallest key above those with the prefix. */
 export const reservedRanges = [

@@ -1,3 +1,4 @@
+import { isPubsubKey } from '@kv/cli-core/pubsub-keys';
 import type { KeyValueEntry } from '@kv/client';
 import { isKvError, KvError } from '@kv/errors';
 
@@ -35,7 +36,7 @@ export class ExportSource {
     try {
       for await (const entries of this.#pagesOfMoment()) {
         after = entries.at(-1)?.key ?? after;
-        yield entries;
+        yield entries.filter(({ key }) => !isPubsubKey(key));
       }
       return;
     } catch (error) {
@@ -49,7 +50,8 @@ export class ExportSource {
         });
       this.moment = error;
     }
-    for await (const entry of client.scan({ prefix, after, signal })) yield [entry];
+    for await (const entry of client.scan({ prefix, after, signal }))
+      if (!isPubsubKey(entry.key)) yield [entry];
   }
 
   async *#pagesOfMoment(): AsyncGenerator<readonly Entry[], void, undefined> {
