@@ -16,6 +16,8 @@ export const bugSeeds: Readonly<Record<string, Pair>> = {
   'clocks-ignore-zones': ['zones-two-faults', 1],
   'close-takes-ballot-as-version': ['transactions-rivals', 1],
   'closed-status-is-open': ['transactions-rivals', 1],
+  'cut-shows-old-entries': ['whole-marks', 14],
+  'cut-without-ping': ['whole-marks', 6],
   'decision-counts-promised': ['transactions-rivals', 1],
   'decision-is-no-try': ['transactions-rivals', 1],
   'decision-takes-fresh-stamp': ['transactions-rivals', 1],
@@ -103,6 +105,7 @@ export const bugSeeds: Readonly<Record<string, Pair>> = {
   'own-timestamp-unchecked': ['tickets', 1],
   'parent-is-the-base': ['outcomes', 1],
   'partial-is-not-applied': ['lost-disks', 12],
+  'past-intents-ignored': ['whole-marks', 2],
   'prepare-replaces-intent': ['transactions-races', 2],
   'prepare-skips-check': ['transactions-races', 1],
   'prepare-without-receipt': ['outcomes', 6],
@@ -178,5 +181,6 @@ export const bugSeeds: Readonly<Record<string, Pair>> = {
   'void-ticket-acknowledged': ['key-races', 1],
   'voters-ignore-zones': ['zones-two-faults', 1],
   'whole-batch-skips-promises': ['transactions-rivals', 1],
+  'whole-mark-without-ping': ['whole-marks', 4],
   'work-is-not-limited': ['overload', 3],
 };
