@@ -8,7 +8,14 @@
 import { resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 
-import { importFrom, inTurns, printRatio, rateOf, temporaryDirectory } from '../dist/harness/index.js';
+import {
+  importFrom,
+  inTurns,
+  printRatio,
+  rateOf,
+  temporaryDirectory,
+  usageOf,
+} from '../dist/harness/index.js';
 
 const { values: options, positionals } = parseArgs({
   allowPositionals: true,
@@ -25,18 +32,25 @@ if (![turns, forMs].every((n) => Number.isInteger(n) && n > 0) || !names.every((
 const checkout = resolve(import.meta.dirname, '../..');
 const { KvClient } = await importFrom(checkout, 'packages/client');
 const { startLocalCluster } = await importFrom(checkout, 'apps/local-cluster');
-const keys = 100_000;
+const keys = 20_000;
 const anyKey = () => `key:${Math.floor(Math.random() * keys)}`;
 
 for (const name of names) await parts[name]();
 
 function besideFlood() {
   return withCluster({}, async (client, cluster) => {
-    const flood = () => rateOf(() => commit(client, 'v'.repeat(100)), { inFlight: 32, forMs });
+    const cpuSeconds = () => usageOf(cluster.nodes.map(({ pid }) => pid)).cpuSeconds;
+    const flood = async () => {
+      const before = cpuSeconds();
+      const rate = await rateOf(() => commit(client, 'v'.repeat(100)), { inFlight: 32, forMs });
+      return { rate, cpuMs: (1_000_000 * (cpuSeconds() - before)) / (rate * forMs) };
+    };
+    await flood();
     const watched = (wholeMarks) => () => whileWatching(client, wholeMarks, flood);
     const sides = await inTurns([watched({ mayPause: true }), watched(undefined)], turns);
-    const rates = sides.map((side) => side.map(({ result }) => result));
-    printRatio('commits with whole marks ÷ with a plain watch, rate', rates);
+    const only = (name) => sides.map((side) => side.map(({ result }) => result[name]));
+    printRatio('commits with whole marks ÷ with a plain watch, rate', only('rate'));
+    printRatio('CPU time of the nodes for a commit', only('cpuMs'), (ms) => `${ms.toFixed(2)} ms`);
     const marks = sides[0].reduce((sum, { wholeMarks }) => sum + wholeMarks, 0);
     console.log(`${marks} whole marks in ${(turns * forMs) / 1_000} s; ${await textOfPauses(cluster)}`);
   });

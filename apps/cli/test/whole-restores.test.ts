@@ -1,10 +1,12 @@
 /** Which state `kv import` takes from a continuous backup whose marks do not all have whole transactions. */
+import { once } from 'node:events';
 import { writeFile } from 'node:fs/promises';
+import { type AddressInfo, createServer } from 'node:net';
 import { join } from 'node:path';
 
 import { expect, it } from '@jest/globals';
 
-import { backUp, directory, filesOf, iso, list, restore, source, store } from './backup-stage.js';
+import { backUp, directory, filesOf, iso, list, restore, source, startMs, store } from './backup-stage.js';
 import { runCli } from './fake-io.js';
 import { follow, until } from './follower-stage.js';
 
@@ -101,6 +103,23 @@ it.each([
   await follower.mark(0);
   await follower.stop();
   expect(follower.watches[0]!.options).toMatchObject({ wholeMarks: { mayPause } });
+});
+
+it('serves the time of the last whole mark once that is stored', async () => {
+  const server = createServer().listen(0, '127.0.0.1');
+  await once(server, 'listening');
+  const { port } = server.address() as AddressInfo;
+  await once(server.close(), 'close');
+  const secondOf = async (metric: string): Promise<number> => {
+    const text = await (await fetch(`http://127.0.0.1:${port}/metrics`)).text();
+    return Number(new RegExp(`^kv_backup_${metric}_time_seconds (.*)`, 'm').exec(text)![1]) - startMs / 1_000;
+  };
+  const follower = follow({}, ['--http-port', String(port)]);
+  for (let second = 0; second <= 12; second += 1)
+    await follower.mark(second * 1_000, 0, { isWhole: [0, 4, 12].includes(second) });
+  await until(async () => (await secondOf('restorable')) === 10);
+  expect(await secondOf('whole')).toBe(4);
+  await follower.stop();
 });
 
 it('refuses --no-pause without --follow, and --exact for a file', async () => {

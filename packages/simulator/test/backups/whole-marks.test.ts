@@ -86,6 +86,18 @@ it('gets a whole mark first, and then about every ten seconds, beside steady tra
   expect(Math.max(...gapsOf(whole))).toBeLessThan(11_000);
 });
 
+it('gets whole marks if the changed values need several pages', async () => {
+  const large = 'x'.repeat(150_000);
+  const { whole, pausesMs } = await follow({
+    write: (client, around) =>
+      Promise.all([transact(client, around), client.put(`large:${around.random.below(6)}`, large)]),
+    roundTripsMs: { x: { y: 50, z: 50 }, y: { z: 50 } },
+    durationMs: 14_000,
+  });
+  expect(pausesMs).toHaveLength(2 * 3);
+  expect(whole.map(({ isTorn }) => isTorn)).toEqual([false, false]);
+});
+
 it('never pauses a cluster without transactions, even while a node dies and keys are contended', async () => {
   const { marks, whole, pausesMs } = await follow({
     write: (client, { random }) =>
