@@ -105,7 +105,7 @@ export const bugSeeds: Readonly<Record<string, Pair>> = {
   'own-timestamp-unchecked': ['tickets', 1],
   'parent-is-the-base': ['outcomes', 1],
   'partial-is-not-applied': ['lost-disks', 12],
-  'past-intents-ignored': ['whole-marks', 2],
+  'past-intents-ignored': ['whole-marks', 4],
   'prepare-replaces-intent': ['transactions-races', 2],
   'prepare-skips-check': ['transactions-races', 1],
   'prepare-without-receipt': ['outcomes', 6],
