@@ -2,6 +2,7 @@ import type { FaultKind } from '../faults/fault-kinds.js';
 import { cacheProfiles, cacheZones } from './cache-profiles.js';
 import { exportProfiles } from './export-profiles.js';
 import { largeValueProfiles } from './large-value-profiles.js';
+import { lossProfiles } from './loss-profiles.js';
 import type { Profile } from './profile.js';
 import { quotaProfiles } from './quota-profiles.js';
 import { transactionProfiles } from './transaction-profiles.js';
@@ -35,16 +36,6 @@ const paged = {
   deleteShare: 0.3,
   coldShare: 0.4,
   stagesLong: true,
-} as const;
-
-/** These runs are short, because copying partitions again and again is costly. */
-const losing = {
-  faults: {},
-  safetyMs: 32_000,
-  operations: 500,
-  purging: 'without-absent',
-  deleteShare: 0.3,
-  coldShare: 0.4,
 } as const;
 
 const available = {
@@ -358,21 +349,7 @@ export const profiles = {
   'overload-quorum': { ...overloaded, overload: { nodesDown: 0, writeLevel: 'quorum' } },
   'overload-quorum-node-down': { ...overloaded, overload: { nodesDown: 1, writeLevel: 'quorum' } },
   ...exportProfiles,
-  /** There are more partitions than a node rebuilds at a time, so a rebuild has several waves. */
-  'loss-in-rebuild': {
-    ...losing,
-    nodes: [3, 3, 4, 5],
-    partitions: 1_024,
-    staged: ['staged-loss-in-rebuild'],
-  },
-  'loss-in-transfer': {
-    ...losing,
-    nodes: [5, 6],
-    founders: 3,
-    partitions: 8,
-    pageModes: ['small'],
-    staged: ['staged-loss-in-transfer', 'staged-loss-in-transfer', 'staged-loss-in-rebuild'],
-  },
+  ...lossProfiles,
   ...quotaProfiles,
   /** The run is short, and has only the writes of its script. */
   'tickets-races': {

@@ -1,0 +1,30 @@
+import type { Profile } from './profile.js';
+
+/** These runs are short, because copying partitions again and again is costly. */
+const losing = {
+  faults: {},
+  safetyMs: 32_000,
+  operations: 500,
+  purging: 'without-absent',
+  deleteShare: 0.3,
+  coldShare: 0.4,
+} as const;
+
+/** The profiles in which a disk is lost while partitions are being copied. */
+export const lossProfiles = {
+  /** There are more partitions than a node rebuilds at a time, so a rebuild has several waves. */
+  'loss-in-rebuild': {
+    ...losing,
+    nodes: [3, 3, 4, 5],
+    partitions: 1_024,
+    staged: ['staged-loss-in-rebuild'],
+  },
+  'loss-in-transfer': {
+    ...losing,
+    nodes: [5, 6],
+    founders: 3,
+    partitions: 8,
+    pageModes: ['small'],
+    staged: ['staged-loss-in-transfer', 'staged-loss-in-transfer', 'staged-loss-in-rebuild'],
+  },
+} as const satisfies Record<string, Profile>;
