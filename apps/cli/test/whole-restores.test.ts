@@ -58,6 +58,24 @@ it('refuses if no state is whole', async () => {
   expect(await restore()).toMatchObject({ code: 3, puts: 0, stderr: expect.stringContaining('--exact') });
 });
 
+it('names --exact, and no loss of data, if the first keys came after the last whole state', async () => {
+  const follower = follow();
+  await follower.mark(0);
+  await follower.put('a', '1');
+  await follower.mark(1_000, 0, torn);
+  await follower.stop();
+  const refused = await restore();
+  expect(refused).toMatchObject({ code: 3, stderr: expect.stringContaining('--exact restores them') });
+  expect(refused.stderr).not.toContain('loss');
+  expect((await restore('--exact')).entries).toEqual({ a: '1' });
+});
+
+it('refuses --exact beside --consistent, instead of restoring an old export', async () => {
+  store('a', 'exported');
+  await backUp();
+  expect(await restore('--exact', '--consistent')).toMatchObject({ code: 2, puts: 0 });
+});
+
 it('goes back to the run before a restart of the follower', async () => {
   await record([0, 3], [2]);
   await record([5, 8], []);
