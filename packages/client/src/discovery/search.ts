@@ -74,7 +74,9 @@ export class Search {
     const healthChecks = members.map((member) => {
       // The node may have passed a health check in the background meanwhile.
       const healthCheck = member.contact === undefined ? this.#ports.checkHealth(member) : Promise.resolve();
-      return member.hasTimedOut ? Promise.race([healthCheck, this.#sleep(searchStaggerMs)]) : healthCheck;
+      if (!member.hasTimedOut) return healthCheck;
+      // A far node that is back needs the round trips of a new connection, and then that of its answer.
+      return Promise.race([healthCheck, this.#sleep(searchStaggerMs + 2 * member.roundTrip.allowanceMs)]);
     });
     const all = Promise.all(healthChecks);
     const firstUsable = new Promise<void>((resolve) => {

@@ -62,6 +62,7 @@ export const pastFailures: readonly Pair[] = [
   ['transactions-sick', 134],
   ['unreachable', 6],
   ['upkeep', 100619],
+  ['whole-marks', 91031],
   ['zones-drift', 981008],
   ['zones-drift', 982005],
   ['zones-half', 981000],
