@@ -18,7 +18,7 @@ const missedMs = 700;
 const idleMs = 2_100;
 
 /** A client renews a ticket of this age, unless an owner may have stored it (rule 10). */
-const oldTicketMs = 2_500;
+const oldTicketMs = 5_500;
 const patientPut = { kind: 'put', level: 'linearizable', timeoutMs: 15_000 } as const;
 
 export async function raceTickets(stage: Stage): Promise<Undo> {
@@ -121,13 +121,13 @@ async function ageStored(race: Race, stage: Stage): Promise<void> {
 async function ageRefused(race: Race, stage: Stage): Promise<void> {
   const client = await race.connectToHolder();
   const other = await race.connect();
-  const hasten = stage.slow(race.holder, client, oldTicketMs);
+  const hasten = stage.slow(race.holder, client, oldTicketMs / 2);
   const put = race.run(client, patientPut);
   await stage.sleep(20);
   await hasten();
   const peers = stage.machines.filter((machine) => machine !== race.holder);
   const mend = stage.cut([race.holder], peers);
-  await stage.sleep(2 * oldTicketMs);
+  await stage.sleep(oldTicketMs);
   await race.putWithTicket(other);
   await mend();
   await put;
