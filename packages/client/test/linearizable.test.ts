@@ -86,6 +86,20 @@ describe('level linearizable (rule 10)', () => {
     await expect(cluster.settle(client.put('k', 'v'))).rejects.toMatchObject({ outcome: 'not-applied' });
   });
 
+  it('checks a node again whose connection has ended between the two rounds', async () => {
+    const cluster = createFakeCluster();
+    const client = new KvClient('a:1', {}, cluster.ports);
+    await cluster.settle(client.ready());
+    plan(cluster, 'ticket', [{ slowMs: 20 }]);
+    const put = client.put('k', 'v');
+    await cluster.timers.advanceAsync(10);
+    const callsBefore = cluster.calls.length;
+    cluster.node('a:1').disconnect();
+    await cluster.settle(put);
+    const methods = cluster.calls.slice(callsBefore).map(({ method }) => method);
+    expect(methods.slice(0, methods.indexOf('put'))).toContain('describe');
+  });
+
   it.each([
     ['renews a ticket that nodes have refused for seconds', refused, 2],
     ['keeps an old ticket that a node may have stored', lost, 1],

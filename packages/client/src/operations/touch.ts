@@ -73,7 +73,7 @@ export class Touch extends BoundedWrite<boolean, TouchResponse> {
       return;
     }
     this.contact!.member.lacksBatchedTouch = true;
-    if (this.nextRound(nowMs)) this.send(nowMs);
+    if (this.nextRound(nowMs)) this.sendUnlessLost(nowMs);
   }
 
   protected override end(end: AttemptEnd): void {
