@@ -166,6 +166,9 @@ export const defaults = {
   clockSampleIntervalMs: 1_000,
 } as const satisfies Partial<NodeOptions>;
 
+/** Every data directory that a node has used holds this file. */
+export const nodeFileName = 'node.json';
+
 export function defaultDataDirectory(id: string = defaults.id): string {
   return `.data/${id}`;
 }

@@ -4,8 +4,7 @@ import { join, resolve } from 'node:path';
 import { type SettingMistake, tildeProblem, variableMistakes } from '@kv/arguments';
 
 import { StartFailure } from '../errors.js';
-import { nodeFileName } from '../membership/identity/node-file.js';
-import { defaultDataDirectory } from '../options.js';
+import { defaultDataDirectory, nodeFileName } from '../options.js';
 import { configurationVariable, environmentName, isPath, settings } from './settings.js';
 import { canRead, configurationPath, type LookUp, openSources, type Sources } from './sources.js';
 
