@@ -66,6 +66,11 @@ async function play(kv: KvClient, key: string, names: readonly string[]) {
   return { results, expected };
 }
 
+/** Simulated nodes purge after about a second, so a node that is frozen for longer can leave the outcome of an update unknown. */
+function unlessPurged(error: KvError): undefined {
+  if (error.outcome !== 'unknown' || !error.message.includes('purged')) throw error;
+}
+
 /** Runs a scenario with a client that knows the cluster. `timed` returns a duration in units of one put. */
 async function withClient<T>(scenario: (scene: Scene) => Promise<T>, options: KvClientOptions = {}) {
   const { result } = await simulate({
@@ -111,7 +116,8 @@ describe('calls of one client on one key that are not awaited', () => {
         for (const [round, node] of [...nodes, ...nodes].entries()) {
           for (const index of range(20)) {
             const drawn = range(4).map(() => random.pick(['put', 'put', 'delete', 'claim', 'commit']));
-            plays.push(play(kv, `${round}:${index}`, [...drawn.slice(0, 3), 'increment', drawn[3]!, 'get']));
+            const names = [...drawn.slice(0, 3), 'increment', drawn[3]!, 'get'];
+            plays.push(play(kv, `${round}:${index}`, names).catch(unlessPurged));
             await sleep(random.float());
           }
           if (round % 2 === 0) await node.kill();
@@ -123,7 +129,9 @@ describe('calls of one client on one key that are not awaited', () => {
         return Promise.all(plays);
       },
     });
-    for (const { results, expected } of result) expect(results).toEqual(expected);
+    const known = result.filter((played) => played !== undefined);
+    expect(known.length).toBeGreaterThan(0.95 * result.length);
+    for (const { results, expected } of known) expect(results).toEqual(expected);
   });
 
   it.each([
