@@ -97,7 +97,7 @@ describe('level linearizable (rule 10)', () => {
     cluster.node('a:1').disconnect();
     await cluster.settle(put);
     const methods = cluster.calls.slice(callsBefore).map(({ method }) => method);
-    expect(methods.slice(0, methods.indexOf('put'))).toContain('describe');
+    expect(methods.slice(0, methods.indexOf('put'))).toContain('status');
   });
 
   it.each([
