@@ -166,7 +166,7 @@ export const bugSeeds: Readonly<Record<string, Pair>> = {
   'touch-fenced-like-others': ['outcomes-while-upgrading', 1],
   'touch-is-repeated': ['outcomes-while-upgrading', 1],
   'touch-without-receipt': ['outcomes-while-upgrading', 2],
-  'transfer-from-one-source': ['growth', 15],
+  'transfer-from-one-source': ['growth', 4],
   'two-changes-at-once': ['members', 2],
   'two-damaged-copies-refused': ['lost-copies', 2],
   'unchanged-state-not-written': ['updates-races', 7],
