@@ -38,6 +38,17 @@ const paged = {
   stagesLong: true,
 } as const;
 
+/** These runs damage or crash the copies of a partition, at each durability. */
+const harmedCopies = {
+  faults: {},
+  operations: 600,
+  isScripted: true,
+  durabilities: ['always', 'interval', 'os'],
+  deleteShare: 0.2,
+  coldShare: 0.15,
+  scanShare: 0.02,
+} as const;
+
 const available = {
   faults: {},
   isAvailable: true,
@@ -294,15 +305,9 @@ export const profiles = {
   },
   /** A single node finds its files damaged, is killed, and loses its power. */
   'only-copy': {
-    faults: {},
+    ...harmedCopies,
     nodes: [1],
     safetyMs: 32_000,
-    operations: 600,
-    isScripted: true,
-    durabilities: ['always', 'interval', 'os'],
-    deleteShare: 0.2,
-    coldShare: 0.15,
-    scanShare: 0.02,
     workloads: [{}, { hasUpdates: true }],
     staged: ['staged-only-copy-damaged', 'staged-only-copy-crashed'],
   },
@@ -443,14 +448,8 @@ export const profiles = {
   },
   /** Several copies of a partition are damaged, lost or crashed at once, and all members come back (rule 82). */
   'lost-copies': {
-    faults: {},
+    ...harmedCopies,
     nodes: [3, 3, 5],
-    operations: 600,
-    isScripted: true,
-    durabilities: ['always', 'interval', 'os'],
-    deleteShare: 0.2,
-    coldShare: 0.15,
-    scanShare: 0.02,
     stagesLong: true,
     staged: [
       'staged-too-many-copies-lost',
