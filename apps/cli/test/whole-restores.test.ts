@@ -1,4 +1,4 @@
-/** Which state `kv import` takes from a continuous backup whose marks do not all have whole transactions. */
+/** These tests check which state `kv import` restores if some states of a continuous backup hold half of a transaction. */
 import { once } from 'node:events';
 import { writeFile } from 'node:fs/promises';
 import { type AddressInfo, createServer } from 'node:net';
