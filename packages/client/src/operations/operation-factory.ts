@@ -8,6 +8,8 @@ import {
   decodeReplaced,
   nameOfType,
   notApplied,
+  onTombstone,
+  type TombstoneOption,
   unknown,
 } from '@kv/arguments';
 import { KvError } from '@kv/errors';
@@ -51,7 +53,7 @@ import { Increment } from './increment.js';
 import { DeleteMessage, GetMessage, PutMessage } from './messages.js';
 import { createOperationIds } from './operation-ids.js';
 import type { Bounds } from './operation-traits.js';
-import { Read, type ReadContext } from './read.js';
+import { Read, type ReadContext, reportingTombstone } from './read.js';
 import { Touch } from './touch.js';
 import { type ConditionalWrite, conditionalWrite } from './update.js';
 import { Write } from './write.js';
@@ -243,13 +245,18 @@ export class OperationFactory<K extends AnyEncoding, V extends AnyEncoding> {
 
   #read<T>(
     key: Encodable<K>,
-    options: ReadOptions,
+    options: ReadOptions & TombstoneOption,
     context: ReadContext<T>,
     { omitValue }: { readonly omitValue: boolean } = withValue,
   ): Read<T> {
     if (options !== defaultOptions) checkNames(options, readOptionNames);
     const request = new GetMessage(keyBytes(this.#options.keys, key), this.#levelOf(options), omitValue);
-    return new Read(request, this.#boundsOf(options), context);
+    const listener = options[onTombstone];
+    return new Read(
+      request,
+      this.#boundsOf(options),
+      listener ? reportingTombstone(context, listener) : context,
+    );
   }
 
   #levelOf({ consistency }: ReadOptions): LevelMessage {
