@@ -133,13 +133,20 @@ export class Pipeline {
     return true;
   }
 
+  /** Counts memory for a read. Returns false instead if there is no room for it. */
+  holdIfRoom(slot: Slot, bytes: number): boolean {
+    if (!this.#owner.hasRoomFor(bytes)) return false;
+    this.hold(slot, bytes);
+    return true;
+  }
+
   /** Counts memory and keys for a command until its reply is sent. */
   hold(slot: Slot, bytes: number, keys = 0): void {
     slot.bytes += bytes;
     this.#bytes += bytes;
     slot.keys += keys;
     this.#keys += keys;
-    this.#owner.onGrowth(bytes);
+    if (bytes > 0) this.#owner.onGrowth(bytes);
   }
 
   /** Restarts a command's timeout, unless the connection has closed. */

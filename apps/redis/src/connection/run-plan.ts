@@ -3,16 +3,12 @@ import type { Turn } from '../commands/turn.js';
 import { keyOverheadBytes, largeCommandWindow, pipelinedKeysMax } from '../limits.js';
 import { type ErrorReply, type Reply, sizeOf } from '../resp/reply.js';
 import type { Statistics } from '../statistics.js';
-import { isUnknown, partlyApplied } from '../store/failures.js';
+import { isUnknown, noRoom, partlyApplied } from '../store/failures.js';
 import type { Job, JobSink } from '../store/job.js';
 import type { Store } from '../store/store.js';
 import type { Entry } from '../values/value.js';
 import type { Slot } from './pipeline.js';
 import { TransactionOrder } from './transaction-order.js';
-
-const noRoom: ErrorReply = {
-  error: 'TRYAGAIN the gateway has no memory left for this reply; read fewer large values at once',
-};
 
 /** Runs the steps of a command concurrently, and ends its slot when all of them have finished. */
 export function runPlan(plan: Plan, slot: Slot, store: Store, statistics: Statistics): void {
@@ -23,23 +19,27 @@ export function runPlan(plan: Plan, slot: Slot, store: Store, statistics: Statis
     finish(plan, slot, reply);
     return;
   }
-  // All keys count, so the pipeline stays full and no later command overtakes a step that is not submitted yet.
-  const keys = keyCountOf(plan);
-  pipeline.hold(slot, Math.min(keys, pipelinedKeysMax) * keyOverheadBytes, keys);
+  holdKeys(plan, slot);
   new Run(plan, slot, store.queues, statistics, undefined, store.throttle.counterOf(plan)).submit();
+}
+
+/** All keys count, so the pipeline stays full and no later command overtakes a step that is not submitted yet. */
+export function holdKeys(plan: Plan, slot: Slot): void {
+  const keys = Math.max(1, keyCountOf(plan));
+  slot.pipeline.hold(slot, Math.min(keys, pipelinedKeysMax) * keyOverheadBytes, keys);
 }
 
 export function keyCountOf({ steps }: Plan): number {
   return steps.reduce((sum, step) => sum + ('uses' in step ? step.uses.length : 1), 0);
 }
 
-function finish(plan: Plan, slot: Slot, reply: Reply): void {
+export function finish(plan: Plan, slot: Slot, reply: Reply): void {
   const epilogue = plan.epilogueOf?.(reply);
   if (epilogue === undefined) slot.pipeline.end(slot, reply);
   else slot.pipeline.endAfter(slot, epilogue);
 }
 
-class Run {
+export class Run {
   readonly #replies: Reply[];
   readonly #order: TransactionOrder | undefined;
   #submitted = 0;
@@ -55,7 +55,7 @@ class Run {
     readonly statistics: Statistics,
     /** By default the reply ends the slot. */
     readonly onEnd?: (reply: Reply) => void,
-    readonly countSteps?: (change: 1 | -1) => void,
+    readonly countSteps?: (change: number) => void,
   ) {
     this.#replies = new Array<Reply>(plan.steps.length);
     this.#order = plan.positions && new TransactionOrder(slot, plan.positions);

@@ -2,7 +2,7 @@ import { commitKeysMax } from '@kv/client';
 
 import type { Entries } from '../commands/entries.js';
 import { jointStep, runPlanOn } from '../commands/joint.js';
-import { answer, hints, nameOf, type Plan, planOf, usesOf } from '../commands/step.js';
+import { answer, hints, type JointStep, nameOf, type Plan, planOf, usesOf } from '../commands/step.js';
 import { isArray, isRefusal, nullArray, type Reply } from '../resp/reply.js';
 import { beyondCommit, TooManyKeys } from '../store/failures.js';
 import type { Action, Alone } from './command.js';
@@ -21,13 +21,14 @@ export function atomically(plan: Plan, watched: readonly Watched[], session: Ses
   if (uses.length === 0) return plan;
   // A script may read a key that the rest of the transaction only overwrites.
   const hasScript = plan.steps.some((step) => 'isScript' in step);
-  const step = jointStep(
+  const joint = jointStep(
     hasScript ? uses.map(({ key }) => ({ key, hint: hints.changes })) : uses,
     (entries, nowMs) =>
       watched.every((each) => isUnchanged(each, entries.get(nameOf(each.key))))
         ? runUnlessRefused(entries, plan, nowMs)
         : nullArray,
   );
+  const step: JointStep = hasScript ? { ...joint, isScript: true } : joint;
   // A change between this check and the writes goes unnoticed.
   const keyByKey: Alone = async (turn) =>
     (await haveChanged(watched, session, turn)) ? answer(nullArray) : plan;

@@ -45,7 +45,7 @@ export function preparePublishing(session: Session): Preparation | undefined {
 
 export function publish(words: Words, session: Session): Plan {
   const { message, receivers } = messageOf(words, session);
-  return publishing(answer(receivers), () => [message], session);
+  return publishing({ ...answer(receivers), publishes: true }, () => [message], session);
 }
 
 /** Validates a PUBLISH or an SPUBLISH, and returns its message and its reply. It sends nothing. @throws CommandError */

@@ -46,7 +46,11 @@ export function script(words: Words, session: Session): Plan {
 /** Returns whether the script of an EVAL or an EVALSHA names PUBLISH. One that builds the name still works, but its count may be older. */
 export function mayPublish(words: Words, { shared }: Session): boolean {
   const source = keywordOf(words[0]) === 'eval' ? words[1] : shared.scripts.find(words[1]!)?.source;
-  return source !== undefined && (source.includes('publish') || source.includes('PUBLISH'));
+  return source !== undefined && namesPublish(source);
+}
+
+function namesPublish(source: Buffer): boolean {
+  return source.includes('publish') || source.includes('PUBLISH');
 }
 
 /** Checks the credentials again, because the user may have been removed since the command was queued in a transaction. */
@@ -108,17 +112,19 @@ function scriptPlan(script: Script, { keys, args }: Call, session: Session): Pla
     last = { reply, messages };
     return reply;
   };
+  const withMessages = (plan: Plan): Plan =>
+    publishing({ ...plan, publishes: namesPublish(script.source) }, messagesOf, session);
   const planOn = (stored: readonly Buffer[]): Plan => {
     const uses = stored.map((key) => ({ key, hint: hints.changes }));
     const plan = planOf({ ...jointStep(uses, run), isScript: true, mayStoreInParts: shared.allowsNonAtomic });
-    return publishing(plan, messagesOf, session);
+    return withMessages(plan);
   };
   if (keys.length > 0) return planOn(keys.map((word) => scope.database.keyOf(word)));
   // A script without a key runs now, so that a BusyError fails its transaction before anything has been written.
   const entries = new Entries(new Map());
   const reply = run(entries, shared.ports.clock.nowMs());
   const [first] = entries.usedNames;
-  return first === undefined ? publishing(answer(reply), messagesOf, session) : planOn([bulk(first)]);
+  return first === undefined ? withMessages(answer(reply)) : planOn([bulk(first)]);
 }
 
 /** Returns the PUBLISH of one run of a script, which only adds its message to the list. */

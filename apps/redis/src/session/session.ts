@@ -33,6 +33,7 @@ export interface Shared {
   readonly time: ServerTime;
   readonly statistics: Statistics;
   readonly allowsNonAtomic: boolean;
+  readonly isUnordered: boolean;
   readonly connectionsMax: number;
   readonly waitMsMax: number;
   /** The monotonic time at which the gateway started, for the uptime in INFO. */

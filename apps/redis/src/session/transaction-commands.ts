@@ -4,11 +4,11 @@ import { CommandError, replyTo } from '../resp/errors.js';
 import { isArray, isRefusal, nullArray, ok, type Reply } from '../resp/reply.js';
 import { isTryAgain } from '../store/retries.js';
 import { atomically } from './atomic.js';
-import { type Action, type Alone, nowOrLater } from './command.js';
+import { type Action, type Alone, nowOrLater, planOfAction } from './command.js';
 import { publishing } from './publish-commands.js';
 import type { Session } from './session.js';
 import type { Watched } from './transaction.js';
-import { versionsOf } from './watches.js';
+import { haveChanged, readVersions } from './watches.js';
 
 export function multi(_: Words, { transaction }: Session): Plan {
   if (transaction.isOpen) throw new CommandError('ERR MULTI calls can not be nested');
@@ -31,8 +31,7 @@ export function watch(words: Words, session: Session): Alone {
       const names = keys.map(nameOf).filter((name) => !transaction.isWatching(name));
       if (transaction.losses > 0 && names.length > 0)
         transaction.atEnd(session.store.rivals.enter(names, transaction.losses));
-      const versions = await versionsOf(keys, session, turn);
-      keys.forEach((key, index) => transaction.watch({ key, version: versions[index] }));
+      for (const watched of await readVersions(keys, session, turn)) transaction.watch(watched);
       return answer(ok);
     } catch (error) {
       // A client that pipelines has sent its EXEC already, and counts on the watch.
@@ -66,14 +65,28 @@ function actionOfAll(plans: readonly Plan[], watched: readonly Watched[], sessio
   const action = atomically(joinPlans(plans), watched, session);
   const ordered =
     watched.length === 0 || typeof action === 'function' ? action : inTurn(action, watched, session);
-  return plans.some(({ messagesOf }) => messagesOf) ? withMessages(ordered, plans, session) : ordered;
+  const checked = unlessRecreated(ordered, watched, session);
+  return plans.some(({ messagesOf }) => messagesOf) ? withMessages(checked, plans, session) : checked;
+}
+
+/** A commit checks only that an absent key is still absent. So its tombstone is read first, to notice that the key has come and gone. */
+function unlessRecreated(action: Action, watched: readonly Watched[], session: Session): Action {
+  const absent = watched.filter(({ exists }) => !exists);
+  if (absent.length === 0) return action;
+  return async (turn) => {
+    const plan = await planOfAction(action, turn);
+    if (!(await haveChanged(absent, session, turn))) return plan;
+    session.transaction.losses += 1;
+    return answer(nullArray);
+  };
 }
 
 /** Only a transaction that has taken effect has an array as its reply, so a failed one sends nothing. */
 function withMessages(action: Action, plans: readonly Plan[], session: Session): Action {
   const messagesOf: Plan['messagesOf'] = (reply) =>
     isArray(reply) ? plans.flatMap((plan, index) => plan.messagesOf?.(reply[index]!) ?? []) : [];
-  const extend = (plan: Plan): Plan => publishing(plan, messagesOf, session);
+  const publishes = plans.some((plan) => plan.publishes);
+  const extend = (plan: Plan): Plan => publishing({ ...plan, publishes }, messagesOf, session);
   return typeof action === 'function' ? (turn) => action(turn).then(extend) : extend(action);
 }
 

@@ -6,9 +6,11 @@ import { commandBytesMax, queuedCommandsMax, wordOverheadBytes } from '../limits
 import { refusal } from '../resp/errors.js';
 import { bulk } from '../resp/reply.js';
 
-/** A watched key with the version that WATCH read. The version is `undefined` if the key was absent. */
+/** A watched key, as a read has found it. */
 export interface Watched {
   readonly key: Buffer;
+  readonly exists: boolean;
+  /** The version of the key's entry, or of its tombstone. */
   readonly version: Version | undefined;
 }
 
@@ -31,7 +33,7 @@ export class Transaction {
   losses = 0;
   readonly #onEnd: (() => void)[] = [];
   #commands: (() => Plan)[] | undefined;
-  #watched = new Map<string, Version | undefined>();
+  #watched = new Map<string, Omit<Watched, 'key'>>();
   #isSpoilt = false;
   #hasLostWatch = false;
   #bytes = 0;
@@ -71,12 +73,12 @@ export class Transaction {
    *
    * @throws CommandError
    */
-  watch(watched: Watched): void {
-    const name = nameOf(watched.key);
+  watch({ key, ...seen }: Watched): void {
+    const name = nameOf(key);
     if (this.#watched.has(name)) return;
     if (this.#watched.size >= queuedCommandsMax)
       throw refusal(`${queuedCommandsMax} keys are watched already`);
-    this.#watched.set(name, watched.version);
+    this.#watched.set(name, seen);
     this.#bytes += name.length + 2 * wordOverheadBytes;
   }
 
@@ -98,7 +100,7 @@ export class Transaction {
   take(): Queued {
     const queued = {
       commands: this.#commands ?? [],
-      watched: [...this.#watched].map(([name, version]) => ({ key: bulk(name), version })),
+      watched: [...this.#watched].map(([name, seen]) => ({ key: bulk(name), ...seen })),
       isSpoilt: this.#isSpoilt,
       hasLostWatch: this.#hasLostWatch,
     };

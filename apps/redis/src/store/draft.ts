@@ -1,27 +1,32 @@
 import type { Clock } from '../ports.js';
 import { BusyError } from '../resp/errors.js';
 import type { Reply } from '../resp/reply.js';
-import type { Job } from './job.js';
+import type { Job, Work } from './job.js';
 
 /** The replies to some jobs of a batch. The other jobs have had no effect, and must go into a later batch. */
-export interface Answers {
-  readonly jobs: readonly Job[];
+export interface Answers<J = Job> {
+  readonly jobs: readonly J[];
   readonly replies: readonly Reply[];
 }
 
-export const noAnswers: Answers = { jobs: [], replies: [] };
+export const noAnswers: Answers<never> = { jobs: [], replies: [] };
 
 /** Applies a job to entries in memory. It returns `undefined`, and changes nothing, if the job must be left out. */
-type Apply = (job: Job, nowMs: number) => Reply | undefined;
+type Apply<J> = (job: J, nowMs: number) => Reply | undefined;
 
 /**
  * Applies jobs in sequence, for at most one time slice. No client gets its reply before the cluster has accepted the result. A job is also
  * left out if this turn of the event loop has no time for it, or if an earlier job of its connection was left out.
  */
-export function draftOf(candidates: readonly Job[], clock: Clock, sliceMs: number, apply: Apply): Answers {
+export function draftOf<J extends Work>(
+  candidates: readonly J[],
+  clock: Clock,
+  sliceMs: number,
+  apply: Apply<J>,
+): Answers<J> {
   const nowMs = clock.nowMs();
   let endMs: number | undefined;
-  const jobs: Job[] = [];
+  const jobs: J[] = [];
   const replies: Reply[] = [];
   let heldPipelines: Set<object> | undefined;
   for (const job of candidates) {
@@ -41,7 +46,7 @@ export function draftOf(candidates: readonly Job[], clock: Clock, sliceMs: numbe
   return { jobs, replies };
 }
 
-function attempt(job: Job, nowMs: number, apply: Apply): Reply | undefined {
+function attempt<J extends Work>(job: J, nowMs: number, apply: Apply<J>): Reply | undefined {
   job.isHeld = false;
   try {
     return apply(job, nowMs);

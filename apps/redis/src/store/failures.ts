@@ -27,6 +27,10 @@ export const overdue: ErrorReply = {
     'TRYAGAIN the command was not carried out, because it has waited too long for others; the cluster is overloaded or slow, or they wait behind transactions of other clients',
 };
 
+export const noRoom: ErrorReply = {
+  error: 'TRYAGAIN the gateway has no memory left for this reply; read fewer large values at once',
+};
+
 /** Stands in for an unexpected error of a write, which has been reported. */
 export const defect = new KvError('internal', 'the gateway has failed; see its log', { outcome: 'unknown' });
 

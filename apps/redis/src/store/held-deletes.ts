@@ -66,7 +66,6 @@ export class HeldDeletes {
 
 /** Runs the jobs that `take` has returned. @throws KvError */
 export async function deleteTogether(jobs: readonly Job[], { client, clock }: BatchPorts): Promise<Answers> {
-  if (client.commit === undefined) return noAnswers;
   const outcomes = jobs.map(({ step, seen }) => outcomeOf(step, seen, clock.nowMs())!);
   // GETDEL keeps a value that is not a string.
   if (outcomes.some(({ entry }) => entry !== undefined)) return noAnswers;

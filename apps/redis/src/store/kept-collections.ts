@@ -5,6 +5,7 @@
  * all users can share it. Everything else comes from a strong read by the user's own client: the right to read, the current version and
  * the expiry. The decoded collection lives as long as its bytes do (`value.ts`).
  */
+import { onTombstone, type TombstoneListener, type TombstoneOption } from '@kv/arguments';
 import type { Version } from '@kv/client';
 import { LRUCache } from 'lru-cache';
 
@@ -19,6 +20,10 @@ interface Copy {
   readonly bytes: Uint8Array;
   readonly version: Version;
   readonly isOwnWrite: boolean;
+}
+
+interface ReadOptions extends TombstoneOption {
+  readonly timeoutMs: number;
 }
 
 /** A write that the cluster has acknowledged. */
@@ -51,11 +56,15 @@ export class KeptCollections {
   }
 
   /** Makes a strong read of any key. It fetches the value only if no current copy is kept. @throws KvError */
-  read(client: Client, key: Buffer, timeoutMs: number): Promise<Entry | undefined> {
+  read(
+    client: Client,
+    key: Buffer,
+    timeoutMs: number,
+    listener?: TombstoneListener,
+  ): Promise<Entry | undefined> {
     const copy = this.#copyOf(key);
-    return copy === undefined || client.getMetadata === undefined
-      ? this.#fetch(client, key, timeoutMs)
-      : this.#check(copy, client, key, timeoutMs);
+    const options = { timeoutMs, [onTombstone]: listener };
+    return copy === undefined ? this.#fetch(client, key, options) : this.#check(copy, client, key, options);
   }
 
   /** Returns whether the copy of the key comes from a write of this gateway. */
@@ -94,18 +103,21 @@ export class KeptCollections {
     return this.#copies.size === 0 ? undefined : this.#copies.get(nameOf(key));
   }
 
-  #fetch(client: Client, key: Buffer, timeoutMs: number): Promise<Entry | undefined> {
-    return client.getEntry(key, { timeoutMs }).then((entry) => this.share(key, entry));
+  #fetch(client: Client, key: Buffer, options: ReadOptions): Promise<Entry | undefined> {
+    return client.getEntry(key, options).then((entry) => this.share(key, entry));
   }
 
-  async #check(copy: Copy, client: Client, key: Buffer, timeoutMs: number): Promise<Entry | undefined> {
-    const deadlineMs = this.#clock.monotonicMs() + timeoutMs;
-    const current = await client.getMetadata!(key, { timeoutMs });
+  async #check(copy: Copy, client: Client, key: Buffer, options: ReadOptions): Promise<Entry | undefined> {
+    const deadlineMs = this.#clock.monotonicMs() + options.timeoutMs;
+    const current = await client.getMetadata(key, options);
     if (current !== undefined && isSameVersion(current.version, copy.version))
       return { value: copy.bytes, version: current.version, expiresAtMs: current.expiresAtMs };
     if (this.#copyOf(key) === copy) this.forget(key);
     if (current === undefined) return undefined;
-    return this.#fetch(client, key, timeoutMsUntil(deadlineMs, this.#clock.monotonicMs()));
+    return this.#fetch(client, key, {
+      ...options,
+      timeoutMs: timeoutMsUntil(deadlineMs, this.#clock.monotonicMs()),
+    });
   }
 
   #noteMiss(): void {

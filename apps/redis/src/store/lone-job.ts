@@ -45,7 +45,7 @@ export function startAlone(
     }
     onEnd(reply);
   };
-  if (ignoresValue(job) && client.getMetadata !== undefined)
+  if (ignoresValue(job))
     client
       .getMetadata(step.key, { timeoutMs })
       .then((found) => onRead(found && unfetchedEntry(found)), onError);

@@ -237,7 +237,7 @@ export class Queues implements JobSink {
     const { pipeline } = jobs[0]!.turn;
     const committingKeys = queues.length > 1 ? queues.length : 0;
     pipeline.committingKeys += committingKeys;
-    let answers = noAnswers;
+    let answers: Answers = noAnswers;
     let hasEnded = false;
     const owner: BatchOwner = {
       // The function of a transaction that has timed out may still be running, and must not take keys that nobody would release.

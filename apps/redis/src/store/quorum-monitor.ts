@@ -115,7 +115,6 @@ export class QuorumMonitor {
     }
     if (this.#lease === undefined) return this.#findFaultBeforeLogin(stores);
     const { client } = this.#lease.store;
-    if (client.health === undefined) return undefined;
     const { canRead, reason } = await client.health({ timeoutMs });
     if (!canRead) return reason;
     void this.#learnLayout(client);

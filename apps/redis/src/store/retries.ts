@@ -7,7 +7,7 @@ import { retryPauseMs } from '../limits.js';
 import type { Client, Clock, Timers } from '../ports.js';
 import { CommandError } from '../resp/errors.js';
 import { isPassing } from './failures.js';
-import { isOverdue, type Job, timeoutMsOfAll } from './job.js';
+import { isOverdue, timeoutMsOfAll, type Work } from './job.js';
 import { WriteRights } from './write-rights.js';
 
 /** Returns whether the client would get `TRYAGAIN` for this error. */
@@ -50,7 +50,11 @@ export async function recovers(
  *
  * @throws KvError if the key cannot be reached
  */
-export async function rehearse(jobs: readonly Job[], client: Client, clock: Clock): Promise<boolean> {
+export async function rehearse(
+  jobs: readonly Pick<Work, 'turn' | 'uses'>[],
+  client: Client,
+  clock: Clock,
+): Promise<boolean> {
   try {
     const name = nameOf(jobs[0]!.uses[0]!.key);
     await new WriteRights(client).confirm(name, timeoutMsOfAll(jobs, clock.monotonicMs()));

@@ -11,6 +11,7 @@ import type { Queues, QueuesPorts } from './queues.js';
 import { Rivals } from './rivals.js';
 import { Throttle } from './throttle.js';
 import { Usage } from './usage.js';
+import type { WaveRunner } from './wave-runner.js';
 
 export type StorePorts = ResolvedPorts & Pick<QueuesPorts, 'offset' | 'kept' | 'quorum'>;
 
@@ -25,6 +26,7 @@ export interface StoreOptions {
 export class Store {
   readonly client: Client;
   readonly queues: Queues;
+  readonly waves: WaveRunner;
   readonly throttle: Throttle;
   readonly rivals: Rivals;
   readonly usage: Usage;
@@ -57,9 +59,15 @@ export class Store {
       },
       onFailure: (error) => {
         if (error.code === 'unauthenticated') this.#note(error);
+        this.waves.noteFailure(error);
       },
     });
     this.queues = this.#executor.queues;
+    this.waves = this.#executor.waves;
+  }
+
+  get farthestRoundTripMs(): number {
+    return this.#offset.farthestRoundTripMs;
   }
 
   /** Returns whether the cluster accepted this store's credentials when it last answered. */

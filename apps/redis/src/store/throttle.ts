@@ -39,14 +39,14 @@ export class Throttle {
     return (this.#lanes.get(laneOf(plan))?.steps ?? 0) < pipelinedKeysMax;
   }
 
-  /** Returns the function that a command of several steps must call when one of them begins or ends. */
-  counterOf(plan: Plan): ((change: 1 | -1) => void) | undefined {
+  /** Returns the function that a command of several steps must call with the number of those that begin, or the negative number of those that end. */
+  counterOf(plan: Plan): ((change: number) => void) | undefined {
     if (plan.steps.length <= 1) return undefined;
     const id = laneOf(plan);
     const lane = this.#lanes.get(id) ?? { steps: 0, movedAtMs: 0 };
     this.#lanes.set(id, lane);
     return (change) => {
-      if (change < 0 && lane.steps === pipelinedKeysMax)
+      if (lane.steps >= pipelinedKeysMax && lane.steps + change < pipelinedKeysMax)
         void Promise.resolve().then(() => this.#resumeReady());
       lane.steps += change;
       lane.movedAtMs = this.#clock.monotonicMs();

@@ -1,0 +1,109 @@
+/** Decides which of a connection's waiting commands form its next wave. */
+import { commitKeysMax } from '@kv/client';
+
+import type { Hint, Plan } from '../commands/step.js';
+import { joinedKeysMax, pipelinedKeysMax, waveBytesMax } from '../limits.js';
+import type { Store } from '../store/store.js';
+import type { Slot } from './pipeline.js';
+
+/** A command that waits for its wave. */
+export interface Command {
+  readonly plan: Plan;
+  readonly slot: Slot;
+  readonly store: Store;
+  /** The key of a command that declares only one. */
+  readonly key: Buffer | undefined;
+  /** The command only reads, and each of its steps has one key. */
+  readonly fitsSnapshot: boolean;
+  /** The most commands that its wave may have. It falls when a wave fails. At 0, even the keys of one DEL go one by one. */
+  waveSizeMax: number;
+  /** True once it has been checked that the command's keys answer. */
+  isProbed: boolean;
+}
+
+export interface NextWave {
+  readonly kind: 'alone' | 'snapshot' | 'commit';
+  readonly size: number;
+}
+
+/** A hop is the way of one message. These counts estimate whether commands are quicker together than one after the other. */
+const commitHops = 12;
+const snapshotHops = 4;
+const hopsByKind: Readonly<Record<Hint['kind'], number>> = {
+  reads: 2,
+  overwrites: 4,
+  adds: 6,
+  creates: 6,
+  changes: 8,
+  deletes: 8,
+};
+
+const alone: NextWave = { kind: 'alone', size: 1 };
+
+export function nextWave(waiting: readonly Command[]): NextWave {
+  const reads = countForSnapshot(waiting);
+  const all = reads < waiting.length ? countForCommit(waiting) : 0;
+  if (all > Math.max(1, reads)) return { kind: 'commit', size: all };
+  return reads > 1 ? { kind: 'snapshot', size: reads } : waveOfOne(waiting[0]!);
+}
+
+/** MGET, EXISTS and DEL have a step for each key, so even one of them needs a snapshot or a commit. */
+export function waveOfOne({ plan, slot, fitsSnapshot, waveSizeMax }: Command): NextWave {
+  if (plan.steps.length <= 1) return alone;
+  if (fitsSnapshot) return { kind: 'snapshot', size: 1 };
+  return waveSizeMax > 0 && slot.keys <= commitKeysMax ? { kind: 'commit', size: 1 } : alone;
+}
+
+/** Returns how many commands should share a snapshot, which is none if they are as quick without it. */
+function countForSnapshot(waiting: readonly Command[]): number {
+  let count = 0;
+  let keys = 0;
+  let hops = 0;
+  for (; mayJoin(waiting, count) && waiting[count]!.fitsSnapshot; count += 1) {
+    const { slot } = waiting[count]!;
+    keys += slot.keys;
+    if (keys > pipelinedKeysMax) break;
+    if (!followsOnKey(waiting, count)) hops += hopsByKind.reads * slot.keys;
+  }
+  return hops > snapshotHops ? count : 0;
+}
+
+/** Returns how many commands should share a commit, which is none if they are as quick without it. */
+function countForCommit(waiting: readonly Command[]): number {
+  const { hotKeys } = waiting[0]!.store.waves;
+  let count = 0;
+  let keys = 0;
+  let bytes = 0;
+  let hops = 0;
+  let readHops = 0;
+  for (; mayJoin(waiting, count); count += 1) {
+    const { plan, slot, key, fitsSnapshot } = waiting[count]!;
+    const follows = followsOnKey(waiting, count);
+    keys += follows ? 0 : slot.keys;
+    bytes += slot.bytes;
+    if (keys > joinedKeysMax || bytes > waveBytesMax) break;
+    if (hotKeys.isContested(plan) || hotKeys.pauseOf(plan) !== undefined) break;
+    if (follows) continue;
+    if (fitsSnapshot) {
+      // A run of reads would share a snapshot, however long it is.
+      if (readHops < snapshotHops) hops += hopsByKind.reads;
+      readHops += hopsByKind.reads;
+    } else {
+      hops += key === undefined ? commitHops : hopsByKind[plan.steps[0]!.hint.kind];
+      readHops = 0;
+    }
+  }
+  return hops > commitHops ? count : 0;
+}
+
+/** A command that publishes ends its wave, because the commands behind it must wait for its messages. */
+function mayJoin(waiting: readonly Command[], index: number): boolean {
+  const command = waiting[index];
+  if (command === undefined || command.plan.steps.length === 0) return false;
+  return index < waiting[0]!.waveSizeMax && waiting[index - 1]?.plan.publishes !== true;
+}
+
+function followsOnKey(waiting: readonly Command[], index: number): boolean {
+  const { key } = waiting[index]!;
+  return key !== undefined && waiting[index - 1]?.key?.equals(key) === true;
+}

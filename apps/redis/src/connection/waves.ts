@@ -1,0 +1,202 @@
+/**
+ * Makes the commands of a connection take effect in their order. They go out in _waves_. A wave takes effect at one instant, and the next
+ * one begins only after it has ended. A wave is one of these:
+ *
+ * - A command that runs alone. Further commands on its only key may follow while it runs, because that key's queue keeps their order.
+ * - Reads that share a snapshot (`store/snapshot.ts`).
+ * - Any commands that share a commit (`store/wave-commit.ts`).
+ *
+ * A shared wave that fails without effect is split, until each command gets the reply that it would get alone.
+ */
+import { hints, nameOf, type Plan, usesOf } from '../commands/step.js';
+import type { Sleeper } from '../commands/turn.js';
+import { afterProbeMs, pipelinedKeysMax, publishOrderMs, sharedWaveMsMin } from '../limits.js';
+import type { ErrorReply, Reply } from '../resp/reply.js';
+import type { Shared } from '../session/session.js';
+import { isUnknown } from '../store/failures.js';
+import type { JobSink } from '../store/job.js';
+import type { Store } from '../store/store.js';
+import { WaveFailure, type WaveResults } from '../store/wave.js';
+import { type Command, type NextWave, nextWave, waveOfOne } from './next-wave.js';
+import type { Slot } from './pipeline.js';
+import { finish, holdKeys, Run, runPlan } from './run-plan.js';
+import { SharedWave } from './shared-wave.js';
+
+const besideUnknown: ErrorReply = {
+  error: 'TRYAGAIN the command was not carried out, because the writes beside it have an unknown outcome',
+};
+
+export class Waves {
+  readonly #shared: Shared;
+  readonly #waiting: Command[] = [];
+  /** Counts the commands of the current wave that have not ended. */
+  #running = 0;
+  /** The key on which further commands may join the current wave. */
+  #openKey: Buffer | undefined;
+  /** The unanswered PUBLISH for which later commands no longer wait. */
+  #stalledPublish: Slot | undefined;
+  #cancelPublishTimer: (() => void) | undefined;
+  #isScheduled = false;
+  readonly #sleeper: Sleeper = { wake: () => this.#schedule() };
+
+  constructor(shared: Shared) {
+    this.#shared = shared;
+  }
+
+  /** The command begins no earlier than the next `advance`, so that those which have arrived together can share a wave. */
+  add(plan: Plan, slot: Slot, store: Store): void {
+    const { steps } = plan;
+    if (steps.length === 0 && plan.publishes !== true) {
+      runPlan(plan, slot, store, this.#shared.statistics);
+      return;
+    }
+    holdKeys(plan, slot);
+    const key = steps.length === 1 && slot.keys === 1 ? usesOf(steps[0]!)[0]!.key : undefined;
+    const fitsSnapshot = steps.every((step) => 'key' in step && step.hint === hints.reads);
+    this.#waiting.push({ plan, slot, store, key, fitsSnapshot, waveSizeMax: Infinity, isProbed: false });
+  }
+
+  /** Begins the waiting commands that are due. */
+  advance(): void {
+    for (let next = this.#waiting[0]; next !== undefined; next = this.#waiting[0]) {
+      const { key, plan, slot, store } = next;
+      const joins = key !== undefined && this.#openKey?.equals(key) === true;
+      if (this.#running > 0 && !joins) return;
+      const pause = next.fitsSnapshot ? undefined : store.waves.hotKeys.pauseOf(plan);
+      if (pause !== undefined) return void pause.then(() => this.#schedule());
+      if (this.#running > 0) this.#runAlone();
+      else if (plan.steps.length === 0) finish(plan, this.#waiting.shift()!.slot, plan.combine([]));
+      else if (this.#waitsForPublish(slot)) return;
+      else this.#begin(next);
+    }
+  }
+
+  /** With no wave in flight, only pub/sub keeps earlier commands unanswered. An outage of pub/sub must not hold up all other commands. */
+  #waitsForPublish(slot: Slot): boolean {
+    const { first } = slot.pipeline;
+    if (first === slot || first === this.#stalledPublish) {
+      this.#cancelPublishTimer?.();
+      this.#cancelPublishTimer = undefined;
+      return false;
+    }
+    slot.wakeWhenFirst(this.#sleeper);
+    this.#cancelPublishTimer ??= this.#shared.ports.timers.after(publishOrderMs, () => {
+      this.#cancelPublishTimer = undefined;
+      this.#stalledPublish = first;
+      this.advance();
+    });
+    return true;
+  }
+
+  #begin(first: Command): void {
+    const { slot, store } = first;
+    let wave = waveOfOne(first);
+    this.#openKey = undefined;
+    if (this.#waiting.length > 1 && store.isAccepted) {
+      const timeLeftMs = slot.deadlineMs - this.#shared.ports.clock.monotonicMs();
+      if (store.waves.isTroubled && !first.isProbed && !slot.mayWait && timeLeftMs > afterProbeMs) {
+        void this.#probe(Math.ceil(timeLeftMs - afterProbeMs));
+        return;
+      }
+      if (timeLeftMs >= sharedWaveMsMin) wave = nextWave(this.#waiting);
+    }
+    if (wave.kind === 'alone') this.#runAlone();
+    else void this.#share(wave.kind, this.#take(wave.size));
+  }
+
+  #runAlone(): void {
+    const command = this.#waiting.shift()!;
+    const { plan, store, key } = command;
+    this.#running += 1;
+    this.#openKey = plan.publishes === true ? undefined : key;
+    this.#run(command, store.queues, store.throttle.counterOf(plan));
+  }
+
+  /** Fails the waiting commands whose keys are blocked, while the others still have time. Otherwise each would hold up all behind it. */
+  async #probe(timeoutMs: number): Promise<void> {
+    const commands = this.#take(this.#waiting.length);
+    const keysOf = ({ plan }: Command): Buffer[] => plan.steps.flatMap(usesOf).map(({ key }) => key);
+    const keys = commands.flatMap(keysOf).slice(0, pipelinedKeysMax);
+    const blocked = await commands[0]!.store.waves.findBlocked(keys, timeoutMs);
+    const others: Command[] = [];
+    for (const command of commands) {
+      const name = keysOf(command)
+        .map(nameOf)
+        .find((each) => blocked.has(each));
+      command.isProbed = true;
+      if (name === undefined || command.slot.mayWait) others.push(command);
+      else this.#fail(command, blocked.get(name)!);
+    }
+    this.#putBack(others);
+  }
+
+  async #share(kind: Exclude<NextWave['kind'], 'alone'>, commands: readonly Command[]): Promise<void> {
+    const isLastResort = kind === 'snapshot' && commands.length === 1;
+    const wave = new SharedWave(commands, { mayBeSplit: !isLastResort });
+    const ended = await commands[0]!.store.waves[kind](wave);
+    wave.release();
+    if (!(ended instanceof WaveFailure)) this.#answer(commands, ended);
+    else if (isLastResort) this.#fail(commands[0]!, ended.reply);
+    else if (isUnknown(ended.reply)) {
+      for (const command of commands) this.#fail(command, onlyReads(command) ? besideUnknown : ended.reply);
+    } else {
+      for (const command of commands) command.waveSizeMax = Math.floor(commands.length * ended.share);
+      this.#putBack(commands);
+    }
+  }
+
+  #answer(commands: readonly Command[], results: WaveResults): void {
+    for (const [index, ofSteps] of results.entries()) {
+      let next = 0;
+      this.#run(commands[index]!, {
+        submit(job) {
+          const { reply, hasFoundKey } = ofSteps[next++]!;
+          job.hasFoundKey = hasFoundKey;
+          job.succeed(reply);
+        },
+      });
+    }
+    this.#putBack(commands.slice(results.length));
+  }
+
+  #fail(command: Command, failure: ErrorReply): void {
+    this.#run(command, { submit: (job) => job.fail(failure) });
+  }
+
+  #run({ plan, slot }: Command, sink: JobSink, countSteps?: (change: number) => void): void {
+    const onEnd = (reply: Reply): void => {
+      finish(plan, slot, reply);
+      this.#end(1);
+    };
+    new Run(plan, slot, sink, this.#shared.statistics, onEnd, countSteps).submit();
+  }
+
+  #take(count: number): Command[] {
+    this.#running += count;
+    return this.#waiting.splice(0, count);
+  }
+
+  #putBack(commands: readonly Command[]): void {
+    this.#waiting.unshift(...commands);
+    this.#end(commands.length);
+  }
+
+  #end(count: number): void {
+    this.#running -= count;
+    if (this.#running === 0 && this.#waiting.length > 0) this.#schedule();
+  }
+
+  /** The next wave begins in a microtask, once the queues have released the keys of the last one. */
+  #schedule(): void {
+    if (this.#isScheduled) return;
+    this.#isScheduled = true;
+    void Promise.resolve().then(() => {
+      this.#isScheduled = false;
+      this.advance();
+    });
+  }
+}
+
+function onlyReads({ plan }: Command): boolean {
+  return plan.steps.every(({ hint }) => hint === hints.reads);
+}

@@ -1,0 +1,57 @@
+import { nameOf, type Plan, usesOf } from '../commands/step.js';
+import { contestedMs, pausedWritesMsMax } from '../limits.js';
+import type { ResolvedPorts } from '../ports.js';
+
+interface Pause {
+  readonly names: ReadonlySet<string>;
+  readonly ended: Promise<void>;
+}
+
+/** The keys that the connections of one user keep out of their shared commits for a while, because others write or read them. */
+export class HotKeys {
+  readonly #ports: Pick<ResolvedPorts, 'clock' | 'timers'>;
+  readonly #contestedAtMsByName = new Map<string, number>();
+  readonly #pauses = new Set<Pause>();
+
+  constructor(ports: Pick<ResolvedPorts, 'clock' | 'timers'>) {
+    this.#ports = ports;
+  }
+
+  /** Notes keys that other writers keep changing. Commands on them run alone, so that they share the batches of their keys' queues. */
+  noteContested(names: readonly string[]): void {
+    for (const name of names) this.#contestedAtMsByName.set(name, this.#ports.clock.monotonicMs());
+  }
+
+  isContested(plan: Plan): boolean {
+    return this.#contestedAtMsByName.size > 0 && usesAny(plan, this.#contestedAtMsByName);
+  }
+
+  /** Keeps writes of these keys from beginning, until the returned function is called or `pausedWritesMsMax` have passed. */
+  pauseWrites(names: Iterable<string>): () => void {
+    let onEnded!: () => void;
+    const pause = { names: new Set(names), ended: new Promise<void>((resolve) => (onEnded = resolve)) };
+    const resume = (): void => {
+      cancel();
+      this.#pauses.delete(pause);
+      onEnded();
+    };
+    const cancel = this.#ports.timers.after(pausedWritesMsMax, resume);
+    this.#pauses.add(pause);
+    return resume;
+  }
+
+  /** Returns the end of a pause that concerns a key of this command, if there is one. */
+  pauseOf(plan: Plan): Promise<void> | undefined {
+    for (const { names, ended } of this.#pauses) if (usesAny(plan, names)) return ended;
+    return undefined;
+  }
+
+  sweep(monotonicMs: number): void {
+    for (const [name, atMs] of this.#contestedAtMsByName)
+      if (monotonicMs - atMs > contestedMs) this.#contestedAtMsByName.delete(name);
+  }
+}
+
+function usesAny({ steps }: Plan, names: Pick<ReadonlySet<string>, 'has'>): boolean {
+  return steps.some((step) => usesOf(step).some(({ key }) => names.has(nameOf(key))));
+}

@@ -1,0 +1,197 @@
+/**
+ * Reads several keys at one instant, without a commit (Afek et al., "Atomic snapshots of shared memory", 1993). It reads all keys, and when
+ * all have answered, it reads their versions again. A version never returns, so those that are unchanged all held between the two rounds.
+ * Keys that have changed get a snapshot of their own, in shorter rounds, and one more round shows that the others have stood still around it.
+ *
+ * Several commands give up after a few conflicts, because they can be split. One command, such as MGET, cannot, so it tries until its deadline.
+ */
+import { isBytes } from '@kv/arguments';
+
+import { outcomeOf } from '../commands/joint.js';
+import { type KeyStep, nameOf } from '../commands/step.js';
+import { pipelinedBytesMax, pipelinedKeysMax, sampledKeys, snapshotConflictsMax } from '../limits.js';
+import { type Reply, sizeOf } from '../resp/reply.js';
+import { unfetchedEntry } from '../values/value.js';
+import type { BatchPorts } from './batch.js';
+import { noRoom } from './failures.js';
+import type { HotKeys } from './hot-keys.js';
+import { isOverdue, timeoutMsUntil } from './job.js';
+import { isSameSighting, sight, type Sighting } from './sighting.js';
+import { type StepResult, tooLarge, type Wave, WaveFailure, type WaveResults } from './wave.js';
+
+/** A key of the snapshot, with the steps that read it. */
+interface Cell {
+  readonly key: Buffer;
+  readonly steps: { readonly step: KeyStep; readonly result: Mutable<StepResult> }[];
+  needsValue: boolean;
+  /** The last read, without its value. The results keep as much of the value as they need. */
+  seen: Sighting | undefined;
+  /** A key that has changed once will probably change again, so its value is fetched with its version. */
+  hasChanged: boolean;
+}
+
+type Mutable<T> = { -readonly [Field in keyof T]: T[Field] };
+
+const restless = {
+  error:
+    'TRYAGAIN the keys could not be read at one instant, because other clients kept changing them; read fewer keys at once, or start kv-redis with --unordered',
+};
+
+export class Snapshot {
+  readonly #wave: Wave;
+  readonly #ports: BatchPorts;
+  readonly #hotKeys: HotKeys;
+  readonly #cells = new Map<string, Cell>();
+  readonly #results: WaveResults;
+  #heldBytes = 0;
+  #conflictsLeft = 0;
+  #ignoresTouches = false;
+  /** Like any large command, a large snapshot does not time out while it makes progress. */
+  #renewsTimeout: boolean;
+
+  /** Each step of the wave must only read, and have one key. */
+  constructor(wave: Wave, ports: BatchPorts, hotKeys: HotKeys) {
+    this.#wave = wave;
+    this.#ports = ports;
+    this.#hotKeys = hotKeys;
+    this.#results = wave.plans.map(({ steps }) => steps.map((step) => this.#add(step as KeyStep)));
+    this.#renewsTimeout = this.#cells.size > pipelinedKeysMax;
+  }
+
+  /** @throws KvError, BusyError, WaveFailure */
+  async take(): Promise<WaveResults> {
+    const cells = [...this.#cells.values()];
+    if (this.#wave.plans.length > 1) await this.#fetchIfSmall(cells);
+    else await this.#fetchAll(cells);
+    if (cells.length === 1 || (await this.#try(cells, snapshotConflictsMax))) return this.#results;
+    if (this.#wave.plans.length === 1 && (await this.#insist(cells))) return this.#results;
+    throw new WaveFailure(restless);
+  }
+
+  #add(step: KeyStep): StepResult {
+    const name = nameOf(step.key);
+    let cell = this.#cells.get(name);
+    if (cell === undefined) {
+      cell = { key: step.key, steps: [], needsValue: false, seen: undefined, hasChanged: false };
+      this.#cells.set(name, cell);
+    }
+    const result = { reply: null, hasFoundKey: undefined };
+    cell.steps.push({ step, result });
+    cell.needsValue ||= step.ignoresValue !== true;
+    return result;
+  }
+
+  /** No reply is sent before the wave ends, so the replies of all its commands must fit into one pipeline. A sample tells that early. */
+  async #fetchIfSmall(cells: readonly Cell[]): Promise<void> {
+    await this.#fetchAll(cells.slice(0, sampledKeys));
+    const bytes = this.#heldBytes * Math.max(1, cells.length / sampledKeys);
+    if (cells.length > sampledKeys && bytes > pipelinedBytesMax) throw tooLarge(bytes, pipelinedBytesMax);
+    await this.#fetchAll(cells.slice(sampledKeys));
+  }
+
+  /**
+   * Among thousands of sessions, some are touched in every round. So a key whose expiry has moved while its reply stays the same now counts
+   * as unchanged. If that is not enough, this gateway's own writes of the keys wait for a few rounds.
+   */
+  async #insist(cells: readonly Cell[]): Promise<boolean> {
+    this.#ignoresTouches = true;
+    if (await this.#try(cells, snapshotConflictsMax)) return true;
+    const resume = this.#hotKeys.pauseWrites(this.#cells.keys());
+    if (await this.#try(cells, snapshotConflictsMax).finally(resume)) return true;
+    this.#renewsTimeout = false;
+    return this.#try(cells, Infinity);
+  }
+
+  #try(cells: readonly Cell[], conflictsMax: number): Promise<boolean> {
+    this.#conflictsLeft = conflictsMax;
+    return this.#settle(cells);
+  }
+
+  /** Takes cells that have been read, and makes them hold what their keys held at one instant. Returns false if it gives up. */
+  async #settle(cells: readonly Cell[]): Promise<boolean> {
+    const changed = new Set<Cell>();
+    for (let calm = cells; calm.length > 0; calm = calm.filter((cell) => !changed.has(cell))) {
+      const changedBefore = changed.size;
+      await this.#round(calm, async (cell, timeoutMs) => {
+        if (await this.#refresh(cell, timeoutMs)) changed.add(cell);
+      });
+      if (changed.size === changedBefore) break;
+      this.#conflictsLeft -= 1;
+      if (this.#conflictsLeft < 0 || isOverdue(this.#wave.turn, this.#ports.clock.monotonicMs()))
+        return false;
+      // The calm keys have been read before this, and are read again after it. So any instant from here on will do.
+      if (changed.size === 1) await this.#fetchAll([...changed]);
+      else if (!(await this.#settle([...changed]))) return false;
+    }
+    return true;
+  }
+
+  #fetchAll(cells: readonly Cell[]): Promise<void> {
+    return this.#round(cells, (cell, timeoutMs) => this.#fetch(cell, timeoutMs));
+  }
+
+  async #round(
+    cells: readonly Cell[],
+    read: (cell: Cell, timeoutMs: number) => Promise<void>,
+  ): Promise<void> {
+    for (let at = 0; at < cells.length; at += pipelinedKeysMax) {
+      const timeoutMs = this.#timeoutMs();
+      await Promise.all(cells.slice(at, at + pipelinedKeysMax).map((cell) => read(cell, timeoutMs)));
+      if (this.#renewsTimeout) this.#wave.renew();
+    }
+  }
+
+  /** Brings the cell up to date, and returns whether its key has changed since its last read. */
+  async #refresh(cell: Cell, timeoutMs: number): Promise<boolean> {
+    const before = cell.seen!;
+    if (!cell.hasChanged) {
+      const current = await sight(this.#ports, cell.key, { needsValue: false, timeoutMs });
+      if (isSameSighting(before, current)) return false;
+      cell.hasChanged = true;
+    }
+    const { result } = cell.steps[0]!;
+    const replyBefore = result.reply;
+    await this.#fetch(cell, this.#timeoutMs());
+    if (isSameSighting(before, cell.seen!)) return false;
+    return !(this.#ignoresTouches && hasMovedExpiry(before, cell.seen!) && isSame(replyBefore, result.reply));
+  }
+
+  async #fetch(cell: Cell, timeoutMs: number): Promise<void> {
+    const { client, clock, offset } = this.#ports;
+    const { entry, version } = await sight(this.#ports, cell.key, { needsValue: cell.needsValue, timeoutMs });
+    if (!offset.canMove(entry)) await offset.learn(client, () => this.#timeoutMs());
+    const localized = offset.moved(entry);
+    let previous: Reply | undefined;
+    for (const { step, result } of cell.steps) {
+      result.reply = outcomeOf(step, localized, clock.nowMs())!.reply;
+      result.hasFoundKey = entry !== undefined;
+      if (cell.seen === undefined && result.reply !== previous) this.#hold(sizeOf(result.reply));
+      previous = result.reply;
+    }
+    cell.seen = {
+      version,
+      entry: entry && unfetchedEntry({ version: version!, expiresAtMs: entry.expiresAtMs }),
+    };
+  }
+
+  #hold(bytes: number): void {
+    if (!this.#wave.hold(bytes)) throw new WaveFailure(noRoom);
+    this.#heldBytes += bytes;
+  }
+
+  #timeoutMs(): number {
+    return timeoutMsUntil(this.#wave.turn.deadlineMs, this.#ports.clock.monotonicMs());
+  }
+}
+
+function hasMovedExpiry({ entry: before }: Sighting, { entry: after }: Sighting): boolean {
+  return (
+    before?.expiresAtMs !== undefined &&
+    after?.expiresAtMs !== undefined &&
+    before.expiresAtMs !== after.expiresAtMs
+  );
+}
+
+function isSame(one: Reply, other: Reply): boolean {
+  return isBytes(one) && isBytes(other) ? Buffer.compare(one, other) === 0 : one === other;
+}

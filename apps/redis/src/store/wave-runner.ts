@@ -1,0 +1,94 @@
+import { isKvError, type KvError } from '@kv/client';
+
+import { nameOf, usesOf } from '../commands/step.js';
+import { troubledMs } from '../limits.js';
+import { BusyError } from '../resp/errors.js';
+import type { ErrorReply } from '../resp/reply.js';
+import { defect, failureReply, isPassing } from './failures.js';
+import { HotKeys } from './hot-keys.js';
+import type { QueuesPorts } from './queues.js';
+import { rehearse, retrying } from './retries.js';
+import { Snapshot } from './snapshot.js';
+import { type Wave, WaveFailure, type WaveResults } from './wave.js';
+import { WaveCommit } from './wave-commit.js';
+import type { WriteRights } from './write-rights.js';
+
+export type WaveRunnerPorts = Omit<QueuesPorts, 'carryOut'>;
+
+/** Carries out the shared waves of one user's connections. */
+export class WaveRunner {
+  readonly hotKeys: HotKeys;
+  readonly #ports: WaveRunnerPorts;
+  readonly #rights: WriteRights;
+  #troubledAtMs = -Infinity;
+
+  constructor(ports: WaveRunnerPorts, rights: WriteRights) {
+    this.#ports = ports;
+    this.#rights = rights;
+    this.hotKeys = new HotKeys(ports);
+  }
+
+  /** Returns whether some keys may be blocked, because a call has lately got no answer. */
+  get isTroubled(): boolean {
+    return this.#ports.clock.monotonicMs() - this.#troubledAtMs < troubledMs;
+  }
+
+  noteFailure({ code }: KvError): void {
+    if (code === 'timeout' || code === 'unavailable') this.#troubledAtMs = this.#ports.clock.monotonicMs();
+  }
+
+  snapshot(wave: Wave): Promise<WaveResults | WaveFailure> {
+    const take = (): Promise<WaveResults> => new Snapshot(wave, this.#ports, this.hotKeys).take();
+    // Several commands are split after a failure, and each then waits for the cluster by itself.
+    const mayWait = wave.plans.length === 1;
+    return this.#run(() => (mayWait ? retrying(this.#ports.timers, wave.turn, take) : take()));
+  }
+
+  commit(wave: Wave): Promise<WaveResults | WaveFailure> {
+    const { client, clock, quorum } = this.#ports;
+    return this.#run(async () => {
+      const { plans, turn } = wave;
+      if (quorum.isShaky && turn.mayWait)
+        await rehearse([{ turn, uses: usesOf(plans[0]!.steps[0]!) }], client, clock);
+      return new WaveCommit(wave, this.#ports, this.#rights, this.hotKeys).carryOut();
+    });
+  }
+
+  /**
+   * Returns the keys that do not answer in time, each with its error. It returns none unless the others have answered in half that time,
+   * because the whole cluster is slow or away then.
+   */
+  async findBlocked(keys: readonly Buffer[], timeoutMs: number): Promise<Map<string, ErrorReply>> {
+    const { client, clock } = this.#ports;
+    const beganAtMs = clock.monotonicMs();
+    const errors = new Map<string, KvError>();
+    let answeredAtMs = Infinity;
+    const probe = async (key: Buffer): Promise<void> => {
+      const error = await client.getMetadata(key, { timeoutMs }).then(
+        () => undefined,
+        (cause: unknown) => cause,
+      );
+      if (isKvError(error) && isPassing(error)) errors.set(nameOf(key), error);
+      else answeredAtMs = clock.monotonicMs();
+    };
+    await Promise.all(keys.map(probe));
+    for (const error of errors.values()) this.noteFailure(error);
+    if (answeredAtMs - beganAtMs > timeoutMs / 2) return new Map();
+    return new Map([...errors].map(([name, error]) => [name, failureReply(error, { mayWrite: false })]));
+  }
+
+  async #run(work: () => Promise<WaveResults>): Promise<WaveResults | WaveFailure> {
+    try {
+      const results = await work();
+      this.#ports.onSuccess();
+      return results;
+    } catch (cause) {
+      if (cause instanceof WaveFailure) return cause;
+      if (cause instanceof BusyError) return new WaveFailure(cause.reply);
+      if (!isKvError(cause)) this.#ports.report(cause);
+      const error = isKvError(cause) ? cause : defect;
+      this.#ports.onFailure(error);
+      return new WaveFailure(failureReply(error, { mayWrite: true }));
+    }
+  }
+}

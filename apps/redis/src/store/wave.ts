@@ -1,0 +1,38 @@
+/** What a shared wave is given, and how it ends. `connection/waves.ts` explains waves. */
+import type { Plan } from '../commands/step.js';
+import type { Turn } from '../commands/turn.js';
+import type { ErrorReply, Reply } from '../resp/reply.js';
+
+export interface Wave {
+  /** The plans of the commands, in their order. */
+  readonly plans: readonly Plan[];
+  /** The turn of the first command. */
+  readonly turn: Turn;
+  /** Restarts the first command's timeout. */
+  renew(): void;
+  /** Counts memory against the limits of all connections until the wave ends. Returns false instead if there is no room for it. */
+  hold(bytes: number): boolean;
+}
+
+export interface StepResult {
+  readonly reply: Reply;
+  readonly hasFoundKey: boolean | undefined;
+}
+
+/** The results of the steps of a wave's first commands. Its other commands have had no effect. */
+export type WaveResults = readonly (readonly StepResult[])[];
+
+/** Ends a wave without results. It has had no effect, unless the reply is `UNKNOWN`. */
+export class WaveFailure extends Error {
+  constructor(
+    readonly reply: ErrorReply,
+    /** The next waves of these commands may have this share of them. */
+    readonly share = 0.5,
+  ) {
+    super(reply.error);
+  }
+}
+
+export function tooLarge(bytes: number, bytesMax: number): WaveFailure {
+  return new WaveFailure({ error: 'TRYAGAIN the values are too large for one wave' }, bytesMax / bytes);
+}
