@@ -80,11 +80,14 @@ export class Waves {
       return false;
     }
     slot.wakeWhenFirst(this.#sleeper);
-    this.#cancelPublishTimer ??= this.#shared.ports.timers.after(publishOrderMs, () => {
-      this.#cancelPublishTimer = undefined;
-      this.#stalledPublish = first;
-      this.advance();
-    });
+    this.#cancelPublishTimer ??= this.#shared.ports.timers.after(
+      Math.max(0, publishOrderMs - slot.elapsedMs),
+      () => {
+        this.#cancelPublishTimer = undefined;
+        this.#stalledPublish = first;
+        this.advance();
+      },
+    );
     return true;
   }
 
@@ -140,7 +143,8 @@ export class Waves {
     else if (isUnknown(ended.reply)) {
       for (const command of commands) this.#fail(command, onlyReads(command) ? besideUnknown : ended.reply);
     } else {
-      for (const command of commands) command.waveSizeMax = Math.floor(commands.length * ended.share);
+      const size = commands.length === 1 ? 0 : Math.max(1, Math.floor(commands.length * ended.share));
+      for (const command of commands) command.waveSizeMax = size;
       this.#putBack(commands);
     }
   }

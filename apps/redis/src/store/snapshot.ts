@@ -13,6 +13,7 @@ import { pipelinedBytesMax, pipelinedKeysMax, sampledKeys, snapshotConflictsMax 
 import { type Reply, sizeOf } from '../resp/reply.js';
 import { unfetchedEntry } from '../values/value.js';
 import type { BatchPorts } from './batch.js';
+import { overdueReply } from './conflicts.js';
 import { noRoom } from './failures.js';
 import type { HotKeys } from './hot-keys.js';
 import { isOverdue, timeoutMsUntil } from './job.js';
@@ -44,6 +45,7 @@ export class Snapshot {
   readonly #cells = new Map<string, Cell>();
   readonly #results: WaveResults;
   #heldBytes = 0;
+  #heldCells = 0;
   #conflictsLeft = 0;
   #ignoresTouches = false;
   /** Like any large command, a large snapshot does not time out while it makes progress. */
@@ -61,8 +63,12 @@ export class Snapshot {
   /** @throws KvError, BusyError, WaveFailure */
   async take(): Promise<WaveResults> {
     const cells = [...this.#cells.values()];
-    if (this.#wave.plans.length > 1) await this.#fetchIfSmall(cells);
-    else await this.#fetchAll(cells);
+    const { turn } = this.#wave;
+    if (this.#isOverdue()) throw new WaveFailure(overdueReply(turn, this.#ports.clock.monotonicMs()));
+    // A sample tells early whether the replies of several commands are too large.
+    const sampled = this.#wave.plans.length > 1 ? sampledKeys : 0;
+    await this.#fetchAll(cells.slice(0, sampled));
+    await this.#fetchAll(cells.slice(sampled));
     if (cells.length === 1 || (await this.#try(cells, snapshotConflictsMax))) return this.#results;
     if (this.#wave.plans.length === 1 && (await this.#insist(cells))) return this.#results;
     throw new WaveFailure(restless);
@@ -79,14 +85,6 @@ export class Snapshot {
     cell.steps.push({ step, result });
     cell.needsValue ||= step.ignoresValue !== true;
     return result;
-  }
-
-  /** No reply is sent before the wave ends, so the replies of all its commands must fit into one pipeline. A sample tells that early. */
-  async #fetchIfSmall(cells: readonly Cell[]): Promise<void> {
-    await this.#fetchAll(cells.slice(0, sampledKeys));
-    const bytes = this.#heldBytes * Math.max(1, cells.length / sampledKeys);
-    if (cells.length > sampledKeys && bytes > pipelinedBytesMax) throw tooLarge(bytes, pipelinedBytesMax);
-    await this.#fetchAll(cells.slice(sampledKeys));
   }
 
   /**
@@ -117,8 +115,7 @@ export class Snapshot {
       });
       if (changed.size === changedBefore) break;
       this.#conflictsLeft -= 1;
-      if (this.#conflictsLeft < 0 || isOverdue(this.#wave.turn, this.#ports.clock.monotonicMs()))
-        return false;
+      if (this.#conflictsLeft < 0 || this.#isOverdue()) return false;
       // The calm keys have been read before this, and are read again after it. So any instant from here on will do.
       if (changed.size === 1) await this.#fetchAll([...changed]);
       else if (!(await this.#settle([...changed]))) return false;
@@ -161,22 +158,33 @@ export class Snapshot {
     const { entry, version } = await sight(this.#ports, cell.key, { needsValue: cell.needsValue, timeoutMs });
     if (!offset.canMove(entry)) await offset.learn(client, () => this.#timeoutMs());
     const localized = offset.moved(entry);
-    let previous: Reply | undefined;
     for (const { step, result } of cell.steps) {
       result.reply = outcomeOf(step, localized, clock.nowMs())!.reply;
       result.hasFoundKey = entry !== undefined;
-      if (cell.seen === undefined && result.reply !== previous) this.#hold(sizeOf(result.reply));
-      previous = result.reply;
     }
+    if (cell.seen === undefined) this.#hold(cell);
     cell.seen = {
       version,
       entry: entry && unfetchedEntry({ version: version!, expiresAtMs: entry.expiresAtMs }),
     };
   }
 
-  #hold(bytes: number): void {
+  /** No reply is sent before the wave ends. So several commands are split if their replies would not fit into a pipeline. */
+  #hold({ steps }: Cell): void {
+    let bytes = 0;
+    for (const [index, { result }] of steps.entries())
+      if (result.reply !== steps[index - 1]?.result.reply) bytes += sizeOf(result.reply);
     if (!this.#wave.hold(bytes)) throw new WaveFailure(noRoom);
     this.#heldBytes += bytes;
+    this.#heldCells += 1;
+    if (this.#wave.plans.length === 1) return;
+    const expectedBytes = (this.#heldBytes / this.#heldCells) * this.#cells.size;
+    if ((this.#heldCells === sampledKeys ? expectedBytes : this.#heldBytes) > pipelinedBytesMax)
+      throw tooLarge(expectedBytes, pipelinedBytesMax);
+  }
+
+  #isOverdue(): boolean {
+    return isOverdue(this.#wave.turn, this.#ports.clock.monotonicMs());
   }
 
   #timeoutMs(): number {
