@@ -180,7 +180,7 @@ test('a transaction that is too long is discarded', async () => {
 });
 
 test('a long pipeline is begun only as far as the limit, and then answered whole', async () => {
-  const scene = await stage.scene();
+  const scene = await stage.scene({ unordered: true });
   const reads = holdBack(scene, () => true);
   const commands = Array.from({ length: 2 * pipelinedKeysMax }, (_, index) => `GET ${index}`);
 

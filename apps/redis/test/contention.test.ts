@@ -58,7 +58,7 @@ test.each([
   ['keys', 2 * joinedKeysMax, 'v'],
   ['bytes', 3, 'v'.repeat(4_600_000)],
 ])('commands with too many %s for one commit take several, in their order', async (_, count, value) => {
-  const scene = await stage.scene();
+  const scene = await stage.scene({ unordered: true });
   const [client, other] = await Promise.all([scene.connect(), scene.connect()]);
   const write = holdBack(scene, ({ key }) => key === 'last');
   const msets = range(count).map((index) => ['MSET', 'last', index, index, value]);
@@ -76,7 +76,7 @@ test.each([
 });
 
 test('a command does not wait for a busy key that only a later command connects it with', async () => {
-  const scene = await stage.scene();
+  const scene = await stage.scene({ unordered: true });
   const slow = holdBack(scene, ({ key }) => key === 'slow');
 
   const replies = (await scene.connect()).pipeline(

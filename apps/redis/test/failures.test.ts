@@ -24,7 +24,7 @@ test.each([
 ] as const)(
   'a write that fails as %s and %s is answered %s, and not repeated',
   async (code, outcome, reply) => {
-    const scene = await stage.scene();
+    const scene = await stage.scene({ unordered: true });
     refuse(scene, ({ method }) => method !== 'getEntry', code, outcome);
 
     expect(await (await scene.connect()).pipeline('SET a 1', 'INCR b', 'GETSET c 1')).toEqual([
@@ -47,7 +47,7 @@ test('reads and deletes go on beside writes of the same key that full memory ref
 });
 
 test('a DEL that fails on one key and has deleted another does not promise that nothing happened', async () => {
-  const scene = await stage.scene();
+  const scene = await stage.scene({ unordered: true });
   await stage.kv().putMany([
     ['a', '1'],
     ['b', '2'],

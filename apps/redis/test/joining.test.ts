@@ -98,7 +98,7 @@ test('asking for the right to write leaves the key as it is', async () => {
 });
 
 test('a connection whose commands are refused neither splits the batch of the others nor keeps it waiting', async () => {
-  const scene = await stage.scene();
+  const scene = await stage.scene({ unordered: true });
   const refused = Array.from({ length: 30 }, (_, index) => `MSET k 0 config${index} 1`);
   const others = Array.from({ length: 20 }, () => ['INCR k']);
 

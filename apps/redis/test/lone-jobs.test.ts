@@ -21,7 +21,7 @@ test('a GET does not wait for the SET of another connection, but for that of its
 });
 
 test('a few connections read one key side by side, and all others share the next read', async () => {
-  const scene = await stage.scene();
+  const scene = await stage.scene({ unordered: true });
   await stage.kv().put('k', 'v');
   const clients = await Promise.all(Array.from({ length: 10 }, () => scene.connect()));
   const read = holdBack(scene, ({ key }) => key === 'k');
@@ -56,7 +56,7 @@ test('a command waits for the SET of its own connection, although that of anothe
 });
 
 test('a script that uses an undeclared key waits for a SET of that key', async () => {
-  const scene = await stage.scene();
+  const scene = await stage.scene({ unordered: true });
   const client = await scene.connect();
   const script = "redis.call('get', KEYS[1]) return redis.call('get', 'undeclared')";
   await client.send('SCRIPT', 'LOAD', script);

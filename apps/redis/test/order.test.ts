@@ -6,8 +6,8 @@ import { createStage, holdBack, until } from './stage.js';
 const stage = createStage();
 const unlock = "if redis.call('get', KEYS[1]) == ARGV[1] then return redis.call('del', KEYS[1]) end";
 
-test('replies come in order, while different keys run side by side', async () => {
-  const scene = await stage.scene();
+test('with --unordered, replies come in order while different keys run side by side', async () => {
+  const scene = await stage.scene({ unordered: true });
   const slow = holdBack(scene, ({ key }) => key === 'slow');
   const kv = stage.kv();
 
@@ -25,8 +25,8 @@ test.each([
   ['a SET that has expired', ['SET lock other PXAT 1']],
   ['a transaction', ['MULTI', 'UNLINK lock', 'EXEC']],
   ['a script', [['EVAL', unlock, 1, 'lock', 'mine']]],
-])('an unlock by %s does not overtake the write that it protects', async (_, unlocking) => {
-  const scene = await stage.scene();
+])('with --unordered, an unlock by %s does not overtake the write that it protects', async (_, unlocking) => {
+  const scene = await stage.scene({ unordered: true });
   const [client, other] = await Promise.all([scene.connect(), scene.connect()]);
   await client.pipeline('SET lock mine', ['SCRIPT', 'LOAD', unlock]);
   const write = holdBack(scene, ({ key }) => key === 'protected');
@@ -47,7 +47,7 @@ test.each([
   ['that is a delete', ['MULTI', 'SET later 1', 'DEL protected', 'DEL lock', 'SET other 1', 'EXEC']],
   ['before the transaction', ['SET protected 1', 'MULTI', 'GET other', 'DEL lock', 'SET later 1', 'EXEC']],
 ])('an unlock in a transaction that runs key by key does not overtake a write %s', async (_, commands) => {
-  const scene = await stage.scene({ allowNonAtomic: true });
+  const scene = await stage.scene({ unordered: true, allowNonAtomic: true });
   const [client, other] = await Promise.all([scene.connect(), scene.connect()]);
   await client.send('MSET', 'lock', 'mine', 'protected', 0);
   const write = holdBack(scene, ({ key }) => key === 'protected');
@@ -64,8 +64,8 @@ test.each([
   expect((await replies).slice(-2)).toEqual([expect.stringContaining(' :1 +OK'), ':0']);
 });
 
-test('an unlock in a commit does not overtake an earlier write', async () => {
-  const scene = await stage.scene();
+test('with --unordered, an unlock in a commit does not overtake an earlier write', async () => {
+  const scene = await stage.scene({ unordered: true });
   const client = await scene.connect();
   await client.send('SET', 'lock', 'mine');
   const write = holdBack(scene, ({ key }) => key === 'protected');
@@ -85,8 +85,8 @@ test('an unlock in a commit does not overtake an earlier write', async () => {
   expect((await replies).at(-2)).toBe('*2 :1 +OK');
 });
 
-test('a script that deletes nothing does not wait for earlier keys', async () => {
-  const scene = await stage.scene();
+test('with --unordered, a script that deletes nothing does not wait for earlier keys', async () => {
+  const scene = await stage.scene({ unordered: true });
   const client = await scene.connect();
   await client.send('EVAL', 'return 1', 0);
   const slow = holdBack(scene, ({ key }) => key === 'slow');
@@ -129,7 +129,7 @@ test('through several gateways, each value is replaced by one GETSET, and each k
 });
 
 test('a plain SET is one linearizable put, and SET NX and INCR need no read either', async () => {
-  const scene = await stage.scene();
+  const scene = await stage.scene({ unordered: true });
 
   await (await scene.connect()).pipeline('SET a 1', 'SET b 1 NX', 'INCR c');
 

@@ -19,7 +19,7 @@ function press(scene: Scene): () => void {
 }
 
 test('a pipeline waits in its socket until the client has drained, and a single command passes it', async () => {
-  const scene = await stage.scene();
+  const scene = await stage.scene({ unordered: true });
   const held = holdBack(scene, ({ method }) => method === 'increment');
   const drain = press(scene);
 
@@ -55,7 +55,7 @@ test('an MGET of any size is served beside MSETs that keep the client busy', asy
 test('a command with many keys is refused as a whole if others of its size leave it no room in time', async () => {
   const scene = await stage.scene();
   const [one, two, three] = await Promise.all([scene.connect(), scene.connect(), scene.connect()]);
-  const held = holdBack(scene, ({ key }) => !key.startsWith('small'));
+  const held = holdBack(scene, ({ key }) => /^[abc]/.test(key));
   const writes = pipelinedKeysMax / 2;
   press(scene);
   const earlier = [one.send('DEL', ...keysOf('a', writes)), two.send('DEL', ...keysOf('b', writes))];
@@ -90,7 +90,7 @@ test('a DEL waits for others of its size, but not for those that are stuck', asy
 });
 
 test('behind a slow commit, no commit begins with less time than it may take, but a GET is still served', async () => {
-  const scene = await stage.scene();
+  const scene = await stage.scene({ unordered: true });
   const held = holdBack(scene, ({ method }) => method === 'transaction');
   const first = (await scene.connect()).send('MSET', 'k', 1, 'a', 1);
   await held.reached;
@@ -112,7 +112,7 @@ test.each([
   ['SET a 1', '+OK'],
   ['LSET a 0 1', '-ERR'],
 ])('nothing of a pipeline is refused for the time that its %s has taken', async (slow, reply) => {
-  const scene = await stage.scene();
+  const scene = await stage.scene({ unordered: true });
   const held = holdBack(scene, ({ key }) => key === 'a');
   const { intercept } = scene;
   scene.intercept = (call, proceed) =>
@@ -132,7 +132,7 @@ test.each([
 });
 
 test('a pipeline of commits pauses before the client has seen any of them', async () => {
-  const scene = await stage.scene();
+  const scene = await stage.scene({ unordered: true });
   const held = holdBack(scene, () => true);
   const msets = keysOf('k', 3).map((name) => ['MSET', ...keysOf(`${name}:`, 2 * joinedKeysMax)]);
 

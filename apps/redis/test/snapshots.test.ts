@@ -1,0 +1,168 @@
+import { expect, test } from '@jest/globals';
+
+import { pipelinedKeysMax, sampledKeys } from '../src/limits.js';
+import { codeOf, createStage, refuse, type Scene } from './stage.js';
+
+const stage = createStage();
+const range = (length: number) => Array.from({ length }, (_, index) => index);
+
+/** Runs `change` after each read of `earlier`, and lets the reads of `later` wait for that. */
+function changeBetween(scene: Scene, earlier: string, later: string, change: () => Promise<unknown>): void {
+  let changing: Promise<unknown> = Promise.resolve();
+  scene.intercept = ({ key }, proceed) => {
+    if (key !== earlier) return key === later ? changing.then(proceed) : proceed();
+    const read = proceed();
+    changing = read.then(change);
+    return changing.then(() => read);
+  };
+}
+
+test.each([0, pipelinedKeysMax + 10])('MGET with %i other keys does not mix two MSETs', async (count) => {
+  const scene = await stage.scene();
+  const writer = await (await stage.scene()).connect();
+  let round = 0;
+  await writer.send('MSET', 'first', round, 'last', round);
+  changeBetween(
+    scene,
+    'first',
+    'last',
+    async () => round < 3 && writer.send('MSET', 'first', ++round, 'last', round),
+  );
+
+  const reply = await (await scene.connect()).send('MGET', 'first', ...range(count), 'last');
+
+  expect(reply).toMatch(/^\*\d+ \$1 3 .*\$1 3$/);
+});
+
+test('pipelined GETs do not see a later write without an earlier one', async () => {
+  const scene = await stage.scene();
+  const writer = await (await stage.scene()).connect();
+  changeBetween(scene, 'data', 'flag', () => writer.pipeline('SETNX data 1', 'SETNX flag 1'));
+
+  const replies = await (
+    await scene.connect()
+  ).pipeline('GET flag', 'GET other', 'GET data', 'GET flag', 'GET data');
+
+  expect(replies.slice(-2)).not.toEqual(['$1 1', '$-1']);
+});
+
+test('EXISTS finds a key that is renamed back and forth, although each read misses it', async () => {
+  const scene = await stage.scene();
+  const writer = await (await stage.scene()).connect();
+  await writer.send('SET', 'y', 1);
+  let turn: Promise<unknown> = Promise.resolve();
+  let moves = 0;
+  scene.intercept = ({ key }, proceed) =>
+    (turn = turn.then(async () => {
+      if (++moves <= 4) await writer.send('RENAME', key, key === 'x' ? 'y' : 'x');
+      return proceed();
+    }));
+
+  expect(await (await scene.connect()).send('EXISTS', 'x', 'y')).toBe(':1');
+  expect(new Set(scene.calls.map(({ method }) => method))).toEqual(new Set(['getMetadata']));
+});
+
+test('MGET succeeds although each of its keys is touched in every round', async () => {
+  const scene = await stage.scene();
+  const kv = stage.kv();
+  let ttlMs = 60_000;
+  await kv.putMany(
+    ['a', 'b', 'c'].map((key) => [key, key] as const),
+    { ttlMs },
+  );
+  scene.intercept = ({ key }, proceed) => kv.touch(key, { ttlMs: (ttlMs += 1_000) }).then(proceed);
+
+  expect(await (await scene.connect()).send('MGET', 'a', 'b', 'c')).toBe('*3 $1 a $1 b $1 c');
+});
+
+test('MGET succeeds beside writers at its own gateway that change its keys in every round', async () => {
+  const scene = await stage.scene();
+  const writers = { a: await scene.connect(), b: await scene.connect() };
+  const writes: Promise<string>[] = [];
+  scene.intercept = async ({ method, key }, proceed) => {
+    if (method === 'increment') return proceed();
+    writes.push(writers[key as 'a' | 'b'].send('INCR', key));
+    await Promise.race([writes.at(-1), stage.advanceTime(20)]);
+    return proceed();
+  };
+
+  expect(await (await scene.connect()).send('MGET', 'a', 'b')).toMatch(/^\*2 /);
+  expect(new Set((await Promise.all(writes)).map((reply) => reply[0]))).toEqual(new Set([':']));
+});
+
+test('MGET names the cause when other clients change its keys in every round until its deadline', async () => {
+  const scene = await stage.scene();
+  const kv = stage.kv();
+  scene.intercept = ({ key }, proceed) => {
+    scene.skippedMs += 20;
+    return kv.increment(key).then(proceed);
+  };
+  const client = await scene.connect();
+
+  expect(await client.send('MGET', 'a', 'b')).toMatch(/^-TRYAGAIN the keys could not be read at one instant/);
+});
+
+test('pipelined GETs succeed although their keys change in every round', async () => {
+  const scene = await stage.scene();
+  const kv = stage.kv();
+  scene.intercept = ({ key }, proceed) => kv.increment(key).then(proceed);
+
+  const replies = await (await scene.connect()).pipeline(...range(6).map((key) => `GET ${key}`));
+
+  expect(new Set(replies.map((reply) => reply[0]))).toEqual(new Set(['$']));
+});
+
+test('a key that the user may not read fails only its own GET', async () => {
+  const scene = await stage.scene();
+  refuse(scene, ({ key }) => key === 'secret', 'permission-denied');
+
+  const replies = await (await scene.connect()).pipeline('GET a', 'GET secret', 'GET b', 'MGET c secret');
+
+  expect(replies.map(codeOf)).toEqual(['$-1', '-NOPERM', '$-1', '-NOPERM']);
+});
+
+test('pipelined GETs of large values are answered in parts, so that they do not all wait in memory', async () => {
+  const scene = await stage.scene();
+  const value = 'x'.repeat(20_000);
+  await stage.kv().putMany(range(sampledKeys).map((key) => [String(key), value] as const));
+  const client = await scene.connect();
+  let firstReplyAtCall: number | undefined;
+  let lastKeyAtCall = 0;
+  client.socket.once('data', () => (firstReplyAtCall = scene.calls.length));
+  scene.intercept = ({ key }, proceed) => {
+    if (key === '999') lastKeyAtCall = scene.calls.length;
+    return proceed();
+  };
+
+  const replies = await client.pipeline(...range(1_000).map((key) => `GET ${key}`));
+
+  expect(replies.filter((reply) => reply === `$20000 ${value}`)).toHaveLength(sampledKeys);
+  expect(firstReplyAtCall).toBeLessThan(lastKeyAtCall);
+});
+
+test.each([
+  ['was never written', []],
+  ['was deleted', ['SET k 0', 'DEL k']],
+])('WATCH notices that a key which %s has come and gone', async (_, before) => {
+  const scene = await stage.scene();
+  const [client, other] = await Promise.all([scene.connect(), scene.connect()]);
+  const exec = async () => (await client.pipeline('MULTI', 'SET done 1', 'EXEC')).at(-1);
+  await other.pipeline(...before);
+
+  await client.send('WATCH', 'k');
+  await other.pipeline('SET k 1', 'DEL k');
+  expect(await exec()).toBe('*-1');
+
+  await client.send('WATCH', 'k');
+  await other.pipeline('DEL k', 'SET k 1 XX', 'GET k');
+  expect(await exec()).toBe('*1 +OK');
+});
+
+test('WATCH of a deleted key does not take the purge of its tombstone for a change', async () => {
+  const client = await (await stage.scene()).connect();
+  await client.pipeline('SET k 0', 'DEL k', 'WATCH k');
+
+  await stage.advanceTime(60_000);
+
+  expect((await client.pipeline('MULTI', 'SET done 1', 'EXEC')).at(-1)).toBe('*1 +OK');
+});
