@@ -171,6 +171,11 @@ withTools('helm')('the chart (needs helm)', () => {
     expect(pod.spec.containers[0]).toMatchObject({ args: ['--collection-cache-size', String(size)] });
   });
 
+  it('passes unordered to the gateway', async () => {
+    const pods = podsIn(await render('kv', '--set', 'gateway.enabled=true,gateway.unordered=true'));
+    expect(pods.get('Deployment/kv-redis')!.spec.containers[0]).toMatchObject({ args: ['--unordered'] });
+  });
+
   it('passes closeInOutage to the gateway, which has no probe that could restart it', async () => {
     const values = 'gateway.enabled=true,gateway.closeInOutage=true,gateway.maxWaitMs=9000';
     const [gateway] = podsIn(await render('kv', '--set', values)).get('Deployment/kv-redis')!.spec.containers;

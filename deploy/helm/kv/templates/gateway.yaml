@@ -65,11 +65,12 @@ spec:
           command: [{{ include "kv.listening" . }}, {{ if .Values.zones.enabled }}{{ $inZone }}{{ end }}kv-redis, --listen-tls-cert, /etc/kv/tls.crt, --listen-tls-key, /etc/kv/tls.key]
           {{- $wait := .Values.gateway.maxWaitMs | int }}
           {{- $close := ternary (list "--close-in-outage") list (.Values.gateway.closeInOutage | default false) }}
+          {{- $order := ternary (list "--unordered") list (.Values.gateway.unordered | default false) }}
           {{- $cache := list }}
           {{- with .Values.gateway.collectionCacheSize }}
           {{- $cache = list "--collection-cache-size" (kindIs "string" . | ternary . (int64 . | toString)) }}
           {{- end }}
-          args: {{ concat (ternary (list "--max-wait-ms" (toString $wait)) list (gt $wait 0)) $close $cache .Values.gateway.args | default list | toJson | replace "$" "$$" }}
+          args: {{ concat (ternary (list "--max-wait-ms" (toString $wait)) list (gt $wait 0)) $close $order $cache .Values.gateway.args | default list | toJson | replace "$" "$$" }}
           # The gateway has no token and no client certificate, so its clients have only the rights of their own tokens.
           env:
             - { name: KV_ENDPOINTS, value: {{ include "kv.endpoints" . | quote }} }
