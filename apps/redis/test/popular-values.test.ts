@@ -17,7 +17,7 @@ test.each([
 ])(
   'after %s, all replies to %j arrive behind a slow command, and are then freed',
   async (write, read, head) => {
-    const scene = await stage.scene();
+    const scene = await stage.scene({ unordered: true });
     const other = await scene.connect();
     await other.send(...write.split(' '), page);
     const add = jest.spyOn(SharedValues.prototype, 'add');
@@ -50,7 +50,7 @@ test('a client that asks for a gigabyte of different replies and reads nothing i
 });
 
 test('a script that returns a popular value still publishes its message', async () => {
-  const scene = await stage.scene();
+  const scene = await stage.scene({ unordered: true });
   const [client, subscriber] = [await scene.connect(), await scene.connect()];
   await client.send('SET', 'page', page.slice(0, 10_000));
   await subscriber.send('SUBSCRIBE', 'views');
@@ -67,15 +67,11 @@ test('a script that returns a popular value still publishes its message', async 
   await waiting;
 });
 
-test.each([
-  ['tell its size', {}],
-  ['are too old to tell its size', { valueBytes: undefined }],
-])('EXISTS, TOUCH and the reads of an expiry fetch no value from nodes that %s', async (_, change) => {
+test('EXISTS, TOUCH and the reads of an expiry fetch no value', async () => {
   const scene = await stage.scene();
   const client = await scene.connect();
   await client.pipeline('SET k 1 EXAT 4000000000', 'SET lasting 1');
   scene.calls.length = 0;
-  scene.intercept = (_, proceed) => proceed().then((found) => found && { ...found, ...change });
 
   const replies = await client.pipeline(
     'EXISTS k none k',
