@@ -1,21 +1,23 @@
-import { afterEach, expect, jest, test } from '@jest/globals';
+import { afterEach, describe, expect, jest, test } from '@jest/globals';
 import { KvError } from '@kv/client';
 
 import { optionsOf } from '../src/command-line.js';
-import { keptValueBytesMin, sliceMs } from '../src/limits.js';
+import { decodedValueBytesMin, keptValueBytesMin, sliceMs } from '../src/limits.js';
 import { KeptCollections } from '../src/store/kept-collections.js';
-import { Hash } from '../src/values/collections.js';
+import { Hash, List } from '../src/values/collections.js';
 import { encode } from '../src/values/encoding.js';
 import { codeOf, createStage, refuse, type Scene, until } from './stage.js';
 
 const stage = createStage();
 const padding = 'x'.repeat(keptValueBytesMin);
+const smallPadding = 'x'.repeat(decodedValueBytesMin);
+const clock = { nowMs: () => 0, monotonicMs: () => 0 };
 
 afterEach(() => void jest.restoreAllMocks());
 
-/** Starts a gateway that has read the large hash `k`, whose field `a` is 1. */
-async function withCopy() {
-  await stage.binary().put(Buffer.from('k'), encode('hash', ['a', '1', 'padding', padding]));
+/** Starts a gateway that has read the hash `k`, whose field `a` is 1. By default the hash is large. */
+async function withCopy(filling = padding) {
+  await stage.binary().put(Buffer.from('k'), encode('hash', ['a', '1', 'padding', filling]));
   const scene = await stage.scene();
   const client = await scene.connect();
   await client.send('HLEN', 'k');
@@ -39,6 +41,18 @@ test('a large collection is neither fetched nor decoded again, also after a writ
   expect(load).not.toHaveBeenCalled();
 });
 
+test('a small collection is fetched for each command, but not decoded again, also after a write', async () => {
+  const { scene, client } = await withCopy(smallPadding);
+  const load = jest.spyOn(Hash.prototype, 'load');
+
+  expect(await client.send('HGET', 'k', 'a')).toBe('$1 1');
+  await client.send('HSET', 'k', 'a', 2);
+  expect(await client.send('HGET', 'k', 'a')).toBe('$1 2');
+  expect(takeCalls(scene)).toEqual(['getEntry', 'getEntry', 'put', 'getEntry']);
+  expect((await client.pipeline('MULTI', 'HGET k a', 'GET other', 'EXEC')).at(-1)).toBe('*2 $1 2 $-1');
+  expect(load).not.toHaveBeenCalled();
+});
+
 test('a gateway fetches a collection between two of its writes, which leaves other gateways time for theirs', async () => {
   const { scene, client } = await withCopy();
 
@@ -55,19 +69,6 @@ test('small collections and large strings are read with one call', async () => {
   for (const key of ['k', 'k', 'string', 'string']) await client.send('TYPE', key);
 
   expect(takeCalls(scene)).toEqual(Array(4).fill('getEntry'));
-});
-
-test.each([
-  ['HSET k a 2', '$1 2'],
-  ['MULTI,HSET k a 2,SET other 1,EXEC', '$1 2'],
-  ['DEL k', '$-1'],
-  ['SET k text', '-WRONGTYPE'],
-])('a read sees what another gateway did with %s', async (commands, reply) => {
-  const { client } = await withCopy();
-
-  await (await (await stage.scene()).connect()).pipeline(...commands.split(','));
-
-  expect(await client.send('HGET', 'k', 'a')).toContain(reply);
 });
 
 test('a read does not share a check of the version that began before it arrived', async () => {
@@ -88,40 +89,61 @@ test('a read does not share a check of the version that began before it arrived'
   expect([await early, late]).toEqual(['$1 1', '$1 2']);
 });
 
-test('a kept collection expires', async () => {
-  const { client } = await withCopy();
-  await client.send('EXPIRE', 'k', 60);
-  expect(await client.send('TTL', 'k')).toMatch(/^:\d+$/);
+describe.each([
+  ['large', padding],
+  ['small', smallPadding],
+])('with the copy of a %s collection', (_, filling) => {
+  test.each([
+    ['HSET k a 2', '$1 2'],
+    ['MULTI,HSET k a 2,SET other 1,EXEC', '$1 2'],
+    ['DEL k', '$-1'],
+    ['SET k text', '-WRONGTYPE'],
+  ])('a read sees what another gateway did with %s', async (commands, reply) => {
+    const { client } = await withCopy(filling);
 
-  await stage.advanceTime(61_000);
+    await (await (await stage.scene()).connect()).pipeline(...commands.split(','));
 
-  expect(await client.send('HGET', 'k', 'a')).toBe('$-1');
-});
+    expect(await client.send('HGET', 'k', 'a')).toContain(reply);
+  });
 
-test('a copy is not shown in another database, to a user without the right, or in an outage', async () => {
-  const { scene, client } = await withCopy();
-  expect(await client.pipeline('SELECT 1', 'HGET k a', 'SELECT 0', 'AUTH ada')).toContain('$-1');
+  test('a kept collection expires', async () => {
+    const { client } = await withCopy(filling);
+    await client.send('EXPIRE', 'k', 60);
+    expect(await client.send('TTL', 'k')).toMatch(/^:\d+$/);
 
-  refuse(scene, ({ token }) => token === 'ada', 'permission-denied');
-  expect(codeOf(await client.send('HGET', 'k', 'a'))).toBe('-NOPERM');
-  refuse(scene, () => true, 'unavailable');
-  expect(codeOf(await client.send('HGET', 'k', 'a'))).toBe('-TRYAGAIN');
-});
+    await stage.advanceTime(61_000);
 
-test.each([
-  { outcome: 'not-applied', isStored: false },
-  { outcome: 'unknown', isStored: false },
-  { outcome: 'unknown', isStored: true },
-] as const)('after a failed write, a read shows what the cluster has: %j', async ({ outcome, isStored }) => {
-  const { scene, client } = await withCopy();
-  scene.intercept = async ({ method }, proceed) => {
-    if (method !== 'put') return proceed();
-    if (isStored) await proceed();
-    throw new KvError('unavailable', 'the cause', { outcome });
-  };
+    expect(await client.send('HGET', 'k', 'a')).toBe('$-1');
+  });
 
-  expect(await client.send('HSET', 'k', 'a', 2)).toMatch(/^-/);
-  expect(await client.send('HGET', 'k', 'a')).toBe(isStored ? '$1 2' : '$1 1');
+  test('a copy is not shown in another database, to a user without the right, or in an outage', async () => {
+    const { scene, client } = await withCopy(filling);
+    expect(await client.pipeline('SELECT 1', 'HGET k a', 'SELECT 0', 'AUTH ada')).toContain('$-1');
+
+    refuse(scene, ({ token }) => token === 'ada', 'permission-denied');
+    expect(codeOf(await client.send('HGET', 'k', 'a'))).toBe('-NOPERM');
+    refuse(scene, () => true, 'unavailable');
+    expect(codeOf(await client.send('HGET', 'k', 'a'))).toBe('-TRYAGAIN');
+  });
+
+  test.each([
+    { outcome: 'not-applied', isStored: false },
+    { outcome: 'unknown', isStored: false },
+    { outcome: 'unknown', isStored: true },
+  ] as const)(
+    'after a failed write, a read shows what the cluster has: %j',
+    async ({ outcome, isStored }) => {
+      const { scene, client } = await withCopy(filling);
+      scene.intercept = async ({ method }, proceed) => {
+        if (method !== 'put') return proceed();
+        if (isStored) await proceed();
+        throw new KvError('unavailable', 'the cause', { outcome });
+      };
+
+      expect(await client.send('HSET', 'k', 'a', 2)).toMatch(/^-/);
+      expect(await client.send('HGET', 'k', 'a')).toBe(isStored ? '$1 2' : '$1 1');
+    },
+  );
 });
 
 test('waiting commands share one write, although decoding takes longer than a time slice', async () => {
@@ -140,7 +162,6 @@ test('waiting commands share one write, although decoding takes longer than a ti
 
 test('the copy used longest ago makes room, and a collection that cannot fit pushes out none', async () => {
   const client = stage.binary();
-  const clock = { nowMs: () => 0, monotonicMs: () => 0 };
   const kept = new KeptCollections({ clock }, 10 * keptValueBytesMin);
   for (const key of 'abc') await client.put(Buffer.from(key), encode('list', [padding]));
   await client.put(Buffer.from('X'), encode('list', Array<string>(10_000).fill('')));
@@ -150,6 +171,51 @@ test('the copy used longest ago makes room, and a collection that cannot fit pus
 
   expect(getEntry.mock.calls.map(([key]) => String(key)).join('')).toBe('abcXXb');
   expect(kept.misses).toBe(2);
+});
+
+test('small collections fill at most a quarter of the cache, and give way to large ones', async () => {
+  const client = stage.binary();
+  const kept = new KeptCollections({ clock }, 9 * keptValueBytesMin);
+  const use = async (name: string, element: string): Promise<void> => {
+    await client.put(Buffer.from(name), encode('list', [element]));
+    await kept.read(client, Buffer.from(name), 60_000);
+  };
+
+  for (let number = 0; number < 20; number += 1) await use(`small:${number}`, smallPadding);
+  expect(kept.bytes / kept.bytesMax).toBeGreaterThan(0.2);
+  expect(kept.bytes / kept.bytesMax).toBeLessThanOrEqual(0.25);
+
+  for (const name of 'ab') await use(name, padding);
+  for (let number = 0; number < 20; number += 1) await use(`small:${number}`, smallPadding);
+  expect(kept.bytes).toBeLessThanOrEqual(kept.bytesMax);
+  const getEntry = jest.spyOn(client, 'getEntry');
+  for (const name of 'ab') await kept.read(client, Buffer.from(name), 60_000);
+  expect(getEntry).not.toHaveBeenCalled();
+  expect(kept.misses).toBe(0);
+});
+
+test('INFO counts a collection once while it grows and shrinks, and not after its deletion', async () => {
+  const client = await (await stage.scene()).connect();
+  const cacheBytesAfter = async (...words: string[]): Promise<number> => {
+    await client.send(...words);
+    await client.send('LLEN', 'k');
+    return Number(/kv_collection_cache_bytes:(\d+)/.exec(await client.send('INFO', 'memory'))![1]);
+  };
+
+  expect(await cacheBytesAfter('RPUSH', 'k', smallPadding)).toBe(4_280);
+  expect(await cacheBytesAfter('RPUSH', 'k', padding)).toBe(135_448);
+  expect(await cacheBytesAfter('RPOP', 'k')).toBe(4_280);
+  expect(await cacheBytesAfter('DEL', 'k')).toBe(0);
+});
+
+test('a collection that shrinks in small steps is decoded anew below half its size, which frees its old text', async () => {
+  await stage.binary().put(Buffer.from('k'), encode('list', Array<string>(9).fill(smallPadding)));
+  const client = await (await stage.scene()).connect();
+  const load = jest.spyOn(List.prototype, 'load');
+
+  for (let left = 9; left > 3; left -= 1) await client.send('LPOP', 'k');
+
+  expect(load.mock.calls.map(([elements]) => elements.length)).toEqual([9, 4]);
 });
 
 test.each([

@@ -61,7 +61,7 @@ gateway:
   closeInOutage: false
   # Lets the commands of a connection on different keys take effect in any order, which is faster. It suits caches without tags.
   unordered: false
-  # The memory for large collections that a gateway keeps decoded, such as 512Mi. Empty means 128Mi. Raise the memory limit below with it.
+  # The memory for collections that a gateway keeps decoded, such as 512Mi. Empty means 128Mi. Raise the memory limit below with it.
   collectionCacheSize: ''
   # Makes the Service send each client to a gateway in its own zone, if one is ready there. It needs Kubernetes 1.31.
   preferSameZone: false

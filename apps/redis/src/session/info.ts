@@ -49,6 +49,7 @@ export function info(words: Words, session: Session): Plan {
     Memory: {
       ...(memory && { used_memory: memory.usedBytes, maxmemory: memory.bytesMax }),
       maxmemory_policy: evictionPolicyOf(session),
+      kv_collection_cache_bytes: shared.kept.bytes,
     },
     Persistence: { loading: 0 },
     Stats: {

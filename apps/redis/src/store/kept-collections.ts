@@ -1,5 +1,5 @@
 /**
- * Keeps large collections between commands, so that a read of one member neither fetches nor decodes all of them.
+ * Keeps collections between commands, so that a read of one member does not decode all of them. A large one is not fetched again either.
  *
  * A copy says only which bytes belong to one version of its key, and that stays true for ever. So no write has to invalidate a copy, and
  * all users can share it. Everything else comes from a strong read by the user's own client: the right to read, the current version and
@@ -10,7 +10,12 @@ import type { Version } from '@kv/client';
 import { LRUCache } from 'lru-cache';
 
 import { nameOf } from '../commands/step.js';
-import { keptValueBytesMin, rememberedVersionsMax } from '../limits.js';
+import {
+  decodedValueBytesMin,
+  keptValueBytesMin,
+  rememberedVersionsMax,
+  smallCollectionsShare,
+} from '../limits.js';
 import type { Client, Clock, GatewayPorts } from '../ports.js';
 import { countItems, hasMarker } from '../values/encoding.js';
 import { bytesOf, type Entry, isSameVersion, passOnDecoding, type Value } from '../values/value.js';
@@ -20,6 +25,8 @@ interface Copy {
   readonly bytes: Uint8Array;
   readonly version: Version;
   readonly isOwnWrite: boolean;
+  /** The size of the value that the collection was decoded from. Its members are slices of that text, and hold all of it in memory. */
+  readonly decodedFromBytes: number;
 }
 
 interface ReadOptions extends TombstoneOption {
@@ -35,72 +42,83 @@ interface Written {
 }
 
 export class KeptCollections {
-  /** Counts the reads that fetched an unchanged collection again, because there was no room for its copy. */
+  /** Counts the reads that fetched a large, unchanged collection again, because there was no room for its copy. */
   misses = 0;
   readonly bytesMax: number;
-  readonly #copies: LRUCache<string, Copy>;
-  /** A version stays here when its copy is evicted. */
+  readonly #large: LRUCache<string, Copy>;
+  /** Small copies use only the room that large ones leave, because a miss of a large one costs far more. */
+  readonly #small: LRUCache<string, Copy>;
+  /** A version stays here when its large copy is evicted. */
   readonly #versions = new LRUCache<string, Version>({ max: rememberedVersionsMax });
   readonly #clock: Clock;
   readonly #warn: GatewayPorts['warn'];
 
   constructor({ clock, warn }: Pick<GatewayPorts, 'clock' | 'warn'>, bytesMax: number) {
-    this.#copies = new LRUCache({ maxSize: bytesMax, sizeCalculation: ({ bytes }) => memoryBytesOf(bytes) });
+    this.#large = new LRUCache({ maxSize: bytesMax, sizeCalculation: memoryBytesOf });
+    const smallBytesMax = Math.ceil(bytesMax * smallCollectionsShare);
+    this.#small = new LRUCache({ maxSize: smallBytesMax, sizeCalculation: memoryBytesOf });
     this.#clock = clock;
     this.#warn = warn;
     this.bytesMax = bytesMax;
   }
 
   get bytes(): number {
-    return this.#copies.calculatedSize;
+    return this.#large.calculatedSize + this.#small.calculatedSize;
   }
 
-  /** Makes a strong read of any key. It fetches the value only if no current copy is kept. @throws KvError */
+  /** Makes a strong read of any key. It fetches the value only if no current large copy is kept. @throws KvError */
   read(
     client: Client,
     key: Buffer,
     timeoutMs: number,
     listener?: TombstoneListener,
   ): Promise<Entry | undefined> {
-    const copy = this.#copyOf(key);
+    const copy = this.#largeCopyOf(key);
     const options = { timeoutMs, [onTombstone]: listener };
     return copy === undefined ? this.#fetch(client, key, options) : this.#check(copy, client, key, options);
   }
 
-  /** Returns whether the copy of the key comes from a write of this gateway. */
+  /** Returns whether the key has a large copy that comes from a write of this gateway. */
   hasOwnWrite(key: Buffer): boolean {
-    return this.#copyOf(key)?.isOwnWrite === true;
+    return this.#largeCopyOf(key)?.isOwnWrite === true;
   }
 
   /** Takes an entry that the cluster has sent, and returns an equal one that shares its decoding with other reads of that version. */
   share(key: Buffer, entry: Entry | undefined): Entry | undefined {
     if (entry?.version === undefined || !isWorthKeeping(bytesOf(entry.value))) return entry;
-    const copy = this.#copyOf(key);
+    const name = nameOf(key);
+    const copy = this.#small.get(name) ?? this.#large.get(name);
     if (copy !== undefined && isSameVersion(copy.version, entry.version))
       return { ...entry, value: copy.bytes };
-    if (isSameVersion(this.#versions.get(nameOf(key)), entry.version)) this.#noteMiss();
-    // The value may be a view of a much larger message, which must not be kept with it.
-    const bytes = Buffer.from(bytesOf(entry.value));
-    this.#keep(key, { bytes, version: entry.version, isOwnWrite: false });
+    if (isSameVersion(this.#versions.get(name), entry.version)) this.#noteMiss();
+    const bytes = detached(bytesOf(entry.value));
+    this.#keep(name, { bytes, version: entry.version, isOwnWrite: false, decodedFromBytes: bytes.length });
     return { ...entry, value: bytes };
   }
 
-  noteWrite(key: Buffer, { value, bytes, version, replacedBytes }: Written): void {
+  noteWrite(key: Buffer, { value, bytes: sent, version, replacedBytes }: Written): void {
+    const name = nameOf(key);
+    const decodedFromBytes = Math.max(replacedBytes, this.#small.peek(name)?.decodedFromBytes ?? 0);
     this.forget(key);
-    // Members are slices of the text that they were decoded from. So a collection that has shrunk much holds more than its size tells.
-    if (!isWorthKeeping(bytes) || replacedBytes > 2 * bytes.length) return;
+    // A collection that has shrunk much holds more memory than its size tells.
+    if (!isWorthKeeping(sent) || decodedFromBytes > 2 * sent.length) return;
+    const bytes = detached(sent);
     passOnDecoding(value, bytes);
-    this.#keep(key, { bytes, version, isOwnWrite: true });
+    this.#keep(name, { bytes, version, isOwnWrite: true, decodedFromBytes });
   }
 
   forget(key: Buffer): void {
-    if (this.#copies.size === 0) return;
-    this.#copies.delete(nameOf(key));
-    this.#versions.delete(nameOf(key));
+    if (this.bytes > 0) this.#drop(nameOf(key));
   }
 
-  #copyOf(key: Buffer): Copy | undefined {
-    return this.#copies.size === 0 ? undefined : this.#copies.get(nameOf(key));
+  #drop(name: string): void {
+    this.#small.delete(name);
+    this.#large.delete(name);
+    this.#versions.delete(name);
+  }
+
+  #largeCopyOf(key: Buffer): Copy | undefined {
+    return this.#large.size === 0 ? undefined : this.#large.get(nameOf(key));
   }
 
   #fetch(client: Client, key: Buffer, options: ReadOptions): Promise<Entry | undefined> {
@@ -112,7 +130,7 @@ export class KeptCollections {
     const current = await client.getMetadata(key, options);
     if (current !== undefined && isSameVersion(current.version, copy.version))
       return { value: copy.bytes, version: current.version, expiresAtMs: current.expiresAtMs };
-    if (this.#copyOf(key) === copy) this.forget(key);
+    if (this.#largeCopyOf(key) === copy) this.forget(key);
     if (current === undefined) return undefined;
     return this.#fetch(client, key, {
       ...options,
@@ -128,15 +146,23 @@ export class KeptCollections {
     );
   }
 
-  #keep(key: Buffer, copy: Copy): void {
-    this.#versions.set(nameOf(key), copy.version);
-    // The cache does not take a copy that cannot fit, so such a copy pushes out no others.
-    this.#copies.set(nameOf(key), copy);
+  #keep(name: string, copy: Copy): void {
+    this.#drop(name);
+    const isLarge = copy.bytes.length >= keptValueBytesMin;
+    if (isLarge) this.#versions.set(name, copy.version);
+    // A cache does not take a copy that cannot fit, so such a copy pushes out no others.
+    (isLarge ? this.#large : this.#small).set(name, copy);
+    while (this.bytes > this.bytesMax) this.#small.pop();
   }
 }
 
 function isWorthKeeping(bytes: Uint8Array): boolean {
-  return bytes.length >= keptValueBytesMin && hasMarker(bytes);
+  return bytes.length >= decodedValueBytesMin && hasMarker(bytes);
+}
+
+/** Copies a view of a larger buffer, such as a message or Node's pool, because the view would hold all of that in memory. */
+function detached(bytes: Uint8Array): Uint8Array {
+  return bytes.length === bytes.buffer.byteLength ? bytes : new Uint8Array(bytes);
 }
 
 /** The content is held as bytes, as the decoded text of up to twice that size, and as the members that a write has added. */
@@ -144,6 +170,6 @@ const contentFactor = 4;
 /** An item needs the head of a string, and its places in a map and in the order of scans. */
 const decodedItemBytes = 80;
 
-function memoryBytesOf(bytes: Uint8Array): number {
+function memoryBytesOf({ bytes }: Copy): number {
   return contentFactor * bytes.length + decodedItemBytes * countItems(bytes);
 }
