@@ -1,4 +1,4 @@
-import { randomBytes } from 'node:crypto';
+import { randomInt } from 'node:crypto';
 import { performance } from 'node:perf_hooks';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { inspect } from 'node:util';
@@ -34,7 +34,8 @@ export function systemPorts(endpoints: string | readonly string[], warn = writeW
     },
     nextTurn: (callback) => void setImmediate(callback),
     sleep: (ms) => sleep(ms, undefined, { ref: false }),
-    randomInteger: () => Number(randomBytes(8).readBigUInt64BE() >> 11n) || 1,
+    // Each script draws a number. Unlike `randomBytes`, `randomInt` draws from a buffer, but at most 48 bits at once.
+    randomInteger: () => randomInt(2 ** 27) * 2 ** 26 + randomInt(2 ** 26) || 1,
     report: (error) => process.stderr.write(`kv-redis: ${inspect(error)}\n`),
     warn,
   };

@@ -46,7 +46,8 @@ export function choiceOf(word: Buffer | undefined, choices: readonly string[]): 
 /** Parses a signed 64-bit integer as strictly as Redis does: without a plus sign, leading zeros or spaces. */
 export function parseInteger(bytes: Uint8Array): bigint | undefined {
   if (bytes.length > 20) return undefined;
-  const text = String.fromCharCode(...bytes);
+  let text = '';
+  for (const byte of bytes) text += String.fromCharCode(byte);
   if (!/^(?:0|-?[1-9]\d*)$/.test(text)) return undefined;
   const integer = BigInt(text);
   return isInt64(integer) ? integer : undefined;

@@ -29,7 +29,7 @@ export const formatKey = 1;
 /** Writes the number at a positive index as C's `%.17g` does. Lua's own 14 digits would round a timestamp in microseconds. */
 export function exactNumber(stack: Stack, index: number): string {
   const value = stack.number(index);
-  if (Number.isSafeInteger(value) && value !== 0) return String(value);
+  if (Number.isSafeInteger(value) && !Object.is(value, -0)) return String(value);
   stack.c.lua_rawgeti(stack.state, registryIndex, formatKey);
   stack.pushString('%.17g');
   stack.pushNumber(value);

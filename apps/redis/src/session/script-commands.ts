@@ -89,7 +89,8 @@ function scriptPlan(script: Script, { keys, args }: Call, session: Session): Pla
     const own = entries.fork();
     const messages: Message[] = [];
     const inner = {
-      ...scope,
+      database: scope.database,
+      budget: scope.budget,
       isScript: true,
       randomInteger: randomIntegers(),
       time: times(),
