@@ -658,12 +658,30 @@ importers:
       '@jest/globals':
         specifier: 'catalog:'
         version: 30.5.2(supports-color@8.1.1)
+      '@kv/keyv':
+        specifier: workspace:*
+        version: link:../packages/keyv
+      '@kv/level':
+        specifier: workspace:*
+        version: link:../packages/level
+      '@kv/session':
+        specifier: workspace:*
+        version: link:../packages/session
+      '@kv/unstorage':
+        specifier: workspace:*
+        version: link:../packages/unstorage
       classic-level:
         specifier: 3.0.0
         version: 3.0.0
+      keyv:
+        specifier: 5.6.0
+        version: 5.6.0
       lmdb:
         specifier: 3.5.6
         version: 3.5.6
+      zod:
+        specifier: 4.6.7
+        version: 4.6.7
 
   examples:
     dependencies:

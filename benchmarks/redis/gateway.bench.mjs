@@ -1,7 +1,7 @@
 /**
  * The cost of the Redis gateway, on three nodes at durability `interval`. The first part compares ioredis through the gateway with
  * @kv/client at the same level. The second compares the gateway with Redis under redis-benchmark, if both programs are installed. The third
- * measures collections of three sizes, and commits. The fourth has 50 connections contend for keys, and the word `contention` runs only
+ * measures commits. The fourth has 50 connections contend for keys, and the word `contention` runs only
  * that part.
  *
  *     node benchmarks/redis/gateway.bench.mjs [turns, 9] [contention]
@@ -38,7 +38,7 @@ try {
   if (!isOnlyContention) {
     await besideClient();
     await besideRedis();
-    await collectionsAndCommits();
+    await commits();
   }
   await contention(port, turns);
 } finally {
@@ -95,27 +95,15 @@ async function compareServers(otherPort, runs) {
   }
 }
 
-/** Compares each command with a SET, one in flight. A member has 12 bytes, and so has the value of a field. */
-async function collectionsAndCommits() {
+/** Compares each command with a SET, one in flight. */
+async function commits() {
   const redis = new Redis({ host: '127.0.0.1', port });
-  const member = (number) => String(number).padStart(12, '0');
   const transfer = "redis.call('decr', KEYS[1]) return redis.call('incr', KEYS[2])";
   const commands = {
     'MSET of 2 keys': (n) => redis.mset(keyOf(n), value, keyOf(n + 5000), value),
     'script on 2 keys': (n) => redis.eval(transfer, 2, counterOf(n), counterOf(n + 5000)),
   };
   try {
-    for (const size of [10, 1_000]) {
-      const members = Array.from({ length: size }, (_, index) => member(index));
-      await redis.hset(
-        `hash:${size}`,
-        members.flatMap((each) => [each, each]),
-      );
-      await redis.zadd(`zset:${size}`, ...members.flatMap((each, index) => [index, each]));
-      commands[`HGET, ${size} members`] = (n) => redis.hget(`hash:${size}`, member(n % size));
-      commands[`HSET, ${size} members`] = (n) => redis.hset(`hash:${size}`, member(n % size), member(n));
-      commands[`ZINCRBY, ${size} members`] = (n) => redis.zincrby(`zset:${size}`, 1, member(n % size));
-    }
     for (const [title, command] of Object.entries(commands)) {
       const sides = [command, (n) => redis.set(keyOf(n), value)];
       const measurements = sides.map((side) => () => rateOf(side, { inFlight: 1, forMs: turnMs / 2 }));

@@ -15,6 +15,7 @@ async function run(words: readonly string[]): Promise<void> {
   const without = (flag: string): string[] => words.filter((word) => word !== flag);
   if (has('--all') || has('--list')) return (await import('./all/command.js')).runAll(without('--all'));
   if (has('--storage')) return (await import('./storage/command.js')).runStorage(without('--storage'));
+  if (has('--features')) return (await import('./features/command.js')).runFeatures(without('--features'));
   if (has('--profile')) return (await import('./profile/command.js')).runProfile(without('--profile'));
   return (await import('./overview/command.js')).runOverview(without('--overview'));
 }

@@ -35,6 +35,10 @@ function compiledIn(folder: string): Benchmark[] {
     bench('overview', 'Rates and latencies of a cluster beside Redis and etcd.'),
     bench('storage', 'The embedded store beside classic-level, lmdb, SQLite and a Map.'),
     {
+      ...bench('features', 'The CPU time of each feature and interface beside Redis and lmdb.'),
+      needs: ['linux', 'redis-server'],
+    },
+    {
       name: 'failover',
       description:
         'Waits, failures and lost writes while a server fails, beside etcd and Redis with Sentinel.',

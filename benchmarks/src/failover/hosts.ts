@@ -40,7 +40,7 @@ export function startOn(
     count: hosts.length,
     argumentsOf: (index, directory) => ['netns', 'exec', hosts[index]!, ...commandOf(index, directory)],
     isReady,
-  });
+  }).then(({ stop }) => stop);
 }
 
 /** Returns the id of the host's only process. */

@@ -58,7 +58,7 @@ export async function startTarget(options: TargetOptions): Promise<Target> {
   }
 
   return {
-    pids: { ...servers.pids, client: client.pid },
+    pids: { ...servers.nodePids, client: client.pid },
     measure,
     async prepare(load) {
       if (preloadedValueBytes.has(load.valueBytes)) return;
@@ -73,7 +73,9 @@ export async function startTarget(options: TargetOptions): Promise<Target> {
   };
 }
 
-async function startServers(options: TargetOptions): Promise<Servers & Partial<Pick<Target, 'pids'>>> {
+async function startServers(
+  options: TargetOptions,
+): Promise<Servers & { readonly nodePids?: Target['pids'] }> {
   const { system, durability, execArguments = [] } = options;
   if (system === 'ioredis') return startRedis(durability);
   if (system === 'etcd') return startEtcd();
@@ -84,6 +86,6 @@ async function startServers(options: TargetOptions): Promise<Servers & Partial<P
     durability,
     execArguments,
   });
-  const pids = Object.fromEntries(cluster.nodes.map(({ id, pid }) => [id, pid!]));
-  return { endpoints: cluster.endpoints, pids, stop: () => cluster.stop() };
+  const nodePids = Object.fromEntries(cluster.nodes.map(({ id, pid }) => [id, pid!]));
+  return { endpoints: cluster.endpoints, nodePids, stop: () => cluster.stop() };
 }

@@ -26,7 +26,7 @@ export async function startEtcd(startProxies?: PeerProxies): Promise<Servers> {
   }));
   const cluster = members.map(({ name, peer }) => `${name}=${peer}`).join(',');
   const endpoints = members.map(({ client }) => client);
-  const stop = await startProgram('etcd', {
+  const { stop } = await startProgram('etcd', {
     count: memberCount,
     argumentsOf(index, directory) {
       const { name, client, listening, peer } = members[index]!;

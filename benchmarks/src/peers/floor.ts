@@ -26,7 +26,7 @@ export async function startFloor(): Promise<Servers> {
   const firstPort = await findFreePorts(servers);
   const ports = Array.from({ length: servers }, (_, index) => firstPort + index);
   const main = join(import.meta.dirname, 'floor-server.js');
-  const stop = await startProgram(process.execPath, {
+  const { stop } = await startProgram(process.execPath, {
     count: servers,
     // A server is the first of the pair that it forms with the next one, so the third is two places on.
     argumentsOf: (index, directory) => [

@@ -9,6 +9,7 @@ child.on('error', (error) => {
   process.stderr.write(`${error.message}\n`);
   process.exit(1);
 });
+process.send?.({ pid: child.pid }, undefined, undefined, () => undefined);
 child.on('exit', (code) => process.exit(code ?? 1));
 process.on('disconnect', stop);
 // The parent may have gone while this module was loading.

@@ -15,15 +15,20 @@ export interface ProgramOptions {
   readonly isReady: () => Promise<boolean>;
 }
 
+export interface RunningProgram {
+  readonly pids: readonly number[];
+  readonly stop: () => Promise<void>;
+}
+
 const startTimeoutMs = 30_000;
 const pollMs = 50;
 const shownLogCharacters = 500;
 
-/** Starts the processes of a server such as Redis or etcd, and waits until they are ready. Returns a function that stops them. */
+/** Starts the processes of a server such as Redis or etcd, and waits until they are ready. */
 export async function startProgram(
   program: string,
   { count, argumentsOf, isReady }: ProgramOptions,
-): Promise<() => Promise<void>> {
+): Promise<RunningProgram> {
   const processes = Array.from({ length: count }, (_, index) => {
     const directory = temporaryDirectory();
     return startProcess(program, argumentsOf(index, directory), join(directory, 'output.log'));
@@ -43,7 +48,7 @@ export async function startProgram(
     await stop();
     throw error;
   }
-  return stop;
+  return { pids: await Promise.all(processes.map(({ pid }) => pid)), stop };
 }
 
 /** Resolves if something accepts connections on this port of loopback, and rejects otherwise. */
@@ -75,6 +80,7 @@ function startProcess(program: string, words: readonly string[], logPath: string
   closeSync(log);
   const exit = once(guard, 'exit');
   return {
+    pid: once(guard, 'message').then(([message]) => (message as { pid: number }).pid),
     throwIfEnded(): void {
       if (guard.exitCode === null && guard.signalCode === null) return;
       throw new Error(

@@ -1,15 +1,15 @@
 import { findFreePorts } from '@kv/local-cluster';
 import { Redis } from 'ioredis';
 
-import { startProgram } from './program.js';
+import { type RunningProgram, startProgram } from './program.js';
 import type { Durability, Servers } from './system.js';
 
 const appendFsync = { always: 'always', interval: 'everysec' } as const;
 
 /** Starts a primary and its replicas, each with an append-only file and without snapshots. The primary alone acknowledges a write. */
-export async function startRedis(durability: Durability, replicas = 2): Promise<Servers> {
+export async function startRedis(durability: Durability, replicas = 2): Promise<Servers & RunningProgram> {
   const firstPort = await findFreePorts(1 + replicas);
-  const stop = await startProgram('redis-server', {
+  const { pids, stop } = await startProgram('redis-server', {
     count: 1 + replicas,
     argumentsOf: (index, directory) => [
       ...['--port', String(firstPort + index), '--bind', '127.0.0.1', '--dir', directory, '--save', ''],
@@ -20,7 +20,7 @@ export async function startRedis(durability: Durability, replicas = 2): Promise<
     ],
     isReady: async () => (await replicasOnline({ host: '127.0.0.1', port: firstPort })) === replicas,
   });
-  return { endpoints: [`127.0.0.1:${firstPort}`], stop };
+  return { endpoints: [`127.0.0.1:${firstPort}`], pids, stop };
 }
 
 interface Address {
