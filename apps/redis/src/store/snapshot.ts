@@ -1,18 +1,19 @@
 /**
  * Reads several keys at one instant, without a commit (Afek et al., "Atomic snapshots of shared memory", 1993). It reads all keys, and when
  * all have answered, it reads their versions again. A version never returns, so those that are unchanged all held between the two rounds.
- * Keys that have changed get a snapshot of their own, in shorter rounds, and one more round shows that the others have stood still around it.
+ * After a change it goes on reading (`common-instant.ts`).
  *
- * Several commands give up after a few conflicts, because they can be split. One command, such as MGET, cannot, so it tries until its deadline.
+ * Several commands give up after a few rounds, because they can be split. One command, such as MGET, cannot, so it tries until its deadline.
  */
 import { isBytes } from '@kv/arguments';
 
 import { outcomeOf } from '../commands/joint.js';
 import { type KeyStep, nameOf } from '../commands/step.js';
-import { pipelinedBytesMax, pipelinedKeysMax, sampledKeys, snapshotConflictsMax } from '../limits.js';
+import { pipelinedBytesMax, pipelinedKeysMax, sampledKeys, snapshotRoundsMax } from '../limits.js';
 import { type Reply, sizeOf } from '../resp/reply.js';
 import { unfetchedEntry } from '../values/value.js';
 import type { BatchPorts } from './batch.js';
+import { findCommonInstant } from './common-instant.js';
 import { overdueReply } from './conflicts.js';
 import { noRoom } from './failures.js';
 import type { HotKeys } from './hot-keys.js';
@@ -46,7 +47,6 @@ export class Snapshot {
   readonly #results: WaveResults;
   #heldBytes = 0;
   #heldCells = 0;
-  #conflictsLeft = 0;
   #ignoresTouches = false;
   /** Like any large command, a large snapshot does not time out while it makes progress. */
   #renewsTimeout: boolean;
@@ -69,7 +69,7 @@ export class Snapshot {
     const sampled = this.#wave.plans.length > 1 ? sampledKeys : 0;
     await this.#fetchAll(cells.slice(0, sampled));
     await this.#fetchAll(cells.slice(sampled));
-    if (cells.length === 1 || (await this.#try(cells, snapshotConflictsMax))) return this.#results;
+    if (cells.length === 1 || (await this.#settle(cells))) return this.#results;
     if (this.#wave.plans.length === 1 && (await this.#insist(cells))) return this.#results;
     throw new WaveFailure(restless);
   }
@@ -93,34 +93,38 @@ export class Snapshot {
    */
   async #insist(cells: readonly Cell[]): Promise<boolean> {
     this.#ignoresTouches = true;
-    if (await this.#try(cells, snapshotConflictsMax)) return true;
+    if (await this.#settle(cells)) return true;
     const resume = this.#hotKeys.pauseWrites(this.#cells.keys());
-    if (await this.#try(cells, snapshotConflictsMax).finally(resume)) return true;
+    if (await this.#settle(cells).finally(resume)) return true;
     this.#renewsTimeout = false;
-    return this.#try(cells, Infinity);
+    return (await this.#settle(cells, Infinity)) || this.#poll(cells, Infinity);
   }
 
-  #try(cells: readonly Cell[], conflictsMax: number): Promise<boolean> {
-    this.#conflictsLeft = conflictsMax;
-    return this.#settle(cells);
-  }
-
-  /** Takes cells that have been read, and makes them hold what their keys held at one instant. Returns false if it gives up. */
-  async #settle(cells: readonly Cell[]): Promise<boolean> {
+  /**
+   * Makes the cells hold what their keys held at one instant, and returns false if it gives up. Of many keys, only those that have changed
+   * are polled. The calm ones are read before and after that, so they hold at any instant in between.
+   */
+  async #settle(cells: readonly Cell[], roundsMax = snapshotRoundsMax): Promise<boolean> {
+    if (cells.length <= sampledKeys) return this.#poll(cells, roundsMax);
     const changed = new Set<Cell>();
-    for (let calm = cells; calm.length > 0; calm = calm.filter((cell) => !changed.has(cell))) {
+    for (let round = 0; round < snapshotRoundsMax && !this.#isOverdue(); round += 1) {
+      const calm = cells.filter((cell) => !changed.has(cell));
       const changedBefore = changed.size;
       await this.#round(calm, async (cell, timeoutMs) => {
         if (await this.#refresh(cell, timeoutMs)) changed.add(cell);
       });
-      if (changed.size === changedBefore) break;
-      this.#conflictsLeft -= 1;
-      if (this.#conflictsLeft < 0 || this.#isOverdue()) return false;
-      // The calm keys have been read before this, and are read again after it. So any instant from here on will do.
-      if (changed.size === 1) await this.#fetchAll([...changed]);
-      else if (!(await this.#settle([...changed]))) return false;
+      if (changed.size === changedBefore) return true;
+      if (!(await this.#poll([...changed], roundsMax))) break;
     }
-    return true;
+    return false;
+  }
+
+  #poll(cells: readonly Cell[], roundsMax: number): Promise<boolean> {
+    if (this.#isOverdue()) return Promise.resolve(false);
+    return findCommonInstant(cells, {
+      refresh: (cell) => this.#refresh(cell, this.#timeoutMs()),
+      mayGoOn: (reads) => reads <= roundsMax * cells.length && !this.#isOverdue(),
+    });
   }
 
   #fetchAll(cells: readonly Cell[]): Promise<void> {
