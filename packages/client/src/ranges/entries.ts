@@ -11,6 +11,8 @@ export interface EntriesOf<Item> {
   readonly limit: number;
   /** Fetches one page, with retries. Rejects once the client is closed. */
   readonly ask: (request: RangeRequest, isWanted?: () => boolean) => Promise<RangeResponse>;
+  /** Returns whether the caller gets this entry. One that is left out does not count towards the limit. */
+  readonly isListed: (entry: ScanEntry) => boolean;
   /** Turns an entry into what the caller gets. @throws KvError */
   readonly item: (entry: ScanEntry) => Item;
   readonly call: FailedCall;
@@ -86,9 +88,9 @@ export class EntryIterator<Item> implements AsyncIterableIterator<Item, undefine
     if (this.#request === undefined) return;
     this.#ahead = undefined;
     this.#answers += 1;
-    this.#entries = answer.entries;
+    this.#entries = answer.entries.filter(this.#of.isListed);
     this.#at = 0;
-    this.#left -= answer.entries.length;
+    this.#left -= this.#entries.length;
     this.#request = this.#left > 0 ? restOf(request, answer, this.#left) : undefined;
     // Prefetching starts with the second page: a caller that wants a second will probably want a third.
     if (this.#request === undefined || this.#answers === 1) return;

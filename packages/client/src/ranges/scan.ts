@@ -25,6 +25,7 @@ interface OpenStream {
 export async function* runScan(
   request: ScanRequest,
   runCall: RunCall,
+  isListed: (entry: ScanEntry) => boolean,
 ): AsyncGenerator<ScanEntry, void, undefined> {
   let { after } = request;
   let left = request.limit === 0 ? Infinity : request.limit;
@@ -62,7 +63,8 @@ export async function* runScan(
         probeKey: request.prefix,
         entriesOf: (page) => page.entries,
       });
-      for (const entry of entries) {
+      const listed = entries.filter(isListed);
+      for (const entry of listed) {
         yield entry;
         left -= 1;
         if (left === 0) return;
@@ -71,6 +73,11 @@ export async function* runScan(
       if (next.equals(after))
         throw new KvError('internal', 'the scan does not advance: a node named the same key twice');
       after = Buffer.from(next);
+      // The node counts the entries that were left out towards its limit, so its stream would end too early.
+      if (listed.length < entries.length && left < Infinity) {
+        stream?.end();
+        stream = undefined;
+      }
     }
   } finally {
     stream?.end();

@@ -11,6 +11,7 @@ import {
 import { markSilenceMsMax, mirrorEntryOverheadBytes } from '../limits.js';
 import { elapsedMs, longAgo, momentOf } from '../moment.js';
 import type { ValueEntry } from '../operations/entry.js';
+import { isLockEntry } from '../operations/lock-entry.js';
 import type { Clock, TimePorts } from '../ports.js';
 import { MirrorExpiry } from './mirror-expiry.js';
 
@@ -231,7 +232,7 @@ class WatchedMirror<K, V> implements Mirror<V, K> {
         if (event.error === undefined) {
           const { key, value, version, expiresAtMs } = event;
           this.#replace(name, { key, value, version, expiresAtMs, bytes });
-        } else this.#replace(name, heldUnreadable(event, bytes));
+        } else this.#replace(name, isLockEntry(stored) ? undefined : heldUnreadable(event, bytes));
       } else this.#replace(name, undefined);
     } else if (stored.type === 'synced' && this.#bytes > this.#options.bytesMax) {
       // A mark may follow a put that is newer than the mark, without the delete that made room for it. The next mark has both.
