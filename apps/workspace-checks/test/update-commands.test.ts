@@ -116,6 +116,27 @@ describe('kv lock', () => {
     expect((await waiting).code).toBe(0);
   });
 
+  it('lets --permits commands run at a time, and names their labels to one more', async () => {
+    const other = await client.lock('pool', { permits: 2, label: 'host1' });
+    const runCommand: CliIo['runCommand'] = async (_, { env }) => {
+      expect(env['KV_LOCK_PERMIT']).toBe(String(1 - other.permit));
+      const { code, stderr } = await kv('lock pool --permits 2 --no-wait --json -- true');
+      expect(code).toBe(4);
+      expect((JSON.parse(stderr) as { labels: string[] }).labels.sort()).toEqual(['host1', 'host2']);
+      return 0;
+    };
+    expect((await kv('lock pool --permits 2 --label host2 -- true', { runCommand })).code).toBe(0);
+    await other.release();
+  });
+
+  it('names the label of a command that has ended within --min-hold-ms', async () => {
+    await kv('lock cron --min-hold-ms 60000 --label host1 -- true', { runCommand: () => Promise.resolve(0) });
+    expect(await kv('lock cron --no-wait -- true')).toMatchObject({
+      code: 4,
+      stderr: 'not acquired: somebody else holds the lock cron (held by host1)',
+    });
+  });
+
   it('stops the command and fails when the lock is lost, whatever the command exits with', async () => {
     const runCommand: CliIo['runCommand'] = async (_, { stop }) => {
       await Promise.all([once(stop, 'abort'), client.put('lost', 'another holder')]);
@@ -141,6 +162,7 @@ it.each([
   ['increment k 1.5', 'not a whole number'],
   ['lock k backup --json', 'then --'],
   ['lock -- echo hello', 'then --'],
+  ['lock k --permits 65 -- true', 'permits'],
 ])('kv %s is wrong usage', async (line, message) => {
   expect(await kv(line)).toMatchObject({ code: 2, stderr: expect.stringContaining(message) });
 });

@@ -15,6 +15,8 @@ import { runCommand } from './run-command.js';
 interface LockCommandOptions {
   readonly ttlMs?: number;
   readonly minHoldMs?: number;
+  readonly permits?: number;
+  readonly label?: string;
   readonly wait: boolean;
   readonly waitMs?: number;
   readonly base64?: boolean;
@@ -25,8 +27,12 @@ type LockContext = CommandContext<LockCommandOptions>;
 /** The longest delay that a timer of Node.js takes. */
 const delayMsMax = 2 ** 31 - 1;
 
+/** The labels only improve a message, so `kv` does not wait long for them. */
+const labelsWaitMs = 1_000;
+
 const help = `
 COMMAND runs without a shell. It gets the standard streams and signals of kv, and the fencing token in KV_LOCK_TOKEN.
+With --permits, tokens rise for each permit, whose number is in KV_LOCK_PERMIT.
 If the lock is lost or kv is killed, COMMAND and the processes that it has started get SIGTERM, and SIGKILL 750 ms later.
 
 To run a cron job on only one of several machines: kv lock NAME --no-wait --min-hold-ms 30000 -- COMMAND
@@ -51,6 +57,12 @@ export function addLockCommand(program: Command, act: Act): void {
       'the least time for which the lock stays held, even if COMMAND ends earlier; kv does not wait for it',
       wholeNumber({ min: 0, max: delayMsMax }),
     )
+    .option(
+      '--permits <count>',
+      'how many may hold the lock at a time; default 1, at most 64',
+      wholeNumber({ min: 1 }),
+    )
+    .option('--label <text>', 'names this holder to others who find the lock held')
     .addOption(new Option('--no-wait', 'give up at once if the lock is held').conflicts('waitMs'))
     .option('--wait-ms <ms>', 'give up after waiting this long', wholeNumber({ min: 0, max: delayMsMax }))
     .option('--base64', 'NAME is given as base64')
@@ -94,32 +106,57 @@ async function runLocked(
   const lock = await acquire(name, context);
   if (lock !== undefined) return runHolding(lock, words, context);
   // Standard output belongs to the command.
-  const refusal = `not acquired: somebody else holds the lock ${printable(name)}`;
-  await context.err.line(context.global.json ? JSON.stringify({ acquired: false }) : refusal);
+  const labels = await labelsOf(name, context);
+  const refusal = `not acquired: somebody else holds the lock ${described(name, labels)}`;
+  const json = { acquired: false, labels: labels.length > 0 ? labels : undefined };
+  await context.err.line(context.global.json ? JSON.stringify(json) : refusal);
   return exitCodes.refused;
 }
 
 /** Returns the lock, or undefined if somebody else holds it for longer than the user wants to wait. */
 async function acquire(name: Uint8Array, context: LockContext): Promise<Lock | undefined> {
   const { client, io, err, global, options, signal } = context;
-  const { ttlMs, minHoldMs, waitMs = options.wait ? undefined : 0 } = options;
+  const { ttlMs, minHoldMs, permits, label, waitMs = options.wait ? undefined : 0 } = options;
+  const terms = { ttlMs, minHoldMs, permits, label, signal };
   // The first try is outside of the bounded wait, so a cluster that is down is a failure and not a held lock.
-  const lock = await client.tryLock(name, { ttlMs, minHoldMs, signal });
+  const lock = await client.tryLock(name, terms);
   if (lock !== undefined || waitMs === 0) return lock;
-  if (io.stderr.isTTY === true && !global.json) await err.line(`waiting for the lock ${printable(name)}`);
-  return client.lock(name, { ttlMs, minHoldMs, timeoutMs: waitMs, signal }).catch((error: unknown) => {
+  if (io.stderr.isTTY === true && !global.json)
+    await err.line(`waiting for the lock ${described(name, await labelsOf(name, context))}`);
+  return client.lock(name, { ...terms, timeoutMs: waitMs }).catch((error: unknown) => {
     if (waitMs !== undefined && hasCode(error, 'timeout')) return undefined;
     throw error;
   });
 }
 
+/** Returns the labels of the lock's holders, or none if they cannot be read. */
+async function labelsOf(name: Uint8Array, { client, io, signal }: LockContext): Promise<string[]> {
+  const end = new AbortController();
+  const stop = (): void => end.abort();
+  io.sleep(labelsWaitMs, AbortSignal.any([signal, end.signal])).then(stop, stop);
+  try {
+    const first = await client.watchLock?.(name, { signal: end.signal }).next();
+    return first?.value?.holders.flatMap(({ label }) => label ?? []) ?? [];
+  } catch {
+    return [];
+  } finally {
+    stop();
+  }
+}
+
+function described(name: Uint8Array, labels: readonly string[]): string {
+  const holders = labels.map((label) => printable(Buffer.from(label))).join(', ');
+  return labels.length === 0 ? printable(name) : `${printable(name)} (held by ${holders})`;
+}
+
 async function runHolding(lock: Lock, words: readonly string[], context: LockContext): Promise<ExitCode> {
-  const { io, err, global, signal } = context;
+  const { io, err, global, options, signal } = context;
   let hasStarted = false;
   try {
     signal.throwIfAborted();
     lock.signal.throwIfAborted();
-    const env = { ...io.env, KV_LOCK_TOKEN: String(lock.token) };
+    const permit = options.permits === undefined ? {} : { KV_LOCK_PERMIT: String(lock.permit) };
+    const env = { ...io.env, ...permit, KV_LOCK_TOKEN: String(lock.token) };
     hasStarted = true;
     const exitCode = await (io.runCommand ?? runCommand)(words, { env, stop: lock.signal });
     lock.signal.throwIfAborted();
