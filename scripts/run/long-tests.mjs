@@ -88,6 +88,7 @@ export const longTests = [
   'apps/redis/test/simulation/',
   'apps/redis/test/undeclared-keys.test.ts',
   'apps/redis/test/users.test.ts',
+  'apps/workspace-checks/test/lock-lines.test.ts',
   'apps/workspace-checks/test/namespace-isolation.test.ts',
   'apps/workspace-checks/test/partial-import.test.ts',
   'apps/workspace-checks/test/transactions-alike.test.ts',

@@ -29,6 +29,23 @@ it('a user with permissions on one prefix can do everything in that namespace, a
   await expect(foreign.clear()).rejects.toMatchObject({ code: 'permission-denied' });
 });
 
+it('a user with permissions only on the name of a lock can use its permits, labels and line', async () => {
+  const security = await trialSecurity(stage);
+  const permissions = ['--read', 'job', '--write', 'job'];
+  const added = await runKv(['users', 'add', security.path('users.yaml'), 'one', ...permissions]);
+  const { endpoints, credentials } = await startSecuredCluster(stage, { security });
+  const connect = () => stage.client(endpoints, { ...credentials, token: added.stdout });
+  const [holder, waiter] = [connect(), connect()];
+
+  const held = await Promise.all(['a', 'b'].map((label) => holder.lock('job', { permits: 2, label })));
+  const { value: state } = await waiter.watchLock('job').next();
+  expect(state?.holders.map(({ label }) => label).sort()).toEqual(['a', 'b']);
+  const waiting = waiter.lock('job', { permits: 2 });
+  for await (const { type } of holder.watch({ prefix: 'job~lock/wait/' })) if (type === 'put') break;
+  await held[0]!.release();
+  expect((await waiting).permit).toBe(held[0]!.permit);
+});
+
 it('an error about a missing permission names the one key that lacks it', async () => {
   const security = await trialSecurity(stage);
   const permissions = ['--read', 'tenant:', '--write', 'tenant:1:'];

@@ -82,6 +82,13 @@ const calls: Record<string, (side: Side, input: Input) => unknown> = {
   },
   lock: async ({ store }, { key }) => (await store.lock(key, { timeoutMs: 50 })).release(),
   tryLock: async ({ store }, { key }) => (await store.tryLock(key))?.release().then(() => 'acquired'),
+  watchLock: async ({ store }, { key }) => {
+    const lock = await store.tryLock(key, { label: 'holder' });
+    const states = store.watchLock(key);
+    const { value: state } = await states.next();
+    await Promise.all([states.return(), lock?.release()]);
+    return state?.holders.map(({ label }) => label);
+  },
   commit: async ({ store }, { key, other, value }) => {
     const result = await store.commit({
       checks: [{ key, ifAbsent: true }],

@@ -4,7 +4,7 @@ import { describe, expect, it } from '@jest/globals';
 import { physicalMs, type Timestamp } from '@kv/hlc';
 import type { ManualClock } from '@kv/testing';
 
-import { isLockEntry } from '../src/index.js';
+import { isLockEntry, KvClient } from '../src/index.js';
 import { answerLost, refused, requestLost, twoClients } from './two-clients.js';
 
 const ttlMs = 2_000;
@@ -239,6 +239,60 @@ describe('a lock', () => {
 
   it('refuses a time to live that leaves no lease', async () => {
     await expect(twoClients().client.lock('l', { ttlMs: 500 })).rejects.toThrow(/at least 2000, not 500/);
+  });
+});
+
+describe('a lock with permits or a label', () => {
+  it('never has more holders than the largest number of permits that a caller gave', async () => {
+    const { client, other, settle } = twoClients();
+    const plain = await settle(other.lock('l'));
+    const more = [
+      await settle(client.lock('l', { permits: 2 })),
+      await settle(client.lock('l', { permits: 3 })),
+    ];
+    expect([plain, ...more].map(({ permit }) => permit)).toEqual([0, 1, 2]);
+    for (const permits of [1, 2, 3]) expect(await settle(other.tryLock('l', { permits }))).toBeUndefined();
+  });
+
+  it.each(['release', 'cancel'] as const)('leaves no key after %s', async (method) => {
+    const { cluster, client, settle } = twoClients();
+    const minHoldMs = method === 'cancel' ? 60_000 : 0;
+    const lock = await settle(client.lock('l', { permits: 3, label: 'host', minHoldMs }));
+    expect(cluster.stored.size).toBe(2);
+    await settle(lock[method]());
+    expect(cluster.stored.size).toBe(0);
+  });
+
+  it('is acquired although its label cannot be stored, and stores the label later', async () => {
+    const { cluster, client, pass, settle } = twoClients();
+    cluster.faults.putIf.push(undefined, ...many(refused));
+    await settle(client.lock('l', { label: 'host' }));
+    expect(cluster.stored.size).toBe(1);
+    cluster.faults.putIf.length = 0;
+    await pass(4_000);
+    expect(cluster.stored.size).toBe(2);
+  });
+
+  it.each([
+    ['no permit', 'l', { permits: 0 }, /^permits/],
+    ['65 permits', 'l', { permits: 65 }, /^permits/],
+    ['permits for a name of the greatest length', 'l'.repeat(1_024), { permits: 2 }, /^permits.*1024 bytes/],
+    ['a long label', 'l', { label: 'x'.repeat(1_024) }, /^label.*1024 bytes/],
+    ['a label that is no string', 'l', { label: 7 as never }, /^label: a string/],
+  ])('refuses %s', async (_, name, options, message) => {
+    await expect(twoClients().client.lock(name, options)).rejects.toThrow(message);
+  });
+
+  it('refuses permits with JSON keys, and stores no key that they cannot decode while it waits', async () => {
+    const { cluster, pass, settle } = twoClients();
+    const connect = () => new KvClient(['a:1'], { keyEncoding: 'json' }, cluster.ports);
+    await expect(connect().lock({ id: 1 }, { permits: 2 })).rejects.toThrow('utf8 or binary keys');
+    const lock = await settle(connect().lock({ id: 1 }));
+    const waiting = connect().lock({ id: 1 });
+    await pass(500);
+    expect([...cluster.stored.keys()]).toEqual(['{"id":1}']);
+    await settle(lock.release());
+    expect((await settle(waiting)).token).toBeGreaterThan(lock.token);
   });
 });
 
