@@ -87,7 +87,6 @@ describe('the keys of waiters, labels and permits', () => {
   const objects: StandardSchema<object> = {
     '~standard': {
       version: 1,
-      vendor: 'test',
       validate: (value) => (value instanceof Object ? { value } : { issues: [{ message: 'no object' }] }),
     },
   };
