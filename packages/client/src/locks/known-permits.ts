@@ -70,7 +70,7 @@ export class KnownPermits {
   }
 
   writtenAtMs({ version }: StoredEntry): number {
-    return physicalMs(version.timestamp as Timestamp) - this.#offsetMs;
+    return physicalMs(version.timestamp) - this.#offsetMs;
   }
 }
 
