@@ -6,6 +6,10 @@ export function throwUnlessPartition(partition: number, partitions: number): voi
 }
 
 export function throwIfRefused(partition: number, refused: ReadonlySet<number>): void {
-  if (!refused.has(partition)) return;
-  throw new KvError('corrupt', `partition ${partition} may have lost records: it is not served`);
+  if (refused.has(partition)) throw refusedError(partition);
+}
+
+/** In the caller, V8 would turn the number into text for both messages before it makes either test. */
+function refusedError(partition: number): KvError {
+  return new KvError('corrupt', `partition ${partition} may have lost records: it is not served`);
 }

@@ -11,8 +11,8 @@ import {
   isRemainderAt,
   keyHashWord,
   lengthAt,
-  valueAt,
   valueLengthWord,
+  valueStartAt,
 } from './records/record-words.js';
 import type { Segment } from './records/segment.js';
 
@@ -88,7 +88,7 @@ export class LiveTally {
       this.#tombstones += 1;
       this.#tombstoneBytes += length;
       if (isRemainderAt(words, record)) this.#passedMs = Math.max(this.#passedMs, expiryAt(words, record));
-    } else this.#count(words, record, 1);
+    } else this.#count(segment, record, 1);
     this.digests?.add(words, record, 1);
   }
 
@@ -104,11 +104,11 @@ export class LiveTally {
     if ((flagsAt(words, record) & withoutValue) !== 0) {
       this.#tombstones -= 1;
       this.#tombstoneBytes -= length;
-    } else this.#count(words, record, -1);
+    } else this.#count(segment, record, -1);
     this.digests?.add(words, record, -1);
   }
 
-  #count(words: Int32Array, record: number, sign: 1 | -1): void {
+  #count({ words, bytes }: Segment, record: number, sign: 1 | -1): void {
     this.prefixes?.count(words, record, sign);
     // Only a replica has digests and statuses. In an embedded store a key of that form is the user's.
     const isStatus = this.digests !== undefined && isCommittedStatusAt(words, record);
@@ -119,7 +119,7 @@ export class LiveTally {
     if (hasIntent || (words[record + valueLengthWord] === lockValueBytes && expiryAt(words, record) !== 0))
       this.locks[partitionOfHash(words[record + keyHashWord]! >>> 0, this.locks.length)]! += sign;
     // An intent counts as its old entry, because its transaction may never commit.
-    if (!isStatus && !(hasIntent && createsKey(valueAt(words, record)))) this.#keys += sign;
+    if (!isStatus && !(hasIntent && createsKey(bytes, valueStartAt(words, record)))) this.#keys += sign;
   }
 }
 

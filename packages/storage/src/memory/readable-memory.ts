@@ -22,6 +22,7 @@ import {
   timestampHighWord,
   timestampLowWord,
   valueLengthWord,
+  valueStartAt,
 } from './records/record-words.js';
 import { type Segment, slotOf, wordOf } from './records/segment.js';
 import type { SegmentSpace } from './records/segment-space.js';
@@ -106,9 +107,7 @@ export class ReadableMemory {
 
   /** Returns the offset of the record's value in `bytesAt(location)`. */
   valueStartAt(location: number): number {
-    const { words } = this.segments[slotOf(location)]!;
-    const record = wordOf(location);
-    return ((record + headerWords(flagsAt(words, record))) << 2) + keyBytesAt(words, record);
+    return valueStartAt(this.segments[slotOf(location)]!.words, wordOf(location));
   }
 
   valueBytesAt(location: number): number {

@@ -8,17 +8,24 @@ export const oldVersionOffset = 16;
 export const oldOffset = 28;
 export const newOffset = 40;
 
-/** Returns whether `encodeIntent` can have written this value. Any other would fail every read and settle of its key. */
-export function isIntent(value: Uint8Array): boolean {
-  if (value.length < intentHeaderBytes) return false;
-  let bytes = intentHeaderBytes;
-  for (const offset of [oldOffset, newOffset]) {
-    const expiresAtMs = readU64(value, offset);
-    const length = readU32(value, offset + 8) - 1;
-    if (length < 0 ? expiresAtMs !== 0 : !Number.isSafeInteger(expiresAtMs)) return false;
-    bytes += Math.max(length, 0);
-  }
+/**
+ * Returns whether `encodeIntent` can have written the value in `bytes[start, end)`. Any other would fail every read and settle of its
+ * key.
+ */
+export function isIntent(bytes: Uint8Array, start: number, end: number): boolean {
+  if (end - start < intentHeaderBytes) return false;
+  const valueBytes = entryBytes(bytes, start + oldOffset) + entryBytes(bytes, start + newOffset);
   return (
-    bytes === value.length && isTimestamp(readU64(value, 0)) && isTimestamp(readU64(value, oldVersionOffset))
+    start + intentHeaderBytes + valueBytes === end &&
+    isTimestamp(readU64(bytes, start)) &&
+    isTimestamp(readU64(bytes, start + oldVersionOffset))
   );
+}
+
+/** Returns the length of an entry's value, or Infinity if its expiry is not valid. */
+function entryBytes(bytes: Uint8Array, offset: number): number {
+  const expiresAtMs = readU64(bytes, offset);
+  const length = readU32(bytes, offset + 8) - 1;
+  const isValid = length < 0 ? expiresAtMs === 0 : Number.isSafeInteger(expiresAtMs);
+  return isValid ? Math.max(length, 0) : Infinity;
 }

@@ -41,14 +41,14 @@ export interface Intent {
 /** Returns the value of the intent's record, whose version must be that of `after`. */
 export function encodeIntent({ id, before, after }: Intent): Uint8Array {
   const oldEnd = intentHeaderBytes + (before.value?.length ?? 0);
-  const bytes = new Uint8Array(oldEnd + (after.value?.length ?? 0));
+  // A short buffer is cut from Node's pool, because a separate allocation costs ten times as much.
+  const bytes = Buffer.allocUnsafe(oldEnd + (after.value?.length ?? 0));
   writeTransactionId(bytes, 0, id);
   writeVersion(bytes, oldVersionOffset, before.version);
   const writeEntry = ({ value, expiresAtMs }: EntryState, offset: number, start: number): void => {
-    if (value === undefined) return;
-    writeU64(bytes, offset, expiresAtMs);
-    writeU32(bytes, offset + 8, value.length + 1);
-    bytes.set(value, start);
+    writeU64(bytes, offset, value === undefined ? 0 : expiresAtMs);
+    writeU32(bytes, offset + 8, value === undefined ? 0 : value.length + 1);
+    if (value !== undefined) bytes.set(value, start);
   };
   writeEntry(before, oldOffset, intentHeaderBytes);
   writeEntry(after, newOffset, oldEnd);
@@ -67,9 +67,9 @@ export function readIntent({ value: bytes, version }: Pick<RecordView, 'value' |
   return { id: readTransactionId(bytes, 0), before, after };
 }
 
-/** Returns whether the intent, given as its record's value, lies on a key that has no value yet. */
-export function createsKey(bytes: Uint8Array): boolean {
-  return readU32(bytes, oldOffset + 8) === 0;
+/** Returns whether the intent, whose record's value begins at `start`, lies on a key that has no value yet. */
+export function createsKey(bytes: Uint8Array, start: number): boolean {
+  return readU32(bytes, start + oldOffset + 8) === 0;
 }
 
 /** Returns the record as it would be with one of the two entries of its intent. Such a record is for showing, and must not be stored. */

@@ -199,10 +199,9 @@ function paddingIsZero(words: Int32Array, record: number): boolean {
   return padding === 4 || words[last - 1]! >>> (32 - ((padding - 4) << 3)) === 0;
 }
 
-/** A view of the record's value. */
-export function valueAt(words: Int32Array, record: number): Uint8Array {
-  const key = keyAt(words, record);
-  return new Uint8Array(words.buffer, key.byteOffset + key.length, words[record + valueLengthWord]);
+/** Returns the offset of the record's value, in bytes from the start of `words`. */
+export function valueStartAt(words: Int32Array, record: number): number {
+  return ((record + headerWords(flagsAt(words, record))) << 2) + keyBytesAt(words, record);
 }
 
 /** A view of the record's key. */
