@@ -37,6 +37,16 @@ describe('an arena of keys', () => {
     expect(keys.every((key, index) => Buffer.compare(key, arena.get(refs[index]!)) === 0)).toBe(true);
   });
 
+  it.each([0, 127, 128, 129, 1_028])('orders keys that have their first %d bytes in common', (common) => {
+    const arena = new KeyArena();
+    const keys = [[], [0], [0, 0], [1], [255]].map((end) => Uint8Array.of(...keyOf(common, 255), ...end));
+    for (const [place, key] of keys.entries()) {
+      const ref = arena.add(key);
+      const signs = keys.map((other) => Math.sign(arena.compare(ref, other)));
+      expect(signs).toEqual(keys.map((_, otherPlace) => Math.sign(place - otherPlace)));
+    }
+  });
+
   it('gives the place of a key to the next of its length', () => {
     const arena = new KeyArena();
     const ref = arena.add(keyOf(10, 1));

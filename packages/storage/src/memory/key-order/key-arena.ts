@@ -1,3 +1,5 @@
+import { Buffer } from 'node:buffer';
+
 /**
  * Copies of keys outside of the JavaScript heap, each named by one word: for lists of keys in order, which must not depend
  * on where records lie. Each chunk is twice as long as the one before: a store has an arena for each of a thousand partitions,
@@ -72,11 +74,12 @@ export class KeyArena {
     const start = (ref & unitMask) << 2;
     const length = chunk[start]! | (chunk[start + 1]! << 8);
     const shared = length < other.length ? length : other.length;
-    for (let index = 0; index < shared; index += 1) {
+    const looped = shared < comparedInLoopBytesMax ? shared : comparedInLoopBytesMax;
+    for (let index = 0; index < looped; index += 1) {
       const difference = chunk[start + 2 + index]! - other[index]!;
       if (difference !== 0) return difference;
     }
-    return length - other.length;
+    return looped === shared ? length - other.length : Buffer.compare(this.get(ref), other);
   }
 
   /** Returns the length of two keys' common prefix, which is known to be at least `min`. `max` must not exceed the first key's length. */
@@ -112,6 +115,9 @@ export class KeyArena {
 export const digitBytes = 6;
 
 const copiedInLoopBytesMax = 64;
+
+/** A native comparison takes over if keys have this much in common. The statuses of transactions share more than a kilobyte. */
+const comparedInLoopBytesMax = 128;
 
 const unitBits = 16;
 const unitMask = (1 << unitBits) - 1;
