@@ -1,5 +1,6 @@
 /** Where updates enter a coordinator. It outlasts the epochs, so that a change of members never gives a key two queues here. */
-import { nameOf } from '@kv/watch';
+import { KeyTable } from '@kv/arguments';
+import { hashKey } from '@kv/storage';
 
 import { fewOperations } from '../../limits.js';
 import type { Batcher } from '../batching/batcher.js';
@@ -17,8 +18,8 @@ import { isFence, tombstoneOf, type UpdateRequest, type UpdateResult } from './u
 export class Updates {
   readonly #current: () => Batcher;
   readonly #ports: QueuePorts;
-  /** A queue for each key that has updates in flight, by the key's bytes as a string. */
-  readonly #queues = new Map<string, KeyQueue>();
+  /** A queue for each key that has updates in flight. */
+  readonly #queues = new KeyTable<KeyQueue>(hashKey);
 
   /** @param current returns the batcher of the newest view */
   constructor(current: () => Batcher, askForPatience: QueuePorts['askForPatience']) {
@@ -42,6 +43,7 @@ export class Updates {
       random: () => current().context.random?.float() ?? 1,
       askForPatience,
       close: (id) => closeStatus(current().context, id),
+      onEmpty: (queue) => this.#queues.delete(queue),
     };
   }
 
@@ -56,7 +58,7 @@ export class Updates {
 
   /** Returns whether this member's own queue has updates of the key in flight. */
   isBusy(key: Uint8Array): boolean {
-    return this.#queues.has(nameOf(key));
+    return this.#queues.get(key) !== undefined;
   }
 
   /** Adds an update to this member's own queue. */
@@ -69,12 +71,7 @@ export class Updates {
       caller.reject(refusal);
       return { abandon: () => undefined };
     }
-    const name = nameOf(key);
-    let queue = this.#queues.get(name);
-    if (queue === undefined) {
-      queue = new KeyQueue(key, this.#ports, () => this.#queues.delete(name));
-      this.#queues.set(name, queue);
-    }
+    const queue = this.#queues.get(key) ?? this.#queues.add(new KeyQueue(key, this.#ports));
     return queue.add(request, options, isFence(request) ? this.#toldEarliest(request, caller) : caller);
   }
 

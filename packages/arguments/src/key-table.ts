@@ -1,9 +1,9 @@
-import { xxh32 } from '@kv/ring/xxh32';
+import { Buffer } from 'node:buffer';
 
-import { keyTableSlots } from '../limits/load.js';
+import { keyTableSlots } from './limits.js';
 
 export interface KeyEntry {
-  readonly key: Buffer;
+  readonly key: Uint8Array;
   // The table keeps its records here.
   hash: number;
   sibling: this | undefined;
@@ -15,18 +15,22 @@ export interface KeyEntry {
  */
 export class KeyTable<Entry extends KeyEntry> {
   size = 0;
+  readonly #hashOf: (key: Uint8Array) => number;
   readonly #slots = new Array<Entry | undefined>(keyTableSlots).fill(undefined);
 
-  get(key: Buffer, hash = hashOf(key)): Entry | undefined {
-    let entry = this.#slots[hash & (keyTableSlots - 1)];
-    while (entry !== undefined && !(entry.hash === hash && entry.key.equals(key))) entry = entry.sibling;
-    return entry;
+  constructor(hashOf: (key: Uint8Array) => number) {
+    this.#hashOf = hashOf;
+  }
+
+  get(key: Uint8Array): Entry | undefined {
+    return this.#find(key, this.#hashOf(key) | 0);
   }
 
   /** Adds the entry unless its key has one already. Returns the one that the table holds. */
   add(entry: Entry): Entry {
-    entry.hash = hashOf(entry.key);
-    const present = this.get(entry.key, entry.hash);
+    // A signed hash is a small integer for V8, which needs no allocation.
+    entry.hash = this.#hashOf(entry.key) | 0;
+    const present = this.#find(entry.key, entry.hash);
     if (present !== undefined) return present;
     const slot = entry.hash & (keyTableSlots - 1);
     entry.sibling = this.#slots[slot];
@@ -46,9 +50,11 @@ export class KeyTable<Entry extends KeyEntry> {
     entry.sibling = undefined;
     this.size -= 1;
   }
-}
 
-/** A signed hash is a small integer for V8, which needs no allocation. */
-function hashOf(key: Buffer): number {
-  return xxh32(key) | 0;
+  #find(key: Uint8Array, hash: number): Entry | undefined {
+    let entry = this.#slots[hash & (keyTableSlots - 1)];
+    while (entry !== undefined && !(entry.hash === hash && Buffer.compare(entry.key, key) === 0))
+      entry = entry.sibling;
+    return entry;
+  }
 }
