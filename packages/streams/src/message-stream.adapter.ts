@@ -221,8 +221,9 @@ export class MessageStream {
     if (!this.#hasStreamEnded || this.#isOver || !this.#isComplete) return;
     this.#end(this.#status ?? this.#withoutStatus());
     // Peers count every reset against the connection, so the stream is reset only to take back unsent messages.
-    if (this.#stream.writableLength === 0) this.#stream.end();
-    else this.#stream.close(constants.NGHTTP2_CANCEL);
+    if (this.#stream.writableLength > 0) this.#stream.close(constants.NGHTTP2_CANCEL);
+    // Ending a stream twice would make an error with a stack trace, only to drop it.
+    else if (!this.#stream.writableEnded) this.#stream.end();
   }
 
   /** Ends the stream after one of its two connections was lost. What has arrived on the other one is read first. */
