@@ -6,6 +6,7 @@ import { durabilityBugs } from './durability-bugs.js';
 import { evictionBugs } from './eviction-bugs.js';
 import { exportBugs } from './export-bugs.js';
 import { importBugs } from './import-bugs.js';
+import { lockBugs } from './lock-bugs.js';
 import { memberBugs } from './member-bugs.js';
 import { promiseBugs } from './promise-bugs.js';
 import { purgeBugs } from './purge-bugs.js';
@@ -48,6 +49,7 @@ export const deliberateBugs: readonly DeliberateBug[] = [
   ...zoneBugs,
   ...importBugs,
   ...wholeMarkBugs,
+  ...lockBugs,
 ];
 
 export function bugNamed(name: string): DeliberateBug | undefined {

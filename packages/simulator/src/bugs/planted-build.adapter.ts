@@ -29,7 +29,10 @@ const importOfPackage = /^(?:import|export) .* from '((?:@[\w-]+\/)?[\w-]+)[/']/
  * @param file The path of the module in the simulator's `dist`.
  */
 export function importWithBug<Module>(bug: Planted, file: string): Promise<Module> {
-  return importFromCopy(bug, copiedPackages, `@kv/simulator/dist/${file}`);
+  // Each copy takes time to load, so the client is copied only for its own bugs.
+  const isOfClient = bug.replacements?.some((each) => each.file.startsWith('client/')) === true;
+  const packages = isOfClient ? [...copiedPackages, '@kv/client'] : copiedPackages;
+  return importFromCopy(bug, packages, `@kv/simulator/dist/${file}`);
 }
 
 /** Imports a copy of the client that has the bug. */
@@ -45,7 +48,7 @@ async function importFromCopy<Module>(
   const changed = changedFiles(bug);
   const root = mkdtempSync(join(tmpdir(), 'kv-planted-'));
   try {
-    for (const name of packages) copyPackage(name, join(root, 'node_modules', name), changed);
+    for (const name of packages) copyPackage(name, join(root, 'node_modules', name), { changed, packages });
     return (await import(pathToFileURL(join(root, 'node_modules', path)).href)) as Module;
   } finally {
     rmSync(root, { recursive: true, force: true });
@@ -74,7 +77,14 @@ export function changedFiles({ name, replacements = [] }: Planted): ReadonlyMap<
 }
 
 /** Copies the ES modules of a package, and links the other packages that they import. */
-function copyPackage(name: string, target: string, changed: ReadonlyMap<string, string>): void {
+function copyPackage(
+  name: string,
+  target: string,
+  {
+    changed,
+    packages,
+  }: { readonly changed: ReadonlyMap<string, string>; readonly packages: readonly string[] },
+): void {
   const folder = folderOf(name);
   const dependencies = new Set<string>();
   writeFileSync(withParent(join(target, 'package.json')), readFileSync(join(folder, 'package.json')));
@@ -88,7 +98,7 @@ function copyPackage(name: string, target: string, changed: ReadonlyMap<string, 
     writeFileSync(withParent(join(target, 'dist', file)), copy);
   }
   for (const dependency of dependencies) {
-    if (copiedPackages.includes(dependency)) continue;
+    if (packages.includes(dependency)) continue;
     const link = withParent(join(target, 'node_modules', dependency));
     symlinkSync(installedFolder(dependency, folder), link, 'junction');
   }

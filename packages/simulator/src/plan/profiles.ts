@@ -2,6 +2,7 @@ import type { FaultKind } from '../faults/fault-kinds.js';
 import { cacheProfiles, cacheZones } from './cache-profiles.js';
 import { exportProfiles } from './export-profiles.js';
 import { largeValueProfiles } from './large-value-profiles.js';
+import { lockProfiles } from './lock-profiles.js';
 import { lossProfiles } from './loss-profiles.js';
 import type { Profile } from './profile.js';
 import { quotaProfiles } from './quota-profiles.js';
@@ -470,6 +471,7 @@ export const profiles = {
     hasFollowers: true,
     workloads: [{}, { staged: changes }, {}],
   },
+  ...lockProfiles,
 } as const satisfies Record<string, Profile>;
 
 export type ProfileName = keyof typeof profiles;

@@ -28,6 +28,10 @@ export type RunCheckerName =
  * - `accounts`: transfers never change the sum of the accounts
  * - `exports`: an export shows one moment if it claims so, and otherwise each key that existed throughout
  * - `whole-marks`: at a whole mark, the copy of a watch has every transaction whole
+ * - `guarded-writes`: a transaction with `requireIn` commits only while its lock is held
+ * - `lock-turns`: without faults, each waiter of a lock gets a turn, and a frozen one delays the next by less than a second
+ * - `lock-labels`: a watch of a lock shows each holder with its own label and token
+ * - `lock-keys`: a lock that nobody holds or waits for leaves no key
  * - `stamps`: no two updates write different records of a key under one stamp
  * - `overload`: a burst slows the cluster down, and breaks nothing
  * - `contention`: without faults, no operation takes more than a second while up to eight others race it on its key
@@ -47,6 +51,10 @@ export type EvidenceCheckerName =
   | 'accounts'
   | 'exports'
   | 'whole-marks'
+  | 'guarded-writes'
+  | 'lock-turns'
+  | 'lock-labels'
+  | 'lock-keys'
   | 'stamps'
   | 'overload'
   | 'contention'
