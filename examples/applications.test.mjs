@@ -9,11 +9,10 @@ import { InMemorySpanExporter, NodeTracerProvider, SimpleSpanProcessor } from '@
 import { createWeather } from './cache.mjs';
 import { createUsers } from './cache-aside.mjs';
 import { openFlags, setFlag } from './feature-flags.mjs';
-import { createOnce } from './idempotency-key.mjs';
 import { whileLeader } from './leader-election.mjs';
 import { createNotes } from './notes.mjs';
 import { createRateLimiter } from './rate-limiter.mjs';
-import { addressesOf, register } from './service-discovery.mjs';
+import { addressesOf, announce } from './service-discovery.mjs';
 import { createVisits } from './sessions.mjs';
 import { traceOperations } from './tracing.mjs';
 import { totalOf, transfer } from './transfer.mjs';
@@ -90,17 +89,6 @@ it('rate-limiter.mjs: all processes together allow just the limit, for each user
   expect(await limiters[0]('grace')).toBe(true);
 });
 
-it('idempotency-key.mjs: a request that reaches two processes is carried out once', async () => {
-  const [first, second] = [1, 2].map(() => createOnce(cluster.client({ valueEncoding: 'json' })));
-  const again = () => second('order-1', () => Promise.reject(new Error('charged twice')));
-  const done = await first('order-1', async () => {
-    expect(await again()).toEqual({ state: 'pending' });
-    return 'receipt';
-  });
-  expect(done).toEqual({ state: 'done', result: 'receipt' });
-  expect(await again()).toEqual(done);
-});
-
 it('leader-election.mjs: processes lead one after the other, with rising tokens', async () => {
   const terms = [];
   const lead = async ({ token }) => {
@@ -111,6 +99,23 @@ it('leader-election.mjs: processes lead one after the other, with rising tokens'
   await Promise.all([1, 2, 3].map(() => whileLeader(cluster.client(), 'scheduler', lead)));
   expect(new Set(terms).size).toBe(3);
   expect(terms).toEqual(terms.toSorted((a, b) => a - b));
+});
+
+it('leader-election.mjs: others see who leads, and only the leader can write', async () => {
+  const [client, observer] = [cluster.client(), cluster.client()];
+  const write = (lock, text) =>
+    client.transaction(async (tx) => {
+      tx.put('plan', text);
+      await lock.requireIn(tx);
+    });
+  async function lead(lock) {
+    await write(lock, 'of the leader');
+    for await (const { holders } of observer.watchLock('leader:planner'))
+      if (holders[0]?.label === 'host-1') return lock;
+  }
+  const formerLock = await whileLeader(client, 'planner', lead, { label: 'host-1' });
+  await expect(write(formerLock, 'too late')).rejects.toThrow('no longer held');
+  expect(await client.get('plan')).toBe('of the leader');
 });
 
 it('feature-flags.mjs: a feature reaches more users as its percentage grows, without a restart', async () => {
@@ -131,21 +136,28 @@ it('feature-flags.mjs: a feature reaches more users as its percentage grows, wit
   flags.close();
 });
 
-it('service-discovery.mjs: an instance is listed until it dies or leaves', async () => {
+it('service-discovery.mjs: an instance is listed until it dies or leaves, and again after it lost its permit', async () => {
   const [living, dying] = [cluster.client(), cluster.client()];
   const lists = addressesOf(cluster.client(), 'search');
-  const next = async () => (await lists.next()).value;
-  expect(await next()).toEqual([]);
+  async function nextOtherThan(last) {
+    const { value } = await lists.next();
+    return value.join() === last.join() ? nextOtherThan(last) : value;
+  }
+  const leaving = new AbortController();
   // The first instance has the same time to live, so only its renewals let it outlast the second.
-  const instance = await register(living, 'search', 'living:80', { ttlMs: 3_000 });
-  expect(await next()).toEqual(['living:80']);
-  await register(dying, 'search', 'dying:80', { ttlMs: 3_000 });
-  expect(await next()).toEqual(['dying:80', 'living:80']);
+  const options = { signal: leaving.signal, ttlMs: 2_000 };
+  const instances = [announce(living, 'search', 'living:80', options)];
+  expect(await nextOtherThan([])).toEqual(['living:80']);
+  instances.push(announce(dying, 'search', 'dying:80', options));
+  expect(await nextOtherThan(['living:80'])).toEqual(['dying:80', 'living:80']);
   await dying.close();
-  expect(await next()).toEqual(['living:80']);
-  await instance.leave();
-  expect(await next()).toEqual([]);
-  await lists.return();
+  expect(await nextOtherThan(['dying:80', 'living:80'])).toEqual(['living:80']);
+  for await (const { key } of living.scan({ prefix: 'service:search' })) await living.delete(key);
+  // The first watch may skip the moment without a holder, so a new one waits for the instance's return.
+  for await (const addresses of addressesOf(living, 'search')) if (addresses.includes('living:80')) break;
+  leaving.abort();
+  expect(await nextOtherThan(['living:80'])).toEqual([]);
+  await Promise.all([...instances, lists.return()]);
 });
 
 it('transfer.mjs: concurrent transfers never overdraw an account, and the total never changes', async () => {

@@ -4,14 +4,14 @@ import { setTimeout } from 'node:timers/promises';
 import { KvClient } from '@kv/client';
 
 /**
- * Waits to be elected and runs `lead({ token, signal })`, which has to stop when the signal aborts. If it stopped because the lock
- * was lost, this process stands for election again. Otherwise this gives what `lead` gave.
+ * Waits to be elected and runs `lead(lock)`, which has to stop when `lock.signal` aborts. If it stopped because the lock was lost, this
+ * process stands for election again. Otherwise this gives what `lead` gave. `client.watchLock('leader:NAME')` shows the leader's `label`.
  */
-export async function whileLeader(client, name, lead) {
+export async function whileLeader(client, name, lead, { label } = {}) {
   for (;;) {
-    const lock = await elected(client, name);
+    const lock = await elected(client, name, label);
     try {
-      const result = await lead({ token: lock.token, signal: lock.signal });
+      const result = await lead(lock);
       if (!lock.signal.aborted) return result;
     } catch (error) {
       if (!lock.signal.aborted) throw error;
@@ -22,10 +22,10 @@ export async function whileLeader(client, name, lead) {
 }
 
 /** A leader loses its lock in an outage of the cluster, so it has to outlast one. */
-async function elected(client, name) {
+async function elected(client, name, label) {
   for (;;) {
     try {
-      return await client.lock(`leader:${name}`);
+      return await client.lock(`leader:${name}`, { label });
     } catch (error) {
       if (error.code !== 'unavailable' && error.code !== 'timeout') throw error;
       await setTimeout(1_000);
@@ -37,7 +37,8 @@ if (process.argv[1] === import.meta.filename) {
   const client = new KvClient(process.env.KV_ENDPOINTS ?? '127.0.0.1:50051');
   await whileLeader(client, 'scheduler', async ({ token, signal }) => {
     for (let job = 1; job <= Number(process.env.JOBS ?? 10); job += 1) {
-      // A leader that was paused may wake up after its successor. Send the token with each write, and let the database refuse lower ones.
+      // A leader that was paused may wake up after its successor. Guard writes to this store with the lock's `requireIn`.
+      // Send the token with each write to another database, and let that refuse lower ones.
       console.log(`process ${process.pid} runs job ${job} with token ${token}`);
       await setTimeout(500, undefined, { signal });
     }
