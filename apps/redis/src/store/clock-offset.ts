@@ -20,6 +20,7 @@ export class ClockOffset {
   /** How far the gateway's clock is ahead of the cluster's. */
   #aheadMs = 0;
   #isConfirmed = false;
+  #mayLackQuorum = false;
   /** The wall clock minus the monotonic clock when `#aheadMs` was measured. It changes when the wall clock is set. */
   #originMs = Infinity;
   #askedAtMs = -Infinity;
@@ -63,6 +64,11 @@ export class ClockOffset {
   /** Returns the round trip to the farthest node that has told its time, or 0. */
   get farthestRoundTripMs(): number {
     return Math.max(0, ...Array.from(this.#distancesById.values(), ({ estimateMs }) => estimateMs));
+  }
+
+  /** Returns whether the last measurement has found so many members down that some keys may have no quorum. */
+  get mayLackQuorum(): boolean {
+    return this.#mayLackQuorum;
   }
 
   /** Returns whether `moved` is right for this entry without a new measurement. */
@@ -123,8 +129,9 @@ export class ClockOffset {
         byNode.set(id, aheadMs);
       };
       const askMembers = async (): Promise<unknown> => {
-        const { members } = await client.describe(options);
+        const { members, replicationFactor } = await client.describe(options);
         const addresses = members.filter(({ state }) => state === 'up').map(({ address }) => address);
+        this.#mayLackQuorum = members.length - addresses.length >= replicationFactor / 2;
         const others = addresses.slice(0, askedMembersMax).filter((each) => !this.#endpoints.includes(each));
         return Promise.allSettled(others.map(ask));
       };

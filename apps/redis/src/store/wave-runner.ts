@@ -28,9 +28,10 @@ export class WaveRunner {
     this.hotKeys = new HotKeys(ports);
   }
 
-  /** Returns whether some keys may be blocked, because a call has lately got no answer. */
+  /** Returns whether some keys may be blocked, because several nodes are down or a call has lately got no answer. */
   get isTroubled(): boolean {
-    return this.#ports.clock.monotonicMs() - this.#troubledAtMs < troubledMs;
+    const { clock, offset } = this.#ports;
+    return offset.mayLackQuorum || clock.monotonicMs() - this.#troubledAtMs < troubledMs;
   }
 
   noteFailure({ code }: KvError): void {
