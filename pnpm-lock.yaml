@@ -358,6 +358,18 @@ importers:
       '@socket.io/redis-adapter':
         specifier: 8.3.0
         version: 8.3.0(socket.io-adapter@2.5.9(supports-color@8.1.1))(supports-color@8.1.1)
+      '@types/express-session':
+        specifier: 1.19.0
+        version: 1.19.0
+      '@types/redlock':
+        specifier: 4.0.7
+        version: 4.0.7
+      connect-redis:
+        specifier: 9.0.0
+        version: 9.0.0(express-session@1.19.0(supports-color@8.1.1))(redis@6.3.1(@opentelemetry/api@1.10.0))
+      express-session:
+        specifier: 1.19.0
+        version: 1.19.0(supports-color@8.1.1)
       fast-check:
         specifier: 'catalog:'
         version: 4.10.2
@@ -373,9 +385,15 @@ importers:
       protobufjs:
         specifier: 'catalog:'
         version: 7.6.6
+      rate-limiter-flexible:
+        specifier: 11.7.1
+        version: 11.7.1
       redis:
         specifier: 6.3.1
         version: 6.3.1(@opentelemetry/api@1.10.0)
+      redlock:
+        specifier: 4.2.0
+        version: 4.2.0
       socket.io:
         specifier: 4.8.4
         version: 4.8.4(supports-color@8.1.1)
