@@ -100,7 +100,10 @@ function countForCommit(waiting: readonly Command[]): number {
 function mayJoin(waiting: readonly Command[], index: number): boolean {
   const command = waiting[index];
   if (command === undefined || command.plan.steps.length === 0) return false;
-  return index < waiting[0]!.waveSizeMax && waiting[index - 1]?.plan.publishes !== true;
+  const first = waiting[0]!;
+  // A command that has arrived during the check of the keys needs a check of its own.
+  if (first.isProbed && !command.isProbed) return false;
+  return index < first.waveSizeMax && waiting[index - 1]?.plan.publishes !== true;
 }
 
 function followsOnKey(waiting: readonly Command[], index: number): boolean {
