@@ -42,6 +42,8 @@ function losing(writeMs: number) {
     };
     const put = client.put.bind(client);
     const transaction = client.transaction.bind(client);
+    const commit = client.commit.bind(client);
+    client.commit = (request, options) => lose(options?.timeoutMs).then(() => commit(request, options));
     client.put = (async (key, value, options) => {
       await lose(options?.timeoutMs);
       return put(key, value, options as PutIfOptions);
