@@ -7,6 +7,7 @@ import { checkSerialOrder, type SerialOperation, type SerialRead } from '@kv/tes
 
 import { keptValueBytesMin } from '../../src/limits.js';
 import type { RawClient } from '../raw-client.js';
+import { versionOf } from './order-history.js';
 
 interface Call {
   readonly name: string;
@@ -21,7 +22,7 @@ const lists = ['x', 'y', 'z'];
 /** The gateways keep copies of this list if its first element has many leading zeros. */
 const largeList = 'x';
 const strings = ['s0', 's1', 's2', 's3'];
-const answerMsMax = 3_000;
+export const answerMsMax = 3_000;
 
 export class KeyLoad {
   readonly #calls: Call[] = [];
@@ -131,10 +132,6 @@ export class KeyLoad {
       this.#violations.push(`${name} is ${outcome}, and has taken effect ${copies.join(' and ')} times`);
     return { ...call, kind: 'atomic', outcome, reads, writes };
   }
-}
-
-function versionOf(timestamp: number) {
-  return { timestamp, node: 0 };
 }
 
 /** Returns the numbers that a reply holds, without its lengths and leading zeros. */

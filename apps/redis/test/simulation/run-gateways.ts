@@ -9,7 +9,7 @@ import { MessageLoad } from './message-load.js';
 import { type SimulatedGateway, startSimulatedGateway } from './simulated-gateway.js';
 
 /** The simulator's last fault has begun by then. */
-const faultsMs = 70_000;
+export const faultsMs = 70_000;
 
 /** @param plant may put a bug between a gateway and its cluster. Such a run has more of the faults that show it. */
 export async function runGateways(seed: number, plant?: (client: Client) => void) {
@@ -17,7 +17,11 @@ export async function runGateways(seed: number, plant?: (client: Client) => void
     const { nowMs, random, sleep } = world;
     const defects: string[] = [];
     const gateways: SimulatedGateway[] = [];
-    for (const options of [{ closeInOutage: seed % 2 === 0 }, { waitMsMax: 200_000 }])
+    const unordered = seed % 5 === 1;
+    for (const options of [
+      { closeInOutage: seed % 2 === 0, unordered },
+      { waitMsMax: 200_000, unordered },
+    ])
       gateways.push(await startSimulatedGateway(world, options, (error) => defects.push(String(error))));
     const state = { phase: 'faults' as 'faults' | 'settling' | 'over' };
     for (const { client } of gateways) {
@@ -128,8 +132,8 @@ async function cutOffAfterBatch(
 }
 
 /** Lets stored writes end `unknown`. The simulator's faults seldom do that, because the client asks again until its time is up. */
-function loseAnswers(client: Client, isLost: (key: string) => boolean): void {
-  for (const method of ['put', 'increment', 'transaction'] as const) {
+export function loseAnswers(client: Client, isLost: (key: string) => boolean): void {
+  for (const method of ['put', 'increment', 'transaction', 'commit'] as const) {
     const write = client[method].bind(client) as (...words: unknown[]) => Promise<unknown>;
     Object.assign(client, {
       async [method](...words: unknown[]) {

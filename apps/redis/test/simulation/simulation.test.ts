@@ -1,18 +1,13 @@
-/** `KV_GATEWAY_SEEDS=1000-1199` runs those seeds in place of the usual ones. */
 import { afterEach, expect, jest, test } from '@jest/globals';
 import { type EntryMetadata, isKvError, KvError } from '@kv/client';
 
 import type { Client } from '../../src/ports.js';
 import { Sequencer } from '../../src/pubsub/sequencer.js';
 import { runGateways } from './run-gateways.js';
+import { isLight, seedsOf } from './seeds.js';
 
-const isLight = process.env['KV_TEST_LIGHT'] === '1';
 /** Seeds 22 and 1021 have failed before. In seeds 2003 and 2006, full disks refuse writes of pub/sub. */
-const usualSeeds = `${isLight ? '1' : '1-5'},22,1021,2003,2006`;
-const seeds = (process.env['KV_GATEWAY_SEEDS'] ?? usualSeeds).split(',').flatMap((range) => {
-  const [first, last = first] = range.split('-').map(Number) as [number, number?];
-  return Array.from({ length: last - first + 1 }, (_, index) => first + index);
-});
+const seeds = seedsOf(`${isLight ? '1' : '1-5'},22,1021,2003,2006`);
 
 const firstRuns = new Map<number, Awaited<ReturnType<typeof runGateways>>>();
 

@@ -1,0 +1,93 @@
+import { expect, test } from '@jest/globals';
+import { onTombstone } from '@kv/arguments';
+import type { EntryMetadata } from '@kv/client';
+
+import { publishOrderMs } from '../../src/limits.js';
+import type { Client } from '../../src/ports.js';
+import { runOrder } from './run-order.js';
+import { isLight, seedsOf } from './seeds.js';
+import { startSimulatedGateway } from './simulated-gateway.js';
+
+type Start = typeof startSimulatedGateway;
+
+test.each(seedsOf(isLight ? '2-3' : '1-6'))(
+  'the commands of pipelining connections take effect in their order, each at one instant, with seed %d',
+  async (seed) => {
+    const { violations, acknowledged } = await runOrder(seed, { isHealthy: seed % 3 === 0 });
+
+    expect(violations).toEqual([]);
+    expect(acknowledged).toBeGreaterThan(100);
+  },
+);
+
+function withClient(plant: (client: Client) => void): Start {
+  return async (...words) => {
+    const gateway = await startSimulatedGateway(...words);
+    plant(gateway.client);
+    return gateway;
+  };
+}
+
+function hideTombstones(client: Client): void {
+  for (const method of ['getEntry', 'getMetadata'] as const) {
+    const read = client[method].bind(client);
+    Object.assign(client, {
+      [method]: (key: Uint8Array, options: object) =>
+        read(key, { ...options, [onTombstone]: undefined } as object),
+    });
+  }
+}
+
+/** A snapshot passes the same buffer for a key in each round. Its later rounds get the answers of the first. */
+function repeatFirstRound(client: Client): void {
+  hideTombstones(client);
+  const answers = new WeakMap<object, EntryMetadata | undefined>();
+  for (const method of ['getEntry', 'getMetadata'] as const) {
+    const read = client[method].bind(client);
+    Object.assign(client, {
+      async [method](key: Uint8Array, options: object) {
+        if (method === 'getEntry' || !answers.has(key)) answers.set(key, await read(key, options));
+        return answers.get(key);
+      },
+    });
+  }
+}
+
+function deleteOneByOne(client: Client): void {
+  const commit = client.commit.bind(client);
+  client.commit = async (request, options) => {
+    const [first, ...others] = request.writes ?? [];
+    if (first?.type !== 'delete' || others.some(({ type }) => type !== 'delete'))
+      return commit(request, options);
+    const result = await commit({ ...request, writes: [first] }, options);
+    if (result.applied) for (const write of others) await commit({ writes: [write] }, options);
+    return result;
+  };
+}
+
+/** The wait for a PUBLISH is the gateway's only timer of about this length. */
+const skipWaitForPublish: Start = (world, ...words) => {
+  const sleep = (ms: number) => world.sleep(Math.abs(ms - publishOrderMs) < 200 ? 0 : ms);
+  return startSimulatedGateway({ ...world, sleep }, ...words);
+};
+
+const bugs: [string, RegExp, Start][] = [
+  [
+    'the waves of a connection overlap',
+    /no serial order/,
+    (world, options, onDefect) => startSimulatedGateway(world, { ...options, unordered: true }, onDefect),
+  ],
+  ['a snapshot has no second round', /no serial order.*(MGET|EXISTS)/, withClient(repeatFirstRound)],
+  ['a snapshot ignores tombstones', /no serial order/, withClient(hideTombstones)],
+  ['a commit deletes its keys one by one', /no serial order/, withClient(deleteOneByOne)],
+  ['a write does not wait for an earlier PUBLISH', /no serial order.*PUBLISH/, skipWaitForPublish],
+];
+
+test.each(bugs)('the checks of the order catch a planted bug: %s', async (_, violation, start) => {
+  // Any change of timing decides anew which seeds have the race that a bug needs.
+  const violations: string[] = [];
+  for (let seed = 1; seed <= 20 && violations.length === 0; seed += 1)
+    violations.push(...(await runOrder(seed, { isHealthy: true, start })).violations);
+
+  expect(violations).toContainEqual(expect.stringMatching(violation));
+});
