@@ -297,7 +297,7 @@ it('speaks TLS on both sides, and lets the cluster decide the rights', async () 
       'GET secret',
     ),
   ).toEqual(['OK', 'OK', '3', 'NOPERM', 'NOPERM']);
-  expect(await codesOf('SCAN 0')).toEqual([['0', ['price:tea', 'shop:1']]]);
+  expect((await redis.scanStream().toArray()).flat()).toEqual(['price:tea', 'shop:1']);
   expect(await connect(open.port, { tls: { ca, cert, key }, password: token.trim() }).get('secret')).toBe(
     'x',
   );
