@@ -1,6 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { onTombstone } from '@kv/arguments';
 import type { EntryMetadata } from '@kv/client';
+import type { Surroundings } from '@kv/simulator';
 
 import { publishOrderMs } from '../../src/limits.js';
 import type { Client } from '../../src/ports.js';
@@ -20,10 +21,10 @@ test.each(seedsOf(isLight ? '2-3' : '1-6'))(
   },
 );
 
-function withClient(plant: (client: Client) => void): Start {
-  return async (...words) => {
-    const gateway = await startSimulatedGateway(...words);
-    plant(gateway.client);
+function withClient(plant: (client: Client, world: Surroundings) => void): Start {
+  return async (world, ...words) => {
+    const gateway = await startSimulatedGateway(world, ...words);
+    plant(gateway.client, world);
     return gateway;
   };
 }
@@ -53,14 +54,15 @@ function repeatFirstRound(client: Client): void {
   }
 }
 
-function deleteOneByOne(client: Client): void {
+function deleteOneByOne(client: Client, { sleep }: Surroundings): void {
   const commit = client.commit.bind(client);
   client.commit = async (request, options) => {
     const [first, ...others] = request.writes ?? [];
     if (first?.type !== 'delete' || others.some(({ type }) => type !== 'delete'))
       return commit(request, options);
     const result = await commit({ ...request, writes: [first] }, options);
-    if (result.applied) for (const write of others) await commit({ writes: [write] }, options);
+    if (!result.applied) return result;
+    for (const write of others) await sleep(50).then(() => commit({ writes: [write] }, options));
     return result;
   };
 }
