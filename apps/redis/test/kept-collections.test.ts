@@ -15,11 +15,12 @@ const clock = { nowMs: () => 0, monotonicMs: () => 0 };
 
 afterEach(() => void jest.restoreAllMocks());
 
-/** Starts a gateway that has read the hash `k`, whose field `a` is 1. By default the hash is large. */
+/** Starts a gateway that has a copy of the hash `k`, whose field `a` is 1. By default the hash is large. */
 async function withCopy(filling = padding) {
   await stage.binary().put(Buffer.from('k'), encode('hash', ['a', '1', 'padding', filling]));
   const scene = await stage.scene();
   const client = await scene.connect();
+  await client.send('HLEN', 'k');
   await client.send('HLEN', 'k');
   takeCalls(scene);
   return { scene, client };
@@ -179,6 +180,7 @@ test('small collections fill at most a quarter of the cache, and give way to lar
   const use = async (name: string, element: string): Promise<void> => {
     await client.put(Buffer.from(name), encode('list', [element]));
     await kept.read(client, Buffer.from(name), 60_000);
+    await kept.read(client, Buffer.from(name), 60_000);
   };
 
   for (let number = 0; number < 20; number += 1) await use(`small:${number}`, smallPadding);
@@ -194,10 +196,23 @@ test('small collections fill at most a quarter of the cache, and give way to lar
   expect(kept.misses).toBe(0);
 });
 
+test('small collections are not kept if they would be evicted before their next read', async () => {
+  const client = stage.binary();
+  const kept = new KeptCollections({ clock }, 40 * decodedValueBytesMin);
+  for (const key of 'abc') await client.put(Buffer.from(key), encode('list', [smallPadding]));
+
+  for (const key of 'abcabcabc') await kept.read(client, Buffer.from(key), 60_000);
+  expect(kept.bytes).toBe(0);
+
+  for (const key of 'bc') await kept.read(client, Buffer.from(key), 60_000);
+  expect(kept.bytes).toBe(2 * 4_280);
+});
+
 test('INFO counts a collection once while it grows and shrinks, and not after its deletion', async () => {
   const client = await (await stage.scene()).connect();
   const cacheBytesAfter = async (...words: string[]): Promise<number> => {
     await client.send(...words);
+    await client.send('LLEN', 'k');
     await client.send('LLEN', 'k');
     return Number(/kv_collection_cache_bytes:(\d+)/.exec(await client.send('INFO', 'memory'))![1]);
   };
@@ -213,9 +228,9 @@ test('a collection that shrinks in small steps is decoded anew below half its si
   const client = await (await stage.scene()).connect();
   const load = jest.spyOn(List.prototype, 'load');
 
-  for (let left = 9; left > 3; left -= 1) await client.send('LPOP', 'k');
+  for (let left = 9; left > 2; left -= 1) await client.send('LPOP', 'k');
 
-  expect(load.mock.calls.map(([elements]) => elements.length)).toEqual([9, 4]);
+  expect(load.mock.calls.map(([elements]) => elements.length)).toEqual([9, 8, 3]);
 });
 
 test.each([

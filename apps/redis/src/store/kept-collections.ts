@@ -48,15 +48,22 @@ export class KeptCollections {
   readonly #large: LRUCache<string, Copy>;
   /** Small copies use only the room that large ones leave, because a miss of a large one costs far more. */
   readonly #small: LRUCache<string, Copy>;
+  /**
+   * The names of the small collections that were read last without a copy, as many as would fit. Only these get a copy at their next read,
+   * because a copy that is evicted unused costs CPU time and memory.
+   */
+  readonly #candidates: LRUCache<string, true>;
   /** A version stays here when its large copy is evicted. */
   readonly #versions = new LRUCache<string, Version>({ max: rememberedVersionsMax });
   readonly #clock: Clock;
   readonly #warn: GatewayPorts['warn'];
 
   constructor({ clock, warn }: Pick<GatewayPorts, 'clock' | 'warn'>, bytesMax: number) {
-    this.#large = new LRUCache({ maxSize: bytesMax, sizeCalculation: memoryBytesOf });
+    const sizeCalculation = ({ bytes }: Copy): number => memoryBytesOf(bytes);
+    this.#large = new LRUCache({ maxSize: bytesMax, sizeCalculation });
     const smallBytesMax = Math.ceil(bytesMax * smallCollectionsShare);
-    this.#small = new LRUCache({ maxSize: smallBytesMax, sizeCalculation: memoryBytesOf });
+    this.#small = new LRUCache({ maxSize: smallBytesMax, sizeCalculation });
+    this.#candidates = new LRUCache({ maxSize: smallBytesMax });
     this.#clock = clock;
     this.#warn = warn;
     this.bytesMax = bytesMax;
@@ -91,15 +98,22 @@ export class KeptCollections {
     if (copy !== undefined && isSameVersion(copy.version, entry.version))
       return { ...entry, value: copy.bytes };
     if (isSameVersion(this.#versions.get(name), entry.version)) this.#noteMiss();
-    const bytes = detached(bytesOf(entry.value));
+    const fetched = bytesOf(entry.value);
+    if (copy === undefined && !isLarge(fetched) && !this.#candidates.delete(name)) {
+      this.#candidates.set(name, true, { size: memoryBytesOf(fetched) });
+      return entry;
+    }
+    const bytes = detached(fetched);
     this.#keep(name, { bytes, version: entry.version, isOwnWrite: false, decodedFromBytes: bytes.length });
     return { ...entry, value: bytes };
   }
 
   noteWrite(key: Buffer, { value, bytes: sent, version, replacedBytes }: Written): void {
     const name = nameOf(key);
-    const decodedFromBytes = Math.max(replacedBytes, this.#small.peek(name)?.decodedFromBytes ?? 0);
+    const small = this.#small.peek(name);
     this.forget(key);
+    if (small === undefined && !isLarge(sent)) return;
+    const decodedFromBytes = Math.max(replacedBytes, small?.decodedFromBytes ?? 0);
     // A collection that has shrunk much holds more memory than its size tells.
     if (!isWorthKeeping(sent) || decodedFromBytes > 2 * sent.length) return;
     const bytes = detached(sent);
@@ -148,16 +162,19 @@ export class KeptCollections {
 
   #keep(name: string, copy: Copy): void {
     this.#drop(name);
-    const isLarge = copy.bytes.length >= keptValueBytesMin;
-    if (isLarge) this.#versions.set(name, copy.version);
+    if (isLarge(copy.bytes)) this.#versions.set(name, copy.version);
     // A cache does not take a copy that cannot fit, so such a copy pushes out no others.
-    (isLarge ? this.#large : this.#small).set(name, copy);
+    (isLarge(copy.bytes) ? this.#large : this.#small).set(name, copy);
     while (this.bytes > this.bytesMax) this.#small.pop();
   }
 }
 
 function isWorthKeeping(bytes: Uint8Array): boolean {
   return bytes.length >= decodedValueBytesMin && hasMarker(bytes);
+}
+
+function isLarge(bytes: Uint8Array): boolean {
+  return bytes.length >= keptValueBytesMin;
 }
 
 /** Copies a view of a larger buffer, such as a message or Node's pool, because the view would hold all of that in memory. */
@@ -170,6 +187,6 @@ const contentFactor = 4;
 /** An item needs the head of a string, and its places in a map and in the order of scans. */
 const decodedItemBytes = 80;
 
-function memoryBytesOf({ bytes }: Copy): number {
+function memoryBytesOf(bytes: Uint8Array): number {
   return contentFactor * bytes.length + decodedItemBytes * countItems(bytes);
 }
