@@ -62,7 +62,7 @@ export const adapterLoads = loadsOf({
       name: 'unstorage setItem',
       ...onDocuments,
       kv: (c, n) => c.driver.setItem(c.keyOf(n), JSON.stringify(c.order)),
-      peer: peerSet,
+      peer: (c, n) => c.redis.set(c.keyOf(n), JSON.stringify(c.order)),
     },
     {
       name: 'unstorage getKeys',

@@ -33,8 +33,10 @@ interface Servers {
   stop(): Promise<void>;
 }
 
-/** The third replica of a write works on after the answer, and that time belongs to the write. */
-const settleMs = 20;
+/** The servers count as idle if they use less than this share of a core for `pollMs`. */
+const idleShare = 0.1;
+const pollMs = 20;
+const pollsMax = 25;
 
 export async function startSide(kind: ServerKind, options: SideOptions): Promise<Side> {
   const { checkout, isPeer } = options;
@@ -42,7 +44,7 @@ export async function startSide(kind: ServerKind, options: SideOptions): Promise
   const target = { checkout, isPeer, endpoints: servers.endpoints };
   const application = startWorker<ApplicationFunctions>(new URL('application.js', import.meta.url));
   const readCpu = async (): Promise<Cost> => {
-    await sleep(settleMs);
+    await untilIdle(servers.pids);
     return {
       application: exactCpuUsOf([application.pid]),
       gateway: exactCpuUsOf(servers.gatewayPids ?? []),
@@ -66,6 +68,15 @@ export async function startSide(kind: ServerKind, options: SideOptions): Promise
     stopLoad: () => application.call('stop', undefined),
     stop: () => application.stop().then(() => servers.stop()),
   };
+}
+
+/** After the answer, the third replica stores a write and a commit settles its keys. That time belongs to the operation. */
+async function untilIdle(pids: readonly number[]): Promise<void> {
+  for (let polls = 0; polls < pollsMax; polls += 1) {
+    const beforeUs = exactCpuUsOf(pids);
+    await sleep(pollMs);
+    if (exactCpuUsOf(pids) - beforeUs < idleShare * pollMs * 1_000) return;
+  }
 }
 
 async function startServers(
