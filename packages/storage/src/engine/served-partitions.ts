@@ -9,7 +9,7 @@ export function throwIfRefused(partition: number, refused: ReadonlySet<number>):
   if (refused.has(partition)) throw refusedError(partition);
 }
 
-/** In the caller, V8 would turn the number into text for both messages before it makes either test. */
+/** This is a function of its own, because V8 would otherwise turn the number into text on every check, also on one that passes. */
 function refusedError(partition: number): KvError {
   return new KvError('corrupt', `partition ${partition} may have lost records: it is not served`);
 }
