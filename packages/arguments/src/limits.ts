@@ -21,6 +21,3 @@ export const smallValueBytesMax = 1024 * 1024;
  * @remarks The commit's status lists these keys with two more bytes each, and must fit into one value.
  */
 export const commitKeyBytesMax = 1_000_000;
-
-/** The slots of a table of keys that have operations in flight, a power of two. More keys than that only make its chains longer. */
-export const keyTableSlots = 1_024;

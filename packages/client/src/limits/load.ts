@@ -136,3 +136,6 @@ export const lineTimeShareMax = 0.1;
 
 /** The most calls in one wave. The versions of overwritten writes count down through the unused incarnations of a member. */
 export const waveMax = 16_384;
+
+/** The slots of the table of keys that have writes in flight, a power of two. More keys than that only make its chains longer. */
+export const keyTableSlots = 1_024;

@@ -1,9 +1,9 @@
 /** The calls of one client that wait for its writes of one key, and the choice of their next wave (protocol rule 80). */
-import type { KeyEntry } from '@kv/arguments';
 import type { KvError } from '@kv/errors';
 import type { ConsistencyLevel } from '@kv/proto';
 
 import { lineTimeShareMax, runsInLineMax, shortLineMax, waveMax } from '../limits/load.js';
+import type { KeyEntry } from './key-table.js';
 import { type Ordered, reads } from './ordered.js';
 
 export type Operation = Ordered<Turn>;

@@ -3,18 +3,18 @@
  * calls wait in that key's line. They leave it in waves, and each wave waits for the one before. Writes of one
  * kind that follow each other form a run, which is sent as a single write where that is possible.
  */
-import { KeyTable, untraced } from '@kv/arguments';
+import { untraced } from '@kv/arguments';
 import { factsOf, isKvError, KvError } from '@kv/errors';
 import { ConsistencyLevel } from '@kv/proto';
-import { xxh32 } from '@kv/ring/xxh32';
 
 import type { Outage } from '../discovery/outage.js';
 import { attemptsMax } from '../retries/failure.js';
 import { KeyLine, type Operation, Turn } from './key-line.js';
+import { KeyTable } from './key-table.js';
 import { reads } from './ordered.js';
 
 export class KeyOrder {
-  readonly #lines = new KeyTable<KeyLine>(xxh32);
+  readonly #lines = new KeyTable<KeyLine>();
   readonly #outage: Outage;
   #isOn: boolean;
 

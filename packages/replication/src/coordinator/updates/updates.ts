@@ -1,6 +1,5 @@
 /** Where updates enter a coordinator. It outlasts the epochs, so that a change of members never gives a key two queues here. */
-import { KeyTable } from '@kv/arguments';
-import { hashKey } from '@kv/storage';
+import { nameOf } from '@kv/watch';
 
 import { fewOperations } from '../../limits.js';
 import type { Batcher } from '../batching/batcher.js';
@@ -18,8 +17,8 @@ import { isFence, tombstoneOf, type UpdateRequest, type UpdateResult } from './u
 export class Updates {
   readonly #current: () => Batcher;
   readonly #ports: QueuePorts;
-  /** A queue for each key that has updates in flight. */
-  readonly #queues = new KeyTable<KeyQueue>(hashKey);
+  /** A queue for each key that has updates in flight, by the key's bytes as a string. */
+  readonly #queues = new Map<string, KeyQueue>();
 
   /** @param current returns the batcher of the newest view */
   constructor(current: () => Batcher, askForPatience: QueuePorts['askForPatience']) {
@@ -43,7 +42,6 @@ export class Updates {
       random: () => current().context.random?.float() ?? 1,
       askForPatience,
       close: (id) => closeStatus(current().context, id),
-      onEmpty: (queue) => this.#queues.delete(queue),
     };
   }
 
@@ -58,7 +56,7 @@ export class Updates {
 
   /** Returns whether this member's own queue has updates of the key in flight. */
   isBusy(key: Uint8Array): boolean {
-    return this.#queues.get(key) !== undefined;
+    return this.#queues.has(nameOf(key));
   }
 
   /** Adds an update to this member's own queue. */
@@ -71,7 +69,12 @@ export class Updates {
       caller.reject(refusal);
       return { abandon: () => undefined };
     }
-    const queue = this.#queues.get(key) ?? this.#queues.add(new KeyQueue(key, this.#ports));
+    const name = nameOf(key);
+    let queue = this.#queues.get(name);
+    if (queue === undefined) {
+      queue = new KeyQueue(key, this.#ports, () => this.#queues.delete(name));
+      this.#queues.set(name, queue);
+    }
     return queue.add(request, options, isFence(request) ? this.#toldEarliest(request, caller) : caller);
   }
 

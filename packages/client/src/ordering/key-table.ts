@@ -1,9 +1,9 @@
-import { Buffer } from 'node:buffer';
+import { xxh32 } from '@kv/ring/xxh32';
 
-import { keyTableSlots } from './limits.js';
+import { keyTableSlots } from '../limits/load.js';
 
 export interface KeyEntry {
-  readonly key: Uint8Array;
+  readonly key: Buffer;
   // The table keeps its records here.
   hash: number;
   sibling: this | undefined;
@@ -15,22 +15,18 @@ export interface KeyEntry {
  */
 export class KeyTable<Entry extends KeyEntry> {
   size = 0;
-  readonly #hashOf: (key: Uint8Array) => number;
   readonly #slots = new Array<Entry | undefined>(keyTableSlots).fill(undefined);
 
-  constructor(hashOf: (key: Uint8Array) => number) {
-    this.#hashOf = hashOf;
-  }
-
-  get(key: Uint8Array): Entry | undefined {
-    return this.#find(key, this.#hashOf(key) | 0);
+  get(key: Buffer, hash = hashOf(key)): Entry | undefined {
+    let entry = this.#slots[hash & (keyTableSlots - 1)];
+    while (entry !== undefined && !(entry.hash === hash && entry.key.equals(key))) entry = entry.sibling;
+    return entry;
   }
 
   /** Adds the entry unless its key has one already. Returns the one that the table holds. */
   add(entry: Entry): Entry {
-    // A signed hash is a small integer for V8, which needs no allocation.
-    entry.hash = this.#hashOf(entry.key) | 0;
-    const present = this.#find(entry.key, entry.hash);
+    entry.hash = hashOf(entry.key);
+    const present = this.get(entry.key, entry.hash);
     if (present !== undefined) return present;
     const slot = entry.hash & (keyTableSlots - 1);
     entry.sibling = this.#slots[slot];
@@ -50,11 +46,9 @@ export class KeyTable<Entry extends KeyEntry> {
     entry.sibling = undefined;
     this.size -= 1;
   }
+}
 
-  #find(key: Uint8Array, hash: number): Entry | undefined {
-    let entry = this.#slots[hash & (keyTableSlots - 1)];
-    while (entry !== undefined && !(entry.hash === hash && Buffer.compare(entry.key, key) === 0))
-      entry = entry.sibling;
-    return entry;
-  }
+/** A signed hash is a small integer for V8, which needs no allocation. */
+function hashOf(key: Buffer): number {
+  return xxh32(key) | 0;
 }
