@@ -188,6 +188,21 @@ describe('a write behind a message', () => {
     expect((await replies).at(-1)).toBe('+OK');
   });
 
+  test('waits although the reads between them do not', async () => {
+    const scene = await stage.scene();
+    const [client, other] = await Promise.all([scene.connect(), scene.connect()]);
+    await client.send('PUBLISH', 'news', 'first');
+    const message = holdBack(scene, isBatch);
+
+    const replies = client.pipeline('PUBLISH news x', 'GET a', ...sets('a', 'b', 'c', 'd'));
+    await until(() => scene.calls.some(({ key }) => key === 'a'));
+    expect(await other.send('EXISTS', 'a', 'b')).toBe(':0');
+    expect(scene.calls.filter((call) => writes(call, 'a'))).toEqual([]);
+    message.release();
+
+    expect(await replies).toEqual([':0', '$-1', '+OK', '+OK', '+OK', '+OK']);
+  });
+
   test('overtakes a message that is held up', async () => {
     const scene = await stage.scene();
     const message = holdBack(scene, isBatch);

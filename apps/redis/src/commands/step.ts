@@ -16,7 +16,7 @@ export interface Plan {
   readonly positions?: readonly number[];
   /** Returns the messages that the command has published, given its reply. A transaction collects those of its commands. */
   readonly messagesOf?: (reply: Reply) => readonly Message[];
-  /** The command may publish messages, so the later commands of its connection wait for its reply. */
+  /** The command may publish messages, so the later writes of its connection wait for its reply. */
   readonly publishes?: boolean;
   /** Returns the work that follows the steps, given their reply. */
   readonly epilogueOf?: (reply: Reply) => Epilogue | undefined;

@@ -15,6 +15,8 @@ export interface Command {
   readonly key: Buffer | undefined;
   /** The command only reads, and each of its steps has one key. */
   readonly fitsSnapshot: boolean;
+  /** Counts the earlier commands of its connection that may publish. A write must wait for their messages. */
+  readonly publishesBefore: number;
   /** The most commands that its wave may have. It falls when a wave fails. At 0, even the keys of one DEL go one by one. */
   waveSizeMax: number;
   /** True once it has been checked that the command's keys answer. */
@@ -40,9 +42,9 @@ const hopsByKind: Readonly<Record<Hint['kind'], number>> = {
 
 const alone: NextWave = { kind: 'alone', size: 1 };
 
-export function nextWave(waiting: readonly Command[]): NextWave {
+export function nextWave(waiting: readonly Command[], { mayWrite }: { readonly mayWrite: boolean }): NextWave {
   const reads = countForSnapshot(waiting);
-  const all = reads < waiting.length ? countForCommit(waiting) : 0;
+  const all = mayWrite && reads < waiting.length ? countForCommit(waiting) : 0;
   if (all > Math.max(1, reads)) return { kind: 'commit', size: all };
   return reads > 1 ? { kind: 'snapshot', size: reads } : waveOfOne(waiting[0]!);
 }
@@ -70,13 +72,14 @@ function countForSnapshot(waiting: readonly Command[]): number {
 
 /** Returns how many commands should share a commit, which is none if they are as quick without it. */
 function countForCommit(waiting: readonly Command[]): number {
-  const { hotKeys } = waiting[0]!.store.waves;
+  const { store, publishesBefore } = waiting[0]!;
+  const { hotKeys } = store.waves;
   let count = 0;
   let keys = 0;
   let bytes = 0;
   let hops = 0;
   let readHops = 0;
-  for (; mayJoin(waiting, count); count += 1) {
+  for (; mayJoin(waiting, count) && waiting[count]!.publishesBefore === publishesBefore; count += 1) {
     const { plan, slot, key, fitsSnapshot } = waiting[count]!;
     const follows = followsOnKey(waiting, count);
     keys += follows ? 0 : slot.keys;
@@ -96,14 +99,13 @@ function countForCommit(waiting: readonly Command[]): number {
   return hops > commitHops ? count : 0;
 }
 
-/** A command that publishes ends its wave, because the commands behind it must wait for its messages. */
 function mayJoin(waiting: readonly Command[], index: number): boolean {
   const command = waiting[index];
-  if (command === undefined || command.plan.steps.length === 0) return false;
+  if (command === undefined) return false;
   const first = waiting[0]!;
   // A command that has arrived during the check of the keys needs a check of its own.
   if (first.isProbed && !command.isProbed) return false;
-  return index < first.waveSizeMax && waiting[index - 1]?.plan.publishes !== true;
+  return index < first.waveSizeMax;
 }
 
 function followsOnKey(waiting: readonly Command[], index: number): boolean {

@@ -31,9 +31,10 @@ export class Waves {
   readonly #waiting: Command[] = [];
   /** Counts the commands of the current wave that have not ended. */
   #running = 0;
-  /** The key on which further commands may join the current wave. */
-  #openKey: Buffer | undefined;
-  /** The unanswered PUBLISH for which later commands no longer wait. */
+  /** The command that runs alone, if further commands on its key may follow it at once. */
+  #leader: Command | undefined;
+  #publishes = 0;
+  /** The unanswered PUBLISH for which later writes no longer wait. */
   #stalledPublish: Slot | undefined;
   #cancelPublishTimer: (() => void) | undefined;
   #isScheduled = false;
@@ -46,39 +47,40 @@ export class Waves {
   /** The command begins no earlier than the next `advance`, so that those which have arrived together can share a wave. */
   add(plan: Plan, slot: Slot, store: Store): void {
     const { steps } = plan;
-    if (steps.length === 0 && plan.publishes !== true) {
+    const publishesBefore = this.#publishes;
+    if (plan.publishes === true) this.#publishes += 1;
+    if (steps.length === 0) {
       runPlan(plan, slot, store, this.#shared.statistics);
       return;
     }
     holdKeys(plan, slot);
     const key = steps.length === 1 && slot.keys === 1 ? usesOf(steps[0]!)[0]!.key : undefined;
     const fitsSnapshot = steps.every((step) => 'key' in step && step.hint === hints.reads);
-    this.#waiting.push({ plan, slot, store, key, fitsSnapshot, waveSizeMax: Infinity, isProbed: false });
+    this.#waiting.push({ plan, slot, store, key, fitsSnapshot, publishesBefore, waveSizeMax: Infinity, isProbed: false });
   }
 
   /** Begins the waiting commands that are due. */
   advance(): void {
     for (let next = this.#waiting[0]; next !== undefined; next = this.#waiting[0]) {
-      const { key, plan, slot, store } = next;
-      const joins = key !== undefined && this.#openKey?.equals(key) === true;
-      if (this.#running > 0 && !joins) return;
+      const { plan, slot, store } = next;
+      if (this.#running > 0 && !mayFollow(next, this.#leader)) return;
       const pause = next.fitsSnapshot ? undefined : store.waves.hotKeys.pauseOf(plan);
       if (pause !== undefined) return void pause.then(() => this.#schedule());
       if (this.#running > 0) this.#runAlone();
-      else if (plan.steps.length === 0) finish(plan, this.#waiting.shift()!.slot, plan.combine([]));
-      else if (this.#waitsForPublish(slot)) return;
-      else this.#begin(next);
+      else if (!this.#isBehindPublish(slot)) this.#begin(next, { mayWrite: true });
+      else if (next.fitsSnapshot) this.#begin(next, { mayWrite: false });
+      else return this.#waitForPublish(slot);
     }
   }
 
-  /** With no wave in flight, only pub/sub keeps earlier commands unanswered. An outage of pub/sub must not hold up all other commands. */
-  #waitsForPublish(slot: Slot): boolean {
+  /** With no wave in flight, only pub/sub keeps earlier commands unanswered. */
+  #isBehindPublish(slot: Slot): boolean {
+    return !slot.isFirst && slot.pipeline.first !== this.#stalledPublish;
+  }
+
+  /** The wait is limited, because an outage of pub/sub must not hold up all writes. */
+  #waitForPublish(slot: Slot): void {
     const { first } = slot.pipeline;
-    if (first === slot || first === this.#stalledPublish) {
-      this.#cancelPublishTimer?.();
-      this.#cancelPublishTimer = undefined;
-      return false;
-    }
     slot.wakeWhenFirst(this.#sleeper);
     this.#cancelPublishTimer ??= this.#shared.ports.timers.after(
       Math.max(0, publishOrderMs - slot.elapsedMs),
@@ -88,30 +90,31 @@ export class Waves {
         this.advance();
       },
     );
-    return true;
   }
 
-  #begin(first: Command): void {
+  #begin(first: Command, { mayWrite }: { readonly mayWrite: boolean }): void {
     const { slot, store } = first;
     let wave = waveOfOne(first);
-    this.#openKey = undefined;
+    this.#leader = undefined;
+    this.#cancelPublishTimer?.();
+    this.#cancelPublishTimer = undefined;
     if (this.#waiting.length > 1 && store.isAccepted) {
       const timeLeftMs = slot.deadlineMs - this.#shared.ports.clock.monotonicMs();
       if (store.waves.isTroubled && !first.isProbed && !slot.mayWait && timeLeftMs > afterProbeMs) {
         void this.#probe(Math.ceil(timeLeftMs - afterProbeMs));
         return;
       }
-      if (timeLeftMs >= sharedWaveMsMin) wave = nextWave(this.#waiting);
+      if (timeLeftMs >= sharedWaveMsMin) wave = nextWave(this.#waiting, { mayWrite });
     }
+    if (wave.kind === 'alone' && mayWrite) this.#leader = first;
     if (wave.kind === 'alone') this.#runAlone();
     else void this.#share(wave.kind, this.#take(wave.size));
   }
 
   #runAlone(): void {
     const command = this.#waiting.shift()!;
-    const { plan, store, key } = command;
+    const { plan, store } = command;
     this.#running += 1;
-    this.#openKey = plan.publishes === true ? undefined : key;
     this.#run(command, store.queues, store.throttle.counterOf(plan));
   }
 
@@ -199,6 +202,10 @@ export class Waves {
       this.advance();
     });
   }
+}
+
+function mayFollow({ key, publishesBefore }: Command, leader: Command | undefined): boolean {
+  return key !== undefined && leader?.key?.equals(key) === true && leader.publishesBefore === publishesBefore;
 }
 
 function onlyReads({ plan }: Command): boolean {
