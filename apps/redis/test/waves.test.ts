@@ -97,6 +97,15 @@ describe('the order of a connection', () => {
 });
 
 describe('a wave that fails', () => {
+  test('a value that is too large for a wave is fetched only a few times', async () => {
+    const scene = await stage.scene();
+    await stage.kv().put('large', 'x'.repeat(waveValueBytesMax + 1));
+
+    await (await scene.connect()).pipeline('STRLEN large', ...sets(...range(31).map(String)));
+
+    expect(scene.calls.filter(({ key }) => key === 'large').length).toBeLessThanOrEqual(5);
+  });
+
   test('a refused key fails only its own command', async () => {
     const scene = await stage.scene();
     refuse(scene, (call) => writes(call, '13'), 'permission-denied', 'not-applied');
