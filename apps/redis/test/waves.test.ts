@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 import { type Commit, KvError } from '@kv/client';
 
-import { joinedKeysMax, publishOrderMs, waveValueBytesMax } from '../src/limits.js';
+import { contestedMsMin, joinedKeysMax, publishOrderMs, sweepIntervalMs, waveValueBytesMax } from '../src/limits.js';
 import { isBatch } from './pubsub-stage.js';
 import { type Call, codeOf, createStage, holdBack, refuse, type Scene, until } from './stage.js';
 
@@ -158,6 +158,25 @@ describe('a wave that fails', () => {
     slow.release();
 
     expect(await replies).toEqual([':2', ':1', ':1']);
+  });
+
+  test('a slow commit that has lost a race is not repeated, and its key runs alone for longer', async () => {
+    const scene = await stage.scene();
+    const client = await scene.connect();
+    scene.intercept = async (call, proceed) => {
+      if (isCommit(call) && writes(call, 'hot')) {
+        scene.skippedMs += 600;
+        await stage.kv().increment('hot');
+      }
+      return proceed();
+    };
+
+    await client.pipeline('INCR a', 'INCR hot', 'INCR b');
+    scene.skippedMs += 2 * contestedMsMin;
+    await stage.advanceTime(2 * sweepIntervalMs);
+
+    expect(await client.pipeline('INCR a', 'INCR hot', 'INCR b')).toEqual([':2', ':3', ':2']);
+    expect(scene.calls.filter(isCommit)).toHaveLength(1);
   });
 
   test('a command on a key that another client keeps changing runs alone', async () => {

@@ -1,5 +1,5 @@
 import { nameOf, type Plan, usesOf } from '../commands/step.js';
-import { contestedMs, pausedWritesMsMax } from '../limits.js';
+import { contestedMsMin, contestedTimeFactor, pausedWritesMsMax } from '../limits.js';
 import type { ResolvedPorts } from '../ports.js';
 
 interface Pause {
@@ -10,7 +10,7 @@ interface Pause {
 /** The keys that the connections of one user keep out of their shared commits for a while, because others write or read them. */
 export class HotKeys {
   readonly #ports: Pick<ResolvedPorts, 'clock' | 'timers'>;
-  readonly #contestedAtMsByName = new Map<string, number>();
+  readonly #contestedUntilMsByName = new Map<string, number>();
   readonly #pauses = new Set<Pause>();
 
   constructor(ports: Pick<ResolvedPorts, 'clock' | 'timers'>) {
@@ -18,12 +18,13 @@ export class HotKeys {
   }
 
   /** Notes keys that other writers keep changing. Commands on them run alone, so that they share the batches of their keys' queues. */
-  noteContested(names: readonly string[]): void {
-    for (const name of names) this.#contestedAtMsByName.set(name, this.#ports.clock.monotonicMs());
+  noteContested(names: readonly string[], lostMs: number): void {
+    const untilMs = this.#ports.clock.monotonicMs() + Math.max(contestedMsMin, contestedTimeFactor * lostMs);
+    for (const name of names) this.#contestedUntilMsByName.set(name, untilMs);
   }
 
   isContested(plan: Plan): boolean {
-    return this.#contestedAtMsByName.size > 0 && usesAny(plan, this.#contestedAtMsByName);
+    return this.#contestedUntilMsByName.size > 0 && usesAny(plan, this.#contestedUntilMsByName);
   }
 
   /** Keeps writes of these keys from beginning, until the returned function is called or `pausedWritesMsMax` have passed. */
@@ -47,8 +48,8 @@ export class HotKeys {
   }
 
   sweep(monotonicMs: number): void {
-    for (const [name, atMs] of this.#contestedAtMsByName)
-      if (monotonicMs - atMs > contestedMs) this.#contestedAtMsByName.delete(name);
+    for (const [name, untilMs] of this.#contestedUntilMsByName)
+      if (monotonicMs > untilMs) this.#contestedUntilMsByName.delete(name);
   }
 }
 

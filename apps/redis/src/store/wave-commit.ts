@@ -6,7 +6,7 @@ import type { CommitCheck, CommitWrite } from '@kv/arguments';
 
 import { jointStep, runStepOn } from '../commands/joint.js';
 import { hints, nameOf, type Plan, type Step, usesOf } from '../commands/step.js';
-import { waveConflictsMax, waveConflictsMin, waveValueBytesMax } from '../limits.js';
+import { commitTimeFactor, waveConflictsMax, waveConflictsMin, waveValueBytesMax } from '../limits.js';
 import { bulk, type Reply } from '../resp/reply.js';
 import { type Entry, storedBytesOf } from '../values/value.js';
 import type { BatchPorts } from './batch.js';
@@ -38,6 +38,7 @@ export class WaveCommit {
 
   /** @throws KvError, WaveFailure */
   async carryOut(): Promise<WaveResults> {
+    const beganAtMs = this.#ports.clock.monotonicMs();
     for (let conflicts = 1; ; conflicts += 1) {
       await this.#readDeclared();
       const checks: CommitCheck<Buffer>[] = [];
@@ -45,7 +46,7 @@ export class WaveCommit {
       const { jobs, replies } = await this.#commit.attempt(this.#draftInto(checks, writes));
       const failedNames = await this.#send(checks, writes);
       if (failedNames.length === 0) return jobs.map((work, index) => work.resultsOf(replies[index]!));
-      this.#noteConflict(failedNames, conflicts);
+      this.#noteConflict(failedNames, { conflicts, beganAtMs });
     }
   }
 
@@ -94,7 +95,7 @@ export class WaveCommit {
   }
 
   /** @throws WaveFailure if the wave gives up */
-  #noteConflict(names: readonly string[], conflicts: number): void {
+  #noteConflict(names: readonly string[], { conflicts, beganAtMs }: Record<'conflicts' | 'beganAtMs', number>): void {
     const { plans, turn } = this.#wave;
     const monotonicMs = this.#ports.clock.monotonicMs();
     turn.pipeline.conflictAtMs = monotonicMs;
@@ -103,8 +104,11 @@ export class WaveCommit {
     const uses = plans.flatMap(({ steps }) => steps.flatMap(usesOf));
     const splits = uses.filter(({ key }) => names.includes(nameOf(key))).length;
     const attempts = plans.length === 1 ? waveConflictsMax : Math.max(waveConflictsMin, splits);
-    if (conflicts < Math.min(attempts, waveConflictsMax)) return;
-    this.#hotKeys.noteContested(names);
+    // An attempt that the deadline cuts off would give every write of the wave an unknown outcome.
+    const lostMs = monotonicMs - beganAtMs;
+    const hasTime = turn.deadlineMs - monotonicMs > commitTimeFactor * lostMs;
+    if (hasTime && conflicts < Math.min(attempts, waveConflictsMax)) return;
+    this.#hotKeys.noteContested(names, lostMs);
     throw new WaveFailure(overdueReply(turn, monotonicMs), splits > 0 && plans.length > 1 ? 1 : 0.5);
   }
 
