@@ -1,7 +1,13 @@
 import { describe, expect, test } from '@jest/globals';
 import { type Commit, KvError } from '@kv/client';
 
-import { contestedMsMin, joinedKeysMax, publishOrderMs, sweepIntervalMs, waveValueBytesMax } from '../src/limits.js';
+import {
+  contestedMsMin,
+  joinedKeysMax,
+  publishOrderMs,
+  sweepIntervalMs,
+  waveValueBytesMax,
+} from '../src/limits.js';
 import { isBatch } from './pubsub-stage.js';
 import { type Call, codeOf, createStage, holdBack, refuse, type Scene, until } from './stage.js';
 

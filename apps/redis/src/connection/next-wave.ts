@@ -42,7 +42,10 @@ const hopsByKind: Readonly<Record<Hint['kind'], number>> = {
 
 const alone: NextWave = { kind: 'alone', size: 1 };
 
-export function nextWave(waiting: readonly Command[], { mayWrite }: { readonly mayWrite: boolean }): NextWave {
+export function nextWave(
+  waiting: readonly Command[],
+  { mayWrite }: { readonly mayWrite: boolean },
+): NextWave {
   const reads = countForSnapshot(waiting);
   const all = mayWrite && reads < waiting.length ? countForCommit(waiting) : 0;
   if (all > Math.max(1, reads)) return { kind: 'commit', size: all };

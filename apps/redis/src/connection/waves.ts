@@ -56,7 +56,16 @@ export class Waves {
     holdKeys(plan, slot);
     const key = steps.length === 1 && slot.keys === 1 ? usesOf(steps[0]!)[0]!.key : undefined;
     const fitsSnapshot = steps.every((step) => 'key' in step && step.hint === hints.reads);
-    this.#waiting.push({ plan, slot, store, key, fitsSnapshot, publishesBefore, waveSizeMax: Infinity, isProbed: false });
+    this.#waiting.push({
+      plan,
+      slot,
+      store,
+      key,
+      fitsSnapshot,
+      publishesBefore,
+      waveSizeMax: Infinity,
+      isProbed: false,
+    });
   }
 
   /** Begins the waiting commands that are due. */

@@ -95,7 +95,10 @@ export class WaveCommit {
   }
 
   /** @throws WaveFailure if the wave gives up */
-  #noteConflict(names: readonly string[], { conflicts, beganAtMs }: Record<'conflicts' | 'beganAtMs', number>): void {
+  #noteConflict(
+    names: readonly string[],
+    { conflicts, beganAtMs }: Record<'conflicts' | 'beganAtMs', number>,
+  ): void {
     const { plans, turn } = this.#wave;
     const monotonicMs = this.#ports.clock.monotonicMs();
     turn.pipeline.conflictAtMs = monotonicMs;
