@@ -78,7 +78,10 @@ export class Waves {
       if (this.#running > 0) this.#runAlone();
       else if (!this.#isBehindPublish(slot)) this.#begin(next, { mayWrite: true });
       else if (next.fitsSnapshot) this.#begin(next, { mayWrite: false });
-      else return this.#waitForPublish(slot);
+      else {
+        this.#waitForPublish(slot);
+        return;
+      }
     }
   }
 
