@@ -54,11 +54,14 @@ function historyOf(connection: readonly Call[], calls: readonly Call[], round: R
   let markersOfKeys: SerialRead[] = [];
   for (const call of connection) {
     const operations = operationsOf(call, calls, round);
-    for (const operation of operations) history.push(behind(markers, operation));
+    // A read does not wait for an earlier PUBLISH.
+    const onlyReads = ['GET', 'MGET', 'EXISTS'].includes(call.verb);
+    for (const operation of operations) history.push(behind(onlyReads ? markersOfKeys : markers, operation));
     for (const delivery of deliveryOf(call, round)) history.push(behind(markersOfKeys, delivery));
     if (call.outcome !== 'ok' || operations.length === 0) continue;
-    markers = operations.map(({ name }) => readOf(name, 1));
-    if (call.verb !== 'PUBLISH') markersOfKeys = markers;
+    const own = operations.map(({ name }) => readOf(name, 1));
+    markers = onlyReads ? [...markers, ...own] : own;
+    if (call.verb !== 'PUBLISH') markersOfKeys = own;
   }
   return history;
 }
