@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 
-import { pipelinedKeysMax, sampledKeys } from '../src/limits.js';
+import { expiringKeysMs, pipelinedKeysMax, sampledKeys } from '../src/limits.js';
 import { codeOf, createStage, refuse, type Scene } from './stage.js';
 
 const stage = createStage();
@@ -62,17 +62,24 @@ test('EXISTS finds a key that is renamed back and forth, although each read miss
   expect(new Set(scene.calls.map(({ method }) => method))).toEqual(new Set(['getMetadata']));
 });
 
-test('MGET succeeds although each of its keys is touched in every round', async () => {
+test('MGET succeeds although its keys with an expiry change in every round, and mixes no two MSETs', async () => {
   const scene = await stage.scene();
   const kv = stage.kv();
-  let ttlMs = 60_000;
-  await kv.putMany(
-    ['a', 'b', 'c'].map((key) => [key, key] as const),
-    { ttlMs },
-  );
-  scene.intercept = ({ key }, proceed) => kv.touch(key, { ttlMs: (ttlMs += 1_000) }).then(proceed);
+  const writer = await (await stage.scene()).connect();
+  let round = 0;
+  changeBetween(scene, 'first', 'last', async () => {
+    if (scene.skippedMs < 2 * expiringKeysMs) await writer.send('MSET', 'first', ++round, 'last', round);
+  });
+  const { intercept } = scene;
+  scene.intercept = async (call, proceed) => {
+    scene.skippedMs += 20;
+    if (call.key.startsWith('limit')) await kv.increment(call.key, 1, { ttlMs: 60_000 });
+    return intercept(call, proceed);
+  };
 
-  expect(await (await scene.connect()).send('MGET', 'a', 'b', 'c')).toBe('*3 $1 a $1 b $1 c');
+  const reply = await (await scene.connect()).send('MGET', 'first', 'last', 'limit:a', 'limit:b');
+
+  expect(reply).toMatch(new RegExp(`^\\*4 (\\$\\d+ ${round} ){2}`));
 });
 
 test('MGET succeeds beside writers at its own gateway that change its keys in every round', async () => {

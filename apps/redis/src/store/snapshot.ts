@@ -5,12 +5,16 @@
  *
  * Several commands give up after a few rounds, because they can be split. One command, such as MGET, cannot, so it tries until its deadline.
  */
-import { isBytes } from '@kv/arguments';
-
 import { outcomeOf } from '../commands/joint.js';
 import { type KeyStep, nameOf } from '../commands/step.js';
-import { pipelinedBytesMax, pipelinedKeysMax, sampledKeys, snapshotRoundsMax } from '../limits.js';
-import { type Reply, sizeOf } from '../resp/reply.js';
+import {
+  expiringKeysMs,
+  pipelinedBytesMax,
+  pipelinedKeysMax,
+  sampledKeys,
+  snapshotRoundsMax,
+} from '../limits.js';
+import { sizeOf } from '../resp/reply.js';
 import { unfetchedEntry } from '../values/value.js';
 import type { BatchPorts } from './batch.js';
 import { findCommonInstant } from './common-instant.js';
@@ -47,7 +51,7 @@ export class Snapshot {
   readonly #results: WaveResults;
   #heldBytes = 0;
   #heldCells = 0;
-  #ignoresTouches = false;
+  #givesUpAtMs = Infinity;
   /** Like any large command, a large snapshot does not time out while it makes progress. */
   #renewsTimeout: boolean;
 
@@ -69,8 +73,8 @@ export class Snapshot {
     const sampled = this.#wave.plans.length > 1 ? sampledKeys : 0;
     await this.#fetchAll(cells.slice(0, sampled));
     await this.#fetchAll(cells.slice(sampled));
-    if (cells.length === 1 || (await this.#settle(cells))) return this.#results;
-    if (this.#wave.plans.length === 1 && (await this.#insist(cells))) return this.#results;
+    if (cells.length === 1) return this.#results;
+    if (await (this.#wave.plans.length > 1 ? this.#settle(cells) : this.#insist(cells))) return this.#results;
     throw new WaveFailure(restless);
   }
 
@@ -88,13 +92,23 @@ export class Snapshot {
   }
 
   /**
-   * Among thousands of sessions, some are touched in every round. So a key whose expiry has moved while its reply stays the same now counts
-   * as unchanged. If that is not enough, this gateway's own writes of the keys wait for a few rounds.
+   * The keys of a busy rate limiter or session store never stand still together, and a read of them must not fail. They have an expiry,
+   * which MSET never gives. So such keys are left out after `expiringKeysMs`, and keep the values that they were last seen with.
    */
   async #insist(cells: readonly Cell[]): Promise<boolean> {
-    this.#ignoresTouches = true;
+    const lasting = cells.filter(({ seen }) => seen!.entry?.expiresAtMs === undefined);
+    if (lasting.length < cells.length) {
+      this.#givesUpAtMs = this.#ports.clock.monotonicMs() + expiringKeysMs;
+      if (await this.#settleByAllMeans(cells)) return true;
+      this.#givesUpAtMs = Infinity;
+    }
+    return lasting.length <= 1 || this.#settleByAllMeans(lasting);
+  }
+
+  /** If a few rounds are not enough, this gateway's own writes of the keys wait for some more. Then it tries until its time is up. */
+  async #settleByAllMeans(cells: readonly Cell[]): Promise<boolean> {
     if (await this.#settle(cells)) return true;
-    const resume = this.#hotKeys.pauseWrites(this.#cells.keys());
+    const resume = this.#hotKeys.pauseWrites(cells.map(({ key }) => nameOf(key)));
     if (await this.#settle(cells).finally(resume)) return true;
     this.#renewsTimeout = false;
     return (await this.#settle(cells, Infinity)) || this.#poll(cells, Infinity);
@@ -150,11 +164,8 @@ export class Snapshot {
       if (isSameSighting(before, current)) return false;
       cell.hasChanged = true;
     }
-    const { result } = cell.steps[0]!;
-    const replyBefore = result.reply;
     await this.#fetch(cell, this.#timeoutMs());
-    if (isSameSighting(before, cell.seen!)) return false;
-    return !(this.#ignoresTouches && hasMovedExpiry(before, cell.seen!) && isSame(replyBefore, result.reply));
+    return !isSameSighting(before, cell.seen!);
   }
 
   async #fetch(cell: Cell, timeoutMs: number): Promise<void> {
@@ -188,22 +199,11 @@ export class Snapshot {
   }
 
   #isOverdue(): boolean {
-    return isOverdue(this.#wave.turn, this.#ports.clock.monotonicMs());
+    const monotonicMs = this.#ports.clock.monotonicMs();
+    return monotonicMs > this.#givesUpAtMs || isOverdue(this.#wave.turn, monotonicMs);
   }
 
   #timeoutMs(): number {
     return timeoutMsUntil(this.#wave.turn.deadlineMs, this.#ports.clock.monotonicMs());
   }
-}
-
-function hasMovedExpiry({ entry: before }: Sighting, { entry: after }: Sighting): boolean {
-  return (
-    before?.expiresAtMs !== undefined &&
-    after?.expiresAtMs !== undefined &&
-    before.expiresAtMs !== after.expiresAtMs
-  );
-}
-
-function isSame(one: Reply, other: Reply): boolean {
-  return isBytes(one) && isBytes(other) ? Buffer.compare(one, other) === 0 : one === other;
 }
