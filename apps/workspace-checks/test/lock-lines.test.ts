@@ -113,6 +113,17 @@ describe('clients that wait for a lock', () => {
     });
   });
 
+  it("give the holder's entry only one new version, however many join behind the first", async () => {
+    await simulated(async (world) => {
+      const [holder, first, ...later] = await clientsOf(world, 6);
+      await holder!.lock('job');
+      await lineUp(world, [first!]);
+      const told = await holder!.getEntry('job');
+      await lineUp(world, later);
+      expect(await holder!.getEntry('job')).toEqual(told);
+    });
+  });
+
   it('leave the line when they give up', async () => {
     await simulated(async (world) => {
       const [holder, waiter] = await clientsOf(world, 2);
