@@ -124,6 +124,44 @@ describe('clients that wait for a lock', () => {
     });
   });
 
+  it('keep their order if they arrive far apart, also after earlier waits', async () => {
+    await simulated(async (world) => {
+      const [holder, ...waiters] = await clientsOf(world, 4);
+      const lock = await holder!.lock('job');
+      const served: KvClient[] = [];
+      const turns = [];
+      for (const waiter of waiters) await waiter.lock('job', { timeoutMs: 100 }).catch(() => undefined);
+      for (const waiter of waiters) {
+        await world.sleep(8_000);
+        turns.push(
+          waiter.lock('job').then(({ release }) => {
+            served.push(waiter);
+            return release();
+          }),
+        );
+      }
+      await world.sleep(100);
+      await Promise.all([lock.release(), ...turns]);
+      expect(served.map((waiter) => waiters.indexOf(waiter))).toEqual([0, 1, 2]);
+    });
+  });
+
+  it('take a new place if the line has moved on without them and they keep losing', async () => {
+    await simulated(async (world) => {
+      const [holder, waiter] = await clientsOf(world, 2);
+      await holder!.lock('job');
+      await lineUp(world, [waiter!]);
+      const [, oldPlace] = await keysOf(holder!);
+      // These are the entries of holders that have come from the line without seeing the waiter.
+      for (const id of [1, 2, 3]) {
+        await holder!.put('job', `"lock:11ae11ae${String(id).repeat(24)}"`, { ttlMs: 10_000 });
+        await world.sleep(3_000);
+      }
+      const [, ...places] = await keysOf(holder!);
+      expect(places.map((place) => place > oldPlace!)).toEqual([true]);
+    });
+  });
+
   it('leave the line when they give up', async () => {
     await simulated(async (world) => {
       const [holder, waiter] = await clientsOf(world, 2);

@@ -42,6 +42,22 @@ describe('a lock', () => {
     expect(sent('putIf')).toHaveLength(4);
   });
 
+  it.each([
+    ['has read the line since', 10_000, []],
+    ['cannot read the line, and it is over five minutes old', 301_000, many(refused)],
+  ])('skips the tombstone of an earlier place if the client %s', async (_, ageMs, faults) => {
+    const { cluster, client, other, sent, settle } = twoClients();
+    await settle(other.lock('l', { ttlMs: 3_600_000 }));
+    const wait = () => settle(client.lock('l', { timeoutMs: 100 }).catch(() => undefined));
+    await wait();
+    const oldPlace = sent('putIf').find(({ key }) => String(key).includes('wait/'))!['key'] as Buffer;
+    await cluster.timers.advanceAsync(ageMs);
+    cluster.faults.range.push(...faults);
+    await wait();
+    await wait();
+    expect(oldPlace.compare(sent('range').at(-1)!['from'] as Buffer)).toBe(-1);
+  });
+
   it('is aborted when its client closes, and goes to a waiter as it expires', async () => {
     const { cluster, client, other, settle } = twoClients();
     const lock = await settle(client.lock('l', { ttlMs }));
