@@ -28,22 +28,24 @@ export function bytesOf(value: Value): Uint8Array {
 
 /** Returns the entry of a key whose value was not fetched. */
 export function unfetchedEntry({ valueBytes = 0, version, expiresAtMs }: EntryMetadata): Entry {
-  return { value: unfetchedValue(valueBytes), version, expiresAtMs };
+  return { value: new UnfetchedValue(valueBytes), version, expiresAtMs };
 }
 
 /** Stands in for a value of which only the size was read. Any other use of it is a bug, and throws. */
-function unfetchedValue(byteLength: number): Value {
-  const refuse = (): never => {
+class UnfetchedValue {
+  constructor(readonly byteLength: number) {}
+
+  get type(): never {
+    return this.encode();
+  }
+
+  storedAs(): never {
+    return this.encode();
+  }
+
+  encode(): never {
     throw new Error('the value was not fetched');
-  };
-  return {
-    byteLength,
-    encode: refuse,
-    storedAs: refuse,
-    get type() {
-      return refuse();
-    },
-  };
+  }
 }
 
 export function storedBytesOf(entry: Entry | undefined): number {
