@@ -6,6 +6,8 @@ export default {
   setupFiles: [fileURLToPath(new URL('jest.setup.mjs', import.meta.url))],
   // Only against a test that hangs: a busy machine is slow, and no test is about time.
   testTimeout: 120_000,
+  // A test may await a rejection after it has happened, and Node needs a turn to report it as handled.
+  waitForUnhandledRejections: true,
   testMatch: ['**/*.test.ts'],
   modulePathIgnorePatterns: ['<rootDir>/dist/'],
   extensionsToTreatAsEsm: ['.ts'],
@@ -21,7 +23,7 @@ export default {
       {
         sourceMaps: 'inline',
         module: { type: 'es6' },
-        jsc: { target: 'es2022', parser: { syntax: 'typescript' } },
+        jsc: { target: 'esnext', parser: { syntax: 'typescript' } },
       },
     ],
   },

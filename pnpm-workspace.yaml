@@ -33,10 +33,10 @@ overrides:
 catalog:
   '@grpc/grpc-js': 1.14.7
   '@jest/globals': 30.5.2
-  '@types/node': 20.19.43
-  commander: 14.0.3
-  fast-check: 4.10.2
-  nice-grpc: 2.1.18
+  '@types/node': 26.6.13
+  commander: 15.1.0
+  fast-check: 5.0.1
+  nice-grpc: 2.2.0
   nice-grpc-common: 2.0.4
   prom-client: 15.1.3
   protobufjs: 7.6.6

@@ -1,13 +1,13 @@
 # Build it in the root of a clone: docker build -f deploy/Dockerfile -t kv:0.16.0 .
 
-FROM node:24-bookworm AS build
+FROM node:26-bookworm AS build
 WORKDIR /src
 COPY . .
 RUN npm pack --silent
 WORKDIR /opt/kv
 RUN npm install --no-audit --no-fund /src/kv-0.16.0.tgz
 
-FROM node:24-bookworm-slim
+FROM node:26-bookworm-slim
 COPY --from=build /opt/kv /opt/kv
 COPY deploy/entrypoint.sh deploy/health-check.mjs /opt/kv/
 COPY deploy/kv-backup /usr/local/bin/

@@ -8,13 +8,10 @@
 import { readFileSync } from 'node:fs';
 
 const { engines } = JSON.parse(readFileSync(new URL('../package.json', import.meta.url), 'utf8'));
-const [wantedMajor, wantedMinor] = engines.node.replace('>=', '').split('.').map(Number);
-const [major, minor] = process.versions.node.split('.').map(Number);
+const wantedMajor = Number(engines.node.replace('>=', ''));
 
-if (major < wantedMajor || (major === wantedMajor && minor < wantedMinor)) {
-  process.stderr.write(
-    `This needs Node ${wantedMajor}.${wantedMinor} or newer; this is Node ${process.versions.node}.\n`,
-  );
+if (Number.parseInt(process.versions.node, 10) < wantedMajor) {
+  process.stderr.write(`This needs Node ${wantedMajor} or newer; this is Node ${process.versions.node}.\n`);
   process.exitCode = 1;
 } else {
   import('./run/command.mjs').then(({ runCommand }) => runCommand(process.argv.slice(2)));

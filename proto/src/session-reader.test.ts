@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import {
   ConsistencyLevel,
@@ -261,8 +261,8 @@ const bytesOf = (parts: readonly (readonly number[])[]): Buffer => Buffer.from(p
 const readPart = (...bytes: number[]) => read(Buffer.from([10, bytes.length, ...bytes])).operations[0];
 
 describe('a request of a session, read in place', () => {
-  it('is understood as the generated code does, however it was written', () => {
-    fc.assert(
+  it('is understood as the generated code does, however it was written', async () => {
+    await fc.assert(
       fc.property(fields, (parts) => {
         const message = bytesOf(parts);
         expect(read(message)).toEqual(generated(message));
@@ -271,8 +271,8 @@ describe('a request of a session, read in place', () => {
     );
   });
 
-  it('is refused wherever it is cut, but between two fields', () => {
-    fc.assert(
+  it('is refused wherever it is cut, but between two fields', async () => {
+    await fc.assert(
       fc.property(fields, (parts) => {
         const message = bytesOf(parts);
         const whole = new Set(parts.map((_, count) => bytesOf(parts.slice(0, count)).length));
@@ -286,9 +286,9 @@ describe('a request of a session, read in place', () => {
     );
   });
 
-  it('is a RangeError if it is damaged, unless it still says something', () => {
+  it('is a RangeError if it is damaged, unless it still says something', async () => {
     const damage = fc.array(fc.tuple(fc.nat(), fc.nat(255)), { minLength: 1, maxLength: 3 });
-    fc.assert(
+    await fc.assert(
       fc.property(fields, damage, (parts, changes) => {
         const message = bytesOf(parts);
         for (const [at, byte] of changes) if (message.length > 0) message[at % message.length] = byte;

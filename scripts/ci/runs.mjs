@@ -11,12 +11,11 @@ import { releaseChecksOf, releaseFiles } from './release-parts.mjs';
 const npm = (script, ...words) => ['npm', 'run', '-s', script, '--', ...words];
 const beside = (env) => ({ isBeside: true, env });
 
-/** Node's sockets differ even between patch releases, so they are also tested on the oldest supported one and on a recent one. */
-const oldestNode = '20.19.0';
-const recentNode = '26.10.0';
+/** Node's sockets differ even between patch releases, so they are also tested on the oldest supported one. */
+const oldestNode = '26.0.0';
 
-/** The recent Node keeps compiled code here, which helps the tools that start many times. */
-const compileCache = join(root, 'node_modules/.cache/compiled');
+/** Node keeps compiled code here, which helps the tools that start many times. */
+const cached = { NODE_COMPILE_CACHE: join(root, 'node_modules/.cache/compiled') };
 
 /** The tests of sockets and streams, each given by the start of its path. */
 const testsOfConnections = [
@@ -41,7 +40,7 @@ const scriptOfSuite = { quick: 'test', long: 'test:long' };
  * @property {string} [seed] Only the nightly run has a seed, and then the proofs run at their full size.
  */
 
-/** @type {Record<'all' | 'release' | 'nightly' | 'tests' | 'connections', (run: Run, chosen?: string[]) => Promise<void>>} */
+/** @type {Record<'all' | 'release' | 'nightly' | 'tests', (run: Run, chosen?: string[]) => Promise<void>>} */
 export const runs = {
   async all(run) {
     await run.steps.tests('quick tests', npm('test'));
@@ -65,8 +64,6 @@ export const runs = {
     await run.steps.tests('quick tests', npm('test'));
     await longTests(run, 'long tests', isForEachChange);
   },
-
-  connections: (run) => connections(run, { version: process.versions.node, suites: ['quick', 'long'] }),
 };
 
 const isForEachChange = (file) => !releaseFiles.includes(file);
@@ -74,29 +71,26 @@ const isForEachChange = (file) => !releaseFiles.includes(file);
 async function lintAndProofs(run) {
   const { steps, seed } = run;
   const onOldest = await installNode(run, oldestNode);
-  const onRecent = await installNode(run, recentNode);
-  const fast = forTools(run, onRecent);
 
   await Promise.all([
-    steps.command('types', npm('typecheck'), beside(fast)),
-    steps.command('format', npm('format:check'), beside(fast)),
+    steps.command('types', npm('typecheck'), beside(cached)),
+    steps.command('format', npm('format:check'), beside(cached)),
   ]);
   await generatedFiles(run);
   // The linter takes minutes, so the steps that would leave a core idle run beside it.
-  const linting = lint(run, fast);
+  const linting = lint(run, cached);
   await steps.command('protocol: lint, format, breaking changes', npm('proto:lint'));
   const suites = seed === undefined ? ['quick'] : ['quick', 'long'];
   if (onOldest !== undefined) await connections(run, { version: oldestNode, suites }, onOldest);
-  if (onRecent !== undefined) await connections(run, { version: recentNode, suites: ['quick'] }, onRecent);
-  await steps.command('checkers', npm('checkers'), { env: fast });
+  await steps.command('checkers', npm('checkers'), { env: cached });
   await linting;
 
   const profiles = npm('sim', '--full', ...ifLight(run, '--light'));
-  await steps.command('simulator: every profile and past failure', profiles, { env: fast });
+  await steps.command('simulator: every profile and past failure', profiles, { env: cached });
   // The scenes with crowds take ten times as long as the others, so all but one belong to the release run.
   // So do those in which a zone stays down.
   const scenes = npm('sim', '--scenes', '--only', '^(?!crowd-|zone-stays-down)|^crowd-busy-pause');
-  await steps.command('simulator: the scenes', scenes, { env: fast });
+  await steps.command('simulator: the scenes', scenes, { env: cached });
 }
 
 /** The linter has the lowest priority, so that it does not delay the tests beside it. */
@@ -108,31 +102,25 @@ async function lint({ steps }, env) {
 }
 
 async function proofsOfRelease(run, checks) {
-  const fast = forTools(run, await installNode(run, recentNode));
   const proof = async (name, words, options) => {
     if (checks.has(name)) await run.steps.command(name, words, options);
   };
   await Promise.all([
-    proof('manifests', npm('packages:lint'), beside(fast)),
+    proof('manifests', npm('packages:lint'), beside(cached)),
     proof('fuzz', npm('fuzz', '--seed', run.seed ?? '1'), beside()),
   ]);
   // This many states reach each kind of damaged file, and each durability.
   await proof('crash', npm('crash', ...ifLight(run, '--states=100000')));
-  await proof('bugs', npm('sim', '--bugs'), { env: fast });
-  await proof('crowds', npm('sim', '--scenes', '--only', '^crowd-'), { env: fast });
+  await proof('bugs', npm('sim', '--bugs'), { env: cached });
+  await proof('crowds', npm('sim', '--scenes', '--only', '^crowd-'), { env: cached });
   // With nine seeds, each fault meets each node.
-  await proof('nine', npm('sim', '--scenes', '--only', '/nine', '--seeds', '9'), { env: fast });
+  await proof('nine', npm('sim', '--scenes', '--only', '/nine', '--seeds', '9'), { env: cached });
   // On two cores the time limit may end this proof before its last seed.
   const against = ['node', 'scripts/ci/against-last-release.mjs', '--seeds', '300', '--minutes', '5'];
-  await proof('against', against, { env: fast });
+  await proof('against', against, { env: cached });
 }
 
 const ifLight = ({ seed }, flag) => (seed === undefined ? [flag] : []);
-
-/** The recent Node is faster. Except in the nightly run, it runs the tools and the proofs that use no real sockets or files. */
-function forTools({ seed }, onRecent) {
-  return seed === undefined ? { ...onRecent, NODE_COMPILE_CACHE: compileCache } : {};
-}
 
 async function longTests({ steps, programs }, title, isChosen) {
   const files = testFilesOf('long').filter(isChosen);

@@ -3,7 +3,6 @@ import { dirname, join, normalize } from 'node:path';
 
 import { compile, install } from '../run/set-up.mjs';
 import { root, rootManifest } from '../run/workspace.mjs';
-import { packSdk } from './aws-sdk.mjs';
 import { packBundle } from './bundle.mjs';
 import { packPages } from './pages.mjs';
 import { publicPackages } from './public-packages.mjs';
@@ -27,14 +26,13 @@ export async function assemble() {
   await copyBuiltPackages(assembled);
 }
 
-/** Copies the `files` of each public package into a node_modules folder, and adds its bundle, its pages and the AWS SDK. */
+/** Copies the `files` of each public package into a node_modules folder, and adds its bundle and its pages. */
 export async function copyBuiltPackages(destination) {
   for (const { folder, manifest } of publicPackages()) {
     const target = join(destination, manifest.name);
     copyPackedFiles({ folder, manifest }, target);
     await packBundle(manifest, target);
     packPages(folder, target);
-    packSdk(manifest, target);
     writeFileSync(join(target, 'package.json'), JSON.stringify(installedManifest(manifest), null, 2));
   }
 }

@@ -1,9 +1,8 @@
 /** The tarballs of public packages as they are published, made by `pnpm pack`, which resolves `workspace:` and `catalog:`. */
-import { readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { root } from '../run/workspace.mjs';
-import { packSdk, sdkName } from './aws-sdk.mjs';
 import { packBundle } from './bundle.mjs';
 import { packPages } from './pages.mjs';
 import { publicPackages, tarballName } from './public-packages.mjs';
@@ -25,17 +24,12 @@ export async function packPublicPackages(destination, packages = publicPackages(
   return packed;
 }
 
-/** pnpm packs a package only from its own folder, so the bundle, the pages and the AWS SDK are added afterwards. */
+/** pnpm packs a package only from its own folder, so the bundle and the pages are added afterwards. */
 async function addFiles(folder, destination, tarball) {
   const unpacked = join(destination, 'package');
   runTool('tar', ['-xzf', tarball], { cwd: destination });
   packPages(folder, unpacked);
-  const file = join(unpacked, 'package.json');
-  const manifest = JSON.parse(readFileSync(file, 'utf8'));
-  await packBundle(manifest, unpacked);
-  packSdk(manifest, unpacked);
-  delete manifest.dependencies?.[sdkName];
-  writeFileSync(file, JSON.stringify(manifest, null, 2));
+  await packBundle(JSON.parse(readFileSync(join(unpacked, 'package.json'), 'utf8')), unpacked);
   runTool('npm', ['pack', '--silent', '--ignore-scripts', unpacked], { cwd: destination });
   rmSync(unpacked, { recursive: true });
 }

@@ -1,5 +1,4 @@
 import { catalogVersion, workspacePackages } from '../run/workspace.mjs';
-import { sdkName } from './aws-sdk.mjs';
 
 /**
  * @typedef {{ name: string, version: string, files: string[], main?: string, exports?: Record<string, { import?: string }>, bin?: Record<string, string>, dependencies?: Record<string, string> }} Manifest
@@ -45,7 +44,7 @@ export function withDependencies(names) {
 export function librariesOf(packages) {
   return packages
     .flatMap(({ manifest }) => Object.entries(manifest.dependencies ?? {}))
-    .filter(([name, version]) => !isOfWorkspace(version) && name !== sdkName)
+    .filter(([, version]) => !isOfWorkspace(version))
     .map(([name, version]) => [name, version === 'catalog:' ? catalogVersion(name) : version]);
 }
 

@@ -1,8 +1,6 @@
 import { join } from 'node:path/posix';
 
-import { rootManifest } from '../run/workspace.mjs';
 import { assembledFolder } from './assemble.mjs';
-import { sdkName, sdkVersions } from './aws-sdk.mjs';
 import { librariesOf, publicPackages } from './public-packages.mjs';
 
 const sorted = (entries) => Object.fromEntries([...entries].sort(([a], [b]) => (a < b ? -1 : Number(a > b))));
@@ -11,7 +9,7 @@ const sorted = (entries) => Object.fromEntries([...entries].sort(([a], [b]) => (
  * What the root's package.json must say so that `npm install git+file:///path/to/clone` is complete: the commands of all
  * public packages, the packages themselves, and what they depend on. npm reads it before anything is built.
  *
- * @returns {Record<'bin' | 'dependencies' | 'acceptDependencies' | 'devDependencies' | 'overrides', Record<string, string>>}
+ * @returns {Record<'bin' | 'dependencies' | 'acceptDependencies', Record<string, string>>}
  */
 export function installedByRoot() {
   const packages = publicPackages();
@@ -24,13 +22,9 @@ export function installedByRoot() {
   // npm links these folders correctly, but `npm ls` and `npm sbom` then expect them beside the tarball and call the links
   // invalid. This tells npm to accept them. With `*` for the version, npm would keep the links of an earlier tarball, and crash.
   const accepted = manifests.map(({ name, version }) => [name, version]);
-  const sdk = sdkVersions();
   return {
     bin: sorted(commands),
     dependencies: sorted([...own, ...librariesOf(packages)]),
     acceptDependencies: sorted(accepted),
-    // For a git URL, the SDK is copied from what npm installs in its clone, and npm does not read pnpm's lock file.
-    devDependencies: sorted(Object.entries({ ...rootManifest.devDependencies, [sdkName]: sdk[sdkName] })),
-    overrides: sorted(Object.entries(sdk)),
   };
 }

@@ -2,7 +2,7 @@ import { PassThrough } from 'node:stream';
 
 import { describe, expect, it } from '@jest/globals';
 import { KvError } from '@kv/errors';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { FakeStore, momentText, runCli, terminal } from './fake-io.js';
 
@@ -347,7 +347,7 @@ describe('kv export', () => {
       ttlMs: fc.option(fc.integer({ min: 1, max: 1e12 })),
     });
     await fc.assert(
-      fc.asyncProperty(fc.array(record, { maxLength: 20 }), async (records) => {
+      fc.property(fc.array(record, { maxLength: 20 }), async (records) => {
         const store = new FakeStore();
         for (const { key, value, ttlMs } of records) {
           if (key.length === 0) continue;

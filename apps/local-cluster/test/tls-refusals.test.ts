@@ -1,6 +1,6 @@
 import { once } from 'node:events';
 import { readFileSync, writeFileSync } from 'node:fs';
-import { createServer, type IncomingHttpHeaders } from 'node:http2';
+import { createServer, type IncomingHttpHeaders, type ServerHttp2Stream } from 'node:http2';
 import type { AddressInfo } from 'node:net';
 
 import { describe, expect, it } from '@jest/globals';
@@ -69,7 +69,7 @@ describe('the cluster secret', () => {
   /** Speaks plain HTTP/2, is no node, and notes the calls that it gets. */
   async function startListener() {
     const calls: IncomingHttpHeaders[] = [];
-    const server = createServer().on('stream', (stream, headers) => {
+    const server = createServer().on('stream', (stream: ServerHttp2Stream, headers) => {
       calls.push(headers);
       stream.on('error', () => undefined).respond({ ':status': 404 }, { endStream: true });
     });

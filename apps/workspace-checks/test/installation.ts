@@ -6,11 +6,10 @@ import { cp, mkdtemp, readFile, realpath, rm, writeFile } from 'node:fs/promises
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
-import { dirname, join } from 'node:path';
+import { join } from 'node:path';
 import { promisify } from 'node:util';
 
 import { assembledFolder, copyBuiltPackages } from '../../../scripts/packages/assemble.mjs';
-import { sdkVersions } from '../../../scripts/packages/aws-sdk.mjs';
 import { projectFiles, workspace } from './project-files.js';
 
 const execute = promisify(execFile);
@@ -75,13 +74,6 @@ export async function runIn(
 ): Promise<string> {
   const env = { ...environmentOfAUser(), ...environment };
   return (await execute(command, words, { cwd: folder, env, maxBuffer: 2 ** 24 })).stdout;
-}
-
-/** Loads the installed command line's code for buckets, and returns the versions of the AWS SDK that this code finds. */
-export async function loadInstalledSdk({ folder }: Installation): Promise<Record<string, string>> {
-  const code = dirname(await realpath(join(folder, 'node_modules/.bin/kv')));
-  await runIn(code, process.execPath, ['backup/bucket.js']);
-  return sdkVersions(code);
 }
 
 /** Copies the project's current files, including uncommitted ones, into a new git repository. */

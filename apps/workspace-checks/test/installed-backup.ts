@@ -1,4 +1,4 @@
-/** The installed SDK is a trimmed copy, and loads each provider of credentials only when it needs that provider. */
+/** The AWS SDK loads each provider of credentials only when it needs that provider. */
 import { hash } from 'node:crypto';
 import { mkdir, rm, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';

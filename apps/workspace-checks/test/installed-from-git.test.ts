@@ -6,27 +6,23 @@ import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { findFreePorts } from '@kv/local-cluster';
 
 import { assembledFolder, copyBuiltPackages } from '../../../scripts/packages/assemble.mjs';
-import { sdkVersions } from '../../../scripts/packages/aws-sdk.mjs';
 import { expectBundled } from './bundles.js';
 import {
   copyAsRepository,
   emptyApplication,
   filesBelow,
   type Installation,
-  loadInstalledSdk,
   runIn,
   type RunningCluster,
   startInstalledCluster,
   temporaryFolder,
 } from './installation.js';
 import { expectBackupToBucket } from './installed-backup.js';
-import { type LaterRegistry, startLaterRegistry } from './later-registry.js';
 import { brokenLinksBelow } from './links.js';
 import { workspace } from './project-files.js';
 
 const cleanUps: (() => Promise<unknown>)[] = [];
 let installation: Installation;
-let registry: LaterRegistry;
 let cluster: RunningCluster;
 
 beforeAll(async () => {
@@ -35,9 +31,7 @@ beforeAll(async () => {
   await copyAsRepository(clone);
   installation = await emptyApplication();
   cleanUps.push(() => installation.remove());
-  registry = await startLaterRegistry();
-  cleanUps.push(() => registry.stop());
-  await installation.add(['--allow-git=all', `git+file://${clone}#main`], registry.environment);
+  await installation.add(['--allow-git=all', `git+file://${clone}#main`]);
   cluster = await startInstalledCluster(installation, await findFreePorts(6));
   cleanUps.push(() => cluster.stop());
 }, 1_200_000);
@@ -105,11 +99,6 @@ describe('an install from git+file:///path/to/clone', () => {
   });
 
   it.each(['@kv/storage', '@kv/client'])('gives %s as a bundle', (name) => expectBundled(installation, name));
-
-  it('gives the AWS SDK of the lock file, although the registry has later releases', async () => {
-    expect(registry.asked).toContain('@smithy/core');
-    expect(await loadInstalledSdk(installation)).toEqual(sdkVersions());
-  });
 
   it('gives a kv that backs up to a bucket and restores from it', () =>
     expectBackupToBucket(installation, cluster, 'environment'));

@@ -7,7 +7,6 @@ import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { findFreePorts } from '@kv/local-cluster';
 
 import { copyPackedFiles } from '../../../scripts/packages/assemble.mjs';
-import { sdkName, sdkVersions } from '../../../scripts/packages/aws-sdk.mjs';
 import { bundledPackages } from '../../../scripts/packages/bundle.mjs';
 import { publicPackages } from '../../../scripts/packages/public-packages.mjs';
 import { expectBundled } from './bundles.js';
@@ -16,7 +15,6 @@ import {
   emptyApplication,
   filesBelow,
   type Installation,
-  loadInstalledSdk,
   packExistingBuild,
   runIn,
   type RunningCluster,
@@ -24,7 +22,6 @@ import {
   temporaryFolder,
 } from './installation.js';
 import { credentialSources, expectBackupToBucket } from './installed-backup.js';
-import { type LaterRegistry, laterVersion, startLaterRegistry } from './later-registry.js';
 import { workspace } from './project-files.js';
 
 const manifests = publicPackages();
@@ -41,10 +38,7 @@ const { dependencies } = JSON.parse(readFileSync(join(workspace, 'examples/packa
 };
 const libraries = Object.keys(dependencies).filter((name) => !name.startsWith('@kv/'));
 
-const otherSdk = `${sdkName}@${laterVersion(sdkName)}`;
-
 const cleanUps: (() => Promise<unknown>)[] = [];
-let registry: LaterRegistry;
 let tarball: string;
 let installation: Installation;
 let cluster: RunningCluster;
@@ -56,12 +50,10 @@ beforeAll(async () => {
   installation = await emptyApplication();
   cleanUps.push(() => installation.remove());
   tarball = await packExistingBuild(scratch);
-  registry = await startLaterRegistry();
-  cleanUps.push(() => registry.stop());
-  await installation.add([tarball], registry.environment);
+  await installation.add([tarball]);
   broughtAlong = libraries.filter((name) => existsSync(join(installation.folder, 'node_modules', name)));
   const ofExamples = libraries.map((name) => `${name}@${dependencies[name]}`);
-  await installation.add([...ofExamples, otherSdk, 'yarn@1.22.22'], registry.environment);
+  await installation.add([...ofExamples, 'yarn@1.22.22']);
   cluster = await startInstalledCluster(installation, await findFreePorts(6));
   cleanUps.push(() => cluster.stop());
 }, 1_200_000);
@@ -115,22 +107,15 @@ describe('npm install kv-0.16.0.tgz in an empty folder', () => {
   });
 });
 
-describe('the tarball beside another AWS SDK, when the registry has later releases of its dependencies', () => {
-  async function expectBothSdks(application: Installation): Promise<void> {
-    expect(await loadInstalledSdk(application)).toEqual(sdkVersions());
-    expect(sdkVersions(application.folder)).toEqual({ [sdkName]: laterVersion(sdkName) });
-  }
-
-  it('gives kv the SDK of the lock file with npm', () => expectBothSdks(installation));
-
-  it('gives kv the SDK of the lock file with yarn 1, and the libraries for certificates', async () => {
+describe('yarn add kv-0.16.0.tgz in an empty folder', () => {
+  it('gives kv the libraries for certificates and buckets', async () => {
     const application = await emptyApplication();
     cleanUps.push(() => application.remove());
     const yarn = join(installation.folder, 'node_modules/.bin/yarn');
-    await application.run(yarn, ['add', '--cache-folder=.cache', tarball, otherSdk], registry.environment);
-    await expectBothSdks(application);
+    await application.run(yarn, ['add', '--cache-folder=.cache', tarball]);
     // yarn 1 installs no peer dependencies, so @kv/cli has to name those of @peculiar/x509.
     expect(await application.run('node_modules/.bin/kv', ['certs', 'create', 'certs'])).toContain('ca.crt');
+    await expectBackupToBucket(application, cluster, 'environment');
   }, 600_000);
 });
 
@@ -152,7 +137,7 @@ describe('the declarations of the tarball', () => {
     const importable = manifests.flatMap(({ manifest }) => entryPointsOf(manifest));
     await writeFile(join(installation.folder, 'all.mts'), exportAll(importable));
     await writeFile(join(installation.folder, 'all.cts'), exportAll(requirable));
-    await installation.add(['@types/node@20.19.43', '@types/express-session@1.19.0'], registry.environment);
+    await installation.add(['@types/node@26.6.13', '@types/express-session@1.19.0']);
   }, 600_000);
 
   it.each([
@@ -162,7 +147,7 @@ describe('the declarations of the tarball', () => {
   ])(
     'have no errors with TypeScript $version, except in files that are known to be too new',
     async ({ version, expected }) => {
-      await installation.add([`typescript@${version}`], registry.environment);
+      await installation.add([`typescript@${version}`]);
       const errors = await installation
         .run('node_modules/.bin/tsc', [
           ...['--noEmit', '--strict', '--module', 'node16', '--target', 'es2022'],

@@ -19,13 +19,6 @@ type Environment = Record<string, string>;
 
 const installMsMax = 1_200_000;
 
-/** npm 12 does not run on Node 20. */
-const toolsByNpm = {
-  '10.9.2': [],
-  '11.12.1': [],
-  '12.2.3': [`node-${process.platform}-${process.arch}@26.10.0`],
-};
-
 const cleanUps: (() => Promise<unknown>)[] = [];
 let scratch: string;
 let clone: string;
@@ -41,10 +34,10 @@ afterAll(async () => {
   for (const cleanUp of cleanUps.reverse()) await cleanUp();
 });
 
-it.each(['10.9.2', '11.12.1'] as const)(
-  "npm %s installs from the git URL by the README's command",
-  async (version) => {
-    await installByReadme(await newApplication(), await fetchNpm(version));
+it(
+  "npm 11.12 installs from the git URL by the README's command",
+  async () => {
+    await installByReadme(await newApplication(), await fetchNpm('11.12.1'));
   },
   installMsMax,
 );
@@ -116,7 +109,7 @@ describe('npm 12', () => {
 });
 
 /** Installs a version of npm, and returns the variables that make commands use it. */
-async function fetchNpm(version: keyof typeof toolsByNpm): Promise<Environment> {
+async function fetchNpm(version: string): Promise<Environment> {
   const tools = join(scratch, `npm-${version}`);
   const environment = {
     PATH: [join(tools, 'node_modules/.bin'), process.env['PATH']].join(delimiter),
@@ -125,8 +118,7 @@ async function fetchNpm(version: keyof typeof toolsByNpm): Promise<Environment> 
     npm_config_prefer_offline: 'true',
     npm_config_audit: 'false',
   };
-  const packages = [`npm@${version}`, ...toolsByNpm[version]];
-  await runIn(scratch, 'npm', ['install', '--prefix', tools, ...packages], environment);
+  await runIn(scratch, 'npm', ['install', '--prefix', tools, `npm@${version}`], environment);
   expect(await runIn(scratch, 'npm', ['--version'], environment)).toBe(`${version}\n`);
   return environment;
 }

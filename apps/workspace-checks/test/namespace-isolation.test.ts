@@ -8,7 +8,7 @@ import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { isKvError, type KvClient, type Namespace, type OperationEvent, type Transaction } from '@kv/client';
 import { testCluster } from '@kv/simulator';
 import { type Namespace as StoreNamespace, open } from '@kv/storage';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 const prefix = 'größe:1:';
 const keys = ['', '\0', 'a', 'ab', 'b', 'x:', 'x:a', `${prefix}a`, '\u{10ffff}'];
@@ -157,23 +157,18 @@ describe.each(Object.entries(roots))('in %s', (_, start) => {
 
     const anyOrder = fc.shuffledSubarray(methods, { minLength: methods.length });
     const anyInputs = fc.array(anyInput, { minLength: methods.length, maxLength: methods.length });
-    const property = fc.asyncProperty(
-      fc.subarray(keys),
-      anyOrder,
-      anyInputs,
-      async (present, order, inputs) => {
-        for (const { client } of sides) {
-          await client.clear({ prefix });
-          await Promise.all(present.map((key) => client.put(prefix + key, '7')));
-        }
-        for (const [index, method] of order.entries()) {
-          const found = await outcomeOf(real, method, inputs[index]!);
-          expect(found).toEqual(await outcomeOf(model, method, inputs[index]!));
-          expect(found.keysOutside).toEqual([]);
-        }
-        expect(await neighbourEntries()).toEqual(before);
-      },
-    );
+    const property = fc.property(fc.subarray(keys), anyOrder, anyInputs, async (present, order, inputs) => {
+      for (const { client } of sides) {
+        await client.clear({ prefix });
+        await Promise.all(present.map((key) => client.put(prefix + key, '7')));
+      }
+      for (const [index, method] of order.entries()) {
+        const found = await outcomeOf(real, method, inputs[index]!);
+        expect(found).toEqual(await outcomeOf(model, method, inputs[index]!));
+        expect(found.keysOutside).toEqual([]);
+      }
+      expect(await neighbourEntries()).toEqual(before);
+    });
     await fc.assert(property, { numRuns: 25, endOnFailure: true });
   });
 });

@@ -37,7 +37,7 @@ export function bytesOf(plain: Uint8Array | string, subject: Subject): Uint8Arra
   const ascii = plain.length <= shortTextMax ? asciiBytesOf(plain) : undefined;
   if (ascii !== undefined) return ascii;
   // Encoding would replace a lone surrogate with another character, and the key would never be found again.
-  if (!isWellFormed(plain)) {
+  if (!plain.isWellFormed()) {
     throw new KvError(
       'invalid-argument',
       `the ${subject} holds half of a surrogate pair, which no UTF-8 can carry`,
@@ -74,13 +74,6 @@ export function decodeText(bytes: Uint8Array, start: number, end: number, subjec
 
 export function nameOfType(value: unknown): string {
   return value === null ? 'null' : typeof value;
-}
-
-/**
- * The method exists since ES2024 and Node 20, but is missing from the types that this package compiles with.
- */
-function isWellFormed(text: string): boolean {
-  return (text as string & { isWellFormed(): boolean }).isWellFormed();
 }
 
 function notUtf8(subject: Subject, cause?: unknown): KvError {

@@ -1,7 +1,7 @@
 import { runInNewContext } from 'node:vm';
 
 import { describe, expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { bytesOf } from './bytes.js';
 import { codecFor, codecs } from './encodings.js';
@@ -15,14 +15,14 @@ const invalid = (message: string) =>
   expect.objectContaining({ code: 'invalid-argument', message: expect.stringContaining(message) });
 
 describe('encodings', () => {
-  it('give back what they were given', () => {
+  it('give back what they were given', async () => {
     const given = {
       utf8: fc.string({ unit: 'binary' }),
-      json: fc.jsonValue({ noUnicodeString: false }),
+      json: fc.jsonValue({ stringUnit: 'binary' }),
       binary: fc.uint8Array(),
     };
     for (const encoding of ['utf8', 'json', 'binary'] as const) {
-      fc.assert(
+      await fc.assert(
         fc.property(given[encoding], (input) => {
           // JSON cannot hold -0, so the expected value takes the same round trip.
           const expected: unknown = encoding === 'json' ? JSON.parse(JSON.stringify(input)) : input;

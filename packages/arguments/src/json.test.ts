@@ -1,7 +1,7 @@
 import { runInNewContext } from 'node:vm';
 
 import { describe, expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { toJson } from './json.js';
 
@@ -99,10 +99,10 @@ describe('JSON', () => {
     expect(toJson(value, 'value')).toBe(text);
   });
 
-  it('is that of JSON.stringify for whatever JSON holds, however deep', () => {
+  it('is that of JSON.stringify for whatever JSON holds, however deep', async () => {
     const nested = (value: unknown, levels: number): unknown =>
       levels === 0 ? value : { in: [nested(value, levels - 1)] };
-    fc.assert(
+    await fc.assert(
       fc.property(fc.jsonValue(), fc.nat(60), (value, levels) => {
         const given = nested(value, levels);
         expect(toJson(given, 'value')).toBe(JSON.stringify(given));

@@ -1,5 +1,5 @@
 import { expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { withoutRounding } from './large-integers.js';
 
@@ -24,14 +24,14 @@ it('lets an update remove the integer beside a long fraction', () => {
   expect(rewrite('{"id":9007199254740993}', next)).toBe(next);
 });
 
-it('passes long strings of digits, fractions, and every number that JavaScript has written', () => {
+it('passes long strings of digits, fractions, and every number that JavaScript has written', async () => {
   expect(rewrite('["9007199254740993",0.10000000000000001]')).toBe('["9007199254740993",0.1]');
   const number = fc.oneof(
     fc.double({ noNaN: true }),
     fc.bigInt().map(Number),
     fc.bigInt(0n, 2n ** 64n).map(Number),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(number), (numbers) => {
       expect(rewrite(JSON.stringify(numbers))).toBe(JSON.stringify(numbers));
     }),

@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import { KvError } from '@kv/errors';
 import type { DeleteRequest, PutRequest, TicketRequest } from '@kv/proto';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { KvClient } from '../src/index.js';
 import { createFakeCluster, type FakeCluster } from './fake-cluster.js';
@@ -137,35 +137,31 @@ describe('level linearizable (rule 10)', () => {
     const faults = fc.array(fault, { maxLength: 4 });
     const write = fc.record({ put: faults, ticket: faults });
     await fc.assert(
-      fc.asyncProperty(
-        fc.integer(),
-        fc.array(write, { minLength: 1, maxLength: 5 }),
-        async (seed, writes) => {
-          const cluster = createFakeCluster(seed);
-          const client = new KvClient(endpoints, linearizable, cluster.ports);
-          const tickets = new Set<number>();
-          for (const [index, planned] of writes.entries()) {
-            plan(cluster, 'put', planned.put);
-            plan(cluster, 'ticket', planned.ticket);
-            const before = requests(cluster, 'put').length;
-            const outcome = await cluster.settle(
-              client.put('k', `v${index}`).then(
-                () => 'ok',
-                (error: unknown) => (error as KvError).outcome,
-              ),
-            );
-            const [first, ...others] = requests<PutRequest>(cluster, 'put').slice(before);
-            for (const other of others) expect(other).toEqual(first);
-            if (first !== undefined) tickets.add(first.ticket!.timestamp);
-            const value = cluster.stored.get('k');
-            const shown = value === undefined ? undefined : Buffer.from(value).toString();
-            if (outcome === 'ok') expect(shown).toBe(`v${index}`);
-            if (outcome === 'not-applied') expect(shown).not.toBe(`v${index}`);
-          }
-          const stores = requests<PutRequest>(cluster, 'put').map(({ value }) => value.toString());
-          expect(tickets.size).toBe(new Set(stores).size);
-        },
-      ),
+      fc.property(fc.integer(), fc.array(write, { minLength: 1, maxLength: 5 }), async (seed, writes) => {
+        const cluster = createFakeCluster(seed);
+        const client = new KvClient(endpoints, linearizable, cluster.ports);
+        const tickets = new Set<number>();
+        for (const [index, planned] of writes.entries()) {
+          plan(cluster, 'put', planned.put);
+          plan(cluster, 'ticket', planned.ticket);
+          const before = requests(cluster, 'put').length;
+          const outcome = await cluster.settle(
+            client.put('k', `v${index}`).then(
+              () => 'ok',
+              (error: unknown) => (error as KvError).outcome,
+            ),
+          );
+          const [first, ...others] = requests<PutRequest>(cluster, 'put').slice(before);
+          for (const other of others) expect(other).toEqual(first);
+          if (first !== undefined) tickets.add(first.ticket!.timestamp);
+          const value = cluster.stored.get('k');
+          const shown = value === undefined ? undefined : Buffer.from(value).toString();
+          if (outcome === 'ok') expect(shown).toBe(`v${index}`);
+          if (outcome === 'not-applied') expect(shown).not.toBe(`v${index}`);
+        }
+        const stores = requests<PutRequest>(cluster, 'put').map(({ value }) => value.toString());
+        expect(tickets.size).toBe(new Set(stores).size);
+      }),
       { numRuns: 60 },
     );
   });

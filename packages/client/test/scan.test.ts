@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import { KvError } from '@kv/errors';
 import type { ScanRequest } from '@kv/proto';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { KvClient } from '../src/index.js';
 import { createFakeCluster, type FakeCluster } from './fake-cluster.js';
@@ -98,7 +98,7 @@ describe('scan', () => {
 
   it('yields each key once, however often the connection breaks', async () => {
     await fc.assert(
-      fc.asyncProperty(
+      fc.property(
         fc.uniqueArray(fc.string({ unit: 'grapheme-ascii', minLength: 1, maxLength: 5 }), { maxLength: 30 }),
         fc.integer({ min: 1, max: 7 }),
         fc.array(fc.integer({ min: 1, max: 4 }), { maxLength: 8 }),

@@ -2,7 +2,7 @@ import { describe, expect, it } from '@jest/globals';
 import { KvError } from '@kv/errors';
 import { plusMs, timestampOf } from '@kv/hlc';
 import type { PutRequest } from '@kv/proto';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { KvClient, unknown } from '../src/index.js';
 import { createFakeCluster, type FakeCluster } from './fake-cluster.js';
@@ -266,7 +266,7 @@ describe('bounds of timestamps (rule 11)', () => {
       timeoutMs: fc.integer({ min: 20, max: 3_000 }),
     });
     await fc.assert(
-      fc.asyncProperty(fc.integer(), fc.array(step, { minLength: 1, maxLength: 6 }), async (seed, steps) => {
+      fc.property(fc.integer(), fc.array(step, { minLength: 1, maxLength: 6 }), async (seed, steps) => {
         const cluster = createFakeCluster(seed);
         const client = new KvClient(endpoints, quorum, cluster.ports);
         for (const { faults, skewMs, waitMs, timeoutMs } of steps) {

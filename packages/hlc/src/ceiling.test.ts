@@ -1,13 +1,13 @@
 import { expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { agreedMsOf, ceilingOf } from './ceiling.js';
 import { physicalMs, timestampOf } from './timestamp.js';
 
 const nowMs = Date.UTC(2089, 0, 1);
 
-it('covers its time, and gives back the agreed time or a slightly earlier one', () => {
-  fc.assert(
+it('covers its time, and gives back the agreed time or a slightly earlier one', async () => {
+  await fc.assert(
     fc.property(fc.nat(4_095), fc.oneof(fc.nat(10_000), fc.nat(nowMs)), (counter, aheadMs) => {
       const time = timestampOf(nowMs, counter);
       const ceiling = ceilingOf(time, nowMs - aheadMs);

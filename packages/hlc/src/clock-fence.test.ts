@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import { createManualClock, type ManualClock } from '@kv/testing';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import {
   createClockFence,
@@ -349,12 +349,12 @@ describe('clock fence: nonsense', () => {
 });
 
 describe('clock fence: properties', () => {
-  it('a clock slewed by NTP (up to 500 ppm) is never fenced, if sampled every minute', () => {
+  it('a clock slewed by NTP (up to 500 ppm) is never fenced, if sampled every minute', async () => {
     const stretch = fc.record({
       seconds: fc.integer({ min: 1, max: 60 }),
       ppm: fc.integer({ min: -500, max: 500 }),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(stretch, { minLength: 50, maxLength: 150, size: 'max' }), (stretches) => {
         const { clock, fence } = setUp();
         for (const { seconds, ppm } of stretches) {
@@ -366,9 +366,9 @@ describe('clock fence: properties', () => {
     );
   });
 
-  it('after any sleeps and jumps, one sound round with honest peers heals the fence', () => {
+  it('after any sleeps and jumps, one sound round with honest peers heals the fence', async () => {
     const event = fc.record({ jumpMs: fc.integer({ min: -hourMs, max: hourMs }), passesMs: fc.nat(5_000) });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(event, { minLength: 1, maxLength: 20 }), fc.nat(6), (events, peerCount) => {
         const { clock, fence } = setUp();
         const askAll = () => {
@@ -390,7 +390,7 @@ describe('clock fence: properties', () => {
     );
   });
 
-  it('in a cluster with a minority of wrong clocks, exactly the wrong ones are fenced', () => {
+  it('in a cluster with a minority of wrong clocks, exactly the wrong ones are fenced', async () => {
     const wrongByMs = fc.integer({ min: 700, max: hourMs }).chain((ms) => fc.constantFrom(ms, -ms));
     const scene = fc.constantFrom(3, 5, 7).chain((size) =>
       fc.record({
@@ -398,7 +398,7 @@ describe('clock fence: properties', () => {
         wrong: fc.array(wrongByMs, { minLength: 1, maxLength: (size - 1) / 2 }),
       }),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(scene, fc.integer({ min: 1, max: 150 }), ({ size, wrong }, roundTripMs) => {
         const off = (index: number) => wrong[index] ?? 0;
         for (let self = 0; self < size; self += 1) {

@@ -1,6 +1,6 @@
 import { createManualClock } from '@kv/testing';
 import { describe, expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import {
   ClockDriftError,
@@ -250,10 +250,10 @@ const step: fc.Arbitrary<Step> = fc.oneof(
 );
 
 describe('hybrid logical clock: properties over any history', () => {
-  it('T1: what left the process strictly increases, across clock movements and crashes; T2: drift is refused unmerged', () => {
+  it('T1: what left the process strictly increases, across clock movements and crashes; T2: drift is refused unmerged', async () => {
     let crashes = 0;
     let refusals = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(step, { minLength: 20, maxLength: 120, size: 'max' }), (steps) => {
         const clock = createManualClock({ nowMs: startMs });
         let hlc = createHybridLogicalClock({}, { clock });
@@ -312,13 +312,13 @@ describe('hybrid logical clock: properties over any history', () => {
     expect(refusals).toBeGreaterThan(100);
   });
 
-  it('causality: along any chain of messages between drifting clocks, timestamps increase', () => {
+  it('causality: along any chain of messages between drifting clocks, timestamps increase', async () => {
     const hop = fc.record({
       to: fc.nat(3),
       passesMs: fc.nat(50),
       jumpsMs: fc.integer({ min: -80, max: 80 }),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(hop, { maxLength: 60 }), (hops) => {
         const clocks = Array.from({ length: 4 }, () => createManualClock({ nowMs: startMs }));
         const nodes = clocks.map((clock) => createHybridLogicalClock({ maxDriftMs: 3_600_000 }, { clock }));
@@ -335,9 +335,9 @@ describe('hybrid logical clock: properties over any history', () => {
     );
   });
 
-  it('T3: versions are unique, though all wall clocks stand still and nodes restart', () => {
+  it('T3: versions are unique, though all wall clocks stand still and nodes restart', async () => {
     const use = fc.record({ node: fc.nat(2), restarts: fc.boolean() });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(use, { maxLength: 60 }), (uses) => {
         const clock = createManualClock({ nowMs: startMs });
         const nodes = [1, 2, 3].map((member) => ({
@@ -361,8 +361,8 @@ describe('hybrid logical clock: properties over any history', () => {
     );
   });
 
-  it('once ready after a restart, its timestamps are admitted by any clock half a drift behind', () => {
-    fc.assert(
+  it('once ready after a restart, its timestamps are admitted by any clock half a drift behind', async () => {
+    await fc.assert(
       fc.property(
         fc.integer({ min: -5_000, max: 5_000 }),
         fc.integer({ min: 10, max: 2_000 }),
@@ -405,9 +405,9 @@ describe('hybrid logical clock: times that a client chose', () => {
     expect([1, 2, 3].map(() => hlc.nowAbove(bound) - bound)).toEqual([1, 2, 3]);
   });
 
-  it('never issues a timestamp twice, also when the clock reaches those that it issued ahead', () => {
+  it('never issues a timestamp twice, also when the clock reaches those that it issued ahead', async () => {
     const step = fc.record({ passMs: fc.nat(15), aheadMs: fc.option(fc.nat(60)), counter: fc.nat(2) });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(step, { minLength: 200, maxLength: 400 }), (steps) => {
         const { clock, hlc } = setUp();
         const issued = steps.map(({ passMs, aheadMs, counter }) => {

@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { runInNewContext } from 'node:vm';
 
 import {
@@ -25,16 +25,16 @@ describe('timestamp text', () => {
     expect(format(maxTimestamp)).toBe('2089-09-06T15:47:35.551Z.4095');
   });
 
-  it('parse(format(t)) is t', () => {
-    fc.assert(fc.property(anyTimestamp, (t) => expect(parse(format(t))).toBe(t)));
+  it('parse(format(t)) is t', async () => {
+    await fc.assert(fc.property(anyTimestamp, (t) => expect(parse(format(t))).toBe(t)));
   });
 
-  it('texts sort as their timestamps do', () => {
+  it('texts sort as their timestamps do', async () => {
     // Include close pairs, because independent draws almost never share a millisecond.
     const pair = fc
       .tuple(anyTimestamp, fc.oneof(anyTimestamp, fc.integer({ min: -5000, max: 5000 })))
       .map(([a, b]) => [a, Math.abs(b) <= 5000 ? Math.min(Math.max(0, a + b), maxTimestamp) : b]);
-    fc.assert(
+    await fc.assert(
       fc.property(pair, ([a, b]) => {
         const [textA, textB] = [format(a as Timestamp), format(b as Timestamp)];
         expect(textA < textB).toBe(a! < b!);
@@ -66,8 +66,8 @@ describe('timestamp text', () => {
     for (const text of [5, null, undefined, {}]) expect(() => parse(text as string)).toThrow(TypeError);
   });
 
-  it('whatever parse accepts is what format writes', () => {
-    fc.assert(
+  it('whatever parse accepts is what format writes', async () => {
+    await fc.assert(
       fc.property(
         fc.stringMatching(/^20[2-9]\d-[01]\d-[0-3]\dT[0-2]\d:[0-6]\d:[0-6]\d\.\d{3}Z\.[0-4]\d{3}$/),
         (text) => {
@@ -83,8 +83,8 @@ describe('timestamp text', () => {
     );
   });
 
-  it('dates go both ways to the millisecond', () => {
-    fc.assert(
+  it('dates go both ways to the millisecond', async () => {
+    await fc.assert(
       fc.property(anyTimestamp, (t) => {
         expect(fromDate(toDate(t))).toBe(t - (t % 4096));
       }),

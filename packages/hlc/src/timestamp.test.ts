@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import {
   counterOf,
@@ -18,8 +18,8 @@ const anyUnixMs = fc.integer({ min: firstMs, max: lastMs });
 const anyCounter = fc.integer({ min: 0, max: 4095 });
 
 describe('timestamp', () => {
-  it('holds milliseconds and counter exactly (oracle: BigInt)', () => {
-    fc.assert(
+  it('holds milliseconds and counter exactly (oracle: BigInt)', async () => {
+    await fc.assert(
       fc.property(anyUnixMs, anyCounter, (unixMs, counter) => {
         const timestamp = timestampOf(unixMs, counter);
         expect(BigInt(timestamp)).toBe((BigInt(unixMs - firstMs) << 12n) | BigInt(counter));
@@ -40,8 +40,8 @@ describe('timestamp', () => {
     expect(plusMs(timestampOf(firstMs + 5, 7), 1.999)).toBe(timestampOf(firstMs + 6, 7));
   });
 
-  it('plusMs adds and subtracts, keeps the counter, and stays within the span', () => {
-    fc.assert(
+  it('plusMs adds and subtracts, keeps the counter, and stays within the span', async () => {
+    await fc.assert(
       fc.property(anyUnixMs, anyUnixMs, anyCounter, (from, to, counter) => {
         expect(plusMs(timestampOf(from, counter), to - from)).toBe(timestampOf(to, counter));
       }),

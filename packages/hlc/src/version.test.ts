@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import {
   compareVersions,
@@ -16,8 +16,8 @@ const version = fc.record({ timestamp: small, node: fc.constantFrom(0, 1, 65_536
 const sign = (a: Version, b: Version) => Math.sign(compareVersions(a, b));
 
 describe('version', () => {
-  it('order is total: reflexive only for equals, antisymmetric, transitive', () => {
-    fc.assert(
+  it('order is total: reflexive only for equals, antisymmetric, transitive', async () => {
+    await fc.assert(
       fc.property(version, version, version, (a, b, c) => {
         expect(sign(a, b) === 0).toBe(a.timestamp === b.timestamp && a.node === b.node);
         expect(sign(a, b) + sign(b, a)).toBe(0);
@@ -33,9 +33,9 @@ describe('version', () => {
     expect(sign(at(2, 2 ** 32 - 1), at(2, 1))).toBe(1);
   });
 
-  it('a node holds member and incarnation, unsigned', () => {
+  it('a node holds member and incarnation, unsigned', async () => {
     const part = fc.integer({ min: 0, max: 65_535 });
-    fc.assert(
+    await fc.assert(
       fc.property(part, part, (member, incarnation) => {
         const node = versionNode({ member, incarnation });
         expect(node).toBe(member * 65_536 + incarnation);

@@ -1,12 +1,12 @@
 import { expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { clockVotesOf } from './clock-votes.js';
 
 const membersIn = (zones: readonly string[]) => zones.map((zone, index) => ({ number: index + 1, zone }));
 
-it('gives no zone of three or more a majority or the power to fence, and leaves the others both', () => {
-  fc.assert(
+it('gives no zone of three or more a majority or the power to fence, and leaves the others both', async () => {
+  await fc.assert(
     fc.property(fc.array(fc.constantFrom('a', 'a', 'a', 'b', 'c', 'd', ''), { minLength: 3 }), (zones) => {
       const names = zones.map((zone, index) => zone || `own${index}`);
       fc.pre(new Set(names).size >= 3);

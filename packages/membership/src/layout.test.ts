@@ -1,5 +1,5 @@
 import { expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { firstLayout, hasQuorums, nextLayout, votersAmong } from './layout.js';
 import { finalView, firstView, withFactor, withOwners } from './successors.js';
@@ -7,9 +7,9 @@ import { finalView, firstView, withFactor, withOwners } from './successors.js';
 const membersIn = (zones: readonly string[]) =>
   zones.map((zone, index) => ({ id: `n${index}`, number: index + 1, zone }));
 
-it('keeps every quorum without any one of three or more zones', () => {
+it('keeps every quorum without any one of three or more zones', async () => {
   const zoneLists = fc.array(fc.constantFrom('a', 'b', 'c', 'd', 'e'), { minLength: 3, maxLength: 12 });
-  fc.assert(
+  await fc.assert(
     fc.property(zoneLists, (zones) => {
       fc.pre(new Set(zones).size >= 3);
       const members = membersIn(zones);

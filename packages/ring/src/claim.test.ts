@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import {
   claim,
@@ -63,9 +63,9 @@ describe('claim: a pure function', () => {
     expect(before.owners).toEqual(copy);
   });
 
-  it('the order of the members does not matter', () => {
+  it('the order of the members does not matter', async () => {
     const before = claim(undefined, { ...options, members: members(6) });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.shuffledSubarray(members(7), { minLength: 7 }), (shuffled) => {
         expect(claim(before, { ...options, members: shuffled })).toEqual(
           claim(before, { ...options, members: members(7) }),

@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { partitionOf } from './index.js';
 
@@ -7,8 +7,8 @@ const hash = fc.integer({ min: 0, max: 0xffff_ffff });
 const partitions = fc.integer({ min: 0, max: 16 }).map((bits) => 2 ** bits);
 
 describe('partitionOf', () => {
-  it('takes the top bits: partitions are equal arcs, in order (oracle: multiplication)', () => {
-    fc.assert(
+  it('takes the top bits: partitions are equal arcs, in order (oracle: multiplication)', async () => {
+    await fc.assert(
       fc.property(hash, partitions, (keyHash, count) => {
         expect(partitionOf(keyHash, count)).toBe(Math.floor((keyHash / 2 ** 32) * count));
       }),

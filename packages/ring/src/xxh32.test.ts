@@ -1,5 +1,5 @@
 import { beforeAll, describe, expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import createXxhash, { type XXHashAPI } from 'xxhash-wasm';
 
 import { lastWordFor, xxh32 } from './xxh32.js';
@@ -11,8 +11,8 @@ describe('xxh32', () => {
     reference = await createXxhash();
   });
 
-  it('equals xxhash-wasm over random bytes', () => {
-    fc.assert(
+  it('equals xxhash-wasm over random bytes', async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 600 }), (bytes) => {
         expect(xxh32(bytes)).toBe(reference.h32Raw(bytes));
       }),
@@ -38,10 +38,10 @@ describe('xxh32', () => {
 });
 
 describe('lastWordFor', () => {
-  it('gives some bytes any hash that is wanted', () => {
+  it('gives some bytes any hash that is wanted', async () => {
     const lengths = fc.constantFrom(4, 8, 12, 20, 40, 1_044);
     const anyBytes = lengths.chain((length) => fc.uint8Array({ minLength: length, maxLength: length }));
-    fc.assert(
+    await fc.assert(
       fc.property(anyBytes, fc.integer({ min: 0, max: 0xffff_ffff }), (given, wanted) => {
         const bytes = Buffer.from(given).fill(0, given.length - 4);
         bytes.writeUInt32LE(lastWordFor(wanted, xxh32(bytes)), bytes.length - 4);

@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import { createSeededRandom, type SeededRandom } from '@kv/testing';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import {
   claim,
@@ -89,8 +89,8 @@ describe('random changes, equal members', () => {
     for (const seed of [1, 2]) liveThrough(seed, scene);
   });
 
-  it('the same in small, over any seed', () => {
-    fc.assert(
+  it('the same in small, over any seed', async () => {
+    await fc.assert(
       fc.property(fc.nat(), fc.constantFrom(1, 2, 3, 5), (seed, factor) => {
         liveThrough(seed, { membersMax: 12, factor, partitions: 128, changes: 12 });
       }),
@@ -143,9 +143,9 @@ describe.each([
   ['claim', claim, false],
   ['claimGroups', claimGroups, true],
 ])('%s through random changes of members, weights, zones and factor', (_, assign, hasFewSets) => {
-  it('always: full rows, nobody twice, zones apart, equals even, primaries in proportion', () => {
+  it('always: full rows, nobody twice, zones apart, equals even, primaries in proportion', async () => {
     let crowdedZones = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(fc.nat(), fc.integer({ min: 3, max: 7 }), (seed, bits) => {
         const random = createSeededRandom(seed);
         let cluster: Cluster = { members: [{ id: 'm0', number: 1_000 }], factor: 3 };
@@ -198,9 +198,9 @@ describe.each([
     expect(crowdedZones).toBeGreaterThan(50);
   });
 
-  it('shares are in proportion to weight, within one, while nobody is too heavy', () => {
+  it('shares are in proportion to weight, within one, while nobody is too heavy', async () => {
     const weight = fc.double({ min: 1, max: 2, noNaN: true });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(weight, { minLength: 8, maxLength: 30 }), (weights) => {
         const members = weights.map((weight, index) => ({ id: `m${index}`, number: index + 1, weight }));
         const shares = sharesByMember(assign(undefined, { members, partitions: 256, replicationFactor: 3 }));

@@ -6,7 +6,7 @@ import {
   createMemoryFileSystem,
   type FileSystemShape,
 } from '@kv/testing';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { hashKey, partitionOfHash, readRecord, readRecords } from '../src/record/record.js';
 import {
@@ -93,7 +93,7 @@ describe('engine', () => {
       node: fc.integer({ min: 1, max: 3 }),
     });
     await fc.assert(
-      fc.asyncProperty(fc.array(mutation, { maxLength: 30 }), async (mutations) => {
+      fc.property(fc.array(mutation, { maxLength: 30 }), async (mutations) => {
         const { engine } = await openOn(createMemoryFileSystem(), { directory: ':memory:' });
         const { engine: backwards } = await openOn(createMemoryFileSystem(), { directory: ':memory:' });
         const records = mutations.map(recordOf);

@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import { createMemoryFileSystem } from '@kv/testing';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import type { StorageEngine } from '../src/engine/engine.js';
 import { encodeRecord } from '../src/record/encode-record.js';
@@ -93,7 +93,7 @@ describe('records that expired, where copies are compared', () => {
     );
     let remainders = 0;
     await fc.assert(
-      fc.asyncProperty(fc.array(step, { minLength: 20, maxLength: 150 }), async (steps) => {
+      fc.property(fc.array(step, { minLength: 20, maxLength: 150 }), async (steps) => {
         const fileSystem = createMemoryFileSystem();
         let { engine } = await openOn(fileSystem);
         const { engine: whole } = await openOn(createMemoryFileSystem());

@@ -1,6 +1,6 @@
 import { afterEach, describe, expect, it } from '@jest/globals';
 import { createMemoryFileSystem } from '@kv/testing';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { type EngineOptions, type Image, isExpired, statusKeyOf, type StorageEngine } from '../src/index.js';
 import { bytesOf, epochMs, openOn, recordOf, store, textOf } from './engine-harness.js';
@@ -29,7 +29,7 @@ describe('an image', () => {
       size: 'max',
     });
     await fc.assert(
-      fc.asyncProperty(steps, steps, fc.constantFrom('', 'a'), async (before, after, text) => {
+      fc.property(steps, steps, fc.constantFrom('', 'a'), async (before, after, text) => {
         const [engine, prefix] = [await open(), bytesOf(text)];
         let order = 0;
         const run = (some: typeof before) => {

@@ -5,7 +5,7 @@ import {
   type ManualClock,
   type MemoryFileSystem,
 } from '@kv/testing';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import type { RangeOptions } from '../src/embedded/call-options.js';
 import { open } from '../src/embedded/open.js';
@@ -174,7 +174,7 @@ describe('embedded store against a Map', () => {
   it('is the same after any operations, checkpoints, restarts and crashes', async () => {
     let crashes = 0;
     await fc.assert(
-      fc.asyncProperty(fc.array(step, { minLength: 5, maxLength: 30 }), range, async (steps, within) => {
+      fc.property(fc.array(step, { minLength: 5, maxLength: 30 }), range, async (steps, within) => {
         const fileSystem = createMemoryFileSystem();
         const clock = createManualClock({ nowMs: 1_750_000_000_000 });
         const store = await open(

@@ -1,6 +1,6 @@
 import { describe, expect, it, jest } from '@jest/globals';
 import { createMemoryFileSystem } from '@kv/testing';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import type { StorageEngine } from '../src/engine/engine.js';
 import { KeyOrder } from '../src/memory/key-order/key-order.js';
@@ -82,7 +82,7 @@ describe('pages of all partitions in key order', () => {
       reverse: fc.boolean(),
     });
     await fc.assert(
-      fc.asyncProperty(fc.uniqueArray(key), fc.array(ranges), async (keys, asked) => {
+      fc.property(fc.uniqueArray(key), fc.array(ranges), async (keys, asked) => {
         const { engine } = await openOn(createMemoryFileSystem());
         fill(engine, keys);
         for (const range of asked) {

@@ -34,7 +34,7 @@ const options = {
 async function open(onStream = (stream: ServerHttp2Stream) => void stream.pipe(stream)) {
   const server = createServer();
   const streams: ServerHttp2Stream[] = [];
-  server.on('stream', (stream) => {
+  server.on('stream', (stream: ServerHttp2Stream) => {
     stream.on('error', () => undefined).respond({ ':status': 200, 'content-type': 'application/grpc' });
     streams.push(stream);
     onStream(stream);

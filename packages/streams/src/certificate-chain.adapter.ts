@@ -66,8 +66,8 @@ export function isAuthority(certificate: X509Certificate): boolean {
 /**
  * Returns the bundle as PEM text for OpenSSL's trust store. OpenSSL follows a chain up to a self-signed root, unless a
  * certificate on the way is marked as trusted. So an intermediate whose issuer is not in the bundle gets that mark, as by
- * `openssl x509 -addtrust`. Node's `allowPartialTrustChain` would not do: `tls.createServer` of Node 20 drops it, and it skips
- * the checks of a root that is there.
+ * `openssl x509 -addtrust`. Node's `allowPartialTrustChain` would not do, because it skips the checks
+ * of a root that is there.
  */
 export function trustedText(bundle: readonly PemCertificate[]): string {
   const blocks = bundle.map(({ certificate, text }) => {

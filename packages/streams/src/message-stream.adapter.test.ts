@@ -29,7 +29,7 @@ type OtherEnd = (stream: ServerHttp2Stream, headers: IncomingHttpHeaders) => voi
 /** Opens a stream to a peer that the test controls, and records what arrives on it. */
 async function open(otherEnd: OtherEnd, onMessage: (message: string) => void = () => undefined) {
   const server = createServer();
-  server.on('stream', (stream, headers) => {
+  server.on('stream', (stream: ServerHttp2Stream, headers) => {
     stream.on('error', () => undefined);
     otherEnd(stream, headers);
   });

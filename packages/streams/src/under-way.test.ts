@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { UnderWay } from './under-way.js';
 
@@ -11,9 +11,9 @@ const id = fc.oneof(
 );
 
 describe('what is under way', () => {
-  it('is what a map of it would be', () => {
+  it('is what a map of it would be', async () => {
     const step = fc.record({ does: fc.constantFrom('add', 'add', 'delete', 'get'), id });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 300 }), (steps) => {
         const table = new UnderWay<{ readonly id: number }>();
         const map = new Map<number, { readonly id: number }>();

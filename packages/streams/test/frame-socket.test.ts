@@ -331,7 +331,7 @@ it('sends data on the gRPC call of a frame socket now and then, so that a proxy 
   // This is an HTTP/2 DATA frame of the first stream, with an empty message.
   const data = Buffer.from('0000050000000000010000000000', 'hex');
   let count = 0;
-  connections[0]!.requests.from.on('data', (chunk) => (count += Number(chunk.includes(data))));
+  connections[0]!.requests.from.on('data', (chunk: Buffer) => (count += Number(chunk.includes(data))));
   await until(
     () => count >= 3,
     () => timers.advance(50),

@@ -37,7 +37,8 @@ export async function startRelay(target: number, seed = 1): Promise<Relay> {
     if (port === undefined) return;
     const node = connect({ ...options, port });
     sockets.push(node.on('error', () => undefined));
-    for (const socket of [caller, node]) socket.on('data', (chunk) => relay.onChunk(connection, chunk));
+    for (const socket of [caller, node])
+      socket.on('data', (chunk: Buffer) => relay.onChunk(connection, chunk));
     const connection = {
       requests: new Direction(caller, node, random),
       answers: new Direction(node, caller, random),
@@ -79,7 +80,7 @@ class Direction {
         to.destroySoon();
         from.destroy();
       });
-    from.on('data', (chunk) => this.#inOrder(() => this.#pass(chunk)));
+    from.on('data', (chunk: Buffer) => this.#inOrder(() => this.#pass(chunk)));
     from.on('end', close).on('close', close);
   }
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { createMemoryFileSystem, type MemoryFileSystem } from './memory-file-system.js';
 
@@ -49,9 +49,9 @@ describe('a crash point', () => {
   it('gives equal images equal hashes, and different ones different hashes', async () => {
     let images = 0;
     await fc.assert(
-      fc.asyncProperty(
+      fc.property(
         fc.array(command, { maxLength: 25 }),
-        fc.infiniteStream(fc.nat()),
+        fc.iterator(fc.nat(), { minLength: Infinity }),
         async (commands, stream) => {
           const fileSystem = createMemoryFileSystem();
           await run(fileSystem, commands);
@@ -59,9 +59,7 @@ describe('a crash point', () => {
           const textOfHash = new Map<number, string>();
           const hashOfText = new Map<string, number>();
           for (let trial = 0; trial < 12; trial += 1) {
-            const choice = point.unsynced.map(
-              ({ versions }) => (stream.next().value as number) % (versions + 1),
-            );
+            const choice = point.unsynced.map(({ versions }) => stream.next().value! % (versions + 1));
             const crashed = fileSystem.crash({ choice });
             const [hash, text] = [point.imageHash(choice), imageOf(crashed)];
             expect(crashed.crashPoint().imageHash([])).toBe(hash);

@@ -1,5 +1,5 @@
 import { expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { type KeySelector, SelectorIndex } from './selector-index.js';
 
@@ -10,7 +10,7 @@ function selects({ bytes: wanted, isPrefix }: KeySelector, key: Uint8Array): boo
   return Buffer.compare(isPrefix ? key.subarray(0, wanted.length) : key, wanted) === 0;
 }
 
-it('finds exactly the items whose selectors select a key, as selectors come and go', () => {
+it('finds exactly the items whose selectors select a key, as selectors come and go', async () => {
   const property = fc.property(fc.array(fc.tuple(selector, fc.boolean())), bytes, (added, key) => {
     const index = new SelectorIndex<number>();
     for (const [item, [each]] of added.entries()) index.add(each, item);
@@ -20,7 +20,7 @@ it('finds exactly the items whose selectors select a key, as selectors come and 
     expect((index.matches(within, 1, 1 + key.length) ?? []).sort((a, b) => a - b)).toEqual(wanted);
     expect(index.isEmpty).toBe(added.every(([, stays]) => !stays));
   });
-  fc.assert(property, { seed: 1, numRuns: 1_000 });
+  await fc.assert(property, { seed: 1, numRuns: 1_000 });
 });
 
 it('tells keys apart whose hashes are equal', () => {

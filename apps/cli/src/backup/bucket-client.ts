@@ -103,10 +103,8 @@ function styleOf(env: CliIo['env']): 'path' | 'virtual' | undefined {
   return env['AWS_ENDPOINT_URL_S3'] || env['AWS_ENDPOINT_URL'] ? 'path' : undefined;
 }
 
-/** The library takes these settings only from the environment of the process. */
+/** The library takes the home directory only from the environment of the process. */
 function prepareEnvironment(): void {
-  // It warns on Node 20 of its later versions, which a user of this command cannot choose anyway.
-  process.env['AWS_SDK_JS_NODE_VERSION_SUPPORT_WARNING_DISABLED'] ??= 'true';
   try {
     homedir();
   } catch {

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
 import { expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { catalogOf, missingIn, pointsIn, pointsOf } from './catalog.js';
 import { numbered } from './files.js';
@@ -15,7 +15,7 @@ const nameOf = (number: number, atMs = 1_800_000_000_000, series = 0) =>
   `${numbered(seriesName(series), number)}_${atMs}-${atMs}_00123456789abcde.ndjson.gz`;
 const listingOf = (names: string[]) => new Listing(names.map((name) => [name, 1]));
 
-it('returns any names and sizes as they were added', () => {
+it('returns any names and sizes as they were added', async () => {
   const name = fc
     .tuple(
       fc.constantFrom(0, 1, 2, 50, 1_000_000),
@@ -25,7 +25,7 @@ it('returns any names and sizes as they were added', () => {
     )
     .map(([number, atMs, series, ending]) => nameOf(number, atMs, series) + ending);
   const entry = fc.tuple(fc.oneof(name, fc.string()), fc.constantFrom(0, 120, 2 ** 32));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(entry, { size: 'medium' }), (entries) => {
       const sizes = new Map(entries);
       const listing = new Listing([...sizes, ...sizes]);
@@ -43,9 +43,9 @@ it('holds a day of changes without a string for any file, and notices a missing 
   expect(missingIn(catalog)).toEqual([`${seriesName(0)}_005000_*`]);
 });
 
-it('orders the points of overlapping series as one sort of all points would', () => {
+it('orders the points of overlapping series as one sort of all points would', async () => {
   const times = fc.array(fc.array(fc.nat(20)), { maxLength: 9 });
-  fc.assert(
+  await fc.assert(
     fc.property(times, (all) => {
       const names = all.flatMap((each, series) => each.map((atMs, number) => nameOf(number, atMs, series)));
       const catalog = catalogOf(listingOf(names));

@@ -1,5 +1,5 @@
 import { expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { bytesField, recordFields } from '../record-line.js';
 import { linesBackwards } from './stored-lines.js';
@@ -18,8 +18,8 @@ const record = fc.record({
   expiresAtMs: fc.constantFrom(undefined, 5),
 });
 
-it('reads any keys and values as they were written', () => {
-  fc.assert(
+it('reads any keys and values as they were written', async () => {
+  await fc.assert(
     fc.property(fc.array(record), (records) => {
       const lines = records.map(({ key, value, expiresAtMs }) =>
         value === undefined

@@ -2,7 +2,7 @@ import type { ChildProcess } from 'node:child_process';
 import { constants } from 'node:os';
 import { setTimeout as delay } from 'node:timers/promises';
 
-import spawn from 'cross-spawn';
+import { spawn } from 'cross-spawn';
 
 import { CannotRunError } from '../errors.js';
 import type { CommandOptions } from '../io.js';
@@ -10,7 +10,7 @@ import { Guard } from './guard.js';
 import { JobMark } from './job-mark.js';
 import { ignoringHangups, mayBeUnderNohup } from './nohup.js';
 import { Descendants, isInForeground, killGraceMs, pollMs } from './process-tree.js';
-import { isWindows, killTree, requireRunnable } from './windows.js';
+import { isWindows, killTree } from './windows.js';
 
 /** A terminal sends its signals to all processes of a job. They get this long for their clean-up before SIGTERM follows. */
 const terminalGraceMs = 3000;
@@ -89,7 +89,6 @@ class Job {
   #runCommand(words: readonly string[], env: CommandOptions['env']): Promise<Exit> {
     const [file = '', ...rest] = mayBeUnderNohup ? ignoringHangups(words, env['PATH']) : words;
     return new Promise<Exit>((resolve, reject) => {
-      if (isWindows) requireRunnable(file, rest, env);
       const command = spawn(file, rest, this.#mark.spawnOptions(env));
       if (command.pid !== undefined) this.#runningCommand = command;
       this.#guard?.setCommand(command.pid);

@@ -29,7 +29,7 @@ const itOutsideWine = process.env['WINEPREFIX'] === undefined ? it : it.skip;
     await writeScript(
       `require('fs').writeFileSync(__dirname + '/words', JSON.stringify(process.argv.slice(2))); process.exit(42);`,
     );
-    const words = ['two words', 'a&b', 'a|b', '*', "it's", '', '{"a":1}'];
+    const words = ['two words', 'a&b', 'a|b', '*', "it's", '', '{"a":1}', 'a"&b', '"', 'c&d'];
     expect(await run('job', ...words)).toBe(42);
     expect(JSON.parse(await readFile(join(directory, 'words'), 'utf8'))).toEqual(words);
   });
@@ -38,9 +38,9 @@ const itOutsideWine = process.env['WINEPREFIX'] === undefined ? it : it.skip;
     await expect(run('missing')).rejects.toMatchObject({ exitCode: 127 });
   });
 
-  it.each([[['a\nb']], [['a"&b']], [['"', 'a&b']]])('refuses %j, which a program takes', async (words) => {
-    await expect(run('job', ...words)).rejects.toMatchObject({ exitCode: 126 });
-    expect(await run(process.execPath, '-e', '0', ...words)).toBe(0);
+  it('refuses a line break, which a program takes', async () => {
+    await expect(run('job', 'a\nb')).rejects.toMatchObject({ exitCode: 126 });
+    expect(await run(process.execPath, '-e', '0', 'a\nb')).toBe(0);
   });
 
   itOutsideWine(

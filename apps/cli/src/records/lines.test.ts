@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { readLines } from './lines.js';
 
@@ -21,7 +21,7 @@ async function linesOf(
 describe('lines', () => {
   it('are the same however the input is cut', async () => {
     await fc.assert(
-      fc.asyncProperty(
+      fc.property(
         fc.array(fc.constantFrom('', 'a', 'bc', 'é', '  ', 'long line'), { maxLength: 8 }),
         fc.constantFrom('\n', '\r\n'),
         fc.array(fc.integer({ min: 1, max: 5 }), { minLength: 1 }),

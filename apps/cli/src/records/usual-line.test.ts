@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { parseRecordLine, recordFields } from '../record-line.js';
 import { UsualLineReader } from './usual-line.js';
@@ -19,7 +19,7 @@ const line = fc
 const edit = fc.record({ at: fc.nat(), cut: fc.nat(2), put: fc.option(part, { nil: Buffer.alloc(0) }) });
 
 describe('the reader of usual lines', () => {
-  it('agrees with JSON.parse on every line that it takes, damaged ones included', () => {
+  it('agrees with JSON.parse on every line that it takes, damaged ones included', async () => {
     const reader = new UsualLineReader();
     let taken = 0;
     const agrees = fc.property(line, fc.array(edit, { maxLength: 2 }), bytes, (whole, edits, around) => {
@@ -37,7 +37,7 @@ describe('the reader of usual lines', () => {
       const { ignoredFields = [], ...parsed } = parseRecordLine(text, nowMs);
       expect([record, []]).toEqual([parsed, ignoredFields]);
     });
-    fc.assert(agrees, { numRuns: 10_000 });
+    await fc.assert(agrees, { numRuns: 10_000 });
     expect(taken).toBeGreaterThan(1_000);
   });
 

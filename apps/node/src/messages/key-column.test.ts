@@ -1,11 +1,11 @@
 import { describe, expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { fromKeys, toKeys } from './key-column.js';
 
 describe('a column of keys', () => {
-  it('comes back as it was', () => {
-    fc.assert(
+  it('comes back as it was', async () => {
+    await fc.assert(
       fc.property(fc.array(fc.uint8Array({ maxLength: 600 })), (keys) => {
         expect(toKeys(fromKeys(keys)).map((key) => [...key])).toEqual(keys.map((key) => [...key]));
       }),

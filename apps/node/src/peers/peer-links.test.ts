@@ -27,7 +27,7 @@ afterEach(() => {
 async function listen(): Promise<OtherEnd> {
   const server = createServer();
   const end: OtherEnd = { address: '', streams: [], requests: [], onRequest: answer };
-  server.on('stream', (stream) => {
+  server.on('stream', (stream: ServerHttp2Stream) => {
     end.streams.push(stream);
     stream.respond({ ':status': 200, 'content-type': 'application/grpc+proto' });
     const onMessage = (message: Buffer) => {

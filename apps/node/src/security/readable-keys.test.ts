@@ -2,7 +2,7 @@ import { afterAll, describe, expect, it } from '@jest/globals';
 import { Grants, type Identity } from '@kv/access';
 import { toKvError } from '@kv/errors';
 import type { KeyBounds } from '@kv/replication';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { startGrpcNode } from '../../test/grpc-node.js';
 import { rangeReadable, scanReadable, watchReadable } from './readable-keys.js';
@@ -30,7 +30,7 @@ const readable = (read: readonly string[]) =>
 const denied = { code: 'permission-denied' };
 
 it('a range gives exactly the readable keys within its bounds, in order, in pages of any size', async () => {
-  const property = fc.asyncProperty(
+  const property = fc.property(
     grants,
     word,
     word,
@@ -58,7 +58,7 @@ it('a range gives exactly the readable keys within its bounds, in order, in page
 });
 
 it('a scan gives each readable key once, and names no other as the place to go on', async () => {
-  const property = fc.asyncProperty(grants, fc.nat(5), async (read, limit) => {
+  const property = fc.property(grants, fc.nat(5), async (read, limit) => {
     const got: string[] = [];
     let after: Uint8Array | undefined;
     do {

@@ -1,4 +1,4 @@
-import { type IntervalHistogram, monitorEventLoopDelay, performance } from 'node:perf_hooks';
+import { type ELDHistogram, monitorEventLoopDelay, performance } from 'node:perf_hooks';
 
 import type { LoopDelay } from '../ports.js';
 
@@ -11,7 +11,7 @@ const idleMs = 2_000;
  * because each sample wakes the process.
  */
 export function systemLoopDelay(): LoopDelay {
-  let histogram: IntervalHistogram | undefined;
+  let histogram: ELDHistogram | undefined;
   let windowEndsMs = -Infinity;
   let latestMs = 0;
   let idleTimer: NodeJS.Timeout | undefined;

@@ -19,7 +19,7 @@ async function withServer(
   use: (connection: ClientConnection) => Promise<void>,
   ports: Partial<TimePorts> = {},
 ) {
-  const server = createServer().on('stream', (stream, headers) => {
+  const server = createServer().on('stream', (stream: ServerHttp2Stream, headers) => {
     stream.on('error', ignore).respond({ ':status': 200, 'content-type': 'application/grpc+proto' });
     serve(stream.resume(), headers[':path']!);
   });

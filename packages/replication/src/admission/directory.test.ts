@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { type Directory, type DirectoryVerdict, judgeDirectory, newerDirectory } from './directory.js';
 
@@ -68,26 +68,26 @@ function play(
 const healthy = ['write', 'show', 'arrive', 'tell', 'restart'] as const;
 
 describe('what peers remember of a data directory', () => {
-  it('rule 15: late, repeated and indirect news of a healthy member never look like a loss', () => {
+  it('rule 15: late, repeated and indirect news of a healthy member never look like a loss', async () => {
     let count = 0;
     const judged = (verdict: DirectoryVerdict): void => {
       count += 1;
       expect(verdict).toBe('accepted');
     };
-    fc.assert(
+    await fc.assert(
       fc.property(storyOf(healthy), (story) => play(story, judged)),
       { seed: 15, numRuns: 1_000 },
     );
     expect(count).toBeGreaterThan(5_000);
   });
 
-  it('rule 15: whoever heard of a longer log, from anybody, knows an older copy however long it is by now', () => {
+  it('rule 15: whoever heard of a longer log, from anybody, knows an older copy however long it is by now', async () => {
     const counts = { accepted: 0, outdated: 0 };
     const judged = (verdict: DirectoryVerdict, heardOfLonger: boolean): void => {
       counts[verdict] += 1;
       expect(verdict).toBe(heardOfLonger ? 'outdated' : 'accepted');
     };
-    fc.assert(
+    await fc.assert(
       fc.property(storyOf([...healthy, 'restore']), (story) => play(story, judged)),
       { seed: 15, numRuns: 1_000 },
     );

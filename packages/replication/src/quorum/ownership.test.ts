@@ -1,5 +1,5 @@
 import { expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { countOwners } from './consistency-level.js';
 import { Ownership } from './ownership.js';
@@ -10,10 +10,10 @@ const replicaSet = fc.shuffledSubarray(members, { minLength: 3, maxLength: 3 });
 const row = fc.record({ old: replicaSet, next: fc.option(replicaSet, { nil: undefined, freq: 2 }) });
 const suspects = fc.uniqueArray(fc.nat(partitions - 1), { maxLength: 2 });
 
-it('members cover a range exactly if they are a quorum of each partition, old and new', () => {
+it('members cover a range exactly if they are a quorum of each partition, old and new', async () => {
   const layouts = fc.array(row, { minLength: partitions, maxLength: partitions });
   const replies = fc.array(fc.tuple(fc.constantFrom(...members), suspects), { minLength: 4 });
-  fc.assert(
+  await fc.assert(
     fc.property(layouts, replies, fc.constantFrom(1, 2, 3), (rows, given, required) => {
       const owners = rows.map(({ old, next = [] }) => [...new Set([...old, ...next])]);
       const joints = rows.map(({ old, next }) => next && { old, next });

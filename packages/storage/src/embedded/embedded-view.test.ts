@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it, jest } from '@jest/globals';
 import { createManualClock, createMemoryFileSystem, type ManualClock } from '@kv/testing';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import type { RangeOptions } from './call-options.js';
 import { open } from './open.js';
@@ -184,7 +184,7 @@ describe('a view of the store', () => {
   it('shows what a copied Map shows, while writes, cleaning and checkpoints go on', async () => {
     const seen = { cleaned: 0, checkpoints: 0 };
     await fc.assert(
-      fc.asyncProperty(fc.array(steps, { minLength: 50, maxLength: 200, size: 'max' }), async (run) => {
+      fc.property(fc.array(steps, { minLength: 50, maxLength: 200, size: 'max' }), async (run) => {
         const world = await createWorld();
         for (const step of run) await step(world);
         for (const reading of world.readings) await finish(reading);

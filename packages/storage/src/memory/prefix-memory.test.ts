@@ -1,5 +1,5 @@
 import { expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { tombstoneFlag } from '../record/record-layout.js';
 import { walkValues } from './prefix-memory.js';
@@ -19,8 +19,8 @@ it('each of several prefixes counts its own keys, in whatever order they come', 
   expect(Array.from(memory.prefixBytes)).toEqual([2 * 72, 72, 3 * 72]);
 });
 
-it('the tally and the walk both find exactly the values under a prefix, through overwrites and deletes', () => {
-  fc.assert(
+it('the tally and the walk both find exactly the values under a prefix, through overwrites and deletes', async () => {
+  await fc.assert(
     fc.property(bytesOf(0), fc.array(write, { maxLength: 200, size: 'max' }), (prefix, writes) => {
       const memory = new SegmentedMemory({
         partitions: 1,

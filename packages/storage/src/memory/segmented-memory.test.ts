@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import type { Timestamp } from '@kv/hlc';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { encodeRecord } from '../record/encode-record.js';
 import { readRecord, type RecordView } from '../record/record.js';
@@ -68,8 +68,8 @@ describe('segmented memory', () => {
     expect([memory.keys, memory.tombstones, memory.newestTimestamp]).toEqual([1, 0, 3]);
   });
 
-  it('writes what encodeRecord would', () => {
-    fc.assert(
+  it('writes what encodeRecord would', async () => {
+    await fc.assert(
       fc.property(
         fc.uint8Array({ maxLength: 70 }),
         fc.uint8Array({ maxLength: 90 }),
@@ -128,12 +128,12 @@ describe('segmented memory', () => {
     expect(memory.takeAppended(1)).toMatchObject({ bytes: 0, position: memory.appended });
   });
 
-  it('gives the log each record once, however long what it came in was, and whatever was refused', () => {
+  it('gives the log each record once, however long what it came in was, and whatever was refused', async () => {
     const lengths = fc.array(fc.array(fc.nat({ max: 40_000 }), { minLength: 1, maxLength: 9 }), {
       maxLength: 40,
     });
-    fc.assert(
-      fc.property(lengths, fc.infiniteStream(fc.nat({ max: 6 })), (messages, randoms) => {
+    await fc.assert(
+      fc.property(lengths, fc.iterator(fc.nat({ max: 6 }), { minLength: Infinity }), (messages, randoms) => {
         const memory = new SegmentedMemory({ partitions: 8, retainTombstones: true });
         const expected: Uint8Array[] = [];
         const taken: Uint8Array[] = [];
@@ -148,7 +148,7 @@ describe('segmented memory', () => {
           const records = message.map((length) => {
             order += 1;
             // Some are not newer than what is here.
-            const random = randoms.next().value as number;
+            const random = randoms.next().value!;
             return record(random === 0 ? 'same' : `key ${order}`, random === 0 ? 1 : order, {
               value: 'x'.repeat(length),
             });
@@ -168,7 +168,7 @@ describe('segmented memory', () => {
             memory.put(text.encode(`put ${order}`), new Uint8Array(10), order, 0, 0);
           else continue;
           expected.push(memory.viewAt(memory.find(text.encode(`put ${order}`))).bytes.slice());
-          if (randoms.next().value < 3) takeAll();
+          if (randoms.next().value! < 3) takeAll();
           expect(durableUpTo).toBeLessThanOrEqual(memory.appended);
         }
         takeAll();
@@ -412,11 +412,11 @@ describe('segmented memory', () => {
     expect(allRecords(memory, 1e6)).toHaveLength(keys);
   });
 
-  it('has equal digests for equal sets of records, in whatever order they came', () => {
-    fc.assert(
+  it('has equal digests for equal sets of records, in whatever order they came', async () => {
+    await fc.assert(
       fc.property(
         fc.array(fc.tuple(fc.integer({ min: 0, max: 30 }), fc.integer({ min: 1, max: 9 }), fc.boolean())),
-        fc.infiniteStream(fc.nat()),
+        fc.iterator(fc.nat(), { minLength: Infinity }),
         (mutations, randoms) => {
           const one = new SegmentedMemory({ partitions: 2, retainTombstones: true });
           const other = new SegmentedMemory({ partitions: 2, retainTombstones: true });
@@ -424,7 +424,7 @@ describe('segmented memory', () => {
             record(`key ${key}`, order, { tombstone }),
           );
           for (const each of records) take(one, each);
-          for (const each of records.sort(() => (randoms.next().value % 3) - 1)) take(other, each);
+          for (const each of records.sort(() => (randoms.next().value! % 3) - 1)) take(other, each);
           for (const partition of [0, 1])
             expect(one.digests?.of(partition)).toEqual(other.digests?.of(partition));
           take(other, record('another', 1));
@@ -435,7 +435,7 @@ describe('segmented memory', () => {
     );
   });
 
-  it('behaves as a Map does, through cleaning, expiry and walks', () => {
+  it('behaves as a Map does, through cleaning, expiry and walks', async () => {
     const step = fc.oneof(
       fc.record({ kind: fc.constant('put' as const), key: fc.nat(60), bytes: fc.nat(3000) }),
       fc.record({ kind: fc.constant('delete' as const), key: fc.nat(60) }),
@@ -443,7 +443,7 @@ describe('segmented memory', () => {
       fc.record({ kind: fc.constant('take' as const), bytes: fc.nat(20_000) }),
       fc.record({ kind: fc.constant('walk' as const) }),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 400, size: 'max' }), (steps) => {
         const memory = new SegmentedMemory({ partitions: 4, retainTombstones: false });
         const cleaner = new Cleaner(memory);

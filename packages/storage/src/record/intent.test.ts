@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import type { Timestamp } from '@kv/hlc';
 import { createMemoryFileSystem } from '@kv/testing';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { bytesOf, openOn } from '../../test/engine-harness.js';
 import { entryOf, intentOf } from '../../test/intent-harness.js';
@@ -37,14 +37,14 @@ describe('an intent', () => {
     );
   });
 
-  it('reads back what was encoded, and tells an empty value from a tombstone', () => {
+  it('reads back what was encoded, and tells an empty value from a tombstone', async () => {
     const word = fc.integer({ min: 0, max: 0xffff_ffff });
     const version = fc.record({ timestamp: fc.maxSafeNat().map((time) => time as Timestamp), node: word });
     const entry = fc.oneof(
       fc.record({ value: fc.uint8Array({ maxLength: 3 }), version, expiresAtMs: fc.maxSafeNat() }),
       fc.record({ value: fc.constant(undefined), version, expiresAtMs: fc.constant(0) }),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(version, word, entry, entry, (began, salt, before, after) => {
         const given = { id: { ...began, salt }, before, after };
         const record = encodeRecord({ ...fields, version: after.version, value: encodeIntent(given) });

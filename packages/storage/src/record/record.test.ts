@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import { timestampOf, type Version } from '@kv/hlc';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { encodeRecord, type RecordFields } from './encode-record.js';
 import { writeU32 } from './little-endian.js';
@@ -44,8 +44,8 @@ function resealed(record: Uint8Array): Uint8Array {
 }
 
 describe('record', () => {
-  it('reads back what was encoded, wherever it lies', () => {
-    fc.assert(
+  it('reads back what was encoded, wherever it lies', async () => {
+    await fc.assert(
       fc.property(anyFields, fc.integer({ min: 0, max: 9 }), (given, offset) => {
         const encoded = encodeRecord(given);
         expect(encoded.length % 8).toBe(0);

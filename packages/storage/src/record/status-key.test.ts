@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import type { Timestamp } from '@kv/hlc';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { hashKey, partitionOfHash } from './record.js';
 import {
@@ -31,8 +31,8 @@ describe('the key of a status', () => {
     expect([statusKeyOf(id), ...others].map(isStatusKey)).toEqual([true, false, false, false]);
   });
 
-  it('lies in the partition of the given key, however many partitions there are', () => {
-    fc.assert(
+  it('lies in the partition of the given key, however many partitions there are', async () => {
+    await fc.assert(
       fc.property(fc.uint8Array(), fc.maxSafeNat(), fc.integer({ min: 0, max: 16 }), (key, time, bits) => {
         const partitionOf = (of: Uint8Array) => partitionOfHash(hashKey(of), 2 ** bits);
         const near = transactionIdNear(key, { timestamp: time as Timestamp, node: 1 }, 2 ** bits);

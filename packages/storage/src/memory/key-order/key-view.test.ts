@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { compareBytes } from '../../record/compare-bytes.js';
 import { Cleaner } from '../cleaner.js';
@@ -56,13 +56,15 @@ describe('sorting keys', () => {
     return slices.length;
   }
 
-  it('sorts as comparing bytes does, and gives each key once', () => {
+  it('sorts as comparing bytes does, and gives each key once', async () => {
     const key = fc.oneof(
       bytes,
       fc.uint8Array({ maxLength: 40 }),
       fc.uint8Array({ maxLength: 14, max: 1, size: 'max' }),
     );
-    fc.assert(fc.property(fc.array(key, { maxLength: 300, size: 'max' }), (keys) => void expectSorted(keys)));
+    await fc.assert(
+      fc.property(fc.array(key, { maxLength: 300, size: 'max' }), (keys) => void expectSorted(keys)),
+    );
   });
 
   it('needs no deeper a stack for long keys that have much in common', () => {
@@ -92,9 +94,9 @@ describe('ordered keys', () => {
     expect(Array.from(list.from(undefined, { after: false }), numberOf)).toEqual(all);
   });
 
-  it('hold what a sorted set holds', () => {
+  it('hold what a sorted set holds', async () => {
     const steps = fc.array(fc.tuple(fc.boolean(), fc.nat(1500)), { maxLength: 3000, size: 'max' });
-    fc.assert(
+    await fc.assert(
       fc.property(steps, fc.nat(1500), fc.boolean(), (changes, start, after) => {
         const list = new OrderedKeys();
         const oracle = new Set<number>();
@@ -121,7 +123,7 @@ describe('ordered keys', () => {
 });
 
 describe('a view', () => {
-  it('shows what was there when it was made, through whatever happens while it is read', () => {
+  it('shows what was there when it was made, through whatever happens while it is read', async () => {
     const change = fc.oneof(
       { weight: 6, arbitrary: fc.record({ kind: fc.constant('put' as const), key: bytes }) },
       { weight: 3, arbitrary: fc.record({ kind: fc.constant('delete' as const), key: bytes }) },
@@ -137,7 +139,7 @@ describe('a view', () => {
       { weight: 2, arbitrary: fc.record({ kind: fc.constant('prepare' as const) }) },
       { weight: 1, arbitrary: fc.record({ kind: fc.constant('clean' as const) }) },
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(change, { maxLength: 300, size: 'max' }), (changes) => {
         const memory = new SegmentedMemory({ partitions: 4, retainTombstones: false });
         const cleaner = new Cleaner(memory);

@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { KeyList } from './key-list.js';
 import { KeyWords } from './key-words.js';
@@ -17,14 +17,14 @@ const keyOf = (bytes: Uint8Array): KeyWords => {
 };
 
 describe('a key laid out in words', () => {
-  it('is the same from a text as from its bytes, or not taken at all', () => {
+  it('is the same from a text as from its bytes, or not taken at all', async () => {
     const text = fc.oneof(
       { weight: 4, arbitrary: fc.string({ unit: 'binary-ascii', maxLength: 70 }) },
       fc.string({ unit: 'binary', maxLength: 20 }),
     );
     const before = fc.uint8Array({ maxLength: 80 });
     let taken = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(text, before, (given, other) => {
         const key = keyOf(other);
         const isTaken = key.loadText(given);
@@ -41,10 +41,10 @@ describe('a key laid out in words', () => {
 });
 
 describe('a list of keys', () => {
-  it('gives back what was added, however many there are, and after it was cleared', () => {
+  it('gives back what was added, however many there are, and after it was cleared', async () => {
     const list = new KeyList();
     const keys = fc.array(fc.uint8Array({ maxLength: 300 }), { maxLength: 400, size: 'max' });
-    fc.assert(
+    await fc.assert(
       fc.property(keys, (given) => {
         list.clear();
         const loaded = given.map(keyOf);

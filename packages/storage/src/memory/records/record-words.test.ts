@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { encodePromise, encodeRecord } from '../../record/encode-record.js';
 import { encodeIntent } from '../../record/intent.js';
@@ -63,7 +63,7 @@ describe('verifying a record over words', () => {
     }
   });
 
-  it('agrees with verifying over bytes on damaged records whose checksum is right', () => {
+  it('agrees with verifying over bytes on damaged records whose checksum is right', async () => {
     const verdicts = new Set<string>();
     const disagreements: string[] = [];
     // The record begins neither at the first word nor at the start of the buffer.
@@ -71,7 +71,7 @@ describe('verifying a record over words', () => {
     const words = new Int32Array(bytes.buffer, 8);
     for (const record of recordsOfEveryKind()) {
       expect(inspectRecord(record, 0)).toHaveProperty('key');
-      for (const mutant of mutantsOf(record)) {
+      for await (const mutant of mutantsOf(record)) {
         const inspected = inspectRecord(withChecksum(mutant), 0);
         const verdict = typeof inspected === 'string' ? inspected : 'valid';
         verdicts.add(verdict);
@@ -125,12 +125,12 @@ function* recordsOfEveryKind(): Generator<Uint8Array> {
 }
 
 /** Yields the record with each bit flipped, with each combination of flags, and with a few random bytes replaced. */
-function* mutantsOf(record: Uint8Array): Generator<Uint8Array> {
+async function* mutantsOf(record: Uint8Array): AsyncGenerator<Uint8Array> {
   for (let bit = 0; bit < record.length * 8; bit += 1)
     yield record.with(bit >>> 3, record[bit >>> 3]! ^ (1 << (bit & 7)));
   for (let flags = 0; flags < 256; flags += 1) yield record.with(flagsOffset, flags);
   const edit = fc.tuple(fc.nat(record.length - 1), fc.nat(255));
-  for (const edits of fc.sample(fc.array(edit, { minLength: 2, maxLength: 4 }), 50))
+  for (const edits of await fc.sample(fc.array(edit, { minLength: 2, maxLength: 4 }), { numRuns: 50 }))
     yield edits.reduce((mutant, [offset, byte]) => mutant.with(offset, byte), record);
 }
 

@@ -1,13 +1,13 @@
 import { describe, expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { xxh32 } from '../../record/xxh32.js';
 import { KeyWords } from './key-words.js';
 import { PiecewiseXxh32, xxh32Words } from './xxh32-words.js';
 
 describe('xxh32 over words', () => {
-  it('equals xxh32 over bytes', () => {
-    fc.assert(
+  it('equals xxh32 over bytes', async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 300 }), (bytes) => {
         const padded = new Uint8Array(304).fill(0xa5);
         padded.set(bytes);
@@ -21,9 +21,9 @@ describe('xxh32 over words', () => {
 });
 
 describe('xxh32 piece by piece', () => {
-  it('equals xxh32 in one piece', () => {
+  it('equals xxh32 in one piece', async () => {
     const pieces = fc.array(fc.nat({ max: 5 }), { maxLength: 6 });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 600 }), pieces, (bytes, stripesOfPieces) => {
         const padded = new Uint8Array(604).fill(0xa5);
         padded.set(bytes);
