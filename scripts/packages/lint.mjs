@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
-import spawn from 'cross-spawn';
+import { spawn } from 'cross-spawn';
 
 import { packPublicPackages } from './pack.mjs';
 

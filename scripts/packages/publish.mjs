@@ -18,12 +18,12 @@ export async function publish(names, registry) {
   const folder = await mkdtemp(join(tmpdir(), 'kv-publish-'));
   try {
     const packed = await packPublicPackages(folder, packages);
-    const { default: spawn } = await import('cross-spawn');
+    const { spawnSync } = await import('cross-spawn');
     for (const [index, { tarball }] of packed.entries()) {
       // A registry for the scope in an .npmrc would win over `--registry` alone.
       const registries = [`--registry=${registry}`, `--@kv:registry=${registry}`];
       const words = ['publish', tarball, '--loglevel=warn', ...registries];
-      const { status } = spawn.sync('npm', words, { cwd: root, stdio: 'inherit' });
+      const { status } = spawnSync('npm', words, { cwd: root, stdio: 'inherit' });
       if (status !== 0) return packed.slice(index).map(({ name }) => name);
     }
     return [];

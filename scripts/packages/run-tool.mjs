@@ -9,10 +9,7 @@ import { createRequire } from 'node:module';
  * @param {import('node:child_process').SpawnSyncOptions} options
  */
 export function runTool(command, words, options) {
-  const { status, error, output } = createRequire(import.meta.url)('cross-spawn').sync(
-    command,
-    words,
-    options,
-  );
+  const { spawnSync } = createRequire(import.meta.url)('cross-spawn');
+  const { status, error, output } = spawnSync(command, words, options);
   if (status !== 0) throw error ?? new Error(`${command} ${words[0]} failed\n${output.join('')}`);
 }
