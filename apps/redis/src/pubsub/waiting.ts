@@ -1,17 +1,12 @@
 import type { Timers } from '../ports.js';
 
-export interface Deferred {
-  readonly promise: Promise<void>;
-  resolve(outcome?: Promise<void>): void;
-  reject(error: unknown): void;
-}
+export type Deferred = PromiseWithResolvers<void>;
 
 /** Returns a promise that is settled from outside. It may be rejected although nobody waits for it. */
 export function deferred(): Deferred {
-  let settle!: Omit<Deferred, 'promise'>;
-  const promise = new Promise<void>((resolve, reject) => (settle = { resolve, reject }));
-  promise.catch(() => undefined);
-  return { promise, ...settle };
+  const resolvers: Deferred = Promise.withResolvers();
+  resolvers.promise.catch(() => undefined);
+  return resolvers;
 }
 
 /** Returns whether the work is done in time. It rejects if the work does so in time. */

@@ -29,8 +29,8 @@ export class HotKeys {
 
   /** Keeps writes of these keys from beginning, until the returned function is called or `pausedWritesMsMax` have passed. */
   pauseWrites(names: Iterable<string>): () => void {
-    let onEnded!: () => void;
-    const pause = { names: new Set(names), ended: new Promise<void>((resolve) => (onEnded = resolve)) };
+    const { promise: ended, resolve: onEnded }: PromiseWithResolvers<void> = Promise.withResolvers();
+    const pause = { names: new Set(names), ended };
     const resume = (): void => {
       cancel();
       this.#pauses.delete(pause);

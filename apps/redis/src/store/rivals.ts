@@ -21,7 +21,7 @@ export class Rivals {
 
   /** Notes a WATCH of a connection that has lost its last rounds. Returns the function to call when the watch ends. */
   enter(names: readonly string[], losses: number): () => void {
-    let onLeft!: () => void;
+    const { promise: left, resolve: onLeft }: PromiseWithResolvers<void> = Promise.withResolvers();
     const leave = (): void => {
       for (const name of names) {
         const rivals = this.#byName.get(name);
@@ -29,7 +29,7 @@ export class Rivals {
       }
       onLeft();
     };
-    const rival: Rival = { losses, leave, left: new Promise((resolve) => (onLeft = resolve)) };
+    const rival: Rival = { losses, leave, left };
     for (const name of names) this.#byName.set(name, (this.#byName.get(name) ?? new Set<Rival>()).add(rival));
     return leave;
   }

@@ -19,8 +19,7 @@ export class Pause {
   /** Begins a pause, and returns a function that ends it. Calling that function again does nothing. */
   begin(): () => void {
     const beganAtMs = this.#clock.monotonicMs();
-    let release: () => void;
-    const ended = new Promise<void>((resolve) => (release = resolve));
+    const { promise: ended, resolve: release }: PromiseWithResolvers<void> = Promise.withResolvers();
     this.#ended = ended;
     return () => {
       if (this.#ended !== ended) return;

@@ -39,7 +39,7 @@ export class StepDelays {
   }
 
   hold(kind: Hold['kind'], key: string | undefined): HeldSteps {
-    let reach: () => void;
+    const { promise: reached, resolve: reach }: PromiseWithResolvers<void> = Promise.withResolvers();
     const waiting: ((goesOn: boolean) => void)[] = [];
     const wait: Hold['wait'] = () => {
       reach();
@@ -52,7 +52,7 @@ export class StepDelays {
     };
     this.#holds.add(hold);
     return {
-      reached: new Promise((resolve) => (reach = resolve)),
+      reached,
       release: () => end(true),
       fail: () => end(false),
     };

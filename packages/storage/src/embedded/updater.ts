@@ -88,8 +88,7 @@ export class Updater {
 
   #enter(name: string): { readonly earlier: Promise<void> | undefined; readonly leave: () => void } {
     const earlier = this.#lastTurns.get(name);
-    let end: () => void;
-    const turn = new Promise<void>((resolve) => (end = resolve));
+    const { promise: turn, resolve: end }: PromiseWithResolvers<void> = Promise.withResolvers();
     this.#lastTurns.set(name, turn);
     const leave = (): void => {
       if (this.#lastTurns.get(name) === turn) this.#lastTurns.delete(name);

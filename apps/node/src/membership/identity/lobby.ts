@@ -25,8 +25,7 @@ export async function listenFor(
   { id, host = defaults.host, port = defaults.port, advertise }: NodeOptions,
   { transport, timers }: Pick<NodePorts, 'transport' | 'timers'>,
 ): Promise<Heard> {
-  let end: (caller?: string) => void = () => undefined;
-  const called = new Promise<string | undefined>((resolve) => (end = resolve));
+  const { promise: called, resolve: end } = Promise.withResolvers<string | undefined>();
   const ping = ({ calledId, address }: PingRequest): never => {
     if (calledId === id) end(address);
     return refuse();
@@ -37,7 +36,7 @@ export async function listenFor(
     replica: { ...refusing(replicaMethods), ping },
   } satisfies NodeServices;
   const listener = await transport.listen({ host, port }, services);
-  const cancel = timers.after(waitMs, () => end());
+  const cancel = timers.after(waitMs, () => end(undefined));
   const caller = await called;
   cancel();
   await listener.close({ drainMs: 0 });
