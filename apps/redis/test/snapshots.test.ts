@@ -62,14 +62,58 @@ test('EXISTS finds a key that is renamed back and forth, although each read miss
   expect(new Set(scene.calls.map(({ method }) => method))).toEqual(new Set(['getMetadata']));
 });
 
-test('MGET succeeds although its keys with an expiry change in every round, and mixes no two MSETs', async () => {
+test.each([
+  ['are counted up', 'INCR KEY'],
+  ['are touched', 'PEXPIRE KEY TTL'],
+  ['come and go', 'DEL KEY', 'SET KEY TTL PX TTL'],
+])('MGET succeeds although its keys with an expiry %s in every round', async (_, ...turns) => {
+  const scene = await stage.scene();
+  const writer = await (await stage.scene()).connect();
+  await writer.pipeline('SET a 0 EX 60', 'SET b 0 EX 60');
+  const reads = { a: 0, b: 0 };
+  scene.intercept = async ({ key }, proceed) => {
+    scene.skippedMs += 20;
+    const command = turns[reads[key as 'a' | 'b']++ % turns.length]!;
+    await writer.pipeline(command.replace('KEY', key).replaceAll('TTL', String(60_000 + scene.skippedMs)));
+    return proceed();
+  };
+
+  expect(await (await scene.connect()).send('MGET', 'a', 'b')).toMatch(/^\*2 /);
+});
+
+test.each([
+  ['creates', 0],
+  ['rewrites', 200],
+])('MGET succeeds while a session store %s its keys one after the other', async (_, existing) => {
+  const scene = await stage.scene();
+  const kv = stage.kv();
+  const keys = range(200).map(String);
+  const save = (key: string, value: string) => kv.put(key, value, { ttlMs: 60_000 });
+  await Promise.all(keys.slice(0, existing).map((key) => save(key, 'old')));
+  let saved = 0;
+  scene.intercept = async ({ key }, proceed) => {
+    if (key === '0') {
+      scene.skippedMs += 50;
+      await save(keys[++saved]!, 'new');
+    }
+    return proceed();
+  };
+
+  expect(await (await scene.connect()).send('MGET', ...keys)).toMatch(/^\*200 /);
+});
+
+test.each([
+  ['no expiry', () => []],
+  ['an expiry', (seconds: number) => [`EXPIRE first ${seconds}`, `EXPIRE last ${seconds}`]],
+])('MGET mixes no two MSETs of keys with %s, beside a busy rate limiter', async (_, expire) => {
   const scene = await stage.scene();
   const kv = stage.kv();
   const writer = await (await stage.scene()).connect();
   let round = 0;
-  changeBetween(scene, 'first', 'last', async () => {
-    if (scene.skippedMs < 2 * expiringKeysMs) await writer.send('MSET', 'first', ++round, 'last', round);
-  });
+  const write = () =>
+    writer.pipeline('MULTI', `MSET first ${++round} last ${round}`, ...expire(60 + round), 'EXEC');
+  await write();
+  changeBetween(scene, 'first', 'last', async () => scene.skippedMs < 2 * expiringKeysMs && write());
   const { intercept } = scene;
   scene.intercept = async (call, proceed) => {
     scene.skippedMs += 20;

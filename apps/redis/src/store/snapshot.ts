@@ -5,6 +5,8 @@
  *
  * Several commands give up after a few rounds, because they can be split. One command, such as MGET, cannot, so it tries until its deadline.
  */
+import { isDeepStrictEqual } from 'node:util';
+
 import { outcomeOf } from '../commands/joint.js';
 import { type KeyStep, nameOf } from '../commands/step.js';
 import {
@@ -51,7 +53,8 @@ export class Snapshot {
   readonly #results: WaveResults;
   #heldBytes = 0;
   #heldCells = 0;
-  #givesUpAtMs = Infinity;
+  /** From this time on, some changes of keys with an expiry do not count. Otherwise busy rate limiters and sessions could never be read. */
+  #lenientAtMs = Infinity;
   /** Like any large command, a large snapshot does not time out while it makes progress. */
   #renewsTimeout: boolean;
 
@@ -91,23 +94,11 @@ export class Snapshot {
     return result;
   }
 
-  /**
-   * The keys of a busy rate limiter or session store never stand still together, and a read of them must not fail. They have an expiry,
-   * which MSET never gives. So such keys are left out after `expiringKeysMs`, and keep the values that they were last seen with.
-   */
-  async #insist(cells: readonly Cell[]): Promise<boolean> {
-    const lasting = cells.filter(({ seen }) => seen!.entry?.expiresAtMs === undefined);
-    if (lasting.length < cells.length) {
-      this.#givesUpAtMs = this.#ports.clock.monotonicMs() + expiringKeysMs;
-      if (await this.#settleByAllMeans(cells)) return true;
-      this.#givesUpAtMs = Infinity;
-    }
-    return lasting.length <= 1 || this.#settleByAllMeans(lasting);
-  }
-
   /** If a few rounds are not enough, this gateway's own writes of the keys wait for some more. Then it tries until its time is up. */
-  async #settleByAllMeans(cells: readonly Cell[]): Promise<boolean> {
+  async #insist(cells: readonly Cell[]): Promise<boolean> {
+    const startedAtMs = this.#ports.clock.monotonicMs();
     if (await this.#settle(cells)) return true;
+    this.#lenientAtMs = startedAtMs + expiringKeysMs;
     const resume = this.#hotKeys.pauseWrites(cells.map(({ key }) => nameOf(key)));
     if (await this.#settle(cells).finally(resume)) return true;
     this.#renewsTimeout = false;
@@ -156,16 +147,25 @@ export class Snapshot {
     }
   }
 
-  /** Brings the cell up to date, and returns whether its key has changed since its last read. */
+  /** Reads the cell's key again, and returns whether the other cells must be read again because it has changed. */
   async #refresh(cell: Cell, timeoutMs: number): Promise<boolean> {
     const before = cell.seen!;
-    if (!cell.hasChanged) {
+    const isLenient = this.#ports.clock.monotonicMs() > this.#lenientAtMs;
+    // The keys that an MSET keeps rewriting have changed by now, so the calm ones are left out.
+    if (isLenient && !cell.hasChanged && before.entry?.expiresAtMs !== undefined) return false;
+    const mayStayAbsent = isLenient && before.entry === undefined;
+    if (!cell.hasChanged || mayStayAbsent) {
       const current = await sight(this.#ports, cell.key, { needsValue: false, timeoutMs });
       if (isSameSighting(before, current)) return false;
+      if (mayStayAbsent && !isLasting(current)) return false;
       cell.hasChanged = true;
     }
+    const replyBefore = cell.steps[0]!.result.reply;
     await this.#fetch(cell, this.#timeoutMs());
-    return !isSameSighting(before, cell.seen!);
+    const after = cell.seen!;
+    if (isSameSighting(before, after)) return false;
+    if (!isLenient || isLasting(before) || isLasting(after)) return true;
+    return mayBeNewMset(before, after) && !isDeepStrictEqual(replyBefore, cell.steps[0]!.result.reply);
   }
 
   async #fetch(cell: Cell, timeoutMs: number): Promise<void> {
@@ -199,11 +199,19 @@ export class Snapshot {
   }
 
   #isOverdue(): boolean {
-    const monotonicMs = this.#ports.clock.monotonicMs();
-    return monotonicMs > this.#givesUpAtMs || isOverdue(this.#wave.turn, monotonicMs);
+    return isOverdue(this.#wave.turn, this.#ports.clock.monotonicMs());
   }
 
   #timeoutMs(): number {
     return timeoutMsUntil(this.#wave.turn.deadlineMs, this.#ports.clock.monotonicMs());
   }
+}
+
+function isLasting({ entry }: Sighting): boolean {
+  return entry !== undefined && entry.expiresAtMs === undefined;
+}
+
+/** MSET removes a key's expiry, and an EXPIRE behind it gives a new one. INCR keeps the old one. */
+function mayBeNewMset(before: Sighting, after: Sighting): boolean {
+  return after.entry !== undefined && after.entry.expiresAtMs !== before.entry?.expiresAtMs;
 }
