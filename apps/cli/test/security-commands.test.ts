@@ -360,3 +360,9 @@ it.each([
   expect(stderr).toMatch(/token|keyFile/);
   expect(stderr).not.toContain('s3cret');
 });
+
+it('does not repeat an excess argument, which may be a secret after a stray space', async () => {
+  const { stderr } = await runCli(new FakeStore(), ['put', 'password', 'top', 's3cret']);
+  expect(stderr).toContain('Expected 2 arguments but got 3.\n');
+  expect(stderr).not.toContain('s3cret');
+});

@@ -10,6 +10,8 @@ export function looksLikeSecret(path: string): boolean {
 export function withoutSecrets(message: string): string {
   return (
     message
+      // Commander lists excess arguments, and a stray space can make a secret one of them.
+      .replace(/(Expected \d+ arguments? but got \d+): .*\./s, '$1.')
       // Messages that explain the form of a URL have a placeholder there.
       .replaceAll(/:\/\/(?!:(?:TOKEN|PASSWORD)@)(?:\S{0,4096}(?=@)|:[^\s'":]+)/g, '://***')
       // Unlike a long host name, a token's random part has letters of both cases.
