@@ -123,7 +123,7 @@ it.each([
 it('ends the unread watches and scans, and the unfinished calls, of users who have lost their right', async () => {
   const { node, revoke, metrics } = await setUp();
   const connection = connectHttp2(`http://${node.address}`, { settings: { initialWindowSize: 0 } });
-  // Node 20 corrupts its heap if a connection is destroyed in the turn in which it reads trailers.
+  // Node has been seen to corrupt its heap if a connection is destroyed in the turn in which it reads trailers.
   ends.push(() => sleep(1).then(() => connection.destroy()));
   await once(connection, 'localSettings');
   const open = async (method: string, user: string, request?: Buffer) => {

@@ -38,13 +38,10 @@ describe('the parser in a worker thread', () => {
     expect((await parser.parse(file)).byName.size).toBe(1);
   });
 
-  const permission = process.allowedNodeEnvironmentFlags.has('--permission')
-    ? '--permission'
-    : '--experimental-permission';
   const preload = "import { isMainThread } from 'node:worker_threads'; if (!isMainThread) process.exit(1);";
   it.each([
     ['a preload that ends other threads', `--import=data:text/javascript,${encodeURIComponent(preload)}`],
-    ['a permission model without threads', `${permission} --allow-fs-read=*`],
+    ['a permission model without threads', '--permission --allow-fs-read=*'],
   ])('works if NODE_OPTIONS has %s', (_, options) => {
     const program = `
       import { ThreadedUsersParser } from '@kv/access';

@@ -137,17 +137,18 @@ describe('the declarations of the tarball', () => {
     const importable = manifests.flatMap(({ manifest }) => entryPointsOf(manifest));
     await writeFile(join(installation.folder, 'all.mts'), exportAll(importable));
     await writeFile(join(installation.folder, 'all.cts'), exportAll(requirable));
-    await installation.add(['@types/node@26.6.13', '@types/express-session@1.19.0']);
+    await installation.add(['@types/express-session@1.19.0']);
   }, 600_000);
 
   it.each([
-    { version: '5.0.4', expected: tooNewForVersion5 },
-    { version: '5.9.3', expected: [] },
-    { version: '6.0.3', expected: [] },
+    // The types of Node 26 need a newer compiler than this one.
+    { version: '5.0.4', nodeTypes: '20.19.43', expected: tooNewForVersion5 },
+    { version: '5.9.3', nodeTypes: '26.6.13', expected: [] },
+    { version: '6.0.3', nodeTypes: '26.6.13', expected: [] },
   ])(
     'have no errors with TypeScript $version, except in files that are known to be too new',
-    async ({ version, expected }) => {
-      await installation.add([`typescript@${version}`]);
+    async ({ version, nodeTypes, expected }) => {
+      await installation.add([`typescript@${version}`, `@types/node@${nodeTypes}`]);
       const errors = await installation
         .run('node_modules/.bin/tsc', [
           ...['--noEmit', '--strict', '--module', 'node16', '--target', 'es2022'],

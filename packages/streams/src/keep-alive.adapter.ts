@@ -75,7 +75,7 @@ export function keepSessionAlive(
 }
 
 /**
- * Destroys a session in the next turn. Node 20 aborts the process if a session is destroyed in the turn in which a stream with
+ * Destroys a session in the next turn. Node has been seen to abort the process if a session is destroyed in the turn in which a stream with
  * unsent messages was reset, and its peer resets that stream, too.
  *
  * The socket is destroyed as well. Node would first wait for its last write, which never ends if the peer is silent, or has reset a

@@ -236,7 +236,7 @@ export class MessageStream {
   #withoutStatus(): CallFailure {
     return statusOfEnd({
       resetCode: this.#stream.rstCode,
-      // Node 20.19.0 ends the streams of a closed socket before it destroys their session.
+      // Node may end the streams of a closed socket before it destroys their session.
       connectionIsLost: this.#session.destroyed || this.#session.socket.destroyed,
       cause: this.#cause,
     });

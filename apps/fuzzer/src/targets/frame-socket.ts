@@ -90,7 +90,7 @@ async function startServer(): Promise<{ port: number; stop: () => Promise<void> 
   const server = connections.createServer().listen(0, '127.0.0.1');
   await once(server, 'listening');
   const stop = async (): Promise<void> => {
-    // Node 20 corrupts its heap if a connection is destroyed in the turn in which it reads trailers.
+    // Node has been seen to corrupt its heap if a connection is destroyed in the turn in which it reads trailers.
     await new Promise((resolve) => setImmediate(resolve));
     await Promise.all([once(server.close(), 'close'), connections.close(0)]);
   };
