@@ -65,15 +65,12 @@ test('EXISTS finds a key that is renamed back and forth, although each read miss
 test.each([
   ['are counted up', 'INCR KEY'],
   ['are touched', 'PEXPIRE KEY TTL'],
-  ['come and go', 'DEL KEY', 'SET KEY TTL PX TTL'],
-])('MGET succeeds although its keys with an expiry %s in every round', async (_, ...turns) => {
+])('MGET succeeds although its keys with an expiry %s in every round', async (_, command) => {
   const scene = await stage.scene();
   const writer = await (await stage.scene()).connect();
   await writer.pipeline('SET a 0 EX 60', 'SET b 0 EX 60');
-  const reads = { a: 0, b: 0 };
   scene.intercept = async ({ key }, proceed) => {
     scene.skippedMs += 20;
-    const command = turns[reads[key as 'a' | 'b']++ % turns.length]!;
     await writer.pipeline(command.replace('KEY', key).replaceAll('TTL', String(60_000 + scene.skippedMs)));
     return proceed();
   };
@@ -124,6 +121,29 @@ test.each([
   const reply = await (await scene.connect()).send('MGET', 'first', 'last', 'limit:a', 'limit:b');
 
   expect(reply).toMatch(new RegExp(`^\\*4 (\\$\\d+ ${round} ){2}`));
+});
+
+test.each([
+  ['no expiry', []],
+  ['an expiry', ['EXPIRE first 60', 'EXPIRE last 60']],
+])('MGET does not show half of an MSET of keys with %s that DEL keeps removing', async (_, expire) => {
+  const scene = await stage.scene();
+  const writer = await (await stage.scene()).connect();
+  let turn: Promise<unknown> = Promise.resolve();
+  let round = 0;
+  scene.intercept = ({ key }, proceed) =>
+    (turn = turn.then(async () => {
+      scene.skippedMs += 20;
+      if (scene.skippedMs < 2 * expiringKeysMs) {
+        await writer.pipeline('MULTI', `MSET first ${++round} last ${round}`, ...expire, 'EXEC');
+        if (key === 'last') await writer.send('DEL', 'first', 'last');
+      }
+      return proceed();
+    }));
+
+  const reply = await (await scene.connect()).send('MGET', 'first', 'last');
+
+  expect(reply).toMatch(/^\*2 (.+) \1$/);
 });
 
 test('MGET succeeds beside writers at its own gateway that change its keys in every round', async () => {

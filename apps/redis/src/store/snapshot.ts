@@ -151,21 +151,22 @@ export class Snapshot {
   async #refresh(cell: Cell, timeoutMs: number): Promise<boolean> {
     const before = cell.seen!;
     const isLenient = this.#ports.clock.monotonicMs() > this.#lenientAtMs;
-    // The keys that an MSET keeps rewriting have changed by now, so the calm ones are left out.
-    if (isLenient && !cell.hasChanged && before.entry?.expiresAtMs !== undefined) return false;
-    const mayStayAbsent = isLenient && before.entry === undefined;
-    if (!cell.hasChanged || mayStayAbsent) {
+    if (!cell.hasChanged) {
+      // The keys that an MSET keeps rewriting have changed by now. Calm keys that have an expiry, or are created with one, are left out.
+      if (isLenient && expiryOf(before) !== undefined) return false;
       const current = await sight(this.#ports, cell.key, { needsValue: false, timeoutMs });
       if (isSameSighting(before, current)) return false;
-      if (mayStayAbsent && !isLasting(current)) return false;
+      if (isLenient && before.entry === undefined && expiryOf(current) !== undefined) return false;
       cell.hasChanged = true;
     }
-    const replyBefore = cell.steps[0]!.result.reply;
+    const { result } = cell.steps[0]!;
+    const replyBefore = result.reply;
     await this.#fetch(cell, this.#timeoutMs());
     const after = cell.seen!;
     if (isSameSighting(before, after)) return false;
-    if (!isLenient || isLasting(before) || isLasting(after)) return true;
-    return mayBeNewMset(before, after) && !isDeepStrictEqual(replyBefore, cell.steps[0]!.result.reply);
+    if (!isLenient || expiryOf(before) === undefined || expiryOf(after) === undefined) return true;
+    // INCR keeps the expiry, and a touch keeps the value. MSET with EXPIRE changes both.
+    return expiryOf(before) !== expiryOf(after) && !isDeepStrictEqual(replyBefore, result.reply);
   }
 
   async #fetch(cell: Cell, timeoutMs: number): Promise<void> {
@@ -207,11 +208,6 @@ export class Snapshot {
   }
 }
 
-function isLasting({ entry }: Sighting): boolean {
-  return entry !== undefined && entry.expiresAtMs === undefined;
-}
-
-/** MSET removes a key's expiry, and an EXPIRE behind it gives a new one. INCR keeps the old one. */
-function mayBeNewMset(before: Sighting, after: Sighting): boolean {
-  return after.entry !== undefined && after.entry.expiresAtMs !== before.entry?.expiresAtMs;
+function expiryOf({ entry }: Sighting): number | undefined {
+  return entry?.expiresAtMs;
 }
