@@ -63,8 +63,10 @@ export function changedFiles({ name, replacements = [] }: Planted): ReadonlyMap<
   const changed = new Map<string, string>();
   for (const { file, code, instead } of replacements) {
     const [packageName, ...rest] = file.split('/');
-    const path = join(folderOf(`@kv/${packageName!}`), 'dist', ...rest);
-    const text = changed.get(path) ?? (existsSync(path) ? readFileSync(path, 'utf8') : '');
+    const built = join(folderOf(`@kv/${packageName!}`), 'dist');
+    // An installed client is bundled into one file.
+    const path = existsSync(join(built, ...rest)) ? join(built, ...rest) : join(built, 'index.js');
+    const text = changed.get(path) ?? readFileSync(path, 'utf8');
     const parts = text.split(code);
     if (parts.length !== 2) {
       throw new Error(
