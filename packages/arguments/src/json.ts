@@ -1,4 +1,4 @@
-import { isBoxedPrimitive, isDate, isMap, isNativeError, isSet } from 'node:util/types';
+import { isBoxedPrimitive, isDate, isMap, isSet } from 'node:util/types';
 
 import { escapeControls, KvError } from '@kv/errors';
 
@@ -126,7 +126,7 @@ function lossOf(value: unknown, { holder, name }: Place): string | undefined {
     return isDate((holder as Record<string, unknown>)[name]) ? 'an invalid Date' : undefined;
   if (typeof value !== 'object' || Array.isArray(value)) return undefined;
   if (isBoxedPrimitive(value)) return lossOf(value.valueOf(), { holder, name });
-  return isMap(value) || isSet(value) || isNativeError(value) || ArrayBuffer.isView(value) || isOpaque(value)
+  return isMap(value) || isSet(value) || Error.isError(value) || ArrayBuffer.isView(value) || isOpaque(value)
     ? `this ${classOf(value)}`
     : undefined;
 }

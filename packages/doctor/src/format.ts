@@ -1,5 +1,3 @@
-import { isNativeError } from 'node:util/types';
-
 import { escapeControls } from '@kv/errors';
 import { withoutSecrets } from '@kv/streams';
 
@@ -20,5 +18,5 @@ export function formatPercent(share: number): string {
 /** Returns the error's message without its code, for places where the code would add nothing. */
 export function messageOf(error: unknown): string {
   // A line feed in the name of a file would begin a line that looks like another message.
-  return escapeControls(withoutSecrets(isNativeError(error) ? error.message : String(error)));
+  return escapeControls(withoutSecrets(Error.isError(error) ? error.message : String(error)));
 }

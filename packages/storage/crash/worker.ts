@@ -32,7 +32,7 @@ function reply(message: WorkerReply): void {
 
 function stackOf(error: unknown): string {
   if (!(error instanceof Error)) return String(error);
-  let root: Error = error;
+  let root = error;
   while (root.cause instanceof Error) root = root.cause;
   return root === error ? (error.stack ?? error.message) : `${error.message}\n${root.stack ?? ''}`;
 }

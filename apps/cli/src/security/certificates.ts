@@ -88,6 +88,6 @@ function validity(nowMs: number, days: number) {
 }
 
 function pemOf(certificate: x509.X509Certificate, { privateKey }: webcrypto.CryptoKeyPair): CertifiedKey {
-  const key = KeyObject.from(privateKey).export({ type: 'pkcs8', format: 'pem' }).toString();
+  const key = KeyObject.from(privateKey).export({ type: 'pkcs8', format: 'pem' });
   return { cert: `${certificate.toString('pem').trimEnd()}\n`, key };
 }

@@ -1,6 +1,6 @@
 /** Parsers that turn the text of a setting into its value, wherever the text came from. */
 import { parseBoolean, parseSize, parseWholeNumber } from '@kv/arguments';
-import { type Endpoint, endpointForm, formatEndpoint, parseEndpoint, parseHost } from '@kv/streams';
+import { endpointForm, formatEndpoint, parseEndpoint, parseHost } from '@kv/streams';
 
 import { memoryDirectory } from '../options.js';
 import { idExpectation, isNodeId, type Peer, parsePeerList } from './peer-list.js';
@@ -46,7 +46,7 @@ export function expectHost(text: string): Parsed<string> {
 }
 
 export function expectAddress(text: string, portIfNone?: number): Parsed<string> {
-  const endpoint: Endpoint | undefined = parseEndpoint(text, portIfNone);
+  const endpoint = parseEndpoint(text, portIfNone);
   return expected(endpoint === undefined ? undefined : formatEndpoint(endpoint), endpointForm, text);
 }
 

@@ -1,11 +1,11 @@
 import { isWildcard } from '@kv/access';
-import { type Endpoint, parseEndpoint } from '@kv/streams';
+import { parseEndpoint } from '@kv/streams';
 
 import { StartFailure } from '../errors.js';
 
 /** @throws StartFailure `usage` for a wildcard address, at which other machines would reach themselves */
 export function refuseWildcard(flag: string, address: string): void {
-  const endpoint: Endpoint | undefined = parseEndpoint(address);
+  const endpoint = parseEndpoint(address);
   if (endpoint === undefined || !isWildcard(endpoint.host)) return;
   throw new StartFailure(
     'usage',

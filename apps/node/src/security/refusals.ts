@@ -1,6 +1,4 @@
 /** Recognises calls between members that fail because of a secret or a certificate, which waiting does not mend. */
-import { isNativeError } from 'node:util/types';
-
 import { hasCode } from '@kv/errors';
 import { isDistrusted } from '@kv/streams';
 
@@ -9,7 +7,7 @@ import type { Call } from '../transport.js';
 
 /** Describes the refusal in words, or returns undefined if the call failed for another reason. */
 export function refusalIn(error: unknown): string | undefined {
-  for (let each = error; isNativeError(each); each = each.cause) {
+  for (let each = error; Error.isError(each); each = each.cause) {
     if (hasCode(each, 'unauthenticated') || hasCode(each, 'permission-denied'))
       return `it answers "${each.message}"`;
     if (isDistrusted(each)) return `its certificate is not trusted here: ${each.message}`;

@@ -17,7 +17,7 @@ export interface Lua {
 export class LuaLoader {
   private lua: Promise<Lua> | undefined;
 
-  constructor(private readonly clock: ProcessClock = processClock) {}
+  constructor(private readonly clock = processClock) {}
 
   /** Loads the library at the first call, and again after loading has failed. */
   get(): Promise<Lua> {

@@ -171,7 +171,7 @@ function keepingUnnamedKeys(transport: ClientTransport): ClientTransport {
   const keeping = (watch: Watch): Watch =>
     async function* (request, options) {
       const selector = JSON.stringify(request);
-      const known: Entries = bySelector.get(selector) ?? (new Map() as Entries);
+      const known = bySelector.get(selector) ?? (new Map() as Entries);
       bySelector.set(selector, known);
       const unnamed = new Map(known);
       for await (const page of watch(request, options)) {

@@ -139,7 +139,7 @@ export class Appender {
       return this.#newest;
     }
     this.#stampsLeft = stampsPerReading;
-    const now: Timestamp = timestampOf(Math.max(this.#clock.nowMs(), physicalMs(zeroTimestamp)));
+    const now = timestampOf(Math.max(this.#clock.nowMs(), physicalMs(zeroTimestamp)));
     if (now > this.#newest) this.#newest = now;
     return this.#newest;
   }

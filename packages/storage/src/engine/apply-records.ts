@@ -51,7 +51,7 @@ export class RecordApplier {
     return this.#refusedRepairs;
   }
 
-  apply(input: Uint8Array | readonly RecordView[], options: ApplyOptions = noOptions): ApplyResults {
+  apply(input: Uint8Array | readonly RecordView[], options = noOptions): ApplyResults {
     if (ArrayBuffer.isView(input) && input.length <= stagedBytesMax) return this.#applyBytes(input, options);
     const { gate } = options;
     const records = ArrayBuffer.isView(input) ? readRecords(input) : input;

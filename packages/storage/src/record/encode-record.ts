@@ -157,7 +157,7 @@ function refuseOutOfRange(fields: RecordFields): void {
 }
 
 function refuseVersionOutOfRange({ timestamp, node }: Version): void {
-  if (!isTimestamp(timestamp)) refuse(`${timestamp as number} is not a timestamp`);
+  if (!isTimestamp(timestamp)) refuse(`${String(timestamp)} is not a timestamp`);
   if (node !== node >>> 0) refuse(`node ${node} is not an unsigned 32-bit integer`);
 }
 

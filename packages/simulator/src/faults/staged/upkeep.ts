@@ -3,7 +3,6 @@ import { majorityOf, ownerLists } from '@kv/membership';
 
 import type { Probe } from '../../history/probes.js';
 import { firstPort, secondPort } from '../../machines/machine-flags.js';
-import type { Machine } from '../../machines/machine.js';
 import type { Undo } from '../fault.js';
 import { ask, spares } from './member-faults.js';
 import type { Stage } from './stage.js';
@@ -90,7 +89,7 @@ export async function restartRemovedFirst(stage: Stage): Promise<Undo | undefine
 }
 
 async function growTo(stage: Stage, members: number): Promise<void> {
-  const newcomers: Machine[] = spares(stage).slice(0, Math.max(0, members - stage.members.length));
+  const newcomers = spares(stage).slice(0, Math.max(0, members - stage.members.length));
   for (const machine of newcomers) machine.join();
   const isGrown = (): boolean =>
     stage.view.next === undefined &&
