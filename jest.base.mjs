@@ -6,8 +6,6 @@ export default {
   setupFiles: [fileURLToPath(new URL('jest.setup.mjs', import.meta.url))],
   // Only against a test that hangs: a busy machine is slow, and no test is about time.
   testTimeout: 120_000,
-  // A test may await a rejection after it has happened, and Node needs a turn to report it as handled.
-  waitForUnhandledRejections: true,
   testMatch: ['**/*.test.ts'],
   modulePathIgnorePatterns: ['<rootDir>/dist/'],
   extensionsToTreatAsEsm: ['.ts'],
