@@ -4,7 +4,9 @@ import { registerHooks } from 'node:module';
 
 registerHooks({
   load(url, context, next) {
-    if (url.startsWith('file:')) writeSync(1, `loaded ${url.slice('file://'.length)}\n`);
+    // A required package.json is data, and not code.
+    const isCode = url.startsWith('file:') && !url.endsWith('.json');
+    if (isCode) writeSync(1, `loaded ${url.slice('file://'.length)}\n`);
     return next(url, context);
   },
 });
