@@ -21,6 +21,11 @@ test.each([
   ],
   ['overload', new KvError('timeout', 'no answer', { reason: 'cluster-overloaded' }), ''],
   [
+    'a refusal',
+    new KvError('overloaded', 'the cluster is overloaded'),
+    '; the last attempt ended with: the cluster is overloaded',
+  ],
+  [
     'a host with a misleading name',
     new KvError('timeout', 'overloaded:1'),
     '; the last attempt ended with: overloaded:1',
