@@ -30,8 +30,6 @@ interface Flags {
 }
 
 const quickFlags = { turns: 1, turnMs: 10, warmUpMs: 0 };
-/** Only the peer's client is JavaScript that V8 must compile first. */
-const peerWarmUpMs = 1_000;
 
 export async function runFeatures(argv: readonly string[]): Promise<void> {
   const given = createCommand()
@@ -85,15 +83,11 @@ async function measure(
   sides: readonly Side[],
   { turns, turnMs, warmUpMs }: Flags,
 ): Promise<Cost[][]> {
-  for (const side of sides) {
-    await side.startLoad(load);
-    const endMs = performance.now() + (side.isPeer ? Math.min(peerWarmUpMs, warmUpMs) : warmUpMs);
-    while (performance.now() < endMs) await side.runTurn(turnMs);
-  }
-  return inTurns(
-    sides.map((side) => () => side.runTurn(turnMs)),
-    turns,
-  );
+  for (const side of sides) await side.startLoad(load);
+  const runs = sides.map((side) => () => side.runTurn(turnMs));
+  // The sides also warm up in turns. One that had been idle while the others did would be measured as slower.
+  await inTurns(runs, Math.ceil(warmUpMs / turnMs));
+  return inTurns(runs, turns);
 }
 
 function rowOf({ name }: Load, costs: readonly Cost[][]): string[] {

@@ -19,7 +19,6 @@ export interface SideOptions extends Omit<Target, 'endpoints'> {
 export type Cost = Readonly<Record<'application' | 'gateway' | 'servers', number>>;
 
 export interface Side {
-  readonly isPeer: boolean;
   startLoad(load: Load): Promise<void>;
   runTurn(forMs: number): Promise<Cost>;
   stopLoad(): Promise<unknown>;
@@ -52,7 +51,6 @@ export async function startSide(kind: ServerKind, options: SideOptions): Promise
     };
   };
   return {
-    isPeer,
     startLoad: ({ name }) => application.call('start', { name, target }),
     async runTurn(forMs) {
       await application.call('refill', undefined);
