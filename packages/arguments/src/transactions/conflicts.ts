@@ -31,7 +31,7 @@ export class Conflicts {
 
   /**
    * Gives the error of a step the message of `lateness` if conflicts have left that step too little time. Its own message follows,
-   * because it may tell of an outage, unless it is a time-out that blames overload. The code and the outcome stay.
+   * because it may tell of an outage, unless its reason is overload. The code and the outcome stay.
    *
    * @param reason is given to a timeout that has no reason other than overload
    */
@@ -44,9 +44,9 @@ export class Conflicts {
     const doubt = outcome === 'unknown' ? '; whether it takes effect is unknown' : '';
     // An error without an outcome states none, so the doubt is not told twice.
     const own = new KvError(code, error.message).message;
-    const blamesLoad = code === 'overloaded' || error.reason === 'cluster-overloaded';
-    // A step can be refused as overloaded although the client has seen no load for `lateness` to name.
-    const ending = blamesLoad && code !== 'overloaded' ? '' : `; the last attempt ended with: ${own}`;
+    // This reason means that the client has seen load, so `lateness` names it. The code `overloaded` does not mean that.
+    const blamesLoad = error.reason === 'cluster-overloaded';
+    const ending = blamesLoad ? '' : `; the last attempt ended with: ${own}`;
     const facts = { ...factsOf(error), place: undefined, cause: error };
     if (code === 'timeout' && (blamesLoad || error.reason === undefined)) facts.reason = reason;
     return new KvError(code, lateness() + doubt + ending, facts);
