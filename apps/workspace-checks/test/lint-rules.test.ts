@@ -71,10 +71,10 @@ describe('the direction of imports', () => {
     ['packages/storage/src/engine/engine.ts', '@kv/replication'],
     ['packages/storage/src/system/file.adapter.ts', '@kv/client'],
     ['packages/ring/src/claim.ts', '@kv/storage'],
-    ['packages/client/src/kv-client.ts', '@kv/storage'],
+    ['packages/client/src/api/kv-client.ts', '@kv/storage'],
     ['proto/src/index.ts', '@kv/streams'],
     ['packages/level/src/kv-level.ts', '@kv/replication'],
-    ['packages/client/src/kv-client.test.ts', '@kv/node'],
+    ['packages/client/src/api/kv-client.test.ts', '@kv/node'],
     ['apps/cli/src/run.ts', '@kv/replication'],
   ])('%s may not import %s', (file, module) => {
     expect(directionComplaints(file, module)).toEqual([expect.stringContaining('Imports point down only')]);

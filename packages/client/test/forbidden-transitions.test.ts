@@ -5,7 +5,7 @@ import { KvError } from '@kv/errors';
 import type { PutRequest } from '@kv/proto';
 
 import { type ClientTransport, KvClient } from '../src/index.js';
-import { Operation } from '../src/operations/base-operation.js';
+import { Operation } from '../src/operations/lifecycle/base-operation.js';
 import { createFakeCluster } from './fake-cluster.js';
 
 let defects: unknown[] = [];

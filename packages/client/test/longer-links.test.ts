@@ -1,7 +1,7 @@
 import { expect, it } from '@jest/globals';
 
-import { EndpointPool, type EndpointPoolPorts } from '../src/discovery/endpoint-pool.js';
-import { TimestampBounds } from '../src/retries/timestamp-bounds.js';
+import { TimestampBounds } from '../src/nodes/estimates/timestamp-bounds.js';
+import { EndpointPool, type EndpointPoolPorts } from '../src/nodes/pool/endpoint-pool.js';
 import { createFakeCluster } from './fake-cluster.js';
 
 it.each([

@@ -6,9 +6,9 @@ import type { ManualClock } from '@kv/testing';
 
 import { KvClient } from '../src/index.js';
 import { heldCostMax, manyUnderWayFirst, windowFirst } from '../src/limits/load.js';
-import { NodeClock } from '../src/retries/node-clock.js';
-import { TimestampBounds } from '../src/retries/timestamp-bounds.js';
-import { HotKeys, slotOf } from '../src/routing/hot-keys.js';
+import { NodeClock } from '../src/nodes/estimates/node-clock.js';
+import { TimestampBounds } from '../src/nodes/estimates/timestamp-bounds.js';
+import { HotKeys, slotOf } from '../src/nodes/routing/hot-keys.js';
 import { createFakeCluster } from './fake-cluster.js';
 import type { Fault } from './fake-node.js';
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 
-import { KvClient } from '../kv-client.js';
+import { KvClient } from '../api/kv-client.js';
 import { codecOf } from './encoding.js';
 
 describe('encodings of the client', () => {

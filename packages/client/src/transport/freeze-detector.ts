@@ -1,6 +1,6 @@
 import { freezeCheckMs, frozenMsMin } from '../limits/connections.js';
-import { elapsedMs, type Moment, momentOf } from '../moment.js';
 import type { TimePorts } from '../ports.js';
+import { elapsedMs, type Moment, momentOf } from './moment.js';
 
 /** Notices that this process has not run for a while, as happens to a serverless function or on a laptop that sleeps. */
 export class FreezeDetector {

@@ -43,7 +43,6 @@ import {
 } from '@kv/proto';
 import { call, Connection, type ConnectionLimits, type Credentials } from '@kv/streams';
 
-import { hostAndPort } from '../discovery/parse-endpoints.js';
 import { connectionWatchesMax } from '../limits.js';
 import {
   connectAttemptMs,
@@ -62,6 +61,7 @@ import { CheckStream } from './check-stream.adapter.js';
 import { credentialsOf } from './credentials.adapter.js';
 import { FreezeDetector } from './freeze-detector.js';
 import { GrpcSession } from './grpc-session.adapter.js';
+import { hostAndPort } from './parse-endpoints.js';
 import { GrpcStreamPing, ping as pingSession, type Spare } from './stream-ping.adapter.js';
 import { systemClock, systemTimers } from './system.adapter.js';
 import type { CallOptions, ClientConnection, ClientTransport, StreamPing } from './transport.js';

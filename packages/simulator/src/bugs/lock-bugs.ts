@@ -12,8 +12,8 @@ export const lockBugs: readonly DeliberateBug[] = [
     checker: 'guarded-writes',
     ...ofLocks,
     ...replacing(
-      { file: 'client/locks/held-lock.js', code: 'await own.has(name);', instead: '' },
-      { file: 'client/locks/held-lock.js', code: '(await own.get(name)) === true', instead: 'true' },
+      { file: 'client/api/locks/held-lock.js', code: 'await own.has(name);', instead: '' },
+      { file: 'client/api/locks/held-lock.js', code: '(await own.get(name)) === true', instead: 'true' },
     ),
   },
   {
@@ -22,7 +22,7 @@ export const lockBugs: readonly DeliberateBug[] = [
     checker: 'fencing',
     ...ofLocks,
     ...replacing({
-      file: 'client/locks/claim.js',
+      file: 'client/api/locks/claim.js',
       code: 'isVacancy(entry) ? entry.version : undefined',
       instead: 'entry?.version',
     }),
@@ -33,7 +33,7 @@ export const lockBugs: readonly DeliberateBug[] = [
     checker: 'fencing',
     ...ofLocks,
     ...replacing({
-      file: 'client/locks/locks.js',
+      file: 'client/api/locks/locks.js',
       code: '(first + index) % permits',
       instead: '(first + index) % (permits + 1)',
     }),
@@ -44,7 +44,7 @@ export const lockBugs: readonly DeliberateBug[] = [
     checker: 'fencing',
     ...ofLocks,
     ...replacing({
-      file: 'client/locks/held-lock.js',
+      file: 'client/api/locks/held-lock.js',
       code: 'this.token = claim.version.timestamp;',
       instead: 'this.token = claim.version.timestamp % 2 ** 24;',
     }),
@@ -55,7 +55,7 @@ export const lockBugs: readonly DeliberateBug[] = [
     checker: 'lock-turns',
     ...ofLocks,
     ...replacing({
-      file: 'client/locks/locks.js',
+      file: 'client/api/locks/locks.js',
       code: 'lock === undefined || permits > 1',
       instead: 'lock !== undefined && permits > 1',
     }),
@@ -66,7 +66,7 @@ export const lockBugs: readonly DeliberateBug[] = [
     checker: 'lock-turns',
     ...ofLocks,
     ...replacing({
-      file: 'client/locks/waiter.js',
+      file: 'client/api/locks/waiter.js',
       code: 'oldest.freeAtMs + lineGraceMs;',
       instead: 'Infinity;',
     }),
@@ -76,13 +76,13 @@ export const lockBugs: readonly DeliberateBug[] = [
     breaks: 'a watch of a lock shows each holder with the first label that it finds',
     checker: 'lock-labels',
     ...ofLocks,
-    ...replacing({ file: 'client/locks/holders.js', code: 'other.value.equals(value)', instead: 'true' }),
+    ...replacing({ file: 'client/api/locks/holders.js', code: 'other.value.equals(value)', instead: 'true' }),
   },
   {
     name: 'place-not-removed',
     breaks: 'a waiter leaves its place in the line when its call ends',
     checker: 'lock-keys',
     ...ofLocks,
-    ...replacing({ file: 'client/locks/locks.js', code: 'call.claims.add(waiter.place);', instead: '' }),
+    ...replacing({ file: 'client/api/locks/locks.js', code: 'call.claims.add(waiter.place);', instead: '' }),
   },
 ];

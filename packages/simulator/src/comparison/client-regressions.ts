@@ -14,7 +14,7 @@ export const clientRegressions: readonly ClientRegression[] = [
     seed: 8,
     replacements: [
       {
-        file: 'client/operations/read.js',
+        file: 'client/operations/kinds/read.js',
         code: 'const other = this.ports.router.another(key, contact);',
         instead: 'const other = undefined;',
       },
@@ -25,7 +25,7 @@ export const clientRegressions: readonly ClientRegression[] = [
     seed: 8,
     replacements: [
       {
-        file: 'client/retries/backoff.js',
+        file: 'client/operations/lifecycle/backoff.js',
         code: 'backoffMsFirst * 2 **',
         instead: '2 * backoffMsFirst * 2 **',
       },

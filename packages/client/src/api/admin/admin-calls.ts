@@ -1,0 +1,125 @@
+import { checkedSignal, checkNames } from '@kv/arguments';
+import { isKvError, KvError } from '@kv/errors';
+import type { DescribeResponse, ExplainResponse, StatusResponse } from '@kv/proto';
+import {
+  type ClusterDescription,
+  clusterDescriptionOf,
+  type NodeStatus,
+  nodeStatusOf,
+  type NodeVitals,
+} from '@kv/status';
+
+import { keyBytes, prefixBytes } from '../../arguments/bounded-bytes.js';
+import type { AnyEncoding, Encodable } from '../../arguments/encoding.js';
+import {
+  callerOptionNames,
+  changeNames,
+  topOptionNames,
+  usageOptionNames,
+} from '../../arguments/option-names.js';
+import { topMsMax, usageTimeoutMs } from '../../limits.js';
+import type { EndpointPool } from '../../nodes/pool/endpoint-pool.js';
+import type { Attempts } from '../../operations/attempts.js';
+import { Call, type CallRequest, offered } from '../../operations/kinds/call.js';
+import { type CallerOptions, checkedTimeoutMs, type ResolvedOptions } from '../../options.js';
+import { checkedEndpoint } from '../../transport/parse-endpoints.js';
+import { type KeyExplanation, keyExplanationOf } from './diagnosis.js';
+import { type ChangePlan, changeRequestOf, type MemberChange } from './member-change.js';
+import type { ClusterTraffic, ClusterUsage, TopOptions, UsageOptions } from './usage.js';
+
+export interface AdminPorts {
+  readonly endpoints: EndpointPool;
+  readonly attempts: Attempts;
+}
+
+/** The calls of `KvClient` that inspect or change the cluster itself. */
+export class AdminCalls<K extends AnyEncoding> {
+  readonly #options: Pick<ResolvedOptions<K, AnyEncoding>, 'keys' | 'timeoutMs'>;
+  readonly #ports: AdminPorts;
+
+  constructor(options: Pick<ResolvedOptions<K, AnyEncoding>, 'keys' | 'timeoutMs'>, ports: AdminPorts) {
+    this.#options = options;
+    this.#ports = ports;
+  }
+
+  async ready(options: CallerOptions): Promise<void> {
+    checkNames(options, callerOptionNames);
+    const send: Send<void> = async ({ connection, endpoint }, call) => {
+      const { serving: isServing } = await connection.status({}, call);
+      if (!isServing)
+        throw new KvError('unavailable', `${endpoint} answers, but is not ready for requests yet`);
+    };
+    await this.#call('ready', options, { send, needs: 'patience' }).catch((error: unknown) => {
+      if (!isKvError(error) || error.code !== 'unavailable') throw error;
+      throw new KvError('timeout', `the cluster is not ready: ${error.message}`, { cause: error });
+    });
+  }
+
+  async describe(options: CallerOptions): Promise<ClusterDescription> {
+    checkNames(options, callerOptionNames);
+    const send: Send<DescribeResponse> = ({ connection }, call) => connection.describe({}, call);
+    return clusterDescriptionOf(await this.#call('describe', options, { send, needs: 'any-cluster' }));
+  }
+
+  async status(endpoint: string, options: CallerOptions): Promise<NodeStatus> {
+    checkNames(options, callerOptionNames);
+    const first = this.#ports.endpoints.member(checkedEndpoint(endpoint)).base;
+    const send: Send<StatusResponse> = ({ connection }, call) => connection.status({}, call);
+    return nodeStatusOf(await this.#call('status', options, { send, first, isRetried: false }));
+  }
+
+  async vitals(endpoint: string, options: CallerOptions): Promise<NodeVitals> {
+    checkNames(options, callerOptionNames);
+    const first = this.#ports.endpoints.member(checkedEndpoint(endpoint)).base;
+    const send: Send<NodeVitals> = ({ connection }, call) => offered(connection.vitals?.({}, call), 'vitals');
+    return this.#call('vitals', options, { send, first, isRetried: false });
+  }
+
+  async explain(key: Encodable<K>, options: CallerOptions): Promise<KeyExplanation> {
+    checkNames(options, callerOptionNames);
+    const request = { key: keyBytes(this.#options.keys, key) };
+    const send: Send<ExplainResponse> = ({ connection }, call) =>
+      offered(connection.explain?.(request, call), 'explain');
+    return keyExplanationOf(await this.#call('explain', options, { send }));
+  }
+
+  async usage(options: UsageOptions): Promise<ClusterUsage> {
+    checkNames(options, usageOptionNames);
+    const { prefix = '', timeoutMs = usageTimeoutMs } = options;
+    const request = { prefix: prefixBytes(this.#options.keys, prefix) };
+    const send: Send<ClusterUsage> = ({ connection }, call) =>
+      offered(connection.usage?.(request, call), 'usage');
+    return this.#call('usage', { ...options, timeoutMs }, { send });
+  }
+
+  async top(options: TopOptions): Promise<ClusterTraffic> {
+    checkNames(options, topOptionNames);
+    const { prefix = '', durationMs = 1_000, timeoutMs = usageTimeoutMs } = options;
+    if (!Number.isInteger(durationMs) || durationMs < 1 || durationMs > topMsMax)
+      throw new KvError('invalid-argument', `durationMs must be a whole number from 1 to ${topMsMax}`);
+    const request = { prefix: prefixBytes(this.#options.keys, prefix), durationMs };
+    const send: Send<ClusterTraffic> = ({ connection }, call) =>
+      offered(connection.top?.(request, call), 'top');
+    return this.#call('top', { ...options, timeoutMs }, { send });
+  }
+
+  async changeMembers(change: MemberChange, options: CallerOptions): Promise<ChangePlan> {
+    checkNames(change, changeNames);
+    checkNames(options, callerOptionNames);
+    const request = changeRequestOf(change);
+    const send: Send<ChangePlan> = ({ connection }, call) =>
+      offered(connection.change?.(request, call), 'changes of members');
+    return this.#call('changeMembers', options, { send, isRetried: false });
+  }
+
+  #call<R>(
+    name: string,
+    { signal, timeoutMs = this.#options.timeoutMs }: CallerOptions,
+    request: CallRequest<R>,
+  ): Promise<R> {
+    const bounds = { timeoutMs: checkedTimeoutMs(timeoutMs), signal: checkedSignal(signal) };
+    return this.#ports.attempts.run(new Call(name, request, bounds));
+  }
+}
+
+type Send<R> = CallRequest<R>['send'];

@@ -1,0 +1,64 @@
+import type { CommitResult, EncodedCommit } from '@kv/arguments';
+import type { Version } from '@kv/hlc';
+import { ConsistencyLevel, type Entry, type GetResponse, type PutIfResponse } from '@kv/proto';
+
+import type { Attempts } from '../../operations/attempts.js';
+import { Commit } from '../../operations/kinds/commit.js';
+import { versionOf } from '../../operations/kinds/entry.js';
+import { GetMessage } from '../../operations/kinds/messages.js';
+import { Read, type ReadContext } from '../../operations/kinds/read.js';
+import { type ConditionalWrite, conditionalWrite } from '../../operations/kinds/update.js';
+import type { Bounds } from '../../operations/lifecycle/operation-traits.js';
+
+/** An entry whose value is not decoded. */
+export interface StoredEntry {
+  readonly value: Buffer;
+  readonly version: Version;
+  /** When the entry expires, in Unix milliseconds, or 0 if it never does. */
+  readonly expiresAtMs: number;
+}
+
+export type StoredResult =
+  | { readonly applied: true; readonly version: Version }
+  | { readonly applied: false; readonly current: StoredEntry | undefined; readonly serverTime: number };
+
+/** Strong reads and conditional writes of plain bytes, whatever the client's encodings and level. `update`, transactions and locks are made of these. */
+export class StoredEntries {
+  readonly #attempts: Attempts;
+  readonly #readContext: ReadContext<StoredEntry | undefined>;
+
+  constructor(attempts: Attempts, ports: ReadContext<never>['ports']) {
+    this.#attempts = attempts;
+    this.#readContext = { ports, decode: (response) => (response.found ? entryOf(response) : undefined) };
+  }
+
+  read(key: Buffer, bounds: Bounds): Promise<StoredEntry | undefined> {
+    const request = new GetMessage(key, ConsistencyLevel.LINEARIZABLE, false);
+    return this.#attempts.run(new Read(request, bounds, this.#readContext));
+  }
+
+  write(write: Omit<ConditionalWrite, 'omitPrevious'>, bounds: Bounds): Promise<StoredResult> {
+    const step = { ...bounds, isStep: true };
+    return this.#attempts.run(conditionalWrite({ ...write, omitPrevious: true }, step, resultOf));
+  }
+
+  /** The result names keys by their bytes as strings. @throws KvError `invalid-argument` if the commit is too large */
+  commit(commit: EncodedCommit, bounds: Bounds): Promise<CommitResult<string, Version>> {
+    return this.#attempts.run(new Commit(commit, bounds));
+  }
+
+  /** Explains a time-out between two operations, if those before it may have waited for the cluster. */
+  loadRemark(timeoutMs: number): string {
+    const { overload, ports } = this.#attempts;
+    return overload.remark(ports.clock.monotonicMs() - timeoutMs);
+  }
+}
+
+function resultOf({ applied, version, found, serverTime }: PutIfResponse): StoredResult {
+  if (applied) return { applied, version: versionOf(version, 'unknown') };
+  return { applied, current: found && entryOf(found), serverTime };
+}
+
+function entryOf({ value, version, expiresAtMs }: Entry | GetResponse): StoredEntry {
+  return { value, version: versionOf(version), expiresAtMs };
+}

@@ -1,0 +1,264 @@
+import {
+  type ClaimResult,
+  type CustomEncoding,
+  namespacePrefix,
+  namingCall,
+  refuseConditions,
+} from '@kv/arguments';
+import type { Watch, WatchOptions } from '@kv/watch';
+
+import type { AnyEncoding, Decoded, Encodable } from '../arguments/encoding.js';
+import {
+  type ConditionalResult,
+  type EntryMetadata,
+  keyOfEntry,
+  type KeyValueEntry,
+  type PutEntry,
+  type ValueEntry,
+  type WriteResult,
+} from '../operations/kinds/entry.js';
+import type { Operation } from '../operations/lifecycle/base-operation.js';
+import type {
+  DeleteIfOptions,
+  PutIfAbsentOptions,
+  PutIfOptions,
+  PutOptions,
+  RangeOptions,
+  ReadOptions,
+  ScanOptions,
+  TouchOptions,
+  Unconditional,
+  WriteOptions,
+} from '../options.js';
+import type { ClientParts } from './assemble.js';
+import { named, runOne } from './calls/caller.js';
+import { type Many, runMany } from './calls/many.js';
+import { defaultOptions, type OperationFactory } from './calls/operation-factory.js';
+
+/** The methods that the client, namespaces and typed clients share. Reads return `Output`, and writes take `Input`. */
+export abstract class ValueMethods<K extends AnyEncoding, Output, Input> {
+  /** The stored keys begin with this text. Use it in permissions, quotas and `kv`. It is empty without a namespace. */
+  declare readonly prefix: string;
+  /** An encoding has one type for both directions, so the methods that write cast their `Input` to it. */
+  readonly #parts: ClientParts<K, CustomEncoding<Output>>;
+  readonly #operations: OperationFactory<K, CustomEncoding<Output>>;
+
+  static {
+    // A subclass may have its own `prefix`. A field here would hide its method, and TypeScript would refuse its field over a declared getter.
+    Object.defineProperty(this.prototype, 'prefix', {
+      configurable: true,
+      get: () => '',
+      set(value: unknown) {
+        Object.defineProperty(this, 'prefix', {
+          value,
+          writable: true,
+          enumerable: true,
+          configurable: true,
+        });
+      },
+    });
+  }
+
+  protected constructor(parts: unknown) {
+    this.#parts = parts as ClientParts<K, CustomEncoding<Output>>;
+    this.#operations = this.#parts.operations;
+    const { prefix } = this.#parts;
+    if (prefix === undefined) return;
+    Object.defineProperty(this, 'prefix', { value: prefix, enumerable: true });
+    Object.defineProperty(this, namespacePrefix, { value: prefix });
+  }
+
+  /**
+   * Returns the value, or `undefined` if the key is absent, deleted or expired.
+   *
+   * @example
+   * const theme = (await client.get('config:theme')) ?? 'light';
+   */
+  get(key: Encodable<K>, options: ReadOptions = defaultOptions): Promise<Output | undefined> {
+    return runOne(this.#parts, 'get', key, options, () => this.#operations.get(key, options));
+  }
+
+  /** Returns whether the key exists, without fetching its value. */
+  has(key: Encodable<K>, options: ReadOptions = defaultOptions): Promise<boolean> {
+    return runOne(this.#parts, 'has', key, options, () => this.#operations.has(key, options));
+  }
+
+  /** Returns the value with its version and expiry, or `undefined` if the key does not exist. */
+  getEntry(
+    key: Encodable<K>,
+    options: ReadOptions = defaultOptions,
+  ): Promise<ValueEntry<Output> | undefined> {
+    return runOne(this.#parts, 'getEntry', key, options, () => this.#operations.getEntry(key, options));
+  }
+
+  /** Returns the version, expiry and size without fetching the value, or `undefined` if the key does not exist. */
+  getMetadata(key: Encodable<K>, options: ReadOptions = defaultOptions): Promise<EntryMetadata | undefined> {
+    return runOne(this.#parts, 'getMetadata', key, options, () => this.#operations.getMetadata(key, options));
+  }
+
+  /**
+   * Stores the value only if the key is absent. A failed condition is not an error, so check `applied`.
+   *
+   * @example
+   * const result = await client.put('name:ada', 'user 1', { ifAbsent: true });
+   * if (!result.applied) console.log('taken by', result.current.value);
+   */
+  put(
+    key: Encodable<K>,
+    value: Input,
+    options: PutIfAbsentOptions & { readonly ifVersion?: never },
+  ): Promise<ClaimResult<ConditionalResult<Output>>>;
+  /** Stores the value only if the key has a given version, or is absent. A failed condition is not an error, so check `applied`. */
+  put(key: Encodable<K>, value: Input, options: PutIfOptions): Promise<ConditionalResult<Output>>;
+  /**
+   * Stores the value, and returns its version and the value that it replaced.
+   *
+   * @example
+   * const { previous } = await client.put('session:42', 'ada', { ttlMs: 60_000 });
+   */
+  put(key: Encodable<K>, value: Input, options?: PutOptions & Unconditional): Promise<WriteResult<Output>>;
+  put(
+    key: Encodable<K>,
+    value: Input,
+    options: PutOptions = defaultOptions,
+  ): Promise<ConditionalResult<Output>> {
+    return runOne(this.#parts, 'put', key, options, () => this.#operations.put(key, value as never, options));
+  }
+
+  /**
+   * Sets a new expiry without resending the value, which gets a new version. Without options the key never expires. It never
+   * undoes a put or a delete. Returns `false` if the key does not exist.
+   *
+   * @example
+   * const exists = await client.touch('session:42', { ttlMs: 60_000 });
+   */
+  touch(key: Encodable<K>, options: TouchOptions = {}): Promise<boolean> {
+    return named(this.#touch(key, options), { operation: 'touch', key, prefix: this.#parts.prefix, options });
+  }
+
+  /** Deletes the key only if it has a given version. A failed condition is not an error, so check `applied`. */
+  delete(key: Encodable<K>, options: DeleteIfOptions): Promise<ConditionalResult<Output>>;
+  /**
+   * Deletes the key, and returns the version of the delete and the value that it removed. Deleting an absent key is not an error.
+   *
+   * @example
+   * const { previous } = await client.delete('session:42');
+   */
+  delete(key: Encodable<K>, options?: WriteOptions & Unconditional): Promise<WriteResult<Output>>;
+  delete(key: Encodable<K>, options: WriteOptions = defaultOptions): Promise<ConditionalResult<Output>> {
+    return runOne(this.#parts, 'delete', key, options, () => this.#operations.delete(key, options));
+  }
+
+  /**
+   * Reads many keys. Returns their values in order, with `undefined` for an absent key. If some keys fail, it still tries all, and then
+   * rejects with a `KvError` whose `results` has the value or the error of each key.
+   *
+   * @example
+   * const [first, second] = await client.getMany(['color:1', 'color:2']);
+   */
+  getMany(keys: Many<Encodable<K>>, options: ReadOptions = defaultOptions): Promise<(Output | undefined)[]> {
+    const { attempts, prefix } = this.#parts;
+    const operationOf = (key: Encodable<K>) => this.#operations.get(key, options);
+    return runMany(keys, { operation: 'getMany', isWrite: false, prefix, options, attempts, operationOf });
+  }
+
+  /**
+   * Stores many entries, and returns the result of each `put` in order. The writes are independent: `commit` applies them together. If some
+   * fail, it still tries all, and then rejects with a `KvError` whose `results` has the result or the error of each entry.
+   *
+   * @example
+   * await client.putMany([['color:1', 'red'], ['color:2', 'green']]);
+   */
+  async putMany(
+    entries: Many<PutEntry<Encodable<K>, Input>>,
+    options: PutOptions = defaultOptions,
+  ): Promise<WriteResult<Output>[]> {
+    const { attempts, prefix } = this.#parts;
+    this.#naming('putMany', () => refuseConditions(options, 'putMany'));
+    return runMany(entries, {
+      operation: 'putMany',
+      isWrite: true,
+      prefix,
+      options,
+      attempts,
+      operationOf: (entry) => this.#operations.putEntry(entry as never, options) as PlainWrite<Output>,
+      keyOf: keyOfEntry,
+    });
+  }
+
+  /** Deletes many keys, and returns the result of each `delete` in order. It fails like `putMany`. */
+  async deleteMany(
+    keys: Many<Encodable<K>>,
+    options: WriteOptions = defaultOptions,
+  ): Promise<WriteResult<Output>[]> {
+    const { attempts, prefix } = this.#parts;
+    this.#naming('deleteMany', () => refuseConditions(options, 'deleteMany'));
+    const operationOf = (key: Encodable<K>) => this.#operations.delete(key, options) as PlainWrite<Output>;
+    return runMany(keys, { operation: 'deleteMany', isWrite: true, prefix, options, attempts, operationOf });
+  }
+
+  /**
+   * Iterates over entries with their versions and expiries, partition by partition unless `ordered` is set. A scan is not a
+   * snapshot, but every key that exists throughout appears once. It resumes when a connection breaks. `timeoutMs` applies to each
+   * page.
+   *
+   * @example
+   * for await (const { key, expiresAtMs } of client.scan({ prefix: 'session:' })) console.log(key, expiresAtMs);
+   */
+  scan(options: ScanOptions<K> = {}): AsyncGenerator<KeyValueEntry<Decoded<K>, Output>, void, undefined> {
+    return this.#naming('scan', () => this.#parts.ranges.scan(options));
+  }
+
+  /**
+   * Iterates over the `[key, value]` pairs of a range, sorted by the bytes of the keys. Each iteration starts from the beginning.
+   * It is not a snapshot, but every key that exists throughout appears once. `timeoutMs` applies to each page.
+   *
+   * @example
+   * for await (const [key, value] of client.entries({ prefix: 'color:', limit: 10 })) console.log(key, value);
+   */
+  entries(options: RangeOptions<K> = {}): AsyncIterable<[key: Decoded<K>, value: Output]> {
+    return this.#naming('entries', () => this.#parts.ranges.entries(options));
+  }
+
+  /** Iterates over the keys of a range in order, without fetching their values. */
+  keys(options: RangeOptions<K> = {}): AsyncIterable<Decoded<K>> {
+    return this.#naming('keys', () => this.#parts.ranges.keys(options));
+  }
+
+  /** Iterates over the values of a range, in the order of their keys. */
+  values(options: RangeOptions<K> = {}): AsyncIterable<Output> {
+    return this.#naming('values', () => this.#parts.ranges.values(options));
+  }
+
+  /**
+   * Returns the events that keep a copy of a key or a prefix current: a `put` for each entry, then `synced`, then the changes and
+   * a `synced` every second. A watch is not a log, so it may skip intermediate states. After `stale` it reconnects, and reports
+   * what has changed meanwhile.
+   *
+   * @example
+   * const config = new Map();
+   * for await (const event of client.watch({ prefix: 'config:' })) {
+   *   if (event.type === 'put') config.set(event.key, event.value);
+   *   if (event.type === 'gone') config.delete(event.key);
+   * }
+   */
+  watch(options: WatchOptions<Encodable<K>>): Watch<Decoded<K>, Output> {
+    return this.#naming('watch', () => this.#parts.encodedWatches.watch(options));
+  }
+
+  /** Names the call in the error of a check that comes before any operation. */
+  #naming<Result>(operation: string, step: () => Result): Result {
+    return namingCall({ operation, prefix: this.#parts.prefix, options: undefined }, step);
+  }
+
+  async #touch(key: Encodable<K>, options: TouchOptions): Promise<boolean> {
+    const touch = this.#operations.touch(key, options);
+    if (touch !== undefined) return this.#parts.attempts.run(touch);
+    const { signal, timeoutMs } = options;
+    const deletion = this.#operations.delete(key, { signal, timeoutMs }) as PlainWrite<Output>;
+    return (await this.#parts.attempts.run(deletion)).previous !== undefined;
+  }
+}
+
+/** A write without a condition is always applied. */
+type PlainWrite<Output> = Operation<WriteResult<Output>>;

@@ -1,0 +1,77 @@
+import { parseCounter, sumAsNumber } from '@kv/arguments';
+import type { Outcome } from '@kv/errors';
+import type { IncrementRequest, IncrementResponse } from '@kv/proto';
+
+import { reserveShare } from '../../limits/load.js';
+import type { Bounds } from '../lifecycle/operation-traits.js';
+import { noAnswer } from './entry.js';
+import { Update } from './update.js';
+
+/** A run of increments is sent as its last one, with their total (protocol rule 80). They then share its outcome. */
+export class Increment extends Update<number | bigint, 'increment'> {
+  readonly #by: bigint;
+  readonly #lifetime: number;
+  /** The other increments of the run that this one stands for. */
+  #earlier: readonly Increment[] = [];
+  /** The increment whose latest attempt has this one's amount in its total. */
+  #countedBy: Increment | undefined = undefined;
+
+  constructor(
+    request: IncrementRequest,
+    bounds: Bounds,
+    { isBigInt, expiresAtMs }: { readonly isBigInt: boolean; readonly expiresAtMs: number | undefined },
+  ) {
+    super('increment', request, bounds, isBigInt ? sumOf : numberOf);
+    this.#by = BigInt(request.by);
+    this.#lifetime = expiresAtMs ?? request.ttlMs;
+    this.expiringAt(expiresAtMs);
+  }
+
+  override get outcome(): Outcome {
+    const last = this.#countedBy;
+    if (last === undefined) return super.outcome;
+    return last.outcome === 'unknown' || (last.isAtNode && !last.isUnsent) ? 'unknown' : super.outcome;
+  }
+
+  /** Any of them may create the counter, so all need the same lifetime. None may end `unknown` by the shorter timeout of another. */
+  override merge(run: readonly this[]): boolean {
+    const fits = (each: this): boolean =>
+      each.#lifetime === this.#lifetime && each.bounds.timeoutMs <= this.bounds.timeoutMs;
+    const total = run.reduce((sum, each) => sum + each.#by, 0n);
+    if (!run.every(fits) || BigInt.asIntN(64, total) !== total) return false;
+    this.#earlier = run.slice(0, -1);
+    return true;
+  }
+
+  /** An increment that has ended is left out of the total. So is one that load has left too little time for an answer. */
+  protected override prepare(nowMs: number): number {
+    if (this.#earlier.length === 0) return super.prepare(nowMs);
+    let total = this.#by;
+    for (const each of this.#earlier) {
+      const isLate = this.isUnderLoad && each.endsAtMs - nowMs < reserveShare * each.bounds.timeoutMs;
+      if (isLate) each.stopInLine(nowMs);
+      each.#countedBy = each.state === 'in-line' ? this : undefined;
+      if (each.#countedBy !== undefined) total += each.#by;
+    }
+    this.increment!.by = total.toString();
+    return super.prepare(nowMs);
+  }
+
+  protected override responsesOfRun(response: IncrementResponse, run: readonly this[]): IncrementResponse[] {
+    let sum = (parseCounter(Buffer.from(response.sum)) ?? 0n) - BigInt(this.increment!.by);
+    return run.map((each) => {
+      if (each === this || each.#countedBy === this) sum += each.#by;
+      return { ...response, sum: sum.toString() };
+    });
+  }
+}
+
+function sumOf({ sum }: IncrementResponse): bigint {
+  const counter = parseCounter(Buffer.from(sum));
+  if (counter === undefined) throw noAnswer('unknown');
+  return counter;
+}
+
+function numberOf(response: IncrementResponse): number {
+  return sumAsNumber(sumOf(response), 'unknown');
+}

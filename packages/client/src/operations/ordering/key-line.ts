@@ -1,0 +1,104 @@
+/** The calls of one client that wait for its writes of one key, and the choice of their next wave (protocol rule 80). */
+import type { KvError } from '@kv/errors';
+import type { ConsistencyLevel } from '@kv/proto';
+
+import { lineTimeShareMax, runsInLineMax, shortLineMax, waveMax } from '../../limits/load.js';
+import type { KeyEntry } from './key-table.js';
+import { type Ordered, reads } from './ordered.js';
+
+export type Operation = Ordered<Turn>;
+
+/** An operation's place in the line of one key. */
+export class Turn {
+  /** The write has ended, and has not certainly failed. */
+  mayHaveEffect = false;
+
+  constructor(
+    readonly operation: Operation,
+    readonly kind: string,
+    readonly line: KeyLine,
+    /** The same operation's turn on another key. */
+    readonly next: Turn | undefined,
+  ) {}
+}
+
+export class KeyLine implements KeyEntry {
+  hash = 0;
+  sibling: this | undefined = undefined;
+  /** The number of writes in the current wave that have not ended. */
+  inFlight = 0;
+  /** The number of waiting or running writes that a get waits for. */
+  awaitedByGets = 0;
+  /** Most keys never have a second call, so the set is made on demand. */
+  waiting: Set<Turn> | undefined = undefined;
+  /** The run that the write in flight stands for, which is its last. The others keep their places, in case that one fails. */
+  run: readonly Operation[] | undefined = undefined;
+  /** Why the line does not advance. A call that runs out of time without an attempt of its own reports it. */
+  failure: KvError | undefined = undefined;
+  /** The current wave, if it has writes of several kinds. */
+  mixedWave: readonly Turn[] | undefined = undefined;
+
+  constructor(
+    readonly key: Buffer,
+    /** The level of the current wave. */
+    public level: ConsistencyLevel,
+  ) {}
+
+  /** Takes the calls that can start now out of the line: the reads at its head, and the next wave. */
+  takeNext(): Turn[] {
+    const starting: Turn[] = [];
+    const next: Turn[] = [];
+    for (const turn of this.waiting!) {
+      if (next.length === 0 && turn.kind === reads) starting.push(turn);
+      else if (mayShareWave(turn, next)) next.push(turn);
+      else break;
+    }
+    if (next.length > 0) starting.push(...this.#beginWave(next));
+    for (const turn of starting) this.waiting!.delete(turn);
+    return starting;
+  }
+
+  /** Chooses a wave among these calls, of which the first is a write. Returns the writes to send. */
+  #beginWave(waiting: readonly Turn[]): readonly Turn[] {
+    const isShort = waiting.length <= shortLineMax && hasTimeForRuns(waiting);
+    const turns = isShort ? waiting : waiting.filter(({ kind }) => kind !== reads);
+    const runLength = lengthWhile(turns, ({ kind }) => kind === turns[0]!.kind);
+    const mixedLength = hasTimeForRuns(turns) ? 0 : lengthOfMixedWave(turns);
+    const isMixed = mixedLength > runLength;
+    const wave = turns.slice(0, Math.max(runLength, mixedLength));
+    const run = wave.map(({ operation }) => operation);
+    const isMerged = !isMixed && run.length > 1 && run.at(-1)!.merge?.(run) === true;
+    if (isMixed) for (const operation of run) operation.sendAsUpdate?.();
+    this.run = isMerged ? run : undefined;
+    this.mixedWave = isMixed ? wave : undefined;
+    this.inFlight = isMerged ? 1 : wave.length;
+    this.level = run[0]!.consistency;
+    return isMerged ? wave.slice(-1) : wave;
+  }
+}
+
+/** A commit stands in several lines. It shares no wave, or two commits could wait for each other. */
+function mayShareWave({ kind }: Turn, before: readonly Turn[]): boolean {
+  if (before.length === 0) return true;
+  return before.length < waveMax && kind !== 'commit' && before[0]!.kind !== 'commit';
+}
+
+/** Returns whether the runs can be sent one after the other, at the recent latencies. */
+function hasTimeForRuns(turns: readonly Turn[]): boolean {
+  const firsts = turns.filter(({ kind }, index) => kind !== reads && kind !== turns[index - 1]?.kind);
+  const latencies = firsts.map(({ operation: { latency } }) => (latency.isKnown ? latency.longMs : 0));
+  const allowedMs = lineTimeShareMax * turns[0]!.operation.bounds.timeoutMs;
+  return firsts.length <= runsInLineMax && firsts.length * Math.max(...latencies) <= allowedMs;
+}
+
+/** The last put or delete decides what the key holds in the end. It stays behind, so that no earlier write can arrive after it. */
+function lengthOfMixedWave(turns: readonly Turn[]): number {
+  const length = lengthWhile(turns, ({ operation }) => operation.canBeUpdate);
+  const last = turns.slice(0, length).findLastIndex(({ operation }) => operation.sendAsUpdate !== undefined);
+  return last < 0 ? length : last;
+}
+
+function lengthWhile(turns: readonly Turn[], holds: (turn: Turn) => boolean): number {
+  const end = turns.findIndex((turn) => !holds(turn));
+  return end < 0 ? turns.length : end;
+}

@@ -1,0 +1,134 @@
+/**
+ * Keeps the order of one client's calls on a key (protocol rule 80). While writes of a key are in flight, later
+ * calls wait in that key's line. They leave it in waves, and each wave waits for the one before. Writes of one
+ * kind that follow each other form a run, which is sent as a single write where that is possible.
+ */
+import { untraced } from '@kv/arguments';
+import { factsOf, isKvError, KvError } from '@kv/errors';
+import { ConsistencyLevel } from '@kv/proto';
+
+import { attemptsMax } from '../../nodes/health/failure.js';
+import type { Outage } from '../../nodes/pool/outage.js';
+import { KeyLine, type Operation, Turn } from './key-line.js';
+import { KeyTable } from './key-table.js';
+import { reads } from './ordered.js';
+
+export class KeyOrder {
+  readonly #lines = new KeyTable<KeyLine>();
+  readonly #outage: Outage;
+  #isOn: boolean;
+
+  constructor({ isOn }: { readonly isOn: boolean }, { outage }: { readonly outage: Outage }) {
+    this.#outage = outage;
+    this.#isOn = isOn;
+  }
+
+  /** Puts the operation into the line of a key. It may start once `turnsAwaited` is zero. */
+  enter(operation: Operation, key: Buffer, kind: string): void {
+    if (!this.#isOn || (kind === reads && this.#lines.size === 0)) return;
+    const line =
+      kind === reads ? this.#lines.get(key) : this.#lines.add(new KeyLine(key, operation.consistency));
+    if (line === undefined || skipsLine(operation, line)) return;
+    const turn = (operation.turn = new Turn(operation, kind, line, operation.turn));
+    if (isAwaitedByGets(turn)) line.awaitedByGets += 1;
+    if (line.inFlight === 0) line.inFlight = 1;
+    else {
+      operation.turnsAwaited += 1;
+      (line.waiting ??= new Set()).add(turn);
+    }
+  }
+
+  /** Returns the run that has taken effect with this operation, if it stood for one. */
+  takeRun(operation: Operation): readonly Operation[] | undefined {
+    if (!operation.standsForRun) return undefined;
+    const { line } = operation.turn!;
+    const run = line.run!;
+    line.run = undefined;
+    for (const each of run) if (line.waiting!.delete(each.turn!)) line.inFlight += 1;
+    return run;
+  }
+
+  /** Notes that a write of a mixed wave waits to be sent again, which it must not do ahead of the others. */
+  takeBack(operation: Operation, nowMs: number): void {
+    operation.turnsAwaited = 1;
+    this.#countEnd(operation.turn!.line, nowMs);
+  }
+
+  /** Takes an operation that has ended out of its lines, and starts those that have waited for it. */
+  leave(operation: Operation, error: unknown, nowMs: number): void {
+    if (operation.standsForRun) failRun(operation, error, this.#outage);
+    for (let { turn } = operation; turn !== undefined; turn = turn.next) {
+      const { line, kind } = turn;
+      if (isAwaitedByGets(turn)) line.awaitedByGets -= 1;
+      if (line.waiting?.delete(turn) === true || kind === reads) continue;
+      if (error === undefined) line.failure = undefined;
+      turn.mayHaveEffect = error === undefined || operation.outcome === 'unknown';
+      const wasTakenBack = line.mixedWave !== undefined && operation.turnsAwaited > 0;
+      if (!wasTakenBack) this.#countEnd(line, nowMs);
+    }
+  }
+
+  close(): void {
+    this.#isOn = false;
+  }
+
+  #countEnd(line: KeyLine, nowMs: number): void {
+    // The line still counts as busy meanwhile, because the callers of failed writes may add to it.
+    if (line.inFlight === 1 && line.mixedWave !== undefined) requeue(line, nowMs);
+    line.inFlight -= 1;
+    if (line.inFlight > 0 || !this.#isOn) return;
+    const starting = line.waiting === undefined ? none : line.takeNext();
+    if (line.inFlight === 0) this.#lines.delete(line);
+    for (const { operation } of starting) operation.turnsAwaited -= 1;
+    // They start after the other results of this batch, together with the calls that those wake.
+    if (starting.length > 0) void Promise.resolve(starting).then(start);
+  }
+}
+
+const none: readonly never[] = [];
+
+function start(turns: readonly Turn[]): void {
+  for (const { operation } of turns) if (operation.turnsAwaited === 0) operation.takeTurn();
+}
+
+/** Commits on one key can pile up for seconds, and gets must not starve behind them. */
+function isAwaitedByGets({ kind }: Turn): boolean {
+  return kind !== reads && kind !== 'commit';
+}
+
+/** A get at ONE must not depend on a majority, so it waits only behind writes of its own level. */
+function skipsLine({ kind, goesHome, consistency }: Operation, { awaitedByGets, level }: KeyLine): boolean {
+  if (kind !== 'read' || goesHome) return false;
+  return awaitedByGets === 0 || (consistency === ConsistencyLevel.ONE && level !== ConsistencyLevel.ONE);
+}
+
+/**
+ * Ends the other writes of a run whose last one has failed. They must not be sent after one that may have taken effect, and need not each
+ * take a round trip to get the same refusal, or a search to find the same outage.
+ */
+function failRun(last: Operation, error: unknown, outage: Outage): void {
+  const { line } = last.turn!;
+  const run = line.run!;
+  line.run = undefined;
+  if (!isKvError(error)) return;
+  for (const each of run.slice(0, -1)) {
+    const isRefused = attemptsMax(error) === 1 && each.name === last.name;
+    const isInOutage = outage.covers(each.beganAtMs);
+    if (last.outcome !== 'unknown' && !isRefused && !isInOutage) continue;
+    const facts = { ...factsOf(error), outcome: each.outcome };
+    each.abort(() => untraced(() => new KvError(error.code, error.message, facts)));
+  }
+}
+
+/** Returns the writes that were taken back from a mixed wave to their line. Those that a later one has overtaken fail. */
+function requeue(line: KeyLine, nowMs: number): void {
+  const wave = line.mixedWave!;
+  const overtakenBelow = wave.findLastIndex(({ mayHaveEffect }) => mayHaveEffect);
+  for (const { operation } of wave.slice(0, overtakenBelow + 1)) operation.stopInLine(nowMs);
+  line.mixedWave = undefined;
+  const open = wave.filter(({ operation }) => operation.state === 'in-line');
+  if (open.length === 0) return;
+  // A read that is older than these writes stays ahead of them, or it would starve.
+  const turns = [...open, ...line.waiting!];
+  line.waiting = new Set(turns.sort((a, b) => a.operation.beganAtMs - b.operation.beganAtMs));
+}

@@ -1,0 +1,30 @@
+import type { Outcome } from '@kv/errors';
+import type { ConsistencyLevel } from '@kv/proto';
+
+import type { Latency } from '../lifecycle/latencies.js';
+import type { State } from '../lifecycle/transitions.js';
+
+/** The kind of all operations that only wait in a key's line, and that no later call waits for. */
+export const reads = 'reads';
+
+/** What the line of a key needs to know about an operation. `OperationTraits` and `Operation` explain the members. */
+export interface Ordered<Turn> {
+  turn: Turn | undefined;
+  turnsAwaited: number;
+  readonly name: string;
+  readonly kind: 'read' | 'ticket' | 'write';
+  readonly consistency: ConsistencyLevel;
+  readonly goesHome: boolean;
+  readonly bounds: { readonly timeoutMs: number };
+  readonly latency: Latency;
+  readonly beganAtMs: number;
+  readonly state: State;
+  readonly outcome: Outcome | undefined;
+  readonly standsForRun: boolean;
+  readonly canBeUpdate: boolean;
+  merge?(run: readonly Ordered<Turn>[]): boolean;
+  sendAsUpdate?(): void;
+  takeTurn(): void;
+  stopInLine(nowMs: number): void;
+  abort(reasonOf: () => unknown): void;
+}
