@@ -1,6 +1,6 @@
 /**
- * The cost of a call, in small puts. The client's window and the node's work limit both count it (protocol rules 64 and 65). The figures
- * need only be roughly right, because both limits follow measured time.
+ * The cost of a call, in small puts. The client's window and the node's work limit both count it (protocol rules *Work limit*
+ * and *Window*). The figures need only be roughly right, because both limits follow measured time.
  */
 import type { OperationFacts } from './operations.js';
 

@@ -29,7 +29,7 @@ export interface OperationFacts {
   /**
    * - A `read` reads one key, and a `listing` reads many. Their errors have no outcome.
    * - A `write` is a plain put or delete, or a step that belongs to a write, such as a ticket or a fence.
-   * - An `update` changes its keys in ballots, and relies on being delivered at most once (protocol rule 31).
+   * - An `update` changes its keys in ballots, and relies on being delivered at most once (protocol rule *Update retries*).
    */
   readonly kind: 'read' | 'listing' | 'write' | 'update';
   /**

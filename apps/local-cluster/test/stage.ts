@@ -41,7 +41,7 @@ export interface Stage {
 
 /**
  * Creates a stage whose directories are in memory, if the machine has room there. Other tests can stall the disk, and a node whose disk
- * is slow is rightly taken for sick (rule 59).
+ * is slow is rightly taken for sick (rule *Failure detection*).
  *
  * @param options `isOnDisk` is for tests of disks, crashes and directory locks. It is also for tests that write a script and run it,
  * which some machines forbid in memory.

@@ -1,4 +1,4 @@
-/** Rules 14 and 82 for damaged files: a partition whose copies are all damaged is refused until a recovery. */
+/** Rules *Suspects* and *Lost copies* for damaged files: a partition whose copies are all damaged is refused until a recovery. */
 import { afterEach, describe, expect, it } from '@jest/globals';
 import { ChangeRequest, ConsistencyLevel } from '@kv/proto';
 import { hashKey, partitionOfHash } from '@kv/storage';

@@ -28,7 +28,7 @@ function write(
   );
 }
 
-describe.each(['quorum', 'linearizable', 'all', 'update'] as const)('rule 17: a write (%s)', (kind) => {
+describe.each(['quorum', 'linearizable', 'all', 'update'] as const)('rule *Clocks*: a write (%s)', (kind) => {
   it('is not acknowledged with a lifetime that a slow clock has shortened, and that clock is fenced', async () => {
     for (const id of ['b', 'c']) cluster.setDrift(id, 2_000);
     const [{ status }] = await Promise.allSettled([write(kind, 3_000)]);
@@ -54,7 +54,7 @@ describe.each(['quorum', 'linearizable', 'all', 'update'] as const)('rule 17: a 
 });
 
 it.each(['quorum', 'linearizable', 'update'] as const)(
-  'rule 17: a write (%s) without a lifetime succeeds while one owner is down and another is fast',
+  'rule *Clocks*: a write (%s) without a lifetime succeeds while one owner is down and another is fast',
   async (kind) => {
     await cluster.node('c').stop({ drainMs: 0 });
     cluster.setDrift('b', 2_000);
@@ -62,7 +62,7 @@ it.each(['quorum', 'linearizable', 'update'] as const)(
   },
 );
 
-it('rule 17: only the write with a lifetime fails, and names the clocks, while the two owners that are up disagree', async () => {
+it('rule *Clocks*: only the write with a lifetime fails, and names the clocks, while the two owners that are up disagree', async () => {
   await cluster.node('c').stop({ drainMs: 0 });
   cluster.setDrift('b', 2_000);
   const results = await Promise.allSettled([0, 3_000, 0].map((ttlMs) => write('update', ttlMs)));
@@ -75,7 +75,7 @@ it('rule 17: only the write with a lifetime fails, and names the clocks, while t
 });
 
 describe.each(['quorum', 'linearizable', 'update'] as const)(
-  'rule 17: while c is down, a write with a lifetime (%s)',
+  'rule *Clocks*: while c is down, a write with a lifetime (%s)',
   (kind) => {
     /** Sets the clock of b ahead, lets c confirm the clock of a, and stops c. */
     async function confirmGap(gapMs: number): Promise<void> {
@@ -152,7 +152,7 @@ describe.each(['quorum', 'linearizable', 'update'] as const)(
 );
 
 describe.each(['quorum', 'linearizable', 'all', 'update'] as const)(
-  'rule 17: in five nodes, a write (%s)',
+  'rule *Clocks*: in five nodes, a write (%s)',
   (kind) => {
     const indexes = Array.from({ length: 20 }, (_, index) => index);
 
@@ -178,7 +178,7 @@ describe.each(['quorum', 'linearizable', 'all', 'update'] as const)(
   },
 );
 
-it('rule 17: two of four nodes set lifetimes while the third is fast and the fourth is down', async () => {
+it('rule *Clocks*: two of four nodes set lifetimes while the third is fast and the fourth is down', async () => {
   await cluster.stop();
   cluster = await startInMemoryCluster(4);
   await sleep(2_000);
@@ -188,7 +188,7 @@ it('rule 17: two of four nodes set lifetimes while the third is fast and the fou
     await expect(write('quorum', 60_000, index)).resolves.toBeDefined();
 });
 
-it('rule 17: two fast owners stop no write with a lifetime once most clocks have confirmed the coordinator', async () => {
+it('rule *Clocks*: two fast owners stop no write with a lifetime once most clocks have confirmed the coordinator', async () => {
   await cluster.stop();
   cluster = await startInMemoryCluster(5);
   await sleep(2_000);

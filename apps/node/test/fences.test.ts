@@ -1,4 +1,4 @@
-/** What a fence tells about an attempt (rules 66 to 68). */
+/** What a fence tells about an attempt (rules *Receipts*, *Tracing* and *Commit fences*). */
 import { afterEach, expect, it, jest } from '@jest/globals';
 import { plusMs } from '@kv/hlc';
 import type { FenceResult, Update } from '@kv/replication';

@@ -27,7 +27,7 @@ it.each([
   [3, 1],
   [4, 4],
 ])(
-  'rule 26: %d nodes have %d homes, and each forwards to the owner that clients are told first',
+  'rule *Ballots*: %d nodes have %d homes, and each forwards to the owner that clients are told first',
   async (nodes, homes) => {
     cluster = await startInMemoryCluster(nodes, fast);
     await sleep(1_000);
@@ -39,7 +39,7 @@ it.each([
   },
 );
 
-it('rule 36: a node with a new disk chooses the same queues as its peers while the home is down', async () => {
+it('rule *Compatibility*: a node with a new disk chooses the same queues as its peers while the home is down', async () => {
   const options = { ...fast, replicationFactor: 5 };
   cluster = await startInMemoryCluster(5, options);
   await sleep(1_000);

@@ -1,4 +1,4 @@
-/** Rule 82 for lost disks: a partition that may have lost writes is refused until a recovery, and no other one is. */
+/** Rule *Lost copies* for lost disks: a partition that may have lost writes is refused until a recovery, and no other one is. */
 import { afterEach, describe, expect, it } from '@jest/globals';
 import type { KvError } from '@kv/errors';
 import { ChangeRequest } from '@kv/proto';

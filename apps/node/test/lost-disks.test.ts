@@ -49,8 +49,8 @@ async function stopOnlyHolders(): Promise<void> {
   cluster.network.heal('c:1');
 }
 
-describe('rule 15: a member whose disk was lost', () => {
-  it('rule 15: an empty disk under an old name is noticed, and counts only once it was rebuilt', async () => {
+describe('rule *Incarnations*: a member whose disk was lost', () => {
+  it('rule *Incarnations*: an empty disk under an old name is noticed, and counts only once it was rebuilt', async () => {
     await stopOnlyHolders();
     cluster.putDisk('a');
 
@@ -71,7 +71,7 @@ describe('rule 15: a member whose disk was lost', () => {
     expect(await get(cluster.node('c'), keys[0]!)).toBe('new');
   });
 
-  it('rule 14: a member whose clock was far ahead when it came back is rebuilt all the same', async () => {
+  it('rule *Suspects*: a member whose clock was far ahead when it came back is rebuilt all the same', async () => {
     cluster = await startInMemoryCluster(3, fast);
     for (const key of keys) await put(cluster.node('a'), key, key);
     await cluster.node('c').stop();
@@ -90,7 +90,7 @@ describe('rule 15: a member whose disk was lost', () => {
     await until(isRebuilt('c'));
   });
 
-  it('rule 15: an old copy of a disk is noticed by its shorter log', async () => {
+  it('rule *Incarnations*: an old copy of a disk is noticed by its shorter log', async () => {
     cluster = await startInMemoryCluster(3, fast);
     await put(cluster.node('a'), keys[0]!, 'old');
     await cluster.node('a').stop();
@@ -111,7 +111,7 @@ describe('rule 15: a member whose disk was lost', () => {
     for (const key of keys) expect(await get(restored, key)).toBe(key);
   });
 
-  it('rule 15: the very same disk is no loss', async () => {
+  it('rule *Incarnations*: the very same disk is no loss', async () => {
     cluster = await startInMemoryCluster(3, fast);
     for (const key of keys) await put(cluster.node('a'), key, key);
     for (const id of ids) await cluster.node(id).stop();
@@ -127,7 +127,7 @@ describe('rule 15: a member whose disk was lost', () => {
       ).toEqual([]);
   });
 
-  it('rule 14: damage that was found on a full disk is not rebuilt from one owner', async () => {
+  it('rule *Suspects*: damage that was found on a full disk is not rebuilt from one owner', async () => {
     await stopOnlyHolders();
     const disk = cluster.copyDisk('a');
     const log = disk.paths().find((path) => path.includes('log-'))!;
@@ -145,7 +145,7 @@ describe('rule 15: a member whose disk was lost', () => {
     expect(await get(cluster.node('c'), 'key 7')).toBe('key 7');
   });
 
-  it('rule 15: a single node that found damage on a full disk serves its other keys once the disk has room', async () => {
+  it('rule *Incarnations*: a single node that found damage on a full disk serves its other keys once the disk has room', async () => {
     cluster = await startInMemoryCluster(1, fast);
     for (const key of keys) await put(cluster.node('a'), key, key);
     await cluster.node('a').stop();
@@ -166,8 +166,8 @@ describe('rule 15: a member whose disk was lost', () => {
   });
 });
 
-describe('rule 15: the first start of a member', () => {
-  it('rule 15: a single node that could not store its admission serves once the disk has room', async () => {
+describe('rule *Incarnations*: the first start of a member', () => {
+  it('rule *Incarnations*: a single node that could not store its admission serves once the disk has room', async () => {
     cluster = createInMemoryCluster(1);
     const disk = cluster.disk('a');
     const rename = disk.rename.bind(disk);
@@ -181,7 +181,7 @@ describe('rule 15: the first start of a member', () => {
     expect(node.isServing()).toBe(true);
   });
 
-  it('rule 15: does not count beside another new one while the third is away', async () => {
+  it('rule *Incarnations*: does not count beside another new one while the third is away', async () => {
     cluster = createInMemoryCluster(3);
     const nodes = await Promise.all(['a', 'b'].map((id) => cluster.start(id, fast)));
     await sleep(200);

@@ -61,7 +61,7 @@ describe('deleted and expired records', () => {
   });
 
   it.each(['intact', 'damaged'])(
-    'rule 35: go without it if they are many, and stay gone when it is back with its disk %s',
+    'rule *Absent owners*: go without it if they are many, and stay gone when it is back with its disk %s',
     async (state) => {
       await start(['a', 'b', 'c'], { remainderBytesMax: 0 });
       await Promise.all([put('kept'), put('deleted')]);
@@ -85,7 +85,7 @@ describe('deleted and expired records', () => {
     },
   );
 
-  it('rule 35: stay gone if the owner that was left out had merged them in an unfinished rebuild', async () => {
+  it('rule *Absent owners*: stay gone if the owner that was left out had merged them in an unfinished rebuild', async () => {
     await start(['a', 'b', 'c'], { remainderBytesMax: 0 });
     await Promise.all([put('kept'), put('deleted')]);
     await cluster.node('c').stop();
@@ -121,7 +121,7 @@ describe('deleted and expired records', () => {
   });
 });
 
-describe('rule 35: six nodes without one of their three zones', () => {
+describe('rule *Absent owners*: six nodes without one of their three zones', () => {
   const memoryBytesMax = 2 ** 21;
   const lost = ['c', 'f'];
   const remaining = ['a', 'b', 'd', 'e'];

@@ -16,7 +16,7 @@ async function incrementOnceServing(node: Node): Promise<void> {
   expect(after).toBeDefined();
 }
 
-describe('rule 33: a node takes updates as soon as it serves', () => {
+describe('rule *Update requests*: a node takes updates as soon as it serves', () => {
   it('alone', async () => {
     cluster = createInMemoryCluster(1);
     await incrementOnceServing(await cluster.start('a', fast));

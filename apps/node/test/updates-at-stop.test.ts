@@ -9,7 +9,7 @@ let cluster: InMemoryCluster;
 
 afterEach(() => cluster.stop());
 
-it('rule 26: a node that is stopped between its promise and the record still takes the record', async () => {
+it('rule *Ballots*: a node that is stopped between its promise and the record still takes the record', async () => {
   cluster = createInMemoryCluster(2);
   const stops: Promise<void>[] = [];
   // With two copies an update needs both nodes.

@@ -163,7 +163,7 @@ describe('clock fence: after a jump, with peers', () => {
     expect(fence.verdict()).toBe('ok');
   });
 
-  it('rule 38: it counts itself in the majority that ends it, so that one wrong peer of two holds up nobody', () => {
+  it('rule *Clock lead*: it counts itself in the majority that ends it, so that one wrong peer of two holds up nobody', () => {
     const { clock, fence } = setUp();
     clock.jump(hourMs);
     fence.sample();

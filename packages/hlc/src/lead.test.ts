@@ -310,7 +310,7 @@ function fault(seed: number, decisions: Partial<LeadDecisions>): 'drag' | 'stuck
   return goesOn ? undefined : 'stuck';
 }
 
-describe('rule 38, in random histories', () => {
+describe('rule *Clock lead*, in random histories', () => {
   const seeds = Array.from({ length: 300 }, (_, index) => index + 1);
 
   it('the cluster goes on, and no single clock leads the others', () => {

@@ -1,6 +1,6 @@
 /**
  * Where members are reached. Addresses travel with views, but no vote decides them: a member that has moved may be needed for the
- * majority that would vote. Each address has a count of moves instead, and the address with the higher count wins (rule 46).
+ * majority that would vote. Each address has a count of moves instead, and the address with the higher count wins (rule *Addresses*).
  */
 import type { View, ViewMember } from './view.js';
 

@@ -47,7 +47,7 @@ export function crowdedCachesOf(
 /** Estimates the share of the stored bytes that eviction cannot free, given the prefixes in the heartbeats. */
 export type PinnedShare = (heartbeats: Heartbeats) => number;
 
-/** Lists the crowded caches, if eviction can make room in all (rule 60). Otherwise it would be in vain. */
+/** Lists the crowded caches, if eviction can make room in all (rule *Eviction*). Otherwise it would be in vain. */
 export function cachesToShrink(
   change: Parameters<typeof shortagesOf>[0],
   heartbeats: Heartbeats,
@@ -74,7 +74,7 @@ export interface CacheEstimates {
 }
 
 /**
- * Returns whether a cache shrinks for a newcomer that would otherwise be refused (rule 60). A cache grows while its
+ * Returns whether a cache shrinks for a newcomer that would otherwise be refused (rule *Eviction*). A cache grows while its
  * smallest owner is gone, so it must shrink again for a machine of the same size. It does not shrink for a smaller
  * machine or an added member, whose low limit is more likely a mistake.
  */

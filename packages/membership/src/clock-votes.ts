@@ -9,9 +9,9 @@ export interface ClockVotes {
 }
 
 /**
- * Weighs the members' clocks (rule 38). All weigh the same, unless one of three or more zones holds half of the members or more. That zone
- * may be one machine with one clock, so its members together get one vote less than the others. It then has no majority by itself, and
- * the others have one without it.
+ * Weighs the members' clocks (rule *Clock lead*). All weigh the same, unless one of three or more zones holds half of the
+ * members or more. That zone may be one machine with one clock, so its members together get one vote less than the others.
+ * It then has no majority by itself, and the others have one without it.
  */
 export function clockVotesOf(members: readonly Pick<ViewMember, 'number' | 'zone'>[]): ClockVotes {
   const sizes = new Map<string | number, number>();

@@ -3,13 +3,13 @@ import { isChanging, type View } from './view.js';
 
 /** A simulator replaces these decisions to plant a bug. Production code never replaces them. */
 export interface ViewDecisions {
-  /** Rule 39: lists the voters that decide the successor of a view. A majority of each list is needed. */
+  /** Rule *Voters*: lists the voters that decide the successor of a view. A majority of each list is needed. */
   readonly electorates: (view: View) => readonly (readonly number[])[];
-  /** Rule 39: chooses the value to propose, given the value that was accepted with the highest ballot. */
+  /** Rule *Voters*: chooses the value to propose, given the value that was accepted with the highest ballot. */
   readonly proposal: (own: View, accepted: View | undefined) => View;
-  /** Rule 20: decides whether a change may begin. */
+  /** Rule *Transfer*: decides whether a change may begin. */
   readonly isStable: (view: View) => boolean;
-  /** Rule 38: weighs the members' clocks. */
+  /** Rule *Clock lead*: weighs the members' clocks. */
   readonly clockVotes: typeof clockVotesOf;
 }
 

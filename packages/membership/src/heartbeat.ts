@@ -10,7 +10,7 @@ export interface Heartbeat extends Standing {
   readonly isRebuilding: boolean;
   /** The number of partitions that the member has yet to merge in this joint view. */
   readonly partitionsLeft: number;
-  /** Clients keep the member busy (rule 64), so transfers rest. Default false. */
+  /** Clients keep the member busy (rule *Work limit*), so transfers rest. Default false. */
   readonly isUnderLoad?: boolean | undefined;
   /** This counter grows while the member merges or drops partitions. */
   readonly progress: number;
@@ -21,10 +21,10 @@ export interface Heartbeat extends Standing {
   readonly memoryBytesMax: number;
   /** Is true if the member recently had no room for records that it merged. */
   readonly hasFilledUp: boolean;
-  /** How much more the member can take (rule 48). */
+  /** How much more the member can take (rule *Headroom*). */
   readonly headroom?:
     { readonly putBytes: number; readonly missedBytes: number; readonly isDiskFull: boolean } | undefined;
-  /** What the member lets be evicted (rule 60). A member without `--evict-prefix` does not report it. */
+  /** What the member lets be evicted (rule *Eviction*). A member without `--evict-prefix` does not report it. */
   readonly eviction?:
     | {
         readonly prefixes: readonly string[];

@@ -40,7 +40,7 @@ const nameOf = (owners: readonly number[]) => owners.toSorted().join();
 const highestLoad = ({ members }: View, counts: readonly number[]) =>
   Math.max(...members.map(({ weight }, index) => counts[index]! / weight));
 
-describe('rule 26: homes', () => {
+describe('rule *Ballots*: homes', () => {
   const grouped = drawnViews({ isGrouped: true });
   const views = [...grouped, ...drawnViews({ isGrouped: false })];
 

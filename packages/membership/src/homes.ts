@@ -1,8 +1,8 @@
 /**
- * Chooses the home of each replica set: the owner that keeps the queues of updates for all its keys (rule 26).
+ * Chooses the home of each replica set: the owner that keeps the queues of updates for all its keys (rule *Ballots*).
  *
  * Every member computes the homes from the view. A release that computed other homes would give keys a second queue during an upgrade,
- * so a change of the result needs a gate (rule 36).
+ * so a change of the result needs a gate (rule *Compatibility*).
  */
 import { sharedLists } from '@kv/ring/shared-lists';
 

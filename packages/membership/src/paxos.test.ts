@@ -71,7 +71,7 @@ async function mostDecided(rules: Parameters<typeof decidedIn>[1]) {
   return Math.max(...runs.map(({ size }) => size));
 }
 
-describe('rule 39: the successor of a view', () => {
+describe('rule *Voters*: the successor of a view', () => {
   it('is one, whatever happens to messages and disks', async () => {
     expect(await mostDecided({})).toBe(1);
   });

@@ -1,5 +1,5 @@
 /**
- * The successor of a view is decided once, by single-decree Paxos among its voters (rule 39; Lamport, "Paxos
+ * The successor of a view is decided once, by single-decree Paxos among its voters (rule *Voters*; Lamport, "Paxos
  * Made Simple", 2001). Each epoch is an instance of its own. The caller must make a voter's state durable
  * before it answers.
  */
@@ -40,7 +40,7 @@ export function mergedVotes(all: readonly Votes[]): Votes {
 
 /**
  * Returns whether a voter that may have lost its votes has heard enough of the others to vote
- * again, as in rule 14.
+ * again, as in the rule *Suspects*.
  */
 export function areVotesRebuilt(
   voters: readonly number[],
@@ -65,7 +65,7 @@ export interface Vote {
 export interface ProposerPorts<Reply extends Vote> {
   /** Rejects if the voter does not answer, or abstains. */
   ask(voter: number, ballot: Ballot): Promise<Reply>;
-  /** Returns false if other replies show that this voter has since lost its disk (rule 15). */
+  /** Returns false if other replies show that this voter has since lost its disk (rule *Incarnations*). */
   counts(voter: number, reply: Reply): boolean;
   readonly decisions: Pick<ViewDecisions, 'electorates' | 'proposal'>;
 }

@@ -1,5 +1,5 @@
 /**
- * Decides, without I/O, what a cluster does next by itself (rule 20): admit newcomers, begin or end a change,
+ * Decides, without I/O, what a cluster does next by itself (rule *Transfer*): admit newcomers, begin or end a change,
  * or give it up.
  */
 import {

@@ -8,22 +8,22 @@ import type { View } from './view.js';
 
 /** The facts that decide whether a member's copies count in quorums. */
 export interface Standing {
-  /** Is true if the peers have accepted the member's data directory (rule 15). */
+  /** Is true if the peers have accepted the member's data directory (rule *Incarnations*). */
   readonly isAdmitted: boolean;
-  /** The partitions for which the member's copy does not count (rule 14). */
+  /** The partitions for which the member's copy does not count (rule *Suspects*). */
   readonly suspects: ReadonlySet<number>;
-  /** The suspects that may have lost writes with damaged or lost copies (rule 82). Only a recovery clears them. */
+  /** The suspects that may have lost writes with damaged or lost copies (rule *Lost copies*). Only a recovery clears them. */
   readonly refused?: ReadonlySet<number> | undefined;
   /**
    * Is true if the member has lost no data: its suspect partitions only missed a transfer, or
-   * were given away (rule 20).
+   * were given away (rule *Transfer*).
    */
   readonly isIntact: boolean;
   /** Is true if the member's directory replaced a lost one and is not rebuilt yet. */
   readonly hasLostDisk: boolean;
   /**
    * Is true if the member has lost none of its votes, or has since merged those of the other
-   * voters (rule 39).
+   * voters (rule *Voters*).
    */
   readonly areVotesWhole: boolean;
 }
@@ -136,7 +136,7 @@ function votesOf(voters: readonly number[], standings: Standings): Copy[] {
 }
 
 /**
- * Predicts the state after the rebuilds of rules 14 and 20 have finished. If all members answer, each of them
+ * Predicts the state after the rebuilds of the rules *Suspects* and *Transfer* have finished. If all members answer, each of them
  * is admitted eventually.
  */
 function stateOf(

@@ -59,7 +59,10 @@ type Holders = readonly (readonly number[])[];
 
 type Membership = Pick<View, 'members' | 'layout' | 'next'>;
 
-/** Returns whether no partition moves, and the members that answer restore every quorum once the losses are accepted (rule 82). */
+/**
+ * Returns whether no partition moves,
+ * and the members that answer restore every quorum once the losses are accepted (rule *Lost copies*).
+ */
 function isOnlyRefusing(view: View, heartbeats: Heartbeats): boolean {
   const { members, layout, next = layout } = view;
   if (next.owners.join() !== layout.owners.join()) return false;

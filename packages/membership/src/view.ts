@@ -39,7 +39,7 @@ export interface ViewMember {
   readonly replaces: number;
   /**
    * The last epoch that began without waiting for this member's merge, or 0. The member abstains until it has
-   * caught up (rule 20).
+   * caught up (rule *Transfer*).
    */
   readonly behindSince: number;
 }

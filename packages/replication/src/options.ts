@@ -2,7 +2,7 @@ import { KvError } from '@kv/errors';
 
 export interface CoordinatorOptions {
   /**
-   * The node number in this process's versions, made of member number and incarnation (rule 17). Pass a function if a
+   * The node number in this process's versions, made of member number and incarnation (rule *Clocks*). Pass a function if a
    * loss of data may raise it.
    */
   readonly node: number | (() => number);

@@ -22,7 +22,7 @@ async function purge(cluster: CommittingCluster, members: readonly Member[] = cl
   }
 }
 
-describe('rules 50 to 53: a commit', () => {
+describe('rules *Prepare*, *Confirm*, *Decide* and *Settle*: a commit', () => {
   it('applies all its writes, returns their versions, and leaves no intent or status', async () => {
     const cluster = await createCommittingCluster();
     const { version } = await cluster.put('x', 'old');
@@ -112,7 +112,7 @@ describe('rules 50 to 53: a commit', () => {
   });
 });
 
-describe('rule 51: a key that is only checked', () => {
+describe('rule *Confirm*: a key that is only checked', () => {
   /** Runs a commit that checks the absence of `z`, and does something between its two looks. */
   async function between(cluster: CommittingCluster, act: () => Promise<unknown>) {
     const first = cluster.steps.length;
@@ -156,14 +156,14 @@ describe('rule 51: a key that is only checked', () => {
   });
 });
 
-it('rule 52: a commit is not decided with less time left than its steps have taken', async () => {
+it('rule *Decide*: a commit is not decided with less time left than its steps have taken', async () => {
   const cluster = await createCommittingCluster({ stepMs: 300 });
   const result = inTime(cluster, cluster.send(requestOf(both), { timeoutMs: 1_000 }));
   await expect(result).rejects.toMatchObject({ code: 'timeout', outcome: 'not-applied' });
   expect(await cluster.get('x')).toBeUndefined();
 });
 
-describe('rule 54: a reader of a slow commit', () => {
+describe('rule *Blocked keys*: a reader of a slow commit', () => {
   it.each([
     ['waits while the commit makes progress', 700, 'new'],
     ['aborts the commit once it has stalled', 1_200, undefined],
@@ -176,7 +176,7 @@ describe('rule 54: a reader of a slow commit', () => {
   });
 });
 
-describe('rule 54: a coordinator that vanishes', () => {
+describe('rule *Blocked keys*: a coordinator that vanishes', () => {
   it.each([
     ['before it confirms', 'confirm', 'old'],
     ['before it decides', 'decide', 'old'],
@@ -211,7 +211,7 @@ describe('rule 54: a coordinator that vanishes', () => {
   it.each([
     ['drops the intents of an open transaction', 'decide', undefined],
     ['settles a committed transaction and deletes its status', 'settle', 'new'],
-  ] as const)('rule 56: a sweep of the leftovers %s', async (_, kind, value) => {
+  ] as const)('rule *Leftovers*: a sweep of the leftovers %s', async (_, kind, value) => {
     const cluster = await createCommittingCluster();
     await cluster.stopBefore(kind, both);
     const { engine, coordinator } = cluster.c;
@@ -225,7 +225,7 @@ describe('rule 54: a coordinator that vanishes', () => {
   });
 });
 
-describe('rules 49 and 53: a full store', () => {
+describe('rules *Intents* and *Settle*: a full store', () => {
   const large = 'x'.repeat(100_000);
   const start = () => createCommittingCluster({ memoryBytesMax: 8 * 1024 * 1024 });
 

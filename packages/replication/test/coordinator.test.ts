@@ -61,7 +61,7 @@ describe('basic operations through a coordinator', () => {
     expect(members[0]!.engine.stats().keys).toBe(0);
   });
 
-  it('rule 16: TTL counts from the timestamp', async () => {
+  it('rule *Expiry*: TTL counts from the timestamp', async () => {
     const { clock, members } = await createCluster();
     const { version } = await put(members[0]!, 'x', { ttlMs: 1_000 });
     const result = await members[1]!.coordinator.get({ key, consistency: 'quorum' });
@@ -111,7 +111,7 @@ describe('basic operations through a coordinator', () => {
 });
 
 describe('conflicts', () => {
-  it('rule 2: a slow clock wins over an earlier write by one more round (timestamp ordering)', async () => {
+  it('rule *Second round*: a slow clock wins over an earlier write by one more round (timestamp ordering)', async () => {
     const { members } = await createCluster({ members: 5, owners: [1, 2, 3], skewsMs: [0, 0, 0, 200, -200] });
     const [, , , fast, slow] = members as [Member, Member, Member, Member, Member];
     const first = await put(fast, 'first');
@@ -122,7 +122,7 @@ describe('conflicts', () => {
     expect(slow.coordinator.counters()).toMatchObject({ conflicts: 1, secondRounds: 1 });
   });
 
-  it('rule 5: too slow a clock gets no timestamp above what it met: unknown, and counted', async () => {
+  it('rule *Excess drift*: too slow a clock gets no timestamp above what it met: unknown, and counted', async () => {
     const { members } = await createCluster({ members: 5, owners: [1, 2, 3], skewsMs: [0, 0, 0, 300, -300] });
     await put(members[3]!, 'first');
     await expect(put(members[4]!, 'second')).rejects.toMatchObject({
@@ -133,7 +133,7 @@ describe('conflicts', () => {
     expect(await get(members[0]!)).toBe('first');
   });
 
-  it('rule 12: a coordinator whose clock is too far ahead is refused by every replica: not applied', async () => {
+  it('rule *Outcomes*: a coordinator whose clock is too far ahead is refused by every replica: not applied', async () => {
     const { members } = await createCluster({ members: 4, skewsMs: [0, 0, 0, 900] });
     await expect(put(members[3]!, 'x')).rejects.toMatchObject({
       code: 'clock-drift',
@@ -142,7 +142,7 @@ describe('conflicts', () => {
     expect(await get(members[0]!)).toBeUndefined();
   });
 
-  it('rule 11: a timestamp far ahead does not lead the next upper bounds further ahead', async () => {
+  it('rule *Bounds*: a timestamp far ahead does not lead the next upper bounds further ahead', async () => {
     const { members } = await createCluster();
     const now = timestampOf(epochMs);
     const ahead = await put(members[0]!, 'x', { lowerBound: plusMs(now, 400) });
@@ -153,7 +153,7 @@ describe('conflicts', () => {
     }
   });
 
-  it('rule 11: timestamps stay within what the client allows', async () => {
+  it('rule *Bounds*: timestamps stay within what the client allows', async () => {
     const { members } = await createCluster();
     const now = timestampOf(epochMs);
     const { version } = await put(members[0]!, 'x', { lowerBound: plusMs(now, 100) });
@@ -210,7 +210,7 @@ describe('replicas that fail', () => {
     await expect(put(members[3]!, 'x')).rejects.toMatchObject({ outcome: 'not-applied', received: 0 });
   });
 
-  it('rule 12: a link that broke after sending is unknown', async () => {
+  it('rule *Outcomes*: a link that broke after sending is unknown', async () => {
     const { members } = await createCluster({ members: 4 });
     for (const member of members) member.link = 'lost';
     await expect(put(members[3]!, 'x')).rejects.toMatchObject({ outcome: 'unknown', received: 0 });
@@ -260,7 +260,7 @@ describe('replicas that fail', () => {
 });
 
 describe('the caller', () => {
-  it('rule 4: gone before or while it is written, with an honest outcome', async () => {
+  it('rule *Giving up*: gone before or while it is written, with an honest outcome', async () => {
     const cluster = await createCluster();
     const [a, b, c] = cluster.members as [Member, Member, Member];
     await expect(put(a, 'x', {}, { signal: AbortSignal.abort() })).rejects.toMatchObject({
@@ -277,7 +277,7 @@ describe('the caller', () => {
     expect(cluster.timers.pending).toBe(0);
   });
 
-  it('rule 4: a process that was paused issues no timestamp past the deadline, though its timer is late', async () => {
+  it('rule *Giving up*: a process that was paused issues no timestamp past the deadline, though its timer is late', async () => {
     const { clock, members } = await createCluster({
       members: 5,
       owners: [1, 2, 3],
@@ -299,7 +299,7 @@ describe('the caller', () => {
     expect(slow.coordinator.counters()).toMatchObject({ conflicts: 1, secondRounds: 0 });
   });
 
-  it('rule 12: a timestamp that waits for a disk until the deadline, or that the disk refuses, was sent to nobody', async () => {
+  it('rule *Outcomes*: a timestamp that waits for a disk until the deadline, or that the disk refuses, was sent to nobody', async () => {
     const stuck = await createCluster({ ceilings: { persistCeiling: () => new Promise(() => undefined) } });
     const writing = put(stuck.members[0]!, 'x', {}, { timeoutMs: 30 });
     const failed = expect(writing).rejects.toMatchObject({ code: 'timeout', outcome: 'not-applied' });
@@ -364,7 +364,7 @@ describe('the caller', () => {
     expect(members.map(({ arrived }) => arrived.write)).toEqual([0, 0, 0]);
   });
 
-  it('rule 23: a scan is no linearizable read, and says so', async () => {
+  it('rule *Consistency levels*: a scan is no linearizable read, and says so', async () => {
     const { members } = await createCluster();
     const pages = members[0]!.coordinator.scan({ consistency: 'linearizable' });
     await expect(pages.next()).rejects.toMatchObject({ code: 'unimplemented' });

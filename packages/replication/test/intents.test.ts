@@ -1,4 +1,4 @@
-/** What other operations make of a key that has an intent (rules 54 and 55). */
+/** What other operations make of a key that has an intent (rules *Blocked keys* and *Intent visibility*). */
 import { describe, expect, it } from '@jest/globals';
 
 import { smallValueBytesMax } from '@kv/arguments';

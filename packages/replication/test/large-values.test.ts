@@ -15,7 +15,7 @@ const bytesAtOnceMax = 2 * (commitBytesAtOnce + large.length);
 describe.each([
   ['is their home', [2, 1, 3]],
   ['holds no copies of them', [1, 3, 4]],
-])('rule 50: a commit on large values, whose coordinator %s,', (_, owners) => {
+])('rule *Prepare*: a commit on large values, whose coordinator %s,', (_, owners) => {
   /** Each write takes 20 ms of virtual time, and `work` has the most bytes that any owner was writing at once. */
   async function filled() {
     const cluster = await createCommittingCluster({ members: 4, owners });

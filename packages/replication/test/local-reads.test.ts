@@ -87,7 +87,7 @@ describe('reads of one replica', () => {
     expect(results.map((result) => result.incarnations)).toEqual([incarnations, incarnations, incarnations]);
   });
 
-  it('rule 24: tell records apart that differ in anything', () => {
+  it('rule *Two-owner reads*: tell records apart that differ in anything', () => {
     const one = recordAt(10);
     const others = [
       recordAt(11),
@@ -103,7 +103,7 @@ describe('reads of one replica', () => {
     expect(readRecordHead(headOf(one).bytes).stamp).toEqual(one.version);
   });
 
-  it('rules 14, 15: are refused where the copy says nothing', async () => {
+  it('rules *Suspects* and *Incarnations*: are refused where the copy says nothing', async () => {
     const world = setUp();
     const asked = await readAll(world, ['a', 'b']);
     answer(

@@ -20,7 +20,7 @@ async function reserve(answer: ReadAnswer, bounds = {}) {
 
 const absent: ReadAnswer = { kind: 'absent', ...facts() };
 
-describe('rule 69: the ticket of one owner', () => {
+describe('rule *Two-owner tickets*: the ticket of one owner', () => {
   it.each<[string, ReadAnswer, object]>([
     ['its record', found(recordAt(200)), {}],
     ['its promise', { ...absent, promise: version(200) }, {}],

@@ -94,7 +94,7 @@ describe('writes of one replica', () => {
     expect(world.writes).toHaveLength(asked.length);
   });
 
-  it('rule 25: count if the record is durable there, and nothing newer', async () => {
+  it('rule *Two-owner writes*: count if the record is durable there, and nothing newer', async () => {
     const world = setUp();
     const asked = await writeAll(
       world,
@@ -187,7 +187,7 @@ describe('the previous value in one replica', () => {
       'unknown',
       undefined,
     ],
-  ])('rule 13: is %s', async (_what, told, kind, tick) => {
+  ])('rule *Previous value*: is %s', async (_what, told, kind, tick) => {
     const world = setUp();
     const [asked] = await writeAll(world, [requestOf('k', { wantPrevious: true })]);
     expect(world.writes[0]!.request.wantPrevious).toBe(true);
@@ -196,7 +196,7 @@ describe('the previous value in one replica', () => {
     expect(resultOf(asked!).previousVersion).toEqual(tick === undefined ? undefined : version(tick));
   });
 
-  it('rule 13: is none where it expired after the version was reserved', async () => {
+  it('rule *Previous value*: is none where it expired after the version was reserved', async () => {
     const world = setUp();
     await world.timers.advanceAsync(100);
     const [asked] = await writeAll(world, [requestOf('k', { wantPrevious: true })]);

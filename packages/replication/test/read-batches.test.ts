@@ -64,7 +64,7 @@ describe('reads that were submitted together', () => {
     { old: [1, 2, 3], next: [2, 3, 4], asked: [2, 3, 1], shows: 1 },
     { old: [2, 3, 4], next: [1, 3, 4], asked: [3, 4], shows: 3 },
     { old: [1, 2, 3], next: [3, 4, 5], asked: [3, 2, 4, 1], shows: 1 },
-  ])('rule 19: ask $asked while $old become $next, and wait for them', async ({ asked, shows, ...joint }) => {
+  ])('rule *Joint quorums*: ask $asked while $old become $next, and wait for them', async ({ asked, shows, ...joint }) => {
     const owners = [...new Set([...joint.old, ...joint.next])];
     const world = setUp(undefined, { owners: () => owners, joint: () => joint });
     const [get] = await getAll(world, ['k']);
@@ -122,7 +122,7 @@ describe('reads that were submitted together', () => {
       expect(caller.results).toMatchObject([{ found: false, version: undefined }]);
   });
 
-  it('rule 8: go on alone where copies differ, and write the newest back', async () => {
+  it('rule *Write-back*: go on alone where copies differ, and write the newest back', async () => {
     const world = setUp();
     const callers = await getAll(world, keys);
     const other = theOther(world);
@@ -160,7 +160,7 @@ describe('reads that were submitted together', () => {
   });
 
   it.each([0, 1])(
-    'rule 16: ask again where the record has expired by the time of reply %i',
+    'rule *Expiry*: ask again where the record has expired by the time of reply %i',
     async (ahead) => {
       const world = setUp();
       const [get] = await getAll(world, ['k']);
@@ -270,7 +270,7 @@ describe('versions that were reserved together', () => {
     return callers;
   };
 
-  it('rule 10: are above what a quorum shows, one message to each of it', async () => {
+  it('rule *Tickets*: are above what a quorum shows, one message to each of it', async () => {
     const world = await warmedUp();
     const callers = await reserveAll(world);
     const other = theOther(world);

@@ -1,4 +1,4 @@
-/** The status of a transaction is a key that members store and repair like any other, and that no client can meet (rule 52). */
+/** The status of a transaction is a key that members store and repair like any other, and that no client can meet (rule *Decide*). */
 import { describe, expect, it } from '@jest/globals';
 import { zeroTimestamp } from '@kv/hlc';
 import { hashKey, partitionOfHash } from '@kv/storage';

@@ -34,8 +34,8 @@ function held({ members }: { readonly members: readonly Member[] }) {
   });
 }
 
-describe('rule 10: tickets', () => {
-  it('rule 10: one is above what any coordinator wrote before, whatever the clocks', async () => {
+describe('rule *Tickets*: tickets', () => {
+  it('rule *Tickets*: one is above what any coordinator wrote before, whatever the clocks', async () => {
     const { members } = await createCluster({ members: 5, owners: [1, 2, 3], skewsMs: [0, 0, 0, 200, -200] });
     const [, , , fast, slow] = members as [Member, Member, Member, Member, Member];
     const first = await put(fast, 'first');
@@ -48,14 +48,14 @@ describe('rule 10: tickets', () => {
     expect(await get(members[1]!)).toBe('second');
   });
 
-  it('rule 10: obtaining one writes nothing', async () => {
+  it('rule *Tickets*: obtaining one writes nothing', async () => {
     const cluster = await createCluster();
     await reservedBy(cluster.members[0]!);
     expect(cluster.members.map(({ arrived }) => arrived.write)).toEqual([0, 0, 0]);
     expect(cluster.members[0]!.coordinator.counters()).toMatchObject({ reservations: 1 });
   });
 
-  it('rule 10: the same store through every coordinator is one version with the same bytes, expiry included', async () => {
+  it('rule *Tickets*: the same store through every coordinator is one version with the same bytes, expiry included', async () => {
     const cluster = await createCluster();
     const [a, b, c] = cluster.members as [Member, Member, Member];
     const reserved = await reservedBy(a);
@@ -72,7 +72,7 @@ describe('rule 10: tickets', () => {
     expect(result).toMatchObject({ found: true, expiresAtMs: physicalMs(reserved.timestamp) + 60_000 });
   });
 
-  it('rule 10: a store that returns after a later write is acknowledged, and takes no effect a second time', async () => {
+  it('rule *Tickets*: a store that returns after a later write is acknowledged, and takes no effect a second time', async () => {
     const { members } = await createCluster();
     const [a, b, c] = members as [Member, Member, Member];
     const reserved = await reservedBy(a);
@@ -83,7 +83,7 @@ describe('rule 10: tickets', () => {
     for (const member of [a, b, c]) expect(await get(member)).toBe('second');
   });
 
-  it('rule 10: that of a client that gave up may take effect later, and only once', async () => {
+  it('rule *Tickets*: that of a client that gave up may take effect later, and only once', async () => {
     const cluster = await createCluster();
     const [a, b, c] = cluster.members as [Member, Member, Member];
     await put(a, 'before');
@@ -105,7 +105,7 @@ describe('rule 10: tickets', () => {
     expect(await get(a)).toBe('after');
   });
 
-  it('rules 10, 5: one beyond the clocks of the replicas has expired: unknown, never another version', async () => {
+  it('rules *Tickets* and *Excess drift*: one beyond the clocks of the replicas has expired: unknown, never another version', async () => {
     const cluster = await createCluster();
     const { members } = cluster;
     const reserved = { timestamp: plusMs(timestampOf(epochMs), 900), node: 65_537 };
@@ -118,7 +118,7 @@ describe('rule 10: tickets', () => {
     expect((await put(members[1]!, 'x', { reserved })).version).toEqual(reserved);
   });
 
-  it('rules 10, 11: one keeps to the bounds of the caller', async () => {
+  it('rules *Tickets* and *Bounds*: one keeps to the bounds of the caller', async () => {
     const { members } = await createCluster();
     const now = timestampOf(epochMs);
     const { coordinator } = members[0]!;

@@ -35,7 +35,7 @@ async function watching(...options: Parameters<typeof createWatchingCluster>) {
   return { ...cluster, watch };
 }
 
-describe('rule 40', () => {
+describe('rule *Watch events*', () => {
   it('a watch tells the entries of its prefix, a mark, then changes and a mark every second', async () => {
     const cluster = await createWatchingCluster();
     await cluster.settled(
@@ -73,7 +73,7 @@ describe('rule 40', () => {
   });
 });
 
-describe('rules 41 and 42', () => {
+describe('rules *Notices* and *Watch reads*', () => {
   it('a record that only one owner has is written back before it is told', async () => {
     const { watch, members, pass } = await watching();
     store([members[0]!], 'a/1', 'x');
@@ -132,7 +132,7 @@ describe('rules 41 and 42', () => {
   });
 });
 
-describe('rule 43', () => {
+describe('rule *Marks*', () => {
   it('a mark follows the changes before it, also those of a key that rests', async () => {
     const { watch, members, pass } = await watching();
     await pass(995);
@@ -153,7 +153,7 @@ describe('rule 43', () => {
   });
 });
 
-describe('rule 74: a source is lost', () => {
+describe('rule *Watch sources*: a source is lost', () => {
   it('and marks go on, but only after the write that it has completed without a notice', async () => {
     const cluster = await createWatchingCluster();
     const [, lost, holder] = cluster.members;
@@ -208,7 +208,7 @@ describe('rule 74: a source is lost', () => {
   });
 });
 
-describe('rule 44: the call ends', () => {
+describe('rule *Gaps*: the call ends', () => {
   it('when too few sources are left, although a read still waits for one of them', async () => {
     const { watch, members, notifiers, pass } = await watching();
     notifiers[1]!.close();
@@ -247,7 +247,7 @@ describe('rule 44: the call ends', () => {
   });
 });
 
-describe('rule 45', () => {
+describe('rule *Watch limits*', () => {
   const longKey = (number: number): string => `a/${number}`.padEnd(1_000, '.');
 
   it('many watches share one stream to each owner, and the reads of a change', async () => {
@@ -400,7 +400,7 @@ describe('rule 45', () => {
   });
 });
 
-it('rule 43: a watch is refused at once by a node that does not serve', async () => {
+it('rule *Marks*: a watch is refused at once by a node that does not serve', async () => {
   const { state, follow, pass } = await createWatchingCluster();
   state.refusal = new KvError('unavailable', 'this node does not serve');
   const watch = follow(prefix('a'));
@@ -408,7 +408,7 @@ it('rule 43: a watch is refused at once by a node that does not serve', async ()
   expect([watch.pages, watch.error]).toEqual([[], state.refusal]);
 });
 
-it('rule 43: a call ends instead of a mark once its node cannot trust its clock', async () => {
+it('rule *Marks*: a call ends instead of a mark once its node cannot trust its clock', async () => {
   const { state, follow, pass } = await createWatchingCluster();
   const watch = follow(prefix('a'));
   await pass(100);

@@ -75,7 +75,7 @@ describe('writes that were submitted together', () => {
       keys.map((_, index) => (index === 5 ? 0 : 1)),
     );
     await settle();
-    // Rule 2: a second round writes with a timestamp above the newer record.
+    // Rule *Second round*: a second round writes with a timestamp above the newer record.
     const again = world.writes.slice(3);
     expect(again.map(({ to, request }) => [to, request.count]).sort()).toEqual([
       [1, 1],
@@ -95,7 +95,7 @@ describe('writes that were submitted together', () => {
     expect(callers.every(({ caller }) => caller.results.length === 1)).toBe(true);
   });
 
-  it('rule 12: fail as what they are if no quorum can be reached', async () => {
+  it('rule *Outcomes*: fail as what they are if no quorum can be reached', async () => {
     const world = await warmedUp();
     world.channels.delete(3);
     const [put] = await putAll(world, ['k']);
@@ -108,7 +108,7 @@ describe('writes that were submitted together', () => {
     expect(traceless!.caller.errors).toMatchObject([{ outcome: 'not-applied' }]);
   });
 
-  it('rule 15: what an incarnation acknowledged that is gone counts for nothing', async () => {
+  it('rule *Incarnations*: what an incarnation acknowledged that is gone counts for nothing', async () => {
     const world = await warmedUp();
     const callers = await putAll(world, keys);
     lastTo(2, world.writes).answer(writeAnswersOf(all(keys.length, stored)));
@@ -120,7 +120,7 @@ describe('writes that were submitted together', () => {
     expect(callers.every(({ caller }) => caller.results.length === 1)).toBe(true);
   });
 
-  it('rule 15: are over where an incarnation that is gone has acknowledged nothing', async () => {
+  it('rule *Incarnations*: are over where an incarnation that is gone has acknowledged nothing', async () => {
     const world = await warmedUp();
     const callers = await putAll(world, keys);
     const again = facts({ incarnations: [{ member: 2, incarnation: 2 }] });
@@ -144,7 +144,7 @@ describe('writes that were submitted together', () => {
     );
   });
 
-  it('rule 4: end when nobody waits for them any more; before they leave, without a trace', async () => {
+  it('rule *Giving up*: end when nobody waits for them any more; before they leave, without a trace', async () => {
     const world = await warmedUp();
     const caller = told<WriteResult>();
     const request = {
@@ -237,7 +237,7 @@ describe('writes that were submitted together', () => {
     const caller = told<WriteResult>();
     const request = { value: bytes('v'), consistency: 'quorum' as const, wantPrevious: false };
     world.coordinator.submit.put({ ...request, key: bytes('') }, {}, caller);
-    // Rule 11: no timestamp lies between these bounds.
+    // Rule *Bounds*: no timestamp lies between these bounds.
     const bounds = {
       lowerBound: recordAt(90).version.timestamp,
       upperBound: recordAt(80).version.timestamp,
@@ -314,7 +314,7 @@ describe('writes that were submitted together, and ask for what was there before
     expect(previousOf(put!.caller)).toEqual(previous);
   });
 
-  it('rule 13: cannot tell what was there before their own first attempt', async () => {
+  it('rule *Previous value*: cannot tell what was there before their own first attempt', async () => {
     const operationId = new Uint8Array(16).fill(7);
     const world = await warmedUp(new Map([['k', recordAt(-20, { operationId })]]));
     const caller = told<WriteResult>();
@@ -348,7 +348,7 @@ describe('writes that were submitted together, and ask for what was there before
   });
 });
 
-describe('rule 19: writes while owners change', () => {
+describe('rule *Joint quorums*: writes while owners change', () => {
   it.each([
     ['stored', [{ previous: { kind: 'value', value: recordAt(1).value } }]],
     ['abstained', []],

@@ -6,7 +6,7 @@ import { drawSituation, type Situation } from '../src/comparison/situation.js';
 import { clusterPause } from '../src/scenes/delay-conditions.js';
 import { layouts } from '../src/scenes/scenes.js';
 
-it('does not take a pause of all nodes for a slow line between continents (rule 79)', async () => {
+it('does not take a pause of all nodes for a slow line between continents (rule *Slow lines*)', async () => {
   const situation: Situation = {
     ...drawSituation(1),
     layout: { ...layouts.regions, roundTripsMs: { home: { other: 130, near: 130 }, other: { near: 130 } } },

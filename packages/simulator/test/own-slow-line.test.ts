@@ -25,7 +25,7 @@ function uploadMs(layout: Layout): Promise<number> {
 }
 
 it.each([3, 6])(
-  'an upload over a slow line of the client takes no longer if all %i nodes name the same zone (rule 79)',
+  'an upload over a slow line of the client takes no longer if all %i nodes name the same zone (rule *Slow lines*)',
   async (nodes) => {
     const withoutZones = { ...layouts.lan, nodes };
     const oneZone = { ...withoutZones, knowsZones: true, isOneZone: true };

@@ -1,4 +1,7 @@
-/** What must not pass for an unreachable machine, and what a short cut costs (protocol rule 77). The profile `unreachable` checks the bound. */
+/**
+ * What must not pass for an unreachable machine, and what a short cut costs (protocol rule *Reachability*).
+ * The profile `unreachable` checks the bound.
+ */
 import { subscribe, unsubscribe } from 'node:diagnostics_channel';
 
 import { expect, it } from '@jest/globals';

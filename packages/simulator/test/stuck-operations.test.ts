@@ -1,4 +1,4 @@
-/** Operations that wait for an absent node are no load (protocol rules 64 and 65). */
+/** Operations that wait for an absent node are no load (protocol rules *Work limit* and *Window*). */
 import { expect, it } from '@jest/globals';
 
 import { simulate, type Surroundings } from '../src/index.js';

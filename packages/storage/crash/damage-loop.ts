@@ -126,7 +126,7 @@ class Trials {
     this.named += 1;
   }
 
-  /** Protocol rule 15: a short log was never synced, so it is cut, and nothing is suspect. */
+  /** Protocol rule *Incarnations*: a short log was never synced, so it is cut, and nothing is suspect. */
   #expectPrefix(engine: StorageEngine, length: number): void {
     const { history, retainTombstones, lengthAfter } = this.#base;
     const whole = lengthAfter.findLastIndex((each) => each <= length);

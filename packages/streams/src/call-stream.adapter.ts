@@ -2,7 +2,7 @@
  * Sends calls to one peer over one long-lived stream, which is opened on first use and again after it has ended. A call is a
  * message with an id. Its answers carry that id, and come in any order.
  *
- * It matters whether a call was sent, because only one that certainly was not may fail as `not-applied` (protocol rule 12). A
+ * It matters whether a call was sent, because only one that certainly was not may fail as `not-applied` (protocol rule *Outcomes*). A
  * call that waits here is unsent. Once it was handed to the stream, a failure is `unknown` unless the peer refused the call.
  */
 import { KvError } from '@kv/errors';

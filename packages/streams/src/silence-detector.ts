@@ -1,5 +1,5 @@
 /**
- * Finds out whether one of a stream's two connections has fallen silent, as when a firewall has forgotten it (protocol rule 76).
+ * Finds out whether one of a stream's two connections has fallen silent, as when a firewall has forgotten it (protocol rule *Node health*).
  *
  * A detection pings both. One is silent if nothing arrives on it while the other answers several pings in a
  * row. The verdict counts round trips and not only time, so a node or a caller that is busy or frozen keeps

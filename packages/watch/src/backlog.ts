@@ -8,7 +8,7 @@ type Change = (Pick<WatchedEntry, 'version' | 'expiresAtMs'> & { readonly value:
 
 /**
  * The changes that one call of a watch has received, and that its reader has not taken yet. A newer state of a key replaces the older
- * one, so a slow reader skips states (protocol rule 45).
+ * one, so a slow reader skips states (protocol rule *Watch limits*).
  *
  * The reader takes them in rounds: first the keys that waited when the round began, and then the latest mark that had arrived by then.
  * So no mark passes a change that arrived before it, and keys that never stop changing hold up neither other keys nor marks.

@@ -22,7 +22,7 @@ function told(
     .map((event) => ('key' in event ? `${event.type} ${String(event.key)}` : event.type));
 }
 
-it('rule 44: leaves out what changes nothing', () => {
+it('rule *Gaps*: leaves out what changes nothing', () => {
   const copy = new WatchedCopy();
   copy.beginListing();
   expect(told(copy, { a: 1 }, { gone: ['never'], syncedAtMs: 1 })).toEqual(['put a', 'synced']);
@@ -32,7 +32,7 @@ it('rule 44: leaves out what changes nothing', () => {
   expect(told(copy, {}, { gone: ['a'], syncedAtMs: 2 })).toEqual(['synced']);
 });
 
-it('rule 44: at the first mark of a listing, tells the keys that it has not named as gone', () => {
+it('rule *Gaps*: at the first mark of a listing, tells the keys that it has not named as gone', () => {
   const copy = new WatchedCopy(['same', 'changed', 'deleted'].map((key) => [Buffer.from(key), versionOf(1)]));
   copy.beginListing();
   expect(told(copy, { same: 1, changed: 2, new: 2 })).toEqual(['put changed', 'put new']);
@@ -40,7 +40,7 @@ it('rule 44: at the first mark of a listing, tells the keys that it has not name
   expect(told(copy, {}, { syncedAtMs: 2 })).toEqual(['synced']);
 });
 
-it('rule 44: what a listing that broke off has named does not count for the next one', () => {
+it('rule *Gaps*: what a listing that broke off has named does not count for the next one', () => {
   const copy = new WatchedCopy();
   copy.beginListing();
   told(copy, { a: 1, b: 1 });

@@ -41,7 +41,7 @@ it.each([
   },
 );
 
-describe('the guard of quorums (rule 35)', () => {
+describe('the guard of quorums (rule *Absent owners*)', () => {
   // The zones are 1, 4, 7 and 2, 5, 8 and 3, 6, 9.
   const members = [1, 2, 3, 4, 5, 6, 7, 8, 9];
   const layout = { replicationFactor: 3, copies: 3, members, owners: members, voters: [1, 2, 3, 4, 8] };

@@ -20,13 +20,13 @@ import { damagedOnlyCopies } from './damaged-copies.js';
 
 /**
  * The parts of a node that belong to one view. Each view gets new ones, so nothing that was counted or merged carries over
- * (rules 20, 21).
+ * (rules *Transfer* and *Epochs*).
  */
 export interface Epoch {
   readonly placement: FixedPlacement;
-  /** The partitions that this member refuses until a recovery. Rebuilds add those that they find in doubt (rule 82). */
+  /** The partitions that this member refuses until a recovery. Rebuilds add those that they find in doubt (rule *Lost copies*). */
   readonly refused: ReadonlySet<number>;
-  /** The refused partitions whose only copy is here, and is damaged. They are known from the start (rule 14). */
+  /** The refused partitions whose only copy is here, and is damaged. They are known from the start (rule *Suspects*). */
   readonly damagedOnlyCopies: ReadonlySet<number>;
   readonly coordinated: CoordinatedView;
   readonly background: ReturnType<typeof createBackgroundWork>;

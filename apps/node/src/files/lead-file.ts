@@ -1,4 +1,4 @@
-/** The file with the lead of this member's time (rule 38). Only a member that has had a lead has it. */
+/** The file with the lead of this member's time (rule *Clock lead*). Only a member that has had a lead has it. */
 import { memoryDirectory } from '../options.js';
 import type { NodePorts } from '../ports.js';
 import { openSealedJson, sealJson } from './sealed-json.js';

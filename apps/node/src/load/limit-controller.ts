@@ -11,9 +11,9 @@ export interface LoadSample {
 const quietMs = 10 * workLimitIntervalMs;
 
 /**
- * Computes the work limit from the delay of the event loops (rule 64). More work would finish no sooner: each of its messages would only
- * wait longer, until timestamp bounds pass and probes time out. Distance and slow disks delay no loop, so the limit then grows until the
- * CPU is in use.
+ * Computes the work limit from the delay of the event loops (rule *Work limit*). More work would finish no sooner:
+ * each of its messages would only wait longer, until timestamp bounds pass and probes time out.
+ * Distance and slow disks delay no loop, so the limit then grows until the CPU is in use.
  */
 export class LimitController {
   limit: number;

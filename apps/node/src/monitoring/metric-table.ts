@@ -381,7 +381,7 @@ function blockerSeconds(
   return Object.fromEntries(blockers.map(({ id, durationMs }) => [id, durationMs / 1_000]));
 }
 
-/** During a change of members, a partition needs a majority of both its old and its new owners (rule 19). */
+/** During a change of members, a partition needs a majority of both its old and its new owners (rule *Joint quorums*). */
 function unreachablePartitions({ members, view: { layout, next = layout } }: Figures): number {
   const up = new Set(members.flatMap(({ number, state }) => (state === 'up' ? number : [])));
   const isShort = (owners: readonly number[]): boolean =>

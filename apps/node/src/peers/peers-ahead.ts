@@ -1,5 +1,6 @@
 /**
- * Tracks the peers whose time is more than the drift bound ahead of this member's (rule 17). This member may be the one whose clock is wrong.
+ * Tracks the peers whose time is more than the drift bound ahead of this member's (rule *Clocks*).
+ * This member may be the one whose clock is wrong.
  * The timers of its probes are then slow too, so it has to notice that from the messages that it gets anyway.
  *
  * A message shows the least that the gap can be, because it may be late. The answer to a probe also shows the most that it can be, because

@@ -1,4 +1,4 @@
-/** Answers a client's check with the facts by which it chooses nodes (protocol rule 76). The status has them too. */
+/** Answers a client's check with the facts by which it chooses nodes (protocol rule *Node health*). The status has them too. */
 import type { HybridLogicalClock } from '@kv/hlc';
 import type { CheckRequest, CheckResponse } from '@kv/proto';
 import type { Health } from '@kv/replication';

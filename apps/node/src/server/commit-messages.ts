@@ -21,7 +21,7 @@ export function toCommitRequest(bytes: Uint8Array, principal: Principal): Commit
   const { checks, writes, stampAbove, stampNotAfter, operationId } = decoded(type, asBuffer(bytes));
   if (Math.max(checks.length, writes.length) > commitKeysMax) throw commitTooLarge(commitKeysMax, 'keys');
   const who = principal.identity();
-  // A check needs the right to read, because its failure says something about the key (rule 57).
+  // A check needs the right to read, because its failure says something about the key (rule *Transaction calls*).
   mapPlaces('checks', checks, ({ key }) => authorize(who, 'get', key));
   mapPlaces('writes', writes, ({ key }) => authorize(who, 'put', key));
   return {

@@ -15,7 +15,7 @@ export function createExportService(parts: NodeParts, audit: AuditLog): Pick<KvS
     export: async function* ({ prefix, consistency: level }, { principal = localPrincipal, signal }) {
       // The line comes first, because `kv export --no-consistent` goes on as a scan if this call is refused.
       audit.record(principal, { hasPrefix: prefix.length > 0 }, 'a client has asked for an export');
-      // Every export pauses all writers, so it needs the right on the empty prefix, whatever its own prefix is (rule 63).
+      // Every export pauses all writers, so it needs the right on the empty prefix, whatever its own prefix is (rule *Images*).
       const checkRight = (): void => authorize(principal.identity(), 'export', noBytes);
       checkRight();
       const consistency = toConsistency(level);

@@ -16,7 +16,7 @@ export function quotaPrefixesOf({ quotas = {} }: Pick<NodeOptions, 'quotas'>): U
   return Object.keys(quotas).map((prefix) => Buffer.from(prefix));
 }
 
-/** Compares the memory that prefixes take on this node with their quotas (protocol rule 72). */
+/** Compares the memory that prefixes take on this node with their quotas (protocol rule *Quotas*). */
 export class Quotas implements QuotaPort {
   readonly #quotas;
   readonly #usedBytes: ArrayLike<number>;

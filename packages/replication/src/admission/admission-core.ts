@@ -1,5 +1,6 @@
 /**
- * The pure core that decides whether this process's data directory is the newest that its member ever had (rules 14, 15).
+ * The pure core that decides whether this process's data directory is the
+ * newest that its member ever had (rules *Suspects* and *Incarnations*).
  *
  * The promise: a member counts in quorums, and issues timestamps, only if enough peers remember its directory durably, and
  * enough peers confirm that they remember no newer one.
@@ -13,7 +14,7 @@
  * makes a restart need no more peers than a quorum does anyway; so K = n - H.
  *
  * A peer that is new itself remembers nothing, so it is no witness: only peers whose own directory was confirmed count towards
- * H. At the first start of a cluster no peer is confirmed, so all P must answer, in whatever state (as in rule 14). If two of
+ * H. At the first start of a cluster no peer is confirmed, so all P must answer, in whatever state (as in the rule *Suspects*). If two of
  * three new members could begin without the third, then so could a wiped member and a new one, while the third holds
  * acknowledged data and is away for a moment.
  */
@@ -22,7 +23,7 @@ import { nextIncarnation } from '@kv/storage';
 import type { DirectoryVerdict } from './directory.js';
 
 export interface AdmissionOptions {
-  /** Returns the peers that vote in the current view, and whether this member votes too. Together they are n (rule 37). */
+  /** Returns the peers that vote in the current view, and whether this member votes too. Together they are n (rule *Across views*). */
   voters(): { readonly peers: readonly number[]; readonly hasSelf: boolean };
   readonly incarnation: number;
   /** The incarnation with which this directory was last admitted, or 0 if it never was. */

@@ -68,7 +68,7 @@ function play(
 const healthy = ['write', 'show', 'arrive', 'tell', 'restart'] as const;
 
 describe('what peers remember of a data directory', () => {
-  it('rule 15: late, repeated and indirect news of a healthy member never look like a loss', async () => {
+  it('rule *Incarnations*: late, repeated and indirect news of a healthy member never look like a loss', async () => {
     let count = 0;
     const judged = (verdict: DirectoryVerdict): void => {
       count += 1;
@@ -81,7 +81,7 @@ describe('what peers remember of a data directory', () => {
     expect(count).toBeGreaterThan(5_000);
   });
 
-  it('rule 15: whoever heard of a longer log, from anybody, knows an older copy however long it is by now', async () => {
+  it('rule *Incarnations*: whoever heard of a longer log, from anybody, knows an older copy however long it is by now', async () => {
     const counts = { accepted: 0, outdated: 0 };
     const judged = (verdict: DirectoryVerdict, heardOfLonger: boolean): void => {
       counts[verdict] += 1;

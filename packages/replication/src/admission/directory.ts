@@ -1,9 +1,9 @@
-/** One data directory of a member, as it shows itself and as its peers remember it (rule 15). */
+/** One data directory of a member, as it shows itself and as its peers remember it (rule *Incarnations*). */
 export interface Directory {
   readonly member: number;
   /**
    * The first incarnation is 1, and each loss takes the next odd number. An even number means that the peers purged without
-   * this member (rule 35).
+   * this member (rule *Absent owners*).
    */
   readonly incarnation: number;
   /** A random id, drawn when the directory was created. It is empty if only the incarnation is known. */
@@ -17,7 +17,7 @@ export interface Directory {
    * remembers.
    */
   readonly openedSequence: number;
-  /** Is true if the member has been admitted, with this directory or an earlier one (rule 82). */
+  /** Is true if the member has been admitted, with this directory or an earlier one (rule *Lost copies*). */
   readonly hasServed?: boolean | undefined;
 }
 

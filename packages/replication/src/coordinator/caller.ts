@@ -10,7 +10,7 @@ export interface Caller<Result> {
 /** An operation in flight. */
 export interface RunningOperation {
   /**
-   * Ends the operation because its caller no longer waits. A write then gets no further timestamp (rule 4). Does
+   * Ends the operation because its caller no longer waits. A write then gets no further timestamp (rule *Giving up*). Does
    * nothing if the operation has ended.
    */
   abandon(cause?: unknown): void;

@@ -66,7 +66,7 @@ export function checkPut(request: PutRequest): CheckedWrite {
   return checkWrite(request, value, ttlMs);
 }
 
-/** Only a member may name the status of a transaction (rule 52). @throws as `checkPut` */
+/** Only a member may name the status of a transaction (rule *Decide*). @throws as `checkPut` */
 export function checkUpdate(request: UpdateRequest, from: 'client' | 'member'): UpdateRequest {
   const { key, update, omitPrevious, waitsForAll, isRepeatable, ignoreQuota } = request;
   if (from === 'client' || !isStatusKey(key)) checkKey(key, 'not-applied');

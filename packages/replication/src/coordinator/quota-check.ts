@@ -1,5 +1,5 @@
 /**
- * Refuses writes that add data under a full quota (rule 72). A write is judged once, before anything of it is sent. So a refusal is
+ * Refuses writes that add data under a full quota (rule *Quotas*). A write is judged once, before anything of it is sent. So a refusal is
  * `not-applied`, and no replica refuses what another has stored.
  */
 import type { KvError } from '@kv/errors';

@@ -1,5 +1,5 @@
 /**
- * Makes room by deleting keys under the named prefixes that were not used lately (rule 60).
+ * Makes room by deleting keys under the named prefixes that were not used lately (rule *Eviction*).
  *
  * The promise: no other key is evicted, and no older value comes back.
  *

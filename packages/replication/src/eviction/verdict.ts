@@ -1,4 +1,4 @@
-/** The pure functions that decide who evicts in a partition, which keys, and how many (rule 60). */
+/** The pure functions that decide who evicts in a partition, which keys, and how many (rule *Eviction*). */
 import { evictionThreshold } from '../limits.js';
 import { quorumOf } from '../quorum/consistency-level.js';
 

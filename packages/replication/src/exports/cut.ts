@@ -1,4 +1,4 @@
-/** A cut is a moment of all keys, from whose images a watch reads single keys (rule 81). */
+/** A cut is a moment of all keys, from whose images a watch reads single keys (rule *Whole marks*). */
 import { KvError } from '@kv/errors';
 import { isExpired, readRecords, type RecordView } from '@kv/storage';
 import { nameOf, type WatchedEntry, type WatchPage } from '@kv/watch';

@@ -12,7 +12,7 @@ import { imageReadRetriesMax, imageReadRetryMs, imageReadTimeoutMs } from '../li
 import type { ImageRequests } from './image-calls.js';
 import { dropImage, type Moment, type MomentPorts } from './moment.js';
 
-/** Calls the images of one moment, for an export or a cut (rule 63). */
+/** Calls the images of one moment, for an export or a cut (rule *Images*). */
 export class MomentImages {
   readonly #moment: Moment;
   readonly #ports: MomentPorts;

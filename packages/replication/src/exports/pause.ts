@@ -1,7 +1,7 @@
 import type { Replica } from '../messages/replica.js';
 import type { Clock } from '../ports.js';
 
-/** Holds back a member's answers while it pauses for an export (rule 62). To everybody else that looks like a slow network. */
+/** Holds back a member's answers while it pauses for an export (rule *Pause*). To everybody else that looks like a slow network. */
 export class Pause {
   /** The number of pauses that have ended, and their total length. */
   readonly totals = { count: 0, durationMs: 0 };

@@ -21,7 +21,7 @@ import {
 export interface Answers<Answer> {
   /** Whether the whole message failed, so that every answer is `unreachable`. */
   readonly isNone: boolean;
-  /** The incarnations that every answer names (rule 15). The list is empty if the message failed. */
+  /** The incarnations that every answer names (rule *Incarnations*). The list is empty if the message failed. */
   readonly incarnations: readonly Incarnation[];
   /** An operation that was not answered may have been carried out. */
   answerAt(index: number): Answer;
@@ -38,7 +38,7 @@ export interface WriteAnswers extends Answers<WriteAnswer> {
 }
 
 export interface ReadAnswers extends Answers<ReadAnswer> {
-  /** The replica's time (rule 16), or 0 if it showed nothing. */
+  /** The replica's time (rule *Expiry*), or 0 if it showed nothing. */
   readonly hlcTime: Timestamp;
   isAbsent(index: number): boolean;
   /** Returns the whole record if it is available. That of the local replica is, even if only its head was asked for. */

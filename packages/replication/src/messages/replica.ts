@@ -13,11 +13,11 @@ import type { VersionColumn } from './version-column.js';
  *
  * What an implementation owes its caller:
  *
- * - A reply shows durable state only (rule 7).
+ * - A reply shows durable state only (rule *Durable reads*).
  * - A promise settles by its deadline. A coordinator that is done holds no memory for a replica that hangs. Only the transport does,
  *   and it must bound that memory.
  * - A request that was answered is not delivered again: a copy of a refused write that arrives later and is stored
- *   would turn `not applied` into a lie (rule 12).
+ *   would turn `not applied` into a lie (rule *Outcomes*).
  */
 export interface Replica {
   /**
@@ -42,8 +42,8 @@ export interface Replica {
   /** One page of all partitions that the replica owns, ordered by key. */
   readRange(operation: RangeOperation): Promise<ScanReply>;
   /**
-   * Returns digests of the durable state (rule 7), to compare replicas without reading them. Records that arrive meanwhile may or
-   * may not be included.
+   * Returns digests of the durable state (rule *Durable reads*), to compare replicas without reading them.
+   * Records that arrive meanwhile may or may not be included.
    */
   digest(operation: DigestOperation): Promise<DigestReply>;
   /** Narrows down where two copies differ. Only a hint: records are then read and repaired like any others. */
@@ -53,7 +53,7 @@ export interface Replica {
 export interface WriteBatch extends Bounds {
   /** The encoded records, end to end. */
   readonly records: Uint8Array;
-  /** The encoded receipts of the updates that have made the records (rule 66). */
+  /** The encoded receipts of the updates that have made the records (rule *Receipts*). */
   readonly receipts?: Uint8Array | undefined;
   readonly wantPrevious: Bits;
   /** The stamp that each record is expected to replace. A previous record that matches need not be sent. */
@@ -64,7 +64,7 @@ export interface RepairBatch extends Bounds {
   /** The encoded records, end to end. */
   readonly records: Uint8Array;
   readonly evidence: Evidence;
-  /** The sender's time, where that is another process (rule 16). */
+  /** The sender's time, where that is another process (rule *Expiry*). */
   readonly at?: Timestamp;
 }
 
@@ -72,10 +72,10 @@ export interface ReadBatch extends Bounds {
   readonly keys: readonly Uint8Array[];
   /** For a key whose bit is not set, the record's head is enough. */
   readonly wantValue: Bits;
-  /** The reading coordinator's time, which the replica merges into its own before it answers (rule 16). */
+  /** The reading coordinator's time, which the replica merges into its own before it answers (rule *Expiry*). */
   readonly at: Timestamp;
   /**
-   * One ballot for each key, to be promised first (rule 26). The replica has granted it if its answer names this very ballot as the
+   * One ballot for each key, to be promised first (rule *Ballots*). The replica has granted it if its answer names this very ballot as the
    * key's promise.
    */
   readonly ballots?: readonly Version[] | undefined;
@@ -97,11 +97,11 @@ export interface ScanOperation extends Bounds {
   /** `limit` and `bytesMax` bound the page, but it has at least one record if there is one. */
   readonly limit: number;
   readonly bytesMax: number;
-  /** The coordinator's time, which the replica merges into its own before it answers (rule 16). */
+  /** The coordinator's time, which the replica merges into its own before it answers (rule *Expiry*). */
   readonly at: Timestamp;
-  /** Set by a merge, which asks every owner. A suspect replica then answers too, and says that it is suspect (rule 14). */
+  /** Set by a merge, which asks every owner. A suspect replica then answers too, and says that it is suspect (rule *Suspects*). */
   readonly rebuild?: boolean | undefined;
-  /** The page holds the partition's promises in place of its records (rule 32). Default false. */
+  /** The page holds the partition's promises in place of its records (rule *Promise retention*). Default false. */
   readonly ofPromises?: boolean | undefined;
   /** Asks for the records from this hash on, in hash order, which needs no sort. The reply says whether the replica has followed that. */
   readonly firstHash?: number | undefined;
@@ -117,7 +117,7 @@ export interface RangeOperation extends Bounds, KeyBounds {
   readonly isFew: boolean;
   /** Records may be shown with empty values. Default false. */
   readonly omitValues?: boolean | undefined;
-  /** The coordinator's time, which the replica merges into its own before it answers (rule 16). */
+  /** The coordinator's time, which the replica merges into its own before it answers (rule *Expiry*). */
   readonly at: Timestamp;
 }
 
@@ -143,7 +143,7 @@ export interface CompareOperation extends Bounds, HashRange {
 
 /**
  * The replica did not reply, so it is only known whether the request left. `sent: false` means that no transport got the request,
- * and none ever will. Only then may a write be called not applied (rule 12).
+ * and none ever will. Only then may a write be called not applied (rule *Outcomes*).
  */
 export class ReplicaUnreachable extends Error {
   readonly code = 'unavailable';

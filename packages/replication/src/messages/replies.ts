@@ -5,18 +5,18 @@ import type { RecordHead, RecordView } from '@kv/storage';
 
 /** What every reply tells beside its answer. */
 export interface ReplyFacts {
-  /** The replica's clock when it replied, not below the `at` of the request (rule 16). */
+  /** The replica's clock when it replied, not below the `at` of the request (rule *Expiry*). */
   readonly hlcTime: Timestamp;
   /**
-   * The floor of the newest purge round that the replica had durably entered before it looked (rule 9), or 0 if there
+   * The floor of the newest purge round that the replica had durably entered before it looked (rule *Evidence*), or 0 if there
    * was none.
    */
   readonly purgeFloor: Timestamp;
-  /** The epoch of the view that was durable at the replica before it replied (rule 21). */
+  /** The epoch of the view that was durable at the replica before it replied (rule *Epochs*). */
   readonly epoch: number;
   /**
    * The incarnations that the replica knows of members that ever lost data, itself included. That of any other member is
-   * 1 (rule 15).
+   * 1 (rule *Incarnations*).
    */
   readonly incarnations: readonly Incarnation[];
 }
@@ -40,9 +40,9 @@ export interface Refusal {
  * - `already`: The replica already had this very version, durably.
  * - `newer`: The replica has a newer version, durably. `previous` is that record, if it was wanted.
  * - `promised`: The record was taken in, but lies below the key's promise, which is `version`. The reply does not count
- *   (rule 28).
- * - `below-floor`: The record was not stored. The write is too old, or the repair has old evidence (rules 9, 18).
- * - `abstained`: The record was taken in, but the replica may have lost records. The reply does not count (rule 14).
+ *   (rule *Promises*).
+ * - `below-floor`: The record was not stored. The write is too old, or the repair has old evidence (rules *Evidence* and *Purge rounds*).
+ * - `abstained`: The record was taken in, but the replica may have lost records. The reply does not count (rule *Suspects*).
  *
  * If an append could not be made durable, it is unknown whether the record is stored. That is reported like a missing
  * reply.
@@ -63,8 +63,8 @@ export type ReadReply = ShownKey | (ReplyFacts & Refusal);
 
 export type ShownKey = ReplyFacts & {
   /**
-   * The key's promise. It is included if it is above the record or recent, or if a ballot was sent (rules 26, 29 and
-   * 30).
+   * The key's promise. It is included if it is above the record or recent,
+   * or if a ballot was sent (rules *Ballots*, *Strong reads* and *Plain writes*).
    */
   readonly promise?: Version | undefined;
 } & (
@@ -73,7 +73,7 @@ export type ShownKey = ReplyFacts & {
     | { readonly kind: 'absent' }
   );
 
-/** The keys of a page, absent ones included, whose promise is above their record (rule 29). */
+/** The keys of a page, absent ones included, whose promise is above their record (rule *Strong reads*). */
 export interface OpenPromises {
   /** The keys are in the order of the page. */
   readonly keys: readonly Uint8Array[];
@@ -111,11 +111,11 @@ export type PartitionDigest =
   | {
       readonly kind: 'digest';
       readonly words: Uint32Array;
-      /** The replica may have lost records of the partition (rule 14). */
+      /** The replica may have lost records of the partition (rule *Suspects*). */
       readonly suspect: boolean;
       /** The replica is suspect because its files were damaged. Default false. */
       readonly isDamaged?: boolean | undefined;
-      /** Is true if the copy is suspect because its member has lost a disk with which it had served (rule 82). */
+      /** Is true if the copy is suspect because its member has lost a disk with which it had served (rule *Lost copies*). */
       readonly hasLostDisk?: boolean | undefined;
       readonly purgedBelow: Timestamp;
       /** Whether the partition has promises, which `words` does not cover. Default false. */
@@ -141,7 +141,7 @@ export interface Differences {
   readonly held: readonly { readonly key: Uint8Array; readonly head: RecordHead }[];
 }
 
-/** There was no reply. `sent: false`: the request was handed to no transport, and never will be (rule 12). */
+/** There was no reply. `sent: false`: the request was handed to no transport, and never will be (rule *Outcomes*). */
 export interface Unreachable {
   readonly kind: 'unreachable';
   readonly sent: boolean;
@@ -178,7 +178,7 @@ export function tellsVersion(answer: WriteAnswer): boolean {
   return isClean(answer) || answer.kind === 'newer';
 }
 
-/** Rule 10: the ticket is too old, below the replica's floor or promise, or too far ahead of its clock. */
+/** Rule *Tickets*: the ticket is too old, below the replica's floor or promise, or too far ahead of its clock. */
 export function refusesTicket(answer: WriteAnswer): boolean {
   return answer.kind === 'refused' ? answer.code === 'clock-drift' : isTooOld(answer);
 }
@@ -189,8 +189,7 @@ export function isTooOld({ kind }: { readonly kind: string }): boolean {
 }
 
 /**
- * Returns whether the replica refused before appending, or the request was never sent. `newer` is no such refusal (rule
- * 12).
+ * Returns whether the replica refused before appending, or the request was never sent. `newer` is no such refusal (rule *Outcomes*).
  */
 export function heldNothing(answer: WriteAnswer): boolean {
   return answer.kind === 'refused' || (answer.kind === 'unreachable' && !answer.sent);

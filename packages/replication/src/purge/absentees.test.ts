@@ -24,7 +24,7 @@ function setUp(away: number[]) {
   return { state, absentees, endRound };
 }
 
-describe('rule 35', () => {
+describe('rule *Absent owners*', () => {
   it('leaves each of several members out once', async () => {
     const { state, endRound } = setUp([3, 5, 6]);
     state.leftOut.push(5);

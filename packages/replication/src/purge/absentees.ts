@@ -1,5 +1,5 @@
 /**
- * Leaves absent members out of purging (rule 35). Each gets a new incarnation, so its copies count in no
+ * Leaves absent members out of purging (rule *Absent owners*). Each gets a new incarnation, so its copies count in no
  * quorum until they are rebuilt. That alone keeps deleted values from coming back. The conditions here make
  * sure that the cluster still has its quorums, and does not pay for a rebuild without need.
  */

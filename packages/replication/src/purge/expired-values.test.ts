@@ -39,7 +39,7 @@ async function setUp() {
 }
 
 describe('the values of expired records', () => {
-  it('rule 16: go a second after the expiry, once a crash cannot take the clock back before it', async () => {
+  it('rule *Expiry*: go a second after the expiry, once a crash cannot take the clock back before it', async () => {
     const { engine, hlc, timers, holdsValue } = await setUp();
     engine.apply(record.bytes);
     await timers.advanceAsync(10_900);
@@ -50,7 +50,7 @@ describe('the values of expired records', () => {
     expect(hlc.ceiling()).toBe(engine.ceiling);
   });
 
-  it('rule 16: stay until a majority has agreed on a time past the expiry', async () => {
+  it('rule *Expiry*: stay until a majority has agreed on a time past the expiry', async () => {
     const { engine, timers, member, holdsValue } = await setUp();
     engine.apply(record.bytes);
     member.agreedMs = record.expiresAtMs - 1;
@@ -61,7 +61,7 @@ describe('the values of expired records', () => {
     expect(holdsValue()).toBe(false);
   });
 
-  it('rules 16 and 36: stay while the clock is in doubt, or some member would not know what is left', async () => {
+  it('rules *Expiry* and *Compatibility*: stay while the clock is in doubt, or some member would not know what is left', async () => {
     const { engine, timers, member, holdsValue } = await setUp();
     engine.apply(record.bytes);
     member.clockVerdict = 'jumped';
@@ -76,7 +76,7 @@ describe('the values of expired records', () => {
     expect(holdsValue()).toBe(false);
   });
 
-  it('rule 16: a member with a slow clock that was given what is left calls it expired, or says nothing', async () => {
+  it('rule *Expiry*: a member with a slow clock that was given what is left calls it expired, or says nothing', async () => {
     const sound = await setUp();
     sound.engine.apply(record.bytes);
     await sound.timers.advanceAsync(20_000);

@@ -4,7 +4,7 @@ import type { StorageEngine } from '@kv/storage';
 import { expiredValuesIntervalMs, expiredValuesKeptMs } from '../limits.js';
 import type { Timers } from '../ports.js';
 
-/** Drops the values of expired records (rule 16). The small remainder still identifies the record. */
+/** Drops the values of expired records (rule *Expiry*). The small remainder still identifies the record. */
 export interface ExpiredValues {
   start(): void;
   stop(): void;

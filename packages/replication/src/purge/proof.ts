@@ -1,4 +1,4 @@
-/** The pure functions that decide when a partition may be purged (rules 18, 35). */
+/** The pure functions that decide when a partition may be purged (rules *Purge rounds* and *Absent owners*). */
 import type { Timestamp } from '@kv/hlc';
 import type { RoundDigests } from '@kv/storage';
 

@@ -1,8 +1,9 @@
 import type { JointOwners } from '../ports.js';
 
 /**
- * How many replicas an operation waits for (rule 23): one, a majority or all. `linearizable` waits for a majority too, and a write does so twice:
- * once to obtain a ticket, and once to store the record (rule 10).
+ * How many replicas an operation waits for (rule *Consistency levels*):
+ * one, a majority or all. `linearizable` waits for a majority too, and a write does so twice:
+ * once to obtain a ticket, and once to store the record (rule *Tickets*).
  */
 export type ConsistencyLevel = 'one' | 'quorum' | 'all' | 'linearizable';
 
@@ -25,7 +26,7 @@ export function replicasRequired(level: ConsistencyLevel, replicationFactor: num
 
 /**
  * Returns how many of these members count towards a level. While owners change, only the old ones count, and only once a majority of the new ones
- * is among the members too (rule 19).
+ * is among the members too (rule *Joint quorums*).
  */
 export function countOwners(members: readonly number[], joint: JointOwners | undefined): number {
   if (joint === undefined) return members.length;

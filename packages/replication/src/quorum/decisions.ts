@@ -38,51 +38,54 @@ export interface Decisions {
   /** Throws unless the invariant holds, which fails the operation as `internal`. A planted bug turns it off, to reach the checkers. */
   readonly assert: (holds: boolean, invariant: string) => void;
 
-  /** Rules 1 and 2: what a round of a write amounts to, unless it has a ticket. */
+  /** Rules *Acknowledgement* and *Second round*: what a round of a write amounts to, unless it has a ticket. */
   readonly writeVerdict: (tally: WriteTally) => WriteVerdict;
   /**
-   * Rules 5 and 17: whether a coordinator may use the timestamp that it made. `admitted` says that the clock would accept it from a
-   * peer.
+   * Rules *Excess drift* and *Clocks*: whether a coordinator may use the timestamp that it made.
+   * `admitted` says that the clock would accept it from a peer.
    */
   readonly usesOwnTimestamp: (facts: { readonly fenced: boolean; readonly admitted: boolean }) => boolean;
 
-  /** Rule 8: whether the newest version may be returned without being written back. */
+  /** Rule *Write-back*: whether the newest version may be returned without being written back. */
   readonly answersAtOnce: (facts: { readonly holders: number; readonly writeQuorum: number }) => boolean;
 
-  /** Rule 12: whether this answer guarantees that the replica does not hold the record. */
+  /** Rule *Outcomes*: whether this answer guarantees that the replica does not hold the record. */
   readonly leftNoTrace: (answer: WriteAnswer) => boolean;
 
-  /** Rule 14: whether a replica that merged from so many of the other owners counts again. */
+  /** Rule *Suspects*: whether a replica that merged from so many of the other owners counts again. */
   readonly isRebuilt: (merged: RebuildTally) => boolean;
-  /** Rule 82: whether all copies of a partition together may lack an acknowledged write. */
+  /** Rule *Lost copies*: whether all copies of a partition together may lack an acknowledged write. */
   readonly isInDoubt: (copies: readonly CopyLoss[], writeQuorum: number) => boolean;
-  /** Rule 15: whether a reply of this incarnation counts beside the newest that is known of its member. */
+  /** Rule *Incarnations*: whether a reply of this incarnation counts beside the newest that is known of its member. */
   readonly countsIncarnation: (replied: number, newestKnown: number) => boolean;
 
-  /** Rule 24: the bytes by which a client compares the records of two owners. */
+  /** Rule *Two-owner reads*: the bytes by which a client compares the records of two owners. */
   readonly recordIdentity: (record: RecordView) => Uint8Array;
-  /** Rule 25: whether one owner's answer counts for a client that writes to two owners. */
+  /** Rule *Two-owner writes*: whether one owner's answer counts for a client that writes to two owners. */
   readonly countsForClient: (answer: WriteAnswer) => boolean;
-  /** Rule 69: whether an owner issues a ticket after this answer of its own replica. */
+  /** Rule *Two-owner tickets*: whether an owner issues a ticket after this answer of its own replica. */
   readonly reservesAfter: (answer: ReadAnswer) => boolean;
 
-  /** Rule 27: the time by which the expiry of the base is judged. */
+  /** Rule *Accept*: the time by which the expiry of the base is judged. */
   readonly expiryTime: (times: { readonly ballot: Timestamp; readonly replied: Timestamp }) => Timestamp;
-  /** Rules 29 and 58: whether a read may answer a batch. */
+  /** Rules *Strong reads* and *Fences*: whether a read may answer a batch. */
   readonly readsFirst: (facts: { readonly hasTried: boolean; readonly hasFence: boolean }) => boolean;
 
-  /** Rules 27 and 49 to 53: what an update makes of a key. */
+  /** Rules *Accept*, *Intents*, *Prepare*, *Confirm*, *Decide* and *Settle*: what an update makes of a key. */
   readonly applyUpdate: typeof applyUpdate;
-  /** Rule 54: whether an update waits for the intent of its key. */
+  /** Rule *Blocked keys*: whether an update waits for the intent of its key. */
   readonly waitsForIntent: typeof waitsForIntent;
-  /** Rule 61: whether a batch writes without promises, and under which stamp. */
+  /** Rule *Next stamp*: whether a batch writes without promises, and under which stamp. */
   readonly withoutPromises: typeof withoutPromises;
-  /** Rule 61: whether the other updates of a queue wait for the next batch. */
+  /** Rule *Next stamp*: whether the other updates of a queue wait for the next batch. */
   readonly settlesAlone: typeof settlesAlone;
-  /** Rule 66: the receipts of a ballot's changes. */
+  /** Rule *Receipts*: the receipts of a ballot's changes. */
   readonly receiptsOf: typeof receiptsOf;
 
-  /** Rules 50 to 53: submits a step of a transaction, once. Tests and simulated faults wrap this to delay or lose steps. */
+  /**
+   * Rules *Prepare*, *Confirm*, *Decide* and *Settle*: submits a step of a transaction, once.
+   * Tests and simulated faults wrap this to delay or lose steps.
+   */
   readonly runStep: (
     step: UpdateRequest,
     submit: (step: UpdateRequest) => Promise<UpdateResult>,
@@ -96,7 +99,7 @@ export interface RebuildTally {
   readonly writeQuorum: number;
   /** The number of owners besides the suspect one. */
   readonly others: number;
-  /** Whether the suspect replica has lost nothing, and only missed a transfer (rule 20). */
+  /** Whether the suspect replica has lost nothing, and only missed a transfer (rule *Transfer*). */
   readonly isIntact: boolean;
   /** The number of owners that it has merged from, suspect or not. */
   readonly merged: number;

@@ -5,7 +5,7 @@ import type { Incarnation, ReplyFacts } from '../messages/replies.js';
 import { incarnationOf } from './incarnations.js';
 
 /**
- * Says where records that are passed on were seen (rule 9). A record below a replica's floor may have been deleted and purged
+ * Says where records that are passed on were seen (rule *Evidence*). A record below a replica's floor may have been deleted and purged
  * since. So the replica takes it only from a source that had entered the same round, and whose incarnation still counts.
  */
 export interface Evidence {

@@ -5,13 +5,13 @@ import { isTooOld } from '../messages/replies.js';
 /**
  * Why there is no timestamp:
  *
- * - `drift`: the version that it must exceed is further ahead of the wall clock than the drift bound (rule 5), or the wall clock was
- *   set back so far that peers would refuse the timestamp
- * - `fenced`: the wall clock jumped, or disagrees with a majority of peers (rule 17)
- * - `unvouched`: too few peers have confirmed this member's time (rule 38)
- * - `upper-bound`: the next timestamp would be above the upper bound (rule 11)
- * - `not-ready`: after a restart the clock has not reached what may have been issued before it (rule 17)
- * - `unconfirmed`: the peers have not yet said that this data directory is the newest of its member (rule 15)
+ * - `drift`: the version that it must exceed is further ahead of the wall clock than the drift bound (rule *Excess drift*),
+ *   or the wall clock was set back so far that peers would refuse the timestamp
+ * - `fenced`: the wall clock jumped, or disagrees with a majority of peers (rule *Clocks*)
+ * - `unvouched`: too few peers have confirmed this member's time (rule *Clock lead*)
+ * - `upper-bound`: the next timestamp would be above the upper bound (rule *Bounds*)
+ * - `not-ready`: after a restart the clock has not reached what may have been issued before it (rule *Clocks*)
+ * - `unconfirmed`: the peers have not yet said that this data directory is the newest of its member (rule *Incarnations*)
  * - `storage`: the durable ceiling could not be raised; with `disk-full` the cause was a full disk
  */
 export type TimestampRefusal =
@@ -22,9 +22,9 @@ export interface Failure {
   /**
    * The cause of the failure. Three kinds need explaining:
    *
-   * - `rounds`: A read began again too often (rules 8, 16).
+   * - `rounds`: A read began again too often (rules *Write-back* and *Expiry*).
    * - `reservation-expired`: Replicas refused a ticket as too old or too far ahead. A new timestamp would turn one write
-   *   into two (rule 10).
+   *   into two (rule *Tickets*).
    * - A `TimestampRefusal`: A write got no timestamp for its second round.
    */
   readonly why:
@@ -33,7 +33,7 @@ export interface Failure {
   /** The number of replicas that had to answer. If enough answered a read, it is the number that had to hold the record. */
   readonly required: number;
   readonly received: number;
-  /** Only a write has an outcome (rule 12). `not-applied` guarantees that no replica holds, or will hold, any version of it. */
+  /** Only a write has an outcome (rule *Outcomes*). `not-applied` guarantees that no replica holds, or will hold, any version of it. */
   readonly outcome?: Outcome | undefined;
 }
 

@@ -8,7 +8,7 @@ export interface Telling {
 }
 
 /**
- * What the replies of one operation told of the owners' incarnations (rule 15).
+ * What the replies of one operation told of the owners' incarnations (rule *Incarnations*).
  *
  * A replica that acknowledges and then loses its disk is rebuilt by others. If the acknowledgement still counted, it
  * could complete a quorum whose record is on one replica only. The sources of the rebuild learn of the loss before they

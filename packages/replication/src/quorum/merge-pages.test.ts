@@ -67,7 +67,7 @@ describe('a page of all partitions', () => {
     expect(merged?.kind === 'page' && merged.records).toEqual(down.slice(0, down.indexOf(last) + 1));
   });
 
-  it('rule 14: what a member may have lost is asked of another one', () => {
+  it('rule *Suspects*: what a member may have lost is asked of another one', () => {
     const scan = started();
     const lost = page([], { suspects: [0, 1, 2, 3] });
     expect(answer(scan, 3, lost)).toMatchObject([{ kind: 'fetch', to: [2] }]);

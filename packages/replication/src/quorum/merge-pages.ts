@@ -1,4 +1,4 @@
-/** Pages of several replicas, merged by key (rule 9): the newest version of each counts, as in a read. */
+/** Pages of several replicas, merged by key (rule *Evidence*): the newest version of each counts, as in a read. */
 import { type RecordView, viewRecords } from '@kv/storage';
 
 import { mergedPageBytesMax } from '../limits.js';

@@ -37,7 +37,7 @@ export function isAbove(ballot: Version, record: RecordHead | undefined): boolea
 }
 
 /**
- * Returns whether two records have one version but different bytes (rule 17). That must never happen. The larger bytes
+ * Returns whether two records have one version but different bytes (rule *Clocks*). That must never happen. The larger bytes
  * win, and an alarm is raised.
  */
 export function versionsClash(a: RecordHead, b: RecordHead): boolean {

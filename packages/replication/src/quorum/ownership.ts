@@ -3,7 +3,7 @@ import { partitionOfHash } from '@kv/storage';
 import type { Placement } from '../ports.js';
 import { countOwners } from './consistency-level.js';
 
-/** The partitions of which a page's sender may have lost records. What the page shows of them does not count (rule 14). */
+/** The partitions of which a page's sender may have lost records. What the page shows of them does not count (rule *Suspects*). */
 export type Suspects = readonly number[];
 
 /** Says which members own which partitions, for pages that span all partitions. */

@@ -3,7 +3,7 @@ import { isExpired, type RecordView } from '@kv/storage';
 
 import { tellsVersion, type WriteAnswer } from '../messages/replies.js';
 
-/** What the acknowledging quorum held before this write (rule 13). */
+/** What the acknowledging quorum held before this write (rule *Previous value*). */
 export type PreviousRecord =
   | { readonly kind: 'not-asked' }
   | { readonly kind: 'unknown' }
@@ -82,7 +82,7 @@ class Search {
     if (blind !== undefined && (newest === undefined || compareVersions(newest.stamp, blind) < 0)) {
       return { kind: 'unknown' };
     }
-    // The transaction may or may not be committed, so either of its entries may be the previous one (rule 55).
+    // The transaction may or may not be committed, so either of its entries may be the previous one (rule *Intent visibility*).
     if (newest?.hasIntent === true) return { kind: 'unknown' };
     if (newest === undefined || newest.tombstone) return { kind: 'none' };
     if (isExpired(newest, physicalMs(this.#evidence.version.timestamp))) return { kind: 'none' };

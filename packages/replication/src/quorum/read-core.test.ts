@@ -37,8 +37,8 @@ function writtenBack(core: ReadCore, from: number, record: RecordView, what: Wri
 const v5 = recordAt(5);
 const v9 = recordAt(9);
 
-describe('rule 8: the newest version, and only once a write quorum holds it', () => {
-  it('rule 8: agreement is returned without write-back', () => {
+describe('rule *Write-back*: the newest version, and only once a write quorum holds it', () => {
+  it('rule *Write-back*: agreement is returned without write-back', () => {
     const core = createReadCore({ owners: [1, 2, 3], required: 2, writeQuorum: 2, at: at(100) });
     expect(core.step({ kind: 'start' })).toEqual([
       { kind: 'query', round: 1, at: at(100), to: [1, 2, 3], valueFrom: undefined },
@@ -47,7 +47,7 @@ describe('rule 8: the newest version, and only once a write quorum holds it', ()
     expect(answer(core, 2, found(v5))).toEqual([{ kind: 'answered', result: { kind: 'found', record: v5 } }]);
   });
 
-  it('rule 8: otherwise it is written back to the stale replica, and the answer waits', () => {
+  it('rule *Write-back*: otherwise it is written back to the stale replica, and the answer waits', () => {
     const core = started();
     answer(core, 1, found(v5));
     expect(answer(core, 2, found(v9))).toMatchObject([{ kind: 'write-back', round: 1, record: v9, to: [1] }]);
@@ -61,14 +61,14 @@ describe('rule 8: the newest version, and only once a write quorum holds it', ()
     ['newer', { kind: 'newer', version: recordAt(50).version, ...facts() }, 1],
     ['refused', { kind: 'refused', code: 'disk-full', ...facts() }, 0],
     ['unreachable', { kind: 'unreachable', sent: true }, 0],
-  ] as const)('rule 8: a write-back answered %s', (_kind, what, answers) => {
+  ] as const)('rule *Write-back*: a write-back answered %s', (_kind, what, answers) => {
     const core = started();
     answer(core, 1, absent());
     answer(core, 2, found(v9));
     expect(writtenBack(core, 1, v9, what)).toHaveLength(answers);
   });
 
-  it('rule 8: a write-back refused by the floor begins the read again', () => {
+  it('rule *Write-back*: a write-back refused by the floor begins the read again', () => {
     const core = started();
     answer(core, 1, absent());
     answer(core, 2, found(v9));
@@ -82,14 +82,14 @@ describe('rule 8: the newest version, and only once a write quorum holds it', ()
     ]);
   });
 
-  it('rule 8: a further owner completes the answer when the write-back hangs', () => {
+  it('rule *Write-back*: a further owner completes the answer when the write-back hangs', () => {
     const core = started();
     answer(core, 1, absent());
     answer(core, 2, found(v9));
     expect(answer(core, 3, found(v9))).toEqual([{ kind: 'answered', result: { kind: 'found', record: v9 } }]);
   });
 
-  it('rule 8: a further owner may hold a newer one, and then that one is written back', () => {
+  it('rule *Write-back*: a further owner may hold a newer one, and then that one is written back', () => {
     const core = started();
     answer(core, 1, absent());
     answer(core, 2, found(v5));
@@ -102,7 +102,7 @@ describe('rule 8: the newest version, and only once a write quorum holds it', ()
     ]);
   });
 
-  it('rule 8: what cannot reach a write quorum any more is not returned', () => {
+  it('rule *Write-back*: what cannot reach a write quorum any more is not returned', () => {
     const core = started();
     answer(core, 1, unreachable);
     answer(core, 2, absent());
@@ -133,8 +133,8 @@ describe('rule 8: the newest version, and only once a write quorum holds it', ()
   });
 });
 
-describe('rule 9: evidence', () => {
-  it('rule 9: a write-back names the round of the owner that showed the record, not a later one', () => {
+describe('rule *Evidence*: evidence', () => {
+  it('rule *Evidence*: a write-back names the round of the owner that showed the record, not a later one', () => {
     const core = started();
     answer(core, 1, absent(8));
     const shown = facts({ purgeFloor: at(6), incarnations: [{ member: 2, incarnation: 3 }] });
@@ -148,10 +148,10 @@ describe('rule 9: evidence', () => {
   });
 });
 
-describe('rule 16: TTL', () => {
+describe('rule *Expiry*: TTL', () => {
   const expiring = (tick: number) => recordAt(5, { expiresAtTick: tick });
 
-  it('rule 16: expired at the time of the read is not found', () => {
+  it('rule *Expiry*: expired at the time of the read is not found', () => {
     const core = started();
     answer(core, 1, found(expiring(100)));
     expect(answer(core, 2, found(expiring(100)))).toMatchObject([
@@ -159,7 +159,7 @@ describe('rule 16: TTL', () => {
     ]);
   });
 
-  it("rule 16: live at the time of the read and on every replica's clock is live", () => {
+  it("rule *Expiry*: live at the time of the read and on every replica's clock is live", () => {
     const core = started();
     answer(core, 1, found(expiring(101), 100));
     expect(answer(core, 2, found(expiring(101), 99))).toMatchObject([
@@ -167,7 +167,7 @@ describe('rule 16: TTL', () => {
     ]);
   });
 
-  it("rule 16: expired on a replica's clock only: the round is repeated at that time, then expired", () => {
+  it("rule *Expiry*: expired on a replica's clock only: the round is repeated at that time, then expired", () => {
     const core = started();
     answer(core, 1, found(expiring(120), 150));
     expect(answer(core, 2, found(expiring(120), 90))).toEqual([
@@ -223,8 +223,8 @@ describe('a read that fails', () => {
   });
 });
 
-describe('rule 17: one version, two contents', () => {
-  it('rule 17: the larger bytes win everywhere, and an alarm is raised once', () => {
+describe('rule *Clocks*: one version, two contents', () => {
+  it('rule *Clocks*: the larger bytes win everywhere, and an alarm is raised once', () => {
     const a = recordAt(5, { value: 'a' });
     const b = recordAt(5, { value: 'b' });
     const larger = Buffer.compare(a.bytes, b.bytes) > 0 ? a : b;
@@ -282,14 +282,14 @@ describe('one record, and heads of the others', () => {
     expect(effects).toEqual([{ kind: 'query', round: 2, at: at(100), to: [1, 2, 3], valueFrom: undefined }]);
   });
 
-  it('rule 8: a head that is older is written back to, with the record', () => {
+  it('rule *Write-back*: a head that is older is written back to, with the record', () => {
     const core = asked();
     answer(core, 2, head(v5));
     expect(answer(core, 1, found(v9))).toMatchObject([{ kind: 'write-back', round: 1, record: v9, to: [2] }]);
     expect(writtenBack(core, 2, v9, stored)).toMatchObject([{ kind: 'answered' }]);
   });
 
-  it('rule 17: two contents of one version are told apart by their heads', () => {
+  it('rule *Clocks*: two contents of one version are told apart by their heads', () => {
     const core = asked();
     answer(core, 1, found(v9));
     const effects = [...answer(core, 2, head(clashing)), ...answer(core, 3, head(v9))];

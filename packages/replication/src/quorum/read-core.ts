@@ -1,13 +1,13 @@
 /**
- * The pure core of a quorum read (rules 7-9, 16).
+ * The pure core of a quorum read (rules *Durable reads*, *Write-back*, *Evidence* and *Expiry*).
  *
  * The promise: the answer is at least as new as every write that a quorum acknowledged, and every version that a quorum
  * read returned, before this read began.
  *
  * The simple version takes the newest of R replies. It breaks when the newest is on one replica only, left there by a
  * writer that died: this read returns it, the next one asks the other two and returns the older one. So the newest is
- * returned only when a write quorum is known to hold it; else it is written back first, and the answer waits (rule 8).
- * What replicas show is durable (rule 7), or a crash would take back what was read.
+ * returned only when a write quorum is known to hold it; else it is written back first, and the answer waits (rule *Write-back*).
+ * What replicas show is durable (rule *Durable reads*), or a crash would take back what was read.
  *
  * Replicas mostly agree, so at first one of them is asked for its record, the others only for the heads of theirs. The answer is
  * always a record that was shown whole, its checksum verified; if the newest is known by its head alone, all are asked again, for
@@ -52,15 +52,15 @@ export interface ReadCoreOptions {
   readonly required: number;
   /** The number of replicas that must hold a version before it is returned. It is a majority, except at ONE. */
   readonly writeQuorum: number;
-  /** The coordinator's time (rule 16). */
+  /** The coordinator's time (rule *Expiry*). */
   readonly at: Timestamp;
   /**
    * The owner that is asked for the whole record at first, while the others send its head. By default all send the whole record.
    */
   readonly valueFrom?: number | undefined;
-  /** Asks only for the newest version (rule 10), without fetching the record or writing it back. Default false. */
+  /** Asks only for the newest version (rule *Tickets*), without fetching the record or writing it back. Default false. */
   readonly wantsVersion?: boolean | undefined;
-  /** A promise that is in the way ends the read with `promised` (rule 29). Default false. */
+  /** A promise that is in the way ends the read with `promised` (rule *Strong reads*). Default false. */
   readonly heedsPromises?: boolean | undefined;
   /** The default is `soundDecisions`. */
   readonly decisions?: Decisions | undefined;
@@ -108,7 +108,7 @@ export type ReadEffect =
       readonly evidence: Evidence;
       readonly to: readonly number[];
     }
-  /** Alarm: replicas hold different bytes under one version (rule 17). */
+  /** Alarm: replicas hold different bytes under one version (rule *Clocks*). */
   | { readonly kind: 'clash'; readonly version: Version }
   | { readonly kind: 'failed'; readonly failure: Failure };
 
@@ -204,7 +204,7 @@ class QuorumRead implements Core<ReadInput, ReadEffect> {
         }
         return this.#judge();
       case 'below-floor':
-        // The record may have been deleted and purged since it was shown (rule 9).
+        // The record may have been deleted and purged since it was shown (rule *Evidence*).
         return this.#ask();
       case 'promised':
         return this.#options.heedsPromises === true ? this.#yield() : this.#judge();
@@ -215,7 +215,7 @@ class QuorumRead implements Core<ReadInput, ReadEffect> {
     }
   }
 
-  /** Rule 15: what an older incarnation said, or acknowledged, is as good as silence. */
+  /** Rule *Incarnations*: what an older incarnation said, or acknowledged, is as good as silence. */
   #hear(answer: Telling): void {
     if (!this.#incarnations.hear(answer)) return;
     for (const owner of this.#owners) {
@@ -307,7 +307,7 @@ class QuorumRead implements Core<ReadInput, ReadEffect> {
     return [{ kind, round: this.#round, record: newest, evidence, to }];
   }
 
-  /** Returns the evidence of the owner that showed the record in the newest purge round (rule 9). */
+  /** Returns the evidence of the owner that showed the record in the newest purge round (rule *Evidence*). */
   #evidenceOf(record: RecordView): Evidence {
     let best: Evidence | undefined;
     for (const { member, answer } of this.#owners) {
@@ -324,8 +324,8 @@ class QuorumRead implements Core<ReadInput, ReadEffect> {
   }
 
   /**
-   * Returns the largest of all stamps, promises (rule 30) and purge floors (rule 18). Tombstones and expired records count like
-   * any other.
+   * Returns the largest of all stamps, promises (rule *Plain writes*) and purge floors (rule *Purge rounds*).
+   * Tombstones and expired records count like any other.
    */
   #largestVersion(): Version | undefined {
     let largest: Version = { timestamp: zeroTimestamp, node: 0 };
@@ -340,7 +340,7 @@ class QuorumRead implements Core<ReadInput, ReadEffect> {
   }
 
   /**
-   * Returns whether the record is alive by this read's time, but expired by a replica's (rule 16). An earlier read with a later
+   * Returns whether the record is alive by this read's time, but expired by a replica's (rule *Expiry*). An earlier read with a later
    * clock may have called it expired. So the read is repeated at that time, and once a quorum has merged the time, the record
    * stays expired.
    */

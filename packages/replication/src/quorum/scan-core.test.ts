@@ -68,13 +68,13 @@ describe('a page of a scan', () => {
     ['is asked for again if it may have been purged since', 5, 0, 'fetch'],
     ['counts if it is not below the floor', 6, 0, 'page'],
     ['counts if it was shown in the same round', 5, 6, 'page'],
-  ])('rule 9: a record that one owner lacks %s', (_name, tick, floor, kind) => {
+  ])('rule *Evidence*: a record that one owner lacks %s', (_name, tick, floor, kind) => {
     const core = started();
     answer(core, 1, page([], false, { purgeFloor: at(6) }));
     expect(answer(core, 2, page([record('a', tick)], false, { purgeFloor: at(floor) }))[0]?.kind).toBe(kind);
   });
 
-  it("rule 16: expired on a replica's clock only is asked again at that clock's time (TTL)", () => {
+  it("rule *Expiry*: expired on a replica's clock only is asked again at that clock's time (TTL)", () => {
     const core = started();
     const expiring = [recordAt(5, { expiresAtTick: 120 })];
     answer(core, 1, page(expiring, false, { hlcTime: at(150) }));

@@ -1,6 +1,6 @@
 /**
- * The pure core that merges one page from a read quorum of owners (rules 9, 16). The page is of one partition, or of all in key
- * order.
+ * The pure core that merges one page from a read quorum of owners (rules *Evidence* and *Expiry*).
+ * The page is of one partition, or of all in key order.
  *
  * Each owner shows its records in key order up to a last key. Up to the first of these last keys, the horizon, every
  * owner asked has told what it holds, so per key the newest version decides as in a read. Behind the horizon one owner is
@@ -8,7 +8,7 @@
  *
  * A page waits for no write-back: each entry is as new as every write acknowledged before the page, but one on which the owners
  * differ, that lies below a promise or that has an intent may never take effect. These keys are reported as doubtful, to be
- * read one by one (rules 29 and 55).
+ * read one by one (rules *Strong reads* and *Intent visibility*).
  */
 import { physicalMs, type Timestamp } from '@kv/hlc';
 import { isExpired, type RecordView } from '@kv/storage';
@@ -40,7 +40,7 @@ export interface ScanCoreOptions {
   readonly ownership?: Ownership | undefined;
   /** Whether the keys are in descending order. Default false. */
   readonly isReverse?: boolean | undefined;
-  /** The coordinator's time (rule 16). */
+  /** The coordinator's time (rule *Expiry*). */
   readonly at: Timestamp;
   /** The default is `soundDecisions`. */
   readonly decisions?: Decisions | undefined;
@@ -81,7 +81,7 @@ const nothing: readonly ScanEffect[] = [];
 
 const none: Suspects = [];
 
-/** Replaces a damaged page, or one from an outdated incarnation (rule 15). */
+/** Replaces a damaged page, or one from an outdated incarnation (rule *Incarnations*). */
 const unusable: ScanAnswer = { kind: 'unreachable' };
 
 class PageScan implements Core<ScanInput, ScanEffect> {
@@ -220,7 +220,7 @@ class PageScan implements Core<ScanInput, ScanEffect> {
     ];
   }
 
-  /** Rule 16, as in a read: expired by a replica's clock but not by ours is asked again, at that clock's time. */
+  /** Rule *Expiry*, as in a read: expired by a replica's clock but not by ours is asked again, at that clock's time. */
   #isTorn(pages: ReadonlyMap<number, PageReply>, records: readonly RecordView[]): boolean {
     let latest = this.#at;
     for (const page of pages.values()) if (page.hlcTime > latest) latest = page.hlcTime;
@@ -256,7 +256,7 @@ class PageScan implements Core<ScanInput, ScanEffect> {
 
 /**
  * Returns whether an owner that lacks the record has entered a later purge round than the one that showed it. The key's
- * tombstone may have been purged in that round (rule 9).
+ * tombstone may have been purged in that round (rule *Evidence*).
  */
 function mayBePurged({ record, evidence, to }: Repair, pages: ReadonlyMap<number, PageReply>): boolean {
   const seenAt = Math.max(evidence.purgeFloor, record.stamp.timestamp);

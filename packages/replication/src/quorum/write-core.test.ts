@@ -47,8 +47,8 @@ function inSecondRound(met = recordAt(20), options: Partial<WriteCoreOptions> = 
   return core;
 }
 
-describe('rule 1: a quorum of clean replies acknowledges', () => {
-  it('rule 1: the record goes to all owners, the second clean reply acknowledges', () => {
+describe('rule *Acknowledgement*: a quorum of clean replies acknowledges', () => {
+  it('rule *Acknowledgement*: the record goes to all owners, the second clean reply acknowledges', () => {
     const core = createWriteCore({
       owners: [1, 2, 3],
       required: 2,
@@ -64,7 +64,7 @@ describe('rule 1: a quorum of clean replies acknowledges', () => {
     ]);
   });
 
-  it('rule 1: refusals and silence acknowledge nothing', () => {
+  it('rule *Acknowledgement*: refusals and silence acknowledge nothing', () => {
     const core = started();
     expect(answer(core, 1, stored())).toEqual([]);
     expect(answer(core, 2, refused('memory-full'))).toEqual([]);
@@ -89,8 +89,8 @@ describe('rule 1: a quorum of clean replies acknowledges', () => {
   });
 });
 
-describe('rule 2: one second round (timestamp ordering)', () => {
-  it('rule 2: above the largest version reported, once a clean quorum cannot come', () => {
+describe('rule *Second round*: one second round (timestamp ordering)', () => {
+  it('rule *Second round*: above the largest version reported, once a clean quorum cannot come', () => {
     const core = started();
     expect(answer(core, 1, newer(recordAt(20)))).toEqual([]);
     expect(answer(core, 2, newer(recordAt(25)))).toEqual([
@@ -101,14 +101,14 @@ describe('rule 2: one second round (timestamp ordering)', () => {
     ]);
   });
 
-  it('rule 2: not while the last replica may still make the quorum clean', () => {
+  it('rule *Second round*: not while the last replica may still make the quorum clean', () => {
     const core = started();
     expect(answer(core, 1, newer(recordAt(20)))).toEqual([]);
     expect(answer(core, 2, stored())).toEqual([]);
     expect(answer(core, 3, stored())).toMatchObject([{ kind: 'acknowledged', version: version(10) }]);
   });
 
-  it('rule 2: at once when the last replica hangs and the soft timeout is over, before or after the replies', () => {
+  it('rule *Second round*: at once when the last replica hangs and the soft timeout is over, before or after the replies', () => {
     const before = started();
     answer(before, 1, newer(recordAt(20)));
     expect(before.step({ kind: 'soft-timeout' })).toEqual([]);
@@ -119,7 +119,7 @@ describe('rule 2: one second round (timestamp ordering)', () => {
     expect(after.step({ kind: 'soft-timeout' })).toMatchObject([{ kind: 'timestamp' }]);
   });
 
-  it('rule 2: never on refusals alone, which have not told what was acknowledged before', () => {
+  it('rule *Second round*: never on refusals alone, which have not told what was acknowledged before', () => {
     const core = started();
     answer(core, 1, newer(recordAt(20)));
     answer(core, 2, refused('memory-full'));
@@ -129,7 +129,7 @@ describe('rule 2: one second round (timestamp ordering)', () => {
     ]);
   });
 
-  it('rule 2: in the second round newer counts, and there is no third', () => {
+  it('rule *Second round*: in the second round newer counts, and there is no third', () => {
     const core = inSecondRound();
     expect(answer(core, 1, newer(recordAt(40)), 2)).toEqual([]);
     expect(answer(core, 3, newer(recordAt(50)), 2)).toMatchObject([
@@ -139,8 +139,8 @@ describe('rule 2: one second round (timestamp ordering)', () => {
   });
 });
 
-describe('rule 3: only the last round counts', () => {
-  it('rule 3: a late clean reply of the first round counts for nothing', () => {
+describe('rule *Last round*: only the last round counts', () => {
+  it('rule *Last round*: a late clean reply of the first round counts for nothing', () => {
     const core = started();
     answer(core, 1, newer(recordAt(20)));
     answer(core, 2, stored());
@@ -152,7 +152,7 @@ describe('rule 3: only the last round counts', () => {
     expect(answer(core, 3, stored(), 2)).toMatchObject([{ kind: 'acknowledged', version: version(30) }]);
   });
 
-  it('rule 3: one reply per replica and round, whatever is duplicated', () => {
+  it('rule *Last round*: one reply per replica and round, whatever is duplicated', () => {
     const core = started();
     answer(core, 1, stored());
     expect(answer(core, 1, stored())).toEqual([]);
@@ -161,14 +161,14 @@ describe('rule 3: only the last round counts', () => {
   });
 });
 
-describe('rules 4 and 5: without a second timestamp the outcome is unknown', () => {
+describe('rules *Giving up* and *Excess drift*: without a second timestamp the outcome is unknown', () => {
   it.each([
     ['drift', 'clock-drift'],
     ['fenced', 'clock-drift'],
     ['upper-bound', 'timeout'],
     ['not-ready', 'unavailable'],
     ['storage', 'unavailable'],
-  ] as const)('rules 4, 5: the second timestamp refused for %s is %s, outcome unknown', (reason, code) => {
+  ] as const)('rules *Giving up* and *Excess drift*: the second timestamp refused for %s is %s, outcome unknown', (reason, code) => {
     const core = started();
     answer(core, 1, newer(recordAt(20)));
     answer(core, 2, newer(recordAt(20)));
@@ -178,7 +178,7 @@ describe('rules 4 and 5: without a second timestamp the outcome is unknown', () 
   });
 
   it.each(['deadline', 'client-gone'] as const)(
-    'rule 4: after %s a timestamp that arrives is not used',
+    'rule *Giving up*: after %s a timestamp that arrives is not used',
     (end) => {
       const core = started();
       answer(core, 1, newer(recordAt(20)));
@@ -189,11 +189,11 @@ describe('rules 4 and 5: without a second timestamp the outcome is unknown', () 
   );
 });
 
-describe('rule 10: a write with a ticket', () => {
+describe('rule *Tickets*: a write with a ticket', () => {
   const isReserved = (): WriteCore => started({ isReserved: true });
   const belowFloor: WriteAnswer = { kind: 'below-floor', ...facts() };
 
-  it('rule 10: newer counts as an acknowledgement, and there is never another round', () => {
+  it('rule *Tickets*: newer counts as an acknowledgement, and there is never another round', () => {
     const core = isReserved();
     expect(answer(core, 1, newer(recordAt(20)))).toEqual([]);
     expect(core.step({ kind: 'soft-timeout' })).toEqual([]);
@@ -202,7 +202,7 @@ describe('rule 10: a write with a ticket', () => {
     ]);
   });
 
-  it('rule 10: a repeated store meets itself', () => {
+  it('rule *Tickets*: a repeated store meets itself', () => {
     const core = isReserved();
     answer(core, 1, already);
     expect(answer(core, 3, already)).toMatchObject([
@@ -210,7 +210,7 @@ describe('rule 10: a write with a ticket', () => {
     ]);
   });
 
-  it('rule 13: where all of the quorum stored it, the newest that they replaced', () => {
+  it('rule *Previous value*: where all of the quorum stored it, the newest that they replaced', () => {
     const core = isReserved();
     answer(core, 1, stored(recordAt(4)));
     expect(answer(core, 3, stored(recordAt(7)))).toMatchObject([
@@ -218,7 +218,7 @@ describe('rule 10: a write with a ticket', () => {
     ]);
   });
 
-  it('rule 10: one reply is not enough', () => {
+  it('rule *Tickets*: one reply is not enough', () => {
     const core = isReserved();
     answer(core, 1, newer(recordAt(20)));
     answer(core, 2, unreachable(true));
@@ -231,7 +231,7 @@ describe('rule 10: a write with a ticket', () => {
     ['drift', refused('clock-drift'), 'clock-drift'],
     ['the floor', belowFloor, 'timeout'],
   ] as const)(
-    'rule 10: refused by %s it has expired: unknown, never another timestamp',
+    'rule *Tickets*: refused by %s it has expired: unknown, never another timestamp',
     (_name, no, code) => {
       const core = isReserved();
       answer(core, 1, no);
@@ -242,7 +242,7 @@ describe('rule 10: a write with a ticket', () => {
     },
   );
 
-  it('rule 12: what was handed to nobody, or refused for want of room by all, is not applied', () => {
+  it('rule *Outcomes*: what was handed to nobody, or refused for want of room by all, is not applied', () => {
     for (const no of [unreachable(false), refused('memory-full')]) {
       const core = isReserved();
       answer(core, 1, no);
@@ -252,38 +252,38 @@ describe('rule 10: a write with a ticket', () => {
   });
 });
 
-describe('rule 12: outcomes', () => {
+describe('rule *Outcomes*: outcomes', () => {
   const failures = (answers: readonly WriteAnswer[], end?: 'deadline') => {
     const core = started();
     const effects = answers.flatMap((what, index) => answer(core, index + 1, what));
     return end === undefined ? effects : [...effects, ...core.step({ kind: end })];
   };
 
-  it('rule 12: nothing handed to any transport is not-applied', () => {
+  it('rule *Outcomes*: nothing handed to any transport is not-applied', () => {
     expect(failures([unreachable(false), unreachable(false), unreachable(false)])).toMatchObject([
       { failure: { code: 'unavailable', outcome: 'not-applied', required: 2, received: 0 } },
     ]);
   });
 
-  it('rule 12: a definite refusal by every replica addressed is not-applied', () => {
+  it('rule *Outcomes*: a definite refusal by every replica addressed is not-applied', () => {
     const drift = refused('clock-drift');
     expect(failures([drift, drift, unreachable(false)])).toMatchObject([
       { failure: { code: 'clock-drift', outcome: 'not-applied' } },
     ]);
   });
 
-  it('rule 12: one replica that stored it makes it unknown, and is counted', () => {
+  it('rule *Outcomes*: one replica that stored it makes it unknown, and is counted', () => {
     expect(failures([stored(), unreachable(false), unreachable(true)])).toMatchObject([
       { failure: { code: 'unavailable', outcome: 'unknown', required: 2, received: 1 } },
     ]);
   });
 
-  it('rule 12: newer is no refusal', () => {
+  it('rule *Outcomes*: newer is no refusal', () => {
     const answers = [newer(recordAt(20)), refused('memory-full'), unreachable(false)];
     expect(failures(answers)).toMatchObject([{ failure: { outcome: 'unknown' } }]);
   });
 
-  it('rule 12: silence until the deadline is unknown', () => {
+  it('rule *Outcomes*: silence until the deadline is unknown', () => {
     expect(failures([refused('memory-full'), unreachable(false)], 'deadline')).toMatchObject([
       { failure: { code: 'timeout', outcome: 'unknown' } },
     ]);
@@ -301,7 +301,7 @@ describe('rule 12: outcomes', () => {
   });
 });
 
-describe('rule 13: the previous value', () => {
+describe('rule *Previous value*: the previous value', () => {
   const operationId = new Uint8Array(16).fill(7);
   const none = { kind: 'none' };
   const unknown = { kind: 'unknown' };
@@ -315,7 +315,7 @@ describe('rule 13: the previous value', () => {
     return acknowledged?.kind === 'acknowledged' ? acknowledged.previous : effects;
   };
 
-  it('rule 13: the newest that the quorum held', () => {
+  it('rule *Previous value*: the newest that the quorum held', () => {
     const newest = recordAt(5);
     expect(
       previousOf(started(), [
@@ -328,7 +328,7 @@ describe('rule 13: the previous value', () => {
     });
   });
 
-  it('rule 13: absent, tombstones and what had expired at the timestamp count as none (TTL)', () => {
+  it('rule *Previous value*: absent, tombstones and what had expired at the timestamp count as none (TTL)', () => {
     expect(
       previousOf(started(), [
         [1, stored()],
@@ -355,7 +355,7 @@ describe('rule 13: the previous value', () => {
     ).toMatchObject({ kind: 'value' });
   });
 
-  it('rule 13: a needed reply `already` makes it unknown', () => {
+  it('rule *Previous value*: a needed reply `already` makes it unknown', () => {
     expect(
       previousOf(started(), [
         [1, stored(recordAt(5))],
@@ -364,7 +364,7 @@ describe('rule 13: the previous value', () => {
     ).toEqual(unknown);
   });
 
-  it('rule 13: an earlier attempt of this operation hides what was below it, not what came above', () => {
+  it('rule *Previous value*: an earlier attempt of this operation hides what was below it, not what came above', () => {
     const attempt = recordAt(5, { operationId });
     expect(
       previousOf(started({ operationId }), [
@@ -384,7 +384,7 @@ describe('rule 13: the previous value', () => {
     });
   });
 
-  it('rule 13: over both rounds, what the first round replaced is found below it', () => {
+  it('rule *Previous value*: over both rounds, what the first round replaced is found below it', () => {
     const met = recordAt(20, { node: 9 });
     const core = started();
     const below = recordAt(4);
@@ -405,7 +405,7 @@ describe('rule 13: the previous value', () => {
     ).toEqual({ kind: 'value', record: met });
   });
 
-  it('rule 13: a replica that stored only in the first round unheard is blind below it', () => {
+  it('rule *Previous value*: a replica that stored only in the first round unheard is blind below it', () => {
     const own = recordAt(10);
     const core = started();
     answer(core, 1, newer(recordAt(12)));
@@ -426,7 +426,7 @@ describe('rule 13: the previous value', () => {
     });
   });
 
-  it('rule 13: a replica that never stored it, and told nothing in the first round, makes it unknown', () => {
+  it('rule *Previous value*: a replica that never stored it, and told nothing in the first round, makes it unknown', () => {
     expect(
       previousOf(
         inSecondRound(),
@@ -439,7 +439,7 @@ describe('rule 13: the previous value', () => {
     ).toEqual(unknown);
   });
 
-  it('rule 13: not asked, not told', () => {
+  it('rule *Previous value*: not asked, not told', () => {
     expect(
       previousOf(started({ wantPrevious: false }), [
         [1, already],

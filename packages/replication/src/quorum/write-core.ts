@@ -1,5 +1,6 @@
 /**
- * The pure core of a quorum write: inputs in, effects out, no promise, clock or I/O (rules 1-5, 12, 13).
+ * The pure core of a quorum write: inputs in, effects out, no promise, clock or I/O (rules *Acknowledgement*,
+ * *Second round*, *Last round*, *Giving up*, *Excess drift*, *Outcomes* and *Previous value*).
  *
  * The promise: a write that is acknowledged supersedes every write of its key that was acknowledged before it began,
  * whatever the clocks; and a write that is not acknowledged is never called failed unless nothing of it exists.
@@ -7,15 +8,15 @@
  * The simple version sends the record to all N owners and waits for W replies. It breaks when the coordinator's clock is
  * behind: a replica that holds a newer version keeps that one, and an acknowledged write would lose to an older one.
  * So replicas say `newer`, and a coordinator that cannot get W clean replies takes another timestamp, above everything that it
- * was told, and sends again (rule 2). In that second round `newer` counts: W replies of round 1 met every quorum that
+ * was told, and sends again (rule *Second round*). In that second round `newer` counts: W replies of round 1 met every quorum that
  * acknowledged before this write began, so a version above the second timestamp is concurrent, and losing to it is as good
  * as being overwritten a moment later.
  *
- * A write with a ticket (rule 10) has its query behind it, which has seen every earlier acknowledgement. So its only
+ * A write with a ticket (rule *Tickets*) has its query behind it, which has seen every earlier acknowledgement. So its only
  * round counts like a second one, and is never followed by another: one operation, one version, however often it is sent.
  *
  * Two alternatives fail: a third round (livelock on a hot key, and no history that needs it); counting late clean replies to
- * the first timestamp after the second was issued (rule 3: two of them acknowledge a version that a write begun after the
+ * the first timestamp after the second was issued (rule *Last round*: two of them acknowledge a version that a write begun after the
  * acknowledgement may lose to).
  */
 import { compareVersions, type Timestamp, type Version } from '@kv/hlc';
@@ -43,7 +44,7 @@ export interface WriteCoreOptions {
   readonly version: Version;
   readonly wantPrevious: boolean;
   readonly operationId?: Uint8Array | undefined;
-  /** The version is a ticket, and this operation keeps it (rule 10). The default is false. */
+  /** The version is a ticket, and this operation keeps it (rule *Tickets*). The default is false. */
   readonly isReserved?: boolean | undefined;
   /** The default is `soundDecisions`. */
   readonly decisions?: Decisions | undefined;
@@ -71,7 +72,7 @@ export type WriteEffect =
   /** Issue a timestamp above this one and answer `timestamp` or `no-timestamp`. */
   | { readonly kind: 'timestamp'; readonly above: Timestamp }
   | { readonly kind: 'acknowledged'; readonly version: Version; readonly previous: PreviousRecord }
-  /** A promise is in the way (rule 30): the write joins the queue of its key. It was sent as these versions. */
+  /** A promise is in the way (rule *Plain writes*): the write joins the queue of its key. It was sent as these versions. */
   | { readonly kind: 'promised'; readonly sent: readonly Version[] }
   | { readonly kind: 'failed'; readonly failure: Failure };
 
@@ -140,7 +141,7 @@ class QuorumWrite implements Core<WriteInput, WriteEffect> {
     const isCurrent = answered === this.#round;
     const answers = isCurrent ? this.#answers : this.#earlier;
     if (answers === undefined) return nothing;
-    // Only one reply of each owner counts in a round, even if messages are duplicated (rule 3). Replies of other members are
+    // Only one reply of each owner counts in a round, even if messages are duplicated (rule *Last round*). Replies of other members are
     // ignored.
     if (answers.has(from) || !this.#options.owners.includes(from)) return nothing;
     answers.set(from, answer);
@@ -204,7 +205,7 @@ class QuorumWrite implements Core<WriteInput, WriteEffect> {
     const { owners, required } = this.#options;
     if (this.#count(tellsVersion) >= required) return this.#acknowledge(tellsVersion);
     const answers = [...this.#answers.values()];
-    // An owner that hangs must not keep the write from the fence that would end it (rule 73).
+    // An owner that hangs must not keep the write from the fence that would end it (rule *Expired tickets*).
     if (owners.length !== answers.length && !(this.#isOverdue && answers.some(isTooOld))) return nothing;
     return this.#fail(answers.some(refusesTicket) ? 'reservation-expired' : 'no-quorum');
   }
@@ -255,7 +256,7 @@ class QuorumWrite implements Core<WriteInput, WriteEffect> {
     return [{ kind: 'failed', failure: { ...failure, outcome: isTraceless ? 'not-applied' : 'unknown' } }];
   }
 
-  /** Rule 12: every replica addressed answered, and none of them can hold the record. */
+  /** Rule *Outcomes*: every replica addressed answered, and none of them can hold the record. */
   #leftNoTrace(): boolean {
     const { leftNoTrace } = this.#decisions;
     const { length } = this.#options.owners;

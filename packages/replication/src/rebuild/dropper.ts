@@ -8,7 +8,7 @@ export interface DropperOptions {
   readonly pacer: Pacer;
 }
 
-/** Empties the suspect partitions that this member does not own, and then clears their suspect marks (rule 20). */
+/** Empties the suspect partitions that this member does not own, and then clears their suspect marks (rule *Transfer*). */
 export class Dropper {
   partitionsDropped = 0;
   readonly #options: DropperOptions;

@@ -1,5 +1,5 @@
 /**
- * Rebuilds a copy of a partition that may have lost records, so that it counts again (rules 14, 15).
+ * Rebuilds a copy of a partition that may have lost records, so that it counts again (rules *Suspects* and *Incarnations*).
  *
  * The promise: once it is done, the copy holds every record that any quorum acknowledged, or a newer one of its key, as if it had
  * lost nothing.
@@ -8,7 +8,7 @@
  * this one may have been one, and the source none. N - W + 1 _other_ owners that lost nothing themselves include one that holds it.
  * Two owners that both lost something would wait for each other for ever; all the other N - 1, in whatever state, hold all there is
  * left. That may be too little, if a write quorum has lost its disks, or if every copy is damaged or lost. The partition is then _in
- * doubt_, and the rebuild does not end before the operator has accepted the loss (rule 82).
+ * doubt_, and the rebuild does not end before the operator has accepted the loss (rule *Lost copies*).
  *
  * Before a source shows anything it notes durably that this member began a new incarnation, and names it in every reply from then on:
  * so a write that a source stores after the merge has passed its key cannot be completed by an acknowledgement that this copy gave
@@ -17,7 +17,8 @@
  * An owner that only missed a transfer still holds everything that it acknowledged. It lacks what the old owners gave to the new ones,
  * and each owner that counts has all of that. So one such source is enough.
  *
- * A new owner gets a partition in the same way, from the old ones; if it is one of them, the local replica is a source too (rule 20).
+ * A new owner gets a partition in the same way, from the old ones; if it is one of them,
+ * the local replica is a source too (rule *Transfer*).
  */
 import { quorumOf } from '../quorum/consistency-level.js';
 import type { CopyLoss } from '../quorum/decisions.js';
@@ -141,7 +142,7 @@ export class PartitionRebuild {
 
   /**
    * A merge waits until both sides agree on the purge floor and on their incarnations. The next probe tells the one that is behind of
-   * a floor that it lost with its disk, or that it was left out (rule 35).
+   * a floor that it lost with its disk, or that it was left out (rule *Absent owners*).
    */
   #knowsAsMuchAs({ member, facts }: Source): boolean {
     const { engine, placement } = this.#background;

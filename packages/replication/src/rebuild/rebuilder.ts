@@ -20,11 +20,14 @@ export interface RebuilderOptions {
   /** How long a partition waits for its next try after too few owners answered. */
   readonly pauseMs: number;
   readonly counters: RebuildCounters;
-  /** The partitions that this member refuses. The rebuilder adds those that it finds in doubt, until they are whole (rule 82). */
+  /**
+   * The partitions that this member refuses.
+   * The rebuilder adds those that it finds in doubt, until they are whole (rule *Lost copies*).
+   */
   readonly refused: Set<number>;
   /** Returns whether this member has lost a disk with which it had served. */
   hasLostDisk(): boolean;
-  /** This member has lost no data: its partitions are only suspect because it missed their transfer (rule 20). */
+  /** This member has lost no data: its partitions are only suspect because it missed their transfer (rule *Transfer*). */
   isIntact(): boolean;
   /**
    * Returns whether a new incarnation is being stored. Its marks are set already, but `restart` comes only once it is durable.
@@ -33,7 +36,7 @@ export interface RebuilderOptions {
   isBeginning?(): boolean;
 }
 
-/** Rebuilds suspect partitions from their other owners until none is left (rule 14). */
+/** Rebuilds suspect partitions from their other owners until none is left (rule *Suspects*). */
 export class Rebuilder {
   readonly #options: RebuilderOptions;
   readonly #background: Background;

@@ -2,7 +2,7 @@
  * Takes in all that one other owner holds of a partition.
  *
  * Where the source has purged further than this copy, what it lacks below its floor was deleted: there its records replace those here.
- * Where it has purged less, its records below this copy's floor are passed over (rule 18).
+ * Where it has purged less, its records below this copy's floor are passed over (rule *Purge rounds*).
  */
 import { physicalMs, plusMs, type Timestamp } from '@kv/hlc';
 import type { HashRange, RecordView } from '@kv/storage';
@@ -95,7 +95,7 @@ export class SourceMerge {
     return true;
   }
 
-  /** Rule 32: otherwise this copy could accept a ballot that the old quorum had promised to refuse. */
+  /** Rule *Promise retention*: otherwise this copy could accept a ballot that the old quorum had promised to refuse. */
   async #takePromises(): Promise<boolean> {
     const { engine } = this.#background;
     const { partition, member } = this.#source;
@@ -153,7 +153,7 @@ export class SourceMerge {
   }
 
   /**
-   * Rule 16: a record that a reader called expired stays expired, because a quorum merged the reader's time. This replica may have
+   * Rule *Expiry*: a record that a reader called expired stays expired, because a quorum merged the reader's time. This replica may have
    * lost that time with its records, but the sources know it. A time beyond the drift bound is ignored, since no reader could have
    * used it either.
    */

@@ -9,7 +9,7 @@ export interface TransferOptions extends Omit<MergeOptions, 'isWanted'> {
 }
 
 /**
- * Merges the partitions of which this member is a new owner, also those that it keeps (rule 20). It counts for one joint view, and
+ * Merges the partitions of which this member is a new owner, also those that it keeps (rule *Transfer*). It counts for one joint view, and
  * nothing of its progress is stored: after a restart the copies are compared again, and only what differs moves.
  *
  * A standby does the same with all partitions, again and again.
@@ -31,7 +31,7 @@ export class Transfer {
     const { self } = placement;
     this.#options = options;
     this.#background = background;
-    // Every new owner merges a partition, even if it was an owner before (rule 20).
+    // Every new owner merges a partition, even if it was an owner before (rule *Transfer*).
     this.#partitions = partitionsWhere(background, (partition) => {
       const joint = placement.joint?.(partition);
       return isStandby || joint?.next.includes(self) === true;

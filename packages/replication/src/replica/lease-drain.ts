@@ -9,7 +9,7 @@ export interface LeaseDrainPorts {
 }
 
 /**
- * An owner that is asked to stop promises nothing more to other members, and stays until their leases are over (rule 26).
+ * An owner that is asked to stop promises nothing more to other members, and stays until their leases are over (rule *Ballots*).
  *
  * Otherwise a record would be stored by its coordinator alone if the third owner had promised a rival's ballot meanwhile. The rival would
  * build on that record, and its updates would end `unknown` in a rolling restart.

@@ -37,7 +37,7 @@ export class LocalGuard {
     return this.refusesAny && view.refused?.().has(partition) === true ? 'corrupt' : undefined;
   }
 
-  /** Owners go on merging a partition that they refuse, so that each learns whether the others have lost it too (rule 82). */
+  /** Owners go on merging a partition that they refuse, so that each learns whether the others have lost it too (rule *Lost copies*). */
   refusalAsSource(partition: number): ErrorCode | undefined {
     const { view } = this.#ports;
     if (!view.owns(partition)) return 'wrong-epoch';
@@ -46,7 +46,7 @@ export class LocalGuard {
     return view.damagedOnlyCopies?.().has(partition) === true ? 'corrupt' : undefined;
   }
 
-  /** Whether this member refuses some partition until a recovery (rules 14, 82). */
+  /** Whether this member refuses some partition until a recovery (rules *Suspects* and *Lost copies*). */
   get refusesAny(): boolean {
     return (this.#ports.view.refused?.().size ?? 0) > 0;
   }
@@ -57,7 +57,10 @@ export class LocalGuard {
     return engine.isDurable(positionBefore(engine.appended, unsyncedBytesMax)) ? undefined : 'overloaded';
   }
 
-  /** Merges another process's time into the clock (rules 1, 16). Returns `clock-drift` if that time is too far ahead. */
+  /**
+   * Merges another process's time into the clock (rules *Acknowledgement* and *Expiry*).
+   * Returns `clock-drift` if that time is too far ahead.
+   */
   merge(time: Timestamp): ErrorCode | undefined {
     try {
       this.#ports.hlc.receive(time);
@@ -69,10 +72,10 @@ export class LocalGuard {
   }
 
   /**
-   * Checks the time of a new version. A client may have chosen it, so it moves the clock by little at most (rule 17).
+   * Checks the time of a new version. A client may have chosen it, so it moves the clock by little at most (rule *Clocks*).
    *
    * The versions in the log must not lie far above the durable ceiling, or no write could get above them after all clocks
-   * were put back (rule 38). So the time goes to the disk with the version.
+   * were put back (rule *Clock lead*). So the time goes to the disk with the version.
    */
   acceptTime(time: Timestamp): ErrorCode | undefined {
     try {
@@ -105,8 +108,8 @@ export class LocalGuard {
   }
 
   /**
-   * Returns whether this replica may have lost records of the partition (rule 14), or may be an outdated directory (rule
-   * 15).
+   * Returns whether this replica may have lost records of the partition (rule *Suspects*),
+   * or may be an outdated directory (rule *Incarnations*).
    */
   abstains(partition: number): boolean {
     const { engine, view } = this.#ports;
@@ -114,7 +117,7 @@ export class LocalGuard {
   }
 
   /**
-   * Waits until the log is durable up to this position, so that its record may be shown (rule 7). Returns undefined if it
+   * Waits until the log is durable up to this position, so that its record may be shown (rule *Durable reads*). Returns undefined if it
    * already is.
    */
   shown(position: LogPosition): Promise<void> | undefined {
@@ -126,7 +129,7 @@ export class LocalGuard {
     return { kind: 'refused', code, ...this.facts() };
   }
 
-  /** Read this before looking at records. Otherwise they could pass for evidence of a later purge round (rule 9). */
+  /** Read this before looking at records. Otherwise they could pass for evidence of a later purge round (rule *Evidence*). */
   get purgeFloor(): Timestamp {
     return this.#ports.engine.purging.durableFloor;
   }

@@ -35,24 +35,23 @@ export interface ReplicaObserver {
   leavingOut?(member: number): void;
 }
 
-/** What this member durably knows of the cluster (rule 21). */
+/** What this member durably knows of the cluster (rule *Epochs*). */
 export interface LocalView {
   epoch(): number;
   /** Whether this member is an owner of the partition. */
   owns(partition: number): boolean;
-  /** Returns the partitions that this member refuses until a recovery (rules 14, 82). By default there is none. */
+  /** Returns the partitions that this member refuses until a recovery (rules *Suspects* and *Lost copies*). By default there is none. */
   refused?(): ReadonlySet<number>;
-  /** Returns the refused partitions whose only copy is here, and is damaged (rule 14). By default there is none. */
+  /** Returns the refused partitions whose only copy is here, and is damaged (rule *Suspects*). By default there is none. */
   damagedOnlyCopies?(): ReadonlySet<number>;
-  /** Whether this member has lost a disk with which it had served, and is not rebuilt yet (rule 82). Default false. */
+  /** Whether this member has lost a disk with which it had served, and is not rebuilt yet (rule *Lost copies*). Default false. */
   hasLostDisk?(): boolean;
   /** Whether this member's data directory has ever been admitted. Default true. */
   wasAdmitted?(): boolean;
   /**
-   * Returns the incarnations of the members that ever lost data, this one included. That of any other member is 1 (rule
-   * 15).
+   * Returns the incarnations of the members that ever lost data, this one included. That of any other member is 1 (rule *Incarnations*).
    */
   incarnations(): readonly Incarnation[];
-  /** Whether peers confirmed that no newer data directory of this member exists (rule 15). Default: they did. */
+  /** Whether peers confirmed that no newer data directory of this member exists (rule *Incarnations*). Default: they did. */
   isAdmitted?(): boolean;
 }

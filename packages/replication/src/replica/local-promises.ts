@@ -1,5 +1,5 @@
 /**
- * An owner's side of a ballot (rule 26), and what it tells readers of its promises (rule 29).
+ * An owner's side of a ballot (rule *Ballots*), and what it tells readers of its promises (rule *Strong reads*).
  *
  * A promise comes with a lease: until its record has arrived, or for half a second, the ballots of other members are refused. Safety
  * does not depend on it, since a refusal is no worse than a lost message. Without it two coordinators of one key, as in any restart,
@@ -82,7 +82,10 @@ export class LocalPromises {
     );
   }
 
-  /** A reader must know a promise that is above the record. A recent one tells a ticket that the key is being updated (rule 30). */
+  /**
+   * A reader must know a promise that is above the record.
+   * A recent one tells a ticket that the key is being updated (rule *Plain writes*).
+   */
   #concernsReaders(promise: Version, record: RecordView | undefined): boolean {
     return isAbove(promise, record) || physicalMs(promise.timestamp) + recentPromiseMs > this.#nowMs();
   }

@@ -31,7 +31,7 @@ import { LocalReadAnswers, ReadResults } from './local-read-answers.js';
 import { openPromisesOfPartition, openPromisesOfRange } from './open-promises.js';
 
 /**
- * Serves reads from the local replica. Every reply waits until what it shows is durable (rule 7), so that a crash takes back
+ * Serves reads from the local replica. Every reply waits until what it shows is durable (rule *Durable reads*), so that a crash takes back
  * nothing that was read.
  */
 export class LocalReads {
@@ -231,7 +231,7 @@ export class LocalReads {
   }
 
   /**
-   * Rule 16 lets a reader call a record expired because a quorum merged its time, so that no later reader finds it live
+   * The rule *Expiry* lets a reader call a record expired because a quorum merged its time, so that no later reader finds it live
    * again. That time is lost in a crash, unless the durable ceiling covers it, and the wall clock may be put back. It matters
    * for a record that expires in just that gap, so the ceiling is written then and only then.
    */
@@ -250,7 +250,7 @@ export class LocalReads {
 
   /**
    * A remainder has expired even if this clock is slow. So the clock is moved to its expiry, and the reply tells the reader
-   * that time (rule 16).
+   * that time (rule *Expiry*).
    */
   #pass(shown: readonly (RecordView | undefined)[]): void {
     const { hlc } = this.#ports;

@@ -8,7 +8,7 @@ import { LocalWrites } from './local-writes.js';
  * Creates the local replica. The node's internal service answers from it, and the coordinator calls it without a
  * network.
  *
- * Every reply waits for what it shows to be durable (rule 7), so that a crash takes back nothing that was read or
+ * Every reply waits for what it shows to be durable (rule *Durable reads*), so that a crash takes back nothing that was read or
  * acknowledged.
  */
 export function createLocalReplica(ports: LocalReplicaPorts): Replica {

@@ -11,7 +11,7 @@ function setUp() {
 
 const refusal = { code: 'wrong-epoch', outcome: 'not-applied' };
 
-describe('rule 21: once the epoch is over', () => {
+describe('rule *Epochs*: once the epoch is over', () => {
   it.each(Object.keys(setUp().replica) as (keyof Replica)[])(
     '%s does not reach the records',
     async (name) => {

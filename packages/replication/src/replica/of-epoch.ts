@@ -3,7 +3,7 @@ import { KvError } from '@kv/errors';
 import type { Replica } from '../messages/replica.js';
 
 /**
- * Wraps a replica for the requests of one epoch, and refuses them once its member is in another (rule 21). The check and the access
+ * Wraps a replica for the requests of one epoch, and refuses them once its member is in another (rule *Epochs*). The check and the access
  * to the records happen in one turn. So a merge in the next epoch finds everything that the replica stored in this one.
  */
 export function replicaOfEpoch(replica: Replica, isCurrent: () => boolean): Replica {

@@ -1,4 +1,4 @@
-/** The keys of a page whose promise is above their record: what the page shows of them may never take effect (rule 29). */
+/** The keys of a page whose promise is above their record: what the page shows of them may never take effect (rule *Strong reads*). */
 import { isStatusKey, type RangePage, type RecordView, type StorageEngine, viewRecords } from '@kv/storage';
 
 import { pagePromisesMax } from '../limits.js';

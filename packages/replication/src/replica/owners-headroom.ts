@@ -12,7 +12,7 @@ export interface OwnersHeadroomPorts {
 }
 
 /**
- * Keeps a replica with room from storing more than its full co-owners can take (rule 48).
+ * Keeps a replica with room from storing more than its full co-owners can take (rule *Headroom*).
  *
  * Whatever one replica stores, the others must take later, into their reserves. So between two answers of another owner, puts
  * add no more here than that owner said it could take. Deletes count against puts, so the room that they free is there at once.

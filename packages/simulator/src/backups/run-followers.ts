@@ -1,4 +1,4 @@
-/** Watches all keys as `kv backup --follow` does, beside transactions, and checks the copy at each whole mark (rule 81). */
+/** Watches all keys as `kv backup --follow` does, beside transactions, and checks the copy at each whole mark (rule *Whole marks*). */
 import { isKvError, type KvClient } from '@kv/client';
 import { createSeededRandom } from '@kv/testing';
 

@@ -11,7 +11,7 @@ export const availabilityBugs: readonly DeliberateBug[] = [
   {
     name: 'one-owner-too-many',
     breaks: 'after a while writes wait for one owner more than a majority, and fail while one is away',
-    rule: '1',
+    rule: 'Acknowledgement',
     checker: 'available',
     profile: 'available',
     composition: () => {
@@ -28,7 +28,7 @@ export const availabilityBugs: readonly DeliberateBug[] = [
     name: 'stop-ignores-leases',
     breaks:
       'an owner stops between its promise and the record, so an update ends unknown in a graceful restart',
-    rule: '26',
+    rule: 'Ballots',
     checker: 'available',
     profile: 'updates-calm',
     composition: () => ({ localReplica: (ports) => createLocalReplica({ ...ports, leaseDrain: undefined }) }),
@@ -36,7 +36,7 @@ export const availabilityBugs: readonly DeliberateBug[] = [
   {
     name: 'sickness-not-told',
     breaks: 'clients never hear that a node is cut off, so their updates wait there until the deadline',
-    rule: '59',
+    rule: 'Failure detection',
     checker: 'available',
     profile: 'sick-node',
     composition: () => ({}),
@@ -48,7 +48,7 @@ export const availabilityBugs: readonly DeliberateBug[] = [
   {
     name: 'work-is-not-limited',
     breaks: 'nodes begin all work at once, so a burst ends unknown and makes them seem sick',
-    rule: '64',
+    rule: 'Work limit',
     checker: 'overload',
     profile: 'overload',
     composition: () => ({ workLimitMin: Infinity }),

@@ -12,7 +12,7 @@ export const clockBugs: readonly DeliberateBug[] = [
   {
     name: 'own-clock-is-enough',
     breaks: 'a member issues timestamps and stores its time before any peer has confirmed its clock',
-    rule: '38',
+    rule: 'Clock lead',
     checker: 'drift',
     profile: 'majority-clocks',
     composition: leading({ isVouchedFor: () => true }),
@@ -20,7 +20,7 @@ export const clockBugs: readonly DeliberateBug[] = [
   {
     name: 'reached-time-forgotten',
     breaks: 'the time that the cluster had reached is forgotten when all members stop',
-    rule: '38',
+    rule: 'Clock lead',
     checker: 'liveness',
     profile: 'majority-clocks',
     composition: leading({ remembered: () => 0 }),
@@ -29,7 +29,7 @@ export const clockBugs: readonly DeliberateBug[] = [
     name: 'drifted-time-agreed',
     breaks:
       'a member takes the time of its own fast clock for agreed, and leads all others there once it is corrected',
-    rule: '38',
+    rule: 'Clock lead',
     checker: 'expiry',
     profile: 'drift',
     composition: leading({ agreedTime: ({ ownMs }) => ownMs }),
@@ -37,7 +37,7 @@ export const clockBugs: readonly DeliberateBug[] = [
   {
     name: 'any-reply-time-trusted',
     breaks: 'an entry expires by the time of one replica, however far that is ahead',
-    rule: '16',
+    rule: 'Expiry',
     checker: 'expiry',
     profile: 'drift',
     ...replacing({

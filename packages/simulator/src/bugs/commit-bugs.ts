@@ -47,9 +47,12 @@ function countingPromised(isCounted: (key: Uint8Array) => boolean): Composition 
   );
 }
 
-const rivals = { rule: '61', checker: 'serial-order', profile: 'transactions-rivals' } as const;
+const rivals = { rule: 'Next stamp', checker: 'serial-order', profile: 'transactions-rivals' } as const;
 
-/** Bugs in the shortcuts of a commit. Each removes one clause of rule 61, or of rules 50, 52 and 53. */
+/**
+ * Bugs in the shortcuts of a commit.
+ * Each removes one clause of the rule *Next stamp*, or of the rules *Prepare*, *Decide* and *Settle*.
+ */
 export const commitBugs: readonly DeliberateBug[] = [
   {
     name: 'decision-takes-fresh-stamp',
@@ -153,7 +156,7 @@ export const commitBugs: readonly DeliberateBug[] = [
     name: 'own-copy-refuses-commit',
     breaks: "the coordinator's stale copy takes the place of a look, and fails a check that holds",
     ...rivals,
-    rule: '50',
+    rule: 'Prepare',
     composition: decidingWith((node) => ({
       runStep: async (step, submit) => {
         const own = step.update.kind === 'look' ? node().engine.get(step.key)?.record : undefined;
@@ -167,7 +170,7 @@ export const commitBugs: readonly DeliberateBug[] = [
     name: 'close-takes-ballot-as-version',
     breaks: 'a commit whose status was closed just before its decision ends unknown',
     ...rivals,
-    rule: '52',
+    rule: 'Decide',
     checker: 'available',
     composition: applying('close', (update, state, version) => {
       const after = applyUpdate(update, state, version);
@@ -178,7 +181,7 @@ export const commitBugs: readonly DeliberateBug[] = [
     name: 'failed-settle-counts',
     breaks: 'a status is deleted although no quorum has acknowledged one of its settles',
     ...rivals,
-    rule: '53',
+    rule: 'Settle',
     composition: running('settle', (step, submit) => submit(step).catch(() => unchanged)),
   },
 ];

@@ -12,7 +12,7 @@ export interface DeliberateBug {
   readonly name: string;
   /** A sentence that says what goes wrong. */
   readonly breaks: string;
-  /** The rule of docs/internals/PROTOCOL.md that the bug breaks. */
+  /** The name of the rule in docs/internals/PROTOCOL.md that the bug breaks. */
   readonly rule: string;
   /** The checker that must object. Another checker's objection, or a timeout, is not enough. */
   readonly checker: RunCheckerName;

@@ -9,7 +9,7 @@ export const durabilityBugs: readonly DeliberateBug[] = [
   {
     name: 'ack-before-fsync',
     breaks: 'a replica acknowledges what is not on its disk yet',
-    rule: '1',
+    rule: 'Acknowledgement',
     checker: 'durable',
     composition: keeping((engine) => ({
       apply: (records, options) => changed(engine.apply(records, options), { position: nowhere }),
@@ -18,7 +18,7 @@ export const durabilityBugs: readonly DeliberateBug[] = [
   {
     name: 'disk-lies',
     breaks: 'fsync reports success without syncing',
-    rule: '1',
+    rule: 'Acknowledgement',
     checker: 'durable',
     composition: deciding({}),
     disksLie: true,
@@ -26,7 +26,7 @@ export const durabilityBugs: readonly DeliberateBug[] = [
   {
     name: 'last-write-by-arrival',
     breaks: 'a replica keeps the record that arrived last instead of the newest one',
-    rule: '8',
+    rule: 'Write-back',
     checker: 'no-phantom',
     composition: keeping((engine, { hlc }) =>
       keepingInstead((record) => {

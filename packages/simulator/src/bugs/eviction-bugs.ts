@@ -5,7 +5,7 @@ export const evictionBugs: readonly DeliberateBug[] = [
   {
     name: 'own-prefixes-decide',
     breaks: 'a member evicts under its own prefixes, whatever the other owners name',
-    rule: '60',
+    rule: 'Eviction',
     checker: 'eviction',
     profile: 'cache',
     composition: () => ({
@@ -21,7 +21,7 @@ export const evictionBugs: readonly DeliberateBug[] = [
   {
     name: 'evicted-on-one-replica',
     breaks: 'an eviction counts as done when one replica has stored it, so the value can come back',
-    rule: '60',
+    rule: 'Eviction',
     checker: 'durable',
     profile: 'cache',
     composition: () => ({

@@ -14,14 +14,14 @@ export const exportBugs: readonly DeliberateBug[] = [
   {
     name: 'image-without-pause',
     breaks: 'a member goes on answering after it has made its image',
-    rule: '62',
+    rule: 'Pause',
     ...caught,
     composition: imaging(() => ({ pause: { isOn: false, begin: () => () => undefined } })),
   },
   {
     name: 'lapsed-pause-counts',
     breaks: 'a member keeps its image when its pause ends by itself',
-    rule: '62',
+    rule: 'Pause',
     ...caught,
     composition: imaging(({ pause, timers }) => {
       let endPause: () => void;
@@ -36,7 +36,7 @@ export const exportBugs: readonly DeliberateBug[] = [
   {
     name: 'outdated-image-counts',
     breaks: 'an image counts although another member knows a newer incarnation of its owner',
-    rule: '62',
+    rule: 'Pause',
     ...caught,
     composition: exporting(({ decisions }) => ({
       decisions: { ...decisions, countsIncarnation: () => true },
@@ -45,28 +45,28 @@ export const exportBugs: readonly DeliberateBug[] = [
   {
     name: 'one-image-suffices',
     breaks: 'an export reads each partition from one owner',
-    rule: '62',
+    rule: 'Pause',
     ...caught,
     composition: exporting(({ view }) => ({ view: () => ({ ...view(), replicationFactor: 1 }) })),
   },
   {
     name: 'quorum-of-images-varies',
     breaks: 'every second intent is resolved by another quorum of images',
-    rule: '63',
+    rule: 'Images',
     ...caught,
     composition: exporting(varyingQuorum),
   },
   {
     name: 'exported-intents-are-old',
     breaks: 'an export shows the old entry of every intent',
-    rule: '63',
+    rule: 'Images',
     ...caught,
     composition: withEveryStatus({ isCommitted: false }),
   },
   {
     name: 'exported-intents-are-new',
     breaks: 'an export shows the new entry of every intent',
-    rule: '63',
+    rule: 'Images',
     ...caught,
     composition: withEveryStatus({ isCommitted: true }),
   },

@@ -3,7 +3,7 @@ import type { Operation } from '@kv/proto';
 import type { DeliberateBug } from './deliberate-bug.js';
 import { changingConnections } from './seams.js';
 
-const ofImports = { rule: '11', checker: 'later-wins', profile: 'imports' } as const;
+const ofImports = { rule: 'Bounds', checker: 'later-wins', profile: 'imports' } as const;
 
 /**
  * Bugs in the groups of puts that an import sends. With each, a late put overwrites a later line of its key.

@@ -1,7 +1,7 @@
 import type { DeliberateBug } from './deliberate-bug.js';
 import { replacing } from './seams.js';
 
-const ofLocks = { rule: '34', profile: 'locks' } as const;
+const ofLocks = { rule: 'Locks', profile: 'locks' } as const;
 
 /** Bugs in the client's locks. */
 export const lockBugs: readonly DeliberateBug[] = [

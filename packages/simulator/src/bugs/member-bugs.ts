@@ -23,7 +23,7 @@ export const memberBugs: readonly DeliberateBug[] = [
   {
     name: 'old-owners-alone',
     breaks: 'during a change reads and writes need a quorum of the old owners only',
-    rule: '19',
+    rule: 'Joint quorums',
     checker: 'transfer',
     profile: 'growth',
     composition: countingOnly('old'),
@@ -31,7 +31,7 @@ export const memberBugs: readonly DeliberateBug[] = [
   {
     name: 'new-owners-alone',
     breaks: 'during a change reads and writes need a quorum of the new owners only',
-    rule: '19',
+    rule: 'Joint quorums',
     checker: 'visible',
     profile: 'members',
     composition: countingOnly('next'),
@@ -39,7 +39,7 @@ export const memberBugs: readonly DeliberateBug[] = [
   {
     name: 'transfer-from-one-source',
     breaks: 'a new owner merges from one old owner instead of a quorum',
-    rule: '20',
+    rule: 'Transfer',
     checker: 'transfer',
     profile: 'growth',
     composition: deciding({ isRebuilt: ({ mergedUnsuspected }) => mergedUnsuspected > 0 }),
@@ -47,7 +47,7 @@ export const memberBugs: readonly DeliberateBug[] = [
   {
     name: 'staying-owner-not-merged',
     breaks: 'an owner that keeps a partition does not merge it',
-    rule: '20',
+    rule: 'Transfer',
     checker: 'transfer',
     profile: 'growth',
     ...replacing({
@@ -59,7 +59,7 @@ export const memberBugs: readonly DeliberateBug[] = [
   {
     name: 'newcomer-not-merged',
     breaks: 'an owner that is added counts without having merged',
-    rule: '20',
+    rule: 'Transfer',
     checker: 'visible',
     profile: 'growth',
     ...replacing({
@@ -71,7 +71,7 @@ export const memberBugs: readonly DeliberateBug[] = [
   {
     name: 'change-never-given-up',
     breaks: 'a partition without a quorum of new owners waits for ever',
-    rule: '20',
+    rule: 'Transfer',
     checker: 'available',
     profile: 'newcomers',
     ...replacing({
@@ -83,7 +83,7 @@ export const memberBugs: readonly DeliberateBug[] = [
   {
     name: 'two-changes-at-once',
     breaks: 'a change begins while another is under way',
-    rule: '20',
+    rule: 'Transfer',
     checker: 'views',
     profile: 'members',
     composition: viewing({ isStable: () => true }),
@@ -91,7 +91,7 @@ export const memberBugs: readonly DeliberateBug[] = [
   {
     name: 'joint-view-not-durable',
     breaks: 'a transfer is served under a view that a restart forgets',
-    rule: '21',
+    rule: 'Epochs',
     checker: 'views',
     profile: 'members',
     ...replacing({
@@ -103,7 +103,7 @@ export const memberBugs: readonly DeliberateBug[] = [
   {
     name: 'newcomers-decide',
     breaks: 'the end of a change needs a majority of the new voters too',
-    rule: '39',
+    rule: 'Voters',
     checker: 'available',
     profile: 'newcomers',
     composition: viewing({ electorates: ({ layout, next = layout }) => [layout.voters, next.voters] }),
@@ -111,7 +111,7 @@ export const memberBugs: readonly DeliberateBug[] = [
   {
     name: 'accepted-view-ignored',
     breaks: 'a proposer keeps its own view although another was accepted',
-    rule: '39',
+    rule: 'Voters',
     checker: 'views',
     profile: 'members',
     composition: viewing({ proposal: (own) => own }),
@@ -119,7 +119,7 @@ export const memberBugs: readonly DeliberateBug[] = [
   {
     name: 'number-given-twice',
     breaks: 'a newcomer gets the number above the highest that is in use',
-    rule: '39',
+    rule: 'Voters',
     checker: 'views',
     profile: 'members',
     ...replacing({

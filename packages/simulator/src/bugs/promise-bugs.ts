@@ -50,7 +50,7 @@ export const promiseBugs: readonly DeliberateBug[] = [
   {
     name: 'promise-lost-in-restart',
     breaks: 'after a restart an owner acknowledges writes below a ballot that it had promised',
-    rule: '26',
+    rule: 'Ballots',
     checker: 'compare-and-set',
     profile: 'updates-races',
     composition: storing(forgettingPromises),
@@ -58,7 +58,7 @@ export const promiseBugs: readonly DeliberateBug[] = [
   {
     name: 'renewal-is-a-new-version',
     breaks: 'a ballot that changes nothing gives the entry a new version, so a read spoils a condition',
-    rule: '27',
+    rule: 'Accept',
     checker: 'no-phantom',
     profile: 'updates-races',
     composition: keeping(
@@ -68,7 +68,7 @@ export const promiseBugs: readonly DeliberateBug[] = [
   {
     name: 'stored-below-a-promise',
     breaks: 'an owner acknowledges a record below its promise, and the ballot then overwrites it',
-    rule: '28',
+    rule: 'Promises',
     checker: 'compare-and-set',
     profile: 'updates-races',
     composition: keeping(hidingPromise(({ kind }) => kind === 'stored')),
@@ -76,7 +76,7 @@ export const promiseBugs: readonly DeliberateBug[] = [
   {
     name: 'promised-counts-for-two-owners',
     breaks: 'an owner tells a client that it stored a write below its promise',
-    rule: '28',
+    rule: 'Promises',
     checker: 'compare-and-set',
     profile: 'updates-calm',
     composition: deciding({
@@ -86,7 +86,7 @@ export const promiseBugs: readonly DeliberateBug[] = [
   {
     name: 'promise-hidden-from-reads',
     breaks: 'a read returns a record below a promise, and the ballot takes it back',
-    rule: '29',
+    rule: 'Strong reads',
     checker: 'compare-and-set',
     profile: 'updates-races',
     composition: answering((ports, sound) => {
@@ -97,7 +97,7 @@ export const promiseBugs: readonly DeliberateBug[] = [
   {
     name: 'promise-hidden-from-scans',
     breaks: 'a strong scan lists an entry below a promise, which never takes effect',
-    rule: '29',
+    rule: 'Strong reads',
     checker: 'compare-and-set',
     profile: 'updates-races',
     composition: answering((ports) => {
@@ -112,7 +112,7 @@ export const promiseBugs: readonly DeliberateBug[] = [
     name: 'newer-record-ends-promise',
     breaks:
       'an owner answers "newer" below its promise, and so acknowledges a write that the ballot has passed over',
-    rule: '32',
+    rule: 'Promise retention',
     checker: 'serial-order',
     profile: 'transactions-rivals',
     composition: keeping(hidingPromise(({ kind }) => kind === 'newer')),

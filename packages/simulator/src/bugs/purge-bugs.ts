@@ -13,7 +13,7 @@ function purgingSo(change: (sound: Purging) => Partial<Purging>): () => NodeComp
 /** Removes one of the conditions under which members are left out. */
 function ignoring(name: string, breaks: string, replacement: Replacement): DeliberateBug {
   const profile = 'zones-purging-conditions';
-  return { name, breaks, rule: '35', checker: 'available', profile, ...replacing(replacement) };
+  return { name, breaks, rule: 'Absent owners', checker: 'available', profile, ...replacing(replacement) };
 }
 
 /** Bugs in how deleted and expired records are freed. */
@@ -21,7 +21,7 @@ export const purgeBugs: readonly DeliberateBug[] = [
   {
     name: 'purged-without-proof',
     breaks: 'tombstones are purged although an owner still has the value',
-    rule: '18',
+    rule: 'Purge rounds',
     checker: 'resurrection',
     profile: 'deletes',
     ...replacing({
@@ -33,7 +33,7 @@ export const purgeBugs: readonly DeliberateBug[] = [
   {
     name: 'digest-after-promise',
     breaks: 'an owner takes its digests when its promise is durable, not when it gives it',
-    rule: '18',
+    rule: 'Purge rounds',
     checker: 'purge-proof',
     profile: 'purging',
     composition: purgingSo((sound) => ({
@@ -43,7 +43,7 @@ export const purgeBugs: readonly DeliberateBug[] = [
   {
     name: 'promise-not-kept',
     breaks: 'an owner stores writes below its floor',
-    rule: '18',
+    rule: 'Purge rounds',
     checker: 'purge-proof',
     profile: 'late-for-purge',
     composition: answering((ports) => {
@@ -56,7 +56,7 @@ export const purgeBugs: readonly DeliberateBug[] = [
   {
     name: 'promise-forgotten',
     breaks: 'after a restart an owner has no floor until the next round',
-    rule: '18',
+    rule: 'Purge rounds',
     checker: 'purge-proof',
     profile: 'crashes',
     composition: purgingSo((sound) => {
@@ -71,7 +71,7 @@ export const purgeBugs: readonly DeliberateBug[] = [
   {
     name: 'old-evidence-accepted',
     breaks: 'a write-back is stored even if its record was read before a purge',
-    rule: '9',
+    rule: 'Evidence',
     checker: 'resurrection',
     profile: 'late-for-purge',
     composition: answering(({ engine }, sound) => ({
@@ -82,7 +82,7 @@ export const purgeBugs: readonly DeliberateBug[] = [
   {
     name: 'rounds-mixed',
     breaks: 'a reply from before a purge is treated as if it had the newer floor of the other replies',
-    rule: '9',
+    rule: 'Evidence',
     checker: 'resurrection',
     profile: 'late-for-purge',
     ...replacing({
@@ -95,7 +95,7 @@ export const purgeBugs: readonly DeliberateBug[] = [
   {
     name: 'absent-owner-counts',
     breaks: 'an owner is left out of proofs and keeps its incarnation, so it counts as soon as it is back',
-    rule: '35',
+    rule: 'Absent owners',
     checker: 'visible',
     profile: 'deletes',
     ...replacing({
@@ -108,7 +108,7 @@ export const purgeBugs: readonly DeliberateBug[] = [
     name: 'absent-zone-counts',
     breaks:
       'only the first of several absent members gets a new incarnation, but proofs do without all of them',
-    rule: '35',
+    rule: 'Absent owners',
     checker: 'resurrection',
     profile: 'zones-purging',
     ...replacing(
@@ -158,7 +158,7 @@ export const purgeBugs: readonly DeliberateBug[] = [
   {
     name: 'rebuild-keeps-purged',
     breaks: 'an owner that was left out keeps the values whose deletes the others purged',
-    rule: '18',
+    rule: 'Purge rounds',
     checker: 'resurrection',
     profile: 'purging',
     composition: purgingSo(() => ({ discard: () => undefined })),
@@ -166,7 +166,7 @@ export const purgeBugs: readonly DeliberateBug[] = [
   {
     name: 'nothing-freed',
     breaks: 'records that were proved safe to purge stay in memory',
-    rule: '18',
+    rule: 'Purge rounds',
     checker: 'liveness',
     profile: 'purging',
     composition: purgingSo(() => ({ flush: () => Promise.resolve() })),

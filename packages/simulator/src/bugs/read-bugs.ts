@@ -47,7 +47,7 @@ export const readBugs: readonly DeliberateBug[] = [
   {
     name: 'expires-too-early',
     breaks: 'a record with a time to live expires seconds before its time',
-    rule: '16',
+    rule: 'Expiry',
     checker: 'expiry',
     profile: 'expiry',
     composition: keeping(expiringLater(-farMs)),
@@ -55,7 +55,7 @@ export const readBugs: readonly DeliberateBug[] = [
   {
     name: 'expires-too-late',
     breaks: 'a record with a time to live is still returned seconds after its expiry',
-    rule: '16',
+    rule: 'Expiry',
     checker: 'expiry',
     profile: 'expiry',
     composition: keeping(expiringLater(farMs)),
@@ -63,7 +63,7 @@ export const readBugs: readonly DeliberateBug[] = [
   {
     name: 'no-write-back',
     breaks: 'a read returns what it found on one replica, and a later one does not find it',
-    rule: '8',
+    rule: 'Write-back',
     checker: 'monotonic',
     profile: 'durability',
     composition: deciding({ answersAtOnce: () => true }),
@@ -71,7 +71,7 @@ export const readBugs: readonly DeliberateBug[] = [
   {
     name: 'read-quorum-minus-one',
     breaks: 'a read is answered by one replica fewer than its level asks for',
-    rule: '8',
+    rule: 'Write-back',
     checker: 'visible',
     ...replacing({
       file: 'replication/coordinator/reads/read.js',
@@ -82,7 +82,7 @@ export const readBugs: readonly DeliberateBug[] = [
   {
     name: 'agreement-assumed',
     breaks: 'a read returns what the local replica holds, whatever the others show',
-    rule: '8',
+    rule: 'Write-back',
     checker: 'visible',
     ...replacing({
       file: 'replication/coordinator/batching/read-batch.js',
@@ -93,14 +93,14 @@ export const readBugs: readonly DeliberateBug[] = [
   {
     name: 'records-told-apart-by-key',
     breaks: 'a client that asks two owners treats any two records of a key as equal',
-    rule: '24',
+    rule: 'Two-owner reads',
     checker: 'visible',
     composition: deciding({ recordIdentity: ({ key }) => key }),
   },
   {
     name: 'reply-from-unsynced',
     breaks: 'a replica shows what is not on its disk yet',
-    rule: '7',
+    rule: 'Durable reads',
     checker: 'monotonic',
     profile: 'durability',
     composition: keeping((engine) => ({
@@ -116,7 +116,7 @@ export const readBugs: readonly DeliberateBug[] = [
   {
     name: 'expiry-by-own-clock',
     breaks: 'each node judges by its own clock what has expired, whatever others have told',
-    rule: '16',
+    rule: 'Expiry',
     checker: 'monotonic',
     profile: 'expiry',
     replacements: [
@@ -139,7 +139,7 @@ export const readBugs: readonly DeliberateBug[] = [
   {
     name: 'expired-record-hidden',
     breaks: 'a replica answers "absent" for what its own clock calls expired, and an older value returns',
-    rule: '16',
+    rule: 'Expiry',
     checker: 'monotonic',
     profile: 'expiry',
     composition: keeping((engine, { hlc }) => ({
@@ -157,7 +157,7 @@ export const readBugs: readonly DeliberateBug[] = [
   {
     name: 'remainder-taken-for-a-record',
     breaks: 'the remainder of an expired record is treated as a record with an empty value',
-    rule: '16',
+    rule: 'Expiry',
     checker: 'no-phantom',
     profile: 'expiry',
     composition: storing((engine) => ({
@@ -173,7 +173,7 @@ export const readBugs: readonly DeliberateBug[] = [
   {
     name: 'expired-record-dropped',
     breaks: 'deletes and expired records are dropped at the next snapshot, without a proof',
-    rule: '16, 18',
+    rule: 'Expiry, Purge rounds',
     checker: 'visible',
     profile: 'deletes',
     composition: () => ({ retainTombstones: false }),

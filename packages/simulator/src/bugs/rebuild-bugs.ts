@@ -36,7 +36,7 @@ export const rebuildBugs: readonly DeliberateBug[] = [
   {
     name: 'suspect-ack-counted',
     breaks: 'a replica that lost its disk acknowledges writes before it is rebuilt',
-    rule: '14',
+    rule: 'Suspects',
     checker: 'previous',
     profile: 'lost-disks',
     composition: answering((ports) => {
@@ -47,7 +47,7 @@ export const rebuildBugs: readonly DeliberateBug[] = [
   {
     name: 'suspect-read-counted',
     breaks: 'a replica that lost its disk answers reads before it is rebuilt',
-    rule: '14',
+    rule: 'Suspects',
     checker: 'visible',
     profile: 'lost-disks',
     composition: answering((ports) => {
@@ -58,7 +58,7 @@ export const rebuildBugs: readonly DeliberateBug[] = [
   {
     name: 'rebuild-from-one-peer',
     breaks: 'a replica that lost its disk counts again when it was filled from one other owner',
-    rule: '14',
+    rule: 'Suspects',
     checker: 'visible',
     profile: 'lost-disks',
     composition: deciding({ isRebuilt: ({ merged, others }) => merged >= Math.min(1, others) }),
@@ -66,7 +66,7 @@ export const rebuildBugs: readonly DeliberateBug[] = [
   {
     name: 'suspect-mark-lost',
     breaks: 'a replica forgets at a restart that it was not rebuilt yet',
-    rule: '14',
+    rule: 'Suspects',
     checker: 'visible',
     profile: 'lost-disks',
     composition: storing(withoutMarks),
@@ -75,7 +75,7 @@ export const rebuildBugs: readonly DeliberateBug[] = [
     name: 'second-loss-stalls-rebuild',
     breaks:
       'after a further loss, a rebuild takes every clearing of marks for outdated, and begins no more partitions',
-    rule: '14',
+    rule: 'Suspects',
     checker: 'convergent',
     profile: 'loss-in-rebuild',
     ...replacing(
@@ -94,7 +94,7 @@ export const rebuildBugs: readonly DeliberateBug[] = [
   {
     name: 'lost-copies-served',
     breaks: 'owners merge what is left of a partition and serve it, however many of its copies were lost',
-    rule: '82',
+    rule: 'Lost copies',
     checker: 'visible',
     profile: 'lost-copies',
     composition: deciding({ isInDoubt: () => false }),
@@ -102,7 +102,7 @@ export const rebuildBugs: readonly DeliberateBug[] = [
   {
     name: 'two-damaged-copies-refused',
     breaks: 'owners refuse a partition once a write quorum of its copies is damaged, although one is whole',
-    rule: '82',
+    rule: 'Lost copies',
     checker: 'refusal',
     profile: 'lost-copies',
     composition: deciding({
@@ -113,7 +113,7 @@ export const rebuildBugs: readonly DeliberateBug[] = [
   {
     name: 'old-incarnation-counted',
     breaks: 'what a replica acknowledged before it lost its disk counts after it was rebuilt',
-    rule: '15',
+    rule: 'Incarnations',
     checker: 'durable',
     profile: 'late-answers',
     composition: deciding({ countsIncarnation: () => true }),

@@ -15,7 +15,7 @@ export const receiptBugs: readonly DeliberateBug[] = [
   {
     name: 'one-receipt-for-a-batch',
     breaks: 'only the last change of a batch has a receipt, so a trace cannot pass the others',
-    rule: '66',
+    rule: 'Receipts',
     ...needlessDoubt,
     composition: deciding({ receiptsOf: (changes) => receiptsOf(changes).slice(-1) }),
   },
@@ -23,7 +23,7 @@ export const receiptBugs: readonly DeliberateBug[] = [
     name: 'parent-is-the-base',
     breaks:
       'all receipts of a batch name its base as their parent, so a trace skips an update, which counts twice',
-    rule: '66',
+    rule: 'Receipts',
     ...appliedTwice,
     composition: changingReceipts((receipt, _, [first]) => ({ ...receipt, parent: first!.parent })),
   },
@@ -31,7 +31,7 @@ export const receiptBugs: readonly DeliberateBug[] = [
     name: 'absence-has-no-parent',
     breaks:
       'the receipt of an update that found no value names no parent, so a delete or an expiry hides an attempt',
-    rule: '66',
+    rule: 'Receipts',
     ...appliedTwice,
     composition: changingReceipts((receipt) =>
       receipt.hadValue ? receipt : { ...receipt, parent: { timestamp: zeroTimestamp, node: 0 } },
@@ -40,7 +40,7 @@ export const receiptBugs: readonly DeliberateBug[] = [
   {
     name: 'touch-without-receipt',
     breaks: 'a touch has no receipt, so a trace cannot pass it',
-    rule: '66',
+    rule: 'Receipts',
     checker: 'available',
     profile: 'outcomes-while-upgrading',
     composition: withoutReceiptsOf('touch'),
@@ -48,7 +48,7 @@ export const receiptBugs: readonly DeliberateBug[] = [
   {
     name: 'touch-is-repeated',
     breaks: 'a client repeats a touch whose outcome is unknown, whatever its fence has found',
-    rule: '31',
+    rule: 'Update retries',
     ...touchedTwice,
     ...changingFences((fence, { touchId }) =>
       touchId === undefined ? fence : { serverTime: fence.serverTime, notApplied: true },
@@ -57,7 +57,7 @@ export const receiptBugs: readonly DeliberateBug[] = [
   {
     name: 'touch-fenced-like-others',
     breaks: 'a fence passes the receipt of its own touch, whose id an older node has dropped',
-    rule: '67',
+    rule: 'Tracing',
     ...touchedTwice,
     composition: () => ({}),
     clientTransport: changingConnections((sound) => ({
@@ -67,7 +67,7 @@ export const receiptBugs: readonly DeliberateBug[] = [
   {
     name: 'receipts-stay-at-home',
     breaks: 'receipts do not travel with their records, so they die with their coordinator',
-    rule: '66',
+    rule: 'Receipts',
     ...needlessDoubt,
     composition: () => ({
       coordinated: (view) => ({
@@ -87,14 +87,14 @@ export const receiptBugs: readonly DeliberateBug[] = [
   {
     name: 'fence-always-clears',
     breaks: 'a client repeats an update after its fence, though the key was written between its bounds',
-    rule: '58',
+    rule: 'Fences',
     ...appliedTwice,
     ...changingFences(({ serverTime }) => ({ serverTime, notApplied: true })),
   },
   {
     name: 'gap-means-not-applied',
     breaks: 'a client repeats an update whose trace has ended at a version without a receipt',
-    rule: '67',
+    rule: 'Tracing',
     checker: 'compare-and-set',
     profile: 'outcomes-without-receipts',
     ...changingFences((fence) => ({ ...fence, notApplied: fence.version === undefined })),
@@ -102,14 +102,14 @@ export const receiptBugs: readonly DeliberateBug[] = [
   {
     name: 'prepare-without-receipt',
     breaks: 'the writes of a commit have no receipts, so its outcome stays unknown',
-    rule: '68',
+    rule: 'Commit fences',
     ...needlessDoubt,
     composition: withoutReceiptsOf('prepare'),
   },
   {
     name: 'fence-passes-intent',
     breaks: 'a fence finds the old entry of a transaction that has committed, so that transaction runs twice',
-    rule: '68',
+    rule: 'Commit fences',
     checker: 'serial-order',
     profile: 'outcomes',
     composition: deciding({

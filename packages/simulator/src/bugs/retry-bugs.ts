@@ -27,7 +27,7 @@ export const retryBugs: readonly DeliberateBug[] = [
   {
     name: 'upper-bound-ignored',
     breaks: 'an abandoned attempt gets a timestamp long after its client has moved on',
-    rule: '11',
+    rule: 'Bounds',
     checker: 'later-wins',
     profile: 'impatient',
     ...replacing(...noUpperBound),
@@ -35,7 +35,7 @@ export const retryBugs: readonly DeliberateBug[] = [
   {
     name: 'lower-bound-ignored',
     breaks: 'the timestamp of a retry is not above those of the attempts before it',
-    rule: '11',
+    rule: 'Bounds',
     checker: 'later-wins',
     profile: 'impatient',
     ...replacing({
@@ -47,7 +47,7 @@ export const retryBugs: readonly DeliberateBug[] = [
   {
     name: 'known-id-is-ack',
     breaks: 'a replica that knows the operation acknowledges it, whatever version it was',
-    rule: '10',
+    rule: 'Tickets',
     checker: 'durable',
     composition: keeping(
       skipping(({ operationId }, held) => {
@@ -59,7 +59,7 @@ export const retryBugs: readonly DeliberateBug[] = [
   {
     name: 'reserved-version-replaced',
     breaks: 'a write that brings a ticket gets a new one each time it comes',
-    rule: '10',
+    rule: 'Tickets',
     checker: 'once',
     profile: 'tickets',
     ...versionsAnew,
@@ -67,7 +67,7 @@ export const retryBugs: readonly DeliberateBug[] = [
   {
     name: 'linearizable-is-quorum',
     breaks: 'a write at LINEARIZABLE is carried out as one at QUORUM',
-    rule: '10',
+    rule: 'Tickets',
     checker: 'linearizable',
     profile: 'tickets',
     ...versionsAnew,
@@ -75,7 +75,7 @@ export const retryBugs: readonly DeliberateBug[] = [
   {
     name: 'reserved-below-what-was-seen',
     breaks: 'a version is reserved without regard to what a quorum showed',
-    rule: '10',
+    rule: 'Tickets',
     checker: 'later-wins',
     profile: 'tickets',
     ...replacing(

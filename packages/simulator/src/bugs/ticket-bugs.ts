@@ -5,9 +5,9 @@ import type { Operation, OperationResult, TicketResponse } from '@kv/proto';
 import type { DeliberateBug } from './deliberate-bug.js';
 import { changed, changingConnections, deciding, replacing } from './seams.js';
 
-const lowTicket = { rule: '69', checker: 'later-wins', profile: 'tickets-races' } as const;
+const lowTicket = { rule: 'Two-owner tickets', checker: 'later-wins', profile: 'tickets-races' } as const;
 
-const expiredTicket = { rule: '73', profile: 'key-races' } as const;
+const expiredTicket = { rule: 'Expired tickets', profile: 'key-races' } as const;
 
 /** Bugs in the tickets that a client takes from two owners, and in those that expire. */
 export const ticketBugs: readonly DeliberateBug[] = [
@@ -44,7 +44,7 @@ export const ticketBugs: readonly DeliberateBug[] = [
   {
     name: 'ticket-dropped-after-two-owners',
     breaks: 'a write gets a new version after two owners have not both stored it',
-    rule: '69',
+    rule: 'Two-owner tickets',
     checker: 'once',
     profile: 'tickets-races',
     composition: deciding({}),
@@ -53,7 +53,7 @@ export const ticketBugs: readonly DeliberateBug[] = [
   {
     name: 'used-ticket-renewed',
     breaks: 'a client replaces an old ticket although an owner may have stored it',
-    rule: '10',
+    rule: 'Tickets',
     checker: 'once',
     profile: 'tickets-races',
     composition: deciding({}),

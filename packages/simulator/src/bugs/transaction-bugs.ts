@@ -75,12 +75,12 @@ export const unchanged: UpdateResult = {
 const races = { checker: 'serial-order', profile: 'transactions-races' } as const;
 const rivals = { ...races, profile: 'transactions-rivals' } as const;
 
-/** Bugs in transactions. Each removes one clause of rules 49 to 56. */
+/** Bugs in transactions. Each removes one clause of the rules from *Intents* to *Leftovers*. */
 export const transactionBugs: readonly DeliberateBug[] = [
   {
     name: 'renewal-drops-intent',
     breaks: 'a ballot that changes nothing writes the old entry alone, so half of a transaction is lost',
-    rule: '49',
+    rule: 'Intents',
     ...rivals,
     composition: keeping(
       keepingInstead((record) =>
@@ -91,14 +91,14 @@ export const transactionBugs: readonly DeliberateBug[] = [
   {
     name: 'id-is-the-version',
     breaks: "a committed entry gets its transaction's id as its version, so the versions of a key fall",
-    rule: '49',
+    rule: 'Intents',
     ...races,
     composition: applying('prepare', (update, state) => applyUpdate(update, state, update.id)),
   },
   {
     name: 'drop-gives-a-new-version',
     breaks: 'a transaction that fails leaves the old value under a new version',
-    rule: '49',
+    rule: 'Intents',
     ...races,
     composition: applying('settle', (update, state, version) => {
       const after = applyUpdate(update, state, version);
@@ -108,7 +108,7 @@ export const transactionBugs: readonly DeliberateBug[] = [
   {
     name: 'prepare-skips-check',
     breaks: 'a prepare overwrites an entry that the client never saw',
-    rule: '50',
+    rule: 'Prepare',
     ...races,
     checker: 'accounts',
     composition: applying('prepare', (update, ...rest) =>
@@ -118,14 +118,14 @@ export const transactionBugs: readonly DeliberateBug[] = [
   {
     name: 'no-confirmation',
     breaks: 'a transaction is decided although its intents never stood at one moment',
-    rule: '51',
+    rule: 'Confirm',
     ...rivals,
     composition: rememberingFirst('confirm'),
   },
   {
     name: 'no-second-look',
     breaks: 'two checks pass that never held together',
-    rule: '51',
+    rule: 'Confirm',
     checker: 'serial-order',
     profile: 'transactions-absence',
     composition: rememberingFirst('look'),
@@ -133,7 +133,7 @@ export const transactionBugs: readonly DeliberateBug[] = [
   {
     name: 'absence-without-version',
     breaks: 'a key that was put and deleted between the two looks counts as unchanged',
-    rule: '51',
+    rule: 'Confirm',
     checker: 'serial-order',
     profile: 'transactions-absence',
     composition: running('look', async (step, submit) => {
@@ -144,7 +144,7 @@ export const transactionBugs: readonly DeliberateBug[] = [
   {
     name: 'unknown-decision-drops-intents',
     breaks: 'a coordinator takes a decision whose outcome is unknown for one that failed',
-    rule: '52',
+    rule: 'Decide',
     checker: 'serial-order',
     profile: 'transactions-leftovers',
     composition: running('decide', (step, submit) =>
@@ -156,7 +156,7 @@ export const transactionBugs: readonly DeliberateBug[] = [
   {
     name: 'closed-status-is-open',
     breaks: 'a transaction commits after one of its intents was dropped',
-    rule: '52',
+    rule: 'Decide',
     ...rivals,
     composition: applying('decide', (update, state, version) =>
       applyUpdate(update, { ...state, version: never }, version),
@@ -165,7 +165,7 @@ export const transactionBugs: readonly DeliberateBug[] = [
   {
     name: 'purged-status-is-open',
     breaks: 'a late coordinator commits after the tombstone of its status was purged',
-    rule: '52',
+    rule: 'Decide',
     ...races,
     composition: applying('decide', (update, state, version) =>
       applyUpdate(update, state.version.node === 0 ? { ...state, version: never } : state, version),
@@ -174,7 +174,7 @@ export const transactionBugs: readonly DeliberateBug[] = [
   {
     name: 'settle-takes-any-intent',
     breaks: 'a late settle decides the intent of another transaction',
-    rule: '53',
+    rule: 'Settle',
     ...races,
     composition: applying('settle', (update, state, version) =>
       applyUpdate({ ...update, id: state.intent?.id ?? update.id }, state, version),
@@ -183,7 +183,7 @@ export const transactionBugs: readonly DeliberateBug[] = [
   {
     name: 'status-deleted-early',
     breaks: 'a committed status is deleted before its keys are settled, so a waiting read drops an intent',
-    rule: '53',
+    rule: 'Settle',
     ...rivals,
     composition: running('settle', (step, submit) => {
       submit(step).catch(() => undefined);
@@ -193,7 +193,7 @@ export const transactionBugs: readonly DeliberateBug[] = [
   {
     name: 'status-expires',
     breaks: 'a committed status expires while an intent is left',
-    rule: '53',
+    rule: 'Settle',
     ...rivals,
     composition: applying('decide', (update, state, version) => {
       const after = applyUpdate(update, state, version);
@@ -203,42 +203,42 @@ export const transactionBugs: readonly DeliberateBug[] = [
   {
     name: 'read-passes-intent',
     breaks: 'a strong read misses a committed write',
-    rule: '54',
+    rule: 'Blocked keys',
     ...rivals,
     composition: passing('read'),
   },
   {
     name: 'look-passes-intent',
     breaks: 'a check passes although a committed write has replaced its entry',
-    rule: '54',
+    rule: 'Blocked keys',
     ...races,
     composition: passing('look'),
   },
   {
     name: 'update-passes-intent',
     breaks: 'a conditional write destroys a committed write',
-    rule: '54',
+    rule: 'Blocked keys',
     ...rivals,
     composition: passing('write'),
   },
   {
     name: 'prepare-replaces-intent',
     breaks: 'a prepare destroys the write of another transaction',
-    rule: '54',
+    rule: 'Blocked keys',
     ...races,
     composition: passing('prepare'),
   },
   {
     name: 'open-status-not-closed',
     breaks: 'an intent is dropped while its transaction can still commit',
-    rule: '54',
+    rule: 'Blocked keys',
     ...rivals,
     composition: applying('close', () => undefined),
   },
   {
     name: 'intents-not-swept',
     breaks: 'an intent on a key that nobody reads stays for ever',
-    rule: '56',
+    rule: 'Leftovers',
     checker: 'liveness',
     profile: 'transactions-leftovers',
     composition: sweeping(isStatusKey),
@@ -246,7 +246,7 @@ export const transactionBugs: readonly DeliberateBug[] = [
   {
     name: 'statuses-not-swept',
     breaks: 'the status of a transaction whose coordinator died stays for ever',
-    rule: '56',
+    rule: 'Leftovers',
     checker: 'liveness',
     profile: 'transactions-leftovers',
     composition: sweeping((key) => !isStatusKey(key)),

@@ -7,7 +7,7 @@ export const updateBugs: readonly DeliberateBug[] = [
     name: 'one-version-for-a-batch',
     breaks:
       'all updates of a batch get the ballot as their version, so a condition holds for a value that its caller never saw',
-    rule: '26',
+    rule: 'Ballots',
     checker: 'no-phantom',
     profile: 'updates-calm',
     ...replacing({
@@ -19,7 +19,7 @@ export const updateBugs: readonly DeliberateBug[] = [
   {
     name: 'expiry-by-the-ballot',
     breaks: 'an update finds an entry alive that has expired by the clock of an owner',
-    rule: '27',
+    rule: 'Accept',
     checker: 'compare-and-set',
     profile: 'updates-races',
     composition: deciding({ expiryTime: ({ ballot }) => ballot }),
@@ -28,7 +28,7 @@ export const updateBugs: readonly DeliberateBug[] = [
     name: 'unchanged-state-not-written',
     breaks:
       'a ballot that changes nothing writes nothing, so an earlier try can take effect after its answers',
-    rule: '27',
+    rule: 'Accept',
     checker: 'compare-and-set',
     profile: 'updates-races',
     ...replacing({
@@ -44,7 +44,7 @@ export const updateBugs: readonly DeliberateBug[] = [
   {
     name: 'read-after-a-try',
     breaks: 'a batch of updates is answered from a read although its earlier try may still take effect',
-    rule: '29',
+    rule: 'Strong reads',
     checker: 'compare-and-set',
     profile: 'updates-races',
     composition: deciding({ readsFirst: () => true }),
@@ -52,7 +52,7 @@ export const updateBugs: readonly DeliberateBug[] = [
   {
     name: 'overtaken-try-runs-again',
     breaks: 'an update is applied again though another write may have built on its try',
-    rule: '31',
+    rule: 'Update retries',
     checker: 'compare-and-set',
     profile: 'updates-races',
     ...replacing({
@@ -64,7 +64,7 @@ export const updateBugs: readonly DeliberateBug[] = [
   {
     name: 'unknown-update-forwarded-again',
     breaks: 'a node forwards an update to the next owner though the first may have applied it',
-    rule: '31',
+    rule: 'Update retries',
     checker: 'counters',
     profile: 'updates-races',
     ...replacing({

@@ -17,7 +17,7 @@ export const wayOutBugs: readonly DeliberateBug[] = [
   {
     name: 'recover-never-advised',
     breaks: 'doctor tells the operator to start machines that are gone, and nothing else',
-    rule: '39',
+    rule: 'Voters',
     checker: 'way-out',
     profile: 'lost-majority',
     ...soundNodes,
@@ -26,7 +26,7 @@ export const wayOutBugs: readonly DeliberateBug[] = [
   {
     name: 'room-never-advised',
     breaks: 'doctor knows no remedy for a full memory',
-    rule: '20',
+    rule: 'Transfer',
     checker: 'way-out',
     profile: 'full',
     ...soundNodes,
@@ -35,7 +35,7 @@ export const wayOutBugs: readonly DeliberateBug[] = [
   {
     name: 'doubts-not-announced',
     breaks: 'recover does not name the partitions that may lack their latest writes',
-    rule: '39',
+    rule: 'Voters',
     checker: 'way-out',
     profile: 'lost-majority',
     ...soundNodes,
@@ -44,7 +44,7 @@ export const wayOutBugs: readonly DeliberateBug[] = [
   {
     name: 'too-much-announced',
     breaks: 'recover gives up partitions of which a copy is left',
-    rule: '39',
+    rule: 'Voters',
     checker: 'way-out',
     profile: 'lost-majority',
     ...soundNodes,
@@ -56,7 +56,7 @@ export const wayOutBugs: readonly DeliberateBug[] = [
   {
     name: 'survivors-share-nothing',
     breaks: 'no owner merges a partition, so a recovery loses what the survivors had',
-    rule: '20',
+    rule: 'Transfer',
     checker: 'way-out',
     profile: 'lost-majority',
     ...replacing({
@@ -68,7 +68,7 @@ export const wayOutBugs: readonly DeliberateBug[] = [
   {
     name: 'no-room-for-repairs',
     breaks: 'a full replica refuses write-backs and merges as it refuses puts',
-    rule: '8',
+    rule: 'Write-back',
     checker: 'full',
     profile: 'full',
     composition: storing((engine) => ({
@@ -78,7 +78,7 @@ export const wayOutBugs: readonly DeliberateBug[] = [
   {
     name: 'filling-up-not-noticed',
     breaks: 'members report almost no memory use, so a newcomer that cannot hold its share becomes an owner',
-    rule: '20',
+    rule: 'Transfer',
     checker: 'full',
     profile: 'full',
     composition: storing((engine) => ({

@@ -1,7 +1,7 @@
 import type { DeliberateBug } from './deliberate-bug.js';
 import { replacing } from './seams.js';
 
-const caught = { rule: '81', checker: 'whole-marks', profile: 'whole-marks' } as const;
+const caught = { rule: 'Whole marks', checker: 'whole-marks', profile: 'whole-marks' } as const;
 
 /** Bugs with which a watch calls a mark whole although its copy holds a part of a transaction. */
 export const wholeMarkBugs: readonly DeliberateBug[] = [

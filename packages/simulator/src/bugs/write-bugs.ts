@@ -11,7 +11,7 @@ export const writeBugs: readonly DeliberateBug[] = [
   {
     name: 'no-second-round',
     breaks: 'a write that meets a newer version is acknowledged under its first, losing timestamp',
-    rule: '2',
+    rule: 'Second round',
     checker: 'later-wins',
     profile: 'hot-key',
     composition: deciding({
@@ -22,7 +22,7 @@ export const writeBugs: readonly DeliberateBug[] = [
   {
     name: 'unlimited-rounds',
     breaks: 'a write gets another timestamp as long as it meets anything newer: on a hot key it never ends',
-    rule: '2',
+    rule: 'Second round',
     checker: 'rounds',
     profile: 'hot-key',
     composition: deciding({
@@ -36,7 +36,7 @@ export const writeBugs: readonly DeliberateBug[] = [
   {
     name: 'late-ack-counted',
     breaks: 'late clean replies to the first timestamp acknowledge the second',
-    rule: '3',
+    rule: 'Last round',
     checker: 'durable',
     profile: 'hot-key',
     ...replacing({
@@ -48,7 +48,7 @@ export const writeBugs: readonly DeliberateBug[] = [
   {
     name: 'quorum-minus-one',
     breaks: 'a write is acknowledged by one replica fewer than its level asks for',
-    rule: '1',
+    rule: 'Acknowledgement',
     checker: 'durable',
     composition: deciding({
       writeVerdict: ({ round, required, clean, told, outstanding, isOverdue }) => {
@@ -63,7 +63,7 @@ export const writeBugs: readonly DeliberateBug[] = [
   {
     name: 'newer-is-stored-alone',
     breaks: 'an owner tells a client that it stored a write although it holds a newer version',
-    rule: '25',
+    rule: 'Two-owner writes',
     checker: 'later-wins',
     profile: 'hot-key',
     composition: deciding({ countsForClient: ({ kind }) => kind === 'newer' || kind === 'stored' }),
@@ -71,7 +71,7 @@ export const writeBugs: readonly DeliberateBug[] = [
   {
     name: 'reserved-for-everybody',
     breaks: 'a node reserves the same version again and again, for writes that clients send to two owners',
-    rule: '25',
+    rule: 'Two-owner writes',
     checker: 'no-phantom',
     profile: 'hot-key',
     ...replacing({
@@ -83,7 +83,7 @@ export const writeBugs: readonly DeliberateBug[] = [
   {
     name: 'second-round-after-the-end',
     breaks: 'a write goes on, with another timestamp, when its deadline is past or its client gone',
-    rule: '4',
+    rule: 'Giving up',
     checker: 'later-wins',
     profile: 'impatient',
     ...replacing(
@@ -103,7 +103,7 @@ export const writeBugs: readonly DeliberateBug[] = [
   {
     name: 'own-timestamp-unchecked',
     breaks: 'a coordinator whose clock jumped uses its timestamps all the same',
-    rule: '17',
+    rule: 'Clocks',
     checker: 'drift',
     profile: 'clocks',
     composition: () => ({ decisions: { usesOwnTimestamp: () => true }, maxDriftMs: anHourMs }),
@@ -111,7 +111,7 @@ export const writeBugs: readonly DeliberateBug[] = [
   {
     name: 'drifted-timestamp-merged',
     breaks: 'a replica accepts timestamps that are far ahead, and passes them on',
-    rule: '5',
+    rule: 'Excess drift',
     checker: 'drift',
     profile: 'clocks',
     composition: () => ({ maxDriftMs: anHourMs }),
@@ -119,7 +119,7 @@ export const writeBugs: readonly DeliberateBug[] = [
   {
     name: 'absent-delete-skipped',
     breaks: 'a delete of a key that a replica does not hold writes nothing there',
-    rule: '6',
+    rule: 'Tombstones',
     checker: 'durable',
     profile: 'deletes',
     composition: keeping(skipping(({ tombstone }, held) => tombstone && held === undefined)),
@@ -127,14 +127,14 @@ export const writeBugs: readonly DeliberateBug[] = [
   {
     name: 'partial-is-not-applied',
     breaks: 'a write that only some replicas stored is reported as not applied',
-    rule: '12',
+    rule: 'Outcomes',
     checker: 'honest-outcome',
     composition: deciding({ leftNoTrace: () => true }),
   },
   {
     name: 'previous-from-own-record',
     breaks: 'a write reports as its previous value what its own first attempt wrote',
-    rule: '13',
+    rule: 'Previous value',
     checker: 'previous',
     profile: 'hot-key',
     ...replacing({

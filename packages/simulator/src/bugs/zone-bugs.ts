@@ -9,7 +9,7 @@ export const zoneBugs: readonly DeliberateBug[] = [
     name: 'one-zone-vouches',
     breaks:
       'as many members as there are outside the largest zone vouch for a time, even if all are inside it',
-    rule: '38',
+    rule: 'Clock lead',
     checker: 'expiry',
     profile: 'zones',
     composition: countingClocks((members) => {
@@ -23,7 +23,7 @@ export const zoneBugs: readonly DeliberateBug[] = [
     name: 'clocks-ignore-zones',
     breaks:
       'a time needs a majority of all members, so one that restarts without the largest zone never serves',
-    rule: '38',
+    rule: 'Clock lead',
     checker: 'available',
     profile: 'zones-two-faults',
     composition: countingClocks(({ length }) => length),
@@ -31,7 +31,7 @@ export const zoneBugs: readonly DeliberateBug[] = [
   {
     name: 'voters-ignore-zones',
     breaks: 'the first five members vote, even if one zone then holds half of the votes',
-    rule: '39',
+    rule: 'Voters',
     checker: 'available',
     profile: 'zones-two-faults',
     composition: viewing({ proposal: (own, accepted) => accepted ?? withFiveVoters(own) }),

@@ -91,7 +91,7 @@ export class ClientUpdates {
     const answered = this.#send(key, { request, mark }, limits).finally(() => count(-1));
     const ended = answered.then(
       (answer) => {
-        // A touch that a later one has replaced never reaches a replica (rule 80).
+        // A touch that a later one has replaced never reaches a replica (rule *Call order*).
         const isReplaced = request.kind === 'touch' && !this.#sent.has(`${key} ${mark}`);
         update.ended(isReplaced ? 'not-applied' : answer);
         if (isReplaced) return 'replaced';
@@ -100,7 +100,8 @@ export class ClientUpdates {
         return answer.kind;
       },
       (error: unknown) => {
-        // The checkers take `not-applied` to mean that no replica holds the update, and a fenced one may lie on a sick replica (rule 58).
+        // The checkers take `not-applied` to mean that no replica holds the update,
+        // and a fenced one may lie on a sick replica (rule *Fences*).
         const outcome = isKvError(error) && this.#fences === fences ? error.outcome : undefined;
         update.ended(outcome ?? 'unknown');
         throw error;
@@ -133,7 +134,7 @@ export class ClientUpdates {
     const seen = this.#seen.get(key);
     if (kind === 'increment') {
       const by = BigInt(id % 5 === 0 ? -id - 2 : id + 2);
-      // The history knows an increment by its amount on the wire. A lifetime of its own keeps it from being merged (rule 80).
+      // The history knows an increment by its amount on the wire. A lifetime of its own keeps it from being merged (rule *Call order*).
       const ownMs = (this.#inFlight.get(key) ?? 0) > 0 ? forEverMs + id : ttlMs;
       return { request: { kind, by, ttlMs: ownMs }, mark: `increment ${by}` };
     }

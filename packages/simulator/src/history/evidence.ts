@@ -127,7 +127,7 @@ export class EvidenceCollector {
   }
 
   /**
-   * Call this when a majority's clocks were set ahead. Cluster time may then stay that far ahead (rule 38).
+   * Call this when a majority's clocks were set ahead. Cluster time may then stay that far ahead (rule *Clock lead*).
    */
   clocksSetAhead(byMs: number): void {
     this.#clusterAheadMs += byMs;
@@ -138,7 +138,7 @@ export class EvidenceCollector {
     this.#uncheckedMs.set(member, untilUnixMs + aheadMsMax);
   }
 
-  /** Call this when one clock has jumped. Separate jumps can give a majority the same wrong time, which then holds (rule 38). */
+  /** Call this when one clock has jumped. Separate jumps can give a majority the same wrong time, which then holds (rule *Clock lead*). */
   clockJumped(): void {
     const skewsMs = this.machines.filter(({ isSpare }) => !isSpare).map(({ clock }) => clock.skewMs());
     for (const skewMs of skewsMs) {

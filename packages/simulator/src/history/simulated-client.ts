@@ -251,7 +251,7 @@ export class SimulatedClient {
           : await this.#client.put(key, value, { ...asked, ttlMs: ttlMs || undefined });
       const write = this.#replicaWrites.get(sequence);
       if (isSameVersion(write?.version, version)) this.#ports.evidence.acknowledgedAtQuorum(write!);
-      // The client itself gives a version to a write that a later one has overwritten (rule 80).
+      // The client itself gives a version to a write that a later one has overwritten (rule *Call order*).
       if (!this.#sent.has(sequence)) recorded.stamped(version);
       recorded.ended({ outcome: 'ok', version, previous: previousReport(previous, wantPrevious) });
       this.#note(id, () => `${kind} ${key}: ok ${version.timestamp}@${version.node}`);

@@ -3,7 +3,7 @@ import type { TryingEvent } from '@kv/replication';
 import { latin1 } from '../disk/record-scan.js';
 import type { MonitorPorts } from './monitor-ports.js';
 
-/** Several members may write a key under the same next stamp (rule 61). This monitor demands that they all write the same. */
+/** Several members may write a key under the same next stamp (rule *Next stamp*). This monitor demands that they all write the same. */
 export class StampMonitor {
   readonly #ports: Pick<MonitorPorts, 'object'>;
   readonly #contents = new Map<string, string>();

@@ -56,7 +56,7 @@ export class UpdateMonitor {
   }
 }
 
-/** Where a ballot finds no record, it writes a tombstone of member 0 (rule 27). No client has written that. */
+/** Where a ballot finds no record, it writes a tombstone of member 0 (rule *Accept*). No client has written that. */
 export function standsForNothing({ node }: Version): boolean {
   return node === 0;
 }

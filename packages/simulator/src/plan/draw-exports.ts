@@ -2,7 +2,7 @@ import type { SeededRandom } from '@kv/testing';
 
 import type { Plan, PlannedExport } from './plan.js';
 
-/** After this time a member pauses for another export (rule 62). */
+/** After this time a member pauses for another export (rule *Pause*). */
 export const exportsApartMs = 5_200;
 
 /** An export waits up to this long for the next fault, and begins around it. */

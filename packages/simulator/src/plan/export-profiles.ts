@@ -2,7 +2,7 @@ import { cacheProfiles } from './cache-profiles.js';
 import type { Profile } from './profile.js';
 import { transactionProfiles } from './transaction-profiles.js';
 
-/** The profiles whose clients take exports (rules 62 and 63). */
+/** The profiles whose clients take exports (rules *Pause* and *Images*). */
 export const exportProfiles = {
   exports: {
     ...transactionProfiles['transactions-crashes'],

@@ -9,7 +9,7 @@ const contending = {
   hasContenders: true,
 } as const;
 
-/** Processes take turns at a lock, while some of them die or freeze (rule 34). */
+/** Processes take turns at a lock, while some of them die or freeze (rule *Locks*). */
 export const lockProfiles = {
   /** No clock jumps, so holders can rely on their leases. */
   locks: {

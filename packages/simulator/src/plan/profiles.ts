@@ -433,13 +433,13 @@ export const profiles = {
     stagesLong: true,
     staged: changes,
   },
-  /** Clients take gets and puts in flight away from a node whose link is slow (rule 79). */
+  /** Clients take gets and puts in flight away from a node whose link is slow (rule *Slow lines*). */
   'slow-link': { ...largeValueProfiles['slow-line'], hasSlowLink: true },
   'cache-zones': cacheZones,
   quorum: { faults: {}, linearizableShare: 0 },
   'quorum-available': { ...available, linearizableShare: 0 },
   'quorum-sick-node': { ...sick, staged: ['staged-sick-node'], linearizableShare: 0 },
-  /** Traces end at updates whose receipts are lost, which must not pass for plain writes (rule 73). */
+  /** Traces end at updates whose receipts are lost, which must not pass for plain writes (rule *Expired tickets*). */
   'key-races-without-receipts': {
     ...keyRaces,
     isAvailable: false,
@@ -447,7 +447,7 @@ export const profiles = {
     pageModes: ['small', 'key-order', 'small'],
     staged: ['staged-key-races-amid-faults'],
   },
-  /** Several copies of a partition are damaged, lost or crashed at once, and all members come back (rule 82). */
+  /** Several copies of a partition are damaged, lost or crashed at once, and all members come back (rule *Lost copies*). */
   'lost-copies': {
     ...harmedCopies,
     nodes: [3, 3, 5],
@@ -460,7 +460,7 @@ export const profiles = {
       'staged-all-copies-crashed',
     ],
   },
-  /** The watches of continuous backups get whole marks, amid faults and while the members change (rule 81). */
+  /** The watches of continuous backups get whole marks, amid faults and while the members change (rule *Whole marks*). */
   'whole-marks': {
     faults: { network: 2, staged: 0 },
     nodes: [5, 6],

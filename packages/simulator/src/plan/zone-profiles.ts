@@ -53,7 +53,7 @@ const clockGap = {
   workloads: [{ hasUpdates: true }, { hasTransactions: true, hasExports: true }],
 } as const satisfies Profile;
 
-/** Most timeouts end within the window of a timestamp, so the bounds of retries pass their deadlines (rule 11). */
+/** Most timeouts end within the window of a timestamp, so the bounds of retries pass their deadlines (rule *Bounds*). */
 export const shortTimeouts = {
   timeoutsMs: [40, 100, 200, 300, 400, 5_000],
   safetyMs: 32_000,
@@ -63,7 +63,7 @@ export const shortTimeouts = {
   workloads: [{}, { hasUpdates: true }, { hasTransactions: true }],
 } as const satisfies Partial<Profile>;
 
-/** The profiles whose nodes have zones, and fail by zones (rules 17, 38 and 39). */
+/** The profiles whose nodes have zones, and fail by zones (rules *Clocks*, *Clock lead* and *Voters*). */
 export const zoneProfiles = {
   /** Nothing is purged, because the simulator purges within two seconds, and an update whose answer is lost may then end `unknown`. */
   zones: {
@@ -119,7 +119,7 @@ const purgingZones = {
   coldShare: 0.2,
 } as const;
 
-/** The profiles in which several members stay away while the others purge (rule 35). */
+/** The profiles in which several members stay away while the others purge (rule *Absent owners*). */
 export const zonePurgingProfiles = {
   'zones-purging': {
     ...purgingZones,

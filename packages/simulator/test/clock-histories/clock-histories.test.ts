@@ -20,7 +20,7 @@ const layouts = [
 ];
 
 describe.each(layouts.flatMap((layout) => [0, 3_600_000].map((leadMs) => ({ ...layout, leadMs }))))(
-  'in the zones $zones with a lead of $leadMs ms, rule 38 holds',
+  'in the zones $zones with a lead of $leadMs ms, rule *Clock lead* holds',
   ({ groups, ...setting }) => {
     it(`in every history of ${depth} events of the members ${groups[0]!.join('+')}`, () => {
       expect(() => search(setting, stepsOf(setting, groups.slice(0, 1)), depth)).not.toThrow();

@@ -1,4 +1,4 @@
-/** One history of faults of clocks. It throws as soon as a promise of rule 38 is broken. */
+/** One history of faults of clocks. It throws as soon as a promise of the rule *Clock lead* is broken. */
 import { type LeadDecisions, maxDriftMsDefault, physicalMs } from '@kv/hlc';
 
 import { ClockCluster, type Member } from './clock-cluster.js';

@@ -11,7 +11,7 @@ interface LossesPorts {
   readonly purging: Purging;
 }
 
-/** Sets and clears the marks of partitions that may have lost records (protocol rules 14, 15). */
+/** Sets and clears the marks of partitions that may have lost records (protocol rules *Suspects* and *Incarnations*). */
 export class Losses {
   readonly #files: LossesFiles;
   readonly #ports: LossesPorts;

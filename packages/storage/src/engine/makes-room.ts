@@ -5,8 +5,9 @@ import type { RecordView } from '../record/record.js';
 import { isStatusKey } from '../record/status-key.js';
 
 /**
- * Returns whether a record is a step towards freeing memory, so that it may use the memory reserve (protocol rule 48). That is true of
- * a new expiry, of an intent that deletes a value, shortens it or gives it an expiry, and of a status, which ends its intents.
+ * Returns whether a record is a step towards freeing memory, so that it may use the memory reserve (protocol rule *Headroom*).
+ * That is true of a new expiry, of an intent that deletes a value,
+ * shortens it or gives it an expiry, and of a status, which ends its intents.
  *
  * An intent for another value of the same length does not count. Otherwise ordinary commits would go on in a full cluster, and the
  * tombstones of their statuses would use up the reserve.

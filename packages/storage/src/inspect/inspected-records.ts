@@ -50,7 +50,7 @@ function outcomeOf(intent: RecordView, memory: SegmentedMemory): InspectedIntent
   if (location === 0) return 'unknown';
   const status = memory.viewAt(location);
   if (!status.tombstone) return 'committed';
-  // Closing a status gives it the id as its version (protocol rule 52). Another tombstone may have deleted a committed status.
+  // Closing a status gives it the id as its version (protocol rule *Decide*). Another tombstone may have deleted a committed status.
   return compareVersions(status.version, id) === 0 ? 'aborted' : 'unknown';
 }
 

@@ -11,9 +11,9 @@ export interface StoredPromise {
 }
 
 /**
- * The highest ballot that this replica has promised for each key (protocol rules 26, 32). Promises are as durable as records, but
- * no digest, scan or count of keys has them. A promise outlives newer records. It goes when its partition is purged beyond it, or
- * dropped.
+ * The highest ballot that this replica has promised for each key (protocol rules *Ballots* and *Promise retention*).
+ * Promises are as durable as records, but no digest, scan or count of keys has them.
+ * A promise outlives newer records. It goes when its partition is purged beyond it, or dropped.
  */
 export interface Promises {
   /** The number of promises. While there are none, puts and gets pay nothing for them. */

@@ -1,8 +1,8 @@
 import type { Timestamp } from '@kv/hlc';
 
 /**
- * A replica's side of purging (protocol rule 18): the floors that it keeps, and the records that go with them. Whether a floor may
- * be raised is for replication to prove.
+ * A replica's side of purging (protocol rule *Purge rounds*):
+ * the floors that it keeps, and the records that go with them. Whether a floor may be raised is for replication to prove.
  */
 export interface Purging {
   /** The floor of the newest round that was entered, or 0 before the first. */
@@ -33,7 +33,7 @@ export interface Purging {
 }
 
 export interface RoundLeftovers {
-  /** The keys of the intents and committed statuses below the floor (protocol rule 56). */
+  /** The keys of the intents and committed statuses below the floor (protocol rule *Leftovers*). */
   readonly leftovers: readonly Uint8Array[];
 }
 
@@ -44,6 +44,6 @@ export interface RoundDigests {
    * purged before.
    */
   readonly below: Uint32Array;
-  /** Has one word per partition: the sum of the keys that have a newer record (rule 35). */
+  /** Has one word per partition: the sum of the keys that have a newer record (rule *Absent owners*). */
   readonly newerKeys: Uint32Array;
 }

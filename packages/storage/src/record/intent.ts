@@ -1,6 +1,7 @@
 /**
- * An *intent* is a record with a write that a transaction has prepared, beside the entry that it would replace (protocol rule 49). Its
- * header has the new entry's version, and is neither a tombstone nor has an expiry. So expiry and purging leave it alone.
+ * An *intent* is a record with a write that a transaction has prepared,
+ * beside the entry that it would replace (protocol rule *Intents*).
+ * Its header has the new entry's version, and is neither a tombstone nor has an expiry. So expiry and purging leave it alone.
  *
  *     offset  bytes  field of the record's value
  *          0     16  id              of the transaction: timestamp, node and salt

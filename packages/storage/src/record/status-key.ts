@@ -1,6 +1,7 @@
 /**
- * The key of a transaction's status (protocol rule 52) has 1,028 bytes of 0xff, and then the transaction's id. It is longer than any key
- * of a cluster's clients, so none can name it. It also sorts behind them all, so one bound keeps statuses out of every listing.
+ * The key of a transaction's status (protocol rule *Decide*) has 1,028 bytes of 0xff, and then the transaction's id.
+ * It is longer than any key of a cluster's clients, so none can name it.
+ * It also sorts behind them all, so one bound keeps statuses out of every listing.
  */
 import { Buffer } from 'node:buffer';
 
@@ -31,7 +32,7 @@ export function transactionOfStatus(key: Uint8Array): TransactionId {
   return readTransactionId(key, prefix.length);
 }
 
-/** Returns the id of a new transaction, whose status has the owners of the given key (rule 56). */
+/** Returns the id of a new transaction, whose status has the owners of the given key (rule *Leftovers*). */
 export function transactionIdNear(
   key: Uint8Array,
   { timestamp, node }: Version,

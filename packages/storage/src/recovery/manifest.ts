@@ -65,7 +65,7 @@ export interface Features {
   readonly largeValues?: true | undefined;
 }
 
-/** The purge floors of a replica (protocol rule 18). An absent floor is 0. */
+/** The purge floors of a replica (protocol rule *Purge rounds*). An absent floor is 0. */
 export interface PurgeFloors {
   /** The floor of the newest round that was entered. */
   readonly purgeFloor?: Timestamp | undefined;

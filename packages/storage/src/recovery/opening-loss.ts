@@ -7,8 +7,9 @@ import type { Replayed } from './replay.js';
 import { damagedIn, marksOf, nextIncarnation } from './suspect-marks.js';
 
 /**
- * Records in the manifest what an opening has found to be lost. Each loss begins a new incarnation (protocol rule 15), which becomes
- * durable together with the marks. Damage that is found again before a checkpoint took its place is no new loss.
+ * Records in the manifest what an opening has found to be lost.
+ * Each loss begins a new incarnation (protocol rule *Incarnations*), which becomes durable together with the marks.
+ * Damage that is found again before a checkpoint took its place is no new loss.
  *
  * A read error may pass. So an only copy leaves it unrecorded and keeps its files, until somebody accepts the loss.
  */
@@ -81,7 +82,7 @@ export class OpeningLoss {
 /**
  * Resets the floors of damaged partitions, because damage may have destroyed a tombstone and exposed the
  * value before it. When such a partition is rebuilt, replicas that did purge replace its old records
- * (protocol rule 18).
+ * (protocol rule *Purge rounds*).
  */
 function floorsAfter({ damage }: Replayed, { purgeFloor, purgedBelow }: PurgeFloors): PurgeFloors {
   const left = purgedBelow?.map((below, partition) =>

@@ -15,7 +15,7 @@ export interface SuspectMarks {
   begin(incarnation: number): Promise<void>;
 }
 
-/** A member's own incarnations are odd. Even ones are given by peers who purge without it (protocol rule 35). */
+/** A member's own incarnations are odd. Even ones are given by peers who purge without it (protocol rule *Absent owners*). */
 export function nextIncarnation(incarnation: number): number {
   return incarnation + 1 + (incarnation % 2);
 }

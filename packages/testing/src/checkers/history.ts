@@ -182,7 +182,7 @@ export interface History {
   readonly drifts?: readonly Drift[] | undefined;
   /**
    * The spans, in order, in which no majority of the clocks agreed. Owners drop no expired value meanwhile
-   * (protocol rule 16).
+   * (protocol rule *Expiry*).
    */
   readonly clockDisputes?: readonly Pick<Drift, 'beganMs' | 'endedMs'>[] | undefined;
 }

@@ -23,7 +23,7 @@ export class KeyHistory {
   readonly versionsRead: Int32Array;
   /** Holds, for each read, the index of the write that has its value, or -1 if there is none. */
   readonly valuesRead: Int32Array;
-  /** Pairs of writes that share a version, which rule 17 forbids. */
+  /** Pairs of writes that share a version, which the rule *Clocks* forbids. */
   readonly clashes: (readonly [WriteOperation, WriteOperation])[] = [];
   readonly #byVersion: VersionIndex;
   readonly #byValue = new TextMap();
@@ -111,7 +111,7 @@ export function isWrite(operation: Operation): operation is WriteOperation {
   return operation.kind !== 'get';
 }
 
-/** Returns whether the level is above ONE. The guarantees hold among such operations (rule 23). */
+/** Returns whether the level is above ONE. The guarantees hold among such operations (rule *Consistency levels*). */
 export function isStrong({ level }: Pick<Operation, 'level'>): boolean {
   return level !== 'one';
 }

@@ -9,7 +9,7 @@ import { sweep } from './sweep.js';
 import { compareVersions, isSameVersion, textOfVersion } from './version-order.js';
 
 /**
- * *Previous* (rule 13): the previous value that an acknowledged write reports is that of another write of the
+ * *Previous* (rule *Previous value*): the previous value that an acknowledged write reports is that of another write of the
  * key that began before this one ended, under a version below its own. At QUORUM, ALL and LINEARIZABLE it is
  * also at least as new as everything that was acknowledged or read at these levels before the write began;
  * and `none` is reported only if nothing was, or if a delete or an expiring put of another operation lies at

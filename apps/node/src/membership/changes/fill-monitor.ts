@@ -11,7 +11,7 @@ export interface FillMonitorPorts {
   readonly clock: Clock;
 }
 
-/** Notices that this member runs out of room while a change gives it more partitions. The change is then given up (rule 20). */
+/** Notices that this member runs out of room while a change gives it more partitions. The change is then given up (rule *Transfer*). */
 export class FillMonitor {
   readonly #rememberedMs: number;
   readonly #ports: FillMonitorPorts;

@@ -1,5 +1,5 @@
 /**
- * How a list of peers becomes a first view (rule 22). Earlier releases scatter the partitions, and this one groups them. The two
+ * How a list of peers becomes a first view (rule *Bootstrap*). Earlier releases scatter the partitions, and this one groups them. The two
  * kinds of cluster have different ids, so nodes that disagree about the owners never accept each other's messages.
  */
 import { createHash } from 'node:crypto';
@@ -8,7 +8,7 @@ import { firstView } from '@kv/membership';
 
 import type { Peer } from '../../configuration/peer-list.js';
 
-/** What the founders of a cluster agree on (protocol rule 22). */
+/** What the founders of a cluster agree on (protocol rule *Bootstrap*). */
 export interface ClusterShape {
   /** The founders, sorted by id. */
   readonly peers: readonly Peer[];

@@ -1,5 +1,5 @@
 /**
- * A node with an empty directory looks for a cluster before it creates one (rule 22). It asks the listed members, or waits
+ * A node with an empty directory looks for a cluster before it creates one (rule *Bootstrap*). It asks the listed members, or waits
  * to be called.
  */
 import { hasCode, isKvError } from '@kv/errors';

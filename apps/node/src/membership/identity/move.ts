@@ -1,4 +1,7 @@
-/** A member moves when it is started with a new `--advertise`. With a new `--peers` beside it the whole cluster moves (rule 46). */
+/**
+ * A member moves when it is started with a new `--advertise`.
+ * With a new `--peers` beside it the whole cluster moves (rule *Addresses*).
+ */
 import { memberNamed, roleOf, type View, withMoves } from '@kv/membership';
 import type { DescribeResponse } from '@kv/proto';
 

@@ -1,5 +1,5 @@
 /**
- * A node with an empty directory founds the cluster of its list if no peer answers (rule 22). That was premature if the peers were
+ * A node with an empty directory founds the cluster of its list if no peer answers (rule *Bootstrap*). That was premature if the peers were
  * only down, and have a cluster already: their cluster has another id once its members differ from its founders. Such a founder
  * would wait for its peers for ever, so it gives way, and joins their cluster with its next start.
  */

@@ -1,6 +1,7 @@
 /**
- * Decides whether this member is sick because of its disk (rule 59). A disk that hangs is only a very slow one. What counts is the comparison
- * with the peers: if they cannot do better, as when shared storage is throttled, waiting for the disk is the best that a caller can do.
+ * Decides whether this member is sick because of its disk (rule *Failure detection*).
+ * A disk that hangs is only a very slow one. What counts is the comparison with the peers:
+ * if they cannot do better, as when shared storage is throttled, waiting for the disk is the best that a caller can do.
  */
 import { diskComparisonMsMax, slowDiskRecoveryMs, slowDiskToleratedMs, slowSyncMs } from '../../limits.js';
 import type { DiskProbe } from './disk-probe.js';

@@ -3,15 +3,15 @@
  * only a few, and `probe.ts` visits the others in rotation. Whatever needs a recent answer of a member puts that member on the list:
  *
  *     listed                                       needed for
- *     members that share data                      headroom (rule 48), purging
+ *     members that share data                      headroom (rule *Headroom*), purging
  *     the first voters                             news of views, addresses, incarnations and silent members
  *     a voter that has not seen the present log    admission: voters remember how long the log was
- *     a member that is not ready, or in doubt      status, rule 35; a restarted member waits for this probe, and tells its release
+ *     a member that is not ready, or in doubt      status, rule *Absent owners*; a restarted member waits for this probe, and tells its release
  *     all, by the voter that proposes              the planning of changes, and the news of silent members
  *     all, while the members change                the progress of the transfer
  *     all, while no first voter answers            nobody else would bring news
  *     all, while this member is not ready          admission, rebuilding
- *     all, while any clock is disputed             the majorities of rules 17 and 38
+ *     all, while any clock is disputed             the majorities of the rules *Clocks* and *Clock lead*
  */
 import type { ClockFence } from '@kv/hlc';
 import {

@@ -1,6 +1,6 @@
 /**
- * Tells a machine that is gone or cut off from a process that is only busy or paused (rule 77). While a probe is late, a reachability
- * check opens TCP connections to the peer. The peer's kernel answers them, whatever its process is doing.
+ * Tells a machine that is gone or cut off from a process that is only busy or paused (rule *Reachability*). While a probe is
+ * late, a reachability check opens TCP connections to the peer. The peer's kernel answers them, whatever its process is doing.
  */
 import { nearerByMs } from '@kv/streams';
 

@@ -9,8 +9,9 @@ interface StreamRefusalPorts {
 }
 
 /**
- * Returns why another node should serve a watch or an export, or undefined if this one can. Both name a time, so they need a clock that
- * the peers have confirmed (rules 43 and 63). On a node that is cut off, both would wait for the other members in vain (rule 59).
+ * Returns why another node should serve a watch or an export, or undefined if this one can.
+ * Both name a time, so they need a clock that the peers have confirmed (rules *Marks* and *Images*).
+ * On a node that is cut off, both would wait for the other members in vain (rule *Failure detection*).
  */
 export function streamRefusal({ clockFence, membership, health }: StreamRefusalPorts): KvError | undefined {
   if (clockFence.lacksVotes())

@@ -10,7 +10,7 @@ import { memoryDirectory } from '../../options.js';
 export interface ViewState {
   readonly view: View;
   readonly votes: Votes;
-  /** The incarnation in which `votes` are complete. Any other incarnation must first merge the other voters' votes (rule 39). */
+  /** The incarnation in which `votes` are complete. Any other incarnation must first merge the other voters' votes (rule *Voters*). */
   readonly votesOf: number;
   /** This directory took the place of a lost one, and is not rebuilt yet. */
   readonly hasLostDisk: boolean;

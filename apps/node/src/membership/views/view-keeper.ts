@@ -30,7 +30,10 @@ export interface ViewKeeperPorts {
   store(state: ViewState): Promise<void>;
 }
 
-/** This member's view and votes. Changes are made one after the other, and take effect once they are durable (rules 21, 39). */
+/**
+ * This member's view and votes.
+ * Changes are made one after the other, and take effect once they are durable (rules *Epochs* and *Voters*).
+ */
 export class ViewKeeper {
   readonly self: number;
   readonly #ports: ViewKeeperPorts;
@@ -120,7 +123,7 @@ export class ViewKeeper {
     return this.#withAddresses(told) !== this.view;
   }
 
-  /** Takes over the addresses that are newer than those known here (rule 46). */
+  /** Takes over the addresses that are newer than those known here (rule *Addresses*). */
   learnAddresses(told: readonly MemberAddress[]): Promise<void> {
     return this.#inTurn(async () => {
       const view = this.#withAddresses(told);
@@ -171,7 +174,7 @@ export class ViewKeeper {
   }
 
   /**
-   * Marks the partitions that the new view makes outdated (rule 20). A partition that this member holds without owning it
+   * Marks the partitions that the new view makes outdated (rule *Transfer*). A partition that this member holds without owning it
    * misses writes and purges from now on. One that it owns without having merged it lacks records. Suspect partitions count
    * for nothing until they are emptied or rebuilt. A removed member keeps its files as they are.
    */

@@ -86,7 +86,8 @@ export class ReadBatch extends Batch<Read, ReadAnswer, ReadAnswers> {
   }
 
   /**
-   * Returns whether the read may return the record. An entry must be alive by the read's time, this member's wall clock and the time of every reply (rules 16, 38).
+   * Returns whether the read may return the record. An entry must be alive by the read's time,
+   * this member's wall clock and the time of every reply (rules *Expiry* and *Clock lead*).
    */
   #isResult(record: RecordView, read: Read): boolean {
     if (record.hasIntent) return read.isOfQueue;

@@ -106,7 +106,7 @@ export class WriteBatch extends Batch<Write, WriteAnswer, WriteAnswers> {
     if (write.clockDispute() !== undefined) return false;
     if (!this.#wantPrevious) return answers.isStored(first + index);
     if (answers.isAsExpected(first + index)) return true;
-    // A new owner may lack the previous record. The old owners in the quorum report it (rule 19).
+    // A new owner may lack the previous record. The old owners in the quorum report it (rule *Joint quorums*).
     const isNew = this.replicaSet.joint?.old.includes(member) === false;
     return isNew && answers.answerAt(first + index).kind === 'stored';
   }

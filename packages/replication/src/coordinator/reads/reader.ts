@@ -8,7 +8,7 @@ import { readRange } from '../scans/range.js';
 import { Read } from './read.js';
 import { partitionsAmong, reachesQuorum, reconcile } from './reconcile.js';
 
-/** Makes strong reads that ask only some of the members, in one view. Watches read through it (rule 42). */
+/** Makes strong reads that ask only some of the members, in one view. Watches read through it (rule *Watch reads*). */
 export interface Reader {
   readonly get: (key: Uint8Array) => Promise<GetResult>;
   /** Reads the next entries, up to the limit and as many as fit into one page. */
@@ -18,7 +18,7 @@ export interface Reader {
   ) => Promise<RangeResult>;
   /** Returns whether the members are a quorum of the owners of each key that may be read. */
   readonly hasQuorum: () => boolean;
-  /** Repairs the differences between the members, so that they can do without one that has just left (rule 74). */
+  /** Repairs the differences between the members, so that they can do without one that has just left (rule *Watch sources*). */
   readonly reconcile: () => Promise<void>;
   close(): void;
 }
@@ -26,7 +26,7 @@ export interface Reader {
 export interface ReaderPorts {
   /** All owners of the keys that may be read. */
   readonly owners: readonly number[];
-  /** Called when a read has joined its key's queue (rule 29), which counts the replies of any owners. */
+  /** Called when a read has joined its key's queue (rule *Strong reads*), which counts the replies of any owners. */
   readonly onQueued: (key: Uint8Array) => void;
 }
 

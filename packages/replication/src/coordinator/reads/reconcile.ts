@@ -1,6 +1,7 @@
 /**
- * Lets the remaining sources of a watch stand in for one that is lost (rule 74). The lost one may have completed a write without giving
- * notice. Some of the others then hold that write, and some lack it. Repairing them makes the latter give notice.
+ * Lets the remaining sources of a watch stand in for one that is lost (rule *Watch sources*).
+ * The lost one may have completed a write without giving notice.
+ * Some of the others then hold that write, and some lack it. Repairing them makes the latter give notice.
  */
 import { KvError } from '@kv/errors';
 
@@ -35,7 +36,7 @@ export function reachesQuorum(context: Context, partitions: readonly number[]): 
 
 /**
  * Resolves once a quorum of the members that the context reaches holds each record that a quorum of all owners held at the call.
- * Partitions with equal digests need nothing. The others are scanned, which writes back what differs (rule 29).
+ * Partitions with equal digests need nothing. The others are scanned, which writes back what differs (rule *Strong reads*).
  *
  * @throws KvError if these members are no quorum, or differ so much that a new listing is faster
  */

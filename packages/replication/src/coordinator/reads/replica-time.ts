@@ -1,6 +1,7 @@
 /**
- * A record counts as expired once a replica's time has passed its expiry (rule 16). But a replica whose clock ran fast while no majority could
- * contradict it tells a time that is far ahead, even after its clock is corrected. That time alone would free a lock, or reset a counter.
+ * A record counts as expired once a replica's time has passed its expiry (rule *Expiry*).
+ * But a replica whose clock ran fast while no majority could contradict it tells a time that is far ahead,
+ * even after its clock is corrected. That time alone would free a lock, or reset a counter.
  */
 import { physicalMs } from '@kv/hlc';
 import type { RecordHead } from '@kv/storage';

@@ -1,5 +1,6 @@
 /**
- * A member that doubts its clock goes by an earlier time: the time before a jump (rule 17), or the times that others told it (rule 38).
+ * A member that doubts its clock goes by an earlier time:
+ * the time before a jump (rule *Clocks*), or the times that others told it (rule *Clock lead*).
  * If all members do so, as after a sleep of their machine, records would not expire. But the clock may also be wrong, so a read of a record
  * that has expired only by that clock fails.
  */

@@ -1,4 +1,4 @@
-/** Applies rule 21 to pages: a page that failed while the view changed is requested again in the new view. */
+/** Applies the rule *Epochs* to pages: a page that failed while the view changed is requested again in the new view. */
 import type { CheckedRange, CheckedScan } from '../check-request.js';
 import type { Context } from '../context.js';
 import type { CallOptions, ScanPage } from '../requests.js';

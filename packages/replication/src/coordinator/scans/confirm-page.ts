@@ -1,4 +1,4 @@
-/** Replaces the entries of a page's doubtful keys with the results of strong reads (rule 29). */
+/** Replaces the entries of a page's doubtful keys with the results of strong reads (rule *Strong reads*). */
 import { encodeRecord, readRecord, type RecordView } from '@kv/storage';
 import { nameOf } from '@kv/watch';
 

@@ -1,6 +1,6 @@
 /**
- * The latest ballots of this member that a quorum has accepted. Each is a fence for all that lies below it (rule 58). A trace begins at the
- * earliest one, because a plain write that came later has no receipt, and would end that trace.
+ * The latest ballots of this member that a quorum has accepted. Each is a fence for all that lies below it (rule *Fences*).
+ * A trace begins at the earliest one, because a plain write that came later has no receipt, and would end that trace.
  */
 import type { Timestamp, Version } from '@kv/hlc';
 import { nameOf } from '@kv/watch';
@@ -13,7 +13,7 @@ export class AcceptedBallots {
   #noted = 0;
 
   note(key: Uint8Array, ballot: Timestamp, { version, intent }: KeyState): void {
-    // The transaction of an intent may still commit, so such a ballot has made nothing final (rule 68).
+    // The transaction of an intent may still commit, so such a ballot has made nothing final (rule *Commit fences*).
     if (intent !== undefined) return;
     this.#ring[this.#noted % acceptedBallotsMax] = { name: nameOf(key), ballot, found: version };
     this.#noted += 1;

@@ -1,4 +1,4 @@
-/** The messages of one ballot (rules 26 and 27). */
+/** The messages of one ballot (rules *Ballots* and *Accept*). */
 import { compareVersions, type Timestamp, type Version, zeroTimestamp } from '@kv/hlc';
 import { encodeIntent, recordBytesOf, type RecordFields } from '@kv/storage';
 
@@ -52,7 +52,7 @@ function askingForPromises({ wantValues }: { readonly wantValues: boolean }): Qu
 export interface Proposal extends Ballot {
   readonly record: RecordFields;
   readonly receipts: readonly Receipt[];
-  /** Is false for a write without promises (rule 61). */
+  /** Is false for a write without promises (rule *Next stamp*). */
   readonly hasLeases: boolean;
 }
 

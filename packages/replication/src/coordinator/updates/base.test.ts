@@ -19,16 +19,16 @@ function baseOf(promises: readonly ReadReply[], own?: RecordView) {
 describe('the base of a ballot', () => {
   const [older, newer] = [recordAt(5), recordAt(10)];
 
-  it('rule 27: is the newest record that was shown', () => {
+  it('rule *Accept*: is the newest record that was shown', () => {
     expect(baseOf([found(newer), found(older)])).toMatchObject({ version: newer.version });
   });
 
-  it('rule 27: is a tombstone at the highest floor where no owner has a record', () => {
+  it('rule *Accept*: is a tombstone at the highest floor where no owner has a record', () => {
     const base = baseOf([absent(floorAt(20)), absent(floorAt(30))]);
     expect(base).toMatchObject({ value: undefined, version: { timestamp: at(30), node: 0 } });
   });
 
-  it('rule 27: is not a record that an owner in a later purge round lacks, unless it is above that floor', () => {
+  it('rule *Accept*: is not a record that an owner in a later purge round lacks, unless it is above that floor', () => {
     expect(baseOf([found(newer), absent(floorAt(20))])).toBe('again');
     expect(baseOf([found(newer, floorAt(20)), absent(floorAt(20))])).toMatchObject({
       version: newer.version,
@@ -36,11 +36,11 @@ describe('the base of a ballot', () => {
     expect(baseOf([found(newer), absent(floorAt(8))])).toMatchObject({ version: newer.version });
   });
 
-  it('rule 27: must be below the first timestamp of the batch, not only below the ballot', () => {
+  it('rule *Accept*: must be below the first timestamp of the batch, not only below the ballot', () => {
     expect(baseOf([found(recordAt(55)), absent()])).toBe('again');
   });
 
-  it('rule 27: becomes a tombstone of the same version if it has expired by the time of any reply', () => {
+  it('rule *Accept*: becomes a tombstone of the same version if it has expired by the time of any reply', () => {
     const expiring = recordAt(5, { expiresAtTick: 70 });
     expect(baseOf([found(expiring), absent()])).toMatchObject({ value: expiring.value });
     const base = baseOf([found(expiring), absent(facts({ hlcTime: at(70) }))]);

@@ -1,4 +1,4 @@
-/** What a ballot builds on, judged from the owners that promised it (rule 27). */
+/** What a ballot builds on, judged from the owners that promised it (rule *Accept*). */
 import { physicalMs, type Timestamp, type Version, zeroTimestamp } from '@kv/hlc';
 import type { RecordHead, RecordView } from '@kv/storage';
 
@@ -31,7 +31,7 @@ export function chooseBase(evidence: BaseEvidence, decisions: Decisions): KeySta
 
   const holders = promises.filter((reply) => isSame(heldBy(reply), newest));
   const shownFloor = highest(holders, ({ purgeFloor }) => purgeFloor);
-  // The record may have been deleted and purged since it was shown. Its renewal would get past rule 9.
+  // The record may have been deleted and purged since it was shown. Its renewal would get past the rule *Evidence*.
   if (floor > Math.max(shownFloor, newest.stamp.timestamp)) return 'again';
 
   const record = holders.find((reply) => reply.kind === 'found')?.record ?? own();

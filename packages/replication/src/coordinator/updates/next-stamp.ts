@@ -1,6 +1,7 @@
 /**
- * The updates that need no promises (rule 61). A ballot asks for promises to learn what lies below its stamp. Members issue stamps only in
- * odd incarnations, so nothing can lie between an issued stamp and its *next stamp*, which has the following incarnation.
+ * The updates that need no promises (rule *Next stamp*).
+ * A ballot asks for promises to learn what lies below its stamp. Members issue stamps only in odd incarnations,
+ * so nothing can lie between an issued stamp and its *next stamp*, which has the following incarnation.
  */
 import { incarnationOf, type Version } from '@kv/hlc';
 import type { RecordView } from '@kv/storage';

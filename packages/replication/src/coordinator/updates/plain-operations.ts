@@ -1,4 +1,4 @@
-/** Runs gets, puts and deletes as updates when they meet a promise on their key (rules 29 and 30). */
+/** Runs gets, puts and deletes as updates when they meet a promise on their key (rules *Strong reads* and *Plain writes*). */
 import { compareVersions, type Version } from '@kv/hlc';
 
 import { uncertainError } from '../../errors.js';
@@ -59,12 +59,12 @@ export function queueWrite(
   });
 }
 
-/** The tombstone of member 0 stands for no record at all (rule 27), and is shown as none. */
+/** The tombstone of member 0 stands for no record at all (rule *Accept*), and is shown as none. */
 export function versionShown(version: Version): Version | undefined {
   return version.node === 0 ? undefined : version;
 }
 
-/** Rule 13: a write that meets itself cannot tell what was there before it. */
+/** Rule *Previous value*: a write that meets itself cannot tell what was there before it. */
 function previousOf(
   before: KeyState,
   operationId: Uint8Array | undefined,

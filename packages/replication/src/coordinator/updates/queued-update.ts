@@ -11,7 +11,7 @@ import type { UpdateRequest, UpdateResult } from './update.js';
 /** An update that has joined the queue of its key. It holds the caller, the deadline, and the outcome that a failure would have. */
 export class QueuedUpdate extends Operation<never, never, UpdateResult> {
   readonly request: UpdateRequest;
-  /** The number of tries that include a change by this update. While it is 0, a failure is `not-applied` (rule 31). */
+  /** The number of tries that include a change by this update. While it is 0, a failure is `not-applied` (rule *Update retries*). */
   tries = 0;
   /**
    * The error that keeps the update from running again. It still gets its result if one of its tries turns out to have taken effect.
@@ -33,7 +33,7 @@ export class QueuedUpdate extends Operation<never, never, UpdateResult> {
     this.startTimeout();
   }
 
-  /** Returns whether the caller still waits. An update is not applied after its deadline, even if the timer is late (rule 4). */
+  /** Returns whether the caller still waits. An update is not applied after its deadline, even if the timer is late (rule *Giving up*). */
   isAwaited(): boolean {
     if (!this.isOver && this.isLate()) this.onDeadline();
     return !this.isOver;

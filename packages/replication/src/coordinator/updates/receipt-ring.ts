@@ -4,7 +4,7 @@ import { compareVersions, isTimestamp, type Version } from '@kv/hlc';
 import { batchOperationsMax, receiptsMax } from '../../limits.js';
 import { idHashAt, receiptBytes, receiptOffsets, versionAt, viewOf } from './receipt.js';
 
-/** Asks a member to follow the parents of a key's versions, down to the lower bound (rule 67). */
+/** Asks a member to follow the parents of a key's versions, down to the lower bound (rule *Tracing*). */
 export interface TraceRequest {
   readonly keyHash: number;
   readonly from: Version;
@@ -21,8 +21,8 @@ export interface TraceReply {
 }
 
 /**
- * The newest receipts that a member has seen (rule 66). They are numbered from 0 as they come. Nearly none is ever read, so keeping them
- * only copies bytes, and their index is brought up to date by the next trace.
+ * The newest receipts that a member has seen (rule *Receipts*). They are numbered from 0 as they come.
+ * Nearly none is ever read, so keeping them only copies bytes, and their index is brought up to date by the next trace.
  */
 export class ReceiptRing {
   readonly #capacity: number;

@@ -1,6 +1,7 @@
 /**
- * A receipt says which operation has made a version of a key, and from which version (rule 66). That is true whether or not the version
- * ever takes effect, so receipts need no agreement. They have the same bytes in messages and in memory, with little-endian numbers:
+ * A receipt says which operation has made a version of a key, and from which version (rule *Receipts*).
+ * That is true whether or not the version ever takes effect, so receipts need no agreement.
+ * They have the same bytes in messages and in memory, with little-endian numbers:
  *
  *     version (8 + 4) · parent (8 + 4) · key hash (4) · operation id (16) · whether the parent had a value (1) · sum, padded with zeros (20)
  */
@@ -17,7 +18,7 @@ export interface Receipt {
   readonly hadValue: boolean;
   /** The sum of an increment, as decimal text. */
   readonly sum: Uint8Array | undefined;
-  /** A mark says only that a put or delete without a condition has made this version (rule 73). */
+  /** A mark says only that a put or delete without a condition has made this version (rule *Expired tickets*). */
   readonly isMark?: true;
 }
 

@@ -1,6 +1,6 @@
 /**
- * Paces the ballots of a transaction by the bytes that they write again (rule 50). A prepare copies the old value into the intent, and an
- * abort copies it back, so a request of a few kilobytes could otherwise fill the links and the logs for seconds.
+ * Paces the ballots of a transaction by the bytes that they write again (rule *Prepare*). A prepare copies the old value into the
+ * intent, and an abort copies it back, so a request of a few kilobytes could otherwise fill the links and the logs for seconds.
  *
  * Each transaction has a lane of its own, so that a large or stuck one holds up no other.
  */

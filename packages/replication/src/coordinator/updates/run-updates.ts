@@ -1,4 +1,4 @@
-/** Runs the functions of a batch in order, each on the state that the one before has left (rule 27). */
+/** Runs the functions of a batch in order, each on the state that the one before has left (rule *Accept*). */
 import { type KvError, toKvError } from '@kv/errors';
 import { compareVersions, type Version } from '@kv/hlc';
 
@@ -16,7 +16,7 @@ import {
 export interface Run<Caller> {
   /** The state after the last update. */
   readonly state: KeyState;
-  /** An update that fails has changed nothing. One that `waits` has met the intent of `state` (rule 54). */
+  /** An update that fails has changed nothing. One that `waits` has met the intent of `state` (rule *Blocked keys*). */
   readonly results: ReadonlyMap<Caller, UpdateResult | KvError | 'waits'>;
   /** The steps that changed the state, in order. */
   readonly changes: readonly AppliedStep<Caller>[];

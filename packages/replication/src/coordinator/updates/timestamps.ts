@@ -1,4 +1,4 @@
-/** The timestamps of one ballot of a batch (rule 26). */
+/** The timestamps of one ballot of a batch (rule *Ballots*). */
 import type { Timestamp, Version } from '@kv/hlc';
 
 import { untimedError } from '../../errors.js';

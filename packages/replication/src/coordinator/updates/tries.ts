@@ -1,4 +1,4 @@
-/** The changed records that one batch has sent, and what a later base says about them (rule 31). */
+/** The changed records that one batch has sent, and what a later base says about them (rule *Update retries*). */
 import { compareVersions, type Version } from '@kv/hlc';
 
 import type { QueuedUpdate } from './queued-update.js';

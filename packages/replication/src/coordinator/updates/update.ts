@@ -1,11 +1,11 @@
-/** The updates that are built into a node: pure functions from the state of a key to its next one (rule 27). */
+/** The updates that are built into a node: pure functions from the state of a key to its next one (rule *Accept*). */
 import { addToCounter } from '@kv/arguments';
 import { compareVersions, physicalMs, type Version, zeroTimestamp } from '@kv/hlc';
 import { type EntryState, isExpired, readIntent, type RecordView, type TransactionId } from '@kv/storage';
 
 export interface KeyState extends EntryState {
   readonly operationId?: Uint8Array | undefined;
-  /** The entry that replaces this one if its transaction commits (rule 49). */
+  /** The entry that replaces this one if its transaction commits (rule *Intents*). */
   readonly intent?: { readonly id: TransactionId; readonly after: EntryState } | undefined;
 }
 
@@ -23,7 +23,7 @@ export interface Change {
 
 /** A `ttlMs` of 0 means that the entry never expires. */
 export type Update =
-  /** A fence always takes a ballot, so no update below its lower bound can take effect afterwards (rule 58). */
+  /** A fence always takes a ballot, so no update below its lower bound can take effect afterwards (rule *Fences*). */
   | { readonly kind: 'read'; readonly isFence?: boolean }
   | (Change & { readonly kind: 'write'; readonly operationId?: Uint8Array | undefined })
   /** The time to live applies only if the key is created. */
@@ -31,7 +31,10 @@ export type Update =
   | { readonly kind: 'touch'; readonly ttlMs: number }
   | TransactionStep;
 
-/** The updates that a commit is made of (rules 50 to 53). The key of `decide` and `close` is that of the transaction's status. */
+/**
+ * The updates that a commit is made of (rules *Prepare*, *Confirm*, *Decide* and *Settle*).
+ * The key of `decide` and `close` is that of the transaction's status.
+ */
 export type TransactionStep = { readonly id: TransactionId } & (
   | (Change & { readonly kind: 'prepare' })
   /** `look` reads a key that is only checked, and `confirm` one that was prepared. */
@@ -49,14 +52,17 @@ interface Traits {
    * short `silence`.
    */
   readonly resentAfter: 'never' | 'failure' | 'silence';
-  /** A change by this update gives the entry a new version, so it is a try and cannot simply run again (rules 31 and 49). */
+  /**
+   * A change by this update gives the entry a new version,
+   * so it is a try and cannot simply run again (rules *Update retries* and *Intents*).
+   */
   readonly makesTry: boolean;
   /**
-   * Says what the update does about another transaction's intent (rule 54). One that `ends` intents frees waiting updates and memory,
-   * so it runs first, and also on a full store.
+   * Says what the update does about another transaction's intent (rule *Blocked keys*).
+   * One that `ends` intents frees waiting updates and memory, so it runs first, and also on a full store.
    */
   readonly atIntent: 'waits' | 'passes' | 'ends';
-  /** The result needs a version even if the key has no record (rule 51). */
+  /** The result needs a version even if the key has no record (rule *Confirm*). */
   readonly needsVersion: boolean;
 }
 
@@ -81,9 +87,9 @@ export interface UpdateRequest {
   /** A key has 1 byte to 1 KiB. */
   readonly key: Uint8Array;
   readonly update: Update;
-  /** The operation id for the receipt of the change (rule 66). It is not stored in the record. */
+  /** The operation id for the receipt of the change (rule *Receipts*). It is not stored in the record. */
   readonly receiptId?: Uint8Array | undefined;
-  /** The bounds limit the timestamp of the update's version (rule 11). 0 or undefined means no bound. */
+  /** The bounds limit the timestamp of the update's version (rule *Bounds*). 0 or undefined means no bound. */
   readonly lowerBound?: number | undefined;
   readonly upperBound?: number | undefined;
   /** If the update changes the key, `before` may come with an empty value. Default false. */
@@ -95,7 +101,7 @@ export interface UpdateRequest {
    * false.
    */
   readonly isRepeatable?: boolean | undefined;
-  /** Lets the update pass a full quota (rule 72). Default false. */
+  /** Lets the update pass a full quota (rule *Quotas*). Default false. */
   readonly ignoreQuota?: boolean | undefined;
 }
 
@@ -132,7 +138,7 @@ export function applyUpdate(update: Update, state: KeyState, version: Version): 
     case 'decide':
       return isOpen(update.id, state) ? { value: update.value, version, expiresAtMs: 0 } : undefined;
     case 'close': {
-      // The id lies below every try of `decide`, which thus learns that it has not taken effect (rule 52).
+      // The id lies below every try of `decide`, which thus learns that it has not taken effect (rule *Decide*).
       const { timestamp, node } = update.id;
       return isOpen(update.id, state) ? tombstoneOf({ timestamp, node }) : undefined;
     }
@@ -142,7 +148,7 @@ export function applyUpdate(update: Update, state: KeyState, version: Version): 
   }
 }
 
-/** Returns whether the update has to wait for the transaction whose intent the key has (rule 54). */
+/** Returns whether the update has to wait for the transaction whose intent the key has (rule *Blocked keys*). */
 export function waitsForIntent(update: Update, state: KeyState): boolean {
   if (state.intent === undefined || traits[update.kind].atIntent !== 'waits') return false;
   return update.kind !== 'prepare' || !hasIntentOf(update.id, state);
@@ -164,7 +170,7 @@ export function stateOf(record: RecordView, atMs: number): KeyState {
   return { value: record.value, version, expiresAtMs, operationId };
 }
 
-/** Both entries are judged for expiry, so an update that has waited for the settle never sees one that has expired (rule 53). */
+/** Both entries are judged for expiry, so an update that has waited for the settle never sees one that has expired (rule *Settle*). */
 export function stateOfIntent(
   record: Pick<RecordView, 'value' | 'version'> & Pick<KeyState, 'operationId'>,
   atMs: number,
@@ -215,7 +221,7 @@ function withIntent(
   return { value, version, expiresAtMs, operationId, intent };
 }
 
-/** A status is open until something above the transaction's id is written, or the purge floor passes that id (rule 52). */
+/** A status is open until something above the transaction's id is written, or the purge floor passes that id (rule *Decide*). */
 function isOpen(id: TransactionId, { value, version }: KeyState): boolean {
   return value === undefined && compareVersions(version, id) < 0;
 }

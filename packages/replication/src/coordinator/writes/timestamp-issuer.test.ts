@@ -32,8 +32,8 @@ function setUp(options: { ceiling?: Timestamp } = {}) {
   return { clock, hlc, fence, persisted, disk, issuer };
 }
 
-describe('rule 17: no timestamp leaves above the durable ceiling', () => {
-  it('rule 17: the first timestamp waits for it, the next ones do not', async () => {
+describe('rule *Clocks*: no timestamp leaves above the durable ceiling', () => {
+  it('rule *Clocks*: the first timestamp waits for it, the next ones do not', async () => {
     const { issuer, disk, persisted, hlc } = setUp();
     disk.slow = true;
     let issued = 0;
@@ -51,7 +51,7 @@ describe('rule 17: no timestamp leaves above the durable ceiling', () => {
     expect(persisted).toHaveLength(1);
   });
 
-  it('rule 17: the ceiling is raised ahead of a busy process, one write at a time, and never for an idle one', async () => {
+  it('rule *Clocks*: the ceiling is raised ahead of a busy process, one write at a time, and never for an idle one', async () => {
     const { clock, issuer, disk, persisted } = setUp();
     await issuer.issue();
     clock.advance(200);
@@ -71,7 +71,7 @@ describe('rule 17: no timestamp leaves above the durable ceiling', () => {
     expect(persisted).toHaveLength(3);
   });
 
-  it('rule 17: every timestamp was at or below a ceiling that was durable when it left', async () => {
+  it('rule *Clocks*: every timestamp was at or below a ceiling that was durable when it left', async () => {
     const { clock, issuer, persisted } = setUp();
     let last = 0;
     for (let index = 0; index < 200; index += 1) {
@@ -84,20 +84,20 @@ describe('rule 17: no timestamp leaves above the durable ceiling', () => {
     }
   });
 
-  it('rule 17: after a restart not before the clock has passed what was issued', async () => {
+  it('rule *Clocks*: after a restart not before the clock has passed what was issued', async () => {
     const { clock, issuer } = setUp({ ceiling: timestampOf(startMs + 1_000) });
     expect(await issuer.issue()).toEqual({ kind: 'refused', reason: 'not-ready' });
     clock.advance(750);
     expect(await issuer.issue()).toMatchObject({ kind: 'issued' });
   });
 
-  it('rule 17: a fenced clock issues nothing', async () => {
+  it('rule *Clocks*: a fenced clock issues nothing', async () => {
     const { fence, issuer } = setUp();
     fence.state = 'jumped';
     expect(await issuer.issue()).toEqual({ kind: 'refused', reason: 'fenced' });
   });
 
-  it('rule 17: a clock set back far behind its own timestamps refuses them like a stranger', async () => {
+  it('rule *Clocks*: a clock set back far behind its own timestamps refuses them like a stranger', async () => {
     const { clock, issuer } = setUp();
     await issuer.issue();
     clock.jump(-2_000);
@@ -119,8 +119,8 @@ describe('rule 17: no timestamp leaves above the durable ceiling', () => {
   );
 });
 
-describe('rule 11: bounds of a timestamp', () => {
-  it('rule 11: above what was asked, not above what is allowed (boundary conditions)', async () => {
+describe('rule *Bounds*: bounds of a timestamp', () => {
+  it('rule *Bounds*: above what was asked, not above what is allowed (boundary conditions)', async () => {
     const { issuer } = setUp();
     const now = timestampOf(startMs);
     const above = await issuer.issue({ above: plusMs(now, 100) });
@@ -132,7 +132,7 @@ describe('rule 11: bounds of a timestamp', () => {
     expect(await issuer.issue({ above: plusMs(now, 501) })).toEqual({ kind: 'refused', reason: 'drift' });
   });
 
-  it("rule 11: one caller's lower bound does not push the next caller beyond its upper bound", async () => {
+  it("rule *Bounds*: one caller's lower bound does not push the next caller beyond its upper bound", async () => {
     const { issuer } = setUp();
     const now = timestampOf(startMs);
     await issuer.issue({ above: plusMs(now, 495) });

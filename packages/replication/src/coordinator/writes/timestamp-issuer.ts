@@ -18,10 +18,11 @@ export interface TimestampIssuer {
 
 export interface TimestampBounds {
   /**
-   * The timestamp must be above this one, which is the client's lower bound (rule 11) or the largest version met (rule 2).
+   * The timestamp must be above this one,
+   * which is the client's lower bound (rule *Bounds*) or the largest version met (rule *Second round*).
    */
   readonly above?: Timestamp | undefined;
-  /** The timestamp must not be above this one (rule 11). */
+  /** The timestamp must not be above this one (rule *Bounds*). */
   readonly notAfter?: Timestamp | undefined;
 }
 
@@ -44,7 +45,7 @@ export interface TimestampIssuerPorts {
   readonly decisions?: Decisions | undefined;
 }
 
-/** Counts a timestamp that the drift bound or the clock fence refused (rules 5, 17). */
+/** Counts a timestamp that the drift bound or the clock fence refused (rules *Excess drift* and *Clocks*). */
 export function countRefusal(counters: Counters, result: TimestampResult): void {
   if (result.kind === 'refused' && clockRefusals.has(result.reason)) counters.driftRefusals += 1;
 }
@@ -52,7 +53,7 @@ export function countRefusal(counters: Counters, result: TimestampResult): void 
 const clockRefusals: ReadonlySet<TimestampRefusal> = new Set(['drift', 'fenced', 'unvouched']);
 
 /**
- * Keeps a durable ceiling ahead of the timestamps (rule 17), so that almost all are issued without waiting. The next
+ * Keeps a durable ceiling ahead of the timestamps (rule *Clocks*), so that almost all are issued without waiting. The next
  * ceiling is written when they come within half a step of the last one. There is no timer, so an idle process writes
  * nothing, and its first timestamp after a pause waits for one sync.
  */
@@ -101,7 +102,7 @@ class CeilingIssuer implements TimestampIssuer {
       if (isAdmitted?.() === false) return 'unconfirmed';
       if (hlc.readyInMs() > 0) return 'not-ready';
       const timestamp = above === undefined ? hlc.now() : hlc.nowAbove(above);
-      // A coordinator checks its own timestamp like a peer's (rule 17), because every replica would refuse one that is too
+      // A coordinator checks its own timestamp like a peer's (rule *Clocks*), because every replica would refuse one that is too
       // far ahead.
       return usesOwnTimestamp({ fenced, admitted: hlc.admits(timestamp) }) ? timestamp : 'drift';
     } catch (error) {

@@ -30,8 +30,9 @@ export const missedProbeMs = 2_100;
 export const neverMs = 6_000;
 
 /**
- * Rules 26 to 29, 32: a put lies on the third owner when the first two promise a higher ballot. The put, or a read of it, must not count
- * at the second owner, also if that restarts or loses its disk: the ballot has passed the put over, and its record is still to come.
+ * Rules *Ballots*, *Accept*, *Promises*, *Strong reads* and *Promise retention*:
+ * a put lies on the third owner when the first two promise a higher ballot. The put, or a read of it, must not count at the
+ * second owner, also if that restarts or loses its disk: the ballot has passed the put over, and its record is still to come.
  */
 export function passOverPut(stage: Stage): Promise<Undo | undefined> {
   return race(stage, 'mixed', async ({ key, owners: [first, second, third], via }) => {
@@ -60,9 +61,9 @@ export function passOverPut(stage: Stage): Promise<Undo | undefined> {
 }
 
 /**
- * Rules 27, 29, 31: a majority has accepted a try and a client reads it, but its coordinator never learns
- * that. The next ballot finds the try itself, a put that has replaced it, or nothing because it was deleted
- * and purged.
+ * Rules *Accept*, *Strong reads* and *Update retries*:
+ * a majority has accepted a try and a client reads it, but its coordinator never learns that.
+ * The next ballot finds the try itself, a put that has replaced it, or nothing because it was deleted and purged.
  */
 export function loseAcceptance(stage: Stage): Promise<Undo | undefined> {
   return race(stage, 'mixed', async ({ key, owners, via }) => {
@@ -85,7 +86,7 @@ export function loseAcceptance(stage: Stage): Promise<Undo | undefined> {
   });
 }
 
-/** Rule 27: an entry expires, and a read finds it expired, while the ballot of a touch is in flight. */
+/** Rule *Accept*: an entry expires, and a read finds it expired, while the ballot of a touch is in flight. */
 export function touchLate(stage: Stage): Promise<Undo | undefined> {
   return race(stage, 'mixed', async ({ owners: [first, second, third], via }) => {
     await via(first, { kind: 'put', level: 'all', ttlMs: skewMs });
@@ -101,7 +102,7 @@ export function touchLate(stage: Stage): Promise<Undo | undefined> {
 }
 
 /**
- * Rule 31: an increment takes effect, and its coordinator dies before the forwarding node gets the answer.
+ * Rule *Update retries*: an increment takes effect, and its coordinator dies before the forwarding node gets the answer.
  */
 export function loseAnswer(stage: Stage): Promise<Undo | undefined> {
   return race(stage, 'counter', async ({ owners: [first, , third], via }) => {
@@ -115,8 +116,8 @@ export function loseAnswer(stage: Stage): Promise<Undo | undefined> {
 }
 
 /**
- * Rules 31 and 67: a touch takes effect, and its coordinator dies before the forwarding node gets the answer. The client learns the
- * result, unless one of those two nodes treats touches as 0.15 does.
+ * Rules *Update retries* and *Tracing*: a touch takes effect, and its coordinator dies before the forwarding
+ * node gets the answer. The client learns the result, unless one of those two nodes treats touches as 0.15 does.
  */
 export function loseTouchAnswer(stage: Stage): Promise<Undo | undefined> {
   return race(stage, 'counter', async ({ owners: [first, ...others], via }) => {
@@ -135,8 +136,9 @@ export function loseTouchAnswer(stage: Stage): Promise<Undo | undefined> {
 }
 
 /**
- * Rule 26: the first and the third owner each run a queue of the key, as they do for a moment in a rolling restart. The second owner is
- * asked to stop between its promise to the first and the record. It has to stay, or the third would build on a try that no quorum holds.
+ * Rule *Ballots*: the first and the third owner each run a queue of the key, as they do for a moment in a rolling restart.
+ * The second owner is asked to stop between its promise to the first and the record.
+ * It has to stay, or the third would build on a try that no quorum holds.
  */
 export function stopAmidBallot(stage: Stage): Promise<Undo | undefined> {
   return race(stage, 'counter', async ({ key, owners: [first, second, third], via }) => {

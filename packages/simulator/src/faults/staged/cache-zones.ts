@@ -1,4 +1,7 @@
-/** Rules 20, 48 and 60: a zone is away while the others evict and purge, and then a smaller machine needs the cache. */
+/**
+ * Rules *Transfer*, *Headroom* and *Eviction*:
+ * a zone is away while the others evict and purge, and then a smaller machine needs the cache.
+ */
 import type { Machine } from '../../machines/machine.js';
 import type { Undo } from '../fault.js';
 import { ask, spares } from './member-faults.js';

@@ -1,6 +1,7 @@
 /**
- * Races of a commit's decision and its settles, which are written without promises (rule 61). The *home* of all keys and the next owner, its
- * *rival*, do not hear each other in most races. So each runs its own queues, and learns of the other's writes only from the third owner.
+ * Races of a commit's decision and its settles, which are written without promises (rule *Next stamp*).
+ * The *home* of all keys and the next owner, its *rival*, do not hear each other in most races.
+ * So each runs its own queues, and learns of the other's writes only from the third owner.
  */
 import type { Update } from '@kv/replication';
 import type { SerialRead } from '@kv/testing/checkers';
@@ -68,7 +69,7 @@ export async function racing(
   return stage.end;
 }
 
-/** Rule 51: a put replaces the first intent, and the second key is read before it is prepared. */
+/** Rule *Confirm*: a put replaces the first intent, and the second key is read before it is prepared. */
 async function prepareLate(race: Race): Promise<void> {
   const { stage, home, keys, via } = race;
   const prepare = stage.holdSteps('prepare', keys[1]);
@@ -81,7 +82,7 @@ async function prepareLate(race: Race): Promise<void> {
   await commit;
 }
 
-/** Rule 53: one settle fails, so the status must stay for the next reader of that key. */
+/** Rule *Settle*: one settle fails, so the status must stay for the next reader of that key. */
 async function loseSettle(race: Race): Promise<void> {
   const settle = race.stage.holdSteps('settle', race.keys[0]);
   await commitBoth(race);
@@ -98,13 +99,13 @@ async function settleOnStaleCopy({ stage, home, third, keys, via }: Race): Promi
   await undo();
 }
 
-/** Rule 50: the home has missed the entry that its commit checks. */
+/** Rule *Prepare*: the home has missed the entry that its commit checks. */
 async function checkOnStaleCopy({ stage, home, rival, keys, via }: Race): Promise<void> {
   await via(rival, { kind: 'put' });
   await via(home, { kind: 'commit', commit: { checks: [lastPut(stage, keys[0])], written: keys } });
 }
 
-/** Rules 52 and 61: the rival closes the status and drops an intent. The home knows nothing of that when it decides. */
+/** Rules *Decide* and *Next stamp*: the rival closes the status and drops an intent. The home knows nothing of that when it decides. */
 async function closeBeforeDecision(race: Race): Promise<void> {
   const { stage, home, rival, via } = race;
   const { held, commit } = await commitUpTo(race, 'decide');

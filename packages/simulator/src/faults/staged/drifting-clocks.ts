@@ -1,6 +1,7 @@
 /**
- * Rules 16 and 38: the clocks of one machine or zone run at a wrong rate, and are then corrected. The wall clock and the monotonic clock
- * drift together, so only the peers can tell. No other member may follow that time, and no entry may expire by it.
+ * Rules *Expiry* and *Clock lead*: the clocks of one machine or zone run at a wrong rate, and are then corrected.
+ * The wall clock and the monotonic clock drift together, so only the peers can tell.
+ * No other member may follow that time, and no entry may expire by it.
  */
 import { ownerLists } from '@kv/membership';
 
@@ -55,8 +56,8 @@ export async function driftAndCorrect(stage: Stage): Promise<Undo> {
 }
 
 /**
- * Rule 17: the clocks of two owners fall behind together, and one of them is asked to store sessions. If the members that are no owners
- * are down, too few clocks are left to fence the pair.
+ * Rule *Clocks*: the clocks of two owners fall behind together, and one of them is asked to store sessions.
+ * If the members that are no owners are down, too few clocks are left to fence the pair.
  */
 export async function slowPair(stage: Stage): Promise<Undo> {
   const { members } = stage;
@@ -74,8 +75,9 @@ export async function slowPair(stage: Stage): Promise<Undo> {
 }
 
 /**
- * Rule 17: one of three clocks is ahead while another member is down. Sessions and locks must go on if the gap is below a second, or if the
- * absent member has confirmed the right clock, however late messages are. Once the fast clock is corrected, it excuses no slow one.
+ * Rule *Clocks*: one of three clocks is ahead while another member is down.
+ * Sessions and locks must go on if the gap is below a second, or if the absent member has confirmed the right clock,
+ * however late messages are. Once the fast clock is corrected, it excuses no slow one.
  */
 export async function fastClockAndOutage(stage: Stage): Promise<Undo> {
   const [fast, right, absent] = stage.members as [Machine, Machine, Machine];

@@ -1,4 +1,4 @@
-/** Races of an export's moment with commits, plain writes and purging (rules 62 and 63). */
+/** Races of an export's moment with commits, plain writes and purging (rules *Pause* and *Images*). */
 import type { Machine } from '../../machines/machine.js';
 import { exportsApartMs } from '../../plan/draw-exports.js';
 import type { Undo } from '../fault.js';
@@ -72,7 +72,7 @@ async function pauseLate(race: Race): Promise<void> {
   });
 }
 
-/** The rival still holds a value whose delete was purged, and pauses before it learns that it was left out (rule 35). */
+/** The rival still holds a value whose delete was purged, and pauses before it learns that it was left out (rule *Absent owners*). */
 async function returnAfterPurge(race: Race): Promise<void> {
   const { stage, home, rival, third, via } = race;
   const comeBack = stage.cut([rival], [home, third]);

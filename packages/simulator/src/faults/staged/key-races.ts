@@ -1,6 +1,7 @@
 /**
- * Without any fault, up to nine operations of any kinds and levels race on one key, and the checker `contention` gives each a second. Most
- * keys were quiet before, because an operation that finds a key in use takes another path (rules 29, 30 and 73).
+ * Without any fault, up to nine operations of any kinds and levels race on one key,
+ * and the checker `contention` gives each a second. Most keys were quiet before,
+ * because an operation that finds a key in use takes another path (rules *Strong reads*, *Plain writes* and *Expired tickets*).
  */
 import type { Probe } from '../../history/probes.js';
 import type { SimulatedClient } from '../../history/simulated-client.js';

@@ -7,8 +7,8 @@ import { sicknesses } from './sick-node.js';
 import type { Stage } from './stage.js';
 
 /**
- * Rules 66 to 68: one node falls sick while updates and transfers of shared keys are in flight. No key gets a plain write, so none of them
- * may end `unknown`, unless some nodes keep no receipts, or drop the id of a touch.
+ * Rules *Receipts*, *Tracing* and *Commit fences*: one node falls sick while updates and transfers of shared keys are in flight.
+ * No key gets a plain write, so none of them may end `unknown`, unless some nodes keep no receipts, or drop the id of a touch.
  */
 export async function sickenAmidUpdates(stage: Stage): Promise<Undo> {
   const [sick, ...peers] = (stage.chance(0.8) ? stage.homesFirst : stage.cast) as [Machine, ...Machine[]];

@@ -1,4 +1,4 @@
-/** Staged faults that take several copies of a partition at once, while all members come back (rule 82). */
+/** Staged faults that take several copies of a partition at once, while all members come back (rule *Lost copies*). */
 import { majorityOf, ownerLists } from '@kv/membership';
 
 import { keyOfEachPartition } from '../../history/partition-of.js';

@@ -46,7 +46,7 @@ export async function loseMajority(stage: Stage, fates: readonly Fate[]): Promis
 }
 
 /**
- * Rule 20: a member is down during a join, and comes back with its disk while another one is gone for good. Only one machine is
+ * Rule *Transfer*: a member is down during a join, and comes back with its disk while another one is gone for good. Only one machine is
  * lost, so the way out must not need `kv recover`.
  */
 export async function missJoin(stage: Stage): Promise<Undo | undefined> {
@@ -64,7 +64,7 @@ export async function missJoin(stage: Stage): Promise<Undo | undefined> {
     await dying!.vanish();
   }
   absent!.start();
-  // Rule 35: if the others purged without this member, it needs both other owners to be rebuilt.
+  // Rule *Absent owners*: if the others purged without this member, it needs both other owners to be rebuilt.
   stage.operator.call({ mayRecover: () => absent!.wasLeftOut });
   return stage.end;
 }

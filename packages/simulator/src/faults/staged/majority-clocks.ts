@@ -1,5 +1,5 @@
 /**
- * Rule 38: the clocks of most machines are ahead, like those of virtual machines on one host, and are then
+ * Rule *Clock lead*: the clocks of most machines are ahead, like those of virtual machines on one host, and are then
  * corrected. The cluster must continue from the time that it had reached. If only one machine's clock is
  * wrong, the others must not follow it.
  */

@@ -1,6 +1,6 @@
 /**
- * Staged changes of the members (rules 19-21, 39). An operator's request may be refused or lost, and the
- * result is judged all the same.
+ * Staged changes of the members (rules *Joint quorums*, *Transfer*, *Epochs* and *Voters*).
+ * An operator's request may be refused or lost, and the result is judged all the same.
  */
 import { ChangeRequest } from '@kv/proto';
 

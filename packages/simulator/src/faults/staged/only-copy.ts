@@ -1,4 +1,4 @@
-/** Staged faults for a node that holds the only copy of its partitions (rule 14). */
+/** Staged faults for a node that holds the only copy of its partitions (rule *Suspects*). */
 import { keyOfEachPartition } from '../../history/partition-of.js';
 import type { Machine } from '../../machines/machine.js';
 import type { Undo } from '../fault.js';

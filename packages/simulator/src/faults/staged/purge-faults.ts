@@ -1,7 +1,7 @@
 import type { Undo } from '../fault.js';
 import type { Stage } from './stage.js';
 
-/** Rule 35: a replica misses deletes, and comes back when they are purged. In some plays another loses its disk just then. */
+/** Rule *Absent owners*: a replica misses deletes, and comes back when they are purged. In some plays another loses its disk just then. */
 export async function stayAway(stage: Stage): Promise<Undo> {
   const [away, ...others] = stage.cast;
   const comeBack = stage.cut([away!], others);
@@ -12,7 +12,7 @@ export async function stayAway(stage: Stage): Promise<Undo> {
   return stage.end;
 }
 
-/** Rules 9, 18: a coordinator's reads and writes reach one owner before a purge, and the others after it. */
+/** Rules *Evidence* and *Purge rounds*: a coordinator's reads and writes reach one owner before a purge, and the others after it. */
 export async function delayRequests(stage: Stage): Promise<Undo> {
   const [coordinator, , ...late] = stage.cast;
   const lateMs = stage.between(2_500, 4_000);
@@ -26,7 +26,7 @@ export async function delayRequests(stage: Stage): Promise<Undo> {
   return stage.end;
 }
 
-/** Rule 9: a replica misses puts, and their write-backs arrive after the keys were deleted and purged. */
+/** Rule *Evidence*: a replica misses puts, and their write-backs arrive after the keys were deleted and purged. */
 export async function delayWriteBack(stage: Stage): Promise<Undo> {
   const [coordinator, behind] = stage.cast;
   const lateMs = stage.between(2_500, 4_000);

@@ -1,4 +1,7 @@
-/** `kv node rebalance`: a cluster of release 0.1 moves its scattered partitions into groups (rules 19-21). */
+/**
+ * `kv node rebalance`:
+ * a cluster of release 0.1 moves its scattered partitions into groups (rules *Joint quorums*, *Transfer* and *Epochs*).
+ */
 import { spreadOf, type View } from '@kv/membership';
 
 import type { Machine } from '../../machines/machine.js';

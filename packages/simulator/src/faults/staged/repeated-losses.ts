@@ -1,4 +1,7 @@
-/** Staged losses of a node's data while it copies partitions (rules 14, 15, 20). Only one node is doubtful at a time. */
+/**
+ * Staged losses of a node's data while it copies partitions (rules *Suspects*, *Incarnations* and *Transfer*).
+ * Only one node is doubtful at a time.
+ */
 import type { Machine } from '../../machines/machine.js';
 import type { Undo } from '../fault.js';
 import { changeFactor, join, leave, replace } from './member-faults.js';
@@ -83,7 +86,7 @@ async function takeData(stage: Stage, loser: Machine): Promise<void> {
   else await stage.strike(way, loser);
 }
 
-/** Rule 35: the others purge without the node, which learns on its return that its copies no longer count. */
+/** Rule *Absent owners*: the others purge without the node, which learns on its return that its copies no longer count. */
 async function leaveOut(stage: Stage, loser: Machine): Promise<void> {
   const comeBack = stage.cut(
     [loser],

@@ -1,6 +1,7 @@
 /**
- * One node falls sick while clients of several kinds work, and the checker `available` holds them to the bounds of GUARANTEES (rules 58
- * and 59): updates in flight end soon, and so do later operations, no lock is lost, and changes reach watches in time.
+ * One node falls sick while clients of several kinds work,
+ * and the checker `available` holds them to the bounds of GUARANTEES (rules *Fences* and *Failure detection*):
+ * updates in flight end soon, and so do later operations, no lock is lost, and changes reach watches in time.
  */
 import type { ClientWatcher } from '../../history/client-watcher.js';
 import type { Probe } from '../../history/probes.js';

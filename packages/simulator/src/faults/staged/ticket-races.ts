@@ -1,6 +1,7 @@
 /**
- * Rule 69: a client asks two owners for a ticket. In most races a write has just been acknowledged without one or both of them, and its
- * version lies ahead of all clocks. Otherwise an owner's clock alone would put the ticket above it, and hide any mistake.
+ * Rule *Two-owner tickets*: a client asks two owners for a ticket.
+ * In most races a write has just been acknowledged without one or both of them, and its version lies ahead of all clocks.
+ * Otherwise an owner's clock alone would put the ticket above it, and hide any mistake.
  */
 import type { Probe } from '../../history/probes.js';
 import type { SimulatedClient } from '../../history/simulated-client.js';
@@ -17,7 +18,7 @@ const missedMs = 700;
 /** After this long without operations, a client checks its nodes before it asks two of them. */
 const idleMs = 2_100;
 
-/** A client renews a ticket of this age, unless an owner may have stored it (rule 10). */
+/** A client renews a ticket of this age, unless an owner may have stored it (rule *Tickets*). */
 const oldTicketMs = 5_500;
 const patientPut = { kind: 'put', level: 'linearizable', timeoutMs: 15_000 } as const;
 
@@ -183,7 +184,7 @@ class Race {
 
   /**
    * Makes a put that these owners miss until the returned function is called. It follows a put that was given up, and so lies above the
-   * upper bound of that one (rule 11).
+   * upper bound of that one (rule *Bounds*).
    */
   async putAhead(behind: readonly Machine[]): Promise<Undo> {
     await this.run(this.#writer, { kind: 'get' });

@@ -1,4 +1,4 @@
-/** Staged faults that strike between the steps of a commit (rules 49 to 56). */
+/** Staged faults that strike between the steps of a commit (the rules from *Intents* to *Leftovers*). */
 import { twinOf } from '../../plan/draw-transactions.js';
 import type { Undo } from '../fault.js';
 import type { Stage } from './stage.js';
@@ -25,7 +25,7 @@ export async function slowSteps(stage: Stage): Promise<Undo> {
   return stage.end;
 }
 
-/** Rule 51: one of two keys exists at every moment, while commits check slowly that both are absent. */
+/** Rule *Confirm*: one of two keys exists at every moment, while commits check slowly that both are absent. */
 export async function moveToken(stage: Stage): Promise<Undo> {
   const first = `serial-${Math.round(stage.nowMs)}`;
   const second = twinOf(first);
@@ -51,7 +51,10 @@ export async function moveToken(stage: Stage): Promise<Undo> {
   return stage.end;
 }
 
-/** Rules 52 to 56: a coordinator dies or is cut off while its commits are half done. */
+/**
+ * Rules *Decide*, *Settle*, *Blocked keys*, *Intent visibility* and *Leftovers*:
+ * a coordinator dies or is cut off while its commits are half done.
+ */
 export async function loseCoordinator(stage: Stage): Promise<Undo> {
   const [lost, ...others] = stage.chance(0.5) ? stage.homesFirst : stage.members;
   stage.delaySteps(stage.pick(['confirm', 'decide', 'settle'] as const)!, 200);
@@ -64,7 +67,7 @@ export async function loseCoordinator(stage: Stage): Promise<Undo> {
   return stage.end;
 }
 
-/** Rule 56: a commit fails, and so does the settle of its first intent. Nobody reads that key afterwards. */
+/** Rule *Leftovers*: a commit fails, and so does the settle of its first intent. Nobody reads that key afterwards. */
 export async function strandIntent(stage: Stage): Promise<Undo> {
   const key = `serial-${Math.round(stage.nowMs)}`;
   const steps = [stage.holdSteps('prepare', twinOf(key)), stage.holdSteps('settle', key)];
@@ -78,7 +81,7 @@ export async function strandIntent(stage: Stage): Promise<Undo> {
   return stage.end;
 }
 
-/** Rule 52: transactions are decided, but their coordinators do not learn that. */
+/** Rule *Decide*: transactions are decided, but their coordinators do not learn that. */
 export async function loseDecisions(stage: Stage): Promise<Undo> {
   stage.loseAnswers('decide');
   stage.delaySteps('settle', 1_200);

@@ -1,4 +1,4 @@
-/** Staged faults for reachability checks, and for the shorter waits beside an avoided member (rule 77). */
+/** Staged faults for reachability checks, and for the shorter waits beside an avoided member (rule *Reachability*). */
 import type { Probe } from '../../history/probes.js';
 import type { Machine } from '../../machines/machine.js';
 import { accounts } from '../../plan/draw-transactions.js';

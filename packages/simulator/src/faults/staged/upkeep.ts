@@ -9,7 +9,7 @@ import type { Stage } from './stage.js';
 
 const changeMsMax = 25_000;
 
-/** Rule 20: the factor rises again while the copies that were given up are still being dropped, which slow disks draw out. */
+/** Rule *Transfer*: the factor rises again while the copies that were given up are still being dropped, which slow disks draw out. */
 export async function lowerAndRaiseFactor(stage: Stage): Promise<Undo> {
   await growTo(stage, 3);
   for (const machine of stage.members) stage.slowDisk(machine, stage.between(100, 250));
@@ -50,7 +50,7 @@ export async function moveMember(stage: Stage): Promise<Undo> {
     await stage.until(() => stage.view.next !== undefined, 2_000);
   }
   const port = machine.port === firstPort ? secondPort : firstPort;
-  // At its old address, the founders' list of peers would say that all members have moved back (rule 46).
+  // At its old address, the founders' list of peers would say that all members have moved back (rule *Addresses*).
   const others = stage.members
     .filter((other) => other !== machine)
     .map(({ id, host }) => ({ id, address: host }));

@@ -56,7 +56,7 @@ export function raceWithWatch(stage: Stage): Promise<Undo | undefined> {
   return race(stage, plays[turn % plays.length]!);
 }
 
-/** Rule 41: new keys are written all the time while a watch subscribes and lists over slow links. */
+/** Rule *Notices*: new keys are written all the time while a watch subscribes and lists over slow links. */
 async function writeWhileListing(stage: Stage, { key, owners, server, watch, run }: Race): Promise<void> {
   for (const owner of owners) stage.slow(server, owner, 150);
   const synced = watch({ prefix: key });
@@ -67,7 +67,7 @@ async function writeWhileListing(stage: Stage, { key, owners, server, watch, run
   await synced;
 }
 
-/** Rule 42: the owners have answered the read for one write, and the notices of the next write overtake these answers. */
+/** Rule *Watch reads*: the owners have answered the read for one write, and the notices of the next write overtake these answers. */
 async function overtakeRead(stage: Stage, { owners, server, watch, run }: Race): Promise<void> {
   await watch();
   for (const owner of owners) stage.slow(server, owner, 100);
@@ -81,8 +81,9 @@ async function overtakeRead(stage: Stage, { owners, server, watch, run }: Race):
 }
 
 /**
- * Rules 41 to 43, 74: a write lies on the first owner alone, whose notice leads to a read of the other two. Only then the third owner gets it,
- * from the writer or by repair. That owner's notice is slow or never comes, or it is no source because its stream has just broken.
+ * Rules *Notices*, *Watch reads*, *Marks* and *Watch sources*: a write lies on the first owner alone,
+ * whose notice leads to a read of the other two. Only then the third owner gets it, from the writer or by repair.
+ * That owner's notice is slow or never comes, or it is no source because its stream has just broken.
  */
 async function completeQuorumLate(
   stage: Stage,
@@ -108,7 +109,7 @@ async function completeQuorumLate(
   await stage.sleep(story === 'repair' ? 0 : lateMs);
 }
 
-/** Rule 74: an owner returns with an empty disk. Sooner or later the watch has to rely on it, because another one is lost. */
+/** Rule *Watch sources*: an owner returns with an empty disk. Sooner or later the watch has to rely on it, because another one is lost. */
 async function replaceSource(
   stage: Stage,
   { owners: [first, second, third], server, watch, run }: Race,
@@ -124,7 +125,7 @@ async function replaceSource(
   await stage.sleep(lateMs);
 }
 
-/** Rules 43, 44: all notices of a write are slower than the next pings, or are lost with their connections. */
+/** Rules *Marks* and *Gaps*: all notices of a write are slower than the next pings, or are lost with their connections. */
 async function delayNotices(
   stage: Stage,
   { owners, server, watch, run }: Race,

@@ -1,4 +1,4 @@
-/** Rule 35: several members stay away while keys are deleted, as those of a lost zone do. */
+/** Rule *Absent owners*: several members stay away while keys are deleted, as those of a lost zone do. */
 import { majorityOf, ownerLists } from '@kv/membership';
 
 import type { Machine } from '../../machines/machine.js';

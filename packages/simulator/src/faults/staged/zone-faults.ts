@@ -1,6 +1,6 @@
 /**
- * Rules 17, 38 and 39: all nodes of one zone fail together, as those of one machine do. The other zones must serve, and must neither follow
- * that zone's clock nor be fenced by it.
+ * Rules *Clocks*, *Clock lead* and *Voters*: all nodes of one zone fail together, as those of one machine do.
+ * The other zones must serve, and must neither follow that zone's clock nor be fenced by it.
  */
 import type { Probe } from '../../history/probes.js';
 import type { Machine } from '../../machines/machine.js';

@@ -30,7 +30,7 @@ const scanShare = 0.1;
 const readLevels: readonly Level[] = ['quorum', 'quorum', 'all', 'linearizable', 'one'];
 
 /**
- * Models one application. It runs operations one after the other, and remembers for each key what rule 11
+ * Models one application. It runs operations one after the other, and remembers for each key what the rule *Bounds*
  * requires of a client.
  */
 export class GeneratedClient {

@@ -33,8 +33,8 @@ export function effectsOf(key: KeyHistory): Stamped[] {
 }
 
 /**
- * A ticket that an update has passed over is acknowledged if a concurrent plain write has replaced that update (rule 73). It then
- * lies just before that write, and not where its version is. Nothing may have seen it.
+ * A ticket that an update has passed over is acknowledged if a concurrent plain write has replaced that update
+ * (rule *Expired tickets*). It then lies just before that write, and not where its version is. Nothing may have seen it.
  */
 function isOverwrittenUnseen({ version, write }: Stamped, key: KeyHistory, all: readonly Stamped[]): boolean {
   if (write.level !== 'linearizable' || isTried(write)) return false;

@@ -5,7 +5,7 @@ import type { KnownBad } from './known-bad.js';
 const first = write(0, 1, { value: '1', stamps: [5] });
 const touch = { kind: 'touch', ttlMs: 0 } as const;
 
-/** An update passes over an acknowledged ticket. Only a write like `overwrite` excuses that (rule 73). */
+/** An update passes over an acknowledged ticket. Only a write like `overwrite` excuses that (rule *Expired tickets*). */
 const passedOver = [
   first,
   update(10, 20, { request: add(1), tries: [tried(['1', 5], ['2', 15])] }),
