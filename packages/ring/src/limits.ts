@@ -4,7 +4,10 @@
  * @remarks With three copies, 100 nodes still hold about 30 partitions each, and a digest per partition stays small.
  */
 export const partitionsDefault = 1_024;
-/** @limit The largest number of partitions. More would only make every view, digest and metric larger. */
+/**
+ * @limit The largest number of partitions.
+ * @remarks More would only make every view, digest and metric larger.
+ */
 export const partitionsMax = 65_536;
 
 /** With more replicas, every write would wait for machines that add nothing. */
