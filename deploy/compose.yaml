@@ -1,8 +1,11 @@
 # Three nodes on one machine, for development and tests: docker compose -f deploy/compose.yaml up --build --wait
 #
-# A client sends each operation to the owners of its key, at the addresses by which the nodes know each other. Names such as
+# A client sends each operation to the replicas of its key, at the addresses by which the nodes know each other. Names such as
 # node1 mean nothing on the host. So the nodes share one network namespace, whose ports are published under the same numbers:
 # 127.0.0.1:50051 is then the first node both for the other nodes and for the host.
+#
+# If the ports are taken, change them in KV_PEERS, KV_ENDPOINTS and `ports` before the first start. KV_REDIS_PORT sets the gateway's.
+# Restart `network` only through Compose, which restarts the others after it.
 name: kv
 
 x-container: &container

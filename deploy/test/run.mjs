@@ -1,4 +1,4 @@
-/** `.ci/run deploy [PART...]` runs the commands of deploy/README.md under real engines. That page lists the variables that name them. */
+/** `.ci/run deploy [PART...]` runs the commands of deploy/README.md under real engines. docs/internals/TESTING.md lists the variables that name them. */
 import { cpSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
@@ -35,7 +35,7 @@ const isNamed = (name) =>
 const chosen = process.argv.length > 2 ? process.argv.slice(2) : Object.keys(parts).filter(isNamed);
 if (chosen.length === 0 || !chosen.every(isNamed)) {
   console.error(
-    'usage: .ci/run deploy [PART...]\nA part runs only if these variables name its engine, as deploy/README.md explains:',
+    'usage: .ci/run deploy [PART...]\nA part runs only if these variables name its engine, as docs/internals/TESTING.md explains:',
   );
   for (const name of Object.keys(parts)) console.error(`  ${name}: ${variablesOf(name).join(', ')}`);
   process.exit(2);

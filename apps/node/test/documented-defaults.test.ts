@@ -2,15 +2,14 @@ import { readFileSync } from 'node:fs';
 
 import { expect, it } from '@jest/globals';
 
+import { readCommandLine } from '../src/configuration/command-line.js';
 import { settings } from '../src/configuration/settings.js';
 
-const text = readFileSync(new URL('../../../docs/OPERATING.md', import.meta.url), 'utf8');
-const documented = new Map(
-  [...text.matchAll(/^\| `--([a-z-]+).*?\|(.*?)\|/gm)].map(([, flag, byDefault]) => [flag, byDefault!]),
-);
-/** These settings have a literal default. The defaults of the others are described in words. */
-const plain = Object.values(settings).filter(({ byDefault }) => /^(?!false$)\S+$/.test(byDefault ?? ''));
+const help = readCommandLine({ argv: ['--help'], environment: {}, readFile: readFileSync, version: '1.2.3' });
+const text = help.kind === 'answer' ? help.text : '';
+const entries = text.split(/^ {2}(?=--)/m).map((entry) => entry.replaceAll(/\s+/g, ' '));
+const withDefault = Object.values(settings).filter(({ byDefault }) => byDefault !== undefined);
 
-it.each(plain)('docs/OPERATING.md gives the default of --$flag', ({ flag, byDefault }) => {
-  expect(documented.get(flag)?.split(/[ ,`]+/)).toContain(byDefault);
+it.each(withDefault)('kv-node --help gives the default of --$flag', ({ flag, byDefault }) => {
+  expect(entries.find((entry) => entry.startsWith(`--${flag} `))).toContain(`(default: ${byDefault})`);
 });

@@ -1,8 +1,9 @@
 # A parent chart can name this as the `condition` of its dependency. The chart itself does not read it.
+# If one parent has this chart twice, give each a nameOverride.
 enabled: true
 # Replaces `kv` in the label app.kubernetes.io/name, and in the names. Set these two before the install: other names mean other volumes.
 nameOverride: ''
-# Replaces the start of all names.
+# Replaces the start of all names. By default that is the name of the release, followed by -kv unless it contains kv.
 fullnameOverride: ''
 
 image:
@@ -14,10 +15,10 @@ image:
   # The names of Secrets with the credentials of a private registry.
   pullSecrets: []
 
-# The number of nodes, at least 3. Raising it grows the cluster. Before you lower it, remove the members that go.
+# The number of nodes, at least 3. Raising it grows the cluster. Before you lower it, remove those nodes with `kv node remove`.
 replicas: 3
 
-# A node uses up to one core, and refuses puts at 60 % of its memory limit.
+# A node uses up to one core, and rejects puts at 60 % of its memory limit. With 2Gi, a full node has room for about 8,000 clients.
 resources:
   requests: { cpu: 500m, memory: 2Gi }
   limits: { memory: 2Gi }
@@ -37,7 +38,10 @@ podAntiAffinity: required
 
 zones:
   # Spreads the pods and the copies of each key over the zones, and tells each gateway its zone. It grants permission to read Nodes, which have the zone as a label.
+  # The spread is a preference. If all machines of a zone have a PreferNoSchedule taint other than the Cluster Autoscaler's, add it to tolerations.
+  # If more than 100 machines suit the pods, the scheduler compares only a sample, which can miss a zone. Narrow the choice with nodeSelector.
   enabled: false
+  # The nodes' pods stay Pending if no machine has this label.
   label: topology.kubernetes.io/zone
 
 tls:
@@ -64,6 +68,7 @@ gateway:
   # The memory for collections that a gateway keeps decoded, such as 512Mi. Empty means 128Mi. Raise the memory limit below with it.
   collectionCacheSize: ''
   # Makes the Service send each client to a gateway in its own zone, if one is ready there. It needs Kubernetes 1.31.
+  # Run at least one gateway for each zone. The Service always goes by topology.kubernetes.io/zone, whatever zones.label is.
   preferSameZone: false
   # Further flags of kv-redis, such as ['--key-prefix', 'redis:'].
   args: []
@@ -74,7 +79,7 @@ gateway:
     limits: { memory: 1Gi }
 
 monitoring:
-  # Adds PodMonitors and a PrometheusRule, which need the Prometheus operator.
+  # Adds PodMonitors and a PrometheusRule, which need the Prometheus operator. The nodes are scraped as the job NAMESPACE/NAME.
   enabled: false
   # The labels by which your Prometheus selects them, such as { release: prometheus }.
   labels: {}
@@ -134,6 +139,7 @@ priorityClassName: ''
 podLabels: {}
 podAnnotations: {}
 
+# With these defaults, the pods meet the Pod Security Standard `restricted`.
 podSecurityContext:
   runAsNonRoot: true
   runAsUser: 1000

@@ -41,7 +41,7 @@ describe.each([
   );
 });
 
-it('operations with several rounds take the round trips that OPERATING states', async () => {
+it('operations with several rounds take the round trips that docs/internals/CLUSTER.md states', async () => {
   const withRounds = {
     put: (client: KvClient, key: string) => client.put(key, 'value'),
     increment: (client: KvClient, key: string) => client.increment(`counter ${key}`),

@@ -65,7 +65,7 @@ it('each alert is in MONITORING.md with its severity, and has a case for promtoo
   expect(tested.sort()).toEqual(rules.map(({ alert }) => alert).sort());
 });
 
-it('the first table of TROUBLESHOOTING.md has a remedy for each alert', () => {
-  const [table] = readDeployFile('../docs/TROUBLESHOOTING.md').split('\n## ');
-  expect(found(table!, /\bKv\w+/g).sort()).toEqual(rules.map(({ alert }) => alert).sort());
+it('MONITORING.md has a remedy for each alert', () => {
+  const withRemedy = found(page, /(?<=^\| `)Kv\w+(?=`(?:[^|]*\|){3} [^ |])/gm);
+  expect(withRemedy.sort()).toEqual(rules.map(({ alert }) => alert).sort());
 });

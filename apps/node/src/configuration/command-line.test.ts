@@ -164,12 +164,3 @@ describe('the command line', () => {
     }
   });
 });
-
-describe('docs/OPERATING.md', () => {
-  const text = readFileSync(new URL('../../../../docs/OPERATING.md', import.meta.url), 'utf8');
-
-  it('names every flag', () => {
-    const named = [...text.matchAll(/^\| `--([a-z-]+)/gm)].map(([, flag]) => flag);
-    expect(named.sort()).toEqual(Object.values(settings).map(({ flag }) => flag).sort()); // prettier-ignore
-  });
-});
