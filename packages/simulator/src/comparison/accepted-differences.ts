@@ -19,13 +19,13 @@ export const acceptedDifferences: readonly AcceptedDifference[] = [
     reason:
       'Puts with a ticket now narrow the window on a slow line, as those at QUORUM always did. ' +
       'That lets putMany succeed. If the line cannot carry the load, other calls wait in that window too.',
-    changelog: 'adapt to a slow line as those at `quorum` do',
+    changelog: 'adapt to low bandwidth as those at `quorum` do',
   },
   {
     pattern: /^slow-put-many-900b\/.*, linearizable, .*: kB between zones/,
     reason:
       'With the narrower window, this putMany takes up to a tenth longer, and with a wide one it can fail. ' +
       'The calls beside it go on until it ends, and their traffic counts.',
-    changelog: 'can take a tenth longer on such a line',
+    changelog: 'can take a tenth longer on such a link',
   },
 ];
