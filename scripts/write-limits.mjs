@@ -1,6 +1,7 @@
 /**
- * Writes the tables of docs/LIMITS.md from the comments in each package's `src/limits.ts`. A constant gets a row if it has the tag
- * `@limit`, whose text tells users what it means. `@setBy` names its option or flag. `@remarks` stays out of the page.
+ * Writes two pages from the comments in each package's `src/limits.ts`. A constant with the tag `@limit` gets a row in
+ * docs/LIMITS.md, and one with `@internalLimit` gets a row in docs/internals/INTERNAL-LIMITS.md. The tag's text says what the
+ * limit means. `@setBy` names its option or flag. `@remarks` stays out of the pages.
  */
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -13,39 +14,83 @@ const byteUnits = { GiB: 2 ** 30, MiB: 2 ** 20, KiB: 2 ** 10, bytes: 1 };
 const timeUnits = { h: 3_600_000, min: 60_000, s: 1_000, ms: 1 };
 const yearMs = 365.25 * 24 * timeUnits.h;
 
-const path = join(root, 'docs', 'LIMITS.md');
-let page = readFileSync(path, 'utf8');
-for (const { folder, manifest } of workspacePackages()) {
-  const rows = await rowsOf(join(folder, 'src', 'limits.ts'));
-  const [begin, end] = [`<!-- limits: ${manifest.name} -->`, '<!-- /limits -->'];
-  const table = `| limit | value | set by | meaning |\n| --- | --- | --- | --- |\n${rows.join('')}`;
-  const place = new RegExp(`${begin}(?:(?!<!--).)*${end}`, 's');
-  if (place.test(page)) page = page.replace(place, () => `${begin}\n\n${table}\n${end}`);
-  else if (rows.length > 0) throw new Error(`${path} lacks the comments ${begin} and ${end}`);
+const internalIntroduction = `# Internal limits
+
+These buffers and timers have no setting, and applications seldom notice them. [LIMITS](../LIMITS.md) has the limits that users set or hit.
+\`npm run gen\` writes this page from the \`@internalLimit\` comments in \`src/limits.ts\` of each package.
+`;
+
+const packages = await Promise.all(
+  workspacePackages().map(async ({ folder, manifest }) => ({
+    name: manifest.name,
+    limits: await limitsOf(join(folder, 'src', 'limits.ts')),
+  })),
+);
+writeUserTables(join(root, 'docs', 'LIMITS.md'));
+writeInternalPage(join(root, 'docs', 'internals', 'INTERNAL-LIMITS.md'));
+
+/**
+ * Replaces the table between each package's two comments, and keeps the rest of the page.
+ *
+ * @param {string} path
+ */
+function writeUserTables(path) {
+  let page = readFileSync(path, 'utf8');
+  for (const { name, limits } of packages) {
+    const rows = limits
+      .filter(({ tags }) => tags.limit !== undefined)
+      .map(({ name, value, tags }) => [name, value, tags.setBy ?? '', tags.limit]);
+    const table = tableOf(['limit', 'value', 'set by', 'meaning'], rows);
+    const [begin, end] = [`<!-- limits: ${name} -->`, '<!-- /limits -->'];
+    const place = new RegExp(`${begin}(?:(?!<!--).)*${end}`, 's');
+    if (place.test(page)) page = page.replace(place, () => `${begin}\n\n${table}\n${end}`);
+    else if (rows.length > 0) throw new Error(`${path} lacks the comments ${begin} and ${end}`);
+  }
+  writeFileSync(path, page);
 }
-writeFileSync(path, page);
+
+/** @param {string} path */
+function writeInternalPage(path) {
+  const sections = packages.flatMap(({ name, limits }) => {
+    const rows = limits
+      .filter(({ tags }) => tags.internalLimit !== undefined)
+      .map(({ name, value, tags }) => [name, value, tags.internalLimit]);
+    return rows.length === 0 ? [] : `## ${name}\n\n${tableOf(['limit', 'value', 'meaning'], rows)}`;
+  });
+  writeFileSync(path, [internalIntroduction, ...sections].join('\n'));
+}
 
 /**
  * Runs the source, because the last build may be older. So a `limits.ts` with tags must import nothing.
  *
  * @param {string} file
  */
-async function rowsOf(file) {
+async function limitsOf(file) {
   const source = existsSync(file) ? readFileSync(file, 'utf8') : '';
-  if (!source.includes('@limit')) return [];
+  if (!/@limit|@internalLimit/.test(source)) return [];
   const script = ts.transpile(source, { module: ts.ModuleKind.ESNext });
   const values = await import(`data:text/javascript,${encodeURIComponent(script)}`);
   const { statements } = ts.createSourceFile(file, source, ts.ScriptTarget.Latest, true);
   return statements.filter(ts.isVariableStatement).flatMap((statement) => {
-    const tags = ts
-      .getJSDocTags(statement)
-      .map((tag) => [tag.tagName.text, ts.getTextOfJSDocComment(tag.comment) ?? '']);
-    const { limit, setBy = '' } = Object.fromEntries(tags);
-    if (limit === undefined) return [];
+    const tags = Object.fromEntries(
+      ts
+        .getJSDocTags(statement)
+        .map((tag) => [tag.tagName.text, ts.getTextOfJSDocComment(tag.comment) ?? '']),
+    );
+    if (tags.limit === undefined && tags.internalLimit === undefined) return [];
     const name = statement.declarationList.declarations[0].name.getText();
     if (typeof values[name] !== 'number') throw new Error(`${file} exports no number ${name}`);
-    return `| \`${name}\` | ${withUnit(name, values[name])} | ${setBy} | ${limit.replace(/\s+/g, ' ')} |\n`;
+    return { name: `\`${name}\``, value: withUnit(name, values[name]), tags };
   });
+}
+
+/**
+ * @param {string[]} titles
+ * @param {string[][]} rows
+ */
+function tableOf(titles, rows) {
+  const lines = [titles, titles.map(() => '---'), ...rows];
+  return lines.map((cells) => `| ${cells.join(' | ').replace(/\s+/g, ' ')} |\n`).join('');
 }
 
 /**

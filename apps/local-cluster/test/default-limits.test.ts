@@ -1,4 +1,4 @@
-/** The default limits of a node hold together, as LIMITS lists them. */
+/** The default limits of a node hold together, as LIMITS and INTERNAL-LIMITS list them. */
 import { readFileSync } from 'node:fs';
 
 import { expect, it } from '@jest/globals';
@@ -10,11 +10,12 @@ import { startInProcess } from './node-in-process.js';
 import { createStage } from './stage.js';
 
 const stage = createStage();
-const page = readFileSync(new URL('../../../docs/LIMITS.md', import.meta.url), 'utf8');
+const readPage = (path: string) => readFileSync(new URL(`../../../docs/${path}`, import.meta.url), 'utf8');
+const pages = readPage('LIMITS.md') + readPage('internals/INTERNAL-LIMITS.md');
 const units: Record<string, number> = { KiB: 2 ** 10, MiB: 2 ** 20, '%': 0.01 };
 
 function limit(name: string): number {
-  const [, figure, unit] = new RegExp(`\\| \`${name}\` +\\| ([\\d,.]+) (\\S*)`).exec(page)!;
+  const [, figure, unit] = new RegExp(`\\| \`${name}\` +\\| ([\\d,.]+) (\\S*)`).exec(pages)!;
   return Number(figure!.replaceAll(',', '')) * (units[unit!] ?? 1);
 }
 
