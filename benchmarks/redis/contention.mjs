@@ -31,12 +31,10 @@ export async function contention(port, turns) {
         refusals += result.refusals;
         return result.rate;
       };
-      const sides = [load, onSharedKeys];
-      for (const side of sides) await rateOf(side, (turns * turnMs) / 2);
-      const rates = await inTurns(
-        sides.map((side) => () => rateOf(side, turnMs)),
-        turns,
-      );
+      const sides = [load, onSharedKeys].map((command) => () => rateOf(command, turnMs));
+      // These turns only warm both sides up.
+      await inTurns(sides, Math.ceil(turns / 2));
+      const rates = await inTurns(sides, turns);
       printRatio(`${title} ÷ a script on two shared keys, ${refusals} TRYAGAIN`, rates);
     }
     await watchLoop(connections, 2 * turns * turnMs);

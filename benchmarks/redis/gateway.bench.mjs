@@ -1,10 +1,11 @@
 /**
- * The cost of the Redis gateway, on three nodes at durability `interval`. The first part compares ioredis through the gateway with
- * @kv/client at the same level. The second compares the gateway with Redis under redis-benchmark, if both programs are installed. The third
- * measures commits. The fourth has 50 connections contend for keys, and the word `contention` runs only
- * that part.
+ * The cost of the Redis gateway, on three nodes with default settings.
  *
- *     node benchmarks/redis/gateway.bench.mjs [turns, 9] [contention]
+ *     node benchmarks/redis/gateway.bench.mjs [turns, 9] [client] [redis] [commits] [contention]
+ *
+ * The words choose parts, and all of them run by default. `client` compares ioredis through the gateway with @kv/client. `redis` compares
+ * the gateway under redis-benchmark with one Redis that syncs every write, in a third of the turns. `commits` measures commands on two keys.
+ * In `contention`, 50 connections contend for keys.
  *
  * @quick 1
  */
@@ -12,35 +13,37 @@ import { KvClient } from '@kv/client';
 import { startLocalCluster } from '@kv/local-cluster';
 import { Redis } from 'ioredis';
 
-import { inTurns, rateOf, printRatio, temporaryDirectory } from '../dist/harness/index.js';
+import { compareRates, inTurns, printRatio, temporaryDirectory } from '../dist/harness/index.js';
 import { versionOf } from '../dist/peers/program.js';
 import { startRedis } from '../dist/peers/redis-servers.js';
 import { contention } from './contention.mjs';
 import { pipelined, redisBenchmark, startGateway } from './programs.mjs';
 
 const turns = Number(process.argv[2] ?? 9);
-const isOnlyContention = process.argv[3] === 'contention';
+const chosenParts = process.argv.slice(3);
 const inFlight = 256;
 const turnMs = 500;
-/** On two cores V8 needs this long to compile the code of each operation. */
-const warmUpMs = 5_000;
 const value = 'v'.repeat(100);
 const keyOf = (number) => `key:${number % 10_000}`;
 const counterOf = (number) => `counter:${number % 10_000}`;
 
-const cluster = await startLocalCluster({
-  dataDirectory: temporaryDirectory(),
-  basePort: 0,
-  durability: 'interval',
-});
+const parts = {
+  client: besideClient,
+  redis: besideRedis,
+  commits,
+  contention: () => contention(port, turns),
+};
+if (chosenParts.some((name) => !Object.hasOwn(parts, name))) {
+  console.error(`usage: gateway.bench.mjs [turns] [${Object.keys(parts).join('] [')}]`);
+  process.exit(2);
+}
+
+const cluster = await startLocalCluster({ dataDirectory: temporaryDirectory(), basePort: 0 });
 const { port, stop: stopGateway } = await startGateway(`${import.meta.dirname}/../..`, cluster.endpoints);
 try {
-  if (!isOnlyContention) {
-    await besideClient();
-    await besideRedis();
-    await commits();
+  for (const [name, part] of Object.entries(parts)) {
+    if (chosenParts.length === 0 || chosenParts.includes(name)) await part();
   }
-  await contention(port, turns);
 } finally {
   await stopGateway();
   await cluster.stop();
@@ -52,14 +55,13 @@ async function besideClient() {
   const options = { previous: false };
   const pairs = {
     'SET ÷ put': [(n) => redis.set(keyOf(n), value), (n) => client.put(keyOf(n), value, options)],
-    'GET ÷ get at quorum': [(n) => redis.get(keyOf(n)), (n) => client.get(keyOf(n))],
+    'GET ÷ get': [(n) => redis.get(keyOf(n)), (n) => client.get(keyOf(n))],
     'INCR ÷ increment': [(n) => redis.incr(counterOf(n)), (n) => client.increment(counterOf(n))],
   };
   try {
-    for (const [title, sides] of Object.entries(pairs)) {
-      for (const side of sides) await rateOf(side, { inFlight, forMs: warmUpMs });
-      const measurements = sides.map((side) => () => rateOf(side, { inFlight, forMs: turnMs }));
-      printRatio(`ioredis ${title}, ${inFlight} in flight`, await inTurns(measurements, turns));
+    for (const [title, operations] of Object.entries(pairs)) {
+      const sides = operations.map((operation) => ({ operation, inFlight }));
+      await compareRates(`ioredis ${title}, ${inFlight} in flight`, sides, turns, turnMs);
     }
   } finally {
     redis.disconnect();
@@ -71,7 +73,7 @@ async function besideRedis() {
   if (['redis-server', 'redis-benchmark'].some((program) => versionOf(program) === undefined)) {
     return console.log('redis-server and redis-benchmark are not installed');
   }
-  const redis = await startRedis('interval', 0);
+  const redis = await startRedis('always', 0);
   try {
     await compareServers(redis.endpoints[0].split(':')[1], Math.ceil(turns / 3));
   } finally {
@@ -84,10 +86,12 @@ async function compareServers(otherPort, runs) {
     ['-n', 30_000],
     ['-n', 60_000, ...pipelined],
   ]) {
-    const results = await inTurns(
-      [port, otherPort].map((each) => () => redisBenchmark(each, ['-t', 'set,get,incr', ...options])),
-      runs,
+    const sides = [port, otherPort].map(
+      (each) => () => redisBenchmark(each, ['-t', 'set,get,incr', ...options]),
     );
+    // The first turn only warms both servers up.
+    await inTurns(sides, 1);
+    const results = await inTurns(sides, runs);
     for (const test of ['SET', 'GET', 'INCR']) {
       const rates = results.map((all) => all.map((run) => run[test]));
       printRatio(`redis-benchmark ${options.join(' ')}, ${test}, gateway ÷ Redis`, rates);
@@ -105,9 +109,9 @@ async function commits() {
   };
   try {
     for (const [title, command] of Object.entries(commands)) {
-      const sides = [command, (n) => redis.set(keyOf(n), value)];
-      const measurements = sides.map((side) => () => rateOf(side, { inFlight: 1, forMs: turnMs / 2 }));
-      printRatio(`${title} ÷ SET, one in flight`, await inTurns(measurements, turns));
+      const operations = [command, (n) => redis.set(keyOf(n), value)];
+      const sides = operations.map((operation) => ({ operation, inFlight: 1 }));
+      await compareRates(`${title} ÷ SET, one in flight`, sides, turns, turnMs / 2);
     }
   } finally {
     redis.disconnect();

@@ -16,12 +16,13 @@ export async function compareRates(
   turns: number,
   turnMs = 500,
 ): Promise<void> {
-  const measure = ({ operation, inFlight }: Side, forMs: number): Promise<number> =>
-    rateOf(operation, { inFlight, forMs });
-  for (const side of sides) await measure(side, warmUpMs);
-  const [first, second] = await inTurns(
-    sides.map((side) => () => measure(side, turnMs)),
-    turns,
+  const runs = sides.map(
+    ({ operation, inFlight }) =>
+      () =>
+        rateOf(operation, { inFlight, forMs: turnMs }),
   );
+  // The sides also warm up in turns. One that had been idle while the other did would be measured as slower.
+  await inTurns(runs, Math.ceil(warmUpMs / turnMs));
+  const [first, second] = await inTurns(runs, turns);
   printRatio(title, [first!, second!]);
 }
