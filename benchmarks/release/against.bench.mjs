@@ -2,13 +2,14 @@
  * The rates of this checkout divided by those of another one. Each has its own nodes and its own process for the clients, and must
  * be built. A ratio is the median of many short turns, since a machine's speed changes from second to second.
  *
- *     node benchmarks/release/against.bench.mjs OTHER_CHECKOUT [--loads LIST] [--durability interval] [--nodes 3] [--turns 21] [--control] [--zone] [--consistency LEVEL]
+ *     node benchmarks/release/against.bench.mjs OTHER_CHECKOUT [--loads LIST] [--durability interval] [--nodes 3] [--turns 21] [--control] [--zone] [--consistency LEVEL] [--no-tcp-frames]
  *
  * A load is `WORKLOAD[:zipf]@IN_FLIGHT[/CLIENTS]`, such as `get@10/10` or `mixed:zipf@256`. With `--ttl-ms` the values expire.
  * `--loads atomic` stands for five loads of updates and transactions. On Linux these also compare the CPU time of the busiest node,
  * which limits the rate once each node has a machine of its own. `--control` adds a second cluster of the other checkout, whose ratio
  * to the first shows the noise. `--zone` puts each node of this checkout into a zone of its own, and the clients of plain loads into the first.
  * Each checkout uses its own default level, unless `--consistency` names one for the plain loads of both.
+ * `--no-tcp-frames` turns frame sockets off in the other checkout's nodes, and in its clients of plain loads.
  *
  * @quick --loads mixed@8 --turns 3 --run-in-ms 500
  */
@@ -45,6 +46,7 @@ const { values: options, positionals } = parseArgs({
     consistency: { type: 'string' },
     control: { type: 'boolean' },
     zone: { type: 'boolean' },
+    'no-tcp-frames': { type: 'boolean' },
   },
 });
 
@@ -61,10 +63,12 @@ async function compare() {
     process.exit(2);
   }
   const hasGateway = loads.some(([, { workload }]) => gatewayWorkloads.includes(workload));
+  const openOther = () =>
+    open(resolve(positionals[0]), { hasGateway, lacksTcpFrames: options['no-tcp-frames'] });
   const sides = [
-    await open(resolve(import.meta.dirname, '../..'), hasGateway, options.zone),
-    await open(resolve(positionals[0]), hasGateway),
-    ...(options.control ? [await open(resolve(positionals[0]), hasGateway)] : []),
+    await open(resolve(import.meta.dirname, '../..'), { hasGateway, hasZones: options.zone }),
+    await openOther(),
+    ...(options.control ? [await openOther()] : []),
   ];
   const runIn = { durationMs: Number(options['run-in-ms']) };
   for (const [, load] of loads) for (const side of sides) await side.measure({ ...load, ...runIn });
@@ -105,11 +109,18 @@ function hasCpuTime({ isAtomic }) {
   return isAtomic && process.platform === 'linux';
 }
 
-async function startCluster(root, hasZones) {
+async function startCluster(root, { hasZones, lacksTcpFrames }) {
   const { createLocalNode, findFreePorts, startLocalCluster } = await importFrom(root, 'apps/local-cluster');
   const [durability, count] = [options.durability, Number(options.nodes)];
-  if (!hasZones)
-    return startLocalCluster({ dataDirectory: temporaryDirectory(), basePort: 0, durability, nodes: count });
+  if (!hasZones) {
+    return startLocalCluster({
+      dataDirectory: temporaryDirectory(),
+      basePort: 0,
+      durability,
+      nodes: count,
+      extraArguments: lacksTcpFrames ? ['--tcp-frames=false'] : [],
+    });
+  }
   const firstPort = await findFreePorts(count);
   const members = Array.from({ length: count }, (_, index) => ({
     id: `node${index + 1}`,
@@ -129,14 +140,18 @@ async function startCluster(root, hasZones) {
   return { nodes, endpoints: nodes.map(({ address }) => address), stop };
 }
 
-async function open(root, hasGateway, hasZones = false) {
-  const cluster = await startCluster(root, hasZones);
+async function open(root, { hasGateway, hasZones, lacksTcpFrames }) {
+  const cluster = await startCluster(root, { hasZones, lacksTcpFrames });
   const gateway = hasGateway ? await startGateway(root, cluster.endpoints) : undefined;
   const worker = startWorker(new URL(import.meta.url));
   const target = {
     root,
     endpoints: cluster.endpoints,
-    clientOptions: { zone: hasZones ? 'node1' : undefined, consistency: options.consistency },
+    clientOptions: {
+      zone: hasZones ? 'node1' : undefined,
+      consistency: options.consistency,
+      tcpFrames: lacksTcpFrames ? false : undefined,
+    },
     gatewayPort: gateway?.port,
     ttlMs: options['ttl-ms'] && Number(options['ttl-ms']),
   };

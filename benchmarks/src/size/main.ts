@@ -5,6 +5,8 @@
  *
  * Machines differ, so each time is also given as a share of the time in which the same run loads the keys through the client.
  */
+import { readdirSync, statSync } from 'node:fs';
+import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 
 import { KvClient } from '@kv/client';
@@ -48,10 +50,11 @@ const loadMs = await timeOf(() =>
     (started) => started < keys,
   ),
 );
-const { memoryBytes, logBytes } = await client.status(cluster.endpoints[0]!);
+const { memoryBytes } = await client.status(cluster.endpoints[0]!);
 const { residentBytes } = usageOf([cluster.nodes[0]!.pid!]);
+const diskBytes = bytesIn(cluster.nodes[0]!.dataDirectory);
 print(
-  `load: ${seconds(loadMs)}; a node counts ${megabytes(memoryBytes)}, with ${megabytes(residentBytes)} resident and ${megabytes(logBytes)} of log`,
+  `load: ${seconds(loadMs)}; a node counts ${megabytes(memoryBytes)}, with ${megabytes(residentBytes)} resident and ${megabytes(diskBytes)} on disk`,
 );
 
 const load = steadyLoad((count) => {
@@ -85,6 +88,13 @@ async function timeOf(work: () => Promise<unknown>): Promise<number> {
   const beganAtMs = performance.now();
   await work();
   return performance.now() - beganAtMs;
+}
+
+/** A node may delete a file while this function adds up the sizes. */
+function bytesIn(folder: string): number {
+  return readdirSync(folder, { recursive: true, encoding: 'utf8' })
+    .map((path) => statSync(join(folder, path), { throwIfNoEntry: false })?.size ?? 0)
+    .reduce((sum, bytes) => sum + bytes, 0);
 }
 
 function seconds(ms: number): string {
