@@ -6,6 +6,13 @@
  *
  * `--before` adds another checkout, which must be built. A factor multiplies the number in flight that saturates the cluster.
  *
+ * Twenty clients in one process keep a fixed number of operations in flight, on new keys and with a timeout of five seconds. A caller
+ * whose operation has failed waits 100 ms. Each curve has new servers, which are warmed up first. Each point is measured once, in rising
+ * order. Its rate is the number of successes, divided by the time until the last operation has ended. The plot draws zero on its lower edge.
+ *
+ * etcd is called through plain gRPC, without retries or a limit in the client. Its failure counts as `not-applied` if it hit a read or
+ * says "too many requests", and otherwise as `unknown`.
+ *
  * @quick --loads increment --factors 0.1,1 --seconds 0.3
  */
 import { writeFileSync } from 'node:fs';

@@ -4,6 +4,8 @@
  *
  *     node benchmarks/transactions/transactions.bench.mjs [turns, 9] [transfers, 1000000]
  *
+ * A transfer reads two of 10,000 accounts, and then writes both. On etcd that is two gets, and one transaction that compares both revisions.
+ *
  * @quick 1 1000
  */
 import { KvClient } from '@kv/client';

@@ -4,6 +4,8 @@
  *
  *     node benchmarks/updates/updates.bench.mjs [turns, 9] [locks, 1000000]
  *
+ * The conditional puts go round 10,000 keys. Each expects its key's last version, which on etcd is a transaction that compares the revision.
+ *
  * @quick 1 1000
  */
 import { KvClient } from '@kv/client';

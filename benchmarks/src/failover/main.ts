@@ -3,6 +3,14 @@
  * It needs Linux with `ip` and user namespaces, and changes nothing in the machine's own network.
  *
  *     node benchmarks/dist/failover/main.js [--systems kv,etcd] [--faults killed] [--plot docs/images/failover.svg]
+ *
+ * Every system syncs every write. The load is in `load.ts`, the faults are in `faults.ts`, and the settings are in `systems/`.
+ *
+ * - The nodes of this store have default settings. In `kv-zone`, the node in the client's zone fails.
+ * - The gateway never fails. It serves one ioredis connection, whose commands wait for each other.
+ * - The caller of etcd uses a follower, and repeats any call that fails or takes 250 ms. An increment is a get and a transaction.
+ * - The three Sentinels of Redis never fail. Refused commands are repeated, also at the gateway. No write uses `WAIT`, which would
+ *   reveal that no replica has it.
  */
 import { fork, spawnSync } from 'node:child_process';
 import { once } from 'node:events';

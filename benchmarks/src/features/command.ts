@@ -1,4 +1,17 @@
-/** `npm run bench -- --features` measures the CPU time of each feature through each interface, summed over all processes. */
+/**
+ * `npm run bench -- --features` measures the CPU time of each feature through each interface, with a small and a large input. It needs
+ * Linux and `redis-server`, and takes about half an hour.
+ *
+ * A figure is the CPU time for one operation, summed over the application, the gateway and three nodes with default settings. It is
+ * divided by that of a peer, which does the same work:
+ *
+ * - The peer of the gateway is one Redis without replicas, with `appendfsync always`.
+ * - The peer of the client and the adapters is ioredis on that Redis, and that of `kv` is a Node script which sends such commands.
+ * - The peer of the embedded store is lmdb, and that of the Level adapter is classic-level.
+ *
+ * Each side has its own processes, and the sides alternate in short turns. A ratio is the median of the turns, with the least and the
+ * most in brackets. `--gateway-flags` applies only to this checkout, so with `--against .` it shows what a flag costs.
+ */
 import { resolve } from 'node:path';
 
 import { Command } from 'commander';

@@ -1,4 +1,9 @@
-/** Times imports and short commands with the packages as they are packed, and compares the store's rates with and without bundling. */
+/**
+ * Times imports and short commands with the packages as they are packed, and compares the store's rates with and without bundling.
+ * A short command is a new process that opens a store, reads a counter, writes it durably, and closes the store.
+ *
+ *     node benchmarks/dist/loading/main.js [--turns 21] [--keys 1000000]
+ */
 import { execFileSync } from 'node:child_process';
 import { cpSync, mkdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

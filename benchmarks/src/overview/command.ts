@@ -1,3 +1,13 @@
+/**
+ * `npm run bench -- --overview` measures gets and puts beside Redis and etcd.
+ *
+ * Each system is loaded from a process of its own, by the same closed loop. Latency includes the time in the client library, and is
+ * kept in HDR histograms. All systems stay up, and are loaded in turn, so the idle ones still use a little CPU time. Each round begins
+ * with another system, and each measurement begins with load that is not counted.
+ *
+ * Each client is set up for speed. ioredis has `enableAutoPipelining`, and etcd gets plain gRPC calls on a connection to its leader.
+ * No put asks for the value that it replaces, which is `previous: false` in this store's client.
+ */
 import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 

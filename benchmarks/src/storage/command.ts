@@ -1,3 +1,12 @@
+/**
+ * `npm run bench -- --storage` measures the embedded store beside classic-level, lmdb, SQLite and a `Map`, in at most 15 minutes.
+ *
+ * Each peer is set up for speed. lmdb uses `getBinaryFast`, and classic-level uses batches and `getMany`. SQLite has a write-ahead log,
+ * prepared statements and a transaction for each group of writes.
+ *
+ * To add SQLite, run `npm install --prefix DIR better-sqlite3@12` and set `NODE_PATH=DIR/node_modules`. With npm 12, also run
+ * `npm install-scripts approve better-sqlite3` and `npm rebuild` in `DIR`.
+ */
 import { rm } from 'node:fs/promises';
 import { totalmem } from 'node:os';
 
