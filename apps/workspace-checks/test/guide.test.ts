@@ -17,9 +17,15 @@ const guide = await read('docs/GUIDE.md');
 const storageSections = (await read('packages/storage/README.md')).split(/^## /m);
 const typedSection = storageSections.find((text) => text.startsWith('Typed values'))!;
 
+/** The guide's first example has the set-up, and marks the place for a recipe that leaves the set-up out. */
+const setUp = typescriptBlocks(guide)[0]!;
+const placeOfRecipe = /^\/\/ Replace .*?\n\n/ms;
+const withSetUp = (source: string) =>
+  source.includes('import assert') ? source : setUp.replace(placeOfRecipe, () => source);
+
 const examples = [...guide.split(/^## /m), `@kv/storage: ${typedSection}`]
   .flatMap((section) =>
-    typescriptBlocks(section).map((source) => ({ title: section.split('\n')[0]!, source })),
+    typescriptBlocks(section).map((source) => ({ title: section.split('\n')[0]!, source: withSetUp(source) })),
   )
   .map((example, index) => ({ ...example, name: `${index}-${example.title.replaceAll(/\W+/g, '-')}` }));
 
@@ -46,6 +52,7 @@ const embeddedExamples = examples
     name: `${name}-embedded`,
     source: source
       .replace(/KvClient(.*) from '@kv\/client'/, "open$1 from '@kv/storage'")
+      .replaceAll("from '@kv/client'", "from '@kv/storage'")
       .replace(/new KvClient\(.*\)/, "await open(':memory:')"),
   }));
 
@@ -98,6 +105,7 @@ describe('the examples of docs/GUIDE.md', () => {
 
   it('are TypeScript that compiles strictly against the built packages', () => {
     expect(javascriptBlocks(guide)).toEqual([]);
+    expect(setUp).toMatch(placeOfRecipe);
     expect(examples.length).toBeGreaterThan(10);
     expect(embeddedExamples.length).toBeGreaterThan(7);
     expect(compilerErrors).toBe('');
