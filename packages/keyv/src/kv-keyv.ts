@@ -24,6 +24,13 @@ const optionNames = namesOf<KvKeyvOptions>({ prefix: true });
 /**
  * A storage adapter for Keyv 5 and 6, over a `KvClient` or an embedded store. Give each Keyv its own adapter.
  *
+ * Keyv does not tell an adapter which instance calls it. If instances with different namespaces share an
+ * adapter, Keyv 5 throws a TypeError for `clear()` and with `useKeyPrefix: false`, and Keyv 6 throws one for the
+ * second instance or its calls.
+ *
+ * Keys over 1 KiB are stored by their hash. On a namespace of the client, the stored keys begin with that
+ * namespace's prefix, so `--evict-prefix` must include it.
+ *
  * Values are the text that Keyv has serialized. The type parameter `Value` exists because
  * Keyv's types ask for it.
  *

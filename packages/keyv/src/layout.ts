@@ -7,6 +7,10 @@
  *
  * So only a namespace without a colon keeps its plain places. All other entries lie
  * in an area of their namespace, and their plain place is only read, for what an earlier release left there.
+ * An area's keys are `NAMESPACE:\x1f/KEY`, or `\x1f/KEY` without a namespace.
+ *
+ * The leftovers of release 0.2 do not record their namespace, so any namespace that matches the key can read or clear them. Those
+ * written with `useKeyPrefix: false` can only be hidden, by a marker that eviction may remove. So delete them before you use eviction.
  */
 
 /** In the keys of an area, this character follows the namespace. No plain place contains it. */

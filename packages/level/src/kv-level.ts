@@ -40,6 +40,17 @@ const supports = {
  * A Level database over `@kv/storage`. The methods that begin with an underscore are for abstract-level,
  * which calls them with keys and values as Buffers once the database is open.
  *
+ * `batch` is atomic, also across a crash, but `clear` is not. `clear` and the iterators throw a TypeError for a
+ * range that is a RegExp, a string, an array or a promise, and `clear` does so for the option `prefix`. Other
+ * Level databases would silently read or delete all keys.
+ *
+ * An open snapshot or iterator keeps overwritten values in memory. Long reads yield to the event loop every few
+ * hundred entries, and a `signal` takes effect at those points. With `':memory:'`, the entries survive `close()`.
+ *
+ * Errors have the codes that classic-level gives them: `LEVEL_LOCKED` if the directory is already open,
+ * `LEVEL_CORRUPTION` if it is damaged or holds no store, and `LEVEL_IO_ERROR` if the disk is full or has failed.
+ * If `close()` rejects, call it once more before you open the database again.
+ *
  * @example
  * const db = new KvLevel('db');
  * await db.put('greeting', 'hello');

@@ -10,6 +10,10 @@ import { Sessions } from './sessions.js';
  * A session store for express-session, over a `KvClient` or an embedded store. It never closes
  * the client or the store.
  *
+ * A save takes one round trip, and one more whenever another request has changed or touched the session first.
+ * After 1,000 attempts it fails with `timeout`, so set `touchAfterMs` if several processes serve one session
+ * without a pause. Saving a loaded session needs a majority of its replicas at every consistency level.
+ *
  * @example
  * const store = new KvSessionStore(client);
  * app.use(session({ store, secret, resave: false, saveUninitialized: false }));
@@ -40,7 +44,10 @@ export class KvSessionStore extends Store {
     return session;
   }
 
-  /** Stores the session. If it was loaded and has ended since, the call succeeds and stores nothing. */
+  /**
+   * Stores the session. If it was loaded and has ended since, the call succeeds and stores nothing. Only the
+   * objects that `get`, `all` and express-session made count as loaded, so a copy creates the session again.
+   */
   override set(id: string, session: SessionData, callback?: Callback): void {
     answer(callback, async () => {
       if (this.#storedIds.get(session) === id) {

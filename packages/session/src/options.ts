@@ -11,7 +11,7 @@ export interface KvSessionStoreOptions {
   readonly ttlMs?: number | undefined;
   /**
    * Skips a touch that would extend the session by less than this, so a session can end that much before its
-   * cookie does. Default 0, which skips none.
+   * cookie does. No touch is skipped once half of the session's lifetime has passed. Default 0, which skips none.
    */
   readonly touchAfterMs?: number | undefined;
 }

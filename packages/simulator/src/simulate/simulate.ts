@@ -31,7 +31,7 @@ export interface SimulateOptions<Result> {
   readonly readable?: boolean;
   /**
    * The simulation fails after this many events, so that a scenario that is stuck ends. The default is 20 million. Idle nodes
-   * probe each other, so raise it for a scenario of many days.
+   * probe each other, so the default lasts for about three virtual days with three nodes, and half a day with nine.
    */
   readonly eventsMax?: number;
   /** The application code to run. It runs in virtual time, where real timers, clocks and randomness throw. */
@@ -101,6 +101,8 @@ export interface SimulationResult<Result> {
 /**
  * Runs a scenario against a simulated cluster. The nodes run the production code on virtual time, and every
  * random choice is drawn from one seed. Only one simulation can run in a process at a time.
+ * Each node's clock is off by a small, fixed amount. A seed gives the same trace on any machine with the same
+ * versions of this package and Node.
  *
  * @throws The scenario's own error, or an `Error` if the cluster does not start or the code under test uses
  * real time, timers or randomness.

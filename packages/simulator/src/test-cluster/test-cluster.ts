@@ -50,6 +50,8 @@ export interface TestCluster extends AsyncDisposable {
   readonly timers: Timers;
   /**
    * Moves the time of the nodes and their clients forward at once, as if all had been frozen for that long.
+   * Keys and held locks expire, mirrors go stale and catch up, and operations in flight may time out. Expiry is
+   * exact only to 500 ms. `Date` does not change, and on real time clients still count an `expiresAtMs` from it.
    *
    * @example
    * await client.put('session', 'ada', { ttlMs: 60_000 });
