@@ -64,10 +64,10 @@ describe('npm 12', () => {
   );
 
   it(
-    "with ignore-scripts=true, installs the tarball that the README's command packs",
+    "with ignore-scripts=true, installs the tarball that the command of INSTALLING packs",
     async () => {
       const ignoringScripts = { ...withNpm12, npm_config_ignore_scripts: 'true' };
-      const command = await quote('README.md', /npm pack [^`]*--ignore-scripts=false/);
+      const command = await quote('docs/INSTALLING.md', /npm pack [^`]*--ignore-scripts=false/);
       const tarball = (await runIn(clone, 'sh', ['-c', command], ignoringScripts)).trim().split('\n').at(-1)!;
       const application = await newApplication();
       await application.add([join(clone, tarball)], ignoringScripts);
