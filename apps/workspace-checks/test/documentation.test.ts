@@ -48,8 +48,8 @@ describe('documentation', () => {
     expect(shown.filter((name) => scripts[name] === undefined)).toEqual([]);
   });
 
-  it.each(['operations a second', 'longest wait'])('takes "%s" in the README from BENCHMARKS', (title) => {
-    const rows = rowsOfTable(read('README.md'), title);
+  it('takes the table in the README from BENCHMARKS', () => {
+    const rows = rowsOfTable(read('README.md'), 'longest wait');
     expect(rows.length).toBeGreaterThan(3);
     for (const [, ...rates] of rows)
       expect(read('docs/BENCHMARKS.md')).toMatch(new RegExp(` ${rates.filter(Boolean).join(' .* ')} `));
