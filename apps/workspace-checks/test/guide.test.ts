@@ -25,7 +25,10 @@ const withSetUp = (source: string) =>
 
 const examples = [...guide.split(/^## /m), `@kv/storage: ${typedSection}`]
   .flatMap((section) =>
-    typescriptBlocks(section).map((source) => ({ title: section.split('\n')[0]!, source: withSetUp(source) })),
+    typescriptBlocks(section).map((source) => ({
+      title: section.split('\n')[0]!,
+      source: withSetUp(source),
+    })),
   )
   .map((example, index) => ({ ...example, name: `${index}-${example.title.replaceAll(/\W+/g, '-')}` }));
 

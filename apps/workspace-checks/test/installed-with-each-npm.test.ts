@@ -64,7 +64,7 @@ describe('npm 12', () => {
   );
 
   it(
-    "with ignore-scripts=true, installs the tarball that the command of INSTALLING packs",
+    'with ignore-scripts=true, installs the tarball that the command of INSTALLING packs',
     async () => {
       const ignoringScripts = { ...withNpm12, npm_config_ignore_scripts: 'true' };
       const command = await quote('docs/INSTALLING.md', /npm pack [^`]*--ignore-scripts=false/);
