@@ -6,15 +6,16 @@ import { portNames } from '../arguments/option-names.js';
 import { overloadedRetryMs } from '../limits/load.js';
 import { TimestampBounds } from '../nodes/estimates/timestamp-bounds.js';
 import { closedError } from '../nodes/health/failure.js';
-import { EndpointPool } from '../nodes/pool/endpoint-pool.js';
+import { EndpointPool, type EndpointPoolPorts } from '../nodes/pool/endpoint-pool.js';
 import { NodeChecks } from '../nodes/pool/node-checks.js';
+import type { NodeListener } from '../nodes/pool/node-listener.js';
 import { Router } from '../nodes/routing/router.js';
 import { Attempts } from '../operations/attempts.js';
 import { Hedges } from '../operations/fan-out/hedges.js';
 import { TwoOwners } from '../operations/fan-out/two-owners.js';
 import { BusyPoll } from '../operations/lifecycle/busy-poll.js';
 import { KeyOrder } from '../operations/ordering/key-order.js';
-import { type KvClientOptions, type KvClientPorts, resolveOptions } from '../options.js';
+import { type KvClientOptions, type KvClientPorts, type ResolvedOptions, resolveOptions } from '../options.js';
 import { grpcTransport } from '../transport/grpc-transport.adapter.js';
 import { resolveEndpoints } from '../transport/parse-endpoints.js';
 import {
@@ -55,28 +56,18 @@ export function assemble<K extends AnyEncoding, V extends AnyEncoding>(
   const { endpoints: parsed, tls, token } = resolveEndpoints(addresses, options);
   if (ports.transport !== undefined) refuseSecurity({ tls, token });
   const { transport = grpcTransport({ tls, token, tcpFrames: resolved.tcpFrames }) } = ports;
-  const { routing, hedging, coordinating, busyPollMs } = resolved;
   const shared = { clock, timers, random };
   const unrefTimers = backgroundTimers();
   const background = { ...shared, timers: ports.timers ?? unrefTimers };
-  const timestamps = new TimestampBounds();
-  const endpoints = new EndpointPool(
-    { endpoints: parsed, usesMembers: routing, zone: resolved.zone },
-    { ...shared, backgroundTimers: background.timers, transport, timestamps, warn },
+  const { endpoints, timestamps, attempts, servingNodes } = connectLayers(
+    { ...resolved, endpoints: parsed },
+    { ...shared, backgroundTimers: background.timers, transport, warn },
   );
-  const router = new Router({ isOn: routing }, { ...shared, endpoints });
-  const checks = new NodeChecks({ ...background, endpoints, timestamps });
-  const twoOwners = new TwoOwners({ isOn: coordinating && hedging }, { router, checks });
-  const busyPoll = new BusyPoll({ pollMs: busyPollMs }, shared);
-  const keyOrder = new KeyOrder({ isOn: resolved.ordering }, endpoints);
-  const parts = { endpoints, checks, router, keyOrder, twoOwners, busyPoll, timestamps };
-  const attempts = new Attempts(resolved, { ...shared, ...parts });
-  const hedges = new Hedges({ isOn: hedging });
+  const hedges = new Hedges({ isOn: resolved.hedging });
   const waits = new Waits(waitsOptionsOf(attempts), shared);
   const entries = new StoredEntries(attempts, { timestamps, hedges });
   const loopPorts = { ...shared, entries, waits };
   const updater = new Updater(resolved, loopPorts);
-  const servingNodes = new ServingNodes({ ...background, checks, endpoints });
   const watches = new ResumingWatches({ ...background, attempts, endpoints, servingNodes });
   /** Creates the parts that encode keys and values. Each typed client and each namespace has its own. */
   const partsFor = <E extends AnyEncoding>(keys: Codec<K>, values: Codec<E>) => {
@@ -107,6 +98,43 @@ export function assemble<K extends AnyEncoding, V extends AnyEncoding>(
     admin: new AdminCalls(resolved, { endpoints, attempts }),
     health: new HealthSurvey({ consistency: resolved.consistency, listed: parsed }, { ...shared, endpoints }),
   };
+}
+
+type LayerOptions = Omit<ResolvedOptions<AnyEncoding, AnyEncoding>, 'keys' | 'values'> & {
+  readonly endpoints: readonly string[];
+};
+
+/** Creates the parts that know the nodes, and the parts above them that have to hear of their changes. */
+function connectLayers(options: LayerOptions, ports: Required<Omit<EndpointPoolPorts, 'timestamps' | 'listener'>>) {
+  const { routing, hedging, coordinating, zone } = options;
+  const { clock, timers, random } = ports;
+  const shared = { clock, timers, random };
+  const background = { ...shared, timers: ports.backgroundTimers };
+  // No part reports anything before the first call, so the listener may name parts that are created below.
+  const listener: NodeListener = {
+    onClusterLeft: () => router.forgetRoutes(),
+    onRingInDoubt: () => router.doubt(),
+    onSick: (contact, sickness) => {
+      attempts.leave(contact, sickness);
+      servingNodes.leave(contact, sickness);
+    },
+    onCheckAnswered: (contact, askedAtMs) => attempts.overtake(contact, askedAtMs),
+    loopDelaysMs: (nowMs) => [attempts.loopDelayMs(nowMs), servingNodes.loopDelayMs(nowMs)],
+  };
+  const timestamps = new TimestampBounds();
+  const endpoints = new EndpointPool(
+    { endpoints: options.endpoints, usesMembers: routing, zone },
+    { ...ports, timestamps, listener },
+  );
+  const router = new Router({ isOn: routing }, { ...shared, endpoints });
+  const checks = new NodeChecks({ ...background, endpoints, timestamps, listener });
+  const twoOwners = new TwoOwners({ isOn: coordinating && hedging }, { router, checks });
+  const busyPoll = new BusyPoll({ pollMs: options.busyPollMs }, shared);
+  const keyOrder = new KeyOrder({ isOn: options.ordering }, endpoints);
+  const parts = { endpoints, checks, router, keyOrder, twoOwners, busyPoll, timestamps };
+  const attempts = new Attempts(options, { ...shared, ...parts });
+  const servingNodes = new ServingNodes({ ...background, checks, endpoints });
+  return { endpoints, timestamps, attempts, servingNodes };
 }
 
 /** Ignoring these options would send in plain text what the caller wanted encrypted. */

@@ -6,6 +6,8 @@ import { KvError } from '@kv/errors';
 
 import { overloadedRetryMs } from '../limits/load.js';
 import { closedError } from '../nodes/health/failure.js';
+import type { Contact } from '../nodes/health/member.js';
+import type { Sickness } from '../nodes/health/sickness.js';
 import { createOperationIds } from './kinds/operation-ids.js';
 import type { AttemptPorts, RoutingPorts } from './lifecycle/attempt-ports.js';
 import { BackPressure } from './lifecycle/back-pressure.js';
@@ -39,7 +41,6 @@ export class Attempts {
   constructor(options: AttemptsOptions, ports: RoutingPorts) {
     this.options = options;
     this.backPressure = new BackPressure(options, ports);
-    const { checks, clock } = ports;
     const onDue = (operation: Operation, nowMs: number): void => operation.due(nowMs);
     const onTick = (nowMs: number): number | undefined => {
       slowLinks.look(nowMs);
@@ -59,12 +60,6 @@ export class Attempts {
       onOver: (bytes) => this.#countOver(bytes),
     };
     const slowLinks = new SlowLinks({ ...this.ports, schedule: this.#schedule });
-    checks.loopDelays.push(this.#schedule);
-    checks.onAnswer = (contact, askedAtMs) =>
-      overtakeAttemptsAt(this.#schedule, { contact, askedAtMs }, clock.monotonicMs());
-    checks.onSick.push((contact, sickness) =>
-      failAttemptsAt(this.#schedule, { contact, sickness }, clock.monotonicMs()),
-    );
   }
 
   /** The number of operations in flight, and their bytes. */
@@ -87,6 +82,20 @@ export class Attempts {
   /** Like `begin`, but returns the result as a promise. */
   run<T>(operation: Operation<T>): Promise<T> {
     return new Promise((resolve, reject) => this.begin(operation, { resolve, reject }));
+  }
+
+  /** Sends the attempts that wait at a sick node to other nodes. */
+  leave(contact: Contact, sickness: Sickness): void {
+    failAttemptsAt(this.#schedule, { contact, sickness }, this.ports.clock.monotonicMs());
+  }
+
+  /** Frees the windows of the late attempts at a node that has answered a later check. */
+  overtake(contact: Contact, askedAtMs: number): void {
+    overtakeAttemptsAt(this.#schedule, { contact, askedAtMs }, this.ports.clock.monotonicMs());
+  }
+
+  loopDelayMs(nowMs: number): number {
+    return this.#schedule.delayedMs(nowMs);
   }
 
   close(): void {

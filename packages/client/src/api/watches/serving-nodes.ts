@@ -32,8 +32,6 @@ export class ServingNodes {
     this.#ports = ports;
     const onDue = (node: ServingNode, nowMs: number): void => this.#checkIfQuiet(node, nowMs);
     this.#schedule = new Schedule({ onDue, onTick: () => undefined }, ports);
-    ports.checks.loopDelays.push(this.#schedule);
-    ports.checks.onSick.push((contact, sickness) => this.#leave(contact, sickness));
   }
 
   /** Minds the call until it ends. */
@@ -73,11 +71,15 @@ export class ServingNodes {
     });
   }
 
-  /** A sick node that still sends pages keeps its watches. */
-  #leave({ queue }: Contact, sickness: Sickness): void {
+  /** Ends the calls at a sick node, unless it still sends pages. */
+  leave({ queue }: Contact, sickness: Sickness): void {
     const node = this.#nodes.get(queue);
     if (node === undefined || !this.#isQuiet(node, this.#ports.clock.monotonicMs())) return;
     for (const call of node.calls) call.end(errorOf(sickness));
+  }
+
+  loopDelayMs(nowMs: number): number {
+    return this.#schedule.delayedMs(nowMs);
   }
 
   #isQuiet({ heardAtMs }: ServingNode, nowMs: number): boolean {

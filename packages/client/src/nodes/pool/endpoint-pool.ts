@@ -18,6 +18,7 @@ import { type Contact, Member, type MemberPorts } from '../health/member.js';
 import { markBesideClient, nearestOf } from '../health/nearness.js';
 import { TimedCalls } from '../health/timed-calls.js';
 import { belongsTo, castsDoubt, chooseCluster, conflictOf, foreignError } from './choose-cluster.js';
+import type { NodeListener } from './node-listener.js';
 import { Outage } from './outage.js';
 import { OwnZone } from './own-zone.js';
 import { Search } from './search.js';
@@ -32,16 +33,13 @@ export interface EndpointPoolOptions {
 export interface EndpointPoolPorts extends Omit<MemberPorts, 'client'> {
   readonly transport: ClientTransport;
   readonly timestamps: TimestampBounds;
+  readonly listener: NodeListener;
   readonly warn: (message: string) => void;
 }
 
 export class EndpointPool {
   readonly outage = new Outage();
   readonly client = new ClientState();
-  /** Called when the client leaves its cluster, so that nothing known about it is applied to the next. */
-  onClusterLeft = (): void => undefined;
-  /** Called when a newer description of the cluster may name a nearer node. */
-  onRingInDoubt = (): void => undefined;
   readonly #usesMembers: boolean;
   readonly #ports: EndpointPoolPorts;
   /** The members by address. The endpoints that the application listed come first. */
@@ -198,7 +196,7 @@ export class EndpointPool {
     for (const { stalls } of this.#members.values()) stalls.review(nowMs);
     // Under overload a call would measure queues, and lengthen them.
     if (this.#usesMembers && !overload.wasSeenLately(nowMs)) this.#distances.run(this.#candidates, nowMs);
-    if (this.#zone.isAwaited) this.onRingInDoubt();
+    if (this.#zone.isAwaited) this.#ports.listener.onRingInDoubt();
     this.findNearer();
   }
 
@@ -281,11 +279,11 @@ export class EndpointPool {
     throw new KvError('unavailable', message, { outcome: 'not-applied' });
   }
 
-  /** Changes to this cluster, or to none. */
+  /** Switches the client to another cluster, or forgets the current one. */
   #use(cluster: Cluster | undefined): void {
     if (cluster === this.#cluster) return;
     this.#cluster = cluster;
-    this.onClusterLeft();
+    this.#ports.listener.onClusterLeft();
     for (const member of this.#members.values()) member.forgetCluster();
     // The current endpoint comes last, so that its clock stands in for those that are not known.
     for (const member of this.#candidates.reverse()) this.#accept(member);
@@ -368,7 +366,7 @@ export class EndpointPool {
     member.fail();
     if (!wasInUse) return;
     // The node may have been replaced.
-    if (member.isInZone || this.client.farthestMs > 0) this.onRingInDoubt();
+    if (member.isInZone || this.client.farthestMs > 0) this.#ports.listener.onRingInDoubt();
     publish(member, 'down', cause);
     this.#moveFrom(member);
   }

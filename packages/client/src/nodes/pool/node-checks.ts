@@ -13,17 +13,18 @@
 import type { CheckResponse } from '@kv/proto';
 
 import { contactTimeoutMs, heardMsMax, lateCheckMs, statusOverdueMs } from '../../limits/health.js';
-import type { LoopDelays } from '../../operations/lifecycle/schedule.js';
 import type { TimePorts } from '../../ports.js';
 import type { TimestampBounds } from '../estimates/timestamp-bounds.js';
 import type { Contact, Member } from '../health/member.js';
 import { errorOf, type Sickness, silent, unreachable, unwell } from '../health/sickness.js';
 import { TimedCalls } from '../health/timed-calls.js';
 import type { EndpointPool } from './endpoint-pool.js';
+import type { NodeListener } from './node-listener.js';
 
 export interface NodeChecksPorts extends TimePorts {
   readonly endpoints: EndpointPool;
   readonly timestamps: TimestampBounds;
+  readonly listener: NodeListener;
 }
 
 interface Check {
@@ -34,12 +35,6 @@ interface Check {
 }
 
 export class NodeChecks {
-  /** These are called when a node is sick and another one is not, so that what waits at the sick one should go elsewhere. */
-  readonly onSick: ((contact: Contact, sickness: Sickness) => void)[] = [];
-  /** Called when a node with late operations has answered a check that began at this time. */
-  onAnswer: (contact: Contact, askedAtMs: number) => void = () => undefined;
-  /** These tell for how long this process's event loop has stood still. That does not count as the silence of a node. */
-  readonly loopDelays: LoopDelays[] = [];
   readonly #ports: NodeChecksPorts;
   readonly #calls: TimedCalls;
   readonly #running = new Map<Member, Check>();
@@ -162,9 +157,9 @@ export class NodeChecks {
     contact: Contact,
     { probe, beganAtMs }: { readonly probe: boolean; readonly beganAtMs: number },
   ): Promise<void> {
-    const { endpoints, timestamps, clock } = this.#ports;
+    const { endpoints, timestamps, listener, clock } = this.#ports;
     const { member } = contact;
-    const delayedBeforeMs = this.loopDelays.map((delays) => delays.delayedMs(beganAtMs));
+    const delayedBeforeMs = listener.loopDelaysMs(beganAtMs);
     try {
       const status = await this.#calls.check(contact, { probe });
       member.heardAtMs = clock.monotonicMs();
@@ -174,13 +169,11 @@ export class NodeChecks {
       if (status.sick === true) this.#leave(contact, unwell);
       if (!probe) return;
       this.#leaveUnreachable(status);
-      this.onAnswer(contact, beganAtMs);
+      listener.onCheckAnswered(contact, beganAtMs);
     } catch (error) {
       if (this.#isClosed || member.heardAtMs > beganAtMs) return;
       const nowMs = clock.monotonicMs();
-      const delayedMs = this.loopDelays.map(
-        (delays, index) => delays.delayedMs(nowMs) - delayedBeforeMs[index]!,
-      );
+      const delayedMs = listener.loopDelaysMs(nowMs).map((ms, index) => ms - delayedBeforeMs[index]!);
       const listenedMs = nowMs - beganAtMs - Math.max(0, ...delayedMs);
       if (listenedMs > contactTimeoutMs * 0.75) this.#leave(contact, silent);
       // Copying large values has kept this process from listening, so the next check decides.
@@ -201,6 +194,6 @@ export class NodeChecks {
     if (!this.#ports.endpoints.leave(contact, errorOf(sickness))) return;
     // A node whose link is congested is cut off only now and then, and is slow in between.
     if (sickness === unwell) contact.member.stalls.passOverLink(this.#ports.clock.monotonicMs());
-    for (const listener of this.onSick) listener(contact, sickness);
+    this.#ports.listener.onSick(contact, sickness);
   }
 }

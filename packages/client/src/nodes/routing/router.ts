@@ -60,8 +60,6 @@ export class Router {
   constructor({ isOn }: { readonly isOn: boolean }, ports: RouterPorts) {
     this.#isOn = isOn;
     this.#ports = ports;
-    ports.endpoints.onClusterLeft = () => this.#forgetRoutes();
-    ports.endpoints.onRingInDoubt = () => this.doubt();
   }
 
   /** Whether there is more than one node to ask. */
@@ -188,7 +186,7 @@ export class Router {
     this.#isOutdated = true;
   }
 
-  #forgetRoutes(): void {
+  forgetRoutes(): void {
     this.#routes = undefined;
     this.#askAgainAtMs = -Infinity;
     this.doubt();

@@ -10,8 +10,7 @@ import {
 import { pauseMsMin } from '../../limits/slow-lines.js';
 import type { Contact } from '../../nodes/health/member.js';
 import { errorOf, type Sickness } from '../../nodes/health/sickness.js';
-import type { EndpointPool } from '../../nodes/pool/endpoint-pool.js';
-import type { NodeChecks } from '../../nodes/pool/node-checks.js';
+import type { RoutingPorts } from '../lifecycle/attempt-ports.js';
 import { mayBeUploading } from '../lifecycle/attempt-timing.js';
 import type { Operation } from '../lifecycle/base-operation.js';
 import type { Schedule } from '../lifecycle/schedule.js';
@@ -23,7 +22,7 @@ import type { Schedule } from '../lifecycle/schedule.js';
  */
 export function checkLateNodes(
   schedule: Schedule<Operation>,
-  { checks, endpoints }: { readonly checks: NodeChecks; readonly endpoints: EndpointPool },
+  { checks, endpoints, clock }: Pick<RoutingPorts, 'checks' | 'endpoints' | 'clock'>,
   nowMs: number,
 ): number | undefined {
   const oldestLateAtMs = schedule.first!.beganAtMs + lateOperationMs;
@@ -37,7 +36,10 @@ export function checkLateNodes(
   for (const operation of late) {
     const contact = operation.contact!;
     const { line, quorumMonitor } = contact.member;
-    if (mayBeUploading(operation, nowMs)) line.confirm(nowMs, () => checks.onAnswer(contact, nowMs));
+    if (mayBeUploading(operation, nowMs))
+      line.confirm(nowMs, () =>
+        overtakeAttemptsAt(schedule, { contact, askedAtMs: nowMs }, clock.monotonicMs()),
+      );
     // A node that is cut off keeps a queued update until its deadline, so no failure would show that in time.
     if (!operation.isUnderLoad && nowMs - operation.sentAtMs >= contactTimeoutMs)
       quorumMonitor.suspect(operation, nowMs);
