@@ -72,7 +72,15 @@ describe('a request queue', () => {
     submit(2, 1_000_000);
     await turn();
     const sentAtMs = queue.nowMs();
-    const write = { bytes: 1_000_000, bounds: {}, isWrite: true, window: undefined, sentAtMs, state: 'sent' };
+    const write = {
+      bytes: 1_000_000,
+      sentAtMs,
+      isWrite: true,
+      isTicket: false,
+      isPaced: false,
+      isWaiting: false,
+      isWindowNarrow: false,
+    };
     messages[0]!.answer(0);
     expect(queue.line.mayCarry(write, sentAtMs)).toBe(true);
     messages[1]!.answer(0);

@@ -28,7 +28,6 @@ import {
 } from '../../limits/slow-lines.js';
 import type { TimePorts } from '../../ports.js';
 import type { ClientConnection } from '../../transport/transport.js';
-import type { Window } from '../batching/window.js';
 import type { RoundTrip } from './round-trip.js';
 import type { StallHistory } from './stall-history.js';
 import { Throughput } from './throughput.js';
@@ -39,14 +38,19 @@ interface Answering {
   readonly stalls: StallHistory;
 }
 
-interface Attempt {
+/** The facts by which a line judges one request. */
+export interface Transfer {
+  /** The bytes in flight in the request's window, or its own bytes if it has no window. */
   readonly bytes: number;
-  readonly bounds: { readonly stage?: string | undefined };
-  readonly isWrite: boolean;
-  readonly kind?: string;
-  readonly window: Window | undefined;
   readonly sentAtMs: number;
-  readonly state: string;
+  readonly isWrite: boolean;
+  /** The request asks for the ticket of a write, whose value has yet to travel. */
+  readonly isTicket: boolean;
+  /** The request belongs to `transaction` or `update`, whose reads already pace their writes (protocol rule 65). */
+  readonly isPaced: boolean;
+  /** The request has not been sent, because its window is full. */
+  readonly isWaiting: boolean;
+  readonly isWindowNarrow: boolean;
 }
 
 export interface Lag {
@@ -150,34 +154,33 @@ export class Line {
   }
 
   /** On a long line a short delay may only be TCP's slow start. */
-  isFilledBy({ window, bytes, bounds, sentAtMs }: Attempt, nowMs: number): boolean {
-    // The reads of `transaction` and `update` already pace their writes (protocol rule 65).
-    if (bounds.stage !== undefined) return false;
-    if (window?.isNarrow === true) return true;
+  isFilledBy({ bytes, sentAtMs, isPaced, isWindowNarrow }: Transfer, nowMs: number): boolean {
+    if (isPaced) return false;
+    if (isWindowNarrow) return true;
     const slowStartMs = slowStartRoundTrips * (this.#member.roundTrip.allowanceMs / 2);
     const isStarting = slowStartMs > timestampWindowMs && nowMs - sentAtMs < slowStartMs;
-    return (window?.bytes ?? bytes) >= lineFillingBytesMin && !isStarting;
+    return bytes >= lineFillingBytesMin && !isStarting;
   }
 
   /** Returns whether this is a write that may not have reached the node yet. */
-  mayCarry(attempt: Attempt, nowMs: number): boolean {
-    const { isWrite, window, bytes, sentAtMs } = attempt;
+  mayCarry(transfer: Transfer, nowMs: number): boolean {
+    const { isWrite, bytes, sentAtMs } = transfer;
     if (!isWrite || sentAtMs <= this.#receivedUntilMs) return false;
-    if (this.#connection.pingBehindBatches === undefined || !this.isFilledBy(attempt, nowMs)) return false;
-    return nowMs - sentAtMs < (window?.bytes ?? bytes) / slowestLineBytesPerMs;
+    if (this.#connection.pingBehindBatches === undefined || !this.isFilledBy(transfer, nowMs)) return false;
+    return nowMs - sentAtMs < bytes / slowestLineBytesPerMs;
   }
 
-  /** Returns how slow the line is, if it makes this attempt late. */
-  lagOf(attempt: Attempt, isLate: boolean, nowMs: number): Lag | undefined {
-    const { window, bytes, state, sentAtMs } = attempt;
+  /** Returns how slow the line is, if it makes this request late. */
+  lagOf(transfer: Transfer, isLate: boolean, nowMs: number): Lag | undefined {
+    const { bytes, sentAtMs, isWaiting, isWindowNarrow } = transfer;
     const isDownload = isLate && nowMs - this.#heldUpAtMs < this.#pauseMs;
     // A node that has answered nothing since the confirmation was asked for may only pause.
     const isOvertaken = this.#member.heardAtMs > this.#askedAtMs && nowMs - this.#askedAtMs > this.#pauseMs;
-    const isCarried = isOvertaken && this.mayCarry(attempt, nowMs);
-    const isUpload = isLate && (isCarried || this.#holdsUpTicket(attempt, nowMs));
-    if (!isDownload && !isUpload && !(state === 'waiting' && window!.isNarrow)) return undefined;
-    const uploadMs = isUpload && state !== 'waiting' ? nowMs - sentAtMs : lateAnswerMs;
-    const bytesPerMs = isDownload ? this.#heldUpBytesPerMs : (window?.bytes ?? bytes) / uploadMs;
+    const isCarried = isOvertaken && this.mayCarry(transfer, nowMs);
+    const isUpload = isLate && (isCarried || this.#holdsUpTicket(transfer, nowMs));
+    if (!isDownload && !isUpload && !(isWaiting && isWindowNarrow)) return undefined;
+    const uploadMs = isUpload && !isWaiting ? nowMs - sentAtMs : lateAnswerMs;
+    const bytesPerMs = isDownload ? this.#heldUpBytesPerMs : bytes / uploadMs;
     if (bytesPerMs > fastLineBytesPerMs) return undefined;
     return { direction: isDownload ? 'download' : 'upload', bytesPerMs };
   }
@@ -186,10 +189,8 @@ export class Line {
    * A node with a slow link waits for its peers' answers to a ticket, so the value never leaves to show that the link is still slow.
    * At other nodes a late ticket is no such sign, because it may wait for a disk.
    */
-  #holdsUpTicket(attempt: Attempt, nowMs: number): boolean {
-    return (
-      attempt.kind === 'ticket' && this.#member.stalls.wasSlowLately(nowMs) && this.isFilledBy(attempt, nowMs)
-    );
+  #holdsUpTicket(transfer: Transfer, nowMs: number): boolean {
+    return transfer.isTicket && this.#member.stalls.wasSlowLately(nowMs) && this.isFilledBy(transfer, nowMs);
   }
 
   carriesLargeValues(nowMs: number): boolean {

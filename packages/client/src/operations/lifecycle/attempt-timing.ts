@@ -6,6 +6,7 @@ import { attemptLatencies } from '../../limits/retries.js';
 import { twoOwnersTimeoutMs } from '../../limits/routing.js';
 import type { Contact } from '../../nodes/health/member.js';
 import type { AttemptState } from './attempt-state.js';
+import { transferOf } from './overload.js';
 
 /**
  * Sets when the attempt expires. It gets half of the remaining time. It gets all that is left in the last
@@ -62,7 +63,8 @@ export function isDelayExcused(operation: AttemptState, nowMs: number): boolean 
 
 export function mayBeUploading(operation: AttemptState, nowMs: number): boolean {
   const { contact, ports } = operation;
-  return contact!.member.line.mayCarry(operation, nowMs) && !ports.overload.clearsLine(operation, nowMs);
+  const mayCarry = contact!.member.line.mayCarry(transferOf(operation), nowMs);
+  return mayCarry && !ports.overload.clearsLine(operation, nowMs);
 }
 
 /**

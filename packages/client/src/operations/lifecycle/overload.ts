@@ -17,13 +17,15 @@ import { stallGraceMsMax } from '../../limits/retries.js';
 import { lateRequestBytesMin, narrowKeptMs } from '../../limits/slow-lines.js';
 import type { Window, Windowed } from '../../nodes/batching/window.js';
 import type { ClientState } from '../../nodes/estimates/client-state.js';
+import type { Transfer } from '../../nodes/estimates/line.js';
 import type { Contact } from '../../nodes/health/member.js';
 import type { OperationTraits } from './operation-traits.js';
 import type { LoopDelays } from './schedule.js';
+import type { State } from './transitions.js';
 
 /** What `Overload` needs to know about an operation and its current attempt. */
 interface Attempt extends OperationTraits, Omit<Windowed, 'gain' | 'isWrite'> {
-  readonly state: string;
+  readonly state: State;
   readonly contact: Contact | undefined;
   readonly window: Window | undefined;
   readonly hasWaited: boolean;
@@ -78,15 +80,14 @@ export class Overload {
     }
     if (!hasMissedItsBound(error)) return isHeldUp;
     const isLineSlow = this.showsSlowLine(operation, error, nowMs);
-    if (isLineSlow && contact!.member.line.isFilledBy(operation, nowMs)) this.#narrow(operation, nowMs);
+    if (isLineSlow && fillsLine(operation, nowMs)) this.#narrow(operation, nowMs);
     this.#judgeLatency(operation, nowMs);
     return isHeldUp || isLineSlow || operation.isUnderLoad || operation.hasLargeValue;
   }
 
   /** Notes a write with a ticket that was stored, although it would have missed a bound. */
   arrivedLate(operation: Attempt, nowMs: number): void {
-    const isFilled = operation.contact!.member.line.isFilledBy(operation, nowMs);
-    if (isFilled && this.#isDelayedByLine(operation, nowMs)) this.#narrow(operation, nowMs);
+    if (fillsLine(operation, nowMs) && this.#isDelayedByLine(operation, nowMs)) this.#narrow(operation, nowMs);
   }
 
   /** Returns whether a node has answered that the attempt came too late, and only the line explains that. */
@@ -97,8 +98,8 @@ export class Overload {
 
   /** Returns whether neither load, a pause nor this process explains that the attempt has arrived late. */
   #isDelayedByLine(operation: Attempt, nowMs: number): boolean {
-    const { contact, bytes, sentAtMs } = operation;
-    if (bytes < lateRequestBytesMin && !contact!.member.line.isFilledBy(operation, nowMs)) return false;
+    const { bytes, sentAtMs } = operation;
+    if (bytes < lateRequestBytesMin && !fillsLine(operation, nowMs)) return false;
     if (nowMs - sentAtMs < timestampWindowMs || this.clearsLine(operation, nowMs)) return false;
     return this.loopDelayMs(operation, nowMs) < (nowMs - operation.calledAtMs) / 2;
   }
@@ -206,6 +207,23 @@ export class Overload {
     window.delayed(operation, nowMs);
     this.#seenAtMs = nowMs;
   }
+}
+
+/** Returns the facts by which the line to its node judges the current attempt. */
+export function transferOf({ bytes, sentAtMs, isWrite, kind, bounds, state, window }: Attempt): Transfer {
+  return {
+    bytes: window?.bytes ?? bytes,
+    sentAtMs,
+    isWrite,
+    isTicket: kind === 'ticket',
+    isPaced: bounds.stage !== undefined,
+    isWaiting: state === 'waiting',
+    isWindowNarrow: window?.isNarrow === true,
+  };
+}
+
+export function fillsLine(operation: Attempt, nowMs: number): boolean {
+  return operation.contact!.member.line.isFilledBy(transferOf(operation), nowMs);
 }
 
 function hasMissedItsBound({ code, outcome, required }: KvError): boolean {

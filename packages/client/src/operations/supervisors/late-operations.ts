@@ -13,6 +13,7 @@ import { errorOf, type Sickness } from '../../nodes/health/sickness.js';
 import type { RoutingPorts } from '../lifecycle/attempt-ports.js';
 import { mayBeUploading } from '../lifecycle/attempt-timing.js';
 import type { Operation } from '../lifecycle/base-operation.js';
+import { fillsLine } from '../lifecycle/overload.js';
 import type { Schedule } from '../lifecycle/schedule.js';
 
 /**
@@ -73,7 +74,7 @@ function mayFillLine(operation: Operation, nowMs: number): boolean {
   const { kind, sentAtMs, contact } = operation;
   const { line } = contact!.member;
   const awaitsTicket = kind === 'ticket' && nowMs - sentAtMs < lateUnderLoadMs;
-  if (awaitsTicket && line.isFilledBy(operation, nowMs)) return true;
+  if (awaitsTicket && fillsLine(operation, nowMs)) return true;
   return mayBeUploading(operation, nowMs) || line.hasJustDelivered(nowMs);
 }
 

@@ -15,6 +15,7 @@ import type { Contact, Member } from '../../nodes/health/member.js';
 import type { AttemptPorts } from '../lifecycle/attempt-ports.js';
 import { mayBeUploading } from '../lifecycle/attempt-timing.js';
 import type { Operation } from '../lifecycle/base-operation.js';
+import { transferOf } from '../lifecycle/overload.js';
 import type { Schedule } from '../lifecycle/schedule.js';
 import { operationsAt } from './late-operations.js';
 
@@ -43,7 +44,8 @@ export class SlowLinks {
     const { schedule, overload } = this.#ports;
     if (!operation.isAtNode || overload.clearsLine(operation, nowMs)) return undefined;
     if (schedule.wasDelayedSince(operation.sentAtMs, nowMs)) return undefined;
-    return operation.contact!.member.line.lagOf(operation, this.#isLate(operation, nowMs), nowMs);
+    const { line } = operation.contact!.member;
+    return line.lagOf(transferOf(operation), this.#isLate(operation, nowMs), nowMs);
   }
 
   #isLate(operation: Operation, nowMs: number): boolean {
