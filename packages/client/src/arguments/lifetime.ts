@@ -2,8 +2,6 @@ import { refuseSeconds, refuseZeroTtl } from '@kv/arguments';
 import { KvError } from '@kv/errors';
 
 import { ttlMsMax } from '../limits.js';
-import type { Clock } from '../ports.js';
-import { systemClock } from '../transport/system.adapter.js';
 import { checkedWhole } from './checks.js';
 
 /** A value with the longest time to live expires before this date, so its expiry can be read and given again. */
@@ -36,11 +34,6 @@ export function checkedLifetimeMs({ ttlMs, expiresAtMs }: Lifetime, nowMs: () =>
 
 /** The time to live of a key that is created after its expiry: the shortest there is, since 0 means for ever. */
 export const expiredTtlMs = 1;
-
-/** Returns a function that reads Unix milliseconds from this clock, or from the system's if this one has no `nowMs`. */
-export function wallClockOf(clock: Clock): () => number {
-  return () => clock.nowMs?.() ?? systemClock().nowMs();
-}
 
 /** Checks a time in Unix milliseconds. A number that looks like seconds is refused, because the value would expire at once. */
 export function checkedExpiresAtMs(expiresAtMs: number): number {

@@ -1,4 +1,4 @@
-import { checkedSignal, checkNames } from '@kv/arguments';
+import { checkedSignal, checkNames, namesOf } from '@kv/arguments';
 import { isKvError, KvError } from '@kv/errors';
 import type { DescribeResponse, ExplainResponse, StatusResponse } from '@kv/proto';
 import {
@@ -11,12 +11,7 @@ import {
 
 import { keyBytes, prefixBytes } from '../../arguments/bounded-bytes.js';
 import type { AnyEncoding, Encodable } from '../../arguments/encoding.js';
-import {
-  callerOptionNames,
-  changeNames,
-  topOptionNames,
-  usageOptionNames,
-} from '../../arguments/option-names.js';
+import { callerOptionNames } from '../../arguments/option-names.js';
 import { topMsMax, usageTimeoutMs } from '../../limits.js';
 import type { EndpointPool } from '../../nodes/pool/endpoint-pool.js';
 import type { Attempts } from '../../operations/attempts.js';
@@ -26,6 +21,18 @@ import { checkedEndpoint } from '../../transport/parse-endpoints.js';
 import { type KeyExplanation, keyExplanationOf } from './diagnosis.js';
 import { type ChangePlan, changeRequestOf, type MemberChange } from './member-change.js';
 import type { ClusterTraffic, ClusterUsage, TopOptions, UsageOptions } from './usage.js';
+
+const usageOptions = { signal: true, timeoutMs: true, prefix: true } as const;
+const usageOptionNames = namesOf<UsageOptions>(usageOptions);
+const topOptionNames = namesOf<TopOptions>({ ...usageOptions, durationMs: true });
+const changeNames = namesOf<MemberChange>({
+  add: true,
+  remove: true,
+  replicationFactor: true,
+  recover: true,
+  rebalance: true,
+  dryRun: true,
+});
 
 export interface AdminPorts {
   readonly endpoints: EndpointPool;

@@ -17,7 +17,7 @@ import type { ConsistencyLevel as LevelMessage, DeleteResponse, PutIfResponse, P
 
 import { keyBytes, valueBytes } from '../../arguments/bounded-bytes.js';
 import type { AnyEncoding, Decoded, Encodable } from '../../arguments/encoding.js';
-import { checkedLifetimeMs, expiredTtlMs, type Lifetime, wallClockOf } from '../../arguments/lifetime.js';
+import { checkedLifetimeMs, expiredTtlMs, type Lifetime } from '../../arguments/lifetime.js';
 import {
   deleteOptionNames,
   lifetimeOptionNames,
@@ -58,6 +58,7 @@ import {
   type WriteOptions,
 } from '../../options.js';
 import type { SystemPorts } from '../../ports.js';
+import { wallClockOf } from '../../transport/moment.js';
 
 /** The options of callers that pass none. Recognising this object saves checking them. */
 export const defaultOptions: Readonly<Record<string, never>> = Object.freeze({});

@@ -13,10 +13,11 @@ import type { Version } from '@kv/hlc';
 
 import { keyBytes, valueBytes } from '../../arguments/bounded-bytes.js';
 import type { AnyEncoding, Decoded, Encodable } from '../../arguments/encoding.js';
-import { checkedLifetimeMs, wallClockOf } from '../../arguments/lifetime.js';
+import { checkedLifetimeMs } from '../../arguments/lifetime.js';
 import { callerOptionNames } from '../../arguments/option-names.js';
 import { checkedTimeoutMs, type ResolvedOptions } from '../../options.js';
 import type { Random } from '../../ports.js';
+import { wallClockOf } from '../../transport/moment.js';
 import type { UpdaterPorts } from './updater.js';
 
 /** What the function of `transaction` reads and writes with. */

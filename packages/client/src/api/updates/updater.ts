@@ -19,10 +19,11 @@ import { isKvError, KvError } from '@kv/errors';
 
 import { keyBytes, valueBytes } from '../../arguments/bounded-bytes.js';
 import type { AnyEncoding, Codec, Decoded, Encodable } from '../../arguments/encoding.js';
-import { checkedLifetimeMs, type Lifetime, wallClockOf } from '../../arguments/lifetime.js';
+import { checkedLifetimeMs, type Lifetime } from '../../arguments/lifetime.js';
 import { updateOptionNames } from '../../arguments/option-names.js';
 import { checkedTimeoutMs, type ResolvedOptions, type UpdateOptions } from '../../options.js';
 import type { Clock } from '../../ports.js';
+import { wallClockOf } from '../../transport/moment.js';
 import type { StoredEntries, StoredEntry } from './stored-entries.js';
 
 /**

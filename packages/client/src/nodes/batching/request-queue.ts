@@ -19,8 +19,8 @@ import type { ClientConnection, Exchange, ExchangeSink } from '../../transport/t
 import type { ClientState } from '../estimates/client-state.js';
 import type { Line } from '../estimates/line.js';
 import type { RoundTrip } from '../estimates/round-trip.js';
-import type { StreamMonitor } from '../proxies/stream-monitor.js';
-import type { Batch, QueuedRequest, SentBatch } from './request.js';
+import type { SentBatch, StreamMonitor } from '../proxies/stream-monitor.js';
+import type { Batch, QueuedRequest } from './request.js';
 import { Window } from './window.js';
 
 /** The queue tells the node's record when answers arrive, and how long they took. */

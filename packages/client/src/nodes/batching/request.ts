@@ -54,12 +54,6 @@ export abstract class QueuedRequest implements Operation {
   abstract lost(error: KvError, nowMs: number): void;
 }
 
-export interface SentBatch {
-  readonly sentAtMs: number;
-  /** The approximate size of its message. */
-  readonly bytes: number;
-}
-
 export interface Batch {
   withdraw(index: number): void;
 }

@@ -7,7 +7,6 @@ import { contactTimeoutMs } from '../../limits/health.js';
 import { slowestLineBytesPerMs } from '../../limits/slow-lines.js';
 import type { TimePorts } from '../../ports.js';
 import type { ClientConnection, StreamPing } from '../../transport/transport.js';
-import type { SentBatch } from '../batching/request.js';
 import type { RoundTrip } from '../estimates/round-trip.js';
 
 /**
@@ -18,6 +17,12 @@ const changeOverDelayMs = 50;
 
 /** After this many spare streams, only requests that are still awaited lead to more. */
 const sparesMax = 10;
+
+export interface SentBatch {
+  readonly sentAtMs: number;
+  /** The approximate size of its message. */
+  readonly bytes: number;
+}
 
 export class StreamMonitor {
   /** It is on at an address that no member has. */

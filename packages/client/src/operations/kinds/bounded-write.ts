@@ -3,12 +3,13 @@ import type { KvError, Outcome } from '@kv/errors';
 import { maxDriftMsDefault, plusMs, type Timestamp } from '@kv/hlc';
 import type { FenceRequest, FenceResponse, OperationResult } from '@kv/proto';
 
-import { checkedLifetimeMs, expiredTtlMs, wallClockOf } from '../../arguments/lifetime.js';
+import { checkedLifetimeMs, expiredTtlMs } from '../../arguments/lifetime.js';
 import { timestampWindowMs } from '../../limits.js';
 import { valueBytesPerWindow } from '../../limits/retries.js';
 import { slowestLineBytesPerMs, transferWindowMsMax } from '../../limits/slow-lines.js';
 import { roomInMs } from '../../nodes/estimates/timestamp-bounds.js';
 import type { Contact } from '../../nodes/health/member.js';
+import { wallClockOf } from '../../transport/moment.js';
 import { Fences, type Verdict } from '../fan-out/fences.js';
 import type { AttemptEnd } from '../lifecycle/attempt-state.js';
 import { Operation } from '../lifecycle/base-operation.js';

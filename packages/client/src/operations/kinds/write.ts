@@ -15,9 +15,9 @@ import {
   type Version,
 } from '@kv/proto';
 
-import { wallClockOf } from '../../arguments/lifetime.js';
 import { unusedTicketMsMax } from '../../limits/retries.js';
 import type { Contact } from '../../nodes/health/member.js';
+import { wallClockOf } from '../../transport/moment.js';
 import { compareTickets, compareWrites, type Question } from '../fan-out/two-owners.js';
 import type { Bounds } from '../lifecycle/operation-traits.js';
 import { BoundedWrite } from './bounded-write.js';

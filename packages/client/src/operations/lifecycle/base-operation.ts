@@ -123,12 +123,16 @@ export abstract class Operation<T = unknown, R = unknown>
     if (kind !== undefined) this.ports.keyOrder.enter(this, this.key, kind);
   }
 
+  get isInLine(): boolean {
+    return this.state === 'in-line';
+  }
+
   takeTurn(): void {
-    if (this.state === 'in-line') this.#route(this.ports.clock.monotonicMs());
+    if (this.isInLine) this.#route(this.ports.clock.monotonicMs());
   }
 
   stopInLine(nowMs: number): void {
-    if (this.state === 'in-line') this.stop(nowMs);
+    if (this.isInLine) this.stop(nowMs);
   }
 
   #listenTo(signal: AbortSignal): void {
@@ -339,7 +343,7 @@ export abstract class Operation<T = unknown, R = unknown>
       if (this.giveUp()) this.#reject(error, nowMs);
       return;
     }
-    const hasEnded = this.state === 'in-line' ? this.succeedInRun() : this.succeed(nowMs);
+    const hasEnded = this.isInLine ? this.succeedInRun() : this.succeed(nowMs);
     if (hasEnded && this.#settle(undefined, nowMs))
       this.#waiter!.resolve(value as never, this.#placeAtWaiter);
   }

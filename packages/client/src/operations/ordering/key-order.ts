@@ -126,7 +126,7 @@ function requeue(line: KeyLine, nowMs: number): void {
   const overtakenBelow = wave.findLastIndex(({ mayHaveEffect }) => mayHaveEffect);
   for (const { operation } of wave.slice(0, overtakenBelow + 1)) operation.stopInLine(nowMs);
   line.mixedWave = undefined;
-  const open = wave.filter(({ operation }) => operation.state === 'in-line');
+  const open = wave.filter(({ operation }) => operation.isInLine);
   if (open.length === 0) return;
   // A read that is older than these writes stays ahead of them, or it would starve.
   const turns = [...open, ...line.waiting!];

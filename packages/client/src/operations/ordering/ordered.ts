@@ -1,9 +1,6 @@
 import type { Outcome } from '@kv/errors';
 import type { ConsistencyLevel } from '@kv/proto';
 
-import type { Latency } from '../lifecycle/latencies.js';
-import type { State } from '../lifecycle/transitions.js';
-
 /** The kind of all operations that only wait in a key's line, and that no later call waits for. */
 export const reads = 'reads';
 
@@ -16,9 +13,9 @@ export interface Ordered<Turn> {
   readonly consistency: ConsistencyLevel;
   readonly goesHome: boolean;
   readonly bounds: { readonly timeoutMs: number };
-  readonly latency: Latency;
+  readonly latency: { readonly isKnown: boolean; readonly longMs: number };
   readonly beganAtMs: number;
-  readonly state: State;
+  readonly isInLine: boolean;
   readonly outcome: Outcome | undefined;
   readonly standsForRun: boolean;
   readonly canBeUpdate: boolean;
