@@ -1,4 +1,4 @@
-/** What the client makes of the answers to its fences (protocol rules 67 and 68). */
+/** What the client makes of the answers to its fences (protocol rules *Tracing* and *Commit fences*). */
 import { describe, expect, it } from '@jest/globals';
 import { PreviousState } from '@kv/proto';
 

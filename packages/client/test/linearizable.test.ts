@@ -27,7 +27,7 @@ function plan(cluster: FakeCluster, method: 'put' | 'ticket', faults: readonly F
   }
 }
 
-describe('level linearizable (rule 10)', () => {
+describe('level linearizable (rule *Tickets*)', () => {
   it('reserves a version, and stores as that', async () => {
     const cluster = createFakeCluster();
     const client = new KvClient(endpoints, linearizable, cluster.ports);
@@ -114,7 +114,7 @@ describe('level linearizable (rule 10)', () => {
     expect(version.timestamp).toBe(sent.at(-1));
   });
 
-  it('holds what is written next above a version that was given up (rule 11), at every level', async () => {
+  it('holds what is written next above a version that was given up (rule *Bounds*), at every level', async () => {
     const cluster = createFakeCluster();
     plan(cluster, 'put', ['hang']);
     const client = new KvClient(['a:1'], { consistency: 'quorum' }, cluster.ports);

@@ -1,4 +1,4 @@
-/** What a client does when it has more work than its node can take (protocol rule 65). */
+/** What a client does when it has more work than its node can take (protocol rule *Window*). */
 import { describe, expect, it } from '@jest/globals';
 import { isKvError, KvError } from '@kv/errors';
 import { costOf } from '@kv/proto';

@@ -27,7 +27,7 @@ async function idle(options: KvClientOptions = {}) {
   return { cluster, client, run, freeze };
 }
 
-describe('after an idle time (rule 76)', () => {
+describe('after an idle time (rule *Node health*)', () => {
   it('a get goes to two owners without a check', async () => {
     const { client, run } = await idle();
     expect(await run(() => client.get('k'))).toMatchObject({

@@ -67,8 +67,8 @@ describe('a client that coordinates a read', () => {
   });
 
   it.each<[string, Partial<ReplicaReadResponse>[]]>([
-    ['rule 8: show different records', [{ identity }, { identity: Buffer.from('two') }]],
-    ['rule 8: show a record and none', [{ identity }, {}]],
+    ['rule *Write-back*: show different records', [{ identity }, { identity: Buffer.from('two') }]],
+    ['rule *Write-back*: show a record and none', [{ identity }, {}]],
     [
       'are one member',
       [
@@ -77,17 +77,17 @@ describe('a client that coordinates a read', () => {
       ],
     ],
     [
-      'rule 15: know different incarnations',
+      'rule *Incarnations*: know different incarnations',
       [{ identity, incarnations: [{ member: 3, incarnation: 2 }] }, { identity }],
     ],
     [
-      'rule 15: know different incarnations of one member',
+      'rule *Incarnations*: know different incarnations of one member',
       [
         { identity, incarnations: [{ member: 3, incarnation: 2 }] },
         { identity, incarnations: [{ member: 3, incarnation: 3 }] },
       ],
     ],
-    ['rule 16: show a record that one of them calls expired', [{ identity, expiresAtMs: 1 }]],
+    ['rule *Expiry*: show a record that one of them calls expired', [{ identity, expiresAtMs: 1 }]],
   ])('leaves it to a node where the two %s', async (_what, shown) => {
     const world = await routed();
     const { cluster, client } = world;
@@ -96,7 +96,7 @@ describe('a client that coordinates a read', () => {
     expect(methodsOf(world)).toEqual(coordinated);
   });
 
-  it('rule 16: believes the later of the two clocks', async () => {
+  it('rule *Expiry*: believes the later of the two clocks', async () => {
     const world = await routed();
     const { cluster, client } = world;
     const serverTime = cluster.serverTime();

@@ -22,7 +22,7 @@ async function timedCluster() {
   return { cluster, client, asked, timed, freeze };
 }
 
-describe('a sick node (rule 76)', () => {
+describe('a sick node (rule *Node health*)', () => {
   it('that froze while the client was idle gets no operation', async () => {
     const { cluster, client, asked, timed, freeze } = await timedCluster();
     freeze('a:1');
@@ -151,7 +151,7 @@ describe('a sick node (rule 76)', () => {
   });
 });
 
-describe('an update whose outcome is unknown (rule 58)', () => {
+describe('an update whose outcome is unknown (rule *Fences*)', () => {
   it('is fenced between its own bounds, and sent again above them', async () => {
     const { cluster, client, sent, settle } = twoClients();
     await settle(client.increment('n'));

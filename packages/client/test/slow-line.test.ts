@@ -42,7 +42,7 @@ async function download(
 describe.each([
   ['two owners', {}],
   ['a coordinator, with hedges', { coordinating: false }],
-])('a get from %s (rule 79)', (_, options) => {
+])('a get from %s (rule *Slow lines*)', (_, options) => {
   it.each([1_000, 4_000])('fetches a value once that arrives for %i ms', async (tookMs) => {
     expect(await download({ tookMs }, options)).toEqual({ copies: 1, waitedMs: tookMs });
   });
@@ -70,7 +70,7 @@ describe.each([
   });
 });
 
-describe('the bound of a put that is sent again (rule 11)', () => {
+describe('the bound of a put that is sent again (rule *Bounds*)', () => {
   /** Each attempt is answered with the next of these errors after `tookMs`. */
   async function upload(valueBytes: number, tookMs: number, errors: KvError[]) {
     const { cluster, client } = await routed({

@@ -92,10 +92,10 @@ describe('a client that coordinates a write', () => {
   });
 
   it.each<[string, Partial<ReplicaWriteResponse>[]]>([
-    ['rule 1: one met a newer version', [{}, { stored: false }]],
-    ['rule 1: the other did', [{ stored: false }, {}]],
+    ['rule *Acknowledgement*: one met a newer version', [{}, { stored: false }]],
+    ['rule *Acknowledgement*: the other did', [{ stored: false }, {}]],
     ['are one member', [{ member: 1 }, { member: 1 }]],
-    ['rule 15: know different incarnations', [{ incarnations: [{ member: 3, incarnation: 2 }] }, {}]],
+    ['rule *Incarnations*: know different incarnations', [{ incarnations: [{ member: 3, incarnation: 2 }] }, {}]],
   ])('leaves it to a node, above that version, where the two %s', async (_what, told) => {
     const world = await reserving();
     const { cluster, client } = world;
@@ -126,7 +126,7 @@ describe('a client that coordinates a write', () => {
     ],
     ['unknown', [replaced('old', 5), { previous: PreviousState.UNKNOWN }], unknown],
     ['unknown of the first', [{ previous: PreviousState.UNKNOWN }, replaced('old', 5)], unknown],
-  ])('rule 13: tells what the two replaced: %s', async (_what, told, previous) => {
+  ])('rule *Previous value*: tells what the two replaced: %s', async (_what, told, previous) => {
     const world = await reserving();
     store(world, ...told);
     const result = await world.cluster.settle(world.client.put('k', 'new'));
@@ -215,7 +215,7 @@ describe('the outcome of a write that two owners were given', () => {
   const unavailable = { fail: new KvError('unavailable', 'no quorum', { outcome: 'not-applied' }) };
   const refused = { fail: new KvError('memory-full', 'full', { outcome: 'not-applied' }) };
 
-  it('rule 12: is unknown where one of them may have stored it, whatever a node says then', async () => {
+  it('rule *Outcomes*: is unknown where one of them may have stored it, whatever a node says then', async () => {
     const world = await reserving();
     const { cluster, client } = world;
     store(world, {}, { stored: false });
@@ -225,7 +225,7 @@ describe('the outcome of a write that two owners were given', () => {
     });
   });
 
-  it('rule 12: is not applied where both of them refused it, and the node as well', async () => {
+  it('rule *Outcomes*: is not applied where both of them refused it, and the node as well', async () => {
     const world = await reserving();
     const { cluster, client } = world;
     cluster.faults.replicaWrite.push(refused, refused);
@@ -235,7 +235,7 @@ describe('the outcome of a write that two owners were given', () => {
     });
   });
 
-  it('rule 11: what follows lies above that version, also by attempts elsewhere', async () => {
+  it('rule *Bounds*: what follows lies above that version, also by attempts elsewhere', async () => {
     const world = await reserving();
     const { cluster, client } = world;
     store(world, {}, { stored: false });
@@ -295,7 +295,7 @@ describe('the outcome of a write that two owners were given', () => {
     expect(lastPut(world).stampAbove).toBeGreaterThanOrEqual(version!.timestamp);
   });
 
-  it('rule 11: none is written as a version below an upper bound that was forgotten', async () => {
+  it('rule *Bounds*: none is written as a version below an upper bound that was forgotten', async () => {
     const world = await reserving();
     const { cluster, client } = world;
     cluster.faults.put.push('hang');
@@ -320,7 +320,7 @@ describe('the outcome of a write that two owners were given', () => {
     expect(methodsOf(world).slice(-3)).toEqual([...given, 'put']);
   });
 
-  it('rule 12: is not applied where neither part could be sent', async () => {
+  it('rule *Outcomes*: is not applied where neither part could be sent', async () => {
     const world = await reserving();
     const { cluster, client } = world;
     for (const member of members) cluster.node(member).up = false;
@@ -348,7 +348,7 @@ describe('a put with a time to live', () => {
       expect(physicalMs(version!.timestamp as Timestamp) + ttlMs!).toBe(expiresAtMs);
   });
 
-  it("rule 17: is repeated by a node if an owner's time is far ahead of the client's", async () => {
+  it("rule *Clocks*: is repeated by a node if an owner's time is far ahead of the client's", async () => {
     const world = await afterFirstPut();
     store(world, { serverTime: timestampOf(world.cluster.nowMs() + 600) });
     await world.cluster.settle(world.client.put('k', 'v', { ttlMs: 5_000 }));

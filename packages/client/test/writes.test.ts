@@ -37,7 +37,7 @@ async function outcomeOf(faults: readonly Fault[], later?: Fault): Promise<unkno
   );
 }
 
-describe('the outcome of a write over its attempts (rule 12)', () => {
+describe('the outcome of a write over its attempts (rule *Outcomes*)', () => {
   it('is ok if the last is ok, whatever came before', async () => {
     expect(await outcomeOf([lost, refused])).toBe('ok');
     expect(await outcomeOf(['hang', lost])).toBe('ok');
@@ -97,7 +97,7 @@ describe('the outcome of a write over its attempts (rule 12)', () => {
   });
 });
 
-describe('bounds of timestamps (rule 11)', () => {
+describe('bounds of timestamps (rule *Bounds*)', () => {
   const quorum = { consistency: 'quorum' } as const;
 
   it('bound each attempt to 400 ms, or to what is left of its time', async () => {

@@ -1,4 +1,4 @@
-/** How the client batches its operations, and how many it has in flight at a node (protocol rule 65). */
+/** How the client batches its operations, and how many it has in flight at a node (protocol rule *Window*). */
 import { timestampWindowMs } from '../limits.js';
 
 /**

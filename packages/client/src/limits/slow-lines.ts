@@ -1,4 +1,4 @@
-/** The limits by which the client tells a slow line from a silent node (protocol rule 79). */
+/** The limits by which the client tells a slow line from a silent node (protocol rule *Slow lines*). */
 import { timeoutMsDefault, timestampWindowMs, valueBytesMax } from '../limits.js';
 import { contactTimeoutMs, lateOperationMs, lateUnderLoadMs, slowBytesPerMs } from './health.js';
 import { congestedMs } from './load.js';

@@ -87,7 +87,7 @@ function shortageOf(
   };
   const short = partitions.filter((owners, partition) => {
     if (isShort(owners.members, required, partition)) return true;
-    // While a partition moves, an operation also needs a majority of its next owners (protocol rule 19).
+    // While a partition moves, an operation also needs a majority of its next owners (protocol rule *Joint quorums*).
     const isMoving = cluster.isChanging && owners.joining.length + owners.leaving.length > 0;
     if (!isMoving) return false;
     const next = nextOwnersOf(owners);

@@ -1,5 +1,5 @@
 /**
- * The requests of one acquisition of a lock (protocol rule 34). Its value is unique, so after an `unknown` outcome the entry in a
+ * The requests of one acquisition of a lock (protocol rule *Locks*). Its value is unique, so after an `unknown` outcome the entry in a
  * conflict tells whether the request took effect.
  */
 import { isKvError } from '@kv/errors';

@@ -1,5 +1,6 @@
 /**
- * One call's wait in the line of a lock (rule 34). This file decides only when to try. The conditional put of `Claim` decides who holds.
+ * One call's wait in the line of a lock (rule *Locks*).
+ * This file decides only when to try. The conditional put of `Claim` decides who holds.
  *
  * The first few waiters, the _front_, watch the permits. Each of the others watches one place further ahead, and joins the front when
  * that has gone. So a turn wakes only a few waiters, however long the line is.

@@ -16,7 +16,7 @@ export interface ExportPage<Key, Value> {
 
 /**
  * Yields the pages of an export. The call is retried until some node accepts it, and never afterwards, because another call would be of
- * another moment (protocol rule 63).
+ * another moment (protocol rule *Images*).
  */
 export async function* runExport(
   request: ExportRequest,

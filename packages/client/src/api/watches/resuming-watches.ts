@@ -1,4 +1,7 @@
-/** A watch is a series of calls. After every gap it reports `stale`, calls any node, and compares the new listing with what it knew (rule 44). */
+/**
+ * A watch is a series of calls.
+ * After every gap it reports `stale`, calls any node, and compares the new listing with what it knew (rule *Gaps*).
+ */
 import { throwIfAborted } from '@kv/arguments';
 import { type ErrorCode, type KvError, toKvError } from '@kv/errors';
 import type { WatchRequest } from '@kv/proto';

@@ -1,6 +1,7 @@
 /**
- * Ends the calls of watches at a node that has fallen sick (rule 44). A frozen node keeps its connections open, and marks are too rare to
- * show that in time. So a node whose watches are quiet is checked like one at which an operation is late. One check serves all of them.
+ * Ends the calls of watches at a node that has fallen sick (rule *Gaps*).
+ * A frozen node keeps its connections open, and marks are too rare to show that in time.
+ * So a node whose watches are quiet is checked like one at which an operation is late. One check serves all of them.
  */
 import { watchQuietMsMax } from '../../limits.js';
 import type { Contact } from '../../nodes/health/member.js';

@@ -9,7 +9,7 @@ import { versionOf } from '../../operations/kinds/entry.js';
 import type { TimePorts } from '../../ports.js';
 import { type Moment, momentOf } from '../../transport/moment.js';
 
-/** One call of a watch at one node. It fails when the node sends no page or mark for too long (rule 44). */
+/** One call of a watch at one node. It fails when the node sends no page or mark for too long (rule *Gaps*). */
 export class WatchCall {
   readonly contact: Contact;
   readonly beganAt: Moment;

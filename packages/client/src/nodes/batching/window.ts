@@ -1,5 +1,5 @@
 /**
- * Limits the cost that this client has in flight at one node, like TCP's congestion window (protocol rule 65). The excess waits here
+ * Limits the cost that this client has in flight at one node, like TCP's congestion window (protocol rule *Window*). The excess waits here
  * in order. It costs the cluster nothing meanwhile, and its outcome stays certain.
  *
  * A full window doubles with each round trip until the node refuses work or answers late. It then shrinks, and grows only slowly for a

@@ -1,6 +1,6 @@
 /**
  * All that the client knows about the bytes on their way to and from one node. It tells a slow line from a
- * silent node, so that no value travels twice (protocol rule 79). All times are by the monotonic clock.
+ * silent node, so that no value travels twice (protocol rule *Slow lines*). All times are by the monotonic clock.
  *
  *     verdict             holds while                          decides
  *     isArriving          a message grows part by part         whether a get waits for it
@@ -46,7 +46,7 @@ export interface Transfer {
   readonly isWrite: boolean;
   /** The request asks for the ticket of a write, whose value has yet to travel. */
   readonly isTicket: boolean;
-  /** The request belongs to `transaction` or `update`, whose reads already pace their writes (protocol rule 65). */
+  /** The request belongs to `transaction` or `update`, whose reads already pace their writes (protocol rule *Window*). */
   readonly isPaced: boolean;
   /** The request has not been sent, because its window is full. */
   readonly isWaiting: boolean;

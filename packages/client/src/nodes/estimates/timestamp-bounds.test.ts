@@ -16,7 +16,7 @@ function boundsNow(): TimestampBounds {
   return bounds;
 }
 
-describe('bounds of timestamps (rule 11)', () => {
+describe('bounds of timestamps (rule *Bounds*)', () => {
   it('lie above the latest that an abandoned attempt may have got', () => {
     const bounds = boundsNow();
     for (const ms of [300, 400, 200]) bounds.abandon(key, plusMs(now, ms), 0);
@@ -66,7 +66,7 @@ describe('bounds of timestamps (rule 11)', () => {
   });
 });
 
-describe('reserved versions (rule 25)', () => {
+describe('reserved versions (rule *Two-owner writes*)', () => {
   function reserving(...ms: readonly number[]): TimestampBounds {
     const bounds = boundsNow();
     for (const each of ms) bounds.reserve(version(plusMs(now, each)), 0);

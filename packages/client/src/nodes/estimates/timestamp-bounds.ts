@@ -1,5 +1,5 @@
 /**
- * Computes the bounds between which the version of a write has to lie (protocol rule 11). The danger is an attempt that was given
+ * Computes the bounds between which the version of a write has to lie (protocol rule *Bounds*). The danger is an attempt that was given
  * up but is still in flight. If it got a later timestamp than this client's next write, it would bring the old value back. So
  * each attempt names an upper bound, and later writes of that key lie above the upper bounds of all attempts with an unknown
  * outcome. The window is narrow, because servers refuse timestamps far ahead of their clocks.
@@ -92,7 +92,7 @@ export class TimestampBounds {
 
   /**
    * Estimates a timestamp above every version that has been issued so far. An update lies above it, so that a fence can tell the update
-   * from earlier writes (protocol rule 58). A wrong estimate only makes an outcome `unknown` that could have been known.
+   * from earlier writes (protocol rule *Fences*). A wrong estimate only makes an outcome `unknown` that could have been known.
    *
    * @param range The update has room from `nodeTime` to `upper`, and `known` is the version in its condition or 0.
    */
@@ -139,7 +139,7 @@ export class TimestampBounds {
     if (timestamp > (this.#abandoned.get(name) ?? 0)) this.#abandoned.delete(name);
   }
 
-  /** Keeps a version that a node has reserved, for one later write that goes to two owners directly (rule 25). */
+  /** Keeps a version that a node has reserved, for one later write that goes to two owners directly (rule *Two-owner writes*). */
   reserve(version: Version | undefined, nowMs: number): void {
     if (version === undefined || !isTimestamp(version.timestamp)) return;
     const reserved = this.#reserved;

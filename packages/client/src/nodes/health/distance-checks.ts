@@ -1,6 +1,7 @@
 /**
- * Keeps a client's preference for near nodes right (protocol rules 75 and 76). Operations alone cannot do that. A node that is passed over gets none, so it never shows
- * that it is near after all. And a preferred node answers reads at ONE at once, even while it is cut off from its peers.
+ * Keeps a client's preference for near nodes right (protocol rules *Distance* and *Node health*).
+ * Operations alone cannot do that. A node that is passed over gets none, so it never shows that it is near after all.
+ * And a preferred node answers reads at ONE at once, even while it is cut off from its peers.
  */
 import type { KvError } from '@kv/errors';
 import type { CheckResponse } from '@kv/proto';

@@ -28,7 +28,7 @@ export interface MemberPorts extends RequestQueuePorts {
 
 /**
  * All that the client knows about the node at one address. The verdicts differ on purpose, because a mistake costs each reader something
- * else. Protocol rule 76 has their triggers and effects.
+ * else. Protocol rule *Node health* has their triggers and effects.
  *
  *     verdict    kept in              written by          decides
  *     failed     a missing contact    this class          whether the node is used at all

@@ -1,4 +1,7 @@
-/** A node in the client's zone is nearer than all others. Otherwise the round trips decide, where they differ by `nearerByMs` or more (protocol rule 75). */
+/**
+ * A node in the client's zone is nearer than all others.
+ * Otherwise the round trips decide, where they differ by `nearerByMs` or more (protocol rule *Distance*).
+ */
 import { nearerByMs } from '@kv/streams';
 
 import type { Member } from './member.js';

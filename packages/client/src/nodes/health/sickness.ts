@@ -1,4 +1,4 @@
-/** The reasons for which a client takes a node for sick (protocol rule 76). */
+/** The reasons for which a client takes a node for sick (protocol rule *Node health*). */
 import { KvError, type Outcome } from '@kv/errors';
 
 import { contactTimeoutMs } from '../../limits/health.js';

@@ -1,6 +1,6 @@
 /**
- * Finds the nodes that are sick rather than dead (protocol rule 76). A frozen node keeps its connections open, and a node that is cut off
- * from its peers even answers. So the client checks a node in three cases:
+ * Finds the nodes that are sick rather than dead (protocol rule *Node health*). A frozen node keeps its connections open,
+ * and a node that is cut off from its peers even answers. So the client checks a node in three cases:
  *
  * - before it uses a node that it has not heard from for two seconds, so that no operation is handed to a node that froze meanwhile. A get
  *   that goes to two owners skips this check, because its own timer covers a frozen node;
@@ -182,7 +182,7 @@ export class NodeChecks {
     }
   }
 
-  /** An overdue node may only be busy, unless a healthy peer has found that not even its machine answers (protocol rule 77). */
+  /** An overdue node may only be busy, unless a healthy peer has found that not even its machine answers (protocol rule *Reachability*). */
   #leaveUnreachable(report: CheckResponse): void {
     if (report.sick === true || report.unreachable === undefined) return;
     const { ids } = report.unreachable;

@@ -17,7 +17,7 @@ const quietBytesMax = 2_048;
 
 /**
  * Makes two calls at an address that may be a proxy. Once one is answered, the other is repeated until it is
- * answered too. Otherwise most health checks would fail beside one frozen node of three (protocol rule 78).
+ * answered too. Otherwise most health checks would fail beside one frozen node of three (protocol rule *Silent streams*).
  * Nothing is repeated while both wait, as they do under load.
  */
 export async function askTogether<First, Second>(

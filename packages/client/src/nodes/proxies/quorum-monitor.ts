@@ -1,5 +1,5 @@
 /**
- * Leaves a node behind a proxy that answers, but reaches no quorum (protocol rule 78). Neither a ping nor a
+ * Leaves a node behind a proxy that answers, but reaches no quorum (protocol rule *Silent streams*). Neither a ping nor a
  * check shows which node would do better. So the key that has failed is probed on the stream of batches, and
  * then on spare streams.
  */

@@ -1,5 +1,5 @@
 /**
- * Replaces a stream of batches that has fallen silent behind a proxy (protocol rule 78). Checks cannot show
+ * Replaces a stream of batches that has fallen silent behind a proxy (protocol rule *Silent streams*). Checks cannot show
  * that, because the proxy may hand them to other nodes. So the stream itself is pinged, and while it does not
  * answer, spare streams are tried until one reaches a node.
  */

@@ -31,7 +31,7 @@ export interface Routed {
   readonly key: Buffer;
   readonly isWrite: boolean;
   readonly consistency?: ConsistencyLevel;
-  /** Whether the operation goes to the key's home, which nodes list first (protocol rule 26). Default false. */
+  /** Whether the operation goes to the key's home, which nodes list first (protocol rule *Ballots*). Default false. */
   readonly goesHome?: boolean;
   /** The key's slot in the table of hot keys. It is negative while the operation is not counted there. */
   slot: number;

@@ -14,7 +14,10 @@ export type Verdict =
   /** Some fences have failed, and may be sent again. */
   | { readonly kind: 'failed'; readonly error: KvError };
 
-/** The fences that find out what became of one attempt of an update: one for each key that it writes (protocol rules 58, 67 and 68). */
+/**
+ * The fences that find out what became of one attempt of an update:
+ * one for each key that it writes (protocol rules *Fences*, *Tracing* and *Commit fences*).
+ */
 export class Fences {
   /** Says why the outcome is not known yet. */
   doubt = 'no time was left to ask the nodes for it';

@@ -1,7 +1,7 @@
 /**
- * Operations without a coordinator (protocol rules 24, 25 and 69; DeCandia et al., "Dynamo", 2007, section 6.4). The same request
- * goes to two owners of the key in parallel. Where a majority is two, two matching answers are a quorum. In every other case a
- * node coordinates, since it can repair, wait and ask other replicas.
+ * Operations without a coordinator (protocol rules *Two-owner reads*, *Two-owner writes* and *Two-owner tickets*; DeCandia
+ * et al., "Dynamo", 2007, section 6.4). The same request goes to two owners of the key in parallel. Where a majority is two,
+ * two matching answers are a quorum. In every other case a node coordinates, since it can repair, wait and ask other replicas.
  */
 import type { KvError } from '@kv/errors';
 import { compareVersions, isTimestamp, physicalMs, type Version } from '@kv/hlc';
@@ -119,7 +119,7 @@ export class Pair<R> implements Divided {
     for (const part of [this.#first, this.#second]) part.contact.queue.add(part, true);
   }
 
-  /** Whether either owner may have applied the request, or still may (rule 12). */
+  /** Whether either owner may have applied the request, or still may (rule *Outcomes*). */
   get mayHaveEffect(): boolean {
     return [this.#first, this.#second].some(({ batch, error, result }) =>
       error === undefined ? (batch ?? result) !== undefined : outcomeOf(error) === 'unknown',
@@ -182,7 +182,10 @@ function isDone({ result, error }: Part): boolean {
   return result !== undefined && error === undefined;
 }
 
-/** Compares the first owner's whole record with the identity of the second's (rule 24). Returns `undefined` unless they agree. */
+/**
+ * Compares the first owner's whole record with the identity of the second's (rule *Two-owner reads*).
+ * Returns `undefined` unless they agree.
+ */
 export function compareReads(
   { replicaRead: whole }: OperationResult,
   { replicaRead: head }: OperationResult,
@@ -190,7 +193,7 @@ export function compareReads(
   if (whole === undefined || head === undefined || !areQuorum(whole, head)) return undefined;
   if (!whole.identity.equals(head.identity)) return undefined;
   const { expiresAtMs, identity, tombstone, value, version } = whole;
-  // If another reader has found the value expired, at least one of any two owners knows a time past the expiry (rule 16).
+  // If another reader has found the value expired, at least one of any two owners knows a time past the expiry (rule *Expiry*).
   const latest = Math.max(whole.serverTime, head.serverTime);
   if (expiresAtMs !== 0 && !(isTimestamp(latest) && expiresAtMs > physicalMs(latest))) return undefined;
   // `serverTime` is 0, because owners report the latest time that they have heard of, which is no basis for timestamp bounds.
@@ -204,7 +207,7 @@ export function compareMetadata(first: OperationResult, second: OperationResult)
   return { ...response, valueBytes: first.replicaRead!.valueBytes };
 }
 
-/** Returns a ticket that lies above all that a quorum holds (rule 69), or `undefined` if the two owners are no quorum. */
+/** Returns a ticket that lies above all that a quorum holds (rule *Two-owner tickets*), or `undefined` if the two owners are no quorum. */
 export function compareTickets(
   { ticket: one }: OperationResult,
   { ticket: other }: OperationResult,
@@ -220,7 +223,7 @@ function hasTicket(response: TicketResponse | undefined): response is TicketResp
   return response?.ticket !== undefined && isTimestamp(response.ticket.timestamp);
 }
 
-/** Returns the response if both owners have stored the write (rule 25), and `undefined` otherwise. */
+/** Returns the response if both owners have stored the write (rule *Two-owner writes*), and `undefined` otherwise. */
 export function compareWrites(
   version: VersionMessage,
   { replicaWrite: one }: OperationResult,
@@ -233,7 +236,7 @@ export function compareWrites(
 
 /**
  * Two answers are no quorum if they come from one member under two addresses, or if one owner may know that the other has lost
- * its data (rule 15).
+ * its data (rule *Incarnations*).
  */
 function areQuorum(a: Answer, b: Answer): boolean {
   return (
@@ -251,7 +254,8 @@ interface Answer {
 }
 
 /**
- * Returns the answer with the newer previous value (rule 13). If either owner does not know the previous value, it is unknown.
+ * Returns the answer with the newer previous value (rule *Previous value*).
+ * If either owner does not know the previous value, it is unknown.
  */
 function newerReplaced(one: ReplicaWriteResponse, other: ReplicaWriteResponse): ReplicaWriteResponse {
   if (one.previous === PreviousState.UNKNOWN) return one;

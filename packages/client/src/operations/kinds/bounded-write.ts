@@ -23,11 +23,11 @@ interface BoundedRequest {
 }
 
 /**
- * An operation that writes. Each attempt carries bounds for its timestamp (protocol rule 11), so that an attempt which was given
+ * An operation that writes. Each attempt carries bounds for its timestamp (protocol rule *Bounds*), so that an attempt which was given
  * up cannot overwrite what this client writes later.
  *
- * An update must not simply be repeated after an unknown outcome. Its next attempt is a fence (rule 58), which closes the range between those
- * bounds. The answer is the lost result, or says that the update may be sent again.
+ * An update must not simply be repeated after an unknown outcome. Its next attempt is a fence (rule *Fences*),
+ * which closes the range between those bounds. The answer is the lost result, or says that the update may be sent again.
  */
 export abstract class BoundedWrite<T, R> extends Operation<T, R> {
   /** Some attempt may have taken effect, as a version up to the lower bound of the next one. */
@@ -157,7 +157,7 @@ export abstract class BoundedWrite<T, R> extends Operation<T, R> {
     super.lost(error, nowMs);
   }
 
-  /** Learns from a stored write without an upper bound whether it has travelled longer than a bound allows (protocol rule 79). */
+  /** Learns from a stored write without an upper bound whether it has travelled longer than a bound allows (protocol rule *Slow lines*). */
   protected judgeArrival(receivedAt: number, nowMs: number): void {
     const spareMs = timestampWindowMs - Math.floor(nowMs - this.sentAtMs);
     if (spareMs <= 0 && receivedAt > plusMs(this.#nodeTime(nowMs), spareMs))

@@ -22,7 +22,7 @@ import { reads } from '../ordering/ordered.js';
 import { BoundedWrite } from './bounded-write.js';
 import { answered, noAnswer, versionOf } from './entry.js';
 
-/** Checks and writes on several keys. After an unknown outcome each written key is fenced (protocol rule 68). */
+/** Checks and writes on several keys. After an unknown outcome each written key is fenced (protocol rule *Commit fences*). */
 export class Commit extends BoundedWrite<CommitResult<string, Version>, CommitResponse> {
   readonly name = 'commit';
   readonly kind = 'write';

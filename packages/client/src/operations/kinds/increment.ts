@@ -7,7 +7,7 @@ import type { Bounds } from '../lifecycle/operation-traits.js';
 import { noAnswer } from './entry.js';
 import { Update } from './update.js';
 
-/** A run of increments is sent as its last one, with their total (protocol rule 80). They then share its outcome. */
+/** A run of increments is sent as its last one, with their total (protocol rule *Call order*). They then share its outcome. */
 export class Increment extends Update<number | bigint, 'increment'> {
   readonly #by: bigint;
   readonly #lifetime: number;

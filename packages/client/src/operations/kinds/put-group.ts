@@ -1,6 +1,6 @@
 /**
  * Small puts of different keys, as one operation. The nodes see ordinary puts. In the client they share their
- * attempts, their room in the window and the bounds of their timestamps (protocol rule 11), which are most of
+ * attempts, their room in the window and the bounds of their timestamps (protocol rule *Bounds*), which are most of
  * what a put costs there.
  */
 import { untraced } from '@kv/arguments';

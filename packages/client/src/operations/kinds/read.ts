@@ -128,7 +128,7 @@ export class Read<T> extends Operation<T, GetResponse> implements Divided {
 
   /**
    * Returns until when the read waits for a value that is on its way, instead of fetching it again (protocol
-   * rule 79).
+   * rule *Slow lines*).
    */
   #awaitedUntilMs(nowMs: number): number {
     const { pair, state, sentAtMs, endsAtMs } = this;

@@ -9,8 +9,8 @@ import { offered, UnaryCall } from './call.js';
 import { answered } from './entry.js';
 
 /**
- * Sets a new expiry. Like other updates it is sent again only after `not-applied` or a fence (protocol rules 31 and 58), because a second
- * touch could set the expiry of a value that was put after the first.
+ * Sets a new expiry. Like other updates it is sent again only after `not-applied` or a fence (protocol rules *Update retries*
+ * and *Fences*), because a second touch could set the expiry of a value that was put after the first.
  *
  * A node of 0.15 refuses a touch in a batch, and then gets a call of its own for each. The client learns that from the refusal, because
  * behind a proxy the health check may reach another node than the batches.
@@ -39,7 +39,7 @@ export class Touch extends BoundedWrite<boolean, TouchResponse> {
     return this.#call === undefined && super.isUnsent;
   }
 
-  /** The last touch of a run replaces the expiry of the others, so they need not be sent (protocol rule 80). */
+  /** The last touch of a run replaces the expiry of the others, so they need not be sent (protocol rule *Call order*). */
   override merge(): boolean {
     return true;
   }

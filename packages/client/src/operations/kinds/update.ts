@@ -21,8 +21,9 @@ export type UpdateName = Exclude<AnyUpdateName & SessionOperationName, 'set' | '
 type UpdateFields = { [Name in UpdateName]: RequestOf<Name> | undefined };
 
 /**
- * A conditional put or delete, or an increment. It is sent again only after `not-applied` or a fence (protocol rules 31 and 58): a second increment would
- * count twice, and a second conditional put would report a conflict with the first.
+ * A conditional put or delete, or an increment.
+ * It is sent again only after `not-applied` or a fence (protocol rules *Update retries* and *Fences*):
+ * a second increment would count twice, and a second conditional put would report a conflict with the first.
  */
 export class Update<T, Name extends UpdateName>
   extends BoundedWrite<T, ResponseOf<Name>>

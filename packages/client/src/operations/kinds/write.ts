@@ -29,13 +29,13 @@ export type WriteRequest = PutRequest | DeleteRequest;
 type WriteResponse = PutResponse | DeleteResponse;
 
 /**
- * A put or a delete. At `linearizable` it has two rounds (protocol rule 10). First a node asks a quorum about the key and
+ * A put or a delete. At `linearizable` it has two rounds (protocol rule *Tickets*). First a node asks a quorum about the key and
  * issues a version, which is called a ticket. That writes nothing. Then the write is stored with that version, through any node
  * and with any number of retries. It gets no second version while the first may still take effect, because that would make two
- * writes. Under light load both rounds go to two owners directly (rule 69).
+ * writes. Under light load both rounds go to two owners directly (rule *Two-owner tickets*).
  *
- * On a key that is being updated the ticket would probably expire. The write is then sent as the update `set` (rule
- * 30). So is a write whose ticket has expired without taking effect (rule 73).
+ * On a key that is being updated the ticket would probably expire. The write is then sent as the update `set`
+ * (rule *Plain writes*). So is a write whose ticket has expired without taking effect (rule *Expired tickets*).
  */
 export class Write<T> extends BoundedWrite<T, WriteResponse> {
   readonly name: 'put' | 'delete';
@@ -199,7 +199,7 @@ export class Write<T> extends BoundedWrite<T, WriteResponse> {
     };
   }
 
-  /** If an owner's time is far ahead, this machine's clocks may have stood still, and have shortened the lifetime (rule 17). */
+  /** If an owner's time is far ahead, this machine's clocks may have stood still, and have shortened the lifetime (rule *Clocks*). */
   #isAhead({ replicaWrite }: OperationResult): boolean {
     const serverMs = physicalMs((replicaWrite?.serverTime ?? 0) as Timestamp);
     return serverMs - wallClockOf(this.ports.clock)() > maxDriftMsDefault;
@@ -250,7 +250,7 @@ export class Write<T> extends BoundedWrite<T, WriteResponse> {
     return response;
   }
 
-  /** Gives up an old ticket that no owner can have stored, so that the write asks for a new one (rule 10). */
+  /** Gives up an old ticket that no owner can have stored, so that the write asks for a new one (rule *Tickets*). */
   override leaves(nowMs: number): boolean {
     const isUnused = this.#request.ticket !== undefined && !this.mayHaveEffect;
     // An event loop that blocks in every turn would outlast each new ticket, so only a failure allows a second renewal.

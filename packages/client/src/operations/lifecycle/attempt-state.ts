@@ -197,7 +197,7 @@ export abstract class AttemptState<R = unknown> extends OperationTraits implemen
   }
 
   /**
-   * The last attempt of an update has an unknown outcome, so fences are sent in its place (protocol rule 58).
+   * The last attempt of an update has an unknown outcome, so fences are sent in its place (protocol rule *Fences*).
    */
   protected sendFences(): boolean {
     return this.#move(transitions.sendFences);

@@ -89,7 +89,7 @@ export abstract class Operation<T = unknown, R = unknown>
   protected questionForTwo?(second: Contact, nowMs: number): Question<R> | undefined;
   /**
    * Returns how long the next attempt would have to wait for its bounds, if this one were given up now
-   * (protocol rule 11).
+   * (protocol rule *Bounds*).
    */
   protected retryWaitMs?(nowMs: number): number;
   /** Returns a response for each write of the run that this one was sent for. */

@@ -57,7 +57,7 @@ export abstract class OperationTraits extends QueuedRequest {
   abstract readonly kind: 'read' | 'ticket' | 'write';
 
   /**
-   * The outcome of all attempts so far (protocol rule 12). It is undefined for an operation that writes
+   * The outcome of all attempts so far (protocol rule *Outcomes*). It is undefined for an operation that writes
    * nothing.
    */
   get outcome(): Outcome | undefined {
@@ -92,7 +92,7 @@ export abstract class OperationTraits extends QueuedRequest {
     return false;
   }
 
-  /** Its kind in the line of its key (protocol rule 80), or `undefined` if it does not wait there. */
+  /** Its kind in the line of its key (protocol rule *Call order*), or `undefined` if it does not wait there. */
   get kindInLine(): string | undefined {
     const { isUrgent, isStep, stage } = this.bounds;
     // The read of `update` has waited already. Its write would only wait for those that make it fail.
@@ -127,8 +127,7 @@ export abstract class OperationTraits extends QueuedRequest {
   }
 
   /**
-   * Whether it may be sent again, without a fence, after an attempt whose outcome is unknown (protocol rule
-   * 31).
+   * Whether it may be sent again, without a fence, after an attempt whose outcome is unknown (protocol rule *Update retries*).
    */
   get isRepeatable(): boolean {
     return true;
@@ -140,8 +139,7 @@ export abstract class OperationTraits extends QueuedRequest {
   }
 
   /**
-   * Says why the outcome of its last attempt is not known, while fences have to find it out (protocol rule
-   * 58).
+   * Says why the outcome of its last attempt is not known, while fences have to find it out (protocol rule *Fences*).
    */
   get doubt(): string | undefined {
     return undefined;

@@ -1,5 +1,6 @@
 /**
- * Tells the causes of slowness apart: load on the cluster, a stall of this process's event loop, and everything else (protocol rule 65).
+ * Tells the causes of slowness apart:
+ * load on the cluster, a stall of this process's event loop, and everything else (protocol rule *Window*).
  * Only load makes the client give up operations unsent.
  */
 import { type ErrorReason, KvError } from '@kv/errors';

@@ -1,4 +1,4 @@
-/** The calls of one client that wait for its writes of one key, and the choice of their next wave (protocol rule 80). */
+/** The calls of one client that wait for its writes of one key, and the choice of their next wave (protocol rule *Call order*). */
 import type { KvError } from '@kv/errors';
 import type { ConsistencyLevel } from '@kv/proto';
 

@@ -1,5 +1,5 @@
 /**
- * Keeps the order of one client's calls on a key (protocol rule 80). While writes of a key are in flight, later
+ * Keeps the order of one client's calls on a key (protocol rule *Call order*). While writes of a key are in flight, later
  * calls wait in that key's line. They leave it in waves, and each wave waits for the one before. Writes of one
  * kind that follow each other form a run, which is sent as a single write where that is possible.
  */

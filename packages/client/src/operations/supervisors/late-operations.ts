@@ -1,4 +1,4 @@
-/** What becomes of operations that wait too long at a node (protocol rule 76). */
+/** What becomes of operations that wait too long at a node (protocol rule *Node health*). */
 import {
   contactTimeoutMs,
   lateOperationMs,

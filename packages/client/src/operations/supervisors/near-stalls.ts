@@ -1,6 +1,6 @@
 /**
- * Notices soon that a node beside the client stalls (protocol rule 76). Such a node gets all gets and puts, and is never one of two owners
- * that are asked together, so it would hold them all up.
+ * Notices soon that a node beside the client stalls (protocol rule *Node health*).
+ * Such a node gets all gets and puts, and is never one of two owners that are asked together, so it would hold them all up.
  *
  * A late operation only causes a check, because it may wait for a disk or for another node. The node has stalled if that check is
  * overdue while another node answers. Its gets and puts are then retried elsewhere, and repeated stalls make it slow (`member.ts`).

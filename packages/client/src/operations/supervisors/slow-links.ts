@@ -1,6 +1,6 @@
 /**
  * Tells one node's slow link from the client's own slow line, which is slow for all nodes alike (protocol
- * rule 79). Bytes excuse a delay only while no other owner would do better.
+ * rule *Slow lines*). Bytes excuse a delay only while no other owner would do better.
  *
  * While a node's line lags, new operations go to other owners, and its attempts follow in trials of doubling
  * size. If a line to another zone lags too, both stop. If another line proves much faster, all attempts
