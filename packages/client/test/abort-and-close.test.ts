@@ -89,7 +89,7 @@ describe('a signal', () => {
     expect(getMaxListeners(signal)).toBe(Infinity);
   });
 
-  it('is not listened to any more once the operation is over', async () => {
+  it('loses its listener once the operation is over', async () => {
     const cluster = createFakeCluster();
     const client = new KvClient(['a:1'], {}, cluster.ports);
     const { signal } = new AbortController();
@@ -123,7 +123,7 @@ describe('close', () => {
     expect(cluster.timers.pending).toBe(0);
   });
 
-  it('ends a write that was not sent yet as not applied', async () => {
+  it('rejects an unsent write as not applied', async () => {
     const { cluster, client } = hanging('status');
     const pending = client.put('k', 'v');
     await cluster.timers.advanceAsync(5);
@@ -131,7 +131,7 @@ describe('close', () => {
     await expect(pending).rejects.toMatchObject({ code: 'closed', outcome: 'not-applied' });
   });
 
-  it('refuses later operations, and can be called again', async () => {
+  it('rejects later operations, and can be called again', async () => {
     const cluster = createFakeCluster();
     const client = new KvClient(['a:1'], {}, cluster.ports);
     await client.close();

@@ -62,7 +62,7 @@ describe('a loop that respects needsDrain', () => {
     ['an update of one key', (client, inside) => client.update('one', inside)],
     ['a transaction', (client, inside) => client.transaction(inside)],
     ['a lock', (client, inside) => client.lock('one').then((lock) => inside().then(() => lock.release()))],
-  ])('ends although %s waits for drained() itself', async (_, start) => {
+  ])('does not deadlock if %s awaits drained() itself', async (_, start) => {
     const { client, settle, sleep, loop } = open();
     const inside = async () => {
       await sleep(1);
@@ -72,7 +72,7 @@ describe('a loop that respects needsDrain', () => {
     expect(await settle(loop(100, () => start(client, inside)))).toEqual([]);
   });
 
-  it('ends although it holds the lock that its calls wait for', async () => {
+  it('does not deadlock while it holds the lock that its calls wait for', async () => {
     const { client, settle, loop } = open();
     const held = await settle(client.lock('one'));
     const start = () => client.lock('one').then((lock) => lock.release());

@@ -41,10 +41,10 @@ async function start(movesMs = 0) {
 }
 
 it.each([
-  ['keeps a node that takes a large value slowly', large, Infinity, 0],
-  ['leaves a node that is frozen before a large value', large, 0, 1],
-  ['leaves a node that freezes within a large value', large, 500, 1],
-  ['leaves a node that is as slow with 1 MiB', large.slice(1), Infinity, 1],
+  ['keeps a node that receives a large value slowly', large, Infinity, 0],
+  ['leaves a node that has frozen before a large value is sent', large, 0, 1],
+  ['leaves a node that freezes while it receives a large value', large, 500, 1],
+  ['leaves a node that takes 3 s for a value of only 1 MiB', large.slice(1), Infinity, 1],
 ])('a client %s', async (_, value, movesMs, expectedDowns) => {
   const { cluster, client, node } = await start(movesMs);
   node.faults.put.push({ slowMs: 3_000 });

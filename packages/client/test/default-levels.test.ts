@@ -6,8 +6,8 @@ import { twoClients } from './two-clients.js';
 const { LINEARIZABLE, QUORUM } = ConsistencyLevel;
 
 it.each([
-  ['names no level writes at LINEARIZABLE', {}, LINEARIZABLE],
-  ['names quorum writes at QUORUM', { consistency: 'quorum' }, QUORUM],
+  ['sets no level writes at LINEARIZABLE', {}, LINEARIZABLE],
+  ['sets quorum writes at QUORUM', { consistency: 'quorum' }, QUORUM],
 ] as const)('a client that %s, also in clear, and reads at QUORUM', async (_, options, writeLevel) => {
   const { client, sent, settle } = twoClients(options);
   const levelsOf = (method: string) => sent(method).map(({ consistency }) => consistency);

@@ -22,7 +22,7 @@ function listen(channel: string) {
   return events;
 }
 
-it('operations that share a batch each end in the context of their own call', async () => {
+it('operations that share a batch each publish their event in the context of their own call', async () => {
   const { client, settle } = twoClients();
   const events = listen('operation');
   const handle = (key: string) =>
@@ -53,7 +53,7 @@ it('a hedge is reported in the context of its call', async () => {
   expect(events).toEqual([{ key: 'a', request: 'a' }]);
 });
 
-it('each page of a range ends in the context of its own call', async () => {
+it('each page of a range publishes its event in the context of its own call', async () => {
   const { client, settle } = twoClients();
   const events = listen('operation');
   await settle(Promise.all(['a', 'b'].map((prefix) => request.run(prefix, () => client.clear({ prefix })))));
@@ -76,7 +76,7 @@ it('a lock is taken and released in the context of its call, and renewed outside
   expect(new Set(requests)).toEqual(new Set([undefined]));
 });
 
-it('a connection belongs to no call', async () => {
+it('a connection event is published outside the context of any call', async () => {
   const { client, settle } = twoClients();
   const events = listen('connection');
   await settle(request.run('a', () => client.get('a')));

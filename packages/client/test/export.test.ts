@@ -21,7 +21,7 @@ async function clientOf(pages?: KVServiceImplementation['export'], timeoutMs = 5
   return client;
 }
 
-it('repeats an export until a node accepts it, for longer than the timeout of other operations', async () => {
+it("retries an export until a node accepts it, beyond the client's timeout", async () => {
   let calls = 0;
   const client = await clientOf(async function* () {
     if ((calls += 1) < 3) await Promise.reject(unavailable);
@@ -32,7 +32,7 @@ it('repeats an export until a node accepts it, for longer than the timeout of ot
   expect(pages).toMatchObject([{ momentMs: 7, entries: [{ key: 'k', value: 'v' }] }]);
 });
 
-it('publishes an event for its start and for each page', async () => {
+it('an export publishes an event for its start and for each page', async () => {
   const client = await clientOf(async function* () {
     yield* await Promise.resolve([{}, { ...page, isLast: true }]);
   });
@@ -45,7 +45,7 @@ it('publishes an event for its start and for each page', async () => {
   expect(events).toMatchObject([event, event]);
 });
 
-it('publishes the error of a value that does not fit', async () => {
+it('an export publishes the error of a value that cannot be decoded', async () => {
   const { endpoint } = await serve({
     async *export() {
       yield* await Promise.resolve([{}, { ...page, isLast: true }]);
@@ -65,7 +65,7 @@ it('publishes the error of a value that does not fit', async () => {
 });
 
 it.each(['the node is gone', 'the export was cut short'])(
-  'never resumes at another moment after %s',
+  'an export fails instead of resuming from another snapshot after "%s"',
   async (message) => {
     let calls = 0;
     const client = await clientOf(async function* () {
@@ -80,7 +80,7 @@ it.each(['the node is gone', 'the export was cut short'])(
   },
 );
 
-it.each(['leaves', 'aborts', 'closes the client'])('ends the call when its reader %s', async (end) => {
+it.each(['leaves', 'aborts', 'closes the client'])('an export cancels its call when the reader %s', async (end) => {
   let ended: Promise<unknown> | undefined;
   const client = await clientOf(async function* (_, { signal }) {
     ended = new Promise((resolve) => signal.addEventListener('abort', resolve));

@@ -71,12 +71,12 @@ it.each<Case>([...reads, ['tx.get', key, (client) => client.transaction((tx) => 
   },
 );
 
-it('a refused argument names the key as the caller gave it', async () => {
+it('the error for an invalid argument names the key as the caller gave it', async () => {
   const bytes = Buffer.from(key);
   expectNamed(await checkoutHandler(() => twoClients().client.put(bytes, 'v', { ttlMs: -1 })), 'put', bytes);
 });
 
-it('a failed release names its lock', async () => {
+it('the error of a failed release names its lock', async () => {
   const { cluster, client, settle } = twoClients({ timeoutMs: 200 });
   const lock = await settle(client.lock(key));
   for (const endpoint of ['a:1', 'b:1']) cluster.node(endpoint).up = false;
@@ -90,7 +90,7 @@ it('calls that fail together each name their own key', async () => {
   expect(await Promise.all(errors)).toMatchObject([{ key: 'a' }, { key: 'b' }]);
 });
 
-it('the reason of a signal stays as it is', async () => {
+it('an aborted call rejects with the reason of its signal, unchanged', async () => {
   const reason = new KvError('timeout', 'the lock was lost');
   const { stack } = reason;
   await expect(twoClients().client.get(key, { signal: AbortSignal.abort(reason) })).rejects.toBe(reason);

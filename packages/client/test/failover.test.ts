@@ -26,7 +26,7 @@ const notReady = new KvError('unavailable', 'the clock is not ready', {
 const ownDiskFull = new KvError('disk-full', 'no room here', { outcome: 'not-applied' });
 
 describe('failover', () => {
-  it('goes elsewhere at once when a node asks for an hour', async () => {
+  it('retries at another node at once if a node asks it to wait for an hour', async () => {
     const cluster = createFakeCluster();
     const client = clientOf(cluster);
     await cluster.settle(client.get('k'));
@@ -42,7 +42,7 @@ describe('failover', () => {
   it.each([
     [1, 1],
     [2, 2],
-  ])('takes an update that meets a silent owner %i times to %i nodes', async (times, nodes) => {
+  ])('after %i failures for a silent owner, has sent an increment to %i nodes', async (times, nodes) => {
     const cluster = createFakeCluster();
     const client = clientOf(cluster);
     const facts = { outcome: 'not-applied', reason: 'owner-silent' } as const;
@@ -72,7 +72,7 @@ describe('failover', () => {
     expect(new Set(sentTo(cluster, 'put')).size).toBe(1);
   });
 
-  it('shares the first contact between operations that start together', async () => {
+  it('shares the first health checks between operations that start together', async () => {
     const cluster = createFakeCluster();
     const client = clientOf(cluster);
     await cluster.settle(Promise.all(['a', 'b', 'c'].map((key) => client.get(key))));
@@ -126,7 +126,7 @@ describe('failover', () => {
     expect(sentTo(cluster, 'status').slice(endpoints.length)).toEqual([]);
   });
 
-  it('takes no time from a node that waits for its clock', async () => {
+  it('ignores the time of a node whose clock is not ready', async () => {
     const cluster = createFakeCluster();
     const client = clientOf(cluster);
     await cluster.settle(client.get('k'));
@@ -157,7 +157,7 @@ describe('failover', () => {
     expect(new Set(sentTo(cluster, 'status'))).toEqual(new Set(endpoints));
   });
 
-  it('says at its deadline why each endpoint did not answer', async () => {
+  it('rejects at the deadline with the failure of each endpoint', async () => {
     const cluster = createFakeCluster();
     for (const endpoint of endpoints) cluster.node(endpoint).up = false;
     const failure = await cluster.settle(
@@ -169,7 +169,7 @@ describe('failover', () => {
     for (const endpoint of endpoints) expect((failure as Error).message).toContain(endpoint);
   });
 
-  it('carries hundreds over an outage, and asks no node more often for that', async () => {
+  it('completes hundreds of puts after an outage, without asking the nodes more often meanwhile', async () => {
     const cluster = createFakeCluster();
     for (const endpoint of endpoints) {
       cluster.node(endpoint).faults.status.push(...Array.from({ length: 99 }, () => ({ fail: down })));
@@ -192,7 +192,7 @@ describe('failover', () => {
     await expect(cluster.settle(client.get('k'))).resolves.toBeUndefined();
   });
 
-  it('sends the node what time is left, half of it while another attempt may follow', async () => {
+  it('gives the node half of the remaining time, or all of it if no other node can be tried', async () => {
     const cluster = createFakeCluster();
     const client = clientOf(cluster);
     await cluster.settle(client.get('k'));
@@ -220,7 +220,7 @@ describe('ready', () => {
     await cluster.settle(ready);
   });
 
-  it('says at its deadline what it waited for', async () => {
+  it('rejects at its deadline with the cause of the wait', async () => {
     const cluster = createFakeCluster();
     cluster.node('b:1').serving = false;
     cluster.node('a:1').up = cluster.node('c:1').up = false;
@@ -256,7 +256,7 @@ describe('retries', () => {
     },
   );
 
-  it('go on until the deadline, with pauses that grow', async () => {
+  it('continue until the deadline, with growing pauses', async () => {
     const cluster = createFakeCluster();
     cluster.faults.get.push(...Array.from({ length: 99 }, () => ({ fail: down })));
     const reading = clientOf(cluster)
@@ -277,14 +277,14 @@ describe('retries', () => {
   });
 
   // Another node may not have this fault, or may run a newer release.
-  it.each(['internal', 'unimplemented'] as const)('after %s are few', async (code) => {
+  it.each(['internal', 'unimplemented'] as const)('stop after three attempts that fail with %s', async (code) => {
     const cluster = createFakeCluster();
     cluster.faults.get.push(...Array.from({ length: 9 }, () => ({ fail: new KvError(code, 'no') })));
     await expect(cluster.settle(clientOf(cluster).get('k'))).rejects.toMatchObject({ code });
     expect(sentTo(cluster, 'get')).toHaveLength(3);
   });
 
-  it.each(members.slice(0, 3))('find another node where %s has a full disk', async (full) => {
+  it.each(members.slice(0, 3))('find another node if %s has a full disk', async (full) => {
     const { cluster, client } = await routed({ coordinating: false });
     cluster.node(full).faults.put.push(...Array.from({ length: 999 }, () => ({ fail: ownDiskFull })));
     // Many writes of one key go to one node.
@@ -297,7 +297,7 @@ describe('retries', () => {
     await cluster.settle(puts);
   });
 
-  it('end with the reason that lasts, not with the one before it', async () => {
+  it('end with the permanent error, and not with an earlier transient one', async () => {
     const cluster = createFakeCluster();
     const lost = new KvError('unavailable', 'none of two replicas', { required: 2, received: 0 });
     cluster.faults.put.push({ fail: lost }, ...Array.from({ length: 9 }, () => ({ fail: ownDiskFull })));
@@ -323,7 +323,7 @@ describe('retries', () => {
     await cluster.settle(got);
   });
 
-  it('of a read keep the facts of the answer that counted replicas', async () => {
+  it('of a read keep the replica counts of an earlier error', async () => {
     const cluster = createFakeCluster();
     const told = new KvError('unavailable', 'one of two replicas', { required: 2, received: 1 });
     cluster.faults.get.push({ fail: told }, ...Array.from({ length: 99 }, () => ({ fail: down })));

@@ -8,7 +8,7 @@ import { answerLost, refused, requestLost, twoClients } from './two-clients.js';
 const version = { timestamp: 7, node: 1 } as Version;
 
 describe('an update whose answer was lost', () => {
-  it('returns the sum that its fence tells', async () => {
+  it('returns the sum that its fence reports', async () => {
     const { cluster, client, sent, settle } = twoClients();
     cluster.faults.increment.push(answerLost);
     cluster.fenceAnswers.push({ version, sum: '41' });
@@ -16,7 +16,7 @@ describe('an update whose answer was lost', () => {
     expect(sent('increment')).toHaveLength(1);
   });
 
-  it('says whether it has replaced a value', async () => {
+  it('reports from its fence whether it has replaced a value', async () => {
     const { cluster, client, settle } = twoClients();
     cluster.isContended = true;
     cluster.faults.putIf.push(answerLost, answerLost);
@@ -53,7 +53,7 @@ describe('a commit whose answer was lost', () => {
     expect(sent('fence').map(({ key }) => String(key))).toEqual(['a', 'b', 'a']);
   });
 
-  it('is sent again if one key clears it, and no other tells a version', async () => {
+  it('is sent again if one fence reports not-applied, and no other reports a version', async () => {
     const { result, sent } = lose([{ reason: 'overwritten' }, { notApplied: true }]);
     expect(await result).toMatchObject({ applied: true });
     expect(sent('commit')).toHaveLength(2);

@@ -51,8 +51,8 @@ function askedSince(cluster: FakeCluster, from: number): string[] {
     .map(({ endpoint }) => endpoint);
 }
 
-describe('a read that takes long', () => {
-  it('is sent to another owner as well, whose answer counts; the first is told to give up', async () => {
+describe('a slow read', () => {
+  it('is also sent to a second owner, whose answer is used, and the first request is cancelled', async () => {
     const { cluster, client, asked } = await experienced();
     cluster.stored.set('k', Buffer.from('v'));
     cluster.faults.get.push('hang');
@@ -78,7 +78,7 @@ describe('a read that takes long', () => {
     await read;
   });
 
-  it('is not hedged after one of two owners was late, as with a large value on a narrow line', async () => {
+  it('is not hedged after one of two owners was late, as with a large value and low bandwidth', async () => {
     const { cluster, client, asked } = await experienced({ coordinating: true });
     cluster.faults.replicaRead = ['hang'];
     cluster.faults.get = [{ slowMs: 100 }];
@@ -87,7 +87,7 @@ describe('a read that takes long', () => {
     expect(asked()).toEqual([late, answering, answering]);
   });
 
-  it('takes the first answer also if that is the slow one, and fails as ever if the copy fails', async () => {
+  it('uses the answer of the first node if the hedge hangs or fails', async () => {
     const { cluster, client, asked } = await experienced();
     cluster.faults.get.push({ slowMs: 20 }, 'hang');
     expect(await cluster.settle(client.get('k'))).toBeUndefined();
@@ -109,7 +109,7 @@ describe('a read that takes long', () => {
     expect(copies).toBeLessThanOrEqual(130 / 20);
   });
 
-  it('is not hedged where that was turned off', async () => {
+  it('is not hedged with hedging: false', async () => {
     const { cluster, client, asked } = await experienced({ hedging: false });
     cluster.faults.get.push({ slowMs: 100 });
     await cluster.settle(client.get('k'));
@@ -123,7 +123,7 @@ describe('a read that takes long', () => {
     expect(new Set(asked()).size).toBe(2);
   });
 
-  it('is nothing that ever happens to a write', async () => {
+  it('differs from a slow write, which is never hedged', async () => {
     const { cluster, client, asked } = await experienced();
     for (const round of ['ticket', 'put'] as const) cluster.faults[round].push({ slowMs: 40 });
     await cluster.settle(client.put('k', 'v'));
@@ -146,7 +146,7 @@ describe('diagnostics', () => {
   const messages = (name: string): unknown[] =>
     heard.filter(([channel]) => channel === `kv:client:${name}`).map(([, message]) => message);
 
-  it('tell of operations, retries, hedges and connections', async () => {
+  it('publish events for operations, retries, hedges and connections', async () => {
     const { cluster, client, asked } = await experienced();
     for (const name of names) subscribe(name, listener);
     cluster.faults.get.push('hang');
@@ -174,7 +174,7 @@ describe('diagnostics', () => {
     ]);
   });
 
-  it('cost no event where nobody listens', async () => {
+  it('publish nothing without subscribers', async () => {
     const { cluster, client } = await experienced();
     await cluster.settle(client.get('k'));
     expect(heard).toEqual([]);

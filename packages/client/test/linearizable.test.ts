@@ -27,8 +27,8 @@ function plan(cluster: FakeCluster, method: 'put' | 'ticket', faults: readonly F
   }
 }
 
-describe('level linearizable (rule *Tickets*)', () => {
-  it('reserves a version, and stores as that', async () => {
+describe('a linearizable write (rule *Tickets*)', () => {
+  it('gets a ticket first, and is stored with the ticket as its version', async () => {
     const cluster = createFakeCluster();
     const client = new KvClient(endpoints, linearizable, cluster.ports);
     const { version } = await cluster.settle(client.put('k', 'v'));
@@ -42,7 +42,7 @@ describe('level linearizable (rule *Tickets*)', () => {
     expect(requests(cluster, 'ticket')).toHaveLength(2);
   });
 
-  it('retries the store with the same request, through whichever node answers', async () => {
+  it('is retried with the same request, at whichever node answers', async () => {
     const cluster = createFakeCluster();
     plan(cluster, 'put', [lost, 'hang']);
     const client = new KvClient(endpoints, linearizable, cluster.ports);
@@ -54,7 +54,7 @@ describe('level linearizable (rule *Tickets*)', () => {
     expect(new Set(asked).size).toBe(3);
   });
 
-  it('asks for a version again as for anything that writes nothing, and is not applied without one', async () => {
+  it('retries the request for a ticket, and fails as not applied if it gets none', async () => {
     const cluster = createFakeCluster();
     plan(cluster, 'ticket', [lost, 'hang']);
     const client = new KvClient(endpoints, linearizable, cluster.ports);
@@ -69,7 +69,7 @@ describe('level linearizable (rule *Tickets*)', () => {
     expect(requests(cluster, 'put')).toHaveLength(1);
   });
 
-  it('is told that its version expired, and takes no second one', async () => {
+  it('fails as unknown if its ticket has expired, and asks for no second ticket', async () => {
     const cluster = createFakeCluster();
     plan(cluster, 'put', [], expired);
     const client = new KvClient(endpoints, linearizable, cluster.ports);
@@ -79,7 +79,7 @@ describe('level linearizable (rule *Tickets*)', () => {
     expect(requests(cluster, 'ticket')).toHaveLength(1);
   });
 
-  it('is not applied if no attempt of the store was', async () => {
+  it('fails as not applied if every attempt to store it was refused', async () => {
     const cluster = createFakeCluster();
     plan(cluster, 'put', [], refused);
     const client = new KvClient(endpoints, linearizable, cluster.ports);
@@ -114,7 +114,7 @@ describe('level linearizable (rule *Tickets*)', () => {
     expect(version.timestamp).toBe(sent.at(-1));
   });
 
-  it('holds what is written next above a version that was given up (rule *Bounds*), at every level', async () => {
+  it('orders the next write of its key after an abandoned one (rule *Bounds*), at every level', async () => {
     const cluster = createFakeCluster();
     plan(cluster, 'put', ['hang']);
     const client = new KvClient(['a:1'], { consistency: 'quorum' }, cluster.ports);
@@ -132,7 +132,7 @@ describe('level linearizable (rule *Tickets*)', () => {
     expect(requests<TicketRequest>(cluster, 'ticket').at(-1)!.stampAbove).toBe(stampNotAfter);
   });
 
-  it('takes effect at most once however its attempts end, and later writes stay on top', async () => {
+  it('takes effect at most once however its attempts end, and never overwrites a later write', async () => {
     const fault = fc.constantFrom<Fault>(undefined, lost, refused, 'hang', expired);
     const faults = fc.array(fault, { maxLength: 4 });
     const write = fc.record({ put: faults, ticket: faults });

@@ -27,7 +27,7 @@ describe('a lock', () => {
     expect(cluster.stored.size).toBe(0);
   });
 
-  it('goes to the waiters of one client in order, who do not poll', async () => {
+  it('is granted to the waiters of one client in order, without polling', async () => {
     const { client, sent, pass, settle } = twoClients();
     const first = await settle(client.lock('l'));
     const order: number[] = [];
@@ -43,9 +43,9 @@ describe('a lock', () => {
   });
 
   it.each([
-    ['has read the line since', 10_000, []],
-    ['cannot read the line, and it is over five minutes old', 301_000, many(refused)],
-  ])('skips the tombstone of an earlier place if the client %s', async (_, ageMs, faults) => {
+    ['has read the queue since', 10_000, []],
+    ['cannot read the queue, and the place is over five minutes old', 301_000, many(refused)],
+  ])('skips the tombstone of an earlier place in the queue if the client %s', async (_, ageMs, faults) => {
     const { cluster, client, other, sent, settle } = twoClients();
     await settle(other.lock('l', { ttlMs: 3_600_000 }));
     const wait = () => settle(client.lock('l', { timeoutMs: 100 }).catch(() => undefined));
@@ -58,7 +58,7 @@ describe('a lock', () => {
     expect(oldPlace.compare(sent('range').at(-1)!['from'] as Buffer)).toBe(-1);
   });
 
-  it('is aborted when its client closes, and goes to a waiter as it expires', async () => {
+  it('aborts its signal when its client closes, and goes to a waiter when it expires', async () => {
     const { cluster, client, other, settle } = twoClients();
     const lock = await settle(client.lock('l', { ttlMs }));
     const { expiresAtMs } = (await settle(client.getEntry('l')))!;
@@ -97,7 +97,7 @@ describe('a lock', () => {
   it.each([
     ['answer', answerLost],
     ['request', requestLost],
-  ])('is acquired, extended and released though a first %s of each is lost', async (_, fault) => {
+  ])('is acquired, extended and released although the first %s of each step is lost', async (_, fault) => {
     const { cluster, client, pass, settle } = twoClients();
     cluster.faults.putIf.push(fault, undefined, fault);
     cluster.faults.deleteIf.push(fault);
@@ -127,7 +127,7 @@ describe('a lock', () => {
     expect((await settle(other.getEntry('l')))!.expiresAtMs! - cluster.nowMs()).toBeGreaterThanOrEqual(1_000);
   });
 
-  it('gains no time from a lost request, although somebody has stored its value again', async () => {
+  it('does not extend its lease by a lost request, even if another client has rewritten its value', async () => {
     const { cluster, client, other, settle } = twoClients();
     const { signal } = await settle(client.lock('l', { ttlMs: 10_000 }));
     const acquiredAtMs = cluster.nowMs();
@@ -162,7 +162,7 @@ describe('a lock', () => {
     expect(cluster.stored.size).toBe(0);
   });
 
-  it('is not handed over with a lease that a slow answer has used up', async () => {
+  it('is not returned with a lease that a slow answer has used up', async () => {
     const { cluster, client, settle } = twoClients();
     cluster.faults.putIf.push({ slowMs: 1_200 });
     expect((await settle(client.lock('l', { ttlMs }))).signal.aborted).toBe(false);
@@ -182,7 +182,7 @@ describe('a lock', () => {
     expect(cluster.stored.size).toBe(0);
   });
 
-  it('says at its time-out that another client holds it', async () => {
+  it('times out with a message that says that another caller holds it', async () => {
     const { client, other, settle } = twoClients();
     await settle(other.lock('l'));
     await expect(settle(client.lock('l', { timeoutMs: 200 }))).rejects.toThrow('found it held by another');
@@ -202,7 +202,7 @@ describe('a lock', () => {
     },
   );
 
-  it('is waited for through an outage, until the time-out, and no longer than the client is open', async () => {
+  it('is waited for through an outage, until the timeout or until the client closes', async () => {
     const { cluster, client, other, pass, settle } = twoClients({ timeoutMs: 100 });
     await settle(other.lock('l', { ttlMs: 60_000 }));
     await expect(settle(client.lock('l', { timeoutMs: 200 }))).rejects.toMatchObject({
@@ -216,19 +216,19 @@ describe('a lock', () => {
     expect(await waiters).toMatchObject([{ reason: { code: 'closed' } }, { reason: { code: 'closed' } }]);
   });
 
-  it('tells a call that times out behind another of its client why it has waited', async () => {
+  it('times out with a message that names the earlier call of the same client', async () => {
     const { client, settle } = twoClients();
     await settle(client.lock('l'));
     await expect(settle(client.lock('l', { timeoutMs: 200 }))).rejects.toThrow('behind an earlier call');
   });
 
-  it('fails if the cluster cannot be used from the start', async () => {
+  it('rejects if the cluster is unavailable at the first request', async () => {
     const { cluster, client, settle } = twoClients({ timeoutMs: 100 });
     cluster.faults.putIf.push(...many(refused));
     await expect(settle(client.lock('l'))).rejects.toMatchObject({ code: 'unavailable' });
   });
 
-  it('ends the writes that were given its signal when it is lost', async () => {
+  it('aborts the writes that were given its signal when it is lost', async () => {
     const { client, other, pass, settle } = twoClients();
     const { signal } = await settle(client.lock('l', { ttlMs }));
     await settle(other.delete('l'));
@@ -236,7 +236,7 @@ describe('a lock', () => {
     await expect(settle(client.putMany([['k', 'v']], { signal }))).rejects.toThrow(/lock was lost/);
   });
 
-  it('asks nothing for a caller who has given up already', async () => {
+  it('sends no request if the signal has aborted already', async () => {
     const { cluster, client, pass } = twoClients();
     const signal = AbortSignal.abort('enough');
     await expect(client.lock('l', { signal })).rejects.toBe('enough');
@@ -245,7 +245,7 @@ describe('a lock', () => {
     expect(cluster.calls).toEqual([]);
   });
 
-  it('can be told from other entries', async () => {
+  it('is recognised by isLockEntry, unlike an ordinary entry', async () => {
     const { client, settle } = twoClients({ valueEncoding: 'binary' });
     await settle(client.lock('l'));
     await settle(client.put('k', 'lock:1', { ttlMs }));
@@ -253,7 +253,7 @@ describe('a lock', () => {
     expect(entries.map((entry) => isLockEntry(entry!))).toEqual([true, false]);
   });
 
-  it('refuses a time to live that leaves no lease', async () => {
+  it('rejects a ttlMs below the minimum', async () => {
     await expect(twoClients().client.lock('l', { ttlMs: 500 })).rejects.toThrow(/at least 2000, not 500/);
   });
 });
@@ -299,7 +299,7 @@ describe('a lock with permits or a label', () => {
     await expect(twoClients().client.lock(name, options)).rejects.toThrow(message);
   });
 
-  it('refuses permits with JSON keys, and stores no key that they cannot decode while it waits', async () => {
+  it('rejects permits with JSON keys, and stores no undecodable key while it waits', async () => {
     const { cluster, pass, settle } = twoClients();
     const connect = () => new KvClient(['a:1'], { keyEncoding: 'json' }, cluster.ports);
     await expect(connect().lock({ id: 1 }, { permits: 2 })).rejects.toThrow('utf8 or binary keys');
@@ -391,7 +391,7 @@ describe('a lock with minHoldMs', () => {
     expect(cluster.stored.size).toBe(0);
   });
 
-  it.each([-1, 0.5, 2 ** 31])('refuses %d', async (minHoldMs) => {
+  it.each([-1, 0.5, 2 ** 31])('rejects a minHoldMs of %d', async (minHoldMs) => {
     await expect(twoClients().client.tryLock('l', { minHoldMs })).rejects.toThrow(/minHoldMs/);
   });
 });

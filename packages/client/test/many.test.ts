@@ -7,8 +7,8 @@ import { rejectedResults } from './rejected-results.js';
 
 const keys = Array.from({ length: 10 }, (_, index) => `k${index}`);
 
-describe('many operations under one promise', () => {
-  it('give a result for each, in the order of their keys', async () => {
+describe('getMany, putMany and deleteMany', () => {
+  it('return one result for each key, in order', async () => {
     const cluster = createFakeCluster();
     const client = new KvClient(['a:1'], {}, cluster.ports);
     const written = await cluster.settle(client.putMany(keys.map((key) => [key, `v ${key}`] as const)));
@@ -20,7 +20,7 @@ describe('many operations under one promise', () => {
     expect(await cluster.settle(client.getMany([]))).toEqual([]);
   });
 
-  it('may come from anything that can be iterated over', async () => {
+  it('accept any iterable or async iterable', async () => {
     const cluster = createFakeCluster();
     const client = new KvClient('a:1', {}, cluster.ports);
     const stored = (entries: Parameters<typeof client.putMany>[0]) => cluster.settle(client.putMany(entries));
@@ -50,7 +50,7 @@ describe('many operations under one promise', () => {
     ['nothing', undefined, /iterable.*not undefined/],
     ['null', null, /iterable/],
     ['a promise', Promise.resolve([]), /iterable/],
-  ])('are refused at once for %s', async (_, given, message) => {
+  ])('reject %s with a TypeError before they send anything', async (_, given, message) => {
     const cluster = createFakeCluster();
     const client = new KvClient('a:1', {}, cluster.ports);
     for (const method of ['putMany', 'getMany', 'deleteMany'] as const) {
@@ -62,7 +62,7 @@ describe('many operations under one promise', () => {
   });
 
   it.each([[new Set(['ab'])], [[['k']]], [[['k', 'v', { ttlMs: 5 }]]], [[null]], [[5]]])(
-    'take no entry for another: %p',
+    'reject the malformed entries %p',
     async (entries) => {
       const cluster = createFakeCluster();
       const client = new KvClient('a:1', {}, cluster.ports);
@@ -72,7 +72,7 @@ describe('many operations under one promise', () => {
     },
   );
 
-  it('give each entry its own lifetime, and refuse what only looks like one', async () => {
+  it('give each entry its own lifetime, and reject a misspelt option', async () => {
     const cluster = createFakeCluster();
     const client = new KvClient('a:1', {}, cluster.ports);
     const nowMs = cluster.nowMs();
@@ -93,7 +93,7 @@ describe('many operations under one promise', () => {
     });
   });
 
-  it('store what was given, though the caller empties the array meanwhile', async () => {
+  it('store all entries although the caller empties the array meanwhile', async () => {
     const cluster = createFakeCluster();
     const client = new KvClient('a:1', {}, cluster.ports);
     const entries = Array.from({ length: 5_000 }, (_, index) => [`k${index}`, 'v'] as const);
@@ -103,7 +103,7 @@ describe('many operations under one promise', () => {
     expect(cluster.stored.size).toBe(5_000);
   });
 
-  it('settle when what gives them fails, and let go of it when they are given up', async () => {
+  it('reject with the error of the iterable, and close the iterable when they end early', async () => {
     const cluster = createFakeCluster();
     const client = new KvClient('a:1', {}, cluster.ports);
     const reason = new Error('no more');
@@ -124,7 +124,7 @@ describe('many operations under one promise', () => {
     expect(isFree).toBe(true);
   });
 
-  it('wait their turn by their bytes, too', async () => {
+  it('limit the bytes that they have in flight', async () => {
     const cluster = createFakeCluster();
     const client = new KvClient('a:1', {}, cluster.ports);
     const value = 'v'.repeat(2 ** 20);
@@ -164,7 +164,7 @@ describe('many operations under one promise', () => {
     ]);
   });
 
-  it('end not-applied only if no write can have taken effect', async () => {
+  it('fail as not applied only if no write can have taken effect', async () => {
     const cluster = createFakeCluster();
     const client = new KvClient(['a:1'], {}, cluster.ports);
     const deleted = (some: string[]) => cluster.settle(client.deleteMany(some));
@@ -181,7 +181,7 @@ describe('many operations under one promise', () => {
     await expect(cluster.settle(client.getMany(keys, { signal }))).rejects.toBe(reason);
   });
 
-  it('keep to a part of what a client may have under way', async () => {
+  it('stay within operationsMax, however many keys they get', async () => {
     const cluster = createFakeCluster();
     const client = new KvClient(['a:1'], { operationsMax: 4_096 }, cluster.ports);
     await cluster.settle(client.get('warm'));
@@ -190,9 +190,9 @@ describe('many operations under one promise', () => {
   });
 });
 
-describe('the bounds of a client', () => {
+describe('operationsMax and bytesMax', () => {
   it.each([{ operationsMax: 3 }, { bytesMax: 330 }])(
-    'refuse what is above %p, as not applied',
+    'reject operations beyond %p as not applied',
     async (options) => {
       const cluster = createFakeCluster();
       const client = new KvClient(['a:1'], options, cluster.ports);
@@ -210,13 +210,13 @@ describe('the bounds of a client', () => {
     },
   );
 
-  it('let one operation pass that alone is above them', async () => {
+  it('admit a single operation that exceeds them', async () => {
     const cluster = createFakeCluster();
     const client = new KvClient(['a:1'], { bytesMax: 10 }, cluster.ports);
     await cluster.settle(client.put('k', 'v'.repeat(1_000)));
   });
 
-  it('count what is retried, and what waits for a first contact', async () => {
+  it('count operations that are being retried, or wait for the first connection', async () => {
     const cluster = createFakeCluster();
     const client = new KvClient(['a:1'], { operationsMax: 1 }, cluster.ports);
     cluster.node('a:1').faults.get.push({ fail: new KvError('overloaded', 'full', { retryAfterMs: 500 }) });

@@ -16,7 +16,7 @@ describe('a mirror', () => {
     return { ...stage, call, mirror, told };
   }
 
-  it('answers by whole keys, and tells each change after it has taken it', async () => {
+  it('is read by full keys, and notifies listeners after it has applied a change', async () => {
     const { mirror, call, told } = await mirrored();
     expect([mirror.get('a/1'), mirror.get(Buffer.from('a/2')), mirror.get('1'), mirror.has('a/2')]).toEqual([
       1,
@@ -61,7 +61,7 @@ describe('a mirror', () => {
     expect([mirror.size, mirror.get('a/2')]).toEqual([2, 2]);
   });
 
-  it('has all keys of its namespace without options, but refuses a prefix that is undefined', async () => {
+  it('copies its whole namespace without options, but rejects an undefined prefix', async () => {
     const { client, nextCall } = watchingClient();
     const opening = client.namespace('flag').mirror();
     const call = await nextCall();
@@ -108,7 +108,7 @@ describe('a mirror', () => {
     expect(sizes.size).toBeGreaterThan(20);
   });
 
-  it('lets nothing expire while it is stale, and brings nothing back', async () => {
+  it('expires no entries while it is stale, and revives none', async () => {
     const { mirror, call, pass, nextCall } = await mirrored();
     const entries = { 'a/1': ['1', 2, 100], 'a/2': ['2', 2, 300] } as const;
     await call.send(entries);
@@ -121,7 +121,7 @@ describe('a mirror', () => {
     expect([mirror.isStale, mirror.size]).toEqual([false, 0]);
   });
 
-  it('keeps an entry whose renewals a silent node may withhold', async () => {
+  it('keeps an entry while a silent node may be withholding its renewals', async () => {
     const { mirror, call, pass } = await mirrored();
     await call.send({ 'a/1': ['1', 2, 3_000] });
     for (let seconds = 1; seconds <= 8; seconds += 1) {
@@ -131,7 +131,7 @@ describe('a mirror', () => {
     expect(mirror.isStale).toBe(true);
   });
 
-  it('shows the entries again that a node with a fast clock has hidden', async () => {
+  it("shows entries again that seemed expired by a node's fast clock", async () => {
     const { mirror, call, nextCall } = await mirrored();
     const entries = { 'a/1': ['1', 2, 60_000] } as const;
     await call.send(entries, { syncedAtMs: 3_600_000 });
@@ -153,7 +153,7 @@ describe('a mirror', () => {
     ]);
   });
 
-  it('ends with a clear error when it outgrows its bound; what it has freed does not count', async () => {
+  it('ends with a clear error when it exceeds bytesMax, and does not count replaced values', async () => {
     const { mirror, call, told } = await mirrored({ bytesMax: 1_400 });
     for (const timestamp of [2, 3, 4]) await call.send({ 'a/1': [`"${'x'.repeat(400)}"`, timestamp] });
     expect(mirror.isStale).toBe(false);
@@ -163,7 +163,7 @@ describe('a mirror', () => {
     expect([told.at(-1), call.signal.aborted]).toEqual(['stale true', true]);
   });
 
-  it('that is full goes on when new keys arrive before the deletes that made room for them', async () => {
+  it('that is full survives new keys that arrive before the deletes that made room for them', async () => {
     const { mirror, call } = await mirrored({ bytesMax: 800 });
     for (const key of [3, 4, 5]) {
       await call.send({ [`a/${key}`]: ['1', key] }, { syncedAtMs: 10 + key });
@@ -185,7 +185,7 @@ describe('a mirror', () => {
   it.each([
     [100, []],
     [300, [1, 2]],
-  ])('is refused if its first listing is larger than %d bytes', async (bytesMax, marks) => {
+  ])('rejects if its first listing is larger than %d bytes', async (bytesMax, marks) => {
     const { client, nextCall } = watchingClient();
     const refusal = expect(client.mirror({ prefix: '', bytesMax })).rejects.toMatchObject({
       code: 'memory-full',
@@ -196,7 +196,7 @@ describe('a mirror', () => {
     await refusal;
   });
 
-  it('is refused with the cause if it is not synced in time', async () => {
+  it('rejects with the cause if it is not synced in time', async () => {
     const { client, cluster } = watchingClient();
     for (const endpoint of ['a:1', 'b:1']) cluster.node(endpoint).up = false;
     await expect(cluster.settle(client.mirror({ prefix: '', timeoutMs: 8_000 }))).rejects.toMatchObject({
@@ -205,7 +205,7 @@ describe('a mirror', () => {
     });
   });
 
-  it('answers no more after `close`, its signal, or the close of its client', async () => {
+  it('throws on reads after `close`, after its signal aborts, or after its client closes', async () => {
     const abort = new AbortController();
     const closed = await mirrored();
     const aborted = await mirrored({ signal: abort.signal });

@@ -21,7 +21,7 @@ class Temporary {
 
 describe('clear', () => {
   it.each([[/^tmp:/], [[]], [new Set(['tmp:1'])], [Promise.resolve({ prefix: 'tmp:' })]])(
-    'refuses %p, as the other methods do',
+    'rejects %p as options, as the other methods do',
     async (given) => {
       const { cluster, client } = filled();
       await expect(client.clear(given as never)).rejects.toThrow(TypeError);
@@ -32,7 +32,7 @@ describe('clear', () => {
     },
   );
 
-  it('refuses the keys of a range in place of the range', async () => {
+  it('rejects an iterable of keys in place of a range', async () => {
     const { client } = filled();
     await expect(client.clear(client.keys({ prefix: 'tmp:' }) as never)).rejects.toThrow('not an iterable');
   });
@@ -41,7 +41,7 @@ describe('clear', () => {
     ['a getter of a class', new Temporary()],
     ['a prototype', Object.create({ prefix: 'tmp:' }) as object],
     ['another realm', runInNewContext('({ prefix: "tmp:" })') as object],
-  ])('keeps to a bound that comes from %s', async (_, range) => {
+  ])('respects a prefix that comes from %s', async (_, range) => {
     const { cluster, client } = filled();
     await cluster.settle(client.clear(range));
     expect([...cluster.stored.keys()]).toEqual(['order:1']);
@@ -60,11 +60,11 @@ it('putMany keeps inherited options for an entry with its own expiry', async () 
   expect(cluster.calls.at(-1)!.request).toMatchObject({ consistency: ConsistencyLevel.ALL, ttlMs: 5 });
 });
 
-it.each(['prefix', 'gt', 'gte', 'lt', 'lte'])('a range names the option %s if it is null', (name) => {
+it.each(['prefix', 'gt', 'gte', 'lt', 'lte'])('a range throws an error that names the option %s if it is null', (name) => {
   expect(() => filled().client.keys({ [name]: null })).toThrow(new RegExp(`^${name}: .* not null`));
 });
 
-it('a scan names the option after if it is null', async () => {
+it('a scan throws an error that names the option after if it is null', async () => {
   const { client } = filled();
   expect(() => client.scan({ after: null as never })).toThrow(/^after: /);
   await expect(client.scan({ after: null as never, ordered: true }).next()).rejects.toThrow(/^after: /);

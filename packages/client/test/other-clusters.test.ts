@@ -69,7 +69,7 @@ describe.each([true, false])('with routing: %p', (routing) => {
   );
 
   it.each([1, 2, 3, 4])(
-    'a first server that created the same cluster id again gets no operation (%i)',
+    'a removed first node that has recreated the same cluster id gets no operation (%i)',
     async (seed) => {
       const { network, client } = afterRemoval(seed);
       start(network, 'real', ['a:1'], { keys: seed % 2 });
@@ -78,7 +78,7 @@ describe.each([true, false])('with routing: %p', (routing) => {
     },
   );
 
-  it('tools can still look at endpoints of two clusters', async () => {
+  it('describe and status still work with endpoints of two clusters', async () => {
     const { network, client } = afterRemoval();
     start(network, 'stray', ['a:1']);
     expect(await network.settle(client.describe())).toMatchObject({ clusterId: 'real' });
@@ -95,7 +95,7 @@ describe.each([true, false])('with routing: %p', (routing) => {
     expect(network.nowMs()).toBe(beganAtMs);
   });
 
-  it('a running client skips an empty stray node, and tells observers', async () => {
+  it('a running client skips an empty stray node, and publishes a connection event', async () => {
     const { network, client } = afterRemoval();
     await readFrom(network, client);
     start(network, 'stray', ['a:1']);
@@ -119,7 +119,7 @@ describe.each([true, false])('with routing: %p', (routing) => {
   });
 
   it.each([1, 2, 3, 4])(
-    'an endpoint that joins another cluster under an idle client is left (%i)',
+    'an idle client stops using an endpoint that joins another cluster (%i)',
     async (seed) => {
       const network = createFakeCluster(seed);
       start(network, 'real', ['a:1', 'b:1']);
@@ -142,7 +142,7 @@ describe.each([true, false])('with routing: %p', (routing) => {
     ['a:1', ['a:1']],
     ['a:1,never:1', ['a:1']],
   ])(
-    'a client of %s follows when its cluster is wiped and begun anew at %p',
+    'a client of %s follows when its cluster is wiped and recreated at %p',
     async (endpoints, addresses) => {
       const network = createFakeCluster();
       stop(network, 'never:1');
@@ -157,7 +157,7 @@ describe.each([true, false])('with routing: %p', (routing) => {
   );
 });
 
-it('a client does not take a node that it has seen stray for the successor of its cluster', async () => {
+it('a client does not switch to a known stray node when its own cluster goes down', async () => {
   const network = createFakeCluster();
   start(network, 'real', ['a:1', 'b:1']);
   const client = new KvClient('a:1', {}, network.ports);
@@ -196,7 +196,7 @@ it.each([
   ['is skipped while a member answers', [], ['b:1']],
   ['is followed if the whole cluster was wiped', ['b:1'], ['a:1']],
 ])(
-  'a first server that starts empty, and is still a member for the client, %s',
+  'a first node that restarts empty, and that the client still counts as a member, %s',
   async (_title, gone, used) => {
     const network = createFakeCluster();
     start(network, 'real', ['a:1', 'b:1'], { epoch: 5 });

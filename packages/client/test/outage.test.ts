@@ -44,7 +44,7 @@ describe('with all nodes down', () => {
     },
   );
 
-  it('operations fail quickly, too, where the nodes hang instead of refusing', async () => {
+  it('operations also fail quickly if the nodes hang instead of refusing connections', async () => {
     const { cluster, client } = await running();
     for (const address of members) {
       cluster.node(address).faults.status.push(...Array<'hang'>(99).fill('hang'));
@@ -66,7 +66,7 @@ describe('with all nodes down', () => {
     expect(tookMs).toBeLessThan(100);
   });
 
-  it('ready() waits on, and the next outage gets its own patience', async () => {
+  it('ready() keeps waiting, and operations wait again in the next outage', async () => {
     const { cluster, client } = await running();
     setUp(cluster, false);
     await timed(cluster, client.get('k'));

@@ -50,7 +50,7 @@ describe('a burst', () => {
     expect(await cluster.settle(errors)).toEqual([]);
   });
 
-  it('sends nothing that could not be answered in time, and says why', async () => {
+  it('rejects as overloaded the operations that could not be answered in time, without sending them', async () => {
     const { cluster, sent, slowDown, burst } = await openClient();
     slowDown(900);
     const errors = await cluster.settle(burst(2_000));
@@ -69,7 +69,7 @@ describe('a burst', () => {
     expect(errors[0]).toMatchObject({ code: 'timeout', reason: 'cluster-overloaded' });
   });
 
-  it('all but stops while the node refuses it, and does not take that node for sick', async () => {
+  it('almost stops while the node refuses it, and does not treat that node as unhealthy', async () => {
     const { cluster, sent, meet, burst } = await openClient();
     const checks = sent('status');
     meet(5_000, refusal);
@@ -124,7 +124,7 @@ describe('a burst', () => {
     await cluster.settle(errors);
   });
 
-  it('does not go on to a node that has failed meanwhile', async () => {
+  it('sends no waiting operations to a node that has failed meanwhile', async () => {
     const { cluster, sent, meet, burst } = await openClient();
     meet(firstIncrements, { slowMs: 50 });
     const errors = burst(200);
@@ -136,7 +136,7 @@ describe('a burst', () => {
     expect(await cluster.settle(errors)).toEqual([]);
   });
 
-  it('ends not-applied as far as it was waiting when the client is closed', async () => {
+  it('fails its waiting operations as not applied when the client is closed', async () => {
     const { cluster, client, sent, meet, burst } = await openClient();
     meet(200, 'hang');
     const errors = burst(200);
@@ -171,8 +171,8 @@ it('a write does not wait for hours because its machine was suspended', async ()
   expect(errors).toHaveLength(200);
 });
 
-describe('a stall of the own event loop', () => {
-  it('sheds nothing while there is time left', async () => {
+describe('a blocked event loop in the client', () => {
+  it('drops no operation while there is time left', async () => {
     const { cluster, stall, burst } = await openClient();
     const ended = burst(200);
     stall(4_500);
@@ -180,7 +180,7 @@ describe('a stall of the own event loop', () => {
   });
 
   it.each([
-    ['leaves puts their tickets if it recurs every two seconds', 2_100, 20],
+    ['lets puts keep their tickets if it recurs every two seconds', 2_100, 20],
     ['makes puts replace tickets that may have expired, but only once', 12_000, 40],
   ])('%s', async (_, stallMs, tickets) => {
     const { cluster, client, sent, stall } = await openClient();
@@ -194,7 +194,7 @@ describe('a stall of the own event loop', () => {
     expect([sent('ticket'), sent('put')]).toEqual([tickets, 20]);
   });
 
-  it('is named if it has used up the time, and the cluster is not blamed', async () => {
+  it('is named in the timeout error, which does not blame the cluster', async () => {
     const { cluster, stall, burst } = await openClient();
     const ended = burst(200);
     stall(6_000);
@@ -216,7 +216,7 @@ describe('a stall of the own event loop', () => {
   });
 });
 
-it('operations that are stuck at a node which answers hold up no others, and are not told of overload', async () => {
+it('operations that are stuck at a responsive node hold up no others, and do not report overload', async () => {
   const { cluster, client, meet, burst } = await openClient();
   meet(1_000, 'hang');
   const stuck = burst(1_000);
@@ -224,7 +224,7 @@ it('operations that are stuck at a node which answers hold up no others, and are
   expect((await cluster.settle(stuck)).filter(({ message }) => message.includes('overloaded'))).toEqual([]);
 });
 
-it('gets count by the size of the last answers', async () => {
+it('the window counts a get by the size of the last answers', async () => {
   const { cluster, client, sent } = await openClient();
   await cluster.settle(client.put('k', 'v'.repeat(1_000_000)));
   await cluster.settle(client.getMany(['k', 'k', 'k', 'k']));
@@ -236,7 +236,7 @@ it('gets count by the size of the last answers', async () => {
 });
 
 describe('back pressure', () => {
-  it.each(['the line has been sent', 'the client is closed'])('lasts until %s', async (end) => {
+  it.each(['the waiting operations have been sent', 'the client is closed'])('lasts until %s', async (end) => {
     const { cluster, client, slowDown, burst } = await openClient();
     slowDown(100);
     const ended = burst(100);
@@ -252,7 +252,7 @@ describe('back pressure', () => {
   it.each([
     ['new', 0, 2 * manyUnderWayFirst],
     ['used', 400, windowFirst + heldCostMax],
-  ])('keeps putMany of a %s client from beginning what could only wait', async (_, earlier, most) => {
+  ])('keeps putMany of a %s client from taking entries that could only wait', async (_, earlier, most) => {
     const { cluster, client, burst } = await openClient();
     await cluster.settle(burst(earlier));
     cluster.faults.put.push(...new Array<Fault>(2_000).fill({ slowMs: 100 }));
@@ -268,8 +268,8 @@ describe('back pressure', () => {
 });
 
 it.each([
-  ['the default time-out gives it overtime', undefined, 'applied'],
-  ["a time-out of the call's own does not", 5_000, 'unknown'],
+  ['it succeeds with the default timeout', undefined, 'applied'],
+  ['it ends unknown with its own timeoutMs', 5_000, 'unknown'],
 ])('a commit under load is answered just after its deadline: %s', async (_, timeoutMs, end) => {
   const { cluster, client } = await openClient();
   cluster.faults.commit.push(refusal, { slowMs: 5_200 });
@@ -284,7 +284,7 @@ it.each([
   ).toBe(end);
 });
 
-it('a much refused operation is not held up by a slow one in a small window', async () => {
+it('an operation that was refused several times is not held up by a slow one in a small window', async () => {
   const { cluster, client, meet } = await openClient();
   meet(3, refusal);
   meet(1, { slowMs: 4_500 });
@@ -294,7 +294,7 @@ it('a much refused operation is not held up by a slow one in a small window', as
   expect(await cluster.settle(Promise.race([refused.then(() => 'refused'), slow]))).toBe('refused');
 });
 
-it('a burst of transactions reads little more than it can commit', async () => {
+it('a burst of transactions reads few more keys than it can commit', async () => {
   const { cluster, client, sent } = await openClient();
   cluster.faults.commit.push(...new Array<Fault>(2_000).fill({ slowMs: 1_000 }));
   cluster.faults.status.push(...new Array<Fault>(100).fill({ slowMs: 900 }));

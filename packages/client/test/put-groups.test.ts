@@ -37,7 +37,7 @@ describe('a group of puts', () => {
     expect(putsOf(world).map(({ key }) => key)).toEqual(['a', 'b', 'c', 'b']);
   });
 
-  it('tells which puts were stored if one is refused for good', async () => {
+  it('reports which puts were stored if one is refused permanently', async () => {
     const world = await routed();
     world.cluster.faults.put.push(undefined, denied);
     expect(await putInGroups(world, ['a', 'b', 'c'])).toEqual([true, false, true]);
@@ -46,7 +46,7 @@ describe('a group of puts', () => {
   it.each([
     ['before', [lost, denied]],
     ['after', [denied, lost]],
-  ])('puts later writes above its bound if an answer is lost %s a refusal', async (_, faults) => {
+  ])('orders later writes after it if an answer is lost %s a refusal', async (_, faults) => {
     const world = await routed({ coordinating: false });
     world.cluster.faults.put.push(...faults, denied, denied);
     expect(await putInGroups(world, ['a', 'b'])).toEqual([false, false]);
@@ -56,7 +56,7 @@ describe('a group of puts', () => {
     expect(puts.at(-1)!.ticket!.timestamp).toBeGreaterThan(puts[0]!.stampNotAfter);
   });
 
-  it('gives up a put without an answer, and sends it to another node above the first bound', async () => {
+  it('retries an unanswered put at another node, above the bound of the first attempt', async () => {
     const world = await routed();
     world.cluster.faults.put.push(undefined, 'hang');
     expect(await putInGroups(world, ['a', 'b'])).toEqual([true, true]);

@@ -53,7 +53,7 @@ it('clear publishes an event for each page, and one for each deleted key', async
   expect(events.map(({ name }) => name)).toEqual(['clear', 'clear', 'delete', 'delete', 'delete', 'delete']);
 });
 
-it('a range without bounds has an empty key', async () => {
+it('the event of a range without bounds has an empty key', async () => {
   const { client, settle } = twoClients();
   await settle(drain(client.keys()));
   expect(events).toMatchObject([{ name: 'keys', key: Buffer.alloc(0) }]);
@@ -77,7 +77,7 @@ it.each([
   ['values', {}],
   ['scan', {}],
   ['scan', { ordered: true }],
-] as const)('%s with %j publishes the error of a value that does not fit', async (name, options) => {
+] as const)('%s with %j publishes the error of a value that cannot be decoded', async (name, options) => {
   const { cluster, client, settle } = withFourKeys();
   const version = { timestamp: cluster.serverTime(), node: 1 };
   cluster.scanAnswers = () => [
@@ -93,7 +93,7 @@ it.each([
   ]);
 });
 
-it('keys publishes the error of a key that does not fit, in the context of its call', async () => {
+it('keys publishes the error of a key that cannot be decoded, in the context of its call', async () => {
   const { cluster, settle } = withFourKeys();
   const client = new KvClient('a:1', { keyEncoding: 'json' }, cluster.ports);
   const request = new AsyncLocalStorage<string>();

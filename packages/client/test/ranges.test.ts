@@ -10,7 +10,7 @@ async function all<Item>(items: AsyncIterable<Item>): Promise<Item[]> {
   return met;
 }
 
-describe('keys in order', () => {
+describe('ranges', () => {
   let cluster: FakeCluster;
   let client: KvClient;
   const names = ['a', 'a1', 'a2', 'a3', 'b', 'b1', 'c', 'ä', '\u{10000}'];
@@ -25,7 +25,7 @@ describe('keys in order', () => {
     client = new KvClient(['a:1', 'b:1'], {}, cluster.ports);
   });
 
-  it('are given with their values, alone, and as values alone', async () => {
+  it('yield entries, keys or values in key order', async () => {
     expect(await cluster.settle(all(client.entries({ prefix: 'b' })))).toEqual([
       ['b', 'of b'],
       ['b1', 'of b1'],
@@ -48,11 +48,11 @@ describe('keys in order', () => {
     [{ limit: 0 }, []],
     [{ limit: Infinity, gte: 'c', lte: 'c' }, ['c']],
     [{ gt: 'b', lt: 'a' }, []],
-  ])('of the range %j', async (range: RangeOptions, expected) => {
+  ])('yield the right keys for %j', async (range: RangeOptions, expected) => {
     expect(await keysOf(range)).toEqual(expected);
   });
 
-  it('are asked for no further than they are wanted, and anew each time', async () => {
+  it('fetch no more than the caller reads, and fetch again for each iteration', async () => {
     const keys = client.keys({ limit: 2 });
     expect(await cluster.settle(all(keys))).toEqual(['a', 'a1']);
     expect(requests()).toHaveLength(1);
@@ -66,7 +66,7 @@ describe('keys in order', () => {
     expect(requests()).toHaveLength(3);
   });
 
-  it('go on where they were when a node fails', async () => {
+  it('resume after the last key when a node fails', async () => {
     const failure = new KvError('unavailable', 'gone');
     cluster.faults.range.push(undefined, { fail: failure }, { fail: failure }, undefined);
     expect(await keysOf({})).toEqual(names);
@@ -77,7 +77,7 @@ describe('keys in order', () => {
     });
   });
 
-  it('come in their order also to whoever asks for several at once', async () => {
+  it('yield keys in order if next() is called several times at once', async () => {
     const iterator = client.keys()[Symbol.asyncIterator]();
     const asked = names.map(() => iterator.next());
     const met = await cluster.settle(Promise.all([...asked, iterator.next()]));
@@ -85,7 +85,7 @@ describe('keys in order', () => {
     expect(met.at(-1)!.done).toBe(true);
   });
 
-  it('fail with the answer of the nodes if several do not know the call', async () => {
+  it('fail as unimplemented if several nodes do not know the call', async () => {
     const unimplemented = { fail: new KvError('unimplemented', 'no such method') };
     cluster.faults.range.push(unimplemented, undefined);
     expect(await keysOf({ limit: 1 })).toEqual(['a']);
@@ -96,7 +96,7 @@ describe('keys in order', () => {
     });
   });
 
-  it('come with versions from an ordered scan', async () => {
+  it('yield entries with versions in an ordered scan', async () => {
     const scan = client.scan({ prefix: 'a', after: 'a1', limit: 1, ordered: true });
     const version = { timestamp: 1, node: 65_536 };
     expect(await cluster.settle(all(scan))).toEqual([{ key: 'a2', value: 'of a2', version }]);
@@ -106,7 +106,7 @@ describe('keys in order', () => {
     expect(() => client.scan({ ordered: 1 } as object)).toThrow(/ordered/);
   });
 
-  it('are cleared by range, and counted', async () => {
+  it('are deleted by clear, which counts the keys', async () => {
     expect(await cluster.settle(client.clear({ prefix: 'a' }))).toBe(4);
     expect(await keysOf({})).toEqual(names.slice(4));
     const damaged = { fail: new KvError('corrupt', 'damaged') };
@@ -120,7 +120,7 @@ describe('keys in order', () => {
     await expect(client.clear({ limit: 1 } as object)).rejects.toThrow(/limit/);
   });
 
-  it('are not said to be untouched when clear fails after it has deleted some', async () => {
+  it('fail as unknown if clear fails after it has deleted some keys', async () => {
     const text = 'the memory is full; nothing was written';
     cluster.faults.delete.push({ fail: new KvError('memory-full', text, { outcome: 'not-applied' }) });
     await expect(cluster.settle(client.clear({ prefix: 'a' }))).rejects.toMatchObject({
@@ -138,7 +138,7 @@ describe('keys in order', () => {
     });
   });
 
-  it('refuse options that make no sense, by their names', () => {
+  it('throw errors that name an invalid option', () => {
     const bad: [object, unknown][] = [
       [{ limits: 1 }, /did you mean limit\?/],
       [{ limit: -1 }, /limit/],
@@ -152,8 +152,8 @@ describe('keys in order', () => {
   });
 });
 
-describe('what is known of a key without its value', () => {
-  it('has: whether it is there, for which no value travels', async () => {
+describe('the metadata of a key', () => {
+  it('has returns whether the key exists, without fetching its value', async () => {
     const cluster = createFakeCluster();
     const client = new KvClient('a:1', {}, cluster.ports);
     await cluster.settle(client.put('a', 'long'));
@@ -162,7 +162,7 @@ describe('what is known of a key without its value', () => {
     expect(gets.map(({ request }) => request)).toMatchObject([{ omitValue: true }, { omitValue: true }]);
   });
 
-  it('versionDate: when it was written', async () => {
+  it('versionDate returns when the key was written', async () => {
     const cluster = createFakeCluster();
     const client = new KvClient('a:1', {}, cluster.ports);
     const { version } = await cluster.settle(client.put('a', '1'));
@@ -171,7 +171,7 @@ describe('what is known of a key without its value', () => {
 });
 
 describe('touch', () => {
-  it('sends a key and a time to live, and tells whether there is a value', async () => {
+  it('sends the key and its time to live, and returns whether the key exists', async () => {
     const cluster = createFakeCluster();
     const client = new KvClient(['a:1', 'b:1'], {}, cluster.ports);
     await cluster.settle(client.put('a', '1'));

@@ -26,8 +26,8 @@ const identity = Buffer.from('one');
 const compared = ['replicaRead', 'replicaRead'];
 const coordinated = [...compared, 'get'];
 
-describe('a client that coordinates a read', () => {
-  it('asks two owners side by side, one of them for no value, and returns what both show', async () => {
+describe('a read from two owners', () => {
+  it('asks both in parallel, only one of them for the value, and returns the record if they agree', async () => {
     const world = await routed();
     const { cluster, client, asked } = world;
     expect(await cluster.settle(client.get('k'))).toBe('v');
@@ -43,7 +43,7 @@ describe('a client that coordinates a read', () => {
     expect(methodsOf(world)).toEqual([...compared, ...compared, ...compared]);
   });
 
-  it('tells version and expiry as a coordinator would', async () => {
+  it('returns the version and the expiry, as a coordinator would', async () => {
     const world = await routed();
     const { cluster, client } = world;
     const version = { timestamp: 4_096, node: 65_536 };
@@ -67,28 +67,28 @@ describe('a client that coordinates a read', () => {
   });
 
   it.each<[string, Partial<ReplicaReadResponse>[]]>([
-    ['rule *Write-back*: show different records', [{ identity }, { identity: Buffer.from('two') }]],
-    ['rule *Write-back*: show a record and none', [{ identity }, {}]],
+    ['return different records (rule *Write-back*)', [{ identity }, { identity: Buffer.from('two') }]],
+    ['disagree on whether there is a record (rule *Write-back*)', [{ identity }, {}]],
     [
-      'are one member',
+      'are the same member',
       [
         { identity, member: 1 },
         { identity, member: 1 },
       ],
     ],
     [
-      'rule *Incarnations*: know different incarnations',
+      'know different incarnations (rule *Incarnations*)',
       [{ identity, incarnations: [{ member: 3, incarnation: 2 }] }, { identity }],
     ],
     [
-      'rule *Incarnations*: know different incarnations of one member',
+      'know different incarnations of one member (rule *Incarnations*)',
       [
         { identity, incarnations: [{ member: 3, incarnation: 2 }] },
         { identity, incarnations: [{ member: 3, incarnation: 3 }] },
       ],
     ],
-    ['rule *Expiry*: show a record that one of them calls expired', [{ identity, expiresAtMs: 1 }]],
-  ])('leaves it to a node where the two %s', async (_what, shown) => {
+    ['return a record that has expired by one of their clocks (rule *Expiry*)', [{ identity, expiresAtMs: 1 }]],
+  ])('falls back to a coordinator if the two %s', async (_what, shown) => {
     const world = await routed();
     const { cluster, client } = world;
     show(world, ...shown);
@@ -96,7 +96,7 @@ describe('a client that coordinates a read', () => {
     expect(methodsOf(world)).toEqual(coordinated);
   });
 
-  it('rule *Expiry*: believes the later of the two clocks', async () => {
+  it('judges an expiry by the later of the two clocks (rule *Expiry*)', async () => {
     const world = await routed();
     const { cluster, client } = world;
     const serverTime = cluster.serverTime();
@@ -110,7 +110,7 @@ describe('a client that coordinates a read', () => {
     expect(methodsOf(world)).toEqual(coordinated);
   });
 
-  it('compares owners that know of the same losses', async () => {
+  it('succeeds if both know the same incarnations, in any order', async () => {
     const world = await routed();
     const { cluster, client } = world;
     const [one, other] = [
@@ -124,7 +124,7 @@ describe('a client that coordinates a read', () => {
     expect(methodsOf(world)).toEqual(compared);
   });
 
-  it('leaves it to a node if either owner refuses: its copy is suspect, or it knows no such request', async () => {
+  it('falls back to a coordinator if either owner refuses the request', async () => {
     const refusal = {
       fail: new KvError('invalid-argument', 'the operation asks for nothing this node knows'),
     };
@@ -139,14 +139,14 @@ describe('a client that coordinates a read', () => {
     }
   });
 
-  it('retries elsewhere, after a while, what a full node refuses', async () => {
+  it('is retried through a coordinator if an owner is overloaded', async () => {
     const { cluster, client, asked } = await routed();
     cluster.faults.replicaRead.push({ fail: new KvError('overloaded', 'full', { retryAfterMs: 30 }) });
     expect(await cluster.settle(client.get('k'))).toBe('v');
     expect(asked().map(({ method }) => method)).toEqual(coordinated);
   });
 
-  it('does not wait for an owner that is slow, and leaves it alone for a while', async () => {
+  it('does not wait for a slow owner, and later reads use a coordinator for a while', async () => {
     const world = await routed();
     const { cluster, client, asked } = world;
     cluster.faults.replicaRead.push(undefined, 'hang');
@@ -165,7 +165,7 @@ describe('a client that coordinates a read', () => {
     expect(cluster.timers.pending).toBe(0);
   });
 
-  it('turns to another owner where the first says nothing', async () => {
+  it('falls back to another owner if the first is silent', async () => {
     const { cluster, client, asked } = await routed();
     for (let round = 0; round < 70; round += 1) await cluster.settle(client.get('k'));
     const before = asked().length;
@@ -181,7 +181,7 @@ describe('a client that coordinates a read', () => {
     expect(cluster.timers.pending).toBe(0);
   });
 
-  it('tells both owners of a read that was given up', async () => {
+  it('is cancelled at both owners when its signal aborts', async () => {
     const { cluster, client } = await routed();
     cluster.faults.replicaRead.push('hang', 'hang');
     const controller = new AbortController();
@@ -194,7 +194,7 @@ describe('a client that coordinates a read', () => {
     expect(cluster.timers.pending).toBe(0);
   });
 
-  it('ends with its deadline whoever is silent', async () => {
+  it('times out at its deadline if all nodes are silent', async () => {
     const { cluster, client } = await routed();
     for (const method of ['replicaRead', 'get'] as const) {
       cluster.faults[method].push('hang', 'hang', 'hang', 'hang');
@@ -227,7 +227,7 @@ describe('a client that coordinates a read', () => {
     },
   );
 
-  it('survives an owner that is gone', async () => {
+  it('succeeds while one owner is down', async () => {
     const { cluster, client, asked } = await routed();
     for (const down of members.slice(0, 3)) {
       cluster.node(down).up = false;
@@ -239,7 +239,7 @@ describe('a client that coordinates a read', () => {
   });
 });
 
-describe('a client leaves a read to a node', () => {
+describe('a client reads through a coordinator', () => {
   it.each(leavingAllToNodes)('%s', async (_what, options, replicationFactor) => {
     const world = await routed(options, replicationFactor);
     await world.cluster.settle(world.client.get('k'));
@@ -252,7 +252,7 @@ describe('a client leaves a read to a node', () => {
     expect(methodsOf(world)).toEqual(['get']);
   });
 
-  it('but not of a key that it gave to the same two', async () => {
+  it('but not just because it has written the key to two owners', async () => {
     const world = await routed();
     const { cluster, client } = world;
     await cluster.settle(client.put('k', 'new'));
@@ -260,7 +260,7 @@ describe('a client leaves a read to a node', () => {
     expect(methodsOf(world)).toEqual(['ticket', 'ticket', 'replicaWrite', 'replicaWrite', ...compared]);
   });
 
-  it('where many operations are under way', async () => {
+  it('while many operations are in flight', async () => {
     const world = await routed();
     const keys = Array.from({ length: twoOwnersOperationsMax + 1 }, (_, index) => `k${index}`);
     await world.cluster.settle(world.client.getMany(keys));
@@ -271,7 +271,7 @@ describe('a client leaves a read to a node', () => {
     );
   });
 
-  it('for a while, where comparing was often in vain', async () => {
+  it('for a while after two owners have often disagreed', async () => {
     const world = await routed();
     const { cluster, client } = world;
     for (const [index, address] of members.entries()) {

@@ -62,9 +62,9 @@ export const methodsOf = ({ asked }: World): string[] => asked().map(({ method }
 
 /** Clients and clusters in which nodes coordinate everything: options, and the replication factor. */
 export const leavingAllToNodes: [string, KvClientOptions, number][] = [
-  ['where told so', { coordinating: false }, 3],
+  ['with coordinating: false', { coordinating: false }, 3],
   ['without hedging', { hedging: false }, 3],
   ['without routing', { routing: false }, 3],
-  ['where a majority is more than two', {}, 5],
-  ['where there is one copy', {}, 1],
+  ['if a majority is more than two', {}, 5],
+  ['if there is only one copy', {}, 1],
 ];

@@ -101,7 +101,7 @@ function expectEven(counts: ReadonlyMap<string, number>): void {
 }
 
 describe('routing', () => {
-  it('sends what a turn has for one replica set to one of its owners', async () => {
+  it('sends the operations of one turn and replica set to one of its owners', async () => {
     const { cluster, client } = await routed();
     for (let turn = 0; turn < 8; turn += 1) {
       const from = cluster.calls.length;
@@ -117,7 +117,7 @@ describe('routing', () => {
     }
   });
 
-  it('makes one message of a turn where every node owns every key', async () => {
+  it('sends a turn as one message if every node owns every key', async () => {
     const { cluster, client } = await routed({ describe: everythingEverywhere });
     for (let turn = 0; turn < 8; turn += 1) {
       const before = cluster.messages.length;
@@ -165,7 +165,7 @@ describe('routing', () => {
     expectEven(new Map(messages.map(({ endpoint, operations }) => [endpoint, operations])));
   });
 
-  it('begins at any node, by chance', async () => {
+  it('begins at a random node', async () => {
     const first = new Set<string>();
     for (let seed = 1; seed <= 40; seed += 1) {
       const { cluster, client } = await routed({ describe: everythingEverywhere, seed });
@@ -176,8 +176,8 @@ describe('routing', () => {
   });
 
   it.each([
-    ['the home', [], 3],
-    ['the next owner if the home is leaving', [3], 4],
+    ['the primary', [], 3],
+    ['the next owner if the primary is leaving', [3], 4],
   ])('sends the operations of all clients on hot keys to %s', async (_, leaving, expected) => {
     const partitions = owners.map(() => ({ members: [3, 4, 1, 2], leaving, joining: [] }));
     const homes = new Set<string>();
@@ -202,7 +202,7 @@ describe('routing', () => {
     expect([...homes]).toEqual([members[expected - 1]]);
   });
 
-  it('gives a slow node no more than its part', async () => {
+  it('gives a slow node no more than its fair share', async () => {
     const { cluster, client } = await routed({ options: { hedging: false, timeoutMs: 60_000 } });
     const from = cluster.calls.length;
     for (let count = 0; count < 1_000; count += 1) cluster.node('b:1').faults.get.push({ slowMs: 20_000 });
@@ -249,7 +249,7 @@ describe('routing', () => {
     expect(last).toEqual([{ endpoint: 'b:1', key: 'key5999' }]);
   });
 
-  it('sends to the owner that comes next what a node would get that does not answer', async () => {
+  it('sends the operations of an unreachable node to the next owner', async () => {
     const { cluster, client } = await routed();
     cluster.node('b:1').up = false;
     for (let turn = 0; turn < 8; turn += 1) await cluster.settle(client.getMany(keys));
@@ -277,7 +277,7 @@ describe('routing', () => {
     expect(askedFor(cluster, 'get', from)).toContain('b:1');
   });
 
-  it('leads everything to the endpoints given while the members addresses mean nothing here', async () => {
+  it("uses only the listed endpoints if the members' addresses are unreachable", async () => {
     const cluster = createFakeCluster();
     cluster.describeResponse = ring;
     for (const address of members) cluster.node(address).up = false;
@@ -288,7 +288,7 @@ describe('routing', () => {
     expect(askedFor(cluster, 'get')).toEqual(new Set(['outside:1']));
   });
 
-  it('trusts no address of a member at which another cluster answers', async () => {
+  it("does not use a member's address at which another cluster answers", async () => {
     const cluster = createFakeCluster();
     cluster.describeResponse = ring;
     cluster.describedBy.set('b:1', { ...ring, clusterId: 'another' });
@@ -297,7 +297,7 @@ describe('routing', () => {
     expect(askedFor(cluster, 'get')).toEqual(new Set(['a:1', 'c:1', 'd:1']));
   });
 
-  it('asks for the ring again after a node said that it is out of date', async () => {
+  it('fetches the ring again after a wrong-epoch error', async () => {
     const { cluster, client } = await routed();
     cluster.describeResponse = {
       ...ring,
@@ -312,7 +312,7 @@ describe('routing', () => {
     expect(askedFor(cluster, 'get', from)).toEqual(new Set(['d:1']));
   });
 
-  it('follows a new home within one epoch with its updates and transactions, and still spreads plain operations', async () => {
+  it('sends atomic operations and transactions to a new primary within one epoch, and still spreads gets', async () => {
     const { cluster, client } = await routed({ describe: everythingEverywhere });
     const partitions = owners.map(() => ({ members: [3, 4, 1, 2], leaving: [], joining: [] }));
     cluster.describeResponse = { ...everythingEverywhere, partitions };

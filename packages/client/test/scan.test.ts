@@ -65,7 +65,7 @@ describe('scan', () => {
     ]);
   });
 
-  it('names the key of a value that is not in the encoding, behind which another scan goes on', async () => {
+  it('names the key of a value that cannot be decoded, so that another scan can continue after it', async () => {
     const cluster = createFakeCluster();
     const client = new KvClient(endpoints, { valueEncoding: 'json' }, cluster.ports);
     const entryOf = (key: string, value: string) => ({
@@ -115,7 +115,7 @@ describe('scan', () => {
     );
   });
 
-  it('goes on elsewhere when a stream ends without being complete', async () => {
+  it('continues at another node if a stream ends early', async () => {
     const cluster = createFakeCluster();
     const client = new KvClient(endpoints, {}, cluster.ports);
     let streams = 0;
@@ -131,7 +131,7 @@ describe('scan', () => {
     expect(new Set(scans.map(({ endpoint }) => endpoint)).size).toBe(2);
   });
 
-  it('fails when no node goes on', async () => {
+  it('fails if no node can continue it', async () => {
     const cluster = createFakeCluster();
     serveKeys(cluster, ['a', 'b', 'c'], {
       perAnswer: 1,
@@ -146,7 +146,7 @@ describe('scan', () => {
     expect(found).toEqual(['a']);
   });
 
-  it('does not run for ever against a node that names the same key again', async () => {
+  it('fails instead of looping if a node returns the same cursor twice', async () => {
     const cluster = createFakeCluster();
     cluster.scanAnswers = () => [{ next: Buffer.from('a') }];
     const client = new KvClient(endpoints, {}, cluster.ports);
@@ -162,7 +162,7 @@ describe('scan', () => {
     expect(cluster.timers.pending).toBe(0);
   });
 
-  it('gives each answer the whole time-out', async () => {
+  it('gives each page the whole timeout', async () => {
     const cluster = createFakeCluster();
     serveKeys(cluster, ['a', 'b', 'c'], { perAnswer: 1, breaks: [] });
     const client = new KvClient(endpoints, {}, cluster.ports);
@@ -174,7 +174,7 @@ describe('scan', () => {
     expect(found).toEqual(['a', 'b', 'c']);
   });
 
-  it('waits longer for an answer than other operations do, and not for ever', async () => {
+  it("waits 60 s for a page by default, whatever the client's timeout", async () => {
     const cluster = createFakeCluster();
     const client = new KvClient(endpoints, { timeoutMs: 100 }, cluster.ports);
     for (const endpoint of endpoints) cluster.node(endpoint).faults.scan.push('hang', 'hang', 'hang');

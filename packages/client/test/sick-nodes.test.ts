@@ -22,7 +22,7 @@ async function timedCluster() {
   return { cluster, client, asked, timed, freeze };
 }
 
-describe('a sick node (rule *Node health*)', () => {
+describe('an unhealthy node (rule *Node health*)', () => {
   it('that froze while the client was idle gets no operation', async () => {
     const { cluster, client, asked, timed, freeze } = await timedCluster();
     freeze('a:1');
@@ -34,7 +34,7 @@ describe('a sick node (rule *Node health*)', () => {
   });
 
   it.each(['frozen', 'cut off'])(
-    'that is %s loses its updates in flight, which each count once',
+    'that is %s has its increments retried elsewhere, and each counts once',
     async (how) => {
       const { cluster, client, timed, freeze } = await timedCluster();
       await cluster.settle(client.put('n', '10'));
@@ -62,7 +62,7 @@ describe('a sick node (rule *Node health*)', () => {
     expect(tookMs < 500).toBe(isSoon);
   });
 
-  it('makes the other nodes probe three times, or once if they are silent, which causes no verdict', async () => {
+  it('is looked for after a late answer: other nodes probe three times, or once if they are silent', async () => {
     const { cluster, client, asked, freeze } = await timedCluster();
     const from = cluster.calls.length;
     freeze('c:1');
@@ -75,7 +75,7 @@ describe('a sick node (rule *Node health*)', () => {
     expect(asked()).toEqual([{ method: 'increment', endpoint: 'a:1' }]);
   });
 
-  it('is not assumed while it answers the client, although another node cannot reach it', async () => {
+  it('is not diagnosed while the node answers the client, although a peer cannot reach it', async () => {
     const { cluster, client, asked } = await timedCluster();
     cluster.node('b:1').unreachable = { ids: ['a:1'] };
     cluster.faults.increment.push({ slowMs: 800 });
@@ -94,14 +94,14 @@ describe('a sick node (rule *Node health*)', () => {
     expect(reasons).toEqual(['node-silent']);
   });
 
-  it('is not assumed when all nodes are silent, so a slow update still succeeds', async () => {
+  it('is not diagnosed when all nodes are silent, so a slow increment still succeeds', async () => {
     const { cluster, client, freeze } = await timedCluster();
     for (const endpoint of ['a:1', 'b:1', 'c:1']) freeze(endpoint);
     cluster.faults.increment.push({ slowMs: 3_000 });
     expect(await cluster.settle(client.increment('n'))).toBe(1);
   });
 
-  it("is not assumed because the client's own event loop has stalled during a check", async () => {
+  it("is not diagnosed because the client's own event loop was blocked during a check", async () => {
     const { cluster, client, asked } = await timedCluster();
     cluster.node('a:1').faults.status.push('hang');
     cluster.faults.increment.push({ slowMs: 1_500 });
@@ -112,7 +112,7 @@ describe('a sick node (rule *Node health*)', () => {
     expect(asked()).toEqual([{ method: 'increment', endpoint: 'a:1' }]);
   });
 
-  it('does not hide by its refusals that it has stored an earlier attempt', async () => {
+  it('does not hide with later refusals that it has stored an earlier attempt', async () => {
     const { cluster, client, settle } = twoClients();
     const stored = new KvError('unavailable', 'stored once', {
       outcome: 'unknown',
@@ -139,7 +139,7 @@ describe('a sick node (rule *Node health*)', () => {
     expect(await cluster.settle(client.get('k', { consistency: 'one' }))).toBe('v');
   });
 
-  it('costs a busy client and an idle one no message while all nodes are well', async () => {
+  it('is not looked for with checks while all nodes answer in time', async () => {
     const { cluster, client } = await timedCluster();
     const from = cluster.calls.length;
     for (let count = 0; count < 20; count += 1) {
@@ -151,7 +151,7 @@ describe('a sick node (rule *Node health*)', () => {
   });
 });
 
-describe('an update whose outcome is unknown (rule *Fences*)', () => {
+describe('an atomic operation whose outcome is unknown (rule *Fences*)', () => {
   it('is fenced between its own bounds, and sent again above them', async () => {
     const { cluster, client, sent, settle } = twoClients();
     await settle(client.increment('n'));
@@ -172,7 +172,7 @@ describe('an update whose outcome is unknown (rule *Fences*)', () => {
     await expect(settle(put)).rejects.toMatchObject({ code: 'memory-full', outcome: 'not-applied' });
   });
 
-  it('is repeated at LINEARIZABLE too, where it queues with updates', async () => {
+  it('is also fenced and repeated if it is a linearizable put of a contended key', async () => {
     const { cluster, client, sent, settle } = twoClients();
     cluster.isContended = true;
     cluster.faults.set.push(requestLost);

@@ -43,7 +43,7 @@ describe.each([
   ['two owners', {}],
   ['a coordinator, with hedges', { coordinating: false }],
 ])('a get from %s (rule *Slow lines*)', (_, options) => {
-  it.each([1_000, 4_000])('fetches a value once that arrives for %i ms', async (tookMs) => {
+  it.each([1_000, 4_000])('fetches a value only once if its download takes %i ms', async (tookMs) => {
     expect(await download({ tookMs }, options)).toEqual({ copies: 1, waitedMs: tookMs });
   });
 
@@ -107,7 +107,7 @@ describe('the bound of a put that is sent again (rule *Bounds*)', () => {
     expect((await upload(valueBytes, tookMs, errors)).windowsMs).toEqual(expected);
   });
 
-  it('cannot suffice on a very slow line, which the error names', async () => {
+  it('cannot suffice if the bandwidth is very low, which the error says', async () => {
     const { result } = await upload(mebibyte, 4_000, Array<KvError>(10).fill(tooLate));
     expect(result).toMatchObject({
       code: 'timeout',

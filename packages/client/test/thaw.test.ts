@@ -42,7 +42,7 @@ describe.each([
   ['a suspend, in which the monotonic clock stands still', suspend],
 ])('after %s', (_, pause) => {
   it.each(['an operation', 'a timer'])(
-    'forgotten connections are replaced without a wait, if %s runs first',
+    'silently dropped connections are replaced without a wait, if %s runs first',
     async (first) => {
       const { client, nat, clock, timers } = await clientBehindNat();
       for (const count of [2, 3]) {

@@ -41,7 +41,7 @@ describe('a touch', () => {
     expect(sent('fence')[0]).not.toHaveProperty('operationId');
   });
 
-  it('that never arrived is sent again, above the attempt before', async () => {
+  it('that never arrived is sent again, above the bound of the first attempt', async () => {
     const { cluster, client, sent, settle } = await start();
     cluster.faults.touch.push(requestLost);
     expect(await settle(client.touch('k'))).toBe(true);

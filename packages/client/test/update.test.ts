@@ -8,7 +8,7 @@ const plusOne = (text: string | undefined): string => String(Number(text ?? 0) +
 const never = (): Promise<string> => new Promise(() => undefined);
 
 describe('update', () => {
-  it('creates, changes and deletes a key, and gives the new value', async () => {
+  it('creates, changes and deletes a key, and returns the new value', async () => {
     const { cluster, client, sent, settle } = twoClients({ consistency: 'one' });
     expect(await settle(client.update('k', plusOne))).toBe('1');
     expect(await settle(client.update('k', (text) => Promise.resolve(plusOne(text))))).toBe('2');
@@ -49,7 +49,7 @@ describe('update', () => {
     expect(await expiryAfter({ keepTtl: false })).toBeUndefined();
   });
 
-  it('goes on from the entry of a conflict, without another read', async () => {
+  it('retries with the entry that a conflict returned, without another read', async () => {
     const { client, other, sent, settle } = twoClients();
     const updated = client.update('k', async (text) => {
       if (text === undefined) await other.put('k', '10');
@@ -74,7 +74,7 @@ describe('update', () => {
     await expect(updated).rejects.toThrow(/the key changed \d+ times/);
   });
 
-  it('names the conflicts also to the calls that wait behind the one that loses', async () => {
+  it('also names the conflicts in the errors of the calls that wait behind the losing one', async () => {
     const { client, other, pass, settle } = twoClients();
     const lose = async () => {
       await pass(30);
@@ -89,7 +89,7 @@ describe('update', () => {
     [300, /the key changed 1 times/],
     [10, /too few replicas/],
   ])(
-    'blames a conflict after %i of 500 ms for a failed write only if it took most of the time',
+    'names a conflict after %i of 500 ms in the error only if it took most of the time',
     async (ms, cause) => {
       const { cluster, client, other, pass, settle } = twoClients();
       const change = async (text: string | undefined) => {
@@ -129,7 +129,7 @@ describe('update', () => {
     expect(await settle(Promise.allSettled(calls))).toMatchObject([{ reason: error }, { value: '1' }]);
   });
 
-  it('names the mistake of a function that updates its own key', async () => {
+  it('rejects with an explanation if its function updates the same key', async () => {
     const { client, settle } = twoClients();
     const atOnce = client.update('k', () => client.update('k', plusOne));
     await expect(settle(atOnce)).rejects.toThrow(/must not update the same key/);
@@ -160,7 +160,7 @@ describe('update', () => {
     expect(await Promise.allSettled([running, queued])).toMatchObject([closed, closed]);
   });
 
-  it('refuses calls beyond operationsMax rather than queue them', async () => {
+  it('rejects calls beyond operationsMax instead of queueing them', async () => {
     const { client, settle } = twoClients({ operationsMax: 2 });
     const results = await settle(Promise.allSettled([1, 2, 3, 4].map(() => client.update('k', plusOne))));
     expect(results).toMatchObject([

@@ -5,7 +5,7 @@ import { createFakeCluster } from './fake-cluster.js';
 
 const notApplied = { name: 'KvError', code: 'invalid-argument', outcome: 'not-applied' };
 
-describe('boundary conditions', () => {
+describe('argument checks', () => {
   const cluster = createFakeCluster();
   const client = new KvClient(['a:1'], {}, cluster.ports);
 
@@ -26,7 +26,7 @@ describe('boundary conditions', () => {
     ['a timeout that timers cannot hold', 'k', 'v', { timeoutMs: 2 ** 31 }],
     ['half a surrogate pair', '\ud800', 'v', {}],
   ] satisfies [string, string, string, PutOptions][])(
-    'refuse %s before anything is sent',
+    'reject %s before anything is sent',
     async (_, key, value, options) => {
       await expect(client.put(key, value, options)).rejects.toMatchObject(notApplied);
       expect(cluster.calls).toEqual([]);
@@ -42,7 +42,7 @@ describe('boundary conditions', () => {
     ['consistency', () => client.put('k', 'v', { consistency: 2 as never })],
     ['timeoutMs', () => client.get('k', { timeoutMs: '5' as never })],
     ['signal', () => client.get('k', { signal: {} as never })],
-  ])('refuse a wrong type of %s with a TypeError that names it', async (name, call) => {
+  ])('reject a wrong type of %s with a TypeError that names it', async (name, call) => {
     await expect(call()).rejects.toMatchObject({
       name: 'TypeError',
       message: expect.stringMatching(`^${name}:?`),
@@ -55,7 +55,7 @@ describe('boundary conditions', () => {
     ['an unknown level', () => client.get('k', { consistency: 'most' as never })],
     ['a timeout of 0', () => client.get('k', { timeoutMs: 0 })],
     ['a timeout of 0', () => client.describe({ timeoutMs: 0 })],
-  ])('of a read have no outcome: %s', async (_, call) => {
+  ])('reject a read without an outcome for %s', async (_, call) => {
     await expect(call()).rejects.toMatchObject({ code: 'invalid-argument', outcome: undefined });
     expect(cluster.calls).toEqual([]);
   });
@@ -69,7 +69,7 @@ describe('boundary conditions', () => {
     ['timeoutMS', undefined, () => client.ready({ timeoutMS: 5 } as never)],
     ['consistency', undefined, () => client.describe({ consistency: 'all' } as never)],
     ['all', undefined, () => client.status('a:1', { all: true } as never)],
-  ])('an option that does not exist is refused by its name: %s', async (name, outcome, call) => {
+  ])('reject the unknown option %s by its name', async (name, outcome, call) => {
     await expect(call()).rejects.toMatchObject({
       code: 'invalid-argument',
       outcome,
@@ -78,19 +78,19 @@ describe('boundary conditions', () => {
     expect(cluster.calls).toEqual([]);
   });
 
-  it('refuse options of the client, of its ports and of a scan that do not exist', () => {
+  it('throw for unknown options of the client, of its ports and of a scan', () => {
     const make = (options: object, ports: object) => () => new KvClient(['a:1'], options, ports);
     expect(make({ encoding: 'json' }, cluster.ports)).toThrow(/^encoding: .*keyEncoding/);
     expect(make({}, { transports: {} })).toThrow(/^transports: .*transport/);
     expect(() => client.scan({ limits: 1 } as never)).toThrow(/^limits: .*limit/);
   });
 
-  it.each([5, 'x', null])('options that are no object are a TypeError: %p', async (options) => {
+  it.each([5, 'x', null])('reject %p as options with a TypeError', async (options) => {
     await expect(client.put('k', 'v', options as never)).rejects.toThrow(TypeError);
     await expect(client.get('k', options as never)).rejects.toThrow(TypeError);
   });
 
-  it('refuse bad scans where they are called', () => {
+  it('throw for invalid options of a scan when it is called', () => {
     expect(() => client.scan({ limit: 0 })).toThrow(expect.objectContaining({ code: 'invalid-argument' }));
     expect(() => client.scan({ limit: 1.5 })).toThrow(expect.objectContaining({ code: 'invalid-argument' }));
     expect(() => client.scan({ prefix: 'p'.repeat(keyBytesMax + 1) })).toThrow(/prefix/);
@@ -98,7 +98,7 @@ describe('boundary conditions', () => {
     expect(() => client.scan({ prefix: 1 as never })).toThrow(TypeError);
   });
 
-  it('refuse bad options of the client', () => {
+  it('throw for invalid options of the client', () => {
     const make = (options: object) => () => new KvClient(['a:1'], options, cluster.ports);
     expect(make({ keyEncoding: 'latin1' })).toThrow(/keyEncoding/);
     expect(make({ valueEncoding: 'hex' })).toThrow(/valueEncoding/);
@@ -106,7 +106,7 @@ describe('boundary conditions', () => {
     expect(make({ consistency: 'most' })).toThrow(/consistency/);
   });
 
-  it('let the largest pass', async () => {
+  it('accept the largest key, the largest value and an empty value', async () => {
     const fresh = createFakeCluster();
     const other = new KvClient(['a:1'], {}, fresh.ports);
     await fresh.settle(other.put('k'.repeat(keyBytesMax), 'v'.repeat(valueBytesMax), { ttlMs: 1 }));
@@ -117,7 +117,7 @@ describe('boundary conditions', () => {
 });
 
 describe('encodings of a client', () => {
-  it('give values their type', async () => {
+  it('decode values as JSON or as bytes', async () => {
     const cluster = createFakeCluster();
     const json = new KvClient(['a:1'], { valueEncoding: 'json' }, cluster.ports);
     await cluster.settle(json.put('k', { a: [1, 'é'] }));
@@ -128,14 +128,14 @@ describe('encodings of a client', () => {
     expect(new TextDecoder().decode(bytes)).toBe('{"a":[1,"é"]}');
   });
 
-  it('tell a value that is no text as a typed error', async () => {
+  it('reject a stored value that is not valid UTF-8 with invalid-argument', async () => {
     const cluster = createFakeCluster();
     cluster.stored.set('k', Uint8Array.of(0xff));
     const client = new KvClient(['a:1'], {}, cluster.ports);
     await expect(cluster.settle(client.get('k'))).rejects.toMatchObject({ code: 'invalid-argument' });
   });
 
-  it('send what was given, though the caller changes it meanwhile', async () => {
+  it('send the original bytes although the caller changes them meanwhile', async () => {
     const cluster = createFakeCluster();
     const client = new KvClient(['a:1'], { valueEncoding: 'binary' }, cluster.ports);
     const value = Uint8Array.of(1);
@@ -146,8 +146,8 @@ describe('encodings of a client', () => {
   });
 });
 
-describe('for tools', () => {
-  it('describe tells members and owners', async () => {
+describe('the methods for tools', () => {
+  it('describe returns the members and the owners of each partition', async () => {
     const cluster = createFakeCluster();
     const client = new KvClient(['a:1'], {}, cluster.ports);
     expect(await cluster.settle(client.describe())).toEqual({

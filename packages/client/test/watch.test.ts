@@ -23,7 +23,7 @@ function read<K, V>(watch: Watch<K, V>) {
 }
 
 describe('a watch', () => {
-  it('tells entries with their version and expiry, marks with their time, and keys that have gone', async () => {
+  it('yields entries with their version and expiry, marks with their time, and removed keys', async () => {
     const { client, nextCall } = watchingClient({ valueEncoding: 'json' });
     const { events } = read(client.watch({ prefix: 'a/' }));
     const call = await nextCall();
@@ -38,7 +38,7 @@ describe('a watch', () => {
     ]);
   });
 
-  it('says once that it is stale, calls another node, and tells just what has changed meanwhile', async () => {
+  it('yields stale once after a failure, resumes at another node, and yields only the differences', async () => {
     const { client, nextCall } = watchingClient();
     const { take } = read(client.watch({ prefix: '' }));
     const first = await nextCall();
@@ -68,7 +68,7 @@ describe('a watch', () => {
     expect(take()).toEqual(['put new', 'gone deleted', 'synced']);
   });
 
-  it('is stale when marks cease, whatever else comes, and drops what the old call still brings', async () => {
+  it('becomes stale when marks stop although changes arrive, and ignores the old call afterwards', async () => {
     const { client, nextCall, pass } = watchingClient();
     const { take } = read(client.watch({ prefix: '' }));
     const call = await nextCall();
@@ -92,7 +92,7 @@ describe('a watch', () => {
     expect(take()).toEqual(['stale']);
   });
 
-  it('does not hold the pauses of its reader against the node', async () => {
+  it('does not become stale because its reader pauses', async () => {
     const { client, nextCall, pass } = watchingClient();
     const watch = client.watch({ key: 'a' });
     const first = watch.next();
@@ -107,7 +107,7 @@ describe('a watch', () => {
     expect(take()).toEqual(['put a']);
   });
 
-  it('pauses longer after each call that fails soon, also if it was synced', async () => {
+  it('pauses longer after each call that fails quickly, even if it was synced', async () => {
     const { client, nextCall, cluster } = watchingClient();
     read(client.watch({ prefix: '' }));
     const pausesMs: number[] = [];
@@ -120,7 +120,7 @@ describe('a watch', () => {
     expect(pausesMs.at(-1)).toBeGreaterThan(10 * pausesMs[0]!);
   });
 
-  it('begins in an outage as stale, and is synced when it is over', async () => {
+  it('is stale if it begins in an outage, and is synced when the outage ends', async () => {
     const { client, cluster, nextCall, pass } = watchingClient();
     for (const endpoint of ['a:1', 'b:1']) cluster.node(endpoint).up = false;
     const { take } = read(client.watch({ prefix: '' }));
@@ -130,7 +130,7 @@ describe('a watch', () => {
     expect(take()).toEqual(['stale', 'synced']);
   });
 
-  it('tells a value that does not fit the encoding with its key, leaves out such a key, and goes on', async () => {
+  it('yields an undecodable value as an error with its key, skips an undecodable key, and continues', async () => {
     const { client, nextCall } = watchingClient({ valueEncoding: 'json' });
     const { events } = read(client.watch({ prefix: '' }));
     await (await nextCall()).send({ bad: ['{', 1], '\xff': ['1', 1], good: ['2', 1] });
@@ -182,7 +182,7 @@ describe('a watch at a quiet node', () => {
     expect(take()).not.toContain('stale');
   });
 
-  it('that is batched says so, and waits for its marks alone', async () => {
+  it('that is batched tells the node so, and becomes stale only when marks stop', async () => {
     const { call, node, take, pass } = await synced({ batched: true });
     node.faults.status.push('hang');
     await pass(markSilenceMsMax - 1);
@@ -205,7 +205,7 @@ describe('a slow reader', () => {
     return { ...stage, watch, call, next };
   }
 
-  it('gets the last state of each key and the last mark, and nothing of a key that came and went', async () => {
+  it('gets the last state of each key and the last mark, and no event for a key that came and went', async () => {
     const { watch, call, pass } = await busy();
     for (let state = 2; state <= 30; state += 1) {
       await call.send({ a: [String(state), state], [`brief${state}`]: ['v', state], old: ['w', state] });
@@ -220,7 +220,7 @@ describe('a slow reader', () => {
     ]);
   });
 
-  it('gets the state that a key has when its turn comes, and a mark although keys keep changing', async () => {
+  it('gets the current state of each key, and a mark although keys keep changing', async () => {
     const { call, next } = await busy();
     const told = [];
     for (let state = 2; state <= 4; state += 1) {
@@ -238,7 +238,7 @@ describe('a slow reader', () => {
     expect(await next()).toMatchObject({ key: 'large', value: 'small' });
   });
 
-  it('hears of a gap at once, and the next listing brings what it had not taken', async () => {
+  it('gets stale at once after a gap, and the unread changes from the next listing', async () => {
     const { watch, call, nextCall } = await busy();
     await call.send({ a: ['v', 2] }, { gone: [Buffer.from('old')] });
     await call.fail();
@@ -290,7 +290,7 @@ describe('a watch ends', () => {
       await expect(ended).rejects.toMatchObject({ code: 'closed' });
   });
 
-  it('when its right has gone', async () => {
+  it('when its permission is revoked', async () => {
     const { client, nextCall } = watchingClient();
     const { ended } = read(client.watch({ prefix: '' }));
     await (await nextCall()).fail(new KvError('permission-denied', 'no right'));
@@ -312,7 +312,7 @@ describe('a watch ends', () => {
     expect(events).toEqual([]);
   });
 
-  it('not for nodes that have no room, once it has run', async () => {
+  it('not because nodes are overloaded, once it has started', async () => {
     const { client, refusals, nextCall, pass } = watchingClient();
     const { take } = read(client.watch({ prefix: '' }));
     const call = await nextCall();
@@ -341,7 +341,7 @@ it.each([
   [{ prefix: 'a', signal: {} }, /AbortSignal/],
   [{ prefix: 'a', known: { a: 1 } }, /known: pairs of a key and its version/],
   [{ prefix: 'a', known: [['a', 'value']] }, /known: the version of an entry/],
-])('watch(%j) is refused at once', (options, message) => {
+])('watch(%j) throws at once', (options, message) => {
   expect(() => watchingClient().client.watch(options as never)).toThrow(message);
 });
 

@@ -55,15 +55,15 @@ function requestsOf({ cluster }: World, count: number): ReplicaWriteRequest[] {
 const lastPut = ({ cluster }: World): PutRequest =>
   cluster.calls.findLast(({ method }) => method === 'put')!.request as PutRequest;
 
-describe('a client that coordinates a write', () => {
-  it('asks for a version with a write that a node coordinates', async () => {
+describe('a write to two owners', () => {
+  it('needs a reserved version, which the first write asks its coordinator for', async () => {
     const world = await routed(quorum);
     await world.cluster.settle(world.client.put('k', 'v'));
     expect(methodsOf(world)).toEqual(['put']);
     expect(lastPut(world).reserve).toBe(true);
   });
 
-  it('gives it to two owners side by side, as that version', async () => {
+  it('is sent to both in parallel, with the reserved version', async () => {
     const world = await reserving();
     const { cluster, client, asked } = world;
     const { version, previous } = await cluster.settle(client.put('k', 'new', { previous: false }));
@@ -80,7 +80,7 @@ describe('a client that coordinates a write', () => {
     expect(String(cluster.stored.get('k'))).toBe('new');
   });
 
-  it('goes on with the versions that come back, and deletes so, too', async () => {
+  it('uses the version that the last write reserved, for a delete too', async () => {
     const world = await reserving();
     const { cluster, client } = world;
     const first = await cluster.settle(client.put('k', 'v'));
@@ -92,11 +92,11 @@ describe('a client that coordinates a write', () => {
   });
 
   it.each<[string, Partial<ReplicaWriteResponse>[]]>([
-    ['rule *Acknowledgement*: one met a newer version', [{}, { stored: false }]],
-    ['rule *Acknowledgement*: the other did', [{ stored: false }, {}]],
-    ['are one member', [{ member: 1 }, { member: 1 }]],
-    ['rule *Incarnations*: know different incarnations', [{ incarnations: [{ member: 3, incarnation: 2 }] }, {}]],
-  ])('leaves it to a node, above that version, where the two %s', async (_what, told) => {
+    ['the second has a newer version (rule *Acknowledgement*)', [{}, { stored: false }]],
+    ['the first has a newer version (rule *Acknowledgement*)', [{ stored: false }, {}]],
+    ['the two are the same member', [{ member: 1 }, { member: 1 }]],
+    ['their incarnations differ (rule *Incarnations*)', [{ incarnations: [{ member: 3, incarnation: 2 }] }, {}]],
+  ])('falls back to a coordinator, above its version, if %s', async (_what, told) => {
     const world = await reserving();
     const { cluster, client } = world;
     store(world, ...told);
@@ -106,7 +106,7 @@ describe('a client that coordinates a write', () => {
     expect(lastPut(world)).toMatchObject({ stampAbove: version!.timestamp, operationId, reserve: true });
   });
 
-  it('believes owners that know of the same losses', async () => {
+  it('succeeds if both know the same incarnations', async () => {
     const world = await reserving();
     const incarnations = [{ member: 3, incarnation: 2 }];
     store(world, { incarnations }, { incarnations });
@@ -115,18 +115,18 @@ describe('a client that coordinates a write', () => {
   });
 
   it.each<[string, Partial<ReplicaWriteResponse>[], unknown]>([
-    ['none', [{ previous: PreviousState.NONE }, { previous: PreviousState.NONE }], undefined],
-    ['the newer one', [replaced('old', 5), replaced('newer', 6)], 'newer'],
-    ['the newer one, of the first', [replaced('newer', 6), replaced('old', 5)], 'newer'],
-    ['what one had', [{ previous: PreviousState.NONE }, replaced('old', 5)], 'old'],
+    ['undefined if neither had one', [{ previous: PreviousState.NONE }, { previous: PreviousState.NONE }], undefined],
+    ["the second owner's if that is newer", [replaced('old', 5), replaced('newer', 6)], 'newer'],
+    ["the first owner's if that is newer", [replaced('newer', 6), replaced('old', 5)], 'newer'],
+    ['the value that only one had', [{ previous: PreviousState.NONE }, replaced('old', 5)], 'old'],
     [
-      'none, of a tombstone',
+      'undefined if the newer record is a tombstone',
       [replaced('old', 5), { ...replaced('', 6), previous: PreviousState.NONE }],
       undefined,
     ],
-    ['unknown', [replaced('old', 5), { previous: PreviousState.UNKNOWN }], unknown],
-    ['unknown of the first', [{ previous: PreviousState.UNKNOWN }, replaced('old', 5)], unknown],
-  ])('rule *Previous value*: tells what the two replaced: %s', async (_what, told, previous) => {
+    ['unknown if the second does not know it', [replaced('old', 5), { previous: PreviousState.UNKNOWN }], unknown],
+    ['unknown if the first does not know it', [{ previous: PreviousState.UNKNOWN }, replaced('old', 5)], unknown],
+  ])('returns as the previous value %s (rule *Previous value*)', async (_what, told, previous) => {
     const world = await reserving();
     store(world, ...told);
     const result = await world.cluster.settle(world.client.put('k', 'new'));
@@ -135,7 +135,7 @@ describe('a client that coordinates a write', () => {
     expect(requestsOf(world, 2)).toMatchObject([{ omitPrevious: false }, { omitPrevious: false }]);
   });
 
-  it('leaves it to a node if either owner refuses, as one that knows no such request', async () => {
+  it('falls back to a coordinator if either owner refuses the request', async () => {
     const refusal = {
       fail: new KvError('invalid-argument', 'the operation asks for nothing this node knows'),
     };
@@ -150,7 +150,7 @@ describe('a client that coordinates a write', () => {
     }
   });
 
-  it('does not wait for an owner that is silent, and leaves it alone for a while', async () => {
+  it('does not wait for a silent owner, and later writes use a coordinator for a while', async () => {
     const world = await reserving();
     const { cluster, client, asked } = world;
     cluster.faults.replicaWrite.push(undefined, 'hang');
@@ -173,7 +173,7 @@ describe('a client that coordinates a write', () => {
   it.each<[string, Fault]>([
     ['is silent', 'hang'],
     ['has a full disk', { fail: new KvError('disk-full', 'no room', { outcome: 'not-applied' }) }],
-  ])('is coordinated by the second where the first %s', async (_what, fault) => {
+  ])('is coordinated by the second owner if the first %s', async (_what, fault) => {
     const { cluster, client, asked } = await reserving();
     cluster.faults.replicaWrite.push(fault);
     const put = client.put('k', 'new');
@@ -183,7 +183,7 @@ describe('a client that coordinates a write', () => {
     expect(third).toEqual({ method: 'put', endpoint: second!.endpoint });
   });
 
-  it('retries elsewhere, after a while, what a full node refuses, whatever the second says', async () => {
+  it('is retried after a pause if the first owner is overloaded, whatever the second answers', async () => {
     for (const second of [undefined, 'hang'] as const) {
       const world = await reserving();
       const { cluster, client } = world;
@@ -197,7 +197,7 @@ describe('a client that coordinates a write', () => {
     }
   });
 
-  it('survives an owner that is gone', async () => {
+  it('succeeds while one owner is down', async () => {
     const world = await reserving();
     const { cluster, client } = world;
     for (const down of members.slice(0, 3)) {
@@ -211,11 +211,11 @@ describe('a client that coordinates a write', () => {
   });
 });
 
-describe('the outcome of a write that two owners were given', () => {
+describe('the outcome of a write to two owners', () => {
   const unavailable = { fail: new KvError('unavailable', 'no quorum', { outcome: 'not-applied' }) };
   const refused = { fail: new KvError('memory-full', 'full', { outcome: 'not-applied' }) };
 
-  it('rule *Outcomes*: is unknown where one of them may have stored it, whatever a node says then', async () => {
+  it('is unknown if one may have stored it, whatever the coordinator says later (rule *Outcomes*)', async () => {
     const world = await reserving();
     const { cluster, client } = world;
     store(world, {}, { stored: false });
@@ -225,7 +225,7 @@ describe('the outcome of a write that two owners were given', () => {
     });
   });
 
-  it('rule *Outcomes*: is not applied where both of them refused it, and the node as well', async () => {
+  it('is not-applied if both owners and the coordinator refused it (rule *Outcomes*)', async () => {
     const world = await reserving();
     const { cluster, client } = world;
     cluster.faults.replicaWrite.push(refused, refused);
@@ -235,7 +235,7 @@ describe('the outcome of a write that two owners were given', () => {
     });
   });
 
-  it('rule *Bounds*: what follows lies above that version, also by attempts elsewhere', async () => {
+  it('puts all later attempts above its version, at other nodes too (rule *Bounds*)', async () => {
     const world = await reserving();
     const { cluster, client } = world;
     store(world, {}, { stored: false });
@@ -278,7 +278,7 @@ describe('the outcome of a write that two owners were given', () => {
     }
   });
 
-  it('is unknown where no time is left for a node, as after a pause of the process', async () => {
+  it('is unknown if no time is left for a coordinator, as after a pause of the process', async () => {
     const world = await reserving();
     const { cluster, client } = world;
     cluster.faults.replicaWrite.push(undefined, 'hang');
@@ -295,7 +295,7 @@ describe('the outcome of a write that two owners were given', () => {
     expect(lastPut(world).stampAbove).toBeGreaterThanOrEqual(version!.timestamp);
   });
 
-  it('rule *Bounds*: none is written as a version below an upper bound that was forgotten', async () => {
+  it('keeps a later write from using a reserved version below a forgotten bound (rule *Bounds*)', async () => {
     const world = await reserving();
     const { cluster, client } = world;
     cluster.faults.put.push('hang');
@@ -320,7 +320,7 @@ describe('the outcome of a write that two owners were given', () => {
     expect(methodsOf(world).slice(-3)).toEqual([...given, 'put']);
   });
 
-  it('rule *Outcomes*: is not applied where neither part could be sent', async () => {
+  it('is not-applied if neither request could be sent (rule *Outcomes*)', async () => {
     const world = await reserving();
     const { cluster, client } = world;
     for (const member of members) cluster.node(member).up = false;
@@ -338,7 +338,7 @@ describe('a put with a time to live', () => {
     return world;
   }
 
-  it('goes to two owners, and lives from now on although its version is older', async () => {
+  it('goes to two owners, and counts its lifetime from now although its version is older', async () => {
     const world = await afterFirstPut();
     await world.cluster.timers.advanceAsync(700);
     const expiresAtMs = world.cluster.nowMs() + 500;
@@ -348,14 +348,14 @@ describe('a put with a time to live', () => {
       expect(physicalMs(version!.timestamp as Timestamp) + ttlMs!).toBe(expiresAtMs);
   });
 
-  it("rule *Clocks*: is repeated by a node if an owner's time is far ahead of the client's", async () => {
+  it("is repeated by a coordinator if an owner's time is far ahead of the client's (rule *Clocks*)", async () => {
     const world = await afterFirstPut();
     store(world, { serverTime: timestampOf(world.cluster.nowMs() + 600) });
     await world.cluster.settle(world.client.put('k', 'v', { ttlMs: 5_000 }));
     expect(methodsOf(world)).toEqual(['put', ...coordinated]);
   });
 
-  it.each([1, -1])("is left to a node where the client's clock is off, in direction %d", async (sign) => {
+  it.each([1, -1])("goes through a coordinator if the client's clock is off, in direction %d", async (sign) => {
     const world = await afterFirstPut();
     (world.cluster.ports.clock as ManualClock).jump(sign * (expiryClockMsMax + 1));
     await world.cluster.settle(world.client.put('k', 'v', { ttlMs: 500 }));
@@ -364,7 +364,7 @@ describe('a put with a time to live', () => {
   });
 });
 
-describe('a client leaves a write to a node', () => {
+describe('a client writes through a coordinator', () => {
   it.each(leavingAllToNodes)('%s', async (_what, options, replicationFactor) => {
     const world = await reserving(options, replicationFactor);
     await world.cluster.settle(world.client.put('k', 'v'));
@@ -378,14 +378,14 @@ describe('a client leaves a write to a node', () => {
     expect(methodsOf(world)).not.toContain('replicaWrite');
   });
 
-  it('that is large', async () => {
+  it('if the value is large', async () => {
     const world = await reserving();
     const { cluster, client } = world;
     await cluster.settle(client.put('k', 'v'.repeat(twoOwnersBytesMax)));
     expect(methodsOf(world)).toEqual(['put']);
   });
 
-  it('for which no version is new enough', async () => {
+  it('if its reserved versions are too old', async () => {
     const world = await reserving();
     const { cluster, client } = world;
     await cluster.timers.advanceAsync(reservedKeptMs);
@@ -394,14 +394,14 @@ describe('a client leaves a write to a node', () => {
     expect(lastPut(world).reserve).toBe(true);
   });
 
-  it('while it writes the same key', async () => {
+  it('while another write of the key is in flight', async () => {
     const world = await reserving({ ordering: false });
     const { cluster, client } = world;
     await cluster.settle(Promise.all([client.put('k', 'v'), client.put('k', 'w')]));
     expect(methodsOf(world).sort()).toEqual(['put', 'put']);
   });
 
-  it('where many operations are under way', async () => {
+  it('while many operations are in flight', async () => {
     const world = await reserving();
     const keys = Array.from({ length: twoOwnersOperationsMax + 1 }, (_, index) => `k${index}`);
     await world.cluster.settle(world.client.deleteMany(keys));
@@ -410,7 +410,7 @@ describe('a client leaves a write to a node', () => {
     expect(methodsOf(world)).toContain('replicaWrite');
   });
 
-  it('for a while, where two owners were often given it in vain', async () => {
+  it('for a while after two owners have often failed to store a write', async () => {
     const world = await reserving();
     const { cluster, client } = world;
     store(world, { stored: false });

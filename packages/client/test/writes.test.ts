@@ -38,28 +38,28 @@ async function outcomeOf(faults: readonly Fault[], later?: Fault): Promise<unkno
 }
 
 describe('the outcome of a write over its attempts (rule *Outcomes*)', () => {
-  it('is ok if the last is ok, whatever came before', async () => {
+  it('is success if the last attempt succeeds, whatever came before', async () => {
     expect(await outcomeOf([lost, refused])).toBe('ok');
     expect(await outcomeOf(['hang', lost])).toBe('ok');
   });
 
-  it('is unknown if any was unknown', async () => {
+  it('is unknown if any attempt was unknown', async () => {
     expect(await outcomeOf([lost], refused)).toBe('unknown');
     expect(await outcomeOf([refused, lost], refused)).toBe('unknown');
     expect(await outcomeOf([], 'hang')).toBe('unknown');
   });
 
-  it('is not-applied only if each was', async () => {
+  it('is not-applied if every attempt was refused', async () => {
     expect(await outcomeOf([], refused)).toBe('not-applied');
   });
 
-  it('goes on within the deadline while nodes only say that the window for its timestamp was over', async () => {
+  it('stays certain while attempts only miss their timestamp bounds, and are retried until the deadline', async () => {
     const tooLate = { fail: new KvError('timeout', 'over', { outcome: 'not-applied' }) };
     expect(await outcomeOf([tooLate, tooLate, tooLate, tooLate, tooLate])).toBe('ok');
     expect(await outcomeOf(Array.from({ length: 1_000 }, () => tooLate))).toBe('not-applied');
   });
 
-  it('is not made unknown by an attempt that could not have been answered any more', async () => {
+  it('stays not-applied, because an attempt with too little time left is not sent', async () => {
     const cluster = createFakeCluster();
     // Three refusals fit into the time only if the last one leaves with a few milliseconds to go.
     const slow = { fail: new KvError('overloaded', 'full', { outcome: 'not-applied', retryAfterMs: 240 }) };
@@ -71,19 +71,19 @@ describe('the outcome of a write over its attempts (rule *Outcomes*)', () => {
     expect(puts(cluster)).toHaveLength(2);
   });
 
-  it('is told although the time is short from the beginning', async () => {
+  it('is success with a timeout of only 5 ms', async () => {
     const cluster = createFakeCluster();
     const client = new KvClient(endpoints, {}, cluster.ports);
     await cluster.settle(client.put('k', 'v', { timeoutMs: 5 }));
     expect(puts(cluster)).toHaveLength(1);
   });
 
-  it('is not-applied where a node did not understand the request', async () => {
+  it('is not-applied if the nodes do not implement the request', async () => {
     const refused = { fail: new KvError('unimplemented', 'no such method') };
     expect(await outcomeOf([refused, refused, refused])).toBe('not-applied');
   });
 
-  it('keeps the facts of the answer that counted replicas', async () => {
+  it('keeps the replica counts of an earlier error', async () => {
     const cluster = createFakeCluster();
     const told = new KvError('unavailable', 'too few', { outcome: 'unknown', required: 2, received: 1 });
     plan(cluster, [{ fail: told }], refused);
@@ -97,10 +97,10 @@ describe('the outcome of a write over its attempts (rule *Outcomes*)', () => {
   });
 });
 
-describe('bounds of timestamps (rule *Bounds*)', () => {
+describe('timestamp bounds (rule *Bounds*)', () => {
   const quorum = { consistency: 'quorum' } as const;
 
-  it('bound each attempt to 400 ms, or to what is left of its time', async () => {
+  it('limit each attempt to 400 ms, or to its remaining time', async () => {
     const cluster = createFakeCluster();
     const client = new KvClient(endpoints, quorum, cluster.ports);
     await cluster.settle(client.put('k', 'v'));
@@ -112,7 +112,7 @@ describe('bounds of timestamps (rule *Bounds*)', () => {
     expect(puts(cluster)[1]!.stampNotAfter - cluster.serverTime()).toBeLessThanOrEqual(90 * 4096);
   });
 
-  it('hold a retry above the attempt before it', async () => {
+  it('put a retry above the previous attempt', async () => {
     const cluster = createFakeCluster();
     plan(cluster, [lost]);
     await cluster.settle(new KvClient(endpoints, quorum, cluster.ports).put('k', 'v'));
@@ -161,7 +161,7 @@ describe('bounds of timestamps (rule *Bounds*)', () => {
     expect(puts(cluster)).toHaveLength(3);
   });
 
-  it('hold the next write of the key, put or delete, above an attempt that was given up', async () => {
+  it('put the next put or delete of the key above an abandoned attempt', async () => {
     const cluster = createFakeCluster();
     const client = new KvClient(['a:1'], quorum, cluster.ports);
     const controller = new AbortController();
@@ -180,7 +180,7 @@ describe('bounds of timestamps (rule *Bounds*)', () => {
     expect(puts(cluster).at(-1)!.stampAbove).toBe(0); // The delete was acknowledged above it.
   });
 
-  it('are not cleared by a write at ONE: the next coordinator need not meet that one replica', async () => {
+  it('are not cleared by a write at ONE, because the next coordinator may miss that one replica', async () => {
     const cluster = createFakeCluster();
     const client = new KvClient(['a:1'], quorum, cluster.ports);
     cluster.node('a:1').faults.put.push('hang');
@@ -228,7 +228,7 @@ describe('bounds of timestamps (rule *Bounds*)', () => {
     expect(after!.stampAbove - cluster.serverTime(second)).toBeLessThanOrEqual(400 * 4096);
   });
 
-  it('fail a write whose time does not suffice for that wait as not applied', async () => {
+  it('fail a write as not applied if its timeout is too short to wait for a slow clock', async () => {
     const cluster = createFakeCluster();
     const client = new KvClient(['a:1'], quorum, cluster.ports);
     cluster.node('a:1').faults.put.push('hang');
@@ -242,7 +242,7 @@ describe('bounds of timestamps (rule *Bounds*)', () => {
     expect(puts(cluster)).toHaveLength(1);
   });
 
-  it('allow for a faster clock, but not where a delay could then move an expiry date', async () => {
+  it('allow for a faster clock, except for a put with expiresAtMs, whose expiry a delay could move', async () => {
     const cluster = createFakeCluster();
     const client = new KvClient(['a:1'], quorum, cluster.ports);
     for (const skewMs of [450, 0]) {
@@ -257,7 +257,7 @@ describe('bounds of timestamps (rule *Bounds*)', () => {
     ]);
   });
 
-  it('keep to the rule whatever the attempts meet', async () => {
+  it('order every acknowledged write above all earlier unknown attempts, under random faults', async () => {
     const fault = fc.constantFrom<Fault>(undefined, lost, refused, 'hang');
     const step = fc.record({
       faults: fc.array(fault, { minLength: 1, maxLength: 3 }),
@@ -318,7 +318,7 @@ function sent(cluster: FakeCluster): number {
 }
 
 describe('the previous value', () => {
-  it('is a value, undefined for none', async () => {
+  it('is the replaced value, or undefined if there was none', async () => {
     const cluster = createFakeCluster();
     const client = new KvClient(endpoints, {}, cluster.ports);
     expect((await cluster.settle(client.put('k', 'one'))).previous).toBeUndefined();
@@ -327,14 +327,14 @@ describe('the previous value', () => {
     expect((await cluster.settle(client.delete('k'))).previous).toBeUndefined();
   });
 
-  it('is unknown where it was declined', async () => {
+  it('is unknown with previous: false', async () => {
     const cluster = createFakeCluster();
     const client = new KvClient(endpoints, {}, cluster.ports);
     expect((await cluster.settle(client.put('k', 'one', { previous: false }))).previous).toBe(unknown);
     expect(puts(cluster)[0]!.omitPrevious).toBe(true);
   });
 
-  it('is unknown where it does not fit the encoding: the write succeeded all the same', async () => {
+  it('is unknown if it cannot be decoded, and the write still succeeds', async () => {
     const cluster = createFakeCluster();
     cluster.stored.set('k', Uint8Array.of(0xff));
     const client = new KvClient(endpoints, {}, cluster.ports);
@@ -342,15 +342,15 @@ describe('the previous value', () => {
   });
 });
 
-describe('a value that expires at some time', () => {
-  it('is sent with what is left of its life', async () => {
+describe('a put with expiresAtMs', () => {
+  it('is sent with its remaining time to live', async () => {
     const cluster = createFakeCluster();
     const client = new KvClient(endpoints, {}, cluster.ports);
     await cluster.settle(client.put('k', 'v', { expiresAtMs: cluster.nowMs() + 60_000 }));
     expect(cluster.calls.at(-1)).toMatchObject({ method: 'put', request: { ttlMs: 60_000 } });
   });
 
-  it('is gone at once when that has passed, and so is what it replaces', async () => {
+  it('deletes the key if that time has passed', async () => {
     const cluster = createFakeCluster();
     const client = new KvClient(endpoints, {}, cluster.ports);
     await cluster.settle(client.put('k', 'old'));
@@ -379,7 +379,7 @@ describe('the operation id', () => {
 it.each([
   "this node's disk does not answer; nothing was written",
   'the deadline passed before anything was sent; nothing was written',
-])('a put that ends unknown does not repeat that its last attempt says: %s', async (text) => {
+])('a put that ends unknown does not claim, as its last attempt does: %s', async (text) => {
   const cluster = createFakeCluster();
   plan(cluster, [lost], { fail: new KvError('unavailable', text, { outcome: 'not-applied' }) });
   const client = new KvClient(endpoints, {}, cluster.ports);

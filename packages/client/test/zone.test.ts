@@ -24,23 +24,23 @@ async function warningsOf(
 }
 
 describe('the option `zone`', () => {
-  it('is reported once if no member has it, and fails nothing', async () => {
+  it('causes one warning if no node has it, and fails nothing', async () => {
     expect(await warningsOf('EU', ['us', 'eu', 'eu'])).toEqual([
       "zone: no member is in 'EU', so the client chooses nodes by their round trips; their zones are eu, us",
     ]);
   });
 
-  it('is not reported while the members of a new cluster are naming their zones', async () => {
+  it('causes no warning while the nodes of a new cluster are announcing their zones', async () => {
     expect(await warningsOf('eu', ['us'], { forMs: 5_000 })).toEqual([]);
   });
 
-  it('is reported after ten seconds if the members have no zones', async () => {
+  it('causes a warning after ten seconds if the nodes have no zones', async () => {
     expect(await warningsOf('eu', [], { forMs: 16_000 })).toEqual([
       expect.stringContaining('none was started with --zone'),
     ]);
   });
 
-  it.each(['eu', '', undefined])('is not reported if it is %j', async (zone) => {
+  it.each(['eu', '', undefined])('causes no warning if it is %j', async (zone) => {
     expect(await warningsOf(zone, ['us', 'eu', 'eu'])).toEqual([]);
   });
 
@@ -78,12 +78,12 @@ describe('a first contact across a long link with TLS', () => {
     await expect(cluster.settle(client.get('key', { timeoutMs: 1_200 }))).resolves.toBeUndefined();
   });
 
-  it('does not make `health` call the far nodes silent', async () => {
+  it('does not make `health` report the far nodes as silent', async () => {
     const { cluster, client } = farClient(['a:1', 'b:1', 'c:1'], ['b:1', 'c:1']);
     expect(await cluster.settle(client.health())).toMatchObject({ canRead: true, canWrite: true });
   });
 
-  it('still lets `health` name nodes of a local network that take as long', async () => {
+  it('still lets `health` report equally slow nodes of a local network', async () => {
     const { cluster, client } = farClient(['a:1', 'b:1', 'c:1'], ['b:1', 'c:1'], { roundTripMs: 1 });
     expect((await cluster.settle(client.health())).reason).toContain('b:1 does not answer');
   });

@@ -4,7 +4,7 @@ import { KvClient } from '../api/kv-client.js';
 import { codecOf } from './encoding.js';
 
 describe('encodings of the client', () => {
-  it('copy bytes, on the way in and on the way out', () => {
+  it('copy bytes when they encode and when they decode', () => {
     const codec = codecOf('valueEncoding', 'binary');
     const mine = Uint8Array.of(1, 2, 3);
     const encoded = codec.encode(mine, 'value');
@@ -21,7 +21,7 @@ describe('encodings of the client', () => {
 });
 
 describe('the type of values', () => {
-  it("is that of the application's own encoding", async () => {
+  it('is inferred from a custom encoding', async () => {
     const client = new KvClient(['127.0.0.1:1'], {
       valueEncoding: {
         name: 'date',

@@ -8,7 +8,7 @@ const lifetimeOf = (lifetime: Parameters<typeof checkedLifetimeMs>[0]) =>
   checkedLifetimeMs(lifetime, () => nowMs);
 
 describe('the lifetime of a value', () => {
-  it('is unlimited without ttlMs and expiresAtMs, and at a ttlMs of 0', () => {
+  it('is unlimited without ttlMs and expiresAtMs', () => {
     expect([{}, { ttlMs: undefined }, { ttlMs: undefined, expiresAtMs: undefined }].map(lifetimeOf)).toEqual([
       0, 0, 0,
     ]);

@@ -35,7 +35,7 @@ describe('checks', () => {
     expect(streams).toBe(1);
   });
 
-  it('fail with their stream, and the next one opens another', async () => {
+  it('fail when their stream fails, and the next check opens a new stream', async () => {
     let streams = 0;
     const check = await serveChecks(async function* (requests) {
       if (streams++ === 0) throw new ServerError(Status.UNAVAILABLE, 'the proxy is restarting');
@@ -45,12 +45,12 @@ describe('checks', () => {
     expect(await check({ probe: true })).toMatchObject({ serving: true });
   });
 
-  it('ask for the status where the stream is not served', async () => {
+  it('fall back to a status call if the node does not serve the stream', async () => {
     const check = checkerOf((await serve({})).endpoint);
     expect([await check(), await check()]).toMatchObject([status, status]);
   });
 
-  it('ask for the status if a proxy forbids the stream, and do not try it again', async () => {
+  it('fall back to a status call if a proxy forbids the stream, and do not try it again', async () => {
     let streams = 0;
     const check = await serveChecks(() => {
       streams += 1;

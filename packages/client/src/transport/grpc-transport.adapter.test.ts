@@ -76,7 +76,7 @@ const scanRequest = {
 };
 
 describe('the gRPC transport', () => {
-  it('carries operations, results and the time that is left', async () => {
+  it('sends an operation with its remaining time, and returns its result', async () => {
     const told: unknown[] = [];
     const { endpoint } = await serve({
       answer: ({ get: asked, timeoutMs }) => {
@@ -89,7 +89,7 @@ describe('the gRPC transport', () => {
     expect(told).toEqual([['k', 250]]);
   });
 
-  it('gives each operation its own result, in whatever order they come, over one stream', async () => {
+  it('matches results to their operations in any order, over one stream', async () => {
     const sessions = new Set<unknown>();
     const { endpoint } = await serve({
       answer: async ({ get: asked }, { context }) => {
@@ -113,7 +113,7 @@ describe('the gRPC transport', () => {
     expect(sessions.size).toBe(1);
   });
 
-  it('carries the facts of a failure that ends a stream', async () => {
+  it('passes on the code and message of an error that ends a stream', async () => {
     const { endpoint } = await serve({
       async *scan(_, context) {
         await Promise.resolve();
@@ -129,7 +129,7 @@ describe('the gRPC transport', () => {
     });
   });
 
-  it('is certain that nothing was sent where no connection could be made', async () => {
+  it('fails as not applied if it cannot connect', async () => {
     const { endpoint, server } = await serve({});
     await server.shutdown();
     await expect(exchanged(connect(endpoint), [get()]).done).rejects.toMatchObject({
@@ -138,7 +138,7 @@ describe('the gRPC transport', () => {
     });
   });
 
-  it('cannot tell what became of operations when the connection breaks under them, and connects again', async () => {
+  it('fails operations as unknown when their connection breaks, and reconnects', async () => {
     const dying: { server?: Server } = {};
     const { endpoint, server } = await serve({
       answer: ({ get: asked }) => {
@@ -161,7 +161,7 @@ describe('the gRPC transport', () => {
     throw new Error('it never connected again');
   });
 
-  it('is answered what is under way on a connection that the node leaves, and sends nothing more on it', async () => {
+  it('receives the pending answers of a node that shuts down, and sends it nothing new', async () => {
     let answer = (): void => undefined;
     let came = (): void => undefined;
     const hasCome = new Promise<void>((resolve) => (came = resolve));
@@ -188,7 +188,7 @@ describe('the gRPC transport', () => {
   });
 
   it.each(['not-applied', undefined] as const)(
-    'believes a node that stops only if it says that the unanswered operations were not applied (%s)',
+    'reports not-applied for a stopping node only if the node says so (%s)',
     async (outcome) => {
       const { endpoint } = await serve({
         answer: (_, { context }) =>
@@ -200,7 +200,7 @@ describe('the gRPC transport', () => {
     },
   );
 
-  it('opens no stream again at once that a node ended before it answered anything', async () => {
+  it('does not reopen a stream at once if the node ended it before any answer', async () => {
     let streams = 0;
     const { endpoint } = await serve({
       answer: () => {
@@ -214,7 +214,7 @@ describe('the gRPC transport', () => {
     expect(streams).toBe(1);
   });
 
-  it('says that nothing was done where the node knows no sessions', async () => {
+  it('fails as not applied if the node does not implement sessions', async () => {
     const server = createServer();
     server.add(askedOfEveryNode, {
       status: () => Promise.resolve(status),
@@ -228,7 +228,7 @@ describe('the gRPC transport', () => {
     });
   });
 
-  it('tells a call on a closed connection as closed, with nothing sent', async () => {
+  it('rejects a call on a closed connection as closed and not applied', async () => {
     const { endpoint } = await serve({});
     const connection = connect(endpoint);
     await connection.status({}, { signal: never() });
@@ -239,7 +239,7 @@ describe('the gRPC transport', () => {
     });
   });
 
-  it('tells a batch on a closed connection as closed, with nothing sent', async () => {
+  it('rejects a batch on a closed connection as closed and not applied', async () => {
     const { endpoint } = await serve({});
     const connection = connect(endpoint);
     connection.close();
@@ -249,7 +249,7 @@ describe('the gRPC transport', () => {
     });
   });
 
-  it('answers what is under way beside thousands of calls that are given up', async () => {
+  it('still delivers a pending answer after thousands of aborted calls', async () => {
     let answer = (): void => undefined;
     const { endpoint } = await serve({
       answer: () => new Promise((resolve) => (answer = () => resolve(found('late')))),
@@ -281,7 +281,7 @@ describe('the gRPC transport', () => {
     expect(disconnects).toBe(0);
   }, 60_000);
 
-  it('says that nothing was done where a call was refused before it began, as when it crosses a GOAWAY', async () => {
+  it('fails as not applied if the stream of a call is refused, as after a GOAWAY', async () => {
     const server = createHttp2Server().on('stream', (stream) => {
       stream.on('error', () => undefined).close(constants.NGHTTP2_REFUSED_STREAM);
     });
@@ -298,7 +298,7 @@ describe('the gRPC transport', () => {
     [2 ** 31 - 1, '999999999'],
     [0.2, '1'],
     [-3, '1'],
-  ])('tells a timeout of %d ms as %s, which every node accepts', async (timeoutMs, told) => {
+  ])('sends a timeout of %d ms as %s, which every node accepts', async (timeoutMs, told) => {
     const headers: unknown[] = [];
     const server = createHttp2Server().on('stream', (stream, { 'kv-timeout-ms': header }) => {
       headers.push(header);
@@ -311,7 +311,7 @@ describe('the gRPC transport', () => {
     expect(headers).toEqual([told]);
   });
 
-  it('tells the server when an operation is given up, and reports no result of it', async () => {
+  it('cancels an abandoned operation at the node, and reports no result for it', async () => {
     let came = (): void => undefined;
     let gone = (): void => undefined;
     const hasCome = new Promise<void>((resolve) => (came = resolve));
@@ -336,7 +336,7 @@ describe('the gRPC transport', () => {
     expect([...results.keys()]).toEqual([0]);
   });
 
-  it('does not send what was given up before the connection was made', async () => {
+  it('does not send an operation that was cancelled before the connection was made', async () => {
     const asked: string[] = [];
     const { endpoint } = await serve({
       answer: (operation) => {
@@ -389,7 +389,7 @@ function asIs(error: unknown): unknown {
 }
 
 describe('a client over gRPC', () => {
-  it('goes on under fake timers that a test installs later', async () => {
+  it('keeps working under fake timers that a test installs later', async () => {
     const { endpoint } = await serve({ answer: () => found('v') });
     const { setTimeout, setImmediate, setInterval } = globalThis;
     const never = () => 0;
@@ -405,7 +405,7 @@ describe('a client over gRPC', () => {
     }
   });
 
-  it('takes the longest time-out that there is', async () => {
+  it('accepts the largest timeout', async () => {
     const { endpoint } = await serve({
       async *scan() {
         await Promise.resolve();
@@ -436,7 +436,7 @@ describe('a client over gRPC', () => {
     expect(output).toBe('v\n');
   }, 60_000);
 
-  it('does not reconnect unawares to another cluster that took over an address', async () => {
+  it('does not use another cluster that has taken over an address', async () => {
     const own = (name: string): Methods => ({ answer: () => found(name) });
     const nodes = [await serve(own('0')), await serve(own('1'))];
     const client = new KvClient(
@@ -454,7 +454,7 @@ describe('a client over gRPC', () => {
     expect(await client.get('k')).toBe(String(1 - used));
   });
 
-  it('fails over to a node that is up, and finds one again that restarted', async () => {
+  it('fails over to a node that is up, and later finds a restarted node', async () => {
     const answering = (name: string): Methods => ({ answer: () => found(name) });
     const first = await serve(answering('first'));
     const second = await serve(answering('second'));

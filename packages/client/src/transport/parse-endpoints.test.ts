@@ -18,7 +18,7 @@ describe('endpoints', () => {
     },
   );
 
-  it('may be a list in one text, or one that was split at its commas', () => {
+  it('may be one comma-separated string, or an array', () => {
     const list = ' a:1, kv-0.kv.svc.:2,, [::1]:3,localhost\n';
     const parsed = ['a:1', 'kv-0.kv.svc.:2', '[::1]:3', 'localhost:50051'];
     expect(parseEndpoints(list)).toEqual(parsed);
@@ -26,17 +26,17 @@ describe('endpoints', () => {
     expect(parseEndpoints([list])).toEqual(parsed);
   });
 
-  it('have to be at least one', () => {
+  it('must not be empty', () => {
     for (const none of [[], [''], [' ', '\n'], ',']) {
       expect(() => parseEndpoints(none)).toThrow(expect.objectContaining({ code: 'invalid-argument' }));
     }
   });
 
-  it('count once when named twice', () => {
+  it('are deduplicated', () => {
     expect(parseEndpoints(['a:1', 'b:1', ' a:1'])).toEqual(['a:1', 'b:1']);
   });
 
-  it('have to be strings', () => {
+  it('must be strings', () => {
     expect(() => parseEndpoints([50051 as never])).toThrow(TypeError);
     expect(() => parseEndpoints({ host: 'a' } as never)).toThrow(TypeError);
     expect(() => parseEndpoints(undefined as never)).toThrow(TypeError);

@@ -6,7 +6,7 @@ import { expect, it } from '@jest/globals';
 
 import { systemTimers } from './system.adapter.js';
 
-it('a time-out does not overtake an answer that arrived while the event loop stood still', async () => {
+it('a timer fires after an answer that arrived while the event loop was blocked', async () => {
   const server = createServer().listen(0, '127.0.0.1');
   await once(server, 'listening');
   const socket = connect((server.address() as AddressInfo).port, '127.0.0.1').resume();

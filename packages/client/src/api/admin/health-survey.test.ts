@@ -44,13 +44,13 @@ function clientOf(endpoints: string) {
   return { time, client: new KvClient(endpoints, {}, { transport: { connect }, clock, timers }) };
 }
 
-it('counts listed members that fall silent as down, until the nodes have had time to notice a failure', async () => {
+it('health() counts unreachable listed nodes as down, until their peers have had time to notice a failure', async () => {
   const { client, time } = clientOf('a:1,b:1,c:1');
   expect((await client.health()).canRead).toBe(false);
   time.ms += 5_001;
   expect((await client.health()).canWrite).toBe(true);
 });
 
-it('takes the word of a node for members that the client has never reached, as behind a proxy', async () => {
+it('health() trusts a node about peers that the client has never reached, as behind a proxy', async () => {
   expect((await clientOf('a:1').client.health()).canWrite).toBe(true);
 });

@@ -20,7 +20,7 @@ function judge(answers: Record<string, Partial<StatusResponse>>, { isChanging = 
   return verdictOf({ cluster, statuses, isPresumedUp: () => false }, 'quorum');
 }
 
-it('bears one full disk, and allows only reads with two', () => {
+it('allows writes with one full disk, and only reads with two', () => {
   expect(judge({ a: {}, b: {}, c: { diskFull: true } }).canWrite).toBe(true);
   expect(judge({ a: {}, b: { diskFull: true }, c: { diskFull: true } })).toEqual({
     canRead: true,

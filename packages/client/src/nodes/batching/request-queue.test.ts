@@ -67,7 +67,7 @@ class Waiting extends QueuedRequest {
 const sizes = (messages: readonly Message[]): number[] => messages.map(({ operations }) => operations.length);
 
 describe('a request queue', () => {
-  it('takes an answer for no proof that a later message of the same turn has arrived', async () => {
+  it('does not conclude from one answer that a later batch of the same turn has arrived', async () => {
     const { queue, submit, messages, turn } = openQueue();
     submit(2, 1_000_000);
     await turn();
@@ -87,7 +87,7 @@ describe('a request queue', () => {
     expect(queue.line.mayCarry(write, sentAtMs)).toBe(false);
   });
 
-  it('sends what was submitted in one turn as one message', async () => {
+  it('sends the requests of one turn as one message', async () => {
     const { submit, messages, turn } = openQueue();
     submit(3);
     submit(2);
@@ -98,7 +98,7 @@ describe('a request queue', () => {
     expect(sizes(messages)).toEqual([5, 1]);
   });
 
-  it('sends at once while nothing is under way, then what a turn brings', async () => {
+  it('sends at once while idle, and once per turn while requests are in flight', async () => {
     const { submit, messages, turn } = openQueue();
     submit(2);
     await Promise.resolve();
@@ -111,7 +111,7 @@ describe('a request queue', () => {
     expect(sizes(messages)).toEqual([2, 2]);
   });
 
-  it('sends parts of what leaves elsewhere at once, with what waits, also while others are under way', async () => {
+  it('sends the parts of a two-owner request at once with the queued requests, even while busy', async () => {
     const { queue, submit, messages, turn } = openQueue();
     submit(2);
     await turn();
@@ -126,7 +126,7 @@ describe('a request queue', () => {
     expect(sizes(messages)).toEqual([2, 5, 1]);
   });
 
-  it('collects while four messages are under way; one answered by half makes room', async () => {
+  it('holds requests back while four messages are in flight, until one is half answered', async () => {
     const { submit, messages, turn } = openQueue();
     for (const count of [4, 4, 4, 4, 5, 6]) {
       submit(count);
@@ -141,7 +141,7 @@ describe('a request queue', () => {
     expect(sizes(messages)).toEqual([4, 4, 4, 4, 11]);
   });
 
-  it('lets slow operations hold up no others, and leaves no timer behind', async () => {
+  it('stops waiting for slow messages after 20 ms, and leaves no timer behind', async () => {
     const { submit, messages, turn, timers } = openQueue();
     for (let count = 0; count < 5; count += 1) {
       submit(1);
@@ -154,7 +154,7 @@ describe('a request queue', () => {
     expect(timers.pending).toBe(0);
   });
 
-  it('cuts messages by operations and by bytes; one alone may be larger', async () => {
+  it('limits a message by its operations and its bytes, but sends a larger single request', async () => {
     const { submit, messages, turn } = openQueue();
     submit(1_030);
     await turn();
@@ -166,7 +166,7 @@ describe('a request queue', () => {
     expect(sizes(messages)).toEqual([1_024, 6, 2, 2, 1]);
   });
 
-  it('does not send what nobody waits for, and tells the node of what has left', async () => {
+  it('drops a withdrawn request if it is unsent, and cancels it at the node if it was sent', async () => {
     const { queue, submit, messages, turn } = openQueue();
     const [first, second] = submit(2);
     queue.withdraw(first!);
@@ -178,7 +178,7 @@ describe('a request queue', () => {
     expect([first!.outcome, second!.outcome]).toEqual(['waiting', 'left']);
   });
 
-  it('tells everybody of a message that failed, whoever was answered before excepted', async () => {
+  it('fails the unanswered requests of a failed message, and only those', async () => {
     const { submit, messages, turn } = openQueue();
     const requests = submit(3);
     await turn();

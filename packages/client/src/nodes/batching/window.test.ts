@@ -5,7 +5,7 @@ import { Window, type Windowed } from './window.js';
 
 const nowMs = 300;
 
-describe('a refusal cuts a little used window to one and a half times the cost in flight', () => {
+describe('a refusal shrinks a little-used window to 1.5 times the cost in flight', () => {
   it.each([0, 1, 2])('if %i checks have overtaken the attempts', (checks) => {
     const window = createWindow();
     const attempts = send(window, 8);
@@ -16,7 +16,7 @@ describe('a refusal cuts a little used window to one and a half times the cost i
     expect(send(window, 50)).toHaveLength(12);
   });
 
-  it('without the overtaken attempts that have ended', () => {
+  it('and does not count overtaken attempts that have ended', () => {
     const window = createWindow();
     const attempts = send(window, 8);
     for (const attempt of attempts) window.overtaken(attempt, nowMs);

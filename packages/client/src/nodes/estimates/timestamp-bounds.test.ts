@@ -16,15 +16,15 @@ function boundsNow(): TimestampBounds {
   return bounds;
 }
 
-describe('bounds of timestamps (rule *Bounds*)', () => {
-  it('lie above the latest that an abandoned attempt may have got', () => {
+describe('timestamp bounds (rule *Bounds*)', () => {
+  it('put the next write of a key above the highest bound of its abandoned attempts', () => {
     const bounds = boundsNow();
     for (const ms of [300, 400, 200]) bounds.abandon(key, plusMs(now, ms), 0);
     expect(bounds.lower(Uint8Array.of(1), 0)).toBe(plusMs(now, 400));
     expect(bounds.lower(Uint8Array.of(2), 0)).toBe(0);
   });
 
-  it('go only with a write acknowledged above them', () => {
+  it('are dropped only by a write that is acknowledged above them', () => {
     const bounds = boundsNow();
     const upper = plusMs(now, 400);
     bounds.abandon(key, upper, 0);
@@ -34,7 +34,7 @@ describe('bounds of timestamps (rule *Bounds*)', () => {
     expect(bounds.lower(key, 0)).toBe(0);
   });
 
-  it('go when time is more than two seconds past them', () => {
+  it('are dropped once server time is more than two seconds past them', () => {
     const bounds = boundsNow();
     bounds.abandon(key, now, 0);
     expect(bounds.lower(key, 2_000)).toBe(now);
@@ -59,7 +59,7 @@ describe('bounds of timestamps (rule *Bounds*)', () => {
     expect(times.map((time) => bounds.gapToFastestMs(time, 100))).toEqual([0, 300]);
   });
 
-  it('cannot be told before a node told its time', () => {
+  it('throw as not applied until a node has reported its time', () => {
     expect(() => new TimestampBounds().serverTime(0)).toThrow(
       expect.objectContaining({ code: 'unavailable', outcome: 'not-applied' }),
     );
@@ -86,7 +86,7 @@ describe('reserved versions (rule *Two-owner writes*)', () => {
     expect(takeAll(reserving(5, 9, 7))).toEqual([9, 7, 5]);
   });
 
-  it('are used only above what an abandoned attempt may have got, also long ago, and stay for others', () => {
+  it('are skipped below the bound of an abandoned attempt, even a forgotten one, but serve other keys', () => {
     const bounds = reserving(5, 9);
     bounds.abandon(key, plusMs(now, 9), 0);
     expect(bounds.takeReserved(key, 0)).toBeUndefined();
@@ -98,18 +98,18 @@ describe('reserved versions (rule *Two-owner writes*)', () => {
     expect(later.takeReserved(key, 3_000)).toBeUndefined();
   });
 
-  it('become too old', () => {
+  it('expire after reservedKeptMs', () => {
     const bounds = reserving(5);
     bounds.reserve(version(plusMs(now, 4)), 1);
     expect(takeAll(bounds, reservedKeptMs)).toEqual([4]);
   });
 
-  it('are no more than so many, the greatest', () => {
+  it('are limited to the greatest reservedVersionsMax', () => {
     const all = Array.from({ length: reservedVersionsMax + 2 }, (_, index) => index + 1);
     expect(takeAll(reserving(...all.toReversed()))).toEqual(all.slice(2).toReversed());
   });
 
-  it('are none where a node tells none, or no timestamp', () => {
+  it('are not kept if a node sends no version, or an invalid timestamp', () => {
     const bounds = boundsNow();
     bounds.reserve(undefined, 0);
     bounds.reserve(version(2 ** 53), 0);

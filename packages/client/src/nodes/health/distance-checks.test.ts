@@ -34,7 +34,7 @@ function clientInZone() {
   };
 }
 
-it('passes over the node of the zone while it is slow, and returns to it afterwards', () => {
+it("avoids the node in the client's zone while it is slow, and returns to it afterwards", () => {
   const nearestAt = clientInZone();
   expect(nearestAt({ a: 100, b: 1, c: 1 })).toEqual(['b', 'c']);
   expect(nearestAt({ a: 1, b: 1, c: 1 })).toEqual(['a']);

@@ -23,7 +23,7 @@ function setUp() {
   return { connection, controller, calls, answers, namesAfter };
 }
 
-it('repeats a call that the other has overtaken, and then aborts the unanswered ones', async () => {
+it('repeats a call once the other is answered, and aborts the unanswered copies at the end', async () => {
   const { calls, answers, namesAfter } = setUp();
   calls[1]!.answer('B');
   expect(await namesAfter(400)).toBe('abaa');

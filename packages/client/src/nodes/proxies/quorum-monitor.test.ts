@@ -63,7 +63,7 @@ function setUp(nodes: Node[], { isOn = true } = {}) {
 }
 
 describe('a client behind a proxy', () => {
-  it('passes over a frozen and a cut-off node, and changes to one with a quorum', async () => {
+  it('skips a frozen and a cut-off node, and switches to one with a quorum', async () => {
     const { proxy, fail, pass } = setUp([[], 'frozen', [], ['a']]);
     fail('a');
     await pass(1_100);
@@ -86,20 +86,20 @@ describe('a client behind a proxy', () => {
 
   it.each<[string, Node]>([
     ['has a quorum, as when only the level `all` fails', ['a']],
-    ['is silent, which the pings judge', 'frozen'],
-  ])('opens no spare if its node %s', async (_, node) => {
+    ['is silent, because pings handle that case', 'frozen'],
+  ])('opens no spare stream if its node %s', async (_, node) => {
     const { proxy, fail, pass } = setUp([node, ['a']]);
     await pass(3_000, () => fail('a'));
     expect(proxy.spares).toBe(0);
   });
 
-  it('stays, and searches ever more rarely, while no node has a quorum', async () => {
+  it('keeps its node, and searches less and less often, while no node has a quorum', async () => {
     const { proxy, fail, pass } = setUp([[], [], []]);
     await pass(60_000, () => fail('a'));
     expect(proxy).toMatchObject({ spares: 30, changes: 0, openPings: 0 });
   });
 
-  it('stays if the quorum returns for all nodes during a search', async () => {
+  it('keeps its node if the quorum returns for all nodes during a search', async () => {
     const nodes: Node[] = [[], []];
     const { proxy, fail, pass } = setUp(nodes);
     proxy.onSpare = () => nodes.fill(['a']);
@@ -108,7 +108,7 @@ describe('a client behind a proxy', () => {
     expect(proxy.changes).toBe(0);
   });
 
-  it('changes only once if each side of a split serves other keys', async () => {
+  it('switches only once if each side of a network partition serves different keys', async () => {
     const { proxy, fail, serve, pass } = setUp([['a'], ['b']]);
     await pass(60_000, () => {
       const missing = proxy.own === 0 ? 'b' : 'a';

@@ -72,14 +72,14 @@ describe('a stream behind a proxy', () => {
     expect(await pass(1_000)).toEqual(['ping']);
   });
 
-  it('stays if it answers the ping, however long its operation takes', async () => {
+  it('is kept if it answers the ping, however long its operation takes', async () => {
     const { ping, send, pass } = setUp();
     send();
     ping.isAnswered = true;
     expect(new Set(await pass(10_000))).toEqual(new Set(['ping', 'close']));
   });
 
-  it('stays if it answers just after the spare, as a node that thaws does', async () => {
+  it('is kept if it answers just after the spare, as a node that resumes does', async () => {
     const { ping, send, pass } = setUp();
     send();
     await pass(2_000);
@@ -89,13 +89,13 @@ describe('a stream behind a proxy', () => {
     expect(await pass(50)).toEqual(['close']);
   });
 
-  it('gets ten spares for a request that was withdrawn, and then none', async () => {
+  it('leads to at most ten spare streams if its request was withdrawn', async () => {
     const { monitor, send, pass } = setUp();
     monitor.ended(send());
     expect(await pass(30_000)).toEqual(['ping', ...Array<string>(10).fill('spare'), 'close']);
   });
 
-  it('gets no spare while an upload may still travel at 256 kbit/s', async () => {
+  it('leads to no spare stream while an upload may still be travelling at 256 kbit/s', async () => {
     const { send, pass } = setUp();
     send(320_000);
     expect(await pass(10_950)).toEqual(['ping']);
@@ -111,7 +111,7 @@ describe('a stream behind a proxy', () => {
     expect(await pass(500)).toEqual(['spare']);
   });
 
-  it('is left alone once the client is closed', async () => {
+  it('is not pinged once the client is closed', async () => {
     const { monitor, send, pass } = setUp();
     send();
     monitor.close();

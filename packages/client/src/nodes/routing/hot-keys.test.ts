@@ -19,7 +19,7 @@ function withWritesInFlight(writes: number) {
   return { keys, sample };
 }
 
-describe('operations go to the home', () => {
+describe("operations go to the key's primary", () => {
   it('once many reads meet a write of their key, and no longer once it has ended', () => {
     const { keys, sample } = withWritesInFlight(1);
     expect(sample(100)).toBe(false);
@@ -33,7 +33,7 @@ describe('operations go to the home', () => {
     expect(withWritesInFlight(hotKeyWrites).sample(5, { isWrite: true })).toBe(true);
   });
 
-  it('until conflicts are much rarer than when they began to', () => {
+  it('until conflicts are much rarer than the rate that turned this on', () => {
     const { sample } = withWritesInFlight(1);
     expect([30, 5, 30, 100, 30].map((every) => sample(every))).toEqual([false, true, true, false, false]);
   });

@@ -30,8 +30,8 @@ function favour(members: number) {
 const counts = (places: readonly number[], members: number): number[] =>
   Array.from({ length: members }, (_, member) => places.filter((place) => place === member).length);
 
-describe('the preferred', () => {
-  it.each([1, 64])('stays for many turns while all %d operations in flight are one batch', (operations) => {
+describe('the choice of a coordinator', () => {
+  it.each([1, 64])('keeps one node for many turns while all %d operations in flight fit one batch', (operations) => {
     const { turn, answer } = favour(3);
     const asked: number[] = [];
     for (let count = 0; count < 3 * quietPreferredTurns; count += 1) {
@@ -49,7 +49,7 @@ describe('the preferred', () => {
     }
   });
 
-  it('gives what was answered back to who has room, as one', () => {
+  it('sends a whole turn to the node that has just answered its backlog', () => {
     const { turn, answer } = favour(3);
     turn(300);
     for (let round = 0; round < 9; round += 1) {
@@ -59,7 +59,7 @@ describe('the preferred', () => {
     }
   });
 
-  it('is one owner for all that a turn has for one replica set, and each owner equally often', () => {
+  it('picks one owner per replica set and turn, and each owner equally often', () => {
     const groups = [0, 3, 6, 9].map((first) => [first, first + 1, first + 2]);
     const { turn, answer } = favour(12);
     const places: number[] = [];
@@ -72,21 +72,21 @@ describe('the preferred', () => {
     expect(counts(places, 12)).toEqual(Array<number>(12).fill(500));
   });
 
-  it('shares among the owners what one message would not hold', () => {
+  it('spreads a turn over the owners if it exceeds one message', () => {
     const groups = [0, 3, 6, 9].map((first) => [first, first + 1, first + 2]);
     for (const count of counts(favour(12).turn(24_000, groups), 12)) {
       expect(Math.abs(count - 2_000)).toBeLessThan(100);
     }
   });
 
-  it('is nobody who does not answer, if another does', () => {
+  it('skips nodes that do not answer, if another does', () => {
     const { loads, turn } = favour(3);
     loads[0] = Infinity;
     loads[1] = Infinity;
     expect(counts(turn(100), 3)).toEqual([0, 0, 100]);
   });
 
-  it('has half of what is under way, or less where all still have a group', () => {
+  it('shares the load between two nodes, or among more once each gets a full group', () => {
     expect([1, 64, 256, 383, 384, 640, 10_000].map((underWay) => underWay / shareOf(underWay, 5))).toEqual([
       2, 2, 2, 2, 3, 5, 5,
     ]);

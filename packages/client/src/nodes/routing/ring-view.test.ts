@@ -7,7 +7,7 @@ it.each([
   { leaving: [], asked: ['a', 'b', 'c'] },
   { leaving: [2], asked: ['a', 'c'] },
   { leaving: [1, 2, 3], asked: ['a', 'b', 'c'] },
-])('operations go to $asked while the owners $leaving give a partition up', ({ leaving, asked }) => {
+])('operations go to $asked while the owners $leaving are leaving the partition', ({ leaving, asked }) => {
   const ring = ringViewOf(
     DescribeResponse.fromPartial({
       members: ['a', 'b', 'c', 'd'].map((address, place) => ({ address, number: place + 1 })),
@@ -18,7 +18,7 @@ it.each([
   expect(ring.ownersOf(0).map((place) => ring.addresses[place])).toEqual(asked);
 });
 
-it('routes by a transport that knows no leaving owners', () => {
+it('routes keys if a custom transport omits the field `leaving`', () => {
   const described = DescribeResponse.fromPartial({
     members: [{ address: 'a', number: 1 }],
     keyHash: { algorithm: 'xxh32', shift: 32 },

@@ -11,7 +11,7 @@ function use(breaker: CircuitBreaker, { attempts, failures }: { attempts: number
 }
 
 describe('a circuit breaker', () => {
-  it('opens for a while after too many failures of a sample', () => {
+  it('opens for a while after too many failures in one sample', () => {
     const breaker = new CircuitBreaker();
     use(breaker, { attempts: breakerFailuresMax + 1, failures: breakerFailuresMax + 1 });
     expect(breaker.allows(0)).toBe(false);
@@ -19,7 +19,7 @@ describe('a circuit breaker', () => {
     expect(breaker.allows(breakerRestMs)).toBe(true);
   });
 
-  it('stays closed where few fail', () => {
+  it('stays closed if few attempts fail', () => {
     const breaker = new CircuitBreaker();
     for (let sample = 0; sample < 3; sample += 1) {
       use(breaker, { attempts: breakerSample, failures: breakerFailuresMax });

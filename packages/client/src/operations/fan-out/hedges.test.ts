@@ -6,7 +6,7 @@ function record(hedges: Hedges, { count, latencyMs }: { count: number; latencyMs
   for (let read = 0; read < count; read += 1) hedges.record(latencyMs);
 }
 
-it('follows a lasting change of latency, and not one fast batch', () => {
+it('the hedge delay follows a lasting change of latency, but not one fast batch', () => {
   const hedges = new Hedges({ isOn: true });
   record(hedges, { count: 10_000, latencyMs: 20 });
   record(hedges, { count: 500, latencyMs: 3 });

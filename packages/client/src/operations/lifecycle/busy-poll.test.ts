@@ -22,7 +22,7 @@ function open(pollMs: number) {
 }
 
 describe('busy polling', () => {
-  it('keeps the event loop awake for so long after the last operation began', () => {
+  it('keeps the event loop awake for pollMs after the last operation began', () => {
     const { clock, staysAwake, expectNow } = open(2);
     expectNow();
     expect(staysAwake()).toBe(true);
@@ -36,14 +36,14 @@ describe('busy polling', () => {
     expect(staysAwake()).toBe(true);
   });
 
-  it('ends when nothing is under way any more', () => {
+  it('stops when no operation is in flight', () => {
     const { poll, staysAwake, expectNow } = open(2);
     expectNow();
     poll.rest();
     expect([staysAwake(), staysAwake()]).toEqual([false, false]);
   });
 
-  it('goes on through the end of one operation and the begin of the next, without a second watch', () => {
+  it('continues from one operation to the next without starting a second loop', () => {
     const { poll, staysAwake, expectNow } = open(2);
     expectNow();
     poll.rest();
@@ -53,7 +53,7 @@ describe('busy polling', () => {
     expect([staysAwake(), staysAwake()]).toEqual([false, false]);
   });
 
-  it('does nothing unless asked to', () => {
+  it('is off if pollMs is 0', () => {
     const { staysAwake, expectNow } = open(0);
     expectNow();
     expect(staysAwake()).toBe(false);

@@ -26,7 +26,7 @@ it('returns the present entry when a key of a shared slot is added again', () =>
   expect(table.size).toBe(3);
 });
 
-it('does not take a key for another one with the same hash', () => {
+it('does not confuse two keys with the same hash', () => {
   const table = new KeyTable<KeyEntry>();
   const { hash } = table.add(entryOf(Buffer.from('a')));
   expect(table.get(Buffer.from('b'), hash)).toBeUndefined();
