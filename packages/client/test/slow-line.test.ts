@@ -111,7 +111,7 @@ describe('the bound of a put that is sent again (rule *Bounds*)', () => {
     const { result } = await upload(mebibyte, 4_000, Array<KvError>(10).fill(tooLate));
     expect(result).toMatchObject({
       code: 'timeout',
-      message: expect.stringMatching(/the line to the nodes is slow: \d+ bytes took 4000 ms/),
+      message: expect.stringMatching(/the bandwidth to the nodes is low: \d+ bytes took 4000 ms/),
     });
   });
 });

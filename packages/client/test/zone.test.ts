@@ -26,7 +26,7 @@ async function warningsOf(
 describe('the option `zone`', () => {
   it('causes one warning if no node has it, and fails nothing', async () => {
     expect(await warningsOf('EU', ['us', 'eu', 'eu'])).toEqual([
-      "zone: no member is in 'EU', so the client chooses nodes by their round trips; their zones are eu, us",
+      "zone: no node is in 'EU', so the client chooses nodes by their latency; their zones are eu, us",
     ]);
   });
 

@@ -115,7 +115,7 @@ export class AdminCalls<K extends AnyEncoding> {
     checkNames(options, callerOptionNames);
     const request = changeRequestOf(change);
     const send: Send<ChangePlan> = ({ connection }, call) =>
-      offered(connection.change?.(request, call), 'changes of members');
+      offered(connection.change?.(request, call), 'membership changes');
     return this.#call('changeMembers', options, { send, isRetried: false });
   }
 

@@ -61,7 +61,7 @@ export function conflictOf(listed: readonly Member[]): KvError | undefined {
 export function foreignError(found: Cluster, own: Cluster): KvError {
   const which =
     found.id === own.id
-      ? 'a former member has created it anew'
+      ? 'a node that was removed has created it again'
       : `${found.id}, and this client uses ${own.id}`;
   const message = `another cluster answers there (${which})`;
   return new KvError('unavailable', message, { outcome: 'not-applied' });

@@ -50,7 +50,7 @@ export class OwnZone {
     const named = [...zones].filter((zone) => zone !== '').sort();
     const others = named.length > 0 ? `their zones are ${named.join(', ')}` : 'none was started with --zone';
     this.#ports.warn(
-      `zone: no member is in '${this.#zone}', so the client chooses nodes by their round trips; ${others}`,
+      `zone: no node is in '${this.#zone}', so the client chooses nodes by their latency; ${others}`,
     );
   }
 }

@@ -37,7 +37,7 @@ export class Fences {
       this.#responses.set(part.fence!, part.result?.fence);
       if (this.#inFlight.size === 0) onVerdict(this.#judge(error), nowMs);
     };
-    this.doubt = 'no node has told it in time';
+    this.doubt = 'no node has reported it in time';
     for (const [fence, response] of this.#responses) {
       const bytes = operationOverheadBytes + fence.key.length;
       if (response === undefined)

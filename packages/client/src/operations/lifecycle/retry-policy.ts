@@ -134,9 +134,9 @@ export function finalError(operation: AttemptState, lastState: State, nowMs: num
  * may have met one too.
  */
 function remarkOnLine({ transferMs, bytes }: AttemptState, { code, reason, required }: KvError): string {
-  if (transferMs > 0) return `; the line to the nodes is slow: ${bytes} bytes took ${transferMs} ms`;
+  if (transferMs > 0) return `; the bandwidth to the nodes is low: ${bytes} bytes took ${transferMs} ms`;
   const isUnanswered = (code === 'timeout' && required === undefined) || reason === 'node-silent';
   return isUnanswered && bytes >= heavyBytesMin
-    ? `; a slow line may not carry its ${bytes} bytes in time`
+    ? `; the bandwidth may be too low to send its ${bytes} bytes in time`
     : '';
 }

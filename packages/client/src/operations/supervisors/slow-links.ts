@@ -127,7 +127,7 @@ export class SlowLinks {
       const other = router.quorum > 0 ? router.another(key, contact!) : endpoints.alternativeTo(contact!);
       if (other === undefined || this.#lagging.has(other.member)) continue;
       const outcome = operation.isUnsent ? 'not-applied' : undefined;
-      const error = new KvError('timeout', 'the line to the node is slow', { outcome });
+      const error = new KvError('timeout', 'the bandwidth to the node is low', { outcome });
       if (operation.moveOn(error, nowMs)) moved.push(operation);
     }
     return moved;
