@@ -9,7 +9,11 @@ import type { KvError } from '@kv/errors';
 
 /** `kv:client:operation`: an operation is over, or the request for one page of a range, or an entry of a range could not be decoded. */
 export interface OperationEvent {
-  /** Releases may add names. */
+  /**
+   * One of `get`, `put`, `delete`, `touch`, `putIf`, `deleteIf`, `increment` and `commit`. Releases may add names.
+   * `update`, `transaction` and locks appear as the operations that they are made of. `entries`, `keys`, `values`,
+   * `scan`, `export` and `clear` publish an event under their own name for each page.
+   */
   readonly name: string;
   /** The key's bytes, which you must not change. For a page they are the prefix or lower bound of its range, and may be empty. */
   readonly key: Uint8Array;

@@ -53,6 +53,10 @@ export class KvClient<K extends AnyEncoding = 'utf8', V extends AnyEncoding = 'u
   /**
    * Returns whether this client's reads and writes can succeed now, and if not, why. It is cheap enough for a readiness probe, and
    * does not reject if the cluster is down or the client is closed. The default time-out is 800 ms.
+   *
+   * It asks each node for its status, touches no key, and needs only a valid token. It ignores quotas, permissions on
+   * keys and overload. Connecting takes up to four round trips, so the first call of a distant client needs a longer
+   * timeout.
    */
   health(options: CallerOptions = {}): Promise<ClusterHealth> {
     return named(this.#parts.health.run(options), { operation: 'health', options });
@@ -107,7 +111,13 @@ export class KvClient<K extends AnyEncoding = 'utf8', V extends AnyEncoding = 'u
     return named(this.#parts.admin.changeMembers(change, options), { operation: 'changeMembers', options });
   }
 
-  /** Whether many calls wait unsent in this client. Code that starts operations in bulk should then wait for `drained()`. */
+  /**
+   * Whether many calls wait unsent in this client. Code that starts operations in bulk should then wait for
+   * `drained()`.
+   *
+   * Calls that wait for an earlier `update` of their key, for a lock, or for your own function count too, but for at
+   * most a second at a time. So you may await `drained()` inside such a function, or while you hold a lock.
+   */
   get needsDrain(): boolean {
     return this.#parts.attempts.backPressure.needsDrain;
   }

@@ -46,6 +46,16 @@ export class Namespace<K extends AnyEncoding = 'utf8', V extends AnyEncoding = '
    * Returns a namespace on the same connections, whose prefix is these names with a colon after each. A name is a safe integer, or a
    * string without a colon.
    *
+   * `7` and `'7'` are the same name. Escape an id with `encodeURIComponent`, but first check that it is set, or all
+   * missing ids share the name `undefined`.
+   *
+   * The key `''` is allowed in a namespace, so begin a scan with `after: undefined`, and not with `after: ''`. The
+   * prefix stands before the encoded key, so with `keyEncoding: 'json'` a parent cannot decode the keys of its
+   * namespaces.
+   *
+   * Namespaces and typed clients bypass the overridden methods of a subclass, wrapper or mock of `KvClient`. Use the
+   * diagnostics channels to observe every call.
+   *
    * @example
    * await client.namespace('tenant', 7).put('plan', 'pro'); // The stored key is tenant:7:plan.
    */
@@ -70,6 +80,19 @@ export class Namespace<K extends AnyEncoding = 'utf8', V extends AnyEncoding = '
   /**
    * Returns a typed client on the same connections, whose values are JSON of one type, whatever the client's `valueEncoding`. Give the type, as in
    * `typed<Cart>()`, or a Standard Schema (zod, valibot, arktype), which also checks each value that is read or written.
+   *
+   * A schema must be synchronous, and must not return `undefined`. A write is checked as JSON, and stores the schema's
+   * output. It rejects if the value would not read back the same.
+   *
+   * - Where the output is no valid input, as after a transform from text to a number, the given part is stored instead.
+   *   The function of `update` then gets the number, and must return text. Defaults are not stored in such a part, and
+   *   a given text is stored whole, even if the schema parses it and strips a field. A write may reject if the schema
+   *   also sorts such elements, and is slow if it turns a large record into a list.
+   * - A field that the schema needs but does not return is stored only if the output has its value. So a schema may
+   *   rename `first_name` to `firstName`, or drop `confirmPassword`. A write rejects if the schema replaces the value,
+   *   as by a hash, or renames a field and also changes its text. The default of a renamed field is not stored.
+   * - A transform that reads the clock or a random number is not always detected, so generate such values with a
+   *   default.
    */
   typed<Output, Input = Output>(schema?: StandardSchema<Input, Output>): TypedClient<Output, Input, K> {
     return new TypedClient(this.#parts, schema);
@@ -100,6 +123,10 @@ export class Namespace<K extends AnyEncoding = 'utf8', V extends AnyEncoding = '
    * Atomically replaces the value with the result of `change`, and returns the new value. `change` is called again if another
    * client has changed the key meanwhile. Returning `deleteKey` deletes the key. `undefined` is allowed only for an absent key.
    *
+   * Calls of one client on one key run in order. The client's default timeout restarts whenever that queue advances,
+   * while a `timeoutMs` given to the call includes the wait. `change` must not update its own key, because it would
+   * wait for itself.
+   *
    * @example
    * await client.update('cart:ada', (items) => (items === undefined ? 'tea' : `${items},tea`));
    */
@@ -126,6 +153,13 @@ export class Namespace<K extends AnyEncoding = 'utf8', V extends AnyEncoding = '
   /**
    * Runs a function that reads and writes up to 1,024 keys, and applies all its writes or none. The function runs again if another client
    * has changed a key that it read, so it should have no other effects. Returns what the function returns. If it throws, nothing is written.
+   *
+   * `timeoutMs` covers all runs of the function. No commit is sent in its last tenth, because the deadline could leave
+   * the outcome unknown. After a conflict, the calls of one client take turns on the key that failed, and the client's
+   * default timeout restarts whenever that queue advances.
+   *
+   * A helper whose parameter is a `Transaction` also accepts a typed `tx`, which keeps its own encoding. Read and write
+   * through `client.in(tx)` in such a helper.
    *
    * @example
    * await client.transaction(async (tx) => {
@@ -174,6 +208,9 @@ export class Namespace<K extends AnyEncoding = 'utf8', V extends AnyEncoding = '
    * Waits for the lock, and keeps extending it until it is released. Waiting clients take turns. It fails if the key holds other data.
    * Locks are not re-entrant.
    *
+   * It rejects if the cluster is unavailable at its first request. Once it waits for a holder, it waits through outages
+   * too. If the call ends while its request may still take the lock, the client frees that lock in the background.
+   *
    * @example
    * await using lock = await client.lock('lock:report', { timeoutMs: 60_000 });
    * await client.put('report', 'done', { signal: lock.signal });
@@ -203,6 +240,8 @@ export class Namespace<K extends AnyEncoding = 'utf8', V extends AnyEncoding = '
   /**
    * Deletes the keys of a range, and returns their number. Without a range it deletes all keys of the client or namespace. It is not
    * atomic, and may also delete keys that are put while it runs. A bound that is `undefined` is refused.
+   *
+   * If a delete fails after others have succeeded, the outcome is `unknown`, and the message counts the deleted keys.
    *
    * @example
    * const deleted = await client.clear({ prefix: 'session:' });

@@ -57,6 +57,10 @@ export class TypedClient<Output, Input = Output, K extends AnyEncoding = 'utf8'>
    * Atomically replaces the value with the result of `change`, and returns the new value. `change` must return the next value, or
    * `deleteKey` to delete the key. It is called again if another client has changed the key meanwhile.
    *
+   * It keeps the stored fields that the schema does not return, unless `change` removes their object. It rejects if
+   * those fields would change how the result reads back, or if `change` alters a list whose elements have such fields.
+   * It does not keep list elements that the schema cuts off, such as the extra ones of valibot's `tuple`.
+   *
    * @example
    * await carts.update('cart:ada', (cart = { items: [] }) => ({ items: [...cart.items, 'tea'] }));
    */

@@ -153,6 +153,8 @@ export abstract class ValueMethods<K extends AnyEncoding, Output, Input> {
    * Reads many keys. Returns their values in order, with `undefined` for an absent key. If some keys fail, it still tries all, and then
    * rejects with a `KvError` whose `results` has the value or the error of each key.
    *
+   * An aborted signal, a wrong JavaScript type or an error of the iterable ends the call early, without `results`.
+   *
    * @example
    * const [first, second] = await client.getMany(['color:1', 'color:2']);
    */
@@ -165,6 +167,10 @@ export abstract class ValueMethods<K extends AnyEncoding, Output, Input> {
   /**
    * Stores many entries, and returns the result of each `put` in order. The writes are independent: `commit` applies them together. If some
    * fail, it still tries all, and then rejects with a `KvError` whose `results` has the result or the error of each entry.
+   *
+   * `target.putMany(source.scan())` copies keys. The scanned keys must not include the target, or the copies are copied
+   * again. Leave out entries for which `isLockEntry` is true, because a copied lock stays held until it expires.
+   * Adapters cannot read copies of their keys above 1 KiB under another prefix.
    *
    * @example
    * await client.putMany([['color:1', 'red'], ['color:2', 'green']]);

@@ -13,6 +13,10 @@ export interface Lifetime {
   readonly ttlMs?: number | undefined;
   /**
    * When the value expires, in Unix milliseconds by this machine's clock. If that time has passed, it expires at once.
+   *
+   * A date more than 278 years ahead is shortened to 278 years. One after the year 2527 is rejected, and so is a number
+   * that looks like Unix seconds. A conditional put with a past date still checks its condition. It then deletes an
+   * existing key, and a new key lives for one millisecond.
    */
   readonly expiresAtMs?: number | undefined;
 }

@@ -25,7 +25,14 @@ export interface Lock extends AsyncDisposable {
   readonly token: number;
   /** Which of the `permits` this is, from 0. */
   readonly permit: number;
-  /** Aborts when the lock is lost or the client is closed, with a KvError that says why. `release` does not abort it. */
+  /**
+   * Aborts when the lock is lost or the client is closed, with a KvError that says why. `release` does not abort it.
+   *
+   * A holder that cannot extend the lock gives it up `ttlMs` − 1,000 ms after it sent the last successful request. It
+   * notices a deleted or overwritten key within a third of that time. It also checks the wall clock, so the signal
+   * aborts within a second of waking if the lock expired during a suspend. Setting the wall clock that far forward
+   * loses the lock too.
+   */
   readonly signal: AbortSignal;
   /** Frees the lock, or lets it expire when `minHoldMs` has passed. It can be repeated. If it rejects, the lock expires by itself. */
   release(): Promise<void>;

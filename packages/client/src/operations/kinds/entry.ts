@@ -41,7 +41,11 @@ export interface WriteResult<V> {
   readonly applied: true;
   /** The version of the write. It is greater than that of every quorum write that was acknowledged before this one began. */
   readonly version: Version;
-  /** The value that the write replaced, `undefined` if there was none, or the symbol `unknown`. */
+  /**
+   * The value that the write replaced, or `undefined` if there was none. It is the symbol `unknown` if you passed
+   * `previous: false`, if the value does not fit the encoding or the schema, or if the first answer was lost or late.
+   * It is also `unknown` if the write raced a commit, or, except at `quorum`, any other write of the key.
+   */
   readonly previous: Previous<V>;
 }
 
