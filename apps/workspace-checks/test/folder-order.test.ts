@@ -1,4 +1,4 @@
-/** ARCHITECTURE lists the folders of the node and of the gateway in an order in which each imports only those below it. */
+/** ARCHITECTURE lists the folders of the largest packages in an order in which each imports only those below it. */
 import { readFileSync } from 'node:fs';
 import { join, posix } from 'node:path';
 
@@ -10,14 +10,16 @@ const read = (file: string): string => readFileSync(join(workspace, file), 'utf8
 const sections = read('docs/internals/ARCHITECTURE.md').split(/^#+ /m);
 const sources = projectFiles().filter((file) => /(?<!\.test)\.ts$/.test(file));
 
+// Folders that lie deeper than `depth` count as a part of their parent.
 describe.each([
-  ['apps/node/src/', 'The folders of the node'],
-  ['apps/redis/src/', 'The folders of the gateway'],
-])('the folders in %s', (source, heading) => {
+  { source: 'apps/node/src/', heading: 'The folders of the node', depth: 1 },
+  { source: 'packages/client/src/', heading: 'The folders of the client', depth: 2 },
+  { source: 'apps/redis/src/', heading: 'The folders of the gateway', depth: 1 },
+])('the folders in $source', ({ source, heading, depth }) => {
+  const folderOf = (path: string) => path.split('/').slice(0, -1).slice(0, depth).join('/') || undefined;
   const table = sections.find((text) => text.startsWith(heading))!;
-  const order = [...new Set([...table.matchAll(/^\| `([\w-]+)\//gm)].map(([, folder]) => folder!))];
+  const order = [...new Set([...table.matchAll(/^\| `([\w/-]+\/)`/gm)].map(([, path]) => folderOf(path!)!))];
   const files = sources.filter((file) => file.startsWith(source)).map((file) => file.slice(source.length));
-  const folderOf = (file: string) => /^(.+?)\//.exec(file)?.[1];
 
   /** A file directly in `src/` may name the types of any folder. What it loads counts as loaded by whoever imports it. */
   function importsOf(file: string): string[] {
