@@ -80,22 +80,25 @@ it.each(['the node is gone', 'the export was cut short'])(
   },
 );
 
-it.each(['leaves', 'aborts', 'closes the client'])('an export cancels its call when the reader %s', async (end) => {
-  let ended: Promise<unknown> | undefined;
-  const client = await clientOf(async function* (_, { signal }) {
-    ended = new Promise((resolve) => signal.addEventListener('abort', resolve));
-    yield* [{}, page];
-    await ended;
-  });
-  const reader = new AbortController();
-  const pages = client.export({ signal: reader.signal });
-  await pages.next();
-  if (end === 'leaves') await pages.return();
-  else {
-    const next = pages.next();
-    if (end === 'aborts') reader.abort();
-    else void client.close();
-    await expect(next).rejects.toBeDefined();
-  }
-  await expect(ended).resolves.toBeDefined();
-});
+it.each(['leaves', 'aborts', 'closes the client'])(
+  'an export cancels its call when the reader %s',
+  async (end) => {
+    let ended: Promise<unknown> | undefined;
+    const client = await clientOf(async function* (_, { signal }) {
+      ended = new Promise((resolve) => signal.addEventListener('abort', resolve));
+      yield* [{}, page];
+      await ended;
+    });
+    const reader = new AbortController();
+    const pages = client.export({ signal: reader.signal });
+    await pages.next();
+    if (end === 'leaves') await pages.return();
+    else {
+      const next = pages.next();
+      if (end === 'aborts') reader.abort();
+      else void client.close();
+      await expect(next).rejects.toBeDefined();
+    }
+    await expect(ended).resolves.toBeDefined();
+  },
+);

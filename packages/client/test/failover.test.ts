@@ -277,12 +277,15 @@ describe('retries', () => {
   });
 
   // Another node may not have this fault, or may run a newer release.
-  it.each(['internal', 'unimplemented'] as const)('stop after three attempts that fail with %s', async (code) => {
-    const cluster = createFakeCluster();
-    cluster.faults.get.push(...Array.from({ length: 9 }, () => ({ fail: new KvError(code, 'no') })));
-    await expect(cluster.settle(clientOf(cluster).get('k'))).rejects.toMatchObject({ code });
-    expect(sentTo(cluster, 'get')).toHaveLength(3);
-  });
+  it.each(['internal', 'unimplemented'] as const)(
+    'stop after three attempts that fail with %s',
+    async (code) => {
+      const cluster = createFakeCluster();
+      cluster.faults.get.push(...Array.from({ length: 9 }, () => ({ fail: new KvError(code, 'no') })));
+      await expect(cluster.settle(clientOf(cluster).get('k'))).rejects.toMatchObject({ code });
+      expect(sentTo(cluster, 'get')).toHaveLength(3);
+    },
+  );
 
   it.each(members.slice(0, 3))('find another node if %s has a full disk', async (full) => {
     const { cluster, client } = await routed({ coordinating: false });

@@ -13,7 +13,10 @@ it.each([
   'after $operations operations at once, calls of $callMs ms make a node far: $isFar',
   async ({ operations, callMs, isFar }) => {
     const cluster = createFakeCluster();
-    const listener: Partial<NodeListener> = { onClusterLeft: () => undefined, onRingInDoubt: () => undefined };
+    const listener: Partial<NodeListener> = {
+      onClusterLeft: () => undefined,
+      onRingInDoubt: () => undefined,
+    };
     const ports = { ...cluster.ports, timestamps: new TimestampBounds(), listener } as EndpointPoolPorts;
     const pool = new EndpointPool({ endpoints: ['a:1'], usesMembers: false, zone: undefined }, ports);
     const contact = await cluster.settle(pool.acquire(1_000));

@@ -60,9 +60,12 @@ it('putMany keeps inherited options for an entry with its own expiry', async () 
   expect(cluster.calls.at(-1)!.request).toMatchObject({ consistency: ConsistencyLevel.ALL, ttlMs: 5 });
 });
 
-it.each(['prefix', 'gt', 'gte', 'lt', 'lte'])('a range throws an error that names the option %s if it is null', (name) => {
-  expect(() => filled().client.keys({ [name]: null })).toThrow(new RegExp(`^${name}: .* not null`));
-});
+it.each(['prefix', 'gt', 'gte', 'lt', 'lte'])(
+  'a range throws an error that names the option %s if it is null',
+  (name) => {
+    expect(() => filled().client.keys({ [name]: null })).toThrow(new RegExp(`^${name}: .* not null`));
+  },
+);
 
 it('a scan throws an error that names the option after if it is null', async () => {
   const { client } = filled();

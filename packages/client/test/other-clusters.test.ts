@@ -141,20 +141,17 @@ describe.each([true, false])('with routing: %p', (routing) => {
     ['a:1,b:1', ['a:1', 'b:1']],
     ['a:1', ['a:1']],
     ['a:1,never:1', ['a:1']],
-  ])(
-    'a client of %s follows when its cluster is wiped and recreated at %p',
-    async (endpoints, addresses) => {
-      const network = createFakeCluster();
-      stop(network, 'never:1');
-      start(network, 'old', ['a:1', 'b:1', 'c:1'], { epoch: 7 });
-      const client = new KvClient(endpoints, { routing }, network.ports);
-      await readFrom(network, client);
-      stop(network, 'a:1', 'b:1', 'c:1');
-      start(network, 'new', addresses);
-      expect(addresses).toEqual(expect.arrayContaining(await readFrom(network, client)));
-      expect(await network.settle(client.describe())).toMatchObject({ clusterId: 'new' });
-    },
-  );
+  ])('a client of %s follows when its cluster is wiped and recreated at %p', async (endpoints, addresses) => {
+    const network = createFakeCluster();
+    stop(network, 'never:1');
+    start(network, 'old', ['a:1', 'b:1', 'c:1'], { epoch: 7 });
+    const client = new KvClient(endpoints, { routing }, network.ports);
+    await readFrom(network, client);
+    stop(network, 'a:1', 'b:1', 'c:1');
+    start(network, 'new', addresses);
+    expect(addresses).toEqual(expect.arrayContaining(await readFrom(network, client)));
+    expect(await network.settle(client.describe())).toMatchObject({ clusterId: 'new' });
+  });
 });
 
 it('a client does not switch to a known stray node when its own cluster goes down', async () => {

@@ -236,18 +236,21 @@ it('the window counts a get by the size of the last answers', async () => {
 });
 
 describe('back pressure', () => {
-  it.each(['the waiting operations have been sent', 'the client is closed'])('lasts until %s', async (end) => {
-    const { cluster, client, slowDown, burst } = await openClient();
-    slowDown(100);
-    const ended = burst(100);
-    await cluster.timers.advanceAsync(10);
-    expect(client.needsDrain).toBe(true);
-    const drained = client.drained();
-    if (end === 'the client is closed') await client.close();
-    await cluster.settle(drained);
-    expect(client.needsDrain).toBe(false);
-    await cluster.settle(ended);
-  });
+  it.each(['the waiting operations have been sent', 'the client is closed'])(
+    'lasts until %s',
+    async (end) => {
+      const { cluster, client, slowDown, burst } = await openClient();
+      slowDown(100);
+      const ended = burst(100);
+      await cluster.timers.advanceAsync(10);
+      expect(client.needsDrain).toBe(true);
+      const drained = client.drained();
+      if (end === 'the client is closed') await client.close();
+      await cluster.settle(drained);
+      expect(client.needsDrain).toBe(false);
+      await cluster.settle(ended);
+    },
+  );
 
   it.each([
     ['new', 0, 2 * manyUnderWayFirst],

@@ -87,7 +87,10 @@ describe('a read from two owners', () => {
         { identity, incarnations: [{ member: 3, incarnation: 3 }] },
       ],
     ],
-    ['return a record that has expired by one of their clocks (rule *Expiry*)', [{ identity, expiresAtMs: 1 }]],
+    [
+      'return a record that has expired by one of their clocks (rule *Expiry*)',
+      [{ identity, expiresAtMs: 1 }],
+    ],
   ])('falls back to a coordinator if the two %s', async (_what, shown) => {
     const world = await routed();
     const { cluster, client } = world;

@@ -95,7 +95,10 @@ describe('a write to two owners', () => {
     ['the second has a newer version (rule *Acknowledgement*)', [{}, { stored: false }]],
     ['the first has a newer version (rule *Acknowledgement*)', [{ stored: false }, {}]],
     ['the two are the same member', [{ member: 1 }, { member: 1 }]],
-    ['their incarnations differ (rule *Incarnations*)', [{ incarnations: [{ member: 3, incarnation: 2 }] }, {}]],
+    [
+      'their incarnations differ (rule *Incarnations*)',
+      [{ incarnations: [{ member: 3, incarnation: 2 }] }, {}],
+    ],
   ])('falls back to a coordinator, above its version, if %s', async (_what, told) => {
     const world = await reserving();
     const { cluster, client } = world;
@@ -115,7 +118,11 @@ describe('a write to two owners', () => {
   });
 
   it.each<[string, Partial<ReplicaWriteResponse>[], unknown]>([
-    ['undefined if neither had one', [{ previous: PreviousState.NONE }, { previous: PreviousState.NONE }], undefined],
+    [
+      'undefined if neither had one',
+      [{ previous: PreviousState.NONE }, { previous: PreviousState.NONE }],
+      undefined,
+    ],
     ["the second owner's if that is newer", [replaced('old', 5), replaced('newer', 6)], 'newer'],
     ["the first owner's if that is newer", [replaced('newer', 6), replaced('old', 5)], 'newer'],
     ['the value that only one had', [{ previous: PreviousState.NONE }, replaced('old', 5)], 'old'],
@@ -124,8 +131,16 @@ describe('a write to two owners', () => {
       [replaced('old', 5), { ...replaced('', 6), previous: PreviousState.NONE }],
       undefined,
     ],
-    ['unknown if the second does not know it', [replaced('old', 5), { previous: PreviousState.UNKNOWN }], unknown],
-    ['unknown if the first does not know it', [{ previous: PreviousState.UNKNOWN }, replaced('old', 5)], unknown],
+    [
+      'unknown if the second does not know it',
+      [replaced('old', 5), { previous: PreviousState.UNKNOWN }],
+      unknown,
+    ],
+    [
+      'unknown if the first does not know it',
+      [{ previous: PreviousState.UNKNOWN }, replaced('old', 5)],
+      unknown,
+    ],
   ])('returns as the previous value %s (rule *Previous value*)', async (_what, told, previous) => {
     const world = await reserving();
     store(world, ...told);
@@ -355,13 +370,16 @@ describe('a put with a time to live', () => {
     expect(methodsOf(world)).toEqual(['put', ...coordinated]);
   });
 
-  it.each([1, -1])("goes through a coordinator if the client's clock is off, in direction %d", async (sign) => {
-    const world = await afterFirstPut();
-    (world.cluster.ports.clock as ManualClock).jump(sign * (expiryClockMsMax + 1));
-    await world.cluster.settle(world.client.put('k', 'v', { ttlMs: 500 }));
-    expect(methodsOf(world)).toEqual(['put', 'put']);
-    expect(lastPut(world).ttlMs).toBe(500);
-  });
+  it.each([1, -1])(
+    "goes through a coordinator if the client's clock is off, in direction %d",
+    async (sign) => {
+      const world = await afterFirstPut();
+      (world.cluster.ports.clock as ManualClock).jump(sign * (expiryClockMsMax + 1));
+      await world.cluster.settle(world.client.put('k', 'v', { ttlMs: 500 }));
+      expect(methodsOf(world)).toEqual(['put', 'put']);
+      expect(lastPut(world).ttlMs).toBe(500);
+    },
+  );
 });
 
 describe('a client writes through a coordinator', () => {

@@ -15,7 +15,12 @@ import { Hedges } from '../operations/fan-out/hedges.js';
 import { TwoOwners } from '../operations/fan-out/two-owners.js';
 import { BusyPoll } from '../operations/lifecycle/busy-poll.js';
 import { KeyOrder } from '../operations/ordering/key-order.js';
-import { type KvClientOptions, type KvClientPorts, type ResolvedOptions, resolveOptions } from '../options.js';
+import {
+  type KvClientOptions,
+  type KvClientPorts,
+  type ResolvedOptions,
+  resolveOptions,
+} from '../options.js';
 import { grpcTransport } from '../transport/grpc-transport.adapter.js';
 import { resolveEndpoints } from '../transport/parse-endpoints.js';
 import {
@@ -105,7 +110,10 @@ type LayerOptions = Omit<ResolvedOptions<AnyEncoding, AnyEncoding>, 'keys' | 'va
 };
 
 /** Creates the parts that know the nodes, and the parts above them that have to hear of their changes. */
-function connectLayers(options: LayerOptions, ports: Required<Omit<EndpointPoolPorts, 'timestamps' | 'listener'>>) {
+function connectLayers(
+  options: LayerOptions,
+  ports: Required<Omit<EndpointPoolPorts, 'timestamps' | 'listener'>>,
+) {
   const { routing, hedging, coordinating, zone } = options;
   const { clock, timers, random } = ports;
   const shared = { clock, timers, random };

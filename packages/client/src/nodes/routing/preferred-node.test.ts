@@ -31,15 +31,18 @@ const counts = (places: readonly number[], members: number): number[] =>
   Array.from({ length: members }, (_, member) => places.filter((place) => place === member).length);
 
 describe('the choice of a coordinator', () => {
-  it.each([1, 64])('keeps one node for many turns while all %d operations in flight fit one batch', (operations) => {
-    const { turn, answer } = favour(3);
-    const asked: number[] = [];
-    for (let count = 0; count < 3 * quietPreferredTurns; count += 1) {
-      asked.push(...new Set(turn(operations)));
-      answer(asked.at(-1)!);
-    }
-    expect(asked).toEqual([0, 1, 2].flatMap((place) => Array<number>(quietPreferredTurns).fill(place)));
-  });
+  it.each([1, 64])(
+    'keeps one node for many turns while all %d operations in flight fit one batch',
+    (operations) => {
+      const { turn, answer } = favour(3);
+      const asked: number[] = [];
+      for (let count = 0; count < 3 * quietPreferredTurns; count += 1) {
+        asked.push(...new Set(turn(operations)));
+        answer(asked.at(-1)!);
+      }
+      expect(asked).toEqual([0, 1, 2].flatMap((place) => Array<number>(quietPreferredTurns).fill(place)));
+    },
+  );
 
   it('spreads a burst evenly within its turn', () => {
     for (const members of [3, 5]) {

@@ -88,7 +88,8 @@ export class Overload {
 
   /** Notes a write with a ticket that was stored, although it would have missed a bound. */
   arrivedLate(operation: Attempt, nowMs: number): void {
-    if (fillsLine(operation, nowMs) && this.#isDelayedByLine(operation, nowMs)) this.#narrow(operation, nowMs);
+    if (fillsLine(operation, nowMs) && this.#isDelayedByLine(operation, nowMs))
+      this.#narrow(operation, nowMs);
   }
 
   /** Returns whether a node has answered that the attempt came too late, and only the line explains that. */
