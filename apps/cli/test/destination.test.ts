@@ -84,7 +84,7 @@ describe('one run', () => {
     store('a', '1');
     expect(await backUp()).toMatchObject({ code: 3, stderr: expect.stringContaining('another cluster') });
     changes.getEntry = () => Promise.reject(new KvError('permission-denied', 'no right'));
-    expect((await backUp(['--follow'])).stderr).toContain("needs the right read on the prefix ''");
+    expect((await backUp(['--follow'])).stderr).toContain("needs the permission read on the prefix ''");
     expect(await filesOf('')).toEqual(['cluster-c1', expect.stringMatching(/^keep_/)]);
   });
 });

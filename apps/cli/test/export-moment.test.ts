@@ -6,7 +6,7 @@ import { collector, FakeStore, momentText, runCli } from './fake-io.js';
 const backup = ['a', 'b', 'c'].map((key) => `{"key":"${key}","value":"v"}\n`).join('');
 const marked = backup.replace('"}', '","exportStart":true}').replace(/}\n$/, ',"exportEnd":3}\n');
 const ended = new KvError('unavailable', 'the image has ended');
-const warning = 'this export is not of one moment: the image has ended';
+const warning = 'this export is not a snapshot: the image has ended';
 const tooSoon = { after: 0, error: new KvError('overloaded', 'too soon', { retryAfterMs: 3_000 }) };
 let store: FakeStore;
 let files: Map<string, Buffer>;
@@ -33,9 +33,7 @@ describe.each([0, 1, 3])('an export that loses its moment after %d keys', (after
   it.each([[[]], [['--consistent']]])(
     'fails with the flags %j, names the way out, and leaves no file',
     async (flags) => {
-      const stderr = expect.stringContaining(
-        'cannot export one moment: the image has ended; --no-consistent',
-      );
+      const stderr = expect.stringContaining('cannot take a snapshot: the image has ended; --no-consistent');
       expect(await run(...flags)).toMatchObject({ code: 3, stdout: '', stderr });
       expect(files.size).toBe(0);
     },
@@ -45,7 +43,7 @@ describe.each([0, 1, 3])('an export that loses its moment after %d keys', (after
 it('waits for the pause of another export unless --no-consistent is given, but not for ever', async () => {
   const { nowMs } = store;
   store.exportFailures.push(tooSoon, tooSoon, tooSoon);
-  expect((await run('--no-consistent')).stderr).toContain('not of one moment: too soon');
+  expect((await run('--no-consistent')).stderr).toContain('not a snapshot: too soon');
   expect(await run()).toMatchObject({ code: 0, stderr: `moment ${momentText}\n` });
   expect(store.nowMs - nowMs).toBe(6_000);
   store.exportFailures.push(...Array.from({ length: 13 }, () => tooSoon));

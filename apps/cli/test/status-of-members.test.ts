@@ -39,7 +39,7 @@ describe('kv status', () => {
   it('hints at --all on standard error if members are not shown', async () => {
     expect(await status('--endpoints a:1', both)).toMatchObject({
       ...{ code: 0, rows: ['a:1 node1 serving'] },
-      stderr: 'Not all of the 2 members are shown. kv status --all shows every member.\n',
+      stderr: 'Not all of the 2 nodes are shown. kv status --all shows every node.\n',
     });
   });
 

@@ -36,7 +36,7 @@ it('kv usage prints keys as text, and says that it is a sample and who is missin
     '',
     'Each key counts once, without its copies. Prefixes are estimated from a sample of 7 keys.',
     '',
-    'Down or too slow: node3. Keys that no other member holds are left out.',
+    'Down or too slow: node3. Keys that no other node holds are left out.',
     '',
   ]);
 });

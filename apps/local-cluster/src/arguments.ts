@@ -25,6 +25,10 @@ interface Flags {
   readonly allowNonAtomic?: true;
 }
 
+const help = `
+If a node dies, the end of its log is printed, and the others keep running. Exit
+codes: 0 stopped by Ctrl-C or SIGTERM, 1 no node is left, 2 wrong usage.`;
+
 /**
  * Parses the command line. For `--help` or a usage error, it prints the text and ends the process.
  * @param words The arguments, without the paths of Node and of the script.
@@ -52,7 +56,7 @@ export function parseArguments(words: readonly string[], invocation: Invocation)
       repeated,
     )
     .option('--quota <prefix=bytes>', 'limit the memory of a prefix on each node; may be repeated', repeated)
-    .option('--no-http', 'without the console and metrics')
+    .option('--no-http', 'do not serve the console and metrics')
     .option(
       '--redis-port <port>',
       'also start a gateway for Redis clients there; 0 = a free port',
@@ -65,6 +69,7 @@ export function parseArguments(words: readonly string[], invocation: Invocation)
     )
     .argument('[words...]')
     .usage('[options]')
+    .addHelpText('after', help)
     .configureOutput({ outputError: (text, write) => write(text.replace(/^error: /, '')) })
     .exitOverride((error) => process.exit(error.exitCode === 0 ? 0 : 2));
   command.parse(words, { from: 'user' });

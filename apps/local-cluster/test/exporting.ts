@@ -8,7 +8,7 @@ export const ofOneMoment: Record<string, unknown> = {
 
 /** Matches the outcome of a `kv export` to standard output that went on as a scan. The reason is a regular expression. */
 export function withWarning(reason: string): Record<string, unknown> {
-  const lines = `^warning: this export is not of one moment: .*${reason}.*\nexported \\d+\n$`;
+  const lines = `^warning: this export is not a snapshot: .*${reason}.*\nexported \\d+\n$`;
   return { exitCode: 0, stderr: expect.stringMatching(lines) };
 }
 

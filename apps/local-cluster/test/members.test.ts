@@ -72,7 +72,7 @@ it('a cluster goes from 1 to 3, 7 and 6 nodes under load, one killed and one rep
     await hasMembers(client, first, second, third, ...later);
 
     expect((await kv(second, 'plan', 'remove', 'node1')).stdout).toMatch(
-      /^node1 +43\d +0 [^]*1 member may fail/m,
+      /^node1 +43\d +0 [^]*1 node may fail/m,
     );
     const { exit } = first;
     expect(await kv(second, 'node', 'remove', 'node1')).toMatchObject({ exitCode: 0 });

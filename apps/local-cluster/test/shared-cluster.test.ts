@@ -149,7 +149,7 @@ it("an administrator's import passes the full quota in every way that it writes,
   expect(await outcomesOf('reports')).toEqual(ways.map(() => 'imported 0, failed 9'));
   expect(await outcomesOf('ops')).toEqual(ways.map(() => 'imported 9, failed 0'));
   expect(await kv('reports', 'backup', `${backup}.directory`)).toContain(
-    "needs the right read on the prefix ''",
+    "needs the permission read on the prefix ''",
   );
 });
 

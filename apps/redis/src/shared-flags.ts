@@ -19,7 +19,7 @@ export function withClusterFlags(command: Command, tokenUse: string): Command {
   const option = (flags: string, text: string, variable: string): Option =>
     new Option(flags, text).env(variable);
   return command
-    .optionsGroup('Towards the cluster:')
+    .optionsGroup('For the cluster:')
     .addOption(
       option(
         '--endpoints <list>',
@@ -28,7 +28,7 @@ export function withClusterFlags(command: Command, tokenUse: string): Command {
       ).default(localEndpoints, 'those of kv-cluster'),
     )
     .option('--tls', 'use TLS; each --tls-* option implies it')
-    .addOption(option('--tls-ca <file>', 'CAs that sign for the nodes', 'KV_TLS_CA'))
+    .addOption(option('--tls-ca <file>', 'the CA certificates to trust for the nodes', 'KV_TLS_CA'))
     .addOption(option('--tls-cert <file>', 'the client certificate to show to the nodes', 'KV_TLS_CERT'))
     .addOption(option('--tls-key <file>', 'its private key', 'KV_TLS_KEY'))
     .addOption(

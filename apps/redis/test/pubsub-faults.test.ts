@@ -197,7 +197,7 @@ describe('on a cluster without eviction', () => {
       '-NOPERM',
       '$1',
     ]);
-    expect(replies[2]).toContain(`needs the right write on the prefix "${hiddenPrefix}/"`);
+    expect(replies[2]).toContain(`needs the permission write on the prefix "${hiddenPrefix}/"`);
     scene.intercept = (_, proceed) => proceed();
     expect(await client.send('PUBLISH', 'news', 'x')).toBe(':0');
   });

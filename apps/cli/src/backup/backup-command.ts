@@ -28,22 +28,51 @@ interface BackupOptions {
 
 const help = `
 DESTINATION is a directory, or s3://BUCKET/PREFIX with the usual AWS variables.
-For another store than AWS, set AWS_ENDPOINT_URL. The files hold every value in
-the clear. kv import DESTINATION --at TIME restores a backup.`;
+The files are not encrypted. kv import DESTINATION --at TIME restores a backup.
+
+With --follow:
+  The backup stores all keys as a base, and then the changes of each second.
+  It begins a new base and adds an export daily. Once the changes outgrow the
+  base, it does so after an hour or at 1 GiB of changes. After Ctrl-C or SIGTERM
+  it stores its last changes. It ends if its user loses the permission read, or
+  if another cluster answers. A large value that keeps changing is stored whole
+  each second. While nodes join or leave, the cluster is not paused, so whole
+  states can be rare.
+
+Retention:
+  --keep is a minimum, and 6m means six minutes. With --keep 30d, nightly runs
+  keep 31 days, weekday runs 45, and weekend runs 111. A cluster without keys
+  gets no export, and nothing is deleted. A clock that jumps repeatedly can
+  delete files early, so prefer a machine apart from the nodes.
+
+  A full destination deletes nothing by itself. Enlarge it, or delete all files
+  of the oldest exports and bases that kv backup list shows. Never delete single
+  files. If you delete a later export, also delete its label- files.
+
+Buckets:
+  For another store than AWS, set AWS_ENDPOINT_URL, and if necessary
+  KV_S3_ADDRESSING_STYLE=virtual and NODE_EXTRA_CA_CERTS. HTTPS_PROXY is not
+  used. In a month, --follow makes about 260,000 uploads, as many reads and
+  deletes, and 25,000 list requests. Changes beyond 400 kB a second add more.
+
+  With --keep forever, a lifecycle rule may delete files that are two days older
+  than the period you need. It must expire noncurrent versions too. list and
+  verify then report the oldest base as missing, so check damaged, unreadable
+  and spans in their --json output instead of the exit code.`;
 
 export function addBackupCommand(program: Command, act: Act, actOffline: ActOffline): void {
   const backup = program
     .command('backup')
-    .description('add a checked export to DESTINATION, and delete the backups that are no longer needed')
+    .description('store a verified snapshot in DESTINATION, and delete expired backups')
     .argument('<DESTINATION>')
     .option('--follow', 'keep running and store the changes too, so that any time can be restored')
     .option(
       '--no-pause',
-      'with --follow, never pause the cluster for a state with whole transactions; for distant regions',
+      'with --follow, never pause the cluster to get whole transactions; use it across distant regions',
     )
     .option(
       '--keep <duration>',
-      'how far back times stay restorable, such as 30d or forever (default: what DESTINATION has kept so far, at first 7d)',
+      'the retention period, such as 30d or forever (default: the last setting of DESTINATION, or 7d)',
       keepMsOf,
     )
     .option(
@@ -61,7 +90,7 @@ export function addBackupCommand(program: Command, act: Act, actOffline: ActOffl
     .action(actOffline(runList));
   backup
     .command('verify')
-    .description('read every file, and name the damaged ones and the times that they cost; needs no cluster')
+    .description('read every file, and report damaged files and the times that are lost; needs no cluster')
     .argument('<DESTINATION>')
     .action(actOffline(runVerify));
 }

@@ -68,12 +68,14 @@ export class SourceCluster {
     this.#addresses = members.map(({ address }) => address);
     await client.getEntry(keyOfNoPrefix, { consistency: 'one' }).catch((cause: unknown) => {
       if (!hasCode(cause, 'permission-denied')) throw cause;
-      throw new KvError('permission-denied', "a backup needs the right read on the prefix ''", { cause });
+      throw new KvError('permission-denied', "a backup needs the permission read on the prefix ''", {
+        cause,
+      });
     });
     const { origin } = await client.vitals(await this.#servingNode());
     if (origin === undefined) return;
     if (origin.directories.length === 0)
-      throw new KvError('unavailable', 'the node that answers is not admitted yet');
+      throw new KvError('unavailable', 'the node that answers has not joined the cluster yet');
     if (compareOrigins(this.#origin, origin.directories) === 'other') throw new ForeignClusterError(replaced);
     this.#origin = origin.directories;
   }
@@ -105,7 +107,7 @@ export class SourceCluster {
     const { endpoint, askedMs, status } = await Promise.any(global.endpoints.map(ask))
       .catch(() => Promise.any(this.#addresses.map(ask)))
       .catch((cause: unknown) => {
-        throw new KvError('unavailable', 'no serving node tells its time', { cause });
+        throw new KvError('unavailable', 'no serving node reports its time', { cause });
       });
     if (number > this.#newestReading) {
       this.#newestReading = number;

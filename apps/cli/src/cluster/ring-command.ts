@@ -9,9 +9,7 @@ import { shown } from '../terminal/format.js';
 export function addRingCommand(program: Command, act: Act): void {
   program
     .command('ring')
-    .description(
-      'list the members, how many partitions each holds, and of how many it is the primary (the home)',
-    )
+    .description('list the nodes, how many partitions each holds, and of how many it is the primary')
     .action(
       act<object>(async ({ client, out, global, signal }) => {
         const cluster = await client.describe({ signal });

@@ -22,6 +22,14 @@ interface Survey {
   readonly failure?: KvError;
 }
 
+const help = `
+With --all, each node is asked at its own address. "no answer, but up for its
+peers" means that the node runs, but this machine cannot reach it. ROUND TRIPS
+shows the shortest recent round trip to each other node, or their range if there
+are more than eight.
+
+--json prints an array with one object for each line.`;
+
 export function addStatusCommand(program: Command, act: Act): void {
   program
     .command('status')
@@ -30,13 +38,14 @@ export function addStatusCommand(program: Command, act: Act): void {
     )
     .option(
       '--all',
-      'show every member of the cluster instead, also those that are down, and their round trips',
+      'show every node of the cluster instead, including those that are down, and their round trips',
     )
     .addOption(
       new Option('--watch [seconds]', 'repeat at this interval until Ctrl-C')
         .preset('2')
         .argParser(wholeNumber({ min: 1, max: 3_600 })),
     )
+    .addHelpText('after', help)
     .action(
       act(async (context: Context) => {
         if (context.options.watch !== undefined) return repeat(context.options.watch * 1_000, context);
@@ -76,7 +85,7 @@ async function takeSurvey(context: Context): Promise<Survey> {
     return { cluster, answers: isAll ? await askMembers(cluster, answers, context) : answers };
   } catch (error) {
     if (!isAll) return { answers };
-    const message = `only the endpoints are shown, because none listed the members: ${messageOf(error)}`;
+    const message = `only the endpoints are shown, because none listed the cluster's nodes: ${messageOf(error)}`;
     return { answers, failure: new KvError(isKvError(error) ? error.code : 'unavailable', message) };
   }
 }
@@ -106,7 +115,7 @@ async function print(
   // The hint goes to standard error, because scripts read the table.
   if (cluster?.members.some((member) => answerOf(member, cluster, answers) === undefined) === true) {
     await err.line(
-      `Not all of the ${cluster.members.length} members are shown. kv status --all shows every member.`,
+      `Not all of the ${cluster.members.length} nodes are shown. kv status --all shows every node.`,
     );
   }
 }

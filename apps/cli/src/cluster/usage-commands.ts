@@ -11,9 +11,19 @@ import { exitCodes } from '../exit-code.js';
 import { checkWildcard, type PrefixOptions } from '../records/prefix.js';
 import { formatBytes, formatShare, shown } from '../terminal/format.js';
 
+const usageHelp = `
+Prefixes are estimated from a sample. Each is followed by the prefixes within it
+that take at least 5 % of the total, so the rows do not add up. A prefix below
+about 2 % may be left out. Use --prefix to break down one prefix.
+
+One node collects the figures from the others within 40 seconds, regardless of
+--timeout-ms. A node that does not answer is named, and the exit code is still
+0. With --json, the fields are those of usage.proto in camel case.`;
+
 export function addUsageCommand(program: Command, act: Act): void {
   withPrefix(program.command('usage'))
     .description('show the prefixes and keys that take the most memory, and how full each quota is')
+    .addHelpText('after', usageHelp)
     .action(
       act<PrefixOptions>(async (context) => {
         await checkWildcard(context);
@@ -111,7 +121,7 @@ function formatUsage(usage: ClusterUsage): string {
     ),
     'Each key counts once, without its copies.' +
       (sampledKeys === undefined ? '' : ` Prefixes are estimated from a sample of ${sampledKeys} keys.`),
-    missingRemark(missingMembers, 'Keys that no other member holds are left out.'),
+    missingRemark(missingMembers, 'Keys that no other node holds are left out.'),
   );
 }
 

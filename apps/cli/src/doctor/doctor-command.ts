@@ -9,7 +9,7 @@ export function addDoctorCommand(program: Command, act: Act): void {
   program
     .command('doctor')
     .description(
-      'check every member, and print what is wrong and what to do; exit code 3 if there is a problem',
+      'check every node, and print what is wrong and what to do; exit code 3 if there is a problem',
     )
     .action(
       act<object>(async ({ client, io, out, global, signal }) => {
@@ -28,7 +28,7 @@ export function addDoctorCommand(program: Command, act: Act): void {
         await out.line(
           global.json
             ? JSON.stringify(findings)
-            : lines.join('\n') || 'All members serve, and nothing is wrong.',
+            : lines.join('\n') || 'All nodes are serving, and nothing is wrong.',
         );
         return findings.some(({ severity }) => severity === 'problem') ? exitCodes.failed : exitCodes.ok;
       }),

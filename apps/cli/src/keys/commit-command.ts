@@ -21,7 +21,9 @@ The JSON has a list of checks and a list of writes, and either may be left out:
   { "checks": [{ "key": "todo:7", "ifVersion": "901943132160000-65537" }, { "key": "done:7", "ifAbsent": true }],
     "writes": [{ "type": "delete", "key": "todo:7" }, { "type": "put", "key": "done:7", "value": "ok", "ttlMs": 60000 }] }
 
-A put may have ttlMs, expiresAtMs or keepTtl. Bytes that are not text go into keyBase64 and valueBase64.`;
+A put may have ttlMs, expiresAtMs or keepTtl. Bytes that are not text go into keyBase64 and valueBase64.
+
+--json prints {"applied":true,"versions":[...]} or {"applied":false,"failed":[{"key":...}]}.`;
 
 export function addCommitCommand(program: Command, act: Act): void {
   program

@@ -6,6 +6,11 @@ import { exitCodes } from '../exit-code.js';
 import { formatVersion } from './key-version.js';
 import { entryFields } from './write-result.js';
 
+const help = `
+The value is written unchanged to a pipe or a file, with a newline only after
+text. On a terminal, control characters are escaped, and a binary value is shown
+as base64:...`;
+
 export function addGetCommand(program: Command, act: Act): void {
   program
     .command('get')
@@ -13,6 +18,7 @@ export function addGetCommand(program: Command, act: Act): void {
     .argument('<KEY>')
     .option('--with-version', 'print the version on a line before the value, for --if-version')
     .option(...base64Option)
+    .addHelpText('after', help)
     .action(
       act<{ base64?: boolean; withVersion?: boolean }>(
         async ({ client, out, err, options, global, signal }, key) => {

@@ -11,6 +11,11 @@ interface IncrementCommandOptions {
   readonly base64?: boolean;
 }
 
+const help = `
+If KEY holds no counter, or the sum overflows, nothing changes and the exit code
+is 2. --json prints the sum as a string, because most parsers round large
+numbers.`;
+
 export function addIncrementCommand(program: Command, act: Act): void {
   program
     .command('increment')
@@ -19,6 +24,7 @@ export function addIncrementCommand(program: Command, act: Act): void {
     .argument('[BY]', 'a whole number, which may be negative', '1')
     .option('--ttl-ms <ms>', 'the time to live, if this call creates the counter', parseTtlMs)
     .option('--base64', 'KEY is given as base64')
+    .addHelpText('after', help)
     .action(
       act<IncrementCommandOptions>(async ({ client, out, options, global, signal }, key, by) => {
         if (!/^[-+]?\d+$/.test(by)) throw new UsageError(`BY: ${JSON.stringify(by)} is not a whole number`);

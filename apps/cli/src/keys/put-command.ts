@@ -18,6 +18,17 @@ interface PutCommandOptions extends WriteResultOptions {
   readonly keepTtl?: true;
 }
 
+const help = `
+To change a value only if nobody else has changed it:
+
+  kv get page --with-version
+  kv put page "new text" --if-version 901943132160000-65537
+
+A conditional write is linearizable, regardless of --consistency. If the
+condition fails, standard error names the current version. --json prints
+{"applied":true,"version":...} or {"applied":false,"current":...}, where current
+is null if the key does not exist.`;
+
 export function addPutCommand(program: Command, act: Act): void {
   program
     .command('put')
@@ -39,6 +50,7 @@ export function addPutCommand(program: Command, act: Act): void {
     )
     .option('--previous', 'print the replaced value, or the current value if the condition fails')
     .option(...base64Option)
+    .addHelpText('after', help)
     .action(act(put));
 }
 

@@ -18,6 +18,21 @@ interface WatchCommandOptions {
 type WatchContext = CommandContext<WatchCommandOptions>;
 type ByteEvent = WatchEvent<Uint8Array, Uint8Array>;
 
+const help = `
+Each line is one event, with tabs between its fields:
+
+  put KEY VALUE   The key has this value.
+  gone KEY        The key was deleted, or has expired.
+  synced          The lines so far are current (on standard error).
+  stale: ...      Changes may be missing until "synced" (on standard error).
+
+With --json, each event is an object with one of these four types, and "synced"
+comes every second.
+
+A watch reads at a quorum, regardless of --consistency. It survives an outage,
+and then prints what has changed. It notices a closed pipe only at its next
+write. If the reader of the output has stopped, press Ctrl-C twice.`;
+
 export function addWatchCommand(program: Command, act: Act): void {
   program
     .command('watch')
@@ -27,6 +42,7 @@ export function addWatchCommand(program: Command, act: Act): void {
     .option('--prefix <P>', 'watch only the keys that begin with P')
     .addOption(new Option('--key <K>', 'watch only the key K').conflicts('prefix'))
     .option(...base64Option)
+    .addHelpText('after', help)
     .action(
       act<WatchCommandOptions>(async (context) => {
         const print = context.global.json ? printerForPrograms(context) : printerForPeople(context);

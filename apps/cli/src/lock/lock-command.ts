@@ -31,14 +31,43 @@ const delayMsMax = 2 ** 31 - 1;
 const labelsWaitMs = 1_000;
 
 const help = `
-COMMAND runs without a shell. It gets the standard streams and signals of kv, and the fencing token in KV_LOCK_TOKEN.
-With --permits, tokens rise for each permit, whose number is in KV_LOCK_PERMIT.
-If the lock is lost or kv is killed, COMMAND and the processes that it has started get SIGTERM, and SIGKILL 750 ms later.
+COMMAND runs without a shell, so use sh -c for pipes. It gets the standard
+streams of kv, and the fencing token in KV_LOCK_TOKEN. With --permits, tokens
+rise for each permit, whose number is in KV_LOCK_PERMIT.
 
-To run a cron job on only one of several machines: kv lock NAME --no-wait --min-hold-ms 30000 -- COMMAND
+To run a cron job on only one of several machines:
 
-Exit codes: that of COMMAND; 3 the lock was lost, or the cluster failed; 4 somebody else holds the lock;
-126 or 127 COMMAND cannot be run.`;
+  kv lock NAME --no-wait --min-hold-ms 30000 -- COMMAND
+
+--min-hold-ms also keeps the lock if COMMAND fails or kv is killed, but not if
+COMMAND cannot be started.
+
+kv keeps the lock until COMMAND has ended, and passes signals on:
+
+  - SIGINT, SIGQUIT, SIGUSR1 and SIGUSR2 go to COMMAND. After Ctrl-C, kv
+    releases the lock and dies of SIGINT, so a calling script stops too.
+  - SIGHUP goes to COMMAND if a standard stream is a terminal.
+  - SIGTERM goes to COMMAND and its descendants.
+  - If the lock is lost or kv is killed, they all get SIGTERM, and SIGKILL
+    750 ms later.
+
+If a signal ends COMMAND, its descendants get SIGTERM, and kv keeps the lock
+until they have ended. After SIGINT, SIGQUIT or SIGHUP they first get three
+seconds. If kv is paused, or is killed together with its guard process, COMMAND
+can outlive the lock.
+
+kv finds descendants only on Linux, by their parent or by the inherited variable
+KV_LOCK_JOBS or file descriptor 19. It cannot signal another user's processes.
+On Windows, a lost lock ends them at once with taskkill, but they run on if kv
+is killed. There, a path with ^ or % cannot be run, and neither can a batch file
+with a line break in an argument.
+
+Exit codes:
+
+  that of COMMAND   It ran. After a signal, this is 128 plus its number.
+  3                 The lock was lost, or the cluster failed.
+  4                 Somebody else holds the lock.
+  126, 127          COMMAND is not executable, or does not exist.`;
 
 export function addLockCommand(program: Command, act: Act): void {
   program

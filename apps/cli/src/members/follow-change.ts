@@ -20,7 +20,7 @@ export async function followChange(
       await err.line(
         isDone
           ? 'done'
-          : 'the change was given up, because new owners did not answer or had no room; the members are as before; run kv doctor for details',
+          : 'the change was aborted, because the new replicas did not answer or had no room; the cluster has the same nodes as before; run kv doctor for details',
       );
       return isDone ? exitCodes.ok : exitCodes.failed;
     }

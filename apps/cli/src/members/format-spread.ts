@@ -6,6 +6,6 @@ export function spreadLines({ spreadBefore: before, spreadAfter: after }: Change
   if (before === undefined || after === undefined) return [];
   return [
     `replica sets: ${before.replicaSets} now, ${after.replicaSets} afterwards`,
-    `pairs of members whose loss costs some keys their quorum: ${formatPercent(before.fatalPairShare)} now, ${formatPercent(after.fatalPairShare)} afterwards`,
+    `pairs of nodes whose loss costs some keys their quorum: ${formatPercent(before.fatalPairShare)} now, ${formatPercent(after.fatalPairShare)} afterwards`,
   ];
 }

@@ -44,9 +44,9 @@ async function giveUpLost(context: Context): Promise<ExitCode> {
 
 function lossesOf(plan: ChangePlan): string {
   const { lost, partitionsLost, partitionsInDoubt, partitionsDamaged = 0, loweredFactor } = plan;
-  const lines = [`members that do not answer, and must never run again: ${shown(lost.join(', ')) || 'none'}`];
+  const lines = [`nodes that do not answer, and must never run again: ${shown(lost.join(', ')) || 'none'}`];
   if (partitionsDamaged > 0) {
-    if (lost.length > 0) lines.push('start every member first, unless it is lost for good');
+    if (lost.length > 0) lines.push('start every node first, unless it is lost for good');
     lines.push(
       `${counted(partitionsDamaged, 'partition')} with damaged or lost copies: intact keys stay, but the latest writes can be missing, and older values and deleted keys can return`,
     );

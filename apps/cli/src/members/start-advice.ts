@@ -35,7 +35,7 @@ export function startAdvice(
   if (unreachable.length > 0) {
     const ids = shown(unreachable.map(({ id }) => id).join(', '));
     lines.push(
-      `Other machines do not reach the loopback address of ${ids}. First restart each such member with --host and --advertise, and use its new address after --join.`,
+      `Other machines do not reach the loopback address of ${ids}. First restart each such node with --host and --advertise, and use its new address after --join.`,
     );
   }
   return lines;

@@ -37,6 +37,17 @@ const scanAdvice = '; --no-consistent goes on as a scan, which may hold half of 
 /** An export that fails before its first record prints this, because no output is a complete export of no keys. */
 const failureLine = lineOf({ error: 'kv export has failed' });
 
+const help = `
+Each line has key and value, or keyBase64 and valueBase64 for bytes that are not
+UTF-8, and expiresAtMs if the key expires. Versions are not exported.
+
+A new FILE has the mode 0600, and a replaced one keeps its mode and owner. FILE
+may also be a pipe or a device. The summary never mixes with the records. With
+--json it has "exported", and either "moment" or "warning".
+
+At most two exports run at a time, and they start at least 5 seconds apart. Each
+page may take 60 seconds, regardless of --timeout-ms.`;
+
 export function addExportCommand(program: Command, act: Act): void {
   program
     .command('export')
@@ -50,6 +61,7 @@ export function addExportCommand(program: Command, act: Act): void {
     .option('--consistent', 'fail if the export cannot be a snapshot, which is the default')
     .option('--no-consistent', 'warn instead, and go on as a scan, which may hold half of a transaction')
     .option(...progressOption)
+    .addHelpText('after', help)
     .action(act(exportTo));
 }
 
@@ -177,7 +189,7 @@ async function exportRecords(
     progress?.stop();
   }
   if (source.moment instanceof Date) return { exported, moment: source.moment.toISOString() };
-  return { exported, warning: `this export is not of one moment: ${messageOf(source.moment)}` };
+  return { exported, warning: `this export is not a snapshot: ${messageOf(source.moment)}` };
 }
 
 /**

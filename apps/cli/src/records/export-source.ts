@@ -45,7 +45,7 @@ export class ExportSource {
       // A user who has lost some rights midway would scan in another order, and miss keys.
       if (error.code === 'permission-denied' && after !== undefined) throw error;
       if (isConsistent)
-        throw new KvError(error.code, `cannot export one moment: ${error.message}${advice}`, {
+        throw new KvError(error.code, `cannot take a snapshot: ${error.message}${advice}`, {
           cause: error,
         });
       this.moment = error;

@@ -14,6 +14,13 @@ import type { CliIo } from '../io.js';
 import { editing, readText, writeTexts } from './text-files.js';
 import { type CertifiedKey, checkedAuthority, dayMs, hostsOf, isOwnGateway } from './renewal.js';
 
+const help = `
+Hosts are names, wildcards such as *.kv.example, or IP addresses. Give node.crt
+only to nodes, because it grants every permission.
+
+--renew keeps the hosts unless you give new ones. Its certificates expire no
+later than their CA. It adds a missing gateway.crt only with --gateway-hosts.`;
+
 export function addCertsCommand(program: Command, act: ActOffline): void {
   program
     .command('certs')
@@ -31,6 +38,7 @@ export function addCertsCommand(program: Command, act: ActOffline): void {
       365,
     )
     .option('--renew', 'replace the certificates in DIR, and keep its CA and secret')
+    .addHelpText('after', help)
     .action(act(create));
 }
 
@@ -38,7 +46,7 @@ const purposes = {
   'ca.crt': '--tls-ca of nodes and clients',
   'ca.key': 'only --renew needs it: keep it off the nodes',
   'cluster.secret': '--cluster-secret of nodes that have no node.crt',
-  'node.crt': '--tls-cert of nodes; proves a member',
+  'node.crt': '--tls-cert of nodes; grants every permission',
   'node.key': '--tls-key of nodes',
   'client.crt': '--tls-cert of clients',
   'client.key': '--tls-key of clients',

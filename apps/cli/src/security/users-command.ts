@@ -17,8 +17,16 @@ import { type ExitCode, exitCodes } from '../exit-code.js';
 import { shown } from '../terminal/format.js';
 import { editing, readText, writeTexts } from './text-files.js';
 
+const help = `
+FILE is replaced atomically, and keeps its mode and owner. Concurrent commands
+take turns through FILE.lock. If a killed command has left that file behind,
+delete it.`;
+
 export function addUsersCommand(program: Command, act: ActOffline): void {
-  const users = program.command('users').description('edit the file that nodes take as --users');
+  const users = program
+    .command('users')
+    .description('edit the file that nodes take as --users')
+    .addHelpText('after', help);
   const more = (prefix: string, prefixes: readonly string[] = []): string[] => [...prefixes, prefix];
   users
     .command('add <FILE> <NAME>')

@@ -17,6 +17,15 @@ interface DumpOptions {
   readonly promises?: boolean;
 }
 
+const help = `
+The exit code is 3 if records may be lost, if MANIFEST is damaged, or if the
+dump may hold half of an unfinished transaction. A node that has missed writes,
+or holds only some keys, may also have half of a finished transaction. Its
+directory does not show that, so the exit code is then 0.
+
+--history first copies the files into memory if the store is in use. If a writer
+starts during the dump, the dump can fail with "unavailable".`;
+
 export function addDumpCommand(storage: Command, act: ActOffline): void {
   storage
     .command('dump')
@@ -28,10 +37,8 @@ export function addDumpCommand(storage: Command, act: ActOffline): void {
       '--history',
       'print every record that opening the store would read, as written, with its file and batch',
     )
-    .option(
-      '--promises',
-      "print the promises of a node's updates instead of entries; kv import does not read them",
-    )
+    .option('--promises', "print a node's Paxos promises instead of entries; kv import does not read them")
+    .addHelpText('after', help)
     .action(
       act<DumpOptions>(async ({ io, out, err, options, signal }, directory) => {
         const found = await inspectStore(io, directory);

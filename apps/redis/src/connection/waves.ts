@@ -23,7 +23,7 @@ import { finish, holdKeys, Run, runPlan } from './run-plan.js';
 import { SharedWave } from './shared-wave.js';
 
 const besideUnknown: ErrorReply = {
-  error: 'TRYAGAIN the command was not carried out, because the writes beside it have an unknown outcome',
+  error: 'TRYAGAIN the command was not carried out, because the writes in its batch have an unknown outcome',
 };
 
 export class Waves {

@@ -28,11 +28,34 @@ type Flags = ClusterFlags &
 const urlForm = 'redis://HOST:PORT or redis://:PASSWORD@HOST:PORT/DATABASE, or rediss://… for TLS';
 
 const help = `
-The password may also be in REDISCLI_AUTH. Pause all writers first, because
-changes during the copy can be missed. Repeating an import is harmless.
+Pause all writers first, because changes during the copy can be missed. A key is
+copied whole or not at all. Repeating an import is safe: it replaces keys of the
+same name, and deletes none.
 
-Exit codes: 0 complete, 1 stopped early, 2 wrong usage, 3 keys were left out,
-or the source has evicted keys.`;
+Logging in:
+  Percent-encode the password in the URL, or put it into REDISCLI_AUTH. For a
+  named user, write redis://USER:PASSWORD@HOST. The user needs
+  ~* +@read +@connection +info +select, and preferably +config|get.
+
+Keys that are left out, and named on standard error:
+  - streams, types of modules, and hashes whose fields have their own expiry
+  - keys above 1 KiB, values above 8 MiB, and databases above 15
+  - keys with a prefix that the gateway reserves, unless --key-prefix is given
+  - keys that the source or the cluster rejects, or that are held locks there
+  Bitmaps, HyperLogLogs and geospatial indexes are copied, but the gateway lacks
+  their commands.
+
+A nearly full source:
+  Replies count against maxmemory, so the import reads no more than fits. It
+  stops below 384 KiB of free memory, and leaves out a key that needs more than
+  is free. Then raise maxmemory, or load the RDB file into another server.
+
+A replica as the source:
+  The import stops if the link to the primary is down. A replica can take a
+  minute to notice that, so first check that it has the last writes.
+
+Exit codes: 0 complete, 1 stopped early, 2 wrong usage, 3 keys were left out, or
+the source has evicted keys.`;
 
 /** @throws CommanderError after printing help or a usage error; KvError `invalid-argument` */
 export function importOptionsOf(words: readonly string[], env: NodeJS.ProcessEnv) {
@@ -67,7 +90,7 @@ function programOf(): Command {
       wholeNumber({ min: 1, max: 86_400_000 }),
       60_000,
     )
-    .option('--source-tls-ca <file>', 'CAs that sign for the source')
+    .option('--source-tls-ca <file>', 'the CA certificates to trust for the source')
     .option('--source-tls-cert <file>', 'the client certificate to show to the source')
     .option('--source-tls-key <file>', 'its private key')
     .option('--source-tls-server-name <name>', "the name in the source's certificate, if the URL has another")

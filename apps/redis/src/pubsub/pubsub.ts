@@ -90,7 +90,8 @@ export class Pubsub {
 
   /** @throws CommandError with this code if the user is known to lack the right */
   checkPublishing(client: Client, code: 'NOPERM' | 'REFUSED'): void {
-    if (this.#mayWrite.get(client) === false) throw this.#denial(code, 'publishing needs the right write');
+    if (this.#mayWrite.get(client) === false)
+      throw this.#denial(code, 'publishing needs the permission write');
     this.checkEviction();
   }
 
@@ -124,7 +125,7 @@ export class Pubsub {
     await this.#remoteCountsOf(client)
       .read()
       .catch((error: unknown) => {
-        throw isDenial(error) ? this.#denial('NOPERM', 'PUBSUB needs the right read') : error;
+        throw isDenial(error) ? this.#denial('NOPERM', 'PUBSUB needs the permission read') : error;
       });
   }
 
@@ -155,7 +156,9 @@ export class Pubsub {
 
   /** Names the missing rights, if those are why a subscription has failed. */
   explained(error: unknown): unknown {
-    return isDenial(error) ? this.#denial('NOPERM', 'subscribing needs the rights read and write') : error;
+    return isDenial(error)
+      ? this.#denial('NOPERM', 'subscribing needs the permissions read and write')
+      : error;
   }
 
   sweep(monotonicMs: number): void {

@@ -6,11 +6,11 @@ import { CommandError, quoted, refusal } from '../resp/errors.js';
 const families: readonly (readonly [names: RegExp, cause: string])[] = [
   [
     /^x(?:ack|add|(?:auto)?claim|del|group|info|len|pending|(?:rev)?range|read|readgroup|setid|trim)$/,
-    'has no streams, and so runs no job queues',
+    'has no streams; for job queues, use @kv/queue',
   ],
   [
     /^b(?:[lr]pop|[lz]mpop|lmove|rpoplpush|zpopmin|zpopmax)$/,
-    'has no blocking commands, and so runs no job queues',
+    'has no blocking commands; for job queues, use @kv/queue',
   ],
   [
     /^(?:[gs]etbit|bit(?:count|field|field_ro|op|pos)|pf(?:add|count|merge)|geo\w+)$/,

@@ -53,7 +53,7 @@ export class ClockOffset {
     this.#originMs = Infinity;
     await Promise.race([this.#measure(client), this.#ports.sleep(timeLeftMs())]);
     if (this.#originMs === Infinity)
-      throw new KvError('unavailable', 'no node has told its time yet', { outcome: 'not-applied' });
+      throw new KvError('unavailable', 'no node has reported its time yet', { outcome: 'not-applied' });
   }
 
   /** Returns the cluster's time in whole Unix milliseconds. */

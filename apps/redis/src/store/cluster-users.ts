@@ -32,7 +32,7 @@ export async function hasUsers(
   };
   const vitals = (await askAny(endpoints)) ?? (await askMembers());
   if (vitals === undefined)
-    throw new KvError('unavailable', 'no node has told whether the cluster has users', {
+    throw new KvError('unavailable', 'no node has reported whether the cluster has users', {
       outcome: 'not-applied',
     });
   return Boolean(vitals.security?.usersDigest);

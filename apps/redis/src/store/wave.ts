@@ -36,5 +36,8 @@ export class WaveFailure extends Error {
 /** The wave is at least halved, because one value may have most of the bytes, and each attempt fetches it again. */
 export function tooLarge(bytes: number, bytesMax: number): WaveFailure {
   const share = Math.min(0.5, bytesMax / bytes);
-  return new WaveFailure({ error: 'TRYAGAIN the values are too large for one wave' }, share);
+  return new WaveFailure(
+    { error: 'TRYAGAIN the values are too large for one batch of pipelined commands' },
+    share,
+  );
 }
