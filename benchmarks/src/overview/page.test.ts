@@ -64,7 +64,7 @@ describe('writing a run into docs/BENCHMARKS.md', () => {
   });
 
   it('draws the plot that the page shows', async () => {
-    const [, path] = /!\[.*\]\((.*)\)/.exec(await written(overviewOf(100)))!;
+    const [, path] = /overview:throughput -->\s+!\[.*\]\((.*)\)/.exec(await written(overviewOf(100)))!;
     const plot = await readFile(join(folder, path!), 'utf8');
     // Each contender has a line in four panels, and one in the legend.
     expect(plot.match(/<polyline/g)).toHaveLength(5 * contenders.length);
