@@ -7,7 +7,7 @@ import type { FileSystem, Timers } from '../ports.js';
 import { joinPath, logName, checkpointName } from '../recovery/file-names.js';
 import { createManifestFile, firstManifest } from '../recovery/manifest.js';
 import { marksOf, type SuspectMarks } from '../recovery/suspect-marks.js';
-import { naming } from '../recovery/take-directory.js';
+import { naming } from '../system/file-errors.js';
 import type { FormatLevel } from '../recovery/format-level.js';
 import { writeCheckpoint } from '../checkpoint/checkpoint-writer.js';
 import { ownDirectory } from '../system/own-directory.js';

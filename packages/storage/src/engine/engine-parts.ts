@@ -15,7 +15,8 @@ import { type EngineMemory, logRecovery, openFiles } from '../recovery/open-file
 import { readWithoutLock } from '../recovery/read-without-lock.js';
 import { replay, type Replayed } from '../recovery/replay.js';
 import { createSuspectMarks } from '../recovery/suspect-marks.js';
-import { naming, refuseOtherOptions } from '../recovery/take-directory.js';
+import { refuseOtherOptions } from '../recovery/take-directory.js';
+import { naming } from '../system/file-errors.js';
 import type { LocalEngineParts } from './local-engine.js';
 
 export async function writableParts(

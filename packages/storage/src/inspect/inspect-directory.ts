@@ -10,7 +10,8 @@ import { type Manifest, readManifest } from '../recovery/manifest.js';
 import { readWithoutLock } from '../recovery/read-without-lock.js';
 import { replay, type Replayed } from '../recovery/replay.js';
 import { nextIncarnation } from '../recovery/suspect-marks.js';
-import { naming, refuseWithoutManifest } from '../recovery/take-directory.js';
+import { refuseWithoutManifest } from '../recovery/take-directory.js';
+import { naming } from '../system/file-errors.js';
 import { isReadError } from '../recovery/with-file.js';
 import { inspectFiles } from './inspect-file.js';
 import type {

@@ -1,6 +1,6 @@
 import { intentFlag, renewedFlag } from '../record/record-layout.js';
+import { naming } from '../system/file-errors.js';
 import type { Features, ManifestFile } from './manifest.js';
-import { naming } from './take-directory.js';
 
 /** The levels of a data directory's format. Each includes those below it. */
 export const formatLevels = { plain: 0, updates: 2, transactions: 3, largeValues: 5 } as const;

@@ -15,7 +15,7 @@ import { drawingOnReserve } from '../reserve/drawing-on-reserve.js';
 import { createDirectoryCheckpoints } from '../checkpoint/directory-checkpoints.js';
 import type { Checkpoints } from '../checkpoint/checkpoints.js';
 import { DirectoryLostError, isDirectoryDeleted } from '../system/directory-lost.js';
-import { isSystemError } from '../system/file-errors.js';
+import { isSystemError, naming } from '../system/file-errors.js';
 import { type OwnDirectory, ownDirectory } from '../system/own-directory.js';
 import { warnUser } from '../system/warn-user.adapter.js';
 import { inChain, type ManifestFile, type PurgeFloors } from './manifest.js';
@@ -26,7 +26,7 @@ import type { Tidy } from './record-walk.js';
 import { replay, type Replayed } from './replay.js';
 import { FormatLevel } from './format-level.js';
 import { createSuspectMarks, type SuspectMarks } from './suspect-marks.js';
-import { naming, takeDirectory, type TakenDirectory, unlessFull } from './take-directory.js';
+import { takeDirectory, type TakenDirectory, unlessFull } from './take-directory.js';
 
 /** The part of an engine that is on the disk. */
 export interface EngineFiles {

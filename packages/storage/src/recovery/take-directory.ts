@@ -1,8 +1,8 @@
-import { isKvError, KvError } from '@kv/errors';
+import { KvError } from '@kv/errors';
 
 import type { ResolvedEngineOptions } from '../options.js';
 import type { DirectoryLock, FileSystem, Logger } from '../ports.js';
-import { isDiskFull, toFileError } from '../system/file-errors.js';
+import { isDiskFull, naming } from '../system/file-errors.js';
 import { damagedFile } from './damaged-file.js';
 import { nodeDataAdvice, refuseNodeDirectory } from './directory-kind.js';
 import { dataFileOf, joinPath, manifestName } from './file-names.js';
@@ -70,15 +70,6 @@ function lossOfAll(
   logger?.error({ directory }, 'the directory has held a store, and all its files are missing');
   const all = Array.from({ length: partitions }, (_, partition) => partition);
   return { suspect: all, damaged: all };
-}
-
-/** Turns whatever goes wrong into a KvError that says what was being done. */
-export async function naming<Result>(doing: string, task: () => Promise<Result>): Promise<Result> {
-  try {
-    return await task();
-  } catch (error) {
-    throw isKvError(error) ? error : toFileError(error, doing);
-  }
 }
 
 /** Rethrows any error but a full disk, which prevents writing but not opening. */

@@ -1,4 +1,4 @@
-import { hasCode, KvError } from '@kv/errors';
+import { hasCode, isKvError, KvError } from '@kv/errors';
 
 import { denialDetails } from './denied-file.adapter.js';
 
@@ -44,6 +44,15 @@ export function isMissing(error: unknown): boolean {
 
 export function directoryLocked(message: string, cause?: unknown): KvError {
   return new KvError('unavailable', message, { reason: 'directory-locked', cause });
+}
+
+/** Turns whatever goes wrong into a KvError that says what was being done. */
+export async function naming<Result>(doing: string, task: () => Promise<Result>): Promise<Result> {
+  try {
+    return await task();
+  } catch (error) {
+    throw isKvError(error) ? error : toFileError(error, doing);
+  }
 }
 
 /** Turns a failure of the file system into one that says what was being done, and to which path. */
