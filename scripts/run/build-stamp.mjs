@@ -7,7 +7,8 @@ import { filesBelow, root, workspacePackages } from './workspace.mjs';
 
 const stampFile = join(root, 'node_modules', '.kv-build');
 const rootInputs = ['pnpm-lock.yaml', 'tsconfig.base.json', 'tsconfig.cjs.json'];
-const notAnInput = /[\\/]test[\\/]|\.test\.\w+$|\.md$|\.tsbuildinfo$/;
+/** The crash loops of the storage engine are the only tests that are compiled. */
+const notAnInput = /[\\/]test[\\/](?!crash[\\/])|\.test\.\w+$|\.md$|\.tsbuildinfo$/;
 
 export const builtFolders = () =>
   workspacePackages()

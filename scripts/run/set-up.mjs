@@ -59,7 +59,7 @@ export async function build() {
 export async function compile(folders) {
   const run = (...args) => setUpStep(process.execPath, args, 'the build failed');
   const commonJs = filesIn(folders, 'tsconfig.cjs.json');
-  const modules = [...filesIn(folders, 'tsconfig.build.json'), ...filesIn(folders, 'crash/tsconfig.json')];
+  const modules = [...filesIn(folders, 'tsconfig.build.json'), ...filesIn(folders, 'test/crash/tsconfig.json')];
   await run(tsc, '-b', '--noCheck', ...modules, ...commonJs);
   for (const config of filesIn(folders, 'vite.config.mjs')) {
     await run('node_modules/vite/bin/vite.js', 'build', '--logLevel=warn', '--config', config);
@@ -80,7 +80,7 @@ export async function checkTypes(packages) {
   const folders = packages.length > 0 ? packages : workspacePackages().map(({ folder }) => folder);
   // Without --force, the compiler would skip a package of which only a dependency has changed.
   await run('-b', '--force', root, ...filesIn(folders, 'tsconfig.json'));
-  for (const project of filesIn(folders, 'crash/tsconfig.json')) {
+  for (const project of filesIn(folders, 'test/crash/tsconfig.json')) {
     await run('-p', project, '--noEmit', '--composite', 'false', '--tsBuildInfoFile', 'null');
   }
 }

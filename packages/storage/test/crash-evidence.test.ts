@@ -87,7 +87,7 @@ const mutants: readonly Mutant[] = [
   },
   {
     name: 'names that are not synced',
-    file: 'log/write-file.js',
+    file: 'format/write-file.js',
     code: 'await fileSystem.syncDirectory(directory);',
     instead: '',
     words: 'sectors --job 0',
@@ -131,7 +131,7 @@ const mutants: readonly Mutant[] = [
   },
   {
     name: 'a recovery that ignores the checksums of batches',
-    file: 'log/frame.js',
+    file: 'format/frame.js',
     code: 'if (xxh32(bytes, offset + 4, offset + batchHeaderBytes) !== readU32(bytes, offset))',
     instead: 'if (false)',
     words: 'damage --job 0',
@@ -171,7 +171,7 @@ const mutants: readonly Mutant[] = [
   },
   {
     name: 'a machine crash at interval that leaves no suspects',
-    file: 'recovery/open-files.js',
+    file: 'engine/open-files.js',
     code: "if (damage !== 'rebuild' || running === null || ",
     instead: 'if (true || ',
     words: 'sectors --job 3',
@@ -195,7 +195,7 @@ const mutants: readonly Mutant[] = [
   },
   {
     name: 'promises in a directory that older programs open',
-    file: 'recovery/format-level.js',
+    file: 'format/format-level.js',
     code: 'await this.#manifest?.update(features);',
     instead: '',
     words: 'damage --job 0',
@@ -203,7 +203,7 @@ const mutants: readonly Mutant[] = [
   },
   {
     name: 'a short write that is taken for a whole one',
-    file: 'log/write-file.js',
+    file: 'format/write-file.js',
     code: 'left = without(left, count);',
     instead: 'left = [];',
     words: 'faults --job 4',

@@ -6,11 +6,11 @@ import {
   type RecordingLogger,
 } from '@kv/testing';
 
-import { encodeRecord } from '../src/record/encode-record.js';
 import type { StorageEngine } from '../src/engine/engine.js';
-import type { LogPosition } from '../src/log/log-position.js';
 import { openEngine } from '../src/engine/open-engine.js';
 import type { EngineOptions } from '../src/options.js';
+import { encodeRecord } from '../src/record/encode-record.js';
+import type { LogPosition } from '../src/record/log-position.js';
 import { systemTimers } from '../src/system/system-ports.adapter.js';
 
 export const directory = '/data';

@@ -2,7 +2,7 @@ import { describe, expect, it, jest } from '@jest/globals';
 import { createFaultyFileSystem, createMemoryFileSystem, type Fault } from '@kv/testing';
 
 import type { StorageEngine } from '../src/engine/engine.js';
-import type { LogPosition } from '../src/log/log-position.js';
+import type { LogPosition } from '../src/record/log-position.js';
 import { type Opened, openOn, read, recordOf, store } from './engine-harness.js';
 
 // Many small cases: on a busy machine they take longer than the default allows.

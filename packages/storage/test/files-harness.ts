@@ -1,9 +1,9 @@
 import { createManualClock, type FileSystemShape, type MemoryFileSystem } from '@kv/testing';
 
+import { type EngineFiles, openFiles } from '../src/engine/open-files.js';
 import { SegmentedMemory } from '../src/memory/segmented-memory.js';
 import { type EngineOptions, resolveEngineOptions } from '../src/options.js';
 import { readRecords, viewRecord } from '../src/record/record.js';
-import { type EngineFiles, openFiles } from '../src/recovery/open-files.js';
 import { systemTimers } from '../src/system/system-ports.adapter.js';
 import { directory, recordOf } from './engine-harness.js';
 

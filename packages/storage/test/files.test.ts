@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import { createFaultyFileSystem, createMemoryFileSystem, type MemoryFileSystem } from '@kv/testing';
 
-import { batchHeaderBytes, fileHeaderBytes } from '../src/log/frame.js';
+import { batchHeaderBytes, fileHeaderBytes } from '../src/format/frame.js';
 import type { EngineOptions } from '../src/options.js';
 import { recordOf } from './engine-harness.js';
 import {

@@ -1,9 +1,9 @@
 import { expect, it } from '@jest/globals';
 import { createMemoryFileSystem, type FileSystemShape } from '@kv/testing';
 
+import { bytesOfParts } from '../src/files/parts.js';
 import { open } from '../src/index.js';
 import { checkpointUnsyncedBytesMax } from '../src/limits.js';
-import { bytesOfParts } from '../src/system/parts.js';
 
 it('a checkpoint of several chunks is synced in steps, and opens whole', async () => {
   const inner = createMemoryFileSystem();

@@ -1,8 +1,8 @@
 import { describe, expect, it, jest } from '@jest/globals';
 import { createFaultyFileSystem, createMemoryFileSystem, type MemoryFileSystem } from '@kv/testing';
 
-import { batchHeaderBytes, fileHeaderBytes } from '../src/log/frame.js';
-import { parseManifest } from '../src/recovery/manifest.js';
+import { batchHeaderBytes, fileHeaderBytes } from '../src/format/frame.js';
+import { parseManifest } from '../src/format/manifest.js';
 import { hashKey, partitionOfHash } from '../src/record/record.js';
 import { keyOffset } from '../src/record/record-layout.js';
 import { bytesOf, directory, openOn, read, recordOf, storeDurably, textOf } from './engine-harness.js';

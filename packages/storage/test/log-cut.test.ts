@@ -1,8 +1,8 @@
 import { describe, expect, it, jest } from '@jest/globals';
 import { createMemoryFileSystem, type MemoryFileSystem } from '@kv/testing';
 
+import { batchHeaderBytes } from '../src/format/frame.js';
 import { shortLogBytesMax } from '../src/limits.js';
-import { batchHeaderBytes } from '../src/log/frame.js';
 import { directory, openOn, read, recordOf, storeDurably } from './engine-harness.js';
 
 // Many small cases: on a busy machine they take longer than the default allows.

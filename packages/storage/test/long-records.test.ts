@@ -1,13 +1,13 @@
 import { describe, expect, it } from '@jest/globals';
 import { createManualClock, createMemoryFileSystem, type MemoryFileSystem } from '@kv/testing';
 
-import { batchHeaderBytes, fileHeaderBytes } from '../src/log/frame.js';
-import { openEngine } from '../src/engine/open-engine.js';
 import type { StorageEngine } from '../src/engine/engine.js';
+import { openEngine } from '../src/engine/open-engine.js';
+import { batchHeaderBytes, fileHeaderBytes } from '../src/format/frame.js';
 import { hashSliceBytes } from '../src/memory/records/record-words.js';
+import type { Timers } from '../src/ports.js';
 import { hashKey, partitionOfHash } from '../src/record/record.js';
 import { flagsOffset, keyOffset, totalLengthOffset } from '../src/record/record-layout.js';
-import type { Timers } from '../src/ports.js';
 import { systemTimers } from '../src/system/system-ports.adapter.js';
 import { bytesOf, directory, epochMs, openOn, read, recordOf } from './engine-harness.js';
 

@@ -10,13 +10,13 @@ import {
 } from '@kv/testing';
 
 import { open } from '../src/embedded/open.js';
+import { openEngine } from '../src/engine/open-engine.js';
+import { fileHeaderBytes } from '../src/format/frame.js';
+import { formatManifest, parseManifest } from '../src/format/manifest.js';
 import { inspectDirectory } from '../src/inspect/inspect-directory.js';
 import { idleIntervalsMax } from '../src/limits.js';
-import { fileHeaderBytes } from '../src/log/frame.js';
 import { xxh32 } from '../src/record/xxh32.js';
-import { formatManifest, parseManifest } from '../src/recovery/manifest.js';
 import { DiskReserve } from '../src/reserve/disk-reserve.js';
-import { openEngine } from '../src/engine/open-engine.js';
 import { systemTimers } from '../src/system/system-ports.adapter.js';
 import { bytesOf, directory, openOn, read, storeDurably, textOf } from './engine-harness.js';
 

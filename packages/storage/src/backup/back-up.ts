@@ -1,16 +1,16 @@
 import { KvError } from '@kv/errors';
 
+import { writeCheckpoint } from '../checkpoint/checkpoint-writer.js';
+import { naming } from '../files/file-errors.js';
+import { ownDirectory } from '../files/own-directory.js';
+import { joinPath, logName, checkpointName } from '../format/file-names.js';
+import type { FormatLevel } from '../format/format-level.js';
+import { createManifestFile, firstManifest } from '../format/manifest.js';
 import { type FilePlace, LogWriter } from '../log/log-writer.js';
 import type { WriteAheadLog } from '../log/write-ahead-log.js';
 import type { RecordMemory } from '../memory/record-memory.js';
 import type { FileSystem, Timers } from '../ports.js';
-import { joinPath, logName, checkpointName } from '../recovery/file-names.js';
-import { createManifestFile, firstManifest } from '../recovery/manifest.js';
 import { marksOf, type SuspectMarks } from '../recovery/suspect-marks.js';
-import { naming } from '../system/file-errors.js';
-import type { FormatLevel } from '../recovery/format-level.js';
-import { writeCheckpoint } from '../checkpoint/checkpoint-writer.js';
-import { ownDirectory } from '../system/own-directory.js';
 
 export interface BackupTask {
   readonly fileSystem: FileSystem;

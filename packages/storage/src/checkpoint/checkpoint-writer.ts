@@ -1,13 +1,13 @@
 import type { Timestamp } from '@kv/hlc';
 
+import { bytesOfParts } from '../files/parts.js';
+import { checkpointName } from '../format/file-names.js';
+import { encodeBatchHeader, encodeFileHeader } from '../format/frame.js';
+import { createWhole, writePartsFully } from '../format/write-file.js';
 import { catchUpSlicesMax, checkpointSliceBytes, checkpointUnsyncedBytesMax } from '../limits.js';
-import { encodeBatchHeader, encodeFileHeader } from '../log/frame.js';
 import type { FilePlace } from '../log/log-writer.js';
-import { createWhole, writePartsFully } from '../log/write-file.js';
 import type { LiveCursor } from '../memory/record-memory.js';
 import type { Timers, WritableFile } from '../ports.js';
-import { checkpointName } from '../recovery/file-names.js';
-import { bytesOfParts } from '../system/parts.js';
 import type { CheckpointPace } from './checkpoint-pace.js';
 import { verifyCheckpoint } from './verify-checkpoint.js';
 

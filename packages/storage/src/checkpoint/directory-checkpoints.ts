@@ -1,14 +1,14 @@
 import { KvError } from '@kv/errors';
 
+import { DirectoryLostError } from '../files/directory-lost.js';
+import { isDiskFull, isSystemError } from '../files/file-errors.js';
+import { checkpointName } from '../format/file-names.js';
+import { inChain, type ManifestFile } from '../format/manifest.js';
 import type { FilePlace } from '../log/log-writer.js';
 import type { WriteAheadLog } from '../log/write-ahead-log.js';
 import type { RecordMemory } from '../memory/record-memory.js';
 import type { Clock, Timers } from '../ports.js';
-import { checkpointName } from '../recovery/file-names.js';
 import { releaseOldFiles } from '../recovery/old-files.js';
-import { inChain, type ManifestFile } from '../recovery/manifest.js';
-import { DirectoryLostError } from '../system/directory-lost.js';
-import { isDiskFull, isSystemError } from '../system/file-errors.js';
 import { BackgroundTurns } from './background-turns.js';
 import { CheckpointPace } from './checkpoint-pace.js';
 import { type CheckpointTask, writeCheckpoint } from './checkpoint-writer.js';

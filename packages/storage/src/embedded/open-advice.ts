@@ -1,11 +1,11 @@
 import { factsOf, isKvError, KvError } from '@kv/errors';
 
+import { isDamage } from '../files/damaged-file.js';
+import { ownerAdvice } from '../files/denied-file.adapter.js';
+import { isDenied, isSystemError } from '../files/file-errors.js';
+import { shellWord } from '../files/shell-word.js';
 import { manifestFromNames } from '../inspect/manifest-from-names.js';
-import { isDamage } from '../recovery/damaged-file.js';
 import { holdChain, type StoreDirectory } from '../recovery/held-chain.js';
-import { ownerAdvice } from '../system/denied-file.adapter.js';
-import { isDenied, isSystemError } from '../system/file-errors.js';
-import { shellWord } from '../system/shell-word.js';
 
 /** Throws the error of a writer's `open` again. After damage, or if a permission was lacking, it adds the remedies that can work. */
 export async function rethrowWithAdvice(error: unknown, place: StoreDirectory): Promise<never> {

@@ -20,7 +20,6 @@ import {
   type WatchPage,
 } from '@kv/watch';
 
-import type { LogPosition } from '../log/log-position.js';
 import type { LocalEngine } from '../engine/local-engine.js';
 import {
   watchMarkIntervalMs,
@@ -31,6 +30,7 @@ import {
 } from '../limits.js';
 import { copyOf } from '../memory/records/copies.js';
 import type { Clock, Timers } from '../ports.js';
+import type { LogPosition } from '../record/log-position.js';
 import { isExpired, type RecordView, viewRecords } from '../record/record.js';
 
 export interface WatchFeedParts {

@@ -1,6 +1,7 @@
 import { type ErrorCode, KvError } from '@kv/errors';
 import type { Timestamp } from '@kv/hlc';
 
+import type { FormatLevel } from '../format/format-level.js';
 import { atomicBatchBytesMax, fullLogQuietMs, stagedBytesMax } from '../limits.js';
 import {
   hasIntentAt,
@@ -15,7 +16,6 @@ import type { SegmentedMemory } from '../memory/segmented-memory.js';
 import type { Clock, Logger } from '../ports.js';
 import { compareRecords, partitionOfHash, readRecords, type RecordView } from '../record/record.js';
 import { flagsOffset, promiseFlag } from '../record/record-layout.js';
-import type { FormatLevel } from '../recovery/format-level.js';
 import { ResultColumns } from './apply-results.js';
 import type { CapacityCheck, Needs } from './capacity-check.js';
 import type { ApplyOptions, ApplyResults, RecordFacts } from './engine.js';

@@ -1,11 +1,11 @@
 import type { ErrorCode } from '@kv/errors';
 import type { Version } from '@kv/hlc';
 
-import { timestampOffset, versionBytes } from '../record/record-layout.js';
 import type { Segment } from '../memory/records/segment.js';
+import type { LogPosition } from '../record/log-position.js';
 import type { RecordView } from '../record/record.js';
+import { timestampOffset, versionBytes } from '../record/record-layout.js';
 import type { ApplyOptions, ApplyResult, ApplyResults, RefusalCode } from './engine.js';
-import type { LogPosition } from '../log/log-position.js';
 
 /** A refusal is represented by its code, which never equals one of the other kinds. */
 type Outcome = Exclude<ApplyResult['kind'], 'refused'> | RefusalCode | ErrorCode;

@@ -3,21 +3,21 @@ import { KvError } from '@kv/errors';
 
 import { backUp } from '../backup/back-up.js';
 import { createNoCheckpoints } from '../checkpoint/checkpoints.js';
-import type { LogPosition } from '../log/log-position.js';
+import { naming } from '../files/file-errors.js';
+import { FormatLevel } from '../format/format-level.js';
 import { createVolatileLog } from '../log/volatile-log.js';
 import { Cleaner } from '../memory/cleaner.js';
 import { SegmentedMemory } from '../memory/segmented-memory.js';
 import type { ResolvedEngineOptions } from '../options.js';
 import type { Clock, EnginePorts } from '../ports.js';
+import type { LogPosition } from '../record/log-position.js';
 import { viewRecord } from '../record/record.js';
-import { FormatLevel } from '../recovery/format-level.js';
-import { type EngineMemory, logRecovery, openFiles } from '../recovery/open-files.js';
 import { readWithoutLock } from '../recovery/read-without-lock.js';
 import { replay, type Replayed } from '../recovery/replay.js';
 import { createSuspectMarks } from '../recovery/suspect-marks.js';
 import { refuseOtherOptions } from '../recovery/take-directory.js';
-import { naming } from '../system/file-errors.js';
 import type { LocalEngineParts } from './local-engine.js';
+import { type EngineMemory, logRecovery, openFiles } from './open-files.js';
 
 export async function writableParts(
   options: ResolvedEngineOptions,

@@ -3,10 +3,14 @@ import { isKvError, KvError } from '@kv/errors';
 import type { Timestamp } from '@kv/hlc';
 import type { KeySelector } from '@kv/watch';
 
+import { toFileError } from '../files/file-errors.js';
+import { formatLevels } from '../format/format-level.js';
 import { idleDeadBytesMax, idleDeadShare } from '../limits.js';
 import type { WriteAheadLog } from '../log/write-ahead-log.js';
 import { Cleaner } from '../memory/cleaner.js';
 import { ExpirySweep } from '../memory/expiry-sweep.js';
+import type { Found, FrozenState } from '../memory/frozen-state.js';
+import { FrozenStates } from '../memory/frozen-states.js';
 import { type Image, MemoryImage } from '../memory/image.js';
 import { fetchedAhead } from '../memory/index/fetch-ahead.js';
 import type { HashRange } from '../memory/index/hash-range.js';
@@ -18,18 +22,12 @@ import { KeyView } from '../memory/key-order/key-view.js';
 import { walkValues } from '../memory/prefix-memory.js';
 import { wordOf } from '../memory/records/segment.js';
 import type { SegmentedMemory } from '../memory/segmented-memory.js';
-import type { Found, FrozenState } from '../memory/frozen-state.js';
-import { FrozenStates } from '../memory/frozen-states.js';
 import type { ResolvedEngineOptions } from '../options.js';
 import type { Clock, Logger, Timers } from '../ports.js';
-import { EnginePromises } from '../promises/engine-promises.js';
 import { LocalPurging } from '../purge/local-purging.js';
+import type { LogPosition, StoredRecord } from '../record/log-position.js';
 import type { RecordView } from '../record/record.js';
 import { partitionOfHash } from '../record/record.js';
-import { formatLevels } from '../recovery/format-level.js';
-import type { EngineFiles } from '../recovery/open-files.js';
-import { ReserveKeeper } from '../reserve/reserve-keeper.js';
-import { toFileError } from '../system/file-errors.js';
 import { RecordApplier } from './apply-records.js';
 import { CapacityCheck } from './capacity-check.js';
 import type {
@@ -44,11 +42,13 @@ import type {
   RefusalCode,
   StorageEngine,
 } from './engine.js';
-import type { LogPosition, StoredRecord } from '../log/log-position.js';
+import { EnginePromises } from './engine-promises.js';
 import { Losses } from './losses.js';
 import { Maintenance } from './maintenance.js';
+import type { EngineFiles } from './open-files.js';
 import { copyHashPage } from './page-builder.js';
 import { RangePages } from './range-pages.js';
+import { ReserveKeeper } from './reserve-keeper.js';
 import { scanKeys } from './scan-keys.js';
 import { throwIfRefused, throwUnlessPartition } from './served-partitions.js';
 

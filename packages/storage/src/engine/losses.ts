@@ -1,8 +1,8 @@
 import { isKvError, KvError } from '@kv/errors';
 
+import { toFileError } from '../files/file-errors.js';
 import type { Purging } from '../purge/purging.js';
-import type { EngineFiles } from '../recovery/open-files.js';
-import { toFileError } from '../system/file-errors.js';
+import type { EngineFiles } from './open-files.js';
 
 type LossesFiles = Pick<EngineFiles, 'suspects' | 'log' | 'damaged' | 'acceptLoss'>;
 

@@ -1,3 +1,4 @@
+import type { Checkpoints } from '../checkpoint/checkpoints.js';
 import {
   cleaningCheckBytes,
   expirySweepMs,
@@ -14,9 +15,8 @@ import type { Cleaner } from '../memory/cleaner.js';
 import type { ExpirySweep } from '../memory/expiry-sweep.js';
 import type { SegmentedMemory } from '../memory/segmented-memory.js';
 import type { Clock, Logger, Timers } from '../ports.js';
-import type { Checkpoints } from '../checkpoint/checkpoints.js';
 import type { SuspectMarks } from '../recovery/suspect-marks.js';
-import type { ReserveKeeper } from '../reserve/reserve-keeper.js';
+import type { ReserveKeeper } from './reserve-keeper.js';
 
 export interface MaintenanceParts {
   readonly memory: SegmentedMemory;

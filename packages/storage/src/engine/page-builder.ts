@@ -1,4 +1,3 @@
-import type { LogPosition } from '../log/log-position.js';
 import { fetchedAhead } from '../memory/index/fetch-ahead.js';
 import type { HashRange } from '../memory/index/hash-range.js';
 import { locationsIn } from '../memory/index/locations-in.js';
@@ -6,6 +5,7 @@ import { flagsAt, hasIntentAt, keyHashWord, lengthAt } from '../memory/records/r
 import { wordOf } from '../memory/records/segment.js';
 import type { SegmentedMemory } from '../memory/segmented-memory.js';
 import { encodeRecord } from '../record/encode-record.js';
+import type { LogPosition } from '../record/log-position.js';
 import { remainderFlag, tombstoneFlag } from '../record/record-layout.js';
 import type { CopiedHashPage, RangePage, RangePageBounds } from './engine.js';
 

@@ -1,7 +1,7 @@
-import type { StoredRecord } from '../log/log-position.js';
 import type { KeyOrder } from '../memory/key-order/key-order.js';
 import type { KeyRange } from '../memory/key-order/key-range.js';
 import type { ReadableMemory } from '../memory/readable-memory.js';
+import type { StoredRecord } from '../record/log-position.js';
 
 /**
  * Yields the records of a range in key order. Each is read only when it is reached, so writes

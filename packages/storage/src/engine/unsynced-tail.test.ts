@@ -2,7 +2,7 @@ import { describe, expect, it } from '@jest/globals';
 import { createMemoryFileSystem, type MemoryFileSystem } from '@kv/testing';
 
 import { openOn, read, store } from '../../test/engine-harness.js';
-import { positionBefore } from '../log/log-position.js';
+import { positionBefore } from '../record/log-position.js';
 
 it('tells from positions how many bytes are not durable yet', async () => {
   const { engine } = await openOn(createMemoryFileSystem());

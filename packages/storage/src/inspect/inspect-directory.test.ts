@@ -3,7 +3,7 @@ import { createMemoryFileSystem, type MemoryFileSystem } from '@kv/testing';
 
 import { directory } from '../../test/engine-harness.js';
 import { closeFiles, flipped, newestLog, openFilesOn, put } from '../../test/files-harness.js';
-import { fileHeaderBytes } from '../log/frame.js';
+import { fileHeaderBytes } from '../format/frame.js';
 import { systemTimers } from '../system/system-ports.adapter.js';
 import { inspectDirectory } from './inspect-directory.js';
 

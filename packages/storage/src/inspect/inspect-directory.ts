@@ -2,18 +2,19 @@ import { TextDecoder } from 'node:util';
 
 import { isKvError } from '@kv/errors';
 
+import { isDamage } from '../files/damaged-file.js';
+import { naming } from '../files/file-errors.js';
+import { isReadError } from '../files/with-file.js';
+import { joinPath, manifestName } from '../format/file-names.js';
+import { type Manifest, readManifest } from '../format/manifest.js';
 import { SegmentedMemory } from '../memory/segmented-memory.js';
 import { viewRecord } from '../record/record.js';
-import { isDamage } from '../recovery/damaged-file.js';
-import { joinPath, manifestName } from '../recovery/file-names.js';
-import { type Manifest, readManifest } from '../recovery/manifest.js';
 import { readWithoutLock } from '../recovery/read-without-lock.js';
 import { replay, type Replayed } from '../recovery/replay.js';
 import { nextIncarnation } from '../recovery/suspect-marks.js';
 import { refuseWithoutManifest } from '../recovery/take-directory.js';
-import { naming } from '../system/file-errors.js';
-import { isReadError } from '../recovery/with-file.js';
 import { inspectFiles } from './inspect-file.js';
+import { liveEntries, liveIntents, liveRecords, loggedRecords, recordsOfChain } from './inspected-records.js';
 import type {
   DirectoryInspection,
   FileInspection,
@@ -22,7 +23,6 @@ import type {
   ReadingPorts,
   RecoveryForecast,
 } from './inspection.js';
-import { liveEntries, liveIntents, liveRecords, loggedRecords, recordsOfChain } from './inspected-records.js';
 import { manifestFromNames } from './manifest-from-names.js';
 
 /**

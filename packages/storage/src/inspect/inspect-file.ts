@@ -1,13 +1,13 @@
+import { fileErrorCode } from '../files/file-errors.js';
+import { unreadableReason, withFile } from '../files/with-file.js';
+import { dataFileOf, joinPath, kernelLockPrefix, manifestName } from '../format/file-names.js';
+import { inChain, type Manifest } from '../format/manifest.js';
 import type { RecoverySegment } from '../memory/record-memory.js';
-import { fileErrorCode } from '../system/file-errors.js';
 import { flagsOffset, promiseFlag, tombstoneFlag } from '../record/record-layout.js';
-import { dataFileOf, joinPath, kernelLockPrefix, manifestName } from '../recovery/file-names.js';
 import { FileWalk } from '../recovery/file-walk.js';
 import { logEndOf } from '../recovery/find-log-end.js';
 import { type LogEnd, unknownEnd } from '../recovery/log-end.js';
-import { inChain, type Manifest } from '../recovery/manifest.js';
 import { scratchMemory } from '../recovery/scratch-memory.js';
-import { unreadableReason, withFile } from '../recovery/with-file.js';
 import type { FileContent, FileInspection, FileRole, ReadingPorts } from './inspection.js';
 
 /** Looks into every file of the directory. */

@@ -1,5 +1,9 @@
 import { compareVersions } from '@kv/hlc';
 
+import { FileShrunkError } from '../files/read-fully.js';
+import { unreadableReason, withFile } from '../files/with-file.js';
+import { joinPath, logName, checkpointName } from '../format/file-names.js';
+import type { Manifest } from '../format/manifest.js';
 import { copiedEndBytesMax, zerosAheadBytes } from '../limits.js';
 import { HashOrderCursor } from '../memory/index/hash-order-cursor.js';
 import type { ReadableMemory } from '../memory/readable-memory.js';
@@ -7,16 +11,12 @@ import type { SegmentedMemory } from '../memory/segmented-memory.js';
 import { readIntent, resolveIntent } from '../record/intent.js';
 import { readRecord, readRecords, type RecordView } from '../record/record.js';
 import { isStatusKey, statusKeyOf } from '../record/status-key.js';
-import { joinPath, logName, checkpointName } from '../recovery/file-names.js';
 import type { FileVisitor } from '../recovery/file-visitor.js';
 import { FileWalk } from '../recovery/file-walk.js';
 import { logEndOf } from '../recovery/find-log-end.js';
 import { holdChain, keptChanging } from '../recovery/held-chain.js';
 import { type LogEnd, unknownEnd } from '../recovery/log-end.js';
-import type { Manifest } from '../recovery/manifest.js';
-import { FileShrunkError } from '../recovery/read-fully.js';
 import { scratchMemory } from '../recovery/scratch-memory.js';
-import { unreadableReason, withFile } from '../recovery/with-file.js';
 import type { InspectedIntent, InspectedRecord, InspectPorts, ReadingPorts } from './inspection.js';
 
 const sliceBytes = 256 * 1024;

@@ -1,7 +1,7 @@
-import { dataFileOf, joinPath } from '../recovery/file-names.js';
-import { firstManifest, type Manifest } from '../recovery/manifest.js';
+import { undefinedIfUnreadable, withFile } from '../files/with-file.js';
+import { dataFileOf, joinPath } from '../format/file-names.js';
+import { firstManifest, type Manifest } from '../format/manifest.js';
 import { headerOf } from '../recovery/search-log-end.js';
-import { undefinedIfUnreadable, withFile } from '../recovery/with-file.js';
 import type { ReadingPorts } from './inspection.js';
 
 /**

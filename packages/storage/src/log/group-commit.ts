@@ -1,21 +1,21 @@
 import type { KvError } from '@kv/errors';
 import type { Timestamp } from '@kv/hlc';
 
-import type { LogPosition } from './log-position.js';
+import { isDirectoryDeleted } from '../files/directory-lost.js';
+import { isBlocked, isDiskFull } from '../files/file-errors.js';
+import { OneAtATime } from '../files/one-at-a-time.js';
 import { logFileBytesMax, smallWriteBytesMax } from '../limits.js';
 import type { AppendedBatch } from '../memory/record-memory.js';
 import type { Durability } from '../options.js';
 import type { Logger, Timers } from '../ports.js';
+import type { LogPosition } from '../record/log-position.js';
 import type { DiskReserve } from '../reserve/disk-reserve.js';
-import { isDirectoryDeleted } from '../system/directory-lost.js';
-import { isBlocked, isDiskFull } from '../system/file-errors.js';
-import { closed, diskFull, diskFullAtClose, quietRejection } from './log-errors.js';
-import type { LogFiles } from './log-files.js';
 import { Intake } from './intake.js';
 import { IntervalSync } from './interval-sync.js';
+import { closed, diskFull, diskFullAtClose, quietRejection } from './log-errors.js';
+import type { LogFiles } from './log-files.js';
 import { LogProgress } from './log-progress.js';
 import { LogStatus } from './log-status.js';
-import { OneAtATime } from './one-at-a-time.js';
 import { RetryTimer } from './retry-timer.js';
 import type { LogSource, LogState, LogStats, LogTap, WriteAheadLog } from './write-ahead-log.js';
 

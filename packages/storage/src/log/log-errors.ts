@@ -1,7 +1,7 @@
 import { KvError } from '@kv/errors';
 
-import { denialDetails } from '../system/denied-file.adapter.js';
-import { DirectoryLostError } from '../system/directory-lost.js';
+import { denialDetails } from '../files/denied-file.adapter.js';
+import { DirectoryLostError } from '../files/directory-lost.js';
 
 export function diskFull(): KvError {
   return new KvError(

@@ -1,12 +1,12 @@
 import type { Timestamp } from '@kv/hlc';
 
+import { readFully } from '../files/read-fully.js';
+import { withFile } from '../files/with-file.js';
+import { joinPath, logName } from '../format/file-names.js';
+import { fileHeaderBytes } from '../format/frame.js';
+import type { ManifestFile, Run } from '../format/manifest.js';
 import { shortLogBytesMax } from '../limits.js';
 import type { AppendedBatch } from '../memory/record-memory.js';
-import { joinPath, logName } from '../recovery/file-names.js';
-import type { ManifestFile, Run } from '../recovery/manifest.js';
-import { readFully } from '../recovery/read-fully.js';
-import { withFile } from '../recovery/with-file.js';
-import { fileHeaderBytes } from './frame.js';
 import { type FilePlace, LogWriter, type NewLogFile } from './log-writer.js';
 
 /** The newest log file of earlier runs. */

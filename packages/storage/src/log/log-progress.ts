@@ -1,7 +1,7 @@
 import type { Timestamp } from '@kv/hlc';
 
-import type { LogPosition } from './log-position.js';
 import type { AppendedBatch } from '../memory/record-memory.js';
+import type { LogPosition } from '../record/log-position.js';
 import { CeilingMark } from './ceiling-mark.js';
 import { DurabilityWaiters } from './durability-waiters.js';
 

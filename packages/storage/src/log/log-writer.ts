@@ -1,12 +1,12 @@
 import type { Timestamp } from '@kv/hlc';
 
+import { bytesOfParts } from '../files/parts.js';
+import { logName } from '../format/file-names.js';
+import { encodeBatchHeader, encodeFileHeader } from '../format/frame.js';
+import { createWhole, writePartsFully, writePartsMax } from '../format/write-file.js';
 import { writtenAtOnceBytesMax } from '../limits.js';
 import type { AppendedBatch } from '../memory/record-memory.js';
 import type { EnginePorts, FileSystem, WritableFile } from '../ports.js';
-import { logName } from '../recovery/file-names.js';
-import { bytesOfParts } from '../system/parts.js';
-import { encodeBatchHeader, encodeFileHeader } from './frame.js';
-import { createWhole, writePartsFully, writePartsMax } from './write-file.js';
 
 /** The settings that all files of a directory share. */
 export interface FilePlace {

@@ -1,8 +1,8 @@
 import type { KvError } from '@kv/errors';
 import type { Timestamp } from '@kv/hlc';
 
-import type { LogPosition } from './log-position.js';
 import type { AppendedBatch, RecordMemory } from '../memory/record-memory.js';
+import type { LogPosition } from '../record/log-position.js';
 
 /** The part of the memory from which the log takes appended records. */
 export type LogSource = Pick<RecordMemory, 'appended' | 'untakenBytes' | 'takeAppended'>;

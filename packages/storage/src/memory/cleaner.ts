@@ -1,4 +1,4 @@
-import type { LogPosition } from '../log/log-position.js';
+import type { LogPosition } from '../record/log-position.js';
 import { tombstoneFlag } from '../record/record-layout.js';
 import { fetchedAhead } from './index/fetch-ahead.js';
 import { expiryAt, flagsAt, isPromiseAt, keyHashWord, lengthAt } from './records/record-words.js';

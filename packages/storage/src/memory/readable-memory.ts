@@ -1,5 +1,5 @@
-import type { LogPosition } from '../log/log-position.js';
 import { compareBytes } from '../record/compare-bytes.js';
+import type { LogPosition } from '../record/log-position.js';
 import type { RecordView } from '../record/record.js';
 import { identityAt } from '../record/remainder.js';
 import type { Digests } from './digests.js';

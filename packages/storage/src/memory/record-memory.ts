@@ -1,6 +1,6 @@
 import type { Timestamp } from '@kv/hlc';
 
-import type { LogPosition } from '../log/log-position.js';
+import type { LogPosition } from '../record/log-position.js';
 import type { RecordView } from '../record/record.js';
 
 /**

@@ -3,8 +3,8 @@ import type { Timestamp } from '@kv/hlc';
 import * as fc from 'fast-check';
 
 import { encodeRecord } from '../record/encode-record.js';
+import type { LogPosition } from '../record/log-position.js';
 import { readRecord, type RecordView } from '../record/record.js';
-import type { LogPosition } from '../log/log-position.js';
 import { Cleaner } from './cleaner.js';
 import { ExpirySweep } from './expiry-sweep.js';
 import { SegmentedMemory } from './segmented-memory.js';

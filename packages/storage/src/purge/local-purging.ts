@@ -1,7 +1,9 @@
 import { type Timestamp, zeroTimestamp } from '@kv/hlc';
 
+import type { Checkpoints } from '../checkpoint/checkpoints.js';
+import { OneAtATime } from '../files/one-at-a-time.js';
+import type { PurgeFloors } from '../format/manifest.js';
 import { purgeByIndexShareMax, purgedRecordWeight, purgeSliceRecords, purgeStepRecords } from '../limits.js';
-import { OneAtATime } from '../log/one-at-a-time.js';
 import type { WriteAheadLog } from '../log/write-ahead-log.js';
 import { hashesOfPartition } from '../memory/index/hash-range.js';
 import { locationsIn } from '../memory/index/locations-in.js';
@@ -11,8 +13,6 @@ import { wordOf } from '../memory/records/segment.js';
 import { SegmentWalk } from '../memory/records/segment-walk.js';
 import type { SegmentedMemory } from '../memory/segmented-memory.js';
 import { partitionOfHash } from '../record/record.js';
-import type { PurgeFloors } from '../recovery/manifest.js';
-import type { Checkpoints } from '../checkpoint/checkpoints.js';
 import { isPurgedAt } from './is-purged.js';
 import type { Purging, RoundDigests, RoundLeftovers } from './purging.js';
 import { takeRoundDigests } from './round-digest.js';

@@ -1,6 +1,6 @@
+import { readFully } from '../files/read-fully.js';
 import type { RecordMemory, RecoverySegment } from '../memory/record-memory.js';
 import type { ReadableFile } from '../ports.js';
-import { readFully } from './read-fully.js';
 
 /** The reader loads this many bytes at a time, which is as far into a segment as records may begin. */
 const chunkBytesMax = 16 * 1024 * 1024;

@@ -1,4 +1,4 @@
-import type { BatchHeader, FileHeader } from '../log/frame.js';
+import type { BatchHeader, FileHeader } from '../format/frame.js';
 import type { RecoverySegment } from '../memory/record-memory.js';
 
 /** Receives the contents of a file, in the order of the file. */

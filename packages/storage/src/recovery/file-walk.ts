@@ -5,7 +5,7 @@ import {
   fileHeaderBytes,
   readBatchHeader,
   readFileHeader,
-} from '../log/frame.js';
+} from '../format/frame.js';
 import type { ReadableFile } from '../ports.js';
 import { FileReader } from './file-reader.js';
 import type { FileVisitor, WalkedFile } from './file-visitor.js';

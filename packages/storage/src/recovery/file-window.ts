@@ -1,5 +1,5 @@
+import { readFully } from '../files/read-fully.js';
 import type { ReadableFile } from '../ports.js';
-import { readFully } from './read-fully.js';
 
 /** This much is examined in one turn of the event loop. */
 const windowBytes = 256 * 1024;

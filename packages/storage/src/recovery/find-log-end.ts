@@ -1,9 +1,9 @@
+import { undefinedIfUnreadable, withFile } from '../files/with-file.js';
+import { joinPath, logName } from '../format/file-names.js';
+import type { Manifest } from '../format/manifest.js';
 import type { FileSystem, ReadableFile, Timers } from '../ports.js';
-import { joinPath, logName } from './file-names.js';
-import type { Manifest } from './manifest.js';
 import { type LogEnd, syncedWhole, unknownEnd, unreadBatches } from './log-end.js';
 import { headerOf, searchLogEnd } from './search-log-end.js';
-import { undefinedIfUnreadable, withFile } from './with-file.js';
 
 export interface LogEndTask {
   readonly fileSystem: Pick<FileSystem, 'openForRead'>;

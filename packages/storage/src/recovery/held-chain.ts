@@ -1,13 +1,13 @@
 import { KvError } from '@kv/errors';
 
+import { FileShrunkError } from '../files/read-fully.js';
+import { undefinedIfUnreadable } from '../files/with-file.js';
+import { checkpointName, joinPath, logName, manifestName } from '../format/file-names.js';
+import { type Manifest, readManifest } from '../format/manifest.js';
 import { chainTriesMax } from '../limits.js';
 import type { FileSystem, ReadableFile } from '../ports.js';
-import { checkpointName, joinPath, logName, manifestName } from './file-names.js';
 import { HeldFile } from './held-file.js';
-import { type Manifest, readManifest } from './manifest.js';
-import { FileShrunkError } from './read-fully.js';
 import { refuseWithoutManifest } from './take-directory.js';
-import { undefinedIfUnreadable } from './with-file.js';
 
 export interface StoreDirectory {
   readonly fileSystem: FileSystem;

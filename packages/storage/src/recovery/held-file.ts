@@ -1,5 +1,5 @@
+import { readFully } from '../files/read-fully.js';
 import type { ReadableFile } from '../ports.js';
-import { readFully } from './read-fully.js';
 
 /**
  * An open file that reads the same each time, although it has a writer. A writer changes only a file's end: it appends,

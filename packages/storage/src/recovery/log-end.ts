@@ -1,5 +1,5 @@
+import { batchHeaderBytes } from '../format/frame.js';
 import { logFileBytesMax } from '../limits.js';
-import { batchHeaderBytes } from '../log/frame.js';
 
 /** Says which batches of a log file count, and which of them must be there. */
 export interface LogEnd {

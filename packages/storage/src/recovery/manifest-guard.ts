@@ -1,10 +1,10 @@
 import { hasCode, type KvError } from '@kv/errors';
 
+import { DirectoryLostError } from '../files/directory-lost.js';
+import { isDenied } from '../files/file-errors.js';
+import { joinPath, manifestName } from '../format/file-names.js';
+import { formatManifest, type OwnManifests, readManifest } from '../format/manifest.js';
 import type { FileSystem } from '../ports.js';
-import { DirectoryLostError } from '../system/directory-lost.js';
-import { isDenied } from '../system/file-errors.js';
-import { joinPath, manifestName } from './file-names.js';
-import { formatManifest, type OwnManifests, readManifest } from './manifest.js';
 
 export interface ManifestGuard extends OwnManifests {
   /** It creates, renames and removes files only while the manifest is the store's own, or is missing. */

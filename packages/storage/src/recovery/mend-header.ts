@@ -5,7 +5,7 @@ import {
   fileHeaderBytes,
   readBatchHeader,
   readFileHeader,
-} from '../log/frame.js';
+} from '../format/frame.js';
 
 /**
  * A header is small, so one flipped bit in it is found by flipping each back: with the right one, checksum

@@ -1,8 +1,8 @@
+import { fileErrorCode, isBlocked } from '../files/file-errors.js';
+import { dataFileOf, joinPath } from '../format/file-names.js';
+import { inChain, type Manifest } from '../format/manifest.js';
 import type { FilePlace } from '../log/log-writer.js';
 import type { Logger } from '../ports.js';
-import { fileErrorCode, isBlocked } from '../system/file-errors.js';
-import { dataFileOf, joinPath } from './file-names.js';
-import { inChain, type Manifest } from './manifest.js';
 
 /** Removes the files that the manifest no longer counts on. Damaged ones are set aside for inspection. */
 export async function releaseOldFiles(

@@ -1,8 +1,8 @@
 import { KvError } from '@kv/errors';
 import { zeroTimestamp } from '@kv/hlc';
 
+import type { Manifest, ManifestFile, PurgeFloors } from '../format/manifest.js';
 import type { ResolvedEngineOptions } from '../options.js';
-import type { Manifest, ManifestFile, PurgeFloors } from './manifest.js';
 import type { Replayed } from './replay.js';
 import { damagedIn, marksOf, nextIncarnation } from './suspect-marks.js';
 

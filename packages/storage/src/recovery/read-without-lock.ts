@@ -1,6 +1,6 @@
+import { FileShrunkError } from '../files/read-fully.js';
 import { copiedEndBytesMax, readingsMax, zerosAheadBytes } from '../limits.js';
 import { type HeldChain, holdChain, keptChanging, type StoreDirectory } from './held-chain.js';
-import { FileShrunkError } from './read-fully.js';
 
 export interface Reading<Result> {
   readonly result: Result;

@@ -1,9 +1,9 @@
-import { type BatchHeader, batchHeaderBytes } from '../log/frame.js';
-import { hashSliceBytes } from '../memory/records/record-words.js';
+import { type BatchHeader, batchHeaderBytes } from '../format/frame.js';
 import type { RecoverySegment } from '../memory/record-memory.js';
+import { hashSliceBytes } from '../memory/records/record-words.js';
 import type { Timers } from '../ports.js';
-import { batchContinuesFlag, fixedBytes, flagsOffset, totalLengthOffset } from '../record/record-layout.js';
 import { readU32 } from '../record/little-endian.js';
+import { batchContinuesFlag, fixedBytes, flagsOffset, totalLengthOffset } from '../record/record-layout.js';
 import type { FileReader, ReaderMemory } from './file-reader.js';
 import type { FileVisitor } from './file-visitor.js';
 import { salvage } from './salvage.js';

@@ -1,3 +1,4 @@
+import { readFully } from '../files/read-fully.js';
 import {
   type BatchHeader,
   batchHeaderBytes,
@@ -5,12 +6,11 @@ import {
   fileHeaderBytes,
   readBatchHeader,
   readFileHeader,
-} from '../log/frame.js';
+} from '../format/frame.js';
 import type { ReadableFile, Timers } from '../ports.js';
 import { FileWindow } from './file-window.js';
 import { type LogEnd, unknownEnd } from './log-end.js';
 import { mendBatchHeader, mendFileHeader } from './mend-header.js';
-import { readFully } from './read-fully.js';
 import { salvage } from './salvage.js';
 
 /** Bytes that a disk writes as a whole or not at all. */

@@ -1,5 +1,5 @@
-import type { Damage } from '../engine/damage.js';
-import type { Manifest, ManifestFile } from './manifest.js';
+import type { Manifest, ManifestFile } from '../format/manifest.js';
+import type { Damage } from './damage.js';
 
 /** Tracks the partitions that may have lost acknowledged records, and the incarnation of the directory. */
 export interface SuspectMarks {

@@ -1,12 +1,10 @@
 import { KvError } from '@kv/errors';
 
-import type { ResolvedEngineOptions } from '../options.js';
-import type { DirectoryLock, FileSystem, Logger } from '../ports.js';
-import { isDiskFull, naming } from '../system/file-errors.js';
-import { damagedFile } from './damaged-file.js';
-import { nodeDataAdvice, refuseNodeDirectory } from './directory-kind.js';
-import { dataFileOf, joinPath, manifestName } from './file-names.js';
-import { refuseLevelDb } from './leveldb-directory.js';
+import { damagedFile } from '../files/damaged-file.js';
+import { isDiskFull, naming } from '../files/file-errors.js';
+import { nodeDataAdvice, refuseNodeDirectory } from '../format/directory-kind.js';
+import { dataFileOf, joinPath, manifestName } from '../format/file-names.js';
+import { refuseLevelDb } from '../format/leveldb-directory.js';
 import {
   createManifestFile,
   firstManifest,
@@ -14,7 +12,9 @@ import {
   type ManifestFile,
   type OwnManifests,
   readManifest,
-} from './manifest.js';
+} from '../format/manifest.js';
+import type { ResolvedEngineOptions } from '../options.js';
+import type { DirectoryLock, FileSystem, Logger } from '../ports.js';
 import { removeTemporaries, setStraysAside } from './old-files.js';
 
 export interface TakenDirectory {

@@ -1,3 +1,5 @@
+import { isDiskFull } from '../files/file-errors.js';
+import { OneAtATime } from '../files/one-at-a-time.js';
 import {
   diskReserveBytesMax,
   diskReserveBytesMin,
@@ -5,9 +7,7 @@ import {
   diskReservePerLiveBytes,
   diskReserveWithoutRepairsShare,
 } from '../limits.js';
-import { OneAtATime } from '../log/one-at-a-time.js';
 import type { FileSystem } from '../ports.js';
-import { isDiskFull } from '../system/file-errors.js';
 import { pieceBytes, ReserveFiles } from './reserve-files.js';
 
 export interface DiskReserveOptions {

@@ -1,5 +1,5 @@
+import { isDiskFull } from '../files/file-errors.js';
 import type { FileSystem, WritableFile } from '../ports.js';
-import { isDiskFull } from '../system/file-errors.js';
 import type { DiskReserve } from './disk-reserve.js';
 
 /**

@@ -1,8 +1,8 @@
+import { isMissing } from '../files/file-errors.js';
+import { joinPath } from '../format/file-names.js';
+import { writePartsFully } from '../format/write-file.js';
 import { reserveFileBytesMax, reserveFileBytesMin } from '../limits.js';
-import { writePartsFully } from '../log/write-file.js';
 import type { FileSystem } from '../ports.js';
-import { joinPath } from '../recovery/file-names.js';
-import { isMissing } from '../system/file-errors.js';
 
 /** Every second file is twice as long as the one before: a small store has a small reserve, and a large one few files. */
 export function pieceBytes(index: number): number {

@@ -5,7 +5,10 @@ import { performance } from 'node:perf_hooks';
 
 import { KvError } from '@kv/errors';
 
-import { directoryLocked, isDiskFull, isMissing, isOutOfDescriptors, isSystemError } from './file-errors.js';
+import { directoryLocked, isDiskFull, isMissing, isOutOfDescriptors, isSystemError } from '../files/file-errors.js';
+import { kernelLockPrefix } from '../format/file-names.js';
+import { refuseLevelDb } from '../format/leveldb-directory.js';
+import type { DirectoryLock, Logger } from '../ports.js';
 import {
   isKernelLockHeld,
   type OpenLocked,
@@ -14,7 +17,6 @@ import {
 } from './kernel-lock.adapter.js';
 import { type LockSockets, systemLockSockets } from './lock-socket.adapter.js';
 import { pinDirectory, realPath } from './pinned-directory.adapter.js';
-import type { DirectoryLock, Logger } from '../ports.js';
 import {
   type Liveness,
   linuxBoot,
@@ -25,8 +27,6 @@ import {
   sharesProcessIds,
   systemProcesses,
 } from './process-identity.adapter.js';
-import { kernelLockPrefix } from '../recovery/file-names.js';
-import { refuseLevelDb } from '../recovery/leveldb-directory.js';
 import { pause } from './system-ports.adapter.js';
 import { warnUser } from './warn-user.adapter.js';
 

@@ -1,6 +1,6 @@
 import { closeSync, constants, openSync } from 'node:fs';
 
-import { fileErrorCode, isOutOfDescriptors } from './file-errors.js';
+import { fileErrorCode, isOutOfDescriptors } from '../files/file-errors.js';
 
 /** Opens a file with a lock that the kernel frees when its holder ends. Returns the function that closes it. */
 export type OpenLocked = (path: string, options: { readonly create: boolean }) => () => void;

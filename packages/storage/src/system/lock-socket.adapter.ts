@@ -10,8 +10,8 @@ import { connect, createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { basename, dirname, join, resolve } from 'node:path';
 
-import { temporarySuffix } from '../recovery/file-names.js';
-import { fileErrorCode, isMissing, isOutOfDescriptors } from './file-errors.js';
+import { fileErrorCode, isMissing, isOutOfDescriptors } from '../files/file-errors.js';
+import { temporarySuffix } from '../format/file-names.js';
 
 /** `unknown` means that the socket exists, but that this process cannot try it, as for lack of permission. */
 export type SocketState = 'listening' | 'refusing' | 'missing' | 'unknown';

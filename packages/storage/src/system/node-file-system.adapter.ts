@@ -3,12 +3,12 @@ import { type FileHandle, mkdir, open, readdir, rename, stat } from 'node:fs/pro
 import { dirname, join, resolve } from 'node:path';
 import { performance } from 'node:perf_hooks';
 
+import { fileErrorCode, isMissing } from '../files/file-errors.js';
+import { bytesOfParts } from '../files/parts.js';
 import { slowDiskMs, writtenAtOnceBytesMax, writtenAtOnceMsMax } from '../limits.js';
-import { lockDirectory, systemLockPorts } from './directory-lock.adapter.js';
-import { fileErrorCode, isMissing } from './file-errors.js';
-import { GradualRemoval } from './gradual-removal.adapter.js';
 import type { FileSystem, Logger, ReadableFile, WritableFile } from '../ports.js';
-import { bytesOfParts } from './parts.js';
+import { lockDirectory, systemLockPorts } from './directory-lock.adapter.js';
+import { GradualRemoval } from './gradual-removal.adapter.js';
 import { pinDirectory, realPath } from './pinned-directory.adapter.js';
 import { retryingFileSystem } from './retrying-file-system.js';
 import { systemTimers } from './system-ports.adapter.js';

@@ -4,9 +4,9 @@ import { resolve } from 'node:path';
 import { performance } from 'node:perf_hooks';
 import { promisify } from 'node:util';
 
+import { fileErrorCode } from '../files/file-errors.js';
 import { deletionCheckIntervalMs } from '../limits.js';
 import type { DirectoryState, PinnedDirectory } from '../ports.js';
-import { fileErrorCode } from './file-errors.js';
 
 interface SystemPinnedDirectory extends PinnedDirectory {
   /** Returns a path that leads to the directory until `release`. Only Linux can find a directory that was moved. */

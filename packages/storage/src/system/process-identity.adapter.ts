@@ -3,9 +3,9 @@ import { readlinkSync } from 'node:fs';
 import { readFile, readlink } from 'node:fs/promises';
 import { promisify } from 'node:util';
 
+import { fileErrorCode, isMissing, isOutOfDescriptors } from '../files/file-errors.js';
 import { systemQueryMsMax } from '../limits.js';
 import { linuxBootIdPath } from './boot-id.adapter.js';
-import { fileErrorCode, isMissing, isOutOfDescriptors } from './file-errors.js';
 
 /** Identifies a process uniquely: its id may be reused after its death, but not with the same start time. */
 export interface ProcessIdentity {

@@ -1,8 +1,8 @@
 import { KvError } from '@kv/errors';
 
+import { fileErrorCode, isOutOfDescriptors } from '../files/file-errors.js';
 import { blockedFileMsMax, blockedFilePauseMsMax } from '../limits.js';
 import type { FileSystem, Logger, Timers } from '../ports.js';
-import { fileErrorCode, isOutOfDescriptors } from './file-errors.js';
 
 export interface RetryPorts {
   /** Callers await the retries, so these timers must keep the process alive. */

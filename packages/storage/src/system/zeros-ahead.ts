@@ -3,10 +3,10 @@
  * the end of a log also appends zeros, and the next ones only overwrite them. PostgreSQL fills its logs with zeros for the same reason.
  * Recovery takes zeros for the end of a log (`recovery/search-log-end.ts`).
  */
+import { bytesOfParts } from '../files/parts.js';
+import { writePartsMax } from '../format/write-file.js';
 import { zerosAheadBytes, smallWriteBytesMax } from '../limits.js';
-import { writePartsMax } from '../log/write-file.js';
 import type { WritableFile } from '../ports.js';
-import { bytesOfParts } from './parts.js';
 
 export interface ZerosAheadOptions {
   /** Cuts the file to this size when it is closed. If it fails, or a crash comes first, the zeros stay and do no harm. */

@@ -1,4 +1,4 @@
-import type { LogPosition } from '../../log/log-position.js';
+import type { LogPosition } from '../../record/log-position.js';
 import { batchContinuesFlag } from '../../record/record-layout.js';
 import type { AppendedBatch } from '../record-memory.js';
 import { flagsAt, lengthAt } from './record-words.js';

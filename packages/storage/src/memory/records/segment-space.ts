@@ -1,6 +1,6 @@
 import { KvError } from '@kv/errors';
 
-import type { LogPosition } from '../../log/log-position.js';
+import type { LogPosition } from '../../record/log-position.js';
 import { AppendedRanges } from './appended-ranges.js';
 import { allocateMemory, Segment, segmentBytesMax, segmentSlots, type SegmentState } from './segment.js';
 import { SpareMemory } from './spare-memory.js';

@@ -1,8 +1,8 @@
 /** A node keeps its records in a subdirectory, so a node and an embedded store would each take the other's directory for empty. */
 import { KvError } from '@kv/errors';
 
+import { shellWord } from '../files/shell-word.js';
 import type { FileSystem } from '../ports.js';
-import { shellWord } from '../system/shell-word.js';
 import { dataFileOf, manifestName } from './file-names.js';
 import { readManifest } from './manifest.js';
 

@@ -1,4 +1,4 @@
-import type { RecordView } from '../record/record.js';
+import type { RecordView } from './record.js';
 
 /**
  * A record's position in the log. Later records have larger positions. Positions are not kept

@@ -1,5 +1,5 @@
 import type { FileSystem, ReadableFile } from '../ports.js';
-import { fileErrorCode } from '../system/file-errors.js';
+import { fileErrorCode } from './file-errors.js';
 
 /** Keeps a file open while the task runs. */
 export async function withFile<Result>(

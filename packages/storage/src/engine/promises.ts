@@ -1,7 +1,7 @@
 import type { ErrorCode } from '@kv/errors';
 import type { Version } from '@kv/hlc';
 
-import type { LogPosition, StoredRecord } from '../log/log-position.js';
+import type { LogPosition, StoredRecord } from '../record/log-position.js';
 
 /** A key's promise, and where it stands in the log. */
 export interface StoredPromise {

@@ -1,5 +1,5 @@
+import { naming } from '../files/file-errors.js';
 import { intentFlag, renewedFlag } from '../record/record-layout.js';
-import { naming } from '../system/file-errors.js';
 import type { Features, ManifestFile } from './manifest.js';
 
 /** The levels of a data directory's format. Each includes those below it. */

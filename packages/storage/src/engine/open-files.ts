@@ -1,7 +1,13 @@
 import { isKvError } from '@kv/errors';
 
 import { backUp } from '../backup/back-up.js';
-import type { RecoveryReport } from '../engine/engine.js';
+import type { Checkpoints } from '../checkpoint/checkpoints.js';
+import { createDirectoryCheckpoints } from '../checkpoint/directory-checkpoints.js';
+import { DirectoryLostError, isDirectoryDeleted } from '../files/directory-lost.js';
+import { isSystemError, naming } from '../files/file-errors.js';
+import { type OwnDirectory, ownDirectory } from '../files/own-directory.js';
+import { FormatLevel } from '../format/format-level.js';
+import { inChain, type ManifestFile, type PurgeFloors } from '../format/manifest.js';
 import { diskReserveKeptBytes } from '../limits.js';
 import { GroupCommitLog } from '../log/group-commit.js';
 import { deletedBeforeWrites } from '../log/log-errors.js';
@@ -11,22 +17,16 @@ import type { RecordMemory, RecoverySegment } from '../memory/record-memory.js';
 import type { ResolvedEngineOptions } from '../options.js';
 import type { EnginePorts, Logger } from '../ports.js';
 import type { StoredFloors } from '../purge/local-purging.js';
+import { guardManifest } from '../recovery/manifest-guard.js';
+import { releaseOldFiles } from '../recovery/old-files.js';
+import { OpeningLoss } from '../recovery/opening-loss.js';
+import type { Tidy } from '../recovery/record-walk.js';
+import { replay, type Replayed } from '../recovery/replay.js';
+import { createSuspectMarks, type SuspectMarks } from '../recovery/suspect-marks.js';
+import { takeDirectory, type TakenDirectory, unlessFull } from '../recovery/take-directory.js';
 import { drawingOnReserve } from '../reserve/drawing-on-reserve.js';
-import { createDirectoryCheckpoints } from '../checkpoint/directory-checkpoints.js';
-import type { Checkpoints } from '../checkpoint/checkpoints.js';
-import { DirectoryLostError, isDirectoryDeleted } from '../system/directory-lost.js';
-import { isSystemError, naming } from '../system/file-errors.js';
-import { type OwnDirectory, ownDirectory } from '../system/own-directory.js';
 import { warnUser } from '../system/warn-user.adapter.js';
-import { inChain, type ManifestFile, type PurgeFloors } from './manifest.js';
-import { guardManifest } from './manifest-guard.js';
-import { releaseOldFiles } from './old-files.js';
-import { OpeningLoss } from './opening-loss.js';
-import type { Tidy } from './record-walk.js';
-import { replay, type Replayed } from './replay.js';
-import { FormatLevel } from './format-level.js';
-import { createSuspectMarks, type SuspectMarks } from './suspect-marks.js';
-import { takeDirectory, type TakenDirectory, unlessFull } from './take-directory.js';
+import type { RecoveryReport } from './engine.js';
 
 /** The part of an engine that is on the disk. */
 export interface EngineFiles {

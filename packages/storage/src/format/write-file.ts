@@ -1,5 +1,5 @@
-import { joinPath, temporarySuffix } from '../recovery/file-names.js';
 import type { FileSystem, WritableFile } from '../ports.js';
+import { joinPath, temporarySuffix } from './file-names.js';
 
 /** Writes all of `bytes`, however few of them the system takes at a time. */
 export async function writeFully(file: WritableFile, bytes: Uint8Array, position: number): Promise<void> {

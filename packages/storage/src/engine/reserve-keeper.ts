@@ -8,7 +8,7 @@ import {
 import type { WriteAheadLog } from '../log/write-ahead-log.js';
 import type { RecordMemory } from '../memory/record-memory.js';
 import type { Clock, Logger, Timers } from '../ports.js';
-import type { DiskReserve } from './disk-reserve.js';
+import type { DiskReserve } from '../reserve/disk-reserve.js';
 
 export interface ReserveKeeperParts {
   readonly reserve: DiskReserve;

@@ -1,9 +1,7 @@
 import type { ErrorCode } from '@kv/errors';
 import { isTimestamp, type Version } from '@kv/hlc';
 
-import type { RefusalCode } from '../engine/engine.js';
-import type { StoredRecord } from '../log/log-position.js';
-import { scanKeys } from '../engine/scan-keys.js';
+import { type FormatLevel, formatLevels } from '../format/format-level.js';
 import { keyBytesFormatMax } from '../limits.js';
 import { allHashes, hashesOfPartition } from '../memory/index/hash-range.js';
 import { KeyRange, type ScanOptions } from '../memory/key-order/key-range.js';
@@ -12,9 +10,11 @@ import { keyAt, stampAt } from '../memory/records/record-words.js';
 import { wordOf } from '../memory/records/segment.js';
 import type { SegmentedMemory } from '../memory/segmented-memory.js';
 import type { Purging } from '../purge/purging.js';
+import type { StoredRecord } from '../record/log-position.js';
 import { partitionOfHash } from '../record/record.js';
-import { type FormatLevel, formatLevels } from '../recovery/format-level.js';
+import type { RefusalCode } from './engine.js';
 import type { Promises, StoredPromise } from './promises.js';
+import { scanKeys } from './scan-keys.js';
 
 export interface PromisesParts {
   readonly memory: SegmentedMemory;

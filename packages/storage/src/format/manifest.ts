@@ -3,16 +3,16 @@ import { TextDecoder, TextEncoder } from 'node:util';
 import { KvError } from '@kv/errors';
 import { isTimestamp, type Timestamp, zeroTimestamp } from '@kv/hlc';
 
-import { isMissing } from '../system/file-errors.js';
-import { damagedFile } from './damaged-file.js';
-import { dataFileOf, joinPath, manifestName } from './file-names.js';
+import { damagedFile } from '../files/damaged-file.js';
+import { isMissing } from '../files/file-errors.js';
+import { readFully } from '../files/read-fully.js';
+import { withFile } from '../files/with-file.js';
 import { isPartitionCount } from '../limits.js';
 import type { Durability } from '../options.js';
 import type { FileSystem } from '../ports.js';
-import { readFully } from './read-fully.js';
-import { withFile } from './with-file.js';
-import { createWhole, writeFully } from '../log/write-file.js';
 import { xxh32 } from '../record/xxh32.js';
+import { dataFileOf, joinPath, manifestName } from './file-names.js';
+import { createWhole, writeFully } from './write-file.js';
 
 /**
  * The one file that says which others count. Two lines of text:
