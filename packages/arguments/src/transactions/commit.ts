@@ -1,12 +1,12 @@
 /** The argument and the result of `commit`. The client and the embedded store read them alike. */
 import { isKvError, type KvError } from '@kv/errors';
 
-import { nameOfType } from '../bytes.js';
-import { conditionOf, type VersionFields } from '../conditions.js';
+import { nameOfType } from '../encoding/bytes.js';
+import type { Replaced } from '../encoding/replaced.js';
+import { beforeWrite, notApplied, refused } from '../errors/not-applied.js';
 import { commitKeysMax } from '../limits.js';
-import { beforeWrite, notApplied, refused } from '../not-applied.js';
-import { checkNames, namesOf } from '../option-names.js';
-import type { Replaced } from '../replaced.js';
+import { conditionOf, type VersionFields } from '../options/conditions.js';
+import { checkNames, namesOf } from '../options/option-names.js';
 import { errorOfItem, type GivenKey, placeOf, typeErrorAt } from './places.js';
 import { commitTooLarge } from './too-large.js';
 

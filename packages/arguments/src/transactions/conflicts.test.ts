@@ -1,8 +1,8 @@
 import { expect, test } from '@jest/globals';
 import { KvError } from '@kv/errors';
 
-import type { KeyQueues } from '../key-queues.js';
-import { TimeBudget } from '../time-budget.js';
+import type { KeyQueues } from '../updates/key-queues.js';
+import { TimeBudget } from '../updates/time-budget.js';
 import { Conflicts } from './conflicts.js';
 
 const lateness = 'the key changed 1 times';

@@ -1,8 +1,8 @@
 /** Tells whether a call of `update` or `transaction` has run out of time because other writers kept winning. */
 import { type ErrorCode, type ErrorReason, factsOf, isKvError, KvError } from '@kv/errors';
 
-import type { TimeBudget } from '../time-budget.js';
-import type { TimePorts } from '../waits.js';
+import type { TimeBudget } from '../updates/time-budget.js';
+import type { TimePorts } from '../updates/waits.js';
 
 /** A read or a write that the deadline cuts off fails with one of these codes. */
 const codesOfLateness: readonly ErrorCode[] = ['timeout', 'unavailable', 'overloaded'];

@@ -5,8 +5,8 @@
  */
 import { factsOf, isKvError, KvError } from '@kv/errors';
 
-import { withKey } from '../failed-call.js';
-import { untraced } from '../not-applied.js';
+import { withKey } from '../errors/failed-call.js';
+import { untraced } from '../errors/not-applied.js';
 
 type List = 'checks' | 'writes';
 

@@ -10,7 +10,7 @@ import {
   isObject,
   leavesOf,
   type Path,
-} from '../value-parts.js';
+} from '../encoding/value-parts.js';
 import type { SchemaReader } from './schema-reader.js';
 
 /** One part of a value: its parsed JSON, and the schema's output for it. */

@@ -1,6 +1,6 @@
 import { isDate } from 'node:util/types';
 
-import { fieldOf, isNested, isObject, type Path } from '../value-parts.js';
+import { fieldOf, isNested, isObject, type Path } from '../encoding/value-parts.js';
 import type { SchemaReader } from './schema-reader.js';
 
 /** Stored dates are moved back by this time, to see which dates of the output follow. */

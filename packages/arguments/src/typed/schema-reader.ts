@@ -1,7 +1,7 @@
 import { KvError } from '@kv/errors';
 
-import { nameOfType } from '../bytes.js';
-import { nameOfPath, type Path } from '../value-parts.js';
+import { nameOfType } from '../encoding/bytes.js';
+import { nameOfPath, type Path } from '../encoding/value-parts.js';
 import type { SchemaIssue, SchemaResult, StandardSchema } from './standard-schema.js';
 
 /** A long array can have an issue in each element, so a message names only the first ones. */

@@ -6,8 +6,7 @@
  */
 import type { KvError } from '@kv/errors';
 
-import { isOrdinary, toJson } from '../json.js';
-import { refused } from '../not-applied.js';
+import { isOrdinary, toJson } from '../encoding/json.js';
 import {
   fieldOf,
   firstDifference,
@@ -17,7 +16,8 @@ import {
   isPlain,
   nameOfPath,
   type Path,
-} from '../value-parts.js';
+} from '../encoding/value-parts.js';
+import { refused } from '../errors/not-applied.js';
 import { FieldFinder } from './field-finder.js';
 import { firstGeneratedDate } from './generated-dates.js';
 import type { Reading, SchemaReader } from './schema-reader.js';

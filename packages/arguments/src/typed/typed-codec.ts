@@ -1,9 +1,9 @@
 /** The encoding of typed values: JSON, which a schema checks in both directions. */
-import type { Codec } from '../codec.js';
-import { parseJson, toExactJson } from '../json.js';
-import { withoutRounding } from '../large-integers.js';
-import { beforeWrite } from '../not-applied.js';
-import { textOf } from '../replaced.js';
+import type { Codec } from '../encoding/codec.js';
+import { parseJson, toExactJson } from '../encoding/json.js';
+import { withoutRounding } from '../encoding/large-integers.js';
+import { textOf } from '../encoding/replaced.js';
+import { beforeWrite } from '../errors/not-applied.js';
 import { SchemaReader } from './schema-reader.js';
 import type { StandardSchema } from './standard-schema.js';
 import { storedFormOf } from './stored-form.js';

@@ -4,8 +4,8 @@
  */
 import type { KvError } from '@kv/errors';
 
-import { refused } from '../not-applied.js';
-import { fieldOf, firstDifference, isObject, nameOfPath, type Path } from '../value-parts.js';
+import { fieldOf, firstDifference, isObject, nameOfPath, type Path } from '../encoding/value-parts.js';
+import { refused } from '../errors/not-applied.js';
 import { FieldFinder, fieldsOf, isShown, type Part } from './field-finder.js';
 import type { SchemaReader } from './schema-reader.js';
 

@@ -1,7 +1,7 @@
 /** Counters: values that are decimal text of a signed 64-bit integer. Nodes and the embedded store add to them alike. */
 import { KvError, type Outcome } from '@kv/errors';
 
-import { nameOfType } from './bytes.js';
+import { nameOfType } from '../encoding/bytes.js';
 
 export const counterMin = -(2n ** 63n);
 export const counterMax = 2n ** 63n - 1n;

@@ -1,7 +1,7 @@
 /** The waiting that `update`, `transaction` and `lock` do between their operations. A caller's signal, a deadline or `close()` ends it. */
 import { type ErrorReason, KvError } from '@kv/errors';
 
-import { listenToMany } from './signals.js';
+import { listenToMany } from '../options/signals.js';
 
 export interface WaitsOptions {
   /** Makes the error of a wait that `close()` has ended. */

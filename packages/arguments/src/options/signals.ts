@@ -1,6 +1,6 @@
 import { setMaxListeners } from 'node:events';
 
-import { nameOfType } from './bytes.js';
+import { nameOfType } from '../encoding/bytes.js';
 
 export function checkedSignal(signal: AbortSignal | undefined): AbortSignal | undefined {
   if (signal === undefined) return undefined;

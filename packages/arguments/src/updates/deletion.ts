@@ -1,4 +1,4 @@
-import { deleteKey } from './typed/typed-change.js';
+import { deleteKey } from '../typed/typed-change.js';
 
 /**
  * Returns whether the key is to be absent after the function of an `update` has returned `next`.

@@ -1,5 +1,5 @@
 /** Other languages write 64-bit integers into JSON. `JSON.parse` rounds them, so an update would store another number. */
-import { refused } from './not-applied.js';
+import { refused } from '../errors/not-applied.js';
 import { type Replaced, textOf } from './replaced.js';
 import { firstDifference, nameOfPath, type Path } from './value-parts.js';
 

@@ -1,6 +1,6 @@
 /** The options of conditional writes. The client and the embedded store read them alike. */
-import { nameOfType } from './bytes.js';
-import { refused } from './not-applied.js';
+import { nameOfType } from '../encoding/bytes.js';
+import { refused } from '../errors/not-applied.js';
 
 /** A version as callers hand it in, also after a trip through JSON. */
 export interface VersionFields {

@@ -1,4 +1,4 @@
-import { nameOfType } from './bytes.js';
+import { nameOfType } from '../encoding/bytes.js';
 
 /**
  * Refuses values that only look like empty options. A RegExp, an array or a promise has none of the properties that are read, so

@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 
+import { type AnyStore, PrefixedStore } from '../adapters/prefixed-store.js';
 import { conditionOf } from './conditions.js';
-import { type AnyStore, PrefixedStore } from './prefixed-store.js';
 
 const version = { timestamp: 5, node: 65_536 };
 

@@ -3,8 +3,8 @@ import { emitWarning } from 'node:process';
 
 import { hasCode, type KvError } from '@kv/errors';
 
-import { bytesOf, isBytes, nameOfType } from './bytes.js';
-import { refuseConditions, type VersionFields } from './conditions.js';
+import { bytesOf, isBytes, nameOfType } from '../encoding/bytes.js';
+import { refuseConditions, type VersionFields } from '../options/conditions.js';
 import { hashedKey, isHashed, isLong, packEntry, tryUnpackEntry, unpackEntry } from './long-keys.js';
 
 /**

@@ -1,5 +1,5 @@
 /** Reads a server's variables, and finds the mistakes with which it would start, but not as its operator has meant. */
-import { editsBetween } from './option-names.js';
+import { editsBetween } from '../options/option-names.js';
 
 type Environment = Readonly<Record<string, string | undefined>>;
 

@@ -2,8 +2,8 @@ import { Buffer } from 'node:buffer';
 
 import { KvError } from '@kv/errors';
 
-import { nameOfType } from './bytes.js';
-import { namespacePrefixBytesMax } from './limits.js';
+import { nameOfType } from '../encoding/bytes.js';
+import { namespacePrefixBytesMax } from '../limits.js';
 
 /**
  * Checks the names of a namespace, and returns its prefix: that of the outer namespace, and then each name
