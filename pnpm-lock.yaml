@@ -430,9 +430,6 @@ importers:
       '@kv/replication':
         specifier: workspace:*
         version: link:../../packages/replication
-      '@kv/status':
-        specifier: workspace:*
-        version: link:../../packages/status
       '@kv/storage':
         specifier: workspace:*
         version: link:../../packages/storage
@@ -830,9 +827,6 @@ importers:
       '@kv/ring':
         specifier: workspace:*
         version: link:../ring
-      '@kv/status':
-        specifier: workspace:*
-        version: link:../status
       '@kv/streams':
         specifier: workspace:*
         version: link:../streams
@@ -864,9 +858,6 @@ importers:
       '@kv/proto':
         specifier: workspace:*
         version: link:../../proto
-      '@kv/status':
-        specifier: workspace:*
-        version: link:../status
       '@kv/streams':
         specifier: workspace:*
         version: link:../streams
@@ -1104,15 +1095,6 @@ importers:
         specifier: 'catalog:'
         version: 5.0.1
 
-  packages/status:
-    dependencies:
-      '@kv/hlc':
-        specifier: workspace:*
-        version: link:../hlc
-      '@kv/proto':
-        specifier: workspace:*
-        version: link:../../proto
-
   packages/storage:
     dependencies:
       '@kv/arguments':
@@ -1215,6 +1197,9 @@ importers:
       '@kv/errors':
         specifier: workspace:*
         version: link:../packages/errors
+      '@kv/hlc':
+        specifier: workspace:*
+        version: link:../packages/hlc
       long:
         specifier: 5.3.2
         version: 5.3.2

@@ -1,6 +1,6 @@
 import { afterEach, expect, it } from '@jest/globals';
 import { findingsOf } from '@kv/doctor';
-import { clusterDescriptionOf, nodeStatusOf } from '@kv/status';
+import { clusterDescriptionOf, nodeStatusOf } from '@kv/proto';
 
 import { type RoundTripsMs, startDistantCluster, virtualMsOf, zoneOf } from './distant-cluster.js';
 import { type InMemoryCluster, until } from './in-memory-cluster.js';

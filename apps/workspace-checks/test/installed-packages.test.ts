@@ -25,7 +25,7 @@ import { credentialSources, expectBackupToBucket } from './installed-backup.js';
 import { workspace } from './project-files.js';
 
 const manifests = publicPackages();
-const parts = ['@kv/access', '@kv/cli-core', '@kv/console', '@kv/status', '@kv/streams'];
+const parts = ['@kv/access', '@kv/cli-core', '@kv/console', '@kv/streams'];
 /** The READMEs of these packages show an example. The others are parts of nodes and clients. */
 const packages = manifests
   .map(({ folder, manifest }) => ({ name: manifest.name, folder }))

@@ -1,7 +1,6 @@
 /** The diagnosis of `kv doctor`, without its output. The simulator's operator follows the same advice. */
 import { hasCode, isKvError } from '@kv/errors';
-import type { UsageResponse } from '@kv/proto';
-import type { ClusterDescription } from '@kv/status';
+import type { ClusterDescription, UsageResponse } from '@kv/proto';
 
 import { type Examined, type Finding, problem, type Silent } from './finding.js';
 import { findingsOf } from './findings.js';

@@ -1,4 +1,4 @@
-import type { ClusterDescription, ClusterMember, NodeStatus, NodeVitals } from '@kv/status';
+import type { ClusterDescription, ClusterMember, NodeStatus, NodeVitals } from '@kv/proto';
 
 export type Member = Omit<ClusterMember, 'state'>;
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import type { NodeStatus } from '@kv/status';
+import type { NodeStatus } from '@kv/proto';
 
 import { homeFindings } from './home-findings.js';
 

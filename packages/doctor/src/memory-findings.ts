@@ -1,4 +1,4 @@
-import type { NodeStatus } from '@kv/status';
+import type { NodeStatus } from '@kv/proto';
 
 import { type Cluster, type Examined, type Finding, problem, warning } from './finding.js';
 import { formatBytes } from './format.js';

@@ -1,4 +1,4 @@
-import type { NodeStatus, NodeVitals } from '@kv/status';
+import type { NodeStatus, NodeVitals } from '@kv/proto';
 
 import { formatDuration, formatTime } from './format.js';
 import { type Examined, type Finding, problem, warning } from './finding.js';

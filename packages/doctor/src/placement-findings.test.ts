@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import { firstView, ownerLists, type View, withOwners } from '@kv/membership';
-import type { ClusterDescription } from '@kv/status';
+import type { ClusterDescription } from '@kv/proto';
 
 import { placementFindings } from './placement-findings.js';
 

@@ -1,4 +1,4 @@
-import type { ClusterDescription, NodeStatus, NodeVitals } from '@kv/status';
+import type { ClusterDescription, NodeStatus, NodeVitals } from '@kv/proto';
 
 /** The methods of `KvClient` that the doctor calls. */
 export interface DoctorClient {

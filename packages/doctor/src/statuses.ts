@@ -1,5 +1,5 @@
 import { KvError } from '@kv/errors';
-import type { ClusterDescription, ClusterMember, NodeStatus } from '@kv/status';
+import type { ClusterDescription, ClusterMember, NodeStatus } from '@kv/proto';
 
 import type { DoctorClient } from './ports.js';
 

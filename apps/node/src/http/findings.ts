@@ -1,7 +1,6 @@
 /** Gives the console the findings of `kv doctor`, from the answers that this node has got from the members. */
 import { type Cluster, type Examined, type Finding, findingsOf, type Silent } from '@kv/doctor';
-import type { DescribeResponse } from '@kv/proto';
-import { clusterDescriptionOf, nodeStatusOf } from '@kv/status';
+import { clusterDescriptionOf, type DescribeResponse, nodeStatusOf } from '@kv/proto';
 
 import type { SurveyedMember } from '../monitoring/survey.js';
 

@@ -1,4 +1,4 @@
-import type { ClusterDescription, NodeStatus, NodeVitals } from '@kv/status';
+import type { ClusterDescription, NodeStatus, NodeVitals } from '@kv/proto';
 
 import type { AnyEncoding, Decoded, Encodable } from '../arguments/encoding.js';
 import type { CallerOptions, ExportOptions, KvClientOptions, KvClientPorts } from '../options.js';

@@ -1,5 +1,4 @@
-import type { DescribeResponse, Member, StatusResponse } from '@kv/proto';
-import { nextOwnersOf } from '@kv/status';
+import { type DescribeResponse, type Member, nextOwnersOf, type StatusResponse } from '@kv/proto';
 
 import type { ConsistencyLevel } from '../../options.js';
 

@@ -1,13 +1,14 @@
+import { isTimestamp, physicalMs } from '@kv/hlc';
+
 import {
   type DescribeResponse,
   MemberState as StateMessage,
   type PartitionOwners,
-  type Quota,
   type RoundTrip,
   type StatusResponse,
-  type VitalsResponse,
-} from '@kv/proto';
-import { isTimestamp, physicalMs } from '@kv/hlc';
+} from './gen/kv/v1/cluster.js';
+import type { VitalsResponse } from './gen/kv/v1/diagnosis.js';
+import type { Quota } from './gen/kv/v1/usage.js';
 
 /** The cluster as one node sees it. */
 export interface ClusterDescription {
