@@ -112,7 +112,7 @@ export interface WriteRequest {
    * Where a wanted previous record is that one, it is not sent. Empty, or all bits of one set: nothing is expected.
    */
   expected: Buffer;
-  /** The receipts of the updates that have made the records, end to end (protocol rule 66). */
+  /** The receipts of the updates that have made the records, end to end (protocol rule *Receipts*). */
   receipts?: Buffer | undefined;
 }
 
@@ -302,7 +302,7 @@ export interface PingResponse {
   remembered: Directory[];
   /** The receiver's memory is complete: its own directory has been confirmed by its peers. */
   confirmed: boolean;
-  /** The level of the protocol that the receiver knows (rule 36). */
+  /** The level of the protocol that the receiver knows (rule *Compatibility*). */
   rules: number;
   /** By how much the receiver's time is ahead of its wall clock, in milliseconds. */
   leadMs: number;
