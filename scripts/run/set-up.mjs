@@ -59,7 +59,10 @@ export async function build() {
 export async function compile(folders) {
   const run = (...args) => setUpStep(process.execPath, args, 'the build failed');
   const commonJs = filesIn(folders, 'tsconfig.cjs.json');
-  const modules = [...filesIn(folders, 'tsconfig.build.json'), ...filesIn(folders, 'test/crash/tsconfig.json')];
+  const modules = [
+    ...filesIn(folders, 'tsconfig.build.json'),
+    ...filesIn(folders, 'test/crash/tsconfig.json'),
+  ];
   await run(tsc, '-b', '--noCheck', ...modules, ...commonJs);
   for (const config of filesIn(folders, 'vite.config.mjs')) {
     await run('node_modules/vite/bin/vite.js', 'build', '--logLevel=warn', '--config', config);

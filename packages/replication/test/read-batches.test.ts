@@ -64,19 +64,22 @@ describe('reads that were submitted together', () => {
     { old: [1, 2, 3], next: [2, 3, 4], asked: [2, 3, 1], shows: 1 },
     { old: [2, 3, 4], next: [1, 3, 4], asked: [3, 4], shows: 3 },
     { old: [1, 2, 3], next: [3, 4, 5], asked: [3, 2, 4, 1], shows: 1 },
-  ])('rule *Joint quorums*: ask $asked while $old become $next, and wait for them', async ({ asked, shows, ...joint }) => {
-    const owners = [...new Set([...joint.old, ...joint.next])];
-    const world = setUp(undefined, { owners: () => owners, joint: () => joint });
-    const [get] = await getAll(world, ['k']);
-    expect(world.reads.map(({ to, request }) => [to, request.wantValues])).toEqual(
-      asked.map((member) => [member, member === shows]),
-    );
-    for (const message of world.reads.toReversed()) {
-      expect(get!.caller.results).toEqual([]);
-      message.answer(readAnswersOf([found(recordAt(10))]));
-    }
-    expect(get!.caller.results).toMatchObject([{ found: true }]);
-  });
+  ])(
+    'rule *Joint quorums*: ask $asked while $old become $next, and wait for them',
+    async ({ asked, shows, ...joint }) => {
+      const owners = [...new Set([...joint.old, ...joint.next])];
+      const world = setUp(undefined, { owners: () => owners, joint: () => joint });
+      const [get] = await getAll(world, ['k']);
+      expect(world.reads.map(({ to, request }) => [to, request.wantValues])).toEqual(
+        asked.map((member) => [member, member === shows]),
+      );
+      for (const message of world.reads.toReversed()) {
+        expect(get!.caller.results).toEqual([]);
+        message.answer(readAnswersOf([found(recordAt(10))]));
+      }
+      expect(get!.caller.results).toMatchObject([{ found: true }]);
+    },
+  );
 
   it('ask for as many values as a reply may hold, where this member is no owner', async () => {
     const world = setUp(undefined, { owners: () => [2, 3, 4] });

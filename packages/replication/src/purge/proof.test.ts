@@ -40,17 +40,23 @@ describe('the proof of a purge round', () => {
     expect(witnessesAmong([1, 2], (member) => member === 2)).toEqual([1, 2]);
   });
 
-  it.each([[[3]], [[3, 4]]])('rule *Absent owners*: leaves out %j only if all others miss exactly these', (absent) => {
-    const members = 2 + absent.length;
-    const misses = report({ absent });
-    expect(missedByAll([misses, report({ absent: absent.toReversed() })], members)).toEqual(absent);
-    for (const other of [absent.slice(1), [...absent, 1], [...absent.slice(1), 1]])
-      expect(missedByAll([misses, report({ absent: other })], members)).toEqual([]);
-    expect(missedByAll([misses], members)).toEqual([]);
-  });
+  it.each([[[3]], [[3, 4]]])(
+    'rule *Absent owners*: leaves out %j only if all others miss exactly these',
+    (absent) => {
+      const members = 2 + absent.length;
+      const misses = report({ absent });
+      expect(missedByAll([misses, report({ absent: absent.toReversed() })], members)).toEqual(absent);
+      for (const other of [absent.slice(1), [...absent, 1], [...absent.slice(1), 1]])
+        expect(missedByAll([misses, report({ absent: other })], members)).toEqual([]);
+      expect(missedByAll([misses], members)).toEqual([]);
+    },
+  );
 
-  it.each([[[3]], [[3, 4]]])('rule *Absent owners*: does not leave out %j beside a suspect partition', (absent) => {
-    const reports = [report({ absent }), report({ absent, suspects: new Set([7]) })];
-    expect(missedByAll(reports, 2 + absent.length)).toEqual([]);
-  });
+  it.each([[[3]], [[3, 4]]])(
+    'rule *Absent owners*: does not leave out %j beside a suspect partition',
+    (absent) => {
+      const reports = [report({ absent }), report({ absent, suspects: new Set([7]) })];
+      expect(missedByAll(reports, 2 + absent.length)).toEqual([]);
+    },
+  );
 });

@@ -168,14 +168,17 @@ describe('rules *Giving up* and *Excess drift*: without a second timestamp the o
     ['upper-bound', 'timeout'],
     ['not-ready', 'unavailable'],
     ['storage', 'unavailable'],
-  ] as const)('rules *Giving up* and *Excess drift*: the second timestamp refused for %s is %s, outcome unknown', (reason, code) => {
-    const core = started();
-    answer(core, 1, newer(recordAt(20)));
-    answer(core, 2, newer(recordAt(20)));
-    expect(core.step({ kind: 'no-timestamp', reason })).toMatchObject([
-      { kind: 'failed', failure: { code, outcome: 'unknown', received: 0 } },
-    ]);
-  });
+  ] as const)(
+    'rules *Giving up* and *Excess drift*: the second timestamp refused for %s is %s, outcome unknown',
+    (reason, code) => {
+      const core = started();
+      answer(core, 1, newer(recordAt(20)));
+      answer(core, 2, newer(recordAt(20)));
+      expect(core.step({ kind: 'no-timestamp', reason })).toMatchObject([
+        { kind: 'failed', failure: { code, outcome: 'unknown', received: 0 } },
+      ]);
+    },
+  );
 
   it.each(['deadline', 'client-gone'] as const)(
     'rule *Giving up*: after %s a timestamp that arrives is not used',

@@ -5,7 +5,13 @@ import { performance } from 'node:perf_hooks';
 
 import { KvError } from '@kv/errors';
 
-import { directoryLocked, isDiskFull, isMissing, isOutOfDescriptors, isSystemError } from '../files/file-errors.js';
+import {
+  directoryLocked,
+  isDiskFull,
+  isMissing,
+  isOutOfDescriptors,
+  isSystemError,
+} from '../files/file-errors.js';
 import { kernelLockPrefix } from '../format/file-names.js';
 import { refuseLevelDb } from '../format/leveldb-directory.js';
 import type { DirectoryLock, Logger } from '../ports.js';

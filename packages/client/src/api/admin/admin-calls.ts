@@ -1,6 +1,15 @@
 import { checkedSignal, checkNames, namesOf } from '@kv/arguments';
 import { isKvError, KvError } from '@kv/errors';
-import { type ClusterDescription, clusterDescriptionOf, type DescribeResponse, type ExplainResponse, type NodeStatus, nodeStatusOf, type NodeVitals, type StatusResponse } from '@kv/proto';
+import {
+  type ClusterDescription,
+  clusterDescriptionOf,
+  type DescribeResponse,
+  type ExplainResponse,
+  type NodeStatus,
+  nodeStatusOf,
+  type NodeVitals,
+  type StatusResponse,
+} from '@kv/proto';
 
 import { keyBytes, prefixBytes } from '../../arguments/bounded-bytes.js';
 import type { AnyEncoding, Encodable } from '../../arguments/encoding.js';
