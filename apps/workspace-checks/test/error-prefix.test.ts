@@ -112,6 +112,7 @@ const cases: [operation: string, cause: string, key: string | undefined, call: (
   ['lock', 'its loss', 'job', lostLock],
   ['tryLock', 'a long key', long, () => tenant.tryLock(long)],
   ['watchLock', 'a long key', long, () => first(tenant.watchLock(long))],
+  ['evictedPrefixes', 'a wrong option', undefined, () => tenant.evictedPrefixes(wrong)],
   ['release', 'a lost node', 'job', failedRelease],
   ['transaction', 'a wrong option', undefined, () => tenant.transaction(() => 1, wrong)],
   ['transaction', 'a closed client', undefined, afterClose(() => typed.transaction(() => 1))],

@@ -111,6 +111,7 @@ const calls: Record<string, (side: Side, input: Input) => unknown> = {
     view.close();
     return { reads, listed };
   },
+  evictedPrefixes: ({ store }) => store.evictedPrefixes(),
   typed: ({ store }, { key }) => store.typed().get(key),
   namespace: ({ store, byHand }) =>
     byHand === '' ? store.namespace('x').clear() : store.clear({ prefix: `${byHand}x:` }),

@@ -265,6 +265,15 @@ export class Namespace<K extends AnyEncoding = 'utf8', V extends AnyEncoding = '
     });
   }
 
+  /**
+   * Returns the `--evict-prefix` values under which keys of this namespace may be evicted. It asks all nodes, and leaves out those
+   * that are silent. It rejects if none answers.
+   */
+  evictedPrefixes(options: CallerOptions = {}): Promise<string[]> {
+    const { admin, prefix } = this.#parts;
+    return named(admin.evictedPrefixes(prefix, options), { operation: 'evictedPrefixes', prefix, options });
+  }
+
   #in(tx: TypedTransaction<unknown, never, K>): EncodedTransaction<K, V> {
     return this.#parts.transactions.join(tx, transactionCodecs(this.#parts.options));
   }

@@ -1,4 +1,4 @@
-import { checkedSignal, checkNames, namesOf } from '@kv/arguments';
+import { checkedSignal, checkNames, namesOf, throwIfAborted } from '@kv/arguments';
 import { isKvError, KvError } from '@kv/errors';
 import {
   type ClusterDescription,
@@ -41,6 +41,9 @@ export interface AdminPorts {
   readonly attempts: Attempts;
 }
 
+/** Once one node has reported its evicted prefixes, the others get this long. */
+const stragglerMs = 300;
+
 /** The calls of `KvClient` that inspect or change the cluster itself. */
 export class AdminCalls<K extends AnyEncoding> {
   readonly #options: Pick<ResolvedOptions<K, AnyEncoding>, 'keys' | 'timeoutMs'>;
@@ -75,6 +78,23 @@ export class AdminCalls<K extends AnyEncoding> {
     const first = this.#ports.endpoints.member(checkedEndpoint(endpoint)).base;
     const send: Send<StatusResponse> = ({ connection }, call) => connection.status({}, call);
     return nodeStatusOf(await this.#call('status', options, { send, first, isRetried: false }));
+  }
+
+  async evictedPrefixes(prefix: string | undefined, options: CallerOptions): Promise<string[]> {
+    checkNames(options, callerOptionNames);
+    const send: Send<StatusResponse> = ({ connection }, call) => connection.status({}, call);
+    const status = await this.#call('status', options, { send });
+    const bounds = { signal: options.signal, timeoutMs: stragglerMs };
+    const others = await Promise.all(
+      this.#ports.endpoints.nodes.map(({ base }) =>
+        this.#call('status', bounds, { send, first: base, isRetried: false }).catch(() => undefined),
+      ),
+    );
+    if (options.signal !== undefined) throwIfAborted(options.signal);
+    const evicted = new Set([status, ...others].flatMap((each) => each?.eviction?.prefixes ?? []));
+    return [...evicted].filter(
+      (each) => prefix === undefined || each.startsWith(prefix) || prefix.startsWith(each),
+    );
   }
 
   async vitals(endpoint: string, options: CallerOptions): Promise<NodeVitals> {
