@@ -72,6 +72,9 @@ importers:
       commander:
         specifier: 15.1.0
         version: 15.1.0
+      croner:
+        specifier: 11.2.3
+        version: 11.2.3
       cross-spawn:
         specifier: 8.0.0
         version: 8.0.0
@@ -217,6 +220,9 @@ importers:
       '@kv/errors':
         specifier: workspace:*
         version: link:../../packages/errors
+      '@kv/queue':
+        specifier: workspace:*
+        version: link:../../packages/queue
       '@kv/storage':
         specifier: workspace:*
         version: link:../../packages/storage
@@ -346,6 +352,9 @@ importers:
       '@kv/proto':
         specifier: workspace:*
         version: link:../../proto
+      '@kv/queue':
+        specifier: workspace:*
+        version: link:../../packages/queue
       '@kv/storage':
         specifier: workspace:*
         version: link:../../packages/storage
@@ -582,6 +591,9 @@ importers:
       '@kv/proto':
         specifier: workspace:*
         version: link:../../proto
+      '@kv/queue':
+        specifier: workspace:*
+        version: link:../../packages/queue
       '@kv/replication':
         specifier: workspace:*
         version: link:../../packages/replication
@@ -676,12 +688,18 @@ importers:
       '@kv/level':
         specifier: workspace:*
         version: link:../packages/level
+      '@kv/queue':
+        specifier: workspace:*
+        version: link:../packages/queue
       '@kv/session':
         specifier: workspace:*
         version: link:../packages/session
       '@kv/unstorage':
         specifier: workspace:*
         version: link:../packages/unstorage
+      bullmq:
+        specifier: 6.9.14
+        version: 6.9.14(ioredis@6.2.0(supports-color@8.1.1))(redis@6.4.0(@opentelemetry/api@1.10.0))
       classic-level:
         specifier: 3.0.0
         version: 3.0.0
@@ -959,6 +977,37 @@ importers:
         specifier: workspace:*
         version: link:../testing
 
+  packages/queue:
+    dependencies:
+      '@kv/arguments':
+        specifier: workspace:*
+        version: link:../arguments
+      '@kv/errors':
+        specifier: workspace:*
+        version: link:../errors
+      '@kv/hlc':
+        specifier: workspace:*
+        version: link:../hlc
+      '@kv/watch':
+        specifier: workspace:*
+        version: link:../watch
+      croner:
+        specifier: 11.2.3
+        version: 11.2.3
+    devDependencies:
+      '@jest/globals':
+        specifier: 'catalog:'
+        version: 30.5.2(supports-color@8.1.1)
+      '@kv/storage':
+        specifier: workspace:*
+        version: link:../storage
+      '@kv/testing':
+        specifier: workspace:*
+        version: link:../testing
+      zod:
+        specifier: 4.7.3
+        version: 4.7.3
+
   packages/replication:
     dependencies:
       '@kv/arguments':
@@ -1072,6 +1121,9 @@ importers:
       '@kv/proto':
         specifier: workspace:*
         version: link:../../proto
+      '@kv/queue':
+        specifier: workspace:*
+        version: link:../queue
       '@kv/replication':
         specifier: workspace:*
         version: link:../replication
@@ -3554,6 +3606,24 @@ packages:
   buffer@6.0.3:
     resolution: {integrity: sha512-FTiCpNxtwiZZHEZbcbTIcZjERVICn9yq/pDFkTl95/AxzD1naBctN7YO68riM/gLSDY7sdrMby8hofADYuuqOA==}
 
+  bullmq@6.9.14:
+    resolution: {integrity: sha512-TxmbtnHn24EzWUPMUZOzs/3iErrAGzsFZC1OS3YyUMjmPI2aXDQ8WSqebazhkeyUPDIDORpnRe9RfdzxXCuCqw==}
+    engines: {node: '>=14.18.0'}
+    peerDependencies:
+      bullmq-otel: '>=2.0.0'
+      ioredis: '>=5.0.0'
+      pg: '>=8.0.0'
+      redis: '>=5.0.0'
+    peerDependenciesMeta:
+      bullmq-otel:
+        optional: true
+      ioredis:
+        optional: true
+      pg:
+        optional: true
+      redis:
+        optional: true
+
   bytes@3.1.2:
     resolution: {integrity: sha512-/Nf7TyzTx6S3yRJObOAV7956r8cr2+Oj8AC5dt8wSP3BQAoeX58NoHyCU8P8zGkNXStjTSi6fzO6F0pBdcYbEg==}
     engines: {node: '>= 0.8'}
@@ -3709,6 +3779,14 @@ packages:
   cors@2.8.6:
     resolution: {integrity: sha512-tJtZBBHA6vjIAaF6EnIaq6laBBP9aq/Y3ouVJjEfoHbRBcHBAHYcMh/w8LDrk2PvIMMq8gmopa5D4V8RmbrxGw==}
     engines: {node: '>= 0.10'}
+
+  cron-parser@5.11.0:
+    resolution: {integrity: sha512-xdyeE3iQWwgRPaS3DJfVD/ZJ5doAdR6xZ8nSXxwWhfupKAUJ32kJKSYGycYl7BWNWoZUXsXKnizs/GcR2DkHyA==}
+    engines: {node: '>=18'}
+
+  croner@11.2.3:
+    resolution: {integrity: sha512-SAh1VwOMKSOnNIVbdGYQHZkl97dyeIv826I9Mj7CkKmInJq7TGFmr6kHMBB9RcY+0jShDVO5iKEglpZPlDpXyA==}
+    engines: {node: '>=18.0'}
 
   cross-spawn@7.1.2:
     resolution: {integrity: sha512-8BPK2r+sKWC8sDinRwLwrFMq2lXTBBwzYYEB9LiCznfMurOi4FOvQflq3XOLGG+HPdMSVpe+k/s96+AtDEOgPg==}
@@ -4747,6 +4825,10 @@ packages:
   lru-cache@5.1.1:
     resolution: {integrity: sha512-KpNARQA3Iwv+jTA0utUVVbrh+Jlrr1Fv0e56GGzAFOXN7dk/FviaDW8LHmK52DlcH4WP2n6gI8vN1aesBFgo9w==}
 
+  luxon@3.7.2:
+    resolution: {integrity: sha512-vtEhXh/gNjI9Yg1u4jX/0YVPMvxzHuGgCm6tC5kZyb08yjGWGnqAjGJvcXbqQR2P3MyMEFnRbpcdFS6PBcLqew==}
+    engines: {node: '>=12'}
+
   make-dir@4.0.0:
     resolution: {integrity: sha512-hXdUTZYIVOt1Ex//jAQi+wTZZpUpwBj/0QsOzqegb3rGMMeJiSEu5xLHnYfBrRV4RH2+OCSOO95Is/7x1WJ4bw==}
     engines: {node: '>=10'}
@@ -4848,6 +4930,9 @@ packages:
   msgpackr@1.12.1:
     resolution: {integrity: sha512-4EUH9tQHnMmEgzW/MdAP0KIfa1T9AF+htl0ffe2n5vb2EKn9y2co8ccpgWko6S52Jy1PQZKwRnx5/KkYjtd9MQ==}
 
+  msgpackr@2.1.4:
+    resolution: {integrity: sha512-TvP18sX5U3MXoHHSUZen/FagaNTEJObyb8OlnJcNbqN6Ux/oCwYJrHhCOzi31bItyW/Efz1IDnRDKQ23j4ZuvA==}
+
   mz@2.7.0:
     resolution: {integrity: sha512-z81GNO7nnYMEhrGh9LeymoE4+Yr0Wn5McHIZMK5cfQCl+NDX08sCZgUc9/6MHni9IWuFLm1Z3HTCXu2z9fN62Q==}
 
@@ -4892,6 +4977,9 @@ packages:
 
   nice-grpc@2.2.0:
     resolution: {integrity: sha512-P3TvfvL2m95LFGUCMKsYDObf2T1UWs2MLuDa/1Er/y1XzjFT4lIHXLXUyQrDVW7KqlTe2aG0VPwVLP3TTsY1zQ==}
+
+  node-abort-controller@3.1.1:
+    resolution: {integrity: sha512-AGK2yQKIjRuqnc6VkX2Xj5d+QW8xZ87pa1UK6yA6ouUyuxfHuMP6umE5QK7UmTeOAymo+Zx1Fxiuw9rVx8taHQ==}
 
   node-addon-api@6.1.0:
     resolution: {integrity: sha512-+eawOlIgy680F0kBzPUNFhMZGtJ1YmqM6l4+Crf4IkImjYrO/mqPwRMh352g23uIaQKFItcQ64I7KMaJxHgAVA==}
@@ -8069,6 +8157,17 @@ snapshots:
       base64-js: 1.5.1
       ieee754: 1.2.1
 
+  bullmq@6.9.14(ioredis@6.2.0(supports-color@8.1.1))(redis@6.4.0(@opentelemetry/api@1.10.0)):
+    dependencies:
+      cron-parser: 5.11.0
+      msgpackr: 2.1.4
+      node-abort-controller: 3.1.1
+      semver: 7.8.6
+      tslib: 2.9.1
+    optionalDependencies:
+      ioredis: 6.2.0(supports-color@8.1.1)
+      redis: 6.4.0(@opentelemetry/api@1.10.0)
+
   bytes@3.1.2: {}
 
   cache-manager@7.2.9:
@@ -8209,6 +8308,12 @@ snapshots:
     dependencies:
       object-assign: 4.1.1
       vary: 1.1.2
+
+  cron-parser@5.11.0:
+    dependencies:
+      luxon: 3.7.2
+
+  croner@11.2.3: {}
 
   cross-spawn@7.1.2:
     dependencies:
@@ -9626,6 +9731,8 @@ snapshots:
     dependencies:
       yallist: 3.1.1
 
+  luxon@3.7.2: {}
+
   make-dir@4.0.0:
     dependencies:
       semver: 7.8.6
@@ -9723,6 +9830,10 @@ snapshots:
     optionalDependencies:
       msgpackr-extract: 3.0.7
 
+  msgpackr@2.1.4:
+    optionalDependencies:
+      msgpackr-extract: 3.0.7
+
   mz@2.7.0:
     dependencies:
       any-promise: 1.3.0
@@ -9769,6 +9880,8 @@ snapshots:
       '@grpc/grpc-js': 1.14.7
       abort-controller-x: 0.5.0
       nice-grpc-common: 2.0.4
+
+  node-abort-controller@3.1.1: {}
 
   node-addon-api@6.1.0: {}
 

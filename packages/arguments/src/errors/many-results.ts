@@ -11,10 +11,10 @@ import { withKey } from './failed-call.js';
 export function manyError(
   results: readonly unknown[],
   failures: readonly KvError[],
-  { isWrite }: { readonly isWrite: boolean },
+  { isWrite, item = 'key' }: { readonly isWrite: boolean; readonly item?: 'key' | 'job' },
 ): KvError {
   const first = failures[0]!;
-  const count = `${failures.length} of ${results.length} keys failed, and error.results has the result of each key`;
+  const count = `${failures.length} of ${results.length} ${item}s failed, and error.results has the result of each ${item}`;
   const facts = { ...factsOf(first), outcome: isWrite ? outcomeOfAll(results) : undefined };
   const error = new KvError(first.code, `${count}; the first failure: ${first.message}`, facts);
   // The results hold values, which loggers must not print.

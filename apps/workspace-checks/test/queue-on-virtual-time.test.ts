@@ -1,0 +1,127 @@
+/** The job queue on a simulated cluster. The simulator's profile `queue` adds random faults. */
+import { once } from 'node:events';
+
+import { expect, it } from '@jest/globals';
+import { Queue } from '@kv/queue';
+import { createSeededRandom } from '@kv/testing';
+
+import { simulated, type World } from './simulated.js';
+
+const dayMs = 86_400_000;
+const range = (count: number) => Array.from({ length: count }, (_, index) => index);
+let seed = 0;
+
+/** Returns the client and the queue of a process whose wall clock is off by `skewMs`. */
+function processOf(world: World, skewMs = 0) {
+  const client = world.client();
+  const clock = { monotonicMs: world.nowMs, nowMs: () => world.dateMs() + skewMs };
+  const after = (delayMs: number, callback: () => void) => {
+    let isOn = true;
+    void world.sleep(delayMs).then(() => isOn && callback());
+    return () => (isOn = false);
+  };
+  const timers = { after, nextTurn: (callback: () => void) => void after(0, callback) };
+  const queue = new Queue<number>(client, 'mail', { clock, timers, random: createSeededRandom((seed += 1)) });
+  return { client, queue };
+}
+
+it("starts delayed jobs by the store's clock, whatever the clocks of producer and worker say", async () => {
+  const lateMs = await simulated(async (world) => {
+    const late: number[] = [];
+    processOf(world, dayMs).queue.work((dueMs) => late.push(world.dateMs() - dueMs));
+    const { queue } = processOf(world, -dayMs);
+    await queue.counts();
+    for (const delayMs of [300, 7_000, 23_000]) {
+      await queue.add(world.dateMs() + delayMs, { delayMs });
+      await queue.add(world.dateMs() + delayMs, { atMs: world.dateMs() + delayMs });
+    }
+    await world.sleep(25_000);
+    return late;
+  });
+  expect(lateMs.map((ms) => Math.abs(ms) < 500)).toEqual(range(6).map(() => true));
+});
+
+it('an idle worker starts the jobs of a bulk and of awaited adds in their order', async () => {
+  const started = await simulated(async (world) => {
+    const started: number[] = [];
+    processOf(world).queue.work((number) => started.push(number));
+    const { queue } = processOf(world);
+    await world.sleep(1_000);
+    await queue.addMany(range(300).map((data) => ({ data })));
+    for (const number of range(50)) await queue.add(300 + number);
+    await world.sleep(10_000);
+    return started;
+  });
+  expect(started).toEqual(range(350));
+});
+
+it('extends the lease of a long job, and aborts it before another worker takes over from a worker that is cut off', async () => {
+  const events = await simulated(async (world) => {
+    const events: string[] = [];
+    const [first, second] = [processOf(world), processOf(world)];
+    const options = { leaseMs: 2_000, onError: () => undefined };
+    first.queue.work(
+      (_, { signal }) => once(signal, 'abort').then(() => events.push(signal.reason.reason)),
+      options,
+    );
+    await first.queue.add(0);
+    await world.sleep(1_000);
+    second.queue.work((_, { attempt }) => events.push(`attempt ${attempt}`), options);
+    await world.sleep(9_000);
+    events.push('cut off');
+    world.partition(
+      [first.client],
+      world.nodes.map(({ id }) => id),
+    );
+    await world.sleep(9_000);
+    return events;
+  });
+  expect(events).toEqual(['cut off', 'lease-lost', 'attempt 2']);
+});
+
+it('finds a job whose transaction commits long after later jobs have run', async () => {
+  const started = await simulated(async (world) => {
+    const started: number[] = [];
+    const { client, queue } = processOf(world);
+    queue.work((number) => started.push(number), { concurrency: 2 });
+    void world.sleep(22_000).then(() => queue.add(2));
+    await client.transaction(
+      (tx) =>
+        queue
+          .in(tx)
+          .add(1)
+          .then(() => world.sleep(25_000)),
+      { timeoutMs: 40_000 },
+    );
+    await world.sleep(10_000);
+    return started;
+  });
+  expect(started).toEqual([2, 1]);
+});
+
+it('commits no order without its job if the first add in a transaction is not awaited', async () => {
+  const keys = await simulated(async (world) => {
+    const { client, queue } = processOf(world);
+    await client.transaction((tx) => {
+      tx.put('order', 'paid');
+      queue
+        .in(tx)
+        .add(1)
+        .catch(() => undefined);
+    });
+    return Array.fromAsync(client.keys());
+  });
+  expect(keys).toEqual(['order', expect.stringMatching(/^queue:mail:job:/)]);
+});
+
+it('runs each job of a backlog once on eight workers, although two of them are stuck', async () => {
+  const started = await simulated(async (world) => {
+    const started: number[] = [];
+    await processOf(world).queue.addMany(range(300).map((data) => ({ data })));
+    for (const index of range(8))
+      processOf(world).queue.work((number) => (started.push(number), world.sleep(index < 2 ? dayMs : 50)));
+    await world.sleep(6_000);
+    return started;
+  });
+  expect(started.toSorted((a, b) => a - b)).toEqual(range(300));
+});

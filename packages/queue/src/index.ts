@@ -1,0 +1,6 @@
+export { type DeadJob, type JobCounts, Queue } from './queue.js';
+export type { AddOptions, NewJob, QueueOptions, WorkerOptions } from './options.js';
+export type { Schedule } from './stored/schedule.js';
+export type { QueueStore } from './stored/tables.js';
+export type { Handler, Job } from './worker/run.js';
+export type { Worker } from './worker/worker.js';

@@ -1,0 +1,121 @@
+/** Gives a queue its keys, and hides the differences between a client and an embedded store. */
+import { Buffer } from 'node:buffer';
+
+import { type HelperTransaction, nameOfType, type Transaction } from '@kv/arguments';
+import type { Version } from '@kv/hlc';
+import type { Watch } from '@kv/watch';
+
+import type { Ports } from '../ports.js';
+import { EvictionGuard } from './eviction-guard.js';
+import { type StoredDeadJob, type StoredId, type StoredJob, uniqueLength } from './layout.js';
+import { ClusterClock, localClock, type StoreClock } from './store-clock.js';
+
+/** A `KvClient`, an embedded store, or a namespace of either. */
+export interface QueueStore {
+  readonly prefix: string;
+  namespace(name: string, ...more: string[]): QueueStore;
+  typed(): unknown;
+  transaction(act: never): Promise<unknown>;
+}
+
+interface ClientNamespace extends QueueStore {
+  evictedPrefixes(): Promise<string[]>;
+}
+
+export type AnyTransaction = HelperTransaction<string, string, string, Version>;
+
+export interface Entry<Value> {
+  readonly value: Value;
+  readonly version: Version;
+}
+
+type Key = string | Uint8Array;
+
+/** A plain write of an embedded store returns nothing. */
+type Written = Promise<{ readonly version: Version } | undefined>;
+
+/** The methods that a typed client and a typed store share. */
+interface Table<Value> {
+  getEntry(key: string, options: object): Entry<Value> | undefined | Promise<Entry<Value> | undefined>;
+  put(
+    key: string,
+    value: Value,
+    options: { readonly ifVersion: Version },
+  ): Promise<{ applied: true; version: Version } | { applied: false; current: Entry<Value> | undefined }>;
+  put(key: string, value: Value, options: object): Written;
+  delete(key: string, options: object): Written;
+  keys(range: object): AsyncIterable<Key>;
+  entries(range: object): AsyncIterable<[Key, Value]>;
+  watch(options: { readonly prefix: string; readonly signal: AbortSignal }): Watch<Key, Value>;
+  in(tx: AnyTransaction): Transaction<string, Value, Value, Version>;
+}
+
+/** These levels replace the client's own. An embedded store takes none of the options. */
+const clientOptions = {
+  read: { consistency: 'quorum' },
+  hint: { consistency: 'one' },
+  // A put at `quorum` can take effect twice, and would bring a finished job back.
+  add: { consistency: 'linearizable', previous: false },
+  claim: { previous: false },
+  write: { consistency: 'quorum', previous: false },
+};
+const embeddedOptions = { read: {}, hint: {}, add: {}, claim: {}, write: {} };
+
+export class Tables {
+  readonly prefix: string;
+  readonly ports: Ports;
+  readonly jobs: Table<StoredJob>;
+  readonly ids: Table<StoredId>;
+  readonly deadJobs: Table<StoredDeadJob>;
+  readonly workers: Table<0>;
+  readonly options: Record<keyof typeof clientOptions, object>;
+  readonly time: StoreClock;
+  readonly eviction: EvictionGuard | undefined;
+  readonly #store: QueueStore;
+  readonly #randomName: string;
+  #uniques = 0;
+
+  constructor(store: QueueStore, name: string, ports: Ports) {
+    if (typeof (store as Partial<QueueStore> | undefined)?.namespace !== 'function') {
+      const given = store instanceof Promise ? 'a promise: await it' : nameOfType(store);
+      throw new TypeError(
+        `store: a client, an embedded store or a namespace without typed() is needed, not ${given}`,
+      );
+    }
+    const root = store.namespace('queue', name);
+    const tableOf = <Value>(part: string) => root.namespace(part).typed() as Table<Value>;
+    this.#store = store;
+    this.prefix = root.prefix;
+    this.ports = ports;
+    this.jobs = tableOf('job');
+    this.ids = tableOf('id');
+    this.deadJobs = tableOf('dead');
+    this.workers = tableOf('worker');
+    this.#randomName = base36(ports.random.uint32(), 7) + base36(ports.random.uint32(), 7);
+    const client = 'getMetadata' in root ? (root as QueueStore as ClientNamespace) : undefined;
+    const probe = async () => (await this.workers.delete(this.unique(), this.options.write))?.version;
+    this.options = client ? clientOptions : embeddedOptions;
+    this.time = client ? new ClusterClock(ports.clock, probe) : localClock(ports.clock);
+    this.eviction = client && new EvictionGuard(ports.clock, () => client.evictedPrefixes());
+  }
+
+  /** Returns a name that no other call returns, in any process. Later names of this object sort after earlier ones. */
+  unique(): string {
+    const width = uniqueLength - this.#randomName.length;
+    this.#uniques = (this.#uniques + 1) % 36 ** width;
+    return this.#randomName + base36(this.#uniques, width);
+  }
+
+  transaction<Result>(act: (tx: AnyTransaction) => Promise<Result>): Promise<Result> {
+    return this.#store.transaction(act as never) as Promise<Result>;
+  }
+}
+
+/** A store with the key encoding `binary` returns bytes for the text that was put. */
+export function textOf(key: Key): string {
+  return typeof key === 'string' ? key : Buffer.from(key).toString();
+}
+
+function base36(number: number, width: number): string {
+  return number.toString(36).padStart(width, '0');
+}

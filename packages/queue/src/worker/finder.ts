@@ -1,0 +1,262 @@
+/**
+ * Finds the jobs that a worker should claim next, and holds only a few of them in memory. Cursors read a backlog, watches report
+ * new jobs to an idle worker, and a sweep looks behind the cursors for ended leases and late commits.
+ */
+import { physicalMs } from '@kv/hlc';
+
+import { before, bucketMs, earlier, stampOf, stateOf, timeOf } from '../stored/layout.js';
+import { type Tables, textOf } from '../stored/tables.js';
+import { BucketWatches } from './bucket-watches.js';
+import { Cursors } from './cursors.js';
+import type { Candidate } from './lease.js';
+import { heartbeatMs, Roster } from './roster.js';
+import { Sleeper } from './sleeper.js';
+
+export interface FinderOptions {
+  readonly concurrency: number;
+  readonly leaseMs: number;
+  readonly isRunning: (key: string) => boolean;
+  readonly freeSlots: () => number;
+  readonly report: (error: unknown) => void;
+}
+
+/** An idle worker reads this often while it has no watch. */
+const pollMs = 50;
+
+/** The most jobs that a worker takes from one read. */
+const shareMax = 512;
+
+/** A worker takes about as many jobs from one read as it starts in this time. */
+const shareMs = 250;
+
+/** A sweep that does not begin at the first key still covers this much of the past. */
+const sweptMsMin = 10_000;
+
+export class Finder {
+  readonly #tables: Tables;
+  readonly #options: FinderOptions;
+  readonly #roster: Roster;
+  readonly #watches: BucketWatches;
+  readonly #pauses: Sleeper;
+  /** This wakes `next` when there may be a job to claim or a reason to read. */
+  readonly #news: Sleeper;
+  /** The jobs to claim, each from the store's time `readyMs` on. */
+  #found = new Map<string, Candidate & { readonly readyMs: number }>();
+  #cursors: Cursors;
+  /** The next read begins once no more than this many jobs are left in `#found`. */
+  #lowWater = 0;
+  #share = 0;
+  #readAtMs = 0;
+  #lastReadMs = -Infinity;
+  /** No read begins before the first heartbeat. */
+  #isReading = true;
+  #stopped: Promise<void> | undefined;
+
+  constructor(tables: Tables, options: FinderOptions) {
+    this.#tables = tables;
+    this.#options = options;
+    this.#roster = new Roster(tables);
+    this.#cursors = new Cursors(tables, this.#roster, '');
+    this.#pauses = new Sleeper(tables.ports);
+    this.#news = new Sleeper(tables.ports);
+    this.#watches = new BucketWatches(tables, {
+      onPut: (job) => this.#notice(job),
+      onGone: (key) => this.#found.delete(key),
+      onGap: () => this.#readAt(0),
+      report: options.report,
+    });
+    void this.#beat();
+  }
+
+  /** Waits for the next job to claim. Returns `undefined` once the finder is stopped. */
+  async next(): Promise<Candidate | undefined> {
+    while (!this.#news.isStopped()) {
+      const nowMs = this.#tables.time.nowMs();
+      const wantsRead = !this.#isReading && this.#found.size <= this.#lowWater;
+      if (wantsRead && this.#readAtMs <= nowMs) void this.#read();
+      let wakeMs = wantsRead && this.#readAtMs > nowMs ? this.#readAtMs : Infinity;
+      for (const job of this.#found.values()) {
+        if (job.readyMs <= nowMs && this.#found.delete(job.key)) return job;
+        wakeMs = Math.min(wakeMs, job.readyMs);
+      }
+      // The store's time may be corrected meanwhile.
+      await this.#news.sleep(Math.min(wakeMs - nowMs, 1_000));
+    }
+    return undefined;
+  }
+
+  /** Resolves once the worker has left the roster. */
+  stop(): Promise<void> {
+    this.#pauses.stop();
+    this.#news.stop();
+    this.#watches.stop(Infinity);
+    return (this.#stopped ??= this.#roster.leave());
+  }
+
+  get #isSerial(): boolean {
+    return this.#options.concurrency === 1 && this.#roster.size === 1;
+  }
+
+  async #beat(): Promise<void> {
+    const { time, eviction } = this.#tables;
+    let hasBegun = false;
+    // Workers tend to start together, so the first heartbeats follow each other quickly.
+    for (let pauseMs = 100; !this.#pauses.isStopped(); pauseMs = Math.min(2 * pauseMs, heartbeatMs)) {
+      eviction?.check()?.catch(this.#options.report);
+      try {
+        await time.sync();
+        if (this.#pauses.isStopped()) return;
+        await this.#roster.heartbeat();
+        if (!hasBegun) {
+          hasBegun = true;
+          this.#isReading = false;
+          this.#readAt(0);
+          void this.#sweep();
+        }
+      } catch (error) {
+        this.#options.report(error);
+      }
+      await this.#pauses.sleep(pauseMs);
+    }
+  }
+
+  async #read(): Promise<void> {
+    const { time } = this.#tables;
+    const cursors = this.#cursors;
+    const from = cursors.back;
+    this.#isReading = true;
+    this.#readAtMs = Infinity;
+    this.#adaptShare();
+    try {
+      await time.sync();
+      const nowMs = time.nowMs();
+      const bucket = Math.floor(nowMs / bucketMs);
+      const { keys, isAtEnd, nextMs } = await cursors.read({
+        nowMs,
+        endMs: (bucket + 1) * bucketMs,
+        share: this.#share,
+        idleSlots: Math.max(this.#options.freeSlots(), 1) - this.#found.size,
+        isSerial: this.#isSerial,
+        isNew: (key) => this.#isNew(key),
+      });
+      await this.#fetch(keys);
+      this.#lowWater = Math.floor(Math.min(this.#found.size, this.#share) / 2);
+      this.#readAtMs = Math.min(this.#readAtMs, nextMs);
+      if (!isAtEnd) this.#watches.stop(1_000);
+      else if (!this.#pauses.isStopped() && !this.#watches.cover(bucket)) this.#readAt(nowMs + pollMs);
+    } catch (error) {
+      this.#options.report(error);
+      await this.#pauses.sleep(500);
+      this.#rewind(from);
+    }
+    this.#isReading = false;
+    this.#news.wake();
+  }
+
+  /** Long reads cost less for each job. But slow jobs would wait long in one worker, and run out of order. */
+  #adaptShare(): void {
+    const nowMs = this.#tables.ports.clock.monotonicMs();
+    const fitting = Math.round(this.#share * Math.min(2, shareMs / (nowMs - this.#lastReadMs + 1)));
+    this.#share = Math.min(Math.max(fitting, 2 * this.#options.concurrency, 4), shareMax);
+    this.#lastReadMs = nowMs;
+  }
+
+  /** Takes a job that a watch has reported. */
+  #notice(job: Candidate): void {
+    const { key } = job;
+    const nowMs = this.#tables.time.nowMs();
+    if (stateOf(job.value).untilMs > 0) this.#found.delete(key);
+    else if (timeOf(key) > nowMs) this.#readAt(timeOf(key));
+    else if (this.#options.isRunning(key)) return;
+    // A watch reports keys in any order.
+    else if (this.#isSerial) this.#lookAgainAt(key);
+    else if (this.#found.size < this.#share * this.#roster.size + 64) this.#keep(job, nowMs);
+    else {
+      this.#watches.stop(1_000);
+      this.#lookAgainAt(key);
+    }
+  }
+
+  /** The more tombstones a sweep meets, the less often it begins at the first key. */
+  async #sweep(): Promise<void> {
+    const { clock, random } = this.#tables.ports;
+    let floor = '';
+    let wholeAtMs = -Infinity;
+    let pauseMs = 0;
+    for (;;) {
+      const everyMs = Math.max(pauseMs, Math.min(heartbeatMs, this.#options.leaseMs / 2));
+      await this.#pauses.sleep(everyMs * (0.5 + random.uint32() / 2 ** 33));
+      if (this.#pauses.isStopped()) return;
+      const beganMs = clock.monotonicMs();
+      const isWhole = beganMs >= wholeAtMs;
+      try {
+        floor = await this.#sweepFrom(isWhole ? '' : floor);
+        const costMs = (clock.monotonicMs() - beganMs) * this.#roster.size;
+        if (isWhole) wholeAtMs = beganMs + Math.min(100 * costMs, 600_000);
+        else pauseMs = Math.min(10 * costMs, 30_000);
+      } catch (error) {
+        this.#options.report(error);
+      }
+    }
+  }
+
+  /** Takes the free jobs behind the cursors, and returns where the next sweep should begin. */
+  async #sweepFrom(from: string): Promise<string> {
+    const { jobs, options, time } = this.#tables;
+    const { back } = this.#cursors;
+    const keys = [];
+    let floor = earlier(back, stampOf(time.nowMs() - sweptMsMin));
+    for await (const [stored, job] of jobs.entries({ gte: from, lte: back || stampOf(0), ...options.read })) {
+      const key = textOf(stored);
+      floor = earlier(floor, key);
+      if (stateOf(job).untilMs > time.nowMs() || !this.#isNew(key)) continue;
+      if (keys.length + this.#found.size >= this.#share + 64) {
+        this.#lookAgainAt(key);
+        break;
+      }
+      keys.push(key);
+    }
+    await this.#fetch(keys);
+    return floor;
+  }
+
+  /** Reads the jobs with their versions, which a claim needs. */
+  async #fetch(keys: readonly string[]): Promise<void> {
+    const { jobs, options, time } = this.#tables;
+    const entries = await Promise.all(keys.map(async (key) => jobs.getEntry(key, options.read)));
+    for (const [index, entry] of entries.entries()) {
+      const key = keys[index]!;
+      if (entry === undefined || !this.#isNew(key)) continue;
+      time.reach(physicalMs(entry.version.timestamp));
+      if (stateOf(entry.value).untilMs <= time.nowMs()) this.#keep({ key, ...entry }, timeOf(key));
+    }
+    if (keys.length > 0) this.#found = new Map([...this.#found].sort(([a], [b]) => (a < b ? -1 : 1)));
+  }
+
+  /** A worker that is not the first for a fresh job gives the others a moment to claim it. */
+  #keep({ key, value, version }: Candidate, sinceMs: number): void {
+    const readyMs = sinceMs + 20 * Math.log2(this.#roster.rankFor(key) + 1);
+    this.#found.set(key, { key, value, version, readyMs });
+    this.#news.wake();
+  }
+
+  #isNew(key: string): boolean {
+    return !this.#found.has(key) && !this.#options.isRunning(key);
+  }
+
+  #lookAgainAt(key: string): void {
+    if (this.#isSerial && key > this.#cursors.back) this.#readAt(0);
+    else this.#rewind(before(key));
+  }
+
+  /** A read in flight goes on with the old cursors, so it cannot undo this. */
+  #rewind(to: string): void {
+    this.#cursors = new Cursors(this.#tables, this.#roster, earlier(this.#cursors.back, to));
+    this.#readAt(0);
+  }
+
+  #readAt(ms: number): void {
+    this.#readAtMs = Math.min(this.#readAtMs, ms);
+    this.#news.wake();
+  }
+}

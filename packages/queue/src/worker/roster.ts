@@ -1,0 +1,69 @@
+import { hasCode } from '@kv/errors';
+
+import { type Tables, textOf } from '../stored/tables.js';
+
+export const heartbeatMs = 5_000;
+
+/** The living workers of a queue. They share its jobs by rendezvous hashing, so that they seldom claim the same one. */
+export class Roster {
+  readonly #tables: Tables;
+  readonly #name: string;
+  readonly #hash: number;
+  #hashesOfOthers: number[] = [];
+
+  constructor(tables: Tables) {
+    this.#tables = tables;
+    this.#name = tables.unique();
+    this.#hash = hashOf(this.#name);
+  }
+
+  /** The number of workers, including this one. */
+  get size(): number {
+    return this.#hashesOfOthers.length + 1;
+  }
+
+  /** Keeps this worker in the roster, and learns of the others. */
+  async heartbeat(): Promise<void> {
+    const { workers, options, ports, time } = this.#tables;
+    const sentMs = ports.clock.monotonicMs();
+    try {
+      const written = await workers.put(this.#name, 0, { ttlMs: 3 * heartbeatMs, ...options.write });
+      time.learn(written?.version, sentMs);
+    } catch (error) {
+      // A full store needs its workers most.
+      if (!hasCode(error, 'memory-full')) throw error;
+    }
+    const names = await Array.fromAsync(workers.keys(options.read), textOf);
+    this.#hashesOfOthers = names.filter((name) => name !== this.#name).map(hashOf);
+  }
+
+  /** Never rejects, because the entry expires anyway. */
+  async leave(): Promise<void> {
+    await this.#tables.workers.delete(this.#name, this.#tables.options.write).catch(() => undefined);
+  }
+
+  /** Returns how many other workers come before this one for the job with this key. */
+  rankFor(key: string): number {
+    if (this.size === 1) return 0;
+    const hash = hashOf(key);
+    const own = mix(hash ^ this.#hash);
+    let rank = 0;
+    for (const other of this.#hashesOfOthers) if (mix(hash ^ other) > own) rank += 1;
+    return rank;
+  }
+}
+
+/** This is FNV-1a. The ring's xxHash would have to be loaded asynchronously. */
+function hashOf(text: string): number {
+  let hash = 0x811c9dc5;
+  for (let index = 0; index < text.length; index += 1)
+    hash = Math.imul(hash ^ text.charCodeAt(index), 0x01000193);
+  return mix(hash);
+}
+
+/** This is the finalizer of MurmurHash3, in which each bit of the input changes half of the result. */
+function mix(input: number): number {
+  let hash = Math.imul(input ^ (input >>> 16), 0x85ebca6b);
+  hash = Math.imul(hash ^ (hash >>> 13), 0xc2b2ae35);
+  return hash ^ (hash >>> 16);
+}

@@ -1,0 +1,239 @@
+import { emitWarning } from 'node:process';
+import { inspect } from 'node:util';
+
+import { checkNames } from '@kv/arguments';
+import { type ErrorCode, hasCode, KvError, toKvError } from '@kv/errors';
+
+import { delayMsMax, errorLengthMax } from '../limits.js';
+import { checkNumber, type WorkerOptions } from '../options.js';
+import { GroupCommit } from '../stored/group-commit.js';
+import type { Tables } from '../stored/tables.js';
+import { Finder } from './finder.js';
+import { type Ending, Lease } from './lease.js';
+import { type Job, Run, type RunOptions } from './run.js';
+import { Sleeper } from './sleeper.js';
+
+/** Returns the handler with a job's data filled in. It throws if the data does not fit the schema. */
+type Load = (data: string | undefined) => (job: Job) => unknown;
+
+const closeNames = new Set(['timeoutMs']);
+
+/** A write that fails with one of these codes is repeated. */
+const passingCodes: readonly ErrorCode[] = [
+  'unavailable',
+  'timeout',
+  'overloaded',
+  'clock-drift',
+  'wrong-epoch',
+  'disk-full',
+];
+
+/** In an outage every job meets the same error, so each code is reported at most this often. */
+const reportEveryMs = 5_000;
+
+/** Runs the jobs of a queue until it is closed, or its client or store is. It keeps the process alive. */
+export class Worker {
+  readonly #tables: Tables;
+  readonly #load: Load;
+  readonly #options: WorkerOptions & RunOptions & { readonly concurrency: number; readonly attempts: number };
+  readonly #finder: Finder;
+  readonly #commits: GroupCommit;
+  /** A run is here from its claim until its end is stored. */
+  readonly #runs = new Map<string, Run>();
+  /** These are the runs that count towards the concurrency. A run leaves when its handler ends. */
+  readonly #active = new Set<Run>();
+  /** This wakes whenever a run has made room. */
+  readonly #progress: Sleeper;
+  readonly #pauses: Sleeper;
+  readonly #reportedAtMs = new Map<ErrorCode, number>();
+  #closing: Promise<void> | undefined;
+
+  /** Applications call `queue.work()` instead. */
+  constructor(tables: Tables, load: Load, options: WorkerOptions) {
+    const { concurrency = 1, leaseMs = 30_000, attempts = 10, timeoutMs = Infinity } = options;
+    const report = (error: unknown): void => this.#report(error);
+    const isRunning = (key: string): boolean => this.#runs.has(key);
+    const freeSlots = (): number => concurrency - this.#active.size;
+    this.#tables = tables;
+    this.#load = load;
+    this.#commits = new GroupCommit(tables);
+    this.#options = { ...options, concurrency, leaseMs, attempts, timeoutMs, report };
+    this.#progress = new Sleeper(tables.ports);
+    this.#pauses = new Sleeper(tables.ports);
+    this.#finder = new Finder(tables, { concurrency, leaseMs, isRunning, freeSlots, report });
+    void this.#dispatch();
+    void this.#tend();
+  }
+
+  /**
+   * Takes no more jobs, and waits for those that run. After `timeoutMs`, which is 25,000 by default, it aborts their signals.
+   * Jobs whose handlers then end within a second go back to the queue without losing an attempt.
+   */
+  async close(options: { readonly timeoutMs?: number | undefined } = {}): Promise<void> {
+    const { timeoutMs = 25_000 } = checkNames(options, closeNames);
+    checkNumber('timeoutMs', timeoutMs, { min: 0, max: Infinity });
+    await (this.#closing ??= this.#close(timeoutMs));
+  }
+
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.close();
+  }
+
+  async #close(timeoutMs: number): Promise<void> {
+    const left = this.#finder.stop();
+    const drained = this.#drain();
+    await Promise.race([drained, this.#pauses.sleep(timeoutMs)]);
+    this.#abortRuns();
+    await Promise.race([Promise.all([drained, left]), this.#pauses.sleep(1_000)]);
+    this.#stop();
+  }
+
+  async #drain(): Promise<void> {
+    while (this.#runs.size > 0 && !this.#progress.isStopped()) await this.#progress.sleep(Infinity);
+  }
+
+  #stop(): void {
+    void this.#finder.stop();
+    this.#abortRuns();
+    this.#progress.stop();
+    this.#pauses.stop();
+  }
+
+  #abortRuns(): void {
+    for (const run of this.#runs.values()) run.abort(new KvError('closed', 'the worker was closed'));
+  }
+
+  async #dispatch(): Promise<void> {
+    const { concurrency, leaseMs } = this.#options;
+    while (!this.#progress.isStopped()) {
+      if (this.#active.size >= concurrency || this.#runs.size >= 2 * concurrency) {
+        await this.#progress.sleep(Infinity);
+        continue;
+      }
+      const candidate = await this.#finder.next();
+      if (candidate === undefined || this.#closing !== undefined) return;
+      void this.#work(new Run(this.#tables, new Lease(this.#tables, candidate, leaseMs), this.#options));
+    }
+  }
+
+  async #tend(): Promise<void> {
+    const { leaseMs, timeoutMs } = this.#options;
+    while (!this.#pauses.isStopped()) {
+      await this.#pauses.sleep(Math.min(leaseMs / 10, timeoutMs / 4, 1_000));
+      const nowMs = this.#tables.ports.clock.monotonicMs();
+      for (const run of this.#runs.values()) run.tend(nowMs);
+    }
+  }
+
+  async #work(run: Run): Promise<void> {
+    const { lease } = run;
+    this.#runs.set(lease.key, run);
+    this.#active.add(run);
+    try {
+      if (!(await this.#insist(() => lease.hold()))) return;
+      const ending = await this.#attempt(run);
+      this.#active.delete(run);
+      this.#progress.wake();
+      if (ending === undefined) return;
+      await this.#insist(() => lease.end(ending, this.#commits)).catch((error: unknown) => {
+        if (!hasCode(error, 'memory-full')) throw error;
+        this.#report(error);
+        return this.#insist(() => lease.endInPlace(ending));
+      });
+    } catch (error) {
+      // The job stays in the queue. The pause keeps a worker that cannot write from racing through all jobs.
+      this.#report(error);
+      await this.#pauses.sleep(1_000);
+    } finally {
+      this.#active.delete(run);
+      this.#runs.delete(lease.key);
+      this.#progress.wake();
+    }
+  }
+
+  /** Runs a claimed job, and returns how it ends, unless `complete` has ended it. */
+  async #attempt(run: Run): Promise<Ending | undefined> {
+    const { phase, attempt, job } = run.lease;
+    const handedBack = { phase: 'open', delayMs: 0, attempt: attempt - 1 } as const;
+    if (phase === 'done') return { phase };
+    if (phase === 'dead')
+      return { phase, error: 'the store was too full to keep the error of the last attempt' };
+    if (this.#closing !== undefined || run.reason !== undefined) return handedBack;
+    let handler: ReturnType<Load>;
+    try {
+      if (attempt > this.#options.attempts)
+        throw new KvError('unavailable', 'the last worker of the job has died, or has lost its lease');
+      handler = this.#load(job.data);
+    } catch (error) {
+      this.#notify(error, run.job);
+      return deadOf(error);
+    }
+    const { isCompleted, failure } = await run.call(handler);
+    if (!isCompleted && hasCode(run.reason, 'closed')) return handedBack;
+    if (failure !== undefined) this.#notify(failure.error, run.job);
+    if (isCompleted) return undefined;
+    if (failure === undefined) return { phase: 'done' };
+    const delayMs = attempt < this.#options.attempts ? this.#backoffMs(run.job, failure.error) : undefined;
+    return delayMs === undefined ? deadOf(failure.error) : { phase: 'open', delayMs, attempt };
+  }
+
+  #backoffMs(job: Job, error: unknown): number | undefined {
+    const { backoffMs } = this.#options;
+    try {
+      const delayMs = backoffMs?.(job.attempt, error);
+      checkNumber('the result of backoffMs', delayMs, { min: 0, max: Infinity });
+      if (backoffMs !== undefined) return delayMs && Math.min(delayMs, delayMsMax);
+    } catch (thrown) {
+      this.#notify(thrown, job);
+    }
+    const jitter = 1 + this.#tables.ports.random.uint32() / 2 ** 34;
+    return Math.min(1_000 * 2 ** (job.attempt - 1), 3_600_000) * jitter;
+  }
+
+  /** Repeats a write through an outage. */
+  async #insist<Result>(write: () => Promise<Result>): Promise<Result> {
+    for (;;) {
+      try {
+        return await write();
+      } catch (error) {
+        if (!passingCodes.some((code) => hasCode(error, code))) throw error;
+        this.#report(error);
+        await this.#pauses.sleep(250);
+        if (this.#pauses.isStopped()) throw error;
+      }
+    }
+  }
+
+  /** Takes an error of the store. */
+  #report(error: unknown): void {
+    const { code } = toKvError(error);
+    if (code === 'closed') this.#stop();
+    const nowMs = this.#tables.ports.clock.monotonicMs();
+    if (this.#pauses.isStopped() || nowMs - (this.#reportedAtMs.get(code) ?? -Infinity) < reportEveryMs)
+      return;
+    this.#reportedAtMs.set(code, nowMs);
+    this.#notify(error);
+  }
+
+  #notify(error: unknown, job?: Job): void {
+    const warn = (cause: unknown): void => {
+      const what = job === undefined ? 'a worker' : `attempt ${job.attempt} of a job`;
+      emitWarning(`${what} of ${this.#tables.prefix} has an error`, {
+        code: 'KV_QUEUE',
+        detail: textOf(cause),
+      });
+    };
+    const { onError = warn } = this.#options;
+    Promise.try(onError, error, job && { id: job.id, attempt: job.attempt }).catch(warn);
+  }
+}
+
+function deadOf(error: unknown): Ending {
+  return { phase: 'dead', error: textOf(error).slice(0, errorLengthMax) };
+}
+
+/** The fields of an error are left out, because they often hold a request with its secrets. */
+function textOf(error: unknown): string {
+  if (!Error.isError(error)) return typeof error === 'string' ? error : inspect(error, { depth: 0 });
+  return error.stack?.includes(error.message) === true ? error.stack : `${error.name}: ${error.message}`;
+}
