@@ -10,6 +10,7 @@ import { lockBugs } from './lock-bugs.js';
 import { memberBugs } from './member-bugs.js';
 import { promiseBugs } from './promise-bugs.js';
 import { purgeBugs } from './purge-bugs.js';
+import { queueBugs } from './queue-bugs.js';
 import { readBugs } from './read-bugs.js';
 import { rebuildBugs } from './rebuild-bugs.js';
 import { receiptBugs } from './receipt-bugs.js';
@@ -50,6 +51,7 @@ export const deliberateBugs: readonly DeliberateBug[] = [
   ...importBugs,
   ...wholeMarkBugs,
   ...lockBugs,
+  ...queueBugs,
 ];
 
 export function bugNamed(name: string): DeliberateBug | undefined {

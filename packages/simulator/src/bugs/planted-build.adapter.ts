@@ -29,10 +29,9 @@ const importOfPackage = /^(?:import|export) .* from '((?:@[\w-]+\/)?[\w-]+)[/']/
  * @param file The path of the module in the simulator's `dist`.
  */
 export function importWithBug<Module>(bug: Planted, file: string): Promise<Module> {
-  // Each copy takes time to load, so the client is copied only for its own bugs.
-  const isOfClient = bug.replacements?.some((each) => each.file.startsWith('client/')) === true;
-  const packages = isOfClient ? [...copiedPackages, '@kv/client'] : copiedPackages;
-  return importFromCopy(bug, packages, `@kv/simulator/dist/${file}`);
+  // Each copy takes time to load, so the client and the queue are copied only for their own bugs.
+  const changed = (bug.replacements ?? []).map((each) => `@kv/${each.file.split('/')[0]!}`);
+  return importFromCopy(bug, [...new Set([...copiedPackages, ...changed])], `@kv/simulator/dist/${file}`);
 }
 
 /** Imports a copy of the client that has the bug. */

@@ -10,7 +10,7 @@ import type { StorageEngine } from '@kv/storage';
 
 export interface Replacement {
   /** The name of a package, followed by a path in its `dist`. */
-  readonly file: `${'client' | 'membership' | 'node' | 'replication'}/${string}.js`;
+  readonly file: `${'client' | 'membership' | 'node' | 'queue' | 'replication'}/${string}.js`;
   /** This text must occur exactly once in the compiled file. */
   readonly code: string;
   readonly instead: string;

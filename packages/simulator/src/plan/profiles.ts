@@ -5,6 +5,7 @@ import { largeValueProfiles } from './large-value-profiles.js';
 import { lockProfiles } from './lock-profiles.js';
 import { lossProfiles } from './loss-profiles.js';
 import type { Profile } from './profile.js';
+import { queueProfiles } from './queue-profiles.js';
 import { quotaProfiles } from './quota-profiles.js';
 import { transactionProfiles } from './transaction-profiles.js';
 import { updateProfiles } from './update-profiles.js';
@@ -472,6 +473,7 @@ export const profiles = {
     workloads: [{}, { staged: changes }, {}],
   },
   ...lockProfiles,
+  ...queueProfiles,
 } as const satisfies Record<string, Profile>;
 
 export type ProfileName = keyof typeof profiles;

@@ -32,6 +32,10 @@ export type RunCheckerName =
  * - `lock-turns`: without faults, each waiter of a lock gets a turn, and a frozen one delays the next by less than a second
  * - `lock-labels`: a watch of a lock shows each holder with its own label and token
  * - `lock-keys`: a lock that nobody holds or waits for leaves no key
+ * - `jobs-kept`: every job that was added is done in the end, and no other runs
+ * - `job-effects`: the writes of `complete` take effect once for each job and each id
+ * - `job-leases`: a job runs again only after an error or a lost lease
+ * - `job-order`: a lone worker starts the jobs of one producer in their order
  * - `stamps`: no two updates write different records of a key under one stamp
  * - `overload`: a burst slows the cluster down, and breaks nothing
  * - `contention`: without faults, no operation takes more than a second while up to eight others race it on its key
@@ -55,6 +59,10 @@ export type EvidenceCheckerName =
   | 'lock-turns'
   | 'lock-labels'
   | 'lock-keys'
+  | 'jobs-kept'
+  | 'job-effects'
+  | 'job-leases'
+  | 'job-order'
   | 'stamps'
   | 'overload'
   | 'contention'

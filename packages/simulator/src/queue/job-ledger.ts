@@ -1,0 +1,98 @@
+/** Notes what became of each job of a run, and judges it. */
+import type { Outcome } from '@kv/client';
+
+import type { EvidenceCollector } from '../history/evidence.js';
+import type { RunCheckerName } from '../runner/run-violation.js';
+import type { World } from '../world/world.js';
+import type { QueueProcess } from './queue-process.js';
+
+export interface JobRecord {
+  readonly number: number;
+  /** A job of the kind `order` is added in the transaction that stores its order. One with an `id` is added twice. */
+  readonly kind: 'plain' | 'id' | 'order' | 'bulk';
+  /** Whether the handler appends to the job's effect with `complete`. */
+  readonly hasEffect: boolean;
+  readonly runs: RunRecord[];
+  outcome: Outcome | 'ok';
+}
+
+export interface RunRecord {
+  readonly process: QueueProcess;
+  readonly signal: AbortSignal;
+  readonly atMs: number;
+  state: 'running' | 'failed' | 'done';
+}
+
+/** A worker that thaws needs a moment to notice that its lease is lost. */
+const thawMs = 500;
+
+export const effectKeyOf = (number: number): string => `shop:effect:${number}`;
+export const orderKeyOf = (number: number): string => `shop:order:${number}`;
+
+export class JobLedger {
+  readonly jobs: JobRecord[] = [];
+  readonly #evidence: EvidenceCollector;
+  readonly #world: World;
+  readonly #hasSteadyClocks: boolean;
+
+  constructor(
+    { evidence, world }: { readonly evidence: EvidenceCollector; readonly world: World },
+    hasSteadyClocks: boolean,
+  ) {
+    this.#evidence = evidence;
+    this.#world = world;
+    this.#hasSteadyClocks = hasSteadyClocks;
+  }
+
+  add(kind: JobRecord['kind'], hasEffect: boolean): JobRecord {
+    const job: JobRecord = { number: this.jobs.length, kind, hasEffect, runs: [], outcome: 'unknown' };
+    this.jobs.push(job);
+    return job;
+  }
+
+  begin(job: JobRecord, process: QueueProcess, signal: AbortSignal): RunRecord {
+    const atMs = this.#world.nowMs;
+    this.#world.trace.line(atMs, 'queue', () => `job ${job.number} runs`);
+    const holdsOn = (run: RunRecord): boolean =>
+      run.state !== 'failed' &&
+      !run.signal.aborted &&
+      !run.process.hasStoppedSince(run.state === 'running' ? atMs - thawMs : run.atMs);
+    if (this.#hasSteadyClocks && job.runs.some(holdsOn))
+      this.#object(
+        'job-leases',
+        job,
+        'runs again, although an earlier run has neither failed nor lost its lease',
+      );
+    const run: RunRecord = { process, signal, atMs, state: 'running' };
+    job.runs.push(run);
+    return run;
+  }
+
+  /** @param stored has the effects and the orders, after the queue has drained. */
+  judge(stored: ReadonlyMap<string, string>): void {
+    for (const job of this.jobs) {
+      const { number, kind, hasEffect, outcome, runs } = job;
+      const effects = stored.get(effectKeyOf(number))?.length ?? 0;
+      const mayExist = kind === 'order' ? stored.has(orderKeyOf(number)) : outcome !== 'not-applied';
+      const exists = mayExist && (kind === 'order' || outcome === 'ok' || runs.length > 0);
+      const isDone = hasEffect ? effects > 0 : runs.some(({ state }) => state === 'done');
+      if (!mayExist && runs.length > 0) this.#object('jobs-kept', job, 'has run, although it was not added');
+      if (exists && !isDone) this.#object('jobs-kept', job, 'is lost');
+      if (effects > 1) this.#object('job-effects', job, `has taken effect ${effects} times`);
+    }
+  }
+
+  /** @param jobs are the jobs that one producer has added to the queue with a single worker, in their order. */
+  judgeOrder(jobs: readonly JobRecord[]): void {
+    const started = jobs.filter(({ outcome, runs }) => outcome === 'ok' && runs.length > 0);
+    const early = started.find(
+      (job, index) => index > 0 && job.runs[0]!.atMs < started[index - 1]!.runs[0]!.atMs,
+    );
+    if (this.#hasSteadyClocks && early !== undefined)
+      this.#object('job-order', early, 'has started before the job that its producer had added before it');
+  }
+
+  #object(checker: RunCheckerName, { number, kind, outcome }: JobRecord, text: string): void {
+    this.#evidence.object(checker, undefined, `job ${number} (${kind}, added ${outcome}) ${text}`);
+  }
+}
