@@ -21,6 +21,7 @@ import { addLockCommand } from './lock/lock-command.js';
 import { addNodeCommands } from './members/node-commands.js';
 import { addRecoverCommand } from './members/recover-command.js';
 import { addPutCommand } from './keys/put-command.js';
+import { addQueueCommands } from './queue/queue-commands.js';
 import { addRingCommand } from './cluster/ring-command.js';
 import { addScanCommand } from './keys/scan-command.js';
 import { addCertsCommand } from './security/certs-command.js';
@@ -39,6 +40,7 @@ const commands = [
   addIncrementCommand,
   addCommitCommand,
   addLockCommand,
+  addQueueCommands,
   addScanCommand,
   addWatchCommand,
   addStatusCommand,

@@ -1,0 +1,117 @@
+import { formatTable } from '@kv/cli-core';
+import { wholeNumber } from '@kv/cli-core/whole-number';
+import { Queue } from '@kv/queue';
+import type { Command } from 'commander';
+
+import type { Act, CommandContext } from '../command.js';
+import { UsageError } from '../errors.js';
+import { type ExitCode, exitCodes } from '../exit-code.js';
+import type { CliClient } from '../io.js';
+import { counted, formatDuration, formatTime, shown } from '../terminal/format.js';
+
+interface QueueCommandOptions {
+  readonly namespace?: string;
+  readonly limit: number;
+  readonly all?: boolean;
+}
+
+type Context = CommandContext<QueueCommandOptions>;
+type Keys = ReturnType<NonNullable<CliClient['namespace']>>;
+
+export function addQueueCommands(program: Command, act: Act): void {
+  const queue = program
+    .command('queue')
+    .description('list job queues with their counts, and show or retry dead jobs');
+  const command = (name: string, { isDefault = false } = {}): Command =>
+    queue
+      .command(name, { isDefault })
+      .option('--namespace <NAMES>', 'the namespace of the queues, as in tenant:7');
+  command('list', { isDefault: true })
+    .description('list the queues with their counts (default)')
+    .option('--limit <N>', 'stop each count at N', wholeNumber({ min: 1 }), 10_000)
+    .action(act(list));
+  command('dead')
+    .description('show the dead jobs of a queue, the oldest first; --json adds their stacks')
+    .argument('<NAME>')
+    .action(act(showDead));
+  command('retry')
+    .description('give dead jobs all their attempts again')
+    .argument('<NAME>')
+    .argument('[KEY...]', 'keys that kv queue dead shows')
+    .option('--all', 'retry all jobs that are dead now')
+    .action(act(retry));
+}
+
+async function list(context: Context): Promise<ExitCode> {
+  const { out, options, global } = context;
+  const { limit } = options;
+  const store = storeOf(context);
+  const queues = [];
+  for await (const name of namesIn(store.namespace('queue'), context.signal))
+    queues.push({ name, ...(await new Queue(store, name).counts({ limit })) });
+  const rows = queues.map(({ name, waiting, running, delayed, dead, workers, oldestWaitingMs }) => [
+    shown(name),
+    ...[waiting, running, delayed, dead, workers].map((count) => (count === limit ? `${count}+` : count)),
+    waiting === 0 ? '-' : formatDuration(oldestWaitingMs),
+  ]);
+  const header = ['QUEUE', 'WAITING', 'RUNNING', 'DELAYED', 'DEAD', 'WORKERS', 'OLDEST WAITING'];
+  const table = rows.length === 0 ? 'No queue has jobs or workers.' : formatTable(header, rows);
+  await out.line(global.json ? JSON.stringify(queues) : table);
+  return exitCodes.ok;
+}
+
+async function showDead(context: Context, name: string): Promise<ExitCode> {
+  for await (const job of new Queue(storeOf(context), name).dead()) {
+    context.signal.throwIfAborted();
+    const { key, id, attempt, diedAtMs, error, data = null } = job;
+    const fields = [
+      key,
+      id,
+      formatTime(diedAtMs),
+      counted(attempt, 'attempt'),
+      error.split('\n')[0]!,
+      JSON.stringify(data),
+    ];
+    await context.out.line(context.global.json ? JSON.stringify(job) : fields.map(shown).join('\t'));
+  }
+  return exitCodes.ok;
+}
+
+async function retry(context: Context, name: string, ...given: string[]): Promise<ExitCode> {
+  const { out, err, options, global, signal } = context;
+  if ((options.all === true) === given.length > 0)
+    throw new UsageError('give either the keys of dead jobs, or --all');
+  const queue = new Queue(storeOf(context), name);
+  // The keys are listed first, so that a job which dies again is not retried again.
+  const keys = given.length > 0 ? given : await Array.fromAsync(queue.dead(), ({ key }) => key);
+  let retried = 0;
+  for (const key of keys) {
+    signal.throwIfAborted();
+    if (await queue.retryDead(key)) retried += 1;
+    else await err.line(`${shown(key)}: there is no such dead job, or another job has its id`);
+  }
+  await out.line(global.json ? JSON.stringify({ retried }) : `retried ${counted(retried, 'job')}`);
+  return retried === keys.length ? exitCodes.ok : exitCodes.notFound;
+}
+
+function storeOf({ client, options }: Context): Keys {
+  const root = client as unknown as Keys;
+  if (options.namespace === undefined) return root;
+  const [first, ...more] = options.namespace.replace(/:$/, '').split(':');
+  return root.namespace(first!, ...more);
+}
+
+/** Yields the names of the queues. It skips the other keys of each, and passes over keys that belong to no queue. */
+async function* namesIn(queues: Keys, signal: AbortSignal): AsyncGenerator<string> {
+  let name: string | undefined;
+  do {
+    // The semicolon follows the colon, so this bound lies behind all keys of the last queue.
+    const range = { gte: name === undefined ? '' : `${name};`, signal };
+    name = undefined;
+    for await (const key of queues.keys(range)) {
+      name = /^([^:]+):(?:job|id|dead|worker):/.exec(Buffer.from(key).toString())?.[1];
+      if (name !== undefined) break;
+    }
+    if (name !== undefined) yield name;
+  } while (name !== undefined);
+}

@@ -1,0 +1,195 @@
+/** The job queue and `kv queue` on a test cluster: schedules, full nodes, eviction and restores. */
+import { PassThrough, Readable } from 'node:stream';
+import { text } from 'node:stream/consumers';
+
+import { afterEach, expect, it } from '@jest/globals';
+import { run, systemIo } from '@kv/cli';
+import { Queue, type QueueStore } from '@kv/queue';
+import { testCluster, type TestCluster } from '@kv/simulator';
+
+const clusters: TestCluster[] = [];
+afterEach(() => Promise.all(clusters.splice(0).map((cluster) => cluster.stop())));
+
+async function start(options: Parameters<typeof testCluster>[0] = {}) {
+  const cluster = await testCluster({ ...options, time: 'ticking' });
+  clusters.push(cluster);
+  const { clock, timers } = cluster;
+  const queueOf = <Data>(store: QueueStore = cluster.client(), name = 'mail') =>
+    new Queue<Data>(store, name, { clock, timers });
+  async function until(isReached: () => unknown) {
+    while (!(await isReached())) await new Promise<void>((resolve) => timers.after(10, resolve));
+  }
+  async function kv(line: string, input = '') {
+    const [stdout, stderr] = [new PassThrough(), new PassThrough()];
+    const texts = Promise.all([text(stdout), text(stderr)]);
+    const code = await run(line.split(' '), {
+      ...systemIo(new AbortController().signal),
+      env: {},
+      stdin: () => Readable.from([Buffer.from(input)]),
+      stdout,
+      stderr,
+      connect: (_, options) => cluster.client(options),
+    });
+    for (const stream of [stdout, stderr]) stream.end();
+    const [out, err] = await texts;
+    return { code, stdout: out, stderr: err };
+  }
+  return { cluster, queueOf, until, kv };
+}
+
+const quiet = { onError: () => undefined };
+
+it('fires a repeating job once among three processes, once for missed times, and no more after cancel', async () => {
+  const { cluster, queueOf, until } = await start();
+  const hourMs = 3_600_000;
+  await cluster.advanceTime(hourMs - (cluster.clock.nowMs() % hourMs) + 60_000);
+  const queues = [queueOf<string>(), queueOf<string>(), queueOf<string>()];
+  const fired: [string, number][] = [];
+  await Promise.all(queues.map((queue) => queue.repeat('report', { cron: '0 * * * *' }, 'old')));
+  for (const queue of queues) queue.work((data, { dueAtMs }) => fired.push([data, dueAtMs % hourMs]), quiet);
+  const fireAfter = async (ms: number) => {
+    const count = fired.length;
+    await cluster.advanceTime(ms);
+    await until(async () => fired.length > count && (await queues[0]!.counts()).delayed === 1);
+  };
+  await fireAfter(hourMs);
+  await queues[1]!.repeat('report', { cron: '0 * * * *' }, 'new');
+  await fireAfter(5 * hourMs);
+  expect(fired).toEqual([
+    ['old', 0],
+    ['new', 0],
+  ]);
+  expect(await queues[2]!.cancel('report')).toBe(true);
+  expect(await queues[2]!.counts()).toMatchObject({ waiting: 0, running: 0, delayed: 0 });
+});
+
+it.each([
+  ['memory', { memoryBytesMax: 4 << 20 }],
+  ['quota', { quotas: { 'queue:': 500_000 } }],
+])('drains a queue that has filled the %s, with retries and dead jobs among its jobs', async (_, options) => {
+  const { queueOf, until } = await start(options);
+  const queue = queueOf<[number, string]>();
+  let added = 0;
+  let refusal: unknown;
+  while (refusal === undefined) {
+    await queue.add([added, 'x'.repeat(20_000)], added % 2 === 0 ? {} : { id: String(added) }).then(
+      () => (added += 1),
+      (error: unknown) => (refusal = error),
+    );
+  }
+  expect(refusal).toMatchObject({ code: 'memory-full' });
+  const runs: number[] = [];
+  queue.work(
+    ([number], { attempt }) => {
+      runs.push(number);
+      if (number === 0 || (number === 1 && attempt === 1)) throw new Error(String(number));
+    },
+    { ...quiet, leaseMs: 2_000, backoffMs: (_, error) => ((error as Error).message === '0' ? undefined : 0) },
+  );
+  await until(async () => {
+    const { waiting, running, delayed } = await queue.counts();
+    return waiting + running + delayed === 0;
+  });
+  expect([new Set(runs).size, runs.length, (await queue.counts()).dead]).toEqual([added, added + 1, 1]);
+});
+
+it.each([
+  ['q', ''],
+  ['queue:mail:job:1', ''],
+  ['tenant:', 'tenant'],
+])(
+  'refuses jobs under --evict-prefix %s, beside a silent node, and still drains',
+  async (prefix, namespace) => {
+    const [plain, { cluster, queueOf, until }] = [await start(), await start({ evictPrefixes: [prefix] })];
+    const inNamespace = (store: QueueStore) => (namespace === '' ? store : store.namespace(namespace));
+    await plain.queueOf(inNamespace(plain.cluster.client())).add('stored before');
+    const client = cluster.client();
+    await client.putMany(plain.cluster.client().scan());
+    cluster.cutOff('c');
+    const queue = queueOf(inNamespace(client));
+    const refusal = {
+      reason: 'queue-evictable',
+      outcome: 'not-applied',
+      message: expect.stringContaining(prefix),
+    };
+    await expect(queue.add(1)).rejects.toMatchObject(refusal);
+    await expect(queue.addMany([{ data: 1 }])).rejects.toMatchObject(refusal);
+    await expect(queue.repeat('tick', { cron: '@daily' }, 1)).rejects.toMatchObject(refusal);
+    await client.transaction((tx) => expect(queue.in(tx).add(1)).rejects.toMatchObject(refusal));
+    const seen: unknown[] = [];
+    const worker = queue.work((data) => seen.push(data), { onError: (error) => seen.push(error) });
+    await until(() => seen.length === 2);
+    await worker.close();
+    expect(seen).toEqual([expect.objectContaining(refusal), 'stored before']);
+    expect(await Array.fromAsync(client.keys())).toEqual([]);
+    expect(await queueOf(client.namespace('safe')).add(1)).toBe(true);
+  },
+);
+
+it('restores each job of a busy queue either unfinished, or finished with its effect', async () => {
+  const source = await start();
+  const client = source.cluster.client();
+  const queue = source.queueOf<number>(client);
+  const numbers = Array.from({ length: 200 }, (_, number) => number);
+  await queue.addMany(numbers.map((data) => ({ data, id: String(data) })));
+  const { promise: isExported, resolve } = Promise.withResolvers<undefined>();
+  const work = (queue: Queue<number>) =>
+    queue.work(
+      async (number, job) => {
+        if (number >= 190) await isExported;
+        await job.complete(async (tx) =>
+          tx.put(`effect:${number}`, `${(await tx.get(`effect:${number}`)) ?? ''}x`),
+        );
+      },
+      { concurrency: 10, leaseMs: 2_000 },
+    );
+  work(queue);
+  await source.until(() => client.has('effect:20'));
+  const { stdout: backup } = await source.kv('export');
+  resolve(undefined);
+
+  const target = await start();
+  expect(await target.kv('import', backup)).toMatchObject({ code: 0 });
+  const restored = target.cluster.client();
+  const count = async (prefix: string) => (await Array.fromAsync(restored.keys({ prefix }))).length;
+  expect((await count('effect:')) + (await count('queue:mail:job:'))).toBe(200);
+  await target.cluster.advanceTime(4_000);
+  work(target.queueOf<number>(restored));
+  await target.until(async () => (await count('queue:mail:job:')) === 0);
+  expect(await Array.fromAsync(restored.values({ prefix: 'effect:' }))).toEqual(numbers.map(() => 'x'));
+});
+
+it('kv queue lists the queues, and shows and retries dead jobs', async () => {
+  const { cluster, queueOf, until, kv } = await start();
+  expect((await kv('queue')).stdout).toBe('No queue has jobs or workers.\n');
+  const client = cluster.client();
+  await client.put('queue:length', '7');
+  await queueOf(client.namespace('tenant', 7), 'own').add(0);
+  await queueOf(client, 'mail-later').addMany([0, 1, 2].map((data) => ({ data, delayMs: 60_000 })));
+  const queue = queueOf(client);
+  await queue.addMany(['a', 'b'].map((id) => ({ data: { to: 'ada' }, id })));
+  const worker = queue.work(() => Promise.reject(new Error('no \u001b[2J route')), { ...quiet, attempts: 1 });
+  await until(async () => (await queue.counts()).dead === 2);
+  await worker.close();
+
+  expect((await kv('queue --limit 3')).stdout.split('\n').map((line) => line.split(/ {2,}/))).toEqual([
+    ['QUEUE', 'WAITING', 'RUNNING', 'DELAYED', 'DEAD', 'WORKERS', 'OLDEST WAITING'],
+    ['mail-later', '0', '0', '3+', '0', '0', '-'],
+    ['mail', '0', '0', '0', '2', '0', '-'],
+    [''],
+  ]);
+  expect(JSON.parse((await kv('queue --namespace tenant:7 --json')).stdout)).toMatchObject([
+    { name: 'own', waiting: 1 },
+  ]);
+  const [key, id, , ...rest] = (await kv('queue dead mail')).stdout.split('\n')[0]!.split('\t');
+  expect([id, ...rest]).toEqual(['a', '1 attempt', 'Error: no \\x1b[2J route', '{"to":"ada"}']);
+  expect(await kv(`queue retry mail ${key!}`)).toMatchObject({ code: 0, stdout: 'retried 1 job\n' });
+  expect(await kv(`queue retry mail ${key!}`)).toMatchObject({
+    code: 1,
+    stderr: expect.stringContaining('no such'),
+  });
+  expect(await kv('queue retry mail')).toMatchObject({ code: 2 });
+  expect(await kv('queue retry mail --all')).toMatchObject({ code: 0, stdout: 'retried 1 job\n' });
+  await until(async () => (await queue.counts()).waiting === 2);
+  expect(await queue.counts()).toMatchObject({ delayed: 0, dead: 0 });
+});
