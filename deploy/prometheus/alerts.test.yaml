@@ -86,7 +86,7 @@ tests:
         exp_alerts:
           - exp_labels: { job: kv, instance: a, severity: critical }
             exp_annotations:
-              summary: a does not reach a majority of the owners of some keys. Run kv doctor.
+              summary: a does not reach a majority of the replicas of some keys. Run kv doctor.
 
   - name: with zones, b reaches every quorum among half of the members, and a1 reaches none among most
     interval: 1m
@@ -104,7 +104,7 @@ tests:
         exp_alerts:
           - exp_labels: { job: kv, instance: a1, severity: critical }
             exp_annotations:
-              summary: a1 does not reach a majority of the owners of some keys. Run kv doctor.
+              summary: a1 does not reach a majority of the replicas of some keys. Run kv doctor.
 
   - name: callers are refused for their own mistakes, and later the cluster fails them
     interval: 1m
@@ -147,7 +147,7 @@ tests:
         exp_alerts:
           - exp_labels: { job: kv, severity: warning }
             exp_annotations:
-              summary: 50% of the requests are refused for load, and have to be retried. Run kv doctor.
+              summary: 50% of the requests are rejected for overload, and have to be retried. Run kv doctor.
 
   - name: clients get over failed calls to replicas, an old epoch, a stopping node and overtaken updates
     interval: 1m
@@ -181,7 +181,7 @@ tests:
     alert_rule_test:
       - { alertname: KvRequestsFailing, eval_time: 10m, exp_alerts: [] }
 
-  - name: one node of three refuses because it is sick, and later a second one does
+  - name: one node of three refuses because it is unhealthy, and later a second one does
     interval: 1m
     input_series:
       - { series: 'kv_call_duration_seconds_count{job="kv", instance="a", service="kv"}', values: 0+100x20 }
@@ -315,7 +315,7 @@ tests:
         exp_alerts:
           - exp_labels: { job: kv, instance: a, severity: critical }
             exp_annotations:
-              summary: a refuses writes, because too few nodes agree with its clock. Run kv doctor.
+              summary: a rejects writes, because too few nodes agree with its clock. Run kv doctor.
 
   - name: memory fills up to just below the limit
     interval: 1m
@@ -337,7 +337,7 @@ tests:
         exp_alerts:
           - exp_labels: { job: kv, instance: a, severity: critical }
             exp_annotations:
-              summary: a is at its memory limit, where it refuses puts. Delete keys, add a node, or raise the limit.
+              summary: a is at its memory limit, where it rejects puts. Delete keys, add a node, or raise the limit.
 
   - name: one quota is nearly full on two nodes, and another has room
     interval: 1m
@@ -355,7 +355,7 @@ tests:
         exp_alerts:
           - exp_labels: { job: kv, prefix: 'reports:', severity: warning }
             exp_annotations:
-              summary: 'The keys under reports: use 95% of their quota, at which their puts are refused. Run kv usage.'
+              summary: 'The keys under reports: use 95% of their quota, at which their puts are rejected. Run kv usage.'
 
   - name: one cache is full, and other keys leave another no room
     interval: 1m
@@ -391,7 +391,7 @@ tests:
         exp_alerts:
           - exp_labels: { job: kv, instance: a, severity: critical }
             exp_annotations:
-              summary: a refuses puts, because its disk is full. Enlarge the disk.
+              summary: a rejects puts, because its disk is full. Enlarge the disk, or delete unrelated files on it.
 
   - name: a node refuses repairs for a while
     interval: 1m

@@ -67,19 +67,19 @@ describe('kv doctor', () => {
     [
       { damagedPartitions: [0], refused: { partitions: [0] } },
       3,
-      'start every member, and then run `kv recover`',
+      'start every node, and then run `kv recover`',
     ],
-    [{ sick: true, sickness: 'cut-off' }, 3, 'node2 is sick, because it is cut off from its peers\n'],
-    [{ sick: true }, 3, 'node2 is sick, because it is cut off from its peers'],
+    [{ sick: true, sickness: 'cut-off' }, 3, 'node2 is unhealthy, because it is cut off from its peers\n'],
+    [{ sick: true }, 3, 'node2 is unhealthy, because it is cut off from its peers'],
     [
       { sick: true, sickness: 'slow-disk', isDiskSlow: true, syncMs: 150.4 },
       3,
-      'node2 is sick, because its disk is slow: a sync takes 150 ms',
+      'node2 is unhealthy, because its disk is slow: a sync takes 150 ms',
     ],
     [
       { sick: true, sickness: 'slow-disk', syncMs: 1 },
       3,
-      'node2 is sick, because its disk was slow a moment ago',
+      'node2 is unhealthy, because its disk was slow a moment ago',
     ],
     [{ isDiskSlow: true, syncMs: 500 }, 3, 'the disk of node2 is slow: a sync takes 500 ms'],
     [{ isDiskSlow: false, syncMs: 120 }, 0, 'nothing is wrong'],
@@ -127,12 +127,12 @@ describe('kv doctor', () => {
     [
       { operations: [{ ...commits, wasRefusedRecently: true }] },
       0,
-      'node2 has refused load within the last minute: commit',
+      'node2 has rejected requests for overload within the last minute: commit',
     ],
     [{ diskFull: true }, 3, 'the disk of node2 is full'],
     [{ clusterId: 'other' }, 3, 'different clusters: node2 at b:1 to cluster other'],
-    [{ changeObstacles: { ...noObstacles, attemptsGivenUp: 1 } }, 0, 'was given up once'],
-    [{ changeObstacles: { ...noObstacles, attemptsGivenUp: 3 } }, 3, 'was given up 3 times in a row'],
+    [{ changeObstacles: { ...noObstacles, attemptsGivenUp: 1 } }, 0, 'was aborted once'],
+    [{ changeObstacles: { ...noObstacles, attemptsGivenUp: 3 } }, 3, 'was aborted 3 times in a row'],
     [{ changeObstacles: { ...noObstacles, filledUp: ['node1'] } }, 3, 'node1 ran out of memory or disk'],
     [
       {

@@ -107,7 +107,7 @@ function stateOf({ status, activity, disk, role, partitionsLeft = 0 }: NodeView)
   if (status === undefined) return { tone: 'bad', text: 'down' };
   if (!status.serving) return { tone: 'bad', text: 'not serving' };
   const slowDisk = disk?.isSlow === true;
-  if (status.sick === true) return { tone: 'bad', text: slowDisk ? 'sick: slow disk' : 'sick' };
+  if (status.sick === true) return { tone: 'bad', text: slowDisk ? 'unhealthy: slow disk' : 'unhealthy' };
   if (slowDisk) return { tone: 'bad', text: 'slow disk' };
   const leftMs = status.merging?.leftMs;
   const time = leftMs === undefined ? '' : `, about ${formatDuration(leftMs)} left`;

@@ -75,7 +75,7 @@ function Drawing({ overview, ring, partition, onPartition, shown }: RingProps & 
     <svg
       viewBox="-108 -108 216 216"
       role="img"
-      aria-label={`The owners of ${count} partitions`}
+      aria-label={`The replicas of ${count} partitions`}
       onClick={choose}
     >
       {overview.nodes.map((node) => (

@@ -252,14 +252,14 @@ describeConsole('the console', (site) => {
       await page.goto(site.url);
       await keyField(page).fill('greeting');
       await page.getByRole('button', { name: 'Put' }).click();
-      await shows(page, 'user reader has no write right');
+      await shows(page, 'user reader has no write permission');
       await page.getByRole('button', { name: 'Look up' }).click();
-      await shows(page, 'user reader has no admin right');
+      await shows(page, 'user reader has no admin permission');
       await holds(page, 'hello');
       await list(page, '');
       await lists(page, ['greeting']);
       await list(page, 'flags/');
-      await shows(page, 'user reader has no read right on these keys');
+      await shows(page, 'user reader has no read permission on these keys');
       await saveScreenshot(page, 'no-right-phone-light');
     });
 

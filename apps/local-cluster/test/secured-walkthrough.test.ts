@@ -9,7 +9,7 @@ const stage = createStage({ isOnDisk: true });
 it('the commands of OPERATING.md make a secured cluster of three', async () => {
   expect(await runScriptOf(page, 'A secured cluster', { cwd: await stage.directory() })).toMatchObject({
     exitCode: 0,
-    stdout: expect.stringMatching(/^refused$.*value on [23] of 3 owners wins/ms),
-    stderr: expect.stringContaining('user shop has no write right on this key'),
+    stdout: expect.stringMatching(/^refused$.*value on [23] of 3 replicas wins/ms),
+    stderr: expect.stringContaining('user shop has no write permission on this key'),
   });
 });

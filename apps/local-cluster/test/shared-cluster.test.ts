@@ -109,7 +109,7 @@ it('kv top shows the operator both teams, and neither command shows a team anyth
   expect(usage).toMatch(/^shop:order: +2000 /m);
   expect(own + usage).not.toContain('reports');
   expect(await kv('shop', 'usage', '--prefix', 'reports:')).toContain(
-    'user shop has no read right on these keys',
+    'user shop has no read permission on these keys',
   );
 });
 

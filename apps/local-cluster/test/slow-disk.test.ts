@@ -26,7 +26,7 @@ it('a home with a slow disk hands its updates over, and kv doctor and the metric
   const tallies = await countDuring([client], ['a', 'b'], async () => {
     await slowDown(home);
     await eventually('the home is sick', async () => (await metricOf(cluster, home, 'kv_sick')) === 1);
-    expect(await doctor()).toContain(`${home.id} is sick, because its disk is slow`);
+    expect(await doctor()).toContain(`${home.id} is unhealthy, because its disk is slow`);
     const ballots = await metricOf(cluster, home, 'kv_ballots_total');
     for (let round = 0; round < 20; round += 1) await client.increment('c');
     expect(await metricOf(cluster, home, 'kv_ballots_total')).toBe(ballots);
@@ -38,7 +38,7 @@ it('a home with a slow disk hands its updates over, and kv doctor and the metric
   await Promise.all(nodes.map(slowDown));
   await eventually('the doctor names three slow disks and no sick node', async () => {
     const text = await doctor();
-    return nodes.every(({ id }) => text.includes(`the disk of ${id} is slow`)) && !text.includes('sick');
+    return nodes.every(({ id }) => text.includes(`the disk of ${id} is slow`)) && !text.includes('unhealthy');
   });
   expect(await client.increment('c')).toBe(21);
 });

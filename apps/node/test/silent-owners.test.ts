@@ -58,7 +58,7 @@ it('judges by the smallest limit of the others after a restart, and says so', as
   await stop('a', 'b', 'f');
   await (await start('f', large)).serving();
 
-  await expect(change({ remove: ['a'] })).rejects.toThrow(/the owners that answer suggest only 1000000 /);
+  await expect(change({ remove: ['a'] })).rejects.toThrow(/the replicas that answer suggest only 1000000 /);
 });
 
 it('removes a member beside a stopped owner that has room, even if all others are smaller', async () => {

@@ -114,7 +114,7 @@ it('a factor that is lowered and raised at once waits until the old copies are d
   await until(() => memberAt('a', 'a')!.partitionsLeft === undefined);
   await change('a', { replicationFactor: 3 });
   expect(await foundAt('b')).toBe(100);
-  await expect(change('a', { replicationFactor: 2 })).rejects.toThrow('another change is under way');
+  await expect(change('a', { replicationFactor: 2 })).rejects.toThrow('another change is in progress');
   letDrop();
   await settled(['a', 'b', 'c'], 3);
 });

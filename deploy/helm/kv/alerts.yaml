@@ -51,13 +51,13 @@ groups:
         for: 1m
         labels: { severity: critical }
         annotations:
-          summary: '{{ $labels.instance }} does not reach a majority of the owners of some keys. Run kv doctor.'
+          summary: '{{ $labels.instance }} does not reach a majority of the replicas of some keys. Run kv doctor.'
 
       # A node cannot see whether a retry succeeds, so this leaves out the failures that clients get over:
       # - The other codes are retried, are mistakes of a caller, or have alerts of their own.
       # - A client whose direct call to a replica fails asks a coordinator instead.
-      # - Clients turn away from a node that is sick or does not serve, which helps while most nodes are well.
-      # - An update that a rival write has overtaken goes on once a fence has settled its outcome.
+      # - Clients turn away from a node that is unhealthy or does not serve, which helps while most nodes are healthy.
+      # - An atomic operation that a rival write has overtaken goes on once a fence has settled its outcome.
       - alert: KvRequestsFailing
         expr: |
           sum by (job) (
@@ -81,7 +81,7 @@ groups:
         for: 10m
         labels: { severity: warning }
         annotations:
-          summary: '{{ $value | humanizePercentage }} of the requests are refused for load, and have to be retried. Run kv doctor.'
+          summary: '{{ $value | humanizePercentage }} of the requests are rejected for overload, and have to be retried. Run kv doctor.'
 
       - alert: KvRequestsSlow
         expr: histogram_quantile(0.99, sum by (job, instance, le) (rate(kv_call_duration_seconds_bucket{service="kv"}[5m]))) > 0.5
@@ -95,7 +95,7 @@ groups:
         for: 2m
         labels: { severity: critical }
         annotations:
-          summary: '{{ $labels.instance }} refuses writes, because too few nodes agree with its clock. Run kv doctor.'
+          summary: '{{ $labels.instance }} rejects writes, because too few nodes agree with its clock. Run kv doctor.'
 
   - name: kv-capacity
     rules:
@@ -113,14 +113,14 @@ groups:
         for: 1m
         labels: { severity: critical }
         annotations:
-          summary: '{{ $labels.instance }} is at its memory limit, where it refuses puts. Delete keys, add a node, or raise the limit.'
+          summary: '{{ $labels.instance }} is at its memory limit, where it rejects puts. Delete keys, add a node, or raise the limit.'
 
       - alert: KvQuotaHigh
         expr: max by (job, prefix) (kv_quota_used_bytes / kv_quota_limit_bytes) > 0.85
         for: 10m
         labels: { severity: warning }
         annotations:
-          summary: 'The keys under {{ $labels.prefix }} use {{ $value | humanizePercentage }} of their quota, at which their puts are refused. Run kv usage.'
+          summary: 'The keys under {{ $labels.prefix }} use {{ $value | humanizePercentage }} of their quota, at which their puts are rejected. Run kv usage.'
 
       - alert: KvCacheWithoutRoom
         expr: kv_eviction_exhausted == 1
@@ -134,7 +134,7 @@ groups:
         for: 1m
         labels: { severity: critical }
         annotations:
-          summary: '{{ $labels.instance }} refuses puts, because its disk is full. Enlarge the disk.'
+          summary: '{{ $labels.instance }} rejects puts, because its disk is full. Enlarge the disk, or delete unrelated files on it.'
 
       # The histogram alone would miss a disk that hangs, because a sync counts only when it ends.
       - alert: KvDiskSlow
@@ -222,7 +222,7 @@ groups:
   # These rules are for `kv backup --follow` with --http-port. Scrape it as the job kv-backup.
   - name: kv-backup
     rules:
-      # The last time that was scraped still counts when the follower is gone. One that has never started shows only as a target.
+      # The last time that was scraped still counts when the backup process is gone. One that has never started shows only as a target.
       - alert: KvBackupBehind
         expr: |
           time() - max by (job) (max_over_time(kv_backup_restorable_time_seconds[7d])) > 300

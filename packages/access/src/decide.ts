@@ -71,5 +71,5 @@ export function refusalOf(who: Identity, action: Action, key?: Uint8Array): Refu
   if (action === 'export')
     return { code: 'permission-denied', message: `user ${who.name} may not read all keys` };
   const keys = key === undefined ? 'any key' : listings.includes(action) ? 'these keys' : 'this key';
-  return { code: 'permission-denied', message: `user ${who.name} has no ${need} right on ${keys}` };
+  return { code: 'permission-denied', message: `user ${who.name} has no ${need} permission on ${keys}` };
 }

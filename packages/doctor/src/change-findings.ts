@@ -33,7 +33,7 @@ export function* changeFindings({ members }: Cluster, nodes: readonly Examined[]
   const attempts = Math.max(0, ...obstacles.map(({ attemptsGivenUp }) => attemptsGivenUp));
   if (attempts === 0) return;
   yield (attempts > 1 ? problem : warning)(
-    `the change that takes in ${newcomers.join(', ')} was given up ${attempts === 1 ? 'once' : `${attempts} times in a row`}`,
-    'It is tried again by itself. The logs of the new owners tell why they do not finish; `kv node remove` takes a newcomer away.',
+    `the change that adds ${newcomers.join(', ')} was aborted ${attempts === 1 ? 'once' : `${attempts} times in a row`}`,
+    'It is retried automatically. The logs of the new replicas say why they do not finish. To cancel the change, run `kv node remove` on the new node.',
   );
 }

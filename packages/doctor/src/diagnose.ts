@@ -91,6 +91,6 @@ function strangerFinding({ clusterId, members }: ClusterDescription, { address, 
     status.clusterId !== clusterId
       ? `the endpoints belong to different clusters: ${status.id} at ${address} to cluster ${status.clusterId}, others to ${here}`
       : `${status.id} at ${address} is no member of ${here}`,
-    'Give clients the endpoints of one cluster only. A node that was removed stops by itself once a majority of the members answers. A node that was started empty without --join has created a cluster of its own: stop it, and save what it took with `kv recover --from DIR`.',
+    'Give clients the endpoints of one cluster only. A node that was removed stops by itself once a majority of the members answers. A node that was started empty without --join has created a cluster of its own: stop it, and save the writes that it accepted with `kv recover --from DIR`.',
   );
 }

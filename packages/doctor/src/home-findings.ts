@@ -57,8 +57,8 @@ export function* homeFindings(cluster: Cluster, nodes: readonly Examined[]): Gen
     ? 'No data moves.'
     : 'Partitions move between the nodes of that zone, which end up with equal shares.';
   yield warning(
-    `the home of ${far.length} of ${cluster.partitions.length} partitions is far from their other owners: ${present.home.id} reaches a majority in ${Math.round(present.ms)} ms, and ${id} would in ${Math.round(best.ms)} ms`,
-    `Each conditional write, counter, lock and commit takes that time twice or more. To move the home, restart ${restarts}. ${data}`,
+    `the primary of ${far.length} of ${cluster.partitions.length} partitions is far from their other replicas: ${present.home.id} reaches a majority in ${Math.round(present.ms)} ms, and ${id} would in ${Math.round(best.ms)} ms`,
+    `Each conditional write, counter, lock and commit takes that time twice or more. To move the primary, restart ${restarts}. ${data}`,
   );
 }
 

@@ -22,7 +22,7 @@ export function* memberFindings(
     if (nodes.some(({ vitals }) => vitals?.membersDown.includes(id) === false)) {
       yield problem(
         what,
-        'Other members reached it a moment ago. Check the network between this machine and that member, and the TLS options.',
+        'Other nodes reached it a moment ago. Check the network between this machine and that node, and the TLS options.',
       );
       continue;
     }
@@ -66,7 +66,7 @@ function quorumsOf(cluster: Cluster, nodes: readonly Examined[]): Quorums {
 function refusalFinding({ status: { id, refused } }: Examined, silent: readonly Silent[]): Finding {
   return problem(
     `${id} refuses ${refused!.partitions.length} partitions, because their only copy or too many of their copies were damaged or lost`,
-    'Their latest writes may be lost. So their keys are refused, and so are ranges, watches and backups. No member can join or leave. If it holds the only copy, and its log says that the disk cannot read a file, mend the disk and restart the node. Otherwise start every member, and then run `kv recover`, which keeps the intact keys and says what may be lost before it asks.',
+    'Their latest writes may be lost. So their keys are refused, and so are ranges, watches and backups. No node can join or leave. If it holds the only copy, and its log says that the disk cannot read a file, repair the disk and restart the node. Otherwise start every node, and then run `kv recover`, which keeps the intact keys and says what may be lost before it asks.',
     recoveryRemedies(silent),
   );
 }
@@ -84,7 +84,7 @@ function quorumFinding({ partitions, overall }: Quorums, count: number, silent: 
   if (overall === 'healing') {
     return problem(
       `${what}, as seen from here`,
-      `${effect} The members that answer restore the quorum by themselves: wait, and restart no node meanwhile.`,
+      `${effect} The nodes that answer restore the quorum by themselves: wait, and restart no node meanwhile.`,
       [{ action: 'wait' }],
     );
   }

@@ -20,7 +20,7 @@ export function* memoryFindings(status: NodeStatus, overfilled: Overfilled): Gen
       : ['no room', ''];
     yield problem(
       `${id} has ${room}: ${keys} do not fit. They need about ${formatBytes(neededBytes)} of memory, and its limit is ${formatBytes(memoryBytesMax)}`,
-      `Puts are refused, and waiting does not help. Restart ${id} with a higher --memory-limit, or delete keys.${caution}`,
+      `Puts are rejected, and waiting does not help. Restart ${id} with a higher --memory-limit, or delete keys.${caution}`,
       remedies,
     );
   } else if (isShortOfMemory(status)) {
@@ -29,8 +29,8 @@ export function* memoryFindings(status: NodeStatus, overfilled: Overfilled): Gen
     yield (isFull(status) ? problem : warning)(
       `${id} uses ${formatBytes(memoryBytes)} of ${formatBytes(memoryBytesMax)} memory`,
       isEvicting
-        ? 'Puts are refused, because eviction or the purging of evicted keys does not keep up. Put fewer new keys, add a node, or raise --memory-limit.'
-        : 'At the limit puts are refused. Delete keys, add a node, or raise --memory-limit.',
+        ? 'Puts are rejected, because eviction or the purging of evicted keys does not keep up. Put fewer new keys, add a node, or raise --memory-limit.'
+        : 'At the limit puts are rejected. Delete keys, add a node, or raise --memory-limit.',
       remedies,
     );
   }
@@ -38,7 +38,7 @@ export function* memoryFindings(status: NodeStatus, overfilled: Overfilled): Gen
   const isOwnShortage = eviction?.isExhausted === true && overfilled.size === 0;
   if (eviction?.doPrefixesDiffer === true) {
     yield warning(
-      `${id} cannot make room, because the owners of its keys name different prefixes to evict`,
+      `${id} cannot make room, because the replicas of its keys name different prefixes to evict`,
       'Give every node the same --evict-prefix.',
     );
   } else if (isOwnShortage) {

@@ -13,7 +13,7 @@ export function* nodeFindings({ status, vitals }: Examined, overfilled: Overfill
   if (vitals?.clockLacksVotes === true) {
     yield problem(
       `too few members have confirmed the time to ${id}`,
-      'Start or reconnect the members that are down, and compare the clocks of the others. Until then this node coordinates no writes.',
+      'Start or reconnect the nodes that are down, and compare the clocks of the others. Until then this node coordinates no writes.',
     );
   } else if (vitals !== undefined && vitals.clock !== 'ok') {
     const how = vitals.clock === 'jumped' ? 'has jumped' : 'disagrees with the others';
@@ -24,7 +24,7 @@ export function* nodeFindings({ status, vitals }: Examined, overfilled: Overfill
   } else if (!serving) {
     yield problem(
       `${id} does not serve`,
-      'It waits for a majority of the members, in a new cluster for all, or for its clock. See its log.',
+      'It waits for a majority of the nodes, or for its clock to agree with theirs. A new cluster waits for all its nodes. See its log.',
     );
   }
   yield* sicknessFindings(status, vitals);
@@ -32,34 +32,34 @@ export function* nodeFindings({ status, vitals }: Examined, overfilled: Overfill
   if (status.diskFull === true) {
     yield problem(
       `the disk of ${id} is full`,
-      'Puts are refused. Delete keys, add a node, or make room on the disk.',
+      'Puts are rejected. Enlarge the disk, or delete unrelated files on it. Never delete files in the data directory.',
     );
   }
   yield* damageFindings(status, vitals, overfilled);
   if (leadMs > 0) {
     yield warning(
       `the time of ${id} leads its clock by ${formatDuration(leadMs)}`,
-      'Leave it. Times of expiry are shown later by as much.',
+      'No action is needed. Expiry times are shown late by that much.',
     );
   }
   if (vitals === undefined) return;
   if (vitals.versionClashes > 0) {
     yield problem(
-      `${id} has met records of one version with different bytes`,
+      `${id} has found copies with the same version but different bytes`,
       'Make sure that no copy of a data directory runs beside its original, and check the disks.',
     );
   }
   if (vitals.eventLoopDelayMs > loopDelayMsHigh) {
     yield warning(
-      `${id} is ${Math.round(vitals.eventLoopDelayMs)} ms behind with its work`,
+      `${id} has an event loop delay of ${Math.round(vitals.eventLoopDelayMs)} ms`,
       'Give it a CPU core of its own, or less load.',
     );
   }
   const refused = vitals.operations.filter((calls) => calls.wasRefusedRecently);
   if (refused.length > 0) {
     yield warning(
-      `${id} has refused load within the last minute: ${refused.map(({ name }) => name).join(', ')}`,
-      'After a burst that needs no action. If it lasts, keep fewer of these operations in flight, give each node a CPU core of its own, or add nodes.',
+      `${id} has rejected requests for overload within the last minute: ${refused.map(({ name }) => name).join(', ')}`,
+      'A short burst needs no action. If the overload lasts, keep fewer of these operations in flight, give each node a CPU core of its own, or add nodes.',
     );
   }
   yield* securityFindings(status, vitals);
@@ -95,16 +95,16 @@ function* sicknessFindings({ id, sick }: NodeStatus, vitals: NodeVitals | undefi
   if (sickness === 'slow-disk') {
     yield problem(
       isDiskSlow
-        ? `${id} is sick, because its disk is slow: ${slowness}`
-        : `${id} is sick, because its disk was slow a moment ago`,
-      `The other nodes stand in for it until the disk has been fast for ten seconds. ${diskAdvice}`,
+        ? `${id} is unhealthy, because its disk is slow: ${slowness}`
+        : `${id} is unhealthy, because its disk was slow a moment ago`,
+      `The other nodes take over its work until the disk has been fast for ten seconds. ${diskAdvice}`,
     );
     return;
   }
   if (sick === true) {
     yield problem(
-      `${id} is sick, because it is cut off from its peers`,
-      'It refuses what it cannot do, and clients turn to other nodes. See its log.',
+      `${id} is unhealthy, because it is cut off from its peers`,
+      'It rejects requests that need its peers, and clients use other nodes. See its log.',
     );
   }
   if (isDiskSlow)

@@ -22,7 +22,7 @@ function* scatterFindings(
   const now = spreadOf(layout);
   const safety =
     after.fatalPairShare < now.fatalPairShare
-      ? ` Two members that fail together then cost some keys their quorum in ${formatPercent(after.fatalPairShare)} of the cases instead of ${formatPercent(now.fatalPairShare)}.`
+      ? ` Two nodes that fail together then cost some keys their quorum in ${formatPercent(after.fatalPairShare)} of the cases instead of ${formatPercent(now.fatalPairShare)}.`
       : '';
   yield warning(
     `the partitions are scattered over ${now.replicaSets} replica sets, where about ${after.replicaSets} would do`,
@@ -46,7 +46,7 @@ function* hostFindings(
     );
     if (exposed.length === 0) continue;
     yield warning(
-      `${exposed.length} of ${partitions.length} partitions lose their quorum if host ${host} fails: a majority of their owners is among ${there.map(({ id }) => id).join(', ')}`,
+      `${exposed.length} of ${partitions.length} partitions lose their quorum if host ${host} fails: a majority of their replicas is among ${there.map(({ id }) => id).join(', ')}`,
       hosts.size >= hostsNeeded
         ? zones
         : `${copies} copies need ${hostsNeeded} machines to keep a quorum without one, and there are ${hosts.size}: add a machine. ${zones}`,
@@ -64,7 +64,7 @@ function* zoneFindings(
   if (unzoned.length > 0) {
     yield warning(
       `some members have a zone, but not ${unzoned.map(({ id }) => id).join(', ')}`,
-      'A member without a zone counts as a zone of its own, wherever it runs. Restart each with its --zone.',
+      'A node without a zone counts as a zone of its own, wherever it runs. Restart each with its --zone.',
     );
   }
   const voters = members.filter(({ isVoter }) => isVoter).map(({ number }) => number);
@@ -78,8 +78,8 @@ function* zoneFindings(
       yield warning(
         `${exposed.length} of ${partitions.length} partitions lose their quorum if zone ${zone} fails`,
         zoneCount < 3
-          ? `Zones protect the data only if the members are in three or more, and they are in ${zoneCount}. Add a member in another zone, or move one there.`
-          : `These zones cannot hold ${copies} copies so that a majority is left without one of them. They can hold 3: run \`kv node factor 3\`, or add members in further zones.`,
+          ? `Zones protect the data only if the nodes are in three or more, and they are in ${zoneCount}. Add a node in another zone, or move one there.`
+          : `These zones cannot hold ${copies} copies so that a majority is left without one of them. They can hold 3: run \`kv node factor 3\`, or add nodes in further zones.`,
       );
     } else if (zoneCount >= 3 && losesQuorum(voters)) {
       yield warning(

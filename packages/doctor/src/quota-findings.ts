@@ -15,7 +15,7 @@ export function* quotaFindings(nodes: readonly Examined[]): Generator<Finding> {
     const state = usedBytes >= memoryShareFull * bytesMax ? 'full' : 'nearly full';
     yield warning(
       `the quota of ${prefix} is ${state}: ${formatBytes(usedBytes)} of ${formatBytes(bytesMax)} on ${id}`,
-      'At the quota, puts under that prefix are refused. See kv usage, and delete keys or raise --quota.',
+      'At the quota, puts under that prefix are rejected. See kv usage, and delete keys or raise --quota.',
     );
   }
 }

@@ -26,6 +26,15 @@ export interface CommandLineInput extends Omit<Sources, 'flags'> {
   readonly version: string;
 }
 
+const helpNotes = `
+Each flag can also be an environment variable: --data-dir is KV_DATA_DIR.
+A flag overrides the environment, which overrides the file of --config.
+An empty variable, and null in the file, count as unset.
+Paths in the file are relative to the file.
+
+BYTES may have a unit. K, M, G and T are powers of 1000, and KiB to TiB are
+powers of 1024. Write an IPv6 host in brackets: node1@[2001:db8::1]:50051.`;
+
 export function readCommandLine({ argv, version, ...sources }: CommandLineInput): CommandLine {
   const output: string[] = [];
   const command = describeCommand(version, (text) => output.push(text));
@@ -50,12 +59,11 @@ export function readCommandLine({ argv, version, ...sources }: CommandLineInput)
 
 function describeCommand(version: string, write: (text: string) => void): Command {
   const command = new Command('kv-node')
-    .description(
-      'A member of a kv cluster. Every flag may also come from the environment: --port as KV_PORT.',
-    )
+    .description('Runs one node of a kv cluster.')
+    .addHelpText('after', helpNotes)
     .version(version, '--version', 'print the version')
     .helpOption('--help', 'print this text')
-    .option('--config <FILE>', 'YAML or JSON with settings named like these flags')
+    .option('--config <FILE>', 'YAML or JSON file whose keys are these flags without the dashes')
     .option('--print-config', 'print each setting and where it came from')
     .allowExcessArguments(false)
     .showSuggestionAfterError(false)

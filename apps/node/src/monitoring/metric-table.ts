@@ -1,4 +1,4 @@
-/** Describes every metric. `npm run gen` copies the names, types, labels and help texts into docs/MONITORING.md. */
+/** Describes every metric. The help texts at `/metrics` are the reference that users read. */
 import { physicalMs, type Timestamp } from '@kv/hlc';
 import { majorityOf, ownerLists, type View } from '@kv/membership';
 import type { VitalsResponse, StatusResponse } from '@kv/proto';
@@ -61,7 +61,7 @@ export const userRefusals = {
   name: 'kv_user_refusals_total',
   type: 'counter',
   labelNames: ['user', 'code'],
-  help: 'Counts the operations of each user that were refused for load, for lack of room or for lack of a right.',
+  help: 'Counts the operations of each user that were rejected for overload, lack of space or a missing permission.',
 } as const;
 
 export const syncDurations = {
@@ -74,40 +74,40 @@ export const syncDurations = {
 /** All other metrics, by name. */
 export const metricTable: Readonly<Record<string, Plain | Labelled>> = {
   kv_build_info: [
-    'Always 1. The label tells the version of the software.',
+    'Always 1. The label holds the version of the software.',
     (f) => ({ [f.status.version]: 1 }),
     'version',
   ],
   kv_serving: ['1 while the node takes reads and writes, otherwise 0.', (f) => f.status.serving],
   kv_sick: [
-    '1 while the node is cut off from its peers or its disk is far slower than theirs, otherwise 0.',
+    '1 while the node is unhealthy: it is cut off from its peers, or its disk is far slower than theirs. Otherwise 0.',
     (f) => f.status.sick,
   ],
   kv_uptime_seconds: ['The time since the node began to listen.', (f) => f.status.uptimeMs / 1_000],
   kv_member_up: [
-    '1 for each member that answers the probes of this node, otherwise 0.',
+    '1 for each node that answers the probes of this node, otherwise 0.',
     (f) => Object.fromEntries(f.members.map(({ id, state }) => [id, Number(state === 'up')])),
     'member',
   ],
   kv_failovers_total: [
-    'Counts how often this node has left a member that was stopped, unreachable, frozen or sick.',
+    'Counts how often this node has failed over from a peer that was stopped, unreachable, frozen or unhealthy.',
     (f) => Object.fromEntries(f.members.map(({ id, number }) => [id, f.peerStates.of(number).failovers])),
     'member',
   ],
   kv_unreachable_partitions: [
-    'The partitions of which no majority of the owners answers the probes of this node.',
+    'The number of partitions for which this node reaches no majority of the replicas.',
     unreachablePartitions,
   ],
 
   kv_get_hits_total: ['Counts the gets that found a value.', (f) => f.vitals.getHits],
   kv_get_misses_total: ['Counts the gets that found no value.', (f) => f.vitals.getMisses],
   kv_overload_refusals_total: [
-    'Counts the operations of clients that were refused for load.',
+    'Counts the operations of clients that were rejected for overload.',
     (f) => Object.fromEntries(f.vitals.operations.map(({ name, refusals = 0 }) => [name, refusals])),
     'call',
   ],
   kv_user_operations_total: [
-    'Counts the operations of each user, refused ones included. An operation that two owners serve counts half on each.',
+    'Counts the operations of each user, rejected ones included. An operation that two replicas serve counts half on each.',
     (f) => Object.fromEntries(f.users.map(({ name, operations }) => [name, operations])),
     'user',
   ],
@@ -140,10 +140,10 @@ export const metricTable: Readonly<Record<string, Plain | Labelled>> = {
     'The number of deleted and expired records that wait to be purged.',
     (f) => f.status.tombstones,
   ],
-  kv_promises: ['The number of promises to updates that wait to be purged.', (f) => f.engine.promises],
+  kv_promises: ['The number of promises, which atomic operations leave behind, that wait to be purged.', (f) => f.engine.promises],
   kv_memory_bytes: ['The memory that counts against the memory limit.', (f) => f.engine.memoryUsedBytes],
   kv_memory_limit_bytes: [
-    'The memory limit, at which the node refuses puts.',
+    'The memory limit, at which the node rejects puts.',
     (f) => f.engine.memoryBytesMax,
   ],
   kv_memory_reserve_bytes: [
@@ -156,7 +156,7 @@ export const metricTable: Readonly<Record<string, Plain | Labelled>> = {
     'prefix',
   ],
   kv_quota_limit_bytes: [
-    'The quota, at which the node refuses puts under its prefix.',
+    'The quota, at which the node rejects puts under its prefix.',
     (f) => quotaBytes(f, 'bytesMax'),
     'prefix',
   ],
@@ -169,7 +169,7 @@ export const metricTable: Readonly<Record<string, Plain | Labelled>> = {
     (f) => f.status.eviction?.isExhausted,
   ],
   kv_disk_full: [
-    '1 while the node refuses puts because its disk is full, otherwise 0.',
+    '1 while the node rejects puts because its disk is full, otherwise 0.',
     (f) => Number(f.engine.diskFull),
   ],
   kv_disk_slow: [
@@ -177,7 +177,7 @@ export const metricTable: Readonly<Record<string, Plain | Labelled>> = {
     (f) => f.vitals.isDiskSlow,
   ],
   kv_repair_refused_records_total: [
-    'Counts the repairs that were refused because the reserve of memory or disk was used up.',
+    'Counts the repairs that were rejected because the reserve of memory or disk was used up.',
     (f) => f.engine.refusedRepairs,
   ],
   kv_log_bytes: ['The size of the log that no checkpoint covers yet.', (f) => f.engine.logBytes],
@@ -206,16 +206,16 @@ export const metricTable: Readonly<Record<string, Plain | Labelled>> = {
     (f) => f.coordinator.earlyCopies,
   ],
   kv_ballots_total: [
-    'Counts the ballots that this node began. Each decides the waiting updates of one key.',
+    'Counts the rounds of Paxos that this node began. Each decides the waiting atomic operations of one key.',
     (f) => f.coordinator.ballots,
   ],
-  kv_ballots_failed_total: ['Counts the ballots that were not accepted.', (f) => f.coordinator.failedBallots],
+  kv_ballots_failed_total: ['Counts the rounds of Paxos that were not accepted, mostly because of contention.', (f) => f.coordinator.failedBallots],
   kv_updates_forwarded_total: [
-    'Counts the updates that were forwarded to the home of their key.',
+    'Counts the atomic operations that were forwarded to the primary of their key.',
     (f) => f.coordinator.forwardedUpdates,
   ],
   kv_queued_behind_updates_total: [
-    'Counts the plain reads and writes that had to queue with the updates of their key.',
+    'Counts the plain reads and writes that had to queue with the atomic operations of their key.',
     ({ coordinator: c }) => ({ read: c.queuedReads, write: c.queuedWrites }),
     'kind',
   ],
@@ -225,7 +225,7 @@ export const metricTable: Readonly<Record<string, Plain | Labelled>> = {
     'reason',
   ],
   kv_fences_total: [
-    'Counts how often a client asked what became of an update whose answer was lost, by what it was told.',
+    'Counts how often a client asked for the outcome of an atomic operation whose reply was lost, by that outcome.',
     ({ coordinator: c }) => ({
       applied: c.appliedFences,
       'not-applied': c.notAppliedFences,
@@ -234,7 +234,7 @@ export const metricTable: Readonly<Record<string, Plain | Labelled>> = {
     'answer',
   ],
   kv_intent_waits_total: [
-    'Counts how often a read or an update had to wait for a transaction on its key.',
+    'Counts how often a read or an atomic operation had to wait for a transaction on its key.',
     (f) => f.coordinator.intentWaits,
   ],
   kv_transactions_closed_total: [
@@ -290,7 +290,7 @@ export const metricTable: Readonly<Record<string, Plain | Labelled>> = {
     (f) => f.rebuild.partitionsInDoubt,
   ],
   kv_rebuild_bytes_total: [
-    'Counts the bytes that were fetched from other owners to rebuild or take over partitions.',
+    'Counts the bytes that were fetched from other replicas to rebuild or take over partitions.',
     (f) => f.rebuild.bytesMerged,
   ],
 
@@ -303,12 +303,12 @@ export const metricTable: Readonly<Record<string, Plain | Labelled>> = {
     (f) => f.status.purging?.purgedRecords,
   ],
   kv_purge_blocked_seconds: [
-    'How long purging has waited for a member.',
+    'How long purging has waited for a node.',
     (f) => blockerSeconds(f, { isLeftOut: false }),
     'member',
   ],
   kv_purge_left_out_seconds: [
-    'How long a member has been away, if purging goes on without it.',
+    'How long a node has been away, if purging goes on without it.',
     (f) => blockerSeconds(f, { isLeftOut: true }),
     'member',
   ],
@@ -323,12 +323,12 @@ export const metricTable: Readonly<Record<string, Plain | Labelled>> = {
     (f) => f.status.leadMs / 1_000,
   ],
   kv_clock_refusals_total: [
-    'Counts the timestamps that were refused because clocks disagreed, or too few had confirmed the time.',
+    'Counts the timestamps that were rejected because clocks disagreed, or too few had confirmed the time.',
     (f) => f.coordinator.driftRefusals,
   ],
 
   kv_refused_calls_total: [
-    'Counts the calls that were refused at their start, as unauthenticated or not permitted.',
+    'Counts the calls that were rejected at their start, as unauthenticated or not permitted.',
     (f) => f.refusedCalls,
   ],
   kv_unproven_calls: [

@@ -21,12 +21,12 @@ function held(agoMs: number, member = 1, more: Partial<RecordFields> = {}): Read
 
 it.each<[string, ReadAnswer[], string]>([
   [
-    'value on 2 of 3 owners wins: no owner shows another version. The copies',
+    'value on 2 of 3 replicas wins: no replica shows another version. The copies',
     [held(5), absent, held(5)],
     '02',
   ],
   [
-    'delete on 1 of 3 owners wins: its timestamp is 4 ms later',
+    'delete on 1 of 3 replicas wins: its timestamp is 4 ms later',
     [held(9), held(5), held(1, 1, { tombstone: true })],
     '2',
   ],

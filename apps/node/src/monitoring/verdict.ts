@@ -50,10 +50,10 @@ export function judgeCopies(
   const holders = replicas.filter((replica) => replica.wins).length;
   const sentences: string[] = [];
   if (winner === undefined) {
-    sentences.push('No owner that answered holds the key: it was never written, or its delete was purged.');
+    sentences.push('No replica that answered holds the key: it was never written, or its delete was purged.');
   } else {
     sentences.push(
-      `The ${nouns[stateOf(winner, nowMs)]} on ${holders} of ${copies.length} owners wins: ${reasonOf(winner, runnerUp)}.`,
+      `The ${nouns[stateOf(winner, nowMs)]} on ${holders} of ${copies.length} replicas wins: ${reasonOf(winner, runnerUp)}.`,
     );
     if (winner.hasIntent)
       sentences.push(
@@ -62,7 +62,7 @@ export function judgeCopies(
     if (holders < shown.length) sentences.push('The copies will become equal by themselves.');
   }
   if (copies.some(({ answer }) => hasPromiseAbove(answer, winner)))
-    sentences.push('An update of the key has begun and not ended; the next read settles it.');
+    sentences.push('An atomic operation on the key has begun and not ended; the next read settles it.');
   if (shown.length < quorumOf(copies.length))
     sentences.push('No majority answered, so a newer version may exist.');
   return { replicas, verdict: sentences.join(' ') };
@@ -93,7 +93,7 @@ function stateOf(record: RecordHead, nowMs: number): keyof typeof nouns {
 }
 
 function reasonOf({ stamp: version }: RecordHead, runnerUp: RecordHead | undefined): string {
-  if (runnerUp === undefined) return 'no owner shows another version';
+  if (runnerUp === undefined) return 'no replica shows another version';
   const { timestamp, node } = runnerUp.stamp;
   const laterMs = physicalMs(version.timestamp) - physicalMs(timestamp);
   if (laterMs > 0) return `its timestamp is ${laterMs} ms later than the next`;

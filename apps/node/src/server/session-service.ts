@@ -191,7 +191,7 @@ class CoordinatedSession implements Session, OperationHost {
   #begin(operation: SessionOperation): void {
     const { id } = operation;
     if (!this.#underWay.add(operation)) {
-      throw new KvError('invalid-argument', `operation ${id} is under way already`);
+      throw new KvError('invalid-argument', `operation ${id} is already in flight`);
     }
     try {
       if (this.#isClosed || this.#drain.hasBegun) {

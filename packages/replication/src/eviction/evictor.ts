@@ -161,7 +161,7 @@ export class Evictor {
   whyNoRoom(): NoRoom {
     const reason = 'eviction-exhausted';
     if (this.doPrefixesDiffer)
-      return { reason, remark: 'nothing is left to evict, and the owners differ in --evict-prefix' };
+      return { reason, remark: 'nothing is left to evict, and the replicas differ in --evict-prefix' };
     // Eviction that is exhausted, and so cannot reach its threshold, still frees the cached keys that arrive.
     this.#noteFreeable();
     if (this.#ports.clock.monotonicMs() - this.#freeableAtMs > freeableKeptMs)

@@ -24,10 +24,10 @@ export function notMember({ members }: View): KvError {
 
 const withoutQuorum: Readonly<Record<QuorumState, string>> = {
   present:
-    'some partitions would have no quorum among their new owners: bring back the members that are down, or remove them all in one command, with --factor if too few are left',
+    'some partitions would have no quorum among their new replicas: bring back the nodes that are down, or remove them all in one command, with --factor if too few are left',
   healing:
-    'some partitions have no quorum until their owners are rebuilt: ask again when kv doctor finds none',
-  lost: 'some partitions have no quorum: bring back the members that are down, or run kv recover if they are gone for good',
+    'some partitions have no quorum until their replicas are rebuilt: try again when kv doctor finds none',
+  lost: 'some partitions have no quorum: bring back the nodes that are down, or run kv recover if they are gone for good',
 };
 
 /** Says why some partitions have no quorum, or would have none. */
@@ -51,7 +51,7 @@ export function shortageMessage(view: View, { member, bytesNeeded, bytesMax }: S
 /** @param isGuessed whether the limit is that of another member */
 export function silentShortageMessage(view: View, shortage: Shortage, isGuessed: boolean): string {
   const { id } = memberNumbered(view, shortage.member)!;
-  const limit = isGuessed ? 'the limits of the owners that answer suggest only' : 'its last known limit is';
+  const limit = isGuessed ? 'the limits of the replicas that answer suggest only' : 'its last known limit is';
   return (
     `${id} does not answer, and would need about ${told(shortage.bytesNeeded)} of memory for its ` +
     `partitions, while ${limit} ${told(shortage.bytesMax)}: use kv node replace with the old member's ` +

@@ -41,7 +41,7 @@ export function reachesQuorum(context: Context, partitions: readonly number[]): 
  * @throws KvError if these members are no quorum, or differ so much that a new listing is faster
  */
 export async function reconcile(context: Context, partitions: readonly number[]): Promise<void> {
-  if (!reachesQuorum(context, partitions)) throw new KvError('unavailable', 'too few owners are left');
+  if (!reachesQuorum(context, partitions)) throw new KvError('unavailable', 'too few replicas are left');
   // A partition that is being written differs until the record has arrived everywhere, so it gets several looks.
   let differing = partitions;
   for (let look = 0; look < reconcileLooks && differing.length > 0; look += 1) {
@@ -49,7 +49,7 @@ export async function reconcile(context: Context, partitions: readonly number[])
     differing = (await Promise.all(groups.map((group) => differingAmong(context, group)))).flat();
   }
   if (differing.length > reconciledPartitionsMax)
-    throw new KvError('unavailable', 'the remaining owners differ too much');
+    throw new KvError('unavailable', 'the remaining replicas differ too much');
   for (const group of groupsOf(differing, context.options.scanAheadPages))
     await Promise.all(group.map((partition) => scanThrough(context, partition)));
 }
