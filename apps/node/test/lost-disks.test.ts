@@ -82,7 +82,7 @@ describe('rule *Incarnations*: a member whose disk was lost', () => {
       cluster
         .logger('c')
         .messages('warn')
-        .includes('everything here is rebuilt from the other members before it counts'),
+        .includes('everything here is rebuilt from the other nodes before it counts'),
     );
     // Its time has gone ahead with the clock, and does not come back with it.
     await sleep(100);

@@ -140,7 +140,7 @@ describe('an operator', () => {
 });
 
 it.each([
-  [{ id: 'b' }, 'b is in use by the member that answers at b:1'],
+  [{ id: 'b' }, 'b is in use by the node that answers at b:1'],
   [{ partitions: 8 }, '--partitions is 8 here and 32'],
   [{ replicationFactor: 2 }, '--replication-factor is 2 here and 3'],
   [{ advertise: '127.0.0.1:1' }, 'other machines do not reach 127.0.0.1:1'],

@@ -47,7 +47,7 @@ export async function diagnose(ports: DiagnosisPorts): Promise<Finding[]> {
     const failure = answers
       .filter((answer) => 'reason' in answer)
       .find((answer) => answer.address === address);
-    const otherwise = addresses.has(address) ? `another node answers at ${address}` : 'no member reaches it';
+    const otherwise = addresses.has(address) ? `another node answers at ${address}` : 'no node reaches it';
     if (node === undefined) silent.push({ id, reason: failure?.reason ?? otherwise });
     else nodes.push(node);
   }
@@ -91,6 +91,6 @@ function strangerFinding({ clusterId, members }: ClusterDescription, { address, 
     status.clusterId !== clusterId
       ? `the endpoints belong to different clusters: ${status.id} at ${address} to cluster ${status.clusterId}, others to ${here}`
       : `${status.id} at ${address} is no member of ${here}`,
-    'Give clients the endpoints of one cluster only. A node that was removed stops by itself once a majority of the members answers. A node that was started empty without --join has created a cluster of its own: stop it, and save the writes that it accepted with `kv recover --from DIR`.',
+    'Give clients the endpoints of one cluster only. A node that was removed stops by itself once a majority of the nodes answers. A node that was started empty without --join has created a cluster of its own: stop it, and save the writes that it accepted with `kv recover --from DIR`.',
   );
 }

@@ -80,7 +80,7 @@ function quorumFinding({ partitions, overall }: Quorums, count: number, silent: 
   const [what, effect] =
     count > 0
       ? [`${count} of ${partitions.length} partitions have no quorum`, 'Requests for their keys fail.']
-      : ['the voters have no quorum', 'The members cannot change, and a node that restarts may not serve.'];
+      : ['the voters have no quorum', 'No node can join or leave, and a node that restarts may not serve.'];
   if (overall === 'healing') {
     return problem(
       `${what}, as seen from here`,

@@ -12,7 +12,7 @@ export function* nodeFindings({ status, vitals }: Examined, overfilled: Overfill
   const { id, serving, leadMs = 0 } = status;
   if (vitals?.clockLacksVotes === true) {
     yield problem(
-      `too few members have confirmed the time to ${id}`,
+      `too few nodes have confirmed the time to ${id}`,
       'Start or reconnect the nodes that are down, and compare the clocks of the others. Until then this node coordinates no writes.',
     );
   } else if (vitals !== undefined && vitals.clock !== 'ok') {

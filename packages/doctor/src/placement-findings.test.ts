@@ -72,7 +72,7 @@ describe('the doctor, on zones', () => {
     ['a,a,a', 3, /^256 of 256 partitions .* zone a fails\n.* they are in 1/],
     ['a,a,b', 3, /^256 of 256 partitions .* zone a fails\n.* they are in 2/],
     ['a,a,b,c', 4, /zone a fails\nThese zones cannot hold 4 copies/],
-    ['a,b,', 3, /^some members have a zone, but not n3/],
+    ['a,b,', 3, /^some nodes have a zone, but not n3/],
   ])('warns of the zones "%s" with %d copies', (zones, copies, finding) => {
     expect(findingsInZones(zones, copies)).toEqual([expect.stringMatching(finding)]);
   });

@@ -63,7 +63,7 @@ function* zoneFindings(
   const unzoned = members.filter(({ zone }) => zone === '');
   if (unzoned.length > 0) {
     yield warning(
-      `some members have a zone, but not ${unzoned.map(({ id }) => id).join(', ')}`,
+      `some nodes have a zone, but not ${unzoned.map(({ id }) => id).join(', ')}`,
       'A node without a zone counts as a zone of its own, wherever it runs. Restart each with its --zone.',
     );
   }

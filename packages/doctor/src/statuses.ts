@@ -39,7 +39,7 @@ export function askMembers(
         error: new KvError('unavailable', `${id} at ${address}: ${reason}`),
       });
       const known = answerOf(member, cluster, ofEndpoints);
-      if (known === undefined && !mayBeAsked(member)) return silent('no member reaches it');
+      if (known === undefined && !mayBeAsked(member)) return silent('no node reaches it');
       const answer = known ?? (await ask(address, ports));
       if ('error' in answer || isFrom(member, cluster, answer)) return { ...answer, member };
       return silent(

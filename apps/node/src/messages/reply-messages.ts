@@ -108,7 +108,7 @@ function toOpenPromises({
 
 export function fromDigestReply(reply: DigestReply, header: ReplyHeader): DigestResponse {
   if (reply.kind === 'refused') {
-    throw new KvError(reply.code, 'this member refused to send its digests', { outcome: 'not-applied' });
+    throw new KvError(reply.code, 'this node refused to send its digests', { outcome: 'not-applied' });
   }
   const digests = reply.digests.map((digest) =>
     digest.kind === 'refused'
@@ -139,7 +139,7 @@ export function toDigestReply(response: DigestResponse, facts: ReplyFacts): Dige
 
 export function fromCompareReply(reply: CompareReply, header: ReplyHeader): CompareResponse {
   if (reply.kind === 'refused')
-    throw new KvError(reply.code, 'this member refused to compare its records', { outcome: 'not-applied' });
+    throw new KvError(reply.code, 'this node refused to compare its records', { outcome: 'not-applied' });
   const keys = fromKeys(reply.held.map(({ key }) => key));
   const heads = Buffer.concat(reply.held.map(({ head }) => head.bytes));
   return { header, leaves: [...reply.leaves], keys, heads };

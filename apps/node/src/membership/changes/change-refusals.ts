@@ -54,7 +54,7 @@ export function silentShortageMessage(view: View, shortage: Shortage, isGuessed:
   const limit = isGuessed ? 'the limits of the replicas that answer suggest only' : 'its last known limit is';
   return (
     `${id} does not answer, and would need about ${told(shortage.bytesNeeded)} of memory for its ` +
-    `partitions, while ${limit} ${told(shortage.bytesMax)}: use kv node replace with the old member's ` +
+    `partitions, while ${limit} ${told(shortage.bytesMax)}: use kv node replace with the old node's ` +
     `--zone and --weight, start ${id} with enough memory, or delete keys. If ${id} is gone for good, ` +
     'remove both in one command'
   );

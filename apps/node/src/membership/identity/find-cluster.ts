@@ -209,7 +209,7 @@ async function checkPlaceIsFree(told: Told, address: string, { transport }: Port
   const isSamePort = told.port === undefined || told.port === parseEndpoint(address)?.port;
   throw new StartFailure(
     isSamePort ? 'address' : 'usage',
-    `--id: ${told.id} is in use by the member that answers at ${address}: choose another id`,
+    `--id: ${told.id} is in use by the node that answers at ${address}: choose another id`,
   );
 }
 

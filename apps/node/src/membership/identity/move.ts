@@ -45,7 +45,7 @@ export async function movedView(
 }
 
 export function rivalMessage(id: string, address: string): string {
-  return `${id} still answers at ${address}: a member runs only once, so stop that process first, or start this one with another id and an empty data directory`;
+  return `${id} still answers at ${address}: a node runs only once, so stop that process first, or start this one with another id and an empty data directory`;
 }
 
 function refuseSharedAddress({ members }: View): void {
@@ -67,7 +67,7 @@ function refuseUnlisted(view: View, moved: View): void {
   if (unlisted.length === 0) return;
   throw new StartFailure(
     'usage',
-    `--peers: expected a new address for every member, and got none for ${unlisted.map(({ id }) => id).join(', ')}; to move this member alone, leave --peers out`,
+    `--peers: expected a new address for every node, and got none for ${unlisted.map(({ id }) => id).join(', ')}; to move this node alone, leave --peers out`,
   );
 }
 

@@ -135,7 +135,7 @@ export class ViewKeeper {
   vote(epoch: number, ballot: Ballot): Promise<Vote> {
     return this.#inTurn(async () => {
       if (epoch !== this.epoch) throw new KvError('wrong-epoch', `this member is in epoch ${this.epoch}`);
-      if (!this.areVotesWhole) throw new KvError('unavailable', 'this member may have lost its votes');
+      if (!this.areVotesWhole) throw new KvError('unavailable', 'this node may have lost its votes');
       const votes = vote(this.#state.votes, ballot);
       if (votes !== undefined) await this.#store({ votes });
       return { isGranted: votes !== undefined, votes: this.#state.votes };
@@ -203,7 +203,7 @@ export class ViewKeeper {
     const state = { ...this.#state, ...fields };
     await this.#ports.store(state).catch((cause: unknown) => {
       const { code = 'unknown error' } = cause as { code?: string };
-      const message = `this member cannot store its view (${code}): check that its disk has room`;
+      const message = `this node cannot store its view (${code}): check that its disk has room`;
       throw new KvError('unavailable', message, { cause });
     });
     this.#state = state;
