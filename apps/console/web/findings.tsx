@@ -13,7 +13,9 @@ export function Findings({ findings, isStale }: Pick<Overview, 'findings'> & { r
   const tone = problems > 0 ? 'bad' : findings.length > 0 ? 'warn' : 'good';
   return (
     <section class="card findings" aria-label="Health">
-      <h2 class={`figure ${tone}`}>{counts.join(' and ') || 'All nodes are serving, and nothing is wrong.'}</h2>
+      <h2 class={`figure ${tone}`}>
+        {counts.join(' and ') || 'All nodes are serving, and nothing is wrong.'}
+      </h2>
       {findings.length > 0 && (
         <ul tabIndex={0}>
           {findings.map(({ severity, what, advice }, index) => (

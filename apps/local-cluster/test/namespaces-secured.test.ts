@@ -60,7 +60,9 @@ it('an error about a missing permission names the one key that lacks it', async 
     foreign.in(tx).put('b', 'new');
   });
   await expect(transaction).rejects.toMatchObject({ ...denied, prefix: 'tenant:2:', key: 'b' });
-  await expect(transaction).rejects.toThrow(/^writes\[1\]: \S+ user one has no write permission on this key$/);
+  await expect(transaction).rejects.toThrow(
+    /^writes\[1\]: \S+ user one has no write permission on this key$/,
+  );
 
   const checks = ['tenant:1:a', 'other'].map((key) => ({ key, ifAbsent: true as const }));
   await expect(client.commit({ checks })).rejects.toMatchObject({

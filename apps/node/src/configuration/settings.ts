@@ -58,18 +58,42 @@ export function mayBeRepeated(placeholder: string): boolean {
 
 /** All settings, in the order in which `--help` lists them. */
 export const settings = {
-  id: setting('id ID', 'name of this node: up to 64 letters, digits, dots, dashes or underscores', expectId, 'node1; none with --join'),
-  port: setting('port PORT', 'port to listen on; 0 picks a free one', whole(0, portMax), 'as in --peers, else 50051'),
-  host: setting('host HOST', 'address to listen on; 0.0.0.0 or :: means all interfaces', expectHost, defaults.host),
+  id: setting(
+    'id ID',
+    'name of this node: up to 64 letters, digits, dots, dashes or underscores',
+    expectId,
+    'node1; none with --join',
+  ),
+  port: setting(
+    'port PORT',
+    'port to listen on; 0 picks a free one',
+    whole(0, portMax),
+    'as in --peers, else 50051',
+  ),
+  host: setting(
+    'host HOST',
+    'address to listen on; 0.0.0.0 or :: means all interfaces',
+    expectHost,
+    defaults.host,
+  ),
   advertise: setting(
     'advertise HOST:PORT',
     'address at which clients and other nodes reach this node; a new address moves the node',
     expectAddressWithPort,
     'as in --peers',
   ),
-  dataDirectory: setting('data-dir DIR', 'data directory, which no other node may use', expectDirectory, '.data/ID'),
+  dataDirectory: setting(
+    'data-dir DIR',
+    'data directory, which no other node may use',
+    expectDirectory,
+    '.data/ID',
+  ),
   peers: setting('peers LIST', 'nodes of the cluster, as id@host:port,...', expectPeers, 'a cluster of one'),
-  join: setting('join HOST:PORT', 'join the cluster of the node at this address, instead of --peers', expectAddress),
+  join: setting(
+    'join HOST:PORT',
+    'join the cluster of the node at this address, instead of --peers',
+    expectAddress,
+  ),
   replicationFactor: setting(
     'replication-factor N',
     `number of copies of each key, 1 to ${replicationFactorMax}; by default no more than there are --peers`,
@@ -82,9 +106,23 @@ export const settings = {
     expectPartitions,
     defaults.partitions,
   ),
-  zone: setting('zone ZONE', 'failure domain, such as a rack; the copies of a key are spread over zones', expectZone),
-  weight: setting('weight N', "this node's share of the data, relative to the other nodes' weights", expectWeight, '1'),
-  durability: setting('durability LEVEL', 'when to fsync: always (before each reply), interval, or os (left to the system)', oneOf(durabilities), defaults.durability),
+  zone: setting(
+    'zone ZONE',
+    'failure domain, such as a rack; the copies of a key are spread over zones',
+    expectZone,
+  ),
+  weight: setting(
+    'weight N',
+    "this node's share of the data, relative to the other nodes' weights",
+    expectWeight,
+    '1',
+  ),
+  durability: setting(
+    'durability LEVEL',
+    'when to fsync: always (before each reply), interval, or os (left to the system)',
+    oneOf(durabilities),
+    defaults.durability,
+  ),
   durabilityIntervalMs: setting(
     'durability-interval-ms MS',
     'time between fsyncs with --durability interval',
@@ -127,10 +165,23 @@ export const settings = {
   ),
   tlsCertFile: setting('tls-cert FILE', 'certificate of this node in PEM; turns TLS on', expectFile),
   tlsKeyFile: setting('tls-key FILE', 'private key of the certificate, without a passphrase', expectFile),
-  tlsCaFile: setting('tls-ca FILE', "CAs that sign the certificates of nodes and clients; without it, Node's own CAs verify servers", expectFile),
-  tlsClientAuth: setting('tls-client-auth BOOLEAN', 'require a certificate from clients (mutual TLS)', expectBoolean, false),
+  tlsCaFile: setting(
+    'tls-ca FILE',
+    "CAs that sign the certificates of nodes and clients; without it, Node's own CAs verify servers",
+    expectFile,
+  ),
+  tlsClientAuth: setting(
+    'tls-client-auth BOOLEAN',
+    'require a certificate from clients (mutual TLS)',
+    expectBoolean,
+    false,
+  ),
   usersFile: setting('users FILE', 'users file from kv users add; clients then need a token', expectFile),
-  clusterSecretFile: setting('cluster-secret FILE', 'shared secret that authenticates nodes whose certificate does not', expectFile),
+  clusterSecretFile: setting(
+    'cluster-secret FILE',
+    'shared secret that authenticates nodes whose certificate does not',
+    expectFile,
+  ),
   transition: setting(
     'transition BOOLEAN',
     'also accept unencrypted and unauthenticated clients, while you secure a running cluster',
@@ -167,8 +218,17 @@ export const settings = {
     whole(1, 86_400_000),
     defaults.idleTimeoutMs,
   ),
-  tcpFrames: setting('tcp-frames BOOLEAN', 'let busy gRPC streams bypass HTTP/2 on a second connection, which is faster', expectBoolean, defaults.tcpFrames),
-  httpPort: setting('http-port PORT', 'serve metrics, health checks and the console on this port; 0 picks a free one', whole(0, portMax)),
+  tcpFrames: setting(
+    'tcp-frames BOOLEAN',
+    'let busy gRPC streams bypass HTTP/2 on a second connection, which is faster',
+    expectBoolean,
+    defaults.tcpFrames,
+  ),
+  httpPort: setting(
+    'http-port PORT',
+    'serve metrics, health checks and the console on this port; 0 picks a free one',
+    whole(0, portMax),
+  ),
   httpHost: setting('http-host HOST', 'address that the HTTP port listens on', expectHost, defaults.httpHost),
   slowOperationMs: setting(
     'slow-operation-ms MS',

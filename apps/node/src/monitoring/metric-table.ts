@@ -140,7 +140,10 @@ export const metricTable: Readonly<Record<string, Plain | Labelled>> = {
     'The number of deleted and expired records that wait to be purged.',
     (f) => f.status.tombstones,
   ],
-  kv_promises: ['The number of promises, which atomic operations leave behind, that wait to be purged.', (f) => f.engine.promises],
+  kv_promises: [
+    'The number of promises, which atomic operations leave behind, that wait to be purged.',
+    (f) => f.engine.promises,
+  ],
   kv_memory_bytes: ['The memory that counts against the memory limit.', (f) => f.engine.memoryUsedBytes],
   kv_memory_limit_bytes: [
     'The memory limit, at which the node rejects puts.',
@@ -209,7 +212,10 @@ export const metricTable: Readonly<Record<string, Plain | Labelled>> = {
     'Counts the rounds of Paxos that this node began. Each decides the waiting atomic operations of one key.',
     (f) => f.coordinator.ballots,
   ],
-  kv_ballots_failed_total: ['Counts the rounds of Paxos that were not accepted, mostly because of contention.', (f) => f.coordinator.failedBallots],
+  kv_ballots_failed_total: [
+    'Counts the rounds of Paxos that were not accepted, mostly because of contention.',
+    (f) => f.coordinator.failedBallots,
+  ],
   kv_updates_forwarded_total: [
     'Counts the atomic operations that were forwarded to the primary of their key.',
     (f) => f.coordinator.forwardedUpdates,
