@@ -32,7 +32,7 @@ export function* nodeFindings({ status, vitals }: Examined, overfilled: Overfill
   if (status.diskFull === true) {
     yield problem(
       `the disk of ${id} is full`,
-      'Puts are rejected. Enlarge the disk, or delete unrelated files on it. Never delete files in the data directory.',
+      'This node rejects puts. Enlarge the disk, or delete unrelated files on it. Never delete files in the data directory.',
     );
   }
   yield* damageFindings(status, vitals, overfilled);
