@@ -121,7 +121,7 @@ describe('kv doctor', () => {
     [
       { eviction: { ...cache, isExhausted: true, doPrefixesDiffer: true } },
       0,
-      'node2 cannot make room, because the owners',
+      'node2 cannot make room, because the replicas',
     ],
     [{ operations: [commits] }, 0, 'nothing is wrong'],
     [
