@@ -205,6 +205,8 @@ function flat({ id, timeoutMs, ...requests }: Operation): OperationFields {
   // The version of a write to one replica is read as the ticket of others is.
   const ticket = requests.put?.ticket ?? requests.delete?.ticket ?? requests.replicaWrite?.version;
   const { ttlMs = 0 } = asked as { ttlMs?: number };
+  const { operationId = defaults.operationId, touchId = defaults.touchId } =
+    asked as Partial<OperationFields>;
   const by = Buffer.from(requests.increment?.by ?? '');
   const urgent = requests.putIf?.urgent ?? false;
   const replicaOnly = requests.ticket?.replicaOnly ?? false;
@@ -217,6 +219,8 @@ function flat({ id, timeoutMs, ...requests }: Operation): OperationFields {
     replicaOnly,
     ignoreQuota,
     ttlMs,
+    operationId,
+    touchId,
     by,
     ticket,
     id,
@@ -243,8 +247,8 @@ function plain({ id, timeoutMs, request, ...asked }: OperationFields): Operation
     replicaOnly: asked.replicaOnly,
     twin: asked.twin,
     reserve: asked.reserve,
-    operationId: Uint8Array.from(asked.operationId ?? []),
-    touchId: Uint8Array.from(asked.touchId ?? []),
+    operationId: Uint8Array.from(asked.operationId),
+    touchId: Uint8Array.from(asked.touchId),
     stampAbove: asked.stampAbove,
     stampNotAfter: asked.stampNotAfter,
     ticket: asked.ticket,

@@ -188,9 +188,7 @@ describe('embedded store against a Map', () => {
           if (name.startsWith('crash')) crashes += 1;
           expect([...world.store.entries()]).toEqual(expectedEntries(world, {}));
         }
-        expect([...world.store.entries(within as RangeOptions<string>)]).toEqual(
-          expectedEntries(world, within),
-        );
+        expect([...world.store.entries(within)]).toEqual(expectedEntries(world, within));
         for (const key of ['', 'a', 'ä', 'never']) {
           const found = world.model.get(key);
           const live = found !== undefined && found.expiresAtMs > clock.nowMs();

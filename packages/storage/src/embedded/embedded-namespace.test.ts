@@ -131,8 +131,8 @@ describe('an error of an embedded namespace', () => {
     async (operation, name, call) => {
       const store = await open(':memory:', { valueEncoding: { name: 'picky', encode: String, decode } });
       await store.batch([{ ...put('secret:bad'), value: '' }, put('secret:text')]);
-      const run = async () => call(store.namespace('secret') as never);
-      const error = (await run().catch((thrown) => thrown)) as Error;
+      const run = async () => await call(store.namespace('secret') as never);
+      const error = (await run().catch((thrown: unknown) => thrown)) as Error;
       await store.close();
       expect(error).toMatchObject({ operation, key: name === 'long' ? long : name, prefix: 'secret:' });
       expect(Object.keys(error)).not.toContain('prefix');
@@ -152,7 +152,7 @@ describe('an error of an embedded namespace', () => {
   ])('of %s has the prefix if it concerns no key', async (operation, call) => {
     const store = await open(':memory:');
     await store.close();
-    const run = async () => call(store.namespace('n'));
+    const run = async () => await call(store.namespace('n'));
     await expect(run()).rejects.toMatchObject({ operation, prefix: 'n:' });
   });
 

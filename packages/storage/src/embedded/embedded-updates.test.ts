@@ -81,13 +81,15 @@ describe('updates of the embedded store', () => {
     fileSystem.capacityBytes = 0;
     const writes = [1, 2].map((id) => store.namespace(id).increment(`k${id}`));
     const errors = await Promise.all(
-      [...writes, store.put('k', 'v')].map((write) => write.catch((error) => error)),
+      [...writes, store.put('k', 'v')].map((write) => write.catch((error: unknown) => error)),
     );
-    expect(errors.map(({ code, prefix, key }) => [code, prefix, key])).toEqual([
-      ['disk-full', '1:', 'k1'],
-      ['disk-full', '2:', 'k2'],
-      ['disk-full', '', undefined],
-    ]);
+    expect((errors as Record<string, unknown>[]).map(({ code, prefix, key }) => [code, prefix, key])).toEqual(
+      [
+        ['disk-full', '1:', 'k1'],
+        ['disk-full', '2:', 'k2'],
+        ['disk-full', '', undefined],
+      ],
+    );
   });
 
   it('a batch or commit names the key that is in a damaged partition', async () => {
