@@ -3,7 +3,7 @@ import { KvError } from '@kv/errors';
 
 import { KvClient, type KvClientOptions } from '../src/index.js';
 import { createFakeCluster, type FakeCluster } from './fake-cluster.js';
-import { members, routed } from './routed-client.js';
+import { members, ringOf, routed } from './routed-client.js';
 
 const endpoints = ['a:1', 'b:1', 'c:1'];
 const down = new KvError('unavailable', 'connection dropped');
@@ -298,6 +298,32 @@ describe('retries', () => {
       await cluster.timers.advanceAsync(2);
     }
     await cluster.settle(puts);
+  });
+
+  it.each([
+    ['has a full disk', ownDiskFull],
+    ['has a wrong clock', new KvError('clock-drift', 'my clock is wrong', { outcome: 'not-applied' })],
+    ['is not ready to write', notReady],
+    ['has a bug', new KvError('internal', 'no', { outcome: 'not-applied' })],
+  ])('find another member if the only endpoint of a new client %s', async (_, fail) => {
+    const cluster = createFakeCluster();
+    cluster.describeResponse = ringOf(3);
+    const { faults } = cluster.node('a:1');
+    for (const method of ['ticket', 'put'] as const)
+      faults[method].push(...Array.from({ length: 99 }, () => ({ fail })));
+    const client = new KvClient('a:1', {}, cluster.ports);
+    await cluster.settle(client.put('k', 'v'));
+    expect(sentTo(cluster, 'put')).toEqual(['b:1']);
+    for (let i = 0; i < 10; i += 1) await cluster.settle(client.put(`k${i}`, 'v'));
+  });
+
+  it('return to the only endpoint if the other members cannot be reached', async () => {
+    const cluster = createFakeCluster();
+    cluster.describeResponse = ringOf(3);
+    for (const endpoint of ['b:1', 'c:1']) cluster.node(endpoint).up = false;
+    cluster.node('a:1').faults.put.push({ fail: ownDiskFull });
+    await cluster.settle(new KvClient('a:1', {}, cluster.ports).put('k', 'v'));
+    expect(sentTo(cluster, 'put')).toEqual(['a:1', 'a:1']);
   });
 
   it('end with the permanent error, and not with an earlier transient one', async () => {

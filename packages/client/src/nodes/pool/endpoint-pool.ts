@@ -55,6 +55,8 @@ export class EndpointPool {
   #current: number;
   /** A node that is nearer than the current endpoint. */
   #nearer: Member | undefined;
+  /** The node that has failed an operation last, until it is used again. */
+  #blamed: Member | undefined;
   #detectThawAtMs = -Infinity;
   #checkUnusedAtMs = -Infinity;
   #operationsSinceCheck = 0;
@@ -71,7 +73,9 @@ export class EndpointPool {
     this.#calls = new TimedCalls(ports.timers, this.client);
     this.#search = new Search({
       ...ports,
-      candidates: () => this.#candidates,
+      // A node that refuses for a reason of its own passes every health check, so an only endpoint would be found again and again.
+      candidates: () =>
+        this.#candidates.sort((a, b) => Number(a === this.#blamed) - Number(b === this.#blamed)),
       checkHealth: (member) => this.#checkHealthOnce(member),
       conclude: (beganAtMs) => this.#conclude(beganAtMs),
     });
@@ -130,7 +134,9 @@ export class EndpointPool {
   blame(contact: Contact, cause: unknown): void {
     const { member } = contact;
     // A different contact means that the node has answered since, so the failure is out of date.
-    if (member.contact === contact) this.#lose(member, cause);
+    if (member.contact !== contact) return;
+    this.#blamed = member;
+    this.#lose(member, cause);
   }
 
   /** Stops using a sick node, and returns whether it did. Without another node that answers, the sick one is still the best. */
@@ -350,6 +356,7 @@ export class EndpointPool {
     if (health.isServing && !isAvoided) {
       this.#ports.timestamps.observe(member.clock, health.serverTime, health.toldAtMs);
       member.putToUse();
+      if (member === this.#blamed) this.#blamed = undefined;
       this.findNearer();
       publish(member, 'up');
     } else this.#moveFrom(member);

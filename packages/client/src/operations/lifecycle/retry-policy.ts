@@ -101,7 +101,7 @@ export function mayRetry(operation: AttemptState, { failuresMax }: FailedAttempt
  * better.
  */
 export function retryPauseMs({ failures, doubt, ports }: AttemptState, attempt: FailedAttempt): number {
-  const { random, router } = ports;
+  const { endpoints, random, router } = ports;
   const { code, retryAfterMs } = attempt.failure;
   // Updates that failed together are fenced together. So they share a ballot and a trace.
   if (doubt !== undefined && !attempt.wasFence) return 0;
@@ -113,7 +113,9 @@ export function retryPauseMs({ failures, doubt, ports }: AttemptState, attempt: 
   if (code === 'overloaded')
     return Math.max(retryAfterMs ?? 0, backoffMs(failures + 1, { maxMs: refusedPauseMsMax, random }));
   const pauseMs = backoffMs(failures - 1, { maxMs: backoffMsMax, random });
-  return router.hasAlternatives ? pauseMs : Math.max(retryAfterMs ?? 0, pauseMs);
+  // A new client has the members' addresses before it has the ring.
+  const hasAlternatives = router.hasAlternatives || endpoints.nodes.length > 1;
+  return hasAlternatives ? pauseMs : Math.max(retryAfterMs ?? 0, pauseMs);
 }
 
 /** Returns the error that sums up all attempts of an operation. */
