@@ -746,6 +746,9 @@ importers:
       '@jest/globals':
         specifier: 'catalog:'
         version: 30.5.2(supports-color@8.1.1)
+      '@kv/queue':
+        specifier: workspace:*
+        version: link:../packages/queue
       '@kv/simulator':
         specifier: workspace:*
         version: link:../packages/simulator

@@ -60,7 +60,7 @@ const embeddedExamples = examples
   }));
 
 const compilerOptions = {
-  ...{ target: 'es2022', module: 'nodenext', skipLibCheck: true },
+  ...{ target: 'es2024', module: 'nodenext', skipLibCheck: true },
   ...{ types: ['node'], typeRoots: [join(workspace, 'node_modules/@types')] },
   ...{ strict: true, noUncheckedIndexedAccess: true, exactOptionalPropertyTypes: true },
   // With these two, a Node that strips types can run the examples as they are.
