@@ -3,6 +3,7 @@ import type { Pair } from '../plan/pairs.js';
 
 /** The run that last showed each deliberate bug. A search begins with it. */
 export const bugSeeds: Readonly<Record<string, Pair>> = {
+  'aborted-job-counts-as-done': ['queue', 2],
   'absence-has-no-parent': ['outcomes', 6],
   'absence-without-version': ['transactions-absence', 1],
   'absent-delete-skipped': ['tickets', 1],
@@ -29,6 +30,7 @@ export const bugSeeds: Readonly<Record<string, Pair>> = {
   'drifted-timestamp-merged': ['tickets', 1],
   'drop-gives-a-new-version': ['transactions-races', 1],
   'drop-takes-next-stamp': ['transactions-rivals', 1],
+  'ended-leases-not-swept': ['queue', 1],
   'evicted-on-one-replica': ['cache', 332],
   'expired-record-dropped': ['tickets', 1],
   'expired-record-hidden': ['expiry', 11],
@@ -52,6 +54,8 @@ export const bugSeeds: Readonly<Record<string, Pair>> = {
   'id-is-the-version': ['transactions-races', 1],
   'image-without-pause': ['exports-races', 1],
   'intents-not-swept': ['transactions-leftovers', 118],
+  'job-ended-by-former-holder': ['queue', 1],
+  'jobs-start-as-watched': ['queue', 1],
   'joint-view-not-durable': ['members', 9],
   'known-id-is-ack': ['partial', 2],
   'label-of-another-holder': ['locks', 4],
@@ -191,4 +195,5 @@ export const bugSeeds: Readonly<Record<string, Pair>> = {
   'whole-batch-skips-promises': ['transactions-rivals', 1],
   'whole-mark-without-ping': ['whole-marks', 4],
   'work-is-not-limited': ['overload', 3],
+  'workers-trust-their-clocks': ['queue', 2],
 };
