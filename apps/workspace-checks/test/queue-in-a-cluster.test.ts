@@ -81,7 +81,8 @@ it.each([
   const runs: number[] = [];
   queue.work(
     ([number], { attempt }) => {
-      runs.push(number);
+      // The refused job may have been stored by some replica.
+      if (number < added) runs.push(number);
       if (number === 0 || (number === 1 && attempt === 1)) throw new Error(String(number));
     },
     { ...quiet, leaseMs: 2_000, backoffMs: (_, error) => ((error as Error).message === '0' ? undefined : 0) },
@@ -91,6 +92,26 @@ it.each([
     return waiting + running + delayed === 0;
   });
   expect([new Set(runs).size, runs.length, (await queue.counts()).dead]).toEqual([added, added + 1, 1]);
+});
+
+it('lists, removes and retries dead jobs that have filled the quota', async () => {
+  const { queueOf, until } = await start({ quotas: { 'queue:': 200_000 } });
+  const queue = queueOf<string>();
+  const add = (id: number) => queue.add('x'.repeat(20_000), { id: String(id) }).catch(() => false);
+  let added = 0;
+  while (await add(added)) added += 1;
+  const failing = queue.work(() => Promise.reject(new Error('down')), { ...quiet, attempts: 1 });
+  await until(async () => (await queue.counts()).dead === added);
+  await failing.close();
+  const [first, ...others] = await Array.fromAsync(queue.dead());
+  expect(first).toMatchObject({ id: '0', error: expect.stringContaining('too full') });
+  for (const { key } of others) expect(await queue.retryDead(key)).toBe(true);
+  expect(await queue.removeDead(first!.key)).toBe(true);
+  let runs = 0;
+  queue.work(() => (runs += 1), quiet);
+  await until(() => runs === added - 1);
+  await until(() => add(0));
+  expect(await queue.counts()).toMatchObject({ dead: 0 });
 });
 
 it.each([
@@ -178,7 +199,7 @@ it('kv queue lists the queues, and shows and retries dead jobs', async () => {
     ['mail', '0', '0', '0', '2', '0', '-'],
     [''],
   ]);
-  expect(JSON.parse((await kv('queue --namespace tenant:7 --json')).stdout)).toMatchObject([
+  expect(JSON.parse((await kv('queue --namespace tenant:7 own --json')).stdout)).toMatchObject([
     { name: 'own', waiting: 1 },
   ]);
   const [key, id, , ...rest] = (await kv('queue dead mail')).stdout.split('\n')[0]!.split('\t');
@@ -188,6 +209,7 @@ it('kv queue lists the queues, and shows and retries dead jobs', async () => {
     code: 1,
     stderr: expect.stringContaining('no such'),
   });
+  expect((await kv('queue dead mial')).stderr).toContain('no queue named mial');
   expect(await kv('queue retry mail')).toMatchObject({ code: 2 });
   expect(await kv('queue retry mail --all')).toMatchObject({ code: 0, stdout: 'retried 1 job\n' });
   await until(async () => (await queue.counts()).waiting === 2);

@@ -1,4 +1,5 @@
 /** The job queue on a simulated cluster. The simulator's profile `queue` adds random faults. */
+import { subscribe, unsubscribe } from 'node:diagnostics_channel';
 import { once } from 'node:events';
 
 import { expect, it } from '@jest/globals';
@@ -53,6 +54,45 @@ it('an idle worker starts the jobs of a bulk and of awaited adds in their order'
     return started;
   });
   expect(started).toEqual(range(350));
+});
+
+it('keeps the order when its only worker is restarted, gracefully or after a crash', async () => {
+  const started = await simulated(async (world) => {
+    const started: number[] = [];
+    const start = () => {
+      const { client, queue } = processOf(world);
+      return { client, worker: queue.work((number) => started.push(number)) };
+    };
+    const crashing = start();
+    await world.sleep(1_000);
+    await crashing.client.close();
+    await processOf(world).queue.addMany(range(200).map((data) => ({ data })));
+    while (started.length < 200) {
+      const { worker } = start();
+      await world.sleep(300);
+      await worker.close();
+    }
+    return started;
+  });
+  expect(started).toEqual(range(200));
+});
+
+it('far workers seldom claim the same job', async () => {
+  const claims = await simulated(async (world) => {
+    for (const node of world.nodes) node.slowDisk(30);
+    const { queue } = processOf(world);
+    for (const _ of range(8)) processOf(world).queue.work(() => world.sleep(20));
+    await world.sleep(3_000);
+    let claims = 0;
+    const count = (event: unknown) => (claims += Number((event as { name: string }).name === 'putIf'));
+    subscribe('kv:client:operation', count);
+    for (const number of range(40)) await Promise.all([queue.add(number), world.sleep(70)]);
+    await world.sleep(2_000);
+    unsubscribe('kv:client:operation', count);
+    return claims;
+  });
+  expect(claims).toBeGreaterThanOrEqual(40);
+  expect(claims).toBeLessThan(80);
 });
 
 it('extends the lease of a long job, and aborts it before another worker takes over from a worker that is cut off', async () => {

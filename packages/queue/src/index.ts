@@ -1,4 +1,5 @@
-export { type DeadJob, type JobCounts, Queue } from './queue.js';
+export { type JobCounts, Queue } from './queue.js';
+export type { DeadJob } from './dead-jobs.js';
 export type { AddOptions, NewJob, QueueOptions, WorkerOptions } from './options.js';
 export type { Schedule } from './stored/schedule.js';
 export type { QueueStore } from './stored/tables.js';

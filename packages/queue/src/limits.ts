@@ -21,7 +21,7 @@ export const attemptsMax = 999_999;
 export const delayMsMax = 1e12;
 
 /** A dead job keeps this many characters of its error. */
-export const errorLengthMax = 2_000;
+export const errorLengthMax = 4_000;
 
 /** The jobs that one transaction takes. Each may use three of its 1,024 keys. */
 export const batchJobsMax = 256;

@@ -78,6 +78,12 @@ export function checkWorkerOptions(options: WorkerOptions): void {
   if (onError !== undefined) checkType('onError', onError, 'function');
 }
 
+export function checkName(name: string): void {
+  checkType('name', name, 'string');
+  if (name === '' || name.includes(':'))
+    throw refused("name: a queue's name must not be empty, or have a colon");
+}
+
 export function checkId(id: string): void {
   checkType('id', id, 'string');
   const bytes = Buffer.byteLength(id);

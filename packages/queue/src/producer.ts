@@ -4,7 +4,7 @@ import { toKvError } from '@kv/errors';
 
 import type { AddOptions } from './options.js';
 import { batchesOf, GroupCommit, type Step } from './stored/group-commit.js';
-import { type JobContent, keyOf, newJob, type Repeat, stateOf, timeOf, uniqueOf } from './stored/layout.js';
+import { type JobContent, keyOf, newJob, type Repeat, stateOf, timeOf } from './stored/layout.js';
 import { nextTimeOf } from './stored/schedule.js';
 import type { AnyTransaction, Tables } from './stored/tables.js';
 
@@ -39,7 +39,7 @@ export class Producer {
   async addIn(tx: AnyTransaction, job: CheckedJob): Promise<boolean> {
     const jobs = this.#tables.jobs.in(tx);
     const preparing = this.#prepare();
-    if (preparing === undefined) return this.#stage(tx, job);
+    if (preparing === undefined) return this.stage(tx, job);
     preparing.catch(() => undefined);
     // If the caller forgets to await this call, the transaction must not commit without the job.
     const early = this.#keyFor(job);
@@ -47,7 +47,7 @@ export class Producer {
     await preparing.finally(() => jobs.delete(early));
     const key = this.#keyFor(job);
     // Where it can, the job keeps its key, because a transaction has only so many.
-    return this.#stage(tx, job, Math.abs(timeOf(key) - timeOf(early)) < correctionMs ? early : key);
+    return this.stage(tx, job, Math.abs(timeOf(key) - timeOf(early)) < correctionMs ? early : key);
   }
 
   /** Adds the jobs in one transaction after another, so that no job is visible before an earlier one. */
@@ -94,20 +94,20 @@ export class Producer {
     });
   }
 
-  async retryDead(deadKey: string): Promise<boolean> {
-    const { deadJobs, ids, jobs, time } = this.#tables;
-    await time.sync();
-    return this.#tables.transaction(async (tx) => {
-      const job = await deadJobs.in(tx).get(deadKey);
-      if (job === undefined) return false;
-      const key = keyOf(time.nowMs(), uniqueOf(deadKey));
-      // The id of a repeating job stays with its next run.
-      const isOfRepeat = job.id !== undefined && (await ids.in(tx).get(job.id))?.repeat !== undefined;
-      if (isOfRepeat) jobs.in(tx).put(key, newJob(job));
-      else if (!(await this.#stage(tx, job, key))) return false;
-      deadJobs.in(tx).delete(deadKey);
-      return true;
-    });
+  /** Writes the job in a transaction, unless its id is taken. */
+  async stage(tx: AnyTransaction, job: CheckedJob, key = this.#keyFor(job)): Promise<boolean> {
+    const jobs = this.#tables.jobs.in(tx);
+    if (job.id !== undefined) {
+      const ids = this.#tables.ids.in(tx);
+      const staged = this.#idsOfTransactions.get(tx) ?? new Set();
+      if (staged.has(job.id)) return false;
+      this.#idsOfTransactions.set(tx, staged.add(job.id));
+      const taken = await ids.get(job.id);
+      if (taken !== undefined && (taken.key === undefined || (await jobs.has(taken.key)))) return false;
+      ids.put(job.id, { key });
+    }
+    jobs.put(key, newJob(job));
+    return true;
   }
 
   /** Returns a promise if the store must first be asked for its time or its evicted prefixes. */
@@ -121,23 +121,7 @@ export class Producer {
   }
 
   #stepOf(job: CheckedJob): Step {
-    return { length: job.data?.length ?? 0, write: (tx) => this.#stage(tx, job) };
-  }
-
-  /** Writes the job in a transaction, unless its id is taken. */
-  async #stage(tx: AnyTransaction, job: CheckedJob, key = this.#keyFor(job)): Promise<boolean> {
-    const jobs = this.#tables.jobs.in(tx);
-    if (job.id !== undefined) {
-      const ids = this.#tables.ids.in(tx);
-      const staged = this.#idsOfTransactions.get(tx) ?? new Set();
-      if (staged.has(job.id)) return false;
-      this.#idsOfTransactions.set(tx, staged.add(job.id));
-      const taken = await ids.get(job.id);
-      if (taken !== undefined && (taken.key === undefined || (await jobs.has(taken.key)))) return false;
-      ids.put(job.id, { key });
-    }
-    jobs.put(key, newJob(job));
-    return true;
+    return { length: job.data?.length ?? 0, write: (tx) => this.stage(tx, job) };
   }
 
   #keyFor({ delayMs = 0, atMs = 0 }: CheckedJob): string {

@@ -2,11 +2,13 @@ import { beforeWrite, checkNames, type Transaction } from '@kv/arguments';
 import { hasCode } from '@kv/errors';
 import type { Version } from '@kv/hlc';
 
+import { type DeadJob, DeadJobs } from './dead-jobs.js';
 import {
   addNames,
   type AddOptions,
   checkAddOptions,
   checkId,
+  checkName,
   checkNumber,
   checkType,
   checkWorkerOptions,
@@ -18,7 +20,7 @@ import {
 } from './options.js';
 import { type CheckedJob, Producer } from './producer.js';
 import { JobData } from './stored/job-data.js';
-import { stampOf, stateOf, timeOf, uniqueOf } from './stored/layout.js';
+import { stampOf, stateOf, timeOf } from './stored/layout.js';
 import { checkedSchedule, type Schedule } from './stored/schedule.js';
 import { type AnyTransaction, type QueueStore, Tables, textOf } from './stored/tables.js';
 import { systemPorts } from './system.adapter.js';
@@ -37,18 +39,6 @@ export interface JobCounts {
   readonly oldestWaitingMs: number;
 }
 
-export interface DeadJob {
-  /** Pass this key to `retryDead` or `removeDead`. */
-  readonly key: string;
-  readonly id: string;
-  /** The data as it is stored, which may not fit the schema. */
-  readonly data: unknown;
-  readonly attempt: number;
-  /** The stack or the text of the last error. */
-  readonly error: string;
-  readonly diedAtMs: number;
-}
-
 const countNames = new Set(['limit']);
 
 /**
@@ -63,13 +53,16 @@ export class Queue<Output = unknown, Input = Output> {
   readonly #tables: Tables;
   readonly #data: JobData<Output, Input>;
   readonly #producer: Producer;
+  readonly #deadJobs: DeadJobs;
 
   /** @param name The keys of the queue begin with `queue:NAME:`, so the name has no colon. */
   constructor(store: QueueStore, name: string, options: QueueOptions<Output, Input> = {}) {
     const { schema, ...ports } = checkNames(options, queueNames);
+    checkName(name);
     this.#tables = new Tables(store, name, { ...systemPorts, ...ports });
     this.#data = new JobData(schema);
     this.#producer = new Producer(this.#tables);
+    this.#deadJobs = new DeadJobs(this.#tables, this.#producer);
   }
 
   /** Adds a job. Returns `false` if its id is taken. */
@@ -140,47 +133,37 @@ export class Queue<Output = unknown, Input = Output> {
     });
     const nowMs = time.nowMs();
     const later = stampOf(nowMs + 1);
-    const due = { waiting: 0, running: 0, oldestWaitingMs: 0 };
+    const due = { waiting: 0, running: 0, dead: 0, oldestWaitingMs: 0 };
     for await (const [key, job] of jobs.entries({ lt: later, ...read })) {
-      const { untilMs, holder } = stateOf(job);
-      if (holder !== '' && untilMs > nowMs) due.running += 1;
+      const { phase, untilMs, holder } = stateOf(job);
+      if (phase === 'dead') due.dead += 1;
+      else if (holder !== '' && untilMs > nowMs) due.running += 1;
       else due.waiting += 1;
       if (due.waiting === 1) due.oldestWaitingMs ||= Math.floor(nowMs - timeOf(textOf(key)));
-      if (due.waiting === limit) break;
+      if (due.waiting === limit || due.dead === limit) break;
     }
     const count = async (keys: AsyncIterable<unknown>) => (await Array.fromAsync(keys, () => 0)).length;
     return {
       ...due,
       delayed: await count(jobs.keys({ gte: later, limit, ...read })),
-      dead: await count(deadJobs.keys({ limit, ...read })),
+      dead: Math.min(due.dead + (await count(deadJobs.keys({ limit, ...read }))), limit),
       workers: await count(workers.keys({ limit, ...read })),
     };
   }
 
   /** Yields the dead jobs, the oldest first. They stay until they are retried or removed. */
-  async *dead(): AsyncGenerator<DeadJob, void, undefined> {
-    const { deadJobs, options } = this.#tables;
-    for await (const [stored, { id, data, attempt, error }] of deadJobs.entries(options.read)) {
-      const key = textOf(stored);
-      const parsed: unknown = data === undefined ? undefined : JSON.parse(data);
-      yield { key, id: id ?? uniqueOf(key), data: parsed, attempt, error, diedAtMs: timeOf(key) };
-    }
+  dead(): AsyncGenerator<DeadJob, void, undefined> {
+    return this.#deadJobs.list();
   }
 
   /** Gives a dead job all its attempts again. Returns `false` if there is no such dead job, or if its id is taken. */
-  async retryDead(key: string): Promise<boolean> {
-    checkType('key', key, 'string');
-    return this.#producer.retryDead(key);
+  retryDead(key: string): Promise<boolean> {
+    return this.#deadJobs.retry(key);
   }
 
   /** Removes a dead job, and returns whether there was one. */
-  async removeDead(key: string): Promise<boolean> {
-    return this.#tables.transaction(async (tx) => {
-      const deadJobs = this.#tables.deadJobs.in(tx);
-      const isFound = await deadJobs.has(key);
-      if (isFound) deadJobs.delete(key);
-      return isFound;
-    });
+  removeDead(key: string): Promise<boolean> {
+    return this.#deadJobs.remove(key);
   }
 
   #checked(data: Input, options: AddOptions, names: ReadonlySet<string>): CheckedJob {

@@ -36,7 +36,8 @@ it('retries a failing job with its original data, and keeps it as a dead job tha
   await queue.add({ items: [1] }, { id: 'a' });
   queue.work(
     ({ items }, { attempt }) => {
-      if (seen.push([attempt, items.pop()]) <= 3) throw new Error(`attempt ${attempt}`);
+      if (seen.push([attempt, items.pop()]) <= 3)
+        throw new Error(`attempt ${attempt}`, { cause: 'no route' });
     },
     { ...quickRetries, onError: (error, job) => errors.push([(error as Error).message, job?.id]) },
   );
@@ -46,7 +47,7 @@ it('retries a failing job with its original data, and keeps it as a dead job tha
     id: 'a',
     data: { items: [1] },
     attempt: 3,
-    error: expect.stringContaining('attempt 3'),
+    error: expect.stringMatching(/attempt 3.*caused by no route/s),
   });
   expect(errors).toEqual([1, 2, 3].map((attempt) => [`attempt ${attempt}`, 'a']));
   expect([await queue.retryDead(dead!.key), await queue.retryDead(dead!.key)]).toEqual([true, false]);
@@ -92,6 +93,17 @@ it('commits the writes of complete once, and not in an attempt whose transaction
   expect([...store.entries()]).toEqual([['effects', '2']]);
 });
 
+it('lets complete add a successor under the id of the job that it ends', async () => {
+  const { queue } = await embeddedQueue<number>();
+  const added: boolean[] = [];
+  await queue.add(1, { id: 'poll' });
+  queue.work(async (round, { complete }) => {
+    if (round < 3) added.push(await complete((tx) => queue.in(tx).add(round + 1, { id: 'poll' })));
+  });
+  await until(() => added.length === 2 || added.includes(false));
+  expect(added).toEqual([true, true]);
+});
+
 it('does not let a cancelled job complete', async () => {
   const { queue, store } = await embeddedQueue();
   await queue.add(0, { id: 'a' });
@@ -130,5 +142,5 @@ it('close waits for running jobs, and after its timeout hands them back without 
   const later: string[] = [];
   queue.work((data, { attempt }) => later.push(`${data} ${attempt}`), { attempts: 1 });
   await until(() => later.length === 2);
-  expect(later).toEqual(['next 1', 'endless 1']);
+  expect(later).toEqual(['endless 1', 'next 1']);
 });

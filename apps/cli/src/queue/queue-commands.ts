@@ -1,6 +1,6 @@
 import { formatTable } from '@kv/cli-core';
 import { wholeNumber } from '@kv/cli-core/whole-number';
-import { Queue } from '@kv/queue';
+import { type DeadJob, Queue } from '@kv/queue';
 import type { Command } from 'commander';
 
 import type { Act, CommandContext } from '../command.js';
@@ -21,33 +21,38 @@ type Keys = ReturnType<NonNullable<CliClient['namespace']>>;
 export function addQueueCommands(program: Command, act: Act): void {
   const queue = program
     .command('queue')
-    .description('list job queues with their counts, and show or retry dead jobs');
-  const command = (name: string, { isDefault = false } = {}): Command =>
-    queue
-      .command(name, { isDefault })
-      .option('--namespace <NAMES>', 'the namespace of the queues, as in tenant:7');
-  command('list', { isDefault: true })
-    .description('list the queues with their counts (default)')
+    .description('list job queues with their counts, and show or retry dead jobs')
+    .option('--namespace <NAMES>', 'the namespace of the queues, as in tenant:7');
+  const inNamespace = (handler: (context: Context, ...given: string[]) => Promise<ExitCode>) =>
+    act<QueueCommandOptions>((context, ...given) =>
+      handler({ ...context, options: { ...context.options, ...queue.opts() } }, ...given),
+    );
+  queue
+    .command('list', { isDefault: true })
+    .description('list all queues, or the named ones, with their counts (default)')
+    .argument('[NAME...]')
     .option('--limit <N>', 'stop each count at N', wholeNumber({ min: 1 }), 10_000)
-    .action(act(list));
-  command('dead')
+    .action(inNamespace(list));
+  queue
+    .command('dead')
     .description('show the dead jobs of a queue, the oldest first; --json adds their stacks')
     .argument('<NAME>')
-    .action(act(showDead));
-  command('retry')
+    .action(inNamespace(showDead));
+  queue
+    .command('retry')
     .description('give dead jobs all their attempts again')
     .argument('<NAME>')
     .argument('[KEY...]', 'keys that kv queue dead shows')
     .option('--all', 'retry all jobs that are dead now')
-    .action(act(retry));
+    .action(inNamespace(retry));
 }
 
-async function list(context: Context): Promise<ExitCode> {
+async function list(context: Context, ...names: string[]): Promise<ExitCode> {
   const { out, options, global } = context;
   const { limit } = options;
   const store = storeOf(context);
   const queues = [];
-  for await (const name of namesIn(store.namespace('queue'), context.signal))
+  for await (const name of names.length > 0 ? names : namesIn(store.namespace('queue'), context.signal))
     queues.push({ name, ...(await new Queue(store, name).counts({ limit })) });
   const rows = queues.map(({ name, waiting, running, delayed, dead, workers, oldestWaitingMs }) => [
     shown(name),
@@ -61,8 +66,7 @@ async function list(context: Context): Promise<ExitCode> {
 }
 
 async function showDead(context: Context, name: string): Promise<ExitCode> {
-  for await (const job of new Queue(storeOf(context), name).dead()) {
-    context.signal.throwIfAborted();
+  for await (const job of deadJobsOf(context, name)) {
     const { key, id, attempt, diedAtMs, error, data = null } = job;
     const fields = [
       key,
@@ -83,7 +87,7 @@ async function retry(context: Context, name: string, ...given: string[]): Promis
     throw new UsageError('give either the keys of dead jobs, or --all');
   const queue = new Queue(storeOf(context), name);
   // The keys are listed first, so that a job which dies again is not retried again.
-  const keys = given.length > 0 ? given : await Array.fromAsync(queue.dead(), ({ key }) => key);
+  const keys = given.length > 0 ? given : await Array.fromAsync(deadJobsOf(context, name), ({ key }) => key);
   let retried = 0;
   for (const key of keys) {
     signal.throwIfAborted();
@@ -92,6 +96,18 @@ async function retry(context: Context, name: string, ...given: string[]): Promis
   }
   await out.line(global.json ? JSON.stringify({ retried }) : `retried ${counted(retried, 'job')}`);
   return retried === keys.length ? exitCodes.ok : exitCodes.notFound;
+}
+
+/** Says so if there are none, because the name may be mistyped. */
+async function* deadJobsOf(context: Context, name: string): AsyncGenerator<DeadJob> {
+  let isEmpty = true;
+  for await (const job of new Queue(storeOf(context), name).dead()) {
+    context.signal.throwIfAborted();
+    isEmpty = false;
+    yield job;
+  }
+  if (isEmpty)
+    await context.err.line(`no queue named ${shown(name)} has dead jobs; kv queue lists the queues`);
 }
 
 function storeOf({ client, options }: Context): Keys {

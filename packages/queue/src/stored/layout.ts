@@ -4,7 +4,7 @@
  *     job:DUE-UNIQUE     StoredJob      a job that waits or runs; the keys are sorted by the time at which it is due
  *     id:ID              StoredId       the job that has this id
  *     dead:TIME-UNIQUE   StoredDeadJob  a job whose last attempt has failed
- *     worker:UNIQUE      0              a living worker; it expires
+ *     worker:UNIQUE      number         the heartbeats of a worker; it expires
  *
  * A job that is tried again moves to a later key, so no key of a job is used twice.
  */
@@ -15,13 +15,13 @@ export interface JobContent {
   readonly data?: string | undefined;
   readonly id?: string | undefined;
   readonly keepIdMs?: number | undefined;
+  /** A job that has moved keeps the time at which it was first due. */
+  readonly dueAtMs?: number | undefined;
 }
 
 export interface StoredJob extends JobContent {
   /** A `JobState` in a fixed width. So a claim never lengthens the value, and a full store can drain. */
   readonly state: string;
-  /** A job that has moved keeps the time at which it was first due. */
-  readonly dueAtMs?: number | undefined;
 }
 
 /** An id without `key` is kept after its job has succeeded. An id whose job is missing is free. */
@@ -39,6 +39,8 @@ export interface StoredDeadJob extends JobContent {
 
 /** A job is `done` or `dead` only if the store was too full to take its end. It does not run again. */
 export type Phase = 'open' | 'done' | 'dead';
+
+export const lostError = 'the store was too full to keep the error of the last attempt';
 
 export interface JobState {
   readonly phase: Phase;
@@ -72,8 +74,8 @@ export function stateOf({ state }: StoredJob): JobState {
   return { phase: phase as Phase, attempt: Number(attempt), untilMs: Number(untilMs), holder };
 }
 
-export function newJob({ data, id, keepIdMs }: JobContent): StoredJob {
-  return { state: unclaimed, data, id, keepIdMs };
+export function newJob({ data, id, keepIdMs, dueAtMs }: JobContent): StoredJob {
+  return { state: unclaimed, data, id, keepIdMs, dueAtMs };
 }
 
 const unclaimed = encodeState({});

@@ -67,7 +67,7 @@ export class Tables {
   readonly jobs: Table<StoredJob>;
   readonly ids: Table<StoredId>;
   readonly deadJobs: Table<StoredDeadJob>;
-  readonly workers: Table<0>;
+  readonly workers: Table<number>;
   readonly options: Record<keyof typeof clientOptions, object>;
   readonly time: StoreClock;
   readonly eviction: EvictionGuard | undefined;

@@ -121,13 +121,15 @@ export class Finder {
   }
 
   async #read(): Promise<void> {
-    const { time } = this.#tables;
+    const { ports, time } = this.#tables;
     const cursors = this.#cursors;
     const from = cursors.back;
     this.#isReading = true;
     this.#readAtMs = Infinity;
     this.#adaptShare();
     try {
+      // A store in memory answers without a turn of the event loop, so a backlog would hold up the whole process.
+      await new Promise<void>((resolve) => ports.timers.nextTurn(resolve));
       await time.sync();
       const nowMs = time.nowMs();
       const bucket = Math.floor(nowMs / bucketMs);
@@ -233,9 +235,10 @@ export class Finder {
     if (keys.length > 0) this.#found = new Map([...this.#found].sort(([a], [b]) => (a < b ? -1 : 1)));
   }
 
-  /** A worker that is not the first for a fresh job gives the others a moment to claim it. */
+  /** A worker that is not the first for a fresh job gives the others the time to claim it. */
   #keep({ key, value, version }: Candidate, sinceMs: number): void {
-    const readyMs = sinceMs + 20 * Math.log2(this.#roster.rankFor(key) + 1);
+    const headStartMs = Math.max(20, 2 * this.#roster.latencyMs);
+    const readyMs = sinceMs + headStartMs * Math.log2(this.#roster.rankFor(key) + 1);
     this.#found.set(key, { key, value, version, readyMs });
     this.#news.wake();
   }

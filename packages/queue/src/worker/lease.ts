@@ -24,8 +24,7 @@ export interface Candidate extends Entry<StoredJob> {
 export type Ending =
   | { readonly phase: 'done' }
   | { readonly phase: 'dead'; readonly error: string }
-  /** The job is tried again after the delay, and `attempt` attempts count. */
-  | { readonly phase: 'open'; readonly delayMs: number; readonly attempt: number };
+  | { readonly phase: 'open'; readonly delayMs: number };
 
 /** The stored lease lasts this much longer than its holder relies on it, because the nodes' clocks differ. */
 const marginMs = 1_000;
@@ -83,7 +82,7 @@ export class Lease {
   /** Ends the job as part of a transaction. Returns `false` if the job is no longer held. */
   async endIn(tx: AnyTransaction, ending: Ending): Promise<boolean> {
     const { key, job, attempt } = this;
-    const { data, id, keepIdMs } = job;
+    const { data, id, keepIdMs, dueAtMs = timeOf(key) } = job;
     const [jobs, ids] = [this.#tables.jobs.in(tx), this.#tables.ids.in(tx)];
     const [stored, storedId] = await Promise.all([jobs.get(key), id === undefined ? undefined : ids.get(id)]);
     if (!this.#holds(stored)) return false;
@@ -96,16 +95,12 @@ export class Lease {
     };
     jobs.delete(key);
     if (ending.phase === 'open') {
-      const state = encodeState({ attempt: ending.attempt });
-      moveTo(keyOf(nowMs + ending.delayMs, uniqueOf(key)), {
-        ...job,
-        state,
-        dueAtMs: job.dueAtMs ?? timeOf(key),
-      });
+      const state = encodeState({ attempt });
+      moveTo(keyOf(nowMs + ending.delayMs, uniqueOf(key)), { ...job, state, dueAtMs });
       return true;
     }
     if (ending.phase === 'dead') {
-      const dead = { data, id, keepIdMs, attempt, error: ending.error };
+      const dead = { data, id, keepIdMs, dueAtMs, attempt, error: ending.error };
       this.#tables.deadJobs.in(tx).put(keyOf(nowMs, uniqueOf(key)), dead);
     }
     const nextMs = repeat && nextTimeOf(repeat, nowMs);
@@ -118,14 +113,13 @@ export class Lease {
 
   /** Notes the end in the job itself, which needs no room. The worker that claims the job next takes it from there. */
   async endInPlace(ending: Ending): Promise<void> {
-    const { attempt, delayMs } =
-      ending.phase === 'open' ? ending : { attempt: this.attempt, delayMs: this.#leaseMs };
-    await this.#write({
-      phase: ending.phase,
-      attempt,
-      untilMs: this.#tables.time.nowMs() + delayMs,
-      holder: '',
-    });
+    const untilMs = this.#tables.time.nowMs() + (ending.phase === 'open' ? ending.delayMs : this.#leaseMs);
+    await this.#write({ phase: ending.phase, attempt: this.attempt, untilMs, holder: '' });
+  }
+
+  /** Undoes the claim, so that the job keeps its place and its attempt. */
+  async handBack(): Promise<void> {
+    await this.#write(stateOf(this.job));
   }
 
   async #write(state: JobState): Promise<boolean> {

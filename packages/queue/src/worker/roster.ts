@@ -10,6 +10,10 @@ export class Roster {
   readonly #name: string;
   readonly #hash: number;
   #hashesOfOthers: number[] = [];
+  #beats = 0;
+  /** A worker that was in the roster before this one counts only after its next beat, because this one may replace it after a crash. */
+  #firstBeats: Map<string, number> | undefined;
+  #latenciesMs = [0];
 
   constructor(tables: Tables) {
     this.#tables = tables;
@@ -22,19 +26,33 @@ export class Roster {
     return this.#hashesOfOthers.length + 1;
   }
 
+  /** The time that this worker needs for a write and a read. One slow heartbeat does not change it. */
+  get latencyMs(): number {
+    return Math.min(...this.#latenciesMs);
+  }
+
   /** Keeps this worker in the roster, and learns of the others. */
   async heartbeat(): Promise<void> {
     const { workers, options, ports, time } = this.#tables;
     const sentMs = ports.clock.monotonicMs();
     try {
-      const written = await workers.put(this.#name, 0, { ttlMs: 3 * heartbeatMs, ...options.write });
+      const written = await workers.put(this.#name, (this.#beats += 1), {
+        ttlMs: 3 * heartbeatMs,
+        ...options.write,
+      });
       time.learn(written?.version, sentMs);
     } catch (error) {
       // A full store needs its workers most.
       if (!hasCode(error, 'memory-full')) throw error;
     }
-    const names = await Array.fromAsync(workers.keys(options.read), textOf);
-    this.#hashesOfOthers = names.filter((name) => name !== this.#name).map(hashOf);
+    const beats = await Array.fromAsync(
+      workers.entries(options.read),
+      ([name, beat]) => [textOf(name), beat] as const,
+    );
+    const firstBeats = (this.#firstBeats ??= new Map(beats));
+    const living = beats.filter(([name, beat]) => name !== this.#name && beat !== firstBeats.get(name));
+    this.#hashesOfOthers = living.map(([name]) => hashOf(name));
+    this.#latenciesMs = [ports.clock.monotonicMs() - sentMs, this.#latenciesMs[0]!];
   }
 
   /** Never rejects, because the entry expires anyway. */

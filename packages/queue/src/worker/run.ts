@@ -20,6 +20,7 @@ export interface Job {
   /**
    * Runs a transaction that also ends the job, so that its writes take effect exactly once. It rejects, and writes nothing,
    * if this worker no longer holds the job. Like the function of any transaction, `write` may be called more than once.
+   * `tx` has the encodings of the queue's store. If those are not text, write through `store.in(tx)` to get their types.
    */
   readonly complete: <Result>(write: (tx: AnyTransaction) => Result | PromiseLike<Result>) => Promise<Result>;
 }
@@ -140,8 +141,11 @@ export class Run {
     try {
       const result = await this.#tables.transaction(async (tx) => {
         this.#stage = 'running';
+        // An id is freed first, so that `write` can use it for a successor. Other jobs end last, when no extension can conflict.
+        const endsFirst = this.lease.job.id !== undefined;
+        if (endsFirst) await this.#endIn(tx);
         const written = await write(tx);
-        if (!(await this.lease.endIn(tx, { phase: 'done' }))) this.abort(leaseLost());
+        if (!endsFirst) await this.#endIn(tx);
         if (this.reason !== undefined) throw this.reason;
         this.#stage = 'ending';
         return written;
@@ -152,6 +156,10 @@ export class Run {
       this.#stage = 'running';
       throw error;
     }
+  }
+
+  async #endIn(tx: AnyTransaction): Promise<void> {
+    if (!(await this.lease.endIn(tx, { phase: 'done' }))) this.abort(leaseLost());
   }
 
   #signal(): AbortSignal {

@@ -7,6 +7,7 @@ import { type ErrorCode, hasCode, KvError, toKvError } from '@kv/errors';
 import { delayMsMax, errorLengthMax } from '../limits.js';
 import { checkNumber, type WorkerOptions } from '../options.js';
 import { GroupCommit } from '../stored/group-commit.js';
+import { lostError } from '../stored/layout.js';
 import type { Tables } from '../stored/tables.js';
 import { Finder } from './finder.js';
 import { type Ending, Lease } from './lease.js';
@@ -46,7 +47,7 @@ export class Worker {
   readonly #progress: Sleeper;
   readonly #pauses: Sleeper;
   readonly #reportedAtMs = new Map<ErrorCode, number>();
-  #closing: Promise<void> | undefined;
+  #isClosing = false;
 
   /** Applications call `queue.work()` instead. */
   constructor(tables: Tables, load: Load, options: WorkerOptions) {
@@ -72,20 +73,17 @@ export class Worker {
   async close(options: { readonly timeoutMs?: number | undefined } = {}): Promise<void> {
     const { timeoutMs = 25_000 } = checkNames(options, closeNames);
     checkNumber('timeoutMs', timeoutMs, { min: 0, max: Infinity });
-    await (this.#closing ??= this.#close(timeoutMs));
-  }
-
-  [Symbol.asyncDispose](): Promise<void> {
-    return this.close();
-  }
-
-  async #close(timeoutMs: number): Promise<void> {
+    this.#isClosing = true;
     const left = this.#finder.stop();
     const drained = this.#drain();
     await Promise.race([drained, this.#pauses.sleep(timeoutMs)]);
     this.#abortRuns();
     await Promise.race([Promise.all([drained, left]), this.#pauses.sleep(1_000)]);
     this.#stop();
+  }
+
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.close();
   }
 
   async #drain(): Promise<void> {
@@ -111,7 +109,7 @@ export class Worker {
         continue;
       }
       const candidate = await this.#finder.next();
-      if (candidate === undefined || this.#closing !== undefined) return;
+      if (candidate === undefined || this.#isClosing) return;
       void this.#work(new Run(this.#tables, new Lease(this.#tables, candidate, leaseMs), this.#options));
     }
   }
@@ -134,12 +132,7 @@ export class Worker {
       const ending = await this.#attempt(run);
       this.#active.delete(run);
       this.#progress.wake();
-      if (ending === undefined) return;
-      await this.#insist(() => lease.end(ending, this.#commits)).catch((error: unknown) => {
-        if (!hasCode(error, 'memory-full')) throw error;
-        this.#report(error);
-        return this.#insist(() => lease.endInPlace(ending));
-      });
+      await this.#end(lease, ending);
     } catch (error) {
       // The job stays in the queue. The pause keeps a worker that cannot write from racing through all jobs.
       this.#report(error);
@@ -151,14 +144,24 @@ export class Worker {
     }
   }
 
-  /** Runs a claimed job, and returns how it ends, unless `complete` has ended it. */
-  async #attempt(run: Run): Promise<Ending | undefined> {
+  async #end(lease: Lease, ending: Ending | 'completed' | 'handed-back'): Promise<void> {
+    if (ending === 'completed') return;
+    if (ending === 'handed-back') return this.#insist(() => lease.handBack());
+    try {
+      await this.#insist(() => lease.end(ending, this.#commits));
+    } catch (error) {
+      if (!hasCode(error, 'memory-full')) throw error;
+      this.#report(error);
+      await this.#insist(() => lease.endInPlace(ending));
+    }
+  }
+
+  /** Runs a claimed job, and returns how it ends. */
+  async #attempt(run: Run): Promise<Ending | 'completed' | 'handed-back'> {
     const { phase, attempt, job } = run.lease;
-    const handedBack = { phase: 'open', delayMs: 0, attempt: attempt - 1 } as const;
     if (phase === 'done') return { phase };
-    if (phase === 'dead')
-      return { phase, error: 'the store was too full to keep the error of the last attempt' };
-    if (this.#closing !== undefined || run.reason !== undefined) return handedBack;
+    if (phase === 'dead') return { phase, error: lostError };
+    if (this.#isClosing || run.reason !== undefined) return 'handed-back';
     let handler: ReturnType<Load>;
     try {
       if (attempt > this.#options.attempts)
@@ -169,12 +172,12 @@ export class Worker {
       return deadOf(error);
     }
     const { isCompleted, failure } = await run.call(handler);
-    if (!isCompleted && hasCode(run.reason, 'closed')) return handedBack;
+    if (!isCompleted && hasCode(run.reason, 'closed')) return 'handed-back';
     if (failure !== undefined) this.#notify(failure.error, run.job);
-    if (isCompleted) return undefined;
+    if (isCompleted) return 'completed';
     if (failure === undefined) return { phase: 'done' };
     const delayMs = attempt < this.#options.attempts ? this.#backoffMs(run.job, failure.error) : undefined;
-    return delayMs === undefined ? deadOf(failure.error) : { phase: 'open', delayMs, attempt };
+    return delayMs === undefined ? deadOf(failure.error) : { phase: 'open', delayMs };
   }
 
   #backoffMs(job: Job, error: unknown): number | undefined {
@@ -233,7 +236,11 @@ function deadOf(error: unknown): Ending {
 }
 
 /** The fields of an error are left out, because they often hold a request with its secrets. */
-function textOf(error: unknown): string {
+function textOf(error: unknown, causesLeft = 3): string {
   if (!Error.isError(error)) return typeof error === 'string' ? error : inspect(error, { depth: 0 });
-  return error.stack?.includes(error.message) === true ? error.stack : `${error.name}: ${error.message}`;
+  const { name, message, stack = '', cause } = error;
+  const text = stack.includes(message) ? stack : `${name}: ${message}`;
+  return cause === undefined || causesLeft === 0
+    ? text
+    : `${text}\ncaused by ${textOf(cause, causesLeft - 1)}`;
 }
