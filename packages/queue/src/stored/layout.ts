@@ -54,7 +54,11 @@ export interface JobState {
 
 export const uniqueLength = 20;
 const timeLength = 13;
+const phaseLength = 4;
 const attemptLength = 7;
+const attemptStart = phaseLength + 1;
+const untilStart = attemptStart + attemptLength + 1;
+const holderStart = untilStart + timeLength + 1;
 
 /** The times that begin with the same digits make up a bucket, which one watch can cover. */
 export const bucketMs = 10_000;
@@ -70,8 +74,12 @@ export function encodeState({
 }
 
 export function stateOf({ state }: StoredJob): JobState {
-  const [phase, attempt, untilMs, holder = ''] = state.split(' ');
-  return { phase: phase as Phase, attempt: Number(attempt), untilMs: Number(untilMs), holder };
+  return {
+    phase: state.slice(0, phaseLength) as Phase,
+    attempt: Number(state.slice(attemptStart, untilStart)),
+    untilMs: Number(state.slice(untilStart, holderStart)),
+    holder: state.slice(holderStart).trimEnd(),
+  };
 }
 
 export function newJob({ data, id, keepIdMs, dueAtMs }: JobContent): StoredJob {

@@ -46,6 +46,8 @@ interface Table<Value> {
   delete(key: string, options: object): Written;
   keys(range: object): AsyncIterable<Key>;
   entries(range: object): AsyncIterable<[Key, Value]>;
+  /** Only a client has this method. */
+  scan?(range: object): AsyncIterable<Entry<Value> & { readonly key: Key }>;
   watch(options: { readonly prefix: string; readonly signal: AbortSignal }): Watch<Key, Value>;
   in(tx: AnyTransaction): Transaction<string, Value, Value, Version>;
 }

@@ -2,8 +2,8 @@
  * A worker's way through the keys of the due jobs. The front cursor takes the worker's own share. The back cursor follows it, and
  * takes what is still there: the jobs of stuck workers, and jobs that were stored after the front had passed their keys.
  */
-import { before, earlier, stampOf, stateOf, timeOf } from '../stored/layout.js';
-import { type Tables, textOf } from '../stored/tables.js';
+import { before, earlier, stampOf, stateOf, type StoredJob, timeOf } from '../stored/layout.js';
+import { type Entry, type Tables, textOf } from '../stored/tables.js';
 import type { Roster } from './roster.js';
 
 export interface ReadRequest {
@@ -17,6 +17,8 @@ export interface ReadRequest {
   /** Whether the jobs must start in their order, as they must on a lone worker with a concurrency of 1. */
   readonly isSerial: boolean;
   readonly isNew: (key: string) => boolean;
+  /** Takes a job that was read with its version. */
+  readonly onEntry: (key: string, entry: Entry<StoredJob>) => void;
 }
 
 export interface ReadResult {
@@ -48,6 +50,7 @@ export class Cursors {
   #fronts: string[] = [];
   /** The front waits while the back cursor finds more than the worker can take. */
   #isBehind = false;
+  #isInBacklog = false;
   #keysOfLastRead = new Set<string>();
   readonly #tables: Tables;
   readonly #roster: Roster;
@@ -98,18 +101,29 @@ export class Cursors {
     return { keys: keys.slice(0, firstFresh).filter(request.isNew), isAtEnd, nextMs: 0 };
   }
 
-  /** Lists the keys of the next due jobs. */
+  /** Lists the keys of the next due jobs. A lone worker takes all jobs of a backlog, so it reads them whole, which saves a get for each. */
   async #list(after: string, request: ReadRequest): Promise<ReadResult> {
-    const { nowMs, endMs } = request;
-    const range = { gt: after, lt: stampOf(endMs), ...this.#rangeOptions(request) };
+    const { nowMs, endMs, onEntry } = request;
+    const { jobs } = this.#tables;
+    const options = this.#rangeOptions(request);
+    const whole =
+      this.#isInBacklog && this.#roster.size === 1
+        ? jobs.scan?.({ after, ordered: true, ...options })
+        : undefined;
     const keys = [];
-    for await (const stored of this.#tables.jobs.keys(range)) {
-      const key = textOf(stored);
-      if (timeOf(key) > nowMs) return { keys, isAtEnd: true, nextMs: Math.max(timeOf(key), nowMs + 10) };
+    let nextMs = endMs;
+    for await (const item of whole ?? jobs.keys({ gt: after, lt: stampOf(endMs), ...options })) {
+      const isWhole = typeof item === 'object' && 'version' in item;
+      const key = textOf(isWhole ? item.key : item);
+      if (timeOf(key) > nowMs) {
+        nextMs = Math.min(Math.max(timeOf(key), nowMs + 10), endMs);
+        break;
+      }
       keys.push(key);
+      if (isWhole) onEntry(key, item);
     }
-    const isAtEnd = keys.length < range.limit;
-    return { keys, isAtEnd, nextMs: isAtEnd ? endMs : 0 };
+    this.#isInBacklog = keys.length === options.limit;
+    return { keys, isAtEnd: !this.#isInBacklog, nextMs: this.#isInBacklog ? 0 : nextMs };
   }
 
   /** Moves the back cursor towards `to`, and returns the jobs there that this worker should take. */

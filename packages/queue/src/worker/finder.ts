@@ -4,8 +4,8 @@
  */
 import { physicalMs } from '@kv/hlc';
 
-import { before, bucketMs, earlier, stampOf, stateOf, timeOf } from '../stored/layout.js';
-import { type Tables, textOf } from '../stored/tables.js';
+import { before, bucketMs, earlier, stampOf, stateOf, type StoredJob, timeOf } from '../stored/layout.js';
+import { type Entry, type Tables, textOf } from '../stored/tables.js';
 import { BucketWatches } from './bucket-watches.js';
 import { Cursors } from './cursors.js';
 import type { Candidate } from './lease.js';
@@ -133,6 +133,7 @@ export class Finder {
       await time.sync();
       const nowMs = time.nowMs();
       const bucket = Math.floor(nowMs / bucketMs);
+      const entries = new Map<string, Entry<StoredJob>>();
       const { keys, isAtEnd, nextMs } = await cursors.read({
         nowMs,
         endMs: (bucket + 1) * bucketMs,
@@ -140,8 +141,9 @@ export class Finder {
         idleSlots: Math.max(this.#options.freeSlots(), 1) - this.#found.size,
         isSerial: this.#isSerial,
         isNew: (key) => this.#isNew(key),
+        onEntry: (key, entry) => entries.set(key, entry),
       });
-      await this.#fetch(keys);
+      await this.#fetch(keys, entries);
       this.#lowWater = Math.floor(Math.min(this.#found.size, this.#share) / 2);
       this.#readAtMs = Math.min(this.#readAtMs, nextMs);
       if (!isAtEnd) this.#watches.stop(1_000);
@@ -223,14 +225,16 @@ export class Finder {
   }
 
   /** Reads the jobs with their versions, which a claim needs. */
-  async #fetch(keys: readonly string[]): Promise<void> {
+  async #fetch(keys: readonly string[], known?: ReadonlyMap<string, Entry<StoredJob>>): Promise<void> {
     const { jobs, options, time } = this.#tables;
-    const entries = await Promise.all(keys.map(async (key) => jobs.getEntry(key, options.read)));
+    const entries = await Promise.all(
+      keys.map(async (key) => known?.get(key) ?? jobs.getEntry(key, options.read)),
+    );
     for (const [index, entry] of entries.entries()) {
       const key = keys[index]!;
       if (entry === undefined || !this.#isNew(key)) continue;
       time.reach(physicalMs(entry.version.timestamp));
-      if (stateOf(entry.value).untilMs <= time.nowMs()) this.#keep({ key, ...entry }, timeOf(key));
+      if (stateOf(entry.value).untilMs <= time.nowMs()) this.#keep({ ...entry, key }, timeOf(key));
     }
     if (keys.length > 0) this.#found = new Map([...this.#found].sort(([a], [b]) => (a < b ? -1 : 1)));
   }
