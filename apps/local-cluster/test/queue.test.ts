@@ -49,7 +49,10 @@ it('every job takes effect once, while workers are killed and frozen and a node 
   frozen.kill('SIGCONT');
   const exits = [frozen, last].map((child) => (child.stdin.end(), once(child, 'exit')));
 
-  expect((await Promise.all(exits)).map(([code]) => code)).toEqual([0, 0]);
+  expect(await Promise.all(exits)).toEqual([
+    [0, null],
+    [0, null],
+  ]);
   expect(await Array.fromAsync(client.values({ prefix: 'effect:' }))).toEqual(range(added).map(() => 'x'));
 });
 
@@ -69,8 +72,9 @@ it('a missing permission reaches the producer and the worker, and a reader can c
   await expect(reader!.add(3)).rejects.toMatchObject(denied);
   for (const queue of [writer!, reader!]) {
     const { promise, resolve } = Promise.withResolvers();
-    await using _worker = queue.work(resolve, { onError: resolve });
+    const worker = queue.work(resolve, { onError: resolve });
     expect(await promise).toMatchObject(denied);
+    await worker.close();
   }
   expect(await reader!.counts()).toMatchObject({ waiting: 1 });
 });

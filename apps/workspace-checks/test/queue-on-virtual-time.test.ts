@@ -3,6 +3,7 @@ import { subscribe, unsubscribe } from 'node:diagnostics_channel';
 import { once } from 'node:events';
 
 import { expect, it } from '@jest/globals';
+import type { KvError } from '@kv/client';
 import { Queue } from '@kv/queue';
 import { createSeededRandom } from '@kv/testing';
 
@@ -81,7 +82,7 @@ it('far workers seldom claim the same job', async () => {
   const claims = await simulated(async (world) => {
     for (const node of world.nodes) node.slowDisk(30);
     const { queue } = processOf(world);
-    for (const _ of range(8)) processOf(world).queue.work(() => world.sleep(20));
+    for (let count = 0; count < 8; count += 1) processOf(world).queue.work(() => world.sleep(20));
     await world.sleep(3_000);
     let claims = 0;
     const count = (event: unknown) => (claims += Number((event as { name: string }).name === 'putIf'));
@@ -101,7 +102,7 @@ it('extends the lease of a long job, and aborts it before another worker takes o
     const [first, second] = [processOf(world), processOf(world)];
     const options = { leaseMs: 2_000, onError: () => undefined };
     first.queue.work(
-      (_, { signal }) => once(signal, 'abort').then(() => events.push(signal.reason.reason)),
+      (_, { signal }) => once(signal, 'abort').then(() => events.push((signal.reason as KvError).reason!)),
       options,
     );
     await first.queue.add(0);

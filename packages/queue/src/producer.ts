@@ -85,7 +85,10 @@ export class Producer {
         const hasSameTimes = old.cron === repeat.cron && old.timeZone === repeat.timeZone;
         if (hasSameTimes && old.data === repeat.data) return;
         // A run that is due or has begun stays as it is, and the change applies to the next one.
-        if (timeOf(key) <= time.nowMs() || stateOf(job).attempt > 0) return ids.put(id, { key, repeat });
+        if (timeOf(key) <= time.nowMs() || stateOf(job).attempt > 0) {
+          ids.put(id, { key, repeat });
+          return;
+        }
         jobs.delete(key);
         if (hasSameTimes) nextKey = key;
       }

@@ -89,8 +89,8 @@ export class Queue<Output = unknown, Input = Output> {
    */
   in(tx: Transaction<string, never, unknown, Version>): Pick<Queue<Output, Input>, 'add'> {
     return {
-      add: async (data, options = {}) =>
-        this.#producer.addIn(tx as AnyTransaction, this.#checked(data, options, addNames)),
+      add: async (data, options?: AddOptions) =>
+        this.#producer.addIn(tx as AnyTransaction, this.#checked(data, options ?? {}, addNames)),
     };
   }
 

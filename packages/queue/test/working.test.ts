@@ -15,7 +15,8 @@ it('runs as many jobs at once as its concurrency allows, and leaves no key', asy
   const started: number[] = [];
   const inside = { now: 0, most: 0 };
   {
-    await using _worker = queue.work(
+    await using stack = new AsyncDisposableStack();
+    const worker = queue.work(
       async (data) => {
         started.push(data);
         inside.most = Math.max(inside.most, (inside.now += 1));
@@ -24,6 +25,7 @@ it('runs as many jobs at once as its concurrency allows, and leaves no key', asy
       },
       { concurrency: 3 },
     );
+    stack.use(worker);
     await until(() => started.length === 20);
   }
   expect([new Set(started).size, inside, [...store.keys()]]).toEqual([20, { now: 0, most: 3 }, []]);
@@ -122,7 +124,7 @@ it('fails an attempt at timeoutMs and goes on, although its handler never ends',
   await queue.add(0);
   queue.work((_, { signal }) => new Promise(() => signals.push(signal)), { ...quickRetries, timeoutMs: 20 });
   await until(async () => (await queue.counts()).dead === 1);
-  expect(signals.map(({ reason }) => reason.code)).toEqual(['timeout', 'timeout', 'timeout']);
+  expect(signals).toMatchObject([1, 2, 3].map(() => ({ reason: { code: 'timeout' } })));
 });
 
 it('close waits for running jobs, and after its timeout hands them back without using an attempt', async () => {

@@ -57,6 +57,7 @@ export const bugSeeds: Readonly<Record<string, Pair>> = {
   'job-ended-by-former-holder': ['queue', 1],
   'jobs-start-as-watched': ['queue', 1],
   'joint-view-not-durable': ['members', 9],
+  'kept-id-is-free': ['queue', 1],
   'known-id-is-ack': ['partial', 2],
   'label-of-another-holder': ['locks', 4],
   'lapsed-pause-counts': ['exports-races', 1],

@@ -150,7 +150,8 @@ export class Queues {
     return added;
   }
 
-  async #add({ store, queue }: QueueProcess, jobs: readonly JobRecord[], delayMs: number): Promise<unknown> {
+  async #add(producer: QueueProcess, jobs: readonly JobRecord[], delayMs: number): Promise<unknown> {
+    const { store, queue } = producer;
     const { kind, number } = jobs[0]!;
     switch (kind) {
       case 'plain':
@@ -160,6 +161,8 @@ export class Queues {
       case 'id': {
         const add = () => queue.add(number, { id: `job ${number}`, delayMs, keepIdMs: dayMs });
         await add();
+        // The job may have ended meanwhile.
+        await producer.sleep(this.#random.below(500));
         return add();
       }
       case 'order':
