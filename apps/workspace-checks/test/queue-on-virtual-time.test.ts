@@ -120,6 +120,20 @@ it('extends the lease of a long job, and aborts it before another worker takes o
   expect(events).toEqual(['cut off', 'lease-lost', 'attempt 2']);
 });
 
+it('completes a job with an id although its lease is extended during the transaction', async () => {
+  const calls = await simulated(async (world) => {
+    const { queue } = processOf(world);
+    let calls = 0;
+    await queue.add(0, { id: 'slow' });
+    queue.work((_, job) => job.complete(() => world.sleep(1_500).then(() => (calls += 1))), {
+      leaseMs: 3_000,
+    });
+    await world.sleep(8_000);
+    return calls;
+  });
+  expect(calls).toBe(1);
+});
+
 it('finds a job whose transaction commits long after later jobs have run', async () => {
   const started = await simulated(async (world) => {
     const started: number[] = [];

@@ -55,7 +55,7 @@ export class Finder {
   constructor(tables: Tables, options: FinderOptions) {
     this.#tables = tables;
     this.#options = options;
-    this.#roster = new Roster(tables);
+    this.#roster = new Roster(tables, { keepsOrder: options.concurrency === 1 });
     this.#cursors = new Cursors(tables, this.#roster, '');
     this.#pauses = new Sleeper(tables.ports);
     this.#news = new Sleeper(tables.ports);

@@ -111,6 +111,15 @@ export class Lease {
     return true;
   }
 
+  /** Frees the id that the job's success would free, so that the same transaction can add a successor with it. */
+  async freeIdIn(tx: AnyTransaction): Promise<void> {
+    const { id, keepIdMs } = this.job;
+    if (id === undefined || keepIdMs) return;
+    const ids = this.#tables.ids.in(tx);
+    const storedId = await ids.get(id);
+    if (storedId?.key === this.key && storedId.repeat === undefined) ids.delete(id);
+  }
+
   /** Notes the end in the job itself, which needs no room. The worker that claims the job next takes it from there. */
   async endInPlace(ending: Ending): Promise<void> {
     const untilMs = this.#tables.time.nowMs() + (ending.phase === 'open' ? ending.delayMs : this.#leaseMs);

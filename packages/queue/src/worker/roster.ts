@@ -11,11 +11,16 @@ export class Roster {
   readonly #hash: number;
   #hashesOfOthers: number[] = [];
   #beats = 0;
-  /** A worker that was in the roster before this one counts only after its next beat, because this one may replace it after a crash. */
+  /** The workers with these beats have not shown that they live. */
   #firstBeats: Map<string, number> | undefined;
   #latenciesMs = [0];
 
-  constructor(tables: Tables) {
+  /**
+   * @param keepsOrder A worker that replaces a crashed one must not leave it a share of the jobs. So it counts the workers that
+   * it finds at its start only after their next beat.
+   */
+  constructor(tables: Tables, { keepsOrder }: { readonly keepsOrder: boolean }) {
+    this.#firstBeats = keepsOrder ? undefined : new Map();
     this.#tables = tables;
     this.#name = tables.unique();
     this.#hash = hashOf(this.#name);

@@ -141,11 +141,10 @@ export class Run {
     try {
       const result = await this.#tables.transaction(async (tx) => {
         this.#stage = 'running';
-        // An id is freed first, so that `write` can use it for a successor. Other jobs end last, when no extension can conflict.
-        const endsFirst = this.lease.job.id !== undefined;
-        if (endsFirst) await this.#endIn(tx);
+        await this.lease.freeIdIn(tx);
         const written = await write(tx);
-        if (!endsFirst) await this.#endIn(tx);
+        // The job is read last, so that an extension of its lease seldom makes the transaction start over.
+        if (!(await this.lease.endIn(tx, { phase: 'done' }))) this.abort(leaseLost());
         if (this.reason !== undefined) throw this.reason;
         this.#stage = 'ending';
         return written;
@@ -156,10 +155,6 @@ export class Run {
       this.#stage = 'running';
       throw error;
     }
-  }
-
-  async #endIn(tx: AnyTransaction): Promise<void> {
-    if (!(await this.lease.endIn(tx, { phase: 'done' }))) this.abort(leaseLost());
   }
 
   #signal(): AbortSignal {
