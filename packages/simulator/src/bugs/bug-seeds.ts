@@ -3,7 +3,7 @@ import type { Pair } from '../plan/pairs.js';
 
 /** The run that last showed each deliberate bug. A search begins with it. */
 export const bugSeeds: Readonly<Record<string, Pair>> = {
-  'aborted-job-counts-as-done': ['queue', 2],
+  'aborted-job-counts-as-done': ['queue', 1],
   'absence-has-no-parent': ['outcomes', 6],
   'absence-without-version': ['transactions-absence', 1],
   'absent-delete-skipped': ['tickets', 1],
@@ -30,7 +30,7 @@ export const bugSeeds: Readonly<Record<string, Pair>> = {
   'drifted-timestamp-merged': ['tickets', 1],
   'drop-gives-a-new-version': ['transactions-races', 1],
   'drop-takes-next-stamp': ['transactions-rivals', 1],
-  'ended-leases-not-swept': ['queue', 1],
+  'ended-leases-not-swept': ['queue', 3],
   'evicted-on-one-replica': ['cache', 332],
   'expired-record-dropped': ['tickets', 1],
   'expired-record-hidden': ['expiry', 11],
