@@ -48,6 +48,7 @@ export class Finder {
   #share = 0;
   #readAtMs = 0;
   #lastReadMs = -Infinity;
+  #takenSinceRead = 0;
   /** No read begins before the first heartbeat. */
   #isReading = true;
   #stopped: Promise<void> | undefined;
@@ -76,7 +77,11 @@ export class Finder {
       if (wantsRead && this.#readAtMs <= nowMs) void this.#read();
       let wakeMs = wantsRead && this.#readAtMs > nowMs ? this.#readAtMs : Infinity;
       for (const job of this.#found.values()) {
-        if (job.readyMs <= nowMs && this.#found.delete(job.key)) return job;
+        if (job.readyMs <= nowMs) {
+          this.#found.delete(job.key);
+          this.#takenSinceRead += 1;
+          return job;
+        }
         wakeMs = Math.min(wakeMs, job.readyMs);
       }
       // The store's time may be corrected meanwhile.
@@ -160,9 +165,10 @@ export class Finder {
   /** Long reads cost less for each job. But slow jobs would wait long in one worker, and run out of order. */
   #adaptShare(): void {
     const nowMs = this.#tables.ports.clock.monotonicMs();
-    const fitting = Math.round(this.#share * Math.min(2, shareMs / (nowMs - this.#lastReadMs + 1)));
+    const fitting = Math.round(this.#takenSinceRead * Math.min(2, shareMs / (nowMs - this.#lastReadMs + 1)));
     this.#share = Math.min(Math.max(fitting, 2 * this.#options.concurrency, 4), shareMax);
     this.#lastReadMs = nowMs;
+    this.#takenSinceRead = 0;
   }
 
   /** Takes a job that a watch has reported. */
