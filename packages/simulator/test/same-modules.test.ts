@@ -25,6 +25,7 @@ const production = `
   import { createNode, systemPorts } from '@kv/node';
   import { KvClient } from '@kv/client';
   import { diagnose } from '@kv/doctor';
+  import { Queue } from '@kv/queue';
 `;
 
 const simulation = `
