@@ -50,3 +50,30 @@ describe('a recovery that doubts a partition of which the survivor is the only o
     expect(objections(joint, final)).toEqual([]);
   });
 });
+
+describe('a second view for one epoch', () => {
+  /** Members b and c have decided an epoch without a. The given ones lose their disks, and a decides it differently. */
+  function objectionsAfterLoss(lost: readonly string[]): string[] {
+    const machines = founders.map(
+      ({ id }, index) => ({ id, member: index + 1, everLostData: lost.includes(id) }) as unknown as Machine,
+    );
+    const [a, ...others] = machines as [Machine, Machine, Machine];
+    const messages: string[] = [];
+    const ports = { machines, object: (_: unknown, __: unknown, message: string) => messages.push(message) };
+    const losses = new LossMonitor(ports, { nowMs: 0 });
+    const views = new ViewMonitor(ports, { losses, purges: new PurgeMonitor(ports, losses) });
+    for (const view of [first, joint]) views.adopted(a, view);
+    for (const machine of others) views.adopted(machine, final);
+    for (const machine of others) if (machine.everLostData) views.adopted(machine, joint);
+    views.adopted(a, { ...first, epoch: final.epoch });
+    return messages;
+  }
+
+  it('is wrong while one member still has the first', () => {
+    expect(objectionsAfterLoss(['b'])).toEqual(['epoch 3 has two views']);
+  });
+
+  it('is allowed if every member that had the first has lost its disk', () => {
+    expect(objectionsAfterLoss(['b', 'c'])).toEqual([]);
+  });
+});

@@ -40,7 +40,12 @@ export class ViewMonitor {
   adopted({ id, member, everLostData }: Machine, view: View): void {
     const { epoch, members, layout, next } = view;
     const text = JSON.stringify([members.map((each) => [each.id, each.number]), layout.owners, next?.owners]);
-    if ((this.#texts.get(epoch) ?? text) !== text) this.#object(`epoch ${epoch} has two views`);
+    if ((this.#texts.get(epoch) ?? text) !== text) {
+      // If all members that knew a decision have lost their disks and gone back, nobody can learn of it any more.
+      const isLost = this.#views.values().every((each) => each.epoch < epoch);
+      if (isLost) this.newest = view;
+      else this.#object(`epoch ${epoch} has two views`);
+    }
     this.#texts.set(epoch, text);
     if (!everLostData && epoch < (this.#views.get(member)?.epoch ?? 0))
       this.#object(`${id} is back in epoch ${epoch}`);
