@@ -120,7 +120,7 @@ export const bugSeeds: Readonly<Record<string, Pair>> = {
   'prepare-replaces-intent': ['transactions-races', 3],
   'prepare-skips-check': ['transactions-races', 1],
   'prepare-without-receipt': ['outcomes', 1],
-  'previous-from-own-record': ['hot-key', 1],
+  'previous-from-own-record': ['hot-key', 2],
   'promise-forgotten': ['crashes', 27],
   'promise-hidden-from-reads': ['updates-races', 1],
   'promise-hidden-from-scans': ['updates-races', 1],
