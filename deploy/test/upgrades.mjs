@@ -5,7 +5,7 @@ import { startApplication } from './application.mjs';
 import { enterNamespace } from './namespace.mjs';
 import { eventually } from './shell.mjs';
 
-const lastRelease = '92ec6fe7e4099ba1f826f2c43f41d545d8978294';
+const lastRelease = 'f4db5f607b0dc60f7cfd5d7dc9bf886d3f820f96';
 const nodes = 'app.kubernetes.io/component=nodes';
 const upgrade = 'helm upgrade kv deploy/helm/kv --values values.yaml';
 const wrongUpgrade = `${upgrade} --set settings.partitions=8`;
