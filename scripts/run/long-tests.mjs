@@ -130,6 +130,7 @@ export const longTests = [
   'packages/simulator/test/invariants.test.ts',
   'packages/simulator/test/large-clusters.test.ts',
   'packages/simulator/test/long-scenario.test.ts',
+  'packages/simulator/test/neighbouring-calls.test.ts',
   'packages/simulator/test/own-slow-line.test.ts',
   'packages/simulator/test/quotas-under-faults.test.ts',
   'packages/simulator/test/quotas.test.ts',

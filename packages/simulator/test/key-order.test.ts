@@ -330,8 +330,9 @@ describe('calls of one client on one key that are not awaited', () => {
   });
 
   it('keep their own timeouts behind a write that is stuck, and hold up no other key', async () => {
-    const result = await withClient(async ({ kv, nodes, nowMs }) => {
-      await nodes[0]!.kill();
+    const result = await withClient(async ({ kv, nodes, nowMs, sleep }) => {
+      nodes[0]!.pause(10_000);
+      await sleep(3_000);
       const stuck = kv.put('key', 'a', { consistency: 'all' }).catch(() => undefined);
       const beganAtMs = nowMs();
       const error = await kv.get('key', { timeoutMs: 300 }).catch((error: unknown) => error);
@@ -341,7 +342,7 @@ describe('calls of one client on one key that are not awaited', () => {
       return { error, tookMs, other: others[0] };
     });
     expect(result.error).toMatchObject({
-      code: 'unavailable',
+      code: 'timeout',
       message: expect.stringMatching(/other writes of/),
     });
     expect(result.tookMs).toBeLessThan(350);
@@ -350,9 +351,10 @@ describe('calls of one client on one key that are not awaited', () => {
 
   it('do not wait for each other with ordering: false', async () => {
     const isFound = await withClient(
-      async ({ kv, nodes }) => {
+      async ({ kv, nodes, sleep }) => {
         await kv.put('key', 'a');
-        await nodes[0]!.kill();
+        nodes[0]!.pause(10_000);
+        await sleep(3_000);
         const stuck = kv.put('key', 'b', { consistency: 'all' }).catch(() => undefined);
         return kv.has('key', { timeoutMs: 1_000 }).finally(() => stuck);
       },

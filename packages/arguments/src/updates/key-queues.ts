@@ -48,7 +48,7 @@ export class KeyQueues {
   }
 
   /**
-   * Returns when a turn on this key last ended without a failure. A default time-out counts from then, or the last of a thousand calls at
+   * Returns when a turn on this key last ended without a failure. A time-out that nobody gave counts from then, or the last of a thousand calls at
    * once would fail on a healthy cluster.
    */
   advancedAtMs(name: string): number {

@@ -13,12 +13,16 @@ export interface StepBounds {
   readonly spentMs?: number;
   /** Under load, a write that was sent in time may take this much longer, so that the deadline does not leave its outcome unknown. */
   readonly overtimeMs?: number;
+  /** The call has read this key before, and now holds the client's writes back. So the read must not wait for them. */
+  readonly passesWrites?: boolean;
 }
 
 interface TimeBudgetOptions {
-  /** The time-out that was given with the call. Unlike the default, it is never extended. */
+  /** The time-out that was given with the call, which gets no overtime. */
   readonly timeoutMs?: number | undefined;
   readonly timeoutMsDefault: number;
+  /** The application has given the default to its client, so a moving queue does not extend it. */
+  readonly isDefaultGiven?: boolean | undefined;
   readonly signal?: AbortSignal | undefined;
 }
 
@@ -34,22 +38,25 @@ export class TimeBudget {
   readonly timeoutMs: number;
   readonly signal: AbortSignal | undefined;
   stage: 'first' | 'later' = 'first';
-  /** The key on which the call has its turn, or waits for it. The default time-out begins again whenever that key's queue advances. */
+  /** The key on which the call has its turn, or waits for it. A time-out that nobody gave begins again whenever that key's queue advances. */
   turn: string | undefined = undefined;
   readonly #ports: TimeBudgetPorts;
-  readonly #isDefault: boolean;
+  readonly #overtimeMs: number;
+  readonly #isExtensible: boolean;
   #fromMs: number;
 
-  constructor({ timeoutMs, timeoutMsDefault, signal }: TimeBudgetOptions, ports: TimeBudgetPorts) {
+  constructor(options: TimeBudgetOptions, ports: TimeBudgetPorts) {
+    const { timeoutMs, timeoutMsDefault, isDefaultGiven = false, signal } = options;
     this.timeoutMs = timeoutMs ?? timeoutMsDefault;
     this.signal = signal;
     this.#ports = ports;
-    this.#isDefault = timeoutMs === undefined;
+    this.#overtimeMs = timeoutMs === undefined ? overtimeMsOf(timeoutMsDefault) : 0;
+    this.#isExtensible = timeoutMs === undefined && !isDefaultGiven;
     this.#fromMs = ports.clock.monotonicMs();
   }
 
   readonly endsAtMs = (): number => {
-    if (this.#isDefault && this.turn !== undefined)
+    if (this.#isExtensible && this.turn !== undefined)
       this.#fromMs = Math.max(this.#fromMs, this.#ports.queues.advancedAtMs(this.turn));
     return this.#fromMs + this.timeoutMs;
   };
@@ -59,12 +66,12 @@ export class TimeBudget {
     const { timeoutMs, signal, stage } = this;
     const leftMs = this.endsAtMs() - this.#ports.clock.monotonicMs();
     if (leftMs <= timeoutMs * reserveShare) throw lateError(lateness(), reason);
-    const overtimeMs = this.#isDefault ? overtimeMsOf(timeoutMs) : 0;
+    const overtimeMs = this.#overtimeMs;
     return { timeoutMs: Math.ceil(leftMs), signal, stage, spentMs: timeoutMs - leftMs, overtimeMs };
   }
 }
 
 /** Returns the overtime of a call that has the default time-out. */
-export function overtimeMsOf(timeoutMs: number): number {
+function overtimeMsOf(timeoutMs: number): number {
   return Math.min(1_000, Math.floor(timeoutMs / 5));
 }

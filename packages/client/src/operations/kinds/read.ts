@@ -64,8 +64,8 @@ export class Read<T> extends Operation<T, GetResponse> implements Divided {
     return this.get!.consistency;
   }
 
-  override get kindInLine(): string {
-    return reads;
+  override get kindInLine(): string | undefined {
+    return this.bounds.passesWrites === true ? undefined : reads;
   }
 
   /** A read at LINEARIZABLE is the same as one at QUORUM. */

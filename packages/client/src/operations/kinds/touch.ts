@@ -35,6 +35,10 @@ export class Touch extends BoundedWrite<boolean, TouchResponse> {
     return false;
   }
 
+  override get setsExpiry(): boolean {
+    return this.touch.ttlMs > 0;
+  }
+
   override get isUnsent(): boolean {
     return this.#call === undefined && super.isUnsent;
   }

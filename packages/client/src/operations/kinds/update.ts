@@ -59,6 +59,15 @@ export class Update<T, Name extends UpdateName>
     return false;
   }
 
+  override get setsExpiry(): boolean {
+    return 'ttlMs' in this.#request && this.#request.ttlMs > 0;
+  }
+
+  protected override enterLines(): void {
+    if (this.bounds.stage === 'later') this.ports.keyOrder.enterIfBlocked(this, this.key);
+    else super.enterLines();
+  }
+
   protected override get valueBytes(): number {
     return 'value' in this.#request ? this.#request.value.length : 0;
   }

@@ -381,9 +381,18 @@ export abstract class AttemptState<R = unknown> extends OperationTraits implemen
     return this.#state;
   }
 
+  get isInLine(): boolean {
+    return this.#state === 'in-line';
+  }
+
   /** Whether an attempt runs, sent or not. */
   get isAtNode(): boolean {
     return atNode.includes(this.#state);
+  }
+
+  /** Whether giving up now would leave an outcome unknown that may still become certain. */
+  get awaitsOutcome(): boolean {
+    return this.outcome === 'unknown' ? !this.isRepeatable && this.#state !== 'over' : this.isAtNode;
   }
 
   /** The parts of the client. They must not be read in the state `new`. */

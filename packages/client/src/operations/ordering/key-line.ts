@@ -3,6 +3,7 @@ import type { KvError } from '@kv/errors';
 import type { ConsistencyLevel } from '@kv/proto';
 
 import { lineTimeShareMax, runsInLineMax, shortLineMax, waveMax } from '../../limits/load.js';
+import type { Blockage } from './blockage.js';
 import type { KeyEntry } from './key-table.js';
 import { type Ordered, reads } from './ordered.js';
 
@@ -10,6 +11,7 @@ export type Operation = Ordered<Turn>;
 
 /** An operation's place in the line of one key. */
 export class Turn {
+  hasEnded = false;
   /** The write has ended, and has not certainly failed. */
   mayHaveEffect = false;
 
@@ -25,7 +27,7 @@ export class Turn {
 export class KeyLine implements KeyEntry {
   hash = 0;
   sibling: this | undefined = undefined;
-  /** The number of writes in the current wave that have not ended. */
+  /** The number of writes in the current wave that have not ended, and one more for a hold. */
   inFlight = 0;
   /** The number of waiting or running writes that a get waits for. */
   awaitedByGets = 0;
@@ -35,6 +37,11 @@ export class KeyLine implements KeyEntry {
   run: readonly Operation[] | undefined = undefined;
   /** Why the line does not advance. A call that runs out of time without an attempt of its own reports it. */
   failure: KvError | undefined = undefined;
+  /** The writes that were sent last. It stays unset for the line's first write, unless that one is blocked. */
+  wave: readonly Turn[] | undefined = undefined;
+  blockage: Blockage | undefined = undefined;
+  /** Set while a hold keeps the next wave back. It is called when the current wave has ended. */
+  onDrained: (() => void) | undefined = undefined;
   /** The current wave, if it has writes of several kinds. */
   mixedWave: readonly Turn[] | undefined = undefined;
 
@@ -42,6 +49,8 @@ export class KeyLine implements KeyEntry {
     readonly key: Buffer,
     /** The level of the current wave. */
     public level: ConsistencyLevel,
+    /** The kind of the current wave's first write. */
+    public kind: string,
   ) {}
 
   /** Takes the calls that can start now out of the line: the reads at its head, and the next wave. */
@@ -73,7 +82,9 @@ export class KeyLine implements KeyEntry {
     this.mixedWave = isMixed ? wave : undefined;
     this.inFlight = isMerged ? 1 : wave.length;
     this.level = run[0]!.consistency;
-    return isMerged ? wave.slice(-1) : wave;
+    this.kind = wave[0]!.kind;
+    this.wave = isMerged ? wave.slice(-1) : wave;
+    return this.wave;
   }
 }
 
