@@ -9,6 +9,7 @@ import type { Slot } from './pipeline.js';
 export class SharedWave implements Wave {
   readonly plans: readonly Plan[];
   readonly turn: Turn;
+  readonly bytes: number;
   readonly #slot: Slot;
   readonly #uncountSteps: (() => void)[] = [];
   #heldBytes = 0;
@@ -18,6 +19,7 @@ export class SharedWave implements Wave {
     const { slot, store } = commands[0]!;
     this.#slot = slot;
     this.plans = commands.map(({ plan }) => plan);
+    this.bytes = commands.reduce((sum, command) => sum + command.slot.bytes, 0);
     this.turn = mayBeSplit ? shortened(slot, store.farthestRoundTripMs) : slot;
     for (const plan of this.plans) {
       const countSteps = store.throttle.counterOf(plan);

@@ -2,9 +2,10 @@ import { nameOf, type Plan, usesOf } from '../commands/step.js';
 import { contestedMsMin, contestedTimeFactor, pausedWritesMsMax } from '../limits.js';
 import type { ResolvedPorts } from '../ports.js';
 
-interface Pause {
+export interface Pause {
   readonly names: ReadonlySet<string>;
   readonly ended: Promise<void>;
+  readonly resume: () => void;
 }
 
 /** The keys that the connections of one user keep out of their shared commits for a while, because others write or read them. */
@@ -27,18 +28,18 @@ export class HotKeys {
     return this.#contestedUntilMsByName.size > 0 && usesAny(plan, this.#contestedUntilMsByName);
   }
 
-  /** Keeps writes of these keys from beginning, until the returned function is called or `pausedWritesMsMax` have passed. */
-  pauseWrites(names: Iterable<string>): () => void {
+  /** Keeps writes of these keys from beginning, until `resume` is called or `pausedWritesMsMax` have passed. */
+  pauseWrites(names: Iterable<string>): Pause {
     const { promise: ended, resolve: onEnded }: PromiseWithResolvers<void> = Promise.withResolvers();
-    const pause = { names: new Set(names), ended };
     const resume = (): void => {
       cancel();
       this.#pauses.delete(pause);
       onEnded();
     };
+    const pause = { names: new Set(names), ended, resume };
     const cancel = this.#ports.timers.after(pausedWritesMsMax, resume);
     this.#pauses.add(pause);
-    return resume;
+    return pause;
   }
 
   /** Returns the end of a pause that concerns a key of this command, if there is one. */

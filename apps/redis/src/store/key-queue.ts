@@ -19,6 +19,8 @@ export interface KeyQueue extends Sleeper {
   servedSuspects: boolean;
   /** The time that a job must have left to take part in a commit on this key. */
   neededMs: number;
+  /** Resolved when a batch ends and no write waits. */
+  writesEnded?: PromiseWithResolvers<void> | undefined;
 }
 
 /** A job with its place in the queues of its keys. */

@@ -62,6 +62,12 @@ export class Queues implements JobSink {
     if (!queues.some(({ isBusy }) => isBusy)) this.#wake(queues[0]!);
   }
 
+  /** Resolves when the key has no write in flight or waiting. Returns `undefined` if it has no queue. */
+  whenWritten(name: string): Promise<void> | undefined {
+    const queue = this.#byName.get(name);
+    return queue && (queue.writesEnded ??= Promise.withResolvers()).promise;
+  }
+
   /** Fails the overdue jobs, and starts those that have got more time. Otherwise they would wait for their keys or their turn. */
   sweep(monotonicMs: number): void {
     for (const [pipeline, refusedAtMs] of this.#suspects)
@@ -129,6 +135,10 @@ export class Queues implements JobSink {
 
   /** Looks at the queue in a microtask. Each job that ends wakes the next, so direct calls could overflow the stack on many overdue jobs. */
   #wake(queue: KeyQueue): void {
+    if (queue.writesEnded !== undefined && !queue.isBusy && !queue.waiting.some(({ job }) => mayWrite(job))) {
+      queue.writesEnded.resolve();
+      queue.writesEnded = undefined;
+    }
     if (isUnused(queue)) {
       if (this.#byName.get(queue.name) === queue) this.#byName.delete(queue.name);
       return;

@@ -3,11 +3,16 @@ import type { Plan } from '../commands/step.js';
 import type { Turn } from '../commands/turn.js';
 import type { ErrorReply, Reply } from '../resp/reply.js';
 
-export interface Wave {
+export interface WaveCommands {
   /** The plans of the commands, in their order. */
   readonly plans: readonly Plan[];
   /** The turn of the first command. */
   readonly turn: Turn;
+}
+
+export interface Wave extends WaveCommands {
+  /** The size of the commands. */
+  readonly bytes: number;
   /** Restarts the first command's timeout. */
   renew(): void;
   /** Counts memory against the limits of all connections until the wave ends. Returns false instead if there is no room for it. */

@@ -2,21 +2,27 @@ import type { KvClient } from '@kv/client';
 
 import { rareKey, swap, value as smallValue, watchedPut } from '../scenes/application.js';
 import type { SceneParts } from '../scenes/condition.js';
+import type { StartGateway } from '../scenes/gateway.js';
 import { Load } from '../scenes/load.js';
 import { playPhases, warmUpMs } from '../scenes/play-scene.js';
 import { reportOfLostScene, rowsOf, type SceneReport } from '../scenes/report.js';
 import { SceneCluster, zones } from '../scenes/scene-cluster.js';
 import { calls, keyPrefix, throwFirstError } from './calls.js';
+import { sharedKeyLoads } from './shared-keys.js';
 import type { Situation } from './situation.js';
 
 export interface Play {
   /** Each timing of a situation has other random numbers in its clients, nodes, network and load. */
   readonly timing: number;
   readonly Client: typeof KvClient;
+  readonly startGateway: StartGateway;
 }
 
 /** Measures how one client serves a situation. The same arguments always give the same report. */
-export function playSituation(situation: Situation, { timing, Client }: Play): Promise<SceneReport> {
+export function playSituation(
+  situation: Situation,
+  { timing, Client, startGateway }: Play,
+): Promise<SceneReport> {
   const { seed, condition, layout, consistency } = situation;
   const cluster = new SceneCluster({ ...condition, layout, seed: seed * 100 + timing, Client, consistency });
   const { world, machines, network } = cluster;
@@ -32,6 +38,9 @@ export function playSituation(situation: Situation, { timing, Client }: Play): P
     const client = cluster.connect('near', situation.hasZone ? {} : { zone: undefined });
     const parts = { cluster, node, load, client };
     await startCalls(situation, parts);
+    const stepMs = 1 + situation.syncMs + (layout.roundTripsMs['home']?.['near'] ?? 0);
+    if (situation.sharedKeys !== undefined)
+      await sharedKeyLoads[situation.sharedKeys]({ ...parts, startGateway, stepMs });
     await world.sleep(warmUpMs + 1_000 * cluster.newRandom().float());
     const bytesBefore = network.uplinks.carriedBytes;
     await playPhases(condition, parts);

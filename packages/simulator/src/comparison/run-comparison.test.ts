@@ -4,6 +4,7 @@ import { createSeededRandom } from '@kv/testing';
 
 import { faultConditions } from '../scenes/fault-conditions.js';
 import { reportOfLostScene, rowsOf, type Sample, type SceneReport } from '../scenes/report.js';
+import { loadGateway } from '../scenes/load-gateway.adapter.js';
 import { layouts } from '../scenes/scenes.js';
 import { loadClient } from './load-client.adapter.js';
 import { playSituation } from './play-situation.js';
@@ -141,10 +142,15 @@ it.each([
   ['a rolling restart', /^rolling-restart\//],
   ['a single zone', /\/one-zone\//],
   ['transactions', /transaction of/],
+  ['popular keys', /popular keys$/],
+  ['popular keys at a gateway', /at a gateway$/],
+  ['writes at all beside a killed node', /^(killed|failovers|rolling-restart)\/.*writes at all$/],
 ])('at least one seed in twenty draws %s', (_, pattern) => {
   const situations = Array.from({ length: 300 }, (_, index) => describeSituation(drawSituation(index + 1)));
   expect(situations.filter((situation) => pattern.test(situation)).length).toBeGreaterThanOrEqual(15);
 });
+
+const startGateway = await loadGateway();
 
 describe('in the simulator, beside a killed node', () => {
   const situation: Situation = {
@@ -155,6 +161,7 @@ describe('in the simulator, beside a killed node', () => {
     keyCount: 10,
     rates: [{ call: 'get', perSecond: 5 }],
     hasSmallCalls: false,
+    sharedKeys: undefined,
     condition: faultConditions['killed']!,
   };
 
@@ -167,8 +174,9 @@ describe('in the simulator, beside a killed node', () => {
       }
     }
     return compare({
-      playToday: ({ timing }) => playSituation(situation, { timing, Client: Changed as typeof KvClient }),
-      playOther: ({ timing }) => playSituation(situation, { timing, Client: KvClient }),
+      playToday: ({ timing }) =>
+        playSituation(situation, { timing, Client: Changed as typeof KvClient, startGateway }),
+      playOther: ({ timing }) => playSituation(situation, { timing, Client: KvClient, startGateway }),
     });
   }
 

@@ -9,6 +9,7 @@ import { slowLineConditions } from '../scenes/slow-line-conditions.js';
 import { zoneConditions } from '../scenes/zone-conditions.js';
 import { type CallName, calls, isBulk } from './calls.js';
 import { failovers } from './failovers.js';
+import { type SharedKeyLoad, sharedKeyLoads } from './shared-keys.js';
 
 /** An ordinary application on an ordinary cluster, under at most one condition. */
 export interface Situation {
@@ -26,6 +27,7 @@ export interface Situation {
   readonly rates: readonly { readonly call: CallName; readonly perSecond: number }[];
   /** Whether the client also makes small gets, puts, increments and transactions, and keeps a watch. */
   readonly hasSmallCalls: boolean;
+  readonly sharedKeys: SharedKeyLoad | undefined;
   readonly conditionName: string;
   readonly condition: Condition;
   /** The zone of the affected node. The client stands in `near`. */
@@ -80,9 +82,16 @@ export function drawSituation(seed: number): Situation {
   const zone = random.pick([...zones, 'near'] as const);
   // This draw comes last, so that a new condition of the scenes changes nothing else.
   const [conditionName, condition] = drawCondition(random);
+  const sharedKeys = drawSharedKeys(seed);
   const consistency = seed % 2 === 1 ? 'linearizable' : 'quorum';
-  const load = { consistency, valueBytes, keyCount, rates, hasSmallCalls } as const;
+  const load = { consistency, valueBytes, keyCount, rates, hasSmallCalls, sharedKeys } as const;
   return { seed, layoutName, layout, syncMs, hasZone, ...load, conditionName, condition, zone };
+}
+
+/** Every second seed has such a load. Its generator is a separate one, so that a new load changes nothing else. */
+function drawSharedKeys(seed: number): SharedKeyLoad | undefined {
+  const random = createSeededRandom(-seed);
+  return random.below(2) === 0 ? random.pick(Object.keys(sharedKeyLoads) as SharedKeyLoad[]) : undefined;
 }
 
 function drawCondition(random: SeededRandom): NamedCondition {
@@ -117,5 +126,6 @@ export function describeSituation(situation: Situation): string {
       ({ call, perSecond }) => `${call} of ${isBulk(call) ? `${keyCount} x ` : ''}${size} at ${perSecond}/s`,
     ),
     ...(situation.hasSmallCalls ? ['small calls'] : []),
+    ...(situation.sharedKeys === undefined ? [] : [situation.sharedKeys]),
   ].join(', ');
 }

@@ -47,7 +47,8 @@ async function runTask(task: SeedTask | PlayTask): Promise<SeedReport | SceneRep
   if ('scene' in task) return playScene(task, await loadGateway());
   if ('timing' in task) {
     const Client = await loadClient(task);
-    return playSituation(drawSituation(task.seed), { timing: task.timing, Client });
+    const startGateway = await loadGateway(task.checkout);
+    return playSituation(drawSituation(task.seed), { timing: task.timing, Client, startGateway });
   }
   const bug = task.bug === undefined ? undefined : bugNamed(task.bug);
   return runSeed(task.seed, { ...task, bug });

@@ -1,5 +1,7 @@
 import { Duplex } from 'node:stream';
 
+import type { KvClientOptions } from '@kv/client';
+
 import { SimulatedClock } from '../world/simulated-clock.js';
 import { createSimulatedProcess } from '../world/simulated-process.js';
 import { createSimulatedTimers } from '../world/simulated-timers.js';
@@ -18,10 +20,16 @@ export interface Gateway {
   readonly send: SendCommand;
   /** Calls the listener with the text of each message of the channel. */
   readonly subscribe: (channel: string, listener: (message: string) => void) => Promise<void>;
+  /** Opens a connection whose commands do not wait for each other's replies. Each reply must be a single line. */
+  readonly openPipeline: () => SendCommand;
 }
 
 /** Starts a gateway beside the application. Commands use a pool of connections, so that none waits for another. */
-export async function connectGateway(cluster: SceneCluster, startGateway: StartGateway): Promise<Gateway> {
+export async function connectGateway(
+  cluster: SceneCluster,
+  startGateway: StartGateway,
+  clientOptions: Pick<KvClientOptions, 'ordering'> = {},
+): Promise<Gateway> {
   const { world, machines } = cluster;
   const clock = new SimulatedClock(world, { skewMs: 0, rate: 1 });
   const timers = createSimulatedTimers(world, { process: createSimulatedProcess('gateway'), clock });
@@ -36,7 +44,8 @@ export async function connectGateway(cluster: SceneCluster, startGateway: StartG
       sleep: (ms: number) => world.sleep(ms),
       randomInteger: () => 1 + random.uint32(),
       report: (error: unknown) => world.caught(error),
-      connect: () => cluster.connect('near', { keyEncoding: 'binary', valueEncoding: 'binary' }),
+      connect: () =>
+        cluster.connect('near', { ...clientOptions, keyEncoding: 'binary', valueEncoding: 'binary' }),
       listen: (_options: unknown, _ports: unknown, onConnection: typeof accept) => {
         accept = onConnection;
         return Promise.resolve({ port: 0, sockets: new Set() });
@@ -50,6 +59,7 @@ export async function connectGateway(cluster: SceneCluster, startGateway: StartG
       await send(...words).finally(() => pool.push(send));
     },
     subscribe: (channel, listener) => openConnection(accept, listener)('SUBSCRIBE', channel),
+    openPipeline: () => openPipeline(accept),
   };
 }
 
@@ -61,22 +71,41 @@ function openConnection(
   accept: (socket: Duplex) => void,
   onMessage?: (message: string) => void,
 ): SendCommand {
-  let onReply: (reply: string) => void;
+  let onReply: OnReply;
+  const socket = openSocket(accept, (text) => {
+    for (const [, message] of text.matchAll(pushedMessage)) onMessage?.(message!);
+    onReply(text);
+  });
+  return (...words) => send(socket, words, (listener) => (onReply = listener));
+}
+
+function openPipeline(accept: (socket: Duplex) => void): SendCommand {
+  const waiting: OnReply[] = [];
+  const socket = openSocket(accept, (text) => {
+    for (const reply of text.trimEnd().split('\r\n')) waiting.shift()!(reply);
+  });
+  return (...words) => send(socket, words, (listener) => waiting.push(listener));
+}
+
+type OnReply = (reply: string) => void;
+
+function send(socket: Duplex, words: readonly string[], expect: (onReply: OnReply) => void): Promise<void> {
+  return new Promise((resolve, reject) => {
+    expect((reply) => (reply.startsWith('-') ? reject(new Error(reply.trim())) : resolve()));
+    const lines = [`*${words.length}`, ...words.flatMap((word) => [`$${word.length}`, word])];
+    socket.push(`${lines.join('\r\n')}\r\n`);
+  });
+}
+
+function openSocket(accept: (socket: Duplex) => void, onText: (text: string) => void): Duplex {
   const ignore = (): void => undefined;
   const socket = new Duplex({
     read: ignore,
     write(reply: Buffer, _encoding, done) {
-      const text = reply.toString();
-      for (const [, message] of text.matchAll(pushedMessage)) onMessage?.(message!);
-      onReply(text);
+      onText(reply.toString());
       done();
     },
   });
   accept(Object.assign(socket, { setNoDelay: ignore, setKeepAlive: ignore }));
-  return (...words) =>
-    new Promise((resolve, reject) => {
-      onReply = (reply) => (reply.startsWith('-') ? reject(new Error(reply.trim())) : resolve());
-      const lines = [`*${words.length}`, ...words.flatMap((word) => [`$${word.length}`, word])];
-      socket.push(`${lines.join('\r\n')}\r\n`);
-    });
+  return socket;
 }
