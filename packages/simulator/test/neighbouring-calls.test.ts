@@ -177,6 +177,47 @@ describe.each<[string, (kv: KvClient, work: () => Promise<void>) => Promise<unkn
     expect(Math.max(...putsMs)).toBeLessThan(150);
   });
 
+  it('runs its function at most twice if the key is idle between the puts', async () => {
+    const runs = await play(async ({ kv, sleep }) => {
+      let runs = 0;
+      await change(kv, async () => {
+        runs += 1;
+        await sleep(10);
+        void kv.put('key', 'put');
+        await sleep(10);
+      });
+      return runs;
+    });
+    expect(runs).toBe(2);
+  });
+
+  it('lets a held put with a short timeout succeed, and a get at one see it', async () => {
+    const values = await play(async ({ kv, sleep }) => {
+      const changed = change(kv, () => sleep(300));
+      await sleep(50);
+      await kv.put('key', 'first');
+      await sleep(300);
+      const options = { consistency: 'one', timeoutMs: 100 } as const;
+      const [, seen] = await Promise.all([kv.put('key', 'held', options), kv.get('key', options)]);
+      await changed;
+      return [seen, await kv.get('key')];
+    });
+    expect(values).toEqual(['held', 'changed']);
+  });
+
+  it('holds up no read while no write waits', async () => {
+    const readMs = await play(async ({ kv, sleep, timed }) => {
+      const changed = change(kv, () => sleep(300));
+      await sleep(50);
+      await kv.put('key', 'first');
+      await sleep(300);
+      const readMs = await timed(() => Promise.all([kv.get('key'), kv.transaction((tx) => tx.get('key'))]));
+      await changed;
+      return readMs;
+    });
+    expect(readMs).toBeLessThan(20);
+  });
+
   it('holds them back only once if its function is slow, for a tenth of the timeout', async () => {
     const scenario = (scene: Scene) =>
       besidePuts(scene, () => failureOf(change(scene.kv, () => scene.sleep(1_000))));

@@ -1,37 +1,58 @@
 import type { WriteHold } from '@kv/arguments';
 
-import { lineTimeShareMax } from '../../limits/load.js';
+import { heldCallTimeShareMax, lineTimeShareMax } from '../../limits/load.js';
 import type { AttemptPorts } from '../../operations/lifecycle/attempt-ports.js';
+import type { Operation } from '../../operations/ordering/key-line.js';
+import type { HeldLine } from '../../operations/ordering/key-order.js';
 
-/**
- * Holds back the client's own writes of these keys for one attempt of `update` or `transaction` (protocol rule *Held writes*).
- * Returns `undefined` if none of the keys has a write in flight.
- *
- * @param timeoutMs The held writes wait for a share of this time at most, once the attempt has begun.
- */
-export function holdWrites(
-  keys: readonly Buffer[],
-  timeoutMs: number,
-  { keyOrder, clock, timers }: AttemptPorts,
-): WriteHold | undefined {
-  const lines = keys.flatMap((key) => keyOrder.hold(key) ?? []);
-  if (lines.length === 0) return undefined;
-  const expiry: PromiseWithResolvers<void> = Promise.withResolvers();
-  const release = (): void => {
-    cancelTimer();
-    for (const line of lines.splice(0)) line.release(clock.monotonicMs());
-  };
-  const startTimer = (): (() => void) =>
-    timers.after(lineTimeShareMax * timeoutMs, () => {
-      hold.hasExpired = true;
-      release();
-      expiry.resolve();
+/** Holds back the client's own writes of some keys for one attempt of `update` or `transaction` (protocol rule *Held writes*). */
+export class LineHold implements WriteHold {
+  readonly ready: Promise<void> | undefined;
+  hasExpired = false;
+  readonly #ports: AttemptPorts;
+  readonly #lines: HeldLine[];
+  readonly #expiry: PromiseWithResolvers<void> = Promise.withResolvers();
+  /** When the attempt, or the wait for the writes in flight, has used up its time. */
+  #endsAtMs = Infinity;
+  /** When a held call must go on, because its own timeout is short. */
+  #yieldsAtMs = Infinity;
+  #cancelTimer: (() => void) | undefined;
+
+  /** @param timeoutMs The held writes wait for a share of this time at most, once the attempt has begun. */
+  constructor(keys: readonly Buffer[], timeoutMs: number, ports: AttemptPorts) {
+    this.#ports = ports;
+    this.#lines = keys.flatMap((key) => ports.keyOrder.hold(key, (call) => this.#noteWaiting(call)) ?? []);
+    const beginTime = (): void => {
+      if (this.#lines.length === 0) return;
+      this.#endsAtMs = ports.clock.monotonicMs() + lineTimeShareMax * timeoutMs;
+      this.#setTimer();
+    };
+    beginTime();
+    const waves = this.#lines.flatMap(({ drained }) => drained ?? []);
+    if (waves.length > 0)
+      this.ready = Promise.race([Promise.all(waves).then(beginTime), this.#expiry.promise]);
+  }
+
+  release(): void {
+    this.#cancelTimer?.();
+    for (const line of this.#lines.splice(0)) line.release(this.#ports.clock.monotonicMs());
+  }
+
+  #noteWaiting({ beganAtMs, bounds }: Operation): void {
+    const yieldsAtMs = beganAtMs + heldCallTimeShareMax * bounds.timeoutMs;
+    if (yieldsAtMs >= this.#yieldsAtMs) return;
+    this.#yieldsAtMs = yieldsAtMs;
+    this.#setTimer();
+  }
+
+  #setTimer(): void {
+    const { clock, timers } = this.#ports;
+    const leftMs = Math.min(this.#endsAtMs, this.#yieldsAtMs) - clock.monotonicMs();
+    this.#cancelTimer?.();
+    this.#cancelTimer = timers.after(Math.max(0, leftMs), () => {
+      this.hasExpired = true;
+      this.release();
+      this.#expiry.resolve();
     });
-  let cancelTimer = startTimer();
-  const drained = Promise.all(lines.map((line) => line.drained)).then(() => {
-    cancelTimer();
-    if (lines.length > 0) cancelTimer = startTimer();
-  });
-  const hold = { ready: Promise.race([drained, expiry.promise]), hasExpired: false, release };
-  return hold;
+  }
 }

@@ -24,6 +24,13 @@ export class Turn {
   ) {}
 }
 
+/** Keeps the next wave of a line back. */
+export interface Hold {
+  readonly onWaiting: (operation: Operation) => void;
+  /** Is called when the current wave has ended. */
+  readonly onDrained: () => void;
+}
+
 export class KeyLine implements KeyEntry {
   hash = 0;
   sibling: this | undefined = undefined;
@@ -40,8 +47,7 @@ export class KeyLine implements KeyEntry {
   /** The writes that were sent last. It stays unset for the line's first write, unless that one is blocked. */
   wave: readonly Turn[] | undefined = undefined;
   blockage: Blockage | undefined = undefined;
-  /** Set while a hold keeps the next wave back. It is called when the current wave has ended. */
-  onDrained: (() => void) | undefined = undefined;
+  hold: Hold | undefined = undefined;
   /** The current wave, if it has writes of several kinds. */
   mixedWave: readonly Turn[] | undefined = undefined;
 
@@ -52,6 +58,11 @@ export class KeyLine implements KeyEntry {
     /** The kind of the current wave's first write. */
     public kind: string,
   ) {}
+
+  /** Whether the line has a hold, but no calls. */
+  get isOnlyHeld(): boolean {
+    return this.hold !== undefined && this.inFlight === 1 && !this.waiting?.size && !this.mixedWave;
+  }
 
   /** Takes the calls that can start now out of the line: the reads at its head, and the next wave. */
   takeNext(): Turn[] {
