@@ -62,6 +62,10 @@ export class Queues implements JobSink {
     if (!queues.some(({ isBusy }) => isBusy)) this.#wake(queues[0]!);
   }
 
+  has(name: string): boolean {
+    return this.#byName.has(name);
+  }
+
   /** Resolves when the key has no write in flight or waiting. Returns `undefined` if it has no queue. */
   whenWritten(name: string): Promise<void> | undefined {
     const queue = this.#byName.get(name);

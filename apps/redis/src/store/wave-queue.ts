@@ -82,15 +82,15 @@ export class WaveQueue {
   /** Returns the waves that can begin now, as far as they fit into one commit. */
   #nextBatch(): QueuedWave[] {
     const batch: QueuedWave[] = [];
-    let names = new Set<string>();
+    const names = new Set<string>();
     let bytes = 0;
     this.#waitingKeys = new KeyUses();
     const join = (queued: QueuedWave): boolean => {
-      const joined = names.union(queued.keys);
-      const fits = joined.size <= joinedKeysMax && bytes + queued.wave.bytes <= waveBytesMax;
+      // The last wave may exceed the keys of a batch. Otherwise two long pipelines could never share a commit.
+      const fits = names.size <= joinedKeysMax && bytes + queued.wave.bytes <= waveBytesMax;
       if (batch.length > 0 && !(fits && queued.mayShare && batch[0]!.mayShare)) return false;
       batch.push(queued);
-      names = joined;
+      for (const name of queued.keys.keys()) names.add(name);
       bytes += queued.wave.bytes;
       return true;
     };

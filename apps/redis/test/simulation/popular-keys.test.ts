@@ -69,6 +69,18 @@ test('a pipeline keeps sharing commits beside single commands on its keys', asyn
     return counts;
   });
   expect(counts.applied).toBe(10);
+  // Only a wave that begins while no key has a queue can lose its first attempt.
+  expect(counts.conflicts).toBeLessThan(3);
+});
+
+test('long pipelines that have only one key in common share commits', async () => {
+  const counts = await play(async (gateway) => {
+    const counts = countCommits(gateway);
+    const writesOf = (client: number) => range(100).map((index) => `SET ${client}:${index} 1`);
+    await Promise.all(range(5).map((client) => gateway.connect().pipeline(...writesOf(client), 'INCR all')));
+    return counts;
+  });
+  expect(counts).toEqual({ applied: 3, conflicts: 0 });
 });
 
 test('a refused command fails alone in a commit that several pipelines share', async () => {
