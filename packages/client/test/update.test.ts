@@ -113,9 +113,9 @@ describe('update', () => {
   });
 
   it('runs the calls of one client in order and once each, however long their queue takes', async () => {
-    const { cluster, client, sent, settle } = twoClients({ timeoutMs: 100 });
+    const { cluster, client, sent, settle } = twoClients();
     const calls = Array.from({ length: 20 }, (_, index) => index + 1);
-    cluster.faults.putIf.push(...calls.map(() => ({ slowMs: 20 })));
+    cluster.faults.putIf.push(...calls.map(() => ({ slowMs: 300 })));
     expect(await settle(Promise.all(calls.map(() => client.update('k', plusOne))))).toEqual(
       calls.map(String),
     );
