@@ -97,7 +97,14 @@ describe.each([
     ['put', (kv) => kv.put('key', 'later')],
     ['update', (kv) => kv.update('key', () => 'later')],
     ['commit', (kv) => kv.commit({ writes: [{ type: 'put', key: 'key', value: 'later' }] })],
-    ['transaction', (kv) => kv.transaction(async (tx) => (await tx.get('key'), tx.put('key', 'later')))],
+    [
+      'transaction',
+      (kv) =>
+        kv.transaction(async (tx) => {
+          await tx.get('key');
+          tx.put('key', 'later');
+        }),
+    ],
   ])('gives way to a later %s, and never overwrites it', async (_, later) => {
     const { errors, laterMs, value } = await playFault(async ({ kv, sleep, timed }) => {
       const blocked = range(3).map(() => failureOf(write(kv)));

@@ -93,8 +93,8 @@ test('a refused command fails alone in a commit that several pipelines share', a
       [...(request.writes ?? [])].some(({ key }) => isRefused(key))
         ? Promise.reject(refusal)
         : commit(request, options);
-    client.put = ((key, value, options) =>
-      isRefused(key) ? Promise.reject(refusal) : put(key, value, options as object)) as typeof put;
+    client.put = (key, value, options) =>
+      isRefused(key) ? Promise.reject(refusal) : put(key, value, options as object);
     const lasts = ['SET a 1', 'SET refused 1', 'SET b 1'];
     const replies = await Promise.all(lasts.map((last) => gateway.connect().pipeline(...increments, last)));
     return [...replies.map((each) => each.at(-1)), await gateway.connect().send('GET', counters[0]!)];
