@@ -131,6 +131,20 @@ describe.each([
   });
 });
 
+it('an update with a time to live gives way to a later one without, while the clocks are disputed', async () => {
+  const { error, laterMs, value } = await play(async ({ kv, cluster, sleep, timed }) => {
+    await disputeClocks(cluster.machines);
+    await sleep(5_000);
+    const blocked = failureOf(kv.update('key', () => 'expiring', { ttlMs: 600_000 }));
+    await sleep(300);
+    const laterMs = await timed(() => kv.update('key', () => 'later'));
+    return { error: await blocked, laterMs, value: await kv.get('key') };
+  });
+  expect(error).toMatchObject({ code: 'clock-drift', outcome: 'not-applied' });
+  expect(laterMs).toBeLessThan(1_000);
+  expect(value).toBe('later');
+});
+
 it('puts at all that reads have passed succeed in their order when the node is back', async () => {
   const value = await play(async ({ kv, cluster, sleep }) => {
     const node = cluster.machines[2]!;
