@@ -27,7 +27,7 @@ export const sharedKeyLoads = {
 
   /** Each request counts for one of twenty tenants, and renews a session. A connection could not run that many commands one by one. */
   async 'popular keys at a gateway'({ cluster, load, startGateway, stepMs }) {
-    const gateway = await connectGateway(cluster, startGateway, { ordering: false });
+    const gateway = await connectGateway(cluster, startGateway);
     const connections = [gateway.openPipeline(), gateway.openPipeline()];
     load.add('gateway-request', Math.min(100, 500 / stepMs), async (random) => {
       const send = random.pick(connections);

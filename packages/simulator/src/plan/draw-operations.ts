@@ -69,7 +69,7 @@ function drawMix(random: SeededRandom, profile: Profile, thinkMs: number): Mix {
   const { coldShare = 0.02, scanShare = 0.006, ttlMsMax = ttlMsLong } = profile;
   const keyCount = Math.min(keysMax, 3 + random.below(14));
   const keys = Array.from({ length: keyCount }, (_, index) => `k${index}`);
-  const levels = new Map(keys.map((key) => [key, drawLevels(random, linearizableShare)]));
+  const levels = new Map(keys.map((key) => [key, profile.levels ?? drawLevels(random, linearizableShare)]));
   const drawn = {
     getShare: 0.4 + random.float() * 0.25,
     deleteShare: 0.05 + random.float() * 0.15,

@@ -472,6 +472,14 @@ export const profiles = {
     hasFollowers: true,
     workloads: [{}, { staged: changes }, {}],
   },
+  /** Writes at ALL meet nodes that are down, beside other calls of their client on the same keys (rule *Blocked writes*). */
+  'blocked-writes': {
+    faults: { process: 6, power: 4, machine: 4 },
+    nodes: [3],
+    levels: ['all', 'quorum', 'linearizable'],
+    keysMax: 2,
+    sequencesLeast: 4,
+  },
   ...lockProfiles,
   ...queueProfiles,
 } as const satisfies Record<string, Profile>;

@@ -25,11 +25,7 @@ export interface Gateway {
 }
 
 /** Starts a gateway beside the application. Commands use a pool of connections, so that none waits for another. */
-export async function connectGateway(
-  cluster: SceneCluster,
-  startGateway: StartGateway,
-  clientOptions: Pick<KvClientOptions, 'ordering'> = {},
-): Promise<Gateway> {
+export async function connectGateway(cluster: SceneCluster, startGateway: StartGateway): Promise<Gateway> {
   const { world, machines } = cluster;
   const clock = new SimulatedClock(world, { skewMs: 0, rate: 1 });
   const timers = createSimulatedTimers(world, { process: createSimulatedProcess('gateway'), clock });
@@ -44,8 +40,12 @@ export async function connectGateway(
       sleep: (ms: number) => world.sleep(ms),
       randomInteger: () => 1 + random.uint32(),
       report: (error: unknown) => world.caught(error),
-      connect: () =>
-        cluster.connect('near', { ...clientOptions, keyEncoding: 'binary', valueEncoding: 'binary' }),
+      connect: ({ ordering }: KvClientOptions) =>
+        cluster.connect('near', {
+          ...(ordering === false && { ordering }),
+          keyEncoding: 'binary',
+          valueEncoding: 'binary',
+        }),
       listen: (_options: unknown, _ports: unknown, onConnection: typeof accept) => {
         accept = onConnection;
         return Promise.resolve({ port: 0, sockets: new Set() });
