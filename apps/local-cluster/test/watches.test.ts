@@ -85,7 +85,7 @@ it('one client has more watches than a connection has streams, and its operation
 
   await client.putMany(keys.map((key) => [key, `of ${key}`]));
   // Unlike a put, these need a stream of their own.
-  expect(await client.touch('many/0')).toBe(true);
+  expect(await client.touch('many/0', { keepTtl: false })).toBe(true);
   expect(await client.status(node.address)).toMatchObject({ serving: true });
   const told = await Promise.all(watches.map((watch) => eventsUntil(watch, ({ type }) => type === 'put')));
   expect(told.map((events) => events.at(-1))).toMatchObject(keys.map((key) => ({ key, value: `of ${key}` })));

@@ -74,7 +74,7 @@ const cases: [operation: string, cause: string, key: string | undefined, call: (
   ['getMetadata', 'a long key', long, () => tenant.getMetadata(long)],
   ['put', 'a long key', long, () => typed.put(long, 1)],
   ['delete', 'a long key', long, () => tenant.delete(long)],
-  ['touch', 'a long key', long, () => tenant.touch(long)],
+  ['touch', 'a long key', long, () => tenant.touch(long, { keepTtl: false })],
   ['increment', 'a text', 'shop', () => tenant.increment('shop')],
   ['update', 'a long key', long, () => tenant.update(long, () => 'x')],
   ['update', 'an unreadable value', 'shop', () => typed.update('shop', () => 1)],

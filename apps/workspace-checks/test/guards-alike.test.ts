@@ -130,6 +130,32 @@ describe.each<[string, () => Namespace | Promise<Namespace>]>([
     expect(await store.getEntry('token')).toEqual(before);
   });
 
+  it.each([undefined, {}, { ttlMs: undefined }, { expiresAtMs: undefined }, { keepTtl: true }])(
+    'refuses a touch with the options %p, and keeps the expiry',
+    async (options) => {
+      await store.put('session', 'ada', { ttlMs: 600_000 });
+      const before = await store.getEntry('session');
+      for (const key of ['session', 'absent']) {
+        await expect(store.touch(key, options as never)).rejects.toMatchObject({
+          code: 'invalid-argument',
+          outcome: 'not-applied',
+          message: expect.stringMatching(/ttlMs or expiresAtMs is needed.*keepTtl: false/),
+        });
+      }
+      expect(await store.getEntry('session')).toEqual(before);
+    },
+  );
+
+  it('removes an expiry in a touch only with keepTtl: false and no time', async () => {
+    await store.put('session', 'ada', { ttlMs: 600_000 });
+    for (const options of [null, 60_000, { ttlMs: null }, { expiresAtMs: null }, { keepTtl: 0 }])
+      await expect(store.touch('session', options as never)).rejects.toThrow();
+    await store.touch('session', { keepTtl: false, ttlMs: 900_000 });
+    expect((await store.getEntry('session'))!.expiresAtMs).toBeDefined();
+    expect(await store.touch('session', { keepTtl: false })).toBe(true);
+    expect(await store.getEntry('session')).toMatchObject({ value: 'ada', expiresAtMs: undefined });
+  });
+
   it('removes an expiry in an update only with keepTtl: false', async () => {
     const numbers = store.typed<number>();
     await numbers.put('trial', 1, { ttlMs: 600_000 });

@@ -8,7 +8,7 @@ import { type KvStore, open } from '@kv/storage';
 type Store = Pick<KvStore<'utf8', 'json'>, 'increment' | 'update'> & {
   put(key: string, value: unknown, options?: object): Promise<unknown>;
   delete(key: string, options?: object): Promise<unknown>;
-  touch(key: string): Promise<boolean>;
+  touch(key: string, options: object): Promise<boolean>;
   getEntry(key: string): ValueEntry<unknown> | undefined | Promise<ValueEntry<unknown> | undefined>;
   close(): Promise<void>;
 };
@@ -70,7 +70,7 @@ describe.each<[string, () => Store | Promise<Store>]>([
     await store.put('lease', 2, { ifVersion: version, keepTtl: true });
     const kept = await entryOf('lease');
     expect(kept).toMatchObject({ value: 2, expiresAtMs });
-    await store.touch('lease');
+    await store.touch('lease', { keepTtl: false });
     expect(await store.put('lease', 3, { ifVersion: kept.version })).toMatchObject({ applied: false });
     await store.put('lease', 3, { ifVersion: (await entryOf('lease')).version, expiresAtMs: 1 });
     expect(await store.getEntry('lease')).toBeUndefined();

@@ -42,7 +42,7 @@ it.each<Case>([
   ['has', key, (client) => client.has(key)],
   ['put', key, (client) => client.put(key, 1, { ifAbsent: true })],
   ['delete', key, (client) => client.delete(key)],
-  ['touch', key, (client) => client.touch(key)],
+  ['touch', key, (client) => client.touch(key, { keepTtl: false })],
   ['increment', key, (client) => client.increment(key)],
   ['putMany', key, (client) => client.putMany([[key, 1]])],
   ['putMany', key, (client) => client.putMany([{ key, value: 1 }])],

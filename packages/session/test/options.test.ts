@@ -57,6 +57,14 @@ it('ttlMs: Infinity keeps a session for ever', async () => {
   expect(await request(1e9)).toBe(Infinity);
 });
 
+it.each([
+  ['has no expiry, with ttlMs: Infinity', { ttlMs: Infinity }, null],
+  ['expires in a thousand years', {}, 3e13],
+])('a renewal removes the expiry of a session whose cookie now %s', async (_, options, maxAge) => {
+  const request = await loggedIn(options, 600_000);
+  expect(await request(1_000, maxAge)).toBe(Infinity);
+});
+
 it('a store without touchAfterMs reads no clock, which a simulation would forbid', async () => {
   const nowMs = jest.fn(() => 0);
   const store = new KvSessionStore(stored, {}, { clock: { nowMs } });

@@ -75,7 +75,9 @@ describe('the save of a loaded session', () => {
     const send = stored.put.bind(stored);
     jest
       .spyOn(stored as AnyStore, 'put')
-      .mockImplementation((...given) => stored.touch('session:id').then(() => send(...given)));
+      .mockImplementation((...given) =>
+        stored.touch('session:id', { keepTtl: false }).then(() => send(...given)),
+      );
     await expect(store.set('id', session)).rejects.toThrow('touchAfterMs');
     await stored.close();
   });

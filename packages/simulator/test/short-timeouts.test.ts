@@ -9,7 +9,7 @@ const operations: Record<string, (client: KvClient, key: string, timeoutMs: numb
   delete: (client, key, timeoutMs) => client.delete(key, { timeoutMs }),
   linearizable: (client, key, timeoutMs) => client.put(key, 'v', { timeoutMs, consistency: 'linearizable' }),
   increment: (client, key, timeoutMs) => client.increment(key, 1, { timeoutMs }),
-  touch: (client, key, timeoutMs) => client.touch(key, { timeoutMs }),
+  touch: (client, key, timeoutMs) => client.touch(key, { ttlMs: 60_000, timeoutMs }),
 };
 
 describe('a timeout of one and a half times the latency', () => {

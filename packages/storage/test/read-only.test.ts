@@ -75,7 +75,7 @@ describe('a store that is opened with readOnly', () => {
     ['batch', (store) => store.batch([{ type: 'delete', key: 'a' }])],
     ['increment', (store) => store.increment('a')],
     ['update', (store) => store.update('a', () => '2')],
-    ['touch of an absent key', (store) => store.touch('absent')],
+    ['touch of an absent key', (store) => store.touch('absent', { keepTtl: false })],
     ['clear of an empty range', (store) => store.clear({ prefix: 'absent' })],
     ['a transaction that writes', (store) => store.transaction((tx) => tx.put('a', '2'))],
     ['a typed put', (store) => store.typed<number>().put('a', 2)],

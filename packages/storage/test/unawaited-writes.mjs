@@ -20,7 +20,7 @@ const writes = [
   () => store.batch([{ type: 'put', key: 'e', value: '1' }]),
   () => store.increment('f'),
   () => store.update('g', () => '1'),
-  () => store.touch('a'),
+  () => store.touch('a', { keepTtl: false }),
   () => store.commit({ writes: [{ type: 'put', key: 'h', value: '1' }] }),
   () => store.transaction((tx) => tx.put('i', '1')),
   () => store.namespace('j').typed().put('k', 1),

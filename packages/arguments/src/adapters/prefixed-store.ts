@@ -29,7 +29,7 @@ export interface AnyStore {
   has(key: string): boolean | Promise<boolean>;
   put(key: string, value: string, options?: Lifetime): Promise<unknown>;
   delete(key: string, options?: object): Promise<unknown>;
-  touch(key: string, options?: Lifetime): Promise<unknown>;
+  touch(key: string, options: Lifetime & { readonly keepTtl?: false | undefined }): Promise<unknown>;
   keys(range: { readonly prefix: string }): AsyncIterable<unknown>;
   entries(range: { readonly prefix: string }): AsyncIterable<[key: unknown, value: unknown]>;
   clear(range: { readonly prefix: string }): Promise<unknown>;
@@ -142,8 +142,11 @@ export class PrefixedStore {
     });
   }
 
+  /** Replaces the expiry. As in `put`, an empty lifetime means that the key never expires. */
   async touch(key: string, lifetime: Lifetime): Promise<void> {
-    await this.#at(key, (stored) => this.#store.touch(stored, lifetime));
+    const hasTime = lifetime.ttlMs !== undefined || lifetime.expiresAtMs !== undefined;
+    const options = hasTime ? lifetime : { ...lifetime, keepTtl: false as const };
+    await this.#at(key, (stored) => this.#store.touch(stored, options));
   }
 
   async keys(base = ''): Promise<string[]> {

@@ -55,6 +55,16 @@ export function updateKeepsTtl(options: ConditionOptions): boolean {
 }
 
 /**
+ * Refuses a `touch` without a time. A forgotten option would otherwise make a session last for ever.
+ *
+ * @throws KvError `invalid-argument` unless the options give an expiry, or remove it with `keepTtl: false`
+ */
+export function refuseTouchWithoutTime(options: ConditionOptions): void {
+  if (!updateKeepsTtl(options)) return;
+  throw refused('touch: ttlMs or expiresAtMs is needed; to remove the expiry, give keepTtl: false');
+}
+
+/**
  * Refuses conditions in the options of a method that writes many keys or returns no result.
  *
  * @throws KvError `invalid-argument` if the options name a condition

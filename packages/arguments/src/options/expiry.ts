@@ -9,7 +9,7 @@ export function refuseZeroTtl(ttlMs: unknown): void {
   if (ttlMs !== 0) return;
   throw new KvError(
     'invalid-argument',
-    'ttlMs: at least 1 is needed, not 0; for no expiry leave it out, or give update keepTtl: false; for a time that may have run out, give expiresAtMs',
+    'ttlMs: at least 1 is needed, not 0; for no expiry leave it out, or give update or touch keepTtl: false; for a time that may have run out, give expiresAtMs',
   );
 }
 

@@ -126,13 +126,13 @@ export abstract class ValueMethods<K extends AnyEncoding, Output, Input> {
   }
 
   /**
-   * Sets a new expiry without resending the value, which gets a new version. Without options the key never expires. It never
-   * undoes a put or a delete. Returns `false` if the key does not exist.
+   * Sets a new expiry without resending the value, which gets a new version. It rejects without a time, unless
+   * `keepTtl: false` asks to remove the expiry. It never undoes a put or a delete. Returns `false` if the key does not exist.
    *
    * @example
    * const exists = await client.touch('session:42', { ttlMs: 60_000 });
    */
-  touch(key: Encodable<K>, options: TouchOptions = {}): Promise<boolean> {
+  touch(key: Encodable<K>, options: TouchOptions): Promise<boolean> {
     return named(this.#touch(key, options), { operation: 'touch', key, prefix: this.#parts.prefix, options });
   }
 
@@ -257,7 +257,7 @@ export abstract class ValueMethods<K extends AnyEncoding, Output, Input> {
     return namingCall({ operation, prefix: this.#parts.prefix, options: undefined }, step);
   }
 
-  async #touch(key: Encodable<K>, options: TouchOptions): Promise<boolean> {
+  async #touch(key: Encodable<K>, options: TouchOptions = {}): Promise<boolean> {
     const touch = this.#operations.touch(key, options);
     if (touch !== undefined) return this.#parts.attempts.run(touch);
     const { signal, timeoutMs } = options;

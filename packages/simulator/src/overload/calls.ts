@@ -75,7 +75,7 @@ export const calls = {
     keys: 0,
     saturating: [16, 16],
     takesAnySize: true,
-    send: ({ client, storedKey }) => client.touch(storedKey),
+    send: ({ client, storedKey }) => client.touch(storedKey, { keepTtl: false }),
   },
   range: {
     keys: 0,

@@ -117,7 +117,7 @@ describe('an error of an embedded namespace', () => {
     ['put', 'long', (space) => space.put(long, 'v')],
     ['put', 'bad', (space) => space.put('bad', 'v', { ifAbsent: true })],
     ['delete', 'long', (space) => space.delete(long)],
-    ['touch', 'long', (space) => space.touch(long)],
+    ['touch', 'long', (space) => space.touch(long, { keepTtl: false })],
     ['increment', 'text', (space) => space.increment('text')],
     ['update', 'bad', (space) => space.update('bad', () => 'v')],
     ['batch', 'long', (space) => space.batch([put('a'), put(long), put('b')])],

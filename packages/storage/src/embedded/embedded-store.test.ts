@@ -185,7 +185,7 @@ describe('embedded store', () => {
       { type: 'put', key: 'b', value: '2', ttlMs: 100 },
     ]);
     expect(await store.touch('a', { ttlMs: 1_000 })).toBe(true);
-    expect(await store.touch('b')).toBe(true);
+    expect(await store.touch('b', { keepTtl: false })).toBe(true);
     clock.advance(100);
     expect(store.getMany(['a', 'b'])).toEqual(['1', '2']);
     clock.advance(900);

@@ -9,6 +9,7 @@ import {
   nameOfType,
   notApplied,
   onTombstone,
+  refuseTouchWithoutTime,
   type TombstoneOption,
   unknown,
 } from '@kv/arguments';
@@ -20,10 +21,11 @@ import type { AnyEncoding, Decoded, Encodable } from '../../arguments/encoding.j
 import { checkedLifetimeMs, expiredTtlMs, type Lifetime } from '../../arguments/lifetime.js';
 import {
   deleteOptionNames,
-  lifetimeOptionNames,
+  incrementOptionNames,
   putEntryNames,
   putOptionNames,
   readOptionNames,
+  touchOptionNames,
 } from '../../arguments/option-names.js';
 import { compareMetadata } from '../../operations/fan-out/two-owners.js';
 import {
@@ -153,8 +155,9 @@ export class OperationFactory<K extends AnyEncoding, V extends AnyEncoding> {
   /** Returns `undefined` if the new expiry has passed already. */
   touch(key: Encodable<K>, options: TouchOptions): Touch | undefined {
     return beforeWrite(() => {
-      const ttlMs = checkedLifetimeMs(checkNames(options, lifetimeOptionNames), this.#nowMs);
+      const ttlMs = checkedLifetimeMs(checkNames(options, touchOptionNames), this.#nowMs);
       const keyTouched = keyBytes(this.#options.keys, key);
+      refuseTouchWithoutTime(options);
       if (ttlMs === undefined) return undefined;
       const touch = new Touch({ key: keyTouched, ttlMs }, this.#boundsOf(options));
       return touch.expiringAt(options.expiresAtMs);
@@ -166,7 +169,7 @@ export class OperationFactory<K extends AnyEncoding, V extends AnyEncoding> {
       const request = {
         key: keyBytes(this.#options.keys, key),
         by: checkedBy(by).toString(),
-        ttlMs: checkedLifetimeMs(checkNames(options, lifetimeOptionNames), this.#nowMs) ?? expiredTtlMs,
+        ttlMs: checkedLifetimeMs(checkNames(options, incrementOptionNames), this.#nowMs) ?? expiredTtlMs,
         stampAbove: 0,
         stampNotAfter: 0,
       };
