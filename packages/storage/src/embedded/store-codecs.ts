@@ -20,7 +20,7 @@ import type { ResolvedStoreOptions } from './store-options.js';
 
 export type ValueCodec<ValueEncoding extends AnyEncoding> = Pick<
   StoreCodecs<AnyEncoding, ValueEncoding>,
-  'encodeValue' | 'checkValue' | 'decodeValue' | 'decodeValueAt'
+  'encodeValue' | 'checkValue' | 'decodeValue' | 'decodeValueToChange' | 'decodeValueAt'
 >;
 
 export type ValueDecoder<ValueEncoding extends AnyEncoding> = Pick<
@@ -116,6 +116,11 @@ export class StoreCodecs<KeyEncoding extends AnyEncoding, ValueEncoding extends 
 
   decodeValue(value: Uint8Array): DecodedBy<ValueEncoding> {
     return this.#values.decode(value, 0, value.length, 'value');
+  }
+
+  /** Decodes a value for the function of an update or a transaction. */
+  decodeValueToChange(value: Uint8Array): DecodedBy<ValueEncoding> {
+    return this.#values.decodeToChange ? this.#values.decodeToChange(value) : this.decodeValue(value);
   }
 
   /** Decodes a value directly from its record in memory. */
