@@ -269,6 +269,11 @@ describe.each<[string, () => unknown]>([
   };
   it.each<[string, StandardSchema, string]>([
     ['is asynchronous', z.number().refine(() => Promise.resolve(true)), 'the schema returned a promise'],
+    [
+      'comes from Yup, which always returns a promise',
+      { '~standard': { version: 1, vendor: 'yup', validate: (value) => Promise.resolve({ value }) } },
+      'because Yup checks a Standard Schema only asynchronously',
+    ],
     ['rejects', z.number().transform(broken), 'the schema returned a promise'],
     ['throws', v.pipe(v.number(), v.transform(broken)), 'made the schema throw: Error: broken'],
     ['returns undefined', z.number().transform(() => undefined), 'would look like an absent key'],
