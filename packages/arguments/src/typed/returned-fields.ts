@@ -1,7 +1,15 @@
 /** Compares the fields of JSON with those of the schema's output for it, by their names alone. Nothing here runs the schema. */
 import { isDate, isMap, isSet } from 'node:util/types';
 
-import { fieldOf, type Fields, hasToJson, isNested, isObject, type Path } from '../encoding/value-parts.js';
+import {
+  type Field,
+  fieldOf,
+  type Fields,
+  hasToJson,
+  isNested,
+  isObject,
+  type Path,
+} from '../encoding/value-parts.js';
 
 /** Returns the JSON without the fields that the output lacks. An object that has become a text or a list keeps none. */
 export function returnedPart(json: unknown, output: unknown): unknown {
@@ -35,9 +43,10 @@ function isReturned(name: string, json: Fields, output: Fields): boolean {
   );
 }
 
-/** Finds the given fields that the output lacks, in the objects to which it has also added a field. */
-export function possiblyRenamedFields(value: unknown, output: unknown): Path[] {
-  const found: Path[] = [];
+/** Finds the objects in which the output both lacks a given field and has a new one, and returns those fields. */
+export function possiblyRenamedFields(value: unknown, output: unknown): { dropped: Field[]; added: Field[] } {
+  const dropped: Field[] = [];
+  const added: Field[] = [];
   const path: (string | number)[] = [];
 
   /** `namesInList` returns the names within the outermost list. If the schema sorts that, a field may seem lost although it has only moved. */
@@ -52,22 +61,24 @@ export function possiblyRenamedFields(value: unknown, output: unknown): Path[] {
       }
     }
     if (!isObject(given) || !isObject(returned) || hasToJson(given)) return;
-    let hasAdded: boolean | undefined;
+    const lacking: string[] = [];
     for (const name in given) {
       const field = given[name];
       if (field === undefined || field === returned[name]) continue;
       path.push(name);
       if (name in returned) visit(field, returned[name], namesInList);
-      else {
-        hasAdded ??= Object.keys(returned).some((other) => fieldOf(given, other) === undefined);
-        if (hasAdded && namesInList?.().has(name) !== true) found.push([...path]);
-      }
+      else if (namesInList?.().has(name) !== true) lacking.push(name);
       path.pop();
     }
+    if (lacking.length === 0) return;
+    const gained = Object.keys(returned).filter((name) => fieldOf(given, name) === undefined);
+    if (gained.length === 0) return;
+    for (const name of lacking) dropped.push({ path: [...path, name], value: given[name] });
+    for (const name of gained) added.push({ path: [...path, name], value: returned[name] });
   }
 
   visit(value, output);
-  return found;
+  return { dropped, added };
 }
 
 /** Returns the names of the fields at any depth of a value. */
