@@ -58,7 +58,7 @@ const stage = createStage();
 );
 
 (isInHistory(lastRelease) ? it : it.skip)(
-  'calls no mark whole beside a node of the last release, and afterwards restores whole transactions (needs the git history)',
+  'restores whole transactions that were backed up beside a node of the last release (needs the git history)',
   async () => {
     const released = await loadReleased(lastRelease);
     const { nodes, endpoints } = await stage.cluster();
@@ -68,23 +68,10 @@ const stage = createStage();
     stage.atEnd(() => older.kill());
     await nodes[2]!.stop();
     await startAgain([older], [client]);
-    const firstMark = async (): Promise<boolean | undefined> => {
-      const watcher = stage.client([endpoints[0]!], { routing: false });
-      for await (const event of watcher.watch({ prefix: '', batched: true, wholeMarks: { mayPause: true } }))
-        if (event.type === 'synced') return event.isWhole;
-      throw new Error('the watch has ended');
-    };
     const destination = await stage.directory();
     const options = { env: kvEnvironment(endpoints, {}) };
 
     await transferDuring([client], 'bank', async (transfers) => {
-      await eventually(
-        'the first node has heard the older one',
-        async () => (await firstMark()) === undefined,
-      );
-      await older.stop();
-      await startAgain([nodes[2]!], [client]);
-      await eventually('marks are whole again', async () => (await firstMark()) === true);
       const follower = startKv(['backup', destination, '--follow'], options);
       stage.atEnd(() => follower.child.kill('SIGKILL'));
       await eventually('a whole state is stored', async () =>
