@@ -41,6 +41,7 @@ export const longTests = [
   'apps/redis/test/overload.test.ts',
   'apps/workspace-checks/test/large-import.test.ts',
   'apps/workspace-checks/test/large-values-in-adapters.test.ts',
+  'apps/workspace-checks/test/queue-healthy-jobs.test.ts',
   'packages/ring/src/claim-groups.test.ts',
   'packages/ring/test/changes.test.ts',
   'packages/storage/src/backup/back-up.test.ts',

@@ -4,6 +4,7 @@ import { text } from 'node:stream/consumers';
 
 import { afterEach, expect, it } from '@jest/globals';
 import { run, systemIo } from '@kv/cli';
+import type { KvError } from '@kv/client';
 import { Queue, type QueueStore } from '@kv/queue';
 import { testCluster, type TestCluster } from '@kv/simulator';
 
@@ -93,6 +94,38 @@ it.each([
   });
   expect([new Set(runs).size, runs.length, (await queue.counts()).dead]).toEqual([added, added + 1, 1]);
 });
+
+it.each(['succeeds', 'dies'])(
+  'goes on with a schedule whose run %s in a full store, and fires once for the missed times',
+  async (fate) => {
+    const { cluster, queueOf, until } = await start({ quotas: { 'queue:': 200_000 } });
+    const [client, queue, hourMs] = [cluster.client(), queueOf(), 3_600_000];
+    const firstMs = (Math.floor(cluster.clock.nowMs() / hourMs) + 2) * hourMs;
+    await cluster.advanceTime(firstMs - cluster.clock.nowMs() - 60_000);
+    await queue.repeat('report', { cron: '0 * * * *' }, 'x'.repeat(21_000));
+    let fillers = 0;
+    while (await client.put(`queue:filler:${fillers}`, 'x'.repeat(20_000)).catch(() => false)) fillers += 1;
+    await cluster.advanceTime(120_000);
+    const hours: number[] = [];
+    const codes: unknown[] = [];
+    const work = () =>
+      queueOf().work(
+        (_, { dueAtMs }) => {
+          if (hours.push((dueAtMs - firstMs) / hourMs) === 1 && fate === 'dies') throw new Error('down');
+        },
+        { attempts: 1, leaseMs: 10 * hourMs, onError: (error) => codes.push((error as KvError).code) },
+      );
+    const worker = work();
+    await until(() => codes.includes('memory-full'));
+    await worker.close();
+    await cluster.advanceTime(3 * hourMs);
+    await client.clear({ prefix: 'queue:filler:' });
+    await until(() => client.put('queue:room', 'x'.repeat(20_000)).catch(() => false));
+    work();
+    await until(async () => hours.length > 1 && (await queue.counts()).delayed === 1);
+    expect([hours, (await queue.counts()).dead]).toEqual([[0, 1], fate === 'dies' ? 1 : 0]);
+  },
+);
 
 it('lists, removes and retries dead jobs that have filled the quota', async () => {
   const { queueOf, until } = await start({ quotas: { 'queue:': 200_000 } });
@@ -214,4 +247,15 @@ it('kv queue lists the queues, and shows and retries dead jobs', async () => {
   expect(await kv('queue retry mail --all')).toMatchObject({ code: 0, stdout: 'retried 1 job\n' });
   await until(async () => (await queue.counts()).waiting === 2);
   expect(await queue.counts()).toMatchObject({ delayed: 0, dead: 0 });
+});
+
+it('kv queue fails on a word that is neither a command nor a queue with keys', async () => {
+  const { queueOf, kv } = await start();
+  await queueOf().add(0);
+  const refusal = { code: 2, stdout: '', stderr: expect.stringContaining('pause is neither a command') };
+  expect(await kv('queue pause mail')).toMatchObject(refusal);
+  expect(await kv('queue mail pause')).toMatchObject(refusal);
+  expect(await kv('queue mai')).toMatchObject({ code: 2 });
+  for (const line of ['queue mail', 'queue list empty', 'queue --namespace a list empty', 'queue dead empty'])
+    expect([line, (await kv(line)).code]).toEqual([line, 0]);
 });

@@ -4,28 +4,12 @@ import { once } from 'node:events';
 
 import { expect, it } from '@jest/globals';
 import type { KvError } from '@kv/client';
-import { Queue } from '@kv/queue';
-import { createSeededRandom } from '@kv/testing';
 
-import { simulated, type World } from './simulated.js';
+import { processOf } from './queue-process.js';
+import { simulated } from './simulated.js';
 
 const dayMs = 86_400_000;
 const range = (count: number) => Array.from({ length: count }, (_, index) => index);
-let seed = 0;
-
-/** Returns the client and the queue of a process whose wall clock is off by `skewMs`. */
-function processOf(world: World, skewMs = 0) {
-  const client = world.client();
-  const clock = { monotonicMs: world.nowMs, nowMs: () => world.dateMs() + skewMs };
-  const after = (delayMs: number, callback: () => void) => {
-    let isOn = true;
-    void world.sleep(delayMs).then(() => isOn && callback());
-    return () => (isOn = false);
-  };
-  const timers = { after, nextTurn: (callback: () => void) => void after(0, callback) };
-  const queue = new Queue<number>(client, 'mail', { clock, timers, random: createSeededRandom((seed += 1)) });
-  return { client, queue };
-}
 
 it("starts delayed jobs by the store's clock, whatever the clocks of producer and worker say", async () => {
   const lateMs = await simulated(async (world) => {

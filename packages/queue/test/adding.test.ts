@@ -42,10 +42,30 @@ it.each([
   [{ cron: '0 0 30 2 *' }, /no time in the future/],
   [{ cron: '* * * * *', timeZone: 'Berlin' }, /^timeZone/],
   [{ cron: '* * * * *', timeZone: '' }, /^timeZone/],
+  [{ cron: '* * * * *', timeZone: 'BST' }, /^timeZone.*IANA/],
+  [{ cron: '* * * * *', timeZone: 'ist' }, /^timeZone.*IANA/],
+  [{ cron: '0 10 * * ? *' }, /EventBridge/],
+  [{ cron: '0 10 ? * MON *' }, /EventBridge/],
   [{ cron: '* * * * *', timezone: 'UTC' }, /did you mean timeZone/],
 ])('refuses the schedule %j with its cause', async (schedule, message) => {
   const { queue } = await embeddedQueue();
   await expect(queue.repeat('tick', schedule, 0)).rejects.toThrow(message);
+});
+
+it.each([
+  { cron: '0 0 10 * * ?', timeZone: 'UTC' },
+  { cron: '0 0 10 ? * MON', timeZone: 'CET' },
+  { cron: '0 10 * * ?', timeZone: 'utc' },
+  { cron: '0 0 10 * * ? *', timeZone: 'Etc/GMT+1' },
+])('accepts the schedule %j', async (schedule) => {
+  const { queue } = await embeddedQueue();
+  await queue.repeat('tick', schedule, 0);
+  expect(await queue.counts()).toMatchObject({ delayed: 1 });
+});
+
+it('finds the next time of a stored schedule that repeat would refuse', () => {
+  const nextMs = nextTimeOf({ cron: '0 10 * * ? *', timeZone: 'BST' }, Date.parse('2027-06-01T06:30Z'));
+  expect(nextMs).toBe(Date.parse('2027-06-01T07:10Z'));
 });
 
 it.each([{ concurrency: 0 }, { concurency: 2 }, { leaseMs: 5 }, { attempts: 1.5 }])(
@@ -100,12 +120,16 @@ it('does not let a repeating job replace another job with its id', async () => {
   await expect(queue.repeat('a', { cron: '@daily' }, 2)).rejects.toThrow('cancel it first');
 });
 
-it('fires a daily job once on the days on which summer time begins and ends', () => {
-  const schedule = { cron: '30 2 * * *', timeZone: 'Europe/Berlin' };
+it.each([
+  ['30 2 * * *', ['03-28T01:00', '03-29T00:30'], ['10-31T00:30', '11-01T01:30']],
+  ['30 2,14 * * *', ['03-28T01:00', '03-28T12:30'], ['10-31T00:30', '10-31T13:30']],
+  ['30 2-3 * * *', ['03-28T01:00', '03-28T01:30'], ['10-31T00:30', '10-31T02:30']],
+  ['30 * * * *', ['03-28T00:30', '03-28T01:30'], ['10-31T00:30', '10-31T01:30']],
+])("fires each time of '%s' once when summer time begins and ends", (cron, begins, ends) => {
+  const schedule = { cron, timeZone: 'Europe/Berlin' };
   const twoAfter = (date: string) => {
     const first = nextTimeOf(schedule, Date.parse(date))!;
     return [first, nextTimeOf(schedule, first + 1)!].map((ms) => new Date(ms).toISOString().slice(5, 16));
   };
-  expect(twoAfter('2027-03-27T12:00Z')).toEqual(['03-28T01:00', '03-29T00:30']);
-  expect(twoAfter('2027-10-30T12:00Z')).toEqual(['10-31T00:30', '11-01T01:30']);
+  expect([twoAfter('2027-03-28T00:00Z'), twoAfter('2027-10-31T00:00Z')]).toEqual([begins, ends]);
 });

@@ -4,6 +4,7 @@ import { expect, it } from '@jest/globals';
 import { z } from 'zod';
 
 import { Queue } from '../src/index.js';
+import { encodeState, keyOf } from '../src/stored/layout.js';
 import { embeddedQueue, sleep, until } from './embedded.js';
 
 const quickRetries = { attempts: 3, backoffMs: () => 0, onError: () => undefined };
@@ -66,7 +67,7 @@ it('makes a job dead at once if backoffMs returns undefined, and removes it on r
   expect([attempt, await queue.removeDead(key), await queue.removeDead(key)]).toEqual([1, true, false]);
 });
 
-it('makes a stored job that no longer fits its schema dead, and runs the next', async () => {
+it('retries a job that does not fit the schema like any other, and runs the next', async () => {
   const { queue, store, ports } = await embeddedQueue();
   await queue.addMany([{ data: { to: 7 } }, { data: { to: 'ada' } }]);
   const schema = z.object({ to: z.string(), copies: z.number().default(1) });
@@ -75,48 +76,47 @@ it('makes a stored job that no longer fits its schema dead, and runs the next', 
   await until(async () => seen.length === 1 && (await queue.counts()).dead === 1);
   expect(seen).toEqual([{ to: 'ada', copies: 1 }]);
   expect(await deadOf(queue)).toMatchObject([
-    { data: { to: 7 }, attempt: 1, error: expect.stringContaining('value.to') },
+    { data: { to: 7 }, attempt: 3, error: expect.stringContaining('value.to') },
   ]);
 });
 
-it('commits the writes of complete once, and not in an attempt whose transaction fails', async () => {
-  const { queue, store } = await embeddedQueue();
+it('keeps the real error of a job that has failed more often than a lowered attempts allows', async () => {
+  const { queue } = await embeddedQueue();
   await queue.add(0);
-  const worker = queue.work(async (_, { attempt, complete }) => {
-    const completion = complete(async (tx) => {
-      tx.put('effects', `${(await tx.get('effects')) ?? ''}${attempt}`);
-      if (attempt === 1) throw new Error('undone');
-    });
-    await completion.catch(() => undefined);
-    if (attempt === 2) throw new Error('too late to matter');
-  }, quickRetries);
-  await until(() => store.has('effects'));
-  await worker.close();
-  expect([...store.entries()]).toEqual([['effects', '2']]);
+  const fail = () => Promise.reject(new Error('no route'));
+  let failures = 0;
+  const first = queue.work(fail, { ...quickRetries, attempts: 1_000, onError: () => (failures += 1) });
+  await until(() => failures >= 2);
+  await first.close();
+  queue.work(fail, { ...quickRetries, attempts: 1 });
+  await until(async () => (await queue.counts()).dead === 1);
+  expect(await deadOf(queue)).toMatchObject([
+    { attempt: failures + 1, error: expect.stringContaining('no route') },
+  ]);
 });
 
-it('lets complete add a successor under the id of the job that it ends', async () => {
-  const { queue } = await embeddedQueue<number>();
-  const added: boolean[] = [];
-  await queue.add(1, { id: 'poll' });
-  queue.work(async (round, { complete }) => {
-    if (round < 3) added.push(await complete((tx) => queue.in(tx).add(round + 1, { id: 'poll' })));
-  });
-  await until(() => added.length === 2 || added.includes(false));
-  expect(added).toEqual([true, true]);
-});
-
-it('does not let a cancelled job complete', async () => {
-  const { queue, store } = await embeddedQueue();
-  await queue.add(0, { id: 'a' });
-  const { promise, resolve } = Promise.withResolvers();
-  queue.work(async (_, job) => {
-    await queue.cancel(job.id);
-    await job.complete((tx) => tx.put('effect', 'x')).catch(() => resolve(job.signal.reason));
-  }, quickRetries);
-  expect(await promise).toMatchObject({ reason: 'lease-lost' });
-  expect(store.has('effect')).toBe(false);
-});
+it.each([
+  [1, 10, 3],
+  [2, 10, 1],
+  [1, 2, 1],
+])(
+  'after their holder was lost in attempt %i of %i, runs jobs %i at a time',
+  async (attempt, attempts, most) => {
+    const { queue, store } = await embeddedQueue();
+    const lost = JSON.stringify({ state: encodeState({ attempt, untilMs: 1, holder: 'dead' }) });
+    for (const name of ['a', 'b', 'c']) await store.put(`queue:mail:job:${keyOf(1, name)}`, lost);
+    const inside = { now: 0, most: 0, ended: 0 };
+    const handle = async () => {
+      inside.most = Math.max(inside.most, (inside.now += 1));
+      await sleep(20);
+      inside.now -= 1;
+      inside.ended += 1;
+    };
+    queue.work(handle, { concurrency: 3, attempts });
+    await until(() => inside.ended === 3);
+    expect(inside.most).toBe(most);
+  },
+);
 
 it('fails an attempt at timeoutMs and goes on, although its handler never ends', async () => {
   const { queue } = await embeddedQueue();

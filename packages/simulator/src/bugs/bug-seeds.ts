@@ -13,6 +13,7 @@ export const bugSeeds: Readonly<Record<string, Pair>> = {
   'ack-before-fsync': ['tickets', 1],
   'agreement-assumed': ['tickets', 1],
   'any-reply-time-trusted': ['drift', 2],
+  'caught-complete-counts-as-done': ['queue', 1],
   'change-never-given-up': ['newcomers', 22],
   'clocks-ignore-zones': ['zones-two-faults', 1],
   'close-takes-ballot-as-version': ['transactions-rivals', 1],

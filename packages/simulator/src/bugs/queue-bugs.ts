@@ -17,6 +17,17 @@ export const queueBugs: readonly DeliberateBug[] = [
     }),
   },
   {
+    name: 'caught-complete-counts-as-done',
+    breaks: 'a handler that catches a failure of the store in complete ends its job',
+    checker: 'jobs-kept',
+    ...ofQueue,
+    ...replacing({
+      file: 'queue/worker/completion.js',
+      code: 'isCaught && this.#thrown !== undefined && this.#thrown.error === error',
+      instead: 'isCaught',
+    }),
+  },
+  {
     name: 'ended-leases-not-swept',
     breaks: 'a job that was claimed once is never claimed again, so it stays with its dead worker',
     checker: 'jobs-kept',
@@ -34,7 +45,7 @@ export const queueBugs: readonly DeliberateBug[] = [
     ...ofQueue,
     ...replacing(
       { file: 'queue/worker/lease.js', code: '!this.#holds(stored)', instead: 'false' },
-      { file: 'queue/worker/run.js', code: 'throw this.reason;', instead: ';' },
+      { file: 'queue/worker/completion.js', code: 'throw reason;', instead: ';' },
     ),
   },
   {

@@ -18,7 +18,8 @@ export interface JobRecord {
 
 export interface RunRecord {
   readonly process: QueueProcess;
-  readonly signal: AbortSignal;
+  /** A handler that never reads its signal goes on after its lease has run out. */
+  readonly signal: AbortSignal | undefined;
   readonly atMs: number;
   state: 'running' | 'failed' | 'done';
 }
@@ -50,12 +51,12 @@ export class JobLedger {
     return job;
   }
 
-  begin(job: JobRecord, process: QueueProcess, signal: AbortSignal): RunRecord {
+  begin(job: JobRecord, process: QueueProcess, signal: AbortSignal | undefined): RunRecord {
     const atMs = this.#world.nowMs;
     this.#world.trace.line(atMs, 'queue', () => `job ${job.number} runs`);
     const holdsOn = (run: RunRecord): boolean =>
       run.state !== 'failed' &&
-      !run.signal.aborted &&
+      run.signal?.aborted === false &&
       !run.process.hasStoppedSince(run.state === 'running' ? atMs - thawMs : run.atMs);
     if (this.#hasSteadyClocks && job.runs.some(holdsOn))
       this.#object(

@@ -109,14 +109,15 @@ export class Queues {
 
   async #handle(record: JobRecord, job: Job, process: QueueProcess): Promise<void> {
     const random = this.#random;
-    const run = this.#ledger.begin(record, process, job.signal);
+    const signal = record.number % 3 === 0 ? undefined : job.signal;
+    const run = this.#ledger.begin(record, process, signal);
     const isHarmed = this.#hasFaults && process !== this.#loneWorker.process;
     const draw = isHarmed ? random.float() : 1;
     try {
       // A few jobs are long enough for extensions.
       await process.sleep(draw < 0.06 ? 2.5 * leaseMs : random.below(isHarmed ? 300 : 10));
       // A handler may give up when its signal aborts.
-      if (job.signal.aborted && !record.hasEffect) return;
+      if (signal?.aborted && !record.hasEffect) return;
       if (draw > 0.06 && draw < 0.16) throw new Error('the handler fails by chance');
       if (record.hasEffect) {
         await job.complete(async (tx) => {
@@ -128,7 +129,8 @@ export class Queues {
       run.state = 'done';
     } catch (error) {
       run.state = 'failed';
-      throw error;
+      // A handler may catch a failure of complete, and its job must still run again.
+      if (!isKvError(error) || record.number % 2 === 0) throw error;
     }
   }
 

@@ -1,0 +1,177 @@
+/** `job.complete`: the transaction that stores a handler's writes together with the end of its job. */
+import { refused } from '@kv/arguments';
+import { isKvError, type KvError } from '@kv/errors';
+
+import { checkType } from '../options.js';
+import type { AnyTransaction, Tables } from '../stored/tables.js';
+import type { Lease } from './lease.js';
+
+export type Write<Result> = (tx: AnyTransaction) => Result | PromiseLike<Result>;
+
+export interface Failure {
+  readonly error: unknown;
+}
+
+export interface CompletionOptions {
+  readonly leaseMs: number;
+  readonly report: (error: unknown) => void;
+  /** Repeats a write through an outage, for as long as `mayRepeat` allows. */
+  readonly insist: <Result>(write: () => Promise<Result>, mayRepeat?: () => boolean) => Promise<Result>;
+}
+
+/** The attempt that a completion belongs to. */
+interface Attempt {
+  readonly lease: Lease;
+  /** The attempt times out at this monotonic time. */
+  readonly deadlineMs: number;
+  /** Why the attempt has been aborted, if it has. */
+  readonly reason: KvError | undefined;
+  /** Brings `reason` up to date, and returns it. */
+  check(): KvError | undefined;
+  loseLease(): void;
+}
+
+/** Even the last transaction of a call gets this much time. */
+const timeoutMsMin = 250;
+
+export class Completion {
+  isStored = false;
+  readonly #tables: Tables;
+  readonly #attempt: Attempt;
+  readonly #options: CompletionOptions;
+  #lastCall: WatchedPromise<unknown> | undefined;
+  #isPending = false;
+  #isClosed = false;
+  #isCommitting = false;
+  /** The error of a commit that may have taken effect, or still may. */
+  #unknownCommit: KvError | undefined;
+  /** What the function of the last call has thrown by its own decision. */
+  #thrown: Failure | undefined;
+
+  constructor(tables: Tables, attempt: Attempt, options: CompletionOptions) {
+    this.#tables = tables;
+    this.#attempt = attempt;
+    this.#options = options;
+  }
+
+  /** While this is true, a missing job is no sign of a lost lease. */
+  get mayBeStored(): boolean {
+    return this.isStored || this.#isCommitting || this.#unknownCommit !== undefined;
+  }
+
+  call<Result>(write: Write<Result>): Promise<Result> {
+    if (this.#isClosed || this.#isPending || this.isStored) return this.#refuse();
+    const call = WatchedPromise.of(this.#store(write));
+    this.#lastCall = call;
+    return call;
+  }
+
+  /** Takes no more calls, and waits for the last one. Returns its failure, if that fails the attempt. */
+  async close(): Promise<Failure | undefined> {
+    this.#isClosed = true;
+    const isCaught = !this.#isPending && this.#lastCall?.hasHandler === true;
+    try {
+      await this.#lastCall;
+      return undefined;
+    } catch (error) {
+      return isCaught && this.#thrown !== undefined && this.#thrown.error === error ? undefined : { error };
+    }
+  }
+
+  #refuse(): Promise<never> {
+    const reason = this.#attempt.reason;
+    const error =
+      reason ?? refused('complete: call it before the handler ends, and again only after it has failed');
+    const call = WatchedPromise.of<never>(Promise.reject(error));
+    // The writes of a call that nobody awaits must not vanish without a word.
+    this.#tables.ports.timers.nextTurn(() => {
+      if (reason === undefined && !call.hasHandler) this.#options.report(error);
+    });
+    return call;
+  }
+
+  async #store<Result>(write: Write<Result>): Promise<Result> {
+    const { clock } = this.#tables.ports;
+    const endMs = Math.min(clock.monotonicMs() + this.#options.leaseMs, this.#attempt.deadlineMs);
+    const leftMs = (): number => Math.ceil(endMs - clock.monotonicMs());
+    let tries = 0;
+    this.#thrown = undefined;
+    checkType('complete', write, 'function');
+    this.#isPending = true;
+    try {
+      // The first transaction has the store's own timeout. A later one gets all the time that is left, so it keeps its turn on a busy key.
+      const result = await this.#options.insist(
+        () => this.#transact(write, (tries += 1) === 1 ? undefined : Math.max(leftMs(), timeoutMsMin)),
+        () => leftMs() > 0 && this.#attempt.check() === undefined,
+      );
+      this.isStored = true;
+      return result;
+    } catch (error) {
+      throw this.#unknownCommit ?? error;
+    } finally {
+      this.#isPending = false;
+    }
+  }
+
+  async #transact<Result>(write: Write<Result>, timeoutMs: number | undefined): Promise<Result> {
+    const { lease } = this.#attempt;
+    if (this.#unknownCommit !== undefined) {
+      // An extension changes the job's version, so the earlier commit can no longer take effect.
+      if (!(await lease.hold())) this.#attempt.loseLease();
+      else this.#unknownCommit = undefined;
+    }
+    this.#throwIfAborted();
+    try {
+      return await this.#tables.transaction(async (tx) => {
+        this.#isCommitting = false;
+        await lease.freeIdIn(tx);
+        const result = await this.#callFunction(write, tx);
+        // The job is read last, so that an extension of its lease seldom makes the transaction start over.
+        if (!(await lease.endIn(tx, { phase: 'done' }))) this.#attempt.loseLease();
+        this.#throwIfAborted();
+        this.#isCommitting = true;
+        return result;
+      }, timeoutMs);
+    } catch (error) {
+      if (this.#isCommitting && isKvError(error) && error.outcome === 'unknown') this.#unknownCommit = error;
+      this.#isCommitting = false;
+      throw error;
+    }
+  }
+
+  async #callFunction<Result>(write: Write<Result>, tx: AnyTransaction): Promise<Result> {
+    try {
+      return await write(tx);
+    } catch (error) {
+      // A failed read of the store passes through the function too.
+      if (!isKvError(error) || error.code === 'invalid-argument') this.#thrown = { error };
+      throw error;
+    }
+  }
+
+  #throwIfAborted(): void {
+    const reason = this.#attempt.check();
+    if (reason !== undefined) throw reason;
+  }
+}
+
+/** A promise that knows whether somebody awaits or catches it, and that is never an unhandled rejection. */
+class WatchedPromise<Value> extends Promise<Value> {
+  static override readonly [Symbol.species] = Promise;
+  hasHandler = false;
+
+  static of<Value>(source: Promise<Value>): WatchedPromise<Value> {
+    const promise = new WatchedPromise<Value>((resolve, reject) => void source.then(resolve, reject));
+    promise.catch(() => undefined);
+    promise.hasHandler = false;
+    return promise;
+  }
+
+  override then<Fulfilled = Value, Rejected = never>(
+    onFulfilled?: ((value: Value) => Fulfilled | PromiseLike<Fulfilled>) | null,
+    onRejected?: ((error: unknown) => Rejected | PromiseLike<Rejected>) | null,
+  ): Promise<Fulfilled | Rejected> {
+    this.hasHandler ||= typeof onRejected === 'function';
+    return super.then(onFulfilled, onRejected);
+  }
+}

@@ -1,0 +1,166 @@
+/** How `job.complete`, and a step that blocks the event loop, decide the fate of an attempt. */
+import { expect, it } from '@jest/globals';
+import { KvError } from '@kv/errors';
+import { ticking } from '@kv/testing';
+
+import type { Job, WorkerOptions } from '../src/index.js';
+import { embeddedQueue, sleep, until } from './embedded.js';
+
+const soldOut = (): never => {
+  throw new Error('sold out');
+};
+
+/** Returns a queue whose clock can jump, as it does for a process whose event loop was blocked. */
+async function blockableQueue() {
+  let blockedMs = 0;
+  const clock = {
+    monotonicMs: () => ticking.clock.monotonicMs() + blockedMs,
+    nowMs: () => ticking.clock.nowMs() + blockedMs,
+  };
+  return { ...(await embeddedQueue({ clock })), block: (ms: number) => (blockedMs += ms) };
+}
+
+type Handler = (job: Job, block: (ms: number) => number) => unknown;
+
+/** Gives one job one attempt. Returns the first line of its error if it died, and the other keys of the store. */
+async function fateOf(handler: Handler, options: WorkerOptions = {}) {
+  const { queue, store, block } = await blockableQueue();
+  const reported: unknown[] = [];
+  await queue.add(0);
+  let hasBegun = false;
+  const worker = queue.work((_, job) => ((hasBegun = true), handler(job, block)), {
+    attempts: 1,
+    leaseMs: 2_000,
+    onError: (error) => reported.push(error),
+    ...options,
+  });
+  await until(() => hasBegun);
+  await worker.close();
+  const [dead] = await Array.fromAsync(queue.dead());
+  const keys = [...store.keys()].filter((key) => !key.startsWith('queue:mail:dead:'));
+  return { error: dead?.error.split('\n')[0], keys, reported };
+}
+
+it('ends a job whose handler catches the error of its own function, and writes nothing', async () => {
+  const fate = await fateOf(async ({ complete }) => {
+    try {
+      await complete((tx) => (tx.put('effect', 'x'), soldOut()));
+    } catch {
+      // The handler would tell the customer here.
+    }
+  });
+  expect(fate).toEqual({ error: undefined, keys: [], reported: [] });
+});
+
+it.each<[string, Handler]>([
+  ['returns at once', ({ complete }) => void complete(soldOut)],
+  ['goes on for a while', ({ complete }) => (void complete(soldOut), sleep(20))],
+  ['only attaches a catch', ({ complete }) => void complete(soldOut).catch(() => undefined)],
+])('fails the attempt if complete fails, and a handler that does not await it %s', async (_, handler) => {
+  expect(await fateOf(handler)).toMatchObject({ error: 'Error: sold out' });
+});
+
+it('fails the attempt if the store fails the last complete, even if the handler catches that', async () => {
+  const { error } = await fateOf(async ({ complete }) => {
+    await complete(soldOut).catch(() => undefined);
+    await complete(() => Promise.reject(new KvError('corrupt', 'a read has failed'))).catch(() => undefined);
+  });
+  expect(error).toContain('a read has failed');
+});
+
+it('lets complete be called again after a failure, but not after a success', async () => {
+  const { error, keys, reported } = await fateOf(async ({ complete }) => {
+    await complete((tx) => (tx.put('first', 'x'), soldOut())).catch(() => undefined);
+    await complete((tx) => tx.put('second', 'x'));
+    void complete((tx) => tx.put('third', 'x'));
+    await sleep(10);
+  });
+  expect([error, keys]).toEqual([undefined, ['second']]);
+  expect(reported).toMatchObject([{ code: 'invalid-argument' }]);
+});
+
+it.each<[string, Handler, string[]]>([
+  ['returns at once', (_, block) => block(9_000), []],
+  ['goes on for a while', (_, block) => (block(9_000), sleep(300)), []],
+  ['calls complete', ({ complete }, block) => (block(9_000), complete((tx) => tx.put('a', 'x'))), ['a']],
+])('ends a job whose handler blocks for longer than its lease, and then %s', async (_, handler, keys) => {
+  expect(await fateOf(handler)).toEqual({ error: undefined, keys, reported: [] });
+});
+
+it.each<[string, Handler, WorkerOptions, string]>([
+  ['has read its signal before', (job, block) => (job.signal, block(9_000)), {}, 'lease is lost'],
+  ['reads its signal afterwards', (job, block) => (block(9_000), job.signal), {}, 'lease is lost'],
+  ['has passed timeoutMs', (_, block) => block(9_000), { timeoutMs: 8_000 }, 'within 8000 ms'],
+])('fails the attempt of a handler that blocks for too long, and %s', async (_, handler, options, error) => {
+  expect((await fateOf(handler, options)).error).toContain(error);
+});
+
+it('leaves a job to the worker that has taken it while its first handler was blocked', async () => {
+  const { queue, store, block } = await blockableQueue();
+  const errors: unknown[] = [];
+  const [taken, released] = [Promise.withResolvers<undefined>(), Promise.withResolvers<undefined>()];
+  const first = Promise.withResolvers<undefined>();
+  await queue.add(0);
+  // The long lease keeps this worker from extending it before the other one has looked.
+  const blocked = async () => {
+    first.resolve(undefined);
+    await taken.promise;
+  };
+  queue.work(blocked, { onError: (error) => errors.push(error) });
+  await first.promise;
+  block(60_000);
+  queue.work(async (_, { complete }) => {
+    taken.resolve(undefined);
+    await released.promise;
+    await complete((tx) => tx.put('effect', 'x'));
+  });
+  await until(() => errors.length > 0);
+  released.resolve(undefined);
+  await until(() => store.has('effect'));
+  expect(errors).toMatchObject([{ reason: 'lease-lost' }]);
+});
+
+it('commits the writes of complete once, and not in an attempt whose transaction fails', async () => {
+  const { queue, store } = await embeddedQueue();
+  await queue.add(0);
+  const worker = queue.work(
+    async (_, { attempt, complete }) => {
+      const completion = complete(async (tx) => {
+        tx.put('effects', `${(await tx.get('effects')) ?? ''}${attempt}`);
+        if (attempt === 1) throw new Error('undone');
+      });
+      await completion;
+      if (attempt === 2) throw new Error('too late to matter');
+    },
+    { backoffMs: () => 0, onError: () => undefined },
+  );
+  await until(() => store.has('effects'));
+  await worker.close();
+  expect([...store.entries()]).toEqual([['effects', '2']]);
+});
+
+it('lets complete add a successor under the id of the job that it ends', async () => {
+  const { queue } = await embeddedQueue<number>();
+  const added: boolean[] = [];
+  await queue.add(1, { id: 'poll' });
+  queue.work(async (round, { complete }) => {
+    if (round < 3) added.push(await complete((tx) => queue.in(tx).add(round + 1, { id: 'poll' })));
+  });
+  await until(() => added.length === 2 || added.includes(false));
+  expect(added).toEqual([true, true]);
+});
+
+it('does not let a cancelled job complete', async () => {
+  const { queue, store } = await embeddedQueue();
+  await queue.add(0, { id: 'a' });
+  const { promise, resolve } = Promise.withResolvers();
+  queue.work(
+    async (_, job) => {
+      await queue.cancel(job.id);
+      await job.complete((tx) => tx.put('effect', 'x')).catch(() => resolve(job.signal.reason));
+    },
+    { backoffMs: () => 0, onError: () => undefined },
+  );
+  expect(await promise).toMatchObject({ reason: 'lease-lost' });
+  expect(store.has('effect')).toBe(false);
+});
