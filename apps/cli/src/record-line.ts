@@ -47,17 +47,23 @@ export function parseRecordLine(line: Uint8Array, nowMs: number): RecordLine {
   const hasReplaced = 'batch' in fields && expiresAtMs !== undefined && expiresAtMs <= nowMs;
   const ignoredFields = Object.keys(fields).filter((name) => !knownFields.has(name));
   const marks = parseMarks(fields);
-  if (fields['tombstone'] === true || hasReplaced)
+  if (isSet(fields['tombstone']) || hasReplaced)
     return { key, value: undefined, expiresAtMs: undefined, ignoredFields, marks };
   return { key, value: parseBytes('value', fields), expiresAtMs, ignoredFields, marks };
 }
 
 function parseMarks({ exportStart, exportEnd }: Record<string, unknown>): ExportMarks | undefined {
   if (exportStart === undefined && exportEnd === undefined) return undefined;
+  const records = typeof exportEnd === 'string' ? Number(exportEnd) : exportEnd;
   return {
-    exportStart: exportStart === true,
-    exportEnd: typeof exportEnd === 'number' ? exportEnd : undefined,
+    exportStart: isSet(exportStart),
+    exportEnd: typeof records === 'number' && records > 0 ? records : undefined,
   };
+}
+
+/** A file that has passed through a data frame or a spreadsheet has `1.0` or `"TRUE"` in the place of `true`. */
+function isSet(flag: unknown): boolean {
+  return flag === true || flag === 1 || (typeof flag === 'string' && /^(true|1(\.0)?)$/i.test(flag));
 }
 
 function parseObject(text: string): Record<string, unknown> {
@@ -73,14 +79,16 @@ function parseObject(text: string): Record<string, unknown> {
 }
 
 export function parseBytes(name: 'key' | 'value', fields: Record<string, unknown>): Uint8Array {
-  const text = name === 'key' ? fields['key'] : fields['value'];
-  const base64 = name === 'key' ? fields['keyBase64'] : fields['valueBase64'];
+  // A data frame writes null for each field that only other records have.
+  const text = (name === 'key' ? fields['key'] : fields['value']) ?? undefined;
+  const base64 = (name === 'key' ? fields['keyBase64'] : fields['valueBase64']) ?? undefined;
   if (text !== undefined && base64 !== undefined) throw invalid(`has both ${name} and ${name}Base64`);
   if (typeof text === 'string') {
     if (loneSurrogate.test(text)) throw invalid(`: ${name} holds half of a surrogate pair`);
     return Buffer.from(text);
   }
   if (text !== undefined) throw invalid(`: ${name} is not a string`);
+  if (base64 === undefined && fields[name] === null) throw invalid(`: ${name} is not a string`);
   if (base64 === undefined) throw invalid(`has neither ${name} nor ${name}Base64`);
   const bytes = typeof base64 === 'string' ? bytesOfBase64(base64) : undefined;
   if (bytes === undefined) throw invalid(`: ${name}Base64 is not base64`);

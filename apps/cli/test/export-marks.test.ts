@@ -62,6 +62,51 @@ describe('a complete plain export', () => {
   });
 });
 
+describe('an export that a tool has saved again', () => {
+  const saved = (...records: object[]) => records.map((record) => `${JSON.stringify(record)}\n`).join('');
+
+  it.each([
+    ['numbers and null', 1, 2, null],
+    ['zeros for absent fields', 1, 2, 0],
+    ['false for absent fields', true, 2, false],
+    ['text', 'TRUE', '2.0', ''],
+  ])('is complete if its marks are %s', async (_, exportStart, exportEnd, absent) => {
+    const first = { key: 'a', value: 'v', exportStart, exportEnd: absent };
+    const last = { key: 'b', value: 'v', exportStart: absent, exportEnd };
+    expect(await importOf(saved(first, last), 'f', '--dry-run')).toMatchObject({ code: 0, stderr: '' });
+    for (const half of [first, last])
+      expect(await importOf(saved(half), 'f')).toMatchObject({ code: 3, stderr: namesFlag });
+  });
+
+  it('may have null for the fields of other records, and 1 for a tombstone', async () => {
+    const absent = { key: null, keyBase64: null, value: null, valueBase64: null, tombstone: null };
+    const text = saved(
+      { ...absent, key: 'a', valueBase64: '/w==' },
+      { ...absent, keyBase64: 'Yg==', value: 'v' },
+      { ...absent, key: 'c', value: 'v' },
+      { ...absent, key: 'c', tombstone: 1 },
+    );
+    expect(await importOf(text, 'f')).toMatchObject({ code: 0, keys: 'ab', stderr: '' });
+  });
+
+  it.each([
+    [
+      'its last line was copied',
+      () => linesAt(0, 1, 2, 2),
+      /but 2 with exportEnd.*copied with its exportEnd/,
+    ],
+    ['its first line was copied', () => linesAt(0, 0, 1, 2), /2 records with.*copied with its exportStart/],
+    ['a mark was dropped', () => whole.replace(',"exportStart":true', ''), /has lost exportStart/],
+    ['its first line is invalid', () => whole.replace('"v"', '1'), /that record is an invalid line/],
+  ])('is refused with the true cause if %s', async (_, text, cause) => {
+    expect(await importOf(text(), 'f')).toMatchObject({
+      code: 3,
+      keys: '',
+      stderr: expect.stringMatching(cause),
+    });
+  });
+});
+
 it('a plain export that is cut at any byte is refused before the first write', async () => {
   for (let length = 1; length < whole.length - 1; length += 1)
     expect(await importOf(whole.slice(0, length), 'f')).toMatchObject({

@@ -5,6 +5,7 @@
 import type { ExportMarks } from '@kv/cli-core';
 
 import { IncompleteInputError } from '../errors.js';
+import { counted } from '../terminal/format.js';
 
 /** Turns the records of an export into lines. It is one record behind, because any record may be the last. */
 export class MarkedLines {
@@ -32,11 +33,16 @@ export function lineOf(fields: Record<string, unknown>): string {
 /** Compares an input with its marks. It only counts, so exports may be joined, sorted, and given further lines. */
 export class MarkCheck {
   #lines = 0;
+  #invalidLines = 0;
   #starts = 0;
   #ends = 0;
   #exportedRecords = 0;
 
-  /** Counts a line, which may be invalid. */
+  addInvalid(): void {
+    this.#lines += 1;
+    this.#invalidLines += 1;
+  }
+
   add(marks: ExportMarks | undefined): void {
     this.#lines += 1;
     if (marks?.exportStart === true) this.#starts += 1;
@@ -51,14 +57,29 @@ export class MarkCheck {
    * @throws IncompleteInputError if the marks show that records are missing
    */
   end(): boolean {
-    if (this.#starts > this.#ends)
-      throw new IncompleteInputError('the export is cut short or filtered: its last record is missing');
-    if (this.#starts < this.#ends)
-      throw new IncompleteInputError('the export is cut or filtered: its first record is missing');
+    if (this.#starts !== this.#ends) throw new IncompleteInputError(this.#mismatch());
     if (this.#lines < this.#exportedRecords)
       throw new IncompleteInputError(
         `the export has only ${this.#lines} of its ${this.#exportedRecords} records`,
       );
     return this.#ends > 0 && this.#lines === this.#exportedRecords;
+  }
+
+  /** A missing record looks the same as a mark that was removed or copied, so the message names each possible cause. */
+  #mismatch(): string {
+    const [record, lacking, surplus, count] =
+      this.#starts > this.#ends
+        ? ['last', 'exportEnd', 'exportStart', this.#starts]
+        : ['first', 'exportStart', 'exportEnd', this.#ends];
+    const causes = [
+      `the export is cut or filtered, and lacks its ${record} record`,
+      `that record has lost ${lacking}`,
+      ...(this.#invalidLines > 0 ? ['that record is an invalid line'] : []),
+      ...(count > 1
+        ? [`a line was copied with its ${surplus}, which only one line of an export may have`]
+        : []),
+    ];
+    const found = `the input has ${counted(this.#starts, 'record')} with exportStart, but ${this.#ends} with exportEnd`;
+    return `${found}: either ${causes.join(', or ')}`;
   }
 }
