@@ -90,12 +90,13 @@ export class CallMeter {
     const durationMs = this.nowMs() - call.beganAtMs;
     countDuration(totals, durationMs);
     if (code !== undefined) totals.errors.set(code, (totals.errors.get(code) ?? 0) + 1);
-    if (code === 'overloaded') this.countRefusal(totals);
+    // An export gets this code when it has to wait for its turn, which says nothing about the load.
+    if (code === 'overloaded' && totals.name !== 'export') this.countRefusal(totals);
     if (totals.service === 'kv') this.#users?.count(totals.name as OperationName, call, code);
     if (durationMs >= this.#slowMs) this.#logSlow(totals, call, { durationMs: Math.round(durationMs), code });
   }
 
-  /** Counts a refusal for load. `record` does so for every call that ends as `overloaded`. */
+  /** Counts a refusal for load. `record` does so for a call that ends as `overloaded`. */
   countRefusal(totals: CallTotals): void {
     totals.refusals += 1;
     totals.lastRefusalAtMs = this.nowMs();
