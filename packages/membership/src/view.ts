@@ -23,6 +23,8 @@ export interface View {
    * Is true if an operator gave up a lost majority. Then `layout` has holes, and there is no way back to it.
    */
   readonly isRecovery: boolean;
+  /** When the last recovery began, by the cluster's clock. Later views keep it for the backups, and no rule depends on it. */
+  readonly recoveredAtMs?: number | undefined;
 }
 
 export interface ViewMember {

@@ -18,6 +18,7 @@ export interface View {
   next: Layout | undefined;
   isRecovery: boolean;
   planned: Layout | undefined;
+  recoveredAtMs?: number | undefined;
 }
 
 export interface ViewMember {
@@ -110,6 +111,7 @@ class ViewFields implements View {
   next: View["next"] = undefined;
   isRecovery: View["isRecovery"] = false;
   planned: View["planned"] = undefined;
+  recoveredAtMs: View["recoveredAtMs"] = undefined;
 }
 
 function createBaseView(): View {
@@ -138,6 +140,9 @@ export const View = {
     }
     if (message.planned !== undefined) {
       Layout.encode(message.planned, writer.uint32(58).fork()).ldelim();
+    }
+    if (message.recoveredAtMs !== undefined) {
+      writer.uint32(64).uint64(message.recoveredAtMs);
     }
     return writer;
   },
@@ -198,6 +203,13 @@ export const View = {
 
           message.planned = Layout.decode(reader, reader.uint32());
           continue;
+        case 8:
+          if (tag !== 64) {
+            break;
+          }
+
+          message.recoveredAtMs = longToNumber(reader.uint64() as Long);
+          continue;
       }
       if ((tag & 7) === 4 || tag === 0) {
         break;
@@ -223,6 +235,7 @@ export const View = {
     message.planned = (object.planned !== undefined && object.planned !== null)
       ? Layout.fromPartial(object.planned)
       : undefined;
+    message.recoveredAtMs = object.recoveredAtMs ?? undefined;
     return message;
   },
 };
