@@ -53,6 +53,7 @@ export async function addExport(context: BackupContext): Promise<AddedExport | u
   const { atMs, label } = moment;
   writer.marks = { atMs, fromMs: atMs };
   await cluster.check();
+  await cluster.recordRecovery(destination);
   await storeChecked(destination, await writer.seal(label));
   await confirmExport(destination, writer.name);
   // The export is complete without this label, so a failure is not worth another one.

@@ -36,8 +36,7 @@ With --follow:
   base, it does so after an hour or at 1 GiB of changes. After Ctrl-C or SIGTERM
   it stores its last changes. It ends if its user loses the permission read, or
   if another cluster answers. A large value that keeps changing is stored whole
-  each second. While nodes join or leave, the cluster is not paused, so whole
-  states can be rare.
+  each second.
 
 Retention:
   --keep is a minimum, and 6m means six minutes. With --keep 30d, nightly runs
@@ -85,7 +84,7 @@ export function addBackupCommand(program: Command, act: Act, actOffline: ActOffl
     .action(act(runBackup));
   backup
     .command('list')
-    .description('show the exports, and the spans of time that can be restored; needs no cluster')
+    .description('show the exports, the spans of time that can be restored, and recoveries; needs no cluster')
     .argument('<DESTINATION>')
     .action(actOffline(runList));
   backup

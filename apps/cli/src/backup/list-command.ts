@@ -20,6 +20,7 @@ import { listAll } from './destination.js';
 import { newestRecordsIn } from './kept-span.js';
 import type { Listing } from './listing.js';
 import { withDestination } from './open-destination.js';
+import { recoveriesIn, stateBeforeLoss } from './recoveries.js';
 import { lastWholeState } from './whole-state.js';
 
 export function runList(context: OfflineContext, name: string): Promise<ExitCode> {
@@ -106,6 +107,10 @@ function reportOf(listing: Listing, failures: Damage = new Map()) {
       .map(({ name, bytes }) => ({ files: `${name}_*`, bytes })),
     spans,
     gaps: spans.slice(1).map(({ from }, index) => ({ from: spans[index]!.to, to: from })),
+    recoveries: recoveriesIn(listing).map((atMs) => {
+      const before = stateBeforeLoss(catalog, atMs);
+      return { at: formatTime(atMs), lastBeforeLoss: before && formatTime(before.fromMs) };
+    }),
     missing: missingIn(catalog),
     damaged: failed.filter(({ file }) => damage.has(file)),
     unreadable: failed.filter(({ file }) => !damage.has(file)),
@@ -133,6 +138,11 @@ async function print(
       `restorable ${from} to ${to}`,
       ...(gaps[index] ? [`gap        ${to} to ${gaps[index].to}`] : []),
     ]),
+    ...report.recoveries.map(({ at, lastBeforeLoss }) =>
+      lastBeforeLoss === undefined
+        ? `recovery   ${at}`
+        : `recovery   ${at}, and the last time before the loss is ${lastBeforeLoss}`,
+    ),
     ...(whole === undefined ? [] : [`whole      ${whole} is the newest state with whole transactions`]),
     ...missing.map((file) => `missing    ${file}`),
     ...damaged.map(({ message }) => `damaged    ${message}`),

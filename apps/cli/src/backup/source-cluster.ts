@@ -3,10 +3,11 @@ import { hasCode, KvError } from '@kv/errors';
 import type { CommandContext } from '../command.js';
 import { type Series, seriesIn } from './catalog.js';
 import type { Destination } from './destination.js';
-import { type SeriesKind, SeriesWriter } from './files.js';
+import { clusterTagOf, type SeriesKind, SeriesWriter } from './files.js';
 import { compareOrigins, type Label, type Origin } from './labels.js';
 import type { Listing } from './listing.js';
 import { Pacer } from './pacer.js';
+import { recoveriesIn, recoveryFileOf } from './recoveries.js';
 
 /** The destination, or the run so far, belongs to another cluster. */
 export class ForeignClusterError extends Error {
@@ -34,6 +35,9 @@ export class SourceCluster {
   #origin: Origin = [];
   #addresses: readonly string[] = [];
   #clocks = { leadMs: 0, skewMs: 0 };
+  #recoveredAtMs: number | undefined;
+  /** The recoveries that the destination is known to have recorded. */
+  #recorded: number[] = [];
   #readingsBegun = 0;
   #newestReading = 0;
 
@@ -49,9 +53,8 @@ export class SourceCluster {
     return { ...this.#clocks, origin: this.#origin };
   }
 
-  /** The start of the cluster's id, as the names of files have it. */
   get #tag(): string {
-    return this.#id!.slice(0, 8);
+    return clusterTagOf(this.#id!);
   }
 
   /** Converts a recent time of the cluster, which includes its lead, to that of the nodes' wall clocks. */
@@ -63,7 +66,7 @@ export class SourceCluster {
   async check(): Promise<void> {
     const { client } = this.#context;
     const replaced = 'another cluster answers at the endpoints now';
-    const { clusterId, members } = await client.describe();
+    const { clusterId, members, recoveredAtMs } = await client.describe();
     if (clusterId !== (this.#id ??= clusterId)) throw new ForeignClusterError(replaced);
     this.#addresses = members.map(({ address }) => address);
     await client.getEntry(keyOfNoPrefix, { consistency: 'one' }).catch((cause: unknown) => {
@@ -78,6 +81,15 @@ export class SourceCluster {
       throw new KvError('unavailable', 'the node that answers has not joined the cluster yet');
     if (compareOrigins(this.#origin, origin.directories) === 'other') throw new ForeignClusterError(replaced);
     this.#origin = origin.directories;
+    this.#recoveredAtMs = recoveredAtMs ?? this.#recoveredAtMs;
+  }
+
+  /** Records the recovery that the last check has found. That must come before a later state is stored. */
+  async recordRecovery(destination: Destination): Promise<void> {
+    const atMs = this.#recoveredAtMs;
+    if (atMs === undefined || this.#recorded.includes(atMs)) return;
+    await destination.write(recoveryFileOf(atMs), Buffer.alloc(0));
+    this.#recorded.push(atMs);
   }
 
   /** After a start or a step of the clocks, the nodes say only a moment later that they serve. */
@@ -130,6 +142,7 @@ export class SourceCluster {
   async claim(destination: Destination): Promise<Listing> {
     const own = claimPrefix + this.#tag;
     const listing = await destination.list();
+    this.#recorded = recoveriesIn(listing);
     let foreign = await this.#foreignFileIn(listing);
     if (foreign === undefined && !listing.others.has(own)) {
       await destination.write(own, Buffer.from(`${this.#id}\n`));

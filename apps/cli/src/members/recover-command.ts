@@ -6,7 +6,7 @@ import type { Act, CommandContext } from '../command.js';
 import { confirmed, isInteractive } from '../terminal/confirmed.js';
 import { UsageError } from '../errors.js';
 import { type ExitCode, exitCodes } from '../exit-code.js';
-import { counted, shown } from '../terminal/format.js';
+import { counted, formatTime, shown } from '../terminal/format.js';
 import { inspectStore } from '../storage/inspect-store.js';
 import { forecastOf } from '../storage/verdict.js';
 import { followChange } from './follow-change.js';
@@ -34,12 +34,26 @@ export function addRecoverCommand(program: Command, act: Act): void {
 }
 
 async function giveUpLost(context: Context): Promise<ExitCode> {
-  const { client, out, global, signal } = context;
+  const { client, io, out, err, global, signal } = context;
   const plan = await client.changeMembers({ recover: true, dryRun: true }, { signal });
   await out.line(global.json ? JSON.stringify(plan) : lossesOf(plan));
   const question = plan.lost.length > 0 ? 'give them up for good?' : 'go on with what is left?';
   if (!(await isAgreed(context, question))) return exitCodes.failed;
-  return followChange(context, await client.changeMembers({ recover: true, remove: plan.lost }, { signal }));
+  const beganMs = io.nowMs();
+  const begun = await client.changeMembers({ recover: true, remove: plan.lost }, { signal });
+  const exitCode = await followChange(context, begun);
+  // A node of release 0.16 keeps no time. The import then refuses this one, and names the last time before it.
+  const { recoveredAtMs = beganMs } = await client.describe({ signal });
+  await (global.json ? err : out).line(importAdviceOf(recoveredAtMs));
+  return exitCode;
+}
+
+function importAdviceOf(recoveredAtMs: number): string {
+  return [
+    'To bring lost keys back, run this with the DESTINATION of kv backup. It restores the last time before the loss:',
+    `  kv import DESTINATION --at ${formatTime(recoveredAtMs)} --exact --if-absent`,
+    'That mends no key that has an older value, and it can bring deleted keys back.',
+  ].join('\n');
 }
 
 function lossesOf(plan: ChangePlan): string {

@@ -202,6 +202,7 @@ export class Weeks {
       destination: this.#destination.sound,
       signal: new AbortController().signal,
       prefix: undefined,
+      describeTarget: () => Promise.resolve(undefined),
       beginPhase: () => ({ update: () => undefined, report: () => Promise.resolve(), stop: () => undefined }),
     };
     return openState(reading, { atMs, isConsistent: false }, this.#trueClock.nowMs());
