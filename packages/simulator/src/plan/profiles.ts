@@ -470,7 +470,7 @@ export const profiles = {
     scanShare: 0,
     safetyMs: 24_000,
     hasFollowers: true,
-    workloads: [{}, { staged: changes }, {}],
+    workloads: [{ staged: ['staged-death-in-change'] }, { staged: changes }, {}],
   },
   ...lockProfiles,
   ...queueProfiles,

@@ -9,7 +9,7 @@ import { simulateZones, type ZonesOptions } from '../simulate-zones.js';
 
 type Step = (client: KvClient, surroundings: ZonedSurroundings) => Promise<unknown>;
 
-interface Day extends Partial<Pick<ZonesOptions<unknown>, 'roundTripsMs'>> {
+interface Day extends Partial<Pick<ZonesOptions<unknown>, 'roundTripsMs' | 'zones'>> {
   /** Two clients repeat this without a rest. */
   readonly write: Step;
   /** Runs once beside the watch. */
@@ -31,6 +31,7 @@ async function follow({
   meanwhile,
   mayPause = true,
   prefix = '',
+  zones = ['x', 'y', 'z'],
   roundTripsMs = near,
   durationMs = 24_000,
 }: Day) {
@@ -55,7 +56,7 @@ async function follow({
     }
     await Promise.all([...writers, other]);
   };
-  await simulateZones({ zones: ['x', 'y', 'z'], roundTripsMs, scenario });
+  await simulateZones({ zones, roundTripsMs, scenario });
   return { marks, whole: marks.filter(({ isWhole }) => isWhole), pausesMs };
 }
 
@@ -134,6 +135,28 @@ it('does not prolong a pause by waiting for a node that is known to be dead', as
   expect(whole).toHaveLength(3);
   // A round trip takes 8 ms of virtual time, and the grace for a silent member would add 20.
   expect(Math.max(...pausesMs)).toBeLessThan(20);
+});
+
+it('makes a cut while a change of the members waits for a node that has died', async () => {
+  let during: object | undefined;
+  const { pausesMs } = await follow({
+    write: transact,
+    zones: ['x', 'y', 'z', 'x'],
+    mayPause: false,
+    durationMs: 4_000,
+    meanwhile: async (client, { sleep, nodes }) => {
+      await client.changeMembers({ replicationFactor: 4 });
+      await nodes[3]!.kill();
+      await sleep(1_500);
+      for await (const event of client.watch({ prefix: '', batched: true, wholeMarks: { mayPause: true } })) {
+        if (event.type !== 'synced') continue;
+        during = { isWhole: event.isWhole, isChanging: (await client.describe()).isChanging };
+        return;
+      }
+    },
+  });
+  expect(pausesMs).toHaveLength(3);
+  expect(during).toEqual({ isWhole: true, isChanging: true });
 });
 
 it('leaves no gap between the marks when it pauses distant regions', async () => {

@@ -68,6 +68,22 @@ export async function loseNewcomers(stage: Stage): Promise<Undo | undefined> {
   return stage.end;
 }
 
+/** A member dies once it has adopted a joint view. The others wait for its merge, so they go on with joint quorums for seconds. */
+export async function dieInChange(stage: Stage): Promise<Undo | undefined> {
+  const begin = stage.pick([join, join, leave, replace, changeFactor])!;
+  const begun = begin(stage);
+  if (!(await stage.until(() => stage.view.next !== undefined, 3_000))) return begun;
+  const { epoch, next } = stage.view;
+  const victim = stage.pick(stage.members.filter(({ member }) => next!.members.includes(member)));
+  if (victim === undefined || !(await stage.until(() => victim.view?.epoch === epoch, 200))) return begun;
+  victim.holdDown();
+  await victim.kill();
+  await begun;
+  await stage.sleep(stage.between(2_000, 6_000));
+  victim.start();
+  return stage.end;
+}
+
 /**
  * Runs a change under load. One owner misses the writes before it, other writes are in flight throughout, and
  * sometimes a member restarts in the middle.
