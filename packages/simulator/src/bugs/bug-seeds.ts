@@ -17,7 +17,7 @@ export const bugSeeds: Readonly<Record<string, Pair>> = {
   'clocks-ignore-zones': ['zones-two-faults', 1],
   'close-takes-ballot-as-version': ['transactions-rivals', 1],
   'closed-status-is-open': ['transactions-rivals', 1],
-  'cut-shows-old-entries': ['whole-marks', 16],
+  'cut-shows-old-entries': ['whole-marks', 7],
   'cut-without-ping': ['whole-marks', 7],
   'decision-counts-promised': ['transactions-rivals', 1],
   'decision-is-no-try': ['transactions-rivals', 1],
