@@ -47,9 +47,14 @@ export function parseRecordLine(line: Uint8Array, nowMs: number): RecordLine {
   const hasReplaced = 'batch' in fields && expiresAtMs !== undefined && expiresAtMs <= nowMs;
   const ignoredFields = Object.keys(fields).filter((name) => !knownFields.has(name));
   const marks = parseMarks(fields);
-  if (isSet(fields['tombstone']) || hasReplaced)
+  if (isTombstone(fields) || hasReplaced)
     return { key, value: undefined, expiresAtMs: undefined, ignoredFields, marks };
   return { key, value: parseBytes('value', fields), expiresAtMs, ignoredFields, marks };
+}
+
+/** The tombstones of a dump have no value. So on a line with a value, only `true` itself deletes. */
+function isTombstone({ tombstone, value, valueBase64 }: Record<string, unknown>): boolean {
+  return tombstone === true || (isSet(tombstone) && (value ?? valueBase64 ?? undefined) === undefined);
 }
 
 function parseMarks({ exportStart, exportEnd }: Record<string, unknown>): ExportMarks | undefined {

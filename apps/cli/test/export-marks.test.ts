@@ -89,6 +89,14 @@ describe('an export that a tool has saved again', () => {
     expect(await importOf(text, 'f')).toMatchObject({ code: 0, keys: 'ab', stderr: '' });
   });
 
+  it('deletes no key whose line has a value beside a tombstone of 1', async () => {
+    const text = saved(
+      { key: 'a', value: '', tombstone: 1 },
+      { key: 'b', valueBase64: '/w==', tombstone: 'true' },
+    );
+    expect(await importOf(text, 'f')).toMatchObject({ code: 0, keys: 'ab' });
+  });
+
   it.each([
     [
       'its last line was copied',
