@@ -47,6 +47,28 @@ async function recordLoss({ isWhole = true, resumesAtMs = 61_000 } = {}): Promis
   await follower.stop();
 }
 
+describe('kv recover', () => {
+  async function printed(): Promise<string> {
+    const plan = { epoch: 0, lost: [], moves: [], partitionsLost: 0, partitionsInDoubt: 1, loweredFactor: 0 };
+    const connect: FakeStore['connect'] = (...given) => ({
+      ...source.connect(...given),
+      changeMembers: () => Promise.resolve(plan as never),
+    });
+    const { code, stdout } = await runCli(source, ['recover', '--yes'], { io: { connect } });
+    expect(code).toBe(0);
+    return stdout;
+  }
+
+  it("prints the import with the cluster's time of the recovery", async () => {
+    recoverAt(-20_000);
+    expect(await printed()).toContain(`kv import DESTINATION --at ${iso(-20_000)} --exact --if-absent\nThat`);
+  });
+
+  it('says where to find the time if the nodes keep none, and does not take its own clock', async () => {
+    expect(await printed()).toMatch(/--at TIME --exact --if-absent\nTIME is .* kv backup list DESTINATION/);
+  });
+});
+
 describe('a continuous backup that has outlasted a recovery', () => {
   it('lists the recovery with the last time before the loss', async () => {
     await recordLoss();

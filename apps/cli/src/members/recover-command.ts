@@ -34,24 +34,31 @@ export function addRecoverCommand(program: Command, act: Act): void {
 }
 
 async function giveUpLost(context: Context): Promise<ExitCode> {
-  const { client, io, out, err, global, signal } = context;
+  const { client, out, err, global, signal } = context;
   const plan = await client.changeMembers({ recover: true, dryRun: true }, { signal });
   await out.line(global.json ? JSON.stringify(plan) : lossesOf(plan));
   const question = plan.lost.length > 0 ? 'give them up for good?' : 'go on with what is left?';
   if (!(await isAgreed(context, question))) return exitCodes.failed;
-  const beganMs = io.nowMs();
   const begun = await client.changeMembers({ recover: true, remove: plan.lost }, { signal });
   const exitCode = await followChange(context, begun);
-  // A node of release 0.16 keeps no time. The import then refuses this one, and names the last time before it.
-  const { recoveredAtMs = beganMs } = await client.describe({ signal });
+  const { recoveredAtMs } = await client.describe({ signal });
   await (global.json ? err : out).line(importAdviceOf(recoveredAtMs));
   return exitCode;
 }
 
-function importAdviceOf(recoveredAtMs: number): string {
+/** A node of release 0.16 keeps no time. The clock of this machine cannot stand in, because a fast one would choose a state after the loss. */
+function importAdviceOf(recoveredAtMs: number | undefined): string {
+  const [time, ...notes] =
+    recoveredAtMs === undefined
+      ? [
+          'TIME',
+          'TIME is the last restorable time before the outage, which kv backup list DESTINATION shows.',
+        ]
+      : [formatTime(recoveredAtMs)];
   return [
     'To bring lost keys back, run this with the DESTINATION of kv backup. It restores the last time before the loss:',
-    `  kv import DESTINATION --at ${formatTime(recoveredAtMs)} --exact --if-absent`,
+    `  kv import DESTINATION --at ${time} --exact --if-absent`,
+    ...notes,
     'That mends no key that has an older value, and it can bring deleted keys back.',
   ].join('\n');
 }
