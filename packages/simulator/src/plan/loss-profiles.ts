@@ -28,3 +28,15 @@ export const lossProfiles = {
     staged: ['staged-loss-in-transfer', 'staged-loss-in-transfer', 'staged-loss-in-rebuild'],
   },
 } as const satisfies Record<string, Profile>;
+
+/** Nodes are started on old copies of their disks, or lose their power, which leaves a shorter log too (rule *Lost copies*). */
+export const oldCopies = {
+  faults: {},
+  nodes: [3, 3, 3, 5],
+  safetyMs: 48_000,
+  stagesLong: true,
+  workloads: [
+    { staged: ['staged-too-many-old-copies'] },
+    { staged: ['staged-old-copies-in-turn', 'staged-stopped-copies', 'staged-power-cuts-in-rebuild'] },
+  ],
+} as const satisfies Profile;

@@ -3,7 +3,7 @@ import { cacheProfiles, cacheZones } from './cache-profiles.js';
 import { exportProfiles } from './export-profiles.js';
 import { largeValueProfiles } from './large-value-profiles.js';
 import { lockProfiles } from './lock-profiles.js';
-import { lossProfiles } from './loss-profiles.js';
+import { lossProfiles, oldCopies } from './loss-profiles.js';
 import type { Profile } from './profile.js';
 import { queueProfiles } from './queue-profiles.js';
 import { quotaProfiles } from './quota-profiles.js';
@@ -474,6 +474,7 @@ export const profiles = {
   },
   ...lockProfiles,
   ...queueProfiles,
+  'old-copies': { ...harmedCopies, ...oldCopies },
 } as const satisfies Record<string, Profile>;
 
 export type ProfileName = keyof typeof profiles;

@@ -9,7 +9,7 @@ import type { Stage } from './stage.js';
 type Fate = 'emptied' | 'damaged';
 
 /** A key, with the owners of its partition. */
-interface Target {
+export interface Target {
   readonly key: string;
   readonly owners: readonly Machine[];
 }
@@ -60,8 +60,7 @@ export async function replaceDisksInTurn(stage: Stage): Promise<Undo | undefined
   if (target === undefined) return undefined;
   for (const owner of target.owners) {
     await strike(stage, { ...target, owners: [owner] }, ['emptied']);
-    if (!(await stage.until(() => owner.isServing && !owner.isDoubtful, verdictWithinMs)))
-      stage.object('refusal', `${owner.id} is not rebuilt after its disk was replaced`);
+    await expectRebuild(stage, owner);
   }
   await expectHealing(stage);
   return stage.end;
@@ -84,7 +83,7 @@ export async function crashAllCopies(stage: Stage): Promise<Undo | undefined> {
 }
 
 /** Writes a key twice on all its owners, so that the loss of the second record shows the first. Returns undefined if that fails. */
-async function writtenTarget(stage: Stage): Promise<Target | undefined> {
+export async function writtenTarget(stage: Stage): Promise<Target | undefined> {
   const lists = ownerLists(stage.view.layout);
   const [partition, key] = stage.pick([...keyOfEachPartition(lists.length)])!;
   for (let count = 0; count < 2; count += 1)
@@ -110,7 +109,7 @@ async function strike(stage: Stage, { key, owners }: Target, fates: readonly Fat
   }
 }
 
-async function expectRefusal(stage: Stage, { key, owners }: Target): Promise<void> {
+export async function expectRefusal(stage: Stage, { key, owners }: Target): Promise<void> {
   const isSettled = async (): Promise<boolean> =>
     owners.every(({ isServing }) => isServing) && (await refusingAmong(stage, owners)).length > 0;
   if (!(await within(stage, isSettled)))
@@ -119,7 +118,12 @@ async function expectRefusal(stage: Stage, { key, owners }: Target): Promise<voi
   await stage.probes.run([{ kind: 'get', key }]);
 }
 
-async function expectHealing(stage: Stage): Promise<void> {
+export async function expectRebuild(stage: Stage, owner: Machine): Promise<void> {
+  if (!(await stage.until(() => owner.isServing && !owner.isDoubtful, verdictWithinMs)))
+    stage.object('refusal', `${owner.id} is not rebuilt after its disk was replaced`);
+}
+
+export async function expectHealing(stage: Stage): Promise<void> {
   const { members } = stage;
   const isHealed = async (): Promise<boolean> => {
     const [refusing] = await refusingAmong(stage, members);
