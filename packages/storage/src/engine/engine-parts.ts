@@ -115,6 +115,7 @@ function volatileParts(
           retainTombstones,
           beforeSlice,
         }),
+      openedSequence: found?.lastBatch ?? 0,
       recovery: { records, cutBytes, damage: found?.damage.reasons ?? [] },
       damaged: false,
       release: () => Promise.resolve(),

@@ -36,6 +36,7 @@ export interface EngineFiles {
   readonly floors: StoredFloors;
   readonly level: FormatLevel;
   readonly recovery: RecoveryReport;
+  readonly openedSequence: number;
   /** Is true while the next opening would still read damaged files. A checkpoint replaces them. */
   readonly damaged: boolean;
   /** Records the loss that the opening found, if a full disk or the hope of a passing read error has put that off. */
@@ -151,7 +152,7 @@ async function recover(
   await writeAgain(files.log, into.memory);
   opened = true;
   const floors = { ...loss.floors, store: (change: PurgeFloors) => manifest.update(change) };
-  return { ...files, floors, loss };
+  return { ...files, floors, loss, openedSequence: found.lastBatch };
 }
 
 async function noteEnd(logFiles: LogFiles, own: OwnDirectory, logger: Logger | undefined): Promise<void> {
