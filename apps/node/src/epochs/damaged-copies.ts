@@ -1,6 +1,7 @@
 import type { StorageEngine } from '@kv/storage';
 
 import type { FixedPlacement } from '../membership/views/placement.js';
+import type { ViewKeeper } from '../membership/views/view-keeper.js';
 
 /** Returns the damaged partitions that no other member holds. */
 export function damagedOnlyCopies(
@@ -10,13 +11,14 @@ export function damagedOnlyCopies(
   return [...damagedPartitions].filter((partition) => lists[partition]!.join() === String(self));
 }
 
-/** Returns the partitions of this member that are damaged, or were lost with its disk, and that are not rebuilt yet. */
+/** Returns the partitions of this member that are damaged, or belong to a lost disk or an old copy, and that are not rebuilt yet. */
 export function damagedOrLostCopies(
   placement: FixedPlacement,
   { damagedPartitions, suspectPartitions }: Pick<StorageEngine, 'damagedPartitions' | 'suspectPartitions'>,
-  { hasLostDisk }: { readonly hasLostDisk: boolean },
+  { state, isOldCopy }: Pick<ViewKeeper, 'state' | 'isOldCopy'>,
 ): number[] {
-  return [...(hasLostDisk ? suspectPartitions : damagedPartitions)].filter((each) => placement.owns(each));
+  const isLost = state.hasLostDisk || isOldCopy;
+  return [...(isLost ? suspectPartitions : damagedPartitions)].filter((each) => placement.owns(each));
 }
 
 /** Returns whether this member owns a suspect partition that it does not refuse, and so will rebuild by itself. */

@@ -26,7 +26,7 @@ export function ownHeartbeat(
 ): Heartbeat {
   const { placement, refused, background } = epochs.current;
   // A recovery must not end before these copies are rebuilt, or the next view would refuse them again.
-  const uncleared = views.view.isRecovery ? damagedOrLostCopies(placement, engine, views.state).length : 0;
+  const uncleared = views.view.isRecovery ? damagedOrLostCopies(placement, engine, views).length : 0;
   const partitionsLeft = Math.max(background.transfer.partitionsLeft, uncleared);
   const { memoryUsedBytes: memoryBytes, memoryBytesMax } = engine.stats();
   const ownsNothing = !views.view.layout.members.includes(views.self);

@@ -14,6 +14,8 @@ export interface Judgement {
 export interface JudgedAnswer extends Omit<Judgement, 'verdict'> {
   /** The verdict is undefined if the peer could not judge the directory. */
   readonly verdict: 'accepted' | 'outdated' | undefined;
+  /** Whether the peer has been admitted since its own start. */
+  readonly counts: boolean;
 }
 
 export function fromDirectory(directory: Directory): DirectoryMessage {
@@ -45,12 +47,14 @@ export function fromJudgement(
   };
 }
 
-export function toJudgedAnswer({ verdict, remembered, replaced, confirmed }: PingResponse): JudgedAnswer {
+export function toJudgedAnswer(response: PingResponse): JudgedAnswer {
+  const { verdict, remembered, replaced, confirmed, heartbeat } = response;
   return {
     verdict: toVerdict(verdict),
     remembered: remembered.map(toDirectory),
     replaced: replaced.map(toDirectory),
     confirmed,
+    counts: heartbeat?.isAdmitted === true,
   };
 }
 

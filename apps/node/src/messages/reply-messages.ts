@@ -22,6 +22,7 @@ import {
 } from '@kv/replication';
 import { readRecordHead, recordHeadBytes } from '@kv/storage';
 
+import { fromDirectory, toDirectory } from './directory-messages.js';
 import { fromKeys, toKeys } from './key-column.js';
 import { checkedTimestamp } from './message-header.js';
 import { refusal } from './refusal.js';
@@ -123,7 +124,7 @@ export function fromDigestReply(reply: DigestReply, header: ReplyHeader): Digest
           hasPromises: digest.hasPromises === true || undefined,
         },
   );
-  return { header, digests };
+  return { header, digests, directory: reply.directory && fromDirectory(reply.directory) };
 }
 
 export function toDigestReply(response: DigestResponse, facts: ReplyFacts): DigestReply {
@@ -134,7 +135,8 @@ export function toDigestReply(response: DigestResponse, facts: ReplyFacts): Dige
     const words = toWords(digest.words);
     return { kind: 'digest', words, suspect, isDamaged, hasLostDisk, purgedBelow, hasPromises };
   });
-  return { ...facts, kind: 'digests', digests };
+  const directory = response.directory && toDirectory(response.directory);
+  return { ...facts, kind: 'digests', digests, directory };
 }
 
 export function fromCompareReply(reply: CompareReply, header: ReplyHeader): CompareResponse {

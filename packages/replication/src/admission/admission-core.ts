@@ -17,6 +17,9 @@
  * H. At the first start of a cluster no peer is confirmed, so all P must answer, in whatever state (as in the rule *Suspects*). If two of
  * three new members could begin without the third, then so could a wiped member and a new one, while the third holds
  * acknowledged data and is away for a moment.
+ *
+ * Members that were restored together confirm each other, because their memories are as old as their data. So unless a peer that
+ * counts already has accepted the directory, the member waits until its first probe of each peer has ended.
  */
 import { nextIncarnation } from '@kv/storage';
 
@@ -44,7 +47,11 @@ export type AdmissionInput =
       readonly remembered: number;
       /** Whether the peer's own directory is admitted. */
       readonly confirmed: boolean;
+      /** Whether the peer has been admitted since its own start. */
+      readonly counts: boolean;
     }
+  /** A probe of this peer has ended, with or without a verdict. */
+  | { readonly kind: 'probed'; readonly peer: number }
   /** The new incarnation is durable, and all partitions are marked suspect. */
   | { readonly kind: 'begun'; readonly incarnation: number };
 
@@ -71,6 +78,8 @@ class Admission implements AdmissionCore {
   readonly #options: AdmissionOptions;
   /** Maps each peer that accepted this incarnation to whether it is confirmed itself. */
   readonly #accepted = new Map<number, boolean>();
+  readonly #probed = new Set<number>();
+  #hasCountingWitness = false;
   #phase: Phase = 'asking';
   #incarnation: number;
 
@@ -83,6 +92,9 @@ class Admission implements AdmissionCore {
     switch (input.kind) {
       case 'start':
         return this.#phase === 'asking' ? this.#judge() : nothing;
+      case 'probed':
+        this.#probed.add(input.peer);
+        return this.#phase === 'asking' ? this.#judge() : nothing;
       case 'judged':
         return this.#onJudged(input);
       case 'begun':
@@ -94,7 +106,7 @@ class Admission implements AdmissionCore {
   }
 
   #onJudged(input: AdmissionInput & { kind: 'judged' }): readonly AdmissionEffect[] {
-    const { by, shown, verdict, remembered, confirmed } = input;
+    const { by, shown, verdict, remembered, confirmed, counts } = input;
     if (this.#phase === 'beginning') return nothing;
     if (verdict === 'outdated') {
       // The verdict is about an earlier incarnation, and the peer knows of none above the current one. It will judge that one
@@ -106,6 +118,7 @@ class Admission implements AdmissionCore {
     }
     if (shown !== this.#incarnation) return nothing;
     this.#accepted.set(by, confirmed);
+    this.#hasCountingWitness ||= counts;
     return this.#phase === 'admitted' ? nothing : this.#judge();
   }
 
@@ -120,6 +133,8 @@ class Admission implements AdmissionCore {
     const witnesses = voters.peers.filter((peer) => this.#accepted.get(peer) === true).length;
     if (remembered < rememberedNeeded) return nothing;
     if (witnesses < witnessesNeeded && remembered < peers) return nothing;
+    const isAwaited = (peer: number): boolean => !this.#accepted.has(peer) && !this.#probed.has(peer);
+    if (!this.#hasCountingWitness && voters.peers.some(isAwaited)) return nothing;
     this.#phase = 'admitted';
     return [{ kind: 'admit', incarnation: this.#incarnation }];
   }

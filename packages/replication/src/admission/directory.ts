@@ -49,6 +49,28 @@ export function judgeDirectory(shown: Directory, remembered: Directory | undefin
 }
 
 /**
+ * Returns whether a directory that a peer has judged outdated is an old copy, which counts as a lost disk (rule *Lost copies*).
+ * Two other causes have the same verdict. The peers may have left the member out. Or a crash has shortened the log while all
+ * partitions were suspect already, which begins no incarnation.
+ *
+ * @param wasAllSuspect whether every partition was suspect when this process opened the directory
+ */
+export function isOldCopy(
+  own: Directory,
+  remembered: Directory | undefined,
+  { wasAllSuspect }: { readonly wasAllSuspect: boolean },
+): boolean {
+  if (remembered === undefined || isLeftOut(remembered)) return false;
+  const hasOnlyShorterLog = remembered.incarnation === own.incarnation && remembered.id === own.id;
+  return !(hasOnlyShorterLog && wasAllSuspect);
+}
+
+/** Rule *Absent owners*. The first release began even incarnations too, but for those the id of a directory is remembered. */
+export function isLeftOut(remembered: Directory | undefined): boolean {
+  return remembered?.id === '' && remembered.incarnation % 2 === 0;
+}
+
+/**
  * Merges two reports of a member's directory, in whatever order they came. Returns `known` itself if `told` adds nothing.
  */
 export function newerDirectory(known: Directory, told: Directory): Directory {

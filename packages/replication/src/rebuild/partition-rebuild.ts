@@ -7,8 +7,8 @@
  * The simple version copies the partition from one other owner. It breaks because an acknowledged write is on W owners of N, of which
  * this one may have been one, and the source none. N - W + 1 _other_ owners that lost nothing themselves include one that holds it.
  * Two owners that both lost something would wait for each other for ever; all the other N - 1, in whatever state, hold all there is
- * left. That may be too little, if a write quorum has lost its disks, or if every copy is damaged or lost. The partition is then _in
- * doubt_, and the rebuild does not end before the operator has accepted the loss (rule *Lost copies*).
+ * left. That may be too little, if a write quorum has lost its disks or runs on old copies of them, or if every copy is damaged or lost.
+ * The partition is then _in doubt_, and the rebuild does not end before the operator has accepted the loss (rule *Lost copies*).
  *
  * Before a source shows anything it notes durably that this member began a new incarnation, and names it in every reply from then on:
  * so a write that a source stores after the merge has passed its key cannot be completed by an acknowledgement that this copy gave
@@ -31,6 +31,8 @@ export interface RebuildOptions extends MergeOptions {
   readonly isIntact?: () => boolean;
   /** Returns whether this member has lost a disk with which it had served. Default false. */
   readonly hasLostDisk?: () => boolean;
+  /** Returns whether this member was started on an old copy of its disk. Default false. */
+  readonly isOldCopy?: () => boolean;
 }
 
 export class PartitionRebuild {
@@ -90,15 +92,15 @@ export class PartitionRebuild {
   #ownLoss(): CopyLoss {
     return {
       isDamaged: this.#background.engine.damagedPartitions.has(this.#partition),
-      hasLostDisk: this.#options.hasLostDisk?.() === true,
+      hasLostDisk: this.#options.hasLostDisk?.() === true || this.#options.isOldCopy?.() === true,
     };
   }
 
   #isLossAccepted(): boolean {
     const { acceptDataLoss = false, isRecovery = false, placement } = this.#background;
     const isOnlyHolder = holdersOf(this.#background, this.#partition).join() === String(placement.self);
-    // A recovery never names a lost disk as the only holder. So that disk was lost later, and nobody has agreed to it.
-    const isLostSince = isOnlyHolder && this.#ownLoss().hasLostDisk;
+    // A recovery never names an empty disk as the only holder. So that disk was lost later, and nobody has agreed to it.
+    const isLostSince = isOnlyHolder && this.#options.hasLostDisk?.() === true;
     return acceptDataLoss || (isRecovery && !isLostSince);
   }
 

@@ -27,6 +27,8 @@ export interface RebuilderOptions {
   readonly refused: Set<number>;
   /** Returns whether this member has lost a disk with which it had served. */
   hasLostDisk(): boolean;
+  /** Returns whether this member was started on an old copy of its disk. Default false. */
+  isOldCopy?(): boolean;
   /** This member has lost no data: its partitions are only suspect because it missed their transfer (rule *Transfer*). */
   isIntact(): boolean;
   /**
@@ -142,6 +144,7 @@ export class Rebuilder {
       isWanted: () => life === this.#life && !this.#stopped,
       isIntact: () => this.#options.isIntact(),
       hasLostDisk: () => this.#options.hasLostDisk(),
+      isOldCopy: () => this.#options.isOldCopy?.() === true,
       counters: this.#counters,
     });
   }

@@ -1,9 +1,11 @@
+import type { Directory } from '../admission/directory.js';
 import { digestsPerQuestionMax } from '../limits.js';
 import type { PartitionDigest, ReplyFacts } from '../messages/replies.js';
 import type { Background } from './background.js';
 
 /**
- * One partition's digest at another member, with the facts of the reply. It is undefined if the member did not answer.
+ * One partition's digest at another member, with the facts of the reply. It is undefined if the member did not answer,
+ * or if its data directory is outdated.
  */
 export type DigestAnswer = { readonly digest: PartitionDigest; readonly facts: ReplyFacts } | undefined;
 
@@ -36,10 +38,16 @@ export function createDigestBatcher(background: Background): DigestBatcher {
       .replica(member)
       ?.digest({ partitions, deadlineMs: timeoutMs })
       .catch(() => undefined);
+    const digests = reply?.kind === 'digests' && !isOutdated(reply.directory) ? reply.digests : [];
     for (const [index, { answer }] of questions.entries()) {
-      const digest = reply?.kind === 'digests' ? reply.digests[index] : undefined;
+      const digest = digests[index];
       answer(reply === undefined || digest === undefined ? undefined : { digest, facts: reply });
     }
+  }
+
+  /** An old copy that has not heard its verdict yet would pass for a whole source, and hide the loss (rule *Lost copies*). */
+  function isOutdated(shown: Directory | undefined): boolean {
+    return shown !== undefined && background.membership.isOutdated?.(shown) === true;
   }
 
   return {

@@ -16,6 +16,8 @@ export interface ViewState {
   readonly hasLostDisk: boolean;
   /** The newest incarnation that is known to hold all that it acknowledged. The default is 1, which has never lost anything. */
   readonly intactIn?: number | undefined;
+  /** The incarnation that began because this directory was an old copy. That loss is over once `intactIn` has reached it. */
+  readonly oldCopyIn?: number | undefined;
   readonly dismissal?: Dismissal | undefined;
 }
 

@@ -80,6 +80,15 @@ export class ViewKeeper {
     return !hasLostDisk && intactIn === this.#ports.engine.incarnation;
   }
 
+  /**
+   * Whether this directory is an old copy that is not rebuilt yet. It counts as a lost disk (rule *Lost copies*), but unlike an
+   * empty one it holds records that a recovery must keep.
+   */
+  get isOldCopy(): boolean {
+    const { oldCopyIn = 0, intactIn = 1 } = this.#state;
+    return oldCopyIn > intactIn;
+  }
+
   listen(listener: ViewListener): void {
     this.#listeners.push(listener);
   }
