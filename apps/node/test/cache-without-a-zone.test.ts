@@ -96,6 +96,50 @@ it.each([
   expect([await isFound('order:kept', id), await isFound('order:deleted', id)]).toEqual([true, false]);
 });
 
+it.each([
+  ['a node that is alone in its zone', 'xxyyz', 'e', []],
+  ['the smallest node, although the others have restarted', 'XYz', 'c', ['a', 'b']],
+])('stays within the limit of %s, so its return refuses no put', async (_, zones, id, restarted) => {
+  await found(zones);
+  await fill({ seconds: 4, perSecond: 60 });
+  await stop(id);
+  for (const other of restarted) {
+    await stop(other);
+    await (await start(other, zones[ids.indexOf(other)]!)).serving();
+  }
+  await fill({ seconds: 40, perSecond: 12 });
+
+  await start(id, 'z');
+  for (let second = 0; second < 15; second += 1) {
+    expect(await fill({ seconds: 1, perSecond: 12 })).toBe(0);
+    expect((await cluster.status(id)).memoryBytes).toBeLessThan(1.25 * smallBytes);
+  }
+  expect((await cluster.status(id)).damagedPartitions).toEqual([]);
+});
+
+it('grows beyond the limit of an absent node once that node is removed', async () => {
+  await found('XYZw');
+  await stop('d');
+  await fill({ seconds: 10, perSecond: 60 });
+  const before = (await cluster.status('a')).keys;
+  await cluster.node('a').change(ChangeRequest.create({ remove: ['d'] }));
+  await until(() => isReplaced('d') === true);
+  await fill({ seconds: 10, perSecond: 60 });
+  const { memoryBytes, keys: after } = await cluster.status('a');
+  expect(after).toBeGreaterThan(1.3 * before);
+  expect(memoryBytes).toBeGreaterThan(0.6 * 4 * smallBytes);
+});
+
+it('evicts nothing for an absent node whose limit was raised before', async () => {
+  await found('XYz');
+  await stop('c');
+  await (await start('c', 'Z')).serving();
+  await fill({ seconds: 4, perSecond: 60 });
+  await stop('c');
+  await sleep(10_000);
+  expect((await cluster.status('a')).keys).toBe(240);
+});
+
 it('replaces one node of a lost zone without refusing a put, while the other one stays down', async () => {
   await found('xyzxyz');
   await fill({ seconds: 4, perSecond: 60 });
@@ -105,7 +149,7 @@ it('replaces one node of a lost zone without refusing a put, while the other one
   expect(isReplaced('c')).toBe(true);
 });
 
-it('replaces the only node of a zone by one of the same size, after the cache has outgrown it', async () => {
+it('replaces the only node of a zone by one of the same size, after a long absence', async () => {
   await found('xxyyz');
   await stop('e');
   await fill({ seconds: 40 });

@@ -143,6 +143,116 @@ describe('two disks of three that are lost at once', () => {
   });
 });
 
+describe('old copies of disks', () => {
+  /** Copies the disks of running nodes, and writes every key once more. Returns a function that puts the copies back. */
+  async function snapshot(some: string) {
+    const copies = new Map([...some].map((id) => [id, cluster.copyDisk(id)]));
+    await putAll();
+    await sleep(2_000);
+    return async (restored = some) => {
+      await stop(restored);
+      for (const id of restored) cluster.putDisk(id, copies.get(id));
+      await start(restored);
+    };
+  }
+
+  it('refuse every key across restarts if two of three are restored, until a recovery', async () => {
+    await fill(3);
+    const restore = await snapshot('ab');
+    await restore();
+    await sleep(5_000);
+    for (const id of ids()) expect(await readAll(id)).toEqual(['corrupt']);
+    await stop('abc');
+    await start('abc');
+    await sleep(5_000);
+    expect(await readAll()).toEqual(['corrupt']);
+
+    expect(await recover()).toMatchObject({ lost: [], partitionsLost: 0, partitionsDamaged: 32 });
+    expect(await readAll()).toEqual(['right']);
+    await replaceDisks('c');
+    expect(await readAll()).toEqual(['right']);
+  });
+
+  it('are refused once the node that remembers them returns', async () => {
+    await fill(3);
+    const restore = await snapshot('ab');
+    await stop('c');
+    await restore();
+    await sleep(5_000);
+    await putAll('quorum');
+    await start('c');
+    await sleep(5_000);
+    expect(await readAll()).toEqual(['corrupt']);
+  });
+
+  it('are refused beside an empty disk', async () => {
+    await fill(3);
+    const restore = await snapshot('a');
+    await wipe('b');
+    await restore();
+    await start('b');
+    await sleep(5_000);
+    expect(await readAll()).toEqual(['corrupt']);
+  });
+
+  it('are noticed if they lack a single write', async () => {
+    await fill(3);
+    await sleep(2_000);
+    const copies = ['a', 'b'].map((id) => [id, cluster.copyDisk(id)] as const);
+    const key = Buffer.from(keys[0]!);
+    await cluster.node('c').coordinator.delete({ key, consistency: 'all', wantPrevious: false });
+    await sleep(2_000);
+    await stop('ab');
+    for (const [id, copy] of copies) cluster.putDisk(id, copy);
+    await start('ab');
+    await sleep(5_000);
+    expect(await readAll()).toEqual(['corrupt']);
+  });
+
+  it('keep their records in a recovery, even as the only replica', async () => {
+    await fill(3, { replicationFactor: 1 });
+    const restore = await snapshot('b');
+    await restore();
+    await sleep(5_000);
+    expect(await readAll()).toEqual(['corrupt', 'right']);
+    expect(await recover()).toMatchObject({ lost: [], partitionsLost: 0 });
+    expect(await readAll()).toEqual(['right']);
+  });
+
+  it('are served by themselves with acceptDataLoss', async () => {
+    await fill(3, { acceptDataLoss: true });
+    const restore = await snapshot('ab');
+    await restore();
+    await sleep(5_000);
+    expect([await readAll(), hasEverRefused()]).toEqual([['right'], false]);
+  });
+
+  it('need no recovery if each is restored as soon as the one before it is rebuilt', async () => {
+    await fill(3);
+    const restore = await snapshot('abc');
+    for (const id of 'abc') {
+      await restore(id);
+      await until(() => isRebuilt(id));
+    }
+    expect([await readAll(), hasEverRefused()]).toEqual([['right'], false]);
+  });
+
+  it('need no recovery if all were copied while all nodes were stopped', async () => {
+    await fill(3);
+    await stop('abc');
+    const copies = ids().map((id) => [id, cluster.copyDisk(id)] as const);
+    await start('abc');
+    await until(() => ids().every(isRebuilt));
+    await putAll();
+    await sleep(2_000);
+    await stop('abc');
+    for (const [id, copy] of copies) cluster.putDisk(id, copy);
+    await start('abc');
+    await sleep(5_000);
+    expect([await readAll(), hasEverRefused()]).toEqual([['right'], false]);
+  });
+});
+
 describe('a recovery of refused partitions', () => {
   it('keeps the records that an emptied node had merged from a disk that was lost later', async () => {
     // Five members admit an emptied node while one is down, so it merges from one owner and waits for the other.

@@ -2,6 +2,7 @@
 import { afterEach, expect, it } from '@jest/globals';
 import { ChangeRequest } from '@kv/proto';
 
+import { openSealedJson, sealJson } from '../src/files/sealed-json.js';
 import type { NodeOptions } from '../src/index.js';
 import { createInMemoryCluster, type InMemoryCluster, until } from './in-memory-cluster.js';
 import { sleep } from './virtual-time.js';
@@ -38,6 +39,18 @@ async function startFilled(optionsOf: (id: string) => Partial<NodeOptions>): Pro
     await cluster.node('f').coordinator.put({ key: Buffer.from(`key${index}`), ...write });
 }
 
+/** Leaves `members.json` as release 0.16 writes it. */
+function forgetLimits(id: string): void {
+  const disk = cluster.disk(id);
+  const path = disk.paths().find((each) => each.endsWith('members.json'))!;
+  const fields = openSealedJson(disk.contents(path))!;
+  const remembered = (fields['remembered'] as object[]).map((entry) => ({
+    ...entry,
+    memoryBytesMax: undefined,
+  }));
+  disk.replace(path, sealJson({ ...fields, remembered }));
+}
+
 it.each([
   ['all members are as small', () => small],
   ['only that owner is small', (id: string) => (id === 'b' ? small : large)],
@@ -53,10 +66,22 @@ it.each([
   }
 });
 
-it('judges by the smallest limit of the others after a restart, and says so', async () => {
-  await startFilled((id) => (id === 'c' ? small : large));
+it('remembers the limit of a stopped owner across a restart', async () => {
+  await startFilled((id) => (id === 'b' ? small : large));
   await stop('a', 'b', 'f');
   await (await start('f', large)).serving();
+
+  await expect(change({ remove: ['a'] })).rejects.toThrow(/last known limit is 1000000 /);
+});
+
+it('judges by the smallest limit of the others if nobody remembers that of the stopped owner, and says so', async () => {
+  const optionsOf = (id: string) => (id === 'c' ? small : large);
+  await startFilled(optionsOf);
+  await stop(...ids);
+  const restarted = ids.slice(2);
+  for (const id of restarted) forgetLimits(id);
+  await Promise.all(restarted.map(async (id) => (await start(id, optionsOf(id))).serving()));
+  await sleep(2_000);
 
   await expect(change({ remove: ['a'] })).rejects.toThrow(/the replicas that answer suggest only 1000000 /);
 });

@@ -27,6 +27,7 @@ export function createEvictor(
     clock: parts.clock,
     refused,
     answerOf: (member) => peers.heartbeats.get(member),
+    lastMemoryLimitOf: (member) => membership.lastMemoryLimitOf(member),
     askForUsage: (member, question, timeoutMs) =>
       peers.askForUsage(member, question, timeoutMs + travelMs(health, member)),
     bytesMaxForChange: () => cacheBytesMaxOf(parts.views.self, parts.views.view, peers.heartbeats),

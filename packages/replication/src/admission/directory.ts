@@ -19,6 +19,8 @@ export interface Directory {
   readonly openedSequence: number;
   /** Is true if the member has been admitted, with this directory or an earlier one (rule *Lost copies*). */
   readonly hasServed?: boolean | undefined;
+  /** The member's memory limit, which still counts while it is away (rule *Eviction*). A member of 0.16 does not tell it. */
+  readonly memoryBytesMax?: number | undefined;
 }
 
 /**
@@ -75,8 +77,11 @@ export function isLeftOut(remembered: Directory | undefined): boolean {
  */
 export function newerDirectory(known: Directory, told: Directory): Directory {
   const newer = newerReport(known, told);
-  const hasServed = known.hasServed === true || told.hasServed === true;
-  return hasServed && newer.hasServed !== true ? { ...newer, hasServed } : newer;
+  // These two are facts of the member, so they outlast a report that lacks them.
+  const hasServed = known.hasServed === true || told.hasServed === true || newer.hasServed;
+  const memoryBytesMax = newer.memoryBytesMax ?? known.memoryBytesMax ?? told.memoryBytesMax;
+  const isComplete = hasServed === newer.hasServed && memoryBytesMax === newer.memoryBytesMax;
+  return isComplete ? newer : { ...newer, hasServed, memoryBytesMax };
 }
 
 function newerReport(known: Directory, told: Directory): Directory {

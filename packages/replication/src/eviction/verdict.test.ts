@@ -4,11 +4,12 @@ import { statusesBegin } from '@kv/storage';
 import { type AnsweringOwner, type EvictionReport, judgeEviction, matcherOf } from './verdict.js';
 
 const sound = { prefixes: ['cache:'], keptBytes: 700, memoryBytesMax: 1_000, isReady: true };
+const unknown = { currentBytes: 700, memoryBytesMax: undefined };
 const owners = (...reports: (Partial<EvictionReport> | undefined)[]): AnsweringOwner[] =>
   reports.map((report, index) => ({
     member: index + 1,
     report: report && { ...sound, ...report },
-    partitions: 8,
+    currentBytes: 700,
   }));
 
 it('evicts only under the prefixes that all answering owners name', () => {
@@ -17,34 +18,41 @@ it('evicts only under the prefixes that all answering owners name', () => {
     { prefixes: ['cache:', 'b:'] },
     { prefixes: ['cache:x', 'a:'] },
   );
-  expect(judgeEviction(answering, 3)?.prefixes).toEqual(['cache:x']);
+  expect(judgeEviction(answering, [])?.prefixes).toEqual(['cache:x']);
 });
 
 it('evicts nothing while an owner without the flag answers', () => {
-  expect(judgeEviction(owners({}, {}, undefined), 3)?.prefixes).toEqual([]);
+  expect(judgeEviction(owners({}, {}, undefined), [])?.prefixes).toEqual([]);
 });
 
 it('evicts nothing unless a majority of the owners answers', () => {
-  expect(judgeEviction(owners({}), 3)).toBeUndefined();
-  expect(judgeEviction(owners({}, {}), 3)?.prefixes).toEqual(['cache:']);
+  expect(judgeEviction(owners({}), [unknown, unknown])).toBeUndefined();
+  expect(judgeEviction(owners({}, {}), [unknown])?.prefixes).toEqual(['cache:']);
 });
 
 it('goes by the owner that is fullest for its limit', () => {
-  expect(judgeEviction(owners({}, { memoryBytesMax: 500 }, { keptBytes: 800 }), 3)?.excessShare).toBe(0.5);
+  expect(judgeEviction(owners({}, { memoryBytesMax: 500 }, { keptBytes: 800 }), [])?.excessShare).toBe(0.5);
+});
+
+it('goes by the last limit of an absent owner, if that is known', () => {
+  expect(judgeEviction(owners({}, {}), [{ ...unknown, memoryBytesMax: 500 }])?.excessShare).toBe(0.5);
+  expect(judgeEviction(owners({}, {}), [unknown])?.excessShare).toBe(0);
 });
 
 it('shrinks a cache that has outgrown an owner that is being rebuilt', () => {
   const [first, second, rebuilding] = owners({}, {}, { isReady: false, keptBytes: 1_400 });
-  expect(judgeEviction([first!, second!, { ...rebuilding!, partitions: 16 }], 3)?.excessShare).toBe(0.5);
+  expect(judgeEviction([first!, second!, { ...rebuilding!, currentBytes: 1_400 }], [])?.excessShare).toBe(
+    0.5,
+  );
 });
 
 it('evicts nothing for an owner that is being rebuilt and still has room', () => {
   const answering = owners({}, {}, { isReady: false, keptBytes: 100, memoryBytesMax: 500 });
-  expect(judgeEviction(answering, 3)?.excessShare).toBe(0);
+  expect(judgeEviction(answering, [])?.excessShare).toBe(0);
 });
 
 it('lets an owner that is being rebuilt neither lead nor ask for room for its stale records', () => {
-  const verdict = judgeEviction(owners({ isReady: false, keptBytes: 1_000 }, {}, {}), 3);
+  const verdict = judgeEviction(owners({ isReady: false, keptBytes: 1_000 }, {}, {}), []);
   expect(verdict).toMatchObject({ leader: 2, excessShare: 0 });
 });
 

@@ -4,7 +4,7 @@ import { type AdmissionEffect, type AdmissionInput, createAdmissionCore } from '
  * Plays admissions in scenario files:
  *
  *     admission among 3, incarnation 1[, admitted before]
- *     b accepts | b accepts, confirmed | b remembers incarnation 1: outdated
+ *     b accepts | b accepts, confirmed | b accepts, confirmed, starting | b is silent | b remembers incarnation 1: outdated
  *     began incarnation 2
  */
 export type AdmissionPlayer = (event: string) => string[];
@@ -27,17 +27,20 @@ export function beginAdmission(event: string): { player: AdmissionPlayer; decide
 function admissionInput(event: string, shown: number): AdmissionInput {
   const began = /^began incarnation (\d)$/.exec(event);
   if (began !== null) return { kind: 'begun', incarnation: Number(began[1]) };
-  const accepts = /^([a-z]) accepts(, confirmed)?$/.exec(event);
+  const silent = /^([a-z]) is silent$/.exec(event);
+  if (silent !== null) return { kind: 'probed', peer: numberOf(silent[1]!) };
+  const accepts = /^([a-z]) accepts(, confirmed)?(, starting)?$/.exec(event);
   if (accepts !== null) {
     const confirmed = accepts[2] !== undefined;
+    const counts = confirmed && accepts[3] === undefined;
     const by = numberOf(accepts[1]!);
-    return { kind: 'judged', by, shown, verdict: 'accepted', remembered: shown, confirmed };
+    return { kind: 'judged', by, shown, verdict: 'accepted', remembered: shown, confirmed, counts };
   }
   const outdated = /^([a-z]) remembers incarnation (\d): outdated$/.exec(event);
   if (outdated === null) throw new Error(`no such event: ${event}`);
   const remembered = Number(outdated[2]);
   const by = numberOf(outdated[1]!);
-  return { kind: 'judged', by, shown, verdict: 'outdated', remembered, confirmed: true };
+  return { kind: 'judged', by, shown, verdict: 'outdated', remembered, confirmed: true, counts: true };
 }
 
 function tellAdmission(effect: AdmissionEffect): string {

@@ -1,4 +1,5 @@
 import type { DeliberateBug } from './deliberate-bug.js';
+import { replacing } from './seams.js';
 
 /** Bugs in how a cache makes room. */
 export const evictionBugs: readonly DeliberateBug[] = [
@@ -29,6 +30,26 @@ export const evictionBugs: readonly DeliberateBug[] = [
         ...ports,
         coordinator: { delete: (request) => ports.coordinator.delete({ ...request, consistency: 'one' }) },
       }),
+    }),
+  },
+  {
+    name: 'absent-limit-ignored',
+    breaks: 'the memory limit of an owner that does not answer no longer counts, so the cache outgrows it',
+    rule: 'Eviction',
+    checker: 'eviction',
+    profile: 'cache-absence',
+    composition: () => ({ evictorPorts: (ports) => ({ ...ports, lastMemoryLimitOf: () => undefined }) }),
+  },
+  {
+    name: 'absent-limit-not-stored',
+    breaks: 'a member that restarts forgets the memory limit of an absent owner',
+    rule: 'Eviction',
+    checker: 'eviction',
+    profile: 'cache-absence',
+    ...replacing({
+      file: 'node/membership/admission/member-memory.js',
+      code: 'remembered: this.all(),',
+      instead: 'remembered: this.all().map((entry) => ({ ...entry, memoryBytesMax: undefined })),',
     }),
   },
 ];

@@ -111,6 +111,55 @@ export const rebuildBugs: readonly DeliberateBug[] = [
     }),
   },
   {
+    name: 'old-copies-served',
+    breaks: 'an old copy of a disk counts as a crash, so two of them merge and serve older values',
+    rule: 'Lost copies',
+    checker: 'visible',
+    profile: 'old-copies',
+    ...replacing({
+      file: 'node/membership/views/view-keeper.js',
+      code: 'return oldCopyIn > intactIn;',
+      instead: 'return false;',
+    }),
+  },
+  {
+    name: 'unjudged-copy-merged',
+    breaks: 'an old copy is rebuilt from another one that has not heard its verdict yet',
+    rule: 'Lost copies',
+    checker: 'refusal',
+    profile: 'old-copies',
+    ...replacing({
+      file: 'replication/repair/digest-batcher.js',
+      code: '!isOutdated(reply.directory)',
+      instead: 'true',
+    }),
+  },
+  {
+    name: 'old-copies-admit-each-other',
+    breaks: 'two old copies count in quorums before the owner that remembers them has answered',
+    rule: 'Incarnations',
+    checker: 'refusal',
+    profile: 'old-copies',
+    ...replacing({
+      file: 'replication/admission/admission-core.js',
+      code: 'voters.peers.some(isAwaited)',
+      instead: 'false',
+    }),
+  },
+  {
+    name: 'power-cut-is-old-copy',
+    breaks:
+      'a log that a second power cut has shortened counts as an old copy, so the partitions are refused',
+    rule: 'Lost copies',
+    checker: 'refusal',
+    profile: 'old-copies',
+    ...replacing({
+      file: 'replication/admission/directory.js',
+      code: 'hasOnlyShorterLog && wasAllSuspect',
+      instead: 'false',
+    }),
+  },
+  {
     name: 'old-incarnation-counted',
     breaks: 'what a replica acknowledged before it lost its disk counts after it was rebuilt',
     rule: 'Incarnations',

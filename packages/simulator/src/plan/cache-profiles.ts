@@ -41,3 +41,15 @@ export const cacheZones = {
   stagesLong: true,
   workloads: [{ staged: ['staged-zone-returns-smaller'] }, { staged: ['staged-replace-in-absent-zone'] }],
 } as const satisfies Profile;
+
+/** The node with the lowest memory limit stays away from a cache, which must not outgrow it. */
+export const cacheAbsence = {
+  ...cache,
+  nodes: [3],
+  isScripted: true,
+  purging: 'without-absent',
+  safetyMs: 24_000,
+  operations: 400,
+  stagesLong: true,
+  staged: ['staged-smallest-away'],
+} as const satisfies Profile;

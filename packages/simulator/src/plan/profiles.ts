@@ -1,5 +1,5 @@
 import type { FaultKind } from '../faults/fault-kinds.js';
-import { cacheProfiles, cacheZones } from './cache-profiles.js';
+import { cacheAbsence, cacheProfiles, cacheZones } from './cache-profiles.js';
 import { exportProfiles } from './export-profiles.js';
 import { largeValueProfiles } from './large-value-profiles.js';
 import { lockProfiles } from './lock-profiles.js';
@@ -475,6 +475,7 @@ export const profiles = {
   ...lockProfiles,
   ...queueProfiles,
   'old-copies': { ...harmedCopies, ...oldCopies },
+  'cache-absence': cacheAbsence,
 } as const satisfies Record<string, Profile>;
 
 export type ProfileName = keyof typeof profiles;

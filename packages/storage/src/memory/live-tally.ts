@@ -34,6 +34,8 @@ export class LiveTally {
   largeRecords = 0;
   /** The number of records in each partition that may be locks. */
   readonly locks: Uint32Array;
+  /** The size of each partition's records that have a value. Only a store with counted prefixes keeps these sums. */
+  readonly partitionBytes: Float64Array;
   readonly intents = { held: 0, removed: 0 };
   #keys = 0;
   #tombstones = 0;
@@ -46,6 +48,7 @@ export class LiveTally {
 
   constructor(partitions: number, digests: Digests | undefined) {
     this.locks = new Uint32Array(partitions);
+    this.partitionBytes = new Float64Array(partitions);
     this.digests = digests;
   }
 
@@ -109,7 +112,10 @@ export class LiveTally {
   }
 
   #count({ words, bytes }: Segment, record: number, sign: 1 | -1): void {
-    this.prefixes?.count(words, record, sign);
+    if (this.prefixes !== undefined) {
+      this.prefixes.count(words, record, sign);
+      this.partitionBytes[this.#partitionAt(words, record)]! += sign * lengthAt(words, record);
+    }
     // Only a replica has digests and statuses. In an embedded store a key of that form is the user's.
     const isStatus = this.digests !== undefined && isCommittedStatusAt(words, record);
     const hasIntent = hasIntentAt(words, record);
@@ -117,9 +123,13 @@ export class LiveTally {
     if (hasIntent) this.intents.held += sign;
     if (hasIntent && sign === -1) this.intents.removed += 1;
     if (hasIntent || (words[record + valueLengthWord] === lockValueBytes && expiryAt(words, record) !== 0))
-      this.locks[partitionOfHash(words[record + keyHashWord]! >>> 0, this.locks.length)]! += sign;
+      this.locks[this.#partitionAt(words, record)]! += sign;
     // An intent counts as its old entry, because its transaction may never commit.
     if (!isStatus && !(hasIntent && createsKey(bytes, valueStartAt(words, record)))) this.#keys += sign;
+  }
+
+  #partitionAt(words: Int32Array, record: number): number {
+    return partitionOfHash(words[record + keyHashWord]! >>> 0, this.locks.length);
   }
 }
 

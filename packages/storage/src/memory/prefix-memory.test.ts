@@ -19,6 +19,18 @@ it('each of several prefixes counts its own keys, in whatever order they come', 
   expect(Array.from(memory.prefixBytes)).toEqual([2 * 72, 72, 3 * 72]);
 });
 
+it('the size of a partition follows overwrites and deletes, under any prefix', () => {
+  const memory = new SegmentedMemory({
+    partitions: 1,
+    retainTombstones: true,
+    countedPrefixes: [Buffer.from('a:')],
+  });
+  for (const [index, key] of ['a:1', 'x:1', 'x:2', 'x:2'].entries())
+    memory.put(Buffer.from(key), new Uint8Array(5), index + 1, 0, 0);
+  memory.put(Buffer.from('x:1'), new Uint8Array(0), 9, 0, tombstoneFlag);
+  expect(Array.from(memory.partitionBytes)).toEqual([2 * 40]);
+});
+
 it('the tally and the walk both find exactly the values under a prefix, through overwrites and deletes', async () => {
   await fc.assert(
     fc.property(bytesOf(0), fc.array(write, { maxLength: 200, size: 'max' }), (prefix, writes) => {

@@ -1,6 +1,6 @@
 /**
  * Rules *Transfer*, *Headroom* and *Eviction*:
- * a zone is away while the others evict and purge, and then a smaller machine needs the cache.
+ * a zone is away while the others evict and purge, and a smaller machine needs the cache.
  */
 import type { Machine } from '../../machines/machine.js';
 import type { Undo } from '../fault.js';
@@ -52,6 +52,31 @@ export async function replaceInAbsentZone(stage: Stage): Promise<Undo | undefine
   await comeBack();
   await calmDown(stage);
   await resize([spare], memoryBytesMax);
+  return calmDown(stage);
+}
+
+/**
+ * The smallest of three machines is away while the cache keeps filling, and the others may restart meanwhile. They own the same
+ * partitions, so what they keep must fit into the absent one.
+ */
+export async function keepSmallestAway(stage: Stage): Promise<Undo> {
+  const [small, ...others] = stage.members as [Machine, ...Machine[]];
+  const { memoryBytesMax } = others[0]!;
+  await resize([small], smallShare * memoryBytesMax);
+  await calmDown(stage);
+  await stage.sleep(small.rememberedAfterMs);
+  const comeBack = await strike(stage, [small]);
+  if (stage.chance(0.5)) for (const machine of others) await stage.restart(machine);
+  await stage.sleep(absenceMs);
+  stage.burst(3_000, { only: 'put', paceMs: 40 });
+  await stage.sleep(3_000);
+  const fits = ({ engine }: Machine): boolean =>
+    engine !== undefined && engine.keptBytes <= small.memoryBytesMax;
+  if (!(await stage.until(() => others.every(fits), absenceMs)))
+    stage.object('eviction', `the cache has outgrown ${small.id} while it was away`);
+  await comeBack();
+  await calmDown(stage);
+  await resize([small], memoryBytesMax);
   return calmDown(stage);
 }
 

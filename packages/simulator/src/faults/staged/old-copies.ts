@@ -11,6 +11,7 @@ type Snapshots = ReadonlyMap<Machine, MemoryFileSystem>;
 
 /** A node that runs alone has shown its log to a peer by this time. */
 const shownAfterMs = 1_500;
+const lookEveryMs = 20;
 
 /**
  * A write quorum is restored from snapshots, or one of its disks is emptied instead. The owner that remembers them runs, but its
@@ -31,12 +32,14 @@ export async function restoreTooManyCopies(stage: Stage): Promise<Undo | undefin
   await mend();
   if (stage.chance(0.5)) await stage.restart(others[0]!);
   await stage.sleep(shownAfterMs);
-  for (const victim of victims) stage.slow(others[0]!, victim, stage.pick([0, 0, 30, 300])!);
+  for (const victim of victims) stage.slow(others[0]!, victim, stage.pick([0, 30, 300])!);
   stage.burst(1_500, { paceMs: 30 });
+  const watched = Promise.all(victims.map((victim) => expectAbstention(stage, victim)));
   for (const victim of victims) {
     victim.start();
     await stage.sleep(stage.pick([0, 0, 50, 1_200])!);
   }
+  await watched;
   await expectRefusal(stage, target);
   await stage.end();
   if (stage.chance(0.5)) {
@@ -109,6 +112,15 @@ export async function cutPowerTwice(stage: Stage): Promise<Undo | undefined> {
   for (const victim of victims) victim.start();
   await expectHealing(stage);
   return stage.end;
+}
+
+/** An old copy must not count in quorums even for a moment, because a peer that remembers it can be reached. */
+async function expectAbstention(stage: Stage, machine: Machine): Promise<void> {
+  for (const endMs = stage.nowMs + shownAfterMs; stage.nowMs < endMs; await stage.sleep(lookEveryMs)) {
+    const status = await stage.statusOf(machine);
+    if (status?.standing?.isAdmitted === true && status.standing.isIntact)
+      return stage.object('refusal', `${machine.id} counts in quorums, although it has lost its disk`);
+  }
 }
 
 /** Copies the disks of running nodes, and waits until their peers durably remember longer logs. Returns undefined if a write fails. */
