@@ -117,6 +117,16 @@ it.each([
   expect((await cluster.status(id)).damagedPartitions).toEqual([]);
 });
 
+it('keeps no more tombstones for an absent node than fit into it, although the others have room', async () => {
+  await found('XYz');
+  await fill({ seconds: 4, perSecond: 60 });
+  await stop('c');
+  await fill({ seconds: 40, perSecond: 8 });
+  const { purging, memoryBytes } = await cluster.status('a');
+  expect(purging?.blockers).toMatchObject([{ id: 'c', reason: 'left-out' }]);
+  expect(memoryBytes).toBeLessThan(smallBytes);
+});
+
 it('grows beyond the limit of an absent node once that node is removed', async () => {
   await found('XYZw');
   await stop('d');

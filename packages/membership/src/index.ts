@@ -9,7 +9,15 @@ export {
   type View,
   type ViewMember,
 } from './view.js';
-export { hasQuorums, type Layout, majorityOf, nextLayout, ownerLists, partitionsOf } from './layout.js';
+export {
+  hasQuorums,
+  type Layout,
+  majorityOf,
+  nextLayout,
+  ownerLists,
+  shareOf,
+  partitionsOf,
+} from './layout.js';
 export { type ClockVotes, clockVotesOf } from './clock-votes.js';
 export { homeOrders } from './homes.js';
 export { type Spread, spreadAfterRebalance, spreadOf } from './spread.js';

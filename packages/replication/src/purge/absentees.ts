@@ -10,6 +10,8 @@ import { missedByAll, type Report } from './proof.js';
 export interface AbsenteesOptions {
   /** The other members that own something. */
   readonly peers: readonly number[];
+  /** Returns the share of the thresholds of memory that counts now, for the sake of a smaller absent member. Default 1. */
+  readonly thresholdShare?: (() => number) | undefined;
   /** The further conditions for leaving several members out. By default only one is left out. */
   readonly withoutSeveral?: {
     /** This member must use more memory than this. */
@@ -71,9 +73,10 @@ export class Absentees {
   }
 
   #allowsSeveral(absent: readonly number[]): boolean {
-    const { withoutSeveral } = this.#options;
+    const { withoutSeveral, thresholdShare } = this.#options;
     if (withoutSeveral === undefined) return false;
-    const isMemoryShort = this.#ports.engine.stats().memoryUsedBytes > withoutSeveral.usedBytesMax;
+    const usedBytesMax = withoutSeveral.usedBytesMax * (thresholdShare?.() ?? 1);
+    const isMemoryShort = this.#ports.engine.stats().memoryUsedBytes > usedBytesMax;
     return isMemoryShort && withoutSeveral.canSpare(absent);
   }
 

@@ -97,6 +97,7 @@ export const bugSeeds: Readonly<Record<string, Pair>> = {
   'nothing-freed': ['purging', 4],
   'notice-delivered-unconfirmed': ['watch-races', 17],
   'number-given-twice': ['members', 4],
+  'old-copies-admit-each-other': ['old-copies', 2],
   'old-copies-served': ['old-copies', 4],
   'old-evidence-accepted': ['late-for-purge', 3],
   'old-incarnation-counted': ['late-answers', 106],
