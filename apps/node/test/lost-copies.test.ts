@@ -146,7 +146,7 @@ describe('two disks of three that are lost at once', () => {
 describe('old copies of disks', () => {
   /** Copies the disks of running nodes, and writes every key once more. Returns a function that puts the copies back. */
   async function snapshot(some: string) {
-    const copies = new Map([...some].map((id) => [id, cluster.copyDisk(id)]));
+    const copies = new Map(Array.from(some, (id) => [id, cluster.copyDisk(id)]));
     await putAll();
     await sleep(2_000);
     return async (restored = some) => {

@@ -12,6 +12,6 @@ it('estimates each owner by the partitions that it shares with this member, and 
     [2, 4],
     [3, 1],
   ]);
-  const sizes = ownerSizes(sets, shares, { partitionBytes: [100, 300, 50, 0], keptBytes: 900 });
+  const sizes = ownerSizes(sets, shares, { partitionBytes: () => [100, 300, 50, 0], keptBytes: 900 });
   expect(Object.fromEntries(sizes)).toEqual({ 1: 900, 2: 1_600, 3: 100 });
 });

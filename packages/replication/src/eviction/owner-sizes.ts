@@ -17,8 +17,9 @@ export interface ReplicaSet {
 export function ownerSizes(
   sets: readonly ReplicaSet[],
   shares: ReadonlyMap<number, number>,
-  { partitionBytes, keptBytes }: Pick<StorageEngine, 'partitionBytes' | 'keptBytes'>,
+  engine: Pick<StorageEngine, 'partitionBytes' | 'keptBytes'>,
 ): Map<number, number> {
+  const partitionBytes = engine.partitionBytes();
   const shared = new Map<number, { bytes: number; partitions: number }>();
   for (const { owners, partitions } of sets) {
     const bytes = partitions.reduce((sum, partition) => sum + partitionBytes[partition]!, 0);
@@ -30,7 +31,7 @@ export function ownerSizes(
   let heldBytes = 0;
   for (let partition = 0; partition < partitionBytes.length; partition += 1)
     heldBytes += partitionBytes[partition]!;
-  const memoryPerByte = keptBytes / Math.max(1, heldBytes);
+  const memoryPerByte = engine.keptBytes / Math.max(1, heldBytes);
   return new Map(
     [...shared].map(([owner, { bytes, partitions }]) => [
       owner,

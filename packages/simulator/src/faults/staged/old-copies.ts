@@ -116,10 +116,14 @@ export async function cutPowerTwice(stage: Stage): Promise<Undo | undefined> {
 
 /** An old copy must not count in quorums even for a moment, because a peer that remembers it can be reached. */
 async function expectAbstention(stage: Stage, machine: Machine): Promise<void> {
-  for (const endMs = stage.nowMs + shownAfterMs; stage.nowMs < endMs; await stage.sleep(lookEveryMs)) {
+  const endMs = stage.nowMs + shownAfterMs;
+  while (stage.nowMs < endMs) {
     const status = await stage.statusOf(machine);
-    if (status?.standing?.isAdmitted === true && status.standing.isIntact)
-      return stage.object('refusal', `${machine.id} counts in quorums, although it has lost its disk`);
+    if (status?.standing?.isAdmitted === true && status.standing.isIntact) {
+      stage.object('refusal', `${machine.id} counts in quorums, although it has lost its disk`);
+      return;
+    }
+    await stage.sleep(lookEveryMs);
   }
 }
 
