@@ -1,9 +1,9 @@
 import type { FaultKind } from '../faults/fault-kinds.js';
-import { cacheProfiles, cacheZones } from './cache-profiles.js';
+import { cacheAbsence, cacheProfiles, cacheZones } from './cache-profiles.js';
 import { exportProfiles } from './export-profiles.js';
 import { largeValueProfiles } from './large-value-profiles.js';
 import { lockProfiles } from './lock-profiles.js';
-import { lossProfiles } from './loss-profiles.js';
+import { lossProfiles, oldCopies } from './loss-profiles.js';
 import type { Profile } from './profile.js';
 import { queueProfiles } from './queue-profiles.js';
 import { quotaProfiles } from './quota-profiles.js';
@@ -482,6 +482,8 @@ export const profiles = {
   },
   ...lockProfiles,
   ...queueProfiles,
+  'old-copies': { ...harmedCopies, ...oldCopies },
+  'cache-absence': cacheAbsence,
 } as const satisfies Record<string, Profile>;
 
 export type ProfileName = keyof typeof profiles;
