@@ -9,3 +9,13 @@ it('a continuous backup refuses a misspelled variable, with which it would follo
     stderr: expect.stringContaining('did you mean KV_ENDPOINTS?'),
   });
 });
+
+it.each([
+  [[], { KV_ENDPOINTS: 'here:50051' }],
+  [['--endpoints', 'here:50051'], {}],
+])('a continuous backup accepts a similar name beside the real setting: %j and %j', async (flags, given) => {
+  const env = { KV_ENDPOINT: 'there:50051', ...given };
+  // The destination is checked after the variables, and its refusal ends the command.
+  const { stderr } = await runCli(new FakeStore(), [...flags, 'backup', 'ftp://a', '--follow'], { env });
+  expect(stderr).toContain('s3://');
+});

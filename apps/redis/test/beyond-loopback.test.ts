@@ -88,8 +88,16 @@ test.each([
 test.each([
   [[], { KV_OPEN_ACCESS: 'maybe' }, 'expected true or false'],
   [[], { KV_ENDPOINT: 'a:1' }, 'did you mean KV_ENDPOINTS?'],
+  [[], { KV_REDIS_HOSTNAME: 'a', KV_REDIS_HOST: '0.0.0.0' }, 'did you mean KV_REDIS_HOST?'],
   [[], { KV_ZONE: '"a"' }, 'quotes'],
   [['--listen-tls-ca=~/ca.crt'], {}, '--listen-tls-ca: the path begins with ~'],
 ])('a gateway refuses %j and %j', (flags, env, problem) => {
   expect(() => optionsOf(flags, env)).toThrow(problem);
+});
+
+test.each([
+  [[], { KV_ENDPOINT: 'b:1', KV_ENDPOINTS: 'a:1' }],
+  [['--endpoints', 'a:1'], { KV_ENDPOINT: 'b:1' }],
+])('a gateway accepts a similar name beside the real setting: %j and %j', (flags, env) => {
+  expect(() => optionsOf(flags, env)).not.toThrow();
 });

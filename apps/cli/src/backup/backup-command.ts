@@ -1,4 +1,4 @@
-import { clientVariables, variableMistakes } from '@kv/arguments';
+import { clientVariables, hasFlagOf, variableMistakes } from '@kv/arguments';
 import { wholeNumber } from '@kv/cli-core/whole-number';
 import type { Command } from 'commander';
 
@@ -96,10 +96,11 @@ export function addBackupCommand(program: Command, act: Act, actOffline: ActOffl
 }
 
 function runBackup(context: CommandContext<BackupOptions>, name: string): Promise<ExitCode> {
-  const { io, options } = context;
+  const { io, options, argv } = context;
   if (options.httpPort !== undefined && options.follow !== true)
     throw new UsageError('--http-port needs --follow');
-  const [mistake] = variableMistakes(io.env, [...clientVariables, 'KV_S3_ADDRESSING_STYLE']);
+  const variables = [...clientVariables, 'KV_S3_ADDRESSING_STYLE'];
+  const [mistake] = variableMistakes(io.env, variables, (variable) => hasFlagOf(argv, variable));
   if (options.follow === true && mistake !== undefined) throw new UsageError(mistake.problem);
   if (options.pause === false && options.follow !== true) throw new UsageError('--no-pause needs --follow');
   // A follower has to learn of each outage, in which the store may have lost files of its base.

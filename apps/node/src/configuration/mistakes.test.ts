@@ -53,7 +53,18 @@ it.each([
   expect(problemOf({ environment: { ...environment, KV_USERS_PORT: 'tcp://10.0.0.7:80' } })).toBeUndefined();
 });
 
+it.each<Start>([
+  { environment: { KV_USERS_YAML: 'a', KV_USERS: 'users.yaml' } },
+  { environment: { KV_USERS_YAML: 'a' }, argv: ['--users', 'users.yaml'] },
+  { environment: { KV_USERS_YAML: 'a', KV_CONFIG_YAML: 'a' }, file: 'users: users.yaml' },
+])('a node starts beside a similar name if the real setting is given: %j', (start) => {
+  expect(problemOf(start)).toBeUndefined();
+});
+
 it.each<[Start, RegExp]>([
+  [{ environment: { KV_DATADIR: 'a', KV_DATA_DIR: '/data/kv' } }, /did you mean KV_DATA_DIR/],
+  [{ environment: { KV_HSOT: 'a' }, argv: ['--host', '127.0.0.1'] }, /did you mean KV_HOST/],
+  [{ environment: { KV_PORT_HTTP: '1', KV_PORT: '2', KV_HTTP_PORT: '8051' } }, /did you mean KV_HTTP_PORT/],
   [{ environment: { KV_EVICT_PREFIX: '"cache:"' } }, /^KV_EVICT_PREFIX: .*quotes/],
   [{ environment: { KV_CONFIG: "'kv.yaml'" } }, /^KV_CONFIG: .*quotes/],
   [{ environment: { KV_USERS: '~/users.yaml' } }, /^KV_USERS .*begins with ~/],

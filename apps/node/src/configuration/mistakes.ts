@@ -12,18 +12,16 @@ const variables = [configurationVariable, ...Object.values(settings).map(environ
 
 /** @throws StartFailure `usage` that names all mistakes, and the data that their correction would leave behind */
 export function openCheckedSources(sources: Sources): LookUp {
-  const mistakes = [
-    ...variableMistakes(sources.environment, variables),
-    ...tildeMistakes(configurationVariable, '--config', configurationPath(sources)),
-  ];
   let lookUp: LookUp;
   try {
     lookUp = openSources(sources);
   } catch (error) {
     // Quotes or a ~ in the path of the configuration file explain better why that file cannot be read.
-    const mistake = mistakes.find(({ variable }) => variable === configurationVariable);
+    const mistake = mistakesIn(sources, []).find(({ variable }) => variable === configurationVariable);
     throw mistake === undefined ? error : new StartFailure('usage', mistake.problem);
   }
+  const givenSettings = Object.values(settings).filter((setting) => lookUp(setting) !== undefined);
+  const mistakes = mistakesIn(sources, givenSettings.map(environmentName));
   for (const setting of Object.values(settings).filter(({ placeholder }) => isPath(placeholder))) {
     const given = lookUp(setting);
     if (given !== undefined)
@@ -37,6 +35,17 @@ export function openCheckedSources(sources: Sources): LookUp {
       `This node has kept its data in ${directory} so far. If the correction names another directory, first move the data there, or the node starts empty.`,
     );
   throw new StartFailure('usage', sentences.join(' '));
+}
+
+/** @param given the variables of the settings that some source gives */
+function mistakesIn(sources: Sources, given: readonly string[]): SettingMistake[] {
+  const path = configurationPath(sources);
+  const isGiven = (variable: string): boolean =>
+    variable === configurationVariable ? path !== undefined : given.includes(variable);
+  return [
+    ...variableMistakes(sources.environment, variables, isGiven),
+    ...tildeMistakes(configurationVariable, '--config', path),
+  ];
 }
 
 function tildeMistakes(variable: string, source: string, path: string | undefined): SettingMistake[] {

@@ -21,6 +21,12 @@ export const clientVariables = [
   'KV_TOKEN_FILE',
 ] as const;
 
+/** The image gives these a value, so being set does not show that the operator has spelt them rightly. */
+export const imageVariables: readonly string[] = ['KV_DATA_DIR', 'KV_HOST', 'KV_HTTP_PORT', 'KV_REDIS_HOST'];
+
+/** Either of these gives the same setting. */
+const tokenVariables = ['KV_TOKEN', 'KV_TOKEN_FILE'];
+
 const prefix = 'KV_';
 
 /** Kubernetes and Docker's links set these for each service whose name begins with `kv`. Compose's file reads KV_REDIS_PORT. */
@@ -41,11 +47,20 @@ export function variableText(environment: Environment, name: string): string | u
 
 /**
  * Finds names that are close to one of the server's variables, and values in quotes. Other names pass, because applications
- * and other commands share the environment.
+ * and other commands share the environment. A close name passes too if its setting is given, since nothing is missing then.
  *
  * @param variables all variables that the server reads
+ * @param isGivenElsewhere returns whether a flag or a file gives the setting of a variable
  */
-export function variableMistakes(environment: Environment, variables: readonly string[]): SettingMistake[] {
+export function variableMistakes(
+  environment: Environment,
+  variables: readonly string[],
+  isGivenElsewhere: (variable: string) => boolean = () => false,
+): SettingMistake[] {
+  const given = variables.filter(
+    (variable) => variableText(environment, variable) !== undefined || isGivenElsewhere(variable),
+  );
+  if (tokenVariables.some((variable) => given.includes(variable))) given.push(...tokenVariables);
   return Object.keys(environment).flatMap((name) => {
     const text = variableText(environment, name);
     if (text === undefined || !name.startsWith(prefix) || serviceVariable.test(name)) return [];
@@ -55,8 +70,20 @@ export function variableMistakes(environment: Environment, variables: readonly s
     }
     const variable = meantBy(name, variables);
     if (variable === undefined) return [];
+    // KV_TLS_CA_CERT belongs to KV_TLS_CA, although it is closer to KV_TLS_CERT.
+    const isGiven = given.some((other) => other === variable || name.startsWith(`${other}_`));
+    if (isGiven && !imageVariables.includes(variable)) return [];
     return { variable, problem: `${name}: there is no such variable; did you mean ${variable}?` };
   });
+}
+
+/** Returns whether a command line has the flag of a variable, such as `--tls-ca` for KV_TLS_CA. */
+export function hasFlagOf(words: readonly string[], variable: string): boolean {
+  const flag = variable
+    .replace(/^KV_(REDIS_)?/, '--')
+    .replaceAll('_', '-')
+    .toLowerCase();
+  return words.some((word) => word === flag || word.startsWith(`${flag}=`));
 }
 
 /** Returns the value of a setting that is on or off, or undefined if the text is neither. */
@@ -72,7 +99,10 @@ export function tildeProblem(source: string, path: string | undefined): string |
 }
 
 function meantBy(name: string, variables: readonly string[]): string | undefined {
-  const edits = (variable: string): number => editsBetween(lettersOf(name), lettersOf(variable));
+  const edits = (variable: string): number =>
+    haveSameLetters(lettersOf(name), lettersOf(variable))
+      ? 0
+      : editsBetween(lettersOf(name), lettersOf(variable));
   const stems = [name, name.replace(/_(FILE|PATH)$/, '')].map(lettersOf);
   return variables
     .filter((variable) => stems.some((stem) => areClose(stem, lettersOf(variable))))
@@ -86,8 +116,12 @@ function lettersOf(name: string): string {
 /** Two names are close if one begins with the other, if only their order of letters differs, or if at most a third differs. */
 function areClose(one: string, other: string): boolean {
   const [short, long] = one.length < other.length ? [one, other] : [other, one];
-  const sorted = (letters: string): string => letters.split('').sort().join('');
-  if (sorted(one) === sorted(other)) return true;
+  if (haveSameLetters(one, other)) return true;
   if (short.length >= sharedLettersMin && long.startsWith(short)) return true;
   return long.length >= sharedLettersMin && editsBetween(one, other) <= long.length / 3;
+}
+
+function haveSameLetters(one: string, other: string): boolean {
+  const sorted = (letters: string): string => letters.split('').sort().join('');
+  return sorted(one) === sorted(other);
 }
