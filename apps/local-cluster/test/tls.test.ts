@@ -60,7 +60,17 @@ describe('mutual TLS', () => {
     expect(await mutual.client({ tls: { ...pem, serverName: 'localhost' } }).get('a')).toBe('1');
   });
 
+  it('checks the certificate against an IP address that is given as the server name', async () => {
+    await mutual.client({ tls }).put('by address', '1');
+    expect(await mutual.client({ tls: { ...tls, serverName: '::1' } }).get('by address')).toBe('1');
+  });
+
   it.each<[string, KvClientOptions, RegExp]>([
+    [
+      'expects another address',
+      { tls: { ...tls, serverName: '192.0.2.10' } },
+      /192\.0\.2\.10 is not in the cert/,
+    ],
     ['speaks plain text', {}, /it needs TLS/],
     ['has no certificate', { tls: { caFile: tls.caFile } }, /needs a client certificate/],
     [

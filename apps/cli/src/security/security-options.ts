@@ -14,7 +14,7 @@ export function addSecurityOptions(program: Command): void {
     .option('--tls-key <file>', 'the private key of that certificate (env KV_TLS_KEY)')
     .option(
       '--tls-server-name <name>',
-      "the host name to expect in the nodes' certificates (env KV_TLS_SERVER_NAME)",
+      "the name or address to expect in the nodes' certificates (env KV_TLS_SERVER_NAME)",
     )
     .option(
       '--token-file <file>',
