@@ -19,6 +19,13 @@ export interface Overview {
   readonly findings: readonly Readonly<Record<'severity' | 'what' | 'advice', string>>[];
   readonly nodes: readonly NodeView[];
   readonly partitions: PartitionCounts;
+  /** The user is undefined if the node has no users. */
+  readonly user?: UserView | undefined;
+}
+
+/** The user who has asked, and the key prefixes of each permission. `read` and `write` include those of `admin`. */
+export interface UserView extends Readonly<Record<'read' | 'write' | 'admin', readonly string[]>> {
+  readonly name: string;
 }
 
 export interface PartitionCounts {
@@ -106,9 +113,14 @@ export interface KeyText {
   readonly isEscaped?: boolean | undefined;
 }
 
-/** `POST api/list` */
-export interface ListRequest {
+/** A prefix, which may be escaped as a key is. */
+export interface PrefixText {
   readonly prefix: string;
+  readonly isEscaped?: boolean | undefined;
+}
+
+/** `POST api/list` */
+export interface ListRequest extends PrefixText {
   /** To continue a listing, pass the `next` of the previous page. */
   readonly after?: string | undefined;
 }
@@ -137,9 +149,11 @@ export interface KeyRow extends KeyText {
 /** A value in a form that a text field holds without changing it. */
 export interface ValueText {
   readonly text: string;
-  /** `escaped` has `\xNN` for some bytes, and `\\` for a backslash. */
-  readonly encoding: 'plain' | 'escaped' | 'base64';
+  readonly encoding: Encoding;
 }
+
+/** `escaped` has `\xNN` for some bytes, and `\\` for a backslash. */
+export type Encoding = 'plain' | 'escaped' | 'base64';
 
 /** `POST api/get` */
 export interface ValueRequest extends KeyText {
@@ -201,7 +215,7 @@ export interface Ranking<Figures> {
   readonly missingMembers: readonly string[];
 }
 
-/** `POST api/usage`, with a `prefix` */
+/** `POST api/usage`, with a `PrefixText` */
 export interface UsageView extends Ranking<
   Readonly<Record<'keys' | 'bytes' | 'bytesWithoutExpiry', number>>
 > {
@@ -216,7 +230,7 @@ export interface UsageView extends Ranking<
   }[];
 }
 
-/** `POST api/top`, with a `prefix`. The answer takes a second. */
+/** `POST api/top`, with a `PrefixText`. The answer takes a second. */
 export interface TopView extends Ranking<Readonly<Record<'readsPerSecond' | 'writesPerSecond', number>>> {
   readonly sampledOperations?: number | undefined;
   readonly users: readonly {

@@ -6,16 +6,16 @@ import { formatTime } from './format.ts';
 import { KeyList } from './key-list.tsx';
 import { KeyPanel } from './key-panel.tsx';
 import { NodeTable } from './node-table.tsx';
+import { may } from './permissions.ts';
 import { RingPanel } from './ring-panel.tsx';
 import { Summary } from './summary.tsx';
 import { TopPanel, UsagePanel } from './usage-panels.tsx';
-import { useCluster } from './use-cluster.ts';
+import { type Cluster, useCluster } from './use-cluster.ts';
 import { useEditor } from './use-editor.ts';
 
 export function App() {
   const { cluster, failure } = useCluster();
-  const [partition, setPartition] = useState(0);
-  const editing = useEditor();
+  const user = cluster?.overview.user;
   return (
     <>
       <header>
@@ -23,6 +23,11 @@ export function App() {
         <p class="muted">
           {cluster && `cluster ${cluster.overview.clusterId.slice(0, 8)}, seen from ${cluster.overview.self}`}
         </p>
+        {user && (
+          <span>
+            Logged in as <strong>{user.name}</strong>
+          </span>
+        )}
         <ThemeChoice />
       </header>
       {failure !== undefined && (
@@ -33,29 +38,45 @@ export function App() {
       {cluster === undefined ? (
         <p class="muted">Asking the nodes…</p>
       ) : (
-        <main class={failure === undefined ? undefined : 'stale'}>
-          <Findings {...cluster.overview} isStale={failure !== undefined} />
-          <NodeTable {...cluster} />
-          <Summary {...cluster} />
-          <div class="charts">
-            {Object.entries(charts).map(([title, lines]) => (
-              <Chart key={title} title={title} lines={lines} samples={cluster.samples} />
-            ))}
-          </div>
-          <div class="halves">
-            <KeyList nowMs={cluster.overview.nowMs} opened={editing.editor.key} onOpen={editing.open} />
-            <div class="stack">
-              <KeyPanel {...editing} onPartition={setPartition} />
-              <RingPanel {...cluster} partition={partition} onPartition={setPartition} />
-            </div>
-          </div>
-          <div class="usage">
-            <UsagePanel />
-            <TopPanel />
-          </div>
-        </main>
+        <Panels cluster={cluster} isStale={failure !== undefined} />
       )}
     </>
+  );
+}
+
+function Panels({ cluster, isStale }: { readonly cluster: Cluster; readonly isStale: boolean }) {
+  const { user, nowMs } = cluster.overview;
+  const [partition, setPartition] = useState(0);
+  const editing = useEditor(user);
+  const mayRead = may(user, 'read');
+  return (
+    <main class={isStale ? 'stale' : undefined}>
+      <Findings {...cluster.overview} isStale={isStale} />
+      <NodeTable {...cluster} />
+      <Summary {...cluster} />
+      <div class="charts">
+        {Object.entries(charts).map(([title, lines]) => (
+          <Chart key={title} title={title} lines={lines} samples={cluster.samples} />
+        ))}
+      </div>
+      <div class="halves">
+        {mayRead ? (
+          <KeyList nowMs={nowMs} opened={editing.editor.key} onOpen={editing.open} />
+        ) : (
+          <p class="card muted">No keys are shown, because you have no read permission.</p>
+        )}
+        <div class="stack">
+          {mayRead && <KeyPanel {...editing} user={user} onPartition={setPartition} />}
+          <RingPanel {...cluster} partition={partition} onPartition={setPartition} />
+        </div>
+      </div>
+      {mayRead && (
+        <div class="usage">
+          <UsagePanel />
+          <TopPanel />
+        </div>
+      )}
+    </main>
   );
 }
 
@@ -84,7 +105,7 @@ function ThemeChoice() {
   useLayoutEffect(() => document.documentElement.setAttribute('data-theme', theme), [theme]);
   const choose = (chosen: string): void => {
     setTheme(chosen);
-    history.replaceState(null, '', `?theme=${chosen}${location.hash}`);
+    history.replaceState(history.state, '', `?theme=${chosen}${location.hash}`);
   };
   return (
     <select aria-label="Theme" value={theme} onChange={(event) => choose(event.currentTarget.value)}>

@@ -10,9 +10,9 @@ export const formatCount = (count: number): string => whole.format(count);
 export const formatCompact = (amount: number): string => compact.format(amount);
 export const formatTime = (unixMs: number): string => new Date(unixMs).toLocaleString();
 
-/** An escaped key and a plain one may have the same text. */
+/** An escaped key and a plain one may have the same text. They are different keys only if it has a backslash. */
 export function idOf({ key, isEscaped }: KeyText): string {
-  return `${isEscaped === true ? 'escaped' : 'plain'} ${key}`;
+  return `${isEscaped === true && key.includes('\\') ? 'escaped' : 'plain'} ${key}`;
 }
 
 /** Steps of the golden ratio keep neighbours apart, however many there are. Red is left to nodes that are down. */

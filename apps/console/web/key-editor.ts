@@ -7,6 +7,7 @@
  */
 import type {
   DeleteRequest,
+  Encoding,
   Explanation,
   KeyText,
   PutRequest,
@@ -15,10 +16,11 @@ import type {
   ValueView,
   WriteResult,
 } from '../src/api.js';
-import { isDenied, isRefusal, request } from './request.ts';
+import { valueFrom, valueTextIn } from '../src/value-text.ts';
+import { isRefusal, request, UnknownOutcome } from './request.ts';
 
 export interface EditorState {
-  /** The value as it was last read or written. It is undefined until then. */
+  /** The value as it was last read or written, in the chosen encoding if that holds it. It is undefined until then. */
   readonly stored?: ValueView | undefined;
   readonly draft?: Draft | undefined;
   /** The new expiry that the user has chosen. Without one, the key keeps its expiry. */
@@ -45,7 +47,14 @@ export interface Expiry {
 
 export interface EditorListener {
   onChange(): void;
-  onFailedWrite(editor: KeyEditor): void;
+  onFailedWrite(editor: KeyEditor, error: Error): void;
+  /** The node counts and logs each refusal, so the editor asks for the copies only if the user may see them. */
+  mayExplain(key: KeyText): boolean;
+}
+
+interface WriteKind extends Readonly<Record<'done' | 'refused', string>> {
+  /** Returns whether the key looks as if this write had taken effect. */
+  readonly isAsWanted: (stored: ValueView) => boolean;
 }
 
 /** A large value takes longer to travel than other answers, so it gets the node's own limit for a request. */
@@ -57,6 +66,9 @@ export class KeyEditor {
   readonly #listener: EditorListener;
   #queue = Promise.resolve();
   #extent: 'start' | 'whole' = 'start';
+  #encoding: Encoding | undefined;
+  /** Is true while the text and the expiry were entered before any key, so that they belong to the key that is being typed. */
+  #awaitsKey: boolean;
   #isFollowing = false;
   #explanationsAsked = 0;
   /** The version of the last value that was shown. It stays when the key expires or is deleted. */
@@ -66,6 +78,22 @@ export class KeyEditor {
   constructor(key: KeyText, listener: EditorListener) {
     this.key = key;
     this.#listener = listener;
+    this.#awaitsKey = key.key === '';
+  }
+
+  /** The text that the field shows. */
+  get shown(): ValueText {
+    return this.state.draft ?? this.state.stored ?? { text: '', encoding: this.#encoding ?? 'plain' };
+  }
+
+  get hasUnsavedText(): boolean {
+    const { draft, stored } = this.state;
+    if (draft === undefined) return false;
+    return stored?.found === true ? !isSameText(draft, stored) : draft.text !== '';
+  }
+
+  get isWriting(): boolean {
+    return this.#pendingWrites.size > 0;
   }
 
   /** Is true if the key has another version than the draft began from. */
@@ -79,16 +107,40 @@ export class KeyEditor {
     return draft === undefined ? stored?.version : draft.baseVersion;
   }
 
-  /** Returns an editor for another key. Text for a new key goes along until it is put, but an edit of a stored value does not. */
-  renamed(key: KeyText): KeyEditor {
-    const { draft, expiry } = this.state;
+  /** Returns an editor that continues this one under the key, or undefined if this one belongs to its own key. */
+  renamed(key: KeyText): KeyEditor | undefined {
+    if (!this.#awaitsKey) return undefined;
     const editor = new KeyEditor(key, this.#listener);
-    if (this.#baseVersion === undefined && this.#pendingWrites.size === 0)
-      editor.state = { ...editor.state, draft, expiry };
+    editor.state = this.state;
+    editor.#encoding = this.#encoding;
+    editor.#awaitsKey = true;
     return editor;
   }
 
+  /** Moves the text and the expiry of another key's editor here. */
+  takeOver(other: KeyEditor): void {
+    this.edit(other.shown);
+    this.chooseExpiry(other.state.expiry);
+    other.discard();
+  }
+
+  /** Shows the same bytes in another encoding, or says why that is not possible. */
+  chooseEncoding(encoding: Encoding): void {
+    const { draft, stored } = this.state;
+    try {
+      const text = valueTextIn(encoding, valueFrom(this.shown));
+      if (text === undefined) throw new Error('this value has bytes that plain text cannot show');
+      this.#encoding = encoding;
+      this.#set({ stored, draft: draft && { ...draft, ...text }, outcome: undefined });
+    } catch (cause) {
+      this.#set({
+        outcome: new Error(`The format was not changed: ${(cause as Error).message}.`, { cause }),
+      });
+    }
+  }
+
   edit({ text, encoding }: ValueText): void {
+    this.#awaitsKey = this.key.key === '';
     this.#set({ draft: { text, encoding, baseVersion: this.#baseVersion }, outcome: undefined });
   }
 
@@ -120,7 +172,8 @@ export class KeyEditor {
 
   /** Loads the value again if its version has changed, or if it could not be loaded. */
   follow(): void {
-    const isLookedUp = this.state.stored !== undefined || this.state.staleReason !== undefined;
+    const { stored, staleReason, outcome } = this.state;
+    const isLookedUp = stored !== undefined || staleReason !== undefined || outcome instanceof UnknownOutcome;
     if (this.#isFollowing || !isLookedUp) return;
     this.#isFollowing = true;
     this.#queue = this.#queue.then(async () => {
@@ -154,12 +207,12 @@ export class KeyEditor {
   }
 
   /**
-   * Deletes the value that is shown. If none is shown yet, it only loads the value.
+   * Deletes the stored value that is shown, in the field or beside it. If none is shown yet, it only loads the value.
    *
    * @param confirm asks the user whether to go on
    */
   delete(confirm: () => boolean): void {
-    const version = this.#baseVersion;
+    const version = this.state.stored?.version;
     if (version === undefined) {
       this.#run(async () => {
         await this.#load();
@@ -167,8 +220,10 @@ export class KeyEditor {
           throw new Error('Not deleted. Check the value of the key first.');
       });
     } else if (confirm()) {
-      this.#write(version, { done: 'Deleted.', refused: 'Not deleted' }, (ifVersion = version) =>
-        request('delete', { ...this.key, ifVersion } satisfies DeleteRequest),
+      this.#write(
+        version,
+        { done: 'Deleted.', refused: 'Not deleted', isAsWanted: ({ found }) => !found },
+        (ifVersion = version) => request('delete', { ...this.key, ifVersion } satisfies DeleteRequest),
       );
     }
   }
@@ -178,7 +233,9 @@ export class KeyEditor {
     const ttlMs = expiry && expiry.unitMs * Number(expiry.amount);
     // A value that was not edited stays on the node, so it cannot change or be cut on its way.
     const value = draft && { text: draft.text, encoding: draft.encoding };
-    this.#write(version, { done: 'Stored.', refused: 'Not stored' }, (ifVersion) => {
+    const isAsWanted = (stored: ValueView): boolean =>
+      value !== undefined && stored.found && mayBeSameValue(value, stored);
+    this.#write(version, { done: 'Stored.', refused: 'Not stored', isAsWanted }, (ifVersion) => {
       const empty = ifVersion === undefined ? { text: '' } : undefined;
       return request(
         'put',
@@ -190,7 +247,7 @@ export class KeyEditor {
 
   #write(
     version: string | undefined,
-    words: Readonly<Record<'done' | 'refused', string>>,
+    { isAsWanted, ...words }: WriteKind,
     send: (ifVersion: string | undefined) => Promise<WriteResult>,
   ): void {
     const sent = this.state;
@@ -202,11 +259,14 @@ export class KeyEditor {
         const { isApplied, stored } = await send(ifVersion);
         this.#set({ stored });
         void this.#explain();
+        // A browser sends a request again if its connection breaks, and the second one then finds the work of the first.
+        if (!isApplied && ifVersion !== stored.version && isAsWanted(stored))
+          throw new UnknownOutcome('The key is already as you wanted it.');
         if (!isApplied) throw refusal(words.refused, ifVersion, stored);
         this.#continueFrom(stored.version, ifVersion, sent);
         this.#set({ outcome: words.done });
       } catch (error) {
-        this.#listener.onFailedWrite(this);
+        this.#listener.onFailedWrite(this, error as Error);
         throw error;
       } finally {
         this.#pendingWrites.delete(write);
@@ -220,7 +280,7 @@ export class KeyEditor {
       if ((written !== undefined || waiting.hasDraft) && waiting.ifVersion === replaced)
         waiting.ifVersion = written;
     const { draft, expiry } = this.state;
-    const isSent = draft?.text === sent.draft?.text && draft?.encoding === sent.draft?.encoding;
+    const isSent = isSameText(draft, sent.draft);
     this.#set({
       draft: draft === undefined || isSent ? undefined : { ...draft, baseVersion: written },
       expiry: expiry === sent.expiry ? undefined : expiry,
@@ -228,6 +288,7 @@ export class KeyEditor {
   }
 
   #run(step: () => Promise<void>): void {
+    this.#awaitsKey = false;
     this.#set({ pending: this.state.pending + 1, outcome: undefined });
     this.#queue = this.#queue.then(async () => {
       await step().catch((error: unknown) => this.#set({ outcome: error as Error }));
@@ -240,10 +301,8 @@ export class KeyEditor {
     this.#set({ stored: await request<ValueView>('get', body, valueTimeoutMs) });
   }
 
-  /** A user without the right to see the copies is refused only once, because the node counts and logs each refusal. */
   async #explain(): Promise<void> {
-    const last = this.state.explanation;
-    if (last instanceof Error && isDenied(last)) return;
+    if (!this.#listener.mayExplain(this.key)) return;
     const asked = (this.#explanationsAsked += 1);
     const explanation = await request<Explanation>('explain', this.key).catch(
       (error: unknown) => error as Error,
@@ -252,10 +311,27 @@ export class KeyEditor {
   }
 
   #set(change: Partial<EditorState>): void {
-    this.state = { ...this.state, ...change };
+    const stored =
+      change.stored === undefined ? this.state.stored : inEncoding(change.stored, this.#encoding);
+    this.state = { ...this.state, ...change, stored };
     this.#lastVersion = change.stored?.version ?? this.#lastVersion;
     this.#listener.onChange();
   }
+}
+
+function inEncoding(stored: ValueView, encoding: Encoding | undefined): ValueView {
+  if (encoding === undefined || encoding === stored.encoding) return stored;
+  return { ...stored, ...valueTextIn(encoding, valueFrom(stored)) };
+}
+
+function isSameText(one: ValueText | undefined, other: ValueText | undefined): boolean {
+  return one?.text === other?.text && one?.encoding === other?.encoding;
+}
+
+/** The stored value may be cut, so only its length and its beginning are compared. */
+function mayBeSameValue(sent: ValueText, stored: ValueView): boolean {
+  const bytes = valueFrom(sent);
+  return bytes.length === stored.bytes && valueFrom(stored).every((byte, at) => bytes[at] === byte);
 }
 
 function refusal(words: string, ifVersion: string | undefined, { found }: ValueView): Error {

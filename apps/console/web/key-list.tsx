@@ -1,72 +1,82 @@
-import { useLayoutEffect, useRef, useState } from 'preact/hooks';
+import { useLayoutEffect, useState } from 'preact/hooks';
 
-import type { ListRequest } from '../src/api.js';
-import { followAddress, setInAddress } from './address.ts';
+import type { KeyText, ListRequest } from '../src/api.js';
+import { followAddress, goTo } from './address.ts';
+import { KeyForm } from './key-form.tsx';
 import { KeyTable, type KeyTableProps } from './key-table.tsx';
 import { type Listing, useListing } from './use-listing.ts';
 
 type KeyListProps = Omit<KeyTableProps, 'rows'>;
 
+interface Place {
+  readonly request: ListRequest;
+  /** The `after` of each earlier page. A link to a later page does not tell them. */
+  readonly earlier: readonly (string | undefined)[] | undefined;
+}
+
 /** Lists nothing before it is asked to: the first listing makes the nodes put their keys in order, which takes time and memory. */
 export function KeyList(props: KeyListProps) {
-  const prefix = useRef<HTMLInputElement>(null);
-  /** The requests of all pages up to the one that is shown. */
-  const [trail, setTrail] = useState<readonly ListRequest[]>([]);
+  const [typed, setTyped] = useState<KeyText>({ key: '' });
+  const [place, setPlace] = useState<Place>();
   useLayoutEffect(
     () =>
-      followAddress((address) => {
-        const listed = address.get('prefix');
-        prefix.current!.value = listed ?? '';
-        setTrail(listed === null ? [] : [{ prefix: listed }]);
+      followAddress(['prefix', 'escapedPrefix', 'after'], (address) => {
+        const prefix = address.get('prefix');
+        const isEscaped = address.has('escapedPrefix');
+        const after = address.get('after') ?? undefined;
+        const earlier = after === undefined ? [] : ((history.state ?? undefined) as Place['earlier']);
+        setTyped({ key: prefix ?? '', isEscaped });
+        setPlace(prefix === null ? undefined : { request: { prefix, isEscaped, after }, earlier });
       }),
     [],
   );
-  const onSubmit = (event: SubmitEvent): void => {
-    event.preventDefault();
-    setInAddress({ prefix: prefix.current!.value });
-    setTrail([{ prefix: prefix.current!.value }]);
+  const turnTo = (next: Place): void => {
+    const { prefix, isEscaped, after } = next.request;
+    goTo({ prefix, escapedPrefix: isEscaped === true ? '' : undefined, after }, next.earlier ?? null);
+    setPlace(next);
   };
   return (
     <section class="card stack key-list" aria-label="Keys">
       <h2>Keys</h2>
-      <form class="row" onSubmit={onSubmit}>
-        <label>
-          Prefix
-          <input ref={prefix} autocomplete="off" autocapitalize="off" spellcheck={false} />
-        </label>
+      <KeyForm
+        label="Prefix"
+        value={typed}
+        onChange={(change) => setTyped({ ...typed, ...change })}
+        onSubmit={() => turnTo({ request: { prefix: typed.key, isEscaped: typed.isEscaped }, earlier: [] })}
+      >
         <button class="primary">List</button>
-      </form>
-      {trail.length === 0 ? (
+      </KeyForm>
+      {place === undefined ? (
         <p class="muted">
           Lists the keys that begin with the prefix, and keeps the list live. An empty prefix lists all keys
           that you may read.
         </p>
       ) : (
-        <Pages {...props} trail={trail} onTrail={setTrail} />
+        <Pages {...props} {...place} onTurn={turnTo} />
       )}
     </section>
   );
 }
 
-interface PagesProps extends KeyListProps {
-  readonly trail: readonly ListRequest[];
-  readonly onTrail: (trail: readonly ListRequest[]) => void;
+interface PagesProps extends KeyListProps, Place {
+  readonly onTurn: (place: Place) => void;
 }
 
-function Pages({ trail, onTrail, ...table }: PagesProps) {
-  const request = trail.at(-1)!;
+function Pages({ request, earlier, onTurn, ...table }: PagesProps) {
   const listing = useListing(request);
   const { rows, next } = listing.page ?? {};
+  const previous = { request: { ...request, after: earlier?.at(-1) }, earlier: earlier?.slice(0, -1) ?? [] };
+  const following = { request: { ...request, after: next }, earlier: earlier && [...earlier, request.after] };
   return (
     <>
       <nav class="row" aria-label="Pages">
-        <Turn name="Previous" to={trail.length === 1 ? undefined : trail.slice(0, -1)} onTrail={onTrail} />
-        <span class="muted">Page {trail.length}</span>
         <Turn
-          name="Next"
-          to={next === undefined ? undefined : [...trail, { ...request, after: next }]}
-          onTrail={onTrail}
+          name={earlier ? 'Previous' : 'First'}
+          to={earlier?.length === 0 ? undefined : previous}
+          onTurn={onTurn}
         />
+        <span class="muted">{earlier ? `Page ${earlier.length + 1}` : 'A later page'}</span>
+        <Turn name="Next" to={next === undefined ? undefined : following} onTurn={onTurn} />
       </nav>
       <div role="status">
         <State {...listing} />
@@ -77,16 +87,16 @@ function Pages({ trail, onTrail, ...table }: PagesProps) {
   );
 }
 
-interface TurnProps extends Pick<PagesProps, 'onTrail'> {
+interface TurnProps extends Pick<PagesProps, 'onTurn'> {
   readonly name: string;
-  /** The trail that leads to the page, or undefined if there is no such page. */
-  readonly to: PagesProps['trail'] | undefined;
+  /** The place is undefined if there is no such page. */
+  readonly to: Place | undefined;
 }
 
 /** The button is never `disabled`, because that would drop the keyboard focus while the next page loads. */
-function Turn({ name, to, onTrail }: TurnProps) {
+function Turn({ name, to, onTurn }: TurnProps) {
   return (
-    <button aria-disabled={to === undefined} onClick={() => to && onTrail(to)}>
+    <button aria-disabled={to === undefined} onClick={() => to && onTurn(to)}>
       {name}
     </button>
   );
@@ -116,7 +126,9 @@ function State({ state, page, reason }: Listing) {
   }
 }
 
-function emptyText({ prefix, after }: ListRequest): string {
+function emptyText({ prefix, isEscaped, after }: ListRequest): string {
   if (after !== undefined) return 'No more keys follow the previous page.';
+  if (isEscaped !== true && prefix.includes('\\'))
+    return 'No key begins with this prefix. If its backslashes are escapes, tick "Escaped".';
   return prefix === '' ? 'There are no keys.' : 'No key begins with this prefix.';
 }

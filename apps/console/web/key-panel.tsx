@@ -1,17 +1,24 @@
 import { useEffect, useLayoutEffect, useRef } from 'preact/hooks';
 
+import type { KeyText, UserView } from '../src/api.js';
 import type { KeyEditor } from './key-editor.ts';
+import { KeyForm } from './key-form.tsx';
 import { Conflict, Copies, Outcome } from './key-result.tsx';
+import { mayEdit } from './permissions.ts';
+import { UnknownOutcome } from './request.ts';
 import type { Editing } from './use-editor.ts';
 import { ExpiryField, ValueField } from './value-fields.tsx';
 
 interface KeyPanelProps extends Editing {
+  readonly user: UserView | undefined;
   readonly onPartition: (partition: number) => void;
 }
 
-export function KeyPanel({ editor, openings, failed, name, reopen, onPartition }: KeyPanelProps) {
+export function KeyPanel({ user, onPartition, ...editing }: KeyPanelProps) {
+  const { editor, openings } = editing;
   const panel = useRef<HTMLElement>(null);
   const { explanation } = editor.state;
+  const isEditable = mayEdit(user, editor.key);
 
   useLayoutEffect(() => {
     if (openings === 0) return;
@@ -29,83 +36,98 @@ export function KeyPanel({ editor, openings, failed, name, reopen, onPartition }
 
   return (
     <>
-      <div class="notices stack">
-        {failed.map((other, index) => (
-          <div key={index} role="alert" class="alert row">
-            <span>A write to "{other.key.key}" has failed.</span>
-            <button onClick={() => reopen(other)}>Show</button>
-          </div>
-        ))}
-      </div>
+      <Failures {...editing} />
       <section class="card stack editor" aria-label="One key" tabIndex={-1} ref={panel}>
         <h2>One key</h2>
-        <KeyForm editor={editor} openings={openings} name={name} />
-        <ValueForm editor={editor} />
+        <LookUpForm {...editing} />
+        <UnsavedTexts {...editing} isEditable={isEditable} />
+        <ValueForm editor={editor} isEditable={isEditable} />
         {explanation && <Copies explanation={explanation} />}
       </section>
     </>
   );
 }
 
-function KeyForm({ editor, openings, name }: Pick<Editing, 'editor' | 'openings' | 'name'>) {
-  const { key, isEscaped = false } = editor.key;
+function Failures({ failures, reopen }: Editing) {
+  return (
+    <div class="notices stack">
+      {[...failures].map(([other, error], index) => (
+        <div key={index} role="alert" class="alert row">
+          <span>
+            A write to "<bdi>{other.key.key}</bdi>"{' '}
+            {error instanceof UnknownOutcome ? 'was not confirmed. It may have taken effect.' : 'has failed.'}
+          </span>
+          <button onClick={() => reopen(other)}>Show</button>
+        </div>
+      ))}
+    </div>
+  );
+}
+
+function LookUpForm({ typed, editor, openings, name }: Editing) {
   // A tick that came with an opened key belongs to that key alone, and must not change the meaning of the next one.
   const isTickedByUser = useRef(false);
   useLayoutEffect(() => {
     isTickedByUser.current = false;
   }, [openings]);
-  const onTick = (isTicked: boolean): void => {
-    isTickedByUser.current = isTicked;
-    name({ key, isEscaped: isTicked });
-  };
-  const onSubmit = (event: SubmitEvent): void => {
-    event.preventDefault();
-    editor.lookUp();
+  const onChange = ({ key, isEscaped = isTickedByUser.current }: KeyText): void => {
+    isTickedByUser.current = isEscaped;
+    name({ key, isEscaped });
   };
   return (
-    <>
-      <form class="row" onSubmit={onSubmit}>
-        <label>
-          Key
-          <input
-            value={key}
-            onInput={(event) => name({ key: event.currentTarget.value, isEscaped: isTickedByUser.current })}
-            required
-            autocomplete="off"
-            autocapitalize="off"
-            spellcheck={false}
-          />
-        </label>
-        <button class="primary">Look up</button>
-      </form>
-      <label class="choice muted">
-        <input
-          type="checkbox"
-          checked={isEscaped}
-          onChange={(event) => onTick(event.currentTarget.checked)}
-        />
-        Escaped key: \xNN is a byte, \\ is a backslash
-      </label>
-    </>
+    <KeyForm label="Key" value={typed} isRequired onChange={onChange} onSubmit={() => editor.lookUp()}>
+      <button class="primary">Look up</button>
+    </KeyForm>
   );
 }
 
-function ValueForm({ editor }: { readonly editor: KeyEditor }) {
+function UnsavedTexts({
+  editor,
+  left,
+  failures,
+  reopen,
+  isEditable,
+}: Editing & { readonly isEditable: boolean }) {
+  const unsaved = left.filter((other) => other.hasUnsavedText && !other.isWriting && !failures.has(other));
+  // Moving is for a new key whose name was mistyped, so it replaces no text.
+  const hasRoom = isEditable && editor.shown.text === '';
+  return unsaved.map((other, index) => (
+    <div key={index} role="status" class="conflict buttons unsaved">
+      <span>
+        Your text for "<bdi>{other.key.key}</bdi>" is not stored yet.
+      </span>
+      <button onClick={() => reopen(other)}>Show</button>
+      {hasRoom && other.state.draft?.baseVersion === undefined && (
+        <button onClick={() => editor.takeOver(other)}>Move here</button>
+      )}
+      <button onClick={() => other.discard()}>Discard</button>
+    </div>
+  ));
+}
+
+function ValueForm({ editor, isEditable }: { readonly editor: KeyEditor; readonly isEditable: boolean }) {
   const onSubmit = (event: SubmitEvent): void => {
     event.preventDefault();
     if (event.submitter?.getAttribute('value') === 'overwrite') editor.overwrite();
     else editor.put();
   };
-  const onDelete = (): void => editor.delete(() => confirm(`Delete the key "${editor.key.key}"?`));
+  const onDelete = (): void =>
+    editor.delete(() =>
+      confirm(`Delete the key "${editor.key.key}"${editor.hasUnsavedText ? ', and discard your text' : ''}?`),
+    );
   return (
     <form class="stack" onSubmit={onSubmit}>
-      <ValueField editor={editor} />
-      <ExpiryField editor={editor} />
+      <ValueField editor={editor} isEditable={isEditable} />
+      {isEditable && <ExpiryField editor={editor} />}
       <div class="buttons">
-        <button>Put</button>
-        <button type="button" class="bad" onClick={onDelete}>
-          Delete
-        </button>
+        {isEditable && (
+          <>
+            <button>Put</button>
+            <button type="button" class="bad" onClick={onDelete}>
+              Delete
+            </button>
+          </>
+        )}
         {editor.state.draft && (
           <button type="button" onClick={() => editor.discard()}>
             Discard my text
@@ -114,7 +136,7 @@ function ValueForm({ editor }: { readonly editor: KeyEditor }) {
       </div>
       <div role="status" class="stack">
         <Outcome {...editor.state} />
-        {editor.hasConflict && <Conflict editor={editor} />}
+        {isEditable && editor.hasConflict && <Conflict editor={editor} />}
       </div>
     </form>
   );

@@ -30,7 +30,9 @@ export function Conflict({ editor }: { readonly editor: KeyEditor }) {
       {found ? (
         <>
           <p>The key now holds this{encodingNames[encoding]}:</p>
-          <pre tabIndex={0}>{text}</pre>
+          <pre tabIndex={0} dir="auto">
+            {text}
+          </pre>
           {isCut && <LoadWhole editor={editor} />}
         </>
       ) : (

@@ -25,11 +25,11 @@ export function KeyTable({ rows, nowMs, opened, onOpen }: KeyTableProps) {
           <tr key={idOf(key)} aria-current={idOf(opened) === idOf(key)}>
             <th scope="row">
               <button title={key.key} onClick={() => onOpen(key)}>
-                <span>{key.key}</span>
+                <span dir="auto">{key.key}</span>
               </button>
               {key.isEscaped === true && <small class="muted">escaped</small>}
             </th>
-            <td class="preview" title={preview}>
+            <td class="preview" dir="auto" title={preview}>
               {preview}
             </td>
             <td class="number muted">{formatBytes(bytes)}</td>

@@ -5,22 +5,28 @@ export const timeoutMs = 10_000;
 
 export const noAnswer = 'The node does not answer.';
 
+/** The failure of a write that the node may have carried out all the same. */
+export class UnknownOutcome extends Error {
+  constructor(reason: string, options?: ErrorOptions) {
+    super(`${reason} The write may have taken effect.`, options);
+  }
+}
+
 /** Sends a GET, or a POST if there is a body. It rejects with a message that can be shown to the user. */
 export async function request<Answer>(name: string, body?: object, waitMs = timeoutMs): Promise<Answer> {
+  const isWrite = name === 'put' || name === 'delete';
   let response: Response;
   let answer: unknown;
   try {
     response = await send(name, body, AbortSignal.timeout(waitMs));
     answer = await response.json();
   } catch (cause) {
-    throw new Error(`${noAnswer}${name === 'put' || name === 'delete' ? unknownOutcome : ''}`, { cause });
+    throw new (isWrite ? UnknownOutcome : Error)(noAnswer, { cause });
   }
   if (response.ok) return answer as Answer;
-  throw new Error(sentenceOf(answer as Failure), { cause: answer });
-}
-
-export function isDenied({ cause }: Error): boolean {
-  return (cause as Partial<Failure> | undefined)?.code === 'permission-denied';
+  const failure = answer as Failure;
+  const isUnknown = isWrite && failure.outcome !== 'not-applied' && !isRefusal(failure);
+  throw new (isUnknown ? UnknownOutcome : Error)(sentenceOf(failure), { cause: failure });
 }
 
 /** Returns whether a retry would end in the same `Failure`. */
@@ -40,8 +46,6 @@ export function send(name: string, body: object | undefined, signal: AbortSignal
   return fetch(url, { ...post, signal });
 }
 
-export function sentenceOf({ code, message, outcome }: Failure): string {
-  return `${code}: ${message}.${outcome === 'unknown' ? unknownOutcome : ''}`;
+export function sentenceOf({ code, message }: Failure): string {
+  return `${code}: ${message}.${code === 'unauthenticated' ? ' Reload the page to log in again.' : ''}`;
 }
-
-const unknownOutcome = ' The write may have taken effect.';

@@ -1,8 +1,9 @@
 import type { ComponentChildren } from 'preact';
-import { useRef, useState } from 'preact/hooks';
+import { useState } from 'preact/hooks';
 
-import type { KeyText, Ranking, TopView, UsageView } from '../src/api.js';
+import type { KeyText, PrefixText, Ranking, TopView, UsageView } from '../src/api.js';
 import { formatBytes, formatCount } from './format.ts';
+import { KeyForm } from './key-form.tsx';
 import { request } from './request.ts';
 
 export function UsagePanel() {
@@ -93,17 +94,16 @@ interface PanelProps<View> {
 
 /** Asks only when its button is pressed, because every member works for the answer. */
 function Panel<View extends Ranking<object>>({ title, route, hint, children }: PanelProps<View>) {
-  const prefix = useRef<HTMLInputElement>(null);
+  const [typed, setTyped] = useState<KeyText>({ key: '' });
   const [{ view, failure, isAsking }, setState] = useState<{
     view?: View;
     failure?: string;
     isAsking?: true;
   }>({});
-  const onSubmit = (event: Event): void => {
-    event.preventDefault();
+  const onSubmit = (): void => {
     if (isAsking) return;
     setState((state) => ({ ...state, isAsking: true }));
-    request<View>(route, { prefix: prefix.current!.value }).then(
+    request<View>(route, { prefix: typed.key, isEscaped: typed.isEscaped } satisfies PrefixText).then(
       (answer) => setState({ view: answer }),
       (error: unknown) => setState({ failure: (error as Error).message }),
     );
@@ -111,15 +111,16 @@ function Panel<View extends Ranking<object>>({ title, route, hint, children }: P
   return (
     <section class="card stack" aria-label={title}>
       <h2>{title}</h2>
-      <form class="row" onSubmit={onSubmit}>
-        <label>
-          Starts with
-          <input ref={prefix} autocomplete="off" autocapitalize="off" spellcheck={false} />
-        </label>
+      <KeyForm
+        label="Starts with"
+        value={typed}
+        onChange={(change) => setTyped({ ...typed, ...change })}
+        onSubmit={onSubmit}
+      >
         <button class="primary" aria-disabled={isAsking}>
           Measure
         </button>
-      </form>
+      </KeyForm>
       {failure !== undefined && (
         <p role="alert" class="alert">
           {failure}
@@ -157,7 +158,9 @@ function Figures({
         <tbody>
           {rows.map(([name, ...figures], index) => (
             <tr key={index}>
-              <th scope="row">{name}</th>
+              <th scope="row" dir="auto">
+                {name}
+              </th>
               {figures.map((figure, column) => (
                 <td key={column} class="number">
                   {figure}

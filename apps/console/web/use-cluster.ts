@@ -2,7 +2,7 @@ import { useEffect, useState } from 'preact/hooks';
 
 import type { Overview, Ring } from '../src/api.js';
 import { type Sample, sampleBetween } from './rates.ts';
-import { request } from './request.ts';
+import { noAnswer, request } from './request.ts';
 
 export interface Cluster {
   readonly overview: Overview;
@@ -12,6 +12,8 @@ export interface Cluster {
 
 const intervalMs = 1_000;
 const historyMs = 300_000;
+/** After this time the figures are marked as stale, while the request goes on. The node waits half as long for a silent member. */
+const overdueMs = 3_000;
 
 /** Returns the cluster as of the last answer, and the failure if a later request failed. */
 export function useCluster(): { readonly cluster?: Cluster | undefined; readonly failure?: string } {
@@ -23,12 +25,14 @@ export function useCluster(): { readonly cluster?: Cluster | undefined; readonly
       // Each poll costs every member two calls, so a hidden tab does not poll.
       if (isAsking || (document.hidden && cluster !== undefined)) return;
       isAsking = true;
+      const overdue = setTimeout(() => setState((shown) => ({ failure: noAnswer, ...shown })), overdueMs);
       try {
         cluster = await next(cluster);
         setState({ cluster });
       } catch (error) {
         setState({ cluster, failure: (error as Error).message });
       }
+      clearTimeout(overdue);
       isAsking = false;
     };
     void look();

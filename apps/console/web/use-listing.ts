@@ -62,7 +62,7 @@ async function keepListing(
       } else if (isRefusal(line)) {
         update({ page: undefined, state: 'refused', reason: sentenceOf(line) });
         return;
-      } else reason = sentenceOf({ code: line.code, message: line.message });
+      } else reason = sentenceOf(line);
     }
     if (ended.aborted as boolean) return;
     update({ state: 'stale', reason });

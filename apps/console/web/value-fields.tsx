@@ -1,6 +1,10 @@
-import type { ValueText, ValueView } from '../src/api.js';
+import { useLayoutEffect, useState } from 'preact/hooks';
+
+import type { Encoding, ValueView } from '../src/api.js';
+import { fragile } from '../src/value-text.ts';
 import { formatBytes, formatTime } from './format.ts';
 import type { KeyEditor } from './key-editor.ts';
+import { insertedBy, insertEscaped } from './pasting.ts';
 
 interface FieldProps {
   readonly editor: KeyEditor;
@@ -8,12 +12,31 @@ interface FieldProps {
 
 export const encodingNames = { plain: '', escaped: ', escaped', base64: ', in Base64' } as const;
 
-const empty: ValueText = { text: '', encoding: 'plain' };
+/** Says what has become of the text that was last pasted. */
+const pasteNotes = {
+  escaped:
+    'The pasted text has carriage returns or other hidden characters. They are kept, and shown as escapes.',
+  backslashes: 'The pasted backslashes are read as escapes. Double each one that is to be stored.',
+} as const;
 
-export function ValueField({ editor }: FieldProps) {
+export function ValueField({ editor, isEditable }: FieldProps & { readonly isEditable: boolean }) {
   const { draft, stored } = editor.state;
-  const { text, encoding } = draft ?? stored ?? empty;
+  const { text, encoding } = editor.shown;
   const isCut = draft === undefined && stored?.isCut === true;
+  const [paste, setPaste] = useState<keyof typeof pasteNotes>();
+  const isEscapedDraft = draft?.encoding === 'escaped';
+  useLayoutEffect(() => {
+    if (!isEscapedDraft) setPaste(undefined);
+  }, [editor, isEscapedDraft]);
+  const onInsert = (event: Parameters<typeof insertEscaped>[0]): void => {
+    // Base64 ignores line ends, and is refused if it has other hidden characters.
+    if (encoding === 'base64') return;
+    const escaped = insertEscaped(event, fragile, encoding === 'escaped');
+    if (escaped !== undefined) {
+      editor.edit({ text: escaped, encoding: 'escaped' });
+      setPaste('escaped');
+    } else if (encoding === 'escaped' && /\\.|.\\/s.test(insertedBy(event))) setPaste('backslashes');
+  };
   return (
     <>
       <label>
@@ -21,27 +44,72 @@ export function ValueField({ editor }: FieldProps) {
         <textarea
           value={text}
           onInput={(event) => editor.edit({ text: event.currentTarget.value, encoding })}
-          readOnly={isCut}
+          onPaste={onInsert}
+          onBeforeInput={onInsert}
+          readOnly={isCut || !isEditable}
           rows={6}
+          dir="auto"
           autocapitalize="off"
           autocorrect="off"
           spellcheck={false}
         />
       </label>
+      {isEscapedDraft && paste !== undefined && (
+        <p role="status" class="warn">
+          {pasteNotes[paste]}
+        </p>
+      )}
       {encoding === 'escaped' && (
         <p class="muted">\xNN is a byte, such as \x0d for a carriage return, and \\ is a backslash.</p>
       )}
-      {stored && <p class="muted">{factsOf(stored)}</p>}
+      <div class="row">
+        <p class="muted">
+          {stored && factsOf(stored)}
+          {!isEditable && <small>Read-only for you</small>}
+        </p>
+        <EncodingChoice editor={editor} />
+      </div>
       {isCut && <LoadWhole editor={editor} />}
-      {(isCut || encoding !== 'plain') && (
+      {isEditable && isEscapedDraft && paste === 'escaped' && text.includes('\\x0d\n') && (
         <p>
-          <button type="button" onClick={() => editor.edit(empty)}>
-            Replace with new text
+          <button type="button" onClick={() => dropCarriageReturns(editor)}>
+            Turn CRLF into LF
           </button>
         </p>
       )}
+      {isEditable &&
+        (isCut || (stored?.found === true && stored.encoding !== 'plain' && encoding !== 'plain')) && (
+          <p>
+            <button type="button" onClick={() => editor.edit({ text: '', encoding: 'plain' })}>
+              Replace with new text
+            </button>
+          </p>
+        )}
     </>
   );
+}
+
+function EncodingChoice({ editor }: FieldProps) {
+  return (
+    <label class="choice format">
+      Format
+      <select
+        value={editor.shown.encoding}
+        onChange={(event) => editor.chooseEncoding(event.currentTarget.value as Encoding)}
+      >
+        <option value="plain">Text</option>
+        <option value="escaped">Escaped</option>
+        <option value="base64">Base64</option>
+      </select>
+    </label>
+  );
+}
+
+/** The clipboard of Windows ends every line with CRLF, also where the source has only LF. */
+function dropCarriageReturns(editor: KeyEditor): void {
+  const text = editor.shown.text.replace(/(\\\\)|\\x0d(?=\n)/g, '$1');
+  editor.edit({ text, encoding: 'escaped' });
+  if (!/\\x/.test(text.replaceAll('\\\\', ''))) editor.chooseEncoding('plain');
 }
 
 export function LoadWhole({ editor }: FieldProps) {

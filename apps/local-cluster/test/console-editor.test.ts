@@ -1,19 +1,27 @@
 import { expect, it } from '@jest/globals';
-import type { BrowserContextOptions, Page } from 'playwright-core';
+import type { Page } from 'playwright-core';
 
 import { saveScreenshot } from './browser.js';
-import { click, describeConsole, holds, keyField, list, lists, shows, valueField } from './console-stage.js';
+import {
+  click,
+  describeConsole,
+  holdBack,
+  holds,
+  keyField,
+  list,
+  lists,
+  lookUp,
+  put,
+  shows,
+  valueField,
+} from './console-stage.js';
 import { eventually } from './eventually.js';
 
 const phone = { viewport: { width: 360, height: 640 }, hasTouch: true, isMobile: true };
 const hourMs = 3_600_000;
 
 describeConsole("the console's editor", (site) => {
-  async function visit(options?: BrowserContextOptions): Promise<Page> {
-    const page = await site.newPage(options);
-    await page.goto(site.url);
-    return page;
-  }
+  const { visit } = site;
 
   it.each([
     ['text', Buffer.from(' a\\x41\n\t"é" \n')],
@@ -84,18 +92,6 @@ describeConsole("the console's editor", (site) => {
     await page.keyboard.type('end');
     await put(page);
     expect(await client.get('large')).toBe(`${value}end`);
-  });
-
-  it('carries the text for a new key to a corrected name, but no edit to another key', async () => {
-    const page = await visit();
-    await valueField(page).fill('new');
-    await lookUp(page, 'mistyped');
-    await lookUp(page, 'corrected');
-    await put(page);
-    expect(await site.client().get('corrected')).toBe('new');
-    await valueField(page).fill('edited');
-    await lookUp(page, 'another');
-    await holds(page, '');
   });
 
   it('sets, keeps and removes an expiry', async () => {
@@ -187,6 +183,7 @@ describeConsole("the console's editor", (site) => {
     await click(page, 'Put');
     await refuses(page, 'Not stored, because the key already has a value.');
 
+    await click(page, 'Discard my text');
     for (const button of ['Put', 'Delete']) {
       await page.goto(site.url);
       await keyField(page).fill('unseen');
@@ -319,26 +316,7 @@ describeConsole("the console's editor", (site) => {
   });
 });
 
-async function lookUp(page: Page, key: string): Promise<void> {
-  await keyField(page).fill(key);
-  await click(page, 'Look up');
-  await shows(page, /B, (never )?expires|^Not found/);
-}
-
-async function put(page: Page): Promise<void> {
-  await click(page, 'Put');
-  await shows(page, /^Stored\.$/);
-}
-
 async function refuses(page: Page, reason: string): Promise<void> {
   await page.getByText('Asking…').waitFor({ state: 'hidden' });
   await shows(page, reason);
-}
-
-/** Keeps the page's requests of one route from the node, until the returned function is called. */
-async function holdBack(page: Page, route: string): Promise<() => void> {
-  let release!: () => void;
-  const released = new Promise<void>((resolve) => (release = resolve));
-  await page.route(`**/api/${route}`, (request) => released.then(() => request.continue()));
-  return release;
 }

@@ -35,12 +35,14 @@ export function describeConsole(title: string, declare: (site: ConsoleSite) => v
 
 const nodeCount = 3;
 
+type UserName = 'ops' | 'reader' | 'shop' | 'monitor';
+
 class ConsoleSite {
   readonly isSecured: boolean;
   nodes: readonly LocalNode[] = [];
   readonly #stage: Stage;
   #urls: readonly string[] = [];
-  #tokens = { ops: '', reader: '' };
+  #tokens: Record<UserName, string> = { ops: '', reader: '', shop: '', monitor: '' };
   #credentials: Pick<KvClientOptions, 'token' | 'tls'> = {};
   #browser!: Browser;
   #http!: APIRequestContext;
@@ -92,7 +94,7 @@ class ConsoleSite {
   /** Opens a page, and closes those of earlier tests. */
   readonly newPage = async (
     options: BrowserContextOptions = {},
-    username: 'ops' | 'reader' = 'ops',
+    username: UserName = 'ops',
   ): Promise<Page> => {
     for (const context of this.#browser.contexts()) await context.close();
     const login = {
@@ -101,6 +103,13 @@ class ConsoleSite {
     };
     const page = await this.#browser.newPage({ ...(this.isSecured && login), ...options });
     page.setDefaultTimeout(ampleMs);
+    return page;
+  };
+
+  /** Opens the console in a new page. */
+  readonly visit = async (options?: BrowserContextOptions, username?: UserName): Promise<Page> => {
+    const page = await this.newPage(options, username);
+    await page.goto(this.url);
     return page;
   };
 
@@ -128,8 +137,14 @@ class ConsoleSite {
   /** Creates certificates and users, and returns the nodes' flags for them. */
   async #secure(): Promise<string[]> {
     const { path, token, tls } = await trialSecurity(this.#stage);
-    const { stdout } = await runKv(['users', 'add', path('users.yaml'), 'reader', '--read', 'greet']);
-    this.#tokens = { ops: token.trim(), reader: stdout.trim() };
+    const add = async (...words: string[]): Promise<string> =>
+      (await runKv(['users', 'add', path('users.yaml'), ...words])).stdout.trim();
+    this.#tokens = {
+      ops: token.trim(),
+      reader: await add('reader', '--read', 'greet'),
+      shop: await add('shop', '--read', '', '--write', 'cart:'),
+      monitor: await add('monitor'),
+    };
     this.#credentials = { token, tls: { caFile: tls.caFile } };
     return [
       ...['--users', path('users.yaml'), '--cluster-secret', path('cluster.secret')],
@@ -142,6 +157,28 @@ export const shows = (page: Page, text: string | RegExp) => page.getByText(text)
 export const click = (page: Page, name: string) => page.getByRole('button', { name, exact: true }).click();
 export const keyField = (page: Page) => page.getByLabel('Key', { exact: true });
 export const valueField = (page: Page) => page.locator('textarea');
+
+export const buttonsOf = (page: Page, region: string) =>
+  page.getByRole('region', { name: region, exact: true }).getByRole('button').allTextContents();
+
+export async function lookUp(page: Page, key: string): Promise<void> {
+  await keyField(page).fill(key);
+  await click(page, 'Look up');
+  await shows(page, /B, (never )?expires|^Not found/);
+}
+
+export async function put(page: Page): Promise<void> {
+  await click(page, 'Put');
+  await shows(page, /^Stored\.$/);
+}
+
+/** Keeps the page's requests of one route from the node, until the returned function is called. */
+export async function holdBack(page: Page, route: string): Promise<() => void> {
+  let release!: () => void;
+  const released = new Promise<void>((resolve) => (release = resolve));
+  await page.route(`**/api/${route}`, (request) => released.then(() => request.fallback()));
+  return release;
+}
 
 export const holds = (page: Page, text: string) =>
   eventually(

@@ -3,7 +3,17 @@ import type { Overview } from '@kv/console';
 import type { Page } from 'playwright-core';
 
 import { saveScreenshot } from './browser.js';
-import { click, describeConsole, holds, keyField, list, lists, shows, valueField } from './console-stage.js';
+import {
+  click,
+  describeConsole,
+  holds,
+  keyField,
+  list,
+  lists,
+  lookUp,
+  shows,
+  valueField,
+} from './console-stage.js';
 import { eventually } from './eventually.js';
 
 describeConsole('the console', (site) => {
@@ -226,7 +236,7 @@ describeConsole('the console', (site) => {
     await page.keyboard.insertText(key);
     await press('Tab', 'Tab', 'Tab');
     await page.keyboard.insertText(value);
-    await press('Tab', 'Tab', 'Enter');
+    await press('Tab', 'Tab', 'Tab', 'Enter');
     await shows(page, 'value, wins');
     expect([
       await keyField(page).inputValue(),
@@ -245,23 +255,55 @@ describeConsole('the console', (site) => {
     expect(await client.get(key)).toBeUndefined();
   });
 
-  if (isSecured)
-    it('gives a user no more than its rights', async () => {
-      await site.client().put('greeting', 'hello');
-      const page = await newPage({ viewport: { width: 360, height: 740 } }, 'reader');
-      await page.goto(site.url);
-      await keyField(page).fill('greeting');
-      await page.getByRole('button', { name: 'Put' }).click();
-      await shows(page, 'user reader has no write permission');
-      await page.getByRole('button', { name: 'Look up' }).click();
-      await shows(page, 'user reader has no admin permission');
-      await holds(page, 'hello');
-      await list(page, '');
-      await lists(page, ['greeting']);
-      await list(page, 'flags/');
-      await shows(page, 'user reader has no read permission on these keys');
-      await saveScreenshot(page, 'no-right-phone-light');
+  it('counts its own reads neither in the hit rate nor as load', async () => {
+    const client = site.client();
+    await client.put('watched', 'first');
+    const page = await site.visit();
+    const totals = async (): Promise<number[][]> => {
+      const { nodes } = (await (await site.ask('api/overview')).json()) as Overview;
+      return nodes.map(({ activity }) => [activity!.reads, activity!.getHits, activity!.getMisses]);
+    };
+    const before = await totals();
+    await list(page, 'watched');
+    await lookUp(page, 'watched, but missing');
+    await click(page, 'watched');
+    await holds(page, 'first');
+    await client.put('watched', 'second', { consistency: 'all' });
+    await holds(page, 'second');
+    const busy = page.getByRole('region', { name: 'Busy now' });
+    await busy.getByRole('button').click();
+    await eventually('the load is measured', async () => {
+      await click(page, 'Look up');
+      return busy.getByText('(all)').isVisible();
     });
+    expect(await busy.innerText()).not.toContain('watched');
+    expect(await totals()).toEqual(before);
+  });
+
+  it('calls the health unknown once a frozen node has left a request unanswered for three seconds', async () => {
+    const page = await newPage();
+    await page.clock.install({ time: 0 });
+    await page.clock.pauseAt(3_600_000);
+    await page.goto(site.url);
+    await eventually('the figures show', async () => {
+      await page.clock.runFor(50);
+      return page.getByText('3 of 3 serve').isVisible();
+    });
+    const pid = site.nodes[0]!.pid!;
+    process.kill(pid, 'SIGSTOP');
+    try {
+      let isGivenUp = false;
+      page.on('requestfailed', () => (isGivenUp = true));
+      await page.clock.runFor(4_000);
+      await shows(page, 'The health of the cluster is unknown.');
+      expect(isGivenUp).toBe(false);
+    } finally {
+      process.kill(pid, 'SIGCONT');
+    }
+    await page.clock.resume();
+    await shows(page, '3 of 3 serve');
+    await page.getByText('The health of the cluster is unknown.').waitFor({ state: 'hidden' });
+  });
 
   it.each([360, 1_280])(
     'fits 50 nodes with long names into %d pixels, the one that is down first',

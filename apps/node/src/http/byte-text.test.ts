@@ -1,8 +1,10 @@
 import { expect, it } from '@jest/globals';
 
 import { consolePreviewBytesMax } from '../limits.js';
-import { escaped, keyText, previewOf, unescaped } from './byte-text.js';
+import { escaped, keyText, previewOf } from './byte-text.js';
+import { keyIn } from './fields.js';
 
+const unescaped = (key: string): Buffer => keyIn({ key, isEscaped: true });
 const binary = (text: string): Buffer => Buffer.from(text, 'latin1');
 
 it.each([
@@ -23,16 +25,16 @@ it.each([
   [binary('a\xff\\\0'), 'a\\xff\\\\\\x00'],
 ])('escapes a key that cannot be read or typed, and finds it again: %j', (bytes, key) => {
   expect(keyText(bytes)).toEqual({ key, isEscaped: true });
-  expect(unescaped(key, 'key')).toEqual(bytes);
+  expect(unescaped(key)).toEqual(bytes);
 });
 
 it('finds every key of two bytes again', () => {
   const keys = Array.from({ length: 65_536 }, (_, number) => Buffer.of(number >> 8, number & 0xff));
-  expect(keys.filter((key) => !unescaped(escaped(key), 'key').equals(key))).toEqual([]);
+  expect(keys.filter((key) => !unescaped(escaped(key)).equals(key))).toEqual([]);
 });
 
 it.each(['\\', '\\n', '\\x4', '\\xg0'])('refuses the escape %j', (text) => {
-  expect(() => unescaped(text, 'key')).toThrow('key: expected \\xNN or \\\\ at each backslash');
+  expect(() => unescaped(text)).toThrow('key: expected \\xNN or \\\\ at each backslash');
 });
 
 it('previews a value on one line, and never shows half of a character', () => {

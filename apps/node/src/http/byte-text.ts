@@ -2,8 +2,7 @@
 import { isUtf8 } from 'node:buffer';
 import { StringDecoder } from 'node:string_decoder';
 
-import type { KeyText } from '@kv/console';
-import { KvError } from '@kv/errors';
+import { escapedBinary, escapedText, hexOf, type KeyText } from '@kv/console';
 
 import { consolePreviewBytesMax } from '../limits.js';
 
@@ -39,25 +38,7 @@ export function keyText(key: Buffer): KeyText {
 }
 
 export function escaped(bytes: Buffer): string {
-  return isUtf8(bytes)
-    ? withUnseenEscaped(bytes.toString().replaceAll('\\', '\\\\'))
-    : withBinaryEscaped(bytes);
-}
-
-/**
- * Turns the result of `escaped` back into bytes.
- *
- * @param name the name of the field, for the error message
- * @throws KvError `invalid-argument`
- */
-export function unescaped(text: string, name: string): Buffer {
-  const replace = (_: string, escape: string | undefined): string => {
-    if (escape === undefined)
-      throw new KvError('invalid-argument', `${name}: expected \\xNN or \\\\ at each backslash`);
-    return escape === '\\' ? escape : String.fromCharCode(parseInt(escape.slice(1), 16));
-  };
-  const bytes = Buffer.from(text).toString('latin1');
-  return Buffer.from(bytes.replace(/\\(\\|x[\da-fA-F]{2})?/g, replace), 'latin1');
+  return isUtf8(bytes) ? escapedText(bytes.toString(), unseen) : escapedBinary(bytes);
 }
 
 /** Returns the start of a value for display. White space is folded, so the text cannot be turned back into the value. */
@@ -71,20 +52,10 @@ export function previewOf(value: Buffer): string {
           .replace(/[ \t\r\n]+/g, ' ')
           .trim(),
       )
-    : withBinaryEscaped(head);
+    : escapedBinary(head);
   return head.length < value.length ? `${text}…` : text;
 }
 
 function withUnseenEscaped(text: string): string {
   return text.replace(unseen, (character) => hexOf(Buffer.from(character)));
-}
-
-function withBinaryEscaped(bytes: Buffer): string {
-  return bytes
-    .toString('latin1')
-    .replace(/[^!-~]|\\/g, (byte) => (byte === '\\' ? '\\\\' : hexOf(Buffer.from(byte, 'latin1'))));
-}
-
-export function hexOf(bytes: Buffer): string {
-  return bytes.toString('hex').replace(/../g, '\\x$&');
 }

@@ -1,11 +1,11 @@
 /** Reads the fields of a console request. Each function throws a KvError `invalid-argument` for a bad field. */
 import { TextDecoder } from 'node:util';
 
+import { valueFrom, type ValueText } from '@kv/console';
 import { KvError } from '@kv/errors';
 import type { Version } from '@kv/proto';
 
-import { unescaped } from './byte-text.js';
-import { valueFrom } from './value-text.js';
+import { asBuffer } from '../messages/wire-bytes.js';
 
 export type Fields = Readonly<Record<string, unknown>>;
 
@@ -17,7 +17,7 @@ export function fieldsOf(body: Buffer): Fields {
   }
 }
 
-export function textIn(fields: Fields, name: string): string {
+function textIn(fields: Fields, name: string): string {
   const text = fields[name];
   // Half of a surrogate pair would be stored as another character.
   if (typeof text !== 'string' || /\p{Surrogate}/u.test(text)) throw expected(name, 'text');
@@ -25,19 +25,23 @@ export function textIn(fields: Fields, name: string): string {
 }
 
 export function prefixIn(fields: Fields): Buffer {
-  return Buffer.from(textIn(fields, 'prefix'));
+  return nameIn(fields, 'prefix');
 }
 
 export function keyIn(fields: Fields): Buffer {
-  const text = textIn(fields, 'key');
-  return fields['isEscaped'] === true ? unescaped(text, 'key') : Buffer.from(text);
+  return nameIn(fields, 'key');
+}
+
+/** Returns the key after which a page begins, which is empty for the first page. */
+export function afterIn(fields: Fields): Buffer {
+  return bytesOf({ text: textIn({ after: '', ...fields }, 'after'), encoding: 'escaped' }, 'after');
 }
 
 export function valueIn(fields: Fields): Buffer {
   const { encoding = 'plain' } = fields;
   if (encoding !== 'plain' && encoding !== 'escaped' && encoding !== 'base64')
     throw expected('encoding', 'plain, escaped or base64');
-  return valueFrom({ text: textIn(fields, 'text'), encoding });
+  return bytesOf({ text: textIn(fields, 'text'), encoding }, 'value');
 }
 
 export function ifVersionIn(fields: Fields): Version {
@@ -51,6 +55,19 @@ export function ifVersionIn(fields: Fields): Version {
 export function ttlMsIn({ ttlMs }: Fields): number | undefined {
   if (ttlMs !== undefined && !Number.isSafeInteger(ttlMs)) throw expected('ttlMs', 'a whole number');
   return ttlMs as number | undefined;
+}
+
+function nameIn(fields: Fields, name: 'key' | 'prefix'): Buffer {
+  const encoding = fields['isEscaped'] === true ? 'escaped' : 'plain';
+  return bytesOf({ text: textIn(fields, name), encoding }, name);
+}
+
+function bytesOf(text: ValueText, name: string): Buffer {
+  try {
+    return asBuffer(valueFrom(text));
+  } catch (cause) {
+    throw new KvError('invalid-argument', `${name}: ${(cause as SyntaxError).message}`, { cause });
+  }
 }
 
 function expected(name: string, what: string): KvError {

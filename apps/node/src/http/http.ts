@@ -66,3 +66,8 @@ export function json(body: object, status = 200): HttpResponse {
 export function text(line: string, status = 200): HttpResponse {
   return { status, headers: { 'content-type': 'text/plain; charset=utf-8' }, body: `${line}\n` };
 }
+
+/** Returns the context for a read of the console, which would otherwise show its own polling as the cluster's load and hit rate. */
+export function unmetered(context: CallContext): CallContext {
+  return { ...context, principal: context.principal && { ...context.principal, isUnmetered: true } };
+}

@@ -1,9 +1,9 @@
 /**
- * The console's work on keys. It calls the services that gRPC calls, so the same rights, limits and metrics apply.
+ * The console's work on keys. It calls the services that gRPC calls, so the same rights and limits apply.
  * Every write is conditional, so that it replaces only what the console's user has seen.
  */
 import type { Action } from '@kv/access';
-import type { Explanation, ValueView, WriteResult } from '@kv/console';
+import { type Explanation, valueText, type ValueView, type WriteResult } from '@kv/console';
 import { physicalMs, type Timestamp } from '@kv/hlc';
 import {
   DeleteIfRequest,
@@ -18,8 +18,7 @@ import { consoleValueBytesMax } from '../limits.js';
 import { runOperation } from '../server/single-call.js';
 import type { CallContext, KvService, NodeServices } from '../transport.js';
 import { type Fields, fieldsOf, ifVersionIn, keyIn, ttlMsIn, valueIn } from './fields.js';
-import { json, type Route, type Routes } from './http.js';
-import { valueText } from './value-text.js';
+import { json, type Route, type Routes, unmetered } from './http.js';
 
 export function keyRoutes({ kv, cluster }: NodeServices): Routes {
   return {
@@ -80,7 +79,7 @@ async function read(
   request: Partial<GetRequest>,
   context: CallContext,
 ): Promise<Entry | undefined> {
-  const response = await runOperation(kv, 'get', GetRequest.create(request), context);
+  const response = await runOperation(kv, 'get', GetRequest.create(request), unmetered(context));
   return response.found ? response : undefined;
 }
 

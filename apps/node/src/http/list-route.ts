@@ -14,9 +14,8 @@ import { asBuffer } from '../messages/wire-bytes.js';
 import type { Logger } from '../ports.js';
 import { toldError } from '../server/told-error.js';
 import type { CallContext, KvService } from '../transport.js';
-import { unescaped } from './byte-text.js';
-import { fieldsOf, prefixIn, textIn } from './fields.js';
-import type { Route } from './http.js';
+import { afterIn, fieldsOf, prefixIn } from './fields.js';
+import { type Route, unmetered } from './http.js';
 import { ListedPage } from './listed-page.js';
 
 interface Listing {
@@ -89,7 +88,7 @@ async function* follow(kv: Kv, listing: Listing, first: KeyPage): AsyncGenerator
 function listingOf(body: Buffer, context: CallContext): Listing {
   const fields = fieldsOf(body);
   const prefix = prefixIn(fields);
-  const after = unescaped(textIn({ after: '', ...fields }, 'after'), 'after');
+  const after = afterIn(fields);
   if (prefix.length > keyBytesMax)
     throw new KvError(
       'invalid-argument',
@@ -106,7 +105,7 @@ function pageOf(kv: Kv, { prefix, from, context }: Listing): ListedPage {
   // A range that waits for the sort must say so before the request's connection is closed.
   const metadata = new Map([[timeoutMetadataKey, String(httpRequestMs - 1_000)]]);
   return new ListedPage(from, (part) =>
-    kv.range(RangeRequest.create({ ...part, before }), { ...context, metadata }),
+    kv.range(RangeRequest.create({ ...part, before }), { ...unmetered(context), metadata }),
   );
 }
 

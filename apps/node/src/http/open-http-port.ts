@@ -47,16 +47,23 @@ export async function openHttpPort(
   const exposure = exposureRefusal('--http-host', host, options);
   const consoleRefusal = exposure && `the console is off: ${exposure}`;
   if (consoleRefusal !== undefined) logger.warn({}, consoleRefusal);
+  const needsCertificate = options.tlsClientAuth === true;
   const server = await http.listen(
     { host, port: httpPort },
     {
       // Members do not call here, and a browser that is asked for a certificate shows a dialog.
-      tls: security.tls && { ...security.tls, asksForCertificate: options.tlsClientAuth === true },
+      tls: security.tls && { ...security.tls, asksForCertificate: needsCertificate },
       limits: {
         ...connectionLimitsOf(options),
         connectionsMax: connectionBudgetOf(options, ports.openFilesMax).http,
       },
-      answer: createRouter(routes, { gate: security.gate, ownNames, consoleRefusal, logger }),
+      answer: createRouter(routes, {
+        gate: security.gate,
+        needsCertificate,
+        ownNames,
+        consoleRefusal,
+        logger,
+      }),
     },
   );
   teardown.defer(() => server.close());

@@ -5,10 +5,12 @@ import type { Logger } from '../ports.js';
 import type { Gate } from '../security/gate.js';
 import { toldError } from '../server/told-error.js';
 import { type HttpRequest, type HttpResponse, json, type Route, type Routes, text } from './http.js';
+import { refusalPage } from './refusal-page.js';
 import { foreignness } from './same-origin.js';
 
 interface RouterOptions {
   readonly gate: Gate;
+  readonly needsCertificate: boolean;
   readonly ownNames: readonly string[];
   /** Why the port answers only health checks and metrics, if that is so. */
   readonly consoleRefusal: string | undefined;
@@ -18,7 +20,7 @@ interface RouterOptions {
 /** Answers each request by its route, after checking that it comes from no foreign web page and passes the gate. */
 export function createRouter(
   routes: Routes,
-  { gate, ownNames, consoleRefusal, logger }: RouterOptions,
+  { gate, needsCertificate, ownNames, consoleRefusal, logger }: RouterOptions,
 ): (request: HttpRequest) => Promise<HttpResponse> {
   const byPath = new Map(Object.entries(routes));
   const route = async (request: HttpRequest): Promise<HttpResponse> => {
@@ -41,7 +43,7 @@ export function createRouter(
   };
   return async (request) => {
     const response = await route(request).catch((error: unknown) =>
-      failed(toldError(error, { path: request.path, logger })),
+      failed(toldError(error, { path: request.path, logger }), request, needsCertificate),
     );
     return withHeaders(response, safetyHeaders);
   };
@@ -69,11 +71,18 @@ const statusOf: Partial<Record<ErrorCode, number>> = {
   internal: 500,
 };
 
-function failed({ code, message, outcome }: KvError): HttpResponse {
-  const response = json({ code, message, outcome } satisfies Failure, statusOf[code] ?? 503);
-  // The browser prompts for the token, so unauthenticated clients need not even see the page.
+function failed(error: KvError, { remote, header }: HttpRequest, needsCertificate: boolean): HttpResponse {
+  const { code, message, outcome } = error;
+  const status = statusOf[code] ?? 503;
+  const proof = needsCertificate && remote.certificate === undefined ? 'certificate' : 'token';
+  const missing = code === 'unauthenticated' ? proof : undefined;
+  const response =
+    header('accept')?.includes('text/html') === true
+      ? refusalPage(error, status, missing)
+      : json({ code, message, outcome } satisfies Failure, status);
+  // The browser prompts for the token, and shows the page if that is cancelled. No token makes up for a certificate.
   const challenge = { 'www-authenticate': 'Basic realm="kv: the password is your token"' };
-  return code === 'unauthenticated' ? withHeaders(response, challenge) : response;
+  return missing === 'token' ? withHeaders(response, challenge) : response;
 }
 
 function withHeaders(response: HttpResponse, headers: HttpResponse['headers']): HttpResponse {

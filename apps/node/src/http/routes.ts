@@ -1,4 +1,5 @@
-import type { Overview, PartitionCounts, Ring } from '@kv/console';
+import type { Right } from '@kv/access';
+import type { Overview, PartitionCounts, Ring, UserView } from '@kv/console';
 import { counting, judgeQuorums, type ReplicaSets, replicaSetsOf, type Standings } from '@kv/membership';
 
 import { latencyBoundsMs } from '../monitoring/call-meter.js';
@@ -8,6 +9,7 @@ import { isRebuilt } from '../monitoring/rebuilt.js';
 import { isSafeToRestart } from '../monitoring/safe-to-restart.js';
 import { standingsIn, type Survey } from '../monitoring/survey.js';
 import type { Clock, Logger } from '../ports.js';
+import { userNameOf } from '../security/identify.js';
 import type { NodeParts } from '../server/parts.js';
 import type { CallContext, NodeServices } from '../transport.js';
 import { createDoctor } from './findings.js';
@@ -78,6 +80,7 @@ export function createRoutes({
         findings: diagnose(await services.cluster.describe({}, context), surveyed),
         nodes: surveyed.map(nodeView),
         partitions: partitionCounts(replicaSetsOf(parts.views.view), standingsIn(surveyed)),
+        user: userView(context),
       } satisfies Overview);
     }),
     '/api/list': listRoute(services.kv, logger),
@@ -94,6 +97,14 @@ function partitionCounts(sets: ReplicaSets, standings: Standings): PartitionCoun
     lackingCopy: sets.owners.filter((owners, each) => counting(owners, each, standings).length < sets.copies)
       .length,
   };
+}
+
+function userView({ principal }: CallContext): UserView | undefined {
+  const who = principal?.identity();
+  if (who?.kind !== 'user' || userNameOf(who) === undefined) return undefined;
+  const prefixes = (right: Right) =>
+    who.grants.prefixes(right).map((prefix) => Buffer.from(prefix).toString());
+  return { name: who.name, read: prefixes('read'), write: prefixes('write'), admin: prefixes('admin') };
 }
 
 function get(action: Route['action'], answer: Route['answer']): Route {

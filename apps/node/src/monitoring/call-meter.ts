@@ -87,6 +87,7 @@ export class CallMeter {
 
   /** Counts a call that has just ended. `code` is its error, if it failed. */
   record(totals: CallTotals, call: MeteredCall, code?: ErrorCode): void {
+    if (code === undefined && call.principal?.isUnmetered === true) return;
     const durationMs = this.nowMs() - call.beganAtMs;
     countDuration(totals, durationMs);
     if (code !== undefined) totals.errors.set(code, (totals.errors.get(code) ?? 0) + 1);

@@ -11,6 +11,8 @@ export interface Principal {
   readonly client?: ClientLoad;
   /** The caller's IP address. It is undefined for a call without a connection. */
   readonly address?: string;
+  /** If this is true, the metrics and `kv top` count only the calls that fail. */
+  readonly isUnmetered?: boolean;
 }
 
 /** The requests in flight of one connection, as the load shedder counts them. */

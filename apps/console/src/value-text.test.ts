@@ -1,6 +1,6 @@
 import { expect, it } from '@jest/globals';
 
-import { valueFrom, valueText } from './value-text.js';
+import { valueFrom, valueText, valueTextIn } from './value-text.js';
 
 it.each([
   ['a\\b\n\t"👩‍💻" ', 'plain', 'a\\b\n\t"👩‍💻" '],
@@ -15,7 +15,7 @@ it('finds every value of two bytes again after a text field has changed its line
   const values = Array.from({ length: 65_536 }, (_, number) => Buffer.of(number >> 8, number & 0xff));
   const changed = values.filter((value) => {
     const { text, encoding } = valueText(value, Infinity);
-    return !valueFrom({ text: text.replace(/\r\n?/g, '\n'), encoding }).equals(value);
+    return !value.equals(valueFrom({ text: text.replace(/\r\n?/g, '\n'), encoding }));
   });
   expect(changed).toEqual([]);
 });
@@ -26,4 +26,19 @@ it('never shows half of a character', () => {
 
 it.each(['hello, world', 'YQA', 'YQ==YQ=='])('refuses %j as Base64', (text) => {
   expect(() => valueFrom({ text, encoding: 'base64' })).toThrow('expected Base64');
+});
+
+it.each([
+  [Buffer.from('é\\\n'), 'é\\\n', 'é\\\\\n', 'w6lcCg=='],
+  [Buffer.from('a\r\0'), undefined, 'a\\x0d\\x00', 'YQ0A'],
+  [Buffer.of(0x61, 0xff, 0x5c), undefined, 'a\\xff\\\\', 'Yf9c'],
+])('gives %j in each encoding that holds it', (value, ...expected) => {
+  const texts = (['plain', 'escaped', 'base64'] as const).map((encoding) => valueTextIn(encoding, value));
+  expect(texts.map((each) => each?.text)).toEqual(expected);
+  for (const each of texts.filter((text) => text !== undefined))
+    expect(Buffer.from(valueFrom(each))).toEqual(value);
+});
+
+it.each(['a\\', '\\n', '\\x4', '\\xzz'])('refuses %j as escaped text', (text) => {
+  expect(() => valueFrom({ text, encoding: 'escaped' })).toThrow('at each backslash');
 });

@@ -1,0 +1,60 @@
+import type { ComponentChildren } from 'preact';
+
+import type { KeyText } from '../src/api.js';
+import { insertEscaped } from './pasting.ts';
+
+interface KeyFormProps {
+  readonly label: string;
+  readonly value: KeyText;
+  readonly isRequired?: boolean;
+  /** The change has `isEscaped` only if the user has set it, by a tick or a paste. */
+  readonly onChange: (change: KeyText) => void;
+  readonly onSubmit: () => void;
+  /** The submit button. */
+  readonly children: ComponentChildren;
+}
+
+/** A field of one line also drops line feeds. */
+const fragile = /[\p{Cc}\ufeff]/gu;
+
+/** Takes a key or a prefix, as it is or with the escapes that the list shows. */
+export function KeyForm({ label, value, isRequired = false, onChange, onSubmit, children }: KeyFormProps) {
+  const { key, isEscaped = false } = value;
+  const onInsert = (event: Parameters<typeof insertEscaped>[0]): void => {
+    const text = insertEscaped(event, fragile, isEscaped);
+    if (text !== undefined) onChange({ key: text, isEscaped: true });
+  };
+  const submit = (event: SubmitEvent): void => {
+    event.preventDefault();
+    onSubmit();
+  };
+  return (
+    <>
+      <form class="row" onSubmit={submit}>
+        <label>
+          {label}
+          <input
+            value={key}
+            onInput={(event) => onChange({ key: event.currentTarget.value })}
+            onPaste={onInsert}
+            onBeforeInput={onInsert}
+            required={isRequired}
+            dir="auto"
+            autocomplete="off"
+            autocapitalize="off"
+            spellcheck={false}
+          />
+        </label>
+        {children}
+      </form>
+      <label class="choice muted">
+        <input
+          type="checkbox"
+          checked={isEscaped}
+          onChange={(event) => onChange({ key, isEscaped: event.currentTarget.checked })}
+        />
+        Escaped{isRequired && ' key'}: \xNN is a byte, \\ is a backslash
+      </label>
+    </>
+  );
+}

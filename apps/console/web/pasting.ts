@@ -1,0 +1,26 @@
+/** A text field changes or hides some pasted characters. These functions put them into the field as escapes instead. */
+import { escapedText } from '../src/value-text.ts';
+
+type Field = HTMLInputElement | HTMLTextAreaElement;
+type Insertion = (ClipboardEvent | InputEvent) & { readonly currentTarget: Field };
+
+/** Returns the text of a `paste` event, or of the `beforeinput` event of a drop or a phone's keyboard. */
+export function insertedBy(event: Insertion): string {
+  return ('clipboardData' in event ? event.clipboardData?.getData('text/plain') : event.data) ?? '';
+}
+
+/**
+ * Carries out an insertion that has fragile characters, and returns the field's new text, all of which is escaped.
+ * It returns undefined for any other insertion, and leaves that to the browser.
+ */
+export function insertEscaped(event: Insertion, fragile: RegExp, isEscaped: boolean): string | undefined {
+  const inserted = insertedBy(event);
+  const field = event.currentTarget;
+  if (field.readOnly || inserted.search(fragile) < 0) return undefined;
+  event.preventDefault();
+  const kept = (text: string): string => (isEscaped ? text : escapedText(text, fragile));
+  const head = kept(field.value.slice(0, field.selectionStart!)) + escapedText(inserted, fragile);
+  field.value = head + kept(field.value.slice(field.selectionEnd!));
+  field.setSelectionRange(head.length, head.length);
+  return field.value;
+}
