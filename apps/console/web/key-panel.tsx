@@ -94,7 +94,15 @@ function UnsavedTexts({
   return unsaved.map((other, index) => (
     <div key={index} role="status" class="conflict buttons unsaved">
       <span>
-        Your text for "<bdi>{other.key.key}</bdi>" is not stored yet.
+        Your text{' '}
+        {other.key.key === '' ? (
+          'without a key'
+        ) : (
+          <>
+            for "<bdi>{other.key.key}</bdi>"
+          </>
+        )}{' '}
+        is not stored yet.
       </span>
       <button onClick={() => reopen(other)}>Show</button>
       {hasRoom && other.state.draft?.baseVersion === undefined && (

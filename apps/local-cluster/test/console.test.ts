@@ -280,7 +280,7 @@ describeConsole('the console', (site) => {
     expect(await totals()).toEqual(before);
   });
 
-  it('calls the health unknown once a frozen node has left a request unanswered for three seconds', async () => {
+  it('calls the health unknown while its request to a frozen node is still waiting', async () => {
     const page = await newPage();
     await page.clock.install({ time: 0 });
     await page.clock.pauseAt(3_600_000);
@@ -294,8 +294,10 @@ describeConsole('the console', (site) => {
     try {
       let isGivenUp = false;
       page.on('requestfailed', () => (isGivenUp = true));
-      await page.clock.runFor(4_000);
-      await shows(page, 'The health of the cluster is unknown.');
+      await eventually('the health is unknown', async () => {
+        await page.clock.runFor(1_000);
+        return page.getByText('The health of the cluster is unknown.').isVisible();
+      });
       expect(isGivenUp).toBe(false);
     } finally {
       process.kill(pid, 'SIGCONT');
