@@ -63,6 +63,10 @@ it.each<Start>([
 
 it.each<[Start, RegExp]>([
   [{ environment: { KV_DATADIR: 'a', KV_DATA_DIR: '/data/kv' } }, /did you mean KV_DATA_DIR/],
+  [
+    { environment: { KV_DURABILITY_INTERVAL: '10', KV_DURABILITY: 'interval' } },
+    /mean KV_DURABILITY_INTERVAL_MS/,
+  ],
   [{ environment: { KV_HSOT: 'a' }, argv: ['--host', '127.0.0.1'] }, /did you mean KV_HOST/],
   [{ environment: { KV_PORT_HTTP: '1', KV_PORT: '2', KV_HTTP_PORT: '8051' } }, /did you mean KV_HTTP_PORT/],
   [{ environment: { KV_EVICT_PREFIX: '"cache:"' } }, /^KV_EVICT_PREFIX: .*quotes/],

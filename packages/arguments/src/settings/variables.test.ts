@@ -40,6 +40,8 @@ it.each([
 
 it.each([
   [{ KV_TLS_CRT: 'a', KV_TLS_CA: 'a' }, 'KV_TLS_CERT'],
+  [{ KV_TLS_CA_CERT: 'a', KV_TLS_CERT: 'a', KV_TLS_KEY: 'a' }, 'KV_TLS_CA'],
+  [{ KV_TLS_KEY_FILE: 'a', KV_TOKEN: 'a' }, 'KV_TLS_KEY'],
   [{ KV_ENDPOINT: 'a', KV_ENDPOINTS: '' }, 'KV_ENDPOINTS'],
 ])('%j is refused, because %s is not given', (environment, variable) => {
   expect(variableMistakes(environment, clientVariables)).toMatchObject([{ variable }]);

@@ -70,9 +70,7 @@ export function variableMistakes(
     }
     const variable = meantBy(name, variables);
     if (variable === undefined) return [];
-    // KV_TLS_CA_CERT belongs to KV_TLS_CA, although it is closer to KV_TLS_CERT.
-    const isGiven = given.some((other) => other === variable || name.startsWith(`${other}_`));
-    if (isGiven && !imageVariables.includes(variable)) return [];
+    if (given.includes(variable) && !imageVariables.includes(variable)) return [];
     return { variable, problem: `${name}: there is no such variable; did you mean ${variable}?` };
   });
 }
@@ -98,15 +96,24 @@ export function tildeProblem(source: string, path: string | undefined): string |
   return `${source}: the path begins with ~, which only a shell takes for the home directory; write the whole path.`;
 }
 
+/** The beginning counts before the edits, or KV_TLS_CA_CERT would be taken for KV_TLS_CERT, and pass beside it. */
 function meantBy(name: string, variables: readonly string[]): string | undefined {
-  const edits = (variable: string): number =>
-    haveSameLetters(lettersOf(name), lettersOf(variable))
-      ? 0
-      : editsBetween(lettersOf(name), lettersOf(variable));
+  const letters = lettersOf(name);
+  const shared = (variable: string): number =>
+    haveSameLetters(letters, lettersOf(variable))
+      ? letters.length
+      : sharedStartLength(letters, lettersOf(variable));
+  const edits = (variable: string): number => editsBetween(letters, lettersOf(variable));
   const stems = [name, name.replace(/_(FILE|PATH)$/, '')].map(lettersOf);
   return variables
     .filter((variable) => stems.some((stem) => areClose(stem, lettersOf(variable))))
-    .sort((one, other) => edits(one) - edits(other))[0];
+    .sort((one, other) => shared(other) - shared(one) || edits(one) - edits(other))[0];
+}
+
+function sharedStartLength(one: string, other: string): number {
+  let length = 0;
+  while (length < one.length && one[length] === other[length]) length += 1;
+  return length;
 }
 
 function lettersOf(name: string): string {
