@@ -234,7 +234,10 @@ export class KeyEditor {
     // A value that was not edited stays on the node, so it cannot change or be cut on its way.
     const value = draft && { text: draft.text, encoding: draft.encoding };
     const isAsWanted = (stored: ValueView): boolean =>
-      value !== undefined && stored.found && mayBeSameValue(value, stored);
+      value !== undefined &&
+      stored.found &&
+      mayBeSameValue(value, stored) &&
+      (ttlMs === undefined || (ttlMs === 0) === (stored.expiresAtMs === 0));
     this.#write(version, { done: 'Stored.', refused: 'Not stored', isAsWanted }, (ifVersion) => {
       const empty = ifVersion === undefined ? { text: '' } : undefined;
       return request(
@@ -261,8 +264,8 @@ export class KeyEditor {
         void this.#explain();
         // A browser sends a request again if its connection breaks, and the second one then finds the work of the first.
         if (!isApplied && ifVersion !== stored.version && isAsWanted(stored))
-          throw new UnknownOutcome('The key is already as you wanted it.');
-        if (!isApplied) throw refusal(words.refused, ifVersion, stored);
+          throw new UnknownOutcome(`The key ${changeOf(ifVersion, stored)}.`);
+        if (!isApplied) throw new Error(`${words.refused}, because the key ${changeOf(ifVersion, stored)}.`);
         this.#continueFrom(stored.version, ifVersion, sent);
         this.#set({ outcome: words.done });
       } catch (error) {
@@ -334,8 +337,7 @@ function mayBeSameValue(sent: ValueText, stored: ValueView): boolean {
   return bytes.length === stored.bytes && valueFrom(stored).every((byte, at) => bytes[at] === byte);
 }
 
-function refusal(words: string, ifVersion: string | undefined, { found }: ValueView): Error {
-  if (!found) return new Error(`${words}, because the key has expired or was deleted.`);
-  const cause = ifVersion === undefined ? 'already has a value' : 'has changed meanwhile';
-  return new Error(`${words}, because the key ${cause}.`);
+function changeOf(ifVersion: string | undefined, { found }: ValueView): string {
+  if (!found) return 'has expired or was deleted';
+  return ifVersion === undefined ? 'already has a value' : 'has changed meanwhile';
 }

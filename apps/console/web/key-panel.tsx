@@ -102,7 +102,7 @@ function UnsavedTexts({
             for "<bdi>{other.key.key}</bdi>"
           </>
         )}{' '}
-        is not stored yet.
+        {other.state.outcome instanceof UnknownOutcome ? 'may or may not be stored.' : 'is not stored yet.'}
       </span>
       <button onClick={() => reopen(other)}>Show</button>
       {hasRoom && other.state.draft?.baseVersion === undefined && (

@@ -199,6 +199,27 @@ describeConsole("the user's text in the console", (site) => {
       await page.locator('pre', { hasText: 'mine' }).waitFor();
     },
   );
+
+  it('does not call the text of an unconfirmed write unstored', async () => {
+    const page = await visit();
+    for (const route of ['put', 'get']) await page.route(`**/api/${route}`, (request) => request.abort());
+    await keyField(page).fill('unconfirmed');
+    await valueField(page).fill('mine');
+    await click(page, 'Put');
+    await shows(page, 'The write may have taken effect.');
+    await keyField(page).fill('another');
+    await shows(page, 'Your text for "unconfirmed" may or may not be stored.');
+  });
+
+  it('says that a put was not stored if the key has its value, but not its expiry', async () => {
+    await site.client().put('lasting', 'on');
+    const page = await visit();
+    await keyField(page).fill('lasting');
+    await valueField(page).fill('on');
+    await page.getByLabel('Expiry').selectOption('In hours');
+    await click(page, 'Put');
+    await shows(page, 'Not stored, because the key already has a value.');
+  });
 });
 
 const format = (page: Page) => page.getByLabel('Format');
