@@ -1,7 +1,7 @@
 import type { ComponentChildren } from 'preact';
 
 import type { KeyText } from '../src/api.js';
-import { insertEscaped } from './pasting.ts';
+import { insertedBy, insertEscaped } from './pasting.ts';
 
 interface KeyFormProps {
   readonly label: string;
@@ -21,6 +21,8 @@ const fragile = /[\p{Cc}\ufeff]/gu;
 export function KeyForm({ label, value, isRequired = false, onChange, onSubmit, children }: KeyFormProps) {
   const { key, isEscaped = false } = value;
   const onInsert = (event: Parameters<typeof insertEscaped>[0]): void => {
+    // A key that is copied from a terminal or a table brings its line end along, which the browser leaves out.
+    if (/^[^\p{Cc}\ufeff]+\r?\n$/u.test(insertedBy(event))) return;
     const text = insertEscaped(event, fragile, isEscaped);
     if (text !== undefined) onChange({ key: text, isEscaped: true });
   };

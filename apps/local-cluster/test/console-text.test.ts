@@ -53,6 +53,14 @@ describeConsole("the user's text in the console", (site) => {
     expect(await site.client().get('two\r\nlines')).toBe('a\\x0d\nb\n');
   });
 
+  it.each(['\n', '\r\n'])('finds a key that was copied with its line end %j', async (end) => {
+    await site.client().put('copied', 'found');
+    const page = await visit(withClipboard);
+    await paste(keyField(page), `copied${end}`);
+    await click(page, 'Look up');
+    await holds(page, 'found');
+  });
+
   it('says that backslashes which are pasted into escaped text are escapes', async () => {
     const page = await visit(withClipboard);
     await format(page).selectOption('Escaped');
