@@ -12,11 +12,19 @@ export function insertedBy(event: Insertion): string {
 /**
  * Carries out an insertion that has fragile characters, and returns the field's new text, all of which is escaped.
  * It returns undefined for any other insertion, and leaves that to the browser.
+ *
+ * @param keepsBackslashes whether a pasted backslash is fragile too, because the user does not mean it as an escape
  */
-export function insertEscaped(event: Insertion, fragile: RegExp, isEscaped: boolean): string | undefined {
+export function insertEscaped(
+  event: Insertion,
+  fragile: RegExp,
+  isEscaped: boolean,
+  keepsBackslashes = false,
+): string | undefined {
   const inserted = insertedBy(event);
   const field = event.currentTarget;
-  if (field.readOnly || inserted.search(fragile) < 0) return undefined;
+  const isFragile = inserted.search(fragile) >= 0 || (keepsBackslashes && inserted.includes('\\'));
+  if (field.readOnly || !isFragile) return undefined;
   event.preventDefault();
   const kept = (text: string): string => (isEscaped ? text : escapedText(text, fragile));
   const head = kept(field.value.slice(0, field.selectionStart!)) + escapedText(inserted, fragile);

@@ -31,7 +31,9 @@ export function ValueField({ editor, isEditable }: FieldProps & { readonly isEdi
   const onInsert = (event: Parameters<typeof insertEscaped>[0]): void => {
     // Base64 ignores line ends, and is refused if it has other hidden characters.
     if (encoding === 'base64') return;
-    const escaped = insertEscaped(event, fragile, encoding === 'escaped');
+    // The user has not asked for the escapes that a paste has brought, so the next paste is plain text too.
+    const keepsBackslashes = paste === 'escaped' && event.type === 'paste';
+    const escaped = insertEscaped(event, fragile, encoding === 'escaped', keepsBackslashes);
     if (escaped !== undefined) {
       editor.edit({ text: escaped, encoding: 'escaped' });
       setPaste('escaped');

@@ -61,6 +61,17 @@ describeConsole("the user's text in the console", (site) => {
     await holds(page, 'found');
   });
 
+  it('keeps the backslashes of a second paste, after the first has brought escapes', async () => {
+    const json = JSON.stringify({ path: 'C:\\new' });
+    const page = await visit(withClipboard);
+    await keyField(page).fill('pasted twice');
+    await paste(valueField(page), 'a\r\n');
+    await shows(page, 'They are kept, and shown as escapes.');
+    await paste(valueField(page), json);
+    await put(page);
+    expect(await site.client().get('pasted twice')).toBe(`a\r\n${json}`);
+  });
+
   it('says that backslashes which are pasted into escaped text are escapes', async () => {
     const page = await visit(withClipboard);
     await format(page).selectOption('Escaped');
