@@ -52,7 +52,7 @@ export function ValueField({ editor, isEditable }: FieldProps & { readonly isEdi
           rows={6}
           dir="auto"
           autocapitalize="off"
-          autocorrect="off"
+          autoCorrect="off"
           spellcheck={false}
         />
       </label>

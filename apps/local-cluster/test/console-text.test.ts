@@ -79,6 +79,10 @@ describeConsole("the user's text in the console", (site) => {
     await shows(page, 'The pasted backslashes are read as escapes.');
   });
 
+  it('tells a phone not to correct the words of a value', async () => {
+    expect(await valueField(await visit()).getAttribute('autocorrect')).toBe('off');
+  });
+
   it('creates a binary value, and shows the same bytes in each format that holds them', async () => {
     const client = site.binaryClient();
     const page = await visit();
