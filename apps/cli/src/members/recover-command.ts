@@ -6,7 +6,7 @@ import type { Act, CommandContext } from '../command.js';
 import { confirmed, isInteractive } from '../terminal/confirmed.js';
 import { UsageError } from '../errors.js';
 import { type ExitCode, exitCodes } from '../exit-code.js';
-import { counted, shown } from '../terminal/format.js';
+import { counted, formatTime, shown } from '../terminal/format.js';
 import { inspectStore } from '../storage/inspect-store.js';
 import { forecastOf } from '../storage/verdict.js';
 import { followChange } from './follow-change.js';
@@ -34,12 +34,33 @@ export function addRecoverCommand(program: Command, act: Act): void {
 }
 
 async function giveUpLost(context: Context): Promise<ExitCode> {
-  const { client, out, global, signal } = context;
+  const { client, out, err, global, signal } = context;
   const plan = await client.changeMembers({ recover: true, dryRun: true }, { signal });
   await out.line(global.json ? JSON.stringify(plan) : lossesOf(plan));
   const question = plan.lost.length > 0 ? 'give them up for good?' : 'go on with what is left?';
   if (!(await isAgreed(context, question))) return exitCodes.failed;
-  return followChange(context, await client.changeMembers({ recover: true, remove: plan.lost }, { signal }));
+  const begun = await client.changeMembers({ recover: true, remove: plan.lost }, { signal });
+  const exitCode = await followChange(context, begun);
+  const { recoveredAtMs } = await client.describe({ signal });
+  await (global.json ? err : out).line(importAdviceOf(recoveredAtMs));
+  return exitCode;
+}
+
+/** A node of release 0.16 keeps no time. The clock of this machine cannot stand in, because a fast one would choose a state after the loss. */
+function importAdviceOf(recoveredAtMs: number | undefined): string {
+  const [time, ...notes] =
+    recoveredAtMs === undefined
+      ? [
+          'TIME',
+          'TIME is the last restorable time before the outage, which kv backup list DESTINATION shows.',
+        ]
+      : [formatTime(recoveredAtMs)];
+  return [
+    'To bring lost keys back, run this with the DESTINATION of kv backup. It restores the last time before the loss:',
+    `  kv import DESTINATION --at ${time} --exact --if-absent`,
+    ...notes,
+    'That mends no key that has an older value, and it can bring deleted keys back.',
+  ].join('\n');
 }
 
 function lossesOf(plan: ChangePlan): string {

@@ -21,6 +21,12 @@ export const clientVariables = [
   'KV_TOKEN_FILE',
 ] as const;
 
+/** The image gives these a value, so being set does not show that the operator has spelt them rightly. */
+export const imageVariables: readonly string[] = ['KV_DATA_DIR', 'KV_HOST', 'KV_HTTP_PORT', 'KV_REDIS_HOST'];
+
+/** Either of these gives the same setting. */
+const tokenVariables = ['KV_TOKEN', 'KV_TOKEN_FILE'];
+
 const prefix = 'KV_';
 
 /** Kubernetes and Docker's links set these for each service whose name begins with `kv`. Compose's file reads KV_REDIS_PORT. */
@@ -41,11 +47,20 @@ export function variableText(environment: Environment, name: string): string | u
 
 /**
  * Finds names that are close to one of the server's variables, and values in quotes. Other names pass, because applications
- * and other commands share the environment.
+ * and other commands share the environment. A close name passes too if its setting is given, since nothing is missing then.
  *
  * @param variables all variables that the server reads
+ * @param isGivenElsewhere returns whether a flag or a file gives the setting of a variable
  */
-export function variableMistakes(environment: Environment, variables: readonly string[]): SettingMistake[] {
+export function variableMistakes(
+  environment: Environment,
+  variables: readonly string[],
+  isGivenElsewhere: (variable: string) => boolean = () => false,
+): SettingMistake[] {
+  const given = variables.filter(
+    (variable) => variableText(environment, variable) !== undefined || isGivenElsewhere(variable),
+  );
+  if (tokenVariables.some((variable) => given.includes(variable))) given.push(...tokenVariables);
   return Object.keys(environment).flatMap((name) => {
     const text = variableText(environment, name);
     if (text === undefined || !name.startsWith(prefix) || serviceVariable.test(name)) return [];
@@ -55,8 +70,18 @@ export function variableMistakes(environment: Environment, variables: readonly s
     }
     const variable = meantBy(name, variables);
     if (variable === undefined) return [];
+    if (given.includes(variable) && !imageVariables.includes(variable)) return [];
     return { variable, problem: `${name}: there is no such variable; did you mean ${variable}?` };
   });
+}
+
+/** Returns whether a command line has the flag of a variable, such as `--tls-ca` for KV_TLS_CA. */
+export function hasFlagOf(words: readonly string[], variable: string): boolean {
+  const flag = variable
+    .replace(/^KV_(REDIS_)?/, '--')
+    .replaceAll('_', '-')
+    .toLowerCase();
+  return words.some((word) => word === flag || word.startsWith(`${flag}=`));
 }
 
 /** Returns the value of a setting that is on or off, or undefined if the text is neither. */
@@ -71,12 +96,24 @@ export function tildeProblem(source: string, path: string | undefined): string |
   return `${source}: the path begins with ~, which only a shell takes for the home directory; write the whole path.`;
 }
 
+/** The beginning counts before the edits, or KV_TLS_CA_CERT would be taken for KV_TLS_CERT, and pass beside it. */
 function meantBy(name: string, variables: readonly string[]): string | undefined {
-  const edits = (variable: string): number => editsBetween(lettersOf(name), lettersOf(variable));
+  const letters = lettersOf(name);
+  const shared = (variable: string): number =>
+    haveSameLetters(letters, lettersOf(variable))
+      ? letters.length
+      : sharedStartLength(letters, lettersOf(variable));
+  const edits = (variable: string): number => editsBetween(letters, lettersOf(variable));
   const stems = [name, name.replace(/_(FILE|PATH)$/, '')].map(lettersOf);
   return variables
     .filter((variable) => stems.some((stem) => areClose(stem, lettersOf(variable))))
-    .sort((one, other) => edits(one) - edits(other))[0];
+    .sort((one, other) => shared(other) - shared(one) || edits(one) - edits(other))[0];
+}
+
+function sharedStartLength(one: string, other: string): number {
+  let length = 0;
+  while (length < one.length && one[length] === other[length]) length += 1;
+  return length;
 }
 
 function lettersOf(name: string): string {
@@ -86,8 +123,12 @@ function lettersOf(name: string): string {
 /** Two names are close if one begins with the other, if only their order of letters differs, or if at most a third differs. */
 function areClose(one: string, other: string): boolean {
   const [short, long] = one.length < other.length ? [one, other] : [other, one];
-  const sorted = (letters: string): string => letters.split('').sort().join('');
-  if (sorted(one) === sorted(other)) return true;
+  if (haveSameLetters(one, other)) return true;
   if (short.length >= sharedLettersMin && long.startsWith(short)) return true;
   return long.length >= sharedLettersMin && editsBetween(one, other) <= long.length / 3;
+}
+
+function haveSameLetters(one: string, other: string): boolean {
+  const sorted = (letters: string): string => letters.split('').sort().join('');
+  return sorted(one) === sorted(other);
 }

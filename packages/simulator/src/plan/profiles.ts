@@ -1,9 +1,9 @@
 import type { FaultKind } from '../faults/fault-kinds.js';
-import { cacheProfiles, cacheZones } from './cache-profiles.js';
+import { cacheAbsence, cacheProfiles, cacheZones } from './cache-profiles.js';
 import { exportProfiles } from './export-profiles.js';
 import { largeValueProfiles } from './large-value-profiles.js';
 import { lockProfiles } from './lock-profiles.js';
-import { lossProfiles } from './loss-profiles.js';
+import { lossProfiles, oldCopies } from './loss-profiles.js';
 import type { Profile } from './profile.js';
 import { queueProfiles } from './queue-profiles.js';
 import { quotaProfiles } from './quota-profiles.js';
@@ -470,10 +470,20 @@ export const profiles = {
     scanShare: 0,
     safetyMs: 24_000,
     hasFollowers: true,
-    workloads: [{}, { staged: changes }, {}],
+    workloads: [{ staged: ['staged-death-in-change'] }, { staged: changes }, {}],
+  },
+  /** Writes at ALL meet nodes that are down, beside other calls of their client on the same keys (rule *Blocked writes*). */
+  'blocked-writes': {
+    faults: { process: 6, power: 4, machine: 4 },
+    nodes: [3],
+    levels: ['all', 'quorum', 'linearizable'],
+    keysMax: 2,
+    sequencesLeast: 4,
   },
   ...lockProfiles,
   ...queueProfiles,
+  'old-copies': { ...harmedCopies, ...oldCopies },
+  'cache-absence': cacheAbsence,
 } as const satisfies Record<string, Profile>;
 
 export type ProfileName = keyof typeof profiles;
