@@ -16,6 +16,8 @@ export interface JudgedAnswer extends Omit<Judgement, 'verdict'> {
   readonly verdict: 'accepted' | 'outdated' | undefined;
   /** Whether the peer has been admitted since its own start. */
   readonly counts: boolean;
+  /** The memory limit in the peer's heartbeat. A peer of 0.16 tells it only there. */
+  readonly memoryBytesMax?: number | undefined;
 }
 
 export function fromDirectory(directory: Directory): DirectoryMessage {
@@ -55,6 +57,7 @@ export function toJudgedAnswer(response: PingResponse): JudgedAnswer {
     replaced: replaced.map(toDirectory),
     confirmed,
     counts: heartbeat?.isAdmitted === true,
+    memoryBytesMax: heartbeat?.memoryBytesMax || undefined,
   };
 }
 
