@@ -3,7 +3,7 @@ import { expect, it } from '@jest/globals';
 import { KvError } from '@kv/errors';
 import { ticking } from '@kv/testing';
 
-import type { Job, WorkerOptions } from '../src/index.js';
+import { type Job, Queue, type WorkerOptions } from '../src/index.js';
 import { embeddedQueue, sleep, until } from './embedded.js';
 
 const soldOut = (): never => {
@@ -17,7 +17,24 @@ async function blockableQueue() {
     monotonicMs: () => ticking.clock.monotonicMs() + blockedMs,
     nowMs: () => ticking.clock.nowMs() + blockedMs,
   };
-  return { ...(await embeddedQueue({ clock })), block: (ms: number) => (blockedMs += ms) };
+  let held: (() => void)[] | undefined;
+  const timers = {
+    nextTurn: (callback: () => void) => ticking.timers.nextTurn(callback),
+    after: (ms: number, callback: () => void) =>
+      ticking.timers.after(ms, () => (held === undefined ? callback() : held.push(callback))),
+  };
+  /** Holds back the queue's timers, as a blocked event loop does. Returns the function that releases them. */
+  const holdTimers = () => {
+    const callbacks: (() => void)[] = [];
+    held = callbacks;
+    return () => {
+      held = undefined;
+      ticking.timers.nextTurn(() => callbacks.forEach((callback) => callback()));
+    };
+  };
+  const { queue, store } = await embeddedQueue({ clock, timers });
+  const other = new Queue(store, 'mail', { clock, timers: ticking.timers });
+  return { queue, other, store, holdTimers, block: (ms: number) => (blockedMs += ms) };
 }
 
 type Handler = (job: Job, block: (ms: number) => number) => unknown;
@@ -95,29 +112,37 @@ it.each<[string, Handler, WorkerOptions, string]>([
   expect((await fateOf(handler, options)).error).toContain(error);
 });
 
-it('leaves a job to the worker that has taken it while its first handler was blocked', async () => {
-  const { queue, store, block } = await blockableQueue();
+/** Lets a second worker take a job whose first handler is blocked. That handler then returns what `goOn` returns. */
+async function takenWhileBlocked(goOn: () => unknown) {
+  const { queue, other, block, holdTimers } = await blockableQueue();
   const errors: unknown[] = [];
-  const [taken, released] = [Promise.withResolvers<undefined>(), Promise.withResolvers<undefined>()];
-  const first = Promise.withResolvers<undefined>();
+  const [began, taken] = [Promise.withResolvers<undefined>(), Promise.withResolvers<undefined>()];
   await queue.add(0);
-  // The long lease keeps this worker from extending it before the other one has looked.
   const blocked = async () => {
-    first.resolve(undefined);
+    const releaseTimers = holdTimers();
+    // The worker's next timer is then overdue.
+    await sleep(1_100);
+    block(60_000);
+    began.resolve(undefined);
     await taken.promise;
+    releaseTimers();
+    await goOn();
   };
-  queue.work(blocked, { onError: (error) => errors.push(error) });
-  await first.promise;
-  block(60_000);
-  queue.work(async (_, { complete }) => {
-    taken.resolve(undefined);
-    await released.promise;
-    await complete((tx) => tx.put('effect', 'x'));
-  });
-  await until(() => errors.length > 0);
-  released.resolve(undefined);
-  await until(() => store.has('effect'));
-  expect(errors).toMatchObject([{ reason: 'lease-lost' }]);
+  const first = queue.work(blocked, { onError: (error) => errors.push(error) });
+  await began.promise;
+  const closed = first.close({ timeoutMs: Infinity });
+  other.work(() => (taken.resolve(undefined), new Promise(() => undefined)), { onError: () => undefined });
+  await closed;
+  return { errors, running: (await queue.counts()).running };
+}
+
+it('leaves a job to the worker that has taken it, if its blocked handler goes on', async () => {
+  const result = await takenWhileBlocked(() => sleep(20));
+  expect(result).toMatchObject({ errors: [{ reason: 'lease-lost' }], running: 1 });
+});
+
+it('ends a job that another worker has taken, if its blocked handler returns at once', async () => {
+  expect(await takenWhileBlocked(() => undefined)).toEqual({ errors: [], running: 0 });
 });
 
 it('commits the writes of complete once, and not in an attempt whose transaction fails', async () => {
