@@ -159,3 +159,21 @@ it("complete waits for a busy key for longer than its client's timeout", async (
   });
   expect([attempts, total]).toEqual([jobsOf(30).map(() => 1), '30']);
 });
+
+it('hands back a job whose complete waits for a busy key when its worker closes', async () => {
+  const counts = await simulated(async (world) => {
+    const { queue } = processOf(world, 0, world.client({ timeoutMs: 500 }));
+    const rival = world.client();
+    await queue.add(0);
+    const handle = (_: number, { complete }: Job) =>
+      complete(async (tx) => {
+        tx.put('total', `${await tx.get('total')}`);
+        await Promise.all([rival.put('total', 'changed'), world.sleep(50)]);
+      });
+    const worker = queue.work(handle, quiet);
+    await world.sleep(3_000);
+    await worker.close({ timeoutMs: 0 });
+    return queue.counts();
+  });
+  expect(counts).toMatchObject({ waiting: 1, running: 0 });
+});

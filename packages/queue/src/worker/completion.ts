@@ -120,10 +120,11 @@ export class Completion {
       if (!(await lease.hold())) this.#attempt.loseLease();
       else this.#unknownCommit = undefined;
     }
-    this.#throwIfAborted();
     try {
       return await this.#tables.transaction(async (tx) => {
         this.#isCommitting = false;
+        // An error that follows reads counts only if their keys are unchanged, which may never be so on a busy key.
+        this.#throwIfAborted();
         await lease.freeIdIn(tx);
         const result = await this.#callFunction(write, tx);
         // The job is read last, so that an extension of its lease seldom makes the transaction start over.
