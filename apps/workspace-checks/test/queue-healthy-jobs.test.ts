@@ -177,3 +177,18 @@ it('hands back a job whose complete waits for a busy key when its worker closes'
   });
   expect(counts).toMatchObject({ waiting: 1, running: 0 });
 });
+
+it('complete fails at once if its function requires a lock that is lost', async () => {
+  const { calls, dead } = await simulated(async (world) => {
+    const { client, queue } = processOf(world);
+    const lock = await client.lock('report');
+    await lock.release();
+    await queue.add(0);
+    let calls = 0;
+    const handle = (_: number, { complete }: Job) => complete((tx) => ((calls += 1), lock.requireIn(tx)));
+    queue.work(handle, { ...quiet, attempts: 1 });
+    await world.sleep(2_000);
+    return { calls, dead: await Array.fromAsync(queue.dead(), ({ error }) => error) };
+  });
+  expect([calls, dead]).toEqual([1, [expect.stringContaining('the lock is no longer held')]]);
+});

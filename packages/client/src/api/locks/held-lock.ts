@@ -116,7 +116,10 @@ export class HeldLock implements Lock {
     // The second read is cached. If the caller has not awaited this, it comes late, which fails the transaction.
     await own.has(name);
     if ((await own.get(name)) === true && !this.signal.aborted && this.#isHeld()) return;
-    throw new KvError('unavailable', 'the lock is no longer held', { outcome: 'not-applied' });
+    throw new KvError('unavailable', 'the lock is no longer held', {
+      reason: 'lease-lost',
+      outcome: 'not-applied',
+    });
   };
 
   /** A failed release is no reason to fail the work that was done under the lock: the lock expires by itself. */
