@@ -85,6 +85,17 @@ it('fails the attempt if the store fails the last complete, even if the handler 
   expect(error).toContain('a read has failed');
 });
 
+it('does not take an error of the application for an outage because of its code', async () => {
+  let calls = 0;
+  const { error } = await fateOf(({ complete }) =>
+    complete(() => {
+      calls += 1;
+      throw Object.assign(new Error('sold out'), { code: 'unavailable' });
+    }),
+  );
+  expect([calls, error]).toEqual([1, 'Error: sold out']);
+});
+
 it('lets complete be called again after a failure, but not after a success', async () => {
   const { error, keys, reported } = await fateOf(async ({ complete }) => {
     await complete((tx) => (tx.put('first', 'x'), soldOut())).catch(() => undefined);
