@@ -159,3 +159,36 @@ it("complete waits for a busy key for longer than its client's timeout", async (
   });
   expect([attempts, total]).toEqual([jobsOf(30).map(() => 1), '30']);
 });
+
+it('hands back a job whose complete waits for a busy key when its worker closes', async () => {
+  const counts = await simulated(async (world) => {
+    const { queue } = processOf(world, 0, world.client({ timeoutMs: 500 }));
+    const rival = world.client();
+    await queue.add(0);
+    const handle = (_: number, { complete }: Job) =>
+      complete(async (tx) => {
+        tx.put('total', `${await tx.get('total')}`);
+        await Promise.all([rival.put('total', 'changed'), world.sleep(50)]);
+      });
+    const worker = queue.work(handle, quiet);
+    await world.sleep(3_000);
+    await worker.close({ timeoutMs: 0 });
+    return queue.counts();
+  });
+  expect(counts).toMatchObject({ waiting: 1, running: 0 });
+});
+
+it('complete fails at once if its function requires a lock that is lost', async () => {
+  const { calls, dead } = await simulated(async (world) => {
+    const { client, queue } = processOf(world);
+    const lock = await client.lock('report');
+    await lock.release();
+    await queue.add(0);
+    let calls = 0;
+    const handle = (_: number, { complete }: Job) => complete((tx) => ((calls += 1), lock.requireIn(tx)));
+    queue.work(handle, { ...quiet, attempts: 1 });
+    await world.sleep(2_000);
+    return { calls, dead: await Array.fromAsync(queue.dead(), ({ error }) => error) };
+  });
+  expect([calls, dead]).toEqual([1, [expect.stringContaining('the lock is no longer held')]]);
+});
