@@ -211,43 +211,6 @@ describe('calls of one client on one key that are not awaited', () => {
     expect(result.total).toBeLessThanOrEqual(result.ends.filter((end) => end !== 'not-applied').length);
   });
 
-  it.each([1, 2])(
-    'lose no increment to an update or a transaction that holds them back amid faults (seed %d)',
-    async (seed) => {
-      const { result } = await simulate({
-        seed,
-        faults: true,
-        profile: 'updates-crashes',
-        scenario: async ({ client, sleep, random, endFaults }) => {
-          const kv = client();
-          const next = (value = '0') => String(Number(value) + 1);
-          const calls = [
-            ...range(6).map(() => () => kv.increment('count')),
-            () => kv.update('count', next),
-            () => kv.transaction(async (tx) => tx.put('count', next(await tx.get('count')))),
-          ];
-          const ends = [];
-          while (ends.length < 600) {
-            ends.push(
-              random
-                .pick(calls)()
-                .then(
-                  () => 'applied',
-                  (error: unknown) => (error as KvError).outcome,
-                ),
-            );
-            await sleep(random.below(30));
-          }
-          await endFaults();
-          await sleep(10_000);
-          return { ends: await Promise.all(ends), total: Number(await kv.get('count')) };
-        },
-      });
-      expect(result.total).toBeGreaterThanOrEqual(result.ends.filter((end) => end === 'applied').length);
-      expect(result.total).toBeLessThanOrEqual(result.ends.filter((end) => end !== 'not-applied').length);
-    },
-  );
-
   it('end together as unknown if the total of their increments may have been stored', async () => {
     const outcomes = await withClient(async ({ kv, nodes, sleep }) => {
       const ends = range(4).map(() => kv.increment('count', 1, { timeoutMs: 1_000 }));

@@ -3,6 +3,7 @@ import { describe, expect, it } from '@jest/globals';
 import type { KvClient } from '@kv/client';
 import type { KvError } from '@kv/errors';
 
+import { simulate } from '../src/index.js';
 import type { Machine } from '../src/machines/machine.js';
 import { SceneCluster } from '../src/scenes/scene-cluster.js';
 import { layouts } from '../src/scenes/scenes.js';
@@ -281,6 +282,43 @@ describe.each<[string, (kv: KvClient, work: () => Promise<void>) => Promise<unkn
     expect(errors).toEqual([]);
   });
 });
+
+it.each([1, 2])(
+  'no increment is lost to an update or a transaction that holds it back amid faults (seed %d)',
+  async (seed) => {
+    const { result } = await simulate({
+      seed,
+      faults: true,
+      profile: 'updates-crashes',
+      scenario: async ({ client, sleep, random, endFaults }) => {
+        const kv = client();
+        const next = (value = '0') => String(Number(value) + 1);
+        const calls = [
+          ...range(6).map(() => () => kv.increment('count')),
+          () => kv.update('count', next),
+          () => kv.transaction(async (tx) => tx.put('count', next(await tx.get('count')))),
+        ];
+        const ends = [];
+        while (ends.length < 600) {
+          ends.push(
+            random
+              .pick(calls)()
+              .then(
+                () => 'applied',
+                (error: unknown) => (error as KvError).outcome,
+              ),
+          );
+          await sleep(random.below(30));
+        }
+        await endFaults();
+        await sleep(10_000);
+        return { ends: await Promise.all(ends), total: Number(await kv.get('count')) };
+      },
+    });
+    expect(result.total).toBeGreaterThanOrEqual(result.ends.filter((end) => end === 'applied').length);
+    expect(result.total).toBeLessThanOrEqual(result.ends.filter((end) => end !== 'not-applied').length);
+  },
+);
 
 describe('increments that would share a total', () => {
   const max = 2n ** 63n - 1n;
