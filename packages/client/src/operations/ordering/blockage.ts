@@ -5,7 +5,7 @@
 import type { KvError } from '@kv/errors';
 import { ConsistencyLevel } from '@kv/proto';
 
-import type { KeyLine, Operation, Turn } from './key-line.js';
+import type { KeyLine, LineBlockage, Operation, Turn } from './key-line.js';
 
 /** A replica does not answer a write at ALL, or the nodes' clocks do not agree on a time to live. */
 type Obstacle = 'missing-replica' | 'disputed-clocks';
@@ -24,7 +24,7 @@ export function obstacleOf({ consistency, isUnderLoad }: Operation, error: KvErr
 }
 
 /** The state of a line whose writes in flight all meet one obstacle. */
-export class Blockage {
+export class Blockage implements LineBlockage {
   /** A write that can succeed waits in the line, so reads no longer pass. */
   isEnding = false;
   readonly #line: KeyLine;

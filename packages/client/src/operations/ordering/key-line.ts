@@ -3,7 +3,6 @@ import type { KvError } from '@kv/errors';
 import type { ConsistencyLevel } from '@kv/proto';
 
 import { lineTimeShareMax, runsInLineMax, shortLineMax, waveMax } from '../../limits/load.js';
-import type { Blockage } from './blockage.js';
 import type { KeyEntry } from './key-table.js';
 import { type Ordered, reads } from './ordered.js';
 
@@ -31,6 +30,13 @@ export interface Hold {
   readonly onDrained: () => void;
 }
 
+/** `blockage.ts` explains the members. */
+export interface LineBlockage {
+  isEnding: boolean;
+  spares(operation: Operation): boolean;
+  resolve(): Turn[];
+}
+
 export class KeyLine implements KeyEntry {
   hash = 0;
   sibling: this | undefined = undefined;
@@ -46,7 +52,7 @@ export class KeyLine implements KeyEntry {
   failure: KvError | undefined = undefined;
   /** The writes that were sent last. It stays unset for the line's first write, unless that one is blocked. */
   wave: readonly Turn[] | undefined = undefined;
-  blockage: Blockage | undefined = undefined;
+  blockage: LineBlockage | undefined = undefined;
   hold: Hold | undefined = undefined;
   /** The current wave, if it has writes of several kinds. */
   mixedWave: readonly Turn[] | undefined = undefined;
