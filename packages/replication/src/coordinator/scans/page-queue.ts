@@ -4,7 +4,7 @@
  */
 import { KvError } from '@kv/errors';
 
-import { clientPagesMax, pagesMax } from '../../limits.js';
+import { clientPagesMax, largePageBytes, pagesMax } from '../../limits.js';
 import type { Timers } from '../../ports.js';
 
 interface Client {
@@ -54,7 +54,8 @@ export class PageQueue {
   }
 
   #take(client: Client): boolean {
-    if (this.#pages >= pagesMax || client.pages >= clientPagesMax) return false;
+    const limit = this.lastBytes >= largePageBytes ? pagesMax / 4 : pagesMax;
+    if (this.#pages >= limit || client.pages >= clientPagesMax) return false;
     client.pages += 1;
     this.#pages += 1;
     return true;
@@ -85,7 +86,6 @@ export class PageQueue {
       this.#clients.delete(id);
       this.#clients.set(id, client);
       start();
-      return;
     }
   }
 }
