@@ -4,8 +4,11 @@
  */
 import { KvError } from '@kv/errors';
 
-import { clientPagesMax, largePageBytes, pagesMax } from '../../limits.js';
+import { clientPagesMax, pagesMax } from '../../limits.js';
 import type { Timers } from '../../ports.js';
+
+/** Only a quarter as many pages of this size are fetched at once. Otherwise copying them could delay an owner until it counts as silent. */
+const largePageBytes = 768 * 1024;
 
 interface Client {
   pages: number;
