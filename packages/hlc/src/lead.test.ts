@@ -5,6 +5,7 @@ import {
   createClockFence,
   createHybridLogicalClock,
   type LeadDecisions,
+  type LeadOptions,
   physicalMs,
   type Timestamp,
   timestampOf,
@@ -209,9 +210,9 @@ it('a member that starts an hour ahead works once its clock is corrected', () =>
 });
 
 describe('a member that has heard only some of its cluster', () => {
-  const hearing = (members: number, decisions?: Partial<LeadDecisions>) => {
+  const hearing = (members: number, options?: Partial<LeadOptions>) => {
     const clock = createManualClock({ nowMs: startMs });
-    const fence = createClockFence({ lead: { members, reachedMs: 0, decisions } }, { clock });
+    const fence = createClockFence({ lead: { members, reachedMs: 0, ...options } }, { clock });
     const hear = (member: number, peerWallMs: number, peerLeadMs = 0) => {
       const nowMs = clock.monotonicMs();
       fence.observePeer({
@@ -236,7 +237,7 @@ describe('a member that has heard only some of its cluster', () => {
     ['takes no lead from a peer with another wall clock', {}, startMs],
     ['would otherwise get a time that no member has', { mayTakeOver: () => true }, startMs + hourMs],
   ])('%s', (_, decisions, timeMs) => {
-    const { fence, hear } = hearing(3, decisions);
+    const { fence, hear } = hearing(3, { decisions });
     hear(2, startMs - hourMs, hourMs);
     expect(fence.nowMs()).toBe(timeMs);
   });
@@ -256,6 +257,20 @@ describe('a member that has heard only some of its cluster', () => {
     clock.jump(-20_000);
     hear(2, startMs + 10_000);
     expect([fence.verdict(), fence.leadMs()]).toEqual(['ok', 0]);
+  });
+
+  it.each([
+    ['its earlier lead', { agreedMs: startMs - hourMs, earlierLeadMs: hourMs }],
+    ['the time that a majority had agreed on', { agreedMs: startMs + hourMs }],
+  ])('goes on with %s although the first answer after its restart is slow', (_, remembered) => {
+    const { clock, fence, hear } = hearing(3, { reachedMs: startMs + hourMs, ...remembered });
+    const sentAtMonotonicMs = clock.monotonicMs();
+    clock.advance(1_000);
+    const answer = { member: 2, peerWallMs: clock.nowMs(), sentAtMonotonicMs };
+    fence.observePeer({ ...answer, receivedAtMonotonicMs: clock.monotonicMs() });
+    expect(fence.leadMs()).toBe(0);
+    hear(2, clock.nowMs());
+    expect(fence.nowMs()).toBe(startMs + hourMs);
   });
 
   it('keeps its time after a jump that only a minority has made with it', () => {

@@ -166,27 +166,30 @@ export class Lead {
 
   /** Updates the lead. The clock fence calls this after every observation, and periodically. */
   look(sight: ClockSight): void {
-    if (this.#isInForce) {
-      if (!sight.isJumped) this.#raise(sight);
-      this.#takeOver(sight);
-    }
+    const awaitsVote = this.#isInForce && !sight.isJumped && !this.#raise(sight);
+    if (this.#isInForce) this.#takeOver(sight);
     const toldMs = this.#toldByMajority(sight);
     if (sight.disagrees) this.#isVouchedFor = false;
     else if (toldMs > 0) this.#isVouchedFor = true;
-    if (this.#isVouchedFor) this.#record(this.#timeAt(sight), toldMs);
+    // A slow answer vouches, but casts no vote for a lead. A record would then erase the time from which the lead goes on.
+    if (this.#isVouchedFor && !awaitsVote) this.#record(this.#timeAt(sight), toldMs);
   }
 
-  /** Goes on from the time that was reached. The lead exceeds the known one only if the clocks of a majority were set back. */
-  #raise({ monotonicMs, offsetMs }: ClockSight): void {
+  /**
+   * Goes on from the time that was reached. The lead exceeds the known one only if the clocks of a majority were set back.
+   * Returns false if that needs votes which are still missing.
+   */
+  #raise({ monotonicMs, offsetMs }: ClockSight): boolean {
     const wallMs = monotonicMs + offsetMs;
     const neededMs = this.#reachedMs - wallMs;
-    if (neededMs - this.#ms <= agreedSlackMs) return;
+    if (neededMs - this.#ms <= agreedSlackMs) return true;
     const { own, agreeing } = this.#peers.poll(offsetMs, monotonicMs);
-    if (!this.#decisions.mayRaise({ ...this.#ownVote(), agreeing: own + agreeing })) return;
+    if (!this.#decisions.mayRaise({ ...this.#ownVote(), agreeing: own + agreeing })) return false;
     const knownMs = Math.max(this.#ms, this.#agreedLeadMs);
     // This clock may be a drift bound behind a right one, and that one as far behind the clock that told the agreed time.
     const isSetBack = this.#agreedMs - (wallMs + knownMs) > 2 * this.#maxDriftMs;
     this.#ms = isSetBack ? neededMs : Math.min(neededMs, knownMs);
+    return true;
   }
 
   #takeOver({ offsetMs, monotonicMs, isJumped }: ClockSight): void {
