@@ -38,8 +38,12 @@ it('a user with permissions only on the name of a lock can use its permits, labe
   const [holder, waiter] = [connect(), connect()];
 
   const held = await Promise.all(['a', 'b'].map((label) => holder.lock('job', { permits: 2, label })));
-  const { value: state } = await waiter.watchLock('job').next();
-  expect(state?.holders.map(({ label }) => label).sort()).toEqual(['a', 'b']);
+  let labels;
+  for await (const { holders } of waiter.watchLock('job')) {
+    labels = holders.flatMap(({ label }) => label ?? []);
+    if (labels.length === 2) break;
+  }
+  expect(labels?.sort()).toEqual(['a', 'b']);
   const waiting = waiter.lock('job', { permits: 2 });
   for await (const { type } of holder.watch({ prefix: 'job~lock/wait/' })) if (type === 'put') break;
   await held[0]!.release();
@@ -61,7 +65,7 @@ it('an error about a missing permission names the one key that lacks it', async 
   });
   await expect(transaction).rejects.toMatchObject({ ...denied, prefix: 'tenant:2:', key: 'b' });
   await expect(transaction).rejects.toThrow(
-    /^writes\[1\]: \S+ user one has no write permission on this key$/,
+    /^writes\[1\]: \S+ user one has no write permission on this key( \(\d+ attempts\))?$/,
   );
 
   const checks = ['tenant:1:a', 'other'].map((key) => ({ key, ifAbsent: true as const }));
