@@ -3,6 +3,7 @@ import { readFileSync } from 'node:fs';
 import { pathFromRoot } from './workspace.mjs';
 
 const slowestShown = 15;
+const failedShownPerFile = 5;
 
 /**
  * Returns what a run of tests wrote, or undefined if it ended before it had written all of it.
@@ -18,7 +19,7 @@ export function readResult(file) {
 }
 
 /**
- * The lines that end a run: the slowest files, the skipped tests, the files that failed, and `N passed, N failed`.
+ * The lines that end a run: the slowest files, the skipped tests, the tests that failed, and `N passed, N failed`.
  * A file counts as one failure if it has no result, or if it failed outside its tests, for example while it was loaded.
  *
  * @param {string[]} files
@@ -37,8 +38,10 @@ export function summarize(files, report) {
   const lines = [
     ...slowestOf(results),
     ...skipsOf(tests),
-    ...failures.map(({ file, count }) =>
-      results.has(file) ? `${count} failed in ${file}` : `no test result from ${file}`,
+    ...failures.flatMap(({ file, count }) =>
+      results.has(file)
+        ? [`${count} failed in ${file}`, ...failedTitlesOf(results.get(file))]
+        : `no test result from ${file}`,
     ),
     `${passed} passed, ${failed} failed`,
   ];
@@ -50,6 +53,11 @@ const withStatus = (tests, ...statuses) => tests.filter(({ status }) => statuses
 function failuresOf(result) {
   if (result === undefined) return 1;
   return Math.max(withStatus(result.assertionResults, 'failed').length, result.status === 'failed' ? 1 : 0);
+}
+
+function failedTitlesOf({ assertionResults }) {
+  const shown = withStatus(assertionResults, 'failed').slice(0, failedShownPerFile);
+  return shown.map(({ fullName }) => `  ${fullName}`);
 }
 
 function slowestOf(results) {

@@ -34,7 +34,7 @@ describe('the end of a run', () => {
     ancestorTitles: titles.slice(0, -1),
     fullName: titles.join(' '),
   });
-  const [passed, failed] = [test('passed'), test('failed')];
+  const [passed, failed] = [test('passed'), test('failed', 'z')];
   const file = (name: string, assertionResults: object[], { status = 'passed', endTime = 0 } = {}) => ({
     ...{ name: join(workspace, name), status, assertionResults },
     ...{ startTime: 0, endTime },
@@ -46,9 +46,10 @@ describe('the end of a run', () => {
     const second = file('b', [passed, failed, failed, test('pending', 'x'), test('todo', 'y')], {
       status: 'failed',
     });
-    expect(linesOf(['a', 'b'], file('a', [passed, passed]), second).slice(-5)).toEqual([
+    expect(linesOf(['a', 'b'], file('a', [passed, passed]), second).slice(-7)).toEqual([
       ...['2 skipped', '  x', '  y'],
-      ...['2 failed in b', '3 passed, 2 failed'],
+      ...['2 failed in b', '  z', '  z'],
+      '3 passed, 2 failed',
     ]);
   });
 
