@@ -84,6 +84,10 @@ class Context {
   get metadata(): ReadonlyMap<string, string> {
     return this.#call.metadata;
   }
+
+  get principal(): IncomingCall['principal'] {
+    return this.#call.principal;
+  }
 }
 
 interface Service extends ServePorts {
