@@ -45,6 +45,19 @@ describe('the work limit', () => {
     expect(running.slice(3).map(({ client }) => client)).toEqual([greedy, greedy, modest, modest, greedy]);
   });
 
+  it('counts a call that has waited with the cost that it has at its turn', async () => {
+    const { limit, send, finish } = openLimit();
+    send(8);
+    let cost = 1;
+    let begun = 0;
+    const call = { timeoutMs: 60_000, client: undefined };
+    const neverEnd = () => new Promise(() => (begun += 1));
+    for (let count = 0; count < 10; count += 1) void limit.within(call, () => cost, neverEnd);
+    cost = workLimitFirst / 4;
+    await finish();
+    expect(begun).toBe(4);
+  });
+
   it('gives every second turn to the writes that have their tickets', async () => {
     const { send, finish, running } = openLimit();
     const cost = smallCost;

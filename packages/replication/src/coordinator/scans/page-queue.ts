@@ -7,9 +7,6 @@ import { KvError } from '@kv/errors';
 import { clientPagesMax, pagesMax } from '../../limits.js';
 import type { Timers } from '../../ports.js';
 
-/** Only a quarter as many pages of this size are fetched at once. Otherwise copying them could delay an owner until it counts as silent. */
-const largePageBytes = 768 * 1024;
-
 interface Client {
   pages: number;
   /** The callbacks that start this client's waiting pages, the oldest first. */
@@ -57,8 +54,7 @@ export class PageQueue {
   }
 
   #take(client: Client): boolean {
-    const limit = this.lastBytes >= largePageBytes ? pagesMax / 4 : pagesMax;
-    if (this.#pages >= limit || client.pages >= clientPagesMax) return false;
+    if (this.#pages >= pagesMax || client.pages >= clientPagesMax) return false;
     client.pages += 1;
     this.#pages += 1;
     return true;
@@ -89,6 +85,7 @@ export class PageQueue {
       this.#clients.delete(id);
       this.#clients.set(id, client);
       start();
+      return;
     }
   }
 }
