@@ -126,7 +126,9 @@ describeOnLinux('kv export', () => {
 describeOnLinux('kv import of plain text from a redirected file', () => {
   it('stores nothing if the export is cut between two lines', async () => {
     await writeFile(join(cwd, 'in'), '{"key":"first","value":"v","exportStart":true}\n');
-    expect((await inShell('$KV import < in').outcome).stderr).toMatch(/cut short.*nothing was imported/);
+    expect((await inShell('$KV import < in').outcome).stderr).toMatch(
+      /cut or filtered.*nothing was imported/,
+    );
     expect(await client.get('first')).toBeUndefined();
   });
 });
