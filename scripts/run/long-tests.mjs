@@ -30,6 +30,7 @@ export const longTests = [
   'packages/level/test/abstract-level-suite.test.ts',
 
   // These need large clusters, much data, or many crashes.
+  'apps/node/test/cache-without-a-zone.test.ts',
   'apps/node/test/connection-limits.test.ts',
   'apps/node/test/fairness.test.ts',
   'apps/node/test/full-cluster.test.ts',
@@ -42,6 +43,7 @@ export const longTests = [
   'apps/workspace-checks/test/large-import.test.ts',
   'apps/workspace-checks/test/large-values-in-adapters.test.ts',
   'apps/workspace-checks/test/queue-healthy-jobs.test.ts',
+  'apps/workspace-checks/test/queue-in-a-cluster.test.ts',
   'packages/ring/src/claim-groups.test.ts',
   'packages/ring/test/changes.test.ts',
   'packages/storage/src/backup/back-up.test.ts',
@@ -92,6 +94,7 @@ export const longTests = [
   'apps/workspace-checks/test/lock-lines.test.ts',
   'apps/workspace-checks/test/namespace-isolation.test.ts',
   'apps/workspace-checks/test/partial-import.test.ts',
+  'apps/workspace-checks/test/queue-on-virtual-time.test.ts',
   'apps/workspace-checks/test/transactions-alike.test.ts',
   'packages/replication/test/large-values.test.ts',
   'packages/storage/test/expired-records.test.ts',
