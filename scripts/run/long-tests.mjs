@@ -59,6 +59,7 @@ export const longTests = [
   'packages/storage/test/several-processes.test.ts',
 
   // These go through many cases of one feature.
+  'apps/cli/test/destination.test.ts',
   'apps/cli/test/follower.test.ts',
   'apps/cli/test/security-commands.test.ts',
   'apps/cli/test/whole-restores.test.ts',
@@ -91,6 +92,8 @@ export const longTests = [
   'apps/redis/test/simulation/',
   'apps/redis/test/undeclared-keys.test.ts',
   'apps/redis/test/users.test.ts',
+  'apps/redis/test/waves.test.ts',
+  'apps/workspace-checks/test/error-keys.test.ts',
   'apps/workspace-checks/test/lock-lines.test.ts',
   'apps/workspace-checks/test/namespace-isolation.test.ts',
   'apps/workspace-checks/test/partial-import.test.ts',
@@ -114,6 +117,7 @@ export const longTests = [
   'packages/simulator/test/expiry-date.test.ts',
 
   // These run many seeds of the simulator, or long ones.
+  'packages/simulator/src/comparison/run-comparison.test.ts',
   'packages/simulator/src/runner/liveness.test.ts',
   'packages/simulator/test/backups/',
   'packages/simulator/test/blocked-files.test.ts',
@@ -132,6 +136,7 @@ export const longTests = [
   'packages/simulator/test/hard-days.test.ts',
   'packages/simulator/test/health.test.ts',
   'packages/simulator/test/invariants.test.ts',
+  'packages/simulator/test/key-order.test.ts',
   'packages/simulator/test/large-clusters.test.ts',
   'packages/simulator/test/long-scenario.test.ts',
   'packages/simulator/test/neighbouring-calls.test.ts',
