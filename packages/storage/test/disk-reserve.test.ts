@@ -96,7 +96,8 @@ describe('a replica with a full disk', () => {
 
   it('frees the room of deleted keys by itself, and takes puts again', async () => {
     const { disk, engine, keys } = await filled();
-    for (const key of keys.slice(0, 30)) await remove(engine, key);
+    // The deletes go together. A checkpoint between them could free enough room, and would rightly be the last.
+    await Promise.all(keys.slice(0, 30).map((key) => remove(engine, key)));
     await until(() => !engine.stats().diskFull && engine.stats().snapshotBytes < 800_000);
     expect(await offer(engine, 'again')).toBe('stored');
     await engine.close();
