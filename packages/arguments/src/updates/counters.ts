@@ -1,5 +1,5 @@
 /** Counters: values that are decimal text of a signed 64-bit integer. Nodes and the embedded store add to them alike. */
-import { KvError, type Outcome } from '@kv/errors';
+import { type ErrorReason, KvError, type Outcome } from '@kv/errors';
 
 import { nameOfType } from '../encoding/bytes.js';
 
@@ -23,12 +23,13 @@ export function parseCounter(bytes: Uint8Array): bigint | undefined {
  *
  * @throws KvError `invalid-argument`, not applied, if the value is not a counter or the sum overflows
  */
-export function addToCounter(value: Uint8Array | undefined, by: bigint): Uint8Array {
+export function addToCounter(value: Uint8Array | undefined, by: bigint): Buffer {
   const counter = value === undefined ? 0n : parseCounter(value);
-  if (counter === undefined) throw refused('the value of the key is not a decimal integer of 64 bits');
+  if (counter === undefined)
+    throw refused('the value of the key is not a decimal integer of 64 bits', 'not-a-counter');
   const sum = counter + by;
   if (sum < counterMin || sum > counterMax)
-    throw refused(`adding ${by} would overflow the 64 bits of a counter`);
+    throw refused(`adding ${by} would overflow the 64 bits of a counter`, 'counter-overflow');
   return Buffer.from(sum.toString(), 'latin1');
 }
 
@@ -67,8 +68,9 @@ export function sumAsNumber(sum: bigint, outcome: Outcome): number {
 
 const counterBytesMax = counterMin.toString().length;
 
-function refused(reason: string): KvError {
-  return new KvError('invalid-argument', `increment: ${reason}; nothing was written`, {
+function refused(cause: string, reason?: ErrorReason): KvError {
+  return new KvError('invalid-argument', `increment: ${cause}; nothing was written`, {
+    reason,
     outcome: 'not-applied',
   });
 }
