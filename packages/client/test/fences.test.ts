@@ -53,6 +53,14 @@ describe('a commit whose answer was lost', () => {
     expect(sent('fence').map(({ key }) => String(key))).toEqual(['a', 'b', 'a']);
   });
 
+  it('returns the sum that the fence of each increment reports', async () => {
+    const { cluster, client, settle } = twoClients();
+    cluster.faults.commit.push(requestLost);
+    cluster.fenceAnswers.push({ version }, { version }, { version, sum: '41' });
+    const result = await settle(client.commit({ writes: [...writes, { type: 'increment', key: 'n' }] }));
+    expect(result).toMatchObject({ applied: true, sums: [41n] });
+  });
+
   it('is sent again if one fence reports not-applied, and no other reports a version', async () => {
     const { result, sent } = lose([{ reason: 'overwritten' }, { notApplied: true }]);
     expect(await result).toMatchObject({ applied: true });

@@ -7,6 +7,7 @@ import { beforeWrite, notApplied, refused } from '../errors/not-applied.js';
 import { commitKeysMax } from '../limits.js';
 import { conditionOf, type VersionFields } from '../options/conditions.js';
 import { checkNames, namesOf } from '../options/option-names.js';
+import { checkedBy } from '../updates/counters.js';
 import { errorOfItem, type GivenKey, placeOf, typeErrorAt } from './places.js';
 import { commitTooLarge } from './too-large.js';
 
@@ -24,9 +25,18 @@ export interface WriteLifetime {
   readonly keepTtl?: boolean | undefined;
 }
 
+/** The expiry applies only if the increment creates the key. */
+export type IncrementLifetime = Omit<WriteLifetime, 'keepTtl'>;
+
 export type CommitWrite<Key, Value> =
   | ({ readonly type: 'put'; readonly key: Key; readonly value: Value } & WriteLifetime)
-  | { readonly type: 'delete'; readonly key: Key };
+  | { readonly type: 'delete'; readonly key: Key }
+  /** An absent key counts as 0, and `by` defaults to 1. */
+  | ({
+      readonly type: 'increment';
+      readonly key: Key;
+      readonly by?: number | bigint | undefined;
+    } & IncrementLifetime);
 
 /** A commit has up to 1,024 keys, each with at most one check and one write. */
 export interface Commit<Key, Value> {
@@ -35,8 +45,8 @@ export interface Commit<Key, Value> {
 }
 
 export type CommitResult<Key, Version> =
-  /** `versions` has the new version of each write, in their order. */
-  | { readonly applied: true; readonly versions: Version[] }
+  /** `versions` has the new version of each write, in their order. If there are increments, `sums` has the sum of each. */
+  | { readonly applied: true; readonly versions: Version[]; readonly sums?: bigint[] }
   /** Nothing has changed. `failedKeys` has at least one of the keys whose check does not hold. */
   | { readonly applied: false; readonly failedKeys: Key[] };
 
@@ -53,6 +63,8 @@ export interface EncodedWrite extends WriteLifetime, GivenKey {
   readonly key: Buffer;
   /** The value is undefined for a delete. */
   readonly value: Buffer | undefined;
+  /** The value is an amount to add, as decimal text. */
+  readonly isIncrement?: boolean;
 }
 
 export interface EncodedCommit {
@@ -74,7 +86,9 @@ const commitNames = namesOf<Commit<unknown, unknown>>({ checks: true, writes: tr
 export const conditionNames = ['ifVersion', 'ifAbsent'];
 const checkFields = new Set(['key', ...conditionNames]);
 export const lifetimeNames = namesOf<WriteLifetime>({ ttlMs: true, expiresAtMs: true, keepTtl: true });
+export const incrementNames = namesOf<IncrementLifetime>({ ttlMs: true, expiresAtMs: true });
 const writeFields = new Set(['type', 'key', 'value', ...lifetimeNames]);
+const incrementFields = new Set(['type', 'key', 'by', ...incrementNames]);
 
 /** Checks and encodes a commit. Its errors are `not-applied`. */
 export function encodeCommit<Key, Value>(
@@ -97,7 +111,8 @@ export function encodeCommit<Key, Value>(
   forEachItem(commit.writes, { list: 'writes', prefix }, (item) => {
     refuseOptions(item, conditionNames, 'a write takes no condition; add it to the checks');
     if (item.type === 'delete') refuseOptions(item, lifetimeNames, 'a delete takes no expiry');
-    const write = encodeWrite(checkNames(item, writeFields), encoders);
+    const fields = item.type === 'increment' ? incrementFields : writeFields;
+    const write = encodeWrite(checkNames(item, fields), encoders);
     const name = keys.add(write.key);
     if (writes.has(name)) throw refused('a commit has at most one write of each key');
     writes.set(name, write);
@@ -114,7 +129,14 @@ export function encodeWrite<Key, Value>(
   const { prefix } = encoders;
   const key = encoders.encodeKey(givenKey);
   if (write.type === 'delete') return { key, value: undefined, givenKey, prefix };
-  if ((write.type as string) !== 'put') throw refused("type: a write of a commit is 'put' or 'delete'");
+  if (write.type === 'increment') {
+    const { by = 1, ttlMs, expiresAtMs } = write;
+    const value = Buffer.from(checkedBy(by).toString());
+    encoders.expiryOf(write);
+    return { key, value, isIncrement: true, ttlMs, expiresAtMs, givenKey, prefix };
+  }
+  if ((write.type as string) !== 'put')
+    throw refused("type: a write of a commit is 'put', 'delete' or 'increment'");
   const { ttlMs, expiresAtMs, keepTtl = false } = write;
   if (typeof keepTtl !== 'boolean')
     throw new TypeError(`keepTtl: true or false is needed, not ${nameOfType(keepTtl)}`);

@@ -11,7 +11,7 @@ type PutOptions = Parameters<Transaction<never, never, never, never>['put']>[2];
  */
 export interface HelperTransaction<Key, Value, Decoded, Version> extends Pick<
   Transaction<Key, Value, Decoded, Version>,
-  'has' | 'delete'
+  'has' | 'delete' | 'increment'
 > {
   /** Returns the value, or `undefined` if the key is absent, deleted or expired. */
   get<D extends Decoded = Decoded>(key: Key): Promise<D | undefined>;

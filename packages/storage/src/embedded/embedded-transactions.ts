@@ -1,6 +1,7 @@
 import { Buffer } from 'node:buffer';
 
 import {
+  addToCounter,
   checkedSignal,
   checkNames,
   type Commit as AnyCommit,
@@ -10,6 +11,7 @@ import {
   type HelperTransaction,
   mapPlaces,
   namesOf,
+  parseCounter,
   type Replaced,
   type Transaction as AnyTransaction,
   type TransactionOptions,
@@ -109,7 +111,14 @@ export function transactionCodecs<K extends AnyEncoding, V extends AnyEncoding>(
 
 async function apply<K extends AnyEncoding, V extends AnyEncoding>(
   { checks, writes }: EncodedCommit,
-  { engine, updates, appender, clock, keys }: Parts<K, V> & { readonly clock: Clock; readonly keys: KeyList },
+  {
+    engine,
+    codecs,
+    updates,
+    appender,
+    clock,
+    keys,
+  }: Parts<K, V> & { readonly clock: Clock; readonly keys: KeyList },
 ): Promise<AnyCommitResult<string, Version>> {
   if (writes.size > 0) appender.throwIfReadOnly();
   const holds = mapPlaces('checks', [...checks.values()], ({ key, ifVersion }) =>
@@ -122,10 +131,17 @@ async function apply<K extends AnyEncoding, V extends AnyEncoding>(
     await Promise.all([...checks.values()].map(({ key }) => updates.settled(key)));
     return failedKeys.length > 0 ? { applied: false, failedKeys } : { applied: true, versions };
   }
+  const sums: bigint[] = [];
+  const add = (counter: Uint8Array | undefined, by: Uint8Array): Uint8Array => {
+    const sum = codecs.checkValue(addToCounter(counter, parseCounter(by)!));
+    sums.push(parseCounter(sum)!);
+    return sum;
+  };
   const mutationOf = (write: EncodedWrite): Mutation => {
-    const { key, value, keepTtl } = write;
-    const expiresAtMs =
-      (keepTtl === true ? updates.readStored(key)?.expiresAtMs : expiryOf(write, clock)) ?? 0;
+    const { key, keepTtl = false, isIncrement = false } = write;
+    const stored = keepTtl || isIncrement ? updates.readStored(key) : undefined;
+    const value = isIncrement ? add(stored?.value, write.value!) : write.value;
+    const expiresAtMs = stored?.expiresAtMs ?? expiryOf(write, clock);
     engine.memory.key.load(key);
     keys.add(engine.memory.key);
     return value === undefined || expiresAtMs === gone ? deletion : { value, expiresAtMs, flags: 0 };
@@ -135,5 +151,5 @@ async function apply<K extends AnyEncoding, V extends AnyEncoding>(
     versions.push(version),
   );
   await engine.written().catch(rethrowCopy);
-  return { applied: true, versions };
+  return sums.length === 0 ? { applied: true, versions } : { applied: true, versions, sums };
 }

@@ -91,7 +91,7 @@ export class Increment extends Update<number | bigint, 'increment'> {
   }
 }
 
-function sumOf({ sum }: IncrementResponse): bigint {
+export function sumOf({ sum }: Pick<IncrementResponse, 'sum'>): bigint {
   const counter = parseCounter(Buffer.from(sum));
   if (counter === undefined) throw noAnswer('unknown');
   return counter;
