@@ -69,7 +69,9 @@ describe.each<[string, () => Store | Promise<Store>]>([
         tx.put(`hot/${index}`, true);
         tx.increment('hot', 5);
       });
-    await Promise.all(Array.from({ length: 30 }, (_, index) => [deposit(index), store.increment('hot')]).flat());
+    await Promise.all(
+      Array.from({ length: 30 }, (_, index) => [deposit(index), store.increment('hot')]).flat(),
+    );
     expect([runs, ...(await valuesOf('hot'))]).toEqual([30, 180]);
   });
 

@@ -6,6 +6,7 @@ import { durabilityBugs } from './durability-bugs.js';
 import { evictionBugs } from './eviction-bugs.js';
 import { exportBugs } from './export-bugs.js';
 import { importBugs } from './import-bugs.js';
+import { incrementBugs } from './increment-bugs.js';
 import { lockBugs } from './lock-bugs.js';
 import { memberBugs } from './member-bugs.js';
 import { promiseBugs } from './promise-bugs.js';
@@ -43,6 +44,7 @@ export const deliberateBugs: readonly DeliberateBug[] = [
   ...watchBugs,
   ...transactionBugs,
   ...commitBugs,
+  ...incrementBugs,
   ...receiptBugs,
   ...evictionBugs,
   ...exportBugs,

@@ -1,5 +1,5 @@
 /** Runs a simulated client's operations on the keys that transactions use, and records them in the history of those keys. */
-import { type CommitWrite, isKvError, type KvClient, type Transaction } from '@kv/client';
+import { type Commit, type CommitWrite, isKvError, type KvClient, type Transaction } from '@kv/client';
 import { createSeededRandom } from '@kv/testing';
 import type { SerialOperation, SerialRead, SerialWrite } from '@kv/testing/checkers';
 
@@ -8,6 +8,7 @@ import { keyUseOf, type PlannedOperation } from '../plan/plan.js';
 import type { World } from '../world/world.js';
 import type { Limits } from './client-updates.js';
 import type { EvidenceCollector } from './evidence.js';
+import type { PlannedIncrements } from './planned-increments.js';
 import { serialValueOf } from './planned-value.js';
 
 export interface ClientTransactionsPorts {
@@ -69,7 +70,11 @@ export class ClientTransactions {
         endedMs: world.nowMs,
         outcome,
       });
-      world.trace.line(world.nowMs, this.#host, () => `${name}: ${outcome} ${JSON.stringify(facts)}`);
+      world.trace.line(
+        world.nowMs,
+        this.#host,
+        () => `${name}: ${outcome} ${JSON.stringify(facts, bigIntsAsText)}`,
+      );
     }
   }
 
@@ -103,7 +108,8 @@ export class ClientTransactions {
   /** Most commits first read the keys that they check, or nearly all checks would fail. */
   async #commit(operation: PlannedOperation, limits: Limits): Promise<void> {
     const { id, kind, commit } = operation;
-    const { checked, writes } = shapeOf(operation);
+    const { increments } = this.#ports.evidence;
+    const { checked, writes, overflowing } = shapeOf(operation, increments);
     if (commit === undefined && kind !== 'check-absent' && id % 4 !== 0) {
       const read = (key: string) =>
         this.#record(`the read of ${key} for ${id}`, (own) =>
@@ -126,13 +132,46 @@ export class ClientTransactions {
             ? ({ key, ifAbsent: true } as const)
             : { key, ifVersion: entry.version as never },
         );
-        const result = await this.#ports.client.commit({ checks, writes: writes.map(commitWriteOf) }, limits);
-        if (result.applied)
-          own.writes = writes.map((write, index) => ({ ...write, version: result.versions[index] }));
-        else own.failedKeys = result.failedKeys.map(String);
-        own.isRefused = !result.applied;
+        const sent = { checks, writes: writes.map(commitWriteOf) };
+        if (overflowing === undefined) await this.#send(sent, limits, own);
+        else await this.#sendOverflow(sent, overflowing, limits, own);
       },
     );
+  }
+
+  async #send(commit: Commit, limits: Limits, facts: Facts): Promise<void> {
+    const { client, evidence } = this.#ports;
+    const result = await client.commit(commit, limits);
+    facts.isRefused = !result.applied;
+    if (!result.applied) {
+      facts.failedKeys = result.failedKeys.map(String);
+      return;
+    }
+    const sums = [...(result.sums ?? [])];
+    facts.writes = facts.writes.map((write, index) => ({
+      ...write,
+      value: write.by === undefined ? write.value : String(sums.shift()),
+      version: result.versions[index],
+    }));
+    evidence.increments.positiveKey =
+      facts.writes.find(({ by }) => by !== undefined)?.key ?? evidence.increments.positiveKey;
+  }
+
+  /** Adds an increment that must fail the whole commit. */
+  async #sendOverflow(commit: Commit, key: string, limits: Limits, facts: Facts): Promise<void> {
+    const writes = [...commit.writes!, { type: 'increment', key, by: 2n ** 63n - 1n } as const];
+    try {
+      await this.#send({ ...commit, writes }, limits, facts);
+    } catch (error) {
+      if (!isKvError(error) || error.reason !== 'counter-overflow' || error.key !== key) throw error;
+      facts.isRefused = true;
+    }
+    if (facts.isRefused !== true)
+      this.#ports.evidence.object(
+        'serial-order',
+        key,
+        'a commit is applied although its increment overflows',
+      );
   }
 
   /** Each attempt writes values of its own, and one that failed is recorded as not applied. Only an export that it overlapped may show them. */
@@ -166,9 +205,14 @@ export class ClientTransactions {
 }
 
 /** Returns the keys that a commit checks, and its writes. A commit now and then writes a key that nobody reads, so only a sweep can settle it. */
-function shapeOf({ id, kind, key, ttlMs, commit, valueBytes }: PlannedOperation): {
+function shapeOf(
+  { id, kind, key, ttlMs, commit, valueBytes }: PlannedOperation,
+  increments: PlannedIncrements,
+): {
   checked: string[];
   writes: SerialWrite[];
+  /** A counter that the commit makes overflow. */
+  overflowing?: string | undefined;
 } {
   if (commit !== undefined) {
     const writes = commit.written.map((written) => ({ key: written, value: `v${id}`, ttlMs }));
@@ -186,13 +230,23 @@ function shapeOf({ id, kind, key, ttlMs, commit, valueBytes }: PlannedOperation)
   if (kind !== 'commit') return { checked: [key], writes: [writeOf(key)] };
   const written = serialKeys.filter((each) => random.float() < (each === key ? 0.9 : 0.5));
   if (random.float() < 0.3) written.push(`serial of ${id}`);
-  return { checked: serialKeys.filter(() => random.float() < 0.45), writes: written.map(writeOf) };
+  const checked = serialKeys.filter(() => random.float() < 0.45);
+  const writes = written.map(writeOf);
+  const added = increments.draw(random);
+  if (added.length === 0)
+    return { checked, writes, overflowing: random.float() < 0.1 ? increments.positiveKey : undefined };
+  return random.float() < 0.3 ? { checked: [], writes: added } : { checked, writes: [...writes, ...added] };
 }
 
-function commitWriteOf({ key, value, ttlMs }: SerialWrite): CommitWrite<string, string> {
+function commitWriteOf({ key, value, by, ttlMs }: SerialWrite): CommitWrite<string, string> {
+  if (by !== undefined) return { type: 'increment', key, by };
   return value === undefined
     ? { type: 'delete', key }
     : { type: 'put', key, value, ttlMs: ttlMs || undefined };
+}
+
+function bigIntsAsText(_: string, value: unknown): unknown {
+  return typeof value === 'bigint' ? String(value) : value;
 }
 
 function readAll(tx: Transaction, keys: readonly string[]): Promise<SerialRead[]> {

@@ -2,10 +2,13 @@ import type { NodeComposition } from '@kv/node';
 import type { Image } from '@kv/storage';
 import {
   checkExport,
+  countersOf,
   type FinishedExport,
   type History,
   type Operation,
   type SerialOperation,
+  type SerialRead,
+  withSumsAsPuts,
 } from '@kv/testing/checkers';
 
 import { changed } from '../bugs/seams.js';
@@ -42,9 +45,29 @@ export class ExportMonitor {
     serial: readonly SerialOperation[],
     { operations, expiryToleranceMs: toleranceMs = 0 }: History,
   ): string[] {
-    const history = [...serial, ...operations.flatMap(asSerialWrite)];
-    return this.finished.flatMap((exported) => checkExport(exported, history, { toleranceMs }));
+    const history = [...withSumsAsPuts(serial), ...operations.flatMap(asSerialWrite)];
+    return this.finished.flatMap((exported) => {
+      const untold = untoldCountersOf(exported, serial);
+      const isJudged = ({ key }: { readonly key: string }): boolean => !untold.has(key);
+      return checkExport(
+        { ...exported, entries: exported.entries.filter(isJudged) },
+        history.map((each) => ({
+          ...each,
+          reads: each.reads.filter(isJudged),
+          writes: each.writes.filter(isJudged),
+        })),
+        { toleranceMs },
+      );
+    });
   }
+}
+
+/** Returns the counters whose exported sum no commit has returned. Such a sum names no write, so it has no place in the order. */
+function untoldCountersOf({ entries }: FinishedExport, serial: readonly SerialOperation[]): Set<string> {
+  const counters = countersOf(serial);
+  const isTold = ({ key, entry }: SerialRead): boolean =>
+    serial.some(({ writes }) => writes.some((write) => write.key === key && write.value === entry?.value));
+  return new Set(entries.filter((read) => counters.has(read.key) && !isTold(read)).map(({ key }) => key));
 }
 
 function asSerialWrite(operation: Operation): SerialOperation[] {

@@ -61,6 +61,7 @@ export {
 export type { SerialOperation, SerialRead, SerialWrite } from './transactions/serial-history.js';
 export { checkSerialOrder, type SerialOptions } from './transactions/serial-order.js';
 export { checkExport, type FinishedExport } from './transactions/exports.js';
+export { checkIncrements, countersOf, withSumsAsPuts } from './transactions/increments.js';
 export { erasOf, type Loss } from './eras.js';
 export { type HistoryFigures, measureHistory } from './measure.js';
 export { describeOperation } from './describe-operation.js';

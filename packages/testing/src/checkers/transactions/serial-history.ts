@@ -34,6 +34,8 @@ export interface SerialWrite {
   readonly key: string;
   /** The value is undefined for a delete. */
   readonly value: string | undefined;
+  /** The amount of an increment. Its value is the sum, and undefined unless the client was told it. */
+  readonly by?: bigint | undefined;
   /** With 0 the value never expires. */
   readonly ttlMs: number;
   /** The version is undefined unless the client was told it. */
