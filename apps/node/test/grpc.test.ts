@@ -70,11 +70,14 @@ describe('a node answers gRPC', () => {
   });
 
   it.each([
-    ['putIf', {}, 'either if_absent or if_version'],
-    ['putIf', { ifAbsent: true, ifVersion: { timestamp: 1, node: 1 } }, 'either if_absent or if_version'],
+    ['putIf', {}, 'exactly one of if_absent, if_version and if_present'],
+    ['putIf', { ifAbsent: true, ifVersion: { timestamp: 1, node: 1 } }, 'exactly one of'],
+    ['putIf', { ifAbsent: true, ifPresent: true }, 'exactly one of'],
+    ['putIf', { ifAbsent: true, ifDigest: Buffer.alloc(32) }, 'if_digest goes with if_present'],
+    ['putIf', { ifPresent: true, ifDigest: Buffer.alloc(20) }, 'the 32 bytes of a SHA-256 digest'],
     ['putIf', { ifAbsent: true, keepTtl: true }, 'keep_ttl'],
     ['putIf', { ifVersion: {} }, 'expected version'],
-    ['deleteIf', {}, 'if_version is missing'],
+    ['deleteIf', {}, 'give exactly one of if_version and if_present'],
     ['increment', { by: '1.5' }, 'by: expected a decimal integer'],
     ['increment', { ttlMs: -1 }, 'time to live'],
   ] as const)('refuses %s with %j, and says why', async (name, request, reason) => {

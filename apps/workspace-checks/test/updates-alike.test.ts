@@ -1,4 +1,6 @@
 /** An application can move between the embedded store and a cluster: conditions, `increment` and `update` give the same results. */
+import { hash } from 'node:crypto';
+
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { deleteKey, type ValueEntry } from '@kv/client';
 import { testCluster, type TestCluster } from '@kv/simulator';
@@ -76,7 +78,40 @@ describe.each<[string, () => Store | Promise<Store>]>([
     expect(await store.getEntry('lease')).toBeUndefined();
   });
 
+  it('replaces and deletes with ifPresent whatever the version, but creates nothing', async () => {
+    const refused = { applied: false, current: undefined };
+    const ifPresent = true;
+    expect(await store.put('cart:1', 1, { ifPresent })).toEqual(refused);
+    await store.put('cart:1', 1, { ttlMs: 60_000 });
+    const { expiresAtMs } = await entryOf('cart:1');
+    expect(await store.put('cart:1', 2, { ifPresent, keepTtl: true })).toMatchObject({ previous: 1 });
+    expect(await entryOf('cart:1')).toMatchObject({ value: 2, expiresAtMs });
+    expect(await store.delete('cart:1', { ifPresent })).toMatchObject({ applied: true, previous: 2 });
+    expect(await store.delete('cart:1', { ifPresent })).toEqual(refused);
+    expect(await store.put('cart:1', 3, { ifPresent, expiresAtMs: 1 })).toEqual(refused);
+    await store.put('cart:1', 4);
+    expect(await store.put('cart:1', 5, { ifPresent, expiresAtMs: 1 })).toMatchObject({ applied: true });
+    expect(await store.put('cart:1', 6, { ifPresent })).toEqual(refused);
+  });
+
+  it.each(['a', 'b', 'c', 'd'])('passes a touch with ifDigest, but no other value (key %s)', async (key) => {
+    const ifOld = { ifPresent: true, ifDigest: hash('sha256', '"old"').toUpperCase() };
+    await store.put(key, 'old');
+    await store.touch(key, { ttlMs: 60_000 });
+    expect(await store.put(key, 'new', ifOld)).toMatchObject({ applied: true, previous: 'old' });
+    const refused = { applied: false, current: await entryOf(key) };
+    expect(await store.put(key, 'late', ifOld)).toEqual(refused);
+    expect(await store.delete(key, ifOld)).toEqual(refused);
+  });
+
   it.each([
+    [{ ifPresent: false }, 'true is needed'],
+    [{ ifPresent: undefined }, 'true is needed'],
+    [{ ifPresent: true, ifAbsent: true }, 'only one'],
+    [{ ifPresent: true, ifVersion: { timestamp: 1, node: 1 } }, 'only one'],
+    [{ ifPresent: true, ifDigest: undefined }, 'a string is needed'],
+    [{ ifPresent: true, ifDigest: 'abc' }, '64 hexadecimal digits'],
+    [{ ifDigest: '0'.repeat(64) }, 'needs ifPresent'],
     [{ ifVersion: undefined }, 'ifVersion'],
     [{ ifVersion: '1-1' }, 'ifVersion'],
     [{ ifAbsent: true, ifVersion: { timestamp: 1, node: 0 } }, 'only one'],

@@ -1,9 +1,9 @@
 /**
  * The stored sessions, for both frameworks. A session is the JSON of its data under its id.
  *
- * A save must not create a session again that a logout has deleted. So it is a conditional put on the version that this
- * process saw last, which takes one round trip. If the version has changed, the refusal tells whether the session still
- * exists, and which version to try next.
+ * A save must not create a session again that a logout has deleted. So it is a put on the condition that the key is present,
+ * which takes one round trip. Fastify's saves also need a certain generation. They add the digest of the value that this process
+ * saw last, and a refusal tells whether the generation still lives.
  */
 import {
   type AnyStore,
@@ -11,13 +11,14 @@ import {
   lifetimeOf,
   lifetimeUntil,
   PrefixedStore,
+  type PutIfResult,
   type TextEntry,
-  type VersionFields,
 } from '@kv/arguments';
 import { isKvError, KvError } from '@kv/errors';
 
 import type { Clock } from './clock.adapter.js';
 import type { ResolvedOptions } from './options.js';
+import { type Put, putIfPresent } from './put-if-present.js';
 import { regenerates, type Save, SaveQueue } from './save-queue.js';
 
 /** The fields of a session that the store reads. */
@@ -30,15 +31,15 @@ export interface StorableSession {
 
 /** The state in which this process last saw a session. Other processes may have changed it since. */
 interface Seen {
-  readonly version: VersionFields;
+  readonly digest: string;
   readonly generation: string;
   readonly expiresAtMs: number | undefined;
 }
 
-/** This bounds the memory of `Seen` records to about 3 MB. A session without a record costs a save one more read. */
+/** This bounds the memory of `Seen` records to about 3 MB. A session without a record costs Fastify's save one more read. */
 const seenSessionsMax = 10_000;
-/** A save gives up after this many attempts, so that endless touches cannot hold its request for ever. */
-const attemptsMax = 1_000;
+/** A regeneration gives up after it has lost to this many saves of other processes, so that they cannot hold its request for ever. */
+const rivalsMax = 100;
 /** A save is repeated this often after an outcome of `unknown`. An outage must not hold it for many timeouts. */
 const unknownRetriesMax = 2;
 /** A stored expiry can be this much later than the wanted one, because clocks differ and writes take time. */
@@ -71,9 +72,8 @@ export class Sessions {
   /** Stores a new session. */
   async create(id: string, session: StorableSession): Promise<void> {
     const save = this.#saveOf(id, session, undefined);
-    const version = await this.#store.put(id, save.value, save.lifetime);
-    if (version === undefined) this.#seen.delete(id);
-    else this.#noteSaved(id, save, version);
+    await this.#store.put(id, save.value, save.lifetime);
+    this.#seen.delete(id);
   }
 
   /** Stores the session only while its key exists, and has the generation if one is given. Returns false otherwise. */
@@ -83,7 +83,7 @@ export class Sessions {
 
   async touch(id: string, session: StorableSession): Promise<void> {
     const lifetime = this.#lifetimeOf(session);
-    // A touch changes the version, and would make a save of this process try again.
+    // A save that still waits would replace the expiry of this later touch.
     const saving = this.#saves.pending(id, 'not-applied');
     if (saving !== undefined) await saving;
     const expiresAtMs = this.#expiryOf(lifetime);
@@ -110,60 +110,63 @@ export class Sessions {
   }
 
   async #write(id: string, save: Save): Promise<boolean> {
-    const { value, lifetime } = save;
-    let ifVersion = await this.#versionToReplace(id, save);
-    /** The stored value that refused the last attempt. */
-    let rival: string | undefined;
+    let ifDigest: string | undefined;
+    if (save.ifGeneration !== undefined) {
+      ifDigest = await this.#digestToReplace(id, save);
+      if (ifDigest === undefined) return false;
+    }
     const doubts: KvError[] = [];
-    for (let attempt = 0; attempt < attemptsMax; attempt += 1) {
-      if (ifVersion === undefined) return false;
-      const result = await this.#store
-        .putIf(id, value, { ...lifetime, ifVersion })
-        .catch((error: unknown) => {
-          // After an outcome of `unknown`, a later error's `not-applied` would be untrue.
-          if (!isRepeatable(error) || doubts.length === unknownRetriesMax) throw doubts[0] ?? error;
-          doubts.push(error);
-        });
-      if (result === undefined) continue;
+    for (let rivals = 0; rivals < rivalsMax; rivals += 1) {
+      const result = await this.#put({ id, value: save.value, lifetime: save.lifetime, ifDigest }, doubts);
       if (result.applied) {
-        this.#noteSaved(id, save, result.version);
+        this.#noteSaved(id, save, result.digest);
         return true;
       }
       const { current } = result;
-      if (doubts.length > 0 && current?.value === value) return true;
       if (current === undefined || !this.#mayReplace(id, save, current)) return false;
       // Another save took effect during this one, and counts as having overwritten it. So saves never starve each other.
-      if (rival !== undefined && rival !== current.value && !regenerates(save)) return true;
-      rival = current.value;
-      ifVersion = current.version;
+      if (rivals > 0 && !regenerates(save)) return true;
+      ifDigest = current.digest;
     }
-    throw new KvError(
-      'timeout',
-      `other requests renewed the session during each of ${attemptsMax} attempts to save it; set touchAfterMs: 1_000 to make their touches rarer`,
-      { outcome: 'not-applied' },
-    );
+    const message = `other requests saved the session during each of ${rivalsMax} attempts to regenerate it`;
+    throw new KvError('timeout', message, { outcome: 'not-applied' });
+  }
+
+  /** Makes one attempt, and repeats it while its outcome is unknown. `doubts` collects those errors for the whole save. */
+  async #put(put: Put, doubts: KvError[]): Promise<PutIfResult> {
+    for (;;) {
+      try {
+        const result = await putIfPresent(this.#store, put);
+        const isOwn = doubts.length > 0 && !result.applied && result.current?.value === put.value;
+        return isOwn ? { applied: true, digest: result.current.digest } : result;
+      } catch (error) {
+        // After an outcome of `unknown`, a later error's `not-applied` would be untrue.
+        if (!isRepeatable(error) || doubts.length === unknownRetriesMax) throw doubts[0] ?? error;
+        doubts.push(error);
+      }
+    }
   }
 
   /** Returns undefined if the session has ended. */
-  async #versionToReplace(id: string, save: Save): Promise<VersionFields | undefined> {
+  async #digestToReplace(id: string, save: Save): Promise<string | undefined> {
     const seen = this.#seen.get(id);
-    if (seen !== undefined && accepts(save, seen.generation)) return seen.version;
+    if (seen !== undefined && accepts(save, seen.generation)) return seen.digest;
     const entry = await this.#store.getEntry(id);
-    return entry !== undefined && this.#mayReplace(id, save, entry) ? entry.version : undefined;
+    return entry !== undefined && this.#mayReplace(id, save, entry) ? entry.digest : undefined;
   }
 
   #mayReplace(id: string, save: Save, entry: TextEntry): boolean {
     return accepts(save, generationOf(id, this.#load(id, entry)));
   }
 
-  #load(id: string, { value, version, expiresAtMs = Infinity }: TextEntry): object {
+  #load(id: string, { value, digest, expiresAtMs = Infinity }: TextEntry): object {
     const session = JSON.parse(value) as object;
-    this.#note(id, { version, generation: generationOf(id, session), expiresAtMs });
+    this.#note(id, { digest, generation: generationOf(id, session), expiresAtMs });
     return session;
   }
 
-  #noteSaved(id: string, { generation, lifetime }: Save, version: VersionFields): void {
-    this.#note(id, { version, generation, expiresAtMs: this.#expiryOf(lifetime) });
+  #noteSaved(id: string, { generation, lifetime }: Save, digest: string): void {
+    this.#note(id, { digest, generation, expiresAtMs: this.#expiryOf(lifetime) });
   }
 
   #note(id: string, seen: Seen): void {
@@ -215,7 +218,7 @@ function accepts({ ifGeneration }: Save, generation: string): boolean {
   return ifGeneration === undefined || ifGeneration === generation;
 }
 
-/** A conditional put can end `unknown` if a plain write races it, such as a logout. It is safe to repeat with the same version. After a timeout, though, the request has waited long enough. */
+/** A conditional put can end `unknown` if a plain write races it, such as a logout. It is safe to repeat, because it cannot bring a session back. After a timeout, though, the request has waited long enough. */
 function isRepeatable(error: unknown): error is KvError {
   return isKvError(error) && error.outcome === 'unknown' && error.code !== 'timeout';
 }

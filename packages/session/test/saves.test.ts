@@ -6,6 +6,7 @@ import { KvError } from '@kv/errors';
 import { testCluster } from '@kv/simulator';
 import { open } from '@kv/storage';
 
+import { KvFastifySessionStore } from '../src/fastify.js';
 import { KvSessionStore } from '../src/index.js';
 
 const cluster = await testCluster({ nodes: 3, time: 'ticking' });
@@ -38,23 +39,24 @@ async function loaded(id = 'id') {
   return { client, store, other, session, put, send };
 }
 
-describe('the save of a loaded session', () => {
-  it('takes one call, and two if the session has changed', async () => {
-    const { client, store, other, session, put } = await loaded();
-    const getEntry = jest.spyOn(client, 'getEntry');
-    await store.set('id', session);
-    await store.set('id', session);
-    expect(put).toHaveBeenCalledTimes(2);
-    await other.touch('id', session);
-    await store.set('id', session);
-    expect(put).toHaveBeenCalledTimes(4);
-    expect(getEntry).not.toHaveBeenCalled();
-  });
+/** Refuses the condition "if present" as a node of release 0.16 does, and passes other puts on. */
+function besideOldNodes(send: AnyStore['put']): AnyStore['put'] {
+  return (key, value, options = {}) =>
+    'ifPresent' in options
+      ? Promise.reject(new KvError('invalid-argument', 'unknown condition', { outcome: 'not-applied' }))
+      : send(key, value, options);
+}
 
+describe('a save beside nodes of release 0.16', () => {
   it('is not lost to touches that come before each of its attempts', async () => {
     const { store, other, session, put, send } = await loaded();
-    for (let count = 0; count < 5; count += 1)
-      put.mockImplementationOnce((...given) => other.touch('id', session).then(() => send(...given)));
+    let touches = 0;
+    put.mockImplementation(
+      besideOldNodes(async (...given) => {
+        if ((touches += 1) <= 5) await other.touch('id', session);
+        return send(...given);
+      }),
+    );
     await store.set('id', session);
     expect(await other.get('id')).toEqual(data(1));
   });
@@ -62,9 +64,19 @@ describe('the save of a loaded session', () => {
   it('ends although another process saves before each of its attempts', async () => {
     const { store, other, session, put, send } = await loaded();
     let visits = 10;
-    put.mockImplementation((...given) => other.set('id', data((visits += 1))).then(() => send(...given)));
+    put.mockImplementation(
+      besideOldNodes((...given) => other.set('id', data((visits += 1))).then(() => send(...given))),
+    );
     await store.set('id', session);
-    expect(await other.get('id')).toEqual(data(12));
+    expect(await other.get('id')).toEqual(data(visits));
+  });
+
+  it('does not undo a logout', async () => {
+    const { store, other, session, put, send } = await loaded();
+    put.mockImplementation(besideOldNodes(send));
+    await other.destroy('id');
+    await store.set('id', session);
+    expect(await other.get('id')).toBeUndefined();
   });
 
   it('fails, and names touchAfterMs, if the touches never pause', async () => {
@@ -75,11 +87,83 @@ describe('the save of a loaded session', () => {
     const send = stored.put.bind(stored);
     jest
       .spyOn(stored as AnyStore, 'put')
-      .mockImplementation((...given) =>
-        stored.touch('session:id', { keepTtl: false }).then(() => send(...given)),
+      .mockImplementation(
+        besideOldNodes((...given) =>
+          stored.touch('session:id', { keepTtl: false }).then(() => send(...given)),
+        ),
       );
     await expect(store.set('id', session)).rejects.toThrow('touchAfterMs');
     await stored.close();
+  });
+});
+
+describe("a save of Fastify's, which needs a generation", () => {
+  const ofGeneration = (generation: string, visits = 0) => ({
+    ...data(visits),
+    __fastifySessionMetadata: { generation },
+  });
+
+  async function loadedByFastify(id = 'id') {
+    const parts = await loaded(id);
+    const store = new KvFastifySessionStore(parts.client);
+    await promisify(store.get.bind(store))(id);
+    return { ...parts, save: promisify(store.compareAndSet.bind(store)) };
+  }
+
+  it.each([5, 3_000])('takes one call after a touch, with an id of %i characters', async (length) => {
+    const id = 'i'.repeat(length);
+    const { other, session, put, save } = await loadedByFastify(id);
+    for (const visits of [1, 2]) {
+      await other.touch(id, session);
+      await save(id, id, data(visits));
+    }
+    expect(put).toHaveBeenCalledTimes(2);
+    expect(await other.get(id)).toEqual(data(2));
+  });
+
+  it.each([false, true])('is refused after a regeneration (beside 0.16: %p)', async (isOld) => {
+    const { other, put, send, save } = await loadedByFastify();
+    if (isOld) put.mockImplementation(besideOldNodes(send));
+    await other.set('id', ofGeneration('next'));
+    await expect(save('id', 'id', data(1))).rejects.toMatchObject({ code: 'ENOENT' });
+    expect(await other.get('id')).toEqual(ofGeneration('next'));
+  });
+
+  it('ends after two attempts if another process saves before each, but a regeneration insists', async () => {
+    const { other, put, send, save } = await loadedByFastify();
+    let visits = 10;
+    put.mockImplementation(async (...given) => {
+      if (visits < 20) await other.set('id', data((visits += 1)));
+      return send(...given);
+    });
+    await save('id', 'id', data(1));
+    expect(await other.get('id')).toEqual(data(12));
+    await save('id', 'id', ofGeneration('next'));
+    expect(await other.get('id')).toEqual(ofGeneration('next'));
+  });
+
+  it('regenerates once if the answer is lost', async () => {
+    const { other, put, send, save } = await loadedByFastify();
+    put.mockImplementationOnce(async (...given) => {
+      await send(...given);
+      throw new KvError('unavailable', 'the answer was lost', { outcome: 'unknown' });
+    });
+    await save('id', 'id', ofGeneration('next'));
+    expect(await other.get('id')).toEqual(ofGeneration('next'));
+  });
+});
+
+describe('the save of a loaded session', () => {
+  it('takes one call, although another process has touched or saved the session', async () => {
+    const { client, store, other, session, put } = await loaded();
+    const getEntry = jest.spyOn(client, 'getEntry');
+    await other.touch('id', session);
+    await store.set('id', session);
+    await other.set('id', data(7));
+    await store.set('id', session);
+    expect(put).toHaveBeenCalledTimes(2);
+    expect(getEntry).not.toHaveBeenCalled();
+    expect(await other.get('id')).toEqual(data(1));
   });
 
   it('keeps the order of one process, and writes only the last of those that wait', async () => {
@@ -90,12 +174,12 @@ describe('the save of a loaded session', () => {
     );
     await Promise.all(saves);
     expect(await other.get('id')).toEqual(data(49));
-    expect(put).toHaveBeenCalledTimes(3);
+    expect(put).toHaveBeenCalledTimes(2);
   });
 
   it('is seen by a later read of its process, although it must try again', async () => {
-    const { store, other, session } = await loaded();
-    await other.touch('id', session);
+    const { store, session, put } = await loaded();
+    put.mockRejectedValueOnce(new KvError('unavailable', 'the request was lost', { outcome: 'unknown' }));
     const [, reloaded] = await Promise.all([store.set('id', session), store.get('id')]);
     expect(reloaded).toEqual(data(1));
   });

@@ -4,8 +4,9 @@ import { emitWarning } from 'node:process';
 import { hasCode, type KvError } from '@kv/errors';
 
 import { bytesOf, isBytes, nameOfType } from '../encoding/bytes.js';
-import { refuseConditions, type VersionFields } from '../options/conditions.js';
+import { type IfPresentOptions, refuseConditions, type VersionFields } from '../options/conditions.js';
 import { hashedKey, isHashed, isLong, packEntry, tryUnpackEntry, unpackEntry } from './long-keys.js';
+import { sha256 } from './sha256.adapter.js';
 
 /**
  * A namespace of a client holds its prefix under this symbol, because a property `prefix` may be a subclass's own. The symbol is
@@ -39,12 +40,14 @@ export interface AnyStore {
 export interface TextEntry {
   readonly value: string;
   readonly version: VersionFields;
+  /** The digest for `ifDigest`. It is that of the stored text, which also holds a long key. */
+  readonly digest: string;
   readonly expiresAtMs: number | undefined;
 }
 
 /** `current` is the entry that failed the condition, or undefined if the key is absent. */
 export type PutIfResult =
-  | { readonly applied: true; readonly version: VersionFields }
+  | { readonly applied: true; readonly digest: string }
   | { readonly applied: false; readonly current: TextEntry | undefined };
 
 type AnyWatchEvent =
@@ -109,19 +112,25 @@ export class PrefixedStore {
     return this.#at(key, (stored) => this.#store.has(stored));
   }
 
-  /** Returns the new version. An embedded store reports none. */
-  async put(key: string, value: string, lifetime: Lifetime): Promise<VersionFields | undefined> {
+  async put(key: string, value: string, lifetime: Lifetime): Promise<void> {
     // The store would accept a condition, and a failed condition would look like success here.
     refuseConditions(lifetime, 'PrefixedStore');
-    const result = await this.#at(key, (stored) => this.#put(stored, { key, value }, lifetime));
-    return (result as { readonly version?: VersionFields } | undefined)?.version;
+    await this.#at(key, (stored) => this.#put(stored, storedText(stored, { key, value }), lifetime));
   }
 
-  /** Stores the value only if the key still has the version `ifVersion`. */
-  putIf(key: string, value: string, options: Lifetime & { ifVersion: VersionFields }): Promise<PutIfResult> {
-    return this.#at(key, async (stored) => {
-      const result = (await this.#put(stored, { key, value }, options)) as PutIfResult;
-      return result.applied ? result : { applied: false, current: textEntryOf(stored, result.current) };
+  /** Stores the value only if the key passes the condition in the options. */
+  putIf(
+    key: string,
+    value: string,
+    options: Lifetime & (IfPresentOptions | { readonly ifVersion: VersionFields }),
+  ): Promise<PutIfResult> {
+    return this.#at(key, async (stored): Promise<PutIfResult> => {
+      const text = storedText(stored, { key, value });
+      const { applied, current } = (await this.#put(stored, text, options)) as {
+        readonly applied: boolean;
+        readonly current?: unknown;
+      };
+      return applied ? { applied, digest: sha256(text) } : { applied, current: textEntryOf(stored, current) };
     });
   }
 
@@ -207,9 +216,8 @@ export class PrefixedStore {
     }
   }
 
-  #put(stored: string, { key, value }: { key: string; value: string }, options: Lifetime): Promise<unknown> {
-    const packed = isHashed(stored) ? packEntry(key, value) : value;
-    return this.#store.put(stored, packed, { ...options, ...this.#withoutPrevious });
+  #put(stored: string, text: string, options: Lifetime): Promise<unknown> {
+    return this.#store.put(stored, text, { ...options, ...this.#withoutPrevious });
   }
 
   /** Calls the store with the name under which it keeps the key. */
@@ -259,11 +267,20 @@ function textOf(stored: unknown): string | undefined {
   return isBytes(stored) ? Buffer.from(stored).toString() : (stored as string | undefined);
 }
 
+function storedText(stored: string, { key, value }: { key: string; value: string }): string {
+  return isHashed(stored) ? packEntry(key, value) : value;
+}
+
 function textEntryOf(stored: string, entry: unknown): TextEntry | undefined {
   if (entry === undefined) return undefined;
-  const { value, version, expiresAtMs } = entry as TextEntry;
+  const { value, version, expiresAtMs } = entry as Omit<TextEntry, 'digest'>;
   const text = textOf(value)!;
-  return { value: isHashed(stored) ? unpackEntry(text)[1] : text, version, expiresAtMs };
+  return {
+    value: isHashed(stored) ? unpackEntry(text)[1] : text,
+    version,
+    digest: sha256(text),
+    expiresAtMs,
+  };
 }
 
 function isTyped(store: Partial<AnyStore>): boolean {

@@ -1,4 +1,5 @@
 /** The options of conditional writes. The client and the embedded store read them alike. */
+import { sha256 } from '../adapters/sha256.adapter.js';
 import { nameOfType } from '../encoding/bytes.js';
 import { refused } from '../errors/not-applied.js';
 
@@ -8,10 +9,24 @@ export interface VersionFields {
   readonly node: number;
 }
 
-/** A checked condition. */
+/** The options of a write that needs the key to have a value, of any version. */
+export interface IfPresentOptions {
+  /** Writes only if the key has a value. A key that was deleted or has expired has none. */
+  readonly ifPresent: true;
+  /** The stored bytes must also have this SHA-256 digest, in hexadecimal. A touch changes the version, but not the digest. */
+  readonly ifDigest?: string;
+}
+
+/** The condition that a key has a value. */
+export interface Presence {
+  /** The SHA-256 digest that the value must have, in lower-case hexadecimal. If it is undefined, any value passes. */
+  readonly digest: string | undefined;
+}
+
+/** A checked condition. If it has neither a version nor a presence, the key must be absent. */
 export interface Condition {
-  /** The version that the key must have. If it is undefined, the key must be absent. */
   readonly ifVersion: VersionFields | undefined;
+  readonly presence?: Presence | undefined;
   /** The new value expires when the replaced one would have. */
   readonly keepTtl: boolean;
 }
@@ -19,6 +34,8 @@ export interface Condition {
 interface ConditionOptions {
   readonly ifAbsent?: unknown;
   readonly ifVersion?: unknown;
+  readonly ifPresent?: unknown;
+  readonly ifDigest?: unknown;
   readonly keepTtl?: unknown;
   readonly ttlMs?: unknown;
   readonly expiresAtMs?: unknown;
@@ -35,6 +52,11 @@ export function conditionOf(options: object): Condition | undefined {
   const { ifAbsent, ifVersion } = options as ConditionOptions;
   const keepsTtl = checkedKeepTtl(options);
   const needsAbsence = isSet(ifAbsent, 'ifAbsent');
+  if ('ifPresent' in options || 'ifDigest' in options) {
+    if (needsAbsence || 'ifVersion' in options)
+      throw refused(`ifPresent and ${needsAbsence ? 'ifAbsent' : 'ifVersion'}: give only one of them`);
+    return { ifVersion: undefined, presence: presenceOf(options), keepTtl: keepsTtl };
+  }
   if (needsAbsence && ifVersion !== undefined) throw refused('ifAbsent and ifVersion: give only one of them');
   if (!needsAbsence && 'ifVersion' in options) {
     if (ifVersion === undefined || ifVersion === null) {
@@ -44,8 +66,13 @@ export function conditionOf(options: object): Condition | undefined {
     }
     return { ifVersion: checkedVersion(ifVersion, 'ifVersion'), keepTtl: keepsTtl };
   }
-  if (keepsTtl) throw refused('keepTtl: it needs ifVersion, which names the entry whose expiry is kept');
+  if (keepsTtl) throw refused('keepTtl: it needs ifVersion or ifPresent, so that there is an expiry to keep');
   return needsAbsence ? ifAbsentCondition : undefined;
+}
+
+/** Returns whether a key with this value passes the condition. An absent key has the value `undefined`. */
+export function isPresent({ digest }: Presence, value: Uint8Array | undefined): boolean {
+  return value !== undefined && (digest === undefined || sha256(value) === digest);
 }
 
 /** Returns whether an `update` keeps the key's expiry, which it does unless its options say otherwise. */
@@ -71,12 +98,31 @@ export function refuseTouchWithoutTime(options: ConditionOptions): void {
  */
 export function refuseConditions(options: unknown, method: string): void {
   if (typeof options !== 'object' || options === null) return;
-  const name = ['ifAbsent', 'ifVersion', 'keepTtl'].find((option) => option in options);
+  const name = ['ifAbsent', 'ifVersion', 'ifPresent', 'ifDigest', 'keepTtl'].find(
+    (option) => option in options,
+  );
   if (name === undefined) return;
   throw refused(`${name}: ${method} takes no conditions; call the store's put or delete for each key`);
 }
 
 const ifAbsentCondition: Condition = { ifVersion: undefined, keepTtl: false };
+
+/** An option that is given as undefined is refused, because the write would silently get a weaker condition. */
+function presenceOf(options: ConditionOptions): Presence {
+  const { ifPresent, ifDigest } = options;
+  if (!('ifPresent' in options)) throw refused('ifDigest: it needs ifPresent: true');
+  if (ifPresent !== true) {
+    const given = ifPresent === false ? 'false' : nameOfType(ifPresent);
+    throw new TypeError(
+      `ifPresent: true is needed, not ${given}; to write without a condition, leave it out`,
+    );
+  }
+  if (!('ifDigest' in options)) return { digest: undefined };
+  if (typeof ifDigest !== 'string')
+    throw new TypeError(`ifDigest: a string is needed, not ${nameOfType(ifDigest)}`);
+  if (/^[0-9a-f]{64}$/i.test(ifDigest)) return { digest: ifDigest.toLowerCase() };
+  throw refused('ifDigest: a SHA-256 digest of 64 hexadecimal digits is needed');
+}
 
 function checkedKeepTtl({ keepTtl, ttlMs, expiresAtMs }: ConditionOptions): boolean {
   const keepsTtl = isSet(keepTtl, 'keepTtl');

@@ -71,8 +71,8 @@ export interface Encoders<Key, Value> {
 }
 
 const commitNames = namesOf<Commit<unknown, unknown>>({ checks: true, writes: true });
-export const conditionNames = ['ifVersion', 'ifAbsent'];
-const checkFields = new Set(['key', ...conditionNames]);
+export const conditionNames = ['ifVersion', 'ifAbsent', 'ifPresent', 'ifDigest'];
+const checkFields = new Set(['key', 'ifVersion', 'ifAbsent']);
 export const lifetimeNames = namesOf<WriteLifetime>({ ttlMs: true, expiresAtMs: true, keepTtl: true });
 const writeFields = new Set(['type', 'key', 'value', ...lifetimeNames]);
 

@@ -108,7 +108,7 @@ export abstract class ValueMethods<K extends AnyEncoding, Output, Input> {
     value: Input,
     options: PutIfAbsentOptions & { readonly ifVersion?: never },
   ): Promise<ClaimResult<ConditionalResult<Output>>>;
-  /** Stores the value only if the key has a given version, or is absent. A failed condition is not an error, so check `applied`. */
+  /** Stores the value only if the key has a given version, is present, or is absent. A failed condition is not an error, so check `applied`. */
   put(key: Encodable<K>, value: Input, options: PutIfOptions): Promise<ConditionalResult<Output>>;
   /**
    * Stores the value, and returns its version and the value that it replaced.
@@ -136,7 +136,7 @@ export abstract class ValueMethods<K extends AnyEncoding, Output, Input> {
     return named(this.#touch(key, options), { operation: 'touch', key, prefix: this.#parts.prefix, options });
   }
 
-  /** Deletes the key only if it has a given version. A failed condition is not an error, so check `applied`. */
+  /** Deletes the key only if it has a given version, or is present. A failed condition is not an error, so check `applied`. */
   delete(key: Encodable<K>, options: DeleteIfOptions): Promise<ConditionalResult<Output>>;
   /**
    * Deletes the key, and returns the version of the delete and the value that it removed. Deleting an absent key is not an error.

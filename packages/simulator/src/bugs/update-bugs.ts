@@ -17,6 +17,30 @@ export const updateBugs: readonly DeliberateBug[] = [
     }),
   },
   {
+    name: 'presence-forwarded-as-write',
+    breaks: 'the primary of a key is not told that a write needs a value, and brings a deleted key back',
+    rule: 'Presence',
+    checker: 'compare-and-set',
+    profile: 'updates-calm',
+    ...replacing({
+      file: 'node/messages/update-messages.js',
+      code: 'isPresence(update.condition) ? UpdateKind.WRITE_IF_PRESENT',
+      instead: 'false ? UpdateKind.WRITE_IF_PRESENT',
+    }),
+  },
+  {
+    name: 'digest-not-compared',
+    breaks: 'a write with a digest replaces a value that its caller never saw',
+    rule: 'Presence',
+    checker: 'compare-and-set',
+    profile: 'updates-calm',
+    ...replacing({
+      file: 'replication/coordinator/updates/update.js',
+      code: 'isPresent(condition, value)',
+      instead: 'value !== undefined',
+    }),
+  },
+  {
     name: 'expiry-by-the-ballot',
     breaks: 'an update finds an entry alive that has expired by the clock of an owner',
     rule: 'Accept',

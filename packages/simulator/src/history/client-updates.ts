@@ -8,6 +8,7 @@ import type { HistoryRecorder, UpdateAnswer, UpdateRequest } from '@kv/testing/c
 import { latin1 } from '../disk/record-scan.js';
 import type { PlannedOperation } from '../plan/plan.js';
 import type { World } from '../world/world.js';
+import { digestOf } from './digest.adapter.js';
 import type { EvidenceCollector } from './evidence.js';
 import { valueOf } from './planned-value.js';
 import { type Mark, markOfDelete, markOnWire } from './update-monitor.js';
@@ -44,6 +45,8 @@ export class ClientUpdates {
   readonly #ports: ClientUpdatesPorts;
   /** The last version that this client saw of each key. Its next condition expects that version. */
   readonly #seen = new Map<string, Version>();
+  /** The last value that an update of this client wrote or met, by key. A condition with a digest expects it. */
+  readonly #seenValues = new Map<string, string | undefined>();
   /** The versions in responses, by key and mark. `touch` and `increment` do not return them. */
   readonly #told = new Map<string, Version | undefined>();
 
@@ -97,6 +100,8 @@ export class ClientUpdates {
         if (isReplaced) return 'replaced';
         if (answer.kind === 'applied') this.saw(key, answer.version as Version);
         if (answer.kind === 'refused') this.saw(key, answer.current?.version as Version | undefined);
+        if (answer.kind === 'refused') this.#seenValues.set(key, answer.current?.value);
+        else if (request.kind === 'put') this.#seenValues.set(key, request.value);
         return answer.kind;
       },
       (error: unknown) => {
@@ -146,12 +151,20 @@ export class ClientUpdates {
     if (kind === 'delete-if-version' && seen !== undefined && !isUsed(markOfDelete(seen)))
       return { request: { kind: 'delete', expected: seen }, mark: markOfDelete(seen) };
     const value = valueOf(operation);
-    const expected = kind === 'put-if-absent' || seen === undefined ? 'absent' : seen;
+    const expected =
+      kind === 'put-if-absent' || seen === undefined ? 'absent' : this.#expected(operation, seen);
     const keepsTtl = expected !== 'absent' && id % 3 === 0;
     return {
       request: { kind: 'put', value, expected, ttlMs: keepsTtl ? 'kept' : ttlMs },
       mark: `put ${value}`,
     };
+  }
+
+  /** A quarter of the puts that replace an entry need only its presence, and half of those also its value. */
+  #expected({ id, key }: PlannedOperation, seen: Version): PutRequest['expected'] {
+    if (id % 4 !== 1) return seen;
+    const value = this.#seenValues.get(key);
+    return id % 8 === 1 || value === undefined ? 'present' : { value };
   }
 
   async #send(key: string, { request, mark }: Marked, limits: Limits): Promise<UpdateAnswer> {
@@ -178,6 +191,8 @@ export class ClientUpdates {
   }
 }
 
+type PutRequest = Extract<UpdateRequest, { kind: 'put' }>;
+
 interface Marked {
   readonly request: UpdateRequest;
   readonly mark: Mark;
@@ -193,9 +208,10 @@ function idOf(request: unknown): string {
   return (touchId ?? operationId)?.toString('hex') ?? '';
 }
 
-function conditionOf({ expected, ttlMs }: Extract<UpdateRequest, { kind: 'put' }>): PutIfOptions {
+function conditionOf({ expected, ttlMs }: PutRequest): PutIfOptions {
   const lifetime = ttlMs === 'kept' ? { keepTtl: true } : { ttlMs: ttlMs || undefined };
-  return expected === 'absent'
-    ? { ...lifetime, ifAbsent: true }
-    : { ...lifetime, ifVersion: expected as Version };
+  if (expected === 'absent') return { ...lifetime, ifAbsent: true };
+  if (expected === 'present') return { ...lifetime, ifPresent: true };
+  if ('value' in expected) return { ...lifetime, ifPresent: true, ifDigest: digestOf(expected.value) };
+  return { ...lifetime, ifVersion: expected as Version };
 }

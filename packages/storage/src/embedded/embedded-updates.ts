@@ -1,4 +1,12 @@
-import { addToCounter, checkedBy, parseCounter, sumAsNumber, type VersionFields } from '@kv/arguments';
+import {
+  addToCounter,
+  checkedBy,
+  type Condition,
+  isPresent,
+  parseCounter,
+  sumAsNumber,
+  type VersionFields,
+} from '@kv/arguments';
 import { KvError, toKvError } from '@kv/errors';
 import type { Version } from '@kv/hlc';
 
@@ -87,17 +95,27 @@ export class EmbeddedUpdates {
   /** @param condition if it is undefined, the write is always applied */
   async writeIf<ValueEncoding extends AnyEncoding>(
     { key, value, expiresAtMs }: Write,
-    condition: { readonly ifVersion: VersionFields | undefined } | undefined,
+    condition: Pick<Condition, 'ifVersion' | 'presence'> | undefined,
     decoder: ValueDecoder<ValueEncoding>,
   ): Promise<ConditionalResult<DecodedBy<ValueEncoding>>> {
     this.#keys.throwIfReadOnly();
     const current = this.read<ValueEncoding>(key, decoder);
-    if (condition !== undefined && !isSame(current?.version, condition.ifVersion)) {
+    if (condition !== undefined && !this.#passes(key, current?.version, condition)) {
       await this.settled(key);
       return { applied: false, current };
     }
     const version = await this.write(key, value, expiresAtMs ?? current?.expiresAtMs ?? 0);
     return { applied: true, version, previous: current?.value };
+  }
+
+  #passes(
+    key: Uint8Array,
+    version: Version | undefined,
+    { ifVersion, presence }: Pick<Condition, 'ifVersion' | 'presence'>,
+  ): boolean {
+    if (presence === undefined) return isSame(version, ifVersion);
+    const location = this.#keys.find(key);
+    return location !== 0 && isPresent(presence, valueBytesAt(this.#engine.memory, location));
   }
 
   /** @param expiresAtMs the expiry of the key if this call creates it */

@@ -225,7 +225,7 @@ export class OperationFactory<K extends AnyEncoding, V extends AnyEncoding> {
 
   #writeIf(
     { key, value, ttlMs, expiresAtMs }: Pick<ConditionalWrite, 'key' | 'value' | 'ttlMs' | 'expiresAtMs'>,
-    { ifVersion, keepTtl }: Condition,
+    { ifVersion, presence, keepTtl }: Condition,
     options: PutOptions,
   ): Operation<ConditionalResult<Decoded<V>>> {
     if ((options.consistency ?? 'linearizable') !== 'linearizable') {
@@ -235,15 +235,14 @@ export class OperationFactory<K extends AnyEncoding, V extends AnyEncoding> {
       );
     }
     const omitPrevious = omitsPrevious(options);
+    const { ignoreQuota } = options;
+    const replaces = ifVersion !== undefined || presence !== undefined;
     return conditionalWrite(
-      { key, value, ttlMs, expiresAtMs, ifVersion, keepTtl, omitPrevious, ignoreQuota: options.ignoreQuota },
+      { key, value, ttlMs, expiresAtMs, ifVersion, presence, keepTtl, omitPrevious, ignoreQuota },
       this.#boundsOf(options),
-      // A write on a version has replaced a value, but a fence does not tell which.
+      // A fence does not tell which value a write has replaced.
       (response) =>
-        this.#decodeConditional(
-          response,
-          omitPrevious || (ifVersion !== undefined && response.found === undefined),
-        ),
+        this.#decodeConditional(response, omitPrevious || (replaces && response.found === undefined)),
     );
   }
 

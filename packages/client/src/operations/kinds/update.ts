@@ -103,7 +103,7 @@ export class Update<T, Name extends UpdateName>
 /** A conditional put or delete, checked and encoded. */
 export interface ConditionalWrite extends Condition {
   readonly key: Buffer;
-  /** Without a value the write is a delete, which needs `ifVersion`. */
+  /** Without a value the write is a delete, which needs `ifVersion` or `presence`. */
   readonly value: Buffer | undefined;
   /** The result of `checkedLifetimeMs`: 0 means no expiry, and `undefined` means that the expiry has passed. */
   readonly ttlMs: number | undefined;
@@ -114,14 +114,17 @@ export interface ConditionalWrite extends Condition {
 }
 
 export function conditionalWrite<T>(
-  { key, value, ttlMs, expiresAtMs, omitPrevious, ifVersion, keepTtl, ignoreQuota }: ConditionalWrite,
+  write: ConditionalWrite,
   bounds: Bounds,
   decode: (response: ResponseOf<'putIf'>) => T,
 ): Operation<T> {
-  const ifAbsent = ifVersion === undefined;
+  const { key, value, ttlMs, expiresAtMs, omitPrevious, ifVersion, presence, keepTtl, ignoreQuota } = write;
+  const ifAbsent = ifVersion === undefined && presence === undefined;
+  const ifPresent = presence !== undefined || undefined;
+  const ifDigest = presence?.digest === undefined ? undefined : Buffer.from(presence.digest, 'hex');
   // A value that has expired already only removes the one that it replaces.
   if (value === undefined || (ttlMs === undefined && !ifAbsent)) {
-    const request = { key, omitPrevious, ifVersion, stampAbove: 0, stampNotAfter: 0 };
+    const request = { key, omitPrevious, ifVersion, ifPresent, ifDigest, stampAbove: 0, stampNotAfter: 0 };
     return new Update('deleteIf', request, bounds, decode);
   }
   const request = {
@@ -131,6 +134,8 @@ export function conditionalWrite<T>(
     omitPrevious,
     ifAbsent,
     ifVersion,
+    ifPresent,
+    ifDigest,
     keepTtl,
     urgent: bounds.isUrgent,
     ignoreQuota: ignoreQuota === true || undefined,

@@ -24,8 +24,13 @@ export function describeLock(lock: LockOperation): string {
 function describeRequest(key: string, request: UpdateRequest): string {
   if (request.kind === 'increment') return `increment ${key} by ${request.by}`;
   if (request.kind === 'touch') return `touch ${key}`;
-  const condition = request.expected === 'absent' ? 'absent' : textOfVersion(request.expected);
+  const condition = describeCondition(request.expected);
   return `${request.kind} ${key}${request.kind === 'put' ? ` = ${request.value}` : ''} if ${condition}`;
+}
+
+function describeCondition(expected: Extract<UpdateRequest, { kind: 'put' }>['expected']): string {
+  if (typeof expected === 'string') return expected;
+  return 'value' in expected ? `value ${expected.value}` : textOfVersion(expected);
 }
 
 function describeAnswer(answer: UpdateAnswer): string {

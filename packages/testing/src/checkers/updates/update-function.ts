@@ -15,6 +15,8 @@ export function appliesTo(request: UpdateRequest, found: Found): boolean {
     case 'put':
     case 'delete':
       if (request.expected === 'absent') return entry === undefined;
+      if (request.expected === 'present') return entry !== undefined;
+      if ('value' in request.expected) return entry?.value === request.expected.value;
       return entry !== undefined && isSameVersion(entry.version, request.expected);
     case 'increment':
       return counterOf(entry?.value) !== undefined;

@@ -27,7 +27,8 @@ export type UpdateRequest =
   | {
       readonly kind: 'put';
       readonly value: string;
-      readonly expected: Version | 'absent';
+      /** With `value`, the key must have that value, at any version. */
+      readonly expected: Version | 'absent' | 'present' | { readonly value: string };
       readonly ttlMs: number | 'kept';
     }
   | { readonly kind: 'delete'; readonly expected: Version }
