@@ -42,6 +42,9 @@ const zeros = {
    */
   failedChecks: 0,
   disturbedCommits: 0,
+  /** Commits that a merged commit has answered, and steps of other commits that shared their rounds (rules *Merged commits* and *Merged steps*). */
+  mergedCommits: 0,
+  mergedSteps: 0,
   /** Reads and updates that had to wait for an intent, and the transactions that were closed for them (rule *Blocked keys*). */
   intentWaits: 0,
   closedTransactions: 0,

@@ -12,6 +12,11 @@ interface Lane {
   readonly waiting: (() => void)[];
 }
 
+/** Smaller records need no pacing, because a commit has only `commitStepsAtOnce` steps in flight. */
+export function isPaced(recordBytes: number): boolean {
+  return recordBytes * commitStepsAtOnce > commitBytesAtOnce;
+}
+
 export class RewritePacer {
   readonly #lanes = new Map<string, Lane>();
 
@@ -20,7 +25,7 @@ export class RewritePacer {
    * the batch has no step of a transaction.
    */
   turnOf(batch: readonly QueuedUpdate[], recordBytes: number): Promise<() => void> | undefined {
-    if (recordBytes * commitStepsAtOnce <= commitBytesAtOnce) return undefined;
+    if (!isPaced(recordBytes)) return undefined;
     const step = batch.map(({ request }) => request.update).find((update) => 'id' in update);
     if (step === undefined) return undefined;
     const name = `${step.id.timestamp}@${step.id.node}`;

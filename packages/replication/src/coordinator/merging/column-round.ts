@@ -5,7 +5,7 @@
 import type { Answers } from '../../messages/answers.js';
 import type { Incarnation } from '../../messages/replies.js';
 import type { Context } from '../context.js';
-import { type AskedFirst, type Ballot, type Message, type Question, Round } from './round.js';
+import { type AskedFirst, type Ballot, type Message, type Question, Round } from '../updates/round.js';
 
 /** The reply of one owner. The answer about the key at `index` lies at `first + index`. */
 export interface Column<All> {
