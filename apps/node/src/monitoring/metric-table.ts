@@ -230,6 +230,10 @@ export const metricTable: Readonly<Record<string, Plain | Labelled>> = {
     ({ coordinator: c }) => ({ check: c.failedChecks, disturbed: c.disturbedCommits }),
     'reason',
   ],
+  kv_commits_merged_total: [
+    'Counts the commits that ended in a merged commit, which is the cheapest way. They all lay in one replica set.',
+    ({ coordinator: c }) => c.mergedCommits,
+  ],
   kv_fences_total: [
     'Counts how often a client asked for the outcome of an atomic operation whose reply was lost, by that outcome.',
     ({ coordinator: c }) => ({

@@ -37,7 +37,8 @@ export class KeyTurns {
   /** Replaces the keys that commits wait for. Their queues pause after one batch, so that a commit gets all its keys at once. */
   want(names: ReadonlySet<KeyName>): void {
     this.#wanted = names;
-    for (const name of this.#parked.keys()) if (!this.#holders.has(name) && !names.has(name)) this.#wake(name);
+    for (const name of this.#parked.keys())
+      if (!this.#holders.has(name) && !names.has(name)) this.#wake(name);
   }
 
   /** Returns undefined if the key's queue may run a batch now. @param hasRun says that it has just run one */
