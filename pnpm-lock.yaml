@@ -139,9 +139,6 @@ importers:
       '@types/node':
         specifier: 26.6.13
         version: 26.6.13
-      '@typescript/native':
-        specifier: npm:typescript@7.1.2
-        version: typescript@7.1.2
       fast-check:
         specifier: 5.0.1
         version: 5.0.1
@@ -181,6 +178,9 @@ importers:
       turbo:
         specifier: 2.11.20
         version: 2.11.20
+      typescript:
+        specifier: 7.1.2
+        version: 7.1.2
       uplot:
         specifier: 1.6.32
         version: 1.6.32

@@ -15,7 +15,7 @@ export class SetUpFailed extends Error {
 }
 
 const stampFile = join(root, 'node_modules', '.kv-setup');
-const tsc = 'node_modules/@typescript/native/bin/tsc';
+const tsc = 'node_modules/typescript/bin/tsc';
 
 /**
  * Installs and builds, unless the build is current. `KV_SKIP_SETUP=1` asks to use the build as it is: a rebuild would replace

@@ -1,4 +1,5 @@
 import { afterEach, expect, it } from '@jest/globals';
+import type { KvError } from '@kv/errors';
 import { ChangeRequest } from '@kv/proto';
 
 import type { NodeComposition, NodeOptions } from '../src/index.js';
@@ -156,7 +157,8 @@ it.each([0, 280])('tells a burst beside %i other keys that eviction is behind', 
   const putCached = (key: string) =>
     cluster.node('a').coordinator.put({ ...request(key), value, wantPrevious: false });
   const outcomes = await Promise.allSettled(keysOf('cache:', 400).map(putCached));
-  const reasons = outcomes.flatMap((outcome) => (outcome.status === 'rejected' ? outcome.reason.reason : []));
+  const refused = outcomes.filter((outcome) => outcome.status === 'rejected');
+  const reasons = refused.map(({ reason }) => (reason as KvError).reason);
   expect(new Set(reasons)).toEqual(new Set(['eviction-behind']));
   await sleep(10_000);
   await putCached('cache:later');

@@ -20,7 +20,7 @@ function start(id: string, composition: NodeComposition = {}) {
 
 async function startWith(
   keys: number,
-  { ids = ['a', 'b', 'c'], composition = {}, ...options } = {} as Setting,
+  { ids = ['a', 'b', 'c'], composition = {}, ...options }: Setting = {},
 ) {
   partitions = options.partitions ?? 2;
   cluster = createInMemoryCluster(ids.length);

@@ -86,7 +86,7 @@ describe('the examples of docs/GUIDE.md', () => {
     for (const { name, source } of [...examples, ...embeddedExamples, ...referenceExamples])
       await writeFile(join(folder, `${name}.mts`), source);
     await writeFile(join(folder, 'tsconfig.json'), JSON.stringify({ compilerOptions, include: ['*.mts'] }));
-    return node([join(workspace, 'node_modules/@typescript/native/bin/tsc')]).then(
+    return node([join(workspace, 'node_modules/typescript/bin/tsc')]).then(
       () => '',
       (error: unknown) => `${String(error)}${(error as { stdout: string }).stdout}`,
     );

@@ -18,12 +18,12 @@ async function takeTurns(
   const loop = async (client: KvClient): Promise<void> => {
     while (nowMs() < endMs) {
       const askedMs = nowMs();
-      const { permit, token, release } = await client.lock('job', options);
+      const lock = await client.lock('job', options);
       holders += 1;
-      turns.push({ waitMs: nowMs() - askedMs, holders, permit, token });
+      turns.push({ waitMs: nowMs() - askedMs, holders, permit: lock.permit, token: lock.token });
       await sleep(holdMs);
       holders -= 1;
-      await release();
+      await lock.release();
     }
   };
   await Promise.all(clients.map(loop));
@@ -134,9 +134,9 @@ describe('clients that wait for a lock', () => {
       for (const waiter of waiters) {
         await world.sleep(8_000);
         turns.push(
-          waiter.lock('job').then(({ release }) => {
+          waiter.lock('job').then((lock) => {
             served.push(waiter);
-            return release();
+            return lock.release();
           }),
         );
       }

@@ -14,7 +14,7 @@ function write(path: string, text: string): void {
   writeFileSync(join(clone, path), text, { mode: 0o755 });
 }
 
-const compiler = 'node_modules/@typescript/native/bin/tsc';
+const compiler = 'node_modules/typescript/bin/tsc';
 const edit = (word: string) => write('apps/cli/src/main.js', `console.log('${word}');`);
 const breakTheBuild = () => write(compiler, 'process.exit(1);');
 const kv = (skipSetUp = '') =>

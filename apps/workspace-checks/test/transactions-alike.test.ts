@@ -238,14 +238,14 @@ describe.each<[string, () => Store | Promise<Store>]>([
   });
 
   it('lets timers fire while a transaction or an update keeps conflicting with its own function', async () => {
-    // eslint-disable-next-line no-restricted-syntax -- The test waits for this timer, however late it fires.
+    // The test waits for this timer, however late it fires.
     const signal = AbortSignal.timeout(20);
     const nesting = async (tx: Transaction<'utf8', 'json'>) => {
       tx.put('outer', await tx.has('inner'));
       await store.transaction((inner) => inner.put('inner', 1));
     };
     await expect(store.transaction(nesting, { signal })).rejects.toMatchObject({ name: 'TimeoutError' });
-    // eslint-disable-next-line no-restricted-syntax -- The test waits for this timer, however late it fires.
+    // The test waits for this timer, however late it fires.
     const calm = AbortSignal.timeout(20);
     const updated = store.update('restless', async () => {
       if (!calm.aborted) await store.put('restless', 1);

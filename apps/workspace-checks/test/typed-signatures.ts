@@ -215,7 +215,7 @@ export async function helperKeepsItsTypes(tx: Transaction, stored: StoreTransact
   const [text, entry, all] = [
     await tx.get('a'),
     await stored.getEntry('a'),
-    // eslint-disable-next-line @typescript-eslint/unbound-method -- The methods of a transaction need no this.
+    // oxlint-disable-next-line typescript/unbound-method -- The methods of a transaction need no this.
     await Promise.all(['a'].map(tx.get)),
   ];
   is<string | undefined>()(text);

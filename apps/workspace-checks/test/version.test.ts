@@ -29,9 +29,3 @@ it('the tarballs and images in the documents and the deploy files are named afte
   ]);
   expect(new Set(named.map((match) => match[1]))).toEqual(new Set([version]));
 });
-
-it('the command tsc is the compiler of a git install, although two versions of TypeScript provide it', () => {
-  const printed = execSync(`"${join(root, 'node_modules/.bin/tsc')}" --version`, { encoding: 'utf8' });
-  const installed = printed.trim().replace('Version ', 'npm:typescript@');
-  expect(rootManifest).toMatchObject({ devDependencies: { '@typescript/native': installed } });
-});

@@ -30,7 +30,7 @@ function kvWatch(line: string, io: Partial<CliIo> = {}) {
   }).finally(() => [stdout.end(), stderr.end()]);
   const linesOf = (input: PassThrough) => {
     const lines = createInterface({ input })[Symbol.asyncIterator]();
-    return async () => (await lines.next()).value as string | undefined;
+    return async () => (await lines.next()).value;
   };
   const ctrlC = (): Promise<number> => {
     interrupt.abort();

@@ -33,7 +33,7 @@ export class Cursor<Item> {
     this.#ownsView = snapshot === undefined;
     this.#view = snapshot?.view ?? store.view();
     this.#range = rangeOf(options);
-    // eslint-disable-next-line @typescript-eslint/no-unnecessary-condition -- A caller in JavaScript may pass null.
+    // A caller in JavaScript may pass null.
     this.#signal = options.signal ?? undefined;
     this.#itemsOf = itemsOf;
     this.#left = this.#range;

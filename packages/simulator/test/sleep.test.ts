@@ -15,7 +15,7 @@ const reads: Record<string, (client: KvClient) => Promise<unknown>> = {
   'a scan': async (client) => (await client.scan({ prefix: 's' }).next()).value?.value,
   'a failed condition': async (client) => {
     const result = await client.put('session', 'bob', { ifAbsent: true });
-    return result.applied ? undefined : result.current?.value;
+    return result.applied ? undefined : result.current.value;
   },
   'the previous value': async (client) => {
     const { previous } = await client.delete('session');

@@ -16,7 +16,7 @@ async function steadily(
     running.push(
       operate(count).then(
         () => (result.slowestMs = Math.max(result.slowestMs, nowMs() - beganAtMs)),
-        (error: Error) => result.errors.push(error.message),
+        (error: unknown) => result.errors.push((error as Error).message),
       ),
     );
     await sleep(pauseMs);

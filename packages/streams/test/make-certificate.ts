@@ -50,7 +50,7 @@ export function makeCertificate(name: string, options: CertificateOptions = {}):
   const lines = whole.toString('base64').replaceAll(/.{1,64}/g, '$&\n');
   return {
     cert: `-----BEGIN CERTIFICATE-----\n${lines}-----END CERTIFICATE-----\n`,
-    key: privateKey.export({ type: 'pkcs8', format: 'pem' }).toString(),
+    key: privateKey.export({ type: 'pkcs8', format: 'pem' }),
     ...{ subject, privateKey, expiresAtMs: nowMs + endsInMs },
   };
 }

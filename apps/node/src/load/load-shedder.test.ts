@@ -43,7 +43,7 @@ describe('load shedding', () => {
 });
 
 it('a scan counts for as long as somebody reads it', async () => {
-  // eslint-disable-next-line @typescript-eslint/require-await -- the scan of a coordinator is one
+  // oxlint-disable-next-line typescript/require-await -- the scan of a coordinator is one
   const scan = async function* () {
     yield { entries: [], next: undefined };
   };

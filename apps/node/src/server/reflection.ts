@@ -44,7 +44,7 @@ export function reflectionMethods(): readonly (readonly [string, ServedMethod])[
   return [path, path.replace('.v1.', '.v1alpha.')].map((name) => [name, method]);
 }
 
-// eslint-disable-next-line @typescript-eslint/require-await -- the library asks for an asynchronous iterable
+// oxlint-disable-next-line typescript/require-await -- the library asks for an asynchronous iterable
 async function* one<T>(value: T): AsyncGenerator<T, void, undefined> {
   yield value;
 }

@@ -100,8 +100,8 @@ function refuseWrites({ client }: SimulatedGateway, refusedKey: string): void {
     Promise.reject(new KvError('permission-denied', 'no right', { outcome: 'not-applied' }));
   const put = client.put.bind(client);
   const commit = client.commit.bind(client);
-  client.put = ((key, value, options) =>
-    String(key) === refusedKey ? refuse() : put(key, value, options as object)) as typeof put;
+  client.put = (key, value, options) =>
+    String(key) === refusedKey ? refuse() : put(key, value, options as object);
   client.commit = (request, options) =>
     [...(request.writes ?? [])].some(({ key }) => String(key) === refusedKey)
       ? refuse()
@@ -115,10 +115,11 @@ async function longestMsOf(
   { commands, pauseMs, isOver }: { commands: string[]; pauseMs: number; isOver: () => boolean },
 ): Promise<number> {
   let longestMs = 0;
-  for (; !isOver(); await sleep(pauseMs)) {
+  while (!isOver()) {
     const beganMs = nowMs();
     expect((await client.pipeline(...commands)).join()).not.toMatch(/-[A-Z]/);
     longestMs = Math.max(longestMs, nowMs() - beganMs);
+    await sleep(pauseMs);
   }
   return longestMs;
 }

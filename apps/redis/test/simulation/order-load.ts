@@ -54,7 +54,9 @@ export class OrderLoad {
   async playRound(pauseMsMax: number, { isHealthy }: { readonly isHealthy: boolean }): Promise<void> {
     const beganMs = this.#world.nowMs();
     const prefix = `${this.#lastId}:`;
-    const all = this.#connections.map((_, index) => ['a', 'b', 'c'].map((name) => prefix + name + index));
+    const all = this.#connections.map((_, index) =>
+      ['a', 'b', 'c'].map((name) => `${prefix}${name}${index}`),
+    );
     const comeAndGo = this.#world.random.below(2) === 0;
     const connections = await Promise.all(
       all.map((own, index) => {

@@ -87,7 +87,7 @@ test.each(bugs)('the checks catch a planted bug: %s', async (_, violation, plant
 test('the checks catch a planted bug: a kept collection counts as current without a new read of its version', async () => {
   const { violations } = await runGateways(5, (client) => {
     const getEntry = client.getEntry.bind(client);
-    const getMetadata = client.getMetadata!.bind(client);
+    const getMetadata = client.getMetadata.bind(client);
     const fetched = new Map<string, EntryMetadata | undefined>();
     client.getEntry = async (key, options) => {
       const entry = await getEntry(key, options);

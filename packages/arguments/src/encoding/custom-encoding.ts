@@ -6,7 +6,7 @@ import { isBytes, nameOfType } from './bytes.js';
 import type { Codec } from './codec.js';
 
 /** An encoding that the application supplies, for example for Dates, BigInts or MessagePack. */
-// eslint-disable-next-line @typescript-eslint/no-explicit-any -- whatever type it is for
+// oxlint-disable-next-line typescript/no-explicit-any -- whatever type it is for
 export interface CustomEncoding<Value = any> {
   /** Error messages call the encoding by this name. */
   readonly name: string;

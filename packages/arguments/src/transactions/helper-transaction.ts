@@ -1,4 +1,4 @@
-/* eslint-disable @typescript-eslint/unified-signatures, @typescript-eslint/no-unnecessary-type-parameters -- The comment of the interface says why. */
+/* oxlint-disable typescript/unified-signatures, typescript/no-unnecessary-type-parameters -- The comment of the interface says why. */
 import type { Transaction, TransactionEntry } from './transaction.js';
 
 type PutOptions = Parameters<Transaction<never, never, never, never>['put']>[2];

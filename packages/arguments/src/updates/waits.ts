@@ -63,7 +63,7 @@ export class Waits {
       const fail = (reason: unknown): void => {
         end();
         takeBack();
-        // eslint-disable-next-line @typescript-eslint/prefer-promise-reject-errors -- A signal's reason may be anything.
+        // oxlint-disable-next-line typescript/prefer-promise-reject-errors -- A signal's reason may be anything.
         reject(reason);
       };
       const onAbort = (): void => fail(signal!.reason);

@@ -62,7 +62,7 @@ async function follow({
 
 function recordPauses(): number[] {
   const pausesMs: number[] = [];
-  // eslint-disable-next-line @typescript-eslint/unbound-method -- the spy calls it on its own instance
+  // oxlint-disable-next-line typescript/unbound-method -- the spy calls it on its own instance
   const { begin } = Pause.prototype;
   jest.spyOn(Pause.prototype, 'begin').mockImplementation(function (this: Pause) {
     const index = pausesMs.push(Infinity) - 1;

@@ -237,7 +237,7 @@ describe('updates of the embedded store', () => {
 
   it('delete can still be handed to forEach', async () => {
     await store.put('k', 'v');
-    // eslint-disable-next-line @typescript-eslint/no-misused-promises -- as applications do it
+    // oxlint-disable-next-line typescript/no-misused-promises -- as applications do it
     ['k'].forEach(store.delete.bind(store));
     expect(store.has('k')).toBe(false);
   });

@@ -13,7 +13,7 @@ export function refuseLonger(role: 'key' | 'value', bytes: Uint8Array, bytesMax:
 
 /** Returns a promise that rejects with what was thrown, because a write never throws. */
 export function rejection(error: unknown): Promise<never> {
-  // eslint-disable-next-line @typescript-eslint/prefer-promise-reject-errors -- what was thrown, as it was
+  // oxlint-disable-next-line typescript/prefer-promise-reject-errors -- what was thrown, as it was
   return Promise.reject(error);
 }
 

@@ -77,7 +77,7 @@ class ManyOperations<Item, T> implements Waiter<T> {
   proceed(): void {
     if (!this.#isDrawing) {
       if (this.#context === undefined) this.#draw();
-      else this.#context.runInAsyncScope(this.#draw, this);
+      else this.#context.runInAsyncScope(() => this.#draw());
     }
     if (this.#underWay > 0) return;
     if (this.#failure !== undefined) this.#outcome.reject(this.#failure.reason);

@@ -88,7 +88,7 @@ export function openMirror<K, V>(
     const mirror = new WatchedMirror(options, ports.clock, (reason) => {
       cancel();
       signal?.removeEventListener('abort', onAbort);
-      // eslint-disable-next-line @typescript-eslint/prefer-promise-reject-errors -- A signal's reason may be anything.
+      // oxlint-disable-next-line typescript/prefer-promise-reject-errors -- A signal's reason may be anything.
       reject(reason);
     });
     if (signal !== undefined) listenToMany(signal, onAbort);
@@ -276,7 +276,7 @@ class WatchedMirror<K, V> implements Mirror<V, K> {
       try {
         listener(event);
       } catch (error) {
-        // eslint-disable-next-line @typescript-eslint/prefer-promise-reject-errors -- It is passed on as it was thrown.
+        // oxlint-disable-next-line typescript/prefer-promise-reject-errors -- It is passed on as it was thrown.
         void Promise.reject(error);
       }
     }
