@@ -12,7 +12,6 @@ export { softwareVersion } from './version.js';
 export { memberMemoryIntervalMs } from './limits.js';
 export { scatteredFounding } from './membership/identity/cluster-identity.js';
 export { writeNodeFile } from './membership/identity/node-file.js';
-export { runOperation } from './server/single-call.js';
 export type { NodeComposition, NodeObserver, NodeWatchesPorts, OpenedEvent } from './simulator-hooks.js';
 export type { FixedPlacement } from './membership/views/placement.js';
 

@@ -51,7 +51,6 @@ it('takes neither a touch nor a later attempt with the same id for the attempt',
 });
 
 const touch = { kind: 'touch', ttlMs: 60_000 } as const;
-const ofTouch = (sent: Attempt) => ({ ...sent, isOfTouch: true });
 
 it('tells the version of a touch behind an increment, and clears a touch that never came', async () => {
   await grown('b', 'c');
@@ -59,29 +58,16 @@ it('tells the version of a touch behind an increment, and clears a touch that ne
   const [sent, lost] = [attempt(2), attempt(3)];
   const { after } = await send(sent, touch);
   await send(attempt(4));
-  expect(await fence('b', ofTouch(sent))).toMatchObject({ receipt: { version: after!.version } });
-  expect(await fence('b', ofTouch(lost))).toEqual({ outcome: 'not-applied' });
+  expect(await fence('b', sent)).toMatchObject({ receipt: { version: after!.version } });
+  expect(await fence('b', lost)).toEqual({ outcome: 'not-applied' });
 });
 
-it('does not clear a touch whose id a node of 0.15 may have dropped', async () => {
-  await grown('b', 'c');
-  await send(attempt(1));
-  const sent = attempt(2);
-  await at('a').update({ ...sent, update: touch });
-  await send(attempt(3));
-  expect(await fence('b', ofTouch(sent))).toEqual({
-    outcome: 'unknown',
-    reason: expect.stringContaining('0.15'),
-  });
-});
-
-it('clears a touch although one without an id came after its upper bound', async () => {
+it('traces past a touch without an id', async () => {
   await grown('b', 'c');
   await send(attempt(1));
   const lost = attempt(2);
-  const upperBound = plusMs(lost.lowerBound, 1);
-  await at('a').update({ key, update: touch, lowerBound: upperBound });
-  expect(await fence('b', ofTouch({ ...lost, upperBound }))).toEqual({ outcome: 'not-applied' });
+  await at('a').update({ key, update: touch });
+  expect(await fence('b', lost)).toEqual({ outcome: 'not-applied' });
 });
 
 it.each([

@@ -190,11 +190,10 @@ export async function mirrors(client: KvClient): Promise<[Mirror, Mirror<Cart>]>
   return [await tenant.mirror(), await tenant.typed<Cart>().mirror({ bytesMax: 1_000 })];
 }
 
-export async function mirrorsInTheLongForm(client: KvClient, binary: KvClient<'binary'>): Promise<void> {
-  const carts: Mirror<string | Uint8Array, string, Cart> = await client.typed<Cart>().mirror();
+export async function namedMirrors(client: KvClient, binary: KvClient<'binary'>): Promise<void> {
+  const carts: Mirror<Cart> = await client.typed<Cart>().mirror();
   is<Cart | undefined>()(carts.get('a'));
-  const short: Mirror<Cart> = carts;
-  is<Cart | undefined>()(short.get(Buffer.from('a')));
+  is<Cart | undefined>()(carts.get(Buffer.from('a')));
   const byBytes: Mirror<string, Uint8Array> = await binary.mirror();
   is<string | undefined>()(byBytes.get('a'));
   // @ts-expect-error A key is no number.

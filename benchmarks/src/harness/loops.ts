@@ -78,10 +78,7 @@ export async function fill(
   function* entries(): Generator<readonly [string, string]> {
     for (let number = 0; number < count; number += 1) yield entryOf(number);
   }
-  const results = await client.putMany(entries(), { previous: false, timeoutMs: 60_000 });
-  // The client of release 0.15 resolves with the errors of its keys.
-  const failed = results.find((result) => result instanceof Error);
-  if (failed !== undefined) throw failed;
+  await client.putMany(entries(), { previous: false, timeoutMs: 60_000 });
 }
 
 /** Polls until the condition holds. */

@@ -57,13 +57,14 @@ type MaybePromise<T> = T | Promise<T>;
 export interface Methods {
   readonly clusterId?: string;
   readonly answer?: Answer;
+  readonly onRequest?: (request: SessionRequest) => void;
   readonly range?: KVServiceImplementation['range'];
   readonly scan?: KVServiceImplementation['scan'];
   readonly export?: KVServiceImplementation['export'];
 }
 
 export async function serve(
-  { clusterId = 'c', answer, range, scan, export: pages }: Methods,
+  { clusterId = 'c', answer, onRequest, range, scan, export: pages }: Methods,
   port = 0,
 ): Promise<Served> {
   const unimplemented = (): never => {
@@ -84,7 +85,8 @@ export async function serve(
     export: pages ?? unimplemented,
     range: range ?? unimplemented,
     scan: scan ?? unimplemented,
-    session: (requests, context) => serveSession(requests, context, answer ?? unimplemented),
+    session: (requests, context) =>
+      serveSession(requests, context, { answer: answer ?? unimplemented, onRequest }),
   });
   server.add(askedOfEveryNode, {
     status: () => Promise.resolve(status),
@@ -99,7 +101,7 @@ export async function serve(
 async function* serveSession(
   requests: AsyncIterable<SessionRequest>,
   context: CallContext,
-  answer: Answer,
+  { answer, onRequest }: { readonly answer: Answer; readonly onRequest: Methods['onRequest'] },
 ): AsyncGenerator<SessionResponse, void> {
   const results: OperationResult[] = [];
   const cancelled = new Map<number, () => void>();
@@ -118,6 +120,7 @@ async function* serveSession(
   };
   void (async () => {
     for await (const request of requests) {
+      onRequest?.(request);
       for (const id of request.cancelled) cancelled.get(id)?.();
       for (const operation of request.operations) void begin(operation);
     }

@@ -1,20 +1,11 @@
 import { describe, expect, it } from '@jest/globals';
-import { KvError } from '@kv/errors';
 
 import { answerLost, requestLost, twoClients } from './two-clients.js';
 
-const unknownOperation = {
-  fail: new KvError('invalid-argument', 'the operation asks for nothing this node knows', {
-    outcome: 'not-applied',
-    reason: 'unknown-operation',
-  }),
-};
-
 /** Starts with a stored key `k`, and with a client that knows its nodes. */
-async function start({ isAlone = false } = {}) {
+async function start() {
   const clients = twoClients();
   const { cluster, client, settle } = clients;
-  cluster.node('b:1').up = !isAlone;
   cluster.stored.set('k', Buffer.from('v'));
   await settle(client.get('k'));
   cluster.messages.length = 0;
@@ -39,8 +30,7 @@ describe('a touch', () => {
     cluster.fenceAnswers.push({ version: { timestamp: cluster.serverTime(), node: 65_536 } });
     expect(await settle(client.touch('k', { keepTtl: false }))).toBe(true);
     expect(sent('touch')).toHaveLength(1);
-    expect(sent('fence')).toMatchObject([{ touchId: sent('touch')[0]!['operationId'] as Buffer }]);
-    expect(sent('fence')[0]).not.toHaveProperty('operationId');
+    expect(sent('fence')).toMatchObject([{ operationId: sent('touch')[0]!['operationId'] as Buffer }]);
   });
 
   it('that never arrived is sent again, above the bound of the first attempt', async () => {
@@ -49,27 +39,5 @@ describe('a touch', () => {
     expect(await settle(client.touch('k', { keepTtl: false }))).toBe(true);
     const [first, second] = sent('touch');
     expect(second!['stampAbove']).toBeGreaterThanOrEqual(first!['stampNotAfter'] as number);
-  });
-});
-
-describe('a touch at a node of 0.15', () => {
-  it('becomes a call of its own after one refusal, until the node has restarted', async () => {
-    const { cluster, client, settle, batched } = await start({ isAlone: true });
-    cluster.faults.touch.push(unknownOperation);
-    const touch = async () => expect(await settle(client.touch('k', { keepTtl: false }))).toBe(true);
-    await touch();
-    await touch();
-    expect(batched()).toBe(1);
-    cluster.node('a:1').disconnect();
-    await touch();
-    expect(batched()).toBe(2);
-  });
-
-  it('ends unknown, and is not repeated, if no fence can tell what became of it', async () => {
-    const { cluster, client, sent, settle } = await start();
-    cluster.faults.touch.push(unknownOperation, answerLost);
-    await expect(settle(client.touch('k', { keepTtl: false }))).rejects.toMatchObject({ outcome: 'unknown' });
-    expect(sent('touch')).toHaveLength(2);
-    expect(sent('fence')).toHaveLength(1);
   });
 });

@@ -40,5 +40,5 @@ export const freezeCheckMs = 1_000;
  */
 export const messageBytesReceivedMax = 16 * 1024 * 1024;
 
-/** The longest timeout that a call tells its node, which is over eleven days. Nodes of 0.15 refuse more than nine digits. */
+/** The longest timeout that a call tells its node, which is over eleven days. */
 export const toldTimeoutMsMax = 999_999_999;

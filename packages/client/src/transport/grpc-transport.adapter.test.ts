@@ -13,7 +13,7 @@ import {
   type OperationResult,
   PreviousState,
   PutResponse,
-  TouchRequest,
+  SessionRequest,
 } from '@kv/proto';
 import { ticking } from '@kv/testing';
 import { createServer, type Server, ServerError, Status } from 'nice-grpc';
@@ -288,7 +288,7 @@ describe('the gRPC transport', () => {
     await once(server.listen(0, '127.0.0.1'), 'listening');
     cleanups.push(() => void server.close());
     const connection = connect(`127.0.0.1:${(server.address() as AddressInfo).port}`);
-    await expect(connection.touch!(TouchRequest.create(), { signal: never() })).rejects.toMatchObject({
+    await expect(connection.status({}, { signal: never() })).rejects.toMatchObject({
       code: 'unavailable',
       outcome: 'not-applied',
     });
@@ -349,6 +349,23 @@ describe('the gRPC transport', () => {
     exchange.cancel(0);
     await exchanged(connection, [get('c')]).done;
     expect(asked).toEqual(['b', 'c']);
+  });
+
+  it('never sends an empty request, whose zero bytes a frame socket would take for a ping', async () => {
+    const sizes: number[] = [];
+    const { endpoint } = await serve({
+      answer: () => found('v'),
+      onRequest: ({ operations, cancelled }) => sizes.push(operations.length + cancelled.length),
+    });
+    const connection = connect(endpoint);
+    exchanged(connection, [get()]).exchange.cancel(0);
+    const answered = exchanged(connection, [get(), get()]);
+    await answered.done;
+    answered.exchange.cancel(0);
+    exchanged(connection, []);
+    await exchanged(connection, [get(), get(), get()]).done;
+    expect(SessionRequest.encode(SessionRequest.create()).finish()).toHaveLength(0);
+    expect(sizes).toEqual([2, 3]);
   });
 
   it('carries values of a mebibyte and larger answers', async () => {

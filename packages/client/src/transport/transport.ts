@@ -22,8 +22,6 @@ import type {
   StatusResponse,
   TopRequest,
   TopResponse,
-  TouchRequest,
-  TouchResponse,
   UsageRequest,
   UsageResponse,
   WatchRequest,
@@ -94,8 +92,6 @@ export interface ClientConnection {
    * transport neither orders them nor waits for one before it sends the next.
    */
   exchange(operations: readonly Operation[], sink: ExchangeSink): Exchange;
-  /** Only a node of 0.15 gets this call, because it refuses a touch in a batch. */
-  touch?(request: TouchRequest, options: CallOptions): Promise<TouchResponse>;
   /** If a transport leaves out this call or another optional one, the client's method fails with `unimplemented`. */
   range?(request: RangeRequest, options: CallOptions): Promise<RangeResponse>;
   vitals?(request: VitalsRequest, options: CallOptions): Promise<VitalsResponse>;

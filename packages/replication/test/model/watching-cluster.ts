@@ -39,7 +39,7 @@ export async function createWatchingCluster(options: ClusterOptions = {}) {
     isHealthy: (member) => members[member - 1]!.link === 'up' && !state.silent.includes(member),
     probeNow: () => void (state.probes += 1),
     isBusy: () => state.isBusy,
-    cuts: { areKnownToAll: () => true, take: () => Promise.reject(new Error('the model has no images')) },
+    cuts: { take: () => Promise.reject(new Error('the model has no images')) },
     epoch: () => 1,
     refusal: () => state.refusal,
   });

@@ -1,5 +1,5 @@
 import { zeroTimestamp } from '@kv/hlc';
-import type { FenceRequest, FenceResponse, Operation } from '@kv/proto';
+import type { FenceResponse, OperationResult } from '@kv/proto';
 import { type Decisions, soundDecisions, type Update } from '@kv/replication';
 
 import type { DeliberateBug } from './deliberate-bug.js';
@@ -8,7 +8,6 @@ import { changed, changingConnections, deciding } from './seams.js';
 const { receiptsOf, waitsForIntent } = soundDecisions;
 const needlessDoubt = { checker: 'available', profile: 'outcomes' } as const;
 const appliedTwice = { checker: 'compare-and-set', profile: 'outcomes' } as const;
-const touchedTwice = { checker: 'compare-and-set', profile: 'outcomes-while-upgrading' } as const;
 
 /** Bugs in finding out what became of an attempt whose answer was lost. */
 export const receiptBugs: readonly DeliberateBug[] = [
@@ -41,28 +40,17 @@ export const receiptBugs: readonly DeliberateBug[] = [
     name: 'touch-without-receipt',
     breaks: 'a touch has no receipt, so a trace cannot pass it',
     rule: 'Receipts',
-    checker: 'available',
-    profile: 'outcomes-while-upgrading',
+    ...needlessDoubt,
     composition: withoutReceiptsOf('touch'),
   },
   {
     name: 'touch-is-repeated',
     breaks: 'a client repeats a touch whose outcome is unknown, whatever its fence has found',
     rule: 'Update retries',
-    ...touchedTwice,
-    ...changingFences((fence, { touchId }) =>
-      touchId === undefined ? fence : { serverTime: fence.serverTime, notApplied: true },
+    ...appliedTwice,
+    ...changingFences((fence, isOfTouch) =>
+      isOfTouch ? { serverTime: fence.serverTime, notApplied: true } : fence,
     ),
-  },
-  {
-    name: 'touch-fenced-like-others',
-    breaks: 'a fence passes the receipt of its own touch, whose id an older node has dropped',
-    rule: 'Tracing',
-    ...touchedTwice,
-    composition: () => ({}),
-    clientTransport: changingConnections((sound) => ({
-      exchange: (operations, sink) => sound.exchange(operations.map(withoutTouchId), sink),
-    })),
   },
   {
     name: 'receipts-stay-at-home',
@@ -132,29 +120,21 @@ function withoutReceiptsOf(kind: Update['kind']): DeliberateBug['composition'] {
   });
 }
 
-function withoutTouchId(operation: Operation): Operation {
-  const { fence } = operation;
-  if (fence?.touchId === undefined) return operation;
-  return changed(operation, { fence: { ...fence, operationId: fence.touchId, touchId: undefined } });
-}
-
 function changingFences(
-  change: (fence: FenceResponse, request: FenceRequest) => FenceResponse,
+  change: (fence: FenceResponse, isOfTouch: boolean) => FenceResponse,
 ): Pick<DeliberateBug, 'composition' | 'clientTransport'> {
+  const idsOfTouches = new WeakSet<Buffer>();
   return {
     composition: () => ({}),
     clientTransport: changingConnections((sound) => ({
-      exchange: (operations, sink) =>
-        sound.exchange(
-          operations,
-          changed(sink, {
-            onResult: (index, result) =>
-              sink.onResult(index, {
-                ...result,
-                fence: result.fence && change(result.fence, operations[index]!.fence!),
-              }),
-          }),
-        ),
+      exchange: (operations, sink) => {
+        for (const { touch } of operations) if (touch?.operationId) idsOfTouches.add(touch.operationId);
+        const onResult = (index: number, { fence, ...result }: OperationResult): void => {
+          const isOfTouch = idsOfTouches.has(operations[index]!.fence?.operationId as Buffer);
+          sink.onResult(index, { ...result, fence: fence && change(fence, isOfTouch) });
+        };
+        return sound.exchange(operations, changed(sink, { onResult }));
+      },
     })),
   };
 }

@@ -30,10 +30,10 @@ const singleCalls = {
 } satisfies Record<string, (parts: CallParts) => Promise<unknown>>;
 
 const bulkCalls = {
-  getMany: async ({ client, keys }) => throwFirstError(await client.getMany(keys)),
+  getMany: ({ client, keys }) => client.getMany(keys),
   async putMany({ client, keys, value }) {
     const entries = keys.map((key) => [key, value] as const);
-    throwFirstError(await client.putMany(entries, { previous: false }));
+    await client.putMany(entries, { previous: false });
   },
   async range({ client, keys }) {
     const listed: string[] = [];
@@ -49,10 +49,4 @@ export type CallName = keyof typeof calls;
 
 export function isBulk(name: CallName): boolean {
   return name in bulkCalls;
-}
-
-/** The client of release 0.15 resolves with the errors of its keys. It has its own `KvError`, so only `Error` recognises them. */
-export function throwFirstError(results: readonly unknown[]): void {
-  const error = results.find((result) => result instanceof Error);
-  if (error !== undefined) throw error;
 }

@@ -7,7 +7,7 @@ import { Load } from '../scenes/load.js';
 import { playPhases, warmUpMs } from '../scenes/play-scene.js';
 import { reportOfLostScene, rowsOf, type SceneReport } from '../scenes/report.js';
 import { SceneCluster, zones } from '../scenes/scene-cluster.js';
-import { calls, keyPrefix, throwFirstError } from './calls.js';
+import { calls, keyPrefix } from './calls.js';
 import { sharedKeyLoads } from './shared-keys.js';
 import type { Situation } from './situation.js';
 
@@ -62,7 +62,7 @@ async function startCalls(situation: Situation, { cluster, load, client }: Scene
   const value = 'v'.repeat(situation.valueBytes);
   // Another client stores the values, so that the measured one learns nothing from that.
   const importer = cluster.connect('near');
-  throwFirstError(await importer.putMany(keys.map((key) => [key, value] as const)));
+  await importer.putMany(keys.map((key) => [key, value] as const));
   await importer.close();
 
   for (const { call, perSecond } of situation.rates) {

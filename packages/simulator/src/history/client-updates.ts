@@ -189,8 +189,7 @@ function nameOnWire(method: string, request: unknown): string | undefined {
 }
 
 function idOf(request: unknown): string {
-  const { operationId, touchId } = request as Partial<FenceRequest>;
-  return (touchId ?? operationId)?.toString('hex') ?? '';
+  return (request as Partial<FenceRequest>).operationId?.toString('hex') ?? '';
 }
 
 function conditionOf({ expected, ttlMs }: Extract<UpdateRequest, { kind: 'put' }>): PutIfOptions {

@@ -38,6 +38,6 @@ function withoutId<Sent extends Partial<Operation>>(operation: Sent): Sent {
   );
   if (name === undefined) return operation;
   return changed(operation, {
-    [name]: { ...operation[name], operationId: undefined, touchId: undefined },
+    [name]: { ...operation[name], operationId: undefined },
   } as Partial<Sent>);
 }

@@ -36,7 +36,6 @@ export function createClientTransport(host: string, ports: ClientTransportPorts)
       };
       for (const [service, key] of [
         ...callNames.filter((name) => !isSessionOperation(name)).map((name) => ['kv', name] as const),
-        ['kv', 'touch'],
         ['cluster', 'describe'],
         ['cluster', 'status'],
         ['cluster', 'check'],

@@ -1,6 +1,6 @@
-import { ClusterDefinition, KVDefinition, type TouchRequest } from '@kv/proto';
+import { ClusterDefinition, KVDefinition } from '@kv/proto';
 import { replicaMethods } from '@kv/proto/internal';
-import { type CallContext, type NodeServices, runOperation } from '@kv/node';
+import type { NodeServices } from '@kv/node';
 
 import { asBuffer } from './bytes.js';
 import { costsMs, servingCostMs } from './cpu-costs.js';
@@ -40,7 +40,7 @@ type AnyHandler = (request: unknown, context: object) => unknown;
 
 /** Serves a node's services on the simulated network. Messages are decoded and encoded as on a real one. */
 export function serve(given: NodeServices, ports: ServePorts): Handler {
-  const services = withTouchCall(ports.cpu === undefined ? given : withFixedVersion(given));
+  const services = ports.cpu === undefined ? given : withFixedVersion(given);
   return (call) => {
     if (call.method === sessionPath) {
       serveSession(services.kv, call, ports);
@@ -52,12 +52,6 @@ export function serve(given: NodeServices, ports: ServePorts): Handler {
     if (handler === undefined) throw new Error(`the node does not offer ${call.method}`);
     void answer(call, { method: entry.method, handler, ...ports });
   };
-}
-
-/** Serves the unary call `Touch`, which a client uses if a node has refused a touch in its session. */
-function withTouchCall({ kv, ...others }: NodeServices) {
-  const touch = (request: TouchRequest, context: CallContext) => runOperation(kv, 'touch', request, context);
-  return { ...others, kv: { touch, ...kv } };
 }
 
 /** Where each byte costs CPU time, the length of the release's version would change the run that a stored seed stands for. */

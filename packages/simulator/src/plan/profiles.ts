@@ -28,7 +28,12 @@ const sick = {
   stagesLong: true,
 } as const;
 
-const outcomes = { ...sick, nodes: [3, 3, 5], operations: 0, staged: ['staged-sick-amid-updates'] } as const;
+const outcomes = {
+  ...sick,
+  nodes: [3, 3, 5],
+  operations: 0,
+  staged: ['staged-lost-touch-answer', 'staged-sick-amid-updates', 'staged-sick-amid-updates'],
+} as const;
 
 const overloaded = { faults: {}, nodes: [3], isLocal: true, waitsLong: true, purging: 'never' } as const;
 
@@ -283,11 +288,6 @@ export const profiles = {
   'short-faults': { ...sick, staged: ['staged-short-fault'] },
   outcomes,
   'outcomes-without-receipts': { ...outcomes, pageModes: ['small', 'key-order', 'small'] },
-  'outcomes-while-upgrading': {
-    ...outcomes,
-    hasOlderTouches: true,
-    staged: ['staged-lost-touch-answer', 'staged-sick-amid-updates', 'staged-sick-amid-updates'],
-  },
   'lost-majority': {
     faults: {},
     nodes: [6, 6, 7, 8],

@@ -28,7 +28,6 @@ export function judgeFailure(
   // A conditional delete is sent as a put where its client knows no version.
   if (hasLimit && (kind === 'put' || isUpdate(kind)) && code === 'memory-full') return [];
   if (isUpdate(kind) && outcome === 'unknown' && !hasUpdatesAlone(key)) return [];
-  if (kind === 'touch' && outcome === 'unknown' && plan.cluster.hasOlderTouches === true) return [];
   // Another client may hold the lock until the timeout.
   if (reason === 'lock-not-acquired') return [];
   const checker = hasLimit ? 'full' : 'available';

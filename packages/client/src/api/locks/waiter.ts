@@ -20,7 +20,6 @@ import {
   lineStepMs,
   lockPollMsMax,
   lockWatchedPollMs,
-  openTurnShare,
   placeRenewalMs,
 } from '../../limits.js';
 import { isLockEntry } from '../../operations/kinds/lock-entry.js';
@@ -157,7 +156,7 @@ export class Waiter {
     const [oldest] = free;
     const rank = this.#ahead.length;
     if (oldest === undefined) return [];
-    if (rank < free.length) return [{ atMs: -Infinity, act: () => this.#takeTurn(free[rank]!) }];
+    if (rank < free.length) return [{ atMs: -Infinity, act: () => this.#take(free[rank]!.permit) }];
     const stalledAtMs = oldest.freeAtMs + lineGraceMs;
     // Without a watch, the permit may have been taken long ago.
     if (this.#permitWatch === undefined) return [{ atMs: stalledAtMs, act: () => this.#poll(oldest.permit) }];
@@ -249,15 +248,6 @@ export class Waiter {
       if (changed === undefined ? watch.isCurrent : changed.equals(key)) this.#note(permit, watch.get(key));
     this.#polls = 0;
     this.wake?.();
-  }
-
-  /** A client of release 0.15 wins only an absent key. So some vacancies are deleted, and all waiters learn of that by their watches. */
-  async #takeTurn({ permit, entry }: KnownPermit): Promise<Claim | undefined> {
-    if (permit > 0 || !isVacancy(entry) || this.#ports.random.float() >= openTurnShare)
-      return this.#take(permit);
-    this.#permits.forget(permit);
-    await this.#line.delete(this.#terms.keys.name, entry!.version);
-    return undefined;
   }
 
   /** Takes a permit that those ahead have left alone, and deletes their places. A waiter that is alive puts its place back. */

@@ -25,18 +25,17 @@ type LookupKey<K> = K | (K extends string | Uint8Array ? string | Uint8Array : n
  *
  * Once it has ended, every read throws the reason: it was closed, it has outgrown `bytesMax`, or the right to read has gone.
  *
- * Write `Mirror<Value>`, or `Mirror<Value, Key>` if keys are not text. In the long form of release 0.15, the third argument is the value.
+ * Write `Mirror<Value>`, or `Mirror<Value, Key>` if keys are not text.
  */
-export interface Mirror<Value = string, K = string, V = Value>
-  extends Iterable<[key: K, value: V]>, Disposable {
+export interface Mirror<Value = string, K = string> extends Iterable<[key: K, value: Value]>, Disposable {
   /** Returns the value of a key, or `undefined`. Pass the key as for the client's or namespace's `get`, including the mirrored prefix. */
-  get(key: LookupKey<K>): V | undefined;
-  getEntry(key: LookupKey<K>): ValueEntry<V> | undefined;
+  get(key: LookupKey<K>): Value | undefined;
+  getEntry(key: LookupKey<K>): ValueEntry<Value> | undefined;
   has(key: LookupKey<K>): boolean;
   readonly size: number;
   keys(): IterableIterator<K>;
-  values(): IterableIterator<V>;
-  entries(): IterableIterator<[key: K, value: V]>;
+  values(): IterableIterator<Value>;
+  entries(): IterableIterator<[key: K, value: Value]>;
   /** Whether changes may be missing, because the mirror cannot follow the cluster at the moment, or its process was frozen. It recovers by itself. */
   readonly isStale: boolean;
   /** While the mirror is stale, this is the time up to which it has every acknowledged write, in Unix milliseconds. */
@@ -47,7 +46,7 @@ export interface Mirror<Value = string, K = string, V = Value>
    *
    * @returns a function that removes the listener
    */
-  onChange(listener: (event: WatchEvent<K, V>) => void): () => void;
+  onChange(listener: (event: WatchEvent<K, Value>) => void): () => void;
   /** Ends the watch and frees the copy. Calling it again does nothing. */
   close(): void;
 }

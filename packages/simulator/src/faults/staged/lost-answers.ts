@@ -8,7 +8,7 @@ import type { Stage } from './stage.js';
 
 /**
  * Rules *Receipts*, *Tracing* and *Commit fences*: one node falls sick while updates and transfers of shared keys are in flight.
- * No key gets a plain write, so none of them may end `unknown`, unless some nodes keep no receipts, or drop the id of a touch.
+ * No key gets a plain write, so none of them may end `unknown`, unless some nodes keep no receipts.
  */
 export async function sickenAmidUpdates(stage: Stage): Promise<Undo> {
   const [sick, ...peers] = (stage.chance(0.8) ? stage.homesFirst : stage.cast) as [Machine, ...Machine[]];
@@ -17,14 +17,13 @@ export async function sickenAmidUpdates(stage: Stage): Promise<Undo> {
   const hosts = stage.machines.map(({ host }) => host);
   const clients = [hosts, hosts, [peers[0]!.host], [peers[1]!.host]].map((each) => stage.createClient(each));
   const isExcused = stage.machines.some(({ knowsReceipts }) => !knowsReceipts);
-  const mayLoseId = stage.machines.some(({ hasOlderTouches }) => hasOlderTouches);
   let endsAtMs = Infinity;
 
   const loops = loadsOf(Math.round(stage.nowMs)).map(async (load, index) => {
     for (let round = 0; stage.nowMs < endsAtMs; round += 1) {
       const probe = load[round % load.length]!;
       const [failure] = await stage.probes.run([probe], [clients[index % clients.length]!]);
-      if (failure?.outcome === 'unknown' && !isExcused && !(mayLoseId && probe.kind === 'touch')) {
+      if (failure?.outcome === 'unknown' && !isExcused) {
         const fault = `${sick.id} was ${sickness} for ${sickMs} ms`;
         stage.object(
           'available',
