@@ -10,6 +10,24 @@ export const namespacePrefixBytesMax = 256;
  */
 export const commitKeysMax = 1_024;
 
+/**
+ * @limit The keys of an atomic read that a node reads as one. The client reads more in parts, which busy writers can delay.
+ * @remarks One message between nodes holds as many.
+ */
+export const atomicReadKeysMax = 1_024;
+
+/**
+ * @limit The total size of the values of an atomic read that a node reads as one. The client reads more in parts.
+ * @remarks The values of the largest transaction must fit, and the answer must fit into a message of 16 MiB.
+ */
+export const atomicReadBytesMax = 9_000_000;
+
+/**
+ * @limit The longest time for which a hold delays writes on a local network. A node whose atomic read needs longer renews its next hold, up to 800 ms.
+ * @remarks A held write must still get its timestamp within 400 ms.
+ */
+export const holdMs = 200;
+
 /** This limits nothing. It stays because `@kv/client` has released it as an export. */
 export const commitKeysMaxBeforeUpgrade = 128;
 

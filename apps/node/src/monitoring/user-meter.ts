@@ -11,6 +11,7 @@ export interface ClientCall {
   readonly key?: Uint8Array | undefined;
   readonly principal?: Principal | undefined;
   readonly commit?: CommitRequest | undefined;
+  readonly reads?: readonly { readonly key: Uint8Array }[] | undefined;
   /** The number of keys that the call asks to delete. */
   readonly deletes?: number;
 }
@@ -40,6 +41,8 @@ const shares: Readonly<Record<string, Share>> = {
   ticket: { succeeded: 0, failed: 1 },
   // If one of two tickets fails, the client asks a coordinator for one.
   replicaTicket: { succeeded: 0, failed: 0 },
+  // A hold serves the reads or the commit that follow it.
+  hold: { succeeded: 0, failed: 0 },
   // A fence only asks what became of a write.
   fence: { succeeded: 0, failed: 0 },
 };
@@ -97,11 +100,13 @@ export class UserMeter {
     totals.refusalsByCode.set(code, (totals.refusalsByCode.get(code) ?? 0) + 1);
   }
 
-  #showKeys(name: OperationName, { key, commit }: ClientCall, share: number): void {
+  #showKeys(name: OperationName, { key, commit, reads }: ClientCall, share: number): void {
     for (const listener of this.#listeners) {
       if (commit !== undefined) {
         for (const check of commit.checks) listener(check.key, share, false);
         for (const write of commit.writes) listener(write.key, share, true);
+      } else if (reads !== undefined) {
+        for (const read of reads) listener(read.key, share, false);
       } else if (key !== undefined && key.length > 0) listener(key, share, !isReadOnly(name));
     }
   }

@@ -1,6 +1,13 @@
 import type { ErrorCode } from '@kv/errors';
 import type { Version } from '@kv/hlc';
-import { headMatches, headOf, type LogPosition, type RecordView, type StoredRecord } from '@kv/storage';
+import {
+  headMatches,
+  headOf,
+  type LogPosition,
+  type RecordHead,
+  type RecordView,
+  type StoredRecord,
+} from '@kv/storage';
 
 import type { ReadAnswers } from '../messages/answers.js';
 import { bitAt, type Bits } from '../messages/bits.js';
@@ -91,7 +98,7 @@ export class LocalReadAnswers implements ReadAnswers {
     return this.#results.records[index];
   }
 
-  shows(index: number, record: RecordView): boolean {
+  shows(index: number, record: RecordHead): boolean {
     const held = this.#results.records[index];
     return held !== undefined && headMatches(record, held.bytes, 0);
   }

@@ -1,0 +1,139 @@
+/**
+ * Reads several keys at one instant (rule *Atomic reads*; Afek et al., "Atomic snapshots of shared memory", 1993):
+ *
+ * 1. read: a round makes a strong read of each key (`read-round.ts`). It may be enough by itself (rule *Single round*)
+ * 2. compare: if the next round finds the same versions, they all held between the two rounds
+ * 3. hold: from the third round on, new writes of the keys wait at all members (`holds.ts`), so the changes come to an end
+ *
+ * The promise: the read is strictly serializable with commits, updates and strong reads. Holds play no part in that, and only make it end.
+ */
+import { KvError, toKvError } from '@kv/errors';
+import { physicalMs, type Timestamp } from '@kv/hlc';
+
+import type { Batcher } from '../batching/batcher.js';
+import type { Caller } from '../caller.js';
+import { latestTime, reportDefect, serverTime } from '../context.js';
+import { Operation } from '../operation.js';
+import type { CallOptions } from '../requests.js';
+import type { Holds, OwnHold } from './holds.js';
+import { holdGrowthMax, roundsBeforeHold } from './limits.js';
+import { ReadRound } from './read-round.js';
+import type { KeyToRead, Sighting } from './sighting.js';
+
+export interface AtomicReadResult {
+  /** One entry for each key. Values beyond `atomicReadBytesMax` in all are left out. */
+  readonly entries: readonly Sighting[];
+  /** The total size of the values that are not left out. */
+  readonly valueBytes: number;
+  readonly serverTime: Timestamp;
+}
+
+export interface AtomicReadPorts {
+  /** Returns the batcher of the newest view. */
+  readonly current: () => Batcher;
+  readonly holds: Holds;
+}
+
+export class AtomicRead extends Operation<never, never, AtomicReadResult> {
+  readonly #keys: readonly KeyToRead[];
+  readonly #ports: AtomicReadPorts;
+  #hold: OwnHold | undefined = undefined;
+  #holdGrowth = 1;
+
+  constructor(
+    keys: readonly KeyToRead[],
+    ports: AtomicReadPorts,
+    options: CallOptions,
+    caller: Caller<AtomicReadResult>,
+  ) {
+    super(ports.current().context, options, caller);
+    this.#keys = keys;
+    this.#ports = ports;
+  }
+
+  start(): void {
+    // In the shared queue of time-outs, a read would keep its values in memory after it has ended.
+    this.timeDeadline();
+    this.#run().catch((error: unknown) => {
+      reportDefect(this.context, error);
+      this.#fail(toKvError(error));
+    });
+  }
+
+  override onDeadline(): void {
+    this.#fail(new KvError('timeout', 'the keys were not read at one instant before the deadline'));
+  }
+
+  override abandon(cause?: unknown): void {
+    this.#fail(new KvError('timeout', 'the caller gave up', { cause }));
+  }
+
+  /** The steps are written out in `#run`, so there is no core and there are no effects. */
+  protected execute(): void {}
+
+  async #run(): Promise<void> {
+    const { clock, counters, decisions } = this.context;
+    const deadlineAtMs = this.deadlineAtMs(clock.monotonicMs());
+    let before: readonly Sighting[] | undefined;
+    let sameRounds = 0;
+    for (let rounds = 0; !this.isOver; rounds += 1) {
+      const needsHold = rounds >= roundsBeforeHold && sameRounds === 0 && this.#hold?.isOver !== false;
+      if (needsHold) await this.#takeHold();
+      if (this.isOver) return;
+      counters.atomicReadRounds += 1;
+      const beganAtMs = physicalMs(latestTime(this.context));
+      const round = new ReadRound(this.#ports.current, { keys: this.#keys, before, deadlineAtMs });
+      const now = round.sightings;
+      if (await round.run()) return this.#answer(now);
+      const isSame =
+        before?.every((sighting, index) => decisions.isSameVersion(sighting, now[index]!)) === true;
+      sameRounds = isSame ? sameRounds + 1 : 0;
+      const entries = isSame
+        ? entriesAt(beganAtMs, { before: before!, now, isThirdRound: sameRounds > 1 })
+        : undefined;
+      if (entries !== undefined) return this.#answer(entries);
+      before = now;
+    }
+  }
+
+  #takeHold(): Promise<void> {
+    const keys = this.#keys.map(({ key }) => key);
+    this.#hold = this.#ports.holds.take({ keys, forCommit: false, growth: this.#holdGrowth });
+    this.#holdGrowth = Math.min(2 * this.#holdGrowth, holdGrowthMax);
+    return this.#hold.begun;
+  }
+
+  #answer(entries: readonly Sighting[]): void {
+    this.#hold?.end();
+    const valueBytes = entries.reduce((sum, { value }) => sum + (value?.length ?? 0), 0);
+    this.resolve({ entries, valueBytes, serverTime: serverTime(this.context) });
+  }
+
+  #fail(error: KvError): void {
+    this.#hold?.end();
+    this.reject(error);
+  }
+}
+
+interface EqualRounds {
+  readonly before: readonly Sighting[];
+  readonly now: readonly Sighting[];
+  /** Whether the round before these two had the same versions too. */
+  readonly isThirdRound: boolean;
+}
+
+/**
+ * Returns the entries at the time when the later of two equal rounds began, or undefined if another round is needed. An entry expires
+ * without a new version, and another client may have seen that, and then made a write that the earlier round shows. After three equal
+ * rounds no such write is possible, so further expiries do not count. Otherwise short lifetimes could starve the read.
+ */
+function entriesAt(atMs: number, { before, now, isThirdRound }: EqualRounds): Sighting[] | undefined {
+  const entries = [];
+  for (const [index, earlier] of before.entries()) {
+    const later = now[index]!;
+    const hasExpired = earlier.valueBytes !== undefined && later.valueBytes === undefined;
+    if (hasExpired && !isThirdRound) return undefined;
+    entries.push(hasExpired && earlier.expiresAtMs <= atMs ? later : earlier);
+  }
+  return entries;
+}
