@@ -8,7 +8,7 @@
  * The promise: the read is strictly serializable with commits, updates and strong reads. Holds play no part in that, and only make it end.
  */
 import { KvError, toKvError } from '@kv/errors';
-import { physicalMs, type Timestamp } from '@kv/hlc';
+import { compareVersions, physicalMs, type Timestamp } from '@kv/hlc';
 
 import type { Batcher } from '../batching/batcher.js';
 import type { Caller } from '../caller.js';
@@ -72,7 +72,7 @@ export class AtomicRead extends Operation<never, never, AtomicReadResult> {
   protected execute(): void {}
 
   async #run(): Promise<void> {
-    const { clock, counters, decisions } = this.context;
+    const { clock, counters } = this.context;
     const deadlineAtMs = this.deadlineAtMs(clock.monotonicMs());
     let before: readonly Sighting[] | undefined;
     let sameRounds = 0;
@@ -85,8 +85,7 @@ export class AtomicRead extends Operation<never, never, AtomicReadResult> {
       const round = new ReadRound(this.#ports.current, { keys: this.#keys, before, deadlineAtMs });
       const now = round.sightings;
       if (await round.run()) return this.#answer(now);
-      const isSame =
-        before?.every((sighting, index) => decisions.isSameVersion(sighting, now[index]!)) === true;
+      const isSame = before?.every((sighting, index) => isSameVersion(sighting, now[index]!)) === true;
       sameRounds = isSame ? sameRounds + 1 : 0;
       const entries = isSame
         ? entriesAt(beganAtMs, { before: before!, now, isThirdRound: sameRounds > 1 })
@@ -113,6 +112,11 @@ export class AtomicRead extends Operation<never, never, AtomicReadResult> {
     this.#hold?.end();
     this.reject(error);
   }
+}
+
+/** A version never returns, so a key that has the same in two rounds had it all the time in between. */
+function isSameVersion(before: Sighting, now: Sighting): boolean {
+  return compareVersions(before.version, now.version) === 0;
 }
 
 interface EqualRounds {

@@ -5,6 +5,7 @@
 import { physicalMs } from '@kv/hlc';
 import { isExpired, type RecordHead, type RecordView } from '@kv/storage';
 
+import type { ReadAnswers } from '../../messages/answers.js';
 import { heldBy, isShown } from '../../messages/replies.js';
 import { countOwners } from '../../quorum/consistency-level.js';
 import { incarnationOf, Incarnations } from '../../quorum/incarnations.js';
@@ -13,7 +14,7 @@ import type { ReplicaSet } from '../batching/replica-set.js';
 import { type Context, readTime, requiredFor } from '../context.js';
 import { wallClockMs } from '../reads/stale-time.js';
 import { travelMs } from '../travel.js';
-import { absence, type Column, type Sighting } from './sighting.js';
+import { absence, type Sighting } from './sighting.js';
 
 export interface ColumnQuestion {
   readonly replicaSet: ReplicaSet;
@@ -23,12 +24,19 @@ export interface ColumnQuestion {
   readonly deadlineAtMs: number;
 }
 
+/** The answers of one owner. The one about the key at `index` lies at `first + index`. */
+interface Column {
+  readonly member: number;
+  readonly answers: ReadAnswers;
+  readonly first: number;
+}
+
 /** Resolves with undefined if an owner has failed, is late, or is of an outdated incarnation. */
 export async function askQuorum(
   context: Context,
   question: ColumnQuestion,
 ): Promise<QuorumColumns | undefined> {
-  const { clock, decisions, health, hedges, ownerOrder, placement } = context;
+  const { clock, health, hedges, ownerOrder, placement } = context;
   const { replicaSet, keys, wantValues, deadlineAtMs } = question;
   const asked = quorumAmong(context, ownerOrder.of(replicaSet, placement.self, keys.length), replicaSet);
   if (asked === undefined) return undefined;
@@ -37,26 +45,19 @@ export async function askQuorum(
   const columns: Column[] = [];
   const silent = new Set(asked);
   const { promise: isAnswered, resolve: end } = Promise.withResolvers<boolean>();
-  const ask = (member: number): Promise<void> =>
-    new Promise((resolve) => {
-      const isAlone = member === placement.self;
-      const request = { keys, at, wantValues: wantValues && member === asked[0], deadlineAtMs, isAlone };
-      const channel = context.replica(member);
-      if (channel === undefined) end(false);
-      channel?.read(request, {
-        onAnswers: (_from, answers, first) => {
-          ownerOrder.answered(member, answers, clock.monotonicMs() - beganAtMs);
-          columns[asked.indexOf(member)] = { member, answers, first };
-          silent.delete(member);
-          if (answers.isNone || silent.size === 0) end(!answers.isNone);
-          resolve();
-        },
-      });
-    });
-  decisions.askOwnFirst(
-    () => void ask(asked[0]!),
-    () => Promise.all(asked.slice(1).map(ask)),
-  );
+  // The local replica comes first, and looks while it is being asked. So it looks before any other owner does (rule *Single round*).
+  for (const [place, member] of asked.entries()) {
+    const channel = context.replica(member);
+    if (channel === undefined) return undefined;
+    const isAlone = member === placement.self;
+    const onAnswers = (_from: number, answers: ReadAnswers, first: number): void => {
+      ownerOrder.answered(member, answers, clock.monotonicMs() - beganAtMs);
+      columns[place] = { member, answers, first };
+      silent.delete(member);
+      if (answers.isNone || silent.size === 0) end(!answers.isNone);
+    };
+    channel.read({ keys, at, wantValues: wantValues && place === 0, deadlineAtMs, isAlone }, { onAnswers });
+  }
   const waiting = {
     isOver: false,
     onSoftTimeout: () => {
@@ -73,14 +74,12 @@ export async function askQuorum(
 
 export class QuorumColumns {
   readonly owners: number;
-  readonly #context: Context;
   readonly #columns: readonly Column[];
   readonly #atMs: number;
   readonly #latestMs: number;
 
   constructor(context: Context, columns: readonly Column[], atMs: number) {
     this.owners = columns.length;
-    this.#context = context;
     this.#columns = columns;
     this.#atMs = atMs;
     const times = columns.map(({ answers }) => physicalMs(answers.hlcTime));
@@ -99,7 +98,7 @@ export class QuorumColumns {
       const column = columns[place]!;
       const promise = column.answers.promiseAt?.(column.first + index);
       if (promise !== undefined && isAbove(promise, record)) return undefined;
-      if (place > 0 && !this.#context.decisions.showsSame(column, index, record)) return undefined;
+      if (place > 0 && !shows(column, index, record)) return undefined;
     }
     if (record === undefined) return this.#absenceAt(index);
     // A record has expired if it has by the read's time, and is alive if it is by every time (rule *Expiry*).
@@ -126,6 +125,10 @@ export class QuorumColumns {
     if (floor === undefined || others.some((other) => other !== floor)) return undefined;
     return absence({ timestamp: floor, node: 0 });
   }
+}
+
+function shows({ answers, first }: Column, index: number, record: RecordHead | undefined): boolean {
+  return record === undefined ? answers.isAbsent(first + index) : answers.shows(first + index, record);
 }
 
 /** Returns the first owners that make a quorum, or both quorums while the owners change (rule *Joint quorums*). */

@@ -3,7 +3,7 @@
  * the keys on which its owners do not plainly agree get a look of their own.
  */
 import { atomicReadBytesMax } from '@kv/arguments';
-import { plusMs, type Version } from '@kv/hlc';
+import type { Version } from '@kv/hlc';
 import {
   headMatches,
   readRecordHead,
@@ -14,14 +14,12 @@ import {
 } from '@kv/storage';
 
 import { recordsReturnedMax } from '../../limits.js';
+import { isAbove } from '../../quorum/newest-record.js';
 import type { Batcher } from '../batching/batcher.js';
 import type { ReplicaSet } from '../batching/replica-set.js';
-import { promised, started } from '../caller.js';
-import { type Context, serverTime } from '../context.js';
-import { Read } from '../reads/read.js';
-import type { GetResult } from '../requests.js';
-import { lookAtOnce } from '../transactions/look.js';
-import { paced, runStep } from '../transactions/status.js';
+import type { Context } from '../context.js';
+import { paced } from '../transactions/status.js';
+import { lookAt } from './look.js';
 import { askQuorum, type QuorumColumns } from './quorum-columns.js';
 import { absence, type KeyToRead, type Sighting } from './sighting.js';
 
@@ -31,9 +29,6 @@ export interface RoundQuestion {
   readonly before: readonly Sighting[] | undefined;
   readonly deadlineAtMs: number;
 }
-
-/** The id of a look lies this far ahead, so that it waits for every transaction and closes none (rule *Blocked keys*). */
-const lookAheadMs = 60_000;
 
 export class ReadRound {
   readonly sightings: Sighting[];
@@ -138,59 +133,35 @@ export class ReadRound {
     return { value: undefined, valueBytes: valueBytesOf(head), version, expiresAtMs, record: head };
   }
 
-  /** Reads one key as a commit does that only checks it (rule *Confirm*). */
-  async #look(index: number): Promise<void> {
-    const { key, omitsValue } = this.#question.keys[index]!;
-    const newest = (): Context => this.#current().context;
-    let state = await lookAtOnce({ newest, read: (_key, timeoutMs) => this.#readAlone(key, timeoutMs) }, key);
-    let valueBytes = state?.value?.length;
-    if (state === undefined) {
-      const context = newest();
-      const id = {
-        timestamp: plusMs(serverTime(context), lookAheadMs),
-        node: context.options.node(),
-        salt: 0,
-      };
-      const timeoutMs = Math.max(1, Math.ceil(this.#question.deadlineAtMs - context.clock.monotonicMs()));
-      const request = { key, update: { kind: 'look', id }, omitPrevious: omitsValue === true } as const;
-      const { before, beforeBytes } = await runStep(context, request, { timeoutMs });
-      state = before;
-      valueBytes = before.value && (beforeBytes ?? before.value.length);
-    }
-    const { value, version, expiresAtMs } = state;
-    const isKept = value !== undefined && this.#wantsValue(index, version) && this.#hasRoomFor(value);
-    this.sightings[index] = {
-      value: isKept ? value : undefined,
-      valueBytes,
-      version,
-      expiresAtMs,
-      record: undefined,
-    };
-  }
-
-  #readAlone(key: Uint8Array, timeoutMs: number): Promise<GetResult> {
-    const read = { key, level: 'quorum', onPromise: 'fail' } as const;
-    return promised((caller) => started(new Read(this.#current(), read, { timeoutMs }, caller)), undefined);
-  }
-
   /** Rule *Single round*: this member and at most one other owner held all these records when that owner read them. */
   #wasInstant(): boolean {
     const context = this.#context;
-    const { decisions, peek, peekPromise, purgeFloor } = context;
+    const { peek, peekPromise, purgeFloor } = context;
     if (this.#agreeingOwners === 1) return true;
     if (this.#agreeingOwners !== 2 || context !== this.#current().context) return false;
     if (peek === undefined || peekPromise === undefined) return false;
     const floor = purgeFloor?.() ?? 0;
+    const isUnchanged = ({ record, version }: Sighting, index: number): boolean => {
+      const key = this.#keyAt(index);
+      const copy = peek(key);
+      const promise = peekPromise(key);
+      if (promise !== undefined && isAbove(promise, copy)) return false;
+      // A key without a record may have been put, deleted and purged if the floor has moved.
+      if (record === undefined) return copy === undefined && version.timestamp === floor;
+      return copy !== undefined && headMatches(record, copy.bytes, 0);
+    };
     try {
-      return this.sightings.every(({ record, version }, index) => {
-        const key = this.#keyAt(index);
-        // A key without a record may have been put, deleted and purged if the floor has moved.
-        if (record === undefined && version.timestamp !== floor) return false;
-        return decisions.isUnchanged(record, peek(key), peekPromise(key));
-      });
+      return this.sightings.every(isUnchanged);
     } catch {
       return false; // The copy is damaged, and the next round hears that from the replica.
     }
+  }
+
+  async #look(index: number): Promise<void> {
+    const found = await lookAt(this.#current, this.#question.keys[index]!, this.#question.deadlineAtMs);
+    const { value, version } = found;
+    const isKept = value === undefined || (this.#wantsValue(index, version) && this.#hasRoomFor(value));
+    this.sightings[index] = isKept ? found : { ...found, value: undefined };
   }
 
   #wantsValue(index: number, { timestamp, node }: Version): boolean {
