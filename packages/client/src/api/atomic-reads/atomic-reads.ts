@@ -99,8 +99,8 @@ function encodeKeys<K extends AnyEncoding>(
   client: Pick<ResolvedOptions<K, never>, 'keys'>,
   keys: readonly Encodable<K>[],
 ): Buffer[] {
-  if (!Array.isArray(keys as unknown))
-    throw new TypeError(`an array of keys is needed, not ${nameOfType(keys)}`);
+  const given: unknown = keys;
+  if (!Array.isArray(given)) throw new TypeError(`an array of keys is needed, not ${nameOfType(keys)}`);
   return Array.from(keys, (key) => keyBytes(client.keys, key));
 }
 

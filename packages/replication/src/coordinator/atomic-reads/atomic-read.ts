@@ -75,31 +75,30 @@ export class AtomicRead extends Operation<never, never, AtomicReadResult> {
     const { clock, counters } = this.context;
     const deadlineAtMs = this.deadlineAtMs(clock.monotonicMs());
     let before: readonly Sighting[] | undefined;
-    let sameRounds = 0;
-    for (let rounds = 0; !this.isOver; rounds += 1) {
-      const needsHold = rounds >= roundsBeforeHold && sameRounds === 0 && this.#hold?.isOver !== false;
-      if (needsHold) await this.#takeHold();
-      if (this.isOver) return;
+    let rounds = 0;
+    let equalRounds = 1;
+    while (!this.isOver) {
       counters.atomicReadRounds += 1;
       const beganAtMs = physicalMs(latestTime(this.context));
       const round = new ReadRound(this.#ports.current, { keys: this.#keys, before, deadlineAtMs });
       const now = round.sightings;
-      if (await round.run()) return this.#answer(now);
-      const isSame = before?.every((sighting, index) => isSameVersion(sighting, now[index]!)) === true;
-      sameRounds = isSame ? sameRounds + 1 : 0;
-      const entries = isSame
-        ? entriesAt(beganAtMs, { before: before!, now, isThirdRound: sameRounds > 1 })
-        : undefined;
-      if (entries !== undefined) return this.#answer(entries);
+      let entries = (await round.run()) ? now : undefined;
+      rounds += 1;
+      equalRounds = entries === undefined && before && haveSameVersions(before, now) ? equalRounds + 1 : 1;
+      if (equalRounds > 1) entries = entriesAt(beganAtMs, { before: before!, now, equalRounds });
+      if (entries !== undefined) this.#answer(entries);
+      else if (rounds >= roundsBeforeHold && equalRounds === 1) await this.#keepHold();
       before = now;
     }
   }
 
-  #takeHold(): Promise<void> {
+  /** Begins a hold unless one is in force. */
+  async #keepHold(): Promise<void> {
+    if (this.isOver || this.#hold?.isOver === false) return;
     const keys = this.#keys.map(({ key }) => key);
     this.#hold = this.#ports.holds.take({ keys, forCommit: false, growth: this.#holdGrowth });
     this.#holdGrowth = Math.min(2 * this.#holdGrowth, holdGrowthMax);
-    return this.#hold.begun;
+    await this.#hold.begun;
   }
 
   #answer(entries: readonly Sighting[]): void {
@@ -115,15 +114,15 @@ export class AtomicRead extends Operation<never, never, AtomicReadResult> {
 }
 
 /** A version never returns, so a key that has the same in two rounds had it all the time in between. */
-function isSameVersion(before: Sighting, now: Sighting): boolean {
-  return compareVersions(before.version, now.version) === 0;
+function haveSameVersions(before: readonly Sighting[], now: readonly Sighting[]): boolean {
+  return before.every(({ version }, index) => compareVersions(version, now[index]!.version) === 0);
 }
 
 interface EqualRounds {
   readonly before: readonly Sighting[];
   readonly now: readonly Sighting[];
-  /** Whether the round before these two had the same versions too. */
-  readonly isThirdRound: boolean;
+  /** How many rounds in a row have found these versions. */
+  readonly equalRounds: number;
 }
 
 /**
@@ -131,12 +130,12 @@ interface EqualRounds {
  * without a new version, and another client may have seen that, and then made a write that the earlier round shows. After three equal
  * rounds no such write is possible, so further expiries do not count. Otherwise short lifetimes could starve the read.
  */
-function entriesAt(atMs: number, { before, now, isThirdRound }: EqualRounds): Sighting[] | undefined {
+function entriesAt(atMs: number, { before, now, equalRounds }: EqualRounds): Sighting[] | undefined {
   const entries = [];
   for (const [index, earlier] of before.entries()) {
     const later = now[index]!;
     const hasExpired = earlier.valueBytes !== undefined && later.valueBytes === undefined;
-    if (hasExpired && !isThirdRound) return undefined;
+    if (hasExpired && equalRounds < 3) return undefined;
     entries.push(hasExpired && earlier.expiresAtMs <= atMs ? later : earlier);
   }
   return entries;

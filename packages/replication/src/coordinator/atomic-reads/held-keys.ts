@@ -62,7 +62,10 @@ export class HeldKeys {
 
   hear({ id, keyHashes, leaseMs, forCommit }: HoldNotice): void {
     const name = nameOf(id);
-    if (leaseMs === 0) return this.#end(name);
+    if (leaseMs === 0) {
+      this.#end(name);
+      return;
+    }
     const known = this.#holds.get(name);
     if (known === undefined && (keyHashes.length === 0 || this.#holds.size >= holdsMax)) return;
     known?.cancelTimer();

@@ -50,7 +50,10 @@ export class HoldTurns {
   #plan(): void {
     if (this.#next !== undefined || this.#waiting.size === 0 || this.#ownHolds >= ownHoldsMax) return;
     this.#count();
-    if (this.#owedMs <= 0) return this.#giveTurn();
+    if (this.#owedMs <= 0) {
+      this.#giveTurn();
+      return;
+    }
     const cancelTimer = this.#ports.timers.after(this.#owedMs, () => this.#giveTurn());
     this.#next = { halfAtMs: this.#countedAtMs + this.#owedMs / 2, cancelTimer };
   }
