@@ -204,8 +204,7 @@ function nameOnWire(method: string, request: unknown): string | undefined {
 }
 
 function idOf(request: unknown): string {
-  const { operationId, touchId } = request as Partial<FenceRequest>;
-  return (touchId ?? operationId)?.toString('hex') ?? '';
+  return (request as Partial<FenceRequest>).operationId?.toString('hex') ?? '';
 }
 
 function conditionOf({ expected, ttlMs }: PutRequest): PutIfOptions {
