@@ -1,3 +1,4 @@
+import { atomicReadBugs } from './atomic-read-bugs.js';
 import { availabilityBugs } from './availability-bugs.js';
 import { clockBugs } from './clock-bugs.js';
 import { commitBugs } from './commit-bugs.js';
@@ -46,6 +47,7 @@ export const deliberateBugs: readonly DeliberateBug[] = [
   ...commitBugs,
   ...incrementBugs,
   ...receiptBugs,
+  ...atomicReadBugs,
   ...evictionBugs,
   ...exportBugs,
   ...ticketBugs,

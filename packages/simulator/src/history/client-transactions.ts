@@ -9,6 +9,7 @@ import type { World } from '../world/world.js';
 import type { Limits } from './client-updates.js';
 import type { EvidenceCollector } from './evidence.js';
 import type { PlannedIncrements } from './planned-increments.js';
+import { holdKeys, readAtomically } from './planned-reads.js';
 import { serialValueOf } from './planned-value.js';
 
 export interface ClientTransactionsPorts {
@@ -43,6 +44,11 @@ export class ClientTransactions {
     const { id, kind, key } = operation;
     const name = `${kind} ${id} on ${key}`;
     if (kind === 'get') return this.#record(name, (facts) => this.#get(operation, limits, facts));
+    if (kind === 'hold') return holdKeys(this.#ports.client, operation, limits);
+    if (kind === 'atomic-read')
+      return this.#record(name, async (facts) => {
+        facts.reads = await readAtomically(this.#ports.client, operation, limits);
+      });
     if (kind === 'audit') return this.#record(name, (facts) => this.#audit(limits, facts));
     if (keyUseOf(key) === 'account')
       return this.#record(name, (facts) => this.#transfer(operation, limits, facts));

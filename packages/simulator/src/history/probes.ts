@@ -8,7 +8,16 @@ export type Probe = Pick<PlannedOperation, 'kind' | 'key'> &
   Partial<
     Pick<
       PlannedOperation,
-      'level' | 'valueBytes' | 'ttlMs' | 'timeoutMs' | 'abandonMs' | 'hold' | 'commit' | 'wantPrevious'
+      | 'level'
+      | 'valueBytes'
+      | 'ttlMs'
+      | 'timeoutMs'
+      | 'abandonMs'
+      | 'hold'
+      | 'commit'
+      | 'wantPrevious'
+      | 'readKeys'
+      | 'padding'
     >
   >;
 

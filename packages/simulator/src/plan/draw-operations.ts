@@ -2,7 +2,7 @@ import type { SeededRandom } from '@kv/testing';
 import type { Level } from '@kv/testing/checkers';
 
 import { withCache } from './draw-cache.js';
-import { withTransactions } from './draw-transactions.js';
+import { withAtomicReads, withTransactions } from './draw-transactions.js';
 import { withUpdates } from './draw-updates.js';
 import type { ClientPlan, PlannedOperation } from './plan.js';
 import type { Profile } from './profile.js';
@@ -58,6 +58,8 @@ export function drawOperations(random: SeededRandom, facts: OperationsFacts): Pl
       operations.push(profile.hasCache === true ? withCache(random, operation) : operation);
     }
   }
+  if (profile.hasAtomicReads === true)
+    return operations.map((each) => withAtomicReads(random, withTransactions(random, each)));
   if (profile.hasTransactions === true) return operations.map((each) => withTransactions(random, each));
   if (profile.hasUpdates !== true) return operations;
   const hold = profile.lockTtlMs === undefined ? {} : { hold: { ttlMs: profile.lockTtlMs } };

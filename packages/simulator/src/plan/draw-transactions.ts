@@ -1,6 +1,6 @@
 import type { SeededRandom } from '@kv/testing';
 
-import type { PlannedOperation } from './plan.js';
+import { isOfTransactions, type PlannedOperation } from './plan.js';
 
 export const serialKeys = ['serial0', 'serial1', 'serial2'];
 export const accounts = ['account0', 'account1', 'account2', 'account3'];
@@ -41,4 +41,15 @@ export function withTransactions(random: SeededRandom, operation: PlannedOperati
     kind: random.pick(writesInstead) ?? kind,
     level: level === 'one' ? 'quorum' : level,
   };
+}
+
+const atomicReadShare = 0.65;
+const holdShare = 0.03;
+
+/** Turns most gets of the keys of transactions into atomic reads, and a few into holds. */
+export function withAtomicReads(random: SeededRandom, operation: PlannedOperation): PlannedOperation {
+  const draw = random.float();
+  if (operation.kind !== 'get' || !isOfTransactions(operation.key) || draw > atomicReadShare)
+    return operation;
+  return { ...operation, kind: draw < holdShare ? 'hold' : 'atomic-read' };
 }

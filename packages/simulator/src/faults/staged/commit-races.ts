@@ -207,7 +207,7 @@ function catchUp(stage: Stage, owner: Machine): Promise<void> {
 }
 
 /** Returns the entry of the key's latest put from the history, because a read would repair the copies. */
-function lastPut({ serial }: Stage, key: string): SerialRead {
+export function lastPut({ serial }: Stage, key: string): SerialRead {
   const { value, version } = serial.findLast(({ writes }) => writes[0]?.key === key)?.writes[0] ?? {};
   return { key, entry: value === undefined || version === undefined ? undefined : { value, version } };
 }
