@@ -38,6 +38,7 @@ export const longTests = [
   'apps/node/test/many-members.test.ts',
   'apps/node/test/operating.test.ts',
   'apps/node/test/ways-out.test.ts',
+  'packages/simulator/test/atomic-reads-under-load.test.ts',
   'apps/redis/test/large-commands.test.ts',
   'apps/redis/test/overload.test.ts',
   'apps/workspace-checks/test/large-import.test.ts',

@@ -6,6 +6,7 @@ import { keys, readAnswers, writeAnswers } from './targets/columns.js';
 import { checkpoint, intake, log } from './targets/files.js';
 import { frameSocket } from './targets/frame-socket.js';
 import { ndjsonFile, ndjsonLine } from './targets/ndjson.js';
+import { packedEntries, packedKeys } from './targets/packed-reads.js';
 import { trace } from './targets/receipts.js';
 import { record } from './targets/records.js';
 import { luaMsgpack, luaStruct, redisValue } from './targets/redis-values.js';
@@ -26,6 +27,8 @@ const targets = {
   commitRequest,
   commitResponse,
   transactionStep,
+  packedKeys,
+  packedEntries,
   trace,
   keys,
   readAnswers,

@@ -7,6 +7,7 @@ import {
   DeleteIfRequest,
   GetRequest,
   Operation,
+  packKeys,
   PreviousState,
   RangeRequest,
   SessionRequest,
@@ -65,6 +66,8 @@ const methods: Record<string, Need> = {
 const operations: Record<string, Need> = {
   get: 'read',
   replicaRead: 'read',
+  atomicRead: 'read',
+  hold: 'read',
   put: 'write',
   delete: 'write',
   ticket: 'write',
@@ -177,7 +180,10 @@ async function batch(name: string, batchKeys: readonly string[], headers: Header
   const request = SessionRequest.create({
     operations: batchKeys
       .map((text) => Buffer.from(text))
-      .map((key, id) => ({ id, [name]: { key, ifVersion, ...fields, ...commitOn(key) } })),
+      .map((key, id) => ({
+        id,
+        [name]: { key, ifVersion, ...fields, ...commitOn(key), keys: packKeys([{ key, omitsValue: false }]) },
+      })),
   });
   const results = [];
   for await (const answer of client.answers(

@@ -71,6 +71,7 @@ export function openSession({ inFlightBytesMax = 2 ** 20, storedBytes = 0 } = {}
     return { abandon: () => undefined };
   };
   const coordinator = {
+    heldKeys: { isEmpty: true },
     submit: {
       ...{ get, put: submit, delete: submit, reserve: submit, replicaRead: submit, replicaWrite: submit },
       replicaReserve: submit,

@@ -247,6 +247,10 @@ export const metricTable: Readonly<Record<string, Plain | Labelled>> = {
     'Counts how often a read or an atomic operation had to wait for a transaction on its key.',
     (f) => f.coordinator.intentWaits,
   ],
+  kv_holds_total: [
+    'Counts how often this node made writes of some keys wait, for an atomic read or for a client.',
+    (f) => f.coordinator.holds,
+  ],
   kv_transactions_closed_total: [
     'Counts the transactions that this node ended because others waited for them.',
     (f) => f.coordinator.closedTransactions,

@@ -48,8 +48,7 @@ const zeros = {
   /** Reads and updates that had to wait for an intent, and the transactions that were closed for them (rule *Blocked keys*). */
   intentWaits: 0,
   closedTransactions: 0,
-  /** Rounds of atomic reads, and the holds that this member has begun (rules *Atomic reads* and *Holds*). */
-  atomicReadRounds: 0,
+  /** The holds that this member has begun (rule *Holds*). */
   holds: 0,
   /** Fences by their answer (rule *Tracing*). */
   appliedFences: 0,

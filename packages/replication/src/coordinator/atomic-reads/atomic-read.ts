@@ -72,13 +72,12 @@ export class AtomicRead extends Operation<never, never, AtomicReadResult> {
   protected execute(): void {}
 
   async #run(): Promise<void> {
-    const { clock, counters } = this.context;
+    const { clock } = this.context;
     const deadlineAtMs = this.deadlineAtMs(clock.monotonicMs());
     let before: readonly Sighting[] | undefined;
     let rounds = 0;
     let equalRounds = 1;
     while (!this.isOver) {
-      counters.atomicReadRounds += 1;
       const beganAtMs = physicalMs(latestTime(this.context));
       const round = new ReadRound(this.#ports.current, { keys: this.#keys, before, deadlineAtMs });
       const now = round.sightings;

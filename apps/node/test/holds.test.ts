@@ -1,0 +1,73 @@
+import { afterEach, describe, expect, it } from '@jest/globals';
+import { KvError } from '@kv/errors';
+import { packKeys } from '@kv/proto';
+
+import { localPrincipal } from '../src/security/principal.js';
+import { toKeysToRead } from '../src/server/read-messages.js';
+import { type InMemoryCluster, startInMemoryCluster } from './in-memory-cluster.js';
+import { sleep } from './virtual-time.js';
+
+const key = Buffer.from('k');
+
+let cluster: InMemoryCluster | undefined;
+
+afterEach(async () => {
+  await cluster?.stop();
+  cluster = undefined;
+});
+
+function hold(number: number): Promise<void> {
+  const id = Buffer.alloc(16, 1);
+  id.writeUInt32BE(number, 12);
+  return new Promise((resolve, reject) => {
+    cluster!
+      .node('a')
+      .coordinator.submit.hold({ id, keys: [key], forCommit: false }, {}, { resolve, reject });
+  });
+}
+
+const holding = (): boolean[] => cluster!.nodes.map(({ coordinator }) => !coordinator.heldKeys.isEmpty);
+
+describe('holds', () => {
+  it('are refused beside a member of 0.16, and then delay nobody', async () => {
+    cluster = await startInMemoryCluster(3);
+    const { replica } = cluster.services('c');
+    const sound = replica.hold;
+    Object.assign(replica, { hold: () => Promise.reject(new KvError('unimplemented', 'unknown call')) });
+    const refusal = { code: 'invalid-argument', reason: 'unknown-operation' };
+    await expect(hold(1)).rejects.toMatchObject(refusal);
+    await sleep(1);
+    expect(holding()).toEqual([false, false, false]);
+    await expect(hold(2)).rejects.toMatchObject(refusal);
+    expect(cluster.node('a').coordinator.counters().holds).toBe(1);
+
+    Object.assign(replica, { hold: sound });
+    await sleep(5_000);
+    await hold(3);
+    expect(holding()).toEqual([true, true, true]);
+  });
+
+  it('begin 128 at a time, and leave nothing behind', async () => {
+    cluster = await startInMemoryCluster(3);
+    const holds = Array.from({ length: 200 }, (_, number) => hold(number));
+    await sleep(100);
+    expect(cluster.node('a').coordinator.counters().holds).toBe(128);
+    await Promise.all(holds);
+    expect(cluster.node('a').coordinator.counters().holds).toBe(200);
+    await sleep(300);
+    expect(holding()).toEqual([false, false, false]);
+  });
+});
+
+describe('the keys of an atomic read or a hold', () => {
+  const packed = (count: number) =>
+    packKeys(Array.from({ length: count }, () => ({ key, omitsValue: false })));
+
+  it.each([
+    ['there are more than 1024 keys', packed(1_025)],
+    ['the last key is cut short', packed(2).subarray(0, -1)],
+    ['the mode 3 of a key is not known', Buffer.of(1, 0, 3, 97)],
+  ])('are refused if %s', (message, bytes) => {
+    expect(() => toKeysToRead(bytes, localPrincipal)).toThrow(`keys: ${message}`);
+  });
+});

@@ -1,0 +1,126 @@
+import { describe, expect, it } from '@jest/globals';
+import type { KvClient } from '@kv/client';
+
+import type { Surroundings } from '../src/simulate/simulate.js';
+import { allKinds, atomically, inTransaction, RingWriters, type WriterKind } from './ring-writers.js';
+import { simulateZones, threeRegions } from './simulate-zones.js';
+
+/** Runs on nodes in three zones that lie 2 ms apart. */
+function run(nodes: number, scenario: (surroundings: Surroundings) => Promise<void>): Promise<void> {
+  const zones = Array.from({ length: nodes }, (_, index) => 'xyz'[index % 3]!);
+  return simulateZones({ zones, roundTripsMs: { x: { y: 2, z: 2 }, y: { z: 2 } }, scenario });
+}
+
+const twice = [...allKinds, ...allKinds];
+
+describe('atomic reads beside busy writers', () => {
+  it.each(['healthy', 'killed', 'frozen'])('end untorn on nine nodes, of which one is %s', (state) =>
+    run(9, async ({ client, nodes }) => {
+      const writers = await new RingWriters(client, twice, 3).start();
+      const kv = client();
+      await writers.check(atomically(kv));
+      if (state === 'killed') await nodes[0]!.kill();
+      if (state === 'frozen') nodes[0]!.pause(10_000);
+      for (let count = 0; count < 4; count += 1) {
+        await writers.check(atomically(kv));
+        await writers.check(inTransaction(kv));
+      }
+      await writers.stop();
+    }),
+  );
+
+  it.each([3, 6])('end untorn on %i nodes in far regions', (nodes) =>
+    simulateZones({
+      zones: Array.from({ length: nodes }, (_, index) => 'xyz'[index % 3]!),
+      roundTripsMs: threeRegions,
+      scenario: async ({ clientIn }) => {
+        let count = 0;
+        const client = () => clientIn('xyz'[(count += 1) % 3]);
+        const writers = await new RingWriters(client, twice, 3).start();
+        for (const kv of [client(), client(), client()]) {
+          await writers.check(atomically(kv));
+          await writers.check(inTransaction(kv));
+        }
+        await writers.stop();
+      },
+    }),
+  );
+
+  it('end untorn with 3,000 keys, which take three parts and a hold on each', () =>
+    run(3, async ({ client }) => {
+      const kinds = Array.from({ length: 6 }, (): WriterKind => 'quorum-put');
+      const writers = await new RingWriters(client, kinds, 500).start();
+      for (let count = 0; count < 2; count += 1) await writers.check(atomically(client()));
+      await writers.stop();
+    }));
+
+  it.each([3, 5])('end untorn with 12 MB of values on %i nodes', (nodes) =>
+    run(nodes, async ({ client }) => {
+      const kv = client();
+      const large = ['a', 'b', 'c', 'd'].map((key) => [key, key.repeat(3_000_000)] as const);
+      for (const [key, value] of large) await kv.put(key, value);
+      const writers = await new RingWriters(client, allKinds, 3).start();
+      let keptBytes = 0;
+      await writers.check(async (keys) => {
+        const entries = await kv.getAtomic([...large.map(([key]) => key), ...keys], {
+          onPart: (bytes) => (keptBytes += bytes),
+        });
+        const values = entries.map((entry) => entry!.value!);
+        expect(keptBytes).toBe(values.join('').length);
+        expect(large.every(([, value]) => value === values.shift())).toBe(true);
+        return values;
+      });
+      await writers.stop();
+    }),
+  );
+
+  it('time out if too many keys keep expiring, unless those may change', () =>
+    run(3, async ({ client, dateMs, sleep }) => {
+      const kv = client();
+      const keys = Array.from({ length: 1_500 }, (_, index) => `session${index}`);
+      const firstMs = dateMs() + 5_000;
+      await kv.putMany(keys.map((key, index) => ({ key, value: 'v', expiresAtMs: firstMs + index })));
+      await sleep(firstMs - dateMs());
+      await expect(kv.getAtomic(keys, { timeoutMs: 100 })).rejects.toMatchObject({
+        code: 'timeout',
+        reason: 'transaction-conflict',
+      });
+      const entries = await kv.getAtomic(keys, { mayChange: ({ expiresAtMs }) => expiresAtMs !== undefined });
+      expect([entries[0], entries.at(-1)?.value]).toEqual([undefined, 'v']);
+    }));
+});
+
+describe('readers in a loop', () => {
+  const neverReleasing = async (kv: KvClient, { keys }: RingWriters) => void (await kv.holdKeys(keys));
+  const reading = (kv: KvClient, writers: RingWriters) => writers.check(atomically(kv));
+
+  it.each([
+    { nodes: 3, readers: 1, act: reading, forMs: 1_000 },
+    { nodes: 3, readers: 9, act: reading, forMs: 1_000 },
+    { nodes: 9, readers: 18, act: reading, forMs: 1_000 },
+    { nodes: 3, readers: 3, act: neverReleasing, forMs: 5_000 },
+  ])(
+    'leave the writers half of their rate: $readers on $nodes nodes, $act',
+    ({ nodes, readers, act, forMs }) =>
+      run(nodes, async ({ client, nodes: all, sleep }) => {
+        const writers = await new RingWriters(client, allKinds, 3).start();
+        const rate = async (duringMs: number): Promise<number> => {
+          const before = writers.writes;
+          await sleep(duringMs);
+          return (writers.writes - before) / duringMs;
+        };
+        const alone = await rate(300);
+        let isDone = false;
+        const loops = Array.from({ length: readers }, async (_, index) => {
+          const kv = client({ routing: false }, [all[index % nodes]!.id]);
+          while (!isDone) await act(kv, writers);
+        });
+        await sleep(forMs / 5);
+        const share = (await rate(forMs)) / alone;
+        isDone = true;
+        await Promise.all([...loops, writers.stop()]);
+        console.log(nodes, readers, share);
+        expect(share).toBeGreaterThan(0.5);
+      }),
+  );
+});
