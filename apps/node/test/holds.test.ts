@@ -47,13 +47,13 @@ describe('holds', () => {
     expect(holding()).toEqual([true, true, true]);
   });
 
-  it('begin 128 at a time, and leave nothing behind', async () => {
+  it('of clients begin 64 at a time, and leave nothing behind', async () => {
     cluster = await startInMemoryCluster(3);
-    const holds = Array.from({ length: 200 }, (_, number) => hold(number));
+    const holds = Array.from({ length: 100 }, (_, number) => hold(number));
     await sleep(100);
-    expect(cluster.node('a').coordinator.counters().holds).toBe(128);
+    expect(cluster.node('a').coordinator.counters().holds).toBe(64);
     await Promise.all(holds);
-    expect(cluster.node('a').coordinator.counters().holds).toBe(200);
+    expect(cluster.node('a').coordinator.counters().holds).toBe(100);
     await sleep(300);
     expect(holding()).toEqual([false, false, false]);
   });

@@ -7,7 +7,7 @@
  * each waits, so the account stays bounded.
  */
 import type { Clock, Timers } from '../../ports.js';
-import { ownHoldsMax, restCreditMs, restPerHeldMs } from './limits.js';
+import { countedHoldMsMax, ownHoldsMax, restCreditMs, restPerHeldMs } from './limits.js';
 
 export interface HoldTurnsPorts {
   readonly clock: Clock;
@@ -77,10 +77,7 @@ export class HoldTurns {
     const nowMs = this.#ports.clock.monotonicMs();
     const passedMs = nowMs - this.#countedAtMs;
     this.#countedAtMs = nowMs;
-    // A process that was frozen during a hold must not count all that time.
-    if (this.#isHolding) this.#owedMs += restPerHeldMs * Math.min(passedMs, countedMsMax);
+    if (this.#isHolding) this.#owedMs += restPerHeldMs * Math.min(passedMs, countedHoldMsMax);
     else this.#owedMs = Math.max(-restCreditMs, this.#owedMs - passedMs);
   }
 }
-
-const countedMsMax = 2_000;
