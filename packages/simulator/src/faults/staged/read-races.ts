@@ -35,6 +35,7 @@ export function raceAtomicReads(stage: Stage): Promise<Undo | undefined> {
 async function changeOwnCopy(race: Race): Promise<void> {
   const { stage, home, rival: reader, third: other, keys, via } = race;
   stage.slow(reader, other, briefMs);
+  stage.slow(home, other, briefMs);
   const put = via(reader, { kind: 'put', key: keys[1] });
   await stage.sleep(0.5);
   const read = readBoth(race);
@@ -62,6 +63,8 @@ async function promiseOwnCopy(race: Race): Promise<void> {
 async function changeOtherCopy(race: Race): Promise<void> {
   const { stage, home, rival: reader, third: other, keys, via } = race;
   stage.slow(other, reader, briefMs);
+  // The reader's deferred copy of the first key must come late too.
+  stage.slow(home, reader, briefMs);
   const put = via(other, { kind: 'put', key: keys[1] });
   await stage.sleep(0.5);
   const read = readBoth(race, turnKeys);
