@@ -4,6 +4,7 @@ import type { Quota } from '@kv/proto';
 import type { QuotaPort } from '@kv/replication';
 import { fullLogQuietMs, type StorageEngine } from '@kv/storage';
 
+import { quotaReserveBytesMin, quotaReserveShare } from '../limits.js';
 import type { NodeOptions } from '../options.js';
 import type { NodePorts } from '../ports.js';
 
@@ -28,6 +29,8 @@ export class Quotas implements QuotaPort {
       bytesMax,
       encoded: Buffer.from(prefix),
       lastRefusalAtMs: -Infinity,
+      /** The lowest usage that `hasReserve` has seen since the quota became full. */
+      lowestBytes: Infinity,
     }));
     this.#usedBytes = ports.engine.prefixBytes;
     this.#ports = ports;
@@ -50,13 +53,30 @@ export class Quotas implements QuotaPort {
   isFull(key: Uint8Array): boolean {
     for (let index = 0; index < this.#quotas.length; index += 1) {
       const quota = this.#quotas[index]!;
-      if (this.#usedBytes[index]! >= quota.bytesMax && startsWith(key, quota.encoded)) return true;
+      if (this.#usedBytes[index]! < quota.bytesMax) quota.lowestBytes = Infinity;
+      else if (startsWith(key, quota.encoded)) return true;
     }
     return false;
   }
 
+  prefixOf(key: Uint8Array): string | undefined {
+    return this.#quotas[this.#indexOf(key)]?.prefix;
+  }
+
+  /** The reserve lies on top of the lowest usage, so that a prefix far above its quota can drain too. */
+  hasReserve(key: Uint8Array): boolean {
+    const index = this.#indexOf(key);
+    const [quota, usedBytes] = [this.#quotas[index]!, this.#usedBytes[index]!];
+    quota.lowestBytes = Math.min(quota.lowestBytes, usedBytes);
+    return usedBytes - quota.lowestBytes < Math.max(quota.bytesMax * quotaReserveShare, quotaReserveBytesMin);
+  }
+
+  #indexOf(key: Uint8Array): number {
+    return this.#quotas.findIndex(({ encoded }) => startsWith(key, encoded));
+  }
+
   refuse(key: Uint8Array): KvError {
-    const quota = this.#quotas.find(({ encoded }) => startsWith(key, encoded))!;
+    const quota = this.#quotas[this.#indexOf(key)]!;
     const { prefix, bytesMax } = quota;
     const nowMs = this.#ports.clock.monotonicMs();
     if (nowMs - quota.lastRefusalAtMs >= fullLogQuietMs)

@@ -30,6 +30,10 @@ export class OwnersHeadroom {
     this.#ports = ports;
   }
 
+  get self(): number {
+    return this.#ports.placement().self;
+  }
+
   answered(member: number): void {
     this.#grownAtAnswer.set(member, this.#grownBytes);
     this.#unlimitedBelow = Infinity;
@@ -53,8 +57,9 @@ export class OwnersHeadroom {
    * Refuses a put if too few owners have room for a quorum, or if one has missed as much as it can make up for.
    *
    * @param pendingBytes growth that `grown` has not been told yet
+   * @param freed the owners that limit nothing, because the record's commit frees more there than it stores
    */
-  refusalOf(partition: number, pendingBytes: number): RefusalCode | undefined {
+  refusalOf(partition: number, pendingBytes: number, freed?: readonly number[]): RefusalCode | undefined {
     const placement = this.#ports.placement();
     const owners = placement.owners(partition);
     const deciding = placement.joint?.(partition)?.old ?? owners;
@@ -63,6 +68,7 @@ export class OwnersHeadroom {
       const headroom = this.#ports.headroomOf(member);
       const grownAtAnswer = this.#grownAtAnswer.get(member);
       if (headroom === undefined || grownAtAnswer === undefined) continue;
+      if (freed?.includes(member) === true && !headroom.isDiskFull) continue;
       const addedBytes = this.#grownBytes + pendingBytes - grownAtAnswer;
       if (addedBytes >= headroom.missedBytes) return 'memory-full';
       if (addedBytes >= headroom.putBytes && deciding.includes(member)) full += 1;

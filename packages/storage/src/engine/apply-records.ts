@@ -153,11 +153,12 @@ export class RecordApplier {
     if (needs.bytes === 0) return undefined;
     if (!capacity.hasDiskFor(options)) return 'disk-full';
     const isMakingRoom = group.every((record) => makesRoom(record, this.#presentOf(record)));
-    if (!capacity.fits(needs, { isRepair: options.isRepair, isMakingRoom })) {
+    const isFreeing = options.isFreeing !== undefined && group.every(options.isFreeing);
+    if (!capacity.fits(needs, { isRepair: options.isRepair, isMakingRoom, isFreeing })) {
       this.#reportFull();
       return 'memory-full';
     }
-    return needs.growth > 0 && !isMakingRoom ? options.growthGate?.(group[0]!.keyHash) : undefined;
+    return needs.growth > 0 && !isMakingRoom ? options.growthGate?.(group[0]!) : undefined;
   }
 
   /** Returns whether this many bytes can be accepted without checking what they replace. */

@@ -1,4 +1,4 @@
-import { expiryForRoomMsMin, missedPutsMs, missedReserveShare, usedPerLiveBytesMax } from '../limits.js';
+import { expiryForRoomMsMin, freeingReserveShare, missedPutsMs, missedReserveShare, usedPerLiveBytesMax } from '../limits.js';
 import type { WriteAheadLog } from '../log/write-ahead-log.js';
 import type { Cleaner } from '../memory/cleaner.js';
 import type { ExpirySweep } from '../memory/expiry-sweep.js';
@@ -34,7 +34,7 @@ export interface Needs {
  *
  * A put that adds to the live records is taken while `usedBytes` is below the limit. The last one may end in the reserve, so
  * a replica that refuses puts always shows a full memory, however large the values are. Repairs may use the whole reserve,
- * and so may records that make room (`makes-room.ts`).
+ * and so may records that make room (`makes-room.ts`). The other intents of a commit that frees more than it stores may use most of it.
  */
 export class CapacityCheck {
   /** The memory of all images. It is no part of `usedBytes`, because an image gives way to writes. */
@@ -139,12 +139,14 @@ export class CapacityCheck {
    * Remainders take no room from a repair. They are purged only once the replicas are equal, so a replica whose
    * reserve they had filled would stay full for ever.
    */
-  fits(needs: Needs, { isRepair = false, isMakingRoom = false } = {}): boolean {
+  fits(needs: Needs, { isRepair = false, isMakingRoom = false, isFreeing = false } = {}): boolean {
     if (this.isRoomyFor(needs.bytes)) return true;
     if (this.#parts.memory.space.segmentsLeft < segmentsLeftMin) return false;
     const mayUseReserve = isRepair || isMakingRoom;
     const endBytes = this.#reserveEndBytes() + (isRepair ? this.usedBytes - this.keptBytes : 0);
-    const limitBytes = mayUseReserve ? endBytes : this.#parts.memoryBytesMax;
+    const { memoryBytesMax, memoryReserveBytes } = this.#parts;
+    const freeingEndBytes = endBytes - memoryReserveBytes * (1 - freeingReserveShare);
+    const limitBytes = mayUseReserve ? endBytes : isFreeing ? freeingEndBytes : memoryBytesMax;
     const mayGrow = (): boolean => {
       const { usedBytes } = this;
       return usedBytes < limitBytes && usedBytes + needs.growth * usedPerLiveBytesMax <= endBytes;
