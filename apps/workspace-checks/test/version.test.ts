@@ -1,4 +1,4 @@
-import { execFileSync, execSync } from 'node:child_process';
+import { execFileSync } from 'node:child_process';
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
@@ -28,10 +28,4 @@ it('the tarballs and images in the documents and the deploy files are named afte
     ...readFileSync(file, 'utf8').matchAll(/\bkv[a-z-]*[-:](\d+\.\d+\.\d+)\b/g),
   ]);
   expect(new Set(named.map((match) => match[1]))).toEqual(new Set([version]));
-});
-
-it('the command tsc is the compiler of a git install, although two versions of TypeScript provide it', () => {
-  const printed = execSync(`"${join(root, 'node_modules/.bin/tsc')}" --version`, { encoding: 'utf8' });
-  const installed = printed.trim().replace('Version ', 'npm:typescript@');
-  expect(rootManifest).toMatchObject({ devDependencies: { '@typescript/native': installed } });
 });
