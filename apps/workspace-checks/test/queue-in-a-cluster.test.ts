@@ -95,6 +95,30 @@ it.each([
   expect([new Set(runs).size, runs.length, (await queue.counts()).dead]).toEqual([added, added + 1, 1]);
 });
 
+it.each([
+  ['memory', { memoryBytesMax: 2 << 20 }],
+  ['quota', { quotas: { 'queue:': 300_000 } }],
+  ['quota of six nodes', { quotas: { 'queue:': 150_000 }, nodes: 6 }],
+])('completes each job at its first attempt in a full %s, if it writes less than its size', async (_, options) => {
+  const { cluster, queueOf, until } = await start(options);
+  const [client, queue] = [cluster.client(), queueOf<[number, string]>()];
+  const count = 8;
+  for (let number = 0; number < count; number += 1)
+    await queue.add([number, 'x'.repeat(2_000)], number % 2 === 0 ? {} : { id: String(number) });
+  // This keeps the store full while the queue drains.
+  for (let index = 0; index < ('nodes' in options ? 12 : 1); index += 1)
+    await client.put(`queue:ballast:${index}`, 'x'.repeat('nodes' in options ? 200_000 : 2 << 20), { consistency: 'all', ignoreQuota: true });
+  await expect(queue.add([count, ''])).rejects.toMatchObject({ code: 'memory-full' });
+  const errors: unknown[] = [];
+  queue.work(
+    ([number], job) => job.complete((tx) => client.in(tx).put(`queue:result:${number}`, 'r'.repeat(1_800))),
+    { attempts: 1, concurrency: 4, onError: (error) => errors.push(error) },
+  );
+  const results = async () => (await Array.fromAsync(client.keys({ prefix: 'queue:result:' }))).length;
+  await until(async () => errors.length > 0 || (await results()) === count);
+  expect(errors).toEqual([]);
+});
+
 it.each(['succeeds', 'dies'])(
   'goes on with a schedule whose run %s in a full store, and fires once for the missed times',
   async (fate) => {

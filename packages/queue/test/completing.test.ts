@@ -1,9 +1,12 @@
 /** How `job.complete`, and a step that blocks the event loop, decide the fate of an attempt. */
 import { expect, it } from '@jest/globals';
+import { open } from '@kv/storage';
+import { ticking } from '@kv/testing';
 import { KvError } from '@kv/errors';
 import { ticking } from '@kv/testing';
 
 import { type Job, Queue, type WorkerOptions } from '../src/index.js';
+import { Queue } from '../src/index.js';
 import { embeddedQueue, sleep, until } from './embedded.js';
 
 const soldOut = (): never => {
@@ -199,4 +202,19 @@ it('does not let a cancelled job complete', async () => {
   );
   expect(await promise).toMatchObject({ reason: 'lease-lost' });
   expect(store.has('effect')).toBe(false);
+});
+
+it('completes the jobs of a full store, if they write less than their own size', async () => {
+  const ports = { clock: ticking.clock, timers: ticking.timers };
+  await using store = await open(':memory:', { memoryBytesMax: 2 << 20 }, ports);
+  const queue = new Queue<string>(store, 'mail', ports);
+  let added = 0;
+  while (await queue.add('x'.repeat(50_000)).catch(() => false)) added += 1;
+  await expect(store.put('more', 'x')).rejects.toMatchObject({ code: 'memory-full' });
+  const errors: unknown[] = [];
+  queue.work((_, { id, complete }) => complete((tx) => tx.put(`result:${id}`, 'r'.repeat(49_900))), {
+    onError: (error) => errors.push(error),
+  });
+  await until(() => errors.length > 0 || [...store.keys({ prefix: 'result:' })].length === added);
+  expect(errors).toEqual([]);
 });

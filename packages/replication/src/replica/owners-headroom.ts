@@ -57,9 +57,9 @@ export class OwnersHeadroom {
    * Refuses a put if too few owners have room for a quorum, or if one has missed as much as it can make up for.
    *
    * @param pendingBytes growth that `grown` has not been told yet
-   * @param freed the owners that limit nothing, because the record's commit frees more there than it stores
+   * @param freed the owners on which the record's commit frees more than it stores. These limit nothing, but no other owner may then be full.
    */
-  refusalOf(partition: number, pendingBytes: number, freed?: readonly number[]): RefusalCode | undefined {
+  refusalOf(partition: number, pendingBytes: number, freed: readonly number[] = []): RefusalCode | undefined {
     const placement = this.#ports.placement();
     const owners = placement.owners(partition);
     const deciding = placement.joint?.(partition)?.old ?? owners;
@@ -68,7 +68,10 @@ export class OwnersHeadroom {
       const headroom = this.#ports.headroomOf(member);
       const grownAtAnswer = this.#grownAtAnswer.get(member);
       if (headroom === undefined || grownAtAnswer === undefined) continue;
-      if (freed?.includes(member) === true && !headroom.isDiskFull) continue;
+      if (freed.length > 0 && !headroom.isDiskFull) {
+        if (freed.includes(member)) continue;
+        if (headroom.putBytes === 0) return 'memory-full';
+      }
       const addedBytes = this.#grownBytes + pendingBytes - grownAtAnswer;
       if (addedBytes >= headroom.missedBytes) return 'memory-full';
       if (addedBytes >= headroom.putBytes && deciding.includes(member)) full += 1;

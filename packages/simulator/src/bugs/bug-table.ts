@@ -15,6 +15,7 @@ import { readBugs } from './read-bugs.js';
 import { rebuildBugs } from './rebuild-bugs.js';
 import { receiptBugs } from './receipt-bugs.js';
 import { retryBugs } from './retry-bugs.js';
+import { roomBugs } from './room-bugs.js';
 import { ticketBugs } from './ticket-bugs.js';
 import { transactionBugs } from './transaction-bugs.js';
 import { updateBugs } from './update-bugs.js';
@@ -52,6 +53,7 @@ export const deliberateBugs: readonly DeliberateBug[] = [
   ...wholeMarkBugs,
   ...lockBugs,
   ...queueBugs,
+  ...roomBugs,
 ];
 
 export function bugNamed(name: string): DeliberateBug | undefined {

@@ -119,6 +119,11 @@ export class SimulatedClient {
     this.#transactions = new ClientTransactions(this.host, { ...ports, client: this.#client });
   }
 
+  /** The client itself, for updates and commits of keys that are outside of every history. */
+  get unrecorded(): KvClient {
+    return this.#client;
+  }
+
   sleep(delayMs: number): Promise<void> {
     return new Promise((resolve) => void this.#timers.after(delayMs, resolve));
   }
