@@ -59,20 +59,29 @@ export async function createCommittingCluster(options: ClusterOptions & { readon
   const send = (request: CommitRequest, call: CallOptions = {}): Promise<CommitResult> =>
     promised((caller) => b.coordinator.submit.commit(request, call, caller), call.signal);
 
+  /** Stops the steps of this kind, and returns the function that lets them go on. With `keepsHeld`, only later steps do. */
+  function holdSteps(kind: Stop, passing = 0) {
+    const { promise: opened, resolve }: PromiseWithResolvers<void> = Promise.withResolvers();
+    gate = { kind, passing, opened };
+    return ({ keepsHeld = false } = {}): void => {
+      if (gate?.opened === opened) gate = undefined;
+      if (!keepsHeld) resolve();
+    };
+  }
+
   /**
    * Begins a commit that stops before its steps of this kind. Unless it is resumed, its coordinator seems to have vanished.
    *
    * @param passing the number of such steps that are let through first
    */
   async function stopBefore(kind: Stop, plan: Plan, passing = 0) {
-    let open = (): void => undefined;
-    gate = { kind, passing, opened: new Promise((resolve) => (open = resolve)) };
+    const open = holdSteps(kind, passing);
     const first = steps.length;
     const result = send(requestOf(plan));
     result.catch(() => undefined);
     // This is long enough for the third owner to get its copies.
     await cluster.pass(30);
-    gate = undefined;
+    open({ keepsHeld: true });
     const { id } = steps[first]!.update as Update & { kind: 'prepare' };
     const resume = async (): Promise<CommitResult> => {
       open();
@@ -89,7 +98,7 @@ export async function createCommittingCluster(options: ClusterOptions & { readon
 
   return {
     ...cluster,
-    ...{ a, b, c, steps, send, stopBefore, get },
+    ...{ a, b, c, steps, send, holdSteps, stopBefore, get },
     commit: (plan: Plan) => inTime(cluster, send(requestOf(plan))),
     /** Returns the number of intents and committed statuses on each member. */
     unsettled: () => cluster.members.map(({ engine }) => engine.stats().unsettled),

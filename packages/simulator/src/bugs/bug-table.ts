@@ -8,6 +8,7 @@ import { exportBugs } from './export-bugs.js';
 import { importBugs } from './import-bugs.js';
 import { lockBugs } from './lock-bugs.js';
 import { memberBugs } from './member-bugs.js';
+import { mergingBugs } from './merging-bugs.js';
 import { promiseBugs } from './promise-bugs.js';
 import { purgeBugs } from './purge-bugs.js';
 import { queueBugs } from './queue-bugs.js';
@@ -43,6 +44,7 @@ export const deliberateBugs: readonly DeliberateBug[] = [
   ...watchBugs,
   ...transactionBugs,
   ...commitBugs,
+  ...mergingBugs,
   ...receiptBugs,
   ...evictionBugs,
   ...exportBugs,

@@ -9,6 +9,7 @@ export const minimum = {
   updates: 10_000,
   locks: 800,
   commits: 5_000,
+  mergedCommits: 200,
   watchEvents: 18_000,
   watchMarks: 5_000,
   deletes: 17_000,

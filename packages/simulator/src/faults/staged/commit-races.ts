@@ -70,14 +70,14 @@ export async function racing(
 }
 
 /** Rule *Confirm*: a put replaces the first intent, and the second key is read before it is prepared. */
-async function prepareLate(race: Race): Promise<void> {
-  const { stage, home, keys, via } = race;
+export async function prepareLate(race: Race, other = race.home): Promise<void> {
+  const { stage, keys, via } = race;
   const prepare = stage.holdSteps('prepare', keys[1]);
   const commit = commitBoth(race);
   await stage.sleep(stepsMs);
-  await via(home, { kind: 'put' });
+  await via(other, { kind: 'put' });
   await stage.sleep(stepsMs);
-  await via(home, { kind: 'get', key: keys[1] });
+  await via(other, { kind: 'get', key: keys[1] });
   prepare.release();
   await commit;
 }
@@ -200,14 +200,14 @@ export async function commitUpTo(
 }
 
 /** Waits until this owner's clock is past every timestamp that has been issued so far. */
-function catchUp(stage: Stage, owner: Machine): Promise<void> {
+export function catchUp(stage: Stage, owner: Machine): Promise<void> {
   return stage.sleep(
     1 + Math.max(...stage.members.map(({ clock }) => clock.skewMs())) - owner.clock.skewMs(),
   );
 }
 
 /** Returns the entry of the key's latest put from the history, because a read would repair the copies. */
-function lastPut({ serial }: Stage, key: string): SerialRead {
+export function lastPut({ serial }: Stage, key: string): SerialRead {
   const { value, version } = serial.findLast(({ writes }) => writes[0]?.key === key)?.writes[0] ?? {};
   return { key, entry: value === undefined || version === undefined ? undefined : { value, version } };
 }
