@@ -6,6 +6,7 @@ import { durabilityBugs } from './durability-bugs.js';
 import { evictionBugs } from './eviction-bugs.js';
 import { exportBugs } from './export-bugs.js';
 import { importBugs } from './import-bugs.js';
+import { incrementBugs } from './increment-bugs.js';
 import { lockBugs } from './lock-bugs.js';
 import { memberBugs } from './member-bugs.js';
 import { mergingBugs } from './merging-bugs.js';
@@ -45,6 +46,7 @@ export const deliberateBugs: readonly DeliberateBug[] = [
   ...transactionBugs,
   ...commitBugs,
   ...mergingBugs,
+  ...incrementBugs,
   ...receiptBugs,
   ...evictionBugs,
   ...exportBugs,
