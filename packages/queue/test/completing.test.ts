@@ -1,12 +1,10 @@
 /** How `job.complete`, and a step that blocks the event loop, decide the fate of an attempt. */
 import { expect, it } from '@jest/globals';
 import { open } from '@kv/storage';
-import { ticking } from '@kv/testing';
 import { KvError } from '@kv/errors';
 import { ticking } from '@kv/testing';
 
 import { type Job, Queue, type WorkerOptions } from '../src/index.js';
-import { Queue } from '../src/index.js';
 import { embeddedQueue, sleep, until } from './embedded.js';
 
 const soldOut = (): never => {

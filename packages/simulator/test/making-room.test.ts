@@ -7,7 +7,11 @@ import { type TestCluster, testCluster, type TestClusterOptions } from '../src/i
 const full = { code: 'memory-full', outcome: 'not-applied' };
 const text = (length: number): string => 'v'.repeat(length);
 const remove = (key: string): CommitWrite<string, string> => ({ type: 'delete', key });
-const put = (key: string, length: number): CommitWrite<string, string> => ({ type: 'put', key, value: text(length) });
+const put = (key: string, length: number): CommitWrite<string, string> => ({
+  type: 'put',
+  key,
+  value: text(length),
+});
 
 let cluster: TestCluster;
 afterEach(() => cluster.stop());
@@ -20,7 +24,8 @@ async function startFull(options: TestClusterOptions): Promise<KvClient> {
     client.put(`team:${index}`, text(20_000), { consistency: 'all', ignoreQuota: true });
   await Promise.all(Array.from({ length: 20 }, (_, index) => fill(index)));
   // A memory limit admits no such overshoot. So a last, large value ends in the reserve.
-  if (options.memoryBytesMax !== undefined) await client.put('ballast', text(3_000_000), { consistency: 'all' });
+  if (options.memoryBytesMax !== undefined)
+    await client.put('ballast', text(3_000_000), { consistency: 'all' });
   await expect(client.put('team:new', 'v')).rejects.toMatchObject({ code: 'memory-full' });
   return client;
 }
@@ -78,16 +83,14 @@ it('room under one quota does not count under another, and a key without a quota
   expect(await client.commit({ writes })).toMatchObject({ applied: true });
 });
 
-it('puts that bring deleted values back cannot raise a full quota beyond its reserve', async () => {
-  const client = await startFull({ quotas });
-  const length = 1_000_000;
-  // Such a put may pass because it has raced the commit. Here an administrator's put stands in for it.
-  const restore = () => client.put('team:0', text(length), { consistency: 'all', ignoreQuota: true });
-  const swapAll = async (): Promise<void> => {
-    for (let index = 0; index < 20; index += 1) {
-      await restore();
-      await client.commit({ writes: [remove('team:0'), put(`team:copy:${index}`, length - 1_000)] });
-    }
-  };
-  await expect(swapAll()).rejects.toMatchObject({ reason: 'quota-full' });
+it('commits stop passing a full quota once it has grown by its reserve', async () => {
+  const client = await startFull({ quotas, nodes: 1 });
+  const swap = (index: number) =>
+    client.commit({ writes: [remove(`team:${index}`), put(`team:copy:${index}`, 1)] });
+  await swap(0);
+  // This stands in for many puts that have each raced a commit, and brought back the value that it deleted.
+  await client.put('team:back', text(6_100_000), { ignoreQuota: true });
+  await expect(swap(1)).rejects.toMatchObject({ reason: 'quota-full' });
+  await client.delete('team:back');
+  expect(await swap(1)).toMatchObject({ applied: true });
 });

@@ -6,8 +6,10 @@ import { durabilityBugs } from './durability-bugs.js';
 import { evictionBugs } from './eviction-bugs.js';
 import { exportBugs } from './export-bugs.js';
 import { importBugs } from './import-bugs.js';
+import { incrementBugs } from './increment-bugs.js';
 import { lockBugs } from './lock-bugs.js';
 import { memberBugs } from './member-bugs.js';
+import { mergingBugs } from './merging-bugs.js';
 import { promiseBugs } from './promise-bugs.js';
 import { purgeBugs } from './purge-bugs.js';
 import { queueBugs } from './queue-bugs.js';
@@ -44,6 +46,8 @@ export const deliberateBugs: readonly DeliberateBug[] = [
   ...watchBugs,
   ...transactionBugs,
   ...commitBugs,
+  ...mergingBugs,
+  ...incrementBugs,
   ...receiptBugs,
   ...evictionBugs,
   ...exportBugs,
