@@ -130,6 +130,7 @@ export const longTests = [
   'packages/simulator/test/failing-seed.test.ts',
   'packages/simulator/test/far-clients.test.ts',
   'packages/simulator/test/clock-gaps.test.ts',
+  'packages/simulator/test/making-room.test.ts',
   'packages/simulator/test/near-stalls.test.ts',
   'packages/simulator/test/slow-uploads.test.ts',
   'packages/simulator/test/short-timeouts.test.ts',

@@ -96,7 +96,7 @@ it.each([
 });
 
 it.each([
-  ['memory', { memoryBytesMax: 2 << 20 }],
+  ['memory', { memoryBytesMax: 1 << 20 }],
   ['quota', { quotas: { 'queue:': 300_000 } }],
   ['quota of six nodes', { quotas: { 'queue:': 150_000 }, nodes: 6 }],
 ])(
@@ -109,13 +109,13 @@ it.each([
       await queue.add([number, 'x'.repeat(2_000)], number % 2 === 0 ? {} : { id: String(number) });
     // This keeps the store full while the queue drains.
     for (let index = 0; index < ('nodes' in options ? 12 : 1); index += 1)
-      await client.put(`queue:ballast:${index}`, 'x'.repeat('nodes' in options ? 200_000 : 2 << 20), {
+      await client.put(`queue:ballast:${index}`, 'x'.repeat('nodes' in options ? 200_000 : 1 << 20), {
         consistency: 'all',
         ignoreQuota: true,
       });
     await expect(queue.add([count, ''])).rejects.toMatchObject({ code: 'memory-full' });
     const errors: unknown[] = [];
-    queue.work(([number], job) => job.complete((tx) => tx.put(`queue:result:${number}`, 'r'.repeat(1_800))), {
+    queue.work(([number], job) => job.complete((tx) => tx.put(`queue:result:${number}`, 'r'.repeat(1_950))), {
       attempts: 1,
       concurrency: 4,
       onError: (error) => errors.push(error),

@@ -25,7 +25,7 @@ async function startFull(options: TestClusterOptions): Promise<KvClient> {
   await Promise.all(Array.from({ length: 20 }, (_, index) => fill(index)));
   // A memory limit admits no such overshoot. So a last, large value ends in the reserve.
   if (options.memoryBytesMax !== undefined)
-    await client.put('ballast', text(3_000_000), { consistency: 'all' });
+    await client.put('ballast', text(1_000_000), { consistency: 'all' });
   await expect(client.put('team:new', 'v')).rejects.toMatchObject({ code: 'memory-full' });
   return client;
 }
@@ -35,7 +35,7 @@ const quotas = { 'team:': 10_000, 'other:': 1 };
 describe.each<[string, TestClusterOptions]>([
   ['a full quota', { quotas }],
   ['a full quota on six nodes', { quotas, nodes: 6 }],
-  ['full nodes', { memoryBytesMax: 3 << 20 }],
+  ['full nodes', { memoryBytesMax: 1 << 20 }],
 ])('with %s', (_, options) => {
   it('a commit passes if it frees more than it stores, and otherwise changes nothing', async () => {
     const client = await startFull(options);

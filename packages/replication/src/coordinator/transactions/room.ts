@@ -2,10 +2,10 @@
  * Finds out where a commit frees more than it stores, so that it may pass a full member or quota there (rule *Making room*).
  *
  * The sizes leave out the few bytes by which records differ, such as an expiry. Each commit that passes still lowers their sum, so no
- * series of commits can raise the memory without bound.
+ * series of commits can raise the memory without bound. The status is left out too. Its tombstone has a kilobyte until it is purged, so
+ * no small job could ever pay for it.
  */
 import { hasCode } from '@kv/errors';
-import { statusKeyOf, type TransactionId } from '@kv/storage';
 
 import { type Context, partitionOfKey } from '../context.js';
 import type { Room } from '../updates/update.js';
@@ -13,7 +13,6 @@ import type { CommitKey } from './commit-request.js';
 
 /** The written keys of a commit, with the length of each value that it replaces. */
 export interface MeasuredCommit {
-  readonly id: TransactionId;
   readonly written: readonly CommitKey[];
   readonly oldLengths: ReadonlyMap<Uint8Array, number>;
 }
@@ -27,7 +26,7 @@ export class Growth {
   readonly #ofMembers = new Map<number, number>();
   readonly #ofQuotas = new Map<string, number>();
 
-  constructor(context: Context, { id, written, oldLengths }: MeasuredCommit) {
+  constructor(context: Context, { written, oldLengths }: MeasuredCommit) {
     this.#context = context;
     for (const each of written) {
       const { key } = each;
@@ -35,12 +34,10 @@ export class Growth {
       const newLength = newLengthOf(each, oldLength);
       const oldBytes = bytesOf(key, oldLength);
       // A delete leaves a tombstone, which takes memory but counts against no quota.
-      this.#addToOwners(key, bytesOf(key, newLength ?? 0) - oldBytes);
+      for (const member of this.#ownersOf(key)) add(this.#ofMembers, member, bytesOf(key, newLength ?? 0) - oldBytes);
       const prefix = context.quotas?.prefixOf(key);
       if (prefix !== undefined) add(this.#ofQuotas, prefix, bytesOf(key, newLength) - oldBytes);
     }
-    const statusKey = statusKeyOf(id);
-    this.#addToOwners(statusKey, bytesOf(statusKey, 0));
   }
 
   /** Returns the room that the commit makes for this key, or undefined if it makes none. */
@@ -56,10 +53,6 @@ export class Growth {
     const made = this.roomFor(key);
     if (made === undefined || (isInQuota && !made.isInQuota)) return false;
     return members.every((member) => made.members.includes(member));
-  }
-
-  #addToOwners(key: Uint8Array, bytes: number): void {
-    for (const member of this.#ownersOf(key)) add(this.#ofMembers, member, bytes);
   }
 
   #ownersOf(key: Uint8Array): readonly number[] {
