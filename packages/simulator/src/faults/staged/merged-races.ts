@@ -27,16 +27,17 @@ async function lookLate({ stage, home, rival, keys, via }: Race): Promise<void> 
   const absent = `${keys[1]}-absent`;
   const checks = [lastPut(stage, keys[0]), { key: absent, entry: undefined }];
   const undo = stage.slow(rival, home, 3 * stepsMs);
-  await via(rival, { kind: 'put', key: absent });
+  const failures = await via(rival, { kind: 'put', key: absent });
   const look = stage.holdSteps('look', absent);
   const commit = via(home, { kind: 'commit', commit: { checks, written: [keys[0]] } });
   await stage.sleep(stepsMs / 2);
   await undo();
   await catchUp(stage, rival);
-  await via(rival, { kind: 'put', timeoutMs: 3 * stepsMs });
+  failures.push(...(await via(rival, { kind: 'put', timeoutMs: 3 * stepsMs })));
   await via(rival, { kind: 'delete', key: absent });
   look.release();
   await commit;
+  if (failures.length === 0) objectIfPassed(stage, absent);
 }
 
 /** One of two keys exists at every moment, but each is absent at its first look. */
@@ -51,10 +52,16 @@ async function moveBetweenLooks({ stage, home, keys, via }: Race): Promise<void>
   await via(home, { kind: 'delete', key: second });
   look.release();
   await commit;
-  // The checker of histories places each absence by itself, so it cannot tell that two of them never coincide.
-  const passed = stage.serial.find(({ outcome, reads }) => outcome === 'ok' && reads[1]?.key === second);
-  if (passed !== undefined && failures.length === 0)
-    stage.object('serial-order', `${passed.name} passed, although one of the keys existed at every moment`);
+  if (failures.length === 0) objectIfPassed(stage, second);
+}
+
+/** The checker of histories places each absence by itself, so it cannot tell that an absence never coincides with another check. */
+function objectIfPassed(stage: Stage, secondChecked: string): void {
+  const passed = stage.serial.find(
+    ({ outcome, reads }) => outcome === 'ok' && reads[1]?.key === secondChecked,
+  );
+  if (passed !== undefined)
+    stage.object('serial-order', `${passed.name} passed, although its checks never held together`);
 }
 
 /** A put replaces the key that a commit only checks, and the written key is read afterwards. */
@@ -66,7 +73,7 @@ async function overtakeCheck(race: Race): Promise<void> {
   );
   await stage.sleep(stepsMs);
   await via(home, { kind: 'put', key: keys[1] });
-  const read = via(home, { kind: 'get' });
+  const read = via(race.rival, { kind: 'get' });
   await stage.sleep(stepsMs);
   held.release();
   await Promise.all([committing, read]);
@@ -82,7 +89,7 @@ async function shareCheck(race: Race): Promise<void> {
 
 /** The time of one commit ends while the intents hold its writes. */
 async function outliveCaller(race: Race): Promise<void> {
-  const { stage, keys } = race;
+  const { stage, home, keys, via } = race;
   const [first, second] = keys.map((key) => ({ checks: [], written: [key, `${key}-twin`] }));
   const resume = await merge(race, 'prepare', [
     { commit: first!, timeoutMs: 4 * stepsMs },
@@ -90,6 +97,15 @@ async function outliveCaller(race: Race): Promise<void> {
   ]);
   await stage.sleep(4 * stepsMs);
   await resume();
+  // The client's last attempt ends `unknown`, so the history would allow the write.
+  const twin = first!.written[1]!;
+  await via(home, { kind: 'get', key: twin });
+  const isRead = stage.serial.some(({ reads }) => reads[0]?.key === twin && reads[0].entry !== undefined);
+  const isAcknowledged = stage.serial.some(
+    ({ outcome, writes }) => outcome === 'ok' && writes[1]?.key === twin,
+  );
+  if (isRead && !isAcknowledged)
+    stage.object('serial-order', `the commit on ${twin} was decided after its deadline`);
 }
 
 /** The second commit fails its check by the write of the first, but the rival closes the status before the decision. */
@@ -109,9 +125,10 @@ async function refuseForDroppedWrite(race: Race): Promise<void> {
 async function loseHome(race: Race): Promise<void> {
   const { stage, home, rival, third, keys } = race;
   const client = stage.createClient([home.host, rival.host, third.host], { isOrdering: false });
-  const clients = new Map([[home, client]]);
-  const via: Race['via'] = (owner, probe) =>
-    stage.probes.run([{ key: keys[0], ...probe }], [clients.get(owner)!]);
+  const via: Race['via'] = (_, probe) => stage.probes.run([{ key: keys[0], ...probe }], [client]);
+  // By this read the client learns which node is the home.
+  await via(home, { kind: 'get' });
+  await stage.sleep(stepsMs);
   const commit = { checks: [], written: keys };
   const resume = await merge({ ...race, via }, stage.pick(['decide', 'settle'] as const)!, [
     { commit },
