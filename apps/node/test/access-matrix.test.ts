@@ -276,3 +276,17 @@ it('a fence tells the sum of an increment only to those who may read it', async 
   expect(await answerTo('admin')).toMatchObject({ version, sum: '7', previous: PreviousState.NONE });
   expect(await answerTo('writer')).toMatchObject({ version, sum: undefined, previous: undefined });
 });
+
+it.each([
+  ['reader', 'permission-denied'],
+  ['writer', 'permission-denied'],
+  ['admin', 'ok'],
+])('the increment of a commit needs both rights: the %s gets %s', async (user, code) => {
+  const writes = [{ key: Buffer.from('app:counter'), by: '1', tombstone: true, keepTtl: true }];
+  const request = CommitRequest.encode(CommitRequest.create({ writes })).finish();
+  const got = client.first('/kv.v1.KV/Commit', request, as(user)).then(
+    () => 'ok',
+    (error: unknown) => toKvError(error).code,
+  );
+  expect(await got).toBe(code);
+});

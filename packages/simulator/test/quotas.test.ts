@@ -72,6 +72,7 @@ describe('a prefix at its quota', () => {
       () => client.put('team:new', '', { ifAbsent: true }),
       () => client.update('team:0', (old) => `${old}longer`),
       () => client.increment('team:new'),
+      () => client.transaction((tx) => ['other', 'team:new'].forEach((key) => tx.increment(key))),
       () => client.tryLock('team:new'),
       () => client.transaction((tx) => ['other', 'team:new'].forEach((key) => tx.put(key, '1'))),
     ];
@@ -91,6 +92,8 @@ describe('a prefix at its quota', () => {
     await client.put('team:0', 'w'.repeat(value.length));
     expect(await client.touch('team:1', { ttlMs: 60_000 })).toBe(true);
     expect(await client.increment('team:counter')).toBe(10);
+    await client.transaction((tx) => ['other', 'team:counter'].forEach((key) => tx.increment(key, 1_000)));
+    expect(await client.get('team:counter')).toBe('1010');
     expect(await client.put('team:2', `${value}longer`, { ifAbsent: true })).toMatchObject({
       applied: false,
     });

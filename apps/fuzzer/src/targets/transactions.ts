@@ -47,6 +47,7 @@ export const commitRequest: Target = {
         ...random.pick([
           { tombstone: true },
           { keepTtl: true },
+          { tombstone: true, keepTtl: true, by: String(random.pick(edges)) },
           { value: someBytes(random), ttlMs: random.pick(edges) },
         ]),
       })),
@@ -58,8 +59,12 @@ export const commitRequest: Target = {
     const commit = unlessRefused(() => checkCommit(toCommitRequest(bytes, localPrincipal)), isRefusal);
     if (commit === undefined) return false;
     deepEqual(
-      commit.keys.flatMap(({ key, write }) => (write === undefined ? [] : [[key, write.value]])),
-      message!.writes.map(({ key, value, tombstone }) => [key, tombstone ? undefined : value]),
+      commit.keys.flatMap(({ key, write }) =>
+        write === undefined ? [] : [[key, write.value, write.isIncrement]],
+      ),
+      message!.writes.map(({ key, value, tombstone, by }) =>
+        by === undefined ? [key, tombstone ? undefined : value, undefined] : [key, Buffer.from(by), true],
+      ),
     );
     equal(commit.keys.filter(({ condition }) => condition !== undefined).length, message!.checks.length);
     return true;
@@ -72,6 +77,7 @@ export const commitResponse: Target = {
     const response = CommitResponse.create({
       applied: random.below(2) === 0,
       versions: some(random, () => someVersion(random)),
+      sums: some(random, () => String(random.pick(edges))),
       failedKeys: some(random, () => someBytes(random)),
       serverTime: random.pick(times),
     });
@@ -87,6 +93,7 @@ export const transactionStep: Target = {
     const value = someBytes(random);
     const update = random.pick<TransactionStep>([
       { kind: 'prepare', id, value, ttlMs: random.pick(edges), condition: someVersion(random) },
+      { kind: 'prepare', id, value: Buffer.from(String(random.pick(edges))), ttlMs: 0, isIncrement: true },
       { kind: random.pick(['look', 'confirm'] as const), id },
       { kind: 'decide', id, value },
       { kind: 'close', id },

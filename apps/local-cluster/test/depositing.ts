@@ -1,0 +1,49 @@
+import { expect } from '@jest/globals';
+import type { KvClient } from '@kv/client';
+
+import { range } from './in-flight.js';
+
+/** There are enough counters that each node is the primary of some. */
+const counterCount = 12;
+
+/** Each client adds to every counter by `tx.increment`, alone and with a marker. All of it must succeed, whatever release the nodes have. */
+export async function depositByIncrements(clients: readonly KvClient[], prefix: string): Promise<void> {
+  const client = clients[0]!;
+  const counters = range(counterCount).map((index) => `${prefix}/counter/${index}`);
+  const deposits = counters.flatMap((counter) =>
+    clients.map(async (each, index) => {
+      await each.transaction((tx) => tx.increment(counter, 1, { ttlMs: 3_600_000 }));
+      await each.transaction(async (tx) => {
+        expect(await tx.has(`${counter}/${index}`)).toBe(false);
+        tx.put(`${counter}/${index}`, 'text');
+        tx.increment(counter, 10);
+      });
+    }),
+  );
+  await Promise.all(deposits);
+  for (const counter of counters) {
+    const entry = { value: String(11 * clients.length), expiresAtMs: expect.any(Number) };
+    expect(await client.getEntry(counter)).toMatchObject(entry);
+    const key = `${counter}/0`;
+    const failure = { reason: 'not-a-counter', outcome: 'not-applied', key };
+    await expect(client.transaction((tx) => tx.increment(key))).rejects.toMatchObject(failure);
+  }
+}
+
+/** Sends commits with an increment, and returns how many were refused. Each must have all its effects or none. */
+export async function countRefusedIncrements(client: KvClient, prefix: string): Promise<number> {
+  const refusals = range(counterCount).map(async (index) => {
+    const [key, other] = [`${prefix}/${index}`, `${prefix}/${index}/other`];
+    await client.put(key, '1');
+    const writes = [{ type: 'put', key: other, value: 'new' } as const, { type: 'increment', key } as const];
+    const error = await client.commit({ writes }).then(
+      ({ applied }) => expect(applied).toBe(true),
+      (thrown: unknown) => thrown,
+    );
+    expect(await client.getMany([key, other])).toEqual(error === undefined ? ['2', 'new'] : ['1', undefined]);
+    const refusal = { code: 'unimplemented', reason: 'increments-unsupported', outcome: 'not-applied', key };
+    if (error !== undefined) expect(error).toMatchObject(refusal);
+    return error !== undefined;
+  });
+  return (await Promise.all(refusals)).filter(Boolean).length;
+}
