@@ -346,6 +346,9 @@ importers:
       '@kv/queue':
         specifier: workspace:*
         version: link:../../packages/queue
+      '@kv/session':
+        specifier: workspace:*
+        version: link:../../packages/session
       '@kv/storage':
         specifier: workspace:*
         version: link:../../packages/storage

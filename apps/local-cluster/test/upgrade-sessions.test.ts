@@ -14,50 +14,56 @@ import { createStage } from './stage.js';
 // The first run builds the release.
 jest.setTimeout(600_000);
 
-(isInHistory(lastRelease) ? describe : describe.skip)('beside one node of the last release (needs the git history)', () => {
-  const stage = createStage();
-  /** One client for each node. Each key thus meets the old node as the receiver, and some as their primary. */
-  let clients: KvClient[];
+(isInHistory(lastRelease) ? describe : describe.skip)(
+  'beside one node of the last release (needs the git history)',
+  () => {
+    const stage = createStage();
+    /** One client for each node. Each key thus meets the old node as the receiver, and some as their primary. */
+    let clients: KvClient[];
 
-  beforeAll(async () => {
-    const { nodes, flags, todaysClient } = await startReleasedCluster(stage, await loadReleased(lastRelease));
-    // On three nodes, the first one is the primary of all keys.
-    for (const before of nodes.slice(1)) {
-      await before.stop();
-      const after = createLocalNode({ ...before, arguments: flags });
-      stage.atEnd(() => after.kill());
-      after.start();
-      await untilServing(todaysClient, after);
-    }
-    clients = nodes.map(({ address }) => stage.client([address], { routing: false }));
-  });
-
-  it('a put with ifPresent creates no key, also through a new node that forwards it', async () => {
-    const keys = range(10).map((index) => `absent/${index}`);
-    const outcomesOf = (client: KvClient) =>
-      Promise.all(
-        keys.map((key) =>
-          client.put(key, 'v', { ifPresent: true }).then(
-            ({ applied }) => applied,
-            (error: unknown) => (hasCode(error, 'invalid-argument') ? error.outcome : error),
-          ),
-        ),
+    beforeAll(async () => {
+      const { nodes, flags, todaysClient } = await startReleasedCluster(
+        stage,
+        await loadReleased(lastRelease),
       );
-    for (const client of clients) expect(await outcomesOf(client)).toContain('not-applied');
-    expect(await clients[0]!.getMany(keys)).toEqual(keys.map(() => undefined));
-  });
+      // On three nodes, the first one is the primary of all keys.
+      for (const before of nodes.slice(1)) {
+        await before.stop();
+        const after = createLocalNode({ ...before, arguments: flags });
+        stage.atEnd(() => after.kill());
+        after.start();
+        await untilServing(todaysClient, after);
+      }
+      clients = nodes.map(({ address }) => stage.client([address], { routing: false }));
+    });
 
-  it('sessions are saved through each node, and stay gone after a logout', async () => {
-    for (const [index, client] of clients.entries()) {
-      const store = new KvFastifySessionStore(client);
-      const id = `user ${index}`;
-      const session = { cookie: {}, visits: 1 };
-      const save = () => promisify(store.compareAndSet.bind(store))(id, id, session);
-      await promisify(store.set.bind(store))(id, { cookie: {} });
-      await save();
-      expect(await client.get(`session:${id}`)).toBe(JSON.stringify(session));
-      await client.delete(`session:${id}`);
-      await expect(save()).rejects.toMatchObject({ code: 'ENOENT' });
-    }
-  });
-});
+    it('a put with ifPresent creates no key, also through a new node that forwards it', async () => {
+      const keys = range(10).map((index) => `absent/${index}`);
+      const outcomesOf = (client: KvClient) =>
+        Promise.all(
+          keys.map((key) =>
+            client.put(key, 'v', { ifPresent: true }).then(
+              ({ applied }) => applied,
+              (error: unknown) => (hasCode(error, 'invalid-argument') ? error.outcome : error),
+            ),
+          ),
+        );
+      for (const client of clients) expect(await outcomesOf(client)).toContain('not-applied');
+      expect(await clients[0]!.getMany(keys)).toEqual(keys.map(() => undefined));
+    });
+
+    it('sessions are saved through each node, and stay gone after a logout', async () => {
+      for (const [index, client] of clients.entries()) {
+        const store = new KvFastifySessionStore(client);
+        const id = `user ${index}`;
+        const session = { cookie: {}, visits: 1 };
+        const save = () => promisify(store.compareAndSet.bind(store))(id, id, session);
+        await promisify(store.set.bind(store))(id, { cookie: {} });
+        await save();
+        expect(await client.get(`session:${id}`)).toBe(JSON.stringify(session));
+        await client.delete(`session:${id}`);
+        await expect(save()).rejects.toMatchObject({ code: 'ENOENT' });
+      }
+    });
+  },
+);

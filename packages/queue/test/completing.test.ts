@@ -208,7 +208,14 @@ it('completes the jobs of a full store, if they write less than their own size',
   const queue = new Queue<string>(store, 'mail', ports);
   let added = 0;
   while (await queue.add('x'.repeat(50_000)).catch(() => false)) added += 1;
-  for (let filler = 0; await store.put(`filler:${filler}`, 'x'.repeat(1_000)).then(() => true, () => false); ) filler += 1;
+  for (
+    let filler = 0;
+    await store.put(`filler:${filler}`, 'x'.repeat(1_000)).then(
+      () => true,
+      () => false,
+    );
+  )
+    filler += 1;
   await expect(store.put('more', 'r'.repeat(49_900))).rejects.toMatchObject({ code: 'memory-full' });
   const errors: unknown[] = [];
   queue.work((_, { id, complete }) => complete((tx) => tx.put(`result:${id}`, 'r'.repeat(49_900))), {

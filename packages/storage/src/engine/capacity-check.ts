@@ -1,4 +1,10 @@
-import { expiryForRoomMsMin, freeingReserveShare, missedPutsMs, missedReserveShare, usedPerLiveBytesMax } from '../limits.js';
+import {
+  expiryForRoomMsMin,
+  freeingReserveShare,
+  missedPutsMs,
+  missedReserveShare,
+  usedPerLiveBytesMax,
+} from '../limits.js';
 import type { WriteAheadLog } from '../log/write-ahead-log.js';
 import type { Cleaner } from '../memory/cleaner.js';
 import type { ExpirySweep } from '../memory/expiry-sweep.js';

@@ -34,7 +34,8 @@ export class Growth {
       const newLength = newLengthOf(each, oldLength);
       const oldBytes = bytesOf(key, oldLength);
       // A delete leaves a tombstone, which takes memory but counts against no quota.
-      for (const member of this.#ownersOf(key)) add(this.#ofMembers, member, bytesOf(key, newLength ?? 0) - oldBytes);
+      for (const member of this.#ownersOf(key))
+        add(this.#ofMembers, member, bytesOf(key, newLength ?? 0) - oldBytes);
       const prefix = context.quotas?.prefixOf(key);
       if (prefix !== undefined) add(this.#ofQuotas, prefix, bytesOf(key, newLength) - oldBytes);
     }

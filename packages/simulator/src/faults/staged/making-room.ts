@@ -34,7 +34,11 @@ const keyOverheadBytes = 48;
 export async function makeRoom(stage: Stage): Promise<Undo> {
   const isQuota = stage.chance(0.5);
   const client = stage.createClient(stage.members.map(({ host }) => host));
-  const play = new Play(stage, client.unrecorded, `${isQuota ? roomQuotaPrefix : ledgerPrefix}${stage.nowMs}:`);
+  const play = new Play(
+    stage,
+    client.unrecorded,
+    `${isQuota ? roomQuotaPrefix : ledgerPrefix}${stage.nowMs}:`,
+  );
   const { memoryBytesMax } = stage.members[0]!;
   await play.fill();
   if (!isQuota) await resize(stage, lowLimitBytes);
@@ -66,7 +70,9 @@ class Play {
     }
     const options = { ifAbsent: true, ignoreQuota: true };
     await Promise.all(
-      lengths.entries().map(([name, length]) => this.#client.put(this.#keyOf(name), '.'.repeat(length), options)),
+      lengths
+        .entries()
+        .map(([name, length]) => this.#client.put(this.#keyOf(name), '.'.repeat(length), options)),
     );
     await this.#stage.sleep(probedMs);
   }
@@ -79,14 +85,19 @@ class Play {
       length,
     });
     const drain = swap('job', 'result', jobLength / 2);
-    const mustPass = this.#placesOf(drain.put).every((place) => this.#placesOf(drain.deleted).includes(place));
+    const mustPass = this.#placesOf(drain.put).every((place) =>
+      this.#placesOf(drain.deleted).includes(place),
+    );
     await this.#judge([drain], mustPass);
     await this.#judge([swap('small', 'large', jobLength)]);
     // Only one of these frees the job.
     await this.#judge(['a', 'b', 'c'].map((name) => swap('shared job', name, jobLength - noteLength)));
     // Each counts on the old value of the document, which only one of them finds.
     const undo = stage.delaySteps('prepare', 20);
-    await this.#judge([swap('note', 'document', documentLength + 10), swap('document', 'copy', documentLength - 200)]);
+    await this.#judge([
+      swap('note', 'document', documentLength + 10),
+      swap('document', 'copy', documentLength - 200),
+    ]);
     await undo();
   }
 
@@ -95,7 +106,8 @@ class Play {
     const before = await this.#lengths();
     const results = await Promise.all(swaps.map((swap) => this.#commit(swap)));
     const after = await this.#lengths();
-    const object = (message: string): void => this.#stage.object('full', `${message}: ${JSON.stringify(swaps)}`);
+    const object = (message: string): void =>
+      this.#stage.object('full', `${message}: ${JSON.stringify(swaps)}`);
     if (mustPass && !results[0]!) object('a commit that frees more than it stores was refused');
     if (swaps.length === 1) {
       const [{ deleted, put }] = swaps as [Swap];
