@@ -1,11 +1,11 @@
-import { describe, expect, test } from '@jest/globals';
+import { describe, expect, jest, test } from '@jest/globals';
 import { type Commit, KvError } from '@kv/client';
 
 import {
-  contestedMsMin,
+  commitSliceMs,
+  conflictsBeforeHold,
   joinedKeysMax,
   publishOrderMs,
-  sweepIntervalMs,
   waveValueBytesMax,
 } from '../src/limits.js';
 import { isBatch } from './pubsub-stage.js';
@@ -14,6 +14,7 @@ import { type Call, codeOf, createStage, holdBack, refuse, type Scene, until } f
 const stage = createStage();
 const range = (length: number) => Array.from({ length }, (_, index) => index);
 const sets = (...keys: string[]) => keys.map((key) => `SET ${key} 1`);
+const appends = (...keys: string[]) => keys.map((key) => `APPEND ${key} 1`);
 const isCommit = ({ method }: Call) => method === 'commit';
 const methodsOf = (scene: Scene) => scene.calls.map(({ method }) => method);
 
@@ -77,12 +78,12 @@ describe('the order of a connection', () => {
     const scene = await stage.scene();
     const commit = holdBack(scene, isCommit);
 
-    const replies = (await scene.connect()).pipeline('INCR a', 'INCR b', 'INCR c');
+    const replies = (await scene.connect()).pipeline(...appends('a', 'b', 'c'));
     await commit.reached;
-    await stage.kv().put('b', '10');
+    await stage.kv().put('b', 'old');
     commit.release();
 
-    expect(await replies).toEqual([':1', ':11', ':1']);
+    expect(await replies).toEqual([':1', ':4', ':1']);
   });
 
   test('DEL removes its keys by one commit, and fetches no value', async () => {
@@ -99,6 +100,84 @@ describe('the order of a connection', () => {
 
     expect(await (await scene.connect()).send('DEL', 'a', 'b')).toBe(':2');
     expect(new Set(methodsOf(scene))).toEqual(new Set(['getMetadata', 'delete']));
+  });
+});
+
+describe('increments in a wave', () => {
+  const max = 2n ** 63n - 1n;
+
+  test('they read nothing, keep the expiry, and do not conflict with another writer', async () => {
+    const scene = await stage.scene();
+    const client = await scene.connect();
+    const commit = holdBack(scene, isCommit);
+
+    const replies = client.pipeline('INCR a', 'DECRBY b 2', 'SET c 1', 'INCRBY a 5', 'DECR b', `INCRBY d ${max}`);
+    await commit.reached;
+    await stage.kv().put('a', '10', { ttlMs: 600_000 });
+    commit.release();
+
+    expect(await replies).toEqual([':11', ':-2', '+OK', ':16', ':-3', `:${max}`]);
+    expect(methodsOf(scene)).toEqual(['commit']);
+    expect(await stage.kv().getEntry('a')).toMatchObject({ value: '16', expiresAtMs: expect.any(Number) });
+  });
+
+  test.each([
+    ['a text', 'SET bad x', '-ERR value is not an integer or out of range'],
+    ['a leading zero', 'SET bad 01', '-ERR value is not an integer or out of range'],
+    ['an overflow', `SET bad ${max}`, '-ERR increment or decrement would overflow'],
+    ['a list', 'RPUSH bad 1', '-WRONGTYPE Operation against a key holding the wrong kind of value'],
+  ])('one that meets %s fails alone', async (_, preparation, error) => {
+    const client = await (await stage.scene()).connect();
+    await client.pipeline(preparation);
+
+    const replies = await client.pipeline('INCR a', 'INCR bad', 'SET b 1', 'INCR a');
+
+    expect(replies).toEqual([':1', error, '+OK', ':2']);
+  });
+
+  test.each([
+    ['INCR n', '-ERR'],
+    ['DECR n', `:${max - 1n}`],
+  ])('an overflow between them fails only its own command, before %s', async (last, reply) => {
+    const client = await (await stage.scene()).connect();
+    await client.send('SET', 'n', String(max - 1n));
+
+    const replies = await client.pipeline('INCR n', 'INCR a', 'INCR n', 'INCR b', last);
+
+    expect(replies.map(codeOf)).toEqual([`:${max}`, ':1', '-ERR', ':1', reply]);
+  });
+
+  test('one without a right fails alone', async () => {
+    const scene = await stage.scene();
+    refuse(scene, (call) => writes(call, 'secret'), 'permission-denied', 'not-applied');
+
+    const replies = await (await scene.connect()).pipeline('INCR a', 'INCR secret', 'INCR b', 'INCR a');
+
+    expect(replies.map(codeOf)).toEqual([':1', '-NOPERM', ':1', ':2']);
+  });
+
+  test('a script sees them on a key that it has not declared', async () => {
+    const client = await (await stage.scene()).connect();
+    const script = ['EVAL', "return redis.call('get', 'n')", 1, 'other'];
+
+    expect(await client.pipeline('INCR n', script, 'INCR n')).toEqual([':1', '$1 1', ':2']);
+  });
+
+  test('those behind a command that must wait for the next commit wait too', async () => {
+    const scene = await stage.scene();
+    const client = await scene.connect();
+    // Between the reads and the first commit, time passes so fast that the draft takes only some of the commands.
+    const time = { nowMs: 0, stepMs: 0 };
+    Object.defineProperty(scene, 'skippedMs', { get: () => (time.nowMs += time.stepMs) });
+    scene.intercept = (call, proceed) => {
+      time.stepMs = call.key === 'c' && !scene.calls.some(isCommit) ? commitSliceMs + 1 : 0;
+      return proceed();
+    };
+
+    const replies = await client.pipeline('INCR n', ...appends('a', 'b', 'c'), 'INCR n');
+
+    expect(replies).toEqual([':1', ':1', ':1', ':1', ':2']);
+    expect(writes(scene.calls.find(isCommit)!, 'c')).toBe(false);
   });
 });
 
@@ -158,7 +237,7 @@ describe('a wave that fails', () => {
     const [waiting, other] = await Promise.all([scene.connect(), scene.connect()]);
     const slow = holdBack(scene, ({ key }) => key === 'slow');
 
-    const replies = waiting.pipeline('INCR a', 'INCR slow', 'INCR b');
+    const replies = waiting.pipeline('INCR a', 'APPEND slow 1', 'INCR b');
     await slow.reached;
     expect(await other.send('INCR', 'a')).toBe(':1');
     slow.release();
@@ -166,27 +245,38 @@ describe('a wave that fails', () => {
     expect(await replies).toEqual([':2', ':1', ':1']);
   });
 
-  test('a slow commit that has lost a race is not repeated, and its key runs alone for longer', async () => {
+  test('a slow commit that has lost a race is split, and not repeated', async () => {
     const scene = await stage.scene();
-    const client = await scene.connect();
     scene.intercept = async (call, proceed) => {
-      if (isCommit(call) && writes(call, 'hot')) {
+      if (isCommit(call)) {
         scene.skippedMs += 600;
-        await stage.kv().increment('hot');
+        await stage.kv().put('hot', 'old');
       }
       return proceed();
     };
 
-    await client.pipeline('INCR a', 'INCR hot', 'INCR b');
-    scene.skippedMs += 2 * contestedMsMin;
-    await stage.advanceTime(2 * sweepIntervalMs);
-
-    expect(await client.pipeline('INCR a', 'INCR hot', 'INCR b')).toEqual([':2', ':3', ':2']);
+    expect(await (await scene.connect()).pipeline(...appends('a', 'hot', 'b'))).toEqual([':1', ':4', ':1']);
     expect(scene.calls.filter(isCommit)).toHaveLength(1);
   });
 
-  test('a command on a key that another client keeps changing runs alone', async () => {
+  test('a commit that has lost twice holds its keys until it ends', async () => {
     const scene = await stage.scene();
+    const release = jest.fn();
+    scene.intercept = async (call, proceed) => {
+      if (call.method === 'holdKeys') return { release };
+      if (isCommit(call) && !methodsOf(scene).includes('holdKeys')) await stage.kv().increment('hot');
+      if (isCommit(call)) expect(release).not.toHaveBeenCalled();
+      return proceed();
+    };
+
+    expect(await (await scene.connect()).pipeline(...appends('a', 'hot', 'b'))).toEqual([':1', ':2', ':1']);
+    expect(scene.calls.filter(isCommit)).toHaveLength(conflictsBeforeHold + 1);
+    expect(scene.calls.find(({ method }) => method === 'holdKeys')!.keys).toEqual(['a', 'hot', 'b']);
+    expect(release).toHaveBeenCalledTimes(1);
+  });
+
+  test('a command on a key that keeps changing runs alone at last, if the keys cannot be held', async () => {
+    const scene = Object.assign(await stage.scene(), { hasOldNodes: true });
     const kv = stage.kv();
     scene.intercept = async (call, proceed) => {
       if (isCommit(call)) await kv.increment('hot');

@@ -14,7 +14,7 @@ export interface Command {
   /** The key of a command that declares only one. */
   readonly key: Buffer | undefined;
   /** The command only reads, and each of its steps has one key. */
-  readonly fitsSnapshot: boolean;
+  readonly onlyReadsKeys: boolean;
   /** Counts the earlier commands of its connection that may publish. A write must wait for their messages. */
   readonly publishesBefore: number;
   /** The most commands that its wave may have. It falls when a wave fails. At 0, even the keys of one DEL go one by one. */
@@ -24,13 +24,13 @@ export interface Command {
 }
 
 export interface NextWave {
-  readonly kind: 'alone' | 'snapshot' | 'commit';
+  readonly kind: 'alone' | 'read' | 'commit';
   readonly size: number;
 }
 
 /** A hop is the way of one message. These counts estimate whether commands are quicker together than one after the other. */
 const commitHops = 12;
-const snapshotHops = 4;
+const atomicReadHops = 4;
 const hopsByKind: Readonly<Record<Hint['kind'], number>> = {
   reads: 2,
   overwrites: 4,
@@ -46,53 +46,53 @@ export function nextWave(
   waiting: readonly Command[],
   { mayWrite }: { readonly mayWrite: boolean },
 ): NextWave {
-  const reads = countForSnapshot(waiting);
+  const reads = countForRead(waiting);
   const all = mayWrite && reads < waiting.length ? countForCommit(waiting) : 0;
   if (all > Math.max(1, reads)) return { kind: 'commit', size: all };
-  return reads > 1 ? { kind: 'snapshot', size: reads } : waveOfOne(waiting[0]!);
+  return reads > 1 ? { kind: 'read', size: reads } : waveOfOne(waiting[0]!);
 }
 
-/** MGET, EXISTS and DEL have a step for each key, so even one of them needs a snapshot or a commit. */
-export function waveOfOne({ plan, slot, fitsSnapshot, waveSizeMax }: Command): NextWave {
+/** MGET, EXISTS and DEL have a step for each key, so even one of them needs an atomic read or a commit. */
+export function waveOfOne({ plan, slot, onlyReadsKeys, waveSizeMax }: Command): NextWave {
   if (plan.steps.length <= 1) return alone;
-  if (fitsSnapshot) return { kind: 'snapshot', size: 1 };
+  if (onlyReadsKeys) return { kind: 'read', size: 1 };
   return waveSizeMax > 0 && slot.keys <= commitKeysMax ? { kind: 'commit', size: 1 } : alone;
 }
 
-/** Returns how many commands should share a snapshot, which is none if they are as quick without it. */
-function countForSnapshot(waiting: readonly Command[]): number {
+/** Returns how many commands should share an atomic read, which is none if they are as quick without it. */
+function countForRead(waiting: readonly Command[]): number {
   let count = 0;
   let keys = 0;
   let hops = 0;
-  for (; mayJoin(waiting, count) && waiting[count]!.fitsSnapshot; count += 1) {
+  for (; mayJoin(waiting, count) && waiting[count]!.onlyReadsKeys; count += 1) {
     const { slot } = waiting[count]!;
     keys += slot.keys;
     if (keys > pipelinedKeysMax) break;
     if (!followsOnKey(waiting, count)) hops += hopsByKind.reads * slot.keys;
   }
-  return hops > snapshotHops ? count : 0;
+  return hops > atomicReadHops ? count : 0;
 }
 
 /** Returns how many commands should share a commit, which is none if they are as quick without it. */
 function countForCommit(waiting: readonly Command[]): number {
   const { store, publishesBefore } = waiting[0]!;
-  const { hotKeys } = store.waves;
+  const { pausedWrites } = store.waves;
   let count = 0;
   let keys = 0;
   let bytes = 0;
   let hops = 0;
   let readHops = 0;
   for (; mayJoin(waiting, count) && waiting[count]!.publishesBefore === publishesBefore; count += 1) {
-    const { plan, slot, key, fitsSnapshot } = waiting[count]!;
+    const { plan, slot, key, onlyReadsKeys } = waiting[count]!;
     const follows = followsOnKey(waiting, count);
     keys += follows ? 0 : slot.keys;
     bytes += slot.bytes;
     if (keys > joinedKeysMax || bytes > waveBytesMax) break;
-    if (hotKeys.isContested(plan) || hotKeys.pauseOf(plan) !== undefined) break;
+    if (pausedWrites.pauseOf(plan) !== undefined) break;
     if (follows) continue;
-    if (fitsSnapshot) {
-      // A run of reads would share a snapshot, however long it is.
-      if (readHops < snapshotHops) hops += hopsByKind.reads;
+    if (onlyReadsKeys) {
+      // A run of reads would share an atomic read, however long it is.
+      if (readHops < atomicReadHops) hops += hopsByKind.reads;
       readHops += hopsByKind.reads;
     } else {
       hops += key === undefined ? commitHops : hopsByKind[plan.steps[0]!.hint.kind];

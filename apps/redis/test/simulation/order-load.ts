@@ -97,6 +97,8 @@ export class OrderLoad {
 
   #drawPipeline(keys: Keys): Request[] {
     const { random } = this.#world;
+    // Increments share a commit only with other writes.
+    if (random.below(6) === 0) return [incr(keys), this.#drawWrite(keys), incr(keys), mset(keys.own)];
     const readPercent = random.pick([0, 40, 100]);
     return Array.from({ length: 1 + random.below(commandsPerPipelineMax) }, () =>
       random.below(100) < readPercent ? this.#drawRead(keys) : this.#drawWrite(keys),
@@ -110,8 +112,9 @@ export class OrderLoad {
     return random.pick([{ commands: [`GET ${key}`], find: valuesOf([key]) }, mget(keys), exists(keys)]);
   }
 
-  #drawWrite({ own, counter }: Keys): Request {
+  #drawWrite(keys: Keys): Request {
     const { random } = this.#world;
+    const { own } = keys;
     const [one, two] = [...own, ...own].slice(random.below(own.length)) as [string, string];
     return random.pick<Request>([
       { commands: [`SET ${one} ID`], sets: [one] },
@@ -120,7 +123,7 @@ export class OrderLoad {
       { commands: [`GETDEL ${one}`], deletes: [one], find: valuesOf([one]) },
       del(own),
       { commands: ['MULTI', `DEL ${one}`, `SET ${two} ID`, 'EXEC'], sets: [two], deletes: [one] },
-      { commands: [`INCR ${counter}`] },
+      incr(keys),
       { commands: ['PUBLISH news ID'] },
     ]);
   }
@@ -156,6 +159,10 @@ export class OrderLoad {
       if (!mayWrite && outcome === 'unknown') this.violations.push(`${name} only reads`);
     }
   }
+}
+
+function incr({ counter }: Keys): Request {
+  return { commands: [`INCR ${counter}`] };
 }
 
 function mset(keys: readonly string[]): Request {

@@ -5,7 +5,7 @@ import type { Surroundings } from '@kv/simulator';
 
 import { publishOrderMs } from '../../src/limits.js';
 import type { Client } from '../../src/ports.js';
-import { runOrder } from './run-order.js';
+import { type OrderOptions, runOrder } from './run-order.js';
 import { isLight, seedsOf } from './seeds.js';
 import { startSimulatedGateway } from './simulated-gateway.js';
 
@@ -14,10 +14,12 @@ type Start = typeof startSimulatedGateway;
 test.each(seedsOf(isLight ? '2-3' : '1-6'))(
   'the commands of pipelining connections take effect in their order, each at one instant, with seed %d',
   async (seed) => {
-    const { violations, acknowledged } = await runOrder(seed, { isHealthy: seed % 3 === 0 });
+    const oldNodes = seed % 4 === 2 ? 'sometimes' : undefined;
+    const { violations, acknowledged, calls } = await runOrder(seed, { isHealthy: seed % 3 === 0, oldNodes });
 
     expect(violations).toEqual([]);
     expect(acknowledged).toBeGreaterThan(100);
+    expect(Math.min(calls.getAtomic, calls.commit)).toBeGreaterThan(0);
   },
 );
 
@@ -39,7 +41,7 @@ function hideTombstones(client: Client): void {
   }
 }
 
-/** A snapshot passes the same buffer for a key in each round. Its later rounds get the answers of the first. */
+/** A polled read passes the same buffer for a key in each round. Its later rounds get the answers of the first. */
 function repeatFirstRound(client: Client): void {
   hideTombstones(client);
   const answers = new WeakMap<object, EntryMetadata | undefined>();
@@ -52,6 +54,26 @@ function repeatFirstRound(client: Client): void {
       },
     });
   }
+}
+
+function readOneByOne(client: Client): void {
+  const getAtomic = client.getAtomic.bind(client);
+  client.getAtomic = async (keys, options) => {
+    const entries = [];
+    for (const key of keys) entries.push(...(await getAtomic([key], { timeoutMs: options?.timeoutMs })));
+    return entries;
+  };
+}
+
+/** The commit's increments take effect after its other writes. */
+function incrementAfterwards(client: Client, { sleep }: Surroundings): void {
+  const commit = client.commit.bind(client);
+  client.commit = async (request, options) => {
+    const { increment = [], ...others } = Object.groupBy(request.writes ?? [], ({ type }) => type);
+    const result = await commit({ ...request, writes: Object.values(others).flat() }, options);
+    if (!result.applied || increment.length === 0) return result;
+    return sleep(50).then(() => commit({ writes: increment }, options));
+  };
 }
 
 function deleteOneByOne(client: Client, { sleep }: Surroundings): void {
@@ -73,23 +95,25 @@ const skipWaitForPublish: Start = (world, ...words) => {
   return startSimulatedGateway({ ...world, sleep }, ...words);
 };
 
-const bugs: [string, RegExp, Start][] = [
+const bugs: [string, RegExp, Start, OrderOptions['oldNodes']?][] = [
   [
     'the waves of a connection overlap',
     /no serial order/,
     (world, options, onDefect) => startSimulatedGateway(world, { ...options, unordered: true }, onDefect),
   ],
-  ['a snapshot has no second round', /no serial order.*(MGET|EXISTS)/, withClient(repeatFirstRound)],
-  ['a snapshot ignores tombstones', /no serial order/, withClient(hideTombstones)],
+  ['an atomic read takes its keys one by one', /no serial order.*(MGET|EXISTS)/, withClient(readOneByOne)],
+  ['increments are not part of their commit', /no serial order.*INCR/, withClient(incrementAfterwards)],
+  ['a polled read has no second round', /no serial order.*(MGET|EXISTS)/, withClient(repeatFirstRound), 'always'],
+  ['a polled read ignores tombstones', /no serial order/, withClient(hideTombstones), 'always'],
   ['a commit deletes its keys one by one', /no serial order/, withClient(deleteOneByOne)],
   ['a write does not wait for an earlier PUBLISH', /no serial order.*PUBLISH/, skipWaitForPublish],
 ];
 
-test.each(bugs)('the checks of the order catch a planted bug: %s', async (_, violation, start) => {
+test.each(bugs.map(([name, violation, start, oldNodes]) => ({ name, violation, start, oldNodes })))('the checks of the order catch a planted bug: $name', async ({ violation, start, oldNodes }) => {
   // Any change of timing decides anew which seeds have the race that a bug needs.
   const violations: string[] = [];
   for (let seed = 1; seed <= 20 && violations.length === 0; seed += 1)
-    violations.push(...(await runOrder(seed, { isHealthy: true, start })).violations);
+    violations.push(...(await runOrder(seed, { isHealthy: true, oldNodes, start })).violations);
 
   expect(violations).toContainEqual(expect.stringMatching(violation));
 });

@@ -1,5 +1,5 @@
 /**
- * Reads several keys at one instant, without a commit (Afek et al., "Atomic snapshots of shared memory", 1993). It reads all keys, and when
+ * Stands in for an atomic read beside a node of release 0.16, which knows none (Afek et al., "Atomic snapshots of shared memory", 1993). It reads all keys, and when
  * all have answered, it reads their versions again. A version never returns, so those that are unchanged all held between the two rounds.
  * After a change it goes on reading (`common-instant.ts`).
  *
@@ -14,20 +14,19 @@ import {
   pipelinedBytesMax,
   pipelinedKeysMax,
   sampledKeys,
-  snapshotRoundsMax,
+  polledRoundsMax,
 } from '../limits.js';
 import { sizeOf } from '../resp/reply.js';
 import { unfetchedEntry } from '../values/value.js';
 import type { BatchPorts } from './batch.js';
 import { findCommonInstant } from './common-instant.js';
-import { overdueReply } from './conflicts.js';
 import { noRoom } from './failures.js';
-import type { HotKeys } from './hot-keys.js';
 import { isOverdue, timeoutMsUntil } from './job.js';
+import type { PausedWrites } from './paused-writes.js';
 import { isSameSighting, sight, type Sighting } from './sighting.js';
 import { type StepResult, tooLarge, type Wave, WaveFailure, type WaveResults } from './wave.js';
 
-/** A key of the snapshot, with the steps that read it. */
+/** A key of the wave, with the steps that read it. */
 interface Cell {
   readonly key: Buffer;
   readonly steps: { readonly step: KeyStep; readonly result: Mutable<StepResult> }[];
@@ -42,27 +41,27 @@ type Mutable<T> = { -readonly [Field in keyof T]: T[Field] };
 
 const restless = {
   error:
-    'TRYAGAIN the keys could not be read at one instant, because other clients kept changing them; read fewer keys at once, or start kv-redis with --unordered',
+    'TRYAGAIN the keys could not be read at one instant, because other clients kept changing them; upgrade all nodes, or read fewer keys at once',
 };
 
-export class Snapshot {
+export class PolledRead {
   readonly #wave: Wave;
   readonly #ports: BatchPorts;
-  readonly #hotKeys: HotKeys;
+  readonly #pausedWrites: PausedWrites;
   readonly #cells = new Map<string, Cell>();
   readonly #results: WaveResults;
   #heldBytes = 0;
   #heldCells = 0;
   /** From this time on, some changes of keys with an expiry do not count. Otherwise busy rate limiters and sessions could never be read. */
   #lenientAtMs = Infinity;
-  /** Like any large command, a large snapshot does not time out while it makes progress. */
+  /** Like any large command, a large read does not time out while it makes progress. */
   #renewsTimeout: boolean;
 
   /** Each step of the wave must only read, and have one key. */
-  constructor(wave: Wave, ports: BatchPorts, hotKeys: HotKeys) {
+  constructor(wave: Wave, ports: BatchPorts, pausedWrites: PausedWrites) {
     this.#wave = wave;
     this.#ports = ports;
-    this.#hotKeys = hotKeys;
+    this.#pausedWrites = pausedWrites;
     this.#results = wave.plans.map(({ steps }) => steps.map((step) => this.#add(step as KeyStep)));
     this.#renewsTimeout = this.#cells.size > pipelinedKeysMax;
   }
@@ -70,8 +69,6 @@ export class Snapshot {
   /** @throws KvError, BusyError, WaveFailure */
   async take(): Promise<WaveResults> {
     const cells = [...this.#cells.values()];
-    const { turn } = this.#wave;
-    if (this.#isOverdue()) throw new WaveFailure(overdueReply(turn, this.#ports.clock.monotonicMs()));
     // A sample tells early whether the replies of several commands are too large.
     const sampled = this.#wave.plans.length > 1 ? sampledKeys : 0;
     await this.#fetchAll(cells.slice(0, sampled));
@@ -99,7 +96,7 @@ export class Snapshot {
     const startedAtMs = this.#ports.clock.monotonicMs();
     if (await this.#settle(cells)) return true;
     this.#lenientAtMs = startedAtMs + expiringKeysMs;
-    const resume = this.#hotKeys.pauseWrites(cells.map(({ key }) => nameOf(key))).resume;
+    const resume = this.#pausedWrites.begin(cells.map(({ key }) => nameOf(key))).resume;
     if (await this.#settle(cells).finally(resume)) return true;
     this.#renewsTimeout = false;
     return (await this.#settle(cells, Infinity)) || this.#poll(cells, Infinity);
@@ -109,10 +106,10 @@ export class Snapshot {
    * Makes the cells hold what their keys held at one instant, and returns false if it gives up. Of many keys, only those that have changed
    * are polled. The calm ones are read before and after that, so they hold at any instant in between.
    */
-  async #settle(cells: readonly Cell[], roundsMax = snapshotRoundsMax): Promise<boolean> {
+  async #settle(cells: readonly Cell[], roundsMax = polledRoundsMax): Promise<boolean> {
     if (cells.length <= sampledKeys) return this.#poll(cells, roundsMax);
     const changed = new Set<Cell>();
-    for (let round = 0; round < snapshotRoundsMax && !this.#isOverdue(); round += 1) {
+    for (let round = 0; round < polledRoundsMax && !this.#isOverdue(); round += 1) {
       const calm = cells.filter((cell) => !changed.has(cell));
       const changedBefore = changed.size;
       await this.#round(calm, async (cell, timeoutMs) => {

@@ -1,10 +1,16 @@
+/** Beside a node of release 0.16, the gateway finds one instant of several keys by reading them again and again. */
 import { expect, test } from '@jest/globals';
 
-import { expiringKeysMs, pipelinedKeysMax, sampledKeys } from '../src/limits.js';
-import { codeOf, createStage, refuse, type Scene } from './stage.js';
+import { expiringKeysMs, oldNodesMs, pipelinedKeysMax, sampledKeys } from '../src/limits.js';
+import { refusalOfOldNode } from './old-node.js';
+import { type Call, createStage, type Scene } from './stage.js';
 
 const stage = createStage();
 const range = (length: number) => Array.from({ length }, (_, index) => index);
+
+async function sceneWithOldNodes(): Promise<Scene> {
+  return Object.assign(await stage.scene(), { hasOldNodes: true });
+}
 
 /** Runs `change` after each read of `earlier`, and lets the reads of `later` wait for that. */
 function changeBetween(scene: Scene, earlier: string, later: string, change: () => Promise<unknown>): void {
@@ -18,7 +24,7 @@ function changeBetween(scene: Scene, earlier: string, later: string, change: () 
 }
 
 test.each([0, pipelinedKeysMax + 10])('MGET with %i other keys does not mix two MSETs', async (count) => {
-  const scene = await stage.scene();
+  const scene = await sceneWithOldNodes();
   const writer = await (await stage.scene()).connect();
   let round = 0;
   await writer.send('MSET', 'first', round, 'last', round);
@@ -35,7 +41,7 @@ test.each([0, pipelinedKeysMax + 10])('MGET with %i other keys does not mix two 
 });
 
 test('pipelined GETs do not see a later write without an earlier one', async () => {
-  const scene = await stage.scene();
+  const scene = await sceneWithOldNodes();
   const writer = await (await stage.scene()).connect();
   changeBetween(scene, 'data', 'flag', () => writer.pipeline('SETNX data 1', 'SETNX flag 1'));
 
@@ -47,7 +53,7 @@ test('pipelined GETs do not see a later write without an earlier one', async () 
 });
 
 test('EXISTS finds a key that is renamed back and forth, although each read misses it', async () => {
-  const scene = await stage.scene();
+  const scene = await sceneWithOldNodes();
   const writer = await (await stage.scene()).connect();
   await writer.send('SET', 'y', 1);
   let turn: Promise<unknown> = Promise.resolve();
@@ -59,14 +65,14 @@ test('EXISTS finds a key that is renamed back and forth, although each read miss
     }));
 
   expect(await (await scene.connect()).send('EXISTS', 'x', 'y')).toBe(':1');
-  expect(new Set(scene.calls.map(({ method }) => method))).toEqual(new Set(['getMetadata']));
+  expect(new Set(scene.calls.map(({ method }) => method))).toEqual(new Set(['getAtomic', 'getMetadata']));
 });
 
 test.each([
   ['are counted up', 'INCR KEY'],
   ['are touched', 'PEXPIRE KEY TTL'],
 ])('MGET succeeds although its keys with an expiry %s in every round', async (_, command) => {
-  const scene = await stage.scene();
+  const scene = await sceneWithOldNodes();
   const writer = await (await stage.scene()).connect();
   await writer.pipeline('SET a 0 EX 60', 'SET b 0 EX 60');
   scene.intercept = async ({ key }, proceed) => {
@@ -82,7 +88,7 @@ test.each([
   ['creates', 0],
   ['rewrites', 200],
 ])('MGET succeeds while a session store %s its keys one after the other', async (_, existing) => {
-  const scene = await stage.scene();
+  const scene = await sceneWithOldNodes();
   const kv = stage.kv();
   const keys = range(200).map(String);
   const save = (key: string, value: string) => kv.put(key, value, { ttlMs: 60_000 });
@@ -103,7 +109,7 @@ test.each([
   ['no expiry', () => []],
   ['an expiry', (seconds: number) => [`EXPIRE first ${seconds}`, `EXPIRE last ${seconds}`]],
 ])('MGET mixes no two MSETs of keys with %s, beside a busy rate limiter', async (_, expire) => {
-  const scene = await stage.scene();
+  const scene = await sceneWithOldNodes();
   const kv = stage.kv();
   const writer = await (await stage.scene()).connect();
   let round = 0;
@@ -127,7 +133,7 @@ test.each([
   ['no expiry', []],
   ['an expiry', ['EXPIRE first 60', 'EXPIRE last 60']],
 ])('MGET does not show half of an MSET of keys with %s that DEL keeps removing', async (_, expire) => {
-  const scene = await stage.scene();
+  const scene = await sceneWithOldNodes();
   const writer = await (await stage.scene()).connect();
   let turn: Promise<unknown> = Promise.resolve();
   let round = 0;
@@ -147,7 +153,7 @@ test.each([
 });
 
 test('MGET succeeds beside writers at its own gateway that change its keys in every round', async () => {
-  const scene = await stage.scene();
+  const scene = await sceneWithOldNodes();
   const writers = { a: await scene.connect(), b: await scene.connect() };
   const writes: Promise<string>[] = [];
   scene.intercept = async ({ method, key }, proceed) => {
@@ -162,7 +168,7 @@ test('MGET succeeds beside writers at its own gateway that change its keys in ev
 });
 
 test('MGET names the cause when other clients change its keys in every round until its deadline', async () => {
-  const scene = await stage.scene();
+  const scene = await sceneWithOldNodes();
   const kv = stage.kv();
   scene.intercept = ({ key }, proceed) => {
     scene.skippedMs += 20;
@@ -174,7 +180,7 @@ test('MGET names the cause when other clients change its keys in every round unt
 });
 
 test('pipelined GETs succeed although their keys change in every round', async () => {
-  const scene = await stage.scene();
+  const scene = await sceneWithOldNodes();
   const kv = stage.kv();
   scene.intercept = ({ key }, proceed) => kv.increment(key).then(proceed);
 
@@ -183,17 +189,8 @@ test('pipelined GETs succeed although their keys change in every round', async (
   expect(new Set(replies.map((reply) => reply[0]))).toEqual(new Set(['$']));
 });
 
-test('a key that the user may not read fails only its own GET', async () => {
-  const scene = await stage.scene();
-  refuse(scene, ({ key }) => key === 'secret', 'permission-denied');
-
-  const replies = await (await scene.connect()).pipeline('GET a', 'GET secret', 'GET b', 'MGET c secret');
-
-  expect(replies.map(codeOf)).toEqual(['$-1', '-NOPERM', '$-1', '-NOPERM']);
-});
-
 test('pipelined GETs of large values are answered in parts, so that they do not all wait in memory', async () => {
-  const scene = await stage.scene();
+  const scene = await sceneWithOldNodes();
   const value = 'x'.repeat(20_000);
   await stage.kv().putMany(range(sampledKeys).map((key) => [String(key), value] as const));
   const client = await scene.connect();
@@ -211,29 +208,23 @@ test('pipelined GETs of large values are answered in parts, so that they do not 
   expect(firstReplyAtCall).toBeLessThan(lastKeyAtCall);
 });
 
-test.each([
-  ['was never written', []],
-  ['was deleted', ['SET k 0', 'DEL k']],
-])('WATCH notices that a key which %s has come and gone', async (_, before) => {
-  const scene = await stage.scene();
-  const [client, other] = await Promise.all([scene.connect(), scene.connect()]);
-  const exec = async () => (await client.pipeline('MULTI', 'SET done 1', 'EXEC')).at(-1);
-  await other.pipeline(...before);
+test('one refusal by an old node serves many commands, and the newer calls return after the upgrade', async () => {
+  const scene = await sceneWithOldNodes();
+  const client = await scene.connect();
+  const play = async () => [
+    ...(await client.pipeline('INCR a', 'INCR b', 'INCR c')),
+    await client.send('MGET', 'a', 'b'),
+    await client.send('EXISTS', 'a', 'b', 'd'),
+  ];
+  const takeCalls = () => scene.calls.splice(0);
+  const isNewer = ({ method, words }: Call) => refusalOfOldNode(method, words) !== undefined;
 
-  await client.send('WATCH', 'k');
-  await other.pipeline('SET k 1', 'DEL k');
-  expect(await exec()).toBe('*-1');
+  expect(await play()).toEqual([':1', ':1', ':1', '*2 $1 1 $1 1', ':2']);
+  expect(await play()).toEqual([':2', ':2', ':2', '*2 $1 2 $1 2', ':2']);
+  expect(takeCalls().filter(isNewer)).toHaveLength(1);
 
-  await client.send('WATCH', 'k');
-  await other.pipeline('DEL k', 'SET k 1 XX', 'GET k');
-  expect(await exec()).toBe('*1 +OK');
-});
-
-test('WATCH of a deleted key does not take the purge of its tombstone for a change', async () => {
-  const client = await (await stage.scene()).connect();
-  await client.pipeline('SET k 0', 'DEL k', 'WATCH k');
-
-  await stage.advanceTime(60_000);
-
-  expect((await client.pipeline('MULTI', 'SET done 1', 'EXEC')).at(-1)).toBe('*1 +OK');
+  scene.hasOldNodes = false;
+  scene.skippedMs += oldNodesMs;
+  expect(await play()).toEqual([':3', ':3', ':3', '*2 $1 3 $1 3', ':2']);
+  expect(takeCalls().map(isNewer)).toEqual([true, true, true]);
 });
