@@ -48,6 +48,8 @@ export interface Use {
   /** The stored key, with the prefix of its database. */
   readonly key: Buffer;
   readonly hint: Hint;
+  /** `keyNameOf` keeps its result here. */
+  name?: string;
 }
 
 /** What a command does to one key. */
@@ -117,6 +119,18 @@ function first(replies: readonly Reply[]): Reply {
 
 export function usesOf(step: Step): readonly Use[] {
   return 'uses' in step ? step.uses : [step];
+}
+
+/** This runs for every wave, and nested calls of `flatMap` take several times as long. */
+export function usesOfAll(plans: readonly Plan[]): Use[] {
+  const uses: Use[] = [];
+  for (const { steps } of plans) for (const step of steps) for (const use of usesOf(step)) uses.push(use);
+  return uses;
+}
+
+/** A commit looks each key up in a dozen maps, and a string that is made only once is also hashed only once. */
+export function keyNameOf(use: Use): string {
+  return (use.name ??= nameOf(use.key));
 }
 
 /** Converts a key or a word to a string in which each character stands for one byte. */

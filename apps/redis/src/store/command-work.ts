@@ -1,5 +1,5 @@
 import { jointStep, runStepOn } from '../commands/joint.js';
-import { nameOf, type Plan, type Step, usesOf } from '../commands/step.js';
+import { keyNameOf, type Plan, type Step, usesOf } from '../commands/step.js';
 import type { Turn } from '../commands/turn.js';
 import type { Reply } from '../resp/reply.js';
 import type { Work } from './job.js';
@@ -31,7 +31,7 @@ export class CommandWork implements Work {
   #join(steps: readonly Step[]): Step {
     return jointStep(steps.flatMap(usesOf), (entries, nowMs) => {
       this.#results = steps.map((step) => ({
-        hasFoundKey: entries.get(nameOf(usesOf(step)[0]!.key)) !== undefined,
+        hasFoundKey: entries.get(keyNameOf(usesOf(step)[0]!)) !== undefined,
         reply: runStepOn(entries, step, nowMs),
       }));
       return null;

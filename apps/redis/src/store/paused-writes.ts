@@ -1,4 +1,4 @@
-import { nameOf, type Plan, usesOf } from '../commands/step.js';
+import { keyNameOf, type Plan, usesOf } from '../commands/step.js';
 import { pausedWritesMsMax } from '../limits.js';
 import type { Timers } from '../ports.js';
 
@@ -34,7 +34,7 @@ export class PausedWrites {
   /** Returns the end of a pause that concerns a key of this command, if there is one. */
   pauseOf({ steps }: Plan): Promise<void> | undefined {
     for (const { names, ended } of this.#pauses)
-      if (steps.some((step) => usesOf(step).some(({ key }) => names.has(nameOf(key))))) return ended;
+      if (steps.some((step) => usesOf(step).some((use) => names.has(keyNameOf(use))))) return ended;
     return undefined;
   }
 }

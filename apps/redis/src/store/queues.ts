@@ -1,6 +1,6 @@
 import { isKvError, type KvError } from '@kv/client';
 
-import { nameOf } from '../commands/step.js';
+import { keyNameOf, nameOf } from '../commands/step.js';
 import {
   checkIntervalMs,
   commitRoundTrips,
@@ -52,7 +52,7 @@ export class Queues implements JobSink {
 
   submit(job: Job): void {
     if (!this.#mustRehearse(job) && this.#startAlone(job)) return;
-    const queues = job.uses.map(({ key }) => this.#queueOf(nameOf(key), key));
+    const queues = job.uses.map((use) => this.#queueOf(keyNameOf(use), use.key));
     const queued = { job, queues, number: this.#jobCount++, jobsMax: Infinity };
     if (queues.every(isUnused) && !isOverdue(job.turn, this.#ports.clock.monotonicMs())) {
       void this.#run({ queuedJobs: [queued], queues, jobsMax: Infinity });
@@ -300,7 +300,7 @@ export class Queues implements JobSink {
 
   #putBack(queuedJobs: readonly QueuedJob[]): void {
     for (const queued of queuedJobs) {
-      const names = queued.job.uses.map(({ key }) => nameOf(key)).concat(queued.undeclared ?? []);
+      const names = queued.job.uses.map(keyNameOf).concat(queued.undeclared ?? []);
       queued.queues = names.map((name) => this.#queueOf(name));
       for (const { waiting } of queued.queues) waiting.push(queued);
       this.#heldDeletes.note(queued);

@@ -4,7 +4,7 @@
  */
 import { isKvError } from '@kv/client';
 
-import { nameOf, type Plan, usesOf } from '../commands/step.js';
+import { keyNameOf, type Plan, usesOf } from '../commands/step.js';
 import { totalOf } from './batch.js';
 
 export interface Increment {
@@ -34,14 +34,14 @@ export function additionsOf(plans: readonly Plan[]): (Addition | undefined)[] {
   const additions = plans.map(({ steps }) => {
     const step = steps[0]!;
     if (steps.length > 1 || !('key' in step) || step.hint.kind !== 'adds') return undefined;
-    const counter = counters.getOrInsertComputed(nameOf(step.key), () => ({ key: step.key, amounts: [] }));
+    const counter = counters.getOrInsertComputed(keyNameOf(step), () => ({ key: step.key, amounts: [] }));
     counter.amounts.push(step.hint.by);
     return { counter, by: step.hint.by };
   });
   if (counters.size === 0) return [];
   const others = plans.flatMap(({ steps }, index) => (additions[index] === undefined ? steps : []));
   if (others.some((step) => 'isScript' in step)) return [];
-  const shared = new Set(others.flatMap(usesOf).map(({ key }) => counters.get(nameOf(key))));
+  const shared = new Set(others.flatMap(usesOf).map((use) => counters.get(keyNameOf(use))));
   for (const counter of counters.values()) if (totalOf(counter.amounts) === undefined) shared.add(counter);
   return additions.map((addition) => (shared.has(addition?.counter) ? undefined : addition));
 }

@@ -2,7 +2,7 @@
  * Lets the waves of different connections take turns on their keys, because their commits would conflict. A wave waits for each earlier
  * one that writes a key of it, or reads a key that it writes. The waves that have waited then share one commit.
  */
-import { hints, nameOf, usesOf } from '../commands/step.js';
+import { hints, keyNameOf, usesOfAll } from '../commands/step.js';
 import { joinedKeysMax, waveBytesMax, waveWaitShare } from '../limits.js';
 import type { ResolvedPorts } from '../ports.js';
 import { isUnknown } from './failures.js';
@@ -36,9 +36,9 @@ export class WaveQueue {
 
   run(wave: Wave): Promise<WaveEnd> {
     const keys = new Map<string, boolean>();
-    for (const { key, hint } of wave.plans.flatMap(({ steps }) => steps.flatMap(usesOf))) {
-      const name = nameOf(key);
-      keys.set(name, hint !== hints.reads || keys.get(name) === true);
+    for (const use of usesOfAll(wave.plans)) {
+      const name = keyNameOf(use);
+      keys.set(name, use.hint !== hints.reads || keys.get(name) === true);
     }
     return new Promise((end) => this.#add({ wave, keys, end, mayShare: true, cancelTimer: undefined }));
   }
