@@ -16,8 +16,9 @@ test('pipelined reads share one atomic read, which fetches only the values that 
 
   expect(replies).toEqual(['*3 $1 a $-1 $1 a', ':2', '$1 b', expect.stringMatching(/^:(59\d|600)$/)]);
   expect(methodsOf(scene)).toEqual(['getAtomic']);
+  expect(scene.calls[0]!.keys).toEqual(['a', 'none', 'b', 'c']);
   const omitted = scene.calls[0]!.options['omitValues'] as unknown[];
-  expect(omitted.map(Boolean)).toEqual([false, false, false, true, true, true, false, true]);
+  expect(omitted.map(Boolean)).toEqual([false, false, false, true]);
 });
 
 test.each([

@@ -2,7 +2,7 @@
 import type { AtomicEntry } from '@kv/client';
 
 import { outcomeOf } from '../commands/joint.js';
-import type { KeyStep } from '../commands/step.js';
+import { type KeyStep, nameOf, type Step, usesOfAll } from '../commands/step.js';
 import { pipelinedBytesMax } from '../limits.js';
 import { type Reply, sizeOf } from '../resp/reply.js';
 import { type Entry, unfetchedEntry } from '../values/value.js';
@@ -10,6 +10,13 @@ import type { BatchPorts } from './batch.js';
 import { noRoom } from './failures.js';
 import { timeoutMsUntil } from './job.js';
 import { type StepResult, tooLarge, type Wave, WaveFailure, type WaveResults } from './wave.js';
+
+/** A key is read once, however many steps name it. */
+interface Cell {
+  readonly key: Buffer;
+  needsValue: boolean;
+  entry: Entry | undefined;
+}
 
 /** Each step of the wave must only read, and have one key. @throws KvError, BusyError, WaveFailure */
 export async function readWave(wave: Wave, ports: BatchPorts): Promise<WaveResults> {
@@ -23,7 +30,7 @@ export async function readWave(wave: Wave, ports: BatchPorts): Promise<WaveResul
   for (const { steps } of wave.plans) {
     // No reply is sent before the wave ends. So the commands whose replies would not fit into a pipeline are left for the next wave.
     if (bytes > pipelinedBytesMax) break;
-    const resultOf = (step: (typeof steps)[number]): StepResult => {
+    const resultOf = (step: Step): StepResult => {
       const entry = offset.moved(entries[next++]);
       const { reply } = outcomeOf(step, entry, nowMs)!;
       if (reply !== last) bytes += sizeOf(reply);
@@ -39,26 +46,33 @@ export async function readWave(wave: Wave, ports: BatchPorts): Promise<WaveResul
 async function readEntries(wave: Wave, ports: BatchPorts): Promise<(Entry | undefined)[]> {
   const { client, clock, kept, offset } = ports;
   const timeLeftMs = (): number => timeoutMsUntil(wave.turn.deadlineMs, clock.monotonicMs());
-  const steps = wave.plans.flatMap((plan) => plan.steps as KeyStep[]);
-  const copies = steps.map(({ key }) => kept.largeCopyOf(key));
+  const cellsByName = new Map<string, Cell>();
+  const cellsOfSteps = (usesOfAll(wave.plans) as KeyStep[]).map(({ key, ignoresValue }) => {
+    const cell = cellsByName.getOrInsert(nameOf(key), { key, needsValue: false, entry: undefined });
+    cell.needsValue ||= ignoresValue !== true;
+    return cell;
+  });
+  const cells = [...cellsByName.values()];
+  const copies = cells.map(({ key }) => kept.largeCopyOf(key));
   const found = await client.getAtomic(
-    steps.map(({ key }) => key),
+    cells.map(({ key }) => key),
     {
       timeoutMs: timeLeftMs(),
-      omitValues: steps.map(({ ignoresValue }, index) => ignoresValue === true || copies[index]?.version),
+      omitValues: cells.map(({ needsValue }, index) => !needsValue || copies[index]?.version),
       onPart: partCounter(wave),
       // Several commands are split instead. One command cannot be, and a session store reads all its busy sessions with one MGET.
-      ...(wave.plans.length === 1 && { mayChange: hasExpiry }),
+      mayChange: wave.plans.length === 1 ? hasExpiry : undefined,
     },
   );
-  const entries = found.map((entry, index): Entry | undefined => {
-    if (entry === undefined) return undefined;
-    const { key, ignoresValue } = steps[index]!;
-    if (ignoresValue === true) return unfetchedEntry(entry);
-    return entry.value === undefined ? { ...entry, value: copies[index]!.bytes } : kept.share(key, entry as Entry);
-  });
-  if (!entries.every((entry) => offset.canMove(entry))) await offset.learn(client, timeLeftMs);
-  return entries;
+  for (const [index, cell] of cells.entries()) {
+    const entry = found[index];
+    if (entry === undefined) continue;
+    if (!cell.needsValue) cell.entry = unfetchedEntry(entry);
+    else if (entry.value === undefined) cell.entry = { ...entry, value: copies[index]!.bytes };
+    else cell.entry = kept.share(cell.key, entry as Entry);
+  }
+  if (!cells.every(({ entry }) => offset.canMove(entry))) await offset.learn(client, timeLeftMs);
+  return cellsOfSteps.map(({ entry }) => entry);
 }
 
 /** Counts the memory of a read that needs several parts. Like any large command, such a read does not time out while it makes progress. */
