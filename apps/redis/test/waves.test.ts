@@ -4,8 +4,8 @@ import { type Commit, KvError } from '@kv/client';
 import {
   commitSliceMs,
   conflictsBeforeHold,
-  joinedKeysMax,
   publishOrderMs,
+  waveKeysMax,
   waveValueBytesMax,
 } from '../src/limits.js';
 import { isBatch } from './pubsub-stage.js';
@@ -48,10 +48,10 @@ describe('the order of a connection', () => {
     },
   );
 
-  test('a long pipeline of writes takes one commit for each 128 keys', async () => {
+  test('a long pipeline of writes takes one commit for each 512 keys', async () => {
     const scene = await stage.scene();
 
-    const replies = await (await scene.connect()).pipeline(...sets(...range(2 * joinedKeysMax).map(String)));
+    const replies = await (await scene.connect()).pipeline(...sets(...range(2 * waveKeysMax).map(String)));
 
     expect(new Set(replies)).toEqual(new Set(['+OK']));
     expect(methodsOf(scene)).toEqual(['commit', 'commit']);

@@ -2,7 +2,7 @@
 import { commitKeysMax } from '@kv/client';
 
 import type { Hint, Plan } from '../commands/step.js';
-import { joinedKeysMax, pipelinedKeysMax, waveBytesMax } from '../limits.js';
+import { pipelinedKeysMax, waveBytesMax, waveKeysMax } from '../limits.js';
 import type { Store } from '../store/store.js';
 import type { Slot } from './pipeline.js';
 
@@ -87,7 +87,7 @@ function countForCommit(waiting: readonly Command[]): number {
     const follows = followsOnKey(waiting, count);
     keys += follows ? 0 : slot.keys;
     bytes += slot.bytes;
-    if (keys > joinedKeysMax || bytes > waveBytesMax) break;
+    if (keys > waveKeysMax || bytes > waveBytesMax) break;
     if (pausedWrites.pauseOf(plan) !== undefined) break;
     if (follows) continue;
     if (onlyReadsKeys) {

@@ -3,7 +3,7 @@
  * one that writes a key of it, or reads a key that it writes. The waves that have waited then share one commit.
  */
 import { hints, keyNameOf, usesOfAll } from '../commands/step.js';
-import { joinedKeysMax, waveBytesMax, waveWaitShare } from '../limits.js';
+import { waveBytesMax, waveKeysMax, waveWaitShare } from '../limits.js';
 import type { ResolvedPorts } from '../ports.js';
 import { isUnknown } from './failures.js';
 import { type Wave, type WaveCommands, WaveFailure, type WaveResults } from './wave.js';
@@ -87,7 +87,7 @@ export class WaveQueue {
     this.#waitingKeys = new KeyUses();
     const join = (queued: QueuedWave): boolean => {
       // The last wave may exceed the keys of a batch. Otherwise two long pipelines could never share a commit.
-      const fits = names.size <= joinedKeysMax && bytes + queued.wave.bytes <= waveBytesMax;
+      const fits = names.size <= waveKeysMax && bytes + queued.wave.bytes <= waveBytesMax;
       if (batch.length > 0 && !(fits && queued.mayShare && batch[0]!.mayShare)) return false;
       batch.push(queued);
       for (const name of queued.keys.keys()) names.add(name);
