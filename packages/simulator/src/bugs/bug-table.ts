@@ -9,6 +9,7 @@ import { importBugs } from './import-bugs.js';
 import { incrementBugs } from './increment-bugs.js';
 import { lockBugs } from './lock-bugs.js';
 import { memberBugs } from './member-bugs.js';
+import { mergingBugs } from './merging-bugs.js';
 import { promiseBugs } from './promise-bugs.js';
 import { purgeBugs } from './purge-bugs.js';
 import { queueBugs } from './queue-bugs.js';
@@ -44,6 +45,7 @@ export const deliberateBugs: readonly DeliberateBug[] = [
   ...watchBugs,
   ...transactionBugs,
   ...commitBugs,
+  ...mergingBugs,
   ...incrementBugs,
   ...receiptBugs,
   ...evictionBugs,
