@@ -21,16 +21,21 @@ export async function useGatewaysDuring(
 ): Promise<void> {
   const accounts = range(accountCount).map((index) => `${prefix}/account/${index}`);
   const counters = range(4).map((index) => `${prefix}/counter/${index}`);
-  const pairOf = (index: number) => ['a', 'b'].map((name) => `${prefix}/pair/${index % connections.length}/${name}`);
+  const pairOf = (index: number) =>
+    ['a', 'b'].map((name) => `${prefix}/pair/${index % connections.length}/${name}`);
   const rounds = connections.map(() => 0);
   const sums: unknown[] = [];
   const load = { isOver: false };
 
   const playRound = async (redis: Redis, index: number, round: number): Promise<void> => {
-    const [from, to] = [index, index + 1 + (round % (accountCount - 1))].map((at) => accounts[at % accountCount]!);
+    const [from, to] = [index, index + 1 + (round % (accountCount - 1))].map(
+      (at) => accounts[at % accountCount]!,
+    );
     await repliesOf(redis.multi().decrby(from!, 7).incrby(to!, 7));
     const pair = pairOf(index);
-    await repliesOf(round % 2 === 0 ? redis.multi().mset(pair.flatMap((key) => [key, round])) : redis.multi().del(pair));
+    await repliesOf(
+      round % 2 === 0 ? redis.multi().mset(pair.flatMap((key) => [key, round])) : redis.multi().del(pair),
+    );
     sums.push((await repliesOf(redis.pipeline(counters.map((key) => ['incr', key]))))[0]);
     expect((await redis.mget(accounts)).reduce((sum, balance) => sum + Number(balance), 0)).toBe(0);
     expect([0, 2]).toContain(await redis.exists(pairOf(index + 1)));

@@ -26,7 +26,9 @@ jest.setTimeout(600_000);
       const endpoints = cluster.nodes.map(({ address }) => address);
       for (const main of [redisMain, cluster.released.redisMain]) {
         const { port } = await startGatewayProcess(stage, endpoints, [], { main });
-        connections.push(...[0, 1].map(() => new Redis({ host: '127.0.0.1', port, retryStrategy: () => null })));
+        connections.push(
+          ...[0, 1].map(() => new Redis({ host: '127.0.0.1', port, retryStrategy: () => null })),
+        );
       }
       for (const redis of connections) stage.atEnd(() => redis.disconnect());
     });

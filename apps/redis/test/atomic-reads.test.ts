@@ -10,9 +10,14 @@ const methodsOf = (scene: Scene) => scene.calls.map(({ method }) => method);
 
 test('pipelined reads share one atomic read, which fetches only the values that they need', async () => {
   const scene = await stage.scene();
-  await stage.kv().putMany(['a', 'b', 'c'].map((key) => [key, key] as const), { ttlMs: 600_000 });
+  await stage.kv().putMany(
+    ['a', 'b', 'c'].map((key) => [key, key] as const),
+    { ttlMs: 600_000 },
+  );
 
-  const replies = await (await scene.connect()).pipeline('MGET a none a', 'EXISTS a b none', 'GET b', 'TTL c');
+  const replies = await (
+    await scene.connect()
+  ).pipeline('MGET a none a', 'EXISTS a b none', 'GET b', 'TTL c');
 
   expect(replies).toEqual(['*3 $1 a $-1 $1 a', ':2', '$1 b', expect.stringMatching(/^:(59\d|600)$/)]);
   expect(methodsOf(scene)).toEqual(['getAtomic']);

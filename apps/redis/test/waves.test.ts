@@ -111,7 +111,14 @@ describe('increments in a wave', () => {
     const client = await scene.connect();
     const commit = holdBack(scene, isCommit);
 
-    const replies = client.pipeline('INCR a', 'DECRBY b 2', 'SET c 1', 'INCRBY a 5', 'DECR b', `INCRBY d ${max}`);
+    const replies = client.pipeline(
+      'INCR a',
+      'DECRBY b 2',
+      'SET c 1',
+      'INCRBY a 5',
+      'DECR b',
+      `INCRBY d ${max}`,
+    );
     await commit.reached;
     await stage.kv().put('a', '10', { ttlMs: 600_000 });
     commit.release();

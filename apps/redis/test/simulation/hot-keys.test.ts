@@ -21,13 +21,16 @@ const limiters: [string, Limiter][] = [
   ['a transaction', (key) => [['MULTI'], ['SET', key, 0, 'EX', 60, 'NX'], ['INCR', key], ['EXEC']]],
 ];
 
-test.each(limiters)('a rate limiter that uses %s keeps up, and counts each request once', async (_, limiter) => {
-  const { result } = await simulate({ seed: 1, scenario: (world) => runRequests(world, limiter) });
+test.each(limiters)(
+  'a rate limiter that uses %s keeps up, and counts each request once',
+  async (_, limiter) => {
+    const { result } = await simulate({ seed: 1, scenario: (world) => runRequests(world, limiter) });
 
-  expect(result.errors).toEqual([]);
-  expect(result.counted).toBe(result.latenciesMs.length);
-  expect(result.latenciesMs[Math.floor(0.99 * result.latenciesMs.length)]).toBeLessThan(1_000);
-});
+    expect(result.errors).toEqual([]);
+    expect(result.counted).toBe(result.latenciesMs.length);
+    expect(result.latenciesMs[Math.floor(0.99 * result.latenciesMs.length)]).toBeLessThan(1_000);
+  },
+);
 
 /** Each request counts for a tenant, and then reads and saves a session. A sync takes as long as on a cloud disk. */
 async function runRequests(world: Surroundings, limiter: Limiter) {
@@ -51,7 +54,7 @@ async function runRequests(world: Surroundings, limiter: Limiter) {
     return nowMs() - beganAtMs;
   };
   const requests: Promise<number>[] = [];
-  for (const endMs = nowMs() + loadMs; nowMs() < endMs; ) {
+  for (const endMs = nowMs() + loadMs; nowMs() < endMs;) {
     requests.push(request());
     await sleep((-Math.log(1 - random.float()) * 1_000) / requestsPerSecond);
   }

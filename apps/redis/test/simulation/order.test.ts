@@ -103,17 +103,25 @@ const bugs: [string, RegExp, Start, OrderOptions['oldNodes']?][] = [
   ],
   ['an atomic read takes its keys one by one', /no serial order.*(MGET|EXISTS)/, withClient(readOneByOne)],
   ['increments are not part of their commit', /no serial order.*INCR/, withClient(incrementAfterwards)],
-  ['a polled read has no second round', /no serial order.*(MGET|EXISTS)/, withClient(repeatFirstRound), 'always'],
+  [
+    'a polled read has no second round',
+    /no serial order.*(MGET|EXISTS)/,
+    withClient(repeatFirstRound),
+    'always',
+  ],
   ['a polled read ignores tombstones', /no serial order/, withClient(hideTombstones), 'always'],
   ['a commit deletes its keys one by one', /no serial order/, withClient(deleteOneByOne)],
   ['a write does not wait for an earlier PUBLISH', /no serial order.*PUBLISH/, skipWaitForPublish],
 ];
 
-test.each(bugs.map(([name, violation, start, oldNodes]) => ({ name, violation, start, oldNodes })))('the checks of the order catch a planted bug: $name', async ({ violation, start, oldNodes }) => {
-  // Any change of timing decides anew which seeds have the race that a bug needs.
-  const violations: string[] = [];
-  for (let seed = 1; seed <= 20 && violations.length === 0; seed += 1)
-    violations.push(...(await runOrder(seed, { isHealthy: true, oldNodes, start })).violations);
+test.each(bugs.map(([name, violation, start, oldNodes]) => ({ name, violation, start, oldNodes })))(
+  'the checks of the order catch a planted bug: $name',
+  async ({ violation, start, oldNodes }) => {
+    // Any change of timing decides anew which seeds have the race that a bug needs.
+    const violations: string[] = [];
+    for (let seed = 1; seed <= 20 && violations.length === 0; seed += 1)
+      violations.push(...(await runOrder(seed, { isHealthy: true, oldNodes, start })).violations);
 
-  expect(violations).toContainEqual(expect.stringMatching(violation));
-});
+    expect(violations).toContainEqual(expect.stringMatching(violation));
+  },
+);

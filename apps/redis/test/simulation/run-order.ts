@@ -21,7 +21,10 @@ type NewerCalls = Record<'getAtomic' | 'holdKeys' | 'commit' | 'refused', number
 
 const roundsMax = 20;
 
-export async function runOrder(seed: number, { isHealthy, oldNodes, start = startSimulatedGateway }: OrderOptions) {
+export async function runOrder(
+  seed: number,
+  { isHealthy, oldNodes, start = startSimulatedGateway }: OrderOptions,
+) {
   const scenario = async (world: Surroundings) => {
     const { nowMs, random, sleep } = world;
     const defects: string[] = [];
