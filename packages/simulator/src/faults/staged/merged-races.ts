@@ -73,6 +73,7 @@ async function overtakeCheck(race: Race): Promise<void> {
   );
   await stage.sleep(stepsMs);
   await via(home, { kind: 'put', key: keys[1] });
+  await stage.sleep(1);
   const read = via(race.rival, { kind: 'get' });
   await stage.sleep(stepsMs);
   held.release();
