@@ -10,6 +10,7 @@ import { importBugs } from './import-bugs.js';
 import { incrementBugs } from './increment-bugs.js';
 import { lockBugs } from './lock-bugs.js';
 import { memberBugs } from './member-bugs.js';
+import { mergingBugs } from './merging-bugs.js';
 import { promiseBugs } from './promise-bugs.js';
 import { purgeBugs } from './purge-bugs.js';
 import { queueBugs } from './queue-bugs.js';
@@ -17,6 +18,7 @@ import { readBugs } from './read-bugs.js';
 import { rebuildBugs } from './rebuild-bugs.js';
 import { receiptBugs } from './receipt-bugs.js';
 import { retryBugs } from './retry-bugs.js';
+import { roomBugs } from './room-bugs.js';
 import { ticketBugs } from './ticket-bugs.js';
 import { transactionBugs } from './transaction-bugs.js';
 import { updateBugs } from './update-bugs.js';
@@ -45,6 +47,7 @@ export const deliberateBugs: readonly DeliberateBug[] = [
   ...watchBugs,
   ...transactionBugs,
   ...commitBugs,
+  ...mergingBugs,
   ...incrementBugs,
   ...receiptBugs,
   ...atomicReadBugs,
@@ -56,6 +59,7 @@ export const deliberateBugs: readonly DeliberateBug[] = [
   ...wholeMarkBugs,
   ...lockBugs,
   ...queueBugs,
+  ...roomBugs,
 ];
 
 export function bugNamed(name: string): DeliberateBug | undefined {

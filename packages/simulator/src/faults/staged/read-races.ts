@@ -79,9 +79,10 @@ async function differ(race: Race): Promise<void> {
   stage.slow(reader, home, briefMs);
   const put = via(reader, { kind: 'put', key: keys[1] });
   await stage.sleep(0.5);
-  await changePeer(race, reader);
+  const change = changePeer(race, reader);
+  await stage.sleep(0.5);
   await readBoth(race);
-  await Promise.all([via(other, { kind: 'get', key: keys[1] }), put]);
+  await Promise.all([via(other, { kind: 'get', key: keys[1] }), put, change]);
 }
 
 function readBoth({ rival, keys, via }: Race, padding = 0): Promise<unknown> {
