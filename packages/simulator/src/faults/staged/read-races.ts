@@ -5,7 +5,7 @@
  */
 import type { Machine } from '../../machines/machine.js';
 import type { Undo } from '../fault.js';
-import { lastPut, type Race, racing } from './commit-races.js';
+import { catchUp, lastPut, type Race, racing } from './commit-races.js';
 import type { Stage } from './stage.js';
 
 const repeats = 16;
@@ -13,6 +13,10 @@ const repeats = 16;
 /** A coordinator asks a further owner after 10 ms, so the first delay goes unnoticed, and the second does not. */
 const briefMs = 7;
 const lateMs = 14;
+
+/** A request reaches its coordinator within the first time. A put has its timestamp, which may need a sync, within the second. */
+const arrivalMs = 0.5;
+const stampMs = 1.5;
 
 /** After a read of this many keys, a coordinator asks its other peer first. */
 const turnKeys = 128;
@@ -22,7 +26,7 @@ export function raceAtomicReads(stage: Stage): Promise<Undo | undefined> {
     for (let count = 0; count < repeats; count += 1) {
       for (const play of [changeOwnCopy, promiseOwnCopy, changeOtherCopy, differ]) {
         await run(async (race) => {
-          for (const owner of race.clients.keys()) if (stage.chance(0.5)) await changePeer(race, owner);
+          await shuffle(race);
           await play(race);
           await stage.end();
         });
@@ -31,15 +35,25 @@ export function raceAtomicReads(stage: Stage): Promise<Undo | undefined> {
   });
 }
 
+/** Lets each coordinator forget which peer was late, and choose the next at random. No clock lies behind the keys' versions then. */
+async function shuffle(race: Race): Promise<void> {
+  const { stage, clients, via } = race;
+  for (const owner of clients.keys()) {
+    await via(owner, { kind: 'get', level: 'all' });
+    if (stage.chance(0.5)) await changePeer(race, owner);
+    await catchUp(stage, owner);
+  }
+}
+
 /** The first key changes at the reader, after it has looked. The second key is then read without the put that both owners will show. */
 async function changeOwnCopy(race: Race): Promise<void> {
   const { stage, home, rival: reader, third: other, keys, via } = race;
   stage.slow(reader, other, briefMs);
   stage.slow(home, other, briefMs);
   const put = via(reader, { kind: 'put', key: keys[1] });
-  await stage.sleep(0.5);
+  await stage.sleep(stampMs);
   const read = readBoth(race);
-  await stage.sleep(1.5);
+  await stage.sleep(arrivalMs);
   await via(home, { kind: 'put' });
   await Promise.all([via(other, { kind: 'get', key: keys[1] }), put, read]);
 }
@@ -55,7 +69,7 @@ async function promiseOwnCopy(race: Race): Promise<void> {
   await stage.sleep(lateMs - 2);
   stage.slow(reader, other, briefMs);
   const put = via(reader, { kind: 'put', key: keys[1] });
-  await stage.sleep(0.5);
+  await stage.sleep(stampMs);
   await Promise.all([readBoth(race), put, commit]);
 }
 
@@ -66,9 +80,9 @@ async function changeOtherCopy(race: Race): Promise<void> {
   // The reader's deferred copy of the first key must come late too.
   stage.slow(home, reader, briefMs);
   const put = via(other, { kind: 'put', key: keys[1] });
-  await stage.sleep(0.5);
+  await stage.sleep(stampMs);
   const read = readBoth(race, turnKeys);
-  await stage.sleep(1.5);
+  await stage.sleep(arrivalMs);
   await via(home, { kind: 'put' });
   await Promise.all([via(reader, { kind: 'get', key: keys[1] }), put, read]);
 }
@@ -78,9 +92,9 @@ async function differ(race: Race): Promise<void> {
   const { stage, home, rival: reader, third: other, keys, via } = race;
   stage.slow(reader, home, briefMs);
   const put = via(reader, { kind: 'put', key: keys[1] });
-  await stage.sleep(0.5);
+  await stage.sleep(stampMs);
   const change = changePeer(race, reader);
-  await stage.sleep(0.5);
+  await stage.sleep(arrivalMs);
   await readBoth(race);
   await Promise.all([via(other, { kind: 'get', key: keys[1] }), put, change]);
 }
