@@ -14,8 +14,10 @@ const repeats = 16;
 const briefMs = 7;
 const lateMs = 14;
 
-/** A request reaches its coordinator within the first time. A put has its timestamp, which may need a sync, within the second. */
+/** A request reaches its coordinator within this time. It also parts two operations, which the checker would else take for concurrent. */
 const arrivalMs = 0.5;
+
+/** A put has its timestamp, which may need a sync, within this time. */
 const stampMs = 1.5;
 
 /** After a read of this many keys, a coordinator asks its other peer first. */
@@ -55,6 +57,7 @@ async function changeOwnCopy(race: Race): Promise<void> {
   const read = readBoth(race);
   await stage.sleep(arrivalMs);
   await via(home, { kind: 'put' });
+  await stage.sleep(arrivalMs);
   await Promise.all([via(other, { kind: 'get', key: keys[1] }), put, read]);
 }
 
@@ -84,6 +87,7 @@ async function changeOtherCopy(race: Race): Promise<void> {
   const read = readBoth(race, turnKeys);
   await stage.sleep(arrivalMs);
   await via(home, { kind: 'put' });
+  await stage.sleep(arrivalMs);
   await Promise.all([via(reader, { kind: 'get', key: keys[1] }), put, read]);
 }
 
@@ -96,6 +100,7 @@ async function differ(race: Race): Promise<void> {
   const change = changePeer(race, reader);
   await stage.sleep(arrivalMs);
   await readBoth(race);
+  await stage.sleep(arrivalMs);
   await Promise.all([via(other, { kind: 'get', key: keys[1] }), put, change]);
 }
 
