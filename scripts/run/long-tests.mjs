@@ -85,6 +85,7 @@ export const longTests = [
   'apps/redis/test/eviction.test.ts',
   'apps/redis/test/joining.test.ts',
   'apps/redis/test/order.test.ts',
+  'apps/redis/test/polled-reads.test.ts',
   'apps/redis/test/popular-values.test.ts',
   'apps/redis/test/pubsub-faults.test.ts',
   'apps/redis/test/refusals.test.ts',

@@ -39,6 +39,30 @@ test.each([
   expect(reply === `*${count}${` $${value.length} ${value}`.repeat(count)}`).toBe(true);
 });
 
+test('a large MGET of busy sessions ends, and shows one instant of the keys without an expiry', async () => {
+  const client = await (await stage.scene()).connect();
+  const kv = stage.kv();
+  const sessions = range(commitKeysMax + 100).map((index) => `session:${index}`);
+  const state = { isOver: false };
+  const write = (round: number) => {
+    const value = String(round);
+    const pair = ['first', 'last'].map((key) => ({ type: 'put', key, value }) as const);
+    const session = sessions[round % sessions.length]!;
+    return Promise.all([kv.commit({ writes: pair }), kv.put(session, value, { ttlMs: 600_000 })]);
+  };
+  const keepWriting = async (): Promise<void> => {
+    for (let round = 1; !state.isOver; round += 1) await write(round);
+  };
+  await write(0);
+  const writing = keepWriting();
+
+  const reply = await client.send('MGET', 'first', ...sessions, 'last');
+  state.isOver = true;
+  await writing;
+
+  expect(reply).toMatch(/^\*\d+ (\$\d+ \d+) .* \1$/);
+});
+
 test('a key that the user may not read fails only its own GET', async () => {
   const scene = await stage.scene();
   refuse(scene, ({ keys }) => keys.includes('secret'), 'permission-denied');

@@ -42,6 +42,22 @@ test('a large collection is neither fetched nor decoded again, also after a writ
   expect(load).not.toHaveBeenCalled();
 });
 
+test('an atomic read fetches a large collection only after it has changed', async () => {
+  const { scene, client } = await withCopy();
+  const fetched: boolean[] = [];
+  scene.intercept = async (_, proceed) => {
+    const entries = (await proceed()) as { value: unknown }[];
+    fetched.push(entries[0]!.value !== undefined);
+    return entries;
+  };
+  const read = async () => (await client.pipeline('HGET k a', 'GET b', 'GET c'))[0];
+
+  expect(await read()).toBe('$1 1');
+  await stage.binary().put(Buffer.from('k'), encode('hash', ['a', '2', 'padding', padding]));
+  expect([await read(), await read()]).toEqual(['$1 2', '$1 2']);
+  expect(fetched).toEqual([false, true, false]);
+});
+
 test('a small collection is fetched for each command, but not decoded again, also after a write', async () => {
   const { scene, client } = await withCopy(smallPadding);
   const load = jest.spyOn(Hash.prototype, 'load');

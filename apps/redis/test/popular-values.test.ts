@@ -83,5 +83,5 @@ test('EXISTS, TOUCH and the reads of an expiry fetch no value', async () => {
   );
 
   expect(replies).toEqual([':2', ':1', ':-1', ':-2', ':4000000000', ':-1']);
-  expect(new Set(scene.calls.map(({ method }) => method))).toEqual(new Set(['getMetadata']));
+  expect(scene.calls).toMatchObject([{ method: 'getAtomic', options: { omitValues: [true, true, true] } }]);
 });

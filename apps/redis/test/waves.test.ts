@@ -4,6 +4,7 @@ import { type Commit, KvError } from '@kv/client';
 import {
   commitSliceMs,
   conflictsBeforeHold,
+  joinedKeysMax,
   publishOrderMs,
   waveKeysMax,
   waveValueBytesMax,
@@ -55,6 +56,14 @@ describe('the order of a connection', () => {
 
     expect(new Set(replies)).toEqual(new Set(['+OK']));
     expect(methodsOf(scene)).toEqual(['commit', 'commit']);
+  });
+
+  test('a large MGET stays out of the commit of the writes behind it', async () => {
+    const scene = await stage.scene();
+
+    await (await scene.connect()).pipeline(['MGET', ...range(joinedKeysMax + 1)], ...sets('a', 'b', 'c', 'd'));
+
+    expect(methodsOf(scene)).toEqual(['getAtomic', 'commit']);
   });
 
   test('each command of a shared commit gets its own reply', async () => {

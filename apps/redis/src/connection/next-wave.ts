@@ -2,7 +2,7 @@
 import { commitKeysMax } from '@kv/client';
 
 import type { Hint, Plan } from '../commands/step.js';
-import { pipelinedKeysMax, waveBytesMax, waveKeysMax } from '../limits.js';
+import { joinedKeysMax, pipelinedKeysMax, waveBytesMax, waveKeysMax } from '../limits.js';
 import type { Store } from '../store/store.js';
 import type { Slot } from './pipeline.js';
 
@@ -79,6 +79,7 @@ function countForCommit(waiting: readonly Command[]): number {
   const { pausedWrites } = store.waves;
   let count = 0;
   let keys = 0;
+  let readKeys = 0;
   let bytes = 0;
   let hops = 0;
   let readHops = 0;
@@ -86,8 +87,10 @@ function countForCommit(waiting: readonly Command[]): number {
     const { plan, slot, key, onlyReadsKeys } = waiting[count]!;
     const follows = followsOnKey(waiting, count);
     keys += follows ? 0 : slot.keys;
+    readKeys += follows || !onlyReadsKeys ? 0 : slot.keys;
     bytes += slot.bytes;
-    if (keys > waveKeysMax || bytes > waveBytesMax) break;
+    // A commit reads and checks each key by itself, so many reads are cheaper in an atomic read.
+    if (keys > waveKeysMax || readKeys > joinedKeysMax || bytes > waveBytesMax) break;
     if (pausedWrites.pauseOf(plan) !== undefined) break;
     if (follows) continue;
     if (onlyReadsKeys) {

@@ -1,7 +1,7 @@
 /**
- * Stands in for an atomic read beside a node of release 0.16, which knows none (Afek et al., "Atomic snapshots of shared memory", 1993). It reads all keys, and when
- * all have answered, it reads their versions again. A version never returns, so those that are unchanged all held between the two rounds.
- * After a change it goes on reading (`common-instant.ts`).
+ * Stands in for an atomic read beside a node of release 0.16, which knows none. It reads all keys, and when all have answered, it reads
+ * their versions again. A version never returns, so those that are unchanged all held between the two rounds. After a change it goes on
+ * reading (`common-instant.ts`).
  *
  * Several commands give up after a few rounds, because they can be split. One command, such as MGET, cannot, so it tries until its deadline.
  */

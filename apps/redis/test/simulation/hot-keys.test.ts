@@ -1,7 +1,8 @@
 /** Connections at two gateways that count their requests on the same few keys. All times are virtual. */
-import { expect, test } from '@jest/globals';
+import { beforeAll, expect, jest, test } from '@jest/globals';
 import { simulate, type Surroundings } from '@kv/simulator';
 
+import { LuaLoader } from '../../src/lua/lua.js';
 import type { Word } from '../raw-client.js';
 import { startSimulatedGateway } from './simulated-gateway.js';
 
@@ -20,6 +21,12 @@ const limiters: [string, Limiter][] = [
   ['a script', (key) => [['EVAL', script, 1, key]]],
   ['a transaction', (key) => [['MULTI'], ['SET', key, 0, 'EX', 60, 'NX'], ['INCR', key], ['EXEC']]],
 ];
+
+// Lua is loaded from a real file, and virtual time would run on meanwhile.
+beforeAll(async () => {
+  const lua = await new LuaLoader({ nowMs: () => 0, cpuMs: () => 0 }).get();
+  jest.spyOn(LuaLoader.prototype, 'get').mockResolvedValue(lua);
+});
 
 test.each(limiters)(
   'a rate limiter that uses %s keeps up, and counts each request once',

@@ -34,7 +34,6 @@ export async function startSimulatedGateway(
     },
     nextTurn: (callback) => void sleep(0).then(callback),
     sleep,
-    scriptClock: { nowMs: () => 0, cpuMs: () => 0 },
     listen(_, __, onConnection) {
       accept = onConnection;
       return Promise.resolve({
