@@ -2,7 +2,7 @@ import { createRequire } from 'node:module';
 import { dirname, join } from 'node:path';
 
 import { eventually } from './eventually.js';
-import { type Started, startCommand } from './run-command.js';
+import { type Started, startCommand, type StartOptions } from './run-command.js';
 import type { Stage } from './stage.js';
 
 export const redisMain = join(
@@ -21,21 +21,22 @@ export async function portOf(stage: Stage, started: Started, pattern: RegExp): P
   return Number(found());
 }
 
+interface GatewayProcessOptions extends Pick<StartOptions, 'killAfterMs'> {
+  readonly main?: string;
+  readonly execArguments?: readonly string[];
+}
+
 /** Starts today's gateway with a long deadline, unless the options name another release's `main` or other options of Node. */
 export async function startGatewayProcess(
   stage: Stage,
   endpoints: readonly string[],
   flags: string[],
-  { main = redisMain, execArguments = longDeadline } = {},
+  { main = redisMain, execArguments = longDeadline, killAfterMs }: GatewayProcessOptions = {},
 ) {
-  const started = startCommand(process.execPath, [
-    ...execArguments,
-    main,
-    '--endpoints',
-    endpoints.join(),
-    '--port',
-    '0',
-    ...flags,
-  ]);
+  const started = startCommand(
+    process.execPath,
+    [...execArguments, main, '--endpoints', endpoints.join(), '--port', '0', ...flags],
+    { killAfterMs },
+  );
   return { ...started, port: await portOf(stage, started, /ready: port (\d+)/) };
 }

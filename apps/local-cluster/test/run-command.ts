@@ -30,9 +30,11 @@ export interface StartOptions {
   readonly cwd?: string;
   /** Added to this process's environment, from which npm's own variables are taken out. */
   readonly env?: Readonly<Record<string, string>>;
+  /** Default 110 seconds. */
+  readonly killAfterMs?: number | undefined;
 }
 
-/** Starts a process and kills it after 110 seconds, so that no test waits for it for ever. */
+/** Starts a process and kills it after a while, so that no test waits for it for ever. */
 export function startCommand(command: string, args: readonly string[], options: StartOptions = {}): Started {
   const inherited = Object.entries(process.env).filter(([name]) => !/^(npm_|INIT_CWD$)/i.test(name));
   const child = spawn(command, args, {
@@ -44,7 +46,7 @@ export function startCommand(command: string, args: readonly string[], options: 
   child.stdout.setEncoding('utf8').on('data', (text: string) => (output.stdout += text));
   child.stderr.setEncoding('utf8').on('data', (text: string) => (output.stderr += text));
   child.stdin.on('error', () => undefined); // It may end before it read everything.
-  const bound = setTimeout(() => child.kill('SIGKILL'), 110_000);
+  const bound = setTimeout(() => child.kill('SIGKILL'), options.killAfterMs ?? 110_000);
   const outcome = new Promise<Outcome>((resolve, reject) => {
     child.on('error', reject);
     child.on('close', (exitCode, signal) => {

@@ -9,7 +9,8 @@ import { type ReleasedCluster, startReleasedCluster, untilServing } from './roll
 import { createStage } from './stage.js';
 
 // The first run builds the release.
-jest.setTimeout(600_000);
+const testMs = 600_000;
+jest.setTimeout(testMs);
 
 (isInHistory(lastRelease) ? describe : describe.skip)(
   'gateways of today and of the last release (needs the git history)',
@@ -25,7 +26,7 @@ jest.setTimeout(600_000);
       for (const node of upgraded) stage.atEnd(() => node.kill());
       const endpoints = cluster.nodes.map(({ address }) => address);
       for (const main of [redisMain, cluster.released.redisMain]) {
-        const { port } = await startGatewayProcess(stage, endpoints, [], { main });
+        const { port } = await startGatewayProcess(stage, endpoints, [], { main, killAfterMs: 2 * testMs });
         connections.push(
           ...[0, 1].map(() => new Redis({ host: '127.0.0.1', port, retryStrategy: () => null })),
         );

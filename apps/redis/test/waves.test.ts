@@ -61,7 +61,9 @@ describe('the order of a connection', () => {
   test('a large MGET stays out of the commit of the writes behind it', async () => {
     const scene = await stage.scene();
 
-    await (await scene.connect()).pipeline(['MGET', ...range(joinedKeysMax + 1)], ...sets('a', 'b', 'c', 'd'));
+    await (
+      await scene.connect()
+    ).pipeline(['MGET', ...range(joinedKeysMax + 1)], ...sets('a', 'b', 'c', 'd'));
 
     expect(methodsOf(scene)).toEqual(['getAtomic', 'commit']);
   });
