@@ -1,3 +1,4 @@
+import { describe, expect, it } from '@jest/globals';
 import { KvError } from '@kv/errors';
 
 import { promised } from '../src/coordinator/caller.js';
