@@ -1,3 +1,4 @@
+import { atomicReadBugs } from './atomic-read-bugs.js';
 import { availabilityBugs } from './availability-bugs.js';
 import { clockBugs } from './clock-bugs.js';
 import { commitBugs } from './commit-bugs.js';
@@ -17,6 +18,7 @@ import { readBugs } from './read-bugs.js';
 import { rebuildBugs } from './rebuild-bugs.js';
 import { receiptBugs } from './receipt-bugs.js';
 import { retryBugs } from './retry-bugs.js';
+import { roomBugs } from './room-bugs.js';
 import { ticketBugs } from './ticket-bugs.js';
 import { transactionBugs } from './transaction-bugs.js';
 import { updateBugs } from './update-bugs.js';
@@ -48,6 +50,7 @@ export const deliberateBugs: readonly DeliberateBug[] = [
   ...mergingBugs,
   ...incrementBugs,
   ...receiptBugs,
+  ...atomicReadBugs,
   ...evictionBugs,
   ...exportBugs,
   ...ticketBugs,
@@ -56,6 +59,7 @@ export const deliberateBugs: readonly DeliberateBug[] = [
   ...wholeMarkBugs,
   ...lockBugs,
   ...queueBugs,
+  ...roomBugs,
 ];
 
 export function bugNamed(name: string): DeliberateBug | undefined {
