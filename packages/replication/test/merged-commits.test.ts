@@ -1,5 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import { KvError } from '@kv/errors';
+import { timestampOf } from '@kv/hlc';
 
 import { promised } from '../src/coordinator/caller.js';
 import type { CallOptions, CommitRequest, CommitResult } from '../src/index.js';
@@ -194,6 +195,23 @@ describe('rule *Merged steps*: a commit across replica sets', () => {
     expect(mergedSteps(cluster)).toBe(3 * keys.length);
     expect(new Set(await cluster.getAll(...keys))).toEqual(new Set(['new']));
     expect(cluster.unsettled()).toEqual([0, 0, 0, 0, 0, 0]);
+  });
+
+  it('gets a step back that the home may only merge, if its key is blocked', async () => {
+    const cluster = await createMergingCluster();
+    await cluster.stopBefore('decide', pair('x'));
+    const id = { timestamp: timestampOf(cluster.clock.nowMs() + 1), node: 1, salt: 0 };
+    const update = { kind: 'prepare', id, value: bytes('later'), ttlMs: 0 } as const;
+    const steps = ['x1', 'y1', 'y2'].map((key) =>
+      promised(
+        (caller) =>
+          cluster.a.coordinator.submit.forwarded({ key: bytes(key), update }, { isMergedOnly: true }, caller),
+        undefined,
+      ),
+    );
+    const results = await inTime(cluster, Promise.allSettled(steps));
+    expect(results.map(({ status }) => status)).toEqual(['rejected', 'fulfilled', 'fulfilled']);
+    expect(cluster.counters().intentWaits).toBe(0);
   });
 
   it('is disturbed if a put replaces one intent before the confirmation, and drops the others', async () => {
