@@ -46,7 +46,7 @@ export const incrementBugs: readonly DeliberateBug[] = [
     name: 'prepare-adds-again',
     breaks: 'a prepare that runs again adds to the sum in its own intent, so an increment counts twice',
     ...calm,
-    profile: 'transactions-crashes',
+    profile: 'outcomes',
     composition: incrementing((update, state, version) => {
       const { intent } = state;
       if (update.kind === 'write' || intent === undefined) return applyUpdate(update, state, version);

@@ -227,6 +227,10 @@ function shapeOf(
     ttlMs,
   });
   if (kind === 'check-absent') return { checked: [key, twinOf(key)], writes: [] };
+  if (kind === 'deposit') {
+    const markers = random.float() < 0.7 ? [`serial of ${id}`] : [];
+    return { checked: markers, writes: [...markers.map(writeOf), increments.next()] };
+  }
   if (kind !== 'commit') return { checked: [key], writes: [writeOf(key)] };
   const written = serialKeys.filter((each) => random.float() < (each === key ? 0.9 : 0.5));
   if (random.float() < 0.3) written.push(`serial of ${id}`);
@@ -235,7 +239,7 @@ function shapeOf(
   const added = increments.draw(random);
   if (added.length === 0)
     return { checked, writes, overflowing: random.float() < 0.1 ? increments.positiveKey : undefined };
-  return random.float() < 0.3 ? { checked: [], writes: added } : { checked, writes: [...writes, ...added] };
+  return { checked, writes: [...writes, ...added] };
 }
 
 function commitWriteOf({ key, value, by, ttlMs }: SerialWrite): CommitWrite<string, string> {

@@ -18,6 +18,7 @@ const writesInstead = [
   'commit',
   'commit',
   'commit',
+  'deposit',
   'put-if-version',
   undefined,
   undefined,

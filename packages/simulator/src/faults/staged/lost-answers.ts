@@ -62,5 +62,6 @@ function loadsOf(name: number): Probe[][] {
     ]),
     ...Array.from({ length: 3 }, () => on('alone', 'put-if-absent', 'put-if-version', 'delete-if-version')),
     ...accounts.slice(0, 2).map((key): Probe[] => [{ kind: 'transfer', key }]),
+    ...Array.from({ length: 2 }, () => on('serial', 'deposit')),
   ];
 }
