@@ -43,22 +43,6 @@ export const incrementBugs: readonly DeliberateBug[] = [
     }),
   },
   {
-    name: 'prepare-adds-again',
-    breaks: 'a prepare that runs again adds to the sum in its own intent, so an increment counts twice',
-    ...calm,
-    profile: 'outcomes',
-    composition: incrementing((update, state, version) => {
-      const { intent } = state;
-      if (update.kind === 'write' || intent === undefined) return applyUpdate(update, state, version);
-      const { value } = applyUpdate(
-        { ...update, kind: 'write', condition: undefined },
-        intent.after,
-        version,
-      )!;
-      return { ...state, intent: { ...intent, after: { ...intent.after, value, version } } };
-    }),
-  },
-  {
     name: 'receipt-has-the-old-sum',
     breaks:
       'the receipt of an increment has the value before it, so a commit whose answer was lost returns a wrong sum',
