@@ -2,8 +2,8 @@
  * Lets the waves of different connections take turns on their keys, because their commits would conflict. A wave waits for each earlier
  * one that writes a key of it, or reads a key that it writes. The waves that have waited then share one commit.
  */
-import { hints, nameOf, usesOf } from '../commands/step.js';
-import { joinedKeysMax, waveBytesMax, waveWaitShare } from '../limits.js';
+import { hints, keyNameOf, usesOfAll } from '../commands/step.js';
+import { waveBytesMax, waveKeysMax, waveWaitShare } from '../limits.js';
 import type { ResolvedPorts } from '../ports.js';
 import { isUnknown } from './failures.js';
 import { type Wave, type WaveCommands, WaveFailure, type WaveResults } from './wave.js';
@@ -36,9 +36,9 @@ export class WaveQueue {
 
   run(wave: Wave): Promise<WaveEnd> {
     const keys = new Map<string, boolean>();
-    for (const { key, hint } of wave.plans.flatMap(({ steps }) => steps.flatMap(usesOf))) {
-      const name = nameOf(key);
-      keys.set(name, hint !== hints.reads || keys.get(name) === true);
+    for (const use of usesOfAll(wave.plans)) {
+      const name = keyNameOf(use);
+      keys.set(name, use.hint !== hints.reads || keys.get(name) === true);
     }
     return new Promise((end) => this.#add({ wave, keys, end, mayShare: true, cancelTimer: undefined }));
   }
@@ -73,7 +73,7 @@ export class WaveQueue {
     for (const queued of batch) {
       const { length } = queued.wave.plans;
       if (!(ended instanceof WaveFailure)) queued.end(ended.slice(first, (first += length)));
-      else if (batch.length === 1 || isUnknown(ended.reply) || ended.share === 1) queued.end(ended);
+      else if (batch.length === 1 || isUnknown(ended.reply)) queued.end(ended);
       // Only the wave that has caused a refusal should be split.
       else this.#add({ ...queued, mayShare: false });
     }
@@ -87,7 +87,7 @@ export class WaveQueue {
     this.#waitingKeys = new KeyUses();
     const join = (queued: QueuedWave): boolean => {
       // The last wave may exceed the keys of a batch. Otherwise two long pipelines could never share a commit.
-      const fits = names.size <= joinedKeysMax && bytes + queued.wave.bytes <= waveBytesMax;
+      const fits = names.size <= waveKeysMax && bytes + queued.wave.bytes <= waveBytesMax;
       if (batch.length > 0 && !(fits && queued.mayShare && batch[0]!.mayShare)) return false;
       batch.push(queued);
       for (const name of queued.keys.keys()) names.add(name);
