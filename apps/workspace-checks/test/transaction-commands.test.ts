@@ -70,6 +70,12 @@ describe('kv commit', () => {
     });
   });
 
+  it('prints the sums of increments with --json', async () => {
+    const writes = [{ type: 'increment', key: 'sold', by: 5 }];
+    const { stdout } = await kv('commit --json', JSON.stringify({ writes }));
+    expect(JSON.parse(stdout)).toMatchObject({ applied: true, sums: ['5'] });
+  });
+
   it('takes bytes in base64, and the versions that it prints with --json', async () => {
     const writes = [{ type: 'put', keyBase64: '/w==', valueBase64: 'AP8=' }];
     const { stdout } = await kv('commit --json', JSON.stringify({ writes }));
@@ -113,7 +119,7 @@ describe('kv commit', () => {
     ['checks[0]: a check needs ifVersion or ifAbsent', '{"checks":[{"key":"bad"}]}'],
     ['writes[1]: a JSON object is needed', writing(null)],
     ['writes[1]: ', writing({ type: 'put', key: 'other', value: 5 })],
-    ["'put' or 'delete'", writing({ key: 'other', value: 'new' })],
+    ["'put', 'delete' or 'increment'", writing({ key: 'other', value: 'new' })],
     ['writes[1]: ttlMs', writing({ ...put('other'), ttlMs: '5' })],
     ['writes[1]: ttlMs: a delete', writing({ type: 'delete', key: 'other', ttlMs: 5 })],
     ['writes[1]: ifVersion', writing({ type: 'delete', key: 'other', ifVersion: '1-1' })],

@@ -295,7 +295,7 @@ describe.each<[string, () => Store | Promise<Store>]>([
     ['checks: each must be an object', { checks: ['bad/a'] }],
     ['writes: each must be an object', { writes: [null] }],
     ['did you mean checks', { check: [absent] }],
-    ["'put' or 'delete'", { writes: [put('bad/a'), { type: 'set', key: 'bad/b', value: 1 }] }],
+    ["'put', 'delete' or 'increment'", { writes: [put('bad/a'), { type: 'set', key: 'bad/b', value: 1 }] }],
     ['value', { writes: [put('bad/a'), { type: 'put', key: 'bad/b' }] }],
     ['key', { writes: [put('bad/a'), { type: 'delete' }] }],
     ['ttlMs', { writes: [{ ...put('bad/a'), ttlMs: -1 }] }],

@@ -253,4 +253,5 @@ export const mock = (tx: Transaction): Transaction => ({
   has: (key) => tx.has(key),
   put: () => undefined,
   delete: () => undefined,
+  increment: () => undefined,
 });

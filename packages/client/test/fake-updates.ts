@@ -65,7 +65,13 @@ export function fakeUpdates(entries: FakeEntries) {
         stampAbove,
       }),
     );
-    return { applied: failedKeys.length === 0, versions, failedKeys, serverTime: entries.serverTime() };
+    return {
+      applied: failedKeys.length === 0,
+      versions,
+      sums: [],
+      failedKeys,
+      serverTime: entries.serverTime(),
+    };
   }
 
   return { putIf: writeIf, deleteIf: writeIf, increment, touch, commit };

@@ -22,8 +22,10 @@ The JSON has a list of checks and a list of writes, and either may be left out:
     "writes": [{ "type": "delete", "key": "todo:7" }, { "type": "put", "key": "done:7", "value": "ok", "ttlMs": 60000 }] }
 
 A put may have ttlMs, expiresAtMs or keepTtl. Bytes that are not text go into keyBase64 and valueBase64.
+{ "type": "increment", "key": "done", "by": 1 } adds to a counter.
 
---json prints {"applied":true,"versions":[...]} or {"applied":false,"failed":[{"key":...}]}.`;
+--json prints {"applied":true,"versions":[...]} or {"applied":false,"failed":[{"key":...}]}.
+After increments it also prints their "sums", as text.`;
 
 export function addCommitCommand(program: Command, act: Act): void {
   program
@@ -44,7 +46,8 @@ export function addCommitCommand(program: Command, act: Act): void {
             throw error instanceof TypeError ? new UsageError(error.message) : error;
           });
         if (result.applied) {
-          for (const line of global.json ? [JSON.stringify(result)] : result.versions.map(formatVersion))
+          const printed = { ...result, sums: result.sums?.map(String) };
+          for (const line of global.json ? [JSON.stringify(printed)] : result.versions.map(formatVersion))
             await out.line(line);
           return exitCodes.ok;
         }
