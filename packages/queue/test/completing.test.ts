@@ -1,5 +1,6 @@
 /** How `job.complete`, and a step that blocks the event loop, decide the fate of an attempt. */
 import { expect, it } from '@jest/globals';
+import { open } from '@kv/storage';
 import { KvError } from '@kv/errors';
 import { ticking } from '@kv/testing';
 
@@ -199,4 +200,27 @@ it('does not let a cancelled job complete', async () => {
   );
   expect(await promise).toMatchObject({ reason: 'lease-lost' });
   expect(store.has('effect')).toBe(false);
+});
+
+it('completes the jobs of a full store, if they write less than their own size', async () => {
+  const ports = { clock: ticking.clock, timers: ticking.timers };
+  await using store = await open(':memory:', { memoryBytesMax: 2 << 20 }, ports);
+  const queue = new Queue<string>(store, 'mail', ports);
+  let added = 0;
+  while (await queue.add('x'.repeat(50_000)).catch(() => false)) added += 1;
+  for (
+    let filler = 0;
+    await store.put(`filler:${filler}`, 'x'.repeat(1_000)).then(
+      () => true,
+      () => false,
+    );
+  )
+    filler += 1;
+  await expect(store.put('more', 'r'.repeat(49_900))).rejects.toMatchObject({ code: 'memory-full' });
+  const errors: unknown[] = [];
+  queue.work((_, { id, complete }) => complete((tx) => tx.put(`result:${id}`, 'r'.repeat(49_900))), {
+    onError: (error) => errors.push(error),
+  });
+  await until(() => errors.length > 0 || [...store.keys({ prefix: 'result:' })].length === added);
+  expect(errors).toEqual([]);
 });

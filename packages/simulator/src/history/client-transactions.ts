@@ -9,6 +9,7 @@ import type { World } from '../world/world.js';
 import type { Limits } from './client-updates.js';
 import type { EvidenceCollector } from './evidence.js';
 import type { PlannedIncrements } from './planned-increments.js';
+import { holdKeys, readAtomically } from './planned-reads.js';
 import { serialValueOf } from './planned-value.js';
 
 export interface ClientTransactionsPorts {
@@ -43,6 +44,11 @@ export class ClientTransactions {
     const { id, kind, key } = operation;
     const name = `${kind} ${id} on ${key}`;
     if (kind === 'get') return this.#record(name, (facts) => this.#get(operation, limits, facts));
+    if (kind === 'hold') return holdKeys(this.#ports.client, operation, limits);
+    if (kind === 'atomic-read')
+      return this.#record(name, async (facts) => {
+        facts.reads = await readAtomically(this.#ports.client, operation, limits);
+      });
     if (kind === 'audit') return this.#record(name, (facts) => this.#audit(limits, facts));
     if (keyUseOf(key) === 'account')
       return this.#record(name, (facts) => this.#transfer(operation, limits, facts));
@@ -227,6 +233,10 @@ function shapeOf(
     ttlMs,
   });
   if (kind === 'check-absent') return { checked: [key, twinOf(key)], writes: [] };
+  if (kind === 'deposit') {
+    const markers = random.float() < 0.7 ? [`serial of ${id}`] : [];
+    return { checked: markers, writes: [...markers.map(writeOf), increments.next()] };
+  }
   if (kind !== 'commit') return { checked: [key], writes: [writeOf(key)] };
   const written = serialKeys.filter((each) => random.float() < (each === key ? 0.9 : 0.5));
   if (random.float() < 0.3) written.push(`serial of ${id}`);
@@ -235,7 +245,7 @@ function shapeOf(
   const added = increments.draw(random);
   if (added.length === 0)
     return { checked, writes, overflowing: random.float() < 0.1 ? increments.positiveKey : undefined };
-  return random.float() < 0.3 ? { checked: [], writes: added } : { checked, writes: [...writes, ...added] };
+  return { checked, writes: [...writes, ...added] };
 }
 
 function commitWriteOf({ key, value, by, ttlMs }: SerialWrite): CommitWrite<string, string> {
