@@ -22,6 +22,8 @@ export type Method =
   | 'deleteIf'
   | 'increment'
   | 'commit'
+  | 'atomicRead'
+  | 'hold'
   | 'set'
   | 'fence'
   | 'touch'

@@ -1,5 +1,8 @@
 import { addToCounter, parseCounter } from '@kv/arguments';
+import { packEntries, unpackKeys } from '@kv/proto';
 import type {
+  AtomicReadRequest,
+  AtomicReadResponse,
   CommitRequest,
   CommitResponse,
   DeleteIfRequest,
@@ -74,5 +77,17 @@ export function fakeUpdates(entries: FakeEntries) {
     };
   }
 
-  return { putIf: writeIf, deleteIf: writeIf, increment, touch, commit };
+  function atomicRead({ keys }: AtomicReadRequest): AtomicReadResponse {
+    const found = unpackKeys(keys, Infinity).map(({ key }) => {
+      const {
+        value,
+        version = { timestamp: 0, node: 0 },
+        expiresAtMs = 0,
+      } = entries.entryOf(Buffer.from(key)) ?? {};
+      return { value, valueBytes: value?.length, version, expiresAtMs };
+    });
+    return { entries: packEntries(found), serverTime: entries.serverTime() };
+  }
+
+  return { atomicRead, hold: () => ({}), putIf: writeIf, deleteIf: writeIf, increment, touch, commit };
 }

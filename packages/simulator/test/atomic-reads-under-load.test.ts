@@ -5,10 +5,10 @@ import type { Surroundings } from '../src/simulate/simulate.js';
 import { allKinds, atomically, inTransaction, RingWriters, type WriterKind } from './ring-writers.js';
 import { simulateZones, threeRegions } from './simulate-zones.js';
 
-/** Runs on nodes in three zones that lie 2 ms apart. */
+/** Runs on nodes in three zones that lie 4 ms apart. */
 function run(nodes: number, scenario: (surroundings: Surroundings) => Promise<void>): Promise<void> {
   const zones = Array.from({ length: nodes }, (_, index) => 'xyz'[index % 3]!);
-  return simulateZones({ zones, roundTripsMs: { x: { y: 2, z: 2 }, y: { z: 2 } }, scenario });
+  return simulateZones({ zones, roundTripsMs: { x: { y: 4, z: 4 }, y: { z: 4 } }, scenario });
 }
 
 const twice = [...allKinds, ...allKinds];

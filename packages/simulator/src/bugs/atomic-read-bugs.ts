@@ -58,9 +58,27 @@ export const atomicReadBugs: readonly DeliberateBug[] = [
   },
   {
     name: 'atomic-read-passes-intent',
-    breaks: 'an atomic read takes an intent for an entry',
+    breaks: 'an atomic read returns the old entry of a key that has an intent',
     ...drawn,
-    ...replacing({ file: columns, code: 'record.hasIntent || isDisputed', instead: 'isDisputed' }),
+    ...replacing(
+      { file: columns, code: 'record.hasIntent || isDisputed', instead: 'isDisputed' },
+      {
+        file: round,
+        code: 'import { askQuorum',
+        instead: "import { resolveIntent } from '@kv/storage';\nimport { askQuorum",
+      },
+      {
+        file: round,
+        code: '#ofRecord(index, record, columns, replicaSet)',
+        instead:
+          "#ofRecord(index, record.hasIntent ? resolveIntent(record, 'before') : record, columns, replicaSet)",
+      },
+      {
+        file: round,
+        code: 'return copy !== undefined &&',
+        instead: 'return copy?.hasIntent || copy !== undefined &&',
+      },
+    ),
   },
   {
     name: 'large-read-makes-one-pass',

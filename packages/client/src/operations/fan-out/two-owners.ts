@@ -66,9 +66,9 @@ export class TwoOwners {
     return checks.wasHeard(second, nowMs) ? second : undefined;
   }
 
-  /** Records that two owners did not settle an operation, so that a node has to coordinate after all. */
-  unsettled(nowMs: number): void {
-    this.#breaker.failed(nowMs);
+  /** Records that two owners did not settle an operation, so that a node has to coordinate after all. A hold is no fault of theirs. */
+  unsettled(pair: Pick<Pair<unknown>, 'wasHeld'> | undefined, nowMs: number): void {
+    if (pair?.wasHeld !== true) this.#breaker.failed(nowMs);
   }
 
   /** Records that two owners have not both answered in time. Nodes coordinate from now on, and the late one must not be chosen for that. */
@@ -150,6 +150,11 @@ export class Pair<R> implements Divided {
   get valueBytes(): number | undefined {
     const head = this.#second.result?.replicaRead;
     return this.#first.result?.replicaRead?.value.length ?? (head && (head.valueBytes ?? 0));
+  }
+
+  /** Whether an owner has refused the write because its key is held (rule *Holds*). */
+  get wasHeld(): boolean {
+    return [this.#first, this.#second].some(({ error }) => error?.reason === 'key-held');
   }
 
   /** Whether either owner has answered without an error. */
