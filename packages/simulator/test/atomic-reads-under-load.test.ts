@@ -91,7 +91,7 @@ describe('atomic reads beside busy writers', () => {
 });
 
 describe('readers in a loop', () => {
-  const neverReleasing = async (kv: KvClient, { keys }: RingWriters) => void (await kv.holdKeys(keys));
+  const neverReleasing = (kv: KvClient, { keys }: RingWriters): Promise<unknown> => kv.holdKeys(keys);
   const reading = (kv: KvClient, writers: RingWriters) => writers.check(atomically(kv));
 
   it.each([
@@ -119,7 +119,6 @@ describe('readers in a loop', () => {
         const share = (await rate(forMs)) / alone;
         isDone = true;
         await Promise.all([...loops, writers.stop()]);
-        console.log(nodes, readers, share);
         expect(share).toBeGreaterThan(0.5);
       }),
   );

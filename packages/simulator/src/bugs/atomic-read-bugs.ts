@@ -25,15 +25,13 @@ export const atomicReadBugs: readonly DeliberateBug[] = [
     name: 'single-round-asks-other-first',
     breaks: 'an atomic read looks at the own copies only when the other owner has answered',
     ...racing,
-    ...replacing(
-      { file: columns, code: 'of asked.entries()', instead: 'of [...asked.entries()].reverse()' },
-      {
-        file: columns,
-        code: 'channel.read(',
-        instead:
-          'if (isAlone) while (silent.size > 1 && clock.monotonicMs() < beganAtMs + 50) await new Promise((done) => context.timers.after(0.1, done));\nchannel.read(',
-      },
-    ),
+    ...replacing({
+      file: columns,
+      code: 'for (const member of asked)',
+      instead: `asked.slice(1).forEach(ask);
+        while (silent.size > 1 && clock.monotonicMs() < beganAtMs + 50) await new Promise((done) => timers.after(0.1, done));
+        for (const member of asked.slice(0, 1))`,
+    }),
   },
   {
     name: 'single-round-takes-newer',

@@ -5,19 +5,8 @@
 import { nameOf } from '@kv/watch';
 import { hashKey } from '@kv/storage';
 
-import type { Clock, Timers } from '../../ports.js';
+import type { Clock, HoldNotice, Timers } from '../../ports.js';
 import { holdsMax } from './limits.js';
-
-/** Begins, renews or ends a hold. */
-export interface HoldNotice {
-  readonly id: Uint8Array;
-  /** Only the notice that begins a hold has the hashes. */
-  readonly keyHashes: readonly number[];
-  /** The hold ends after this time, unless it is renewed. 0 ends it now. */
-  readonly leaseMs: number;
-  /** The hold is for a commit of the client that the id names. */
-  readonly forCommit: boolean;
-}
 
 export interface ArrivingWrite {
   readonly keys: readonly { readonly key: Uint8Array }[];

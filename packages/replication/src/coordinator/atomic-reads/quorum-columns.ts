@@ -1,12 +1,13 @@
 /**
  * Asks a quorum of one replica set about many keys, with one message for each owner. It only finds the keys on which these owners plainly
- * agree. Everything else, such as a write-back or a hedge, is left to the ordinary read of each key.
+ * agree. Everything else, such as a write-back, is left to the ordinary read of each key.
  */
 import { physicalMs } from '@kv/hlc';
 import { isExpired, type RecordHead, type RecordView } from '@kv/storage';
 
-import type { ReadAnswers } from '../../messages/answers.js';
-import { heldBy, isShown } from '../../messages/replies.js';
+import { roundResendMs } from '../../limits.js';
+import { type ReadAnswers, sameAnswer } from '../../messages/answers.js';
+import { heldBy, isShown, notSent } from '../../messages/replies.js';
 import { countOwners } from '../../quorum/consistency-level.js';
 import { incarnationOf, Incarnations } from '../../quorum/incarnations.js';
 import { isAbove } from '../../quorum/newest-record.js';
@@ -31,45 +32,67 @@ interface Column {
   readonly first: number;
 }
 
-/** Resolves with undefined if an owner has failed, is late, or is of an outdated incarnation. */
+/**
+ * Asks the remaining owners too if one of the first fails or is late. Resolves with undefined if no quorum answers in time, or if an owner
+ * is of an outdated incarnation.
+ */
 export async function askQuorum(
   context: Context,
   question: ColumnQuestion,
 ): Promise<QuorumColumns | undefined> {
-  const { clock, health, hedges, ownerOrder, placement } = context;
+  const { clock, health, hedges, ownerOrder, placement, timers } = context;
   const { replicaSet, keys, wantValues, deadlineAtMs } = question;
-  const asked = quorumAmong(context, ownerOrder.of(replicaSet, placement.self, keys.length), replicaSet);
-  if (asked === undefined) return undefined;
+  const order = ownerOrder.of(replicaSet, placement.self, keys.length);
+  const isQuorum = (members: readonly number[]): boolean =>
+    countOwners(members, replicaSet.joint) >= requiredFor(context, 'quorum');
+  const asked = order.filter((_, place) => !isQuorum(order.slice(0, place)));
+  const spared = order.slice(asked.length);
+  const sendsRecords = (member: number): boolean =>
+    member === order[0] || (!replicaSet.hasSelf && !asked.includes(member));
   const at = readTime(context);
   const beganAtMs = clock.monotonicMs();
   const columns: Column[] = [];
   const silent = new Set(asked);
-  const { promise: isAnswered, resolve: end } = Promise.withResolvers<boolean>();
-  // The local replica comes first, and looks while it is being asked. So it looks before any other owner does (rule *Single round*).
-  for (const [place, member] of asked.entries()) {
-    const channel = context.replica(member);
-    if (channel === undefined) return undefined;
+  const { promise, resolve: end } = Promise.withResolvers<readonly Column[] | undefined>();
+  const onAnswers = (member: number, answers: ReadAnswers, first: number): void => {
+    ownerOrder.answered(member, answers, clock.monotonicMs() - beganAtMs);
+    silent.delete(member);
+    if (!answers.isNone) columns[sendsRecords(member) ? 'unshift' : 'push']({ member, answers, first });
+    if (isQuorum(columns.map((column) => column.member)) && sendsRecords(columns[0]!.member))
+      end([...columns]);
+    else if (answers.isNone && spared.length > 0) askSpared();
+    else if (silent.size === 0) end(undefined);
+  };
+  const ask = (member: number): void => {
     const isAlone = member === placement.self;
-    const onAnswers = (_from: number, answers: ReadAnswers, first: number): void => {
-      ownerOrder.answered(member, answers, clock.monotonicMs() - beganAtMs);
-      columns[place] = { member, answers, first };
-      silent.delete(member);
-      if (answers.isNone || silent.size === 0) end(!answers.isNone);
-    };
-    channel.read({ keys, at, wantValues: wantValues && place === 0, deadlineAtMs, isAlone }, { onAnswers });
-  }
-  const waiting = {
+    const request = { keys, at, wantValues: wantValues && sendsRecords(member), deadlineAtMs, isAlone };
+    const channel = context.replica(member);
+    if (channel === undefined) onAnswers(member, sameAnswer(notSent), 0);
+    else channel.read(request, { onAnswers });
+  };
+  let cancelTimer: (() => void) | undefined;
+  const askSpared = (): void => {
+    if (hedge.isOver) return;
+    // No owner is asked twice, so the looks take over if the messages seem lost.
+    cancelTimer ??= timers.after(roundResendMs + travelMs(health), () => end(undefined));
+    for (const member of spared) silent.add(member);
+    for (const member of spared.splice(0)) ask(member);
+  };
+  const hedge = {
     isOver: false,
     onSoftTimeout: () => {
       for (const member of silent) ownerOrder.wasLate(member);
-      end(false);
+      askSpared();
     },
   };
-  hedges.add(waiting, beganAtMs, travelMs(health, asked));
-  const isComplete = await isAnswered;
-  waiting.isOver = true;
-  if (!isComplete || hasOutdated(context, columns)) return undefined;
-  return new QuorumColumns(context, columns, physicalMs(at));
+  // The local replica comes first, and looks while it is being asked. So it looks before any other owner does (rule *Single round*).
+  for (const member of asked) ask(member);
+  hedges.add(hedge, beganAtMs, travelMs(health, asked));
+  const quorum = await promise;
+  hedge.isOver = true;
+  cancelTimer?.();
+  if (quorum === undefined || hasOutdated(context, quorum)) return undefined;
+  return new QuorumColumns(context, quorum, physicalMs(at));
 }
 
 export class QuorumColumns {
@@ -129,20 +152,6 @@ export class QuorumColumns {
 
 function shows({ answers, first }: Column, index: number, record: RecordHead | undefined): boolean {
   return record === undefined ? answers.isAbsent(first + index) : answers.shows(first + index, record);
-}
-
-/** Returns the first owners that make a quorum, or both quorums while the owners change (rule *Joint quorums*). */
-function quorumAmong(
-  context: Context,
-  order: readonly number[],
-  { joint }: ReplicaSet,
-): number[] | undefined {
-  const required = requiredFor(context, 'quorum');
-  for (let count = required; count <= order.length; count += 1) {
-    const owners = order.slice(0, count);
-    if (countOwners(owners, joint) >= required) return owners;
-  }
-  return undefined;
 }
 
 function hasOutdated({ decisions }: Context, columns: readonly Column[]): boolean {
