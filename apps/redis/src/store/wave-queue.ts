@@ -73,7 +73,7 @@ export class WaveQueue {
     for (const queued of batch) {
       const { length } = queued.wave.plans;
       if (!(ended instanceof WaveFailure)) queued.end(ended.slice(first, (first += length)));
-      else if (batch.length === 1 || isUnknown(ended.reply)) queued.end(ended);
+      else if (batch.length === 1 || isUnknown(ended.reply) || ended.share === 0) queued.end(ended);
       // Only the wave that has caused a refusal should be split.
       else this.#add({ ...queued, mayShare: false });
     }

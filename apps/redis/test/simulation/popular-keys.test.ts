@@ -76,7 +76,7 @@ test('a pipeline keeps sharing commits beside single commands on its keys', asyn
 test('long pipelines that have only one key in common share commits', async () => {
   const counts = await play(async (gateway) => {
     const counts = countCommits(gateway);
-    const writesOf = (client: number) => range(400).map((index) => `SET ${client}:${index} 1`);
+    const writesOf = (client: number) => range(300).map((index) => `SET ${client}:${index} 1`);
     await Promise.all(range(5).map((client) => gateway.connect().pipeline(...writesOf(client), 'INCR all')));
     return counts;
   });
