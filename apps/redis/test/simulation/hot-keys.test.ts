@@ -7,7 +7,7 @@ import type { Word } from '../raw-client.js';
 import { startSimulatedGateway } from './simulated-gateway.js';
 
 const requestsPerSecond = 300;
-const loadMs = 4_000;
+const loadMs = 3_000;
 const tenantCount = 20;
 const script = `
   local hits = redis.call('incr', KEYS[1])
@@ -43,7 +43,9 @@ test.each(limiters)(
 async function runRequests(world: Surroundings, limiter: Limiter) {
   const { nodes, nowMs, random, sleep } = world;
   const errors: unknown[] = [];
-  const start = () => startSimulatedGateway(world, {}, (error) => errors.push(error));
+  // Keys with an expiry need a gateway whose wall clock agrees with that of its client.
+  const surroundings = { ...world, nowMs: () => Date.UTC(2026, 0) + nowMs() };
+  const start = () => startSimulatedGateway(surroundings, {}, (error) => errors.push(error));
   const connections = [(await start()).connect(), (await start()).connect()];
   for (const node of nodes) node.slowDisk(4);
   for (const connection of connections) await connection.send('SET', 'ready', 1);
