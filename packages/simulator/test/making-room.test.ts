@@ -19,7 +19,8 @@ afterEach(() => cluster.stop());
 /** Stores `team:0` to `team:19` with 20,000 bytes each, which is far above the limits of these tests. */
 async function startFull(options: TestClusterOptions): Promise<KvClient> {
   cluster = await testCluster({ time: 'ticking', ...options });
-  const client = cluster.client();
+  // A client that keeps the order of its calls would not let its commits race.
+  const client = cluster.client({ ordering: false });
   const fill = (index: number) =>
     client.put(`team:${index}`, text(20_000), { consistency: 'all', ignoreQuota: true });
   await Promise.all(Array.from({ length: 20 }, (_, index) => fill(index)));

@@ -19,6 +19,8 @@ interface Swap {
   readonly length: number;
 }
 
+/** The other plays fill the nodes. */
+const quotaShare = 0.4;
 const rounds = 6;
 const jobLength = 4_000;
 const noteLength = 500;
@@ -32,8 +34,10 @@ const probedMs = 3_000;
 const keyOverheadBytes = 48;
 
 export async function makeRoom(stage: Stage): Promise<Undo> {
-  const isQuota = stage.chance(0.5);
-  const client = stage.createClient(stage.members.map(({ host }) => host));
+  const isQuota = stage.between(0, 1) < quotaShare;
+  const endpoints = stage.members.map(({ host }) => host);
+  // A client that keeps the order of its calls would not let its commits race.
+  const client = stage.createClient(endpoints, { isOrdering: false });
   const play = new Play(
     stage,
     client.unrecorded,
