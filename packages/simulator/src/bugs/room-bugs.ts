@@ -51,7 +51,7 @@ export const roomBugs: readonly DeliberateBug[] = [
   ),
   bug(
     'room-not-measured-again',
-    'two commits count on the same old value, and together store more than they free',
+    'a commit counts on an old value that was deleted meanwhile, and stores more than it frees',
     {
       file: commit,
       code: 'actual.makes(key, room)',

@@ -17,6 +17,8 @@ interface Swap {
   readonly deleted: string;
   readonly put: string;
   readonly length: number;
+  /** The value that the put would replace is deleted after the commit has measured it. */
+  readonly isOvertaken?: boolean;
 }
 
 /** The other plays fill the nodes. */
@@ -95,20 +97,19 @@ class Play {
     await this.#judge([drain], mustPass);
     await this.#judge([swap('small', 'large', jobLength)]);
     // Only one of these frees the job.
-    await this.#judge(['a', 'b', 'c'].map((name) => swap('shared job', name, jobLength - noteLength)));
-    // Each counts on the old value of the document, which only one of them finds.
     const undo = stage.delaySteps('prepare', 20);
-    await this.#judge([
-      swap('note', 'document', documentLength + 10),
-      swap('document', 'copy', documentLength - 200),
-    ]);
+    await this.#judge(['a', 'b', 'c'].map((name) => swap('shared job', name, jobLength - noteLength)));
     await undo();
+    await this.#judge([{ ...swap('note', 'document', documentLength + 10), isOvertaken: true }]);
   }
 
   /** Runs the commits at once, and compares what is stored before and after them. */
   async #judge(swaps: readonly Swap[], mustPass = false): Promise<void> {
     const before = await this.#lengths();
-    const results = await Promise.all(swaps.map((swap) => this.#commit(swap)));
+    for (const { put, isOvertaken } of swaps) if (isOvertaken === true) before.delete(put);
+    const results = await Promise.all(
+      swaps.map((swap) => (swap.isOvertaken === true ? this.#commitOvertaken(swap) : this.#commit(swap))),
+    );
     const after = await this.#lengths();
     const object = (message: string): void =>
       this.#stage.object('full', `${message}: ${JSON.stringify(swaps)}`);
@@ -121,6 +122,18 @@ class Play {
     const bytesBefore = this.#bytesByPlace(before);
     for (const [place, bytes] of this.#bytesByPlace(after))
       if (bytes > (bytesBefore.get(place) ?? 0)) object(`commits have let the full ${place} grow`);
+  }
+
+  async #commitOvertaken(swap: Swap): Promise<boolean> {
+    const read = this.#stage.holdSteps('confirm', swap.put);
+    const result = this.#commit(swap);
+    await Promise.race([read.reached, result]);
+    const prepare = this.#stage.holdSteps('prepare', swap.put);
+    read.release();
+    await Promise.race([prepare.reached, result]);
+    await this.#client.commit({ writes: [{ type: 'delete', key: swap.put }] });
+    prepare.release();
+    return result;
   }
 
   /** Returns whether the commit was applied. */
