@@ -23,7 +23,7 @@ export interface ColumnQuestion<All> {
   readonly ballot: Ballot;
   readonly asked: AskedFirst;
   /** Returns whether the reply counts towards the quorum, for all keys. */
-  agrees(answers: All, first: number): boolean;
+  readonly agrees: (answers: All, first: number) => boolean;
 }
 
 export function columnRound<All extends Answers<unknown>>(
