@@ -63,7 +63,7 @@ it('operations with several rounds take the round trips that docs/internals/CLUS
     put: { x: [40], y: [40], z: [140] },
     increment: { x: [40], y: [60], z: [110] },
     update: { x: [60], y: [100], z: [200] },
-    transaction: { x: [100], y: [140], z: [240] },
+    transaction: { x: [80], y: [120], z: [220] },
   });
 }, 60_000);
 
