@@ -3,7 +3,6 @@ import type { KvClient } from '@kv/client';
 
 import { range } from './in-flight.js';
 
-/** There are enough counters that each node is the primary of some. */
 const counterCount = 12;
 
 /** Each client adds to every counter by `tx.increment`, alone and with a marker. All of it must succeed, whatever release the nodes have. */

@@ -6,6 +6,7 @@ import { hasCode } from '@kv/errors';
 import { KvFastifySessionStore } from '@kv/session/fastify';
 
 import { createLocalNode } from '../src/index.js';
+import { countRefusedIncrements, depositByIncrements } from './depositing.js';
 import { range } from './in-flight.js';
 import { isInHistory, lastRelease, loadReleased } from './released.js';
 import { startReleasedCluster, untilServing } from './rolling-upgrade.js';
@@ -50,6 +51,11 @@ jest.setTimeout(600_000);
         );
       for (const client of clients) expect(await outcomesOf(client)).toContain('not-applied');
       expect(await clients[0]!.getMany(keys)).toEqual(keys.map(() => undefined));
+    });
+
+    it('the old primary refuses increments that a new node forwards, and transactions read the counters instead', async () => {
+      expect(await countRefusedIncrements(clients[1]!, 'refused')).toBe(12);
+      await depositByIncrements(clients, 'deposits');
     });
 
     it('sessions are saved through each node, and stay gone after a logout', async () => {
