@@ -14,6 +14,34 @@ function run(nodes: number, scenario: (surroundings: Surroundings) => Promise<vo
 const twice = [...allKinds, ...allKinds];
 
 describe('atomic reads beside busy writers', () => {
+  it('end untorn on three nodes, and so do transactions that only read', () =>
+    run(3, async ({ client }) => {
+      const writers = await new RingWriters(client, twice, 3).start();
+      const kv = client();
+      for (let count = 0; count < 3; count += 1) {
+        await writers.check(atomically(kv));
+        await writers.check(inTransaction(kv));
+      }
+      await writers.stop();
+    }));
+
+  it('show keys with one expiry all alive or all gone, while other keys keep expiring', () =>
+    run(3, async ({ client, dateMs }) => {
+      const kv = client();
+      const keys = Array.from({ length: 120 }, (_, index) => `key${index}`);
+      const firstMs = dateMs() + 1_000;
+      await Promise.all(keys.map((key, index) => kv.put(key, 'v', { expiresAtMs: firstMs + 3 * index })));
+      const expiries = (await kv.getAtomic(keys)).map((entry) => entry!.expiresAtMs!);
+      let partial = 0;
+      for (let alive = expiries; alive.length > 0;) {
+        const entries = await kv.getAtomic(keys, { timeoutMs: 300 });
+        alive = expiries.filter((_, index) => entries[index] !== undefined);
+        if (alive.length > 0 && alive.length < keys.length) partial += 1;
+        expect(expiries.filter((atMs) => atMs >= Math.min(...alive))).toEqual(alive);
+      }
+      expect(partial).toBeGreaterThan(3);
+    }));
+
   it.each(['healthy', 'killed', 'frozen'])('end untorn on nine nodes, of which one is %s', (state) =>
     run(9, async ({ client, nodes }) => {
       const writers = await new RingWriters(client, twice, 3).start();

@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 
 import { simulate, type Surroundings } from '../src/simulate/simulate.js';
-import { allKinds, atomically, inTransaction, RingWriters } from './ring-writers.js';
+import { atomically } from './ring-writers.js';
 
 async function run<Result>(
   scenario: (surroundings: Surroundings) => Promise<Result>,
@@ -64,34 +64,6 @@ describe('an atomic read', () => {
       );
       await expect(kv.getAtomic(['a'], { consistency: 'one' } as never)).rejects.toThrow('consistency');
       await expect(kv.holdKeys(keysOf(1_025))).rejects.toThrow('a hold has at most 1024 keys');
-    }));
-
-  it('ends untorn beside busy writers of every kind, and so does a transaction that only reads', () =>
-    run(async ({ client }) => {
-      const writers = await new RingWriters(client, [...allKinds, ...allKinds], 3).start();
-      const kv = client();
-      for (let count = 0; count < 3; count += 1) {
-        await writers.check(atomically(kv));
-        await writers.check(inTransaction(kv));
-      }
-      await writers.stop();
-    }));
-
-  it('shows keys with one expiry all alive or all gone, while other keys keep expiring', () =>
-    run(async ({ client, dateMs }) => {
-      const kv = client();
-      const keys = keysOf(120);
-      const firstMs = dateMs() + 1_000;
-      await Promise.all(keys.map((key, index) => kv.put(key, 'v', { expiresAtMs: firstMs + 3 * index })));
-      const expiries = (await kv.getAtomic(keys)).map((entry) => entry!.expiresAtMs!);
-      let partial = 0;
-      for (let alive = expiries; alive.length > 0;) {
-        const entries = await kv.getAtomic(keys, { timeoutMs: 300 });
-        alive = expiries.filter((_, index) => entries[index] !== undefined);
-        if (alive.length > 0 && alive.length < keys.length) partial += 1;
-        expect(expiries.filter((atMs) => atMs >= Math.min(...alive))).toEqual(alive);
-      }
-      expect(partial).toBeGreaterThan(3);
     }));
 });
 
