@@ -135,6 +135,8 @@ describe('rule *Merged commits*: commits that wait at one home', () => {
   it('are not held up by one that writes under a full quota', async () => {
     const quotas = {
       isFull: (key: Uint8Array) => textOf(key).startsWith('full'),
+      prefixOf: (key: Uint8Array) => (textOf(key).startsWith('full') ? 'full' : undefined),
+      hasReserve: () => true,
       refuse: () => new KvError('memory-full', 'the quota is full', { outcome: 'not-applied' }),
     };
     const cluster = await createMergingCluster({ quotas });
