@@ -2,7 +2,7 @@ import { promisify } from 'node:util';
 
 import { beforeAll, describe, expect, it, jest } from '@jest/globals';
 import type { KvClient } from '@kv/client';
-import { hasCode } from '@kv/errors';
+import { isKvError } from '@kv/errors';
 import { KvFastifySessionStore } from '@kv/session/fastify';
 
 import { createLocalNode } from '../src/index.js';
@@ -45,7 +45,8 @@ jest.setTimeout(600_000);
           keys.map((key) =>
             client.put(key, 'v', { ifPresent: true }).then(
               ({ applied }) => applied,
-              (error: unknown) => (hasCode(error, 'invalid-argument') ? error.outcome : error),
+              (error: unknown) =>
+                isKvError(error) && error.code === 'invalid-argument' ? error.outcome : error,
             ),
           ),
         );
