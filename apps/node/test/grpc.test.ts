@@ -253,7 +253,7 @@ describe('a node answers gRPC', () => {
     const none = Buffer.alloc(0);
     for (const call of [
       peer.write(
-        { header, records: bytes('garbage'), wantPrevious: none, expected: none },
+        { header, records: bytes('garbage'), wantPrevious: none, expected: none, freeing: [] },
         { timeoutMs: 1_000 },
       ),
       peer.read({ header, keys: bytes('garbage'), wantValue: none }, { timeoutMs: 1_000 }),
@@ -285,6 +285,7 @@ describe('a node answers gRPC', () => {
       records: bytes('garbage'),
       wantPrevious: Buffer.alloc(0),
       expected: Buffer.alloc(0),
+      freeing: [],
     };
     await expect(peer.write(request, { timeoutMs: 1_000 })).rejects.toMatchObject({
       code: 'corrupt',

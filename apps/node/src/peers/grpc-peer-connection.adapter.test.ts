@@ -53,6 +53,7 @@ const request = {
   records: Buffer.from('r'),
   wantPrevious: Buffer.alloc(0),
   expected: Buffer.alloc(0),
+  freeing: [],
 };
 
 /** Makes the peer leave writes unanswered, and resolves when the first one arrives. */

@@ -67,6 +67,7 @@ const write = (bytes = 10) => ({
   records: Buffer.alloc(bytes),
   wantPrevious: none,
   expected: none,
+  freeing: [],
 });
 const repair = (bytes = 10) => ({
   header: undefined,
