@@ -81,9 +81,6 @@ importers:
       ioredis:
         specifier: 6.2.0
         version: 6.2.0(supports-color@8.1.1)
-      long:
-        specifier: 5.3.2
-        version: 5.3.2
       lru-cache:
         specifier: 11.6.15
         version: 11.6.15
@@ -1092,8 +1089,8 @@ importers:
         specifier: 1.19.0
         version: 1.19.0(supports-color@8.1.1)
       fastify:
-        specifier: 5.12.10
-        version: 5.12.10
+        specifier: 5.12.13
+        version: 5.12.13
 
   packages/simulator:
     dependencies:
@@ -1249,9 +1246,6 @@ importers:
       '@kv/hlc':
         specifier: workspace:*
         version: link:../packages/hlc
-      long:
-        specifier: 5.3.2
-        version: 5.3.2
       nice-grpc-common:
         specifier: 'catalog:'
         version: 2.0.4
@@ -3910,8 +3904,8 @@ packages:
   fastify-plugin@6.0.1:
     resolution: {integrity: sha512-4wW4RxSmvPXLrh5mgQEiu43qU3bw44N2ss4FTkTkQIbprUhE+/s43QX0j/ttcztdWK7PEkHqVthdc5GdEGDvjA==}
 
-  fastify@5.12.10:
-    resolution: {integrity: sha512-ieKIElsU4FcDj/7IQ9y3WivB9MKY7z5c7g3MkKysqb+kW2aG5cQ9SPTY8DD7sM8uqWq1/PidFT/6GczhUZaaMg==}
+  fastify@5.12.13:
+    resolution: {integrity: sha512-gt/qzS5LOray8QPB0H5ijyJaQCTHonIZVhY+e3Z7f9qjpPNWOVDeBf/ZzZ7uaTrDDUtrqYJrYvCUD8wCveOZ2w==}
 
   fastq@1.20.5:
     resolution: {integrity: sha512-+dv5giXJKX0KDuv811PTv40wzmuwvan6gane0VJdtiThfHRFUzPIKp+Q9e1kT/oanUDCgj7ppIp8X2E2JWt8KQ==}
@@ -8251,7 +8245,7 @@ snapshots:
 
   fastify-plugin@6.0.1: {}
 
-  fastify@5.12.10:
+  fastify@5.12.13:
     dependencies:
       '@fastify/ajv-compiler': 4.0.9
       '@fastify/error': 4.3.0

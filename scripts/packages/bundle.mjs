@@ -26,7 +26,7 @@ export async function packBundle({ name, exports = {} }, target) {
   const entries = Object.values(exports).flatMap((entry) => entry.import ?? []);
   const bundle = await rollup({
     input: Object.fromEntries(entries.map((path) => [posix.relative('dist', path), join(target, path)])),
-    external: (id) => !id.startsWith('.') && !isAbsolute(id),
+    external: (id) => id.endsWith('.cjs') || (!id.startsWith('.') && !isAbsolute(id)),
     // The tests ran the code as it was compiled, so nothing is optimized away.
     treeshake: false,
     // Otherwise the source maps would name the temporary folder where that is behind a link, as on macOS.

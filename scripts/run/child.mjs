@@ -3,13 +3,10 @@ import { delimiter, join } from 'node:path';
 
 import { root } from './workspace.mjs';
 
-/**
- * The linter and jest make much short-lived garbage, and spend less time collecting it with this option of
- * Node.
- */
+/** Jest makes much short-lived garbage, and spends less time collecting it with this option of Node. */
 export const largeYoungHeap = '--max-semi-space-size=64';
 
-/** A test file or a lint is over before inlined code has repaid the CPU time of compiling it. */
+/** A test file is over before inlined code has repaid the CPU time of compiling it. */
 export const withoutInlining = '--no-turbo-inlining';
 
 /** These signals end a run, and are passed on to the child. */

@@ -36,7 +36,7 @@ afterAll(async () => {
 
 describe('the tarball of one package in an empty folder', () => {
   it.each([
-    { name: 'client', brings: ['long', 'nice-grpc-common', 'protobufjs', 'xxhash-wasm'] },
+    { name: 'client', brings: ['nice-grpc-common', 'protobufjs', 'xxhash-wasm'] },
     { name: 'storage', brings: ['xxhash-wasm'] },
   ])('@kv/$name works alone, without the server’s dependencies', async ({ name, brings }) => {
     const tarballs = packStandalone([`@kv/${name}`], { assembled, destination: scratch });
@@ -50,6 +50,9 @@ describe('the tarball of one package in an empty folder', () => {
         '-e',
         `require('@kv/${name}')`,
       ]);
+      // The jsdom environment of jest lacks this global.
+      const withoutDecoder = `delete globalThis.TextDecoder; await import('@kv/${name}')`;
+      await application.run(process.execPath, ['--input-type=module', '-e', withoutDecoder]);
       expect(brokenLinksBelow(join(application.folder, 'node_modules/@kv', name))).toEqual([]);
       const { dependencies } = JSON.parse(await application.run('npm', ['ls', '--all', '--json'])) as Tree;
       expect(Object.keys(dependencies)).toEqual([`@kv/${name}`]);

@@ -8,7 +8,7 @@ import { decodeReceipts, encodeReceipts, ReceiptRing, toTracedVersion } from '..
 import { mutate } from '../mutate.js';
 import { type Target, unlessRefused } from '../target.js';
 import { isRefusal } from './transactions.js';
-import { readAlike } from './wire.js';
+import { decodedUnlessRefused } from './wire.js';
 
 const key = Buffer.from('key');
 
@@ -30,12 +30,12 @@ export const trace: Target = {
     unlessRefused(() => ring.keep(mutate(bytes, random)), isRefusal);
     const asked = TraceRequest.create({ keyHash: hashKey(key), from: someVersion(), idHashes: [0] });
     const intact = Buffer.from(encodeDirectly(TraceRequest, asked));
-    const request = readAlike(TraceRequest, random.pick([intact, mutate(intact, random)]));
+    const request = decodedUnlessRefused(TraceRequest, random.pick([intact, mutate(intact, random)]));
     const from = request && unlessRefused(() => toTracedVersion(request.from), isRefusal);
     if (request === undefined || from === undefined) return false;
     const sent = TraceResponse.encode({ header: undefined, ...ring.follow({ ...request, from }) }).finish();
     ok(toTracedVersion(TraceResponse.decode(sent).reached).timestamp <= from.timestamp);
-    const reply = readAlike(TraceResponse, mutate(sent, random));
+    const reply = decodedUnlessRefused(TraceResponse, mutate(sent, random));
     for (const { operationId } of decodeReceipts(reply?.receipts ?? key)) ok(operationId.length === 16);
     return true;
   },

@@ -28,7 +28,7 @@ import {
 import { edges, mutate, some, someBytes } from '../mutate.js';
 import { type Target, unlessRefused } from '../target.js';
 import { isCorrupt, reseal, someIntent, someTransaction, someVersion } from './records.js';
-import { readAlike, times } from './wire.js';
+import { decodedUnlessRefused, times } from './wire.js';
 
 export const isRefusal = (error: unknown): boolean =>
   isKvError(error) && error.code === 'invalid-argument' && error.outcome === 'not-applied';
@@ -54,7 +54,7 @@ export const commitRequest: Target = {
       stampAbove: random.pick(times),
     });
     const bytes = mutate(CommitRequest.encode(request).finish(), random);
-    const message = readAlike(CommitRequest, bytes);
+    const message = decodedUnlessRefused(CommitRequest, bytes);
     const commit = unlessRefused(() => checkCommit(toCommitRequest(bytes, localPrincipal)), isRefusal);
     if (commit === undefined) return false;
     deepEqual(
@@ -75,7 +75,10 @@ export const commitResponse: Target = {
       failedKeys: some(random, () => someBytes(random)),
       serverTime: random.pick(times),
     });
-    return readAlike(CommitResponse, mutate(CommitResponse.encode(response).finish(), random)) !== undefined;
+    return (
+      decodedUnlessRefused(CommitResponse, mutate(CommitResponse.encode(response).finish(), random)) !==
+      undefined
+    );
   },
 };
 
@@ -94,7 +97,7 @@ export const transactionStep: Target = {
     ]);
     const header = RequestHeader.create();
     const sent = fromUpdateRequest({ key: someBytes(random), update, receiptId: random.bytes(16) }, header);
-    const message = readAlike(UpdateRequest, mutate(UpdateRequest.encode(sent).finish(), random));
+    const message = decodedUnlessRefused(UpdateRequest, mutate(UpdateRequest.encode(sent).finish(), random));
     const step = message && unlessRefused(() => checkUpdate(toUpdateRequest(message), 'member'), isRefusal);
     if (step !== undefined) deepEqual(toUpdateRequest(fromUpdateRequest(step, header)).update, step.update);
     return step !== undefined;

@@ -7,13 +7,15 @@ import { NoticesRequest, NoticesResponse } from '@kv/proto/internal';
 import { fromKeys, fromNotices, toNotices } from '../internals.js';
 import { edges, mutate, some, someBytes } from '../mutate.js';
 import { type Target, unlessRefused } from '../target.js';
-import { readAlike, times } from './wire.js';
+import { decodedUnlessRefused, times } from './wire.js';
 
 export const watchRequest: Target = {
   cases: 5_000,
   run(random) {
     const request = WatchRequest.create({ [random.pick(['prefix', 'key'])]: someBytes(random) });
-    return readAlike(WatchRequest, mutate(WatchRequest.encode(request).finish(), random)) !== undefined;
+    return (
+      decodedUnlessRefused(WatchRequest, mutate(WatchRequest.encode(request).finish(), random)) !== undefined
+    );
   },
 };
 
@@ -30,7 +32,10 @@ export const watchResponse: Target = {
       gone: some(random, () => someBytes(random)),
       syncedAtMs: random.pick(times),
     });
-    return readAlike(WatchResponse, mutate(WatchResponse.encode(response).finish(), random)) !== undefined;
+    return (
+      decodedUnlessRefused(WatchResponse, mutate(WatchResponse.encode(response).finish(), random)) !==
+      undefined
+    );
   },
 };
 
@@ -49,7 +54,10 @@ export const noticesRequest: Target = {
       waitMs: random.pick(edges),
       closes: random.below(2) === 0,
     });
-    return readAlike(NoticesRequest, mutate(NoticesRequest.encode(request).finish(), random)) !== undefined;
+    return (
+      decodedUnlessRefused(NoticesRequest, mutate(NoticesRequest.encode(request).finish(), random)) !==
+      undefined
+    );
   },
 };
 
@@ -62,7 +70,7 @@ export const noticesResponse: Target = {
       keys: fromKeys(some(random, () => someBytes(random))),
       through: random.pick(edges),
     });
-    const read = readAlike(NoticesResponse, mutate(NoticesResponse.encode(sent).finish(), random));
+    const read = decodedUnlessRefused(NoticesResponse, mutate(NoticesResponse.encode(sent).finish(), random));
     if (read === undefined) return false;
     const notices = unlessRefused(() => toNotices(read));
     if (notices !== undefined) deepEqual(fromNotices(notices, read.header!), { ...read });

@@ -1,11 +1,12 @@
 import { randomFillSync } from 'node:crypto';
 import { performance } from 'node:perf_hooks';
+import timers from 'node:timers';
 
 import { timeoutMsMax } from '../limits.js';
 import type { Clock, Random, Timers } from '../ports.js';
 
-/** The real timers are captured here. Fake timers that an application's test installs later would stop every operation. */
-const { setTimeout, clearTimeout, setImmediate, clearImmediate } = globalThis;
+/** The real timers are captured here. Fake timers that an application's test installs later would stop every operation, and those of jsdom lack `unref`. */
+const { setTimeout, clearTimeout, setImmediate, clearImmediate } = timers;
 const monotonicMs = performance.now.bind(performance);
 
 export function systemClock(): Required<Clock> {
