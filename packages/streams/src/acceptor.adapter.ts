@@ -1,6 +1,7 @@
 /** Accepts connections in plain text, with TLS, or both on one port, and hands them to the HTTP server. */
 import { constants } from 'node:crypto';
 import { createServer, type Server, type Socket } from 'node:net';
+import nodeTimers from 'node:timers';
 import { Server as TlsServer, type TlsOptions, type TLSSocket } from 'node:tls';
 
 import { hasPurpose, unitsOf } from './certificate-chain.adapter.js';
@@ -10,7 +11,7 @@ import type { RemoteEnd } from './served-method.js';
 import type { TlsMaterial } from './tls-material.adapter.js';
 
 /** The real function is captured here, so that fake timers which a test installs later do not stop connections. */
-const { setImmediate } = globalThis;
+const { setImmediate } = nodeTimers;
 
 export interface ServerTls {
   /** Called for each new connection. Established connections are not affected when the material changes. */

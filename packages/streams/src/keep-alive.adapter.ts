@@ -1,10 +1,11 @@
 import type { Http2Session } from 'node:http2';
 import type { Socket } from 'node:net';
+import nodeTimers from 'node:timers';
 
 import type { Timers } from './ports.js';
 
 /** The real function is captured here, so that fake timers which a test installs later do not stop connections. */
-const { setImmediate } = globalThis;
+const { setImmediate } = nodeTimers;
 
 /** While this much arrives within each time-out, the pong is only waiting behind large messages. */
 const busyBytes = 64 * 1024;
