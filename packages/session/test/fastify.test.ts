@@ -158,7 +158,10 @@ it('TypeScript 5 finds the types of @kv/session/fastify in a CommonJS project, w
     mkdirSync(join(project, 'node_modules/@kv'), { recursive: true });
     symlinkSync(join(import.meta.dirname, '..'), join(project, 'node_modules/@kv/session'), 'junction');
     const program = `
-      const ts = require('typescript');
+      // The checker of packages brings TypeScript 5.
+      const from = (parent, name) => require('node:module').createRequire(parent.resolve(name));
+      const checker = from(require, '@arethetypeswrong/cli/package.json');
+      const ts = from(checker, '@arethetypeswrong/core')('typescript');
       const options = { moduleResolution: ts.ModuleResolutionKind.Node10 };
       const { resolvedModule } = ts.resolveModuleName('@kv/session/fastify', process.argv[1], options, ts.sys);
       console.log(resolvedModule?.resolvedFileName);`;
