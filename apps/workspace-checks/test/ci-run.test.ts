@@ -58,8 +58,7 @@ describe('.ci/run and .ci/run release', () => {
 it('.ci/run keeps the slow checks that every change must pass', async () => {
   expect(await checksOf('all')).toEqual(
     expect.arrayContaining([
-      'lint of the packages',
-      'lint of the scripts',
+      'lint',
       'types',
       'simulator: every profile and past failure',
       'simulator: the scenes',
