@@ -38,11 +38,16 @@ export class AtomicRead extends Operation<PackedEntry[], AtomicReadResponse> {
     return ConsistencyLevel.LINEARIZABLE;
   }
 
+  override get mayTakeLong(): boolean {
+    return true;
+  }
+
   override costWith(bytes: number): number {
     return costOfKeys(this.#keys.length, bytes);
   }
 
   protected override enterLines(): void {
+    if (this.bounds.passesWrites === true) return;
     for (const { key } of this.#keys) this.ports.keyOrder.enter(this, key, reads);
   }
 
@@ -84,6 +89,10 @@ export class HoldCall extends Operation<void, object> {
     super(key, packed.length, bounds);
     this.#keyCount = keys.length;
     this.hold = { keys: packed, operationId: id, forCommit };
+  }
+
+  override get mayTakeLong(): boolean {
+    return true;
   }
 
   override costWith(bytes: number): number {

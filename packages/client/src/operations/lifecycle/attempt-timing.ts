@@ -14,10 +14,10 @@ import { transferOf } from './overload.js';
  * sick, since giving up on it might end it `unknown`.
  */
 export function extend(operation: AttemptState, nowMs: number): void {
-  const { endsAtMs, isRetried, isRepeatable, bounds, ports } = operation;
+  const { endsAtMs, isRetried, isRepeatable, mayTakeLong, bounds, ports } = operation;
   const leftMs = Math.max(0, endsAtMs - nowMs);
   const hasTime = leftMs > bounds.timeoutMs / 4 && operation.hasTimeForTwoAttempts(nowMs);
-  const isLast = !isRetried || !isRepeatable || !ports.router.hasAlternatives || !hasTime;
+  const isLast = !isRetried || !isRepeatable || mayTakeLong || !ports.router.hasAlternatives || !hasTime;
   ports.schedule.set(operation, isLast ? endsAtMs : nowMs + leftMs / 2, nowMs);
 }
 

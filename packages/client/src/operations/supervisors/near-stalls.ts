@@ -1,6 +1,7 @@
 /**
  * Notices soon that a node beside the client stalls (protocol rule *Node health*).
  * Such a node gets all gets and puts, and is never one of two owners that are asked together, so it would hold them all up.
+ * Any other node is followed while it has an atomic read or a hold, because those are not hedged. Only they leave such a node.
  *
  * A late operation only causes a check, because it may wait for a disk or for another node. The node has stalled if that check is
  * overdue while another node answers. Its gets and puts are then retried elsewhere, and repeated stalls make it slow (`member.ts`).
@@ -29,7 +30,8 @@ export interface NearStallsPorts extends TimePorts {
 
 export class NearStalls {
   readonly #ports: NearStallsPorts;
-  readonly #followed = new Set<Member>();
+  /** The nodes that are followed, each with the latest attempt that has asked for that. */
+  readonly #followed = new Map<Member, Operation>();
   readonly #cancels = new Set<() => void>();
   #isClosed = false;
 
@@ -37,9 +39,13 @@ export class NearStalls {
     this.#ports = ports;
   }
 
-  /** Called when an attempt is sent to this node. */
-  expectAnswer({ member }: Contact): void {
-    if (member.isBesideClient && !this.#followed.has(member)) void this.#follow(member);
+  /** Called when an attempt is sent to its node. */
+  expectAnswer(operation: Operation): void {
+    const { member } = operation.contact!;
+    if (!member.isBesideClient && !operation.mayTakeLong) return;
+    const isFollowed = this.#followed.has(member);
+    this.#followed.set(member, operation);
+    if (!isFollowed) void this.#follow(member);
   }
 
   close(): void {
@@ -48,12 +54,11 @@ export class NearStalls {
   }
 
   async #follow(member: Member): Promise<void> {
-    this.#followed.add(member);
     do {
       await this.#sleep(nearLateMs);
       const { contact } = member;
       if (contact !== undefined && this.#seemsStalled(contact)) await this.#examine(contact);
-    } while (member.base.queue.load > 0 && member.isBesideClient);
+    } while (member.base.queue.load > 0 && (member.isBesideClient || this.#followed.get(member)!.isAtNode));
     this.#followed.delete(member);
   }
 
@@ -84,6 +89,7 @@ export class NearStalls {
     if (other === undefined) return checks.ended(contact);
     const detourMs = other.member.roundTrip.ms ?? 0;
     if (isUnanswered()) this.#retryElsewhere(contact, { detourMs, kinds: ['read'] });
+    if (!member.isBesideClient) return checks.ended(contact);
     await Promise.race([stalling, this.#sleep(stalledWriteMs)]);
     const mayMoveWrites = isUnanswered() && (await this.#isCalmBeside(contact));
     const kinds = mayMoveWrites ? (['read', 'ticket', 'write'] as const) : (['read', 'ticket'] as const);
@@ -122,7 +128,9 @@ export class NearStalls {
     const { schedule, clock } = this.#ports;
     const nowMs = clock.monotonicMs();
     for (const operation of operationsAt(schedule, contact)) {
-      const { key, kind, isUpdate, endsAtMs, latency } = operation;
+      const { key, kind, isUpdate, mayTakeLong, failures, endsAtMs, latency } = operation;
+      // A heavy read may itself keep each node silent, so it moves only once.
+      if (mayTakeLong ? failures > 0 : !contact.member.isBesideClient) continue;
       const hasTime = endsAtMs - nowMs > latency.shortMs + detourMs;
       if (key.length === 0 || isUpdate || !kinds.includes(kind) || !hasTime) continue;
       const outcome = operation.isUnsent ? 'not-applied' : undefined;
