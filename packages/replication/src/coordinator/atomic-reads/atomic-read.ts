@@ -3,10 +3,11 @@
  *
  * 1. read: a round makes a strong read of each key (`read-round.ts`). It may be enough by itself (rule *Single round*)
  * 2. compare: if the next round finds the same versions, they all held between the two rounds
- * 3. hold: from the third round on, new writes of the keys wait at all members (`holds.ts`), so the changes come to an end
+ * 3. hold: from the third round on, or earlier beside slow commits, new writes of the keys wait at all members (`holds.ts`), so the changes come to an end
  *
  * The promise: the read is strictly serializable with commits, updates and strong reads. Holds play no part in that, and only make it end.
  */
+import { holdMs } from '@kv/arguments';
 import { KvError, toKvError } from '@kv/errors';
 import { compareVersions, physicalMs, type Timestamp } from '@kv/hlc';
 
@@ -15,8 +16,9 @@ import type { Caller } from '../caller.js';
 import { latestTime, reportDefect, serverTime } from '../context.js';
 import { Operation } from '../operation.js';
 import type { CallOptions } from '../requests.js';
+import { travelMs } from '../travel.js';
 import type { Holds, OwnHold } from './holds.js';
-import { holdGrowthMax, roundsBeforeHold } from './limits.js';
+import { holdGrowthMax, holdPerWaitedMs, holdRoundTrips, roundsBeforeHold, slowLooksMs } from './limits.js';
 import { ReadRound } from './read-round.js';
 import type { KeyToRead, Sighting } from './sighting.js';
 
@@ -80,8 +82,10 @@ export class AtomicRead extends Operation<never, never, AtomicReadResult> {
     while (!this.isOver) {
       const beganAtMs = physicalMs(latestTime(this.context));
       const round = new ReadRound(this.#ports.current, { keys: this.#keys, before, deadlineAtMs });
+      const open = await round.askOwners();
+      const isInstant = await (open.length === 0 ? round.finish(open) : this.#holdIfSlow(round.finish(open)));
       const now = round.sightings;
-      let entries = (await round.run()) ? now : undefined;
+      let entries = isInstant ? now : undefined;
       rounds += 1;
       equalRounds = entries === undefined && before && haveSameVersions(before, now) ? equalRounds + 1 : 1;
       if (equalRounds > 1) entries = entriesAt(beganAtMs, { before: before!, now, equalRounds });
@@ -91,12 +95,27 @@ export class AtomicRead extends Operation<never, never, AtomicReadResult> {
     }
   }
 
-  /** Begins a hold unless one is in force. */
-  async #keepHold(): Promise<void> {
+  /** Looks can wait behind one commit after another. The longer they have waited, the longer the commits that have begun will take. */
+  #holdIfSlow(looks: Promise<boolean>): Promise<boolean> {
+    const { clock, health, timers } = this.context;
+    const beganAtMs = clock.monotonicMs();
+    const onSlow = (): void => {
+      if (this.isOver) return;
+      const growthMin = Math.floor((holdPerWaitedMs * (clock.monotonicMs() - beganAtMs)) / holdMs);
+      cancelTimer = timers.after(slowLooksMs, onSlow);
+      this.#keepHold(growthMin).catch((error: unknown) => this.#fail(toKvError(error)));
+    };
+    let cancelTimer = timers.after(slowLooksMs + holdRoundTrips * travelMs(health), onSlow);
+    return looks.finally(() => cancelTimer());
+  }
+
+  /** Begins a hold unless one is in force. @param growthMin The hold may last at least this many times as long as usual. */
+  async #keepHold(growthMin = 1): Promise<void> {
     if (this.isOver || this.#hold?.isOver === false) return;
     const keys = this.#keys.map(({ key }) => key);
-    this.#hold = this.#ports.holds.take({ keys, forCommit: false, growth: this.#holdGrowth });
-    this.#holdGrowth = Math.min(2 * this.#holdGrowth, holdGrowthMax);
+    const growth = Math.min(Math.max(this.#holdGrowth, growthMin), holdGrowthMax);
+    this.#hold = this.#ports.holds.take({ keys, forCommit: false, growth });
+    this.#holdGrowth = 2 * growth;
     await this.#hold.begun;
   }
 

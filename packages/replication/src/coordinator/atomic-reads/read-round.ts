@@ -35,6 +35,7 @@ export class ReadRound {
   readonly #current: () => Batcher;
   readonly #context: Context;
   readonly #question: RoundQuestion;
+  #replicaSets = 0;
   #keptBytes = 0;
   /** The number of owners that have agreed on all keys in a single message each, if this member is one of them. */
   #agreeingOwners: number | undefined = undefined;
@@ -47,15 +48,22 @@ export class ReadRound {
     this.sightings = new Array<Sighting>(question.keys.length);
   }
 
-  /** Fills `sightings`, and returns whether they certainly held at one instant. Rejects as a get does. */
-  async run(): Promise<boolean> {
+  /** Asks the replica sets, and returns the indexes of the keys that need a look. */
+  async askOwners(): Promise<number[]> {
     const batcher = this.#current();
     const bySet = Map.groupBy(this.#question.keys.keys(), (index) =>
       batcher.replicaSetOf(this.#keyAt(index)),
     );
-    const open = (await Promise.all([...bySet].map(([set, indexes]) => this.#readSet(set, indexes)))).flat();
+    this.#replicaSets = bySet.size;
+    return (await Promise.all([...bySet].map(([set, indexes]) => this.#readSet(set, indexes)))).flat();
+  }
+
+  /** Fills the rest of `sightings`, and returns whether they certainly held at one instant. Rejects as a get does. */
+  async finish(open: readonly number[]): Promise<boolean> {
     if (open.length > 0) await paced(open, (index) => this.#look(index));
-    return this.sightings.length === 1 || (open.length === 0 && bySet.size === 1 && this.#wasInstant());
+    return (
+      this.sightings.length === 1 || (open.length === 0 && this.#replicaSets === 1 && this.#wasInstant())
+    );
   }
 
   /** Returns the keys that are still open. Records of other members are fetched only where their heads are not enough. */
