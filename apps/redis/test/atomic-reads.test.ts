@@ -72,16 +72,15 @@ test('a key that the user may not read fails only its own GET', async () => {
   expect(replies.map(codeOf)).toEqual(['$-1', '-NOPERM', '$-1', '-NOPERM']);
 });
 
-test('pipelined GETs of large values are answered in parts, so that they do not all wait in memory', async () => {
+test('pipelined GETs of large values are answered in waves that fit into memory, after one failed attempt', async () => {
   const scene = await stage.scene();
   const value = 'x'.repeat(pipelinedBytesMax / 16);
-  await stage.kv().putMany(range(20).map((key) => [String(key), value] as const));
-  const client = await scene.connect();
+  await stage.kv().putMany(range(34).map((key) => [String(key), value] as const));
 
-  const replies = await client.pipeline(...range(20).map((key) => `GET ${key}`));
+  const replies = await (await scene.connect()).pipeline(...range(34).map((key) => `GET ${key}`));
 
-  expect(replies.filter((reply) => reply === `$${value.length} ${value}`)).toHaveLength(20);
-  expect(scene.calls.map(({ keys }) => keys.length)).toEqual([20, 10, 10]);
+  expect(replies.filter((reply) => reply === `$${value.length} ${value}`)).toHaveLength(34);
+  expect(scene.calls.map(({ keys }) => keys.length)).toEqual([34, 16, 16, 2]);
 });
 
 test.each([

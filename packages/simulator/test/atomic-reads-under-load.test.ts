@@ -102,6 +102,38 @@ describe('atomic reads beside busy writers', () => {
     }),
   );
 
+  it('end beside commits that follow each other on slow disks', () =>
+    run(3, async ({ client, nodes, nowMs, sleep }) => {
+      const writers = await new RingWriters(client, ['commit', 'commit', 'commit'], 3).start();
+      for (const node of nodes) node.slowDisk(100);
+      const kv = client();
+      for (let count = 0; count < 3; count += 1) {
+        await sleep(2_100);
+        const beganAtMs = nowMs();
+        await writers.check(atomically(kv));
+        expect(nowMs() - beganAtMs).toBeLessThan(1_500);
+      }
+      await writers.stop();
+    }));
+
+  it('end with 3,000 keys that their own client keeps writing', () =>
+    run(3, async ({ client, nowMs, random }) => {
+      const kv = client();
+      const keys = Array.from({ length: 3_000 }, (_, index) => `key${index}`);
+      let isDone = false;
+      let longestMs = 0;
+      const writers = Array.from({ length: 8 }, async () => {
+        while (!isDone) {
+          const beganAtMs = nowMs();
+          await kv.put(random.pick(keys), 'v');
+          longestMs = Math.max(longestMs, nowMs() - beganAtMs);
+        }
+      });
+      await kv.getAtomic(keys, { timeoutMs: 500 }).finally(() => (isDone = true));
+      await Promise.all(writers);
+      expect(longestMs).toBeLessThan(150);
+    }));
+
   it('time out if too many keys keep expiring, unless those may change', () =>
     run(3, async ({ client, dateMs, sleep }) => {
       const kv = client();

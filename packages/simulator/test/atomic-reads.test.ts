@@ -50,6 +50,19 @@ describe('an atomic read', () => {
       await Promise.all(writes);
     }));
 
+  it('leaves a frozen node as soon as a get does', () =>
+    run(async ({ client, nodes, nowMs, sleep }) => {
+      const kv = client();
+      for (const node of [...nodes, ...nodes]) {
+        await kv.getAtomic(['a', 'b']);
+        node.pause(1_500);
+        const beganAtMs = nowMs();
+        await kv.getAtomic(['a', 'b']);
+        expect(nowMs() - beganAtMs).toBeLessThan(200);
+        await sleep(3_000);
+      }
+    }));
+
   it('names the argument that is wrong', () =>
     run(async ({ client }) => {
       const kv = client();
@@ -68,29 +81,37 @@ describe('an atomic read', () => {
 });
 
 describe('a transaction that only reads', () => {
-  it('ends although the keys that it reads depend on a busy key', () =>
-    run(async ({ client }) => {
-      const [writer, kv] = [client(), client()];
-      let isDone = false;
-      const writing = (async () => {
-        for (let head = 0; !isDone; head += 1) {
-          await writer.put(`item${head}`, String(head), { consistency: 'quorum' });
-          await writer.put('head', String(head), { consistency: 'quorum' });
+  it.each(['another', 'its own'])(
+    'ends although its keys depend on a key that %s client keeps writing',
+    (who) =>
+      run(async ({ client, nowMs }) => {
+        const kv = client();
+        const writer = who === 'another' ? client() : kv;
+        let longestMs = 0;
+        let isDone = false;
+        const writing = (async () => {
+          for (let head = 0; !isDone; head += 1) {
+            await writer.put(`item${head}`, String(head), { consistency: 'quorum' });
+            const beganAtMs = nowMs();
+            await writer.put('head', String(head), { consistency: 'quorum' });
+            longestMs = Math.max(longestMs, nowMs() - beganAtMs);
+          }
+        })();
+        for (let count = 0; count < 5; count += 1) {
+          let attempts = 0;
+          const [head, item] = await kv.transaction(async (tx) => {
+            attempts += 1;
+            const found = await tx.get('head');
+            return [found, await tx.get(`item${found}`)];
+          });
+          expect(item).toBe(head);
+          expect(attempts).toBeLessThanOrEqual(5);
         }
-      })();
-      for (let count = 0; count < 5; count += 1) {
-        let attempts = 0;
-        const [head, item] = await kv.transaction(async (tx) => {
-          attempts += 1;
-          const found = await tx.get('head');
-          return [found, await tx.get(`item${found}`)];
-        });
-        expect(item).toBe(head);
-        expect(attempts).toBeLessThanOrEqual(5);
-      }
-      isDone = true;
-      await writing;
-    }));
+        isDone = true;
+        await writing;
+        expect(longestMs).toBeLessThan(150);
+      }),
+  );
 });
 
 describe('a hold', () => {

@@ -30,11 +30,11 @@ export interface AtomicReadOptions extends CallerOptions {
    * a cache. Default false.
    */
   readonly omitValues?: boolean | readonly (boolean | Version | undefined)[] | undefined;
-  /** A read in parts calls this after each part, with the change in the size of the values that it keeps. An exception ends the read. */
+  /** A read in parts calls this after each part, with the change in the size of the values that it will return. An exception ends the read. */
   readonly onPart?: ((addedBytes: number) => void) | undefined;
   /**
-   * Once a read in parts has failed under a hold, a key may be of another instant if this is true of its old and its new entry. The entries
-   * come without values, and an absent key counts as true.
+   * Once a read in parts has failed under a hold, a key may be of another instant if this is true of its entries, which come without values.
+   * Keys that are repeatedly deleted, or repeatedly get both a new value and a new expiry, still show one instant.
    */
   readonly mayChange?: ((entry: AtomicEntry<unknown>) => boolean) | undefined;
 }

@@ -38,6 +38,7 @@ export async function readAtomically(
 interface Cell extends WantedKey {
   /** The latest entry of the key. */
   entry: PackedEntry | undefined;
+  hasChanged: boolean;
 }
 
 interface Pass {
@@ -50,6 +51,7 @@ class ReadInParts {
   readonly #attempts: Attempts;
   readonly #options: PartsOptions;
   readonly #cells: readonly Cell[];
+  #bounds: Bounds;
   #hold: Hold | undefined;
   /** Whether the changes that `mayChange` allows no longer count. */
   #isLenient = false;
@@ -57,13 +59,22 @@ class ReadInParts {
   constructor(attempts: Attempts, keys: readonly WantedKey[], options: PartsOptions) {
     this.#attempts = attempts;
     this.#options = options;
-    this.#cells = keys.map(({ key, omitsValue }) => ({ key, omitsValue, entry: undefined }));
+    this.#cells = keys.map(({ key, omitsValue }) => ({
+      key,
+      omitsValue,
+      entry: undefined,
+      hasChanged: false,
+    }));
+    this.#bounds = options.bounds;
   }
 
   /** @param first The entries of all keys at one instant, if only some of their values are missing. */
   async run(first: readonly PackedEntry[] | undefined): Promise<PackedEntry[]> {
     try {
-      if (!(await this.#pass(this.#cells, first)).isInstant) await this.#settle();
+      const { isInstant } = await this.#pass(this.#cells, first);
+      // The first pass has waited for the client's earlier writes. Its later ones may wait for the hold of this read.
+      this.#bounds = { ...this.#bounds, passesWrites: true };
+      if (!isInstant) await this.#settle();
     } finally {
       this.#hold?.release();
     }
@@ -71,28 +82,37 @@ class ReadInParts {
   }
 
   async #settle(): Promise<void> {
-    const cells = this.#cells;
     const { clock } = this.#attempts.ports;
-    const { bounds } = this.#options;
-    const canHold = cells.length <= heldPartsMax * atomicReadKeysMax;
+    const { timeoutMs } = this.#bounds;
+    let cells = this.#cells;
+    const strictPasses = passesBeforeHold - 1 + (canHold(cells) ? passesPerHold - 1 : 0);
     let busy = new Set<Cell>();
     let endsAtMs = Infinity;
     for (let passes = 1; clock.monotonicMs() < endsAtMs; passes += 1) {
-      const latePasses = passes - passesBeforeHold;
-      if (canHold && latePasses >= 0 && latePasses % passesPerHold === 0) {
+      if (passes === strictPasses + 1) cells = this.#beginLeniency();
+      if (canHold(cells) && passes >= passesBeforeHold && (passes - passesBeforeHold) % passesPerHold === 0) {
         this.#hold?.release();
         const keys = cells.map(({ key }) => key);
-        this.#hold = await takeHold(this.#attempts, keys, { forCommit: false, bounds });
+        this.#hold = await takeHold(this.#attempts, keys, { forCommit: false, bounds: this.#bounds });
       }
-      this.#isLenient = latePasses >= (canHold ? passesPerHold - 1 : 0);
       const { isInstant, changed } = await this.#pass(cells.filter((cell) => !busy.has(cell)));
       if (changed.size === 0 || (isInstant && busy.size === 0)) return;
-      if (passes === passesBeforeHold) endsAtMs = clock.monotonicMs() + bounds.timeoutMs;
+      if (passes === passesBeforeHold) endsAtMs = clock.monotonicMs() + timeoutMs;
       for (const cell of changed) busy.add(cell);
       if (busy.size > atomicReadKeysMax || !(await this.#pass([...busy])).isInstant) busy = new Set();
     }
-    const message = `other clients kept changing the ${cells.length} keys for ${bounds.timeoutMs} ms; read at most ${atomicReadKeysMax} keys and ${atomicReadBytesMax} bytes at once`;
+    const message = `other clients kept changing the ${this.#cells.length} keys for ${timeoutMs} ms; read at most ${atomicReadKeysMax} keys and ${atomicReadBytesMax} bytes at once`;
     throw new KvError('timeout', message, { reason: 'transaction-conflict' });
+  }
+
+  /** Returns the keys that must still be read. They are often few enough for a single part, or for one hold. */
+  #beginLeniency(): readonly Cell[] {
+    const { mayChange } = this.#options;
+    if (mayChange === undefined) return this.#cells;
+    this.#isLenient = true;
+    return this.#cells.filter(
+      ({ entry, hasChanged }) => hasChanged || isAbsent(entry!) || !mayChange(entry!),
+    );
   }
 
   /** Reads each key, and again if its value has not fitted into the answer. */
@@ -119,7 +139,7 @@ class ReadInParts {
     })();
     const lane = async (): Promise<void> => {
       for (const part of left) {
-        const read = new AtomicRead(part.map(stillWanted), this.#options.bounds);
+        const read = new AtomicRead(part.map(stillWanted), this.#bounds);
         this.#note(part, await this.#attempts.run(read), changed);
       }
     };
@@ -135,18 +155,35 @@ class ReadInParts {
       const now = entries[index]!;
       const isSame = before !== undefined && isSameEntry(before, now);
       if (isSame && now.value === undefined) continue;
-      if (before !== undefined && !isSame && !this.#excuses(before, now)) changed.add(cell);
-      addedBytes += (now.value?.length ?? 0) - (before?.value?.length ?? 0);
+      if (before !== undefined && !isSame && !(this.#isLenient && this.#excuses(cell, now))) {
+        changed.add(cell);
+        cell.hasChanged ||= !isOnlyPurged(before, now);
+      }
+      addedBytes += wantedBytesOf(cell, now) - (before === undefined ? 0 : wantedBytesOf(cell, before));
       cell.entry = now;
     }
     this.#options.onPart?.(addedBytes);
   }
 
-  #excuses(...entries: PackedEntry[]): boolean {
-    const { mayChange } = this.#options;
-    if (!this.#isLenient || mayChange === undefined) return false;
-    return entries.every((entry) => entry.valueBytes === undefined || mayChange(entry));
+  /**
+   * Keys that are rewritten together again and again would be torn in nearly every read. So a key that has changed before is excused only
+   * if it keeps its expiry, as after an increment, or its value, as after a touch.
+   */
+  #excuses({ entry, omitsValue, hasChanged }: Cell, now: PackedEntry): boolean {
+    const before = entry!;
+    if (isAbsent(before) && isAbsent(now)) return isOnlyPurged(before, now);
+    if (![before, now].every((each) => isAbsent(each) || this.#options.mayChange!(each))) return false;
+    if (!hasChanged) return true;
+    if (isAbsent(before) || isAbsent(now)) return false;
+    if (before.expiresAtMs === now.expiresAtMs || omitsValue === true) return true;
+    return (
+      before.value !== undefined && now.value !== undefined && Buffer.compare(before.value, now.value) === 0
+    );
   }
+}
+
+function canHold(cells: readonly Cell[]): boolean {
+  return cells.length <= heldPartsMax * atomicReadKeysMax;
 }
 
 /** Splits the keys so that the values which are known to be missing fit into the answers. */
@@ -176,6 +213,19 @@ function isOpen(cell: Cell): boolean {
 function lacksValue({ omitsValue }: WantedKey, { value, valueBytes, version }: PackedEntry): boolean {
   if (value !== undefined || valueBytes === undefined) return false;
   return typeof omitsValue === 'boolean' ? !omitsValue : !isSameVersion(omitsValue, version);
+}
+
+function wantedBytesOf(cell: Cell, entry: PackedEntry): number {
+  return lacksValue(cell, entry) ? entry.valueBytes! : (entry.value?.length ?? 0);
+}
+
+function isAbsent({ valueBytes }: PackedEntry): boolean {
+  return valueBytes === undefined;
+}
+
+/** A key without a record has the purge floor as its version, which moves on by itself (protocol rule *Confirm*). */
+function isOnlyPurged(before: PackedEntry, now: PackedEntry): boolean {
+  return isAbsent(before) && isAbsent(now) && now.version.node === 0;
 }
 
 /** An entry that has expired keeps its version. */
