@@ -57,7 +57,7 @@ export function fakeUpdates(entries: FakeEntries) {
     return { found: value !== undefined, version, serverTime: entries.serverTime() };
   }
 
-  function commit({ checks, writes, stampAbove }: CommitRequest): CommitResponse {
+  function commit({ checks, writes, stampAbove, wantsEntries }: CommitRequest): CommitResponse {
     const failedKeys = checks
       .filter(({ key, ifVersion }) => entries.entryOf(key)?.version!.timestamp !== ifVersion?.timestamp)
       .map(({ key }) => key);
@@ -68,11 +68,13 @@ export function fakeUpdates(entries: FakeEntries) {
         stampAbove,
       }),
     );
+    const told = wantsEntries === true && failedKeys.length > 0 ? checks : [];
     return {
       applied: failedKeys.length === 0,
       versions,
       sums: [],
       failedKeys,
+      entries: told.map(({ key }) => ({ key, entry: entries.entryOf(key) })),
       serverTime: entries.serverTime(),
     };
   }

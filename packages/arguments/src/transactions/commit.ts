@@ -70,6 +70,8 @@ export interface EncodedWrite extends WriteLifetime, GivenKey {
 export interface EncodedCommit {
   readonly checks: ReadonlyMap<KeyName, EncodedCheck>;
   readonly writes: ReadonlyMap<KeyName, EncodedWrite>;
+  /** Asks for the entries of the checked keys with a refusal. A store may ignore it. */
+  readonly wantsEntries?: boolean;
 }
 
 export interface Encoders<Key, Value> {

@@ -21,6 +21,11 @@ export class KeyTurns {
     return this.#wanted.has(name);
   }
 
+  /** Returns whether the key's queue waits for its turn. */
+  hasQueue(name: KeyName): boolean {
+    return this.#parked.has(name);
+  }
+
   take(name: KeyName, holder: object): void {
     this.#holders.set(name, holder);
   }
