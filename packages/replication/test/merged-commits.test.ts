@@ -3,6 +3,7 @@ import { KvError } from '@kv/errors';
 import { timestampOf } from '@kv/hlc';
 
 import { promised } from '../src/coordinator/caller.js';
+import { refusalBytesMax } from '../src/coordinator/merging/limits.js';
 import type { CallOptions, CommitRequest, CommitResult } from '../src/index.js';
 import { bytes, type ClusterOptions, inTime, textOf } from './model/cluster.js';
 import { createCommittingCluster, type Plan, requestOf } from './model/committing-cluster.js';
@@ -223,5 +224,53 @@ describe('rule *Merged steps*: a commit across replica sets', () => {
     expect(await resume()).toMatchObject({ applied: false, failedKeys: [] });
     expect((await cluster.getAll(...keys)).filter((value) => value !== undefined)).toEqual(['plain']);
     expect(cluster.unsettled()).toEqual([0, 0, 0, 0, 0, 0]);
+  });
+});
+
+describe('rule *Refusal entries*: a commit that loses to another of its merged commit', () => {
+  const rival = (value: string): CommitRequest =>
+    requestOf({ checks: { x1: 'absent', free: 'absent' }, ...pair('x', value) });
+  const asking = { ...rival('second'), wantsEntries: true };
+
+  it('gets the last entries of its checked keys, and none of a key that it only writes', async () => {
+    const cluster = await createMergingCluster();
+    const requests = [rival('first'), asking, requestOf(pair('x', 'last'))];
+    const [, lost, last] = await inTime(
+      cluster,
+      Promise.all(requests.map((each) => cluster.sendRequest(each))),
+    );
+    const entries = lost!.entries!.map(({ key, entry }) => [textOf(key), entry.value && textOf(entry.value)]);
+    expect(entries).toEqual([
+      ['x1', 'last'],
+      ['free', undefined],
+    ]);
+    expect(lost!.entries![0]!.entry.version).toEqual(last!.versions[0]);
+  });
+
+  it.each([
+    ['it has not asked for them', [rival('first'), rival('second')]],
+    ['another loser has not asked for them', [rival('first'), asking, rival('third')]],
+    ['they are large', [rival('v'.repeat(refusalBytesMax)), asking]],
+  ])('gets no entries if %s', async (_, requests) => {
+    const cluster = await createMergingCluster();
+    const [, lost] = await inTime(cluster, Promise.all(requests.map((each) => cluster.sendRequest(each))));
+    expect(lost).toMatchObject({ applied: false, entries: undefined });
+    expect(cluster.counters().mergedCommits).toBe(requests.length);
+  });
+
+  it('gets no entries if a read waits for one of its keys', async () => {
+    const cluster = await createMergingCluster();
+    const open = cluster.holdSteps('decide');
+    const results = Promise.all([rival('first'), asking].map((each) => cluster.sendRequest(each)));
+    await cluster.pass(5);
+    const read = promised(
+      (caller) =>
+        cluster.a.coordinator.submit.update({ key: bytes('x1'), update: { kind: 'read' } }, {}, caller),
+      undefined,
+    );
+    await cluster.pass(5);
+    open();
+    const [[, lost]] = await inTime(cluster, Promise.all([results, read]));
+    expect(lost).toMatchObject({ applied: false, entries: undefined });
   });
 });

@@ -79,6 +79,10 @@ export const commitResponse: Target = {
       versions: some(random, () => someVersion(random)),
       sums: some(random, () => String(random.pick(edges))),
       failedKeys: some(random, () => someBytes(random)),
+      entries: some(random, () => ({
+        key: someBytes(random),
+        entry: { value: someBytes(random), version: someVersion(random) },
+      })),
       serverTime: random.pick(times),
     });
     return readAlike(CommitResponse, mutate(CommitResponse.encode(response).finish(), random)) !== undefined;

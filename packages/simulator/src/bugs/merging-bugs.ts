@@ -115,6 +115,19 @@ export const mergingBugs: readonly DeliberateBug[] = [
     ),
   },
   {
+    name: 'refusal-entry-has-old-value',
+    breaks:
+      'a refusal pairs the new version of a key with its old value, so the next attempt loses an update',
+    ...merged,
+    rule: 'Refusal entries',
+    profile: 'transactions-calm',
+    ...replacing({
+      file: 'replication/coordinator/merging/refusal-entries.js',
+      code: '({ key, state }) => ({ key, entry: state })',
+      instead: '({ key, state, base }) => ({ key, entry: { ...state, value: base.value } })',
+    }),
+  },
+  {
     name: 'merged-confirm-trusts-own-copy',
     breaks: 'a transaction is decided although a put has replaced one of its intents on the other owners',
     ...merged,
