@@ -177,7 +177,7 @@ export function refuseOptions(options: unknown, names: Iterable<string>, reason:
 /** An error names the key of its item, and its place, as in `writes[3]`. */
 function forEachItem<Item extends { readonly key: unknown }>(
   items: Iterable<Item> | undefined = [],
-  { list, prefix }: { readonly list: keyof EncodedCommit; readonly prefix: string | undefined },
+  { list, prefix }: { readonly list: 'checks' | 'writes'; readonly prefix: string | undefined },
   take: (item: Item) => void,
 ): void {
   if (!isObject(items) || !(Symbol.iterator in items))

@@ -160,6 +160,7 @@ export const bugSeeds: Readonly<Record<string, Pair>> = {
   'receipts-stay-at-home': ['outcomes', 1],
   'records-told-apart-by-key': ['mixed', 1],
   'recover-never-advised': ['lost-majority', 21],
+  'refusal-entry-has-old-value': ['transactions-calm', 4],
   'remainder-taken-for-a-record': ['expiry', 11],
   'renewal-drops-intent': ['transactions-rivals', 1],
   'renewal-is-a-new-version': ['updates-races', 7],
