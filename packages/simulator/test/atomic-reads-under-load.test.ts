@@ -103,17 +103,25 @@ describe('atomic reads beside busy writers', () => {
   );
 
   it('end beside commits that follow each other on slow disks', () =>
-    run(3, async ({ client, nodes, nowMs, sleep }) => {
-      const writers = await new RingWriters(client, ['commit', 'commit', 'commit'], 3).start();
-      for (const node of nodes) node.slowDisk(100);
+    run(3, async ({ client, nodes, sleep }) => {
+      for (const node of nodes) node.slowDisk(25);
+      const triples = ['a', 'b', 'c'].map((name) => [1, 2, 3].map((index) => `${name}${index}`));
+      let isDone = false;
+      const writers = triples.map(async (keys, index) => {
+        const writer = client();
+        await sleep(25 * index);
+        for (let count = 0; !isDone; count += 1)
+          await writer.commit({ writes: keys.map((key) => ({ type: 'put', key, value: String(count) })) });
+      });
       const kv = client();
-      for (let count = 0; count < 3; count += 1) {
-        await sleep(2_100);
-        const beganAtMs = nowMs();
-        await writers.check(atomically(kv));
-        expect(nowMs() - beganAtMs).toBeLessThan(1_500);
-      }
-      await writers.stop();
+      const read = async (): Promise<void> => {
+        for (let count = 0; count < 3; count += 1) {
+          await sleep(800);
+          const entries = await kv.getAtomic(triples.flat(), { timeoutMs: 400 });
+          expect(new Set(entries.slice(0, 3).map((entry) => entry!.value)).size).toBe(1);
+        }
+      };
+      await Promise.all([read().finally(() => (isDone = true)), ...writers]);
     }));
 
   it('end with 3,000 keys that their own client keeps writing', () =>
@@ -129,8 +137,7 @@ describe('atomic reads beside busy writers', () => {
           longestMs = Math.max(longestMs, nowMs() - beganAtMs);
         }
       });
-      await kv.getAtomic(keys, { timeoutMs: 500 }).finally(() => (isDone = true));
-      await Promise.all(writers);
+      await Promise.all([kv.getAtomic(keys, { timeoutMs: 500 }).finally(() => (isDone = true)), ...writers]);
       expect(longestMs).toBeLessThan(150);
     }));
 

@@ -7,7 +7,6 @@
  *
  * The promise: the read is strictly serializable with commits, updates and strong reads. Holds play no part in that, and only make it end.
  */
-import { holdMs } from '@kv/arguments';
 import { KvError, toKvError } from '@kv/errors';
 import { compareVersions, physicalMs, type Timestamp } from '@kv/hlc';
 
@@ -18,7 +17,7 @@ import { Operation } from '../operation.js';
 import type { CallOptions } from '../requests.js';
 import { travelMs } from '../travel.js';
 import type { Holds, OwnHold } from './holds.js';
-import { holdGrowthMax, holdPerWaitedMs, holdRoundTrips, roundsBeforeHold, slowLooksMs } from './limits.js';
+import { holdRoundTrips, laterHoldGrowth, roundsBeforeHold, slowLooksMs } from './limits.js';
 import { ReadRound } from './read-round.js';
 import type { KeyToRead, Sighting } from './sighting.js';
 
@@ -40,7 +39,6 @@ export class AtomicRead extends Operation<never, never, AtomicReadResult> {
   readonly #keys: readonly KeyToRead[];
   readonly #ports: AtomicReadPorts;
   #hold: OwnHold | undefined = undefined;
-  #holdGrowth = 1;
 
   constructor(
     keys: readonly KeyToRead[],
@@ -95,27 +93,24 @@ export class AtomicRead extends Operation<never, never, AtomicReadResult> {
     }
   }
 
-  /** Looks can wait behind one commit after another. The longer they have waited, the longer the commits that have begun will take. */
+  /** Without a hold, the looks of one round can wait behind one commit after another. */
   #holdIfSlow(looks: Promise<boolean>): Promise<boolean> {
-    const { clock, health, timers } = this.context;
-    const beganAtMs = clock.monotonicMs();
+    const { health, timers } = this.context;
     const onSlow = (): void => {
       if (this.isOver) return;
-      const growthMin = Math.floor((holdPerWaitedMs * (clock.monotonicMs() - beganAtMs)) / holdMs);
       cancelTimer = timers.after(slowLooksMs, onSlow);
-      this.#keepHold(growthMin).catch((error: unknown) => this.#fail(toKvError(error)));
+      this.#keepHold().catch((error: unknown) => this.#fail(toKvError(error)));
     };
     let cancelTimer = timers.after(slowLooksMs + holdRoundTrips * travelMs(health), onSlow);
     return looks.finally(() => cancelTimer());
   }
 
-  /** Begins a hold unless one is in force. @param growthMin The hold may last at least this many times as long as usual. */
-  async #keepHold(growthMin = 1): Promise<void> {
+  /** Begins a hold unless one is in force. */
+  async #keepHold(): Promise<void> {
     if (this.isOver || this.#hold?.isOver === false) return;
     const keys = this.#keys.map(({ key }) => key);
-    const growth = Math.min(Math.max(this.#holdGrowth, growthMin), holdGrowthMax);
+    const growth = this.#hold === undefined ? 1 : laterHoldGrowth;
     this.#hold = this.#ports.holds.take({ keys, forCommit: false, growth });
-    this.#holdGrowth = 2 * growth;
     await this.#hold.begun;
   }
 
