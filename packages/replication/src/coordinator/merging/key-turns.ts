@@ -4,12 +4,19 @@
  */
 import type { KeyName } from '@kv/watch';
 
+/** The keys that the commits in the line wait for. */
+export interface AwaitedKeys {
+  /** Their queues pause after one batch, so that a commit gets all its keys at once. */
+  readonly wanted: ReadonlySet<KeyName>;
+  /** These have an intent, which only their queues can end. After each batch, a commit may see whether it is gone. */
+  readonly blocked: ReadonlySet<KeyName>;
+}
+
 export class KeyTurns {
   /** Is called when a key that a commit may wait for has become free. */
   onFree: () => void = () => undefined;
   readonly #holders = new Map<KeyName, object>();
-  /** The keys of the commits that wait. */
-  #wanted: ReadonlySet<KeyName> = new Set();
+  #awaited: AwaitedKeys = { wanted: new Set(), blocked: new Set() };
   /** The queues that wait for their turn. */
   readonly #parked = new Map<KeyName, () => void>();
 
@@ -18,7 +25,7 @@ export class KeyTurns {
   }
 
   isWanted(name: KeyName): boolean {
-    return this.#wanted.has(name);
+    return this.#awaited.wanted.has(name) || this.#awaited.blocked.has(name);
   }
 
   take(name: KeyName, holder: object): void {
@@ -34,16 +41,16 @@ export class KeyTurns {
     this.onFree();
   }
 
-  /** Replaces the keys that commits wait for. Their queues pause after one batch, so that a commit gets all its keys at once. */
-  want(names: ReadonlySet<KeyName>): void {
-    this.#wanted = names;
+  /** Replaces the keys that commits wait for. */
+  want(awaited: AwaitedKeys): void {
+    this.#awaited = awaited;
     for (const name of this.#parked.keys())
-      if (!this.#holders.has(name) && !names.has(name)) this.#wake(name);
+      if (!this.#holders.has(name) && !awaited.wanted.has(name)) this.#wake(name);
   }
 
   /** Returns undefined if the key's queue may run a batch now. @param hasRun says that it has just run one */
   turnOf(name: KeyName, hasRun: boolean): Promise<void> | undefined {
-    if (hasRun && this.#wanted.has(name)) this.onFree();
+    if (hasRun && this.isWanted(name)) this.onFree();
     else if (!this.#holders.has(name)) return undefined;
     return new Promise((resolve) => this.#parked.set(name, resolve));
   }
