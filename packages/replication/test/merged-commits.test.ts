@@ -133,6 +133,17 @@ describe('rule *Merged commits*: commits that wait at one home', () => {
     expect(cluster.counters().mergedCommits).toBe(1);
   });
 
+  it('do not wait for two merged commits of other keys that are stuck', async () => {
+    const cluster = await createMergingCluster();
+    const open = cluster.holdSteps('prepare');
+    for (const name of ['x', 'y']) {
+      void cluster.send(pair(name));
+      await cluster.pass(1);
+    }
+    open({ keepsHeld: true });
+    expect(await inTime(cluster, cluster.send(pair('z')))).toMatchObject({ applied: true });
+  });
+
   it('are not held up by one that writes under a full quota', async () => {
     const quotas = {
       isFull: (key: Uint8Array) => textOf(key).startsWith('full'),
