@@ -79,7 +79,10 @@ describe('a touch of a large value', () => {
     const kv = createKvService(
       { requestTimeoutMs: 1_000 },
       {
-        coordinator: { submit: { update: () => ({ abandon: () => undefined }) } } as unknown as Coordinator,
+        coordinator: {
+          submit: { update: () => ({ abandon: () => undefined }) },
+          heldKeys: { isEmpty: true },
+        } as unknown as Coordinator,
         shedder: createLoadShedder({ ...options, bytesMax: Infinity }),
         workLimit: new WorkLimit({ clock, timers }),
         engine: { largeRecordBytes: () => valueBytes },

@@ -25,7 +25,7 @@ const session = createSessionService(
   { requestTimeoutMs: 5_000 },
   {
     ...ports,
-    coordinator: { submit } as unknown as Coordinator,
+    coordinator: { submit, heldKeys: { isEmpty: true } } as unknown as Coordinator,
     shedder: createLoadShedder({ bytesMax: 2 ** 20, retryAfterMs: 30 }),
     engine: { largeRecordBytes: () => 0 },
     workLimit: new WorkLimit(ports),
