@@ -117,7 +117,7 @@ export function loseAnswer(stage: Stage): Promise<Undo | undefined> {
 
 /**
  * Rules *Update retries* and *Tracing*: a touch takes effect, and its coordinator dies before the forwarding
- * node gets the answer. The client learns the result.
+ * node gets the answer. The client learns the result, unless some nodes keep no receipts.
  */
 export function loseTouchAnswer(stage: Stage): Promise<Undo | undefined> {
   return race(stage, 'counter', async ({ owners: [first, ...others], via }) => {
@@ -130,7 +130,7 @@ export function loseTouchAnswer(stage: Stage): Promise<Undo | undefined> {
     await stage.end();
     await stage.restart(first);
     const [failure] = await touch;
-    if (failure !== undefined)
+    if (failure !== undefined && stage.machines.every(({ knowsReceipts }) => knowsReceipts))
       stage.object('available', `a touch failed whose answer was lost: ${failure.message}`);
   });
 }
