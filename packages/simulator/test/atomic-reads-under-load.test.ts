@@ -103,21 +103,23 @@ describe('atomic reads beside busy writers', () => {
   );
 
   it('end beside commits that follow each other on slow disks', () =>
-    run(3, async ({ client, nodes, sleep }) => {
+    run(3, async ({ client, nodes, random, sleep }) => {
       for (const node of nodes) node.slowDisk(25);
       const triples = ['a', 'b', 'c'].map((name) => [1, 2, 3].map((index) => `${name}${index}`));
       let isDone = false;
-      const writers = triples.map(async (keys, index) => {
+      const writers = [...triples, ...triples].map(async (keys) => {
         const writer = client();
-        await sleep(25 * index);
-        for (let count = 0; !isDone; count += 1)
+        for (let count = 0; !isDone; count += 1) {
+          // Without a pause, the writers would fall into step and share their commits.
+          await sleep(random.below(50));
           await writer.commit({ writes: keys.map((key) => ({ type: 'put', key, value: String(count) })) });
+        }
       });
       const kv = client();
       const read = async (): Promise<void> => {
         for (let count = 0; count < 3; count += 1) {
-          await sleep(800);
-          const entries = await kv.getAtomic(triples.flat(), { timeoutMs: 400 });
+          await sleep(1_000);
+          const entries = await kv.getAtomic(triples.flat(), { timeoutMs: 2_800 });
           expect(new Set(entries.slice(0, 3).map((entry) => entry!.value)).size).toBe(1);
         }
       };
