@@ -75,12 +75,12 @@ test('a key that the user may not read fails only its own GET', async () => {
 test('pipelined GETs of large values are answered in waves that fit into memory, after one failed attempt', async () => {
   const scene = await stage.scene();
   const value = 'x'.repeat(pipelinedBytesMax / 16);
-  await stage.kv().putMany(range(34).map((key) => [String(key), value] as const));
+  await stage.kv().putMany(range(35).map((key) => [String(key), value] as const));
 
-  const replies = await (await scene.connect()).pipeline(...range(34).map((key) => `GET ${key}`));
+  const replies = await (await scene.connect()).pipeline(...range(35).map((key) => `GET ${key}`));
 
-  expect(replies.filter((reply) => reply === `$${value.length} ${value}`)).toHaveLength(34);
-  expect(scene.calls.map(({ keys }) => keys.length)).toEqual([34, 16, 16, 2]);
+  expect(replies.filter((reply) => reply === `$${value.length} ${value}`)).toHaveLength(35);
+  expect(scene.calls.map(({ keys }) => keys.length)).toEqual([35, 16, 16, 3]);
 });
 
 test.each([
