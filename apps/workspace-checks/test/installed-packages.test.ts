@@ -125,7 +125,6 @@ describe('the declarations of the tarball', () => {
    * `skipLibCheck`.
    */
   const tooNewForVersion5 = [
-    'proto/dist/replica-methods.d.ts',
     'storage/dist/embedded/call-options.d.ts',
     'storage/dist/memory/records/key-words.d.ts',
     'watch/dist/watch.d.ts',

@@ -215,10 +215,11 @@ function comparable(result: unknown, byHand: string): string {
 }
 
 async function useAll(tx: Transaction, { key, other, value }: Input) {
-  expect(Object.keys(tx)).toEqual(['get', 'getEntry', 'has', 'put', 'delete']);
+  expect(Object.keys(tx)).toEqual(['get', 'getEntry', 'has', 'put', 'delete', 'increment']);
   const found = [await tx.has(key), await tx.getEntry(other)];
   tx.put(key, value);
   tx.delete(other);
+  tx.increment(other, 2);
   return [...found, await tx.get(key)];
 }
 
