@@ -17,7 +17,10 @@ export const packedKeys: Target = {
       omitsValue: random.pick([true, false, version]),
     }));
     const bytes = mutate(packKeys(sent), random);
-    const read = unlessRefused(() => unpackKeys(bytes, 1_024), (error) => error instanceof RangeError);
+    const read = unlessRefused(
+      () => unpackKeys(bytes, 1_024),
+      (error) => error instanceof RangeError,
+    );
     if (read !== undefined) equal(packKeys(read).length, bytes.length);
     return read !== undefined;
   },

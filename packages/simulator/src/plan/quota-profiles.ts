@@ -1,8 +1,7 @@
-import { ledgerPrefix } from './plan.js';
 import type { Profile } from './profile.js';
 
-/** In the profile `making-room`, one value fills the quota of this prefix. */
-export const roomQuotaPrefix = `${ledgerPrefix}quota:`;
+/** In the profile `making-room`, one value fills the quota of this prefix. It lies under `ledgerPrefix`. */
+export const roomQuotaPrefix = 'ledger:quota:';
 
 /** Each quota holds about half of what the clients keep under its prefix, so it is reached and left many times in a run. */
 const quotas = { k: 700, cold: 2_000, mixed: 150, alone: 100, counter: 100, lock: 100, serial: 200 };
