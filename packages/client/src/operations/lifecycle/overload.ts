@@ -150,7 +150,10 @@ export class Overload {
     const leftMs = endsAtMs - nowMs;
     if (isUnderLoad && leftMs < bounds.timeoutMs * reserveShare) return true;
     if (!operation.isWrite && bounds.stage === undefined) return false;
-    const neededMs = Math.min(reserveLatencies * window!.slowestMs(nowMs), bounds.timeoutMs / 2);
+    const slowestMs = window!.slowestMs(nowMs);
+    // An update goes to a node without recent answers when its busy home is passed over. That node has to forward it, so it takes long.
+    const isDetour = slowestMs === 0 && isUnderLoad && operation.isUpdate;
+    const neededMs = Math.min(isDetour ? Infinity : reserveLatencies * slowestMs, bounds.timeoutMs / 2);
     return leftMs + this.graceMs(operation, nowMs) < neededMs;
   }
 
