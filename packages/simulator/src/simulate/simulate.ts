@@ -182,9 +182,10 @@ export async function simulatePlan<Result>(
 /** Draws a plan that a scenario can rely on: all nodes are members, stay members, have free memory, and keep time. */
 function planOf(seed: number, options: DrawOptions): Plan {
   const drawn = drawPlan(seed, options);
-  const faults = drawn.faults.filter(
-    ({ kind }) => drawn.cluster.founders === undefined || !kind.startsWith('staged-'),
-  );
+  const faults = drawn.faults
+    .filter(({ kind }) => drawn.cluster.founders === undefined || !kind.startsWith('staged-'))
+    // This one fills the nodes with keys that the scenario would find.
+    .filter(({ kind }) => kind !== 'staged-making-room');
   // Some profiles only change the members, so none of their faults is left.
   if (faults.length === 0 && options.profile === undefined)
     return planOf(seed, { ...options, profile: 'mixed' });
