@@ -53,7 +53,7 @@ export const bugSeeds: Readonly<Record<string, Pair>> = {
   'failed-call-keeps-its-turn': ['locks', 11],
   'failed-settle-counts': ['transactions-rivals', 1],
   'fence-always-clears': ['outcomes', 2],
-  'fence-passes-intent': ['outcomes', 4],
+  'fence-passes-intent': ['outcomes', 6],
   'filling-up-not-noticed': ['full', 4],
   'full-third-owner-ignored': ['making-room', 8],
   'gap-means-not-applied': ['outcomes-without-receipts', 6],
@@ -227,7 +227,7 @@ export const bugSeeds: Readonly<Record<string, Pair>> = {
   'void-ticket-acknowledged': ['key-races', 2],
   'voters-ignore-zones': ['zones-two-faults', 1],
   'whole-batch-skips-promises': ['transactions-rivals', 1],
-  'whole-mark-without-ping': ['whole-marks', 2],
+  'whole-mark-without-ping': ['whole-marks', 4],
   'work-is-not-limited': ['overload', 3],
   'workers-trust-their-clocks': ['queue', 2],
 };
