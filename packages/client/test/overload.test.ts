@@ -119,8 +119,11 @@ describe('a burst', () => {
     meet(5_000, refusal);
     const errors = burst(200);
     void client.get('k');
-    await cluster.timers.advanceAsync(3_000);
+    await cluster.timers.advanceAsync(2_400);
     expect([client.needsDrain, sent('get'), lock.signal.aborted]).toEqual([true, 1, false]);
+    // No update has succeeded for half of the timeout, so those that still wait are given up unsent.
+    await cluster.timers.advanceAsync(600);
+    expect([client.needsDrain, lock.signal.aborted]).toEqual([false, false]);
     await cluster.settle(errors);
   });
 
