@@ -7,8 +7,10 @@ export interface StoreClock {
   nowMs(): number;
   /** Returns a promise if the store must be asked before `nowMs` can be trusted. */
   sync(): Promise<void> | undefined;
-  /** Learns from a write of this process that was sent at the monotonic time `sentMs`. Returns the time of that write. */
+  /** Learns from a conditional write or a commit that this process sent at the monotonic time `sentMs`. Returns the time of that write. */
   learn(version: Version | undefined, sentMs: number): number;
+  /** Learns that the store has reached this version. That is all that a plain write tells, because its version may be a second old. */
+  observe(version: Version | undefined): void;
   /** Learns that the store has reached this time. */
   reach(ms: number): void;
 }
@@ -16,7 +18,7 @@ export interface StoreClock {
 /** An embedded store lives by the clock of this process. */
 export function localClock(clock: Ports['clock']): StoreClock {
   const nowMs = (): number => clock.nowMs();
-  return { nowMs, sync: () => undefined, learn: nowMs, reach: () => undefined };
+  return { nowMs, sync: () => undefined, learn: nowMs, observe: () => undefined, reach: () => undefined };
 }
 
 const trustedForMs = 60_000;
@@ -35,7 +37,7 @@ export class ClusterClock implements StoreClock {
   #wallOffsetMs = 0;
   #probing: Promise<void> | undefined;
 
-  /** @param probe Makes a write that changes nothing, and returns its version. */
+  /** @param probe Makes a commit that changes nothing, and returns its version. */
   constructor(clock: Ports['clock'], probe: () => Promise<Version | undefined>) {
     this.#clock = clock;
     this.#probe = probe;
@@ -63,6 +65,10 @@ export class ClusterClock implements StoreClock {
     this.#learnedAtMs = this.#clock.monotonicMs();
     this.#wallOffsetMs = this.#clock.nowMs() - this.#learnedAtMs;
     return writtenMs;
+  }
+
+  observe(version: Version | undefined): void {
+    this.reach(physicalMs(version!.timestamp));
   }
 
   reach(ms: number): void {

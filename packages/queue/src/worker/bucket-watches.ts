@@ -1,5 +1,3 @@
-import { physicalMs } from '@kv/hlc';
-
 import { bucketMs, prefixOfBucket, timeOf } from '../stored/layout.js';
 import { type Tables, textOf } from '../stored/tables.js';
 import type { Candidate } from './lease.js';
@@ -58,7 +56,7 @@ export class BucketWatches {
         else if (event.type === 'put') {
           if (event.error !== undefined) throw event.error;
           const key = textOf(event.key);
-          time.reach(physicalMs(event.version.timestamp));
+          time.observe(event.version);
           onPut({ key, value: event.value, version: event.version });
           if (timeOf(key) > time.nowMs()) earlyJobs += 1;
           if (earlyJobs > earlyJobsMax) this.stop(bucketMs);

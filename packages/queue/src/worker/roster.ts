@@ -45,7 +45,7 @@ export class Roster {
         ttlMs: 3 * heartbeatMs,
         ...options.write,
       });
-      time.learn(written?.version, sentMs);
+      time.observe(written?.version);
     } catch (error) {
       // A full store needs its workers most.
       if (!hasCode(error, 'memory-full')) throw error;
