@@ -4,7 +4,8 @@ import { isKvError, type KvError } from '@kv/errors';
 
 import { checkType } from '../options.js';
 import type { AnyTransaction, Tables } from '../stored/tables.js';
-import type { Lease } from './lease.js';
+import type { Ending, Lease } from './lease.js';
+import { refusal, WatchedPromise } from './watched-promise.js';
 
 export type Write<Result> = (tx: AnyTransaction) => Result | PromiseLike<Result>;
 
@@ -29,6 +30,8 @@ interface Attempt {
   /** Brings `reason` up to date, and returns it. */
   check(): KvError | undefined;
   loseLease(): void;
+  /** Returns the ending of a job that has succeeded with this value. */
+  successWith(value: unknown): Ending;
 }
 
 /** Even the last transaction of a call gets this much time. */
@@ -79,15 +82,11 @@ export class Completion {
   }
 
   #refuse(): Promise<never> {
-    const reason = this.#attempt.reason;
-    const error =
-      reason ?? refused('complete: call it before the handler ends, and again only after it has failed');
-    const call = WatchedPromise.of<never>(Promise.reject(error));
+    const { reason } = this.#attempt;
+    if (reason !== undefined) return WatchedPromise.of<never>(Promise.reject(reason));
     // The writes of a call that nobody awaits must not vanish without a word.
-    this.#tables.ports.timers.nextTurn(() => {
-      if (reason === undefined && !call.hasHandler) this.#options.report(error);
-    });
-    return call;
+    const error = refused('complete: call it before the handler ends, and again only after it has failed');
+    return refusal(error, this.#tables.ports.timers, this.#options.report);
   }
 
   async #store<Result>(write: Write<Result>): Promise<Result> {
@@ -128,7 +127,7 @@ export class Completion {
         await lease.freeIdIn(tx);
         const result = await this.#callFunction(write, tx);
         // The job is read last, so that an extension of its lease seldom makes the transaction start over.
-        if (!(await lease.endIn(tx, { phase: 'done' }))) this.#attempt.loseLease();
+        if (!(await lease.endIn(tx, this.#attempt.successWith(result)))) this.#attempt.loseLease();
         this.#throwIfAborted();
         this.#isCommitting = true;
         return result;
@@ -153,26 +152,5 @@ export class Completion {
   #throwIfAborted(): void {
     const reason = this.#attempt.check();
     if (reason !== undefined) throw reason;
-  }
-}
-
-/** A promise that knows whether somebody awaits or catches it, and that is never an unhandled rejection. */
-class WatchedPromise<Value> extends Promise<Value> {
-  static override readonly [Symbol.species] = Promise;
-  hasHandler = false;
-
-  static of<Value>(source: Promise<Value>): WatchedPromise<Value> {
-    const promise = new WatchedPromise<Value>((resolve, reject) => void source.then(resolve, reject));
-    promise.catch(() => undefined);
-    promise.hasHandler = false;
-    return promise;
-  }
-
-  override then<Fulfilled = Value, Rejected = never>(
-    onFulfilled?: ((value: Value) => Fulfilled | PromiseLike<Fulfilled>) | null,
-    onRejected?: ((error: unknown) => Rejected | PromiseLike<Rejected>) | null,
-  ): Promise<Fulfilled | Rejected> {
-    this.hasHandler ||= typeof onRejected === 'function';
-    return super.then(onFulfilled, onRejected);
   }
 }

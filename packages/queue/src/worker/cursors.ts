@@ -33,7 +33,7 @@ export interface ReadResult {
 const lateMs = 250;
 
 /** An `add` ends within this time, unless its client has a longer timeout. */
-const lateMsMax = 5_000;
+export const lateMsMax = 5_000;
 
 /** The back cursor leaves a job to its first worker for this many reads of the front, and to each further worker for one more. */
 const patienceReads = 3;

@@ -1,34 +1,51 @@
-import { hasCode } from '@kv/errors';
+import {
+  countOldWorkers,
+  encodeHeartbeat,
+  heartbeatMs,
+  readHeartbeats,
+  type WorkerMetrics,
+} from '../stored/heartbeats.js';
+import { type Tables, unlessFull } from '../stored/tables.js';
 
-import { type Tables, textOf } from '../stored/tables.js';
+export interface RosterOptions {
+  /**
+   * A worker that replaces a crashed one must not leave it a share of the jobs if it keeps their order. So it counts the workers
+   * that it finds at its start only after their next beat.
+   */
+  readonly keepsOrder: boolean;
+  readonly metrics: () => WorkerMetrics;
+  /** Is called after each heartbeat that has shown a worker of 0.16. */
+  readonly onOldWorker: () => void;
+}
 
-export const heartbeatMs = 5_000;
+/** A worker leaves the roster once it has missed this many heartbeats. */
+const missedBeatsMax = 3;
 
 /** The living workers of a queue. They share its jobs by rendezvous hashing, so that they seldom claim the same one. */
 export class Roster {
+  readonly name: string;
+  /** The names of the other workers, sorted. The list is replaced only when a worker comes or goes. */
+  others: readonly string[] = [];
   readonly #tables: Tables;
-  readonly #name: string;
+  readonly #options: RosterOptions;
   readonly #hash: number;
-  #hashesOfOthers: number[] = [];
+  readonly #hashesOfLists = new WeakMap<readonly string[], readonly number[]>();
   #beats = 0;
   /** The workers with these beats have not shown that they live. */
-  #firstBeats: Map<string, number> | undefined;
+  #firstBeats: ReadonlyMap<string, number | string> | undefined;
   #latenciesMs = [0];
 
-  /**
-   * @param keepsOrder A worker that replaces a crashed one must not leave it a share of the jobs. So it counts the workers that
-   * it finds at its start only after their next beat.
-   */
-  constructor(tables: Tables, { keepsOrder }: { readonly keepsOrder: boolean }) {
-    this.#firstBeats = keepsOrder ? undefined : new Map();
+  constructor(tables: Tables, options: RosterOptions) {
+    this.#firstBeats = options.keepsOrder ? undefined : new Map();
     this.#tables = tables;
-    this.#name = tables.unique();
-    this.#hash = hashOf(this.#name);
+    this.#options = options;
+    this.name = tables.unique();
+    this.#hash = hashOf(this.name);
   }
 
   /** The number of workers, including this one. */
   get size(): number {
-    return this.#hashesOfOthers.length + 1;
+    return this.others.length + 1;
   }
 
   /** The time that this worker needs for a write and a read. One slow heartbeat does not change it. */
@@ -40,40 +57,41 @@ export class Roster {
   async heartbeat(): Promise<void> {
     const { workers, options, ports, time } = this.#tables;
     const sentMs = ports.clock.monotonicMs();
-    try {
-      const written = await workers.put(this.#name, (this.#beats += 1), {
-        ttlMs: 3 * heartbeatMs,
-        ...options.write,
-      });
-      time.observe(written?.version);
-    } catch (error) {
-      // A full store needs its workers most.
-      if (!hasCode(error, 'memory-full')) throw error;
-    }
-    const beats = await Array.fromAsync(
-      workers.entries(options.read),
-      ([name, beat]) => [textOf(name), beat] as const,
+    const heartbeat = encodeHeartbeat((this.#beats += 1), this.#options.metrics());
+    // A full store needs its workers most.
+    const written = await workers
+      .put(this.name, heartbeat, { ttlMs: missedBeatsMax * heartbeatMs, ...options.write })
+      .catch(unlessFull);
+    if (written !== undefined) time.observe(written.version);
+    const beats = await readHeartbeats(this.#tables);
+    const firstBeats = (this.#firstBeats ??= beats);
+    const others = [...beats.keys()].filter(
+      (name) => name !== this.name && beats.get(name) !== firstBeats.get(name),
     );
-    const firstBeats = (this.#firstBeats ??= new Map(beats));
-    const living = beats.filter(([name, beat]) => name !== this.#name && beat !== firstBeats.get(name));
-    this.#hashesOfOthers = living.map(([name]) => hashOf(name));
+    if (others.join() !== this.others.join()) this.others = others;
     this.#latenciesMs = [ports.clock.monotonicMs() - sentMs, this.#latenciesMs[0]!];
+    if (countOldWorkers(beats) > 0) this.#options.onOldWorker();
   }
 
   /** Never rejects, because the entry expires anyway. */
   async leave(): Promise<void> {
-    await this.#tables.workers.delete(this.#name, this.#tables.options.write).catch(() => undefined);
+    await this.#tables.workers.delete(this.name, this.#tables.options.write).catch(() => undefined);
   }
 
-  /** Returns how many other workers come before this one for the job with this key. */
-  rankFor(key: string): number {
-    if (this.size === 1) return 0;
+  /** Returns how many of the other workers come before this one for the job or group with this key. */
+  rankFor(key: string, others = this.others): number {
+    if (others.length === 0) return 0;
     const hash = hashOf(key);
     const own = mix(hash ^ this.#hash);
     let rank = 0;
-    for (const other of this.#hashesOfOthers) if (mix(hash ^ other) > own) rank += 1;
+    for (const other of this.#hashesOfLists.getOrInsertComputed(others, hashesOf))
+      if (mix(hash ^ other) > own) rank += 1;
     return rank;
   }
+}
+
+function hashesOf(names: readonly string[]): number[] {
+  return names.map(hashOf);
 }
 
 /** This is FNV-1a. The ring's xxHash would have to be loaded asynchronously. */

@@ -1,0 +1,29 @@
+import { checkedSignal, checkNames } from '@kv/arguments';
+
+import { type QueueStore, type Table, textOf } from './stored/tables.js';
+
+const optionNames = new Set(['signal']);
+
+const keyOfQueue = /^([^:]+):(?:job|lane|id|dead|worker|live):/;
+
+/** Yields the names of the queues that have jobs, ids, workers or a pause. It reads one short range for each. */
+export async function* queueNames(
+  store: QueueStore,
+  options: { readonly signal?: AbortSignal | undefined } = {},
+): AsyncGenerator<string, void, undefined> {
+  const signal = checkedSignal(checkNames(options, optionNames).signal);
+  const queues = store.namespace('queue').typed() as Table<unknown>;
+  // An embedded store takes no signal.
+  const range = signal === undefined || !('getMetadata' in store) ? {} : { signal };
+  let name: string | undefined;
+  do {
+    // The semicolon follows the colon, so this bound lies behind all keys of the last queue.
+    const keys = queues.keys({ gte: name === undefined ? '' : `${name};`, ...range });
+    name = undefined;
+    for await (const key of keys) {
+      name = keyOfQueue.exec(textOf(key))?.[1];
+      if (name !== undefined) break;
+    }
+    if (name !== undefined) yield name;
+  } while (name !== undefined);
+}

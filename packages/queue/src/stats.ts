@@ -1,0 +1,55 @@
+import { headsOfLanes } from './stored/fronts.js';
+import { countOldWorkers, readHeartbeats, type WorkerStats, workerStatsOf } from './stored/heartbeats.js';
+import { limitedKey, pausedKey } from './stored/lanes.js';
+import { stampOf, timeOf } from './stored/layout.js';
+import { countOf, type Tables } from './stored/tables.js';
+
+export interface QueueStats {
+  readonly isPaused: boolean;
+  /** How much longer the workers wait after a `RateLimitError`. */
+  readonly rateLimitedMs: number;
+  /** Whether a job runs, or waits and is due. */
+  readonly hasDueJobs: boolean;
+  /** The number of dead jobs, which stops at 1,000. */
+  readonly dead: number;
+  /** The living workers, with metrics that are up to five seconds old. */
+  readonly workers: readonly WorkerStats[];
+  /** How many of the workers are of release 0.16. Their metrics are 0. */
+  readonly oldWorkers: number;
+}
+
+const deadMax = 1_000;
+
+/** The search for a due job in the lanes ends after this many reads. */
+const laneReadsMax = 20;
+
+export async function statsOf(tables: Tables): Promise<QueueStats> {
+  const { live, deadJobs, options } = tables;
+  const nowMs = await tables.timeForReader();
+  const [paused, limited, hasDueJobs, dead, heartbeats] = await Promise.all([
+    live.getEntry(pausedKey, options.read),
+    live.getEntry(limitedKey, options.read),
+    findsDueJob(tables, nowMs),
+    countOf(deadJobs.keys({ limit: deadMax, ...options.read })),
+    readHeartbeats(tables),
+  ]);
+  return {
+    isPaused: paused !== undefined,
+    rateLimitedMs: Math.max(Math.ceil(Number(limited?.value ?? 0) - nowMs), 0),
+    hasDueJobs,
+    dead,
+    workers: [...heartbeats].map(([name, heartbeat]) => workerStatsOf(name, heartbeat)),
+    oldWorkers: countOldWorkers(heartbeats),
+  };
+}
+
+async function findsDueJob(tables: Tables, nowMs: number): Promise<boolean> {
+  if ((await countOf(tables.jobs.keys({ lt: stampOf(nowMs + 1), limit: 1, ...tables.options.read }))) > 0)
+    return true;
+  let reads = 0;
+  for await (const heads of headsOfLanes(tables)) {
+    if (heads.some((key) => timeOf(key) <= nowMs)) return true;
+    if ((reads += 1) === laneReadsMax) break;
+  }
+  return false;
+}

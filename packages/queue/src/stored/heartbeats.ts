@@ -1,0 +1,72 @@
+/** The heartbeat of a worker carries its metrics. That of a worker of 0.16 is a number. */
+import { emitWarning } from 'node:process';
+
+import { type Tables, textOf } from './tables.js';
+
+export interface WorkerMetrics {
+  readonly running: number;
+  /** The attempts that have succeeded since the worker's start. */
+  readonly succeeded: number;
+  /** The attempts that have failed since the worker's start. */
+  readonly failed: number;
+  /** How long the job that the worker started last had been due. */
+  readonly waitMs: number;
+}
+
+export interface WorkerStats extends WorkerMetrics {
+  /** A random name, which is new at each start of a worker. */
+  readonly name: string;
+}
+
+export const heartbeatMs = 5_000;
+
+/** A heartbeat never grows, so a full store accepts it. */
+const heartbeatLength = 64;
+
+export function encodeHeartbeat(beat: number, { running, succeeded, failed, waitMs }: WorkerMetrics): string {
+  return [beat, running, succeeded, failed, waitMs].join(' ').padEnd(heartbeatLength);
+}
+
+export function workerStatsOf(name: string, heartbeat: number | string): WorkerStats {
+  const [, running = 0, succeeded = 0, failed = 0, waitMs = 0] = String(heartbeat).split(' ').map(Number);
+  return { name, running, succeeded, failed, waitMs };
+}
+
+/** Returns the heartbeats of the living workers by their names. */
+export async function readHeartbeats({ workers, options }: Tables): Promise<Map<string, number | string>> {
+  return new Map(
+    await Array.fromAsync(workers.entries(options.read), ([name, beat]) => [textOf(name), beat] as const),
+  );
+}
+
+export function countOldWorkers(heartbeats: ReadonlyMap<string, number | string>): number {
+  return [...heartbeats.values()].filter((heartbeat) => typeof heartbeat === 'number').length;
+}
+
+type Feature = 'keepResultMs' | 'pause' | 'rate' | 'RateLimitError';
+
+/** Warns once of each feature that is used while a worker of 0.16 is alive. */
+export class OldWorkers {
+  readonly #tables: Tables;
+  /** The monotonic time at which each feature may be checked again. */
+  readonly #nextChecksMs = new Map<Feature, number>();
+
+  constructor(tables: Tables) {
+    this.#tables = tables;
+  }
+
+  /** Never rejects, because the feature takes effect anyway. */
+  async warn(feature: Feature): Promise<void> {
+    const nowMs = this.#tables.ports.clock.monotonicMs();
+    if (nowMs < (this.#nextChecksMs.get(feature) ?? -Infinity)) return;
+    this.#nextChecksMs.set(feature, nowMs + heartbeatMs);
+    if ((await readHeartbeats(this.#tables).then(countOldWorkers, () => 0)) === 0) return;
+    this.#nextChecksMs.set(feature, Infinity);
+    emitWarning(
+      `${this.#tables.prefix} has a worker of release 0.16, which ignores ${feature}; upgrade all workers`,
+      {
+        code: 'KV_QUEUE_OLD_WORKER',
+      },
+    );
+  }
+}

@@ -1,0 +1,96 @@
+/**
+ * The lanes of one priority that want a turn. Workers that meet in a lane waste claims, so each prefers its _own_ lanes, for which
+ * rendezvous hashing ranks it first. It takes another lane if it has nothing else to do, or if that lane is overdue.
+ */
+import type { Lane } from './lane.js';
+import type { Timing } from './timing.js';
+
+/** A lane's distance is 0 if it is own, and grows by one whenever the number of workers before this one doubles. */
+export type Standing = number | 'joined';
+
+/** A lane is overdue once it has waited this many times as long as the own lanes, plus the patience. */
+const overdueFactor = 2;
+
+/** Each further step of distance multiplies that time. So all workers together visit a lane about twice in that time. */
+const distanceFactor = 4;
+
+export class Band {
+  readonly priority: number;
+  /** The lanes whose turn has come, and that are being read. */
+  readonly reading = new Set<Lane>();
+  readonly #timing: Timing;
+  /** The lanes that have just been read, and now get their turn. */
+  readonly #granted = new Set<Lane>();
+  /** Each line has its lanes in the order of their arrival. */
+  readonly #own = new Set<Lane>();
+  readonly #others = new Map<Standing, Set<Lane>>();
+
+  constructor(priority: number, timing: Timing) {
+    this.priority = priority;
+    this.#timing = timing;
+  }
+
+  /** Puts the lane at the end of its line, unless it waits there already, or has been granted its turn. */
+  enqueue(lane: Lane, standing: Standing, atMs: number): void {
+    if (lane.line === this.#granted && lane.hasJob) return;
+    const line = standing === 0 ? this.#own : this.#others.getOrInsertComputed(standing, () => new Set());
+    if (lane.line === line) return;
+    moveTo(lane, line);
+    lane.sinceMs = atMs;
+  }
+
+  grant(lane: Lane): void {
+    moveTo(lane, this.#granted);
+  }
+
+  isGranted(lane: Lane): boolean {
+    return lane.line === this.#granted;
+  }
+
+  /** Returns the lane whose turn it is, or `undefined` if that is the turn of the plain jobs, or of nobody. */
+  next(atMs: number, plainSinceMs: number): Lane | undefined {
+    if (this.#granted.size > 0) return headOf(this.#granted);
+    const own = headOf(this.#own);
+    const ownWaitMs = atMs - Math.min(own?.sinceMs ?? atMs, plainSinceMs);
+    for (const [standing, line] of this.#others) {
+      const lane = headOf(line);
+      if (lane !== undefined && atMs > lane.sinceMs + this.#patienceMs(standing, ownWaitMs)) return lane;
+    }
+    return own !== undefined && own.sinceMs <= plainSinceMs ? own : undefined;
+  }
+
+  /** Returns the lane with which an idle worker should help, or the monotonic time at which there may be one. */
+  nextToJoin(atMs: number): Lane | number {
+    let best: Lane | undefined;
+    let [bestMs, wakeMs] = [Infinity, Infinity];
+    for (const [standing, line] of this.#others) {
+      const lane = headOf(line);
+      if (lane === undefined) continue;
+      const readyMs = lane.sinceMs + (standing === 'joined' ? 0 : standing * this.#timing.headStartMs);
+      const overdueMs = lane.sinceMs + this.#patienceMs(standing, 0);
+      if (readyMs > atMs) wakeMs = Math.min(wakeMs, readyMs);
+      else if (overdueMs < bestMs) [best, bestMs] = [lane, overdueMs];
+    }
+    return best ?? wakeMs;
+  }
+
+  /** Returns the lanes that this worker still leaves to others. */
+  *leftToOthers(): Generator<Lane> {
+    for (const line of this.#others.values()) yield* line;
+  }
+
+  #patienceMs(standing: Standing, ownWaitMs: number): number {
+    const distance = standing === 'joined' ? 1 : standing;
+    return (this.#timing.patienceMs + overdueFactor * ownWaitMs) * distanceFactor ** (distance - 1);
+  }
+}
+
+/** Takes a lane out of its line, and puts it into another one if that is given. */
+export function moveTo(lane: Lane, line: Set<Lane> | undefined): void {
+  lane.line?.delete(lane);
+  lane.line = line?.add(lane);
+}
+
+function headOf(line: ReadonlySet<Lane>): Lane | undefined {
+  return line.size === 0 ? undefined : line.values().next().value;
+}

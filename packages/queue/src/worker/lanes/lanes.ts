@@ -1,0 +1,304 @@
+/**
+ * All lanes that have marks, as one worker knows them. Each lane is in one of these states, and `#review` moves it after every change.
+ *
+ * - _Asleep:_ no mark is due, and a timer may wait for one.
+ * - _Blocked:_ the lane is due, but its group has no slot for it.
+ * - _In line:_ the lane waits in its band for a turn.
+ * - _Reading:_ its turn has come, and it has no job in memory.
+ *
+ * A lane is forgotten once it has no mark and is not open. So memory grows with the groups that have jobs, and not with the jobs.
+ */
+import { markPrefix, placementOf, slotPrefix } from '../../stored/lanes.js';
+import { laneOf, type Mark, withoutLane } from '../../stored/layout.js';
+import { unlessFull } from '../../stored/tables.js';
+import { Sleeper } from '../sleeper.js';
+import { Band, moveTo, type Standing } from './band.js';
+import { Group } from './group.js';
+import { Lane, type LaneContext, type Outcome, retryMs } from './lane.js';
+import { marksMax } from './lane-marks.js';
+import type { LaneJob } from './lane-reader.js';
+import type { Slot } from './slot.js';
+import { Timing } from './timing.js';
+
+export interface LanesOptions extends Omit<LaneContext, 'tidy' | 'timing'> {
+  /** Is called when a lane may have a job to start. */
+  readonly wake: () => void;
+  readonly report: (error: unknown) => void;
+}
+
+export interface LaneTurn {
+  readonly job: LaneJob;
+  readonly slot: Slot | undefined;
+  readonly isOrdered: boolean;
+  /** Frees the slot for the next job. Further calls do nothing. */
+  readonly freeSlot: () => void;
+  readonly leave: (outcome: Outcome) => void;
+}
+
+/** Idle slots and open lanes are checked this often. */
+const tendEveryMs = 25;
+
+/** The timers of the lanes are set again if the store's time is corrected by more than this. */
+const correctionMs = 100;
+
+export class Lanes {
+  /** The bands, the highest priority first. That of priority 0 always exists, because the plain jobs take their turns there. */
+  readonly bands: Band[];
+  readonly #options: LanesOptions;
+  readonly #context: LaneContext;
+  readonly #groups = new Map<string, Group>();
+  /** These maps hold the monotonic time of the last read or job, the oldest first. */
+  readonly #openLanes = new Map<Lane, number>();
+  readonly #idleSlots = new Map<Slot, { readonly group: Group; readonly sinceMs: number }>();
+  readonly #writes = new Set<Promise<void>>();
+  readonly #pauses: Sleeper;
+  #aligned: { readonly others?: readonly string[]; readonly offsetMs: number } = { offsetMs: NaN };
+  #isTending = false;
+
+  constructor(options: LanesOptions) {
+    const timing = new Timing(options.roster);
+    this.#options = options;
+    this.#context = { ...options, timing, tidy: (lane, writing) => this.#tidy(lane, writing) };
+    this.#pauses = new Sleeper(options.tables.ports);
+    this.bands = [new Band(0, timing)];
+  }
+
+  /** Takes a change of a mark or a slot. The value of a key that is gone is `undefined`. */
+  notice(key: string, value: unknown): void {
+    if (key.startsWith(markPrefix)) this.#noticeMark(key.slice(markPrefix.length), value as Mark | undefined);
+    else if (key.startsWith(slotPrefix)) {
+      // The name of a slot has the form of that of a lane.
+      const name = key.slice(slotPrefix.length);
+      const group = this.#groupOf(name);
+      group.noticeSlot(Number(name.slice(group.prefix.length)), value as string | undefined);
+      this.#reviewGroup(group);
+    }
+  }
+
+  /** A new watch does not report the slots that were released before it. */
+  forgetSlots(): void {
+    for (const group of this.#groups.values()) {
+      group.forgetHolders();
+      this.#reviewGroup(group);
+    }
+  }
+
+  /** Returns whether a known mark stands for the job with this key. */
+  covers(key: string): boolean {
+    const lane = this.#find(laneOf(key)!);
+    return lane !== undefined && lane.marks.size > 0 && lane.marks.floor <= withoutLane(key);
+  }
+
+  /** Reviews all lanes if a worker has come or gone, or if the store's time has been corrected. */
+  align(offsetMs: number): void {
+    const { others } = this.#options.roster;
+    if (others === this.#aligned.others && Math.abs(offsetMs - this.#aligned.offsetMs) < correctionMs) return;
+    this.#aligned = { others, offsetMs };
+    for (const group of this.#groups.values()) this.#reviewGroup(group);
+  }
+
+  async read(lane: Lane): Promise<void> {
+    const band = this.#bandOf(lane);
+    const beganMs = this.#monotonicMs();
+    moveTo(lane, band.reading);
+    try {
+      await lane.read();
+      this.#context.timing.noteRead(this.#monotonicMs() - beganMs);
+    } catch (error) {
+      this.#options.report(error);
+    }
+    if (lane.hasJob) band.grant(lane);
+    else moveTo(lane, undefined);
+    this.#keepOpen(lane);
+    this.#reviewGroup(lane.group);
+    this.#options.wake();
+  }
+
+  /** Gives the lane its turn. Returns `undefined` if the limit of its group has been lowered meanwhile. */
+  take(lane: Lane): LaneTurn | undefined {
+    const { group } = lane;
+    const { limit } = group;
+    let slot = limit === Infinity ? undefined : group.takeSlot(limit);
+    moveTo(lane, undefined);
+    if (limit < Infinity && slot === undefined) return undefined;
+    const job = lane.take();
+    if (slot !== undefined) {
+      slot.mayStandIn = job.position < limit;
+      this.#idleSlots.delete(slot);
+    }
+    this.#reviewGroup(group);
+    const freeSlot = (): void => {
+      if (slot !== undefined) this.#letIdle(group, slot);
+      slot = undefined;
+    };
+    return {
+      job,
+      slot,
+      isOrdered: limit === 1,
+      freeSlot: () => {
+        freeSlot();
+        this.#reviewGroup(group);
+      },
+      leave: (outcome) => {
+        freeSlot();
+        lane.leave(job.key, outcome);
+        this.#reviewGroup(group);
+      },
+    };
+  }
+
+  /** Releases the idle slots, and resolves once all writes have ended. */
+  async stop(): Promise<void> {
+    this.#pauses.stop();
+    for (const group of this.#groups.values()) for (const lane of group.lanes) lane.cancelTimer?.();
+    for (const [slot, { group }] of this.#idleSlots) this.#release(group, slot);
+    await Promise.all(this.#writes);
+  }
+
+  #noticeMark(key: string, mark: Mark | undefined): void {
+    const name = laneOf(key)!;
+    const lane = this.#find(name) ?? (mark && this.#create(name));
+    if (lane === undefined) return;
+    if (mark === undefined) lane.marks.forget(withoutLane(key));
+    else lane.notice(withoutLane(key), mark);
+    const { size } = lane.marks;
+    if (mark !== undefined && size > marksMax && size > marksMax * (this.#rankFor(lane.group) + 1))
+      this.#tidy(
+        lane,
+        lane.marks.fold(() => this.#pauses.isStopped()),
+      );
+    this.#reviewGroup(lane.group);
+  }
+
+  #reviewGroup(group: Group): void {
+    if (this.#pauses.isStopped()) return;
+    for (const lane of group.lanes) this.#review(lane);
+    if (group.isUnused && this.#groups.get(group.prefix) === group) this.#groups.delete(group.prefix);
+  }
+
+  #review(lane: Lane): void {
+    if (lane.isReading) return;
+    const { tables, wake } = this.#options;
+    const { group, dueMs } = lane;
+    const nowMs = tables.time.nowMs();
+    lane.cancelTimer?.();
+    lane.cancelTimer = undefined;
+    if (dueMs <= nowMs && group.hasRoomFor(lane, nowMs)) {
+      this.#bandOf(lane).enqueue(lane, this.#standingOf(lane), this.#monotonicMs());
+      wake();
+      return;
+    }
+    moveTo(lane, undefined);
+    if (lane.isUnused) group.lanes = group.lanes.filter((other) => other !== lane);
+    else if (dueMs > nowMs && dueMs < Infinity)
+      lane.cancelTimer = tables.ports.timers.after(Math.ceil(dueMs - nowMs), () => this.#reviewGroup(group));
+  }
+
+  /** A lane that another worker is known to serve is one step further away. */
+  #standingOf({ group, isShared }: Lane): Standing {
+    const rank = this.#rankFor(group);
+    if (rank === 0) return 0;
+    if (group.isJoined) return 'joined';
+    return Math.ceil(Math.log2(rank + 1)) + Number(isShared || group.isHeldByOthers);
+  }
+
+  #rankFor(group: Group): number {
+    return this.#options.roster.rankFor(group.prefix);
+  }
+
+  #keepOpen(lane: Lane): void {
+    this.#openLanes.delete(lane);
+    this.#openLanes.set(lane, this.#monotonicMs());
+    void this.#tend();
+  }
+
+  #letIdle(group: Group, slot: Slot): void {
+    // A slot that was refused stays out of use for a while, because the watch may not have reported its holder yet.
+    slot.state = slot.endsAtMs === -Infinity ? 'unusable' : 'idle';
+    this.#idleSlots.set(slot, { group, sinceMs: this.#monotonicMs() });
+    void this.#tend();
+  }
+
+  async #tend(): Promise<void> {
+    if (this.#isTending) return;
+    this.#isTending = true;
+    while (this.#openLanes.size + this.#idleSlots.size > 0) {
+      await this.#pauses.sleep(tendEveryMs);
+      if (this.#pauses.isStopped()) return;
+      const { lingerMs, staleMs } = this.#context.timing;
+      const atMs = this.#monotonicMs();
+      for (const [slot, { group, sinceMs }] of this.#idleSlots) {
+        if (atMs - sinceMs < lingerMs) break;
+        this.#release(group, slot);
+      }
+      for (const [lane, readAtMs] of this.#openLanes) {
+        if (atMs - readAtMs < staleMs) break;
+        if (lane.close()) this.#openLanes.delete(lane);
+        else this.#keepOpen(lane);
+        this.#reviewGroup(lane.group);
+      }
+    }
+    this.#isTending = false;
+  }
+
+  #release(group: Group, slot: Slot): void {
+    this.#idleSlots.delete(slot);
+    this.#track(
+      group,
+      slot.release().finally(() => group.dropSlot(slot)),
+    );
+    this.#reviewGroup(group);
+  }
+
+  #tidy(lane: Lane, writing: Promise<void>): void {
+    const readAgain = (error: unknown): never => {
+      lane.marks.readAgainAt(this.#options.tables.time.nowMs() + retryMs);
+      throw error;
+    };
+    this.#track(lane.group, writing.catch(unlessFull).catch(readAgain));
+  }
+
+  #track(group: Group, writing: Promise<void>): void {
+    const tracked = writing.catch(this.#options.report).finally(() => {
+      this.#writes.delete(tracked);
+      this.#reviewGroup(group);
+    });
+    this.#writes.add(tracked);
+  }
+
+  #find(name: string): Lane | undefined {
+    return this.#groups.get(groupPrefixOf(name))?.lanes.find((lane) => lane.name === name);
+  }
+
+  #create(name: string): Lane {
+    const group = this.#groupOf(name);
+    const lane = new Lane(this.#context, name, group);
+    group.lanes = [...group.lanes, lane].toSorted((a, b) => b.priority - a.priority);
+    return lane;
+  }
+
+  #groupOf(lane: string): Group {
+    return this.#groups.getOrInsertComputed(
+      groupPrefixOf(lane),
+      (prefix) => new Group(this.#context, prefix, placementOf(lane).group),
+    );
+  }
+
+  #bandOf({ priority }: Lane): Band {
+    let band = this.bands.find((other) => other.priority === priority);
+    if (band === undefined) {
+      band = new Band(priority, this.#context.timing);
+      this.bands.push(band);
+      this.bands.sort((a, b) => b.priority - a.priority);
+    }
+    return band;
+  }
+
+  #monotonicMs(): number {
+    return this.#options.tables.ports.clock.monotonicMs();
+  }
+}
+
+function groupPrefixOf(lane: string): string {
+  return lane.startsWith(':') ? lane : lane.slice(0, lane.indexOf(':') + 1);
+}
