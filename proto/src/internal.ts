@@ -41,6 +41,7 @@ export {
 export { SampleRequest, SampleResponse } from './gen/kv/internal/v1/sample.js';
 export {
   KeyState,
+  RecallResponse,
   TraceRequest,
   TraceResponse,
   TransactionId,

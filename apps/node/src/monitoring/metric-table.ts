@@ -192,6 +192,17 @@ export const metricTable: Readonly<Record<string, Plain | Labelled>> = {
   kv_log_syncs_total: ['Counts the syncs of the log to disk.', (f) => f.engine.syncs],
   kv_checkpoint_bytes: ['The size of the latest checkpoint.', (f) => f.engine.snapshotBytes],
 
+  kv_writes_by_path_total: [
+    'Counts puts and deletes by their path. `fast` takes one round, and `ticket` two. `two-owners` went straight to two replicas, at quorum or with a ticket. `declined` and `recovered` left the fast path after a race or a lost answer.',
+    ({ coordinator: c }) => ({
+      fast: c.fastWrites,
+      ticket: c.ticketWrites,
+      'two-owners': c.twoOwnerWrites,
+      declined: c.declinedWrites,
+      recovered: c.recoveredWrites,
+    }),
+    'path',
+  ],
   kv_write_conflicts_total: [
     'Counts the writes that needed a second timestamp.',
     (f) => f.coordinator.conflicts,

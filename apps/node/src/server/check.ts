@@ -1,16 +1,18 @@
 /** Answers a client's check with the facts by which it chooses nodes (protocol rule *Node health*). The status has them too. */
 import type { HybridLogicalClock } from '@kv/hlc';
 import type { CheckRequest, CheckResponse } from '@kv/proto';
-import type { Health } from '@kv/replication';
+import type { Health, Submissions } from '@kv/replication';
 
-import { crowdedChecks, crowdedWindowMs } from '../limits.js';
+import { checkReserveMsMax, crowdedChecks, crowdedWindowMs } from '../limits.js';
 import type { PeerStates } from '../membership/liveness/peer-state.js';
 import type { ViewKeeper } from '../membership/views/view-keeper.js';
-import type { Clock } from '../ports.js';
+import type { Clock, Timers } from '../ports.js';
 
 export interface CheckPorts {
   readonly hlc: HybridLogicalClock;
   readonly clock: Clock;
+  readonly timers: Timers;
+  readonly submit: Pick<Submissions, 'reserveAfterPause'>;
   readonly views: ViewKeeper;
   readonly health: Health;
   readonly peerStates: PeerStates;
@@ -35,6 +37,22 @@ export function createCheck(ports: CheckPorts): (request: CheckRequest) => Check
       crowded: countCheck() > crowdedChecks || undefined,
     };
   };
+}
+
+/** Reserves a version for a client that has not written lately (protocol rule *Fast path*). A slow disk must not make the check late. */
+export async function reserveForCheck({
+  clock,
+  timers,
+  submit,
+}: CheckPorts): Promise<Pick<CheckResponse, 'reserved' | 'waitedMs'>> {
+  const beganAtMs = clock.monotonicMs();
+  const { promise, resolve } = Promise.withResolvers<CheckResponse['reserved']>();
+  const giveUp = (): void => resolve(undefined);
+  const cancelTimer = timers.after(checkReserveMsMax, giveUp);
+  submit.reserveAfterPause().then(resolve, giveUp);
+  const reserved = await promise;
+  cancelTimer();
+  return { reserved, waitedMs: clock.monotonicMs() - beganAtMs };
 }
 
 function unreachableOf({ views, peerStates }: CheckPorts): CheckResponse['unreachable'] {

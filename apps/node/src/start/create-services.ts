@@ -49,7 +49,18 @@ export function createServices(options: NodeOptions, ports: NodePorts, sources: 
   const cluster = {
     ...createClusterService(
       { identity, durability, version: softwareVersion() },
-      { ...parts, changes, clock, members, isServing, vitals, explain, audit },
+      {
+        ...parts,
+        submit: coordinator.submit,
+        changes,
+        clock,
+        timers,
+        members,
+        isServing,
+        vitals,
+        explain,
+        audit,
+      },
     ),
     ...createUsageService({ ...parts, sampler, members, timers }),
   };

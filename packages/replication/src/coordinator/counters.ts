@@ -3,6 +3,13 @@ const zeros = {
   conflicts: 0,
   /** Second rounds begun with a new timestamp (rule *Second round*). */
   secondRounds: 0,
+  /** Writes by their path (rules *Fast path* and *Tickets*). A write that was declined or recovered may then count as one with a ticket. */
+  fastWrites: 0,
+  declinedWrites: 0,
+  recoveredWrites: 0,
+  ticketWrites: 0,
+  /** Writes that a client has sent to this member and a second owner, counted by the first of the two (rule *Two-owner writes*). */
+  twoOwnerWrites: 0,
   /** Counts the tickets that were issued after a quorum was asked (rule *Tickets*). */
   reservations: 0,
   /** Timestamps that the drift bound or the clock fence refused (rules *Excess drift* and *Clocks*). */

@@ -139,7 +139,7 @@ export class TimestampBounds {
     if (timestamp > (this.#abandoned.get(name) ?? 0)) this.#abandoned.delete(name);
   }
 
-  /** Keeps a version that a node has reserved, for one later write that goes to two owners directly (rule *Two-owner writes*). */
+  /** Keeps a version that a node has reserved, for one later write (rules *Two-owner writes* and *Fast path*). */
   reserve(version: Version | undefined, nowMs: number): void {
     if (version === undefined || !isTimestamp(version.timestamp)) return;
     const reserved = this.#reserved;

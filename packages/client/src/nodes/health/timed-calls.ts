@@ -24,9 +24,9 @@ export class TimedCalls {
   async check(contact: Contact, request: CheckRequest): Promise<CheckResponse> {
     const { endpoint, connection, member, queue } = contact;
     const isDirect = member.health?.cluster.addresses.includes(endpoint) === true;
-    const response = await this.run<CheckResponse>(contact, (call) =>
-      isDirect && connection.check ? connection.check(request, call) : connection.status(request, call),
-    );
+    const ask = (call: CallOptions): Promise<CheckResponse> =>
+      isDirect && connection.check ? connection.check(request, call) : connection.status(request, call);
+    const response = await this.run(contact, ask, ({ waitedMs = 0 }) => waitedMs);
     if (response.crowded === true) {
       this.#client.crowdedAtMs = queue.nowMs();
       member.roundTrip.rest(queue.nowMs());
@@ -38,10 +38,13 @@ export class TimedCalls {
    * A call that waits behind large values gets more time for as long as its connection moves. So does one whose connection was only just
    * made, which takes up to three round trips. While nodes refuse work, a call gets twice the time, because load alone can delay it
    * by a second.
+   *
+   * @param waitedMsOf Returns how long the node has held its answer back, which is no part of the round trip.
    */
   async run<T>(
     { connection, queue, member }: Contact,
     call: (options: CallOptions) => Promise<T>,
+    waitedMsOf?: (response: T) => number,
   ): Promise<T> {
     const controller = new AbortController();
     const { signal } = controller;
@@ -67,7 +70,7 @@ export class TimedCalls {
         call({ signal, timeoutMs: contactTimeoutMs }).then(resolve, reject);
       });
       const nowMs = queue.nowMs();
-      const callMs = nowMs - beganAtMs;
+      const callMs = Math.max(0, nowMs - beganAtMs - (waitedMsOf?.(response) ?? 0));
       const ownDelayMs = nowMs - this.#client.busyAtMs < congestedMs ? statusOverdueMs : 0;
       const isBusy = callMs < ownDelayMs + Math.max(backlogMs, queue.backlogMs(nowMs));
       member.roundTrip.observeCall(callMs, { isBusy });

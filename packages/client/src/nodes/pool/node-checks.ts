@@ -10,7 +10,7 @@
  * Without watches, an idle client sends nothing, and a busy client of a healthy cluster sends nothing but its operations, unless it prefers
  * some nodes (`distance-checks.ts`).
  */
-import type { CheckResponse } from '@kv/proto';
+import type { CheckRequest, CheckResponse } from '@kv/proto';
 
 import { contactTimeoutMs, heardMsMax, lateCheckMs, statusOverdueMs } from '../../limits/health.js';
 import type { TimePorts } from '../../ports.js';
@@ -71,18 +71,23 @@ export class NodeChecks {
    * Resolves once the node has answered, has failed, or is overdue. An overdue node gets no operations until it answers. Never rejects.
    *
    * @param probe makes the node probe its peers and its disk, so that a later check gets a fresh verdict
+   * @param reserve asks for a version for the write that waits (protocol rule *Fast path*)
    * @param roundBeganAtMs is set if this check follows an overdue one, and tells when the first of them began
    */
   check(
     contact: Contact,
-    { probe, roundBeganAtMs }: { readonly probe: boolean; readonly roundBeganAtMs?: number },
+    {
+      probe,
+      reserve,
+      roundBeganAtMs,
+    }: CheckRequest & { readonly probe: boolean; readonly roundBeganAtMs?: number },
   ): Promise<void> {
     const { member } = contact;
     const running = this.#running.get(member);
     if (running !== undefined) return running.awaited;
     const { clock, timers } = this.#ports;
     const beganAtMs = clock.monotonicMs();
-    const ended = this.#ask(contact, { probe, beganAtMs });
+    const ended = this.#ask(contact, { probe, reserve, beganAtMs });
     const check: Check = {
       isAwaited: true,
       ended,
@@ -155,17 +160,18 @@ export class NodeChecks {
 
   async #ask(
     contact: Contact,
-    { probe, beganAtMs }: { readonly probe: boolean; readonly beganAtMs: number },
+    { probe, reserve, beganAtMs }: CheckRequest & { readonly probe: boolean; readonly beganAtMs: number },
   ): Promise<void> {
     const { endpoints, timestamps, listener, clock } = this.#ports;
     const { member } = contact;
     const delayedBeforeMs = listener.loopDelaysMs(beganAtMs);
     try {
-      const status = await this.#calls.check(contact, { probe });
+      const status = await this.#calls.check(contact, { probe, reserve });
       member.heardAtMs = clock.monotonicMs();
       if (member.heardAtMs - beganAtMs > lateCheckMs + member.roundTrip.allowanceMs / 2)
         member.caughtUpAtMs = member.heardAtMs;
       if (status.serving) timestamps.observe(member.clock, status.serverTime, member.heardAtMs, beganAtMs);
+      timestamps.reserve(status.reserved, member.heardAtMs);
       if (status.sick === true) this.#leave(contact, unwell);
       if (!probe) return;
       this.#leaveUnreachable(status);

@@ -1,0 +1,83 @@
+/**
+ * Decides which writes at LINEARIZABLE skip the round for their ticket (protocol rule *Fast path*). Such a write proposes a version that a
+ * node has reserved in advance, and the owners check that version while they store it. Times are by the monotonic clock.
+ */
+import { physicalMs, plusMs, type Timestamp } from '@kv/hlc';
+import type { Version } from '@kv/proto';
+
+import { timestampWindowMs, ttlMsMax } from '../../limits.js';
+import { fastPathBytesMax, twoOwnersOperationsMax, twoOwnersTimeoutMs } from '../../limits/routing.js';
+import type { TimestampBounds } from '../../nodes/estimates/timestamp-bounds.js';
+import type { Contact } from '../../nodes/health/member.js';
+import type { NodeChecks } from '../../nodes/pool/node-checks.js';
+import type { Routed, Router } from '../../nodes/routing/router.js';
+import { CircuitBreaker } from './circuit-breaker.js';
+
+interface FastPathPorts {
+  readonly router: Router;
+  readonly checks: NodeChecks;
+  readonly timestamps: TimestampBounds;
+}
+
+/** What a write with a time to live has to add to its proposed version. */
+export interface ProposedLifetime {
+  /** Nodes count the time to live from the version, so it has to be longer by this age. */
+  readonly ageMs: number;
+  /** A node whose time is beyond this declines the put, because the age may be wrong. */
+  readonly arrivesBy: Timestamp;
+}
+
+export class FastPath {
+  readonly #ports: FastPathPorts;
+  readonly #breaker = new CircuitBreaker();
+
+  constructor(ports: FastPathPorts) {
+    this.#ports = ports;
+  }
+
+  /** Whether the cluster takes proposed versions, so that a write should bring one back for the next. */
+  get isOffered(): boolean {
+    return this.#ports.router.hasFastPath;
+  }
+
+  /** Returns the version for a write that is about to leave, or `undefined` if it has to ask for a ticket. */
+  versionFor({ key, slot, bytes }: Routed & { readonly bytes: number }, nowMs: number): Version | undefined {
+    if (!this.isOffered || slot < 0 || bytes > fastPathBytesMax) return undefined;
+    return this.#breaker.allows(nowMs) ? this.#ports.timestamps.takeReserved(key, nowMs) : undefined;
+  }
+
+  /** Returns `undefined` if the age would take the time to live over its limit. */
+  lifetimeFrom(
+    { timestamp }: Version,
+    ttlMs: number,
+    { member }: Contact,
+    nowMs: number,
+  ): ProposedLifetime | undefined {
+    // The estimate of a node's time is behind by the way of its answers, and both are rounded down.
+    const lagMs = Math.ceil((member.roundTrip.ms ?? 0) / 2) + 1;
+    const nodeTime = plusMs(this.#ports.timestamps.serverTime(nowMs, member.clock), lagMs);
+    const ageMs = Math.max(0, physicalMs(nodeTime) - physicalMs(timestamp as Timestamp));
+    return ttlMs + ageMs > ttlMsMax ? undefined : { ageMs, arrivesBy: plusMs(nodeTime, timestampWindowMs) };
+  }
+
+  /**
+   * Returns how long the coordinator of a lone write may take. Two owners would have shown a frozen node within about that time.
+   * Returns `undefined` if many operations are in flight, since load then explains a delay better.
+   */
+  limitMs({ member }: Contact, latencyMs: number): number | undefined {
+    const { router } = this.#ports;
+    if (router.underWay > twoOwnersOperationsMax || !router.hasAlternatives) return undefined;
+    return twoOwnersTimeoutMs + 2 * latencyMs + member.roundTrip.allowanceMs;
+  }
+
+  /** Records that a proposal has cost a round in vain. */
+  failed(nowMs: number): void {
+    this.#breaker.failed(nowMs);
+  }
+
+  /** Records that a coordinator has missed `limitMs`. It is not blamed, since it may only wait for its disk. */
+  timedOut(contact: Contact, nowMs: number): void {
+    this.#breaker.open(nowMs);
+    this.#ports.checks.passOver(contact);
+  }
+}
