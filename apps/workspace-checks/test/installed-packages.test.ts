@@ -264,6 +264,7 @@ describe('an application with the tarball', () => {
     'cache.mjs',
     'cache-aside.mjs',
     'rate-limiter.mjs',
+    'resumable-stream.mjs',
     'idempotency-key.mjs',
     'leader-election.mjs',
     'feature-flags.mjs',
