@@ -94,7 +94,7 @@ export function unreadable<K extends AnyEncoding>(
   return withKey(new KvError(code, `${message}; ${advice}`, { cause }), keyFieldsOf(keys, stored));
 }
 
-/** Returns when a version was issued, by the clock of the node that issued it. */
+/** Returns when a version was issued, by the clock of the node that issued it. That can be a second before its put or delete began. */
 export function versionDate({ timestamp }: Version): Date {
   return toDate(timestamp);
 }

@@ -1,0 +1,171 @@
+/** What an application sees of the fast path. The profiles judge its safety under faults. */
+import { describe, expect, it } from '@jest/globals';
+import { type KvClient, versionDate } from '@kv/client';
+
+import { SceneCluster } from '../src/scenes/scene-cluster.js';
+import { layouts } from '../src/scenes/scenes.js';
+
+const range = (length: number) => Array.from({ length }, (_, index) => index);
+
+interface Scene {
+  readonly kv: KvClient;
+  readonly other: KvClient;
+  readonly cluster: SceneCluster;
+  readonly sleep: (ms: number) => Promise<void>;
+  /** Returns the virtual time that the call has taken. */
+  readonly timed: (call: () => Promise<unknown>) => Promise<number>;
+  /** Returns how many writes of the call were fast, and how many were declined. */
+  readonly paths: (call: () => Promise<unknown>) => Promise<{ fast: number; declined: number }>;
+}
+
+function play<T>(
+  scenario: (scene: Scene) => Promise<T>,
+  { layout = layouts.lan, syncMs = 1 } = {},
+): Promise<T> {
+  const cluster = new SceneCluster({ layout, seed: 1, partitions: 16 });
+  const { world, machines } = cluster;
+  const total = (name: 'fastWrites' | 'declinedWrites') =>
+    machines.reduce((sum, { node }) => sum + (node?.coordinator.counters()[name] ?? 0), 0);
+  const paths = async (call: () => Promise<unknown>) => {
+    const before = { fast: total('fastWrites'), declined: total('declinedWrites') };
+    await call();
+    return { fast: total('fastWrites') - before.fast, declined: total('declinedWrites') - before.declined };
+  };
+  const timed = async (call: () => Promise<unknown>) => {
+    const beganAtMs = world.nowMs;
+    await call();
+    return world.nowMs - beganAtMs;
+  };
+  return world.run(async () => {
+    await Promise.all(machines.map((machine) => cluster.start(machine)));
+    for (const { disk } of machines) disk.trouble.syncDelayMs = syncMs;
+    await world.sleep(2_000);
+    const [kv, other] = [cluster.connect('near', {}), cluster.connect('near', {})];
+    for (const turn of range(8))
+      await Promise.all([kv.put(`one/${turn}`, ''), other.put(`other/${turn}`, '')]);
+    return scenario({ kv, other, cluster, sleep: (ms) => world.sleep(ms), timed, paths });
+  });
+}
+
+describe('a default write', () => {
+  it('takes the fast path, and returns the previous value', () =>
+    play(async ({ kv, paths }) => {
+      const taken = await paths(async () => {
+        expect(await kv.put('key', 'first')).toMatchObject({ previous: undefined });
+        expect(await kv.put('key', 'second')).toMatchObject({ previous: 'first' });
+        expect(await kv.delete('key')).toMatchObject({ previous: 'second' });
+      });
+      expect(taken).toEqual({ fast: 3, declined: 0 });
+    }));
+
+  it('takes as long between regions as one at quorum', () =>
+    play(
+      async ({ kv, timed }) => {
+        const atQuorumMs = await timed(() => kv.put('at quorum', '', { consistency: 'quorum' }));
+        expect(await timed(() => kv.put('key', ''))).toBeLessThan(1.1 * atQuorumMs);
+      },
+      { layout: layouts.regions },
+    ));
+
+  it('gets its version from a health check if its client seldom writes', () =>
+    play(async ({ kv, sleep, paths }) => {
+      for (const pauseMs of [3_000, 10_000, 60_000]) {
+        await sleep(pauseMs);
+        expect(await paths(() => kv.put('key', ''))).toEqual({ fast: 1, declined: 0 });
+      }
+    }));
+
+  it('asks for a ticket if the disk is too slow for that health check to bring a version', () =>
+    play(
+      async ({ kv, sleep, paths }) => {
+        await sleep(60_000);
+        expect(await paths(() => kv.put('key', 'late'))).toEqual({ fast: 0, declined: 0 });
+        expect(await kv.get('key')).toBe('late');
+      },
+      { syncMs: 40 },
+    ));
+
+  it('asks for a ticket if its value is above 16 KiB', () =>
+    play(async ({ kv, paths }) => {
+      expect(await paths(() => kv.put('key', 'v'.repeat(17_000)))).toEqual({ fast: 0, declined: 0 });
+    }));
+
+  it('lies above a write that another client has made since its version was reserved', () =>
+    play(async ({ kv, other, sleep, paths }) => {
+      await sleep(100);
+      await other.put('warm', '');
+      await other.put('key', 'earlier');
+      const taken = await paths(async () => {
+        expect(await kv.put('key', 'later')).toMatchObject({ previous: 'earlier' });
+      });
+      expect(taken).toEqual({ fast: 0, declined: 1 });
+      expect(await other.get('key')).toBe('later');
+    }));
+
+  it('is sent as an update at once if its key has just had one', () =>
+    play(async ({ kv, other, cluster, paths }) => {
+      const tickets = () => cluster.machines.map(({ node }) => node!.coordinator.counters().reservations);
+      await other.increment('key');
+      const before = tickets();
+      expect(await paths(() => kv.put('key', '7'))).toEqual({ fast: 0, declined: 1 });
+      expect(tickets()).toEqual(before);
+      expect(await other.increment('key')).toBe(8);
+    }));
+
+  it('of putMany takes the fast path once an earlier call has brought the versions', () =>
+    play(async ({ kv, paths }) => {
+      const entries = range(200).map((index) => ({ key: `many/${index}`, value: '' }));
+      await kv.putMany(entries);
+      expect(await paths(() => kv.putMany(entries))).toEqual({ fast: 200, declined: 0 });
+    }));
+});
+
+describe.each(['lan', 'regions'] as const)('with a version that is most of a second old (%s)', (name) => {
+  const layout = layouts[name];
+
+  it('a time to live counts from the put', () =>
+    play(
+      async ({ kv, cluster, sleep, paths }) => {
+        await sleep(800);
+        const nowMs = () => cluster.machines[0]!.clock.nowMs();
+        const beganAtMs = nowMs();
+        expect(await paths(() => kv.put('key', '', { ttlMs: 5_000 }))).toMatchObject({ fast: 1 });
+        const endedAtMs = nowMs();
+        const { expiresAtMs, version } = (await kv.getEntry('key'))!;
+        expect(versionDate(version).getTime()).toBeLessThan(beganAtMs - 700);
+        expect(expiresAtMs).toBeGreaterThanOrEqual(Math.floor(beganAtMs) + 5_000);
+        expect(expiresAtMs).toBeLessThanOrEqual(endedAtMs + 5_002);
+      },
+      { layout },
+    ));
+
+  it('a put does not return a value that has expired meanwhile', () =>
+    play(
+      async ({ kv, sleep, paths }) => {
+        await kv.put('key', 'short-lived', { ttlMs: 400 });
+        await sleep(600);
+        const taken = await paths(async () => {
+          expect(await kv.put('key', '')).toMatchObject({ previous: undefined });
+        });
+        expect(taken).toMatchObject({ fast: 1 });
+      },
+      { layout },
+    ));
+});
+
+describe.each([
+  { fault: 'is killed', boundMs: 100 },
+  { fault: 'freezes', boundMs: 150 },
+])('when a node $fault', ({ fault, boundMs }) => {
+  it.each(range(3))('no racing put fails or waits long, with node %i', (index) =>
+    play(async ({ kv, other, cluster, sleep, timed }) => {
+      const machine = cluster.machines[index]!;
+      const striking = sleep(20).then(() => (fault === 'freezes' ? machine.pause(5_000) : machine.kill()));
+      const race = async (client: KvClient) => {
+        for (const turn of range(20))
+          expect(await timed(() => client.put('hot', `${turn}`))).toBeLessThan(boundMs);
+      };
+      await Promise.all([race(kv), race(other), striking]);
+    }),
+  );
+});
