@@ -2,13 +2,14 @@
  * The rates of this checkout divided by those of another one. Each has its own nodes and its own process for the clients, and must
  * be built. A ratio is the median of many short turns, since a machine's speed changes from second to second.
  *
- *     node benchmarks/release/against.bench.mjs OTHER_CHECKOUT [--loads LIST] [--durability interval] [--nodes 3] [--turns 21] [--control] [--zone] [--consistency LEVEL] [--no-tcp-frames]
+ *     node benchmarks/release/against.bench.mjs OTHER_CHECKOUT [--loads LIST] [--durability interval] [--nodes 3] [--turns 21] [--control] [--zone] [--consistency LEVEL] [--other-consistency LEVEL] [--no-tcp-frames]
  *
  * A load is `WORKLOAD[:zipf]@IN_FLIGHT[/CLIENTS]`, such as `get@10/10` or `mixed:zipf@256`. With `--ttl-ms` the values expire.
  * `--loads atomic` stands for five loads of updates and transactions. On Linux these also compare the CPU time of the busiest node,
  * which limits the rate once each node has a machine of its own. `--control` adds a second cluster of the other checkout, whose ratio
  * to the first shows the noise. `--zone` puts each node of this checkout into a zone of its own, and the clients of plain loads into the first.
  * Each checkout uses its own default level, unless `--consistency` names one for the plain loads of both.
+ * `--other-consistency` names one for the other checkout alone, so with `.` as that checkout it compares two levels.
  * `--no-tcp-frames` turns frame sockets off in the other checkout's nodes, and in its clients of plain loads.
  *
  * @quick --loads mixed@8 --turns 3 --run-in-ms 500
@@ -44,6 +45,7 @@ const { values: options, positionals } = parseArgs({
     'run-in-ms': text('4000'),
     'ttl-ms': { type: 'string' },
     consistency: { type: 'string' },
+    'other-consistency': { type: 'string' },
     control: { type: 'boolean' },
     zone: { type: 'boolean' },
     'no-tcp-frames': { type: 'boolean' },
@@ -64,7 +66,11 @@ async function compare() {
   }
   const hasGateway = loads.some(([, { workload }]) => gatewayWorkloads.includes(workload));
   const openOther = () =>
-    open(resolve(positionals[0]), { hasGateway, lacksTcpFrames: options['no-tcp-frames'] });
+    open(resolve(positionals[0]), {
+      hasGateway,
+      lacksTcpFrames: options['no-tcp-frames'],
+      consistency: options['other-consistency'],
+    });
   const sides = [
     await open(resolve(import.meta.dirname, '../..'), { hasGateway, hasZones: options.zone }),
     await openOther(),
@@ -140,7 +146,7 @@ async function startCluster(root, { hasZones, lacksTcpFrames }) {
   return { nodes, endpoints: nodes.map(({ address }) => address), stop };
 }
 
-async function open(root, { hasGateway, hasZones, lacksTcpFrames }) {
+async function open(root, { hasGateway, hasZones, lacksTcpFrames, consistency = options.consistency }) {
   const cluster = await startCluster(root, { hasZones, lacksTcpFrames });
   const gateway = hasGateway ? await startGateway(root, cluster.endpoints) : undefined;
   const worker = startWorker(new URL(import.meta.url));
@@ -149,7 +155,7 @@ async function open(root, { hasGateway, hasZones, lacksTcpFrames }) {
     endpoints: cluster.endpoints,
     clientOptions: {
       zone: hasZones ? 'node1' : undefined,
-      consistency: options.consistency,
+      consistency,
       tcpFrames: lacksTcpFrames ? false : undefined,
     },
     gatewayPort: gateway?.port,
