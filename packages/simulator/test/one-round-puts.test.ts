@@ -90,6 +90,17 @@ describe('a default write', () => {
       expect(await paths(() => kv.put('key', 'v'.repeat(17_000)))).toEqual({ fast: 0, declined: 0 });
     }));
 
+  it('waits for only one sync while the third replica is down', () =>
+    play(
+      async ({ kv, cluster, sleep, timed }) => {
+        await cluster.machines[2]!.kill();
+        await sleep(3_000);
+        for (const turn of range(3)) await kv.put(`warm/${turn}`, '');
+        expect(await timed(() => kv.put('key', ''))).toBeLessThan(25);
+      },
+      { syncMs: 20 },
+    ));
+
   it('lies above a write that another client has made since its version was reserved', () =>
     play(async ({ kv, other, sleep, paths }) => {
       await sleep(100);

@@ -139,13 +139,16 @@ export class TimestampBounds {
     if (timestamp > (this.#abandoned.get(name) ?? 0)) this.#abandoned.delete(name);
   }
 
-  /** Keeps a version that a node has reserved, for one later write (rules *Two-owner writes* and *Fast path*). */
-  reserve(version: Version | undefined, nowMs: number): void {
+  /**
+   * Keeps a version that a node has reserved, for one later write (rules *Two-owner writes* and *Fast path*). Its age counts from the
+   * request, because the answer may have waited while this process was busy.
+   */
+  reserve(version: Version | undefined, askedAtMs: number): void {
     if (version === undefined || !isTimestamp(version.timestamp)) return;
     const reserved = this.#reserved;
     let place = reserved.length;
     while (place > 0 && reserved[place - 1]!.version.timestamp > version.timestamp) place -= 1;
-    reserved.splice(place, 0, { version, untilMs: nowMs + reservedKeptMs });
+    reserved.splice(place, 0, { version, untilMs: askedAtMs + reservedKeptMs });
     if (reserved.length > reservedVersionsMax) reserved.shift();
   }
 

@@ -171,7 +171,7 @@ export class NodeChecks {
       if (member.heardAtMs - beganAtMs > lateCheckMs + member.roundTrip.allowanceMs / 2)
         member.caughtUpAtMs = member.heardAtMs;
       if (status.serving) timestamps.observe(member.clock, status.serverTime, member.heardAtMs, beganAtMs);
-      timestamps.reserve(status.reserved, member.heardAtMs);
+      timestamps.reserve(status.reserved, beganAtMs);
       if (status.sick === true) this.#leave(contact, unwell);
       if (!probe) return;
       this.#leaveUnreachable(status);

@@ -2,11 +2,11 @@
  * Decides which writes at LINEARIZABLE skip the round for their ticket (protocol rule *Fast path*). Such a write proposes a version that a
  * node has reserved in advance, and the owners check that version while they store it. Times are by the monotonic clock.
  */
-import { physicalMs, plusMs, type Timestamp } from '@kv/hlc';
+import { physicalMs, type Timestamp, timestampOf } from '@kv/hlc';
 import type { Version } from '@kv/proto';
 
 import { timestampWindowMs, ttlMsMax } from '../../limits.js';
-import { fastPathBytesMax, twoOwnersOperationsMax, twoOwnersTimeoutMs } from '../../limits/routing.js';
+import { twoOwnersOperationsMax, twoOwnersTimeoutMs } from '../../limits/routing.js';
 import type { TimestampBounds } from '../../nodes/estimates/timestamp-bounds.js';
 import type { Contact } from '../../nodes/health/member.js';
 import type { NodeChecks } from '../../nodes/pool/node-checks.js';
@@ -41,23 +41,23 @@ export class FastPath {
   }
 
   /** Returns the version for a write that is about to leave, or `undefined` if it has to ask for a ticket. */
-  versionFor({ key, slot, bytes }: Routed & { readonly bytes: number }, nowMs: number): Version | undefined {
-    if (!this.isOffered || slot < 0 || bytes > fastPathBytesMax) return undefined;
+  versionFor({ key, slot }: Routed, nowMs: number): Version | undefined {
+    if (!this.isOffered || slot < 0) return undefined;
     return this.#breaker.allows(nowMs) ? this.#ports.timestamps.takeReserved(key, nowMs) : undefined;
   }
 
-  /** Returns `undefined` if the age would take the time to live over its limit. */
+  /** Returns `undefined` if the age is not known, or would take the time to live over its limit. */
   lifetimeFrom(
     { timestamp }: Version,
     ttlMs: number,
     { member }: Contact,
     nowMs: number,
   ): ProposedLifetime | undefined {
-    // The estimate of a node's time is behind by the way of its answers, and both are rounded down.
-    const lagMs = Math.ceil((member.roundTrip.ms ?? 0) / 2) + 1;
-    const nodeTime = plusMs(this.#ports.timestamps.serverTime(nowMs, member.clock), lagMs);
-    const ageMs = Math.max(0, physicalMs(nodeTime) - physicalMs(timestamp as Timestamp));
-    return ttlMs + ageMs > ttlMsMax ? undefined : { ageMs, arrivesBy: plusMs(nodeTime, timestampWindowMs) };
+    // An age that is too small would make the value expire early.
+    const nodeMs = member.clock.latestMsAt(nowMs);
+    const ageMs = Math.max(0, nodeMs - physicalMs(timestamp as Timestamp));
+    if (ttlMs + ageMs > ttlMsMax) return undefined;
+    return { ageMs, arrivesBy: timestampOf(nodeMs + timestampWindowMs) };
   }
 
   /**
