@@ -22,7 +22,7 @@ export interface PacerOptions {
 const blockMs = 50;
 
 /** An instant may be used late by this share of the rate's period, within these bounds. After that it is lost. */
-const lateness = { share: 1 / 20, minMs: 2, maxMs: 50 };
+const lateness = { share: 1 / 20, minMs: 2, maxMs: 250 };
 
 /** The spacing makes up for late starts, and for a fifth more, because the workers' estimates of the time differ. */
 const slackFactor = 1.2;

@@ -170,7 +170,7 @@ export class Scheduler {
     this.#plainSinceMs = atMs;
     this.#finder.take(job);
     const leave = (outcome: Outcome): void => {
-      if (outcome === 'handed-back') this.#finder.offerAgain(job.key);
+      if (outcome === 'handed-back') void this.#finder.offerAgain(job.key);
     };
     return { job, slot: undefined, isOrdered: false, freeSlot: () => undefined, leave };
   }
