@@ -13,6 +13,7 @@ const forMs = 1_000;
 const bulk = 1_000;
 let queues = 0;
 let ids = 0;
+let groupedJobs = 0;
 let openQueue;
 
 const systems = {
@@ -21,9 +22,10 @@ const systems = {
     return (name) => {
       const queue = new Queue(client, name);
       return {
-        add: (data, id) => queue.add(data, { id }),
+        add: (data, id, group) => queue.add(data, { id, group }),
         addMany: (jobs) => queue.addMany(jobs),
-        work: (handler, concurrency) => queue.work(handler, { concurrency }),
+        work: (handler, concurrency, groupConcurrency) =>
+          queue.work(handler, { concurrency, groupConcurrency }),
         close: () => undefined,
       };
     };
@@ -45,11 +47,15 @@ const systems = {
 };
 
 const idFor = (hasIds) => (hasIds ? `job-${ids++}` : undefined);
-const addBulk = (queue, hasIds) =>
-  queue.addMany(Array.from({ length: bulk }, () => ({ data, id: idFor(hasIds) })));
+const groupFor = (groups) => (groups === undefined ? undefined : `group-${groupedJobs++ % groups}`);
 
-async function fill(queue, { jobs, hasIds }) {
-  for (let count = 0; count < jobs; count += bulk) await addBulk(queue, hasIds);
+function addBulk(queue, { hasIds, groups, keepResultMs } = {}) {
+  const newJob = () => ({ data, id: idFor(hasIds), group: groupFor(groups), keepResultMs });
+  return queue.addMany(Array.from({ length: bulk }, newJob));
+}
+
+async function fill(queue, load) {
+  for (let count = 0; count < load.jobs; count += bulk) await addBulk(queue, load);
 }
 
 function onQueue(measure) {
@@ -63,12 +69,12 @@ function onQueue(measure) {
 
 /** Returns the rate between a quarter of the jobs and 95 % of them. A named queue has been filled before. */
 async function work(queue, load) {
-  const { name, jobs, concurrency, workers = 1 } = load;
+  const { name, jobs, concurrency, groupConcurrency, workers = 1 } = load;
   if (name === undefined) await fill(queue, load);
   const times = [];
   const { promise: done, resolve } = Promise.withResolvers();
   const handler = () => times.push(performance.now()) === jobs && resolve();
-  const all = Array.from({ length: workers }, () => queue.work(handler, concurrency));
+  const all = Array.from({ length: workers }, () => queue.work(handler, concurrency, groupConcurrency));
   await done;
   await Promise.all(all.map((worker) => worker.close()));
   if (name === undefined && times.length !== jobs)
@@ -87,6 +93,20 @@ async function idleDelay(queue) {
   return median(delays);
 }
 
+/** Returns the median wait of the jobs of small groups, while one group's backlog keeps the worker busy. */
+async function waitBesideBacklog(queue, { jobs }) {
+  const waits = [];
+  await fill(queue, { jobs, groups: 1 });
+  const handler = ({ sentMs }) => (sentMs === undefined ? sleep(20) : waits.push(performance.now() - sentMs));
+  const worker = queue.work(handler, 10);
+  await sleep(500);
+  for (let count = 0; count < 20; count += 1)
+    await Promise.all([queue.add({ sentMs: performance.now() }, undefined, `small-${count}`), sleep(100)]);
+  while (waits.length < 20) await sleep(100);
+  await worker.close();
+  return median(waits);
+}
+
 async function workerBytes(queue) {
   const heapBytes = () => {
     globalThis.gc();
@@ -102,12 +122,13 @@ async function workerBytes(queue) {
 
 serveParent({
   open: async ({ system, endpoints }) => void (openQueue = systems[system](endpoints)),
-  add: onQueue((queue, { inFlight, hasIds }) =>
-    rateOf(() => queue.add(data, idFor(hasIds)), { inFlight, forMs }),
+  add: onQueue((queue, { inFlight, hasIds, groups }) =>
+    rateOf(() => queue.add(data, idFor(hasIds), groupFor(groups)), { inFlight, forMs }),
   ),
   addMany: onQueue(async (queue) => bulk * (await rateOf(() => addBulk(queue), { inFlight: 1, forMs }))),
   fill: onQueue(fill),
   work: onQueue(work),
   idleDelay: onQueue(idleDelay),
+  waitBesideBacklog: onQueue(waitBesideBacklog),
   workerBytes: onQueue(workerBytes),
 });

@@ -1,7 +1,7 @@
 /**
  * The job queue on three nodes beside BullMQ on one Redis that syncs every write. Jobs have 200 bytes and empty handlers, and BullMQ
- * removes them when they are done. Each system's application is a process of its own, and the two take turns. The last part compares a
- * worker in front of a large backlog with one in front of a small one.
+ * removes them when they are done. Each system's application is a process of its own, and the two take turns. The second part compares
+ * jobs in groups with plain jobs. The last part compares a worker in front of a large backlog with one in front of a small one.
  *
  *     node benchmarks/queue/queue.bench.mjs [turns, 5] [jobs of the backlog, 1000000] [pattern of loads]
  *
@@ -30,6 +30,32 @@ const loads = [
   ['an idle queue starts a job', 'idleDelay', {}, (ms) => `${ms.toFixed(1)} ms`],
 ];
 
+/** Each load is measured with the options of its groups, and with plain jobs at the concurrency that those groups allow. */
+const groupLoads = [
+  ['ten groups of ten', 'work', { concurrency: 100, jobs: 8_000 }, { groups: 10, groupConcurrency: 10 }],
+  ['one ordered group', 'work', { concurrency: 1, jobs: 1_000 }, { groups: 1, groupConcurrency: 1 }],
+  [
+    'ten groups, with results',
+    'work',
+    { concurrency: 100, jobs: 4_000 },
+    { groups: 10, groupConcurrency: 10, hasIds: true, keepResultMs: 60_000 },
+  ],
+  [
+    '10,000 groups of one job',
+    'work',
+    { concurrency: 100, jobs: 10_000 },
+    { groups: 10_000, groupConcurrency: 1 },
+  ],
+  [
+    '16 workers on 100 groups of three',
+    'work',
+    { concurrency: 6, workers: 16, jobs: 5_000 },
+    { groups: 100, groupConcurrency: 3 },
+  ],
+  ['adding to groups', 'add', { inFlight: 100 }, { groups: 10 }],
+];
+const fairnessTitle = "a job's wait beside another group's 50,000";
+
 const cluster = await startLocalCluster({ dataDirectory: temporaryDirectory(), basePort: 0 });
 const stops = [() => cluster.stop()];
 try {
@@ -48,8 +74,15 @@ try {
     await inTurns(calls, Math.min(turns, 2));
     printRatio(`${title}, kv ÷ BullMQ`, await inTurns(calls, turns), format);
   }
+  const [kv] = sides;
+  for (const [title, name, load, groups] of groupLoads.filter(([title]) => pattern.test(title))) {
+    const calls = [{ ...load, ...groups }, load].map((each) => () => kv.call(name, each));
+    await inTurns(calls, 1);
+    printRatio(`${title} ÷ plain jobs`, await inTurns(calls, turns));
+  }
+  if (pattern.test(fairnessTitle))
+    print(`${fairnessTitle}: ${(await kv.call('waitBesideBacklog', { jobs: 50_000 })).toFixed(1)} ms`);
   if (backlog > 0) {
-    const [kv] = sides;
     const jobs = Math.min(20_000, Math.floor(backlog / turns / 2));
     await kv.call('fill', { name: 'large', jobs: backlog });
     const large = () => kv.call('work', { name: 'large', concurrency: 100, jobs });
